@@ -27,7 +27,7 @@ var recordLog = flag.String("record-log", "", "write testdata/logs/NAME.log anew
 // answers to questions are left out. The log of a version that is not released yet may be
 // written anew:
 //
-//	go test ./raftfsm -run TestReplayOldLogs -record-log v2
+//	go test ./raftfsm -run TestReplayOldLogs -record-log v3
 //
 // A log is a file of entries with their sizes (varints); beside it is a text
 // with the running digest at its end and the hash of a snapshot taken there.
