@@ -34,8 +34,8 @@ cluster: build
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	exec bin/holdfast-trial $(ARGS)
 
-## test: all that CI runs: lint, unit, race, conformance, kills, hosts, cluster, fuzz
-test: modules lint unit race conformance kills hosts cluster-tests fuzz
+## test: all that CI runs: lint, unit, race, conformance, kills, hosts, manual, cluster, fuzz
+test: modules lint unit race conformance kills hosts manual cluster-tests fuzz
 
 # What the other steps would fetch in passing.
 modules:
@@ -52,7 +52,7 @@ fmt: $(LINTER)
 	$(LINTER) fmt ./...
 
 # The packages whose tests run in this process, without some; the others start brokers.
-packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -e /jepsen/hosts$$ $(1))
+packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -e /jepsen/hosts$$ -e /jepsen/manual$$ $(1))
 
 # How long the tests of one package may take: on a slow disk those of kills need 18 minutes.
 TIMEOUT = 30m
@@ -81,6 +81,10 @@ kills:
 ## hosts: overlays, shared folders, signals, memory limits, IPv6; says what it skips
 hosts:
 	$(timed) $(GO) test -count=1 -v -timeout $(TIMEOUT) ./jepsen/hosts | grep -v '^=== '
+
+## manual: the commands in the pages of docs/, against real processes
+manual:
+	$(timed) $(GO) test -count=1 -timeout $(TIMEOUT) ./jepsen/manual
 
 # The tests of three nodes.
 three := ^(TestCluster|TestThreeNodes|TestRollingRestart|TestStopOutlastsAPause|TestWipedNodes)
@@ -120,7 +124,7 @@ bench-backlog: build
 test-long: export HOLDFAST_LONG := 1
 test-long: FUZZTIME = 10m
 test-long: TIMEOUT = 1h
-test-long: unit conformance kills hosts fuzz
+test-long: unit conformance kills hosts manual fuzz
 
 ## test-clients: AWS CLI, boto3, JavaScript and Java SDKs against a node
 test-clients: build
@@ -139,4 +143,4 @@ mutate:
 $(LINTER):
 	@$(call fetch,GOBIN=$(TOOLS) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINTER_VERSION))
 
-.PHONY: help build run cluster cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts fuzz record mutate
+.PHONY: help build run cluster cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts manual fuzz record mutate

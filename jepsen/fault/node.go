@@ -141,7 +141,7 @@ func (n *Node) spawn() (*process, <-chan announcement, error) {
 	line := slices.Concat(n.options.Wrapper, []string{n.options.Binary}, n.arguments())
 	cmd := exec.Command(line[0], line[1:]...)
 	cmd.Env = append(os.Environ(), n.options.Env...)
-	cmd.SysProcAttr = processAttributes()
+	cmd.SysProcAttr = ProcessAttributes()
 	stdout, stdoutWriter, err := os.Pipe()
 	if err != nil {
 		return nil, nil, fmt.Errorf("open pipe to node: %w", err)

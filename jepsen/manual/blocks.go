@@ -1,0 +1,55 @@
+package manual
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// block is the commands between two fences.
+type block struct {
+	line   int // of the opening fence
+	script string
+}
+
+// commandBlocks finds the blocks of a page, those indented in lists too.
+func commandBlocks(markdown string) ([]block, error) {
+	var (
+		blocks           []block
+		open             *block
+		indent, language string
+	)
+	for i, line := range strings.Split(markdown, "\n") {
+		before, after, found := strings.Cut(line, "```")
+		fence := found && strings.TrimSpace(before) == ""
+		switch {
+		case fence && open == nil:
+			open, indent, language = &block{line: i + 1}, before, strings.TrimSpace(after)
+		case fence:
+			if language == "" || language == "sh" || language == "bash" {
+				blocks = append(blocks, *open)
+			}
+			open = nil
+		case open != nil:
+			open.script += strings.TrimPrefix(line, indent) + "\n"
+		}
+	}
+	if open != nil {
+		return nil, fmt.Errorf("the fence of line %d is not closed", open.line)
+	}
+	return blocks, nil
+}
+
+var (
+	serveCommand = regexp.MustCompile(`(?m)^holdfast serve\b(.*\\\n)*.*`)
+	ampersand    = regexp.MustCompile(`\s&\s*(#.*)?$`)
+)
+
+// cutServe cuts a script around its first serve command, which is empty if there is none.
+func cutServe(script string) (before, serve, after string) {
+	at := serveCommand.FindStringIndex(script)
+	if at == nil {
+		return script, "", ""
+	}
+	return script[:at[0]], ampersand.ReplaceAllString(script[at[0]:at[1]], ""), script[at[1]:]
+}

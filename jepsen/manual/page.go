@@ -1,0 +1,129 @@
+package manual
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// patience is how long anything may take on a busy machine.
+const patience = 2 * time.Minute
+
+// Page is a page that is being followed. Its methods are for the test's goroutine,
+// and end the test when something goes wrong.
+type Page struct {
+	t      testing.TB
+	file   string
+	blocks []block // yet to be run
+
+	root         string // what the commands see
+	scratch      string // the binary, outputs and the shell's state
+	network      string // 127.a.b.
+	hosts        map[string]string
+	addresses    map[string]string
+	replacements map[string]string
+	servers      map[string]*Server
+}
+
+// Open reads a Markdown file, whose commands will find binary as holdfast.
+func Open(t testing.TB, file, binary string) *Page {
+	t.Helper()
+	p := &Page{
+		t: t, file: file, root: t.TempDir(), scratch: t.TempDir(),
+		network: fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250)),
+		hosts:   map[string]string{}, addresses: map[string]string{}, replacements: map[string]string{},
+		servers: map[string]*Server{},
+	}
+	markdown, err := os.ReadFile(file)
+	p.must(err)
+	p.blocks, err = commandBlocks(string(markdown))
+	p.must(err)
+	binary, err = filepath.Abs(binary)
+	p.must(err)
+	p.must(os.Symlink(binary, filepath.Join(p.scratch, "holdfast")))
+	t.Cleanup(func() {
+		if len(p.blocks) > 0 && !t.Failed() && !t.Skipped() {
+			t.Errorf("%s:%d: block was not run:\n%s", file, p.blocks[0].line, p.blocks[0].script)
+		}
+	})
+	return p
+}
+
+// Run runs the next block, which must contain the words and succeed. It returns what
+// the commands wrote to stdout and stderr.
+func (p *Page) Run(words string) string {
+	p.t.Helper()
+	return p.RunExit(words, 0)
+}
+
+// RunExit is Run for a block that must end with the exit code.
+func (p *Page) RunExit(words string, code int) string {
+	p.t.Helper()
+	if len(p.blocks) == 0 {
+		p.t.Fatalf("%s: no block is left, want one with %q", p.file, words)
+	}
+	next := p.blocks[0]
+	p.blocks = p.blocks[1:]
+	if !strings.Contains(next.script, words) {
+		p.t.Fatalf("%s:%d: want %q in the next block, got:\n%s", p.file, next.line, words, next.script)
+	}
+	return p.expect(next.script, code)
+}
+
+// Shell runs commands of the test's own as if they were a block. They must succeed.
+func (p *Page) Shell(script string) string {
+	p.t.Helper()
+	return p.expect(script, 0)
+}
+
+func (p *Page) expect(script string, want int) string {
+	p.t.Helper()
+	output, code := p.Try(script)
+	if code != want {
+		p.t.Fatalf("%s: got exit code %d, want %d:\n%s\n%s", p.file, code, want, script, output)
+	}
+	return output
+}
+
+// Try is Shell for commands that may fail.
+func (p *Page) Try(script string) (output string, code int) {
+	p.t.Helper()
+	for rest := p.localize(script); rest != "" && code == 0; {
+		var commands, serve string
+		commands, serve, rest = cutServe(rest)
+		if strings.TrimSpace(commands) != "" {
+			shell := p.start(saveState + commands)
+			code = shell.wait()
+			output += shell.output()
+		}
+		if serve != "" && code == 0 {
+			server := &Server{page: p, command: serve}
+			if !server.launch() {
+				code = server.Wait()
+			}
+			output += server.Output()
+		}
+	}
+	return output, code
+}
+
+// Await waits until done says so.
+func (p *Page) Await(what string, done func() bool) {
+	p.t.Helper()
+	for deadline := time.Now().Add(patience); !done(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			p.t.Fatalf("%s: waited in vain for %s", p.file, what)
+		}
+	}
+}
+
+func (p *Page) must(err error) {
+	p.t.Helper()
+	if err != nil {
+		p.t.Fatalf("%s: %v", p.file, err)
+	}
+}

@@ -1,0 +1,90 @@
+package manual_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"holdfast.internal/jepsen/manual"
+)
+
+// writePage writes Markdown whose fences are given as ~~~.
+func writePage(t *testing.T, markdown string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "page.md")
+	must(t, os.WriteFile(file, []byte(strings.ReplaceAll(markdown, "~~~", "```")), 0o600))
+	return file
+}
+
+func TestRunnerFollowsAPage(t *testing.T) {
+	file := writePage(t, `
+~~~sh
+mkdir /srv; cd /srv; name=solo
+holdfast serve --node $name \
+  --data /var/lib/holdfast &  # goes on
+~~~
+~~~text
+no command
+~~~
+1. In a list:
+   ~~~
+   holdfast status 2>/dev/null
+   echo $name in $PWD at localhost:4567 FOLDER/file
+   ~~~
+~~~
+holdfast serve --no-such-flag
+~~~
+`)
+	var pid int
+	t.Cleanup(func() {
+		if pid != 0 && syscall.Kill(pid, 0) == nil {
+			t.Error("the server outlives its test")
+		}
+	})
+	p := manual.Open(t, file, binary)
+	p.Run("serve")
+	server := p.Server("solo")
+	contains(t, server.Output(), p.Path("/var/lib/holdfast"), p.Address("127.0.0.1:4566"))
+	server.Kill()
+	server.Start()
+	server.AwaitReady()
+	pid = server.PID()
+	p.Replace("FOLDER", "/kept")
+	contains(t, p.Run("status"), fmt.Sprintf("solo in %s at %s /kept/file", p.Path("srv"), strings.TrimPrefix(server.Admin, "http://")))
+	contains(t, p.RunExit("serve", 2), "unknown flag")
+}
+
+// failures is a test that notes its failures instead of failing.
+type failures struct {
+	*testing.T
+	text string
+}
+
+func (f *failures) Errorf(format string, args ...any) { f.text += fmt.Sprintf(format, args...) }
+
+func (f *failures) Fatalf(format string, args ...any) {
+	f.Errorf(format, args...)
+	f.SkipNow()
+}
+
+func TestRunnerFails(t *testing.T) {
+	for want, markdown := range map[string]string{
+		"4: block was not run": "~~~\necho\n~~~\n~~~\ntrue\n~~~",
+		"got exit code 1":      "~~~\nfalse | cat\necho\n~~~",
+		"in the next block":    "~~~\ntrue\n~~~",
+		"no block is left":     "~~~text\necho\n~~~",
+		"is not closed":        "~~~\necho",
+		"is outside the test":  "~~~\necho https://example.invalid\n~~~",
+	} {
+		var got failures
+		file := writePage(t, markdown)
+		t.Run(want, func(t *testing.T) {
+			got.T = t
+			manual.Open(&got, file, binary).Run("echo")
+		})
+		contains(t, got.text, want)
+	}
+}

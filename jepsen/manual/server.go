@@ -1,0 +1,104 @@
+package manual
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"syscall"
+)
+
+// Server is a holdfast serve that a page has started. It must log in JSON, as it does
+// by default. Its log is shown if the test fails.
+type Server struct {
+	API, Admin string // URLs of its ports
+
+	page    *Page
+	command string
+	shell   *shell
+}
+
+// Server is the one that was last started with the name of a node, n1 by default.
+func (p *Page) Server(node string) *Server {
+	p.t.Helper()
+	if p.servers[node] == nil {
+		p.t.Fatalf("%s: no node %s was started", p.file, node)
+	}
+	return p.servers[node]
+}
+
+// launch runs the command, and reports whether it came to listen before it ended.
+func (s *Server) launch() (listens bool) {
+	t := s.page.t
+	t.Helper()
+	shell := s.page.start("exec " + s.command)
+	s.shell = shell
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("%s\n%s", s.command, shell.output())
+		}
+	})
+	s.page.Await("the start of "+s.command, func() bool {
+		ended := !shell.running()
+		listens = s.register()
+		return listens || ended
+	})
+	return listens
+}
+
+// register notes name and ports of the node, if it has told them.
+func (s *Server) register() bool {
+	for line := range strings.Lines(s.Output()) {
+		var told struct{ Msg, Node, API, Admin string }
+		if json.Unmarshal([]byte(line), &told) == nil && told.Msg == "listening" {
+			s.API, s.Admin, s.page.servers[told.Node] = told.API, told.Admin, s
+			return true
+		}
+	}
+	return false
+}
+
+// Start runs the command of a server that has ended again, and waits until it listens.
+func (s *Server) Start() {
+	s.page.t.Helper()
+	if !s.launch() {
+		s.page.t.Fatalf("%s: ended with exit code %d", s.command, s.Wait())
+	}
+}
+
+// AwaitReady waits until the node says that it is ready.
+func (s *Server) AwaitReady() {
+	s.page.t.Helper()
+	client := http.Client{Timeout: patience}
+	s.page.Await("the readiness of "+s.command, func() bool {
+		if !s.shell.running() {
+			s.page.t.Fatalf("%s: ended with exit code %d", s.command, s.Wait())
+		}
+		response, err := client.Get(s.Admin + "/status")
+		if err != nil {
+			return false
+		}
+		defer response.Body.Close() //nolint:errcheck // only read
+		var status struct{ Ready bool }
+		return json.NewDecoder(response.Body).Decode(&status) == nil && status.Ready
+	})
+}
+
+// Stop sends SIGTERM and returns the exit code.
+func (s *Server) Stop() int { return s.end(syscall.SIGTERM) }
+
+// Kill sends SIGKILL and waits until the process is gone.
+func (s *Server) Kill() { s.end(syscall.SIGKILL) }
+
+func (s *Server) end(signal syscall.Signal) int {
+	_ = s.shell.command.Process.Signal(signal) // it may be gone already
+	return s.Wait()
+}
+
+// Wait waits for the end of the process and returns its exit code.
+func (s *Server) Wait() int { return s.shell.wait() }
+
+// PID is the id of the process.
+func (s *Server) PID() int { return s.shell.command.Process.Pid }
+
+// Output is what the process has written since its last start.
+func (s *Server) Output() string { return s.shell.output() }

@@ -1,0 +1,78 @@
+package manual
+
+import (
+	"fmt"
+	"maps"
+	"net"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	// An IPv4 address or localhost with any port, or any host with a port of Holdfast.
+	addressForm = regexp.MustCompile(`\b(\d+\.\d+\.\d+\.\d+|localhost):\d+|[\w.-]*:456[678]\b`)
+	pathForm    = regexp.MustCompile(`(^|[\s=<>])["']?/\w[\w./-]*`)
+	urlForm     = regexp.MustCompile(`https?://([\w.\[-]+)`)
+)
+
+// Address is where the page's HOST:PORT is in this test. Each host has a loopback
+// address of its own, so that no outgoing connection takes its ports.
+func (p *Page) Address(written string) string {
+	p.t.Helper()
+	host, port, err := net.SplitHostPort(written)
+	p.must(err)
+	if strings.HasPrefix(host, p.network) {
+		return written
+	}
+	if host == "" || host == "localhost" || host == "0.0.0.0" {
+		host = "127.0.0.1"
+	}
+	if p.hosts[host] == "" {
+		p.hosts[host] = fmt.Sprint(p.network, len(p.hosts)+1)
+	}
+	written = net.JoinHostPort(host, port)
+	for p.addresses[written] == "" {
+		listener, err := net.Listen("tcp", p.hosts[host]+":0")
+		p.must(err)
+		p.must(listener.Close())
+		if free := listener.Addr().String(); !slices.Contains(slices.Collect(maps.Values(p.addresses)), free) {
+			p.addresses[written] = free
+		}
+	}
+	return p.addresses[written]
+}
+
+// Path is where a file of the page is in this test, whose folder is both the root
+// and the first working directory.
+func (p *Page) Path(written string) string {
+	if strings.HasPrefix(written, p.root) || strings.HasPrefix(written, "/dev/") {
+		return written
+	}
+	return p.root + string(filepath.Separator) + strings.TrimPrefix(written, "/")
+}
+
+// Replace has all later commands say actual where the page says written: for a
+// placeholder, or for something that the test has set up. Actual is not mapped.
+func (p *Page) Replace(written, actual string) { p.replacements[written] = actual }
+
+// localize moves a script from the page's site to that of the test.
+func (p *Page) localize(script string) string {
+	p.t.Helper()
+	for _, written := range slices.Backward(slices.Sorted(maps.Keys(p.replacements))) { // each before its prefixes
+		if before, after, found := strings.Cut(script, written); found {
+			return p.localize(before) + p.replacements[written] + strings.TrimPrefix(p.localize("\x00"+after), "\x00") // after begins no word
+		}
+	}
+	script = addressForm.ReplaceAllStringFunc(script, p.Address)
+	for _, url := range urlForm.FindAllStringSubmatch(script, -1) {
+		if !strings.HasPrefix(url[1], p.network) {
+			p.t.Fatalf("%s: %s is outside the test: Replace it", p.file, url[0])
+		}
+	}
+	return pathForm.ReplaceAllStringFunc(script, func(match string) string {
+		start := strings.Index(match, "/")
+		return match[:start] + p.Path(match[start:])
+	})
+}
