@@ -105,6 +105,9 @@ func (r *recording) writeAnswers(t *testing.T, program string) {
 			exchanges[i].Answer = lastingAnswer(t, b, e.Request)
 		}
 	}
+	for i, l := range r.Listings {
+		_, r.Listings[i].Output = command(t, nodes[0], l.Command...)
+	}
 	killAll(t, nodes...)
 
 	var text bytes.Buffer

@@ -33,6 +33,11 @@ func (s *scenario) store(prefix string) {
 	s.removals(prefix+"-purged", prefix+"-deleted")
 	s.topic(prefix + "-topic")
 	s.fifoTopic(prefix + "-topic.fifo")
+	if s.recording.Commit != format1Release {
+		s.queue(prefix+"-limited", object{"InFlightLimit": "7"})
+		s.endpoint(prefix + "-hook")
+		s.archive(prefix + "-archive.fifo")
+	}
 	s.moveTask(prefix+"-moving", prefix+"-moved")
 	s.ask(accountQuestions()...)
 }
@@ -159,6 +164,29 @@ func (s *scenario) fifoTopic(name string) {
 	s.later(publish, receiveRequest(name))
 }
 
+// endpoint has a delivery that waits. It is paused, so that nobody who opens the folders
+// calls a port of the recorder.
+func (s *scenario) endpoint(topic string) {
+	hook := startWebhook(s.t, func(http.ResponseWriter, *http.Request, envelope) { s.t.Error("a paused endpoint was called") })
+	hook.subscribe(s.t, s.next(), topic, "/", object{"numRetries": 5, "minDelayTarget": 20, "maxDelayTarget": 20})
+	arn := between(s.call(snsRequest("ListSubscriptionsByTopic", "TopicArn", topicARN+topic)), "<SubscriptionArn>", "<")
+	if code, said := command(s.t, s.nodes[0], "topic", "pause", arn); code != 0 {
+		s.t.Fatal(said)
+	}
+	s.call(snsRequest("Publish", "TopicArn", topicARN+topic, "Message", "owed"))
+	s.ask(subscriptionQuestion(arn))
+	s.list("topic", "jobs", arn, "--json")
+}
+
+// archive has a message that only its topic keeps.
+func (s *scenario) archive(topic string) {
+	s.call(snsRequest("CreateTopic", "Name", topic, "Attributes.entry.1.key", "FifoTopic", "Attributes.entry.1.value", "true",
+		"Attributes.entry.2.key", "ArchivePolicy", "Attributes.entry.2.value", `{"MessageRetentionPeriod":1}`))
+	s.call(snsRequest("Publish", "TopicArn", topicARN+topic, "Message", "kept", "MessageGroupId", "g", "MessageDeduplicationId", "kept"))
+	s.ask(topicQuestions(topic)...)
+	s.list("topic", "archives", "--json")
+}
+
 // moveTask has a task in its middle. The counts of its queues are not asked for.
 func (s *scenario) moveTask(from, to string) {
 	s.call(createRequest(from, object{}))
@@ -234,6 +262,11 @@ func (s *scenario) ask(requests ...request) {
 	for _, r := range requests {
 		s.recording.Questions = append(s.recording.Questions, exchange{Request: r})
 	}
+}
+
+// list adds to the listings of the recording.
+func (s *scenario) list(command ...string) {
+	s.recording.Listings = append(s.recording.Listings, listing{Command: command})
 }
 
 // later adds to the sequel of the recording.

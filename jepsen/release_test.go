@@ -48,9 +48,10 @@ func openZip(t *testing.T, path string) fs.FS {
 type recording struct {
 	Commit    string           `json:"commit"`
 	Nodes     int              `json:"nodes"`
-	Logs      []map[string]int `json:"logs"`      // of each node: how many commands of each kind
-	Questions []exchange       `json:"questions"` // they change nothing
-	Sequel    []exchange       `json:"sequel"`    // commands that bring out what no question shows
+	Logs      []map[string]int `json:"logs"`               // of each node: how many commands of each kind
+	Questions []exchange       `json:"questions"`          // they change nothing
+	Sequel    []exchange       `json:"sequel"`             // commands that bring out what no question shows
+	Listings  []listing        `json:"listings,omitempty"` // of what only operators see
 	Moves     []recordedMove   `json:"moves"`
 }
 
@@ -58,6 +59,12 @@ type recording struct {
 type exchange struct {
 	Request request `json:"request"`
 	Answer  answer  `json:"answer"`
+}
+
+// listing is a command line, and what the release printed.
+type listing struct {
+	Command []string `json:"command"`
+	Output  string   `json:"output"`
 }
 
 // recordedMove is a move task that is under way. Its messages are the numbers from 0 on.
@@ -122,6 +129,11 @@ func (r *recording) expectAnswers(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
 		replay(t, r.Questions, n)
+		for _, l := range r.Listings {
+			if _, got := command(t, n, l.Command...); got != l.Output {
+				t.Errorf("%v:\n got %s\nwant %s", l.Command, got, l.Output)
+			}
+		}
 	}
 }
 
