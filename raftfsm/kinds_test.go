@@ -37,6 +37,7 @@ func TestKindNumbers(t *testing.T) {
 		"61 ReportAttempts", "62 UnsubscribeByLink", "63 RetryJob", "64 RetryJobs",
 		"65 DropJob", "66 PauseSubscription", "67 StartRedrive", "68 StopRedrive",
 		"80 ReplayStep",
+		"95 Refound",
 		"128 Form", "129 SetSetting", "130 SetVersion",
 	}
 	wantResults := []string{
@@ -132,6 +133,7 @@ func filledCommands() []Command {
 		filled[sqs.ReplacePolicy](), filled[sqs.RedriveMessage](), filled[sqs.MarkMessageDamaged](), filled[sqs.DiscardMessage](),
 		filledForm(),
 		SetVersion{Version: StateVersion},
+		Refound{ClusterID: "another", PauseEndpoints: true},
 		filled[OpenSession](), filled[Pulse](), filled[SetSetting](),
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),
 		filled[sns.DropJob](), filled[sns.PauseSubscription](), filled[sns.StartRedrive](), filled[sns.StopRedrive](),

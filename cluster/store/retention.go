@@ -105,6 +105,14 @@ func (s pinnedSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, err
 	return meta, &p, nil
 }
 
+// Unpinned are the snapshots for a reader who needs no log behind them.
+func (s *Stores) Unpinned() raft.SnapshotStore {
+	if pinned, ok := s.Snapshots.(pinnedSnapshots); ok {
+		return pinned.Snapshots
+	}
+	return s.Snapshots
+}
+
 // stateReader is what wal gives for a snapshot whose bodies are apart.
 type stateReader interface{ StateReader() io.ReadCloser }
 

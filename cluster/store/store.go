@@ -30,6 +30,8 @@ type Config struct {
 	Observe                  func(time.Duration) // hears how long each fsync of the log took
 	Fatal                    func(error)         // hears of the first write that fails
 	Logger                   *slog.Logger
+
+	command string // that opens it in place of a node, as an UnfinishedFile names it
 }
 
 // Stores are what a group keeps its state in.
@@ -69,7 +71,7 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 	if err := syncDir(c.DataDir); err != nil { // a file system that cannot is refused before a file is written
 		return nil, Identity{}, fmt.Errorf("check data directory: %w", err)
 	}
-	id, known, err := readIdentity(c.DataDir, c.NodeName, c.Member)
+	id, known, err := c.identity()
 	if err != nil {
 		return nil, id, openError(c.DataDir, err)
 	}
@@ -110,6 +112,17 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 		return nil, id, err
 	}
 	return s, id, s.begin(id)
+}
+
+// identity reads that of the directory, and checks that the caller may open it.
+func (c Config) identity() (id Identity, known bool, err error) {
+	if err := checkFinished(c.DataDir, c.command); err != nil {
+		return id, false, err
+	}
+	if c.command != "" {
+		return loadIdentity(c.DataDir)
+	}
+	return readIdentity(c.DataDir, c.NodeName, c.Member)
 }
 
 // closeFirst has Close begin with what was opened last.

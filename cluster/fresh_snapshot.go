@@ -1,0 +1,56 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/raftfsm"
+)
+
+// CatchUp waits until this node has applied all that any member acknowledged before the
+// call. The error is that of Do.
+//
+// It costs an entry, which also brings the time of the state up to now, and lets raft take
+// a snapshot although the members have just changed.
+func (n *Node) CatchUp(ctx context.Context) error {
+	outcome, err := n.Do(ctx, raftfsm.Pulse{})
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
+	defer cancel()
+	for n.machine.AppliedIndex() < outcome.Index {
+		if !sleep(ctx, retryEvery) {
+			return fmt.Errorf("%w: this node has entry %d of %d", ErrNoLeader, n.machine.AppliedIndex(), outcome.Index)
+		}
+	}
+	return nil
+}
+
+// OpenSnapshot takes a snapshot that has all that any member acknowledged before the call,
+// and opens it as wal.Snapshots.Open does. Its files stay until the reader is closed.
+func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	if err := n.CatchUp(ctx); err != nil {
+		return nil, nil, err
+	}
+	if err := n.group.raft.Load().Snapshot().Error(); err != nil {
+		return nil, nil, fmt.Errorf("take snapshot: %w", err)
+	}
+	snapshots := n.stores.Unpinned()
+	for {
+		newest, err := newestSnapshot(snapshots)
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return nil, nil, err
+		}
+		meta, r, err := snapshots.Open(newest.ID)
+		if !errors.Is(err, fs.ErrNotExist) { // else a newer one has just replaced it
+			return meta, r, err
+		}
+	}
+}

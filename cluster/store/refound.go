@@ -1,0 +1,156 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
+	"holdfast.internal/wal"
+)
+
+// Refounding says what becomes of a data directory in Refound.
+type Refounding struct {
+	NodeName       string // empty: the one it has
+	PauseEndpoints bool
+	Logger         *slog.Logger // may be nil
+}
+
+// Refounded tells what a data directory has become.
+type Refounded struct {
+	Identity Identity
+	Index    uint64   // of the last entry of the old cluster
+	Time     sqs.Time // of that entry
+	Paused   int      // subscriptions
+}
+
+// Refound turns the data directory of a node that does not run into that of a single node
+// of a new cluster, which has all that snapshot and log held. If it is cut off, no node
+// starts on the directory until Refound has run again.
+func Refound(ctx context.Context, dir string, r Refounding) (_ Refounded, err error) {
+	id, known, err := loadIdentity(dir)
+	if err == nil && !known {
+		err = wal.ErrNoData
+	}
+	if err != nil {
+		return Refounded{}, openError(dir, err)
+	}
+	r.NodeName = cmp.Or(r.NodeName, id.Name)
+	s, err := openOffline(dir, recovering, r)
+	if err != nil {
+		return Refounded{}, err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	return s.refound(ctx, dir, recovering, r)
+}
+
+// openOffline opens a data directory, whoever it belongs to, for a command that changes it.
+func openOffline(dir, command string, r Refounding) (*Stores, error) {
+	began := time.Now()
+	s, _, err := Open(Config{
+		DataDir: dir, NodeName: r.NodeName, command: command,
+		Elapsed: func() time.Duration { return time.Since(began) },
+		Fatal:   func(error) {}, // the write returns it as well
+		Logger:  cmp.Or(r.Logger, slog.New(slog.DiscardHandler)),
+	})
+	return s, err
+}
+
+// refound works out the new state in memory, and only then changes the directory. Each
+// step leaves one on which all of them can be taken again.
+func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding) (Refounded, error) {
+	extent, err := s.extent()
+	if err != nil {
+		return Refounded{}, err
+	}
+	if err := extent.Check(); err != nil {
+		return Refounded{}, openError(dir, err)
+	}
+	machine := raftfsm.New(s.Bodies, nil)
+	last, err := s.Replay(ctx, machine)
+	if err != nil {
+		return Refounded{}, err
+	}
+	if machine.Settings().ClusterID == "" {
+		return Refounded{}, fmt.Errorf("%s has no state of a cluster", dir)
+	}
+	id, index, term := mintIdentity(r.NodeName, false), last+1, extent.Term+1
+	if err := applyRefound(machine, index, term, raftfsm.Refound{ClusterID: id.ClusterID, PauseEndpoints: r.PauseEndpoints}); err != nil {
+		return Refounded{}, err
+	}
+	for _, step := range []func() error{
+		func() error { return markUnfinished(dir, command) },
+		func() error { return s.Stable.SetUint64(KeyCurrentTerm, term) },
+		func() error { return s.seal(machine, index, term, id) },
+		func() error { return errors.Join(os.RemoveAll(filepath.Join(dir, CommittedFile)), syncDir(dir)) },
+		s.dropLog,
+		func() error { return s.Identify(id) },
+		func() error { return markFinished(dir) },
+	} {
+		if err := ctx.Err(); err != nil {
+			return Refounded{}, err
+		}
+		if err := step(); err != nil {
+			return Refounded{}, fmt.Errorf("make a new cluster in %s: %w", dir, err)
+		}
+	}
+	result := Refounded{Identity: id, Index: last}
+	machine.View(func(v raftfsm.View) { result.Time, result.Paused = v.Now(), len(v.Topics().Paused()) })
+	return result, nil
+}
+
+// applyRefound applies the first entry of the new cluster, at the time of the last one of the old.
+func applyRefound(machine *raftfsm.Machine, index, term uint64, refound raftfsm.Refound) error {
+	var entry []byte
+	version := machine.Version()
+	machine.View(func(v raftfsm.View) { entry = raftfsm.AppendEntryHeader(nil, version, v.Now()) })
+	// Snapshots of versions before RollingVersion have no place for a pause.
+	for _, c := range []raftfsm.Command{raftfsm.SetVersion{Version: raftfsm.RollingVersion}, refound} {
+		command, err := raftfsm.AppendCommand(nil, c, nil)
+		if err != nil {
+			return err
+		}
+		entry = raftfsm.AppendOperation(entry, raftfsm.Origin{}, command)
+	}
+	applied := machine.Apply(&raft.Log{Index: index, Term: term, Data: entry}).(*raftfsm.Applied)
+	return errors.Join(applied.Outcomes[0].Err, applied.Outcomes[1].Err)
+}
+
+// seal takes a snapshot whose only member is the node of that identity.
+func (s *Stores) seal(machine *raftfsm.Machine, index, term uint64, id Identity) error {
+	snapshot, err := machine.Snapshot()
+	if err != nil {
+		return err
+	}
+	defer snapshot.Release()
+	self := raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(id.RaftID), Address: raft.ServerAddress(id.RaftID)}
+	return s.writeSnapshot(index, term, []raft.Server{self}, snapshot.Persist)
+}
+
+func (s *Stores) writeSnapshot(index, term uint64, members []raft.Server, write func(raft.SnapshotSink) error) error {
+	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, index, term, raft.Configuration{Servers: members}, index, nil)
+	if err != nil {
+		return err
+	}
+	if err := write(sink); err != nil {
+		return errors.Join(err, sink.Cancel())
+	}
+	return sink.Close()
+}
+
+// dropLog removes all entries: a node that joins must be sent none of the old cluster.
+func (s *Stores) dropLog() error {
+	last, err := s.Log.LastIndex()
+	if err != nil || last == 0 {
+		return err
+	}
+	return s.Log.DeleteRange(s.Oldest(), last)
+}

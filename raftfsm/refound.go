@@ -1,0 +1,33 @@
+package raftfsm
+
+import "holdfast.internal/pure/fields"
+
+// Refound makes the state that of another cluster, and ends the sessions of the old one.
+// The keys of receipt handles and of signatures stay.
+//
+// It is never proposed. It is applied while no node runs, and only a snapshot keeps what
+// it did, so it needs no version in force.
+type Refound struct {
+	ClusterID      string
+	PauseEndpoints bool // sns.State.PauseEndpoints
+}
+
+func refoundFields(f *fields.Walk, c Refound) Refound {
+	c.ClusterID = f.Text(c.ClusterID)
+	c.PauseEndpoints = f.Bool(c.PauseEndpoints)
+	return c
+}
+
+func (m *Machine) refound(c Refound) error {
+	if !isPrintable(c.ClusterID, 1, 64) {
+		return refuseSetting("cluster-id", c.ClusterID, badClusterID)
+	}
+	s := *m.state.settings
+	s.ClusterID = c.ClusterID
+	m.publish(s)
+	m.state.sessions = sessions{}
+	if c.PauseEndpoints {
+		m.state.topics.PauseEndpoints()
+	}
+	return nil
+}

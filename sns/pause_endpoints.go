@@ -1,0 +1,35 @@
+package sns
+
+// PauseEndpoints pauses every subscription whose endpoint is called, confirmed or not.
+// One that has departed could not be resumed, so the notice of its departure is dropped.
+// The work is not bounded: it is for a state that serves nobody yet.
+func (s *State) PauseEndpoints() {
+	for t := range s.directory.all {
+		for sub := range t.directory.all {
+			if sub.protocol.called() {
+				t.openOutbox(sub.id).paused = true
+			}
+		}
+		if t.jobs == nil {
+			continue
+		}
+		for sub := range t.jobs.departed.all {
+			s.dropConfirmation(t.outbox(sub.id))
+		}
+	}
+}
+
+// Paused lists the subscriptions that are paused, by topic. It only reads.
+func (s *State) Paused() (paused []SubscriptionKey) {
+	for t := range s.directory.all {
+		if t.jobs == nil {
+			continue
+		}
+		for o := range t.jobs.outboxes.all {
+			if o.paused && o.departed == nil {
+				paused = append(paused, o.key())
+			}
+		}
+	}
+	return paused
+}
