@@ -55,6 +55,8 @@ type Node struct {
 	dying     sync.Once
 	closing   sync.Once
 	closed    error
+
+	drainTries atomic.Int32 // calls of TryDrain under way
 }
 
 // clusterID is that of the cluster that the node is of; empty if there is none yet.

@@ -1,11 +1,9 @@
 package jepsen_test
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,60 +18,40 @@ import (
 func TestClusterRollingUpgrade(t *testing.T) {
 	skipUnderRace(t)
 	newer, present := nextVersionProgram(t)
-	c := startTrio(t)
-	first := c.Nodes()[0]
+	timers := newTimers(t)
+	c := startTrio(t, rollFlags...)
+	first, half := c.Nodes()[0], c.Nodes()[:2]
+	timers.start(first)
 	load := c.drive(patience)
-	replace := func(program string, nodes ...*fault.Node) {
-		for _, n := range nodes {
-			c.recorder.Fault("stop") // none to clients, unless the machine stands still
-			stop(t, n)
-			n.SetBinary(program)
-			c.restart(n)
-		}
-	}
 
 	c.limitVersion(present)
-	replace(newer, c.Nodes()...)
+	c.roll(newer, c.Nodes()...)
 	c.expectVersionStays(present)
-	replace(binary, first)
+	c.roll(binary, half...)
 	c.limitVersion(0)
+	c.roll(newer, half[1])
 	c.expectVersionStays(present)
-	replace(newer, first)
+	if a := resetTally(t, half[1]); !strings.Contains(a.Body, "needs a newer state version") || tally(t, half[1]) != 0 {
+		t.Errorf("before their version: the new kind got %v, the new apply has counted %d", a, tally(t, half[1]))
+	}
+	c.roll(newer, first)
 	awaitTrue(t, "the next version", func() bool { return c.hasVersion(present + 1) })
-	risen := lastApplied(t, first)
-	awaitTrue(t, "load in the next version", func() bool { return lastApplied(t, first) > risen+100 })
+	timers.expectRunning(first)
+	awaitTrue(t, "load in the next version", func() bool { return tally(t, first) > 100 })
+	counted := lastApplied(t, first)
+	awaitTrue(t, "snapshots with the new field", func() bool { return haveSnapshots(t, counted, c.Nodes()...) })
 	load.judge(bar(time.Second, 10*time.Second))
-	expectNoErrors(t, c.recorder.Operations())
+	expectUndisturbed(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
+	if before, a := tally(t, first), resetTally(t, half[1]); before <= 100 || a.Status != http.StatusOK {
+		t.Fatalf("after a restart of all: the new field is %d, the new kind got %v", before, a)
+	}
+	awaitTrue(t, "the new kind on another node", func() bool { return tally(t, first) == 0 })
 
 	c.kill(first)
 	expectTooOld(t, first, present+1)
 	startAs(t, newer, first)
 	awaitEqualStates(t, c.Nodes()...)
-}
-
-// nextVersionProgram builds the broker with a state version one above the present one.
-func nextVersionProgram(t *testing.T) (program string, present int) {
-	t.Helper()
-	const declaration = "const StateVersion = "
-	path, err := filepath.Abs("../raftfsm/version.go")
-	must(t, err)
-	source, err := os.ReadFile(path)
-	must(t, err)
-	present, err = strconv.Atoi(between(source, declaration, "\n"))
-	must(t, err)
-
-	dir := t.TempDir()
-	changed, overlay := filepath.Join(dir, "version.go"), filepath.Join(dir, "overlay.json")
-	must(t, os.WriteFile(changed, []byte(strings.Replace(string(source), declaration, declaration+"1 + ", 1)), 0o600))
-	replacements, err := json.Marshal(object{"Replace": object{path: changed}})
-	must(t, err)
-	must(t, os.WriteFile(overlay, replacements, 0o600))
-	program = filepath.Join(dir, "holdfast")
-	if code, said := execute(t, "go", "build", "-buildvcs=false", "-overlay", overlay, "-o", program, "../cmd/holdfast"); code != 0 {
-		t.Fatalf("build the next version:\n%s", said)
-	}
-	return program, present
 }
 
 func (c *trio) limitVersion(limit int) {

@@ -56,23 +56,22 @@ func TestThreeNodes(t *testing.T) {
 
 // TestRollingRestart stops one node after the other under load, each when the one
 // before is ready again. Clients see no error, and no connection breaks.
+// The leader goes by SIGTERM, then all by holdfast drain, which refuses while another is down.
 func TestRollingRestart(t *testing.T) {
-	c := startTrio(t)
+	timers := newTimers(t)
+	c := startTrio(t, rollFlags...)
+	leader := c.leader()
+	timers.start(leader)
 	load := c.drive(patience)
-	for _, n := range c.Nodes() {
-		time.Sleep(300 * time.Millisecond) // of load
-		c.recorder.Fault("stop")           // none to clients, unless the machine stands still
-		stop(t, n)
-		c.restart(n)
-	}
+	time.Sleep(300 * time.Millisecond) // of load
+	c.recorder.Fault("stop")           // none to clients, unless the machine stands still
+	stop(t, leader)
+	expectNeeded(t, c.Others(leader)[0], "does not answer")
+	restart(t, leader)
+	c.roll(binary, c.Nodes()...)
+	timers.expectRunning(leader)
 	load.judge(bar(time.Second, 10*time.Second))
-	operations := c.recorder.Operations()
-	expectNoErrors(t, operations)
-	for _, o := range operations {
-		if o.Outcome == history.Info {
-			t.Errorf("a client does not know what became of %+v", o)
-		}
-	}
+	expectUndisturbed(t, c.recorder.Operations())
 }
 
 // TestStopOutlastsAPause: a member that stops, and is paused meanwhile, still answers what

@@ -54,7 +54,7 @@ func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout 
 		return unreached(request, err)
 	}
 	if response.StatusCode >= 400 {
-		return refusal(response.Status, data)
+		return &statusError{refusal(response.Status, data), response.StatusCode}
 	}
 	if answer == nil {
 		return nil
@@ -74,6 +74,18 @@ func unreached(request *http.Request, err error) error {
 		return fmt.Errorf("the node at %s %w", request.URL.Host, errSilent)
 	}
 	return fmt.Errorf("the node at %s %w; it may still do what it was told", request.URL.Host, errSilent)
+}
+
+// statusError is a refusal with its HTTP status.
+type statusError struct {
+	error
+	status int
+}
+
+// isRefusal reports whether callAdmin was answered with that status.
+func isRefusal(err error, status int) bool {
+	refused, ok := errors.AsType[*statusError](err)
+	return ok && refused.status == status
 }
 
 func refusal(status string, data []byte) error {

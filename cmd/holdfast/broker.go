@@ -61,6 +61,8 @@ type broker struct {
 	ended     chan error                // from a port that stopped serving by itself
 	failed    atomic.Pointer[exitError] // why failStop ends the process
 	hangup    chan os.Signal            // SIGHUP
+	drained   chan struct{}             // the admin port asks for the stop
+	stopped   chan struct{}             // closed when wait returns
 }
 
 // startBroker looks at the certificate and opens the ports first: what is wrong
@@ -74,7 +76,7 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 	}
 	b := &broker{
 		log: logger, exit: os.Exit, https: f.TLSCert != "", ended: make(chan error, 2), hangup: make(chan os.Signal, 1),
-		terminal: tiedToTerminal(),
+		terminal: tiedToTerminal(), drained: make(chan struct{}, 1), stopped: make(chan struct{}),
 	}
 	signal.Notify(b.hangup, syscall.SIGHUP) // one that comes while the node starts must not end the process
 	err := b.listen(f)
@@ -112,6 +114,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	b.admin = &http.Server{
 		Handler: admin.New(admin.Config{
 			Node: b.node, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
+			Stop: b.askToStop,
 		}),
 		ReadHeaderTimeout: adminHeaderTimeout,
 		ErrorLog:          slog.NewLogLogger(b.log.Handler(), slog.LevelDebug),
@@ -149,6 +152,7 @@ func (b *broker) adminURL() string { return portURL("http", b.adminPort.Addr()) 
 // fails. On SIGHUP it rereads the certificates; a node that has none, and is tied to a
 // terminal, stops.
 func (b *broker) wait(ctx context.Context) error {
+	defer close(b.stopped)
 	defer signal.Stop(b.hangup)
 	expiry := time.NewTicker(expiryEvery)
 	defer expiry.Stop()
@@ -156,6 +160,8 @@ func (b *broker) wait(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
+			return b.end(nil)
+		case <-b.drained:
 			return b.end(nil)
 		case err := <-b.ended:
 			return b.end(fmt.Errorf("serve: %w", err))
@@ -168,6 +174,15 @@ func (b *broker) wait(ctx context.Context) error {
 			tellExpiry(b.certificates(), now, b.log)
 		}
 	}
+}
+
+// askToStop makes wait stop the broker, and returns a channel that is closed when it has.
+func (b *broker) askToStop() <-chan struct{} {
+	select {
+	case b.drained <- struct{}{}:
+	default: // it has been asked
+	}
+	return b.stopped
 }
 
 // end stops the broker, and returns why it has ended. A node that ends itself has the

@@ -25,6 +25,7 @@ type grammar struct {
 	Status   statusCommand   `cmd:"" help:"Show how a node is, or several side by side."`
 	Queue    queueCommand    `cmd:"" help:"Look into queues, empty them, redrive dead letters."`
 	Topic    topicCommand    `cmd:"" help:"List topics and their subscriptions."`
+	Drain    drainCommand    `cmd:"" help:"Stop a node, if the others can carry on without it."`
 	Cert     certCommand     `cmd:"" help:"Make the certificates by which nodes know each other."`
 	WAL      walCommand      `cmd:"" name:"wal" help:"Check or print what a data folder holds."`
 	Bench    benchCommand    `cmd:"" help:"Measure how fast a node is."`

@@ -22,6 +22,7 @@ import (
 type Node interface {
 	Ready() (ready bool, reasons []string)
 	Status() cluster.Status
+	TryDrain(ctx context.Context) error
 	Metrics() cluster.Metrics
 	Queues() []sqs.QueueCensus
 	Queue(key sqs.QueueKey) (sqs.QueueDescription, bool)
@@ -54,6 +55,8 @@ type Config struct {
 	// MetricsQueues is how many queues, and how many topics, have series of their own
 	// in /metrics.
 	MetricsQueues int
+	// Stop begins to stop the process. The channel is closed when the node is.
+	Stop func() <-chan struct{}
 }
 
 type server struct {
@@ -71,6 +74,7 @@ func New(config Config) http.Handler {
 	mux.HandleFunc("GET /status", s.getStatus)
 	mux.HandleFunc("GET /digest", s.getDigest)
 	mux.HandleFunc("GET /members", s.getMembers)
+	mux.HandleFunc("POST /drain", s.wantJSON(s.postDrain))
 	mux.HandleFunc("GET /queues", s.whenReady(s.getQueues))
 	mux.HandleFunc("GET /queues/{account}/{name}", s.whenReady(s.getQueue))
 	mux.HandleFunc("GET /queues/{account}/{name}/messages", s.whenReady(s.getMessages))

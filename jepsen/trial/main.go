@@ -1,11 +1,11 @@
 // Command trial runs three nodes of Holdfast on this machine, with a load
 // balancer in front that follows their readiness (make cluster). It is for trying
 // out what happens when nodes die; it ends all of them when it is interrupted.
+// With -roll it has the one that is running restart its nodes (make rolling).
 package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -35,13 +36,20 @@ func main() {
 	admin := flag.String("admin", "127.0.0.1:4567", "where the balancer of the admin ports listens, `HOST:PORT`")
 	base := flag.Int("base", 4570, "the nodes use the three `ports` after this one, and those 10 and 20 further on")
 	insecure := flag.Bool("insecure", false, "listen on other addresses than loopback although nobody has to sign in")
+	roll := flag.Bool("roll", false, "restart the nodes of the running trial one by one")
 	flag.Parse()
 	t := trial{binary: *binary, data: *data, listen: *listen, adminListen: *admin, base: *base, insecure: *insecure}
 	if err := t.check(); err != nil {
 		_, _ = fmt.Fprintln(os.Stderr, "trial:", err)
 		os.Exit(2)
 	}
-	if err := t.run(ctx); err != nil {
+	var err error
+	if *roll {
+		err = t.askToRoll(ctx, os.Stdout)
+	} else {
+		err = t.run(ctx)
+	}
+	if err != nil {
 		_, _ = fmt.Fprintln(os.Stderr, "trial:", err)
 		os.Exit(1)
 	}
@@ -52,6 +60,15 @@ type trial struct {
 	listen, adminListen string
 	base                int
 	insecure            bool
+
+	starting *sync.Mutex    // held by whoever starts nodes; guards children
+	children map[int]*child // the newest process of each node
+}
+
+// child is a process of a node.
+type child struct {
+	ended   chan struct{} // closed when it is gone
+	drained atomic.Bool   // its end is wanted
 }
 
 // check refuses ports that cannot be, and to serve a network unless that is wanted.
@@ -95,26 +112,32 @@ func (t *trial) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var running sync.WaitGroup
+	t.starting, t.children = new(sync.Mutex), map[int]*child{}
+	ctx, cancel := context.WithCancel(ctx)
+	defer t.awaitChildren()
+	defer cancel()
 	for i := 1; i <= nodes; i++ {
-		running.Go(func() {
-			if err := t.runNode(ctx, i); err != nil {
-				cancel(err)
-			}
-		})
+		if err := t.startNode(ctx, i); err != nil {
+			return err
+		}
 	}
-	running.Go(func() { balancer.Watch(ctx, t.announce) })
+	mux := http.NewServeMux()
+	mux.Handle("/", admins)
+	mux.Handle("PUT "+rollPath, t.serveRoll(ctx)) // which no web page can send unasked
 	defer serve(ln, balancer)()
-	defer serve(adminListener, admins)()
+	defer serve(adminListener, mux)()
 	t.explain()
-	<-ctx.Done()
-	running.Wait()
-	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
-		return err
-	}
+	balancer.Watch(ctx, t.announce)
+	t.awaitChildren() // their last answers pass the balancers
 	return nil
+}
+
+func (t *trial) awaitChildren() {
+	t.starting.Lock()
+	defer t.starting.Unlock()
+	for _, c := range t.children {
+		<-c.ended
+	}
 }
 
 // balancers are those of the API ports and of the admin ports.
@@ -151,9 +174,9 @@ func (t *trial) arguments(i int) []string {
 
 func (t *trial) folder(i int) string { return filepath.Join(t.data, fmt.Sprintf("n%d", i)) }
 
-// runNode runs node i until it ends or ctx is done. Its end by itself ends nothing
+// startNode starts node i, which runs until ctx is done. Its end by itself ends nothing
 // else: nodes are here to be killed.
-func (t *trial) runNode(ctx context.Context, i int) error {
+func (t *trial) startNode(ctx context.Context, i int) error {
 	output, err := os.OpenFile(t.folder(i)+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
@@ -172,11 +195,16 @@ func (t *trial) runNode(ctx context.Context, i int) error {
 		return fmt.Errorf("start n%d: %w", i, err)
 	}
 	say("n%d     process %d", i, cmd.Process.Pid)
-	_ = cmd.Wait() // how it ended is in ProcessState
-	if ctx.Err() == nil {
-		say("n%d ended (%s)%s; to have it back, in another terminal:\n  %s %s",
-			i, cmd.ProcessState, t.reason(i, cmd.ProcessState, began), t.binary, strings.Join(t.arguments(i), " "))
-	}
+	c := &child{ended: make(chan struct{})}
+	t.children[i] = c
+	go func() {
+		defer close(c.ended)
+		_ = cmd.Wait() // how it ended is in ProcessState
+		if ctx.Err() == nil && !c.drained.Load() {
+			say("n%d ended (%s)%s; to have it back, in another terminal:\n  %s %s",
+				i, cmd.ProcessState, t.reason(i, cmd.ProcessState, began), t.binary, strings.Join(t.arguments(i), " "))
+		}
+	}()
 	return nil
 }
 
@@ -212,7 +240,7 @@ api     http://%s, any node in turn
 admin   http://%s, likewise, for %s queue, topic, settings
 nodes   http://%s, http://%s, http://%s
 status  %s status --admin %s
-try     kill -9 a node. Ctrl-C ends all.`,
+try     kill -9 a node, or make rolling. Ctrl-C ends all.`,
 		t.data, t.listen, t.adminListen, t.binary, t.api(1), t.api(2), t.api(3), t.binary, strings.Join(admins, ","))
 }
 

@@ -1,0 +1,98 @@
+package jepsen_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+const versionDeclaration = "const StateVersion = "
+
+// nextVersion turns this program into one of the next state version, by the rules of
+// docs/extending.md. It has a new field, the setting "tally"; a changed apply, by which sends
+// count in it; and a new kind, which resets it.
+var nextVersion = []struct{ file, after, insert string }{
+	{"raftfsm/version.go", versionDeclaration, "1 + "},
+	{"raftfsm/settings.go", "type Settings struct {\n", "Tally int\n"},
+	{"raftfsm/settings.go", "s.ClusterID = f.Text(s.ClusterID)\n", "if f.Since(StateVersion) { s.Tally = f.Int(s.Tally) }\n"},
+	{"raftfsm/setting_values.go", "var settingRows = []settingRow{", `
+		{name: "tally", since: StateVersion, get: func(s *Settings) string { return strconv.Itoa(s.Tally) }},`},
+	{"raftfsm/kinds.go", "type Result any\n", "type ResetTally struct{}\n"},
+	{"raftfsm/kinds.go", "var commandKinds = [...]kind[Command]{", `
+		kindOf[Command](250, "ResetTally", func(_ *fields.Walk, c ResetTally) ResetTally { return c }).since(StateVersion),`},
+	{"raftfsm/apply.go", "applyCommand(o *Outcome, c Command, contents [][]byte) {", `
+		switch s := *m.state.settings; c.(type) {
+		case ResetTally:
+			s.Tally = 0
+			m.publish(s)
+			return
+		case sqs.SendMessageBatch:
+			if s.Version >= StateVersion {
+				s.Tally++
+				m.publish(s)
+			}
+		}`},
+	{"httpapi/admin/server.go", "mux := http.NewServeMux()", `
+		mux.HandleFunc("POST /reset-tally", func(w http.ResponseWriter, r *http.Request) {
+			if _, err := s.Node.Do(r.Context(), raftfsm.ResetTally{}); err != nil {
+				s.refuseCondition(w, err)
+			}
+		})`},
+}
+
+// nextVersionProgram builds the broker of nextVersion, and tells the present version.
+func nextVersionProgram(t *testing.T) (program string, present int) {
+	t.Helper()
+	source, err := os.ReadFile("../raftfsm/version.go")
+	must(t, err)
+	present, err = strconv.Atoi(between(source, versionDeclaration, "\n"))
+	must(t, err)
+
+	dir := t.TempDir()
+	replaced := map[string]string{}
+	for i, edit := range nextVersion {
+		path, err := filepath.Abs(filepath.Join("..", edit.file))
+		must(t, err)
+		source, err := os.ReadFile(cmp.Or(replaced[path], path))
+		must(t, err)
+		before, rest, found := strings.Cut(string(source), edit.after)
+		if !found {
+			t.Fatalf("%s has no %q any more: adapt nextVersion", edit.file, edit.after)
+		}
+		replaced[path] = filepath.Join(dir, strconv.Itoa(i)+".go")
+		must(t, os.WriteFile(replaced[path], []byte(before+edit.after+edit.insert+rest), 0o600))
+	}
+	replacements, err := json.Marshal(object{"Replace": replaced})
+	must(t, err)
+	overlay := filepath.Join(dir, "overlay.json")
+	must(t, os.WriteFile(overlay, replacements, 0o600))
+	program = filepath.Join(dir, "holdfast")
+	if code, said := execute(t, "go", "build", "-buildvcs=false", "-overlay", overlay, "-o", program, "../cmd/holdfast"); code != 0 {
+		t.Fatalf("build the next version:\n%s", said)
+	}
+	return program, present
+}
+
+// tally is the new field, as a node of the next version has it.
+func tally(t *testing.T, n *fault.Node) int {
+	t.Helper()
+	_, said := command(t, n, "settings", "get", "tally", "--stale")
+	count, err := strconv.Atoi(strings.TrimSpace(said))
+	must(t, err)
+	return count
+}
+
+// resetTally asks a node of the next version to propose the new kind.
+func resetTally(t *testing.T, n *fault.Node) answer {
+	t.Helper()
+	a, err := caller{n.Admin() + "/reset-tally", http.DefaultClient}.do(request{})
+	must(t, err)
+	return a
+}

@@ -1,0 +1,170 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os/exec"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const (
+	// rollPath is where a running trial, at its admin balancer, is asked to roll. The answer
+	// tells the progress; its trailer rollResult is rollDone, or why the roll has stopped.
+	rollPath   = "/trial/roll"
+	rollResult = "Roll-Result"
+	rollDone   = "done"
+
+	// rollPatience is how long a node may take to be spared, and to be ready again.
+	rollPatience = 2 * time.Minute
+
+	readyPoll = 50 * time.Millisecond
+)
+
+// askToRoll has the trial that is running restart its nodes, and copies what it tells.
+func (t *trial) askToRoll(ctx context.Context, progress io.Writer) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPut, "http://"+t.adminListen+rollPath, nil)
+	if err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return fmt.Errorf("does make cluster run, with the same ARGS? %w", err)
+	}
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("what listens at %s is not make cluster: it answers %s", t.adminListen, response.Status)
+	}
+	if _, err := io.Copy(progress, response.Body); err != nil {
+		return fmt.Errorf("the roll ends with the node at hand: %w", err)
+	}
+	if result := response.Trailer.Get(rollResult); result != rollDone {
+		return errors.New(result)
+	}
+	return nil
+}
+
+// serveRoll is the handler of rollPath, for a trial that runs until ctx is done.
+func (t *trial) serveRoll(ctx context.Context) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Trailer", rollResult)
+		w.WriteHeader(http.StatusOK)
+		result := rollDone
+		if err := t.roll(ctx, r.Context(), flushing{w}); err != nil {
+			result = err.Error()
+		}
+		w.Header().Set(rollResult, result)
+	}
+}
+
+// flushing sends what is written at once. It never fails: a roll outlives its reader.
+type flushing struct{ w http.ResponseWriter }
+
+func (f flushing) Write(b []byte) (int, error) {
+	_, _ = f.w.Write(b)
+	_ = http.NewResponseController(f.w).Flush()
+	return len(b), nil
+}
+
+// roll restarts the nodes with the program as it is on disk now, each when the one before is
+// ready. Those that are down start first. If wanted ends, no further node is stopped.
+func (t *trial) roll(ctx, wanted context.Context, progress io.Writer) error {
+	if !t.starting.TryLock() {
+		return errors.New("another roll is under way")
+	}
+	defer t.starting.Unlock()
+	var up, down []int
+	for i := 1; i <= nodes; i++ {
+		if t.isDown(ctx, i) {
+			down = append(down, i)
+		} else {
+			up = append(up, i)
+		}
+	}
+	if err := t.bringUp(ctx, progress, down...); err != nil {
+		return err
+	}
+	for _, i := range up {
+		if err := wanted.Err(); err != nil {
+			return err
+		}
+		if err := t.drain(ctx, progress, i); err != nil {
+			return err
+		}
+		if err := t.bringUp(ctx, progress, i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isDown reports whether node i runs neither here nor in another terminal.
+func (t *trial) isDown(ctx context.Context, i int) bool {
+	select {
+	case <-t.children[i].ended:
+		return errors.Is(t.checkReady(ctx, i), syscall.ECONNREFUSED)
+	default:
+		return false
+	}
+}
+
+// drain stops node i as soon as the others can do without it.
+func (t *trial) drain(ctx context.Context, progress io.Writer, i int) error {
+	child := t.children[i]
+	child.drained.Store(true)
+	defer child.drained.Store(false)
+	cmd := exec.CommandContext(ctx, t.binary, "drain", "--admin", t.admin(i), "--wait", rollPatience.String())
+	cmd.Stdout, cmd.Stderr = progress, progress
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("%s: %w", strings.Join(cmd.Args, " "), err)
+	}
+	<-child.ended
+	return nil
+}
+
+// bringUp starts nodes, and waits until they are ready.
+func (t *trial) bringUp(ctx context.Context, progress io.Writer, which ...int) error {
+	for _, i := range which {
+		if err := t.startNode(ctx, i); err != nil {
+			return err
+		}
+	}
+	deadline := time.After(rollPatience)
+	for _, i := range which {
+		for t.checkReady(ctx, i) != nil {
+			select {
+			case <-t.children[i].ended:
+				return fmt.Errorf("n%d has ended, and the others are left as they are: see %s.log", i, t.folder(i))
+			case <-deadline:
+				return fmt.Errorf("n%d is not ready after %v, and the others are left as they are: see %s.log", i, rollPatience, t.folder(i))
+			case <-time.After(readyPoll):
+			}
+		}
+		_, _ = fmt.Fprintf(progress, "n%d is ready\n", i)
+	}
+	return nil
+}
+
+// checkReady returns nil if node i says that it is ready.
+func (t *trial) checkReady(ctx context.Context, i int) error {
+	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+t.api(i)+"/health/ready", nil)
+	if err != nil {
+		return err
+	}
+	request.Close = true
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	_ = response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return errors.New(response.Status)
+	}
+	return nil
+}
