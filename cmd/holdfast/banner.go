@@ -44,5 +44,5 @@ func (c *serveCommand) banner(b *broker) string {
 api    %s
 admin  %s
 %stry    AWS_ACCESS_KEY_ID=any AWS_SECRET_ACCESS_KEY=any aws --endpoint-url %s --region %s sqs create-queue --queue-name hello
-`, buildVersion(), c.Node, c.Data, b.apiURL(), b.adminURL(), peers, b.apiURL(), region)
+`, buildVersion(), c.Node, wholePath(c.Data), b.apiURL(), b.adminURL(), peers, b.apiURL(), region)
 }

@@ -23,6 +23,8 @@ type serveFlags struct {
 	Admin  string `default:"127.0.0.1:4567" placeholder:"HOST:PORT" help:"Where the admin port listens (${default})."`
 	Node   string `default:"n1" placeholder:"NAME" help:"Name of the node (${default})."`
 
+	ExpectData bool `help:"Refuse to start on a folder without data, as when its disk is not mounted."`
+
 	Cluster       []string `group:"cluster" placeholder:"NAME=HOST:PORT" help:"All members, this node included, with the addresses of their peer ports; none: this node is alone."`
 	Peer          string   `group:"cluster" placeholder:"HOST:PORT" help:"Where the peer port listens (this node's address in --cluster)."`
 	PeerCA        string   `group:"cluster" name:"peer-ca" type:"path" placeholder:"FILE" help:"Certificate of the authority that signed those of all members (holdfast cert ca); several in one file while one replaces the other."`

@@ -20,6 +20,9 @@ func (c *serveCommand) Run(out *console, parsed *kong.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := c.checkEmptyStart(out); err != nil {
+		return err
+	}
 	c.tellDoubts(parsed, logger)
 	if c.PrintConfig {
 		return c.printConfig(out.stdout, parsed)
