@@ -21,9 +21,11 @@ const gaugeEvery = 100 * time.Millisecond
 // gauges looks at what the node may be short of, at short intervals, and tells
 // admission. Its goroutine may hang with the disk.
 type gauges struct {
-	dir       string // empty: in memory
-	memory    int64  // limit of the live heap in bytes
-	reserve   int64  // of the disk in bytes
+	free      func() (int64, error) // bytes of the disk; nil: in memory
+	stored    func() int64          // bytes of log and bodies on it
+	elapsed   func() time.Duration
+	memory    int64 // limit of the live heap in bytes
+	reserve   int64 // of the disk in bytes
 	admission *admission
 	machine   *raftfsm.Machine
 	log       *slog.Logger
@@ -31,6 +33,9 @@ type gauges struct {
 	majority func(own bool) bool
 	// scarce hears at each look whether this node's disk is below its reserve.
 	scarce func(low bool)
+
+	looking                    sync.Mutex // held by look
+	diskWarning, memoryWarning warning
 
 	mu     sync.Mutex
 	latest reading
@@ -40,10 +45,12 @@ type gauges struct {
 // reading is one look.
 type reading struct {
 	free     int64 // bytes of disk that the node may use
+	nearDisk bool
 	lowDisk  bool
 	broken   bool // the file system does not answer
 	heap     int64
 	fullHeap bool
+	near     []string // of WarnedLimits
 }
 
 func (g *gauges) run(ctx context.Context) {
@@ -61,15 +68,19 @@ func (g *gauges) run(ctx context.Context) {
 
 // look takes a reading, and logs what changed.
 func (g *gauges) look() {
+	g.looking.Lock()
+	defer g.looking.Unlock()
 	r := reading{heap: liveHeap()}
 	r.fullHeap = r.heap > g.memory
-	if g.dir != "" {
-		_, free, err := store.DiskSpace(g.dir)
+	if g.free != nil {
+		free, err := g.free()
 		r.free, r.broken = free, err != nil
 		r.lowDisk = r.broken || free < g.reserve
+		r.nearDisk = isDiskNear(g.stored(), free, g.reserve)
 	}
 	g.scarce(r.lowDisk)
 	g.admission.observe(g.majority(r.lowDisk), r.fullHeap)
+	r.near = g.warnOfLimits(r)
 
 	g.mu.Lock()
 	before := g.latest
@@ -105,6 +116,17 @@ func (g *gauges) read() reading {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.latest
+}
+
+// freeSpaceOf returns what asks for the free bytes of dir's disk; nil without a dir.
+func freeSpaceOf(dir string) func() (int64, error) {
+	if dir == "" {
+		return nil
+	}
+	return func() (int64, error) {
+		_, free, err := store.DiskSpace(dir)
+		return free, err
+	}
 }
 
 // liveHeap is what the last garbage collection found alive, in bytes.

@@ -54,6 +54,7 @@ type group struct {
 	leading   atomic.Bool   // and serves: all of the terms before is applied, and there are settings
 	term      atomic.Uint64 // in which it leads, or did
 	changes   atomic.Uint64 // of leadership
+	transfers atomic.Uint64 // of leadership, that raft has begun and answered
 	compared  sync.Once     // the settings, with those given
 
 	// installed is how the last installation of a leader's snapshot ended; nil: there was none.

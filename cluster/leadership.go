@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -188,33 +187,6 @@ func (g *group) announce() {
 	defer g.news.Unlock()
 	close(g.turnover)
 	g.turnover = make(chan struct{})
-}
-
-// handOver gives the leadership to the member that successor names, within
-// handOverTimeout: else the others would notice only after an election timeout
-// that there is none. Commands meanwhile wait for the new leader. It is for a node
-// that ends: raft may not leave the state of a transfer that fails (hashicorp/raft
-// issue 696).
-func (g *group) handOver(successor func() (pong, bool)) {
-	deadline := time.After(handOverTimeout)
-	for g.leading.Load() {
-		if to, ok := successor(); ok {
-			err := g.asked.await(func() raft.Future {
-				return g.raft.Load().LeadershipTransferToServer(raft.ServerID(to.RaftID), g.addressOf(to.RaftID))
-			})
-			if err == nil {
-				g.log.Info("leadership handed over", "to", to.Name)
-				return
-			}
-			g.log.Debug("leadership not handed over", "to", to.Name, "err", err)
-		}
-		select {
-		case <-time.After(retryEvery):
-		case <-deadline:
-			g.log.Warn("leadership not handed over: the others elect a leader")
-			return
-		}
-	}
 }
 
 // addressOf is the address of a member in raft's configuration.

@@ -43,6 +43,7 @@ type pong struct {
 	Applied   uint64 `json:"applied"`
 	Last      uint64 `json:"last"`
 	FreeDisk  int64  `json:"free_disk"`          // bytes
+	Reserve   int64  `json:"reserve,omitempty"`  // of its disk, bytes
 	LowDisk   bool   `json:"low_disk,omitempty"` // below its reserve
 	Ready     bool   `json:"ready,omitempty"`
 	Draining  bool   `json:"draining,omitempty"`
@@ -172,7 +173,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Name: n.config.NodeName, RaftID: string(n.group.id), ClusterID: n.clusterID(), Version: n.config.Version,
 		Term: term, Leader: leader.Name, Leads: n.group.leading.Load(),
 		Commit: raft.CommitIndex(), Applied: n.machine.AppliedIndex(), Last: raft.LastIndex(),
-		FreeDisk: r.free, LowDisk: r.lowDisk, Draining: n.mayStop(),
+		FreeDisk: r.free, Reserve: n.config.DiskReserve, LowDisk: r.lowDisk, Draining: n.mayStop(),
 		Clock: n.clock.Reading(), Digests: n.machine.Digests(),
 		Supports: raftfsm.StateVersion, Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 	}

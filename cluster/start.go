@@ -59,6 +59,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	}
 	if n.gateway != nil {
 		loops = append(append(loops, n.group.keepNotes), n.gateway.loops()...)
+		loops = append(loops, n.group.watchTransfers, lowDiskHandOver{n.group, n.members, n.gauges}.run)
 	} else {
 		loops = append(loops, upgrades{n.group, n.members}.run)
 	}
@@ -149,8 +150,9 @@ func (n *Node) open(dog *watchdog) (err error) {
 	n.courier = n.newCourier()
 	opened.Store(true)
 	n.gauges = &gauges{
-		dir: c.DataDir, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk,
+		free: c.freeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk,
 		admission: n.group.admission, machine: n.machine, log: c.Logger, scarce: n.stores.DiskIsScarce,
+		elapsed: c.Elapsed, stored: func() int64 { return n.stores.LogBytes() + n.stores.Segments().Bytes },
 	}
 	n.snapshotter = newSnapshotter(c, n.group, n.stores, n.gauges)
 	n.snapshotter.ending = n.draining.Load

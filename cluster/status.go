@@ -26,6 +26,7 @@ type Status struct {
 	Ready     bool
 	Reasons   []string // why it is not ready
 	Held      []string // why this node holds back what makes the state larger, of HoldReasons
+	Near      []string // the limits that this node is near, or at, of WarnedLimits
 	Role      string   // leader, follower, candidate, nonvoter
 	Leader    string   // name of the leader's node; empty if none is known
 	Term      uint64
@@ -122,6 +123,7 @@ func (n *Node) Status() Status {
 		Time:      TimeStatus{Cluster: n.clock.Now()},
 		Disk:      n.diskStatus(),
 		Held:      n.group.admission.reasons(),
+		Near:      n.gauges.read().near,
 		Memory: MemoryStatus{
 			RSSBytes: residentMemory(), HeapBytes: n.gauges.read().heap, LimitBytes: n.config.Memory,
 		},

@@ -197,6 +197,7 @@ var statusRows = []struct {
 		return fmt.Sprintf("%s, live %s, limit %s",
 			sizeText(s.Memory.RSSBytes), sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
 	}},
+	{"running out", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
 	{"sends", func(s *admin.Status) string { return sendsText(s.SendsHeld) }},
 	{"certificates", func(s *admin.Status) string {
 		var words []string

@@ -27,6 +27,7 @@ func TestStatusTable(t *testing.T) {
 		Memory: admin.Memory{RSSBytes: 80 << 20, HeapBytes: 65 << 20, LimitBytes: 64 << 20},
 
 		SendsHeld: []string{"disk", "memory", "a later reason"},
+		NearLimit: []string{"disk", "memory"},
 
 		Certificates: []admin.Certificate{{Name: "peer", NotAfter: time.Unix(1_900_000_000, 0).UTC()}},
 	}

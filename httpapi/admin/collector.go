@@ -132,6 +132,8 @@ func oneIf(yes bool) float64 {
 var (
 	sendsHeldDescription = prometheus.NewDesc("holdfast_sends_held",
 		"1 while sends, and what else makes the state larger, are held back for this reason.", []string{"reason"}, nil)
+	nearLimitDescription = prometheus.NewDesc("holdfast_near_limit",
+		"1 while this node is near a limit at which sends are held back, or at it.", []string{"limit"}, nil)
 	memberUpDescription = prometheus.NewDesc("holdfast_member_up",
 		"1 for a member that answers this node, and for the node itself.", []string{"member"}, nil)
 )
@@ -142,6 +144,9 @@ func collectConditions(out chan<- prometheus.Metric, s *cluster.Status) {
 	for _, reason := range cluster.HoldReasons() {
 		held := oneIf(slices.Contains(s.Held, reason))
 		out <- prometheus.MustNewConstMetric(sendsHeldDescription, prometheus.GaugeValue, held, reason)
+	}
+	for _, limit := range cluster.WarnedLimits() {
+		out <- prometheus.MustNewConstMetric(nearLimitDescription, prometheus.GaugeValue, oneIf(slices.Contains(s.Near, limit)), limit)
 	}
 	for _, m := range s.Members {
 		out <- prometheus.MustNewConstMetric(memberUpDescription, prometheus.GaugeValue, oneIf(m.Up), m.Name)

@@ -123,6 +123,7 @@ func newNode() *fakeNode {
 		status: cluster.Status{
 			Node: "n1", ClusterID: "c1", Version: "v1", Format: cluster.FormatStatus{Current: 2, Min: 1, Max: 3},
 			PID: 4, Uptime: 5 * time.Millisecond, Ready: true, Reasons: []string{"because"}, Held: []string{cluster.HeldForMemory}, Role: "leader", Leader: "n1", Term: 6,
+			Near: []string{cluster.HeldForMemory},
 			Groups: []cluster.GroupStatus{{
 				Group: 7, Role: "leader", Leader: "n1", Term: 8, Commit: 9, Applied: 10, Last: 11, First: 12, Snapshot: 13,
 				LogBytes: 14, PendingBytes: 15, ParkedPolls: 16, Sessions: 17,

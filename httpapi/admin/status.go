@@ -20,6 +20,7 @@ type Status struct {
 	Ready     bool     `json:"ready"`
 	Reasons   []string `json:"reasons"`    // why not ready
 	SendsHeld []string `json:"sends_held"` // why this node holds back sends and what else makes the state larger: disk, memory, bodies
+	NearLimit []string `json:"near_limit"` // what is running out on this node: disk, memory
 	Role      string   `json:"role"`       // leader, follower, candidate or nonvoter
 	Leader    string   `json:"leader"`     // name of a node; empty when unknown
 	Term      uint64   `json:"term"`
@@ -143,6 +144,7 @@ func newStatus(s cluster.Status) Status {
 		Ready:     s.Ready,
 		Reasons:   append([]string{}, s.Reasons...),
 		SendsHeld: append([]string{}, s.Held...),
+		NearLimit: append([]string{}, s.Near...),
 		Role:      s.Role,
 		Leader:    s.Leader,
 		Term:      s.Term,

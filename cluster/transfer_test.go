@@ -1,0 +1,106 @@
+package cluster
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// faultyTransfers is a transport that lets a test decide on the last step of a transfer.
+type faultyTransfers struct {
+	*raft.NetworkTransport
+	step func(send func() error) error
+}
+
+func (f faultyTransfers) TimeoutNow(id raft.ServerID, to raft.ServerAddress, q *raft.TimeoutNowRequest, a *raft.TimeoutNowResponse) error {
+	return f.step(func() error { return f.NetworkTransport.TimeoutNow(id, to, q, a) })
+}
+
+// spoilFirstTransfer has the next transfer in the cluster end with step. Raft refuses entries
+// until that returns, as it does for ever when its goroutine of the transfer is stuck.
+func (c *nodes) spoilFirstTransfer(step func(send func() error) error) {
+	c.t.Helper()
+	var spoiled atomic.Bool
+	once := func(send func() error) error {
+		if spoiled.Swap(true) {
+			return send()
+		}
+		return step(send)
+	}
+	for _, n := range c.list {
+		sound := n.group.transport
+		err := n.group.reopen(func() error {
+			n.group.transport = func() guardedTransport { return faultyTransfers{sound().(*raft.NetworkTransport), once} }
+			return nil
+		})
+		if err != nil {
+			c.t.Fatal(err)
+		}
+	}
+	c.sendFor(c.awaitLeader(), 2*raftIOTimeout) // until all connections are with the new rafts
+}
+
+// transfer has node from try to make node to the leader.
+func (c *nodes) transfer(from, to int) error {
+	return c.list[from].group.transfer(pong{RaftID: string(c.list[to].group.id)})
+}
+
+func TestTransferThatHangsIsSurvived(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		c.spoilFirstTransfer(func(func() error) error {
+			<-t.Context().Done()
+			return nil
+		})
+		leader, before := c.awaitLeader(), c.stored()
+		if err := c.transfer(leader, c.follower()); err == nil {
+			t.Fatal("the transfer succeeded")
+		}
+		if sent, got := c.sendFor(leader, 3*time.Second), c.stored(); got != before+sent {
+			t.Errorf("got %d messages, want %d", got, before+sent)
+		}
+	})
+}
+
+func TestTransferThatHangsAfterItsSuccessIsSurvived(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		c.spoilFirstTransfer(func(send func() error) error {
+			err := send()
+			<-t.Context().Done()
+			return err
+		})
+		first := c.awaitLeader()
+		stuck := c.list[first].group.raft.Load()
+		for _, to := range []int{c.follower(), first} {
+			if err := c.transfer(c.awaitLeader(), to); err != nil {
+				t.Fatal(err)
+			}
+			c.sendFor(first, 3*time.Second)
+		}
+		if c.list[first].group.raft.Load() == stuck {
+			t.Error("raft was not opened anew")
+		}
+	})
+}
+
+func TestTransferThatFailsIsRepeatedLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, free := startOnDisks(t)
+		c.spoilFirstTransfer(func(func() error) error { return errors.New("lost") })
+		low := c.awaitLeader()
+		sound := c.list[low].group.raft.Load()
+		free[low].Store(0)
+		c.sendFor(low, 4*lowDiskLook)
+		time.Sleep(lowDiskPause - 4*lowDiskLook)
+		if c.awaitLeader() != low || c.list[low].group.raft.Load() != sound {
+			t.Error("the leader did not go on as it was")
+		}
+		c.sendFor(low, 6*lowDiskLook)
+		if c.awaitLeader() == low {
+			t.Error("the leadership is still on the low disk")
+		}
+	})
+}
