@@ -19,6 +19,7 @@ type benchCommand struct {
 	Groups      int           `default:"0" placeholder:"N" help:"Message groups; 0 for standard queues (${default})."`
 	Phases      []string      `placeholder:"NAME" help:"send, batch, drain, cycle, trip, wake (all of these); questions: attributes, list; with a topic to which all queues are subscribed: publish, each copy counted; deliver, what was published is received; post: deliveries to as many HTTP subscriptions as --queues says, on this machine; with --backlog: all, half, expiring."`
 	Backlog     int           `placeholder:"N" help:"Measure how N messages are received after a restart of the node, instead of phases."`
+	Capacity    int           `placeholder:"N" help:"Measure with twice N messages how many a GiB of memory and of disk holds, instead of phases; 1000000 gives steady figures."`
 	Floor       bool          `help:"Measure an echo server by turns, and the ratio to it."`
 	JSON        string        `name:"json" env:"HOLDFAST_BENCH_JSON" type:"path" placeholder:"FILE" help:"Write the report into a file as well."`
 }
@@ -63,6 +64,9 @@ func (c *benchCommand) Validate() error {
 			return fmt.Errorf("--%s 0: want more than 0", n.flag)
 		}
 	}
+	if c.Capacity < 0 || c.Capacity > 0 && (c.Backlog > 0 || len(c.Phases) > 0 || len(c.Endpoint) > 0) {
+		return fmt.Errorf("--capacity %d: want more than 0, and neither --backlog, --phases nor --endpoint", c.Capacity)
+	}
 	return c.options().Validate()
 }
 
@@ -70,6 +74,10 @@ func (c *benchCommand) Validate() error {
 func (c *benchCommand) Run(out *console) error {
 	if c.Backlog > 0 {
 		_, err := bench.Backlog(out.ctx, c.options(), c.Backlog, out.stdout)
+		return err
+	}
+	if c.Capacity > 0 {
+		_, err := bench.Capacity(out.ctx, c.options(), c.Capacity, out.stdout)
 		return err
 	}
 	_, err := bench.Run(out.ctx, c.options(), out.stdout)
