@@ -14,6 +14,7 @@
 //	mutate       does a test fail when a line of a room is broken? (`make mutate`)
 //	conformance  what AWS answers, case by case
 //	hosts        the binary in containers, on shared folders, behind nohup (`make hosts`)
+//	manual       the commands in the pages of docs/ (`make manual`)
 //	testdata     data folders of released versions, and their answers (`make record`)
 //	clients      AWS SDKs in other languages (`make test-clients`)
 //

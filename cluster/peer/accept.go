@@ -70,7 +70,7 @@ func (p *Port) meet(conn net.Conn) (net.Conn, hello, error) {
 		return conn, hello{}, err
 	}
 	if p.config.Credentials != nil {
-		secured := tls.Server(conn, p.config.Credentials.current().config)
+		secured := tls.Server(conn, p.config.Credentials.current().serverConfig(p.config.Now()))
 		ctx, cancel := context.WithTimeout(p.ctx, helloTimeout)
 		defer cancel()
 		if err := secured.HandshakeContext(ctx); err != nil {

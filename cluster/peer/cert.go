@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"bytes"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -9,15 +10,9 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
+	"iter"
 	"net"
 	"time"
-)
-
-// How long certificates are valid.
-const (
-	authorityYears = 10
-	nodeYears      = 5
 )
 
 // backdate makes a certificate valid on machines whose clocks are behind.
@@ -26,24 +21,23 @@ const backdate = 24 * time.Hour
 // KeyPair is a certificate and its key, both PEM.
 type KeyPair struct{ Certificate, Key []byte }
 
-// NewAuthority makes the authority of a cluster: ECDSA P-256, valid for ten
-// years, for certificates of nodes only.
-func NewAuthority(now time.Time) (KeyPair, error) {
+// NewAuthority makes the authority of a cluster: ECDSA P-256, valid from now
+// to end, for certificates of nodes only.
+func NewAuthority(now, end time.Time) (KeyPair, error) {
 	template := &x509.Certificate{
 		Subject:               pkix.Name{CommonName: "holdfast peers"},
-		NotAfter:              now.AddDate(authorityYears, 0, 0),
 		IsCA:                  true,
 		BasicConstraintsValid: true,
 		MaxPathLenZero:        true,
 		KeyUsage:              x509.KeyUsageCertSign,
 	}
-	return issue(template, nil, nil, now)
+	return issue(template, nil, nil, now, end)
 }
 
-// NewCertificate makes the certificate of the node name, valid for five years in
+// NewCertificate makes the certificate of the node name, valid from now to end in
 // both directions. Hosts are further DNS names or addresses to put into it;
 // whoever has the certificate may speak for a node of such a name.
-func NewCertificate(authority KeyPair, name string, hosts []string, now time.Time) (KeyPair, error) {
+func NewCertificate(authority KeyPair, name string, hosts []string, now, end time.Time) (KeyPair, error) {
 	ca, caKey, err := authority.parse()
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("read authority: %w", err)
@@ -51,7 +45,6 @@ func NewCertificate(authority KeyPair, name string, hosts []string, now time.Tim
 	template := &x509.Certificate{
 		Subject:     pkix.Name{CommonName: name},
 		DNSNames:    []string{name},
-		NotAfter:    now.AddDate(nodeYears, 0, 0),
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
@@ -65,11 +58,11 @@ func NewCertificate(authority KeyPair, name string, hosts []string, now time.Tim
 			template.DNSNames = append(template.DNSNames, host)
 		}
 	}
-	return issue(template, ca, caKey, now)
+	return issue(template, ca, caKey, now, end)
 }
 
-// issue signs template with the key of ca; with its own if ca is nil.
-func issue(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now time.Time) (KeyPair, error) {
+// issue makes a key for template, and signs with that of ca; with the new one if ca is nil.
+func issue(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end time.Time) (KeyPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("make key: %w", err)
@@ -77,37 +70,46 @@ func issue(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now time.Tim
 	if ca == nil {
 		ca, caKey = template, key
 	}
-	template.NotBefore = now.Add(-backdate)
-	if template.SerialNumber, err = rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 126)); err != nil {
-		return KeyPair{}, fmt.Errorf("make serial number: %w", err)
-	}
-	cert, err := x509.CreateCertificate(rand.Reader, template, ca, &key.PublicKey, caKey)
+	template.PublicKey = &key.PublicKey
+	cert, err := sign(template, ca, caKey, now, end)
 	if err != nil {
-		return KeyPair{}, fmt.Errorf("sign certificate: %w", err)
+		return KeyPair{}, err
 	}
 	keyBytes, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("encode key: %w", err)
 	}
 	return KeyPair{
-		Certificate: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}),
+		Certificate: pem.EncodeToMemory(cert),
 		Key:         pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyBytes}),
 	}, nil
 }
 
-// parse reads what issue made.
-func (p KeyPair) parse() (*x509.Certificate, *ecdsa.PrivateKey, error) {
-	certBlock, _ := pem.Decode(p.Certificate)
-	keyBlock, _ := pem.Decode(p.Key)
-	if certBlock == nil || keyBlock == nil {
-		return nil, nil, errors.New("no PEM in it")
-	}
-	cert, err := x509.ParseCertificate(certBlock.Bytes)
+// sign gives template its dates and a new serial number, and signs it.
+func sign(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end time.Time) (*pem.Block, error) {
+	template.NotBefore, template.NotAfter = now.Add(-backdate), end
+	template.SerialNumber = nil // x509 draws one
+	cert, err := x509.CreateCertificate(rand.Reader, template, ca, template.PublicKey, caKey)
 	if err != nil {
-		return nil, nil, err
+		return nil, fmt.Errorf("sign certificate: %w", err)
 	}
-	if !cert.IsCA {
-		return nil, nil, errors.New("it is not the certificate of an authority")
+	return &pem.Block{Type: "CERTIFICATE", Bytes: cert}, nil
+}
+
+// AuthorityEnd is when an authority expires.
+func AuthorityEnd(authority KeyPair) (time.Time, error) {
+	ca, _, err := authority.parse()
+	if err != nil {
+		return time.Time{}, err
+	}
+	return ca.NotAfter, nil
+}
+
+// parse reads an authority. Of several certificates it takes that of the key.
+func (p KeyPair) parse() (*x509.Certificate, *ecdsa.PrivateKey, error) {
+	keyBlock, _ := pem.Decode(p.Key)
+	if keyBlock == nil {
+		return nil, nil, errors.New("no PEM in its key")
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(keyBlock.Bytes)
 	if err != nil {
@@ -117,8 +119,27 @@ func (p KeyPair) parse() (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	if !ok {
 		return nil, nil, fmt.Errorf("key is a %T, want ECDSA", parsed)
 	}
-	if !key.PublicKey.Equal(cert.PublicKey) {
-		return nil, nil, errors.New("certificate and key do not belong together")
+	for _, cert := range blocks(p.Certificate) {
+		if cert == nil || !key.PublicKey.Equal(cert.PublicKey) {
+			continue
+		}
+		if !cert.IsCA {
+			return nil, nil, errors.New("it is not the certificate of an authority")
+		}
+		return cert, key, nil
 	}
-	return cert, key, nil
+	return nil, nil, errors.New("certificate and key do not belong together")
+}
+
+// blocks yields the blocks of a PEM file, each with its certificate; nil if it holds none.
+func blocks(file []byte) iter.Seq2[*pem.Block, *x509.Certificate] {
+	file = bytes.TrimPrefix(file, []byte("\ufeff")) // behind a byte order mark, pem skips a block
+	return func(yield func(*pem.Block, *x509.Certificate) bool) {
+		for block, rest := pem.Decode(file); block != nil; block, rest = pem.Decode(rest) {
+			cert, _ := x509.ParseCertificate(block.Bytes)
+			if !yield(block, cert) {
+				return
+			}
+		}
+	}
 }

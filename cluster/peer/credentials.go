@@ -24,18 +24,18 @@ type Credentials struct {
 	name  string
 	log   *slog.Logger
 
-	mu    sync.Mutex
-	seen  [3]fs.FileInfo // of the files when they were read last, well or not
-	proof proof
+	mu     sync.Mutex
+	seen   [3]fs.FileInfo // of the files when they were read last, well or not
+	failed bool           // they could not be used then
+	proof  proof
 }
 
 // proof is what the files hold.
 type proof struct {
-	config    *tls.Config
-	authority *x509.Certificate // that signed the node's certificate
+	own         tls.Certificate
+	authorities []*x509.Certificate
+	authority   *x509.Certificate // that signed own
 }
-
-func (p proof) leaf() *x509.Certificate { return p.config.Certificates[0].Leaf }
 
 // credentialFiles are PEM files.
 type credentialFiles struct {
@@ -67,33 +67,35 @@ func (c *Credentials) Reread() error {
 }
 
 // Certificates are the node's own and that of the authority that signed it. When
-// either expires, the others refuse this node.
+// either has expired and Grace is over, new connections fail.
 func (c *Credentials) Certificates() (own, authority *x509.Certificate) {
 	p := c.current()
-	return p.leaf(), p.authority
+	return p.own.Leaf, p.authority
 }
 
 // current is what a connection that begins now is made with. Files that cannot be
-// used are warned of once, until they change again.
+// used are warned of once, until they change again, but tried each time: a mended
+// permission shows in neither size nor time.
 func (c *Credentials) current() proof {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := c.files.stat()
-	if slices.EqualFunc(now[:], c.seen[:], sameFile) {
+	changed := !slices.EqualFunc(now[:], c.seen[:], sameFile)
+	if !changed && !c.failed {
 		return c.proof
 	}
-	if err := c.reread(now); err != nil {
-		c.log.Warn("peer credentials not reread: the old ones stay", "not_after", c.proof.leaf().NotAfter, "err", err)
-	} else {
-		c.log.Info("peer credentials reread", "not_after", c.proof.leaf().NotAfter)
+	if err := c.reread(now); err == nil {
+		c.log.Info("peer credentials reread", "not_after", c.proof.own.Leaf.NotAfter)
+	} else if changed {
+		c.log.Warn("peer credentials not reread: the old ones stay", "not_after", c.proof.own.Leaf.NotAfter, "err", err)
 	}
 	return c.proof
 }
 
 // reread notes that the files were read as they are now. The caller holds mu.
 func (c *Credentials) reread(now [3]fs.FileInfo) error {
-	c.seen = now
 	p, err := c.files.read(c.name)
+	c.seen, c.failed = now, err != nil
 	if err == nil {
 		c.proof = p
 	}
@@ -125,25 +127,13 @@ func (f credentialFiles) read(name string) (proof, error) {
 	}
 	cert, err := tls.LoadX509KeyPair(f.certificate, f.key)
 	if err != nil {
-		return proof{}, fmt.Errorf("read peer certificate: %w", err)
+		return proof{}, fmt.Errorf("read peer certificate %s and key %s: %w", f.certificate, f.key, err)
 	}
-	authorities := x509.NewCertPool()
-	for _, authority := range list {
-		authorities.AddCert(authority)
-	}
-	if err := check(cert.Leaf, authorities, name); err != nil {
+	p := proof{own: cert, authorities: list, authority: signer(cert.Leaf, list)}
+	if err := p.check(name); err != nil {
 		return proof{}, fmt.Errorf("check peer certificate %s: %w", f.certificate, err)
 	}
-	return proof{authority: signer(cert.Leaf, list), config: &tls.Config{
-		MinVersion:   tls.VersionTLS13,
-		Certificates: []tls.Certificate{cert},
-		RootCAs:      authorities,
-		ClientCAs:    authorities,
-		ClientAuth:   tls.RequireAndVerifyClientCert,
-
-		// Each connection proves itself; they are few and live long.
-		SessionTicketsDisabled: true,
-	}}, nil
+	return p, nil
 }
 
 // signer is the one of the authorities that signed cert; of several the one that is
@@ -187,21 +177,4 @@ func readAuthorities(path string) ([]*x509.Certificate, error) {
 		return nil, errors.New("no certificate in it")
 	}
 	return authorities, nil
-}
-
-// check reports why nodes with these authorities would not take cert for that of the
-// node name.
-func check(cert *x509.Certificate, authorities *x509.CertPool, name string) error {
-	if !slices.Contains(cert.DNSNames, name) {
-		return fmt.Errorf("it is that of %s, and this node is %s", strings.Join(cert.DNSNames, ", "), name)
-	}
-	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
-		_, err := cert.Verify(x509.VerifyOptions{Roots: authorities, KeyUsages: []x509.ExtKeyUsage{usage}})
-		var invalid x509.CertificateInvalidError
-		expired := errors.As(err, &invalid) && invalid.Reason == x509.Expired
-		if err != nil && !expired {
-			return err
-		}
-	}
-	return nil
 }

@@ -14,12 +14,14 @@ import (
 	"time"
 )
 
+const year = 365 * 24 * time.Hour
+
 var discard = slog.New(slog.DiscardHandler)
 
 // authority makes one for a test.
 func authority(t *testing.T) KeyPair {
 	t.Helper()
-	ca, err := NewAuthority(time.Now())
+	ca, err := NewAuthority(time.Now(), time.Now().Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +37,7 @@ func credentials(t *testing.T, ca KeyPair, name string, hosts ...string) *Creden
 // credentialsOf is credentials with a certificate made then.
 func credentialsOf(t *testing.T, then time.Time, ca KeyPair, name string, hosts ...string) *Credentials {
 	t.Helper()
-	pair, err := NewCertificate(ca, name, hosts, then)
+	pair, err := NewCertificate(ca, name, hosts, then, then.Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +97,7 @@ func TestTLS(t *testing.T) {
 func TestReason(t *testing.T) {
 	ours, theirs := authority(t), authority(t)
 	good := credentials(t, ours, "n1")
-	longAgo := time.Now().AddDate(-2*nodeYears, 0, 0)
+	longAgo := time.Now().Add(-2 * year)
 	for _, c := range []struct {
 		name string
 		n2   *Credentials
@@ -193,7 +195,7 @@ func TestLoadCredentialsErrors(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
 	ca := authority(t)
-	pair, err := NewCertificate(ca, "n1", nil, time.Now())
+	pair, err := NewCertificate(ca, "n1", nil, time.Now(), time.Now().Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -220,7 +222,7 @@ func TestLoadCredentialsErrors(t *testing.T) {
 
 func TestCertificateErrors(t *testing.T) {
 	ca, other := authority(t), authority(t)
-	node, err := NewCertificate(ca, "n1", nil, time.Now())
+	node, err := NewCertificate(ca, "n1", nil, time.Now(), time.Now().Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -234,7 +236,7 @@ func TestCertificateErrors(t *testing.T) {
 		"an address as name":    {ca, "10.0.0.1"},
 		"certificate for a key": {KeyPair{ca.Certificate, ca.Certificate}, "n1"},
 	} {
-		if _, err := NewCertificate(c.authority, c.node, nil, time.Now()); err == nil {
+		if _, err := NewCertificate(c.authority, c.node, nil, time.Now(), time.Now().Add(year)); err == nil {
 			t.Errorf("%s: got nil, want an error", name)
 		}
 	}
@@ -277,7 +279,7 @@ func (r *rotation) write(file string, data []byte) {
 // certify gives the node another certificate.
 func (r *rotation) certify(ca KeyPair) {
 	r.t.Helper()
-	pair, err := NewCertificate(ca, r.name, nil, time.Now())
+	pair, err := NewCertificate(ca, r.name, nil, time.Now(), time.Now().Add(year))
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -389,6 +391,27 @@ func TestCertificatesInForce(t *testing.T) {
 		own, signer := r.port.config.Credentials.Certificates()
 		if own.DNSNames[0] != "n1" || !signer.Equal(want) {
 			t.Errorf("got %v by %v, want n1 by %v", own.DNSNames, signer.SerialNumber, want.SerialNumber)
+		}
+	}
+}
+
+// What kept files from being used may go away without a trace in their size or time.
+func TestCredentialsAreTriedAgain(t *testing.T) {
+	ca := authority(t)
+	r := rotate(t, "n1", ca)
+	c := r.port.config.Credentials
+	pair, err := NewCertificate(ca, "n1", []string{"new"}, time.Now(), time.Now().Add(year))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.write("cert", pair.Certificate)
+	then := time.Unix(1, 0)
+	for i, key := range [][]byte{make([]byte, len(pair.Key)), pair.Key} {
+		if err := errors.Join(os.WriteFile(r.path("key"), key, 0o600), os.Chtimes(r.path("key"), then, then)); err != nil {
+			t.Fatal(err)
+		}
+		if own, _ := c.Certificates(); slices.Contains(own.DNSNames, "new") != (i == 1) {
+			t.Errorf("key %d: got the certificate of %v", i, own.DNSNames)
 		}
 	}
 }

@@ -55,7 +55,7 @@ type Config struct {
 	Credentials *Credentials
 	// Logger gets what operators want to know. Default: discarded.
 	Logger *slog.Logger
-	// Now is the clock of deadlines. Default time.Now.
+	// Now is the clock of deadlines and certificates. Default time.Now.
 	Now func() time.Time
 	// Dial makes a connection, for tests on other networks than TCP. Default:
 	// TCP with keep-alive.
@@ -125,7 +125,7 @@ func New(ln net.Listener, c Config) *Port {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Now == nil {
-		c.Now = time.Now //nolint:forbidigo // the default of the injected clock; it decides nothing
+		c.Now = time.Now //nolint:forbidigo // the default of the injected clock
 	}
 	if c.Dial == nil {
 		d := &net.Dialer{KeepAliveConfig: keepAlive, Control: limitSilence}

@@ -58,6 +58,7 @@ type broker struct {
 	api       *httpapi.Server
 	admin     *http.Server
 	peers     *peer.Credentials         // nil: in the clear, or alone
+	apiFiles  *fileWatch                // of certificate and key; nil without https
 	ended     chan error                // from a port that stopped serving by itself
 	failed    atomic.Pointer[exitError] // why failStop ends the process
 	hangup    chan os.Signal            // SIGHUP
@@ -107,6 +108,9 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	if b.node, err = cluster.Start(ctx, config); err != nil {
 		return &exitError{cluster.ExitCode(err), fmt.Errorf("start node: %w", err)}
 	}
+	if b.https {
+		b.apiFiles = watchFiles(f.TLSCert, f.TLSKey)
+	}
 	metrics := admin.NewMetrics()
 	if b.api, err = httpapi.New(b.node, f.apiConfig(b.log, metrics)); err != nil {
 		return errors.Join(err, b.node.Close())
@@ -154,9 +158,10 @@ func (b *broker) adminURL() string { return portURL("http", b.adminPort.Addr()) 
 func (b *broker) wait(ctx context.Context) error {
 	defer close(b.stopped)
 	defer signal.Stop(b.hangup)
-	expiry := time.NewTicker(expiryEvery)
-	defer expiry.Stop()
-	tellExpiry(b.certificates(), time.Now(), b.log)
+	look := time.NewTicker(certificatesEvery)
+	defer look.Stop()
+	told := reminders{}
+	b.watchCertificates(told, time.Now())
 	for {
 		select {
 		case <-ctx.Done():
@@ -170,8 +175,8 @@ func (b *broker) wait(ctx context.Context) error {
 				return b.end(nil)
 			}
 			b.reread()
-		case now := <-expiry.C:
-			tellExpiry(b.certificates(), now, b.log)
+		case now := <-look.C:
+			b.watchCertificates(told, now)
 		}
 	}
 }

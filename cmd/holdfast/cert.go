@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -10,76 +12,148 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
+// authorityName stands for the authority, in commands and in the names of files.
+const authorityName = "ca"
+
+// How long certificates are valid by default.
+const (
+	authorityYears = 10
+	nodeYears      = 5
+)
+
 type certCommand struct {
-	CA   certCA   `cmd:"" name:"ca" help:"Make the authority that signs the certificates of all nodes; its key is needed by cert node only."`
-	Node certNode `cmd:"" help:"Make certificate and key of a node, signed by the authority."`
+	CA    certCA    `cmd:"" name:"ca" help:"Make the authority that signs the certificates of all nodes; no node needs its key."`
+	Node  certNode  `cmd:"" help:"Make certificate and key of a node, signed by the authority."`
+	Renew certRenew `cmd:"" help:"Give the certificate of a node, or of the authority, a new end; names and key stay."`
 }
 
-// certDir is embedded in both commands.
-type certDir struct {
+// certFlags is embedded in all of these commands.
+type certFlags struct {
 	jsonFlag
-	Dir string `default:"." type:"path" placeholder:"DIR" help:"Folder of the files (${default}); the authority is ca.pem and ca-key.pem in it."`
+	Dir      string   `default:"." type:"path" placeholder:"DIR" help:"Folder of the files (${default}); the authority is ca.pem and ca-key.pem in it."`
+	ValidFor validity `placeholder:"D" help:"How long the certificate is valid from now, such as 90d (a node's: 5y, the authority's: 10y)."`
+}
+
+// validity is a duration that must have a unit: who types 365 means no seconds.
+type validity time.Duration
+
+func parseValidity(text string) (validity, error) {
+	d, err := parseDuration(text)
+	if err != nil || d < time.Second || d > 100*year || decimalForm.FindString(text) == text {
+		return 0, errors.New("no validity")
+	}
+	return validity(d), nil
+}
+
+// end is when the certificate of that name expires if it is signed now.
+func (c *certFlags) end(name string, now time.Time) time.Time {
+	now = now.UTC().Truncate(time.Second)
+	switch {
+	case c.ValidFor != 0:
+		return now.Add(time.Duration(c.ValidFor)).Truncate(time.Second)
+	case name == authorityName:
+		return now.AddDate(authorityYears, 0, 0)
+	}
+	return now.AddDate(nodeYears, 0, 0)
+}
+
+// certSigner is embedded in the commands that need the authority.
+type certSigner struct {
+	certFlags
+	CADir string `name:"ca-dir" type:"path" placeholder:"DIR" help:"Folder of the authority, if that is not --dir."`
+}
+
+func (c *certSigner) authority() (authority peer.KeyPair, err error) {
+	files := filesOf(cmp.Or(c.CADir, c.Dir), authorityName)
+	if authority.Certificate, err = os.ReadFile(files.Certificate); err == nil {
+		authority.Key, err = os.ReadFile(files.Key)
+	}
+	if err != nil {
+		return peer.KeyPair{}, fmt.Errorf("read authority (made by holdfast cert ca; --ca-dir names its folder): %w", err)
+	}
+	return authority, nil
+}
+
+// warnOfAuthority tells if it ends before a certificate that it has just signed.
+func warnOfAuthority(out *console, authority peer.KeyPair, end time.Time) {
+	if own, err := peer.AuthorityEnd(authority); err == nil && own.Before(end) {
+		_, _ = fmt.Fprintf(out.stderr, "holdfast: the authority's end comes first, %s: holdfast cert renew %s moves it\n",
+			own.Format(time.RFC3339), authorityName)
+	}
 }
 
 // certFiles is what was written.
 type certFiles struct {
-	Certificate string `json:"certificate"`
-	Key         string `json:"key"`
+	Certificate string    `json:"certificate"`
+	Key         string    `json:"key,omitempty"`
+	NotAfter    time.Time `json:"not_after"`
+}
+
+func filesOf(dir, name string) certFiles {
+	return certFiles{Certificate: filepath.Join(dir, name+".pem"), Key: filepath.Join(dir, name+"-key.pem")}
 }
 
 type certCA struct {
-	certDir
+	certFlags
 }
 
 func (c *certCA) Run(out *console) error {
-	authority, err := peer.NewAuthority(time.Now())
+	now := time.Now()
+	end := c.end(authorityName, now)
+	authority, err := peer.NewAuthority(now, end)
 	if err != nil {
 		return fmt.Errorf("make authority: %w", err)
 	}
-	return c.write(out, c.files("ca"), authority)
+	return c.write(out, authorityName, authority, end)
 }
 
 type certNode struct {
-	certDir
+	certSigner
 	Name string   `arg:"" help:"Name of the node, as in serve --node."`
 	Host []string `placeholder:"HOST" help:"A further name or address to put into the certificate; nodes look at NAME only."`
 }
 
-func (c *certNode) Validate() error {
-	if !nodeForm.MatchString(c.Name) {
-		return fmt.Errorf("%q: want 1 to 64 letters, digits, dots, hyphens or underscores", c.Name)
+func (c *certNode) Validate() error { return checkCertName(c.Name) }
+
+func checkCertName(name string) error {
+	if !nodeForm.MatchString(name) {
+		return fmt.Errorf("%q: want 1 to 64 letters, digits, dots, hyphens or underscores", name)
 	}
 	return nil
 }
 
 func (c *certNode) Run(out *console) error {
-	ca := c.files("ca")
-	var authority peer.KeyPair
-	var err error
-	if authority.Certificate, err = os.ReadFile(ca.Certificate); err != nil {
-		return fmt.Errorf("read authority (made by holdfast cert ca): %w", err)
+	authority, err := c.authority()
+	if err != nil {
+		return err
 	}
-	if authority.Key, err = os.ReadFile(ca.Key); err != nil {
-		return fmt.Errorf("read authority: %w", err)
-	}
-	pair, err := peer.NewCertificate(authority, c.Name, c.Host, time.Now())
+	now := time.Now()
+	end := c.end(c.Name, now)
+	pair, err := peer.NewCertificate(authority, c.Name, c.Host, now, end)
 	if err != nil {
 		return fmt.Errorf("make certificate: %w", err)
 	}
-	return c.write(out, c.files(c.Name), pair)
-}
-
-func (c *certDir) files(name string) certFiles {
-	return certFiles{filepath.Join(c.Dir, name+".pem"), filepath.Join(c.Dir, name+"-key.pem")}
+	if err := c.write(out, c.Name, pair, end); err != nil {
+		return err
+	}
+	warnOfAuthority(out, authority, end)
+	return nil
 }
 
 // write never replaces a file: an authority that is gone takes its cluster's
 // certificates with it.
-func (c *certDir) write(out *console, files certFiles, pair peer.KeyPair) error {
+func (c *certFlags) write(out *console, name string, pair peer.KeyPair, end time.Time) error {
+	files := filesOf(c.Dir, name)
+	files.NotAfter = end
+	if _, err := os.Stat(files.Certificate); err == nil {
+		return fmt.Errorf("%s exists: holdfast cert renew %s renews it; for a new key choose another --dir", files.Certificate, name)
+	}
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return fmt.Errorf("make folder: %w", err)
 	}
-	if err := writeNew(files.Key, pair.Key); err != nil {
+	if err := writeNew(files.Key, pair.Key); errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s exists without its certificate: move it away, or choose another --dir", files.Key)
+	} else if err != nil {
 		return fmt.Errorf("write key: %w", err)
 	}
 	if err := writeNew(files.Certificate, pair.Certificate); err != nil {
@@ -88,7 +162,11 @@ func (c *certDir) write(out *console, files certFiles, pair peer.KeyPair) error 
 	if c.JSON {
 		return writeJSON(out.stdout, files)
 	}
-	_, err := fmt.Fprintf(out.stdout, "certificate %s\nkey         %s\n", files.Certificate, files.Key)
+	text := fmt.Sprintf("certificate %s\nkey         %s\n", files.Certificate, files.Key)
+	if c.ValidFor != 0 {
+		text += fmt.Sprintf("valid until %s\n", end.Format(time.RFC3339))
+	}
+	_, err := fmt.Fprint(out.stdout, text)
 	return err
 }
 
@@ -99,5 +177,8 @@ func writeNew(path string, data []byte) error {
 		return err
 	}
 	_, err = f.Write(data)
-	return errors.Join(err, f.Close())
+	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return errors.Join(err, os.Remove(path))
+	}
+	return nil
 }

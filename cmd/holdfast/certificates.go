@@ -2,23 +2,15 @@ package main
 
 import (
 	"crypto/x509"
-	"log/slog"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
 )
 
-const (
-	// expiryEvery is how often it is looked whether a certificate expires soon.
-	expiryEvery = 24 * time.Hour
+// certificatesEvery is how often a node looks at its certificates and their files.
+const certificatesEvery = time.Second
 
-	// expiryNotice is how long before its end a certificate is warned of, and
-	// expiryShare the part of its validity, for those that do not live long.
-	expiryNotice = 30 * 24 * time.Hour
-	expiryShare  = 3
-)
-
-// namedCertificate is one that others refuse this node for when it expires.
+// namedCertificate is one that connections to this node depend on.
 type namedCertificate struct {
 	name string // peer, peer-ca or api
 	*x509.Certificate
@@ -39,7 +31,7 @@ func (b *broker) certificates() (list []namedCertificate) {
 // shownCertificates is certificates, for the admin port.
 func (b *broker) shownCertificates() (list []admin.Certificate) {
 	for _, c := range b.certificates() {
-		list = append(list, admin.Certificate{Name: c.name, NotAfter: c.NotAfter})
+		list = append(list, c.at(time.Now()))
 	}
 	return list
 }
@@ -70,16 +62,15 @@ func (b *broker) reread() {
 	}
 }
 
-// tellExpiry logs which certificates have expired, or will soon. For those of the peer
-// port that looks like a network that is cut.
-func tellExpiry(certificates []namedCertificate, now time.Time, log *slog.Logger) {
-	for _, c := range certificates {
-		notice := min(expiryNotice, c.NotAfter.Sub(c.NotBefore)/expiryShare)
-		switch {
-		case now.After(c.NotAfter):
-			log.Error("certificate has expired: others refuse this node", "certificate", c.name, "not_after", c.NotAfter)
-		case now.Add(notice).After(c.NotAfter):
-			log.Warn("certificate expires soon", "certificate", c.name, "not_after", c.NotAfter)
+// watchCertificates takes up files that were replaced, and tells of expiry. The peer
+// credentials look at their files whenever they are asked.
+func (b *broker) watchCertificates(told reminders, now time.Time) {
+	if b.apiFiles != nil && b.apiFiles.changed() {
+		if err := b.api.ReloadCertificate(); err != nil {
+			b.log.Warn("API credentials not reread: the old ones stay", "not_after", b.api.Certificate().NotAfter, "err", err)
+		} else {
+			b.log.Info("API credentials reread", "not_after", b.api.Certificate().NotAfter)
 		}
 	}
+	tellExpiry(told.due(b.certificates(), now), now, b.log)
 }

@@ -32,7 +32,7 @@ type serveFlags struct {
 	PeerKey       string   `group:"cluster" type:"path" placeholder:"FILE" help:"Key of that certificate."`
 	InsecurePeers bool     `group:"cluster" help:"Members talk in the clear and believe each other; on loopback addresses only."`
 
-	TLSCert      string         `name:"tls-cert" type:"path" placeholder:"FILE" help:"Certificate of the API port, which is https then; reread on SIGHUP."`
+	TLSCert      string         `name:"tls-cert" type:"path" placeholder:"FILE" help:"Certificate of the API port, which is https then; reread when it changes, and on SIGHUP."`
 	TLSKey       string         `name:"tls-key" type:"path" placeholder:"FILE" help:"Key of that certificate."`
 	TrustedProxy []netip.Prefix `placeholder:"CIDR" help:"Load balancers whose X-Forwarded headers name the host in queue URLs."`
 	Insecure     bool           `help:"Listen on other addresses than loopback although nobody has to sign in."`

@@ -32,7 +32,7 @@ type nodeStatus struct {
 	Status *admin.Status `json:"status,omitempty"`
 }
 
-// Run answers yes when every node is reachable and ready.
+// Run answers yes when every node is reachable and ready, and no certificate has expired.
 func (c *statusCommand) Run(out *console) error {
 	nodes := make([]nodeStatus, len(c.Admin))
 	ready := true
@@ -51,7 +51,7 @@ func (c *statusCommand) Run(out *console) error {
 	if err := c.write(out.stdout, nodes); err != nil {
 		return err
 	}
-	if !ready {
+	if !ready || slices.ContainsFunc(nodes, hasExpiredCertificate) {
 		return &exitError{exitNo, errors.New("")}
 	}
 	return nil
@@ -288,7 +288,7 @@ func writeStatusTable(w io.Writer, nodes []nodeStatus) error {
 			_, _ = fmt.Fprintln(w, holdText(node.Status))
 		}
 	}
-	for _, line := range silences(nodes) {
+	for _, line := range slices.Concat(silences(nodes), expiries(nodes)) {
 		_, _ = fmt.Fprintln(w, line)
 	}
 	return nil

@@ -206,3 +206,15 @@ func writeCertificate(t *testing.T, certFile, keyFile string, serial int64) {
 	writeFile(t, certFile, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})))
 	writeFile(t, keyFile, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyBytes})))
 }
+
+func TestAPICertificateIsTakenUpWithoutASignal(t *testing.T) {
+	dir := t.TempDir()
+	certFile, keyFile := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+	writeCertificate(t, certFile, keyFile, 1)
+	s := serve(t, t.TempDir(), "--tls-cert", certFile, "--tls-key", keyFile)
+	writeCertificate(t, certFile, keyFile, 2)
+	waitForLog(t, s, "API credentials reread")
+	if got := servedSerial(t, s); got != 2 {
+		t.Errorf("got certificate %d, want 2", got)
+	}
+}

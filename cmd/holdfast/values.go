@@ -23,6 +23,7 @@ func valueReaders() []kong.Option {
 		valueReader[int]{"a whole number", strconv.Atoi}.single(),
 		valueReader[uint64]{"a whole number, 0 or more", parseCount}.single(),
 		valueReader[time.Duration]{"a time such as 250ms, 10s or 1h30m", parseDuration}.single(),
+		valueReader[validity]{"a time with its unit, from 1s to 100y, such as 12h, 90d or 2y", parseValidity}.single(),
 		valueReader[byteSize]{"a size such as 512MiB or 1GiB", parseByteSize}.single(),
 		kong.TypeMapper(reflect.TypeFor[bool](), kong.MapperFunc(decodeBool)),
 		kong.NamedMapper(pathType, kong.MapperFunc(decodePath)),
@@ -116,15 +117,37 @@ func decodeBool(ctx *kong.DecodeContext, target reflect.Value) error {
 
 func parseCount(text string) (uint64, error) { return strconv.ParseUint(text, 10, 64) }
 
-var spacedUnit = regexp.MustCompile(`(\d)\pZ*(\pL+)\pZ*`)
+const (
+	day  = 24 * time.Hour
+	year = 365 * day
+)
 
-// parseDuration reads Go's durations, in any case and with blanks around the
-// units. A number alone is seconds, as everywhere in SQS.
+var (
+	spacedUnit = regexp.MustCompile(`(\d)\pZ*(\pL+)\pZ*`)
+	longUnit   = regexp.MustCompile(`[\d.]+[dy]`)
+)
+
+// parseDuration reads Go's durations, with days and years, in any case and with blanks
+// around the units. A number alone is seconds, as everywhere in SQS.
 func parseDuration(text string) (time.Duration, error) {
 	if decimalForm.FindString(text) == text {
 		text += "s"
 	}
-	return time.ParseDuration(spacedUnit.ReplaceAllString(strings.ToLower(text), "$1$2"))
+	text = spacedUnit.ReplaceAllString(strings.ToLower(text), "$1$2")
+	return time.ParseDuration(longUnit.ReplaceAllStringFunc(text, inHours))
+}
+
+// inHours rewrites a number of days or years. What is no number stays, to be refused.
+func inHours(text string) string {
+	n, err := strconv.ParseFloat(text[:len(text)-1], 64)
+	if err != nil {
+		return text
+	}
+	unit := day
+	if strings.HasSuffix(text, "y") {
+		unit = year
+	}
+	return strconv.FormatFloat(n*unit.Hours(), 'f', -1, 64) + "h"
 }
 
 // normalize reads a text as the flag would, and returns its standard spelling.

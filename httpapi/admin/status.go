@@ -34,11 +34,24 @@ type Status struct {
 	Certificates []Certificate `json:"certificates"`
 }
 
-// Certificate is one that others refuse this node for when it expires.
+// Certificate is one that connections to this node depend on.
 type Certificate struct {
-	Name     string    `json:"name"` // peer; peer-ca, of the authority that signed it; api
-	NotAfter time.Time `json:"not_after"`
+	Name     string           `json:"name"` // peer; peer-ca, of the authority that signed it; api
+	NotAfter time.Time        `json:"not_after"`
+	State    CertificateState `json:"state,omitempty"`
+	// AcceptedUntil is set while members still accept one that has expired.
+	AcceptedUntil time.Time `json:"accepted_until,omitzero"`
 }
+
+// CertificateState is how near a certificate is to its end, by its node's clock.
+type CertificateState string
+
+// The states of a certificate.
+const (
+	CertificateValid    CertificateState = "valid"
+	CertificateExpiring CertificateState = "expiring"
+	CertificateExpired  CertificateState = "expired"
+)
 
 // Format is the version of the state: the one in force, and those that this
 // program knows.

@@ -1,0 +1,36 @@
+package peer
+
+import (
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// Renew returns a PEM file in which the certificate that the authority has signed, a
+// node's or its own, is valid from now to end. The other blocks of the file stay.
+//
+// Names and key stay too. So there is one file to replace and never half a pair, no
+// secret travels, and what a renewed authority has signed before remains good.
+func Renew(authority KeyPair, file []byte, now, end time.Time) ([]byte, error) {
+	ca, caKey, err := authority.parse()
+	if err != nil {
+		return nil, fmt.Errorf("read authority: %w", err)
+	}
+	var renewed []byte
+	found := false
+	for block, cert := range blocks(file) {
+		if !found && cert != nil && cert.CheckSignatureFrom(ca) == nil {
+			found = true
+			cert.ExtraExtensions = cert.Extensions
+			if block, err = sign(cert, ca, caKey, now, end); err != nil {
+				return nil, err
+			}
+		}
+		renewed = append(renewed, pem.EncodeToMemory(block)...)
+	}
+	if !found {
+		return nil, errors.New("no certificate in it was signed by this authority")
+	}
+	return renewed, nil
+}

@@ -1,0 +1,30 @@
+package peer
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+)
+
+// An authority that has long expired is renewed within a file of several, and what it
+// has signed is good again.
+func TestRenewAuthority(t *testing.T) {
+	now, other := time.Now(), authority(t)
+	ca, err := NewAuthority(now.Add(-2*year), now.Add(-year))
+	if err != nil {
+		t.Fatal(err)
+	}
+	n1, n2 := rotate(t, "n1", ca), rotate(t, "n2", ca)
+	ca.Certificate = slices.Concat([]byte("\ufeff"), other.Certificate, ca.Certificate)
+	renewed, err := Renew(ca, ca.Certificate, now, now.Add(year))
+	if err != nil || !bytes.HasPrefix(renewed, other.Certificate) {
+		t.Fatalf("got %s, %v, want the other authority kept", renewed, err)
+	}
+	n1.write("ca", renewed)
+	n2.write("ca", renewed)
+	if err := errors.Join(n1.call(n2), n2.call(n1)); err != nil {
+		t.Error(err)
+	}
+}

@@ -1,0 +1,57 @@
+package peer
+
+import (
+	"os"
+	"testing"
+	"time"
+)
+
+// Who dials and who answers judge alike. The node that is judged is content with the
+// other, so that its refusal hides nothing.
+func TestGrace(t *testing.T) {
+	const grace = 30 * 24 * time.Hour
+	for _, c := range []struct {
+		name            string
+		node, authority time.Duration // from now to their ends
+		known, want     bool
+	}{
+		{"last hour of grace", time.Hour - grace, year, true, true},
+		{"grace is over", -time.Hour - grace, year, true, false},
+		{"signed today, in the authority's grace", year, time.Hour - grace, true, true},
+		{"both have expired", -time.Hour, time.Hour - grace, true, true},
+		{"the authority's grace is over", year, -time.Hour - grace, true, false},
+		{"not valid yet", year + 2*backdate, year, true, false},
+		{"of another authority", year, year, false, false},
+		{"expired, of another authority", -time.Hour, year, false, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			now := time.Now()
+			ca, err := NewAuthority(now.Add(c.authority-year), now.Add(c.authority))
+			if err != nil {
+				t.Fatal(err)
+			}
+			judge, judged := credentials(t, authority(t), "n1"), credentialsOf(t, now.Add(c.node-year), ca, "n2")
+			judged.proof.authorities = append(judged.proof.authorities, judge.proof.authority)
+			if c.known {
+				judge.proof.authorities = append(judge.proof.authorities, judged.proof.authority)
+			}
+			serve := func(p *Port) { p.Handle(MethodPropose, echo) }
+			n1, n2 := start(t, Config{Name: "n1", Credentials: judge}, serve), start(t, Config{Name: "n2", Credentials: judged}, serve)
+			for from, to := range map[*Port]*Port{n1: n2, n2: n1} {
+				if _, err := from.Call(t.Context(), to.Self(), MethodPropose, nil); (err == nil) != c.want {
+					t.Errorf("call %s: got %v, want reached: %v", to.Self().Name, err, c.want)
+				}
+			}
+		})
+	}
+}
+
+func TestExpiryHidesNoWrongAuthority(t *testing.T) {
+	c := credentialsOf(t, time.Now().Add(-2*year), authority(t), "n1")
+	if err := os.WriteFile(c.files.authorities, authority(t).Certificate, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Reread(); err == nil {
+		t.Error("got nil, want an error")
+	}
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"holdfast.internal/cluster/peer"
+)
+
+type certRenew struct {
+	certSigner
+	Name string `arg:"" help:"Name of the node, or ca for the authority."`
+}
+
+func (c *certRenew) Validate() error { return checkCertName(c.Name) }
+
+func (c *certRenew) Run(out *console) error {
+	authority, err := c.authority()
+	if err != nil {
+		return err
+	}
+	path := filesOf(c.Dir, c.Name).Certificate
+	old, err := os.ReadFile(path)
+	if err != nil {
+		return fmt.Errorf("read the certificate to renew (holdfast cert node makes the first): %w", err)
+	}
+	now := time.Now()
+	end := c.end(c.Name, now)
+	renewed, err := peer.Renew(authority, old, now, end)
+	if err != nil {
+		return fmt.Errorf("renew %s: %w", path, err)
+	}
+	if err := rewriteFile(path, renewed); err != nil {
+		return fmt.Errorf("write %s: %w", path, err)
+	}
+	if c.Name != authorityName {
+		warnOfAuthority(out, authority, end)
+	}
+	if c.JSON {
+		return writeJSON(out.stdout, certFiles{Certificate: path, NotAfter: end})
+	}
+	_, err = fmt.Fprintf(out.stdout, "certificate %s\nvalid until %s\n", path, end.Format(time.RFC3339))
+	return err
+}
+
+// rewriteFile replaces a file whole or not at all. Its owner, its mode and symbolic links
+// to it stay: the node that reads it may run as another user.
+func rewriteFile(path string, data []byte) error {
+	path, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return err
+	}
+	old, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-")
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(data)
+	if err = errors.Join(err, copyAccess(f, old), f.Sync(), f.Close()); err == nil {
+		err = os.Rename(f.Name(), path)
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(f.Name()))
+	}
+	return nil
+}
+
+func copyAccess(to *os.File, from fs.FileInfo) error {
+	if owner, ok := from.Sys().(*syscall.Stat_t); ok {
+		if err := to.Chown(int(owner.Uid), int(owner.Gid)); err != nil {
+			return fmt.Errorf("keep its owner: %w", err)
+		}
+	}
+	return to.Chmod(from.Mode().Perm())
+}
