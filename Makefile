@@ -34,6 +34,11 @@ cluster: build
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	exec bin/holdfast-trial $(ARGS)
 
+## rolling: build, and restart the nodes of a running make cluster one by one (the same ARGS)
+rolling: build
+	$(GO) build -o bin/holdfast-trial ./jepsen/trial
+	exec bin/holdfast-trial -roll $(ARGS)
+
 ## test: all that CI runs: lint, unit, race, conformance, kills, hosts, manual, cluster, fuzz
 test: modules lint unit race conformance kills hosts manual cluster-tests fuzz
 

@@ -109,8 +109,8 @@ func (ts *timers) expectRunning(n *fault.Node) {
 	awaitTrue(ts.t, "the next attempt of the delivery", ts.delivered.Load)
 }
 
-// expectNeeded fails the test unless a node refuses to drain, for that reason.
-func expectNeeded(t *testing.T, n *fault.Node, reason string) {
+// expectNoDrain fails the test unless a node refuses to drain, for that reason.
+func expectNoDrain(t *testing.T, n *fault.Node, reason string) {
 	t.Helper()
 	if code, said := command(t, n, "drain"); code != 1 || !strings.Contains(said, reason) {
 		t.Fatalf("drain: got exit %d, %q, want a refusal with %q", code, said, reason)

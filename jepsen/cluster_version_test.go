@@ -17,7 +17,7 @@ import (
 // way back is open until all members have it and no limit holds the version.
 func TestClusterRollingUpgrade(t *testing.T) {
 	skipUnderRace(t)
-	newer, present := nextVersionProgram(t)
+	newer, present := nextVersionProgram(t), presentVersion(t)
 	timers := newTimers(t)
 	c := startTrio(t, rollFlags...)
 	first, half := c.Nodes()[0], c.Nodes()[:2]
@@ -51,6 +51,39 @@ func TestClusterRollingUpgrade(t *testing.T) {
 	c.kill(first)
 	expectTooOld(t, first, present+1)
 	startAs(t, newer, first)
+	awaitEqualStates(t, c.Nodes()...)
+}
+
+// This program replaces the last release node by node, under load. While the version is
+// held, the release takes a folder back.
+func TestClusterRollsFromRelease(t *testing.T) {
+	skipUnderRace(t)
+	const commit, version = "0683d0b", 2
+	released := releasedProgram(t, commit)
+	timers := newTimers(t)
+	c := startTrioWith(t, fault.ClusterOptions{Binary: released, Flags: rollFlags})
+	leader := c.leader()
+	timers.start(leader)
+	load := c.drive(patience)
+	upgrade := func(nodes ...*fault.Node) {
+		for _, n := range nodes {
+			expectNoDrain(t, n, "older than this command")
+			c.recorder.Fault("stop")
+			stop(t, n)
+			startAs(t, binary, n)
+		}
+	}
+
+	c.limitVersion(version)
+	upgrade(append(c.Others(leader), leader)...)
+	c.roll(released, leader)
+	c.limitVersion(0)
+	c.expectVersionStays(version)
+	upgrade(leader)
+	awaitTrue(t, "the present version", func() bool { return c.hasVersion(presentVersion(t)) })
+	timers.expectRunning(leader)
+	load.judge(bar(time.Second, 10*time.Second))
+	expectUndisturbed(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 }
 

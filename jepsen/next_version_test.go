@@ -47,14 +47,19 @@ var nextVersion = []struct{ file, after, insert string }{
 		})`},
 }
 
-// nextVersionProgram builds the broker of nextVersion, and tells the present version.
-func nextVersionProgram(t *testing.T) (program string, present int) {
+// presentVersion is the newest state version that this program knows.
+func presentVersion(t *testing.T) int {
 	t.Helper()
 	source, err := os.ReadFile("../raftfsm/version.go")
 	must(t, err)
-	present, err = strconv.Atoi(between(source, versionDeclaration, "\n"))
+	version, err := strconv.Atoi(between(source, versionDeclaration, "\n"))
 	must(t, err)
+	return version
+}
 
+// nextVersionProgram builds the broker of nextVersion.
+func nextVersionProgram(t *testing.T) (program string) {
+	t.Helper()
 	dir := t.TempDir()
 	replaced := map[string]string{}
 	for i, edit := range nextVersion {
@@ -77,7 +82,7 @@ func nextVersionProgram(t *testing.T) (program string, present int) {
 	if code, said := execute(t, "go", "build", "-buildvcs=false", "-overlay", overlay, "-o", program, "../cmd/holdfast"); code != 0 {
 		t.Fatalf("build the next version:\n%s", said)
 	}
-	return program, present
+	return program
 }
 
 // tally is the new field, as a node of the next version has it.

@@ -66,7 +66,7 @@ func TestRollingRestart(t *testing.T) {
 	time.Sleep(300 * time.Millisecond) // of load
 	c.recorder.Fault("stop")           // none to clients, unless the machine stands still
 	stop(t, leader)
-	expectNeeded(t, c.Others(leader)[0], "does not answer")
+	expectNoDrain(t, c.Others(leader)[0], "does not answer")
 	restart(t, leader)
 	c.roll(binary, c.Nodes()...)
 	timers.expectRunning(leader)

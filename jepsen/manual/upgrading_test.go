@@ -1,0 +1,113 @@
+package manual_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"holdfast.internal/jepsen/fault"
+	"holdfast.internal/jepsen/manual"
+)
+
+// serviceManager stands for ssh and systemctl. The nodes that it starts end with the block.
+const serviceManager = `
+ssh() {
+  test "${*:2}" = "systemctl restart holdfast"
+  local flags="FLAGS_$1"
+  command holdfast serve ${!flags} > "$1.log" 2>&1 &
+}
+`
+
+func TestUpgrading(t *testing.T) {
+	p := open(t, "upgrading.md")
+	names := []string{"n1", "n2", "n3"}
+	for i, name := range names {
+		flags := fmt.Sprintf("--node %s --data %[1]s --listen 10.0.0.%d:4566 --admin 10.0.0.%[2]d:4567 --insecure-peers "+
+			"--cluster n1=10.0.0.1:4568,n2=10.0.0.2:4568,n3=10.0.0.3:4568", name, i+1)
+		p.Shell(fmt.Sprintf("FLAGS_%s='%s'\nholdfast serve %[2]s", name, flags))
+	}
+	for _, name := range names {
+		p.Server(name).AwaitReady()
+	}
+	p.Replace("restart() {", serviceManager+"restart() {")
+	contains(t, p.Run("holdfast drain"), "n1 has stopped", "n2 has stopped", "n3 has stopped")
+	for _, name := range names {
+		if code := p.Server(name).Wait(); code != 0 {
+			t.Errorf("%s: got exit code %d after its drain", name, code)
+		}
+	}
+
+	program := startTrial(t, p)
+	contains(t, p.Run("make rolling"), "n1 has stopped\nn1 is ready\n", "n2 has stopped\nn2 is ready\n", "n3 has stopped\nn3 is ready\n")
+	contains(t, p.Run("settings get"), "state-version-limit is "+p.Shell("holdfast settings get state-version"))
+	contains(t, p.Run("limit 0"), "state-version-limit is 0")
+
+	// A program that does not serve costs one node, which the next roll brings back first.
+	install(t, program, `[ "$1" != serve ] &&`)
+	said, code := p.Try("make rolling")
+	if code == 0 || !strings.Contains(said, "n1 has ended") || strings.Contains(said, "n2 has stopped") {
+		t.Errorf("a roll of a broken program: got exit code %d and:\n%s", code, said)
+	}
+	install(t, program, "")
+	contains(t, p.Shell("make rolling"), "n1 is ready\n", "n3 has stopped\nn3 is ready\n")
+}
+
+// install puts the broker at path, behind a condition of the shell.
+func install(t *testing.T, path, condition string) {
+	t.Helper()
+	must(t, os.WriteFile(path, fmt.Appendf(nil, "#!/bin/sh\n%s exec %q \"$@\"\n", condition, binary), 0o700))
+}
+
+// startTrial runs make cluster in the folder of the page, with the real Makefile and programs that
+// are built already. It returns the path of the broker's.
+func startTrial(t *testing.T, p *manual.Page) (program string) {
+	t.Helper()
+	if said, err := exec.Command("go", "build", "-buildvcs=false", "-o", p.Path("bin/holdfast-trial"), "../trial").CombinedOutput(); err != nil {
+		t.Fatalf("build the trial: %v\n%s", err, said)
+	}
+	program = p.Path("bin/holdfast")
+	install(t, program, "")
+	makefile, err := filepath.Abs("../../Makefile")
+	must(t, err)
+	must(t, os.Symlink(makefile, p.Path("Makefile")))
+	args := fmt.Sprintf("-listen %s -admin %s -base %d", p.Address("127.0.0.1:4566"), p.Address("127.0.0.1:4567"), freeTrialBase(t))
+	p.Shell("GO=true ARGS='" + args + "'")
+
+	trial := exec.CommandContext(t.Context(), "make", "cluster", "GO=true", "ARGS="+args)
+	trial.Dir, trial.Env = p.Path(""), []string{"PATH=" + os.Getenv("PATH"), "HOLDFAST_DISK_RESERVE=1MiB"}
+	trial.Stdout, trial.Stderr, trial.SysProcAttr = t.Output(), t.Output(), fault.ProcessAttributes()
+	trial.Cancel = func() error { return trial.Process.Signal(syscall.SIGTERM) }
+	must(t, trial.Start())
+	t.Cleanup(func() { _ = trial.Wait() })
+	p.Await("the trial", func() bool {
+		_, code := p.Try("holdfast status")
+		return code == 0
+	})
+	return program
+}
+
+// freeTrialBase finds free ports for the nodes of a trial, below those that the kernel hands out.
+func freeTrialBase(t *testing.T) int {
+	t.Helper()
+	const span = 23
+	base := 20000 + rand.IntN(10000)
+	for port := base + 1; port < 32768; port++ {
+		listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+		if err != nil {
+			base = port
+			continue
+		}
+		must(t, listener.Close())
+		if port == base+span {
+			return base
+		}
+	}
+	t.Fatal("no free ports")
+	return 0
+}
