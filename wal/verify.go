@@ -7,6 +7,7 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -33,10 +34,17 @@ type Report struct {
 	// Notes are remarkable and harmless, such as a torn tail, which the next
 	// start repairs.
 	Notes []string
+
+	ofBodies []string // those of Problems that are about single bodies
 }
 
 // OK reports whether all is intact, so that a node would start on it.
 func (r *Report) OK() bool { return len(r.Problems) == 0 }
+
+// Obstacles are the problems that are in the way of a start.
+func (r *Report) Obstacles() []string {
+	return slices.DeleteFunc(slices.Clone(r.Problems), func(p string) bool { return slices.Contains(r.ofBodies, p) })
+}
 
 // LogReport counts the raft log. First and Last are 0 if it is empty.
 type LogReport struct {
@@ -61,6 +69,12 @@ type SnapshotReport struct {
 	ID          string
 	Index, Term uint64
 	Size        int64 // bytes
+}
+
+// Members reads raft's configuration in this snapshot of a data directory.
+func (s SnapshotReport) Members(dataDir string) (raft.Configuration, error) {
+	m, err := readMeta(filepath.Join(dataDir, SnapshotDir), snapshotName{text: s.ID, index: s.Index, term: s.Term})
+	return m.Configuration, err
 }
 
 // SegmentReport counts the segments of the newest snapshot.

@@ -62,6 +62,7 @@ func (r *Report) verifySegment(dir string, f segmentFacts, wanted *wantedBodies)
 	s.files, s.index = &fileCache{}, &pageCache{}
 	defer func() { err = errors.Join(err, s.files.close()) }()
 	var damaged uint64
+	before := len(r.Problems)
 	err = s.verify(wanted.found, func(_ uint64, err error) {
 		if damaged++; damaged <= maxDamagedBodies {
 			r.Problems = append(r.Problems, err.Error())
@@ -70,6 +71,7 @@ func (r *Report) verifySegment(dir string, f segmentFacts, wanted *wantedBodies)
 	if damaged > maxDamagedBodies {
 		r.Problems = append(r.Problems, fmt.Sprintf("%s: %d damaged bodies in all", s.path, damaged))
 	}
+	r.ofBodies = append(r.ofBodies, r.Problems[before:]...)
 	r.Segments.Damaged += damaged
 	return err
 }

@@ -14,9 +14,12 @@ import (
 // checks what a start checks, but for what the command line must fit (name, members).
 // The error is for what could not be read, for another version's format and for a
 // directory that is none of a node (wal.ErrNoData); what is wrong is in the report.
-func Verify(dir string) (wal.Report, error) {
+func Verify(dir string) (wal.Report, error) { return verify(dir, raftfsm.NewShadow()) }
+
+// verify is Verify, and leaves the state of the newest snapshot in machine.
+func verify(dir string, machine *raftfsm.Machine) (wal.Report, error) {
 	committed, unread := readCommitted(dir, nil) // before the log, which a running node makes longer
-	report, err := wal.Verify(dir, decodeState)
+	report, err := wal.Verify(dir, decodeInto(machine))
 	if err := cmp.Or(err, unread); err != nil {
 		return report, err
 	}
@@ -41,11 +44,12 @@ func Verify(dir string) (wal.Report, error) {
 	return report, nil
 }
 
-// decodeState restores a state into a machine, as a start does.
-func decodeState(state io.Reader) (live iter.Seq2[uint64, uint64], err error) {
-	machine := raftfsm.NewShadow()
-	if err := machine.Restore(io.NopCloser(state)); err != nil {
-		return nil, err
+// decodeInto restores a state into machine, as a start does.
+func decodeInto(machine *raftfsm.Machine) wal.DecodeState {
+	return func(state io.Reader) (live iter.Seq2[uint64, uint64], err error) {
+		if err := machine.Restore(io.NopCloser(state)); err != nil {
+			return nil, err
+		}
+		return machine.LiveBodies(), nil
 	}
-	return machine.LiveBodies(), nil
 }

@@ -27,6 +27,7 @@ type grammar struct {
 	Topic    topicCommand    `cmd:"" help:"List topics and their subscriptions."`
 	Drain    drainCommand    `cmd:"" help:"Stop a node, if the others can carry on without it."`
 	Cert     certCommand     `cmd:"" help:"Make the certificates by which nodes know each other."`
+	Recover  recoverCommand  `cmd:"" help:"Make a cluster of one out of the newest folder that is left when the majority is lost."`
 	WAL      walCommand      `cmd:"" name:"wal" help:"Check or print what a data folder holds."`
 	Bench    benchCommand    `cmd:"" help:"Measure how fast a node is."`
 	Echo     echoCommand     `cmd:"" name:"bench-echo" hidden:"" help:"The echo server that bench measures against."`

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 )
 
 // jsonFlag is embedded in every command whose answer has a form for machines.
@@ -20,3 +21,6 @@ func writeJSON(w io.Writer, v any) error {
 	}
 	return nil
 }
+
+// shellQuote makes text one word of a command that is printed for a person to run.
+func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }

@@ -14,6 +14,9 @@ import (
 const pathType = "path"
 
 func decodePath(ctx *kong.DecodeContext, target reflect.Value) error {
+	if target.Kind() == reflect.Slice {
+		return decodePaths(ctx, target)
+	}
 	path, err := popValue(ctx, "a value")
 	if err != nil {
 		return err
@@ -22,6 +25,18 @@ func decodePath(ctx *kong.DecodeContext, target reflect.Value) error {
 		return err
 	}
 	target.SetString(path)
+	return nil
+}
+
+// decodePaths reads arguments that are a path each, whatever commas or blanks they have.
+func decodePaths(ctx *kong.DecodeContext, target reflect.Value) error {
+	for ctx.Scan.Peek().IsValue() {
+		path := reflect.New(target.Type().Elem()).Elem()
+		if err := decodePath(ctx, path); err != nil {
+			return err
+		}
+		target.Set(reflect.Append(target, path))
+	}
 	return nil
 }
 

@@ -147,5 +147,5 @@ func (f *serveFlags) setCommand(admin string, given raftfsm.NamedSetting) string
 	if given.Name == caSetting {
 		given.Value = f.SNSCA
 	}
-	return fmt.Sprintf("holdfast settings set %s '%s' --admin %s", given.Name, strings.ReplaceAll(given.Value, "'", `'\''`), admin)
+	return fmt.Sprintf("holdfast settings set %s %s --admin %s", given.Name, shellQuote(given.Value), admin)
 }

@@ -1,0 +1,89 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"holdfast.internal/cluster/store"
+)
+
+// Check says why the chosen folder must not be recovered, given the others; nil if it may.
+func Check(chosen store.Folder, others []store.Folder) error {
+	if chosen.Unfinished {
+		return nil // it was checked before it was begun
+	}
+	newest := chosen
+	for _, f := range others {
+		switch {
+		case f.Unfinished:
+			return fmt.Errorf("a recovery of %q was cut off: name that folder first to finish it", f.Dir)
+		case f.Empty:
+		case !newest.Empty && f.Identity.ClusterID != newest.Identity.ClusterID:
+			return foreignError(newest, f)
+		case cmp.Or(cmp.Compare(f.Term, newest.Term), cmp.Compare(f.Index, newest.Index)) > 0:
+			newest = f
+		}
+	}
+	switch {
+	case newest.Index == 0:
+		return fmt.Errorf("%q has no data of a cluster: check the path, and that its disk is mounted", chosen.Dir)
+	case newest.Dir != chosen.Dir:
+		return fmt.Errorf("%q is not the newest folder: %q reaches entry %d of term %d; name that one first",
+			chosen.Dir, newest.Dir, newest.Index, newest.Term)
+	}
+	return nil
+}
+
+func foreignError(a, b store.Folder) error {
+	advice := "name only folders of one cluster"
+	for _, f := range []store.Folder{b, a} {
+		if !Needed(f) {
+			advice = fmt.Sprintf("%q is a cluster of one: if it was recovered before, serve it; else leave it out", f.Dir)
+		}
+	}
+	return fmt.Errorf("%q is of cluster %s and %q of another, %s; %s", a.Dir, a.Identity.ClusterID, b.Dir, b.Identity.ClusterID, advice)
+}
+
+// Needed reports whether the folder is not a cluster of one as it is.
+func Needed(f store.Folder) bool { return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) }
+
+// Loss is what a cluster that goes on from a folder lacks, or may lack.
+type Loss struct {
+	// Unseen names the voters whose folders were not shown, if they are enough to have
+	// committed entries on their own.
+	Unseen []string `json:"unseen,omitempty"`
+	// Entries is how many are known to have been committed behind the folder's last.
+	Entries uint64 `json:"entries"`
+	// Diverged are folders that have applied other entries, as after an older copy came back.
+	Diverged []string `json:"diverged,omitempty"`
+	// Bodies is how many are damaged, those of deleted messages included.
+	Bodies uint64 `json:"bodies"`
+}
+
+// Assess tells the loss of a folder that has passed Check and is not unfinished.
+func Assess(chosen store.Folder, others []store.Folder) Loss {
+	loss := Loss{Bodies: chosen.DamagedBodies}
+	unseen, committed := slices.Clone(chosen.Voters), chosen.Index
+	for _, f := range append([]store.Folder{chosen}, others...) {
+		if f.Empty {
+			continue
+		}
+		unseen = slices.DeleteFunc(unseen, func(id string) bool { return id == f.Identity.RaftID })
+		for _, note := range f.Heard {
+			committed = max(committed, note.Committed)
+		}
+		if chosen.Applied.History().Contradicts(f.Applied.History()) {
+			loss.Diverged = append(loss.Diverged, f.Dir)
+		}
+	}
+	loss.Entries = committed - chosen.Index
+	if 2*len(unseen) > len(chosen.Voters) {
+		for _, id := range unseen {
+			name, _, _ := strings.Cut(id, "/")
+			loss.Unseen = append(loss.Unseen, name)
+		}
+	}
+	return loss
+}

@@ -1,0 +1,126 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
+	"holdfast.internal/wal"
+)
+
+// Folder is how far the data directory of a stopped node has come.
+type Folder struct {
+	Dir      string
+	Identity Identity
+	// Of one that IsEmpty, or in which Refound was cut off, nothing more is known.
+	Empty, Unfinished bool
+
+	Term, Index uint64   // of its last entry, committed or not
+	Time        sqs.Time // of its last command
+	Voters      []string // raft ids, by its last configuration
+
+	Applied       raftfsm.Mark // the newest entry that it knew as committed; format 1 has none
+	Heard         []Note       // what the others knew as committed
+	DamagedBodies uint64
+}
+
+// Survey reads all of a data directory and changes nothing. It fails with wal.ErrLocked if
+// a node runs on it, and with wal.ErrCorrupt if none could.
+func Survey(dir string) (f Folder, err error) {
+	f.Dir = dir
+	if _, err := os.ReadDir(dir); err != nil {
+		return f, err
+	}
+	if err := checkFinished(dir, recovering); err != nil {
+		return f, openError(dir, err)
+	}
+	if f.Identity, _, err = loadIdentity(dir); err != nil {
+		return f, openError(dir, err)
+	}
+	command, err := unfinished(dir)
+	if f.Unfinished = command != ""; f.Unfinished || err != nil {
+		return f, err
+	}
+	if f.Empty = IsEmpty(dir); f.Empty {
+		return f, nil
+	}
+	lock, err := wal.LockStable(filepath.Join(dir, wal.StableFile))
+	if err != nil {
+		return f, err
+	}
+	err = errors.Join(f.read(), lock.Close())
+	return f, err
+}
+
+func (f *Folder) read() error {
+	machine := raftfsm.NewShadow()
+	report, err := verify(f.Dir, machine)
+	if err != nil {
+		return err
+	}
+	if obstacles := report.Obstacles(); len(obstacles) > 0 {
+		return damageError(obstacles[0])
+	}
+	committed, err := readCommitted(f.Dir, nil)
+	if err != nil {
+		return err
+	}
+	f.Applied, f.Heard, f.DamagedBodies = committed.Mark(), committed.Notes(), report.Segments.Damaged
+	if len(report.Snapshots) > 0 {
+		newest := report.Snapshots[0]
+		members, err := newest.Members(f.Dir)
+		if err != nil {
+			return err
+		}
+		f.Term, f.Index, f.Voters = newest.Term, newest.Index, voterIDs(members)
+		machine.View(func(v raftfsm.View) { f.Time = v.Now() })
+	}
+	if err := wal.Scan(filepath.Join(f.Dir, wal.LogDir), f.Index, 0, f.follow); !errors.Is(err, errReplacedLog) {
+		return err
+	}
+	return nil
+}
+
+// errReplacedLog ends the reading of a log that a crash left beside the snapshot that replaces it.
+var errReplacedLog = errors.New("the log does not lead to the snapshot")
+
+// follow takes in the next entry, from that of the snapshot on.
+func (f *Folder) follow(e *raft.Log) error {
+	if e.Index == f.Index && e.Term != f.Term {
+		return errReplacedLog
+	}
+	f.Term, f.Index = e.Term, e.Index
+	if e.Type == raft.LogConfiguration {
+		f.Voters = voterIDs(raft.DecodeConfiguration(e.Data))
+	}
+	if e.Type != raft.LogCommand {
+		return nil
+	}
+	at, _, err := raftfsm.DecodeEntry(e.Data)
+	if err != nil {
+		return fmt.Errorf("entry %d in %s: %w", e.Index, f.Dir, err)
+	}
+	f.Time = max(f.Time, at)
+	return nil
+}
+
+func voterIDs(c raft.Configuration) (ids []string) {
+	for _, s := range c.Servers {
+		if s.Suffrage == raft.Voter {
+			ids = append(ids, string(s.ID))
+		}
+	}
+	return ids
+}
+
+// damageError is a problem of a wal.Report as an error.
+type damageError string
+
+func (e damageError) Error() string { return string(e) }
+
+func (damageError) Unwrap() error { return wal.ErrCorrupt }

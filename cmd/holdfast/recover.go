@@ -1,0 +1,95 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"holdfast.internal/cluster/recovery"
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/wal"
+)
+
+type recoverCommand struct {
+	jsonFlag
+	DryRun bool     `help:"Compare the folders and tell what may be missing, but change nothing."`
+	Dirs   []string `arg:"" name:"dir" type:"path" help:"Data folders of stopped members. The first is recovered, if none is newer; the others are only read."`
+}
+
+// Run answers yes when the first folder is a cluster of one, or with DryRun could become one.
+func (c *recoverCommand) Run(out *console) error {
+	folders, err := c.survey(out)
+	if err != nil {
+		return fmt.Errorf("%w; nothing was changed", err)
+	}
+	chosen, others := folders[0], folders[1:]
+	report, refusal := newRecoverReport(folders), recovery.Check(chosen, others)
+	switch {
+	case refusal != nil:
+		report.Outcome = recoverRefused
+		refusal = fmt.Errorf("%w; nothing was changed", refusal)
+	case !recovery.Needed(chosen):
+		report.Outcome = recoverNeedless
+	case !chosen.Unfinished:
+		report.Loss = new(recovery.Assess(chosen, others))
+	}
+	// Before the change, which removes the evidence, and may be cut off.
+	findings := out.stdout
+	if c.JSON {
+		findings = out.stderr
+	}
+	if err := report.writeFindings(findings); err != nil {
+		return err
+	}
+	if report.Outcome == recoverPossible && !c.DryRun {
+		_, _ = fmt.Fprintf(out.stderr, "recovering %q\n", chosen.Dir)
+		made, err := store.Refound(out.ctx, chosen.Dir, store.Refounding{})
+		if err != nil {
+			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
+		}
+		report.Outcome, report.ClusterID = recoverDone, made.Identity.ClusterID
+	}
+	if c.JSON {
+		return errors.Join(refusal, writeJSON(out.stdout, report))
+	}
+	_, err = fmt.Fprint(out.stdout, report.conclusion())
+	return errors.Join(refusal, err)
+}
+
+func (c *recoverCommand) survey(out *console) (folders []store.Folder, err error) {
+	for i, dir := range c.Dirs {
+		if dir == "" { // an unset variable, not the working directory
+			return nil, usageError("folder %d has no name", i+1)
+		}
+		dir = wholePath(dir)
+		_, _ = fmt.Fprintf(out.stderr, "reading all of %q (%d of %d)\n", dir, i+1, len(c.Dirs))
+		folder, err := surveyFolder(out.ctx, dir)
+		switch {
+		case errors.Is(err, wal.ErrLocked):
+			return nil, fmt.Errorf("a node is running on %q: stop all members first", dir)
+		case errors.Is(err, wal.ErrCorrupt):
+			return nil, fmt.Errorf("%q is damaged, leave it out: %w", dir, err)
+		case err != nil:
+			return nil, err
+		}
+		folders = append(folders, folder)
+	}
+	return folders, nil
+}
+
+// surveyFolder leaves the survey behind when ctx is done: it only reads, and may take minutes.
+func surveyFolder(ctx context.Context, dir string) (store.Folder, error) {
+	var folder store.Folder
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		folder, err = store.Survey(dir)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return folder, err
+	case <-ctx.Done():
+		return store.Folder{}, context.Cause(ctx)
+	}
+}

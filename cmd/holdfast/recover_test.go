@@ -1,0 +1,30 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"holdfast.internal/cluster/store"
+)
+
+func TestRecoverTakesPathsAsTheyAre(t *testing.T) {
+	here := t.TempDir()
+	t.Chdir(here)
+	const data = "Ann's data, old"
+	serve(t, data).stop()
+	expectMentions(t, command(t, 0, "recover", data, "./"+data+"/", "--dry-run"), "a cluster of one already", "--data '"+here+`/Ann'\''s data, old'`)
+	expectMentions(t, command(t, exitUsage, "recover", data, ""), "folder 2 has no name")
+	expectMentions(t, command(t, exitNo, "recover", filepath.Join(data, store.IdentityFile)), "not a directory")
+}
+
+// One that was cut off before its last step looks like a cluster of one, but does not start.
+func TestRecoverFinishesWhatWasCutOff(t *testing.T) {
+	data := t.TempDir()
+	serve(t, data).stop()
+	if err := os.WriteFile(filepath.Join(data, store.UnfinishedFile), []byte("recover\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expectMentions(t, command(t, 0, "recover", data), "was cut off", "Recovered")
+	serve(t, data, "--expect-data")
+}
