@@ -73,7 +73,7 @@ func Capacity(ctx context.Context, o Options, messages int, out io.Writer) (Capa
 	_, _ = fmt.Fprintf(out, row, fmt.Sprintf("bodies of %d bytes", o.Body), "memory each", "per GiB", "disk each", "per GiB")
 	for _, s := range []stock{
 		{kind: "waiting message", count: messages, add: fill},
-		{kind: "message in flight", count: min(messages, hiddenLimit/2-maxBatch), add: fillAndReceive},
+		{kind: "message in flight", count: min(messages, hiddenLimit-2*maxBatch), add: fillAndReceive},
 		{kind: "FIFO message with its id", count: messages, add: fill, groups: o.Groups},
 		{kind: "empty queue", count: max(messages/messagesPerQueue, 1), add: addQueues},
 	} {
@@ -117,11 +117,11 @@ func (s stock) measure(ctx context.Context, o Options) (_ Cost, err error) {
 	if err != nil {
 		return Cost{}, err
 	}
-	if _, err := t.createQueues(ctx, o); err != nil {
-		return Cost{}, err
-	}
 	var memory, disk [2]int64
 	for i := range 2 {
+		if _, err := t.createQueues(ctx, o); err != nil { // anew, since the deduplication ids repeat
+			return Cost{}, err
+		}
 		if err := s.add(ctx, t, o, int64(s.count)); err != nil {
 			return Cost{}, err
 		}
@@ -137,7 +137,7 @@ func (s stock) measure(ctx context.Context, o Options) (_ Cost, err error) {
 }
 
 // fillAndReceive sends so many messages and leaves them in flight.
-func fillAndReceive(ctx context.Context, t *target, o Options, messages int64) (err error) {
+func fillAndReceive(ctx context.Context, t *target, o Options, messages int64) error {
 	if err := fill(ctx, t, o, messages); err != nil {
 		return err
 	}
