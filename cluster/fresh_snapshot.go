@@ -39,6 +39,10 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 	if err := n.CatchUp(ctx); err != nil {
 		return nil, nil, err
 	}
+	// What a snapshot writes is in the heap. If it filled the disk, the log would end the node.
+	if r := n.gauges.read(); r.lowDisk && r.free < r.heap+n.stores.Bodies.Pending() {
+		return nil, nil, fmt.Errorf("take snapshot: only %d MiB of this node's disk are free", r.free>>20)
+	}
 	if err := n.group.raft.Load().Snapshot().Error(); err != nil {
 		return nil, nil, fmt.Errorf("take snapshot: %w", err)
 	}

@@ -51,3 +51,23 @@ func (n *Node) RetryJobs(ctx context.Context, key sns.SubscriptionKey) (retried 
 		}
 	}
 }
+
+// ResumeAll resumes every subscription that was paused before the call, and returns how
+// many. The error is that of Do.
+func (n *Node) ResumeAll(ctx context.Context) (resumed int, err error) {
+	if err := n.CatchUp(ctx); err != nil {
+		return 0, err
+	}
+	var paused []sns.SubscriptionKey
+	n.machine.View(func(v raftfsm.View) { paused = v.Topics().Paused() })
+	for _, key := range paused {
+		outcome, err := n.Do(ctx, sns.PauseSubscription{Subscription: key})
+		if err != nil {
+			return resumed, err
+		}
+		if outcome.Err == nil { // else it has gone meanwhile
+			resumed++
+		}
+	}
+	return resumed, nil
+}

@@ -54,11 +54,10 @@ func Refound(ctx context.Context, dir string, r Refounding) (_ Refounded, err er
 
 // openOffline opens a data directory, whoever it belongs to, for a command that changes it.
 func openOffline(dir, command string, r Refounding) (*Stores, error) {
-	began := time.Now()
 	s, _, err := Open(Config{
 		DataDir: dir, NodeName: r.NodeName, command: command,
-		Elapsed: func() time.Duration { return time.Since(began) },
-		Fatal:   func(error) {}, // the write returns it as well
+		Elapsed: func() time.Duration { return 0 }, // no watchdog asks
+		Fatal:   func(error) {},                    // the write returns it as well
 		Logger:  cmp.Or(r.Logger, slog.New(slog.DiscardHandler)),
 	})
 	return s, err

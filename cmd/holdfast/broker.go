@@ -64,6 +64,8 @@ type broker struct {
 	hangup    chan os.Signal            // SIGHUP
 	drained   chan struct{}             // the admin port asks for the stop
 	stopped   chan struct{}             // closed when wait returns
+
+	stopBackups func() // nil without a schedule
 }
 
 // startBroker looks at the certificate and opens the ports first: what is wrong
@@ -118,7 +120,8 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	b.admin = &http.Server{
 		Handler: admin.New(admin.Config{
 			Node: b.node, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
-			Stop: b.askToStop,
+			Backups: b.startBackups(f),
+			Stop:    b.askToStop,
 		}),
 		ReadHeaderTimeout: adminHeaderTimeout,
 		ErrorLog:          slog.NewLogLogger(b.log.Handler(), slog.LevelDebug),
@@ -211,6 +214,9 @@ func (b *broker) stop() {
 	defer cancel()
 	b.api.Drain()
 	b.node.Drain()
+	if b.stopBackups != nil {
+		b.stopBackups()
+	}
 	if b.peerPort != nil {
 		for range noticeSteps {
 			time.Sleep(noticeTime / noticeSteps)

@@ -26,6 +26,7 @@ type grammar struct {
 	Queue    queueCommand    `cmd:"" help:"Look into queues, empty them, redrive dead letters."`
 	Topic    topicCommand    `cmd:"" help:"List topics and their subscriptions."`
 	Drain    drainCommand    `cmd:"" help:"Stop a node, if the others can carry on without it."`
+	Snapshot snapshotCommand `cmd:"" help:"Save a backup, check one, or restore it."`
 	Cert     certCommand     `cmd:"" help:"Make the certificates by which nodes know each other."`
 	Recover  recoverCommand  `cmd:"" help:"Make a cluster of one out of the newest folder that is left when the majority is lost."`
 	WAL      walCommand      `cmd:"" name:"wal" help:"Check or print what a data folder holds."`

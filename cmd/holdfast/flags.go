@@ -44,6 +44,8 @@ type serveFlags struct {
 	LogLevel       string        `enum:"debug,info,warn,error" default:"info" placeholder:"LEVEL" help:"debug, info, warn or error (${default})."`
 	MetricsQueues  int           `default:"1000" placeholder:"N" help:"Queues with metrics of their own; the rest is summed up (${default})."`
 
+	backupFlags
+
 	Region         string        `group:"settings" default:"us-east-1" placeholder:"NAME" help:"Region in ARNs (${default})."`
 	Account        string        `group:"settings" default:"000000000000" placeholder:"ID" help:"Account of whoever does not name one (${default})."`
 	PublicURL      string        `group:"settings" name:"public-url" placeholder:"URL" help:"Start of every queue URL, whatever host a request was sent to, and of the URLs in SNS messages."`
@@ -69,13 +71,22 @@ const minMemory = 64 << 20
 
 var nodeForm = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 
+func checkNodeFlags(data, node string) error {
+	switch {
+	case data == "":
+		return fmt.Errorf("--data names no folder")
+	case !nodeForm.MatchString(node):
+		return fmt.Errorf("--node %q: want 1 to 64 letters, digits, dots, hyphens or underscores", node)
+	}
+	return nil
+}
+
 // Validate is called by kong when all flags have their values.
 func (f *serveFlags) Validate() error {
+	if err := checkNodeFlags(f.Data, f.Node); err != nil {
+		return err
+	}
 	switch {
-	case f.Data == "":
-		return fmt.Errorf("--data names no folder")
-	case !nodeForm.MatchString(f.Node):
-		return fmt.Errorf("--node %q: want 1 to 64 letters, digits, dots, hyphens or underscores", f.Node)
 	case (f.TLSCert == "") != (f.TLSKey == ""):
 		return fmt.Errorf("--tls-cert and --tls-key go together")
 	case f.RequestTimeout <= 0:
@@ -93,6 +104,9 @@ func (f *serveFlags) Validate() error {
 		return err
 	}
 	if err := f.checkCluster(); err != nil {
+		return err
+	}
+	if err := f.checkBackups(); err != nil {
 		return err
 	}
 	return f.checkExposure()

@@ -198,6 +198,7 @@ var statusRows = []struct {
 			sizeText(s.Memory.RSSBytes), sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
 	}},
 	{"running out", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
+	{"backup", backupText},
 	{"sends", func(s *admin.Status) string { return sendsText(s.SendsHeld) }},
 	{"certificates", func(s *admin.Status) string {
 		var words []string
@@ -286,6 +287,9 @@ func writeStatusTable(w io.Writer, nodes []nodeStatus) error {
 	for _, node := range nodes {
 		if node.Status != nil && len(node.Status.SendsHeld) > 0 {
 			_, _ = fmt.Fprintln(w, holdText(node.Status))
+		}
+		if s := node.Status; s != nil && s.Backup != nil && s.Backup.Error != "" {
+			_, _ = fmt.Fprintf(w, "the last backup of %s failed: %s\n", s.Node, s.Backup.Error)
 		}
 	}
 	for _, line := range slices.Concat(silences(nodes), expiries(nodes)) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"time"
 
 	"holdfast.internal/httpapi/admin"
 )
@@ -108,6 +109,25 @@ func (c *topicPause) Run(out *console) error {
 	return c.setPaused(out, "/pause", "paused: its messages wait until topic resume")
 }
 
-type topicResume struct{ oneSubscription }
+type topicResume struct {
+	steering
+	All          bool   `help:"All subscriptions that are paused, as they are after a restore."`
+	Subscription string `arg:"" optional:"" help:"ARN of the subscription."`
+}
 
-func (c *topicResume) Run(out *console) error { return c.setPaused(out, "/resume", "resumed") }
+// resumeAllTimeout allows for a commit for each of very many subscriptions.
+const resumeAllTimeout = 10 * time.Minute
+
+func (c *topicResume) Run(out *console) error {
+	switch {
+	case c.All == (c.Subscription != ""):
+		return usageError("want either the ARN of a subscription or --all")
+	case !c.All:
+		return (&oneSubscription{c.steering, c.Subscription}).setPaused(out, "/resume", "resumed")
+	}
+	var done admin.Resumed
+	if err := callAdmin(out.ctx, http.MethodPost, adminURL(c.Admin)+"/subscriptions/resume", nil, resumeAllTimeout, &done); err != nil {
+		return err
+	}
+	return c.tell(out, done, fmt.Sprintf("%d resumed", done.Subscriptions))
+}

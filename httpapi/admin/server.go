@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/backup"
 	"holdfast.internal/cluster/courier"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -33,6 +34,8 @@ type Node interface {
 	JobCensus() []sns.JobCensus
 	CourierStats() courier.Stats
 	RetryJobs(ctx context.Context, key sns.SubscriptionKey) (int, error)
+	ResumeAll(ctx context.Context) (int, error)
+	Backup(ctx context.Context) (io.ReadCloser, error)
 	RotateSigningKey(ctx context.Context) (certificate string, err error)
 	Peek(ctx context.Context, queue sqs.QueueKey, state sqs.MessageState, after uint64, limit int) (cluster.PeekPage, error)
 	Tail(queue sqs.QueueKey) (*cluster.Tail, error)
@@ -55,6 +58,8 @@ type Config struct {
 	// MetricsQueues is how many queues, and how many topics, have series of their own
 	// in /metrics.
 	MetricsQueues int
+	// Backups tells how the schedule of backups is doing; nil if there is none.
+	Backups func() backup.Status
 	// Stop begins to stop the process. The channel is closed when the node is.
 	Stop func() <-chan struct{}
 }
@@ -70,6 +75,7 @@ func New(config Config) http.Handler {
 	}
 	s := &server{config}
 	config.Metrics.registry.MustRegister(&collector{config.Node, config.MetricsQueues}, &certificateCollector{config.Certificates})
+	config.Metrics.registry.MustRegister(backupMetrics(config.Backups)...)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status", s.getStatus)
 	mux.HandleFunc("GET /digest", s.getDigest)
@@ -96,6 +102,8 @@ func New(config Config) http.Handler {
 	mux.HandleFunc("GET /subscriptions/{arn}/redrive", s.ofSubscription(s.getSubscriptionRedrive))
 	mux.HandleFunc("POST /subscriptions/{arn}/redrive", s.wantJSON(s.ofSubscription(s.postSubscriptionRedrive)))
 	mux.HandleFunc("DELETE /subscriptions/{arn}/redrive", s.ofSubscription(s.deleteSubscriptionRedrive))
+	mux.HandleFunc("POST /subscriptions/resume", s.wantJSON(s.whenReady(s.resumeAll)))
+	mux.HandleFunc("POST /backup", s.wantJSON(s.whenReady(s.postBackup)))
 	mux.HandleFunc("POST /signing-keys", s.wantJSON(s.postSigningKey))
 	mux.HandleFunc("GET /settings", s.whenReady(s.getSettings))
 	mux.HandleFunc("PUT /settings/{name}", s.putSetting)
@@ -170,6 +178,7 @@ func (s *server) wantJSON(post http.HandlerFunc) http.HandlerFunc {
 func (s *server) getStatus(w http.ResponseWriter, _ *http.Request) {
 	status := newStatus(s.Node.Status())
 	status.Certificates = append(status.Certificates, s.Certificates()...)
+	status.Backup = s.backupStatus()
 	s.answer(w, status)
 }
 

@@ -32,6 +32,7 @@ type Status struct {
 	Memory    Memory   `json:"memory"`
 
 	Certificates []Certificate `json:"certificates"`
+	Backup       *Backup       `json:"backup,omitempty"` // only with a schedule
 }
 
 // Certificate is one that connections to this node depend on.

@@ -137,3 +137,20 @@ func (s *server) setPaused(paused bool) subscriptionHandler {
 		}
 	}
 }
+
+// Resumed is the answer of POST /subscriptions/resume.
+type Resumed struct {
+	Subscriptions int `json:"subscriptions"`
+}
+
+func (s *server) resumeAll(w http.ResponseWriter, r *http.Request) {
+	resumed, err := s.Node.ResumeAll(r.Context())
+	if resumed > 0 {
+		s.Logger.Info("subscriptions resumed", "subscriptions", resumed)
+	}
+	if err != nil {
+		s.refuse(w, http.StatusServiceUnavailable, fmt.Sprintf("%d resumed, ask again for the rest: %v", resumed, err))
+		return
+	}
+	s.answer(w, Resumed{Subscriptions: resumed})
+}

@@ -1,0 +1,27 @@
+package cluster
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"holdfast.internal/cluster/backup"
+	"holdfast.internal/wal"
+)
+
+// Backup returns the bytes of a backup file that has all that any member acknowledged
+// before the call. A body that is damaged here comes from another member.
+func (n *Node) Backup(ctx context.Context) (io.ReadCloser, error) {
+	began := n.config.Now().UTC().Truncate(time.Second)
+	meta, snapshot, err := n.OpenSnapshot(ctx)
+	if err != nil {
+		return nil, err
+	}
+	header := backup.Header{
+		ClusterID: n.clusterID(), Node: n.config.NodeName, Version: n.config.Version, StateVersion: n.machine.Version(),
+		Time: began, Index: meta.Index, Term: meta.Term, Bytes: meta.Size,
+	}
+	return backup.NewStream(header, snapshot, func(number uint64) ([]byte, error) {
+		return n.damage.recover(number, wal.ErrDamagedBody)
+	}), nil
+}

@@ -1,0 +1,105 @@
+package backup
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/wal"
+)
+
+// partial stands between the name of a file that is being written and a random number.
+const partial = ".partial-"
+
+// File is a backup on its way to a path. Only its owner can read it.
+type File struct {
+	path string
+	temp *os.File
+}
+
+// Create begins a file, which may replace an older backup and nothing else. The caller
+// closes it.
+func Create(path string) (*File, error) {
+	if err := checkReplaceable(path); err != nil {
+		return nil, err
+	}
+	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+partial+"*")
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		err = failed.Err // the temporary name tells nobody anything
+	}
+	if err != nil {
+		return nil, fmt.Errorf("write to folder %s: %w", filepath.Dir(path), err)
+	}
+	return &File{path: path, temp: temp}, nil
+}
+
+func checkReplaceable(path string) error {
+	switch info, err := os.Lstat(path); {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	case !info.Mode().IsRegular():
+		return fmt.Errorf("%s is a folder, link or device: name a file", path)
+	case info.Size() == 0: // as mktemp leaves it
+		return nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(readMagic(f), f.Close()); err != nil {
+		return fmt.Errorf("%s exists and is not replaced: %w", path, err)
+	}
+	return nil
+}
+
+// Save checks and writes a backup, if that leaves reserve bytes free, and gives the file its
+// name. It returns how many bodies were damaged at the source; Verify tells whether any
+// message needs them.
+func (f *File) Save(r *Reader, reserve int64) (damaged uint64, err error) {
+	dir := filepath.Dir(f.path)
+	// Some file systems tell no size. Then a write says when it is full.
+	if size, free, err := store.DiskSpace(dir); err == nil && size > 0 && free-reserve < r.Header.Bytes {
+		return 0, fmt.Errorf("%s has %d MiB to spare, the backup takes %d: %w", dir, max(free-reserve, 0)>>20, r.Header.Bytes>>20+1, unix.ENOSPC)
+	}
+	w := bufio.NewWriterSize(pacedFile{f.temp}, pieceSize)
+	_, _ = w.Write(r.head) // Flush tells
+	if damaged, err = wal.VerifySnapshot(io.TeeReader(r, w), nil); err != nil {
+		return 0, err
+	}
+	_, _ = w.Write(r.sum.Sum(nil)) // the same
+	if err := errors.Join(w.Flush(), f.temp.Close()); err != nil {
+		return 0, err
+	}
+	if err := os.Rename(f.temp.Name(), f.path); err != nil {
+		return 0, err
+	}
+	return damaged, syncDir(dir)
+}
+
+// Close removes a file that was not saved.
+func (f *File) Close() {
+	_ = f.temp.Close()
+	_ = os.Remove(f.temp.Name())
+}
+
+// syncDir does without where folders cannot be synced, as on some network file systems:
+// unlike a node's data, backups belong there.
+func syncDir(dir string) error {
+	d, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	if err = d.Sync(); errors.Is(err, unix.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		err = nil
+	}
+	return errors.Join(err, d.Close())
+}

@@ -1,0 +1,64 @@
+package backup
+
+import (
+	"io"
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// A backup may share its disks with a log, whose fsync waits behind whatever is queued there.
+// So it is read and written in small pieces, and rests after each as long as that took.
+const (
+	pieceSize = 256 << 10
+	maxRest   = 20 * time.Millisecond
+)
+
+// paced calls work, and rests.
+//
+//nolint:forbidigo // it times the disk, which no clock of a test runs
+func paced(work func() (int, error)) (int, error) {
+	began := time.Now()
+	n, err := work()
+	time.Sleep(min(time.Since(began), maxRest))
+	return n, err
+}
+
+// pacedReader reads a piece at a time.
+type pacedReader struct {
+	r      io.Reader
+	piece  [pieceSize]byte
+	unread []byte
+	err    error
+}
+
+func (r *pacedReader) Read(p []byte) (int, error) {
+	if len(r.unread) == 0 && r.err == nil {
+		var n int
+		n, r.err = paced(func() (int, error) { return io.ReadFull(r.r, r.piece[:]) })
+		if r.unread = r.piece[:n]; r.err == io.ErrUnexpectedEOF { //nolint:errorlint // that of ReadFull: the last piece
+			r.err = io.EOF
+		}
+	}
+	if len(r.unread) == 0 {
+		return 0, r.err
+	}
+	n := copy(p, r.unread)
+	r.unread = r.unread[n:]
+	return n, nil
+}
+
+// pacedFile syncs every write, and keeps it from pushing messages out of the page cache.
+type pacedFile struct{ f *os.File }
+
+func (w pacedFile) Write(p []byte) (int, error) {
+	return paced(func() (int, error) {
+		n, err := w.f.Write(p)
+		if err == nil {
+			err = w.f.Sync()
+		}
+		_ = unix.Fadvise(int(w.f.Fd()), 0, 0, unix.FADV_DONTNEED) // only advice
+		return n, err
+	})
+}

@@ -1,0 +1,77 @@
+package backup_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"holdfast.internal/cluster/backup"
+	"holdfast.internal/cluster/store"
+)
+
+func openAsNode(dir string) error {
+	s, _, err := store.Open(store.Config{
+		DataDir: dir, NodeName: "n1", Elapsed: func() time.Duration { return 0 }, Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		return err
+	}
+	return s.Close()
+}
+
+// fuse is a context that is cancelled after it was asked so many times.
+type fuse struct {
+	context.Context
+	left int
+}
+
+func (f *fuse) Err() error {
+	if f.left--; f.left < 0 {
+		return context.Canceled
+	}
+	return nil
+}
+
+func TestRestoreCutOffAtEveryStep(t *testing.T) {
+	good, dir := recorded(t), t.TempDir()
+	foreign := filepath.Join(dir, "lost+found")
+	must(t, os.Mkdir(foreign, 0o700))
+	made, err := backup.Restore(t.Context(), open(t, good[:len(good)-1]), dir, "n1")
+	if !errors.Is(err, backup.ErrCutOff) {
+		t.Fatalf("got %v, want %v", err, backup.ErrCutOff)
+	}
+	for steps := 0; err != nil; steps++ {
+		if err := openAsNode(dir); !errors.Is(err, store.ErrIdentity) || !strings.Contains(err.Error(), "snapshot restore has not finished") {
+			t.Fatalf("a node after %d steps: got %v, want a refusal", steps, err)
+		}
+		if _, err := store.Refound(t.Context(), dir, store.Refounding{}); !errors.Is(err, store.ErrIdentity) {
+			t.Fatalf("a recovery after %d steps: got %v, want a refusal", steps, err)
+		}
+		if made, err = backup.Restore(&fuse{t.Context(), steps}, open(t, good), dir, "n1"); !errors.Is(err, context.Canceled) {
+			must(t, err)
+		}
+	}
+	if _, err := backup.Restore(t.Context(), open(t, good), dir, "n2"); err == nil {
+		t.Error("a finished restore was replaced")
+	}
+	expectRestored(t, dir, made)
+	must(t, os.Remove(foreign))
+}
+
+func TestRestoreBesideAnother(t *testing.T) {
+	first, dir := open(t, recorded(t)), t.TempDir()
+	first.Progress = func(int64) error {
+		if _, err := backup.Restore(t.Context(), open(t, recorded(t)), dir, "n2"); err == nil {
+			t.Error("the second one succeeded")
+		}
+		return nil
+	}
+	made, err := backup.Restore(t.Context(), first, dir, "n1")
+	must(t, err)
+	expectRestored(t, dir, made)
+}

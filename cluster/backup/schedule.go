@@ -1,0 +1,158 @@
+package backup
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"math"
+	"os"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// lookEvery is how often the wall clock is looked at, which a timer would not follow
+	// through a step or a suspend.
+	lookEvery = time.Second
+
+	// retryAfter is the pause after a failure, unless the schedule is tighter.
+	retryAfter = time.Minute
+)
+
+// Schedule makes the backups of a node. All exported fields are needed.
+type Schedule struct {
+	Dir   string
+	Every time.Duration // a second at least
+	Keep  int           // one at least
+
+	Node      string
+	ClusterID func() string // empty while the node is of no cluster
+	Open      func(context.Context) (io.ReadCloser, error)
+	// DiskReserve stays free if Dir is on the disk of DataDir: a backup must not stop sends.
+	DataDir     string
+	DiskReserve int64
+	Now         func() time.Time
+	Logger      *slog.Logger
+
+	mu     sync.Mutex
+	status Status
+}
+
+// Status is how a Schedule is doing.
+type Status struct {
+	Every    time.Duration
+	File     string        // the last good backup; empty if there is none
+	Time     time.Time     // when it began
+	Age      time.Duration // since then
+	Failures uint64        // of this process
+	Err      error         // of the last attempt
+}
+
+// Status does not touch the disk.
+func (s *Schedule) Status() Status {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	status := s.status
+	if status.Every = s.Every; status.File != "" {
+		status.Age = s.Now().Sub(status.Time)
+	}
+	return status
+}
+
+// Run makes a backup whenever the last one in the folder is Every old, until ctx is done.
+func (s *Schedule) Run(ctx context.Context) {
+	for s.ClusterID() == "" {
+		if !sleep(ctx, lookEvery) {
+			return
+		}
+	}
+	f := newFolder(s.Dir, s.ClusterID(), s.Node)
+	if made, _, _ := f.list(s.Now()); len(made) > 0 { // else an attempt follows, and tells what is wrong
+		s.succeeded(f, made[len(made)-1])
+	}
+	for pause := time.Duration(0); sleep(ctx, pause); {
+		pause = lookEvery
+		if last := s.Status(); last.File != "" && last.Age.Abs() < s.Every {
+			continue
+		}
+		if err := s.attempt(ctx, f); err != nil && ctx.Err() == nil {
+			s.failed(err)
+			pause = min(retryAfter, s.Every)
+		}
+	}
+}
+
+// attempt makes a backup, and only then removes old ones.
+func (s *Schedule) attempt(ctx context.Context, f folder) error {
+	began := s.Now()
+	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
+		return err
+	}
+	_ = f.prune(began, math.MaxInt) // what a crash left may take the room; the next prune tells of errors
+	h, err := s.save(ctx, f.path(began))
+	if err != nil {
+		return err
+	}
+	s.succeeded(f, began.Truncate(time.Second))
+	s.Logger.Info("backup saved", "file", f.path(began), "index", h.Index, "bytes", h.Bytes, "duration", s.Now().Sub(began))
+	if err := f.prune(began, s.Keep); err != nil {
+		s.Logger.Warn("old backups not removed", "err", err)
+	}
+	return nil
+}
+
+func (s *Schedule) save(ctx context.Context, path string) (Header, error) {
+	file, err := Create(path)
+	if err != nil {
+		return Header{}, err
+	}
+	defer file.Close()
+	stream, err := s.Open(ctx)
+	if err != nil {
+		return Header{}, err
+	}
+	defer stream.Close() //nolint:errcheck // only read
+	r, err := NewReader(stream)
+	if err != nil {
+		return Header{}, err
+	}
+	r.Progress = func(int64) error { return ctx.Err() }
+	damaged, err := file.Save(r, s.reserve())
+	if damaged > 0 {
+		s.Logger.Error("backup has damaged bodies; holdfast snapshot verify tells whether messages need them", "file", path, "bodies", damaged)
+	}
+	return r.Header, err
+}
+
+func (s *Schedule) reserve() int64 {
+	var backups, data unix.Stat_t
+	if unix.Stat(s.Dir, &backups) == nil && unix.Stat(s.DataDir, &data) == nil && backups.Dev != data.Dev {
+		return 0
+	}
+	return s.DiskReserve
+}
+
+func (s *Schedule) succeeded(f folder, t time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.status.File, s.status.Time, s.status.Err = f.path(t), t, nil
+}
+
+func (s *Schedule) failed(err error) {
+	s.Logger.Error("backup failed", "dir", s.Dir, "err", err)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.status.Failures++
+	s.status.Err = err
+}
+
+// sleep reports false as soon as ctx is done.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err() == nil
+}

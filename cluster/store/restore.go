@@ -1,0 +1,81 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/hashicorp/raft"
+	"golang.org/x/sys/unix"
+
+	"holdfast.internal/wal"
+)
+
+// Restore installs the stream of a snapshot of that index and term in a directory that has
+// no data, and goes on as Refound does. If it fails or is cut off, no node starts on the
+// directory, not even an empty one, until a Restore has succeeded.
+func Restore(ctx context.Context, dir string, index, term uint64, stream io.Reader, r Refounding) (Refounded, error) {
+	if err := makeDirs(filepath.Clean(dir)); err != nil {
+		return Refounded{}, fmt.Errorf("make data directory: %w", err)
+	}
+	lock, err := os.Open(dir)
+	if err != nil {
+		return Refounded{}, err
+	}
+	defer lock.Close() //nolint:errcheck // nothing is written to it
+	// The node's own lock is on a file that claim removes. Some file systems lock no folders.
+	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); errors.Is(err, unix.EWOULDBLOCK) {
+		return Refounded{}, fmt.Errorf("another restore is writing to %s", dir)
+	}
+	if err := claim(dir); err != nil {
+		return Refounded{}, err
+	}
+	s, err := openOffline(dir, restoring, r)
+	if err != nil {
+		return Refounded{}, err
+	}
+	if err := s.install(index, term, stream); err != nil {
+		return Refounded{}, errors.Join(err, s.Close())
+	}
+	result, err := s.refound(ctx, dir, restoring, r)
+	return result, errors.Join(err, s.Close())
+}
+
+// claim marks a directory without data as being restored to, or removes what an
+// unfinished Restore has left. Files that are not a node's stay as they are.
+func claim(dir string) error {
+	command, err := unfinished(dir)
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{IdentityFile, CommittedFile, wal.StableFile, wal.LogDir, wal.SnapshotDir, wal.SegmentDir} {
+		path := filepath.Join(dir, name)
+		_, err := os.Lstat(path)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			continue
+		case err != nil:
+			return err
+		case command != restoring:
+			return fmt.Errorf("%s has the data of a node (%s), which a restore never replaces: name another folder, or move this one away", dir, name)
+		}
+		if err := os.RemoveAll(path); err != nil {
+			return err
+		}
+	}
+	return markUnfinished(dir, restoring)
+}
+
+func (s *Stores) install(index, term uint64, stream io.Reader) error {
+	if err := s.Stable.SetUint64(KeyCurrentTerm, term); err != nil {
+		return err
+	}
+	return s.writeSnapshot(index, term, nil, func(sink raft.SnapshotSink) error {
+		_, err := io.Copy(sink, stream)
+		return err
+	})
+}

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"holdfast.internal/cluster/backup"
+	"holdfast.internal/httpapi/admin"
+)
+
+// backupFlags are those of serve that make a schedule of backups.
+type backupFlags struct {
+	BackupEvery time.Duration `default:"0s" placeholder:"D" help:"Save a backup so often, as in 1h (never)."`
+	BackupDir   string        `type:"path" placeholder:"DIR" help:"Folder of these backups, best on another disk."`
+	BackupKeep  int           `default:"48" placeholder:"N" help:"How many of them stay (${default})."`
+}
+
+func (f *backupFlags) checkBackups() error {
+	switch {
+	case (f.BackupEvery == 0) != (f.BackupDir == ""):
+		return errors.New("--backup-every and --backup-dir go together")
+	case f.BackupEvery != 0 && f.BackupEvery < time.Second:
+		return fmt.Errorf("--backup-every %v: want at least 1s", f.BackupEvery)
+	case f.BackupKeep < 1:
+		return fmt.Errorf("--backup-keep %d: want at least 1", f.BackupKeep)
+	}
+	return nil
+}
+
+// backupStopTimeout is how long a stop waits for a backup to remove its unfinished file.
+// Its folder may be on a mount that hangs.
+const backupStopTimeout = 500 * time.Millisecond
+
+// startBackups starts the schedule, and returns what tells its status; nil if there is none.
+func (b *broker) startBackups(f *serveFlags) func() backup.Status {
+	if f.BackupEvery == 0 {
+		return nil
+	}
+	schedule := &backup.Schedule{
+		Dir: f.BackupDir, Every: f.BackupEvery, Keep: f.BackupKeep,
+		Node: f.Node, ClusterID: func() string { return b.node.Status().ClusterID }, Open: b.node.Backup,
+		DataDir: f.Data, DiskReserve: int64(f.DiskReserve), Now: time.Now, Logger: b.log,
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		schedule.Run(ctx)
+	}()
+	b.stopBackups = func() {
+		cancel()
+		select {
+		case <-ended:
+		case <-time.After(backupStopTimeout):
+		}
+	}
+	return schedule.Status
+}
+
+// backupText is the cell of the status table.
+func backupText(s *admin.Status) string {
+	b := s.Backup
+	if b == nil {
+		return ""
+	}
+	last := "none yet"
+	if b.File != "" {
+		last = fmt.Sprintf("%v ago", (time.Duration(b.AgeMS) * time.Millisecond).Round(time.Second))
+	}
+	return fmt.Sprintf("%s, every %v", last, time.Duration(b.EveryMS)*time.Millisecond)
+}

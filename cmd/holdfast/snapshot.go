@@ -1,0 +1,124 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"holdfast.internal/cluster/backup"
+)
+
+type snapshotCommand struct {
+	Save    snapshotSave    `cmd:"" help:"Save a backup of a running cluster, through any member."`
+	Verify  snapshotVerify  `cmd:"" help:"Check a backup, and tell what it holds."`
+	Restore snapshotRestore `cmd:"" help:"Make the data folder of a new cluster of one from a backup."`
+}
+
+// backupFile is embedded in the commands that take a backup.
+type backupFile struct {
+	jsonFlag
+	File string `arg:"" type:"path" help:"The backup."`
+}
+
+// read calls use with the file.
+func (c *backupFile) read(out *console, use func(*backup.Reader) error) error {
+	f, err := os.Open(c.File)
+	if err != nil {
+		return err
+	}
+	defer f.Close() //nolint:errcheck // only read
+	r, err := backup.NewReader(f)
+	if err == nil {
+		r.Progress = backupProgress(out, r.Header.Bytes)
+		err = use(r)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.File, err)
+	}
+	return nil
+}
+
+// tell writes the answer, or the text for people.
+func (c *backupFile) tell(out *console, answer any, text string) error {
+	if c.JSON {
+		return writeJSON(out.stdout, answer)
+	}
+	_, err := fmt.Fprintln(out.stdout, text)
+	return err
+}
+
+const backupProgressEvery = 2 * time.Second
+
+// backupProgress tells on stderr how much of a backup is read, and stops at Ctrl-C.
+func backupProgress(out *console, total int64) func(done int64) error {
+	told := time.Now()
+	return func(done int64) error {
+		if out.ctx.Err() != nil {
+			return errors.New("interrupted")
+		}
+		if time.Since(told) >= backupProgressEvery {
+			told = time.Now()
+			_, _ = fmt.Fprintf(out.stderr, "%s of %s\n", sizeText(done), sizeText(total))
+		}
+		return nil
+	}
+}
+
+func backupOrigin(h backup.Header) string {
+	return fmt.Sprintf("cluster %s as of %s, entry %d, %s", h.ClusterID, h.Time.Format(time.RFC3339), h.Index, sizeText(h.Bytes))
+}
+
+type snapshotVerify struct{ backupFile }
+
+// Run answers yes when everything in the backup can be restored.
+func (c *snapshotVerify) Run(out *console) error {
+	return c.read(out, func(r *backup.Reader) error {
+		found, err := backup.Verify(r)
+		if err != nil {
+			return err
+		}
+		answer := struct {
+			OK bool `json:"ok"`
+			backup.Header
+			backup.Contents
+		}{found.Lost == 0, r.Header, found}
+		text := fmt.Sprintf("%s\n%d queues with %d messages; %d topics with %d subscriptions, %d jobs and %d archived messages",
+			backupOrigin(r.Header), found.Queues, found.Messages, found.Topics, found.Subscriptions, found.Jobs, found.Archived)
+		if answer.OK {
+			return c.tell(out, answer, text+"\nok")
+		}
+		return errors.Join(c.tell(out, answer, text),
+			fmt.Errorf("the bodies of %d messages were damaged before the backup was made; all else can be restored", found.Lost))
+	})
+}
+
+type snapshotRestore struct {
+	backupFile
+	Data string `required:"" type:"path" placeholder:"DIR" help:"Folder to make; it must not have the data of a node."`
+	Node string `default:"n1" placeholder:"NAME" help:"Name of the new node (${default})."`
+}
+
+// Validate is called by kong.
+func (c *snapshotRestore) Validate() error { return checkNodeFlags(c.Data, c.Node) }
+
+func (c *snapshotRestore) Run(out *console) error {
+	return c.read(out, func(r *backup.Reader) error {
+		made, err := backup.Restore(out.ctx, r, c.Data, c.Node)
+		if err != nil {
+			return fmt.Errorf("not restored: %w", err)
+		}
+		answer := struct {
+			ClusterID string        `json:"cluster_id"`
+			Node      string        `json:"node"`
+			Paused    int           `json:"paused"` // subscriptions
+			Backup    backup.Header `json:"backup"`
+		}{made.Identity.ClusterID, c.Node, made.Paused, r.Header}
+		text := fmt.Sprintf("restored %s\nstart the new cluster %s with: holdfast serve --node %s --data %s",
+			backupOrigin(r.Header), answer.ClusterID, c.Node, shellQuote(c.Data))
+		if made.Paused > 0 {
+			text += fmt.Sprintf("\nthe endpoints of %d subscriptions are not called until: holdfast topic resume --all", made.Paused)
+		}
+		return c.tell(out, answer, text)
+	})
+}

@@ -1,0 +1,156 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"flag"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+
+	"holdfast.internal/httpapi/admin"
+)
+
+var recordBackup = flag.String("record-backup", "", "copy the backup of TestSnapshotRestore to this file, for cluster/backup/testdata")
+
+func TestSnapshotRestore(t *testing.T) {
+	tellStories(t, serveStories(t), map[string]func(*story){"hooks": testRestoredCopy})
+}
+
+func testRestoredCopy(s *story) {
+	t, old := s.T, s.broker
+	queue := createQueue(t, old, "work", map[string]string{"VisibilityTimeout": "600"})
+	send(t, old, queue, "in flight")
+	handle := receive(t, old, queue, 1)[0].ReceiptHandle
+	send(t, old, queue, "waiting")
+	const archive = testTopicARN + ".fifo"
+	createTopic(t, s.sns, "orders.fifo", map[string]string{"FifoTopic": "true", "ArchivePolicy": `{"MessageRetentionPeriod":30}`})
+	snsCall(t, old, "Publish", "TopicArn", archive, "Message", "archived", "MessageGroupId", "g", "MessageDeduplicationId", "1")
+
+	// The old cluster's attempt hangs: its job is due in the backup, and every other call is the copy's.
+	hook, arn := s.confirmedWebhook()
+	release := make(chan struct{})
+	defer close(release)
+	hook.handle(func(http.ResponseWriter, *http.Request) { <-release })
+	s.publish("undelivered")
+	next(s, hook.posts)
+	hook.answer(http.StatusOK, "")
+
+	file, data := filepath.Join(t.TempDir(), "a backup"), filepath.Join(t.TempDir(), "new", "my data")
+	command(t, 0, "snapshot", "save", file, "--admin", old.Admin)
+	if *recordBackup != "" {
+		command(t, 0, "snapshot", "save", *recordBackup, "--admin", old.Admin)
+	}
+	send(t, old, queue, "too late")
+	s.contains(command(t, 0, "snapshot", "verify", file), "2 queues with 2 messages; 2 topics with 1 subscriptions, 1 jobs and 1 archived")
+	s.contains(command(t, 0, "snapshot", "restore", file, "--data", data+"/"), "--data '"+data+"/'", "topic resume --all")
+	command(t, 0, "wal", "verify", data)
+	s.equal("exit of a first run", serve(t, data).stop(), 0)
+
+	restored := serve(t, data)
+	c := &story{T: t, broker: restored, name: s.name, topic: s.topic}
+	if id := decode[admin.Status](s, c.look("/status")).ClusterID; strings.Contains(s.look("/status"), id) {
+		t.Errorf("both have cluster id %q", id)
+	}
+	_, err := restored.SQS.DeleteMessage(t.Context(), &sqs.DeleteMessageInput{QueueUrl: &queue, ReceiptHandle: handle})
+	s.must(err)
+	s.equal("in flight in the copy", getAttributes(t, restored, queue)["ApproximateNumberOfMessagesNotVisible"], "0")
+	s.equal("in flight in the old cluster", getAttributes(t, old, queue)["ApproximateNumberOfMessagesNotVisible"], "1")
+	if got := receive(t, restored, queue, 10); len(got) != 1 || *got[0].Body != "waiting" {
+		t.Errorf("got %d messages, want the one that waited", len(got))
+	}
+
+	archives := decode[[]admin.Topic](s, command(t, 0, "topic", "archives", "--json", "--admin", restored.Admin))
+	snsCall(t, restored, "Subscribe", "TopicArn", archive, "Protocol", "sqs", "Endpoint", testQueueARN("work"), "Attributes.entry.1.key", "ReplayPolicy",
+		"Attributes.entry.1.value", fmt.Sprintf(`{"PointType":"Timestamp","StartingPoint":%q}`, replayPoint(archives[0].Archive.OldestMS)))
+	s.await("the replay", func() bool {
+		got := receive(t, restored, queue, 1)
+		return len(got) == 1 && strings.Contains(*got[0].Body, "archived")
+	})
+
+	s.equal("paused", c.subscription(arn).Paused, true)
+	s.equal("calls before the resume", len(hook.posts), 0)
+	s.equal("resume", command(t, 0, "topic", "resume", "--all", "--admin", restored.Admin), "1 resumed\n")
+	s.equal("delivered", next(s, hook.posts).envelope.Message, "undelivered")
+}
+
+func TestSnapshotRefusals(t *testing.T) {
+	s := serve(t, t.TempDir())
+	t.Chdir(t.TempDir())
+	writeFile(t, "notes", "mine")
+	for range 2 {
+		command(t, 0, "snapshot", "save", "good", "--admin", s.Admin)
+	}
+	for _, tt := range []struct {
+		line string
+		code int
+		want string
+	}{
+		{"snapshot save notes --admin " + s.Admin, exitNo, "notes exists and is not replaced"},
+		{"snapshot save . --admin " + s.Admin, exitNo, "name a file"},
+		{"snapshot save - --admin " + s.Admin, exitUsage, "name of a file"},
+		{"snapshot save missing/file --admin " + s.Admin, exitNo, "folder missing: no such file"},
+		{"snapshot save file --admin " + s.API, exitNo, "nothing saved"},
+		{"snapshot verify notes", exitNo, "not a backup"},
+		{"snapshot restore notes --data new", exitNo, "not a backup"},
+		{"snapshot restore good", exitUsage, "--data"},
+		{"snapshot restore good --data new --node a/b", exitUsage, "--node"},
+		{"snapshot restore good --data " + s.data, exitNo, "never replaces"},
+		{"topic resume --admin " + s.Admin, exitUsage, "or --all"},
+		{"serve --print-config --backup-every 1h", exitUsage, "go together"},
+		{"serve --print-config --backup-dir b", exitUsage, "go together"},
+		{"serve --print-config --backup-dir b --backup-every 1ms", exitUsage, "at least 1s"},
+		{"serve --print-config --backup-keep 0", exitUsage, "at least 1"},
+	} {
+		if got := command(t, tt.code, strings.Fields(tt.line)...); !strings.Contains(got, tt.want) {
+			t.Errorf("%s: got %q, want %q in it", tt.line, got, tt.want)
+		}
+	}
+	if left, err := os.ReadDir("."); err != nil || len(left) != 2 {
+		t.Errorf("got %v, %v; want good and notes only", left, err)
+	}
+}
+
+func TestBackupScheduleIsShown(t *testing.T) {
+	data, dir := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	start := func(until string) *story {
+		s := &story{T: t, broker: serve(t, data, "--backup-every", "1h", "--backup-dir", dir)}
+		s.await(until, func() bool { return strings.Contains(command(t, 0, "status", "--admin", s.broker.Admin), until) })
+		return s
+	}
+	writeFile(t, dir, "in the way")
+	s := start("the last backup of n1 failed: mkdir")
+	s.contains(s.look("/metrics"), "holdfast_backup_age_seconds +Inf", "holdfast_backup_failures_total 1")
+	s.broker.stop()
+
+	s.must(os.Remove(dir))
+	start("ago, every 1h").broker.stop()
+	s = start("ago, every 1h")
+	s.equal("saved again after a restart", strings.Contains(s.broker.log.String(), "backup saved"), false)
+	s.equal("age is unknown", strings.Contains(s.look("/metrics"), "holdfast_backup_age_seconds +Inf"), false)
+}
+
+func TestBackupProgress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var told bytes.Buffer
+		ctx, interrupt := context.WithCancel(t.Context())
+		show := backupProgress(&console{ctx: ctx, stderr: &told}, 300)
+		for _, done := range []int64{100, 200, 300} {
+			time.Sleep(backupProgressEvery / 2)
+			_ = show(done)
+		}
+		if want := sizeText(200) + " of " + sizeText(300) + "\n"; told.String() != want {
+			t.Errorf("got %q, want %q", &told, want)
+		}
+		if interrupt(); show(300) == nil {
+			t.Error("it goes on after an interrupt")
+		}
+	})
+}

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"holdfast.internal/cluster/backup"
+)
+
+// backupSilence is how long a node may send nothing. It takes a snapshot before the first byte.
+const backupSilence = 5 * time.Minute
+
+type snapshotSave struct {
+	oneNode
+	backupFile
+}
+
+// savedBackup is the answer of snapshot save.
+type savedBackup struct {
+	File string `json:"file"`
+	backup.Header
+	Damaged uint64 `json:"damaged"` // bodies
+}
+
+func (c *snapshotSave) Run(out *console) error {
+	if c.File == "" || c.File == "-" {
+		return usageError("%q: want the name of a file", c.File)
+	}
+	saved, err := c.save(out)
+	if errors.Is(err, backup.ErrCutOff) {
+		err = fmt.Errorf("%w: the node has ended, or its log says why", err)
+	}
+	if err != nil {
+		return fmt.Errorf("nothing saved: %w", cmp.Or(context.Cause(out.ctx), err))
+	}
+	text := fmt.Sprintf("saved %s: %s", c.File, backupOrigin(saved.Header))
+	if saved.Damaged > 0 {
+		text += fmt.Sprintf("\n%d bodies are damaged on the node; holdfast snapshot verify tells whether messages need them", saved.Damaged)
+	}
+	return c.tell(out, saved, text)
+}
+
+func (c *snapshotSave) save(out *console) (savedBackup, error) {
+	file, err := backup.Create(c.File)
+	if err != nil {
+		return savedBackup{}, err
+	}
+	defer file.Close()
+	ctx, cancel := context.WithCancelCause(out.ctx)
+	defer cancel(nil)
+	silent := time.AfterFunc(backupSilence, func() { cancel(fmt.Errorf("the node %w", errSilent)) })
+	defer silent.Stop()
+	stream, err := c.ask(ctx)
+	if err != nil {
+		return savedBackup{}, err
+	}
+	defer stream.Close() //nolint:errcheck // read to its end, or abandoned
+	r, err := backup.NewReader(stream)
+	if err != nil {
+		return savedBackup{}, err
+	}
+	show := backupProgress(out, r.Header.Bytes)
+	r.Progress = func(done int64) error {
+		silent.Reset(backupSilence)
+		return show(done)
+	}
+	damaged, err := file.Save(r, 0)
+	return savedBackup{c.File, r.Header, damaged}, err
+}
+
+func (c *snapshotSave) ask(ctx context.Context) (io.ReadCloser, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, adminURL(c.Admin)+"/backup", nil)
+	if err != nil {
+		return nil, fmt.Errorf("address %s: %w", c.Admin, err)
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return nil, unreached(request, err)
+	}
+	if response.StatusCode == http.StatusOK {
+		return response.Body, nil
+	}
+	defer response.Body.Close() //nolint:errcheck // only read
+	if response.StatusCode == http.StatusNotFound {
+		return nil, fmt.Errorf("%s is no admin port, or that of a release without backups", request.URL.Host)
+	}
+	data, _ := io.ReadAll(io.LimitReader(response.Body, maxAdminAnswer))
+	return nil, refusal(response.Status, data)
+}

@@ -1,0 +1,23 @@
+package manual_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestBackupPage(t *testing.T) {
+	p := open(t, "backup.md")
+	p.Run("--backup-every")
+	old := p.Server("n1")
+	old.AwaitReady()
+	p.Await("the first backup", func() bool { return strings.Contains(old.Output(), "backup saved") })
+	contains(t, p.Shell("holdfast status"), "ago, every 1h")
+	contains(t, p.Shell("holdfast snapshot verify /mnt/backups/holdfast-*-n1-*Z.backup"), "\nok")
+
+	p.Shell("holdfast settings set purge-wait 17s")
+	contains(t, p.Run("snapshot save"), "saved today.backup", "\nok")
+	contains(t, p.Run("snapshot restore"), "start the new cluster")
+	p.Server("n1").AwaitReady()
+	contains(t, p.Run("topic resume"), "0 resumed")
+	contains(t, p.Shell("holdfast settings get --admin 127.0.0.1:5567"), "17s", p.Address("127.0.0.1:5566"))
+}

@@ -1,0 +1,26 @@
+package raftfsm
+
+import (
+	"errors"
+	"testing"
+
+	"holdfast.internal/sqs"
+)
+
+func TestRefound(t *testing.T) {
+	m := newTestMachine(t)
+	m.must(OpenSession{Session: 7})
+	before := m.Settings()
+	if o := m.do(Refound{}); o.Err == nil {
+		t.Error("an empty cluster id was taken")
+	}
+	m.must(Refound{ClusterID: "another"})
+	after := m.Settings()
+	if _, ok := after.ParseHandle(before.MintHandle(sqs.Receipt{Sequence: 1})); !ok || after.ClusterID != "another" {
+		t.Errorf("got cluster %q, old handle taken: %v", after.ClusterID, ok)
+	}
+	o := m.as(Origin{Session: 7, Number: 1}, Pulse{})
+	if err, ok := errors.AsType[*SessionError](o.Err); !ok || err.Reason != SessionUnknown {
+		t.Errorf("in an old session: got %v, want %v", o.Err, SessionUnknown)
+	}
+}

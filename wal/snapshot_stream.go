@@ -1,0 +1,112 @@
+package wal
+
+import (
+	"bufio"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"iter"
+	"slices"
+
+	"github.com/cespare/xxhash/v2"
+)
+
+// CopySnapshot copies the stream that Snapshots.Open gives, with memory for one body. In
+// place of a damaged body it writes what mend returns; if mend fails, it stays damaged.
+func CopySnapshot(w io.Writer, stream io.Reader, mend func(number uint64) ([]byte, error)) error {
+	r := bufio.NewReaderSize(stream, streamBuffer)
+	if err := passState(io.TeeReader(r, w), func(io.Reader) error { return nil }); err != nil {
+		return err
+	}
+	out := newStreamWriter(w)
+	err := passBodies(r, bodyTaker{intact: out.write, damaged: func(number uint64, frame []byte) error {
+		if body, err := mend(number); err == nil && len(body) == len(frame)-frameHeader {
+			return out.write(number, body)
+		}
+		return out.writeFrame(number, frame)
+	}})
+	if err != nil {
+		return err
+	}
+	return out.end()
+}
+
+// VerifySnapshot reads such a stream to its end, and counts the bodies that the state needs
+// and that are damaged or missing. decode is that of Verify; if it is nil, all damaged
+// bodies count, needed or not.
+func VerifySnapshot(stream io.Reader, decode func(io.Reader) (iter.Seq2[uint64, uint64], error)) (lost uint64, err error) {
+	r := bufio.NewReaderSize(stream, streamBuffer)
+	live := func(func(first, count uint64) bool) {}
+	if err := passState(r, func(state io.Reader) (err error) {
+		if decode != nil {
+			live, err = decode(state)
+		}
+		return err
+	}); err != nil {
+		return 0, err
+	}
+	needed, stop := newLiveCursor(live)
+	defer stop()
+	loseBelow := func(limit uint64) {
+		for _, count, ok := needed.below(limit); ok; _, count, ok = needed.below(limit) {
+			lost += count
+		}
+	}
+	if err := passBodies(r, bodyTaker{
+		intact: func(number uint64, _ []byte) error {
+			loseBelow(number)
+			needed.below(number + 1)
+			return nil
+		},
+		damaged: func(uint64, []byte) error {
+			if decode == nil {
+				lost++
+			}
+			return nil
+		},
+	}); err != nil {
+		return 0, err
+	}
+	loseBelow(endOfStream)
+	return lost, needed.end()
+}
+
+// passState reads a stream up to its bodies. visit may read as much of the state as it likes.
+func passState(r io.Reader, visit func(state io.Reader) error) error {
+	var header [transferHeader]byte
+	if err := readFull(r, header[:]); err != nil {
+		return err
+	}
+	switch is, err := checkTransfer(header[:]); {
+	case err != nil:
+		return err
+	case !is:
+		return fmt.Errorf("%w: no stream of a snapshot", ErrCorrupt)
+	}
+	sum := xxhash.New()
+	state := io.LimitReader(io.TeeReader(r, sum), int64(binary.LittleEndian.Uint64(header[len(transferMagic):])))
+	refused := visit(state) // damage explains that best, so it is looked for first
+	if _, err := io.Copy(io.Discard, state); err != nil {
+		return err
+	}
+	if sum.Sum64() != binary.LittleEndian.Uint64(header[len(transferMagic)+8:]) {
+		return fmt.Errorf("%w: state: %w", ErrCorrupt, errChecksum)
+	}
+	return refused
+}
+
+// passBodies reads the rest of a stream. A body is valid during the call that takes it.
+func passBodies(r io.Reader, take bodyTaker) error {
+	var body []byte
+	if err := readStream(r, endOfStream, func(_ uint64, size int) []byte {
+		body = slices.Grow(body[:0], size)[:size]
+		return body
+	}, take); err != nil {
+		return err
+	}
+	n, err := io.Copy(io.Discard, r)
+	if n > 0 {
+		return fmt.Errorf("%w: %d bytes behind the bodies", ErrCorrupt, n)
+	}
+	return err
+}
