@@ -49,7 +49,7 @@ func (n *Node) end() error {
 
 // handOver gives the leadership away before the node ends.
 func (n *Node) handOver() {
-	if !n.members.alone() && n.group.leading.Load() {
+	if !n.members.isOnlyVoter() && n.group.leading.Load() {
 		n.group.handOver(n.members.successor)
 	}
 }

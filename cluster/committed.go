@@ -139,6 +139,7 @@ func (g *group) abandoned(by string) {
 	slices.Sort(reports)
 	g.fatal(ExitCommitted, fmt.Errorf("%w: this node has a log up to entry %d, and %s goes on with another one. "+
 		"That happens after a member was started on an older copy of its data folder (the others last reported as committed: %s). "+
-		"Log and snapshots here are unchanged and may hold the only copy of acknowledged messages: keep this data folder",
-		wal.ErrCommitted, g.raft.Load().LastIndex(), by, cmp.Or(strings.Join(reports, ", "), "nothing")))
+		"Log and snapshots here are unchanged and may hold the only copy of acknowledged messages: keep this data folder. "+
+		"To have the node back, %s",
+		wal.ErrCommitted, g.raft.Load().LastIndex(), by, cmp.Or(strings.Join(reports, ", "), "nothing"), replaceAdvice(g.members.self)))
 }

@@ -24,8 +24,9 @@ type Config struct {
 	// NodeName is the name by which operators know the node: 1–64 letters,
 	// digits, dots, hyphens or underscores. Default "n1".
 	NodeName string
-	// Members are the nodes of the cluster, this one included. Without any the node
-	// is alone: a cluster by itself, without a peer port.
+	// Members are this node and whom it asks first; blank nodes that all have the same list
+	// form a cluster of it. Later the members are those of raft's configuration. Without any
+	// the node is alone: a cluster by itself, without a peer port.
 	Members []peer.Target
 	// PeerListener is where this member's peer port listens; the others reach it at
 	// its address in Members. Start takes it over, and Close closes it.

@@ -14,12 +14,12 @@ import (
 // question draws a ticket, and a proof that was asked for after that holds for it and for all
 // before it.
 type confirmations struct {
-	majority func(others int) bool
+	majority func(agrees func(name string) bool) bool
 	tickets  atomic.Uint64
 
 	mu        sync.Mutex
 	committed uint64            // ticket at the proposal of the newest entry that was committed
-	voters    map[string]*voter // the others, by name
+	voters    map[string]*voter // the others that are polled, by name; majority knows who counts
 	progress  chan struct{}     // closed at the next proof; nil while nobody waits
 }
 
@@ -30,12 +30,8 @@ type voter struct {
 	ticket uint64        // this one was drawn
 }
 
-func newConfirmations(others []peer.Target, majority func(others int) bool) *confirmations {
-	c := &confirmations{majority: majority, voters: map[string]*voter{}}
-	for _, t := range others {
-		c.voters[t.Name] = &voter{wanted: make(chan struct{}, 1)}
-	}
-	return c
+func newConfirmations(majority func(agrees func(name string) bool) bool) *confirmations {
+	return &confirmations{majority: majority, voters: map[string]*voter{}}
 }
 
 // await returns true once enough others have been in the term since it was called, and false when
@@ -61,13 +57,11 @@ func (c *confirmations) await(ctx context.Context, over <-chan struct{}, term ui
 func (c *confirmations) check(ticket, term uint64, witness string) (progress <-chan struct{}, proven bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	agree := 0
-	for name, v := range c.voters {
-		if name == witness || v.confirms(ticket, term) {
-			agree++
-		}
+	agrees := func(name string) bool {
+		v := c.voters[name]
+		return name == witness || v != nil && v.confirms(ticket, term)
 	}
-	if c.committed >= ticket || c.majority(agree) {
+	if c.committed >= ticket || c.majority(agrees) {
 		return nil, true
 	}
 	for _, v := range c.voters {
@@ -102,7 +96,9 @@ func (c *confirmations) commit(ticket uint64) {
 // poll asks one voter for its term whenever that is wanted, one request at a time, until ctx is
 // done. Ask returns 0 for no answer. A voter that hangs holds up no other.
 func (c *confirmations) poll(ctx context.Context, name string, ask func() uint64) {
-	v := c.voters[name]
+	v := &voter{wanted: make(chan struct{}, 1)}
+	c.update(func() { c.voters[name] = v })
+	defer c.update(func() { delete(c.voters, name) })
 	for {
 		select {
 		case <-v.wanted:
@@ -123,12 +119,22 @@ func notify(c chan<- struct{}) {
 	}
 }
 
+// pollTerms asks the other members for their terms whenever that is wanted, until ctx is done.
+func (g *gateway) pollTerms(ctx context.Context) {
+	g.members.each(ctx, func(ctx context.Context, name string) {
+		g.group.confirmations.poll(ctx, name, func() uint64 { return g.askTerm(ctx, name) })
+	})
+}
+
 // askTerm asks a member which term it is in; 0 if it does not say. It pauses after an answer
 // that confirms nothing, since it will be asked again at once.
-func (g *gateway) askTerm(ctx context.Context, to peer.Target) uint64 {
+func (g *gateway) askTerm(ctx context.Context, name string) uint64 {
 	call, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	answer, _ := g.port.Call(call, to, peer.MethodTerm, nil) // the pings tell why
+	var answer []byte
+	if to, err := g.members.target(name); err == nil {
+		answer, _ = g.port.Call(call, to, peer.MethodTerm, nil) // the pings tell why
+	}
 	term, _ := binary.Uvarint(answer)
 	if term != g.group.term.Load() {
 		sleep(ctx, retryEvery)

@@ -65,8 +65,10 @@ func (n *Node) callEndpoint(ctx context.Context, r delivery.Request) delivery.Re
 func (n *Node) site() delivery.Site {
 	site := n.config.Site
 	site.Ports = slices.Clone(site.Ports)
-	for _, m := range n.config.Members {
-		site.Ports = append(site.Ports, m.Address)
+	for _, m := range slices.Concat(n.config.Members, n.members.others()) {
+		if !slices.Contains(site.Ports, m.Address) {
+			site.Ports = append(site.Ports, m.Address)
+		}
 	}
 	for _, p := range n.members.within(math.MaxInt64) {
 		site.Ports = append(site.Ports, p.Ports...)

@@ -10,11 +10,13 @@ import (
 // that of all others: it applied the same entries with another result, so one
 // more answer of it is one too many.
 func (n *Node) endIfDiverged(own []raftfsm.IndexedDigest) {
-	index, alone := diverged(own, n.members.up(), len(n.members.others)+1)
+	voters := n.members.roster().voters()
+	index, alone := diverged(own, n.members.votersUp(voters), len(voters))
 	if !alone {
 		return
 	}
-	n.fatal(ExitDigest, fmt.Errorf("compare digests: at entry %d a majority of the members agree on another state", index))
+	n.fatal(ExitDigest, fmt.Errorf("compare digests: at entry %d a majority of the members agree on another state; to have this node back, %s",
+		index, replaceAdvice(n.members.self)))
 }
 
 // diverged reports whether more than half of so many members have the same digest

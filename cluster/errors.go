@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
@@ -31,7 +32,9 @@ var ErrOverloaded = errors.New("overloaded")
 var ErrRestore = errors.New("restore failed")
 
 // lostDataAdvice ends the message of a member that does not start on damaged data.
-const lostDataAdvice = "a node that lost its data cannot be taken back yet, while a majority of others goes on"
+func lostDataAdvice(t peer.Target) string {
+	return "while a majority of others goes on, this node can be replaced: " + replaceAdvice(t)
+}
 
 // Exit codes of `holdfast serve` for what ends a node. 0 is a clean end and 2 a
 // usage error.

@@ -112,6 +112,7 @@ func (s *haltingStable) write(write func() error) error {
 type raftMachine struct {
 	*raftfsm.Machine
 	committed *store.Committed
+	snapshots raft.SnapshotStore
 	elapsed   func() time.Duration
 	failed    func(error)
 	fatal     func(code int, err error)
@@ -119,6 +120,8 @@ type raftMachine struct {
 	running   atomic.Bool  // raft has started: it returns an error of Restore no more
 	last      atomic.Int64 // ns
 	most      atomic.Int64 // ns
+
+	membership appliedMembership
 }
 
 // ApplyBatch implements raft.BatchingFSM. It does not return when the machine
@@ -134,6 +137,11 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 			select {}
 		}
 	}()
+	for _, e := range entries {
+		if e.Type == raft.LogConfiguration {
+			m.membership.note(e.Index, raft.DecodeConfiguration(e.Data))
+		}
+	}
 	applied := m.Machine.ApplyBatch(entries)
 	if err := m.committed.SetMark(m.History().Mark()); err != nil { // before an answer leaves
 		m.failed(err)
@@ -145,6 +153,11 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 // Restore implements raft.FSM.
 func (m *raftMachine) Restore(source io.ReadCloser) error {
 	err := m.Machine.Restore(source)
+	if err == nil {
+		var newest raft.SnapshotMeta
+		newest, err = newestSnapshot(m.snapshots)
+		m.membership.note(newest.ConfigurationIndex, newest.Configuration)
+	}
 	if !m.running.Load() {
 		m.refused = err
 	} else if err != nil {

@@ -42,6 +42,10 @@ func newNodes(t *testing.T, n int) *nodes {
 		c.configs = append(c.configs, config)
 	}
 	t.Cleanup(func() {
+		// The leader first: raft may leak the goroutines of a hand-over to a node that has ended.
+		if leader := c.leader(); leader >= 0 {
+			c.kill(leader)
+		}
 		for i := range c.list {
 			c.stop(i)
 		}
@@ -60,7 +64,12 @@ func startNodes(t *testing.T, n int) *nodes {
 	return c
 }
 
-func (c *nodes) address(i int) string { return c.configs[i].Members[i].Address }
+// self is node i as its own --cluster has it.
+func (c *nodes) self(i int) peer.Target {
+	return newMembers(c.configs[i].NodeName, c.configs[i].Members, nil).self
+}
+
+func (c *nodes) address(i int) string { return c.self(i).Address }
 
 // start starts node i, with what it had in memory when it ended.
 func (c *nodes) start(i int) *Node {

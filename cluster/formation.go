@@ -17,6 +17,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/raftfsm"
 )
 
 const (
@@ -45,14 +46,20 @@ const (
 // A promise is for good: a node leaves it only as a member of that very cluster,
 // when it has seen that all others have promised, or that one is a member. Each
 // step is on disk before anybody hears of it, so a node may stop at any time and
-// goes on where it was.
+// goes on where it was. A blank node that a cluster has added enters it without a
+// promise (joining.go).
 type formation struct {
 	self      peer.Target
-	others    []peer.Target // by name
+	others    []peer.Target // of --cluster, by name
 	call      func(ctx context.Context, to peer.Target, method byte, request []byte) ([]byte, error)
 	write     func(store.Identity) error
 	bootstrap func([]raft.Server) error
 	log       *slog.Logger
+	elapsed   func() time.Duration
+
+	members    func() []peer.Target // the others, once the node is a member
+	membership func() membership
+	listened   bool // run has waited for listenFor
 
 	mu       sync.Mutex
 	identity store.Identity
@@ -60,6 +67,9 @@ type formation struct {
 	broken   error  // a promise could not be written down
 	// strangers are the names of nodes that asked to be of the cluster and are no members.
 	strangers []string
+	// claim says that a cluster takes this node for a member, and holds until a time by elapsed.
+	claim        string
+	claimedUntil time.Duration
 
 	formed chan struct{} // closed when the node is a member
 }
@@ -79,8 +89,12 @@ type standing struct {
 	Name      string          `json:"name"`
 	RaftID    string          `json:"raft_id"`
 	ClusterID string          `json:"cluster_id,omitempty"`
-	Members   []string        `json:"members"` // as it was told: NAME=HOST:PORT, by name
+	Members   []string        `json:"members"` // NAME=HOST:PORT, by name; of --cluster until it is a member
 	Founders  []store.Founder `json:"founders,omitempty"`
+
+	Supports   uint32     `json:"supports,omitempty"` // the newest state version that its program knows
+	Membership membership `json:"membership,omitzero"`
+	Claim      string     `json:"claim,omitempty"` // see formation.claim
 }
 
 // formationRequest asks a node for its standing, after it has made the promise if
@@ -107,13 +121,15 @@ func stageOf(id store.Identity) stage {
 	return member
 }
 
+var errDataGone = fmt.Errorf("%w: %s says that the node is a member, but log and snapshots are gone", store.ErrIdentity, store.IdentityFile)
+
 // resume continues the formation of a node where it stopped. bootstrapped tells
 // that the node's log or snapshot names its members.
 func (f *formation) resume(bootstrapped bool) error {
 	f.formed, f.obstacle = make(chan struct{}), "looking for the other nodes"
 	switch stage := stageOf(f.identity); {
-	case stage == member && !bootstrapped:
-		return fmt.Errorf("%w: %s says that the node is a member, but log and snapshots are gone", store.ErrIdentity, store.IdentityFile)
+	case stage == member && !bootstrapped && !f.identity.Joining:
+		return fmt.Errorf("%w; %s", errDataGone, lostDataAdvice(f.self))
 	case stage == blank && bootstrapped:
 		return fmt.Errorf("%w: there is data, but %s names no cluster", store.ErrIdentity, store.IdentityFile)
 	case stage == promised && bootstrapped:
@@ -151,7 +167,7 @@ func (f *formation) run(ctx context.Context) error {
 	reminder := time.NewTicker(formRemind)
 	defer reminder.Stop()
 	late, level := time.After(formGrace), slog.LevelInfo
-	said := ""
+	listened, said := time.After(listenFor), ""
 	for f.clusterID() == "" {
 		obstacle, err := f.advance(ctx)
 		if err = cmp.Or(err, f.broke()); err != nil {
@@ -167,6 +183,8 @@ func (f *formation) run(ctx context.Context) error {
 			return nil
 		case <-f.formed:
 		case <-ticker.C:
+		case <-listened:
+			f.listened = true
 		case <-late:
 			level, said = slog.LevelWarn, ""
 		case <-reminder.C:
@@ -192,6 +210,9 @@ func (f *formation) setObstacle(obstacle string) {
 // it tells what stands in the way.
 func (f *formation) advance(ctx context.Context) (obstacle string, err error) {
 	answers, obstacle := f.askAll(ctx, nil)
+	for _, a := range answers {
+		f.enter(a)
+	}
 	mine := f.standing()
 	if mine.Stage == blank {
 		if obstacle == "" {
@@ -200,6 +221,9 @@ func (f *formation) advance(ctx context.Context) (obstacle string, err error) {
 		if mine = f.standing(); err != nil || mine.Stage == blank {
 			return obstacle, err
 		}
+	}
+	if mine.Stage == member {
+		return "", nil
 	}
 	if !mine.isFounded(answers, len(f.others)) {
 		answers, obstacle = f.askAll(ctx, &promise{mine.ClusterID, mine.Founders})
@@ -233,10 +257,7 @@ func (s standing) isFounded(answers []standing, others int) bool {
 // returns the answers, and what stands in the way of a cluster by them.
 func (f *formation) askAll(ctx context.Context, p *promise) ([]standing, string) {
 	mine := f.standing()
-	request, err := json.Marshal(formationRequest{mine, p})
-	if err != nil {
-		panic("cluster: encode standing: " + err.Error()) // strings alone
-	}
+	request := plainJSON(formationRequest{mine, p})
 	ctx, cancel := context.WithTimeout(ctx, formTimeout)
 	defer cancel()
 	answers, obstacles := make([]standing, len(f.others)), make([]string, len(f.others))
@@ -249,29 +270,41 @@ func (f *formation) askAll(ctx context.Context, p *promise) ([]standing, string)
 	obstacles = slices.DeleteFunc(obstacles, func(o string) bool { return o == "" })
 	switch {
 	case !slices.ContainsFunc(answers, mine.isLeftOut):
+		if mine.Claim != "" {
+			obstacles = append(obstacles, mine.Claim, leftOutAdvice(f.self))
+		}
 	case slices.ContainsFunc(answers, func(a standing) bool { return mine.isLeftOut(a) && a.names(mine.Name) }):
-		obstacles = append(obstacles, leftOutAdvice)
+		obstacles = append(obstacles, leftOutAdvice(f.self))
 	default:
-		obstacles = append(obstacles, noMemberAdvice)
+		obstacles = append(obstacles, noMemberAdvice(f.self))
 	}
 	return answers, strings.Join(obstacles, "; ")
 }
 
 // ask asks one other node. The standing is empty if it did not answer.
 func (f *formation) ask(ctx context.Context, to peer.Target, request []byte, mine standing) (a standing, obstacle string) {
+	a, err := f.exchange(ctx, to, request)
+	if err != nil {
+		f.log.Debug("member does not answer", "member", to, "err", err)
+		return standing{}, notReachable(to, err)
+	}
+	return a, mine.obstacle(a)
+}
+
+// exchange sends a formationRequest.
+func (f *formation) exchange(ctx context.Context, to peer.Target, request []byte) (a standing, err error) {
 	answer, err := f.call(ctx, to, peer.MethodFormation, request)
 	if err == nil {
 		err = json.Unmarshal(answer, &a)
 	}
-	if err != nil {
-		f.log.Debug("member does not answer", "member", to, "err", err)
-		obstacle = fmt.Sprintf("%s is not reachable", to)
-		if reason := peer.Reason(err); reason != "" {
-			obstacle += ": " + reason
-		}
-		return standing{}, obstacle
+	return a, err
+}
+
+func notReachable(to peer.Target, err error) string {
+	if reason := peer.Reason(err); reason != "" {
+		return fmt.Sprintf("%s is not reachable: %s", to, reason)
 	}
-	return a, mine.obstacle(a)
+	return fmt.Sprintf("%s is not reachable", to)
 }
 
 // obstacle is why a node cannot form a cluster with one that answered so; empty if
@@ -284,6 +317,8 @@ func (s standing) obstacle(a standing) string {
 		return fmt.Sprintf("%s has the data of cluster %s", a.Name, a.ClusterID)
 	case a.Stage == member:
 		return ""
+	case a.Claim != "":
+		return a.Claim
 	case !slices.Equal(a.Members, s.Members):
 		return fmt.Sprintf("%s was started with --cluster %s", a.Name, strings.Join(a.Members, ","))
 	case a.Stage == promised && s.ClusterID != a.ClusterID:
@@ -303,12 +338,16 @@ func (s standing) obstacle(a standing) string {
 func (s standing) isLeftOut(a standing) bool { return a.Stage == member && a.ClusterID != s.ClusterID }
 
 // leftOutAdvice is what the operator of such a node must know.
-const leftOutAdvice = "this node has none of it: it cannot be taken back yet; if its data folder was only moved or not mounted, " +
-	"stop the node and bring that very folder back, never a copy"
+func leftOutAdvice(t peer.Target) string {
+	return "this node has none of it: if its data folder was only moved or not mounted, stop the node and bring that very folder back, " +
+		"never a copy; if it is lost, run " + memberCommand(ReplaceMember, t) + ", or `holdfast recover` if a majority has lost theirs"
+}
 
 // noMemberAdvice is what the operator of a node must know whose name the cluster does not
 // have.
-const noMemberAdvice = "the members of a cluster are fixed, and this node is none of them: check its --node and --cluster"
+func noMemberAdvice(t peer.Target) string {
+	return "to have this node join, run " + memberCommand(AddMember, t) + "; otherwise check its --node and --cluster"
+}
 
 // names reports whether a node was told of a member of that name.
 func (s standing) names(name string) bool {
@@ -339,6 +378,9 @@ func (f *formation) propose(mine standing, answers []standing) (obstacle string,
 		if a.Name < mine.Name || a.Stage != blank {
 			return fmt.Sprintf("%s has yet to propose one", a.Name), nil
 		}
+	}
+	if !f.listened {
+		return "listening for a cluster that has these nodes already", nil
 	}
 	p := promise{ClusterID: uuid.NewString()}
 	for _, s := range append(answers, mine) {
@@ -408,9 +450,15 @@ func (f *formation) standing() standing {
 	defer f.mu.Unlock()
 	s := standing{
 		Stage: stageOf(f.identity), Name: f.identity.Name, RaftID: f.identity.RaftID,
-		ClusterID: f.identity.ClusterID, Founders: f.identity.Founders,
+		ClusterID: f.identity.ClusterID, Founders: f.identity.Founders, Supports: raftfsm.StateVersion,
 	}
-	for _, t := range append([]peer.Target{f.self}, f.others...) {
+	others := f.others
+	if s.Stage == member {
+		others, s.Membership = f.members(), f.membership()
+	} else if f.elapsed() < f.claimedUntil {
+		s.Claim = f.claim
+	}
+	for _, t := range append([]peer.Target{f.self}, others...) {
 		s.Members = append(s.Members, t.String())
 	}
 	slices.Sort(s.Members)
@@ -425,19 +473,18 @@ func (f *formation) answer(_ context.Context, _ string, request []byte) []byte {
 		f.log.Warn("formation request not understood", "err", err)
 		return nil
 	}
+	f.enter(r.From)
 	mine := f.standing()
-	f.noteStranger(mine, r.From.Name)
+	if r.From.Stage != member {
+		f.noteStranger(mine, r.From.Name)
+	}
 	if r.Promise != nil && mine.mayPromise(r) {
 		if err := f.promise(*r.Promise); err != nil {
 			f.log.Error("promise not written down", "err", err)
 		}
 		mine = f.standing()
 	}
-	answer, err := json.Marshal(mine)
-	if err != nil {
-		panic("cluster: encode standing: " + err.Error()) // strings alone
-	}
-	return answer
+	return plainJSON(mine)
 }
 
 // maxStrangersNoted bounds the names that are remembered, since anybody may make them up

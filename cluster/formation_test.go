@@ -135,7 +135,7 @@ func TestNodeOfNoMembersName(t *testing.T) {
 		c.start(3)
 		time.Sleep(someRounds)
 		want := fmt.Sprintf("n1 is of cluster %s, which has no member n4", id)
-		if got := c.reasons(3); !strings.Contains(got, want) || strings.Count(got, noMemberAdvice) != 1 || strings.Contains(got, leftOutAdvice) {
+		if got := c.reasons(3); !strings.Contains(got, want) || strings.Count(got, "holdfast member add n4=n4:1") != 1 || strings.Contains(got, "replace") {
 			t.Errorf("got %q, want %q, and once what to do", got, want)
 		}
 		c.stop(0)
@@ -155,7 +155,7 @@ func TestOneWipedNodeWaits(t *testing.T) {
 		c.start(wiped)
 		next := c.awaitLeader()
 		time.Sleep(someRounds)
-		if got := c.reasons(wiped); strings.Count(got, "has the data of cluster") != 2 || strings.Count(got, leftOutAdvice) != 1 {
+		if got := c.reasons(wiped); strings.Count(got, "has the data of cluster") != 2 || strings.Count(got, "holdfast member replace "+c.self(wiped).String()) != 1 {
 			t.Errorf("got %q, want both others, and once what to do", got)
 		}
 		createQueue(t, c.list[next])

@@ -79,14 +79,9 @@ func (g *gateway) handle() {
 
 // loops are what has to run for the gateway to work.
 func (g *gateway) loops() []func(context.Context) {
-	loops := []func(context.Context){g.follow, g.keepSession}
+	loops := []func(context.Context){g.follow, g.keepSession, g.pollTerms}
 	for range questionLanes {
 		loops = append(loops, g.sendQuestions)
-	}
-	for _, to := range g.members.others {
-		loops = append(loops, func(ctx context.Context) {
-			g.group.confirmations.poll(ctx, to.Name, func() uint64 { return g.askTerm(ctx, to) })
-		})
 	}
 	return loops
 }
@@ -116,7 +111,7 @@ func (g *gateway) follow(ctx context.Context) {
 // keepSession opens a session, and another one when that has ended, until ctx is
 // done.
 func (g *gateway) keepSession(ctx context.Context) {
-	for ctx.Err() == nil {
+	for ctx.Err() == nil && !g.group.isRemoved() {
 		if have, renewed := g.current(); have != nil {
 			select {
 			case <-renewed:

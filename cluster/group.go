@@ -68,6 +68,7 @@ type group struct {
 type groupConfig struct {
 	id      raft.ServerID
 	stores  *store.Stores
+	members *members
 	machine *raftfsm.Machine
 	clock   *clock.Clock
 	elapsed func() time.Duration
@@ -104,15 +105,18 @@ func openGroup(c groupConfig) (*group, error) {
 	g := &group{
 		openedWith:  newest,
 		groupConfig: c,
-		guarded:     &raftMachine{Machine: c.machine, committed: c.stores.Committed, elapsed: c.elapsed, failed: c.failed, fatal: c.fatal},
-		stable:      &haltingStable{StableStore: c.stores.Stable, elapsed: c.elapsed, failed: c.failed},
-		admission:   &admission{pending: c.stores.Bodies.Pending},
-		reopened:    make(chan struct{}, 1),
-		turnover:    make(chan struct{}),
+		guarded: &raftMachine{
+			Machine: c.machine, committed: c.stores.Committed, snapshots: c.stores.Snapshots, elapsed: c.elapsed, failed: c.failed, fatal: c.fatal,
+		},
+		stable:    &haltingStable{StableStore: c.stores.Stable, elapsed: c.elapsed, failed: c.failed},
+		admission: &admission{pending: c.stores.Bodies.Pending},
+		reopened:  make(chan struct{}, 1),
+		turnover:  make(chan struct{}),
 	}
 	if err := g.openRaft(); err != nil {
 		return nil, err
 	}
+	c.members.follow(g.servers, c.clock.SetPeers)
 	header := func(dst []byte) []byte { return raftfsm.AppendEntryHeader(dst, c.machine.Version(), c.clock.Now()) }
 	g.coalescer = newCoalescer(g.apply, header, g.machine.FanOut, g.admission.release)
 	return g, nil

@@ -13,7 +13,7 @@ import (
 // follower at the time of its ping.
 type lease struct {
 	elapsed  func() time.Duration
-	majority func(others int) bool
+	majority func(agrees func(name string) bool) bool
 
 	mu       sync.Mutex
 	followed map[string]time.Duration // by member: when it certainly followed
@@ -25,16 +25,16 @@ type lease struct {
 // was committed, though another one may lead a moment later.
 const leaseLength = raftTimeout
 
-func newLease(elapsed func() time.Duration, majority func(others int) bool) *lease {
+func newLease(elapsed func() time.Duration, majority func(agrees func(name string) bool) bool) *lease {
 	l := &lease{elapsed: elapsed, majority: majority, followed: map[string]time.Duration{}}
 	l.proven.Store(int64(-time.Hour))
 	return l
 }
 
 // holds reports whether the proof is fresh. A nil lease, of a node that is alone,
-// always holds.
+// always holds, and so does that of the only voter.
 func (l *lease) holds() bool {
-	return l == nil || int64(l.elapsed())-l.proven.Load() < int64(leaseLength)
+	return l == nil || int64(l.elapsed())-l.proven.Load() < int64(leaseLength) || l.majority(nobody)
 }
 
 // prove notes that this node led at a time.
@@ -58,14 +58,12 @@ func (l *lease) follows(member string, at time.Duration) {
 	}
 }
 
-// since counts the members that followed at t or later. The caller holds mu.
-func (l *lease) since(t time.Duration) (n int) {
-	for _, at := range l.followed {
-		if at >= t {
-			n++
-		}
+// since tells of a member whether it followed at t or later. The caller holds mu.
+func (l *lease) since(t time.Duration) func(string) bool {
+	return func(member string) bool {
+		at, ok := l.followed[member]
+		return ok && at >= t
 	}
-	return n
 }
 
 // begin forgets who followed in earlier terms.

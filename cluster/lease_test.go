@@ -8,8 +8,8 @@ import (
 
 func TestLease(t *testing.T) {
 	var now time.Duration
-	fiveNodes := func(others int) bool { return 2*(others+1) > 5 }
-	l := newLease(func() time.Duration { return now }, fiveNodes)
+	five, _ := fakeMembers()
+	l := newLease(func() time.Duration { return now }, five.hasMajority)
 	expect := func(what string, want bool) {
 		t.Helper()
 		if l.holds() != want {

@@ -2,16 +2,14 @@ package cluster
 
 import (
 	"cmp"
-	"fmt"
+	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/peer"
-	"holdfast.internal/cluster/store"
 )
 
 const (
@@ -23,18 +21,26 @@ const (
 	appliedFor = 10 * time.Minute
 )
 
-// members is what this node knows of the other members, from their answers to
-// its pings. It is safe for concurrent use.
+// members is who the members are, by raft's configuration, and what this node knows of
+// the others from their answers to its pings. It is safe for concurrent use.
 type members struct {
 	self    peer.Target
-	others  []peer.Target // by name
+	told    roster // by --cluster; the members until raft has a configuration
 	elapsed func() time.Duration
 
-	mu    sync.Mutex
-	heard map[string]report        // the newest of each; by name
-	fails map[string]error         // why those do not answer that did not the last time; by name
-	calls map[string]time.Duration // when each has called this node last, or when that was to be expected
-	term  uint64                   // of the newest leader that was heard
+	mu            sync.Mutex
+	configuration func() []raft.Server  // raft's latest
+	counted       func(others []string) // hears who the other voters are
+	servers       []raft.Server         // of which seats was made
+	seats         roster
+	reseated      chan struct{} // closed when seats changes
+
+	found     map[string]string        // the address at which each has answered last; by name
+	suggested map[string]string        // by a move; by name
+	heard     map[string]report        // the newest of each; by name
+	fails     map[string]error         // why those do not answer that did not the last time; by name
+	calls     map[string]time.Duration // when each has called this node last, or when that was to be expected
+	term      uint64                   // of the newest leader that was heard
 }
 
 // report is a pong and when it came, by elapsed.
@@ -42,57 +48,113 @@ type report struct {
 	pong
 	at  time.Duration
 	lag uint64 // entries that this node had applied when it asked, and the member had not
+
+	goal    uint64 // index that this node had applied when it asked
+	keepsUp bool   // it has applied the goal of the answer before
 }
 
-func newMembers(self string, all []peer.Target, elapsed func() time.Duration) *members {
-	m := &members{self: peer.Target{Name: self}, elapsed: elapsed, heard: map[string]report{}, calls: map[string]time.Duration{}, fails: map[string]error{}}
-	for _, t := range all {
+func newMembers(self string, told []peer.Target, elapsed func() time.Duration) *members {
+	m := &members{
+		self: peer.Target{Name: self}, elapsed: elapsed,
+		configuration: func() []raft.Server { return nil }, reseated: make(chan struct{}),
+		found: map[string]string{}, suggested: map[string]string{},
+		heard: map[string]report{}, calls: map[string]time.Duration{}, fails: map[string]error{},
+	}
+	for _, t := range told {
 		if t.Name == self {
 			m.self = t
-			continue
+		} else {
+			m.told = append(m.told, seat{Target: t, votes: true})
 		}
-		m.others = append(m.others, t)
 	}
-	slices.SortFunc(m.others, func(a, b peer.Target) int { return strings.Compare(a.Name, b.Name) })
+	m.told = append(m.told, seat{Target: m.self, votes: true}).sorted()
+	m.seats = m.told
 	return m
 }
 
-// target is where a member is, by what this node was told at its start.
-func (m *members) target(name string) (peer.Target, error) {
-	if name == m.self.Name {
-		return m.self, nil
+// follow has the members be those of raft's configuration from now on.
+func (m *members) follow(configuration func() []raft.Server, counted func(others []string)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.configuration, m.counted = configuration, counted
+	m.reseat()
+}
+
+// roster are the members as of now. Raft is asked each time, so that no majority is
+// counted among other voters than its own.
+func (m *members) roster() roster {
+	seats, _ := m.watch()
+	return seats
+}
+
+// watch is roster, with a channel that is closed when somebody has found it changed.
+func (m *members) watch() (roster, <-chan struct{}) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.reseat()
+	return m.seats, m.reseated
+}
+
+// reseat takes in raft's configuration, and forgets those who have left. The caller holds mu.
+func (m *members) reseat() {
+	servers := m.configuration()
+	if len(servers) == 0 || slices.Equal(servers, m.servers) {
+		return
 	}
-	for _, t := range m.others {
-		if t.Name == name {
-			return t, nil
+	seats := rosterOf(servers)
+	for _, s := range m.seats {
+		if !seats.has(s) {
+			delete(m.heard, s.Name)
+			delete(m.fails, s.Name)
+			delete(m.calls, s.Name)
+			delete(m.found, s.Name)
+			delete(m.suggested, s.Name)
 		}
 	}
-	return peer.Target{}, fmt.Errorf("find member %q: not in --cluster", name)
+	m.servers, m.seats = servers, seats
+	m.counted(seats.voters().without(m.self.Name).names())
+	close(m.reseated)
+	m.reseated = make(chan struct{})
 }
 
-// agree checks that the members by raft's configuration are those that this node was
-// told of. Majorities are counted by the latter, so a list that is too short would
-// take too few followers for one.
-func (m *members) agree(servers []raft.Server) error {
-	told := []string{m.self.Name}
-	for _, t := range m.others {
-		told = append(told, t.Name)
+// each runs a loop for every other member, for as long as it is one and ctx is not done.
+func (m *members) each(ctx context.Context, loop func(ctx context.Context, name string)) {
+	running := map[seat]func(){} // ends the loop, and waits for that
+	for {
+		seats, reseated := m.watch()
+		over := ctx.Err() != nil
+		for s, end := range running {
+			if over || !seats.has(s) {
+				end()
+				delete(running, s)
+			}
+		}
+		if over {
+			return
+		}
+		for _, s := range seats.without(m.self.Name) {
+			s.Address, s.votes = "", false // it is the same member when these change
+			if running[s] == nil {
+				ctx, cancel := context.WithCancel(ctx)
+				var ended sync.WaitGroup
+				ended.Go(func() { loop(ctx, s.Name) })
+				running[s] = func() { cancel(); ended.Wait() }
+			}
+		}
+		select {
+		case <-reseated:
+		case <-ctx.Done():
+		}
 	}
-	var have []string
-	for _, s := range servers {
-		have = append(have, nameOf(s.ID))
-	}
-	slices.Sort(told)
-	slices.Sort(have)
-	if !slices.Equal(told, have) {
-		return fmt.Errorf("%w: --cluster names %s, but the members of its cluster are %s",
-			store.ErrIdentity, strings.Join(told, ", "), strings.Join(have, ", "))
-	}
-	return nil
 }
 
-// alone reports whether there are no others.
-func (m *members) alone() bool { return len(m.others) == 0 }
+// alone reports whether this node has no peer port.
+func (m *members) alone() bool { return m.self.Address == "" }
+
+// isOnlyVoter reports whether this node is a majority by itself.
+func (m *members) isOnlyVoter() bool { return m.hasMajority(nobody) }
+
+func nobody(string) bool { return false }
 
 // record takes in an answer. Applied is what this node had applied when it asked. After
 // a time without answers, in which this node may have stood still, the member's own
@@ -101,11 +163,13 @@ func (m *members) record(p pong, applied uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := m.elapsed()
-	if before, ok := m.heard[p.Name]; !ok || now-before.at > upFor {
+	before, ok := m.heard[p.Name]
+	wasUp := ok && now-before.at <= upFor
+	if !wasUp {
 		m.calls[p.Name] = now
 	}
 	delete(m.fails, p.Name)
-	m.heard[p.Name] = report{pong: p, at: now, lag: applied - min(applied, p.Applied)}
+	m.heard[p.Name] = report{pong: p, at: now, lag: applied - min(applied, p.Applied), goal: applied, keepsUp: wasUp && p.Applied >= before.goal}
 }
 
 // fail notes that a member did not answer.
@@ -170,17 +234,25 @@ func (m *members) within(age time.Duration) []pong {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var pongs []pong
-	for _, t := range m.others {
-		if r, ok := m.heard[t.Name]; ok && m.elapsed()-r.at <= age {
+	m.reseat()
+	for _, s := range m.seats {
+		if r, ok := m.heard[s.Name]; ok && m.elapsed()-r.at <= age {
 			pongs = append(pongs, r.pong)
 		}
 	}
 	return pongs
 }
 
-// hasMajority reports whether so many of the others and this node are more than
-// half of all.
-func (m *members) hasMajority(others int) bool { return 2*(others+1) > len(m.others)+1 }
+// votersUp are the answers in up of those who vote in seats.
+func (m *members) votersUp(seats roster) []pong {
+	return slices.DeleteFunc(m.up(), func(p pong) bool { return !seats.votes(p.Name) })
+}
+
+// hasMajority reports whether this node and the others who agree are more than half of
+// the voters.
+func (m *members) hasMajority(agrees func(name string) bool) bool {
+	return m.roster().isMajority(func(name string) bool { return name == m.self.Name || agrees(name) })
+}
 
 // lowestApplied is the lowest index that another member said it has applied in
 // the last ten minutes, and own if that is lower: from there on the log is needed.
@@ -191,10 +263,10 @@ func (m *members) lowestApplied(own uint64) uint64 {
 	return own
 }
 
-// successor is the member that is to take over the leadership: of those that are up
+// successor is the voter that is to take over the leadership: of those that are up
 // and not draining the one whose log reaches furthest.
 func (m *members) successor() (pong, bool) {
-	pongs := slices.DeleteFunc(m.up(), func(p pong) bool { return p.Draining || p.RaftID == "" })
+	pongs := slices.DeleteFunc(m.votersUp(m.roster()), func(p pong) bool { return p.Draining || p.RaftID == "" })
 	if len(pongs) == 0 {
 		return pong{}, false
 	}
@@ -205,14 +277,11 @@ func (m *members) successor() (pong, bool) {
 // their reserves: then what grows is refused. One that is alone low ends when it
 // is full, and the others go on.
 func (m *members) lowDisk(own bool) bool {
-	low := 0
-	for _, p := range m.up() {
-		if p.LowDisk {
-			low++
+	return m.roster().isMajority(func(name string) bool {
+		if name == m.self.Name {
+			return own
 		}
-	}
-	if own {
-		low++
-	}
-	return 2*low > len(m.others)+1
+		r, _ := m.newest(name)
+		return r.LowDisk && m.isUp(name)
+	})
 }

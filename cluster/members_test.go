@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/peer"
-	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
 )
 
@@ -28,8 +27,8 @@ func fakeMembers() (*members, *time.Duration) {
 
 func TestMembersAreUpWhileTheyAnswer(t *testing.T) {
 	m, now := fakeMembers()
-	if m.alone() || len(m.others) != 4 || m.others[0].Name != "n2" || m.self.Address != "n1:1" {
-		t.Fatalf("got %+v, others %+v", m.self, m.others)
+	if m.alone() || len(m.others()) != 4 || m.others()[0].Name != "n2" || m.self.Address != "n1:1" {
+		t.Fatalf("got %+v, others %+v", m.self, m.others())
 	}
 	m.record(pong{Name: "n2"}, 0)
 	*now += upFor
@@ -41,7 +40,7 @@ func TestMembersAreUpWhileTheyAnswer(t *testing.T) {
 	if up := m.up(); len(up) != 1 || up[0].Name != "n3" {
 		t.Errorf("got %+v up, want n3 alone", up)
 	}
-	if m.hasMajority(1) || !m.hasMajority(2) {
+	if m.hasMajority(m.isUp) || !m.hasMajority(func(name string) bool { return name > "n3" }) {
 		t.Error("three of five are a majority, two are not")
 	}
 }
@@ -280,7 +279,7 @@ func TestLagIsNoAge(t *testing.T) {
 		for range 10 {
 			time.Sleep(pingEvery)
 			c.awaitApplied()
-			for _, to := range n.members.others {
+			for _, to := range n.members.others() {
 				if err := n.pings.ping(t.Context(), to); err != nil {
 					t.Fatal(err)
 				}
@@ -354,7 +353,7 @@ func (c *nodes) leaderAmongOthers(i int) int {
 }
 
 // TestMemberWithAnotherList: a member that is told of other members than its
-// cluster has does not start, since it would count majorities wrongly.
+// cluster has counts those of the cluster.
 func TestMemberWithAnotherList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -364,18 +363,14 @@ func TestMemberWithAnotherList(t *testing.T) {
 			"too short": config.Members[1:],
 			"too long":  append(slices.Clone(config.Members), peer.Target{Name: "n4", Address: "n4:1"}),
 		} {
-			other := config
-			other.Members = list
-			other.PeerListener = c.lan.listen(c.address(2))
-			if n, err := Start(t.Context(), other); !errors.Is(err, store.ErrIdentity) {
-				t.Errorf("%s: got %v, want %v", name, err, store.ErrIdentity)
-				if n != nil {
-					_ = n.Close()
-				}
+			c.configs[2].Members = list
+			n := c.start(2)
+			c.awaitReady()
+			if got := n.members.roster().voters().String(); got != "n1, n2, n3" {
+				t.Errorf("%s: counts %s", name, got)
 			}
+			c.stop(2)
 		}
-		c.start(2)
-		c.awaitReady()
 	})
 }
 

@@ -29,6 +29,8 @@ type Node struct {
 	formation      *formation // nil if the node is alone
 	pings          *pings     // nil if the node is alone
 	readiness      readiness
+	departure      departure
+	reconfiguring  chan struct{} // capacity 1: full while the members are being changed
 	machine        *raftfsm.Machine
 	damage         *damage
 	group          *group
@@ -77,6 +79,9 @@ func (n *Node) clusterID() string {
 // error is ErrNoLeader, ErrOutcomeUnknown, ErrOverloaded, or a fault. The deadline
 // is Config.RequestTimeout from now, or that of ctx if it is sooner.
 func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
+	if n.group.isRemoved() {
+		return raftfsm.Outcome{}, errNoMember
+	}
 	if err := n.machine.InForce(c); err != nil {
 		return raftfsm.Outcome{}, fmt.Errorf("%w: %w", ErrNoLeader, err)
 	}
@@ -119,6 +124,9 @@ func (n *Node) Receive(ctx context.Context, c sqs.ReceiveMessage, wait time.Dura
 }
 
 func (n *Node) receive(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration, alive func() bool) (raftfsm.Outcome, error) {
+	if n.group.isRemoved() {
+		return raftfsm.Outcome{}, errNoMember
+	}
 	began := n.config.Elapsed()
 	if outcome, err := n.readMissing(ctx, c, max(wait, 0)+receiveGrace); !errors.Is(err, raftfsm.ErrNeedsLog) {
 		return outcome, err
@@ -146,6 +154,9 @@ func (n *Node) AwaitFormed(ctx context.Context) error {
 	case <-n.machine.Formed():
 		return nil
 	default:
+	}
+	if n.group.isRemoved() {
+		return errNoMember
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()

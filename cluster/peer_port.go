@@ -21,25 +21,26 @@ const (
 func (n *Node) openPort(id store.Identity) {
 	c := n.config
 	n.formation = &formation{
-		self: n.members.self, others: n.members.others, identity: id, log: c.Logger,
-		call:      n.call,
-		write:     n.stores.Identify,
-		bootstrap: func(servers []raft.Server) error { return n.group.bootstrap(servers) },
+		self: n.members.self, others: n.members.others(), identity: id, log: c.Logger,
+		elapsed:    c.Elapsed,
+		members:    n.members.others,
+		membership: func() membership { return n.group.membership() },
+		call:       n.call,
+		write:      n.stores.Identify,
+		bootstrap:  func(servers []raft.Server) error { return n.group.bootstrap(servers) },
 	}
-	gate := &gate{group: func() *group { return n.group }, hangUp: func() {
-		for _, t := range n.members.others {
-			n.port.CloseConnectionsOf(t.Name)
-		}
-	}}
+	gate := &gate{group: func() *group { return n.group }, hangUp: n.hangUp}
 	n.port = peer.New(c.PeerListener, peer.Config{
 		Name: c.NodeName, Advertise: n.members.self.Address, ClusterID: n.formation.clusterID,
-		Credentials: c.PeerCredentials, Logger: c.Logger, Dial: c.peerDial, Gate: gate,
+		Credentials: c.PeerCredentials, Logger: c.Logger, Dial: c.peerDial, Gate: gate, Claimed: n.formation.noteClaim,
 	})
 	n.pings = &pings{
 		members: n.members, call: n.call, elapsed: c.Elapsed, log: c.Logger,
 		applied: n.machine.AppliedIndex, heard: n.heard,
 	}
 	n.port.Handle(peer.MethodFormation, n.formation.answer)
+	n.port.Handle(peer.MethodMembers, n.answerChange)
+	n.port.Handle(peer.MethodLeave, n.answerLeave)
 	n.port.Handle(peer.MethodPing, n.pong)
 	n.port.Handle(peer.MethodBody, n.damage.answer)
 }
@@ -63,12 +64,9 @@ func (n *Node) breakLinks(address raft.ServerAddress) {
 	}
 }
 
-// addressBook has raft dial members where --cluster says that they are, which may
-// have changed since they became members.
-type addressBook struct{ members *members }
-
-// ServerAddr implements raft.ServerAddressProvider.
-func (b addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
-	target, err := b.members.target(nameOf(id))
-	return target.RaftAddress(), err
+// hangUp closes the connections with all members.
+func (n *Node) hangUp() {
+	for _, t := range n.members.others() {
+		n.port.CloseConnectionsOf(t.Name)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -66,34 +67,51 @@ type pings struct {
 }
 
 // run pings until ctx is done.
-func (p *pings) run(ctx context.Context) {
-	var loops sync.WaitGroup
-	for _, to := range p.members.others {
-		loops.Go(func() { p.watch(ctx, to) })
-	}
-	loops.Wait()
-}
+func (p *pings) run(ctx context.Context) { p.members.each(ctx, p.watch) }
 
 // watch pings one member.
-func (p *pings) watch(ctx context.Context, to peer.Target) {
+func (p *pings) watch(ctx context.Context, name string) {
 	ticker := time.NewTicker(pingEvery)
 	defer ticker.Stop()
-	c := contact{to: to, since: p.elapsed(), log: p.log}
+	c := contact{since: p.elapsed(), log: p.log}
 	for {
-		err := p.ping(ctx, to)
-		if ctx.Err() != nil {
-			return
+		if to, err := p.members.target(name); err == nil {
+			err = p.seek(ctx, to)
+			if ctx.Err() != nil {
+				return
+			}
+			if err != nil {
+				p.members.fail(name, err)
+			}
+			c.to = to
+			c.note(err, p.elapsed())
 		}
-		if err != nil {
-			p.members.fail(to.Name, err)
-		}
-		c.note(err, p.elapsed())
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
 		}
 	}
+}
+
+// seek pings a member, and if it does not answer, wherever else it may be. Of the errors
+// it prefers that of a node which is there and does not fit.
+func (p *pings) seek(ctx context.Context, first peer.Target) error {
+	failure := p.ping(ctx, first)
+	if failure == nil {
+		return nil
+	}
+	for _, to := range p.members.elsewhere(first) {
+		err := p.ping(ctx, to)
+		if err == nil {
+			p.log.Info("member answers at another address", "member", to.Name, "address", to.Address, "before", first.Address)
+			return nil
+		}
+		if _, foreign := peer.OtherCluster(err); foreign || peer.Misfit(err) {
+			failure = err
+		}
+	}
+	return failure
 }
 
 // contact logs whether a member answers: what has changed, in a line each.
@@ -147,6 +165,10 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 		return fmt.Errorf("decode pong of %s: %w", to.Name, err)
 	}
 	pong.Name = to.Name // the port has checked who answers
+	if s, ok := p.members.roster().named(to.Name); !ok || !s.is(pong.RaftID) {
+		return errOtherFolder // on a connection from before a change
+	}
+	p.members.foundAt(to)
 	p.members.record(pong, applied)
 	p.heard(pong, sent, received)
 	return nil
@@ -157,11 +179,18 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 func (p *pings) refresh(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, freshTimeout)
 	defer cancel()
+	p.askAll(ctx, p.members.roster().without(p.members.self.Name))
+}
+
+// askAll pings members at once, and returns those that have answered.
+func (p *pings) askAll(ctx context.Context, seats roster) roster {
+	errs := make([]error, len(seats))
 	var asked sync.WaitGroup
-	for _, to := range p.members.others {
-		asked.Go(func() { _ = p.ping(ctx, to) }) // who does not answer is known to watch
+	for i, s := range seats {
+		asked.Go(func() { errs[i] = p.ping(ctx, p.members.locate(s)) })
 	}
 	asked.Wait()
+	return seats.where(func(s seat) bool { return errs[slices.Index(seats, s)] == nil })
 }
 
 // pong is the peer.Handler of pings.
@@ -178,11 +207,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Supports: raftfsm.StateVersion, Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 	}
 	p.Ready, _ = n.Ready()
-	answer, err := json.Marshal(p)
-	if err != nil {
-		panic("cluster: encode pong: " + err.Error()) // numbers and strings
-	}
-	return answer
+	return plainJSON(p)
 }
 
 // heard takes in what a member said of itself.
@@ -192,7 +217,9 @@ func (n *Node) heard(p pong, sent, received time.Duration) {
 		return
 	}
 	n.stores.Committed.Hear(store.Note{RaftID: p.RaftID, Term: p.Term, Committed: min(max(p.Commit, p.Mark.Index), p.Last)})
-	n.clock.Heard(p.Name, p.Clock, sent, received)
+	if n.members.roster().votes(p.Name) {
+		n.clock.Heard(p.Name, p.Clock, sent, received)
+	}
 	if p.Leader == n.config.NodeName && p.Term == n.group.raft.Load().CurrentTerm() {
 		n.group.lease.follows(p.Name, sent)
 	}

@@ -25,6 +25,9 @@ type position struct {
 	// Noted is what the other side has reported earlier, under each raft id of its name.
 	Noted []store.Note `json:"noted,omitempty"`
 
+	Membership membership `json:"membership,omitzero"`
+	JoinedAt   uint64     `json:"joined_at,omitempty"` // as in store.Identity
+
 	InForce  uint32 `json:"in_force"` // state version
 	Supports uint32 `json:"supports"` // the newest one that its program knows
 }
@@ -41,7 +44,9 @@ func (p position) below(notes []store.Note) (store.Note, bool) {
 }
 
 // olderCopyAdvice is what the operator of a node on an older copy must know.
-const olderCopyAdvice = "stop it and bring its newest data folder back; until then the others need a majority without it"
+func olderCopyAdvice(t peer.Target) string {
+	return "stop it and bring its newest data folder back, or " + replaceAdvice(t) + "; until then the others need a majority without it"
+}
 
 var (
 	errOtherHistory = errors.New("what it has committed is not what this node has committed: a member was started on an older copy of its data folder")
@@ -58,13 +63,7 @@ type gate struct {
 }
 
 // Position implements peer.Gate.
-func (t *gate) Position(to string) string {
-	text, err := json.Marshal(t.position(to))
-	if err != nil {
-		panic("cluster: encode position: " + err.Error()) // numbers and strings
-	}
-	return string(text)
-}
+func (t *gate) Position(to string) string { return string(plainJSON(t.position(to))) }
 
 func (t *gate) position(to string) position {
 	g := t.group()
@@ -76,6 +75,7 @@ func (t *gate) position(to string) position {
 		Noted: slices.DeleteFunc(g.stores.Committed.Notes(), func(n store.Note) bool {
 			return nameOf(raft.ServerID(n.RaftID)) != to
 		}),
+		Membership: g.membership(), JoinedAt: g.stores.Identity().JoinedAt,
 		InForce: g.machine.Version(), Supports: raftfsm.StateVersion,
 	}
 }
@@ -87,8 +87,12 @@ func (t *gate) Admit(m peer.Meeting) error {
 		return fmt.Errorf("its hello is not understood: %w", err)
 	}
 	g, mine := t.group(), t.position(m.With)
+	if err := g.checkSeats(m, theirs); err != nil {
+		return err
+	}
 	if mine.History.Contradicts(theirs.History) || g.tailContradicts(theirs.History) {
-		if theirs.Led && !mine.Led {
+		// A copy from before the cluster grew leads too, but only itself.
+		if theirs.Led && (!mine.Led || g.members.isOnlyVoter() && len(theirs.Membership.Voters) > 1) {
 			g.abandoned(m.With)
 		} else if _, logged := t.forks.LoadOrStore(theirs.RaftID, true); !logged {
 			g.log.Error("acknowledged messages may be missing", "member", m.With, "reason", errOtherHistory)
@@ -107,17 +111,35 @@ func (t *gate) Admit(m peer.Meeting) error {
 	return nil
 }
 
+// checkSeats refuses nodes that were removed. The side that dials also refuses another node of a
+// member's name, whose answers raft would count as that member's. The side that accepts does not:
+// it may be behind, and about to learn of the change from that very node.
+func (g *group) checkSeats(m peer.Meeting, theirs position) error {
+	g.noticeRemoval(theirs.Membership)
+	s, _ := g.members.roster().named(m.With)
+	switch {
+	case g.isRemoved():
+		return errRemoved
+	case g.membership().hasRemoved(raft.ServerID(theirs.RaftID), theirs.JoinedAt):
+		return errOtherRemoved
+	case m.Dialed && !s.is(theirs.RaftID):
+		return errOtherFolder
+	}
+	return nil
+}
+
 // checkCopies finds the side that is below what it has reported. That is proof only if the note is
 // older than the position: so noted is what this node said in its hello, and mine is as of now.
 func (t *gate) checkCopies(mine, theirs position, noted []store.Note) error {
 	if note, below := theirs.below(noted); below {
-		return olderCopy("it", note)
+		return t.group().olderCopy("it", note)
 	}
 	note, below := mine.below(theirs.Noted)
 	if !below {
 		return nil
 	}
-	err, g := olderCopy("this node", note), t.group()
+	g := t.group()
+	err := g.olderCopy("this node", note)
 	// A node that has taken part already is needed for what was acknowledged since.
 	if g.raft.Load().CommitIndex() == 0 && g.outdated() == nil {
 		g.stores.Committed.Hear(note)
@@ -133,14 +155,16 @@ func (g *group) outdated() error {
 	r := g.raft.Load()
 	own := position{RaftID: string(g.id), Term: r.CurrentTerm(), Last: r.LastIndex()}
 	if note, below := own.below(g.stores.Committed.Notes()); below {
-		return olderCopy("this node", note)
+		return g.olderCopy("this node", note)
 	}
 	return nil
 }
 
-func olderCopy(who string, n store.Note) error {
+func (g *group) olderCopy(who string, n store.Note) error {
+	name := nameOf(raft.ServerID(n.RaftID))
+	s, _ := g.members.roster().named(name)
 	return fmt.Errorf("%s runs on an older copy of its data folder, for %s had reported term %d and entry %d as committed: %s",
-		who, nameOf(raft.ServerID(n.RaftID)), n.Term, n.Committed, olderCopyAdvice)
+		who, name, n.Term, n.Committed, olderCopyAdvice(peer.Target{Name: name, Address: s.Address}))
 }
 
 func checkVersions(mine, theirs position) error {

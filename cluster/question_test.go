@@ -138,7 +138,7 @@ func TestAnswersLargerThanABatch(t *testing.T) {
 // Only what was asked for after a question had arrived proves anything for it.
 func TestConfirmations(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newConfirmations([]peer.Target{{Name: "n2"}, {Name: "n3"}}, func(others int) bool { return others >= 1 })
+		c := newConfirmations(newMembers("n1", []peer.Target{{Name: "n2"}, {Name: "n3"}}, nil).hasMajority)
 		words := make(chan uint64)
 		defer close(words)
 		go c.poll(t.Context(), "n2", func() uint64 { return <-words })

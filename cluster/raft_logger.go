@@ -76,6 +76,11 @@ var ordinaryLevels = map[string]slog.Level{
 	"no known peers, aborting election":                          slog.LevelDebug,
 	"target does not support pre-vote RPC, treating as granted":  slog.LevelDebug,
 
+	// Of nodes that join or were removed, which say so themselves.
+	"not part of stable configuration, aborting election":           slog.LevelDebug,
+	"rejecting pre-vote request since node is not in configuration": slog.LevelDebug,
+	"unable to get address for server, using fallback address":      slog.LevelDebug,
+
 	// A follower's log is brought in line with the leader's.
 	"appendEntries rejected, sending older logs": slog.LevelDebug,
 	"previous log term mis-match":                slog.LevelDebug,

@@ -93,6 +93,9 @@ func (r *readiness) reasons() (why []string) {
 // leader, has applied its log, and is not draining. If not, it says why.
 func (n *Node) Ready() (bool, []string) {
 	reasons := n.unready()
+	if n.departure.lasts(n.config.Elapsed()) && !n.group.isRemoved() {
+		reasons = append(reasons, "about to be removed")
+	}
 	if n.draining.Load() {
 		reasons = append(reasons, "draining")
 	}
@@ -102,6 +105,8 @@ func (n *Node) Ready() (bool, []string) {
 func (n *Node) unready() []string {
 	leading := n.group.leading.Load()
 	switch {
+	case n.group.isRemoved():
+		return []string{n.removedReason()}
 	case leading:
 		n.readiness.led()
 		return n.sessionless()
@@ -118,6 +123,9 @@ func (n *Node) unready() []string {
 		return append(n.strangers(), format1Advice)
 	}
 	reasons := append(n.readiness.reasons(), n.sessionless()...)
+	if n.stores.Identity().Joining {
+		reasons = append(reasons, "joining the cluster")
+	}
 	if len(reasons) == 0 {
 		return nil
 	}
@@ -127,6 +135,9 @@ func (n *Node) unready() []string {
 	reasons = append(reasons, n.strangers()...)
 	if n.unreached.Load() {
 		reasons = append(reasons, fmt.Sprintf("the leader does not reach this node at %s, where --cluster has it", n.members.self.Address))
+	}
+	if s, _ := n.members.roster().named(n.config.NodeName); s.id == n.group.id && s.Address != "" && s.Target != n.members.self {
+		reasons = append(reasons, fmt.Sprintf("the cluster has this node at %s: if it has moved, run %s", s.Address, memberCommand(MoveMember, n.members.self)))
 	}
 	return reasons
 }

@@ -12,7 +12,6 @@ import (
 
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/line"
-	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -30,12 +29,12 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{config: c, startedAt: c.Elapsed(), fsyncs: &histogram{elapsed: c.Elapsed}}
+	n := &Node{config: c, startedAt: c.Elapsed(), fsyncs: &histogram{elapsed: c.Elapsed}, reconfiguring: make(chan struct{}, 1)}
 	n.members = newMembers(c.NodeName, c.Members, c.Elapsed)
 	dog := newWatchdog(n.fatal, c.Elapsed)
 	if err := n.open(dog); err != nil {
-		if errors.Is(err, wal.ErrCorrupt) && !n.members.alone() {
-			err = fmt.Errorf("%w; %s", err, lostDataAdvice)
+		if (errors.Is(err, wal.ErrCorrupt) || errors.Is(err, wal.ErrCommitted)) && !n.members.alone() {
+			err = fmt.Errorf("%w; %s", err, lostDataAdvice(n.members.self))
 		}
 		return nil, err
 	}
@@ -44,6 +43,11 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	n.loops.Go(func() { dog.run(background) })
 	n.loops.Go(func() { n.line.Run(background) })
 
+	if n.members.isOnlyVoter() { // nothing else keeps it from leading, and writing, at once
+		if err := (upgrades{n.group, n.members}).raiseFormat(ctx); err != nil {
+			return nil, errors.Join(err, n.Close())
+		}
+	}
 	if n.members.alone() {
 		if err := n.leadAlone(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())
@@ -75,10 +79,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 // names itself when the group is new.
 func (n *Node) leadAlone(ctx context.Context) error {
 	g := n.group
-	if err := (upgrades{g, n.members}).raiseFormat(ctx); err != nil {
-		return err
-	}
-	if len(g.raft.Load().GetConfiguration().Configuration().Servers) == 0 {
+	if len(g.servers()) == 0 {
 		self := raft.Server{ID: g.id, Address: raft.ServerAddress(g.id)}
 		if err := g.bootstrap([]raft.Server{self}); err != nil {
 			return err
@@ -100,8 +101,7 @@ func (n *Node) join(ctx context.Context) {
 			n.fatal(logErrorCode(err), err)
 			return
 		}
-		n.loops.Go(func() { upgrades{n.group, n.members}.run(ctx) })
-		n.pings.run(ctx)
+		n.takePart(ctx)
 	})
 }
 
@@ -117,7 +117,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 			err = errors.Join(err, n.closePort(), n.stores.Close())
 		}
 	}()
-	n.clock = clock.New(c.Now, c.Elapsed, 1+len(n.members.others), c.Logger)
+	n.clock = clock.New(c.Now, c.Elapsed, 1+len(n.members.others()), c.Logger)
 	n.readiness.elapsed = c.Elapsed
 	var opened atomic.Bool // entries are applied before there is n.group
 	leads := func() bool { return opened.Load() && n.group.leading.Load() }
@@ -126,7 +126,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 	n.damage = &damage{
 		bodies: n.stores.Bodies, repair: n.stores.Repair, log: c.Logger, call: n.call,
 		next:   func() uint64 { return n.machine.NextBody() },
-		others: func() []peer.Target { return n.members.others },
+		others: n.members.others,
 		do:     func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return n.Do(ctx, c) },
 	}
 	n.machine = raftfsm.New(n.damage.shared(), func(events []sqs.Event) {
@@ -158,7 +158,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 	n.snapshotter.ending = n.draining.Load
 	dog.busy = func() time.Duration { return max(n.stores.Busy(), n.group.stable.busy()) }
 	dog.tick = func() { n.clock.Now() }
-	dog.replaceable = func() bool { return n.group.leading.Load() && n.members.hasMajority(len(n.members.up())) }
+	dog.replaceable = func() bool { return n.group.leading.Load() && n.members.hasMajority(n.members.isUp) }
 	return nil
 }
 
@@ -183,12 +183,15 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 		return err
 	}
 	group := groupConfig{
-		id: raft.ServerID(id.RaftID), stores: n.stores, machine: n.machine,
+		id: raft.ServerID(id.RaftID), stores: n.stores, members: n.members, machine: n.machine,
 		clock: n.clock, elapsed: c.Elapsed, failed: dog.failed, timeout: c.RequestTimeout, log: c.Logger, fatal: n.fatal,
-		confirmations: newConfirmations(n.members.others, n.members.hasMajority),
+		confirmations: newConfirmations(n.members.hasMajority),
 		seed: func() raftfsm.Settings {
 			seed := c.Seed
 			seed.ClusterID, seed.Version = n.clusterID(), n.members.supported()
+			if seed.VersionLimit != 0 {
+				seed.Version = min(seed.Version, seed.VersionLimit)
+			}
 			return seed
 		},
 		setCommand: c.SetCommand,
@@ -199,8 +202,13 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 			_, transport := raft.NewInmemTransport(raft.ServerAddress(id.RaftID))
 			return transport
 		}
-		n.group, err = openGroup(group)
-		return err
+		if n.group, err = openGroup(group); err != nil {
+			return err
+		}
+		if err := n.checkAlone(id, empty); err != nil {
+			return errors.Join(err, n.group.close(n.cutOff))
+		}
+		return nil
 	}
 	n.openPort(id)
 	group.transport, group.breakLinks = n.transport, n.breakLinks
@@ -212,7 +220,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 	if n.group, err = openGroup(group); err != nil {
 		return err
 	}
-	if err := n.checkMembership(!empty); err != nil {
+	if err := n.formation.resume(!empty); err != nil {
 		return errors.Join(err, n.group.close(n.cutOff)) // raft must not outlive its stores
 	}
 	n.gateway = newGateway(n)
@@ -220,13 +228,13 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 	return nil
 }
 
-// checkMembership fails if log, identity and command line of a member do not fit
-// together. Bootstrapped says that the log or a snapshot names the members.
-func (n *Node) checkMembership(bootstrapped bool) error {
-	if bootstrapped {
-		if err := n.members.agree(n.group.raft.Load().GetConfiguration().Configuration().Servers); err != nil {
-			return err
-		}
+// checkAlone fails unless the node is the only member of its cluster, or a new one.
+func (n *Node) checkAlone(id store.Identity, empty bool) error {
+	if others := n.members.roster().without(id.Name); len(others) > 0 {
+		return fmt.Errorf("%w: it is that of a member of a cluster, and --cluster names no others: they are %s", store.ErrIdentity, others)
 	}
-	return n.formation.resume(bootstrapped)
+	if empty && (len(id.Founders) > 0 || id.JoinedAt > 0) {
+		return errDataGone
+	}
+	return nil
 }

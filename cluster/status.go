@@ -27,7 +27,7 @@ type Status struct {
 	Reasons   []string // why it is not ready
 	Held      []string // why this node holds back what makes the state larger, of HoldReasons
 	Near      []string // the limits that this node is near, or at, of WarnedLimits
-	Role      string   // leader, follower, candidate, nonvoter
+	Role      string   // leader, follower, candidate, nonvoter, removed
 	Leader    string   // name of the leader's node; empty if none is known
 	Term      uint64
 	Groups    []GroupStatus
@@ -143,7 +143,7 @@ func (n *Node) Status() Status {
 
 // memberStatus describes the members by raft's configuration, by name.
 func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []MemberStatus) {
-	for _, server := range n.group.raft.Load().GetConfiguration().Configuration().Servers {
+	for _, server := range n.group.servers() {
 		m := MemberStatus{
 			Name: nameOf(server.ID), ID: string(server.ID), Peer: "in-memory", Suffrage: strings.ToLower(server.Suffrage.String()),
 		}
@@ -195,7 +195,7 @@ func (g *group) status() GroupStatus {
 	r := g.raft.Load()
 	leader, _, _ := g.leader()
 	return GroupStatus{
-		Role:     roleName(r.State()),
+		Role:     g.role(),
 		Leader:   leader.Name,
 		Term:     r.CurrentTerm(),
 		Commit:   r.CommitIndex(),
@@ -206,12 +206,17 @@ func (g *group) status() GroupStatus {
 	}
 }
 
-func roleName(s raft.RaftState) string {
-	switch s {
-	case raft.Leader:
+func (g *group) role() string {
+	own, _ := g.members.roster().named(nameOf(g.id))
+	switch state := g.raft.Load().State(); {
+	case g.isRemoved():
+		return "removed"
+	case state == raft.Leader:
 		return "leader"
-	case raft.Candidate:
+	case state == raft.Candidate:
 		return "candidate"
+	case !own.votes || g.stores.Identity().Joining:
+		return "nonvoter"
 	default:
 		return "follower"
 	}

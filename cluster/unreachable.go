@@ -41,7 +41,7 @@ func otherData(err error) (data string, theirs bool) {
 // what is to be done.
 func (n *Node) strangers() (reasons []string) {
 	advise := false
-	for _, t := range n.members.others {
+	for _, t := range n.members.others() {
 		err := n.members.silent(t.Name)
 		if peer.Misfit(err) {
 			reasons = append(reasons, "no connection with "+t.Name+": "+peer.Reason(err))

@@ -47,7 +47,7 @@ func (u upgrades) raiseFormat(ctx context.Context) error {
 	if g.stores.Upgraded() {
 		return nil
 	}
-	met := func() bool { return u.members.hasMajority(len(u.members.up())) }
+	met := func() bool { return u.members.hasMajority(u.members.isUp) }
 	if !met() && sleep(ctx, pingEvery) && !met() && g.outdated() == nil {
 		g.log.Info("waiting to upgrade", "reason", format1Advice)
 	}
@@ -99,7 +99,7 @@ func (g *group) warnOfVersion2() {
 // down may come back with any program.
 func (m *members) supported() uint32 {
 	up := m.up()
-	if len(up) < len(m.others) {
+	if len(up) < len(m.others()) {
 		return raftfsm.RollingVersion
 	}
 	version := uint32(raftfsm.StateVersion)

@@ -2,6 +2,7 @@ package clock
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 )
@@ -66,6 +67,15 @@ func (c *Clock) isInformed() bool {
 	now := c.elapsed()
 	_, known := c.largestEstimate(now)
 	return known || len(c.walls(now)) > c.nodes/2
+}
+
+// SetPeers names the peers that count beside this node from now on. What others have
+// said is forgotten.
+func (c *Clock) SetPeers(names []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.nodes = 1 + len(names)
+	maps.DeleteFunc(c.peers, func(name string, _ *peerClock) bool { return !slices.Contains(names, name) })
 }
 
 // Reading is what to tell a peer that pings.

@@ -90,10 +90,13 @@ func (p *Port) answer(conn net.Conn, h hello) helloAnswer {
 	case accepted:
 		p.noteFormat(h.from, false)
 		a.position = p.position(h.kind, h.from)
-		if p.admit(h.kind, h.from, a.position, h.position) != nil {
+		if p.admit(h.kind, Meeting{With: h.from, Mine: a.position, Theirs: h.position}) != nil {
 			a.verdict = refusedPosition
 		}
 	case refusedUnformed: // which is a matter of moments, or of formation
+		if h.cluster != "" && p.config.Claimed != nil {
+			p.config.Claimed(h.from, h.cluster)
+		}
 	default:
 		p.refusals.note(conn.RemoteAddr(), h, a.verdict.String())
 	}

@@ -57,7 +57,7 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to Target, k kind, 
 	if a.verdict == accepted || a.verdict == refusedPosition {
 		if v := p.judgeAnswer(conn, to, h, a); v != accepted {
 			a.verdict = v
-		} else if err := p.admit(k, to.Name, h.position, a.position); err != nil {
+		} else if err := p.admit(k, Meeting{With: to.Name, Dialed: true, Mine: h.position, Theirs: a.position}); err != nil {
 			return nil, err
 		}
 	}

@@ -14,6 +14,7 @@ type Gate interface {
 type Meeting struct {
 	With         string // name of the member
 	Raft         bool   // else it is for requests
+	Dialed       bool   // by this node
 	Mine, Theirs string // positions
 }
 
@@ -29,11 +30,12 @@ func (p *Port) position(k kind, to string) string {
 	return p.config.Gate.Position(to)
 }
 
-func (p *Port) admit(k kind, with, mine, theirs string) error {
+func (p *Port) admit(k kind, m Meeting) error {
 	if p.config.Gate == nil || k == kindFormation {
 		return nil
 	}
-	if err := p.config.Gate.Admit(Meeting{With: with, Raft: k == kindRaft, Mine: mine, Theirs: theirs}); err != nil {
+	m.Raft = k == kindRaft
+	if err := p.config.Gate.Admit(m); err != nil {
 		return gateError{err}
 	}
 	return nil

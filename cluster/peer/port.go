@@ -36,6 +36,8 @@ const (
 	MethodTurn      byte = 7
 	MethodQuestions byte = 8
 	MethodTerm      byte = 9
+	MethodMembers   byte = 10
+	MethodLeave     byte = 11
 )
 
 // Config configures a Port.
@@ -50,6 +52,9 @@ type Config struct {
 	ClusterID func() string
 	// Gate, which may be nil, has the last word about connections of members.
 	Gate Gate
+	// Claimed, which may be nil, hears that a member of a cluster has called this node,
+	// which has none, as one of it.
+	Claimed func(by, cluster string)
 	// Credentials are for both directions. Nil: connections are in the clear, and
 	// names and cluster are believed.
 	Credentials *Credentials

@@ -20,6 +20,9 @@ func (s *Stores) Check() (blank bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	if extent.IsBlank() && s.Identity().Joining { // it has the leader's term before it has an entry
+		return true, nil
+	}
 	if err := extent.Check(); err != nil {
 		return false, fmt.Errorf("open group: %w", err)
 	}

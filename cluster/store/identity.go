@@ -25,17 +25,24 @@ const IdentityFile = "node.json"
 
 // Identity is who a data directory belongs to. That of a node alone is written
 // once, and when its format is raised. That of a member is written when the directory is made, when it promises
-// to be of a cluster, and when that cluster is formed.
+// to be of a cluster, and when that cluster is formed; or when it joins one, and when it is removed.
 type Identity struct {
 	Format    int    `json:"format"`
 	Name      string `json:"name"`
 	RaftID    string `json:"raft_id"`    // NAME/xxxxxxxx: another directory of that name is another member
 	ClusterID string `json:"cluster_id"` // of the cluster that the node is of, or forms; empty in a blank directory
-	// Founders are who formed the cluster; a node alone has none. They say nothing
-	// of who its members are today.
+	// Founders are who formed the cluster; a node that began alone or joined later has
+	// none. They say nothing of who its members are today.
 	Founders []Founder `json:"founders,omitempty"`
 	// Forming is set from the promise to the bootstrap: not all may have promised.
 	Forming bool `json:"forming,omitempty"`
+	// JoinedAt is the index of a committed configuration that has the node; 0 if it was there
+	// from the beginning. Only a later one that lacks it has removed it.
+	JoinedAt uint64 `json:"joined_at,omitempty"`
+	// Joining is set until the node has applied that entry: it may have no data, and has no vote.
+	Joining bool `json:"joining,omitempty"`
+	// Removed is set for good when the node learns that it is no member any more.
+	Removed bool `json:"removed,omitempty"`
 }
 
 // Founder is a node that takes part in the formation of a cluster.
@@ -69,16 +76,16 @@ func (id Identity) intact() error {
 }
 
 // fits fails if a node of that name, a member or one that is alone, must not run on the
-// directory.
+// directory. Whether there are other members only raft's configuration tells.
 func (id Identity) fits(name string, member bool) error {
 	switch {
 	case id.ClusterID == "" && !member:
 		return fmt.Errorf("%w: %s is incomplete", ErrIdentity, IdentityFile)
 	case id.Name != name:
 		return fmt.Errorf("%w: it is that of node %q, not of %q", ErrIdentity, id.Name, name)
-	case member && id.ClusterID != "" && len(id.Founders) == 0:
-		return fmt.Errorf("%w: it is that of a node that runs alone, which cannot become a member", ErrIdentity)
-	case !member && len(id.Founders) > 0:
+	case !member && id.Removed:
+		return fmt.Errorf("%w: it is that of a node that was removed from its cluster", ErrIdentity)
+	case !member && (id.Forming || id.Joining):
 		return fmt.Errorf("%w: it is that of a member of a cluster, and --cluster names no others", ErrIdentity)
 	}
 	return nil

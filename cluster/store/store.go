@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -59,6 +60,7 @@ type Stores struct {
 
 	writeIdentity func(Identity) error
 	identity      atomic.Pointer[Identity]
+	amending      sync.Mutex
 	upgraded      atomic.Bool
 }
 

@@ -9,6 +9,18 @@ func (s *Stores) Identify(id Identity) error {
 	return nil
 }
 
+// Identity is who the node is, as it was written down last.
+func (s *Stores) Identity() Identity { return *s.identity.Load() }
+
+// Amend changes the identity and writes it down. It must not run beside Identify.
+func (s *Stores) Amend(change func(*Identity)) error {
+	s.amending.Lock()
+	defer s.amending.Unlock()
+	id := s.Identity()
+	change(&id)
+	return s.Identify(id)
+}
+
 // Upgraded reports whether the directory is of this program's Format. Until then nothing may
 // be written to it that the program which made it cannot read.
 func (s *Stores) Upgraded() bool { return s.upgraded.Load() }
@@ -17,9 +29,8 @@ func (s *Stores) Upgraded() bool { return s.upgraded.Load() }
 // durably before anything else does, so that an older program refuses the directory as a whole.
 // Nothing else is rewritten. It must not run beside Identify.
 func (s *Stores) Upgrade() error {
-	if id := *s.identity.Load(); id.Format < Format {
-		id.Format = Format
-		if err := s.Identify(id); err != nil {
+	if s.Identity().Format < Format {
+		if err := s.Amend(func(id *Identity) { id.Format = Format }); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,291 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/cluster/peer"
+)
+
+const (
+	// membersVersion is the state version whose programs count raft's voters. Older ones count
+	// the names in their --cluster.
+	membersVersion = 3
+
+	// rollCalls is how often the members are asked before a change is refused for their silence.
+	rollCalls = 3
+)
+
+// reconfiguration is the leader's turn to make one change to raft's configuration.
+type reconfiguration struct {
+	*Node
+	roster roster
+	index  uint64 // of the configuration that decisions rest on: raft refuses to change another one
+}
+
+// reconfigure gives decide a turn, if this node still leads.
+func (n *Node) reconfigure(ctx context.Context, decide func(reconfiguration) error) error {
+	select {
+	case n.reconfiguring <- struct{}{}:
+		defer func() { <-n.reconfiguring }()
+	case <-ctx.Done():
+		return ErrNoLeader
+	}
+	if !n.group.confirm(ctx, "", 0) {
+		return ErrNoLeader
+	}
+	return decide(reconfiguration{Node: n, index: n.group.membership().Index, roster: n.members.roster()})
+}
+
+// step does what a change needs next.
+func (r reconfiguration) step(ctx context.Context, c MemberChange) (MemberProgress, error) {
+	s, seated := r.roster.named(c.Name)
+	holders := r.roster.without(c.Name).where(func(s seat) bool { return s.Address == c.Address })
+	switch {
+	case c.Action == RemoveMember && seated:
+		return r.remove(ctx, s)
+	case c.Action == RemoveMember:
+		return r.done("%s is no member", c.Name), nil
+	case len(holders) > 0:
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is the address of member %s: move or remove that one first", c.Address, holders)
+	case c.Action == MoveMember && seated:
+		return r.move(ctx, s, c.target())
+	case c.Action == MoveMember:
+		return MemberProgress{}, refuseChange(RefusedUnknown, "there is no member %s: the members are %s", c.Name, r.roster)
+	}
+	return r.admit(ctx, c)
+}
+
+// admit is a step of AddMember and ReplaceMember. Nothing is changed before the empty node answers.
+func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgress, error) {
+	to := c.target()
+	s, seated := r.roster.named(c.Name)
+	node, err := r.formation.inquire(ctx, to)
+	_, foreign := peer.OtherCluster(err)
+	same := seated && s.is(node.RaftID)
+	switch {
+	case seated && s.Target != to && (same || c.Action == AddMember):
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a member already, at %s: run %s if it has moved with its data, or %s if it is empty",
+			s.Name, s.Address, memberCommand(MoveMember, to), memberCommand(ReplaceMember, to))
+	case err != nil && !foreign:
+		return atStage(StageWaiting, "%s; start it on an empty data folder", notReachable(to, err)), nil
+	case same:
+		return r.progressOf(s), nil
+	case node.Stage != blank:
+		return MemberProgress{}, refuseChange(RefusedNotEmpty,
+			"%s has the data of another cluster or of a removed member: start it on an empty data folder, with this cluster's members in its --cluster", to)
+	case node.Supports < max(membersVersion, r.machine.Version()):
+		return MemberProgress{}, olderProgram(c.Name)
+	case seated && c.Action == AddMember:
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a member already, with another data folder: run %s", s.Name, memberCommand(ReplaceMember, to))
+	case seated:
+		return r.remove(ctx, s)
+	}
+	if err := r.requireVersion(ctx); err != nil {
+		return MemberProgress{}, err
+	}
+	s = seat{Target: to, id: raft.ServerID(node.RaftID)}
+	return r.progressOf(s), r.put(s, "member added, without a vote until it has caught up")
+}
+
+// progressOf tells how far a member is from being a voter that answers.
+func (r reconfiguration) progressOf(s seat) MemberProgress {
+	silent := r.members.silent(s.Name)
+	switch {
+	case !s.votes && !peer.Misfit(silent):
+		heard, _ := r.members.newest(s.Name)
+		p := atStage(StageCatchingUp, "%s catches up, and votes when it has", s.Name)
+		if heard.LowDisk {
+			p.Detail += "; its disk is below the reserve"
+		}
+		p.Applied, p.Goal = heard.Applied, r.machine.AppliedIndex()
+		return p
+	case silent != nil:
+		return atStage(StageWaiting, "%s does not take part: %s", s.Name, whyUnreachable(silent, r.clusterID()))
+	}
+	return r.done("%s is a voter at %s", s.Name, s.Address)
+}
+
+// done is StageDone once all members that are ready know of the change. One that does not would
+// list the old members, and deny a new one its vote.
+func (r reconfiguration) done(format string, args ...any) MemberProgress {
+	if slices.ContainsFunc(r.members.up(), func(p pong) bool { return p.Ready && p.Applied < r.index }) {
+		return spreading()
+	}
+	return atStage(StageDone, format, args...)
+}
+
+func spreading() MemberProgress { return atStage(StageWaiting, "the members learn of the change") }
+
+// move records the address of a member once it has answered there.
+func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (MemberProgress, error) {
+	node, err := r.formation.inquire(ctx, to)
+	switch {
+	case err != nil:
+		return atStage(StageWaiting, "%s; start it there, with its data folder", notReachable(to, err)), nil
+	case !s.is(node.RaftID):
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s has not the data folder of that member: bring it along, or %s", to, replaceAdvice(to))
+	case s.Target == to:
+		return r.progressOf(s), nil
+	}
+	if err := r.requireVersion(ctx); err != nil {
+		return MemberProgress{}, err
+	}
+	s.Target = to
+	return spreading(), r.put(s, "member moved")
+}
+
+// remove takes a member out, after it has given up its leadership and its clients.
+func (r reconfiguration) remove(ctx context.Context, s seat) (MemberProgress, error) {
+	if err := r.mayRemove(ctx, s); err != nil {
+		return MemberProgress{}, err
+	}
+	if s.id == r.group.id {
+		r.group.handOver(r.members.successor)
+		return atStage(StageLeaving, "%s hands the leadership over", s.Name), nil
+	}
+	if r.members.isUp(s.Name) && !r.askToLeave(ctx, r.members.locate(s)) {
+		return atStage(StageLeaving, "%s is not ready any more, so that its clients go elsewhere", s.Name), nil
+	}
+	return spreading(), r.commit(s, "member removed", func(leader *raft.Raft) raft.Future {
+		return leader.RemoveServer(s.id, r.index, r.group.timeout)
+	})
+}
+
+// mayRemove refuses a removal after which the rest could not go on. It may come before
+// membersVersion, or a member that is lost would keep that version, and its own replacement, away
+// for ever. One more may be down then, and return with an older program: majorities of lists that
+// differ by one member overlap.
+func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
+	rest := r.roster.without(s.Name)
+	if len(rest.voters()) == 0 {
+		return refuseChange(RefusedQuorum, "%s is the only voter: add another member first", s.Name)
+	}
+	enough := func(down roster) bool { return rest.isMajority(func(name string) bool { return !down.votes(name) }) }
+	down, err := r.rollCall(ctx, rest, enough)
+	switch {
+	case err != nil:
+		return err
+	case !enough(down):
+		return refuseChange(RefusedQuorum, "the quorum would be lost: without %s the voters are %s, and no majority of them is up; first bring back or remove %s",
+			s.Name, rest.voters(), down.voters())
+	case s.id == r.group.id || r.members.isUp(s.Name) || len(down) > 1:
+		return r.requireVersion(ctx)
+	}
+	return r.checkPrograms()
+}
+
+// rollCall asks members now, since one that counts as up may have died a second ago. It returns
+// those that are down or about to be, as soon as there are enough others.
+func (r reconfiguration) rollCall(ctx context.Context, of roster, enough func(down roster) bool) (down roster, err error) {
+	for range rollCalls {
+		of := of.without(r.config.NodeName)
+		answered := r.pings.askAll(ctx, of)
+		down = of.where(func(s seat) bool {
+			heard, _ := r.members.newest(s.Name)
+			return !answered.has(s) || heard.Draining
+		})
+		if enough(down) || !sleep(ctx, pingEvery) {
+			break
+		}
+	}
+	return down, ctx.Err()
+}
+
+// requireVersion puts membersVersion in force if it is not, or tells what keeps it away.
+func (r reconfiguration) requireVersion(ctx context.Context) error {
+	if r.machine.Version() >= membersVersion {
+		return nil
+	}
+	down, err := r.rollCall(ctx, r.roster, func(down roster) bool { return len(down) == 0 })
+	if err := cmp.Or(err, r.checkPrograms()); err != nil {
+		return err
+	}
+	if len(down) > 0 {
+		return refuseChange(RefusedVersion, "this needs state version %d, which comes into force when all members are up with this program: first bring back or remove %s",
+			membersVersion, down)
+	}
+	return r.group.raiseVersion(ctx, membersVersion)
+}
+
+// checkPrograms fails if an older program is a member, or is meant to be able to return.
+func (r reconfiguration) checkPrograms() error {
+	if s := r.machine.Settings(); s.Version < membersVersion && s.VersionLimit != 0 && s.VersionLimit < membersVersion {
+		return refuseChange(RefusedVersion, "this needs state version %d, and the setting state-version-limit holds the cluster at %d: lift it first",
+			membersVersion, s.VersionLimit)
+	}
+	for _, p := range r.members.up() {
+		if p.Supports < membersVersion {
+			return olderProgram(p.Name)
+		}
+	}
+	return nil
+}
+
+func olderProgram(name string) *MemberError {
+	return &MemberError{Reason: RefusedVersion, Message: name + " runs an older Holdfast: upgrade it first"}
+}
+
+// put adds a seat to the configuration, or changes it there.
+func (r reconfiguration) put(s seat, event string) error {
+	return r.commit(s, event, func(leader *raft.Raft) raft.Future {
+		if s.votes {
+			return leader.AddVoter(s.id, s.RaftAddress(), r.index, r.group.timeout)
+		}
+		return leader.AddNonvoter(s.id, s.RaftAddress(), r.index, r.group.timeout)
+	})
+}
+
+// commit waits until a change of a seat is applied.
+func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) raft.Future) error {
+	if err := r.group.asked.await(func() raft.Future { return change(r.group.raft.Load()) }); err != nil {
+		return fmt.Errorf("change member %s: %w", s.Name, err)
+	}
+	r.config.Logger.Info("members changed", "change", event, "member", s.Name, "address", s.Address, "raft_id", s.id)
+	return nil
+}
+
+// dueChange is one that the leader makes unasked: a node that has run alone gets its address, and
+// a member that keeps up its vote. The event is empty if there is none.
+func (n *Node) dueChange(members roster) (s seat, event string) {
+	for _, s := range members {
+		switch heard, _ := n.members.newest(s.Name); {
+		case s.id == n.group.id && s.Address == "":
+			s.Target = n.members.self
+			return s, "this node has an address now, and others can join it"
+		case !s.votes && n.members.isUp(s.Name) && heard.Ready && heard.keepsUp:
+			s.votes = true
+			return s, "member has caught up and votes"
+		}
+	}
+	return seat{}, ""
+}
+
+// completeChanges makes the changes that are due while this node leads, until ctx is done.
+func (n *Node) completeChanges(ctx context.Context) {
+	for sleep(ctx, pingEvery) {
+		if _, event := n.dueChange(n.members.roster()); event == "" || !n.group.leading.Load() {
+			continue
+		}
+		if err := n.reconfigure(ctx, func(r reconfiguration) error { return r.complete(ctx) }); err != nil {
+			n.config.Logger.Debug("members not changed", "err", err)
+		}
+	}
+}
+
+func (r reconfiguration) complete(ctx context.Context) error {
+	s, event := r.dueChange(r.roster)
+	if event == "" {
+		return nil
+	}
+	if s.id != r.group.id { // from now on it may be needed for a majority
+		if err := r.pings.ping(ctx, r.members.locate(s)); err != nil {
+			return err
+		}
+	}
+	return r.put(s, event)
+}

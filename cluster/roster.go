@@ -1,0 +1,146 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/cluster/peer"
+)
+
+// seat is a member as raft's configuration has it.
+type seat struct {
+	peer.Target               // without an address if it has only ever run alone
+	id          raft.ServerID // empty if it is known from --cluster only
+	votes       bool
+}
+
+// is reports whether a node of this raft id may be the one in the seat.
+func (s seat) is(id string) bool { return s.id == "" || s.id == raft.ServerID(id) }
+
+// roster are the members at one time, by name. It is never changed.
+type roster []seat
+
+func rosterOf(servers []raft.Server) roster {
+	r := make(roster, len(servers))
+	for i, s := range servers {
+		r[i] = seat{Target: peer.Target{Name: nameOf(s.ID)}, id: s.ID, votes: s.Suffrage == raft.Voter}
+		if target, err := peer.ParseTarget(string(s.Address)); err == nil {
+			r[i].Address = target.Address
+		}
+	}
+	return r.sorted()
+}
+
+func (r roster) sorted() roster {
+	return slices.SortedFunc(slices.Values(r), func(a, b seat) int { return strings.Compare(a.Name, b.Name) })
+}
+
+func (r roster) where(keep func(seat) bool) roster {
+	return slices.DeleteFunc(slices.Clone(r), func(s seat) bool { return !keep(s) })
+}
+
+func (r roster) voters() roster { return r.where(func(s seat) bool { return s.votes }) }
+
+func (r roster) without(name string) roster {
+	return r.where(func(s seat) bool { return s.Name != name })
+}
+
+func (r roster) named(name string) (seat, bool) {
+	for _, s := range r {
+		if s.Name == name {
+			return s, true
+		}
+	}
+	return seat{}, false
+}
+
+// has reports whether the member is in r, at whatever address and with or without a vote.
+func (r roster) has(member seat) bool {
+	s, ok := r.named(member.Name)
+	return ok && s.id == member.id
+}
+
+// votes reports whether the member of that name is a voter.
+func (r roster) votes(name string) bool {
+	s, _ := r.named(name)
+	return s.votes
+}
+
+// isMajority reports whether more than half of the voters are such.
+func (r roster) isMajority(such func(name string) bool) bool {
+	lead := 0
+	for _, s := range r {
+		switch {
+		case !s.votes:
+		case such(s.Name):
+			lead++
+		default:
+			lead--
+		}
+	}
+	return lead > 0
+}
+
+func (r roster) names() []string {
+	names := make([]string, len(r))
+	for i, s := range r {
+		names[i] = s.Name
+	}
+	return names
+}
+
+// String lists the names.
+func (r roster) String() string { return strings.Join(r.names(), ", ") }
+
+// membership is a configuration that is committed. Raft tells only its latest one, which a new
+// leader may take back, and not its index.
+type membership struct {
+	Index     uint64          `json:"index"` // of its entry; 0: none is known
+	Voters    []raft.ServerID `json:"voters"`
+	Nonvoters []raft.ServerID `json:"nonvoters,omitempty"`
+}
+
+func (m membership) ids() []raft.ServerID { return slices.Concat(m.Voters, m.Nonvoters) }
+
+// hasRemoved reports whether a node that was a member as of an index is none any more. A raft id
+// never comes back, so that is final, whoever says it and however far behind that one is.
+func (m membership) hasRemoved(id raft.ServerID, joinedAt uint64) bool {
+	return m.Index > joinedAt && !slices.Contains(m.ids(), id)
+}
+
+// appliedMembership is the newest membership in what this node has applied or restored. It has
+// one writer at a time.
+type appliedMembership struct{ newest atomic.Pointer[membership] }
+
+func (a *appliedMembership) load() membership {
+	if m := a.newest.Load(); m != nil {
+		return *m
+	}
+	return membership{}
+}
+
+func (a *appliedMembership) note(index uint64, c raft.Configuration) {
+	if index <= a.load().Index { // a raft that is opened anew applies its log again
+		return
+	}
+	m := membership{Index: index}
+	for _, s := range c.Servers {
+		if s.Suffrage == raft.Voter {
+			m.Voters = append(m.Voters, s.ID)
+		} else {
+			m.Nonvoters = append(m.Nonvoters, s.ID)
+		}
+	}
+	a.newest.Store(&m)
+}
+
+// membership is the newest configuration that this node knows as committed.
+func (g *group) membership() membership { return g.guarded.membership.load() }
+
+// servers are those of raft's latest configuration, by which raft counts.
+func (g *group) servers() []raft.Server {
+	return g.raft.Load().GetConfiguration().Configuration().Servers
+}
