@@ -73,6 +73,8 @@ type inspection interface {
 	// census fills in ages and groups, given the counts.
 	census(now Time, n counts) QueueCensus
 	peek(p *peek)
+	// stretches lists all messages that have not expired, in no order.
+	stretches(p *peek) []stretch
 }
 
 // standardQueue is the discipline of a standard queue.

@@ -420,19 +420,23 @@ func (g *generator) compareCensus(c sqs.Command) string {
 	return g.compareNext()
 }
 
-// comparePeek looks at one page of one queue.
+// comparePeek looks at one page of one queue, and at all of it.
 func (g *generator) comparePeek() string {
 	if len(g.model.queues) == 0 {
 		return ""
 	}
 	q := g.model.queues[g.IntN(len(g.model.queues))]
 	state, after, limit := sqs.MessageState(g.IntN(4)), g.Uint64N(q.sequence+1), 1+g.IntN(20)
-	var want []sqs.Peeked
+	var want, all []sqs.Peeked
 	for _, x := range q.messages {
 		found := q.peeked(x, g.at.Now)
+		all = append(all, found)
 		if x.sequence > after && len(want) < limit && (state == sqs.AnyState || state == found.State) {
 			want = append(want, found)
 		}
+	}
+	if got := slices.Collect(g.state.PeekAll(key(q.name), g.at.Now)); !slices.Equal(got, all) {
+		return fmt.Sprintf("all of %s:\n got %+v\nwant %+v", q.name, got, all)
 	}
 	got, ok := g.state.Peek(key(q.name), g.at.Now, state, after, limit)
 	if !ok || !slices.Equal(got.Messages, want) {

@@ -33,8 +33,9 @@ func (m *InMemory) Open(name string, member bool) (*Stores, Identity, error) {
 	if !m.id.CompareAndSwap(nil, &id) {
 		id = *m.id.Load()
 	}
+	bodies := wal.NewBodies()
 	s := &Stores{
-		Log: m.Log, Stable: m.Stable, Snapshots: m.snapshots, Bodies: wal.NewBodies(),
+		Log: m.Log, Stable: m.Stable, Snapshots: m.snapshots, Bodies: bodies, Hold: bodies.Hold,
 		Scan: scanStore(m.Log),
 
 		Retention: &Retention{},

@@ -14,7 +14,7 @@ import (
 // Replay gives a new machine the newest snapshot and all entries behind it, committed or
 // not, and returns the index of the last one. No raft may run on the stores.
 func (s *Stores) Replay(ctx context.Context, machine *raftfsm.Machine) (last uint64, err error) {
-	snapshot, err := s.restoreNewest(machine)
+	snapshot, err := restoreNewest(s.Snapshots, machine)
 	if err != nil {
 		return 0, err
 	}
@@ -29,7 +29,11 @@ func (s *Stores) Replay(ctx context.Context, machine *raftfsm.Machine) (last uin
 		if err := ctx.Err(); err != nil {
 			return 0, err
 		}
-		if err := s.applyEntry(machine, index); err != nil {
+		var e raft.Log
+		if err := s.Log.GetLog(index, &e); err != nil {
+			return 0, fmt.Errorf("read entry %d: %w", index, err)
+		}
+		if err := applyEntry(machine, &e); err != nil {
 			return 0, fmt.Errorf("apply entry %d: %w", index, err)
 		}
 	}
@@ -37,12 +41,12 @@ func (s *Stores) Replay(ctx context.Context, machine *raftfsm.Machine) (last uin
 }
 
 // restoreNewest returns the zero value if there is no snapshot.
-func (s *Stores) restoreNewest(machine *raftfsm.Machine) (raft.SnapshotMeta, error) {
-	list, err := s.Snapshots.List()
+func restoreNewest(snapshots raft.SnapshotStore, machine *raftfsm.Machine) (raft.SnapshotMeta, error) {
+	list, err := snapshots.List()
 	if err != nil || len(list) == 0 {
 		return raft.SnapshotMeta{}, err
 	}
-	meta, r, err := s.Snapshots.Open(list[0].ID)
+	meta, r, err := snapshots.Open(list[0].ID)
 	if err != nil {
 		return raft.SnapshotMeta{}, err
 	}
@@ -50,7 +54,7 @@ func (s *Stores) restoreNewest(machine *raftfsm.Machine) (raft.SnapshotMeta, err
 }
 
 // applyEntry turns the panic of a machine that cannot read an entry into an error.
-func (s *Stores) applyEntry(machine *raftfsm.Machine, index uint64) (err error) {
+func applyEntry(machine *raftfsm.Machine, e *raft.Log) (err error) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
@@ -60,12 +64,8 @@ func (s *Stores) applyEntry(machine *raftfsm.Machine, index uint64) (err error) 
 			err = fmt.Errorf("%w: %v", wal.ErrCorrupt, p)
 		}
 	}()
-	var e raft.Log
-	if err := s.Log.GetLog(index, &e); err != nil {
-		return err
-	}
 	if e.Type == raft.LogCommand || e.Type == raft.LogConfiguration {
-		machine.Apply(&e)
+		machine.Apply(e)
 	}
 	return nil
 }

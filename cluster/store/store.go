@@ -41,6 +41,7 @@ type Stores struct {
 	Stable    raft.StableStore
 	Snapshots raft.SnapshotStore
 	Bodies    raftfsm.Bodies
+	Hold      func() *wal.Held
 	Repair    func(number uint64, body []byte) (kept bool, err error) // of a damaged body
 
 	// Scan reads entries of the log, both ends included (wal.Scan).
@@ -161,6 +162,7 @@ func (s *Stores) openSnapshots(c Config, log *wal.Log) error {
 	}
 	s.closeFirst(segments.Close)
 	s.Bodies, s.Repair, s.Segments, s.Stop = segments, segments.Repair, segments.Stats, segments.Stop
+	s.Hold = segments.Hold
 	snapshots, err := wal.OpenSnapshots(filepath.Join(c.DataDir, wal.SnapshotDir), wal.SnapshotOptions{
 		Logger: c.Logger, Segments: segments,
 	})

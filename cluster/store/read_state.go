@@ -1,0 +1,92 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/wal"
+)
+
+// ReadState calls f with the state of a data directory after the last entry of its log,
+// committed or not, and changes nothing. If the log is damaged or has lost entries, f gets
+// the state before that place, and the reason as loss. The error is that of f,
+// wal.ErrLocked while a node runs, or says why there is no state.
+func ReadState(ctx context.Context, dir string, f func(v raftfsm.View, loss error) error) (err error) {
+	if err := wal.CheckDataDir(dir); err != nil {
+		return err
+	}
+	// Neither identity nor vote is needed for the state, so their damage is no obstacle.
+	if _, _, err := loadIdentity(dir); errors.Is(err, wal.ErrFormat) {
+		return openError(dir, err)
+	}
+	if lock, err := wal.LockStable(filepath.Join(dir, wal.StableFile)); err == nil {
+		defer lock.Close() //nolint:errcheck // nothing was written
+	} else if errors.Is(err, wal.ErrLocked) {
+		return err
+	}
+	committed, err := readCommitted(dir, nil)
+	if err != nil {
+		return err
+	}
+	snapshots, segments, err := wal.OpenReadOnly(dir)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, segments.Close()) }()
+	machine := raftfsm.New(segments, nil)
+	snapshot, err := restoreNewest(snapshots, machine)
+	if err != nil {
+		return err
+	}
+	last, loss := replayFiles(ctx, dir, snapshot, machine)
+	if loss == nil {
+		loss = wal.CheckCommitted(last, committed.Mark().Index)
+	} else if !errors.Is(loss, wal.ErrCorrupt) && !errors.Is(loss, fs.ErrNotExist) {
+		return loss
+	}
+	if machine.Settings().ClusterID == "" {
+		return errors.Join(fmt.Errorf("%s holds no state of a cluster", dir), loss)
+	}
+	machine.View(func(v raftfsm.View) { err = f(v, loss) })
+	return err
+}
+
+// errReplaced ends the scan of a log that a crash has left behind an installed snapshot.
+var errReplaced = errors.New("the snapshot replaces the log")
+
+// replayFiles applies the entries behind a snapshot without opening the log, which would
+// repair or refuse it. It returns the index of the last one applied.
+func replayFiles(ctx context.Context, dir string, snapshot raft.SnapshotMeta, machine *raftfsm.Machine) (last uint64, err error) {
+	last = snapshot.Index
+	if err := wal.CheckLogThere(dir); err != nil {
+		return last, err
+	}
+	err = wal.Scan(filepath.Join(dir, wal.LogDir), snapshot.Index, 0, func(e *raft.Log) error {
+		switch {
+		case e.Index == snapshot.Index && e.Term != snapshot.Term:
+			return errReplaced
+		case e.Index == snapshot.Index:
+			return nil
+		case e.Index != last+1:
+			return fmt.Errorf("%w: entries %d to %d are missing", wal.ErrCorrupt, last+1, e.Index-1)
+		}
+		kept := *e
+		kept.Data = bytes.Clone(e.Data) // bodies stay in it
+		if err := applyEntry(machine, &kept); err != nil {
+			return fmt.Errorf("apply entry %d: %w", e.Index, err)
+		}
+		last = e.Index
+		return ctx.Err()
+	})
+	if errors.Is(err, errReplaced) {
+		return last, nil
+	}
+	return last, err
+}

@@ -1,0 +1,44 @@
+package wal
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+)
+
+// OpenReadOnly opens the newest snapshot of a data directory, if it has one, and its
+// bodies. Nothing on disk is made, repaired or removed; bodies that are appended stay in
+// memory. No node may run on the directory (LockStable).
+func OpenReadOnly(dataDir string) (*Snapshots, *Segments, error) {
+	segments := &Segments{
+		dir: filepath.Join(dataDir, SegmentDir), options: SegmentOptions{files: readOnlyFiles{}}.withDefaults(),
+		open: &openChunk{}, known: map[uint64]*bodySegment{},
+	}
+	snapshots := &Snapshots{
+		dir: filepath.Join(dataDir, SnapshotDir), options: SnapshotOptions{Segments: segments, files: readOnlyFiles{}}.withDefaults(),
+	}
+	names, err := snapshotNames(snapshots.dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, fmt.Errorf("list snapshots: %w", err)
+	}
+	if finished := sortedSnapshots(names); len(finished) > 0 {
+		if err := snapshots.openNewest(finished[0]); err != nil {
+			return nil, nil, fmt.Errorf("open snapshot: %w", err)
+		}
+	}
+	return snapshots, segments, nil
+}
+
+var errReadOnly = errors.New("the data directory is open for reading only")
+
+// readOnlyFiles refuses every change.
+type readOnlyFiles struct{}
+
+func (readOnlyFiles) create(string) (file, error)  { return nil, errReadOnly }
+func (readOnlyFiles) mkdir(string) error           { return errReadOnly }
+func (readOnlyFiles) rename(string, string) error  { return errReadOnly }
+func (readOnlyFiles) removeAll(string) error       { return errReadOnly }
+func (readOnlyFiles) truncate(string, int64) error { return errReadOnly }
+func (readOnlyFiles) settle(string) error          { return errReadOnly }
+func (readOnlyFiles) syncDir(string) error         { return errReadOnly }
