@@ -30,6 +30,8 @@ type grammar struct {
 	Cert     certCommand     `cmd:"" help:"Make the certificates by which nodes know each other."`
 	Recover  recoverCommand  `cmd:"" help:"Make a cluster of one out of the newest folder that is left when the majority is lost."`
 	WAL      walCommand      `cmd:"" name:"wal" help:"Check or print what a data folder holds."`
+	Export   exportCommand   `cmd:"" help:"Write queues, messages and topics as JSON lines."`
+	Import   importCommand   `cmd:"" help:"Send what export has written to a broker."`
 	Bench    benchCommand    `cmd:"" help:"Measure how fast a node is."`
 	Echo     echoCommand     `cmd:"" name:"bench-echo" hidden:"" help:"The echo server that bench measures against."`
 	Version  versionCommand  `cmd:"" help:"Print the version (also: --version)."`

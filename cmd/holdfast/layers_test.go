@@ -38,13 +38,17 @@ var layers = map[string]room{
 		rooms:    []string{"delivery", "raftfsm", "policy", "pure", "sqs", "sns", "wal"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
+	"export": {
+		rooms:    []string{"raftfsm", "sqs", "sns"},
+		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
+	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "raftfsm", "policy", "sqs", "sns"},
+		rooms:    []string{"cluster", "delivery", "export", "raftfsm", "policy", "sqs", "sns"},
 		external: []string{"github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen": {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "raftfsm", "sqs", "sns", "wal", "jepsen"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "sqs", "sns", "wal", "jepsen"},
 		external: []string{"github.com/alecthomas/kong", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml"},
 	},
 }

@@ -38,6 +38,8 @@ type Node interface {
 	Backup(ctx context.Context) (io.ReadCloser, error)
 	RotateSigningKey(ctx context.Context) (certificate string, err error)
 	Peek(ctx context.Context, queue sqs.QueueKey, state sqs.MessageState, after uint64, limit int) (cluster.PeekPage, error)
+	CatchUp(ctx context.Context) error
+	ViewClone(f func(raftfsm.View)) error
 	Tail(queue sqs.QueueKey) (*cluster.Tail, error)
 	Trace(ctx context.Context, id sqs.MessageID) (raftfsm.Trace, error)
 	Settings() raftfsm.Settings
@@ -91,6 +93,7 @@ func New(config Config) http.Handler {
 	mux.HandleFunc("DELETE /queues/{account}/{name}/redrive", s.deleteRedrive)
 	mux.HandleFunc("GET /queues/{account}/{name}/tail", s.whenReady(s.getTail))
 	mux.HandleFunc("GET /messages/{id}/trace", s.whenReady(s.getTrace))
+	mux.HandleFunc("GET /export", s.whenReady(s.getExport()))
 	mux.HandleFunc("GET /topics", s.whenReady(s.getTopics))
 	mux.HandleFunc("GET /topics/{account}/{name}/subscriptions", s.whenReady(s.getSubscriptions))
 	mux.HandleFunc("GET /jobs", s.whenReady(s.getJobs))

@@ -1,0 +1,164 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/export"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/wal"
+)
+
+// exportSilence is how long a node may send nothing of an export, as while it copies its state.
+const exportSilence = 2 * time.Minute
+
+type exportCommand struct {
+	oneNode
+	staleFlag
+	Output string `short:"o" type:"path" placeholder:"FILE" help:"New file to write, which only you can read (standard output)."`
+	Dir    string `arg:"" optional:"" type:"path" help:"Data folder of a node that does not run, instead of --admin; it is not changed."`
+}
+
+// Run answers no if anything was damaged, after it has written all the rest.
+func (c *exportCommand) Run(out *console, parsed *kong.Context) error {
+	if c.Dir != "" && slices.ContainsFunc(parsed.Path, func(p *kong.Path) bool { return p.Flag != nil && p.Flag.Name == "admin" }) {
+		return usageError("give a data folder or --admin, not both; the file to write is --output")
+	}
+	var counts export.Counts
+	err := c.toOutput(out, func(w io.Writer) (err error) {
+		counts, err = c.export(out, w)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	remark(out, "exported "+counts.String())
+	if counts.Damaged > 0 {
+		return fmt.Errorf(`the export has all but what is damaged; lines of type "damaged": %d`, counts.Damaged)
+	}
+	return nil
+}
+
+// toOutput calls write with where the export goes. A file is removed if that fails.
+func (c *exportCommand) toOutput(out *console, write func(io.Writer) error) error {
+	if c.Output == "" || c.Output == "-" {
+		return write(out.stdout)
+	}
+	file, err := os.OpenFile(c.Output, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	if err = write(file); err == nil {
+		err = file.Sync()
+	}
+	if err = errors.Join(err, file.Close()); err != nil {
+		return errors.Join(err, os.Remove(c.Output))
+	}
+	return nil
+}
+
+// export reads the lines on their way to w, as an import will.
+func (c *exportCommand) export(out *console, w io.Writer) (export.Counts, error) {
+	produce := c.fromNode
+	if c.Dir != "" {
+		produce = c.fromFolder
+		remark(out, "reading snapshot and log of "+c.Dir)
+	}
+	lines, producer := io.Pipe()
+	produced := make(chan struct{})
+	go func() {
+		defer close(produced)
+		_ = producer.CloseWithError(produce(out.ctx, producer)) // never fails
+	}()
+	buffer := bufio.NewWriterSize(w, 64<<10)
+	counts, err := followExport(out, export.NewReader(io.TeeReader(lines, buffer)))
+	_ = lines.Close() // never fails
+	<-produced
+	if err != nil {
+		return counts, err
+	}
+	return counts, buffer.Flush()
+}
+
+// followExport tells progress and gaps until the export ends.
+func followExport(out *console, records *export.Reader) (counts export.Counts, err error) {
+	progress, total := countProgress(out), 0
+	for out.ctx.Err() == nil {
+		record, err := records.Next()
+		if errors.Is(err, io.EOF) {
+			return counts, nil
+		}
+		if err != nil {
+			return counts, err
+		}
+		switch r := record.(type) {
+		case *export.Header:
+			total = r.Messages
+			remark(out, fmt.Sprintf("exporting the state of %s, log entry %d", timeText(r.TimeMS), r.Index))
+		case *export.Gap:
+			remark(out, r.String())
+		}
+		counts.Add(record)
+		progress("messages written", counts.Messages, total)
+	}
+	return counts, context.Cause(out.ctx)
+}
+
+// fromFolder exports as of the last entry: nothing expires because the folder has lain around.
+func (c *exportCommand) fromFolder(ctx context.Context, w io.Writer) error {
+	err := store.ReadState(ctx, c.Dir, func(v raftfsm.View, loss error) error { return export.Write(w, v, v.Now(), loss) })
+	if errors.Is(err, wal.ErrLocked) {
+		return fmt.Errorf("a node runs on %s; stop it, or ask it with --admin", c.Dir)
+	}
+	return err
+}
+
+func (c *exportCommand) fromNode(ctx context.Context, w io.Writer) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	silence := time.AfterFunc(exportSilence, func() { cancel(fmt.Errorf("the node %w", errSilent)) })
+	defer silence.Stop()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, adminURL(c.Admin)+"/export"+c.query(url.Values{}), nil)
+	if err != nil {
+		return fmt.Errorf("address %s: %w", c.Admin, err)
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return unreached(request, err)
+	}
+	defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
+	if response.StatusCode == http.StatusNotFound {
+		return fmt.Errorf("%s is no admin port, or that of an older version, whose data folder can be exported", request.URL.Host)
+	}
+	if response.StatusCode != http.StatusOK {
+		data, _ := io.ReadAll(io.LimitReader(response.Body, maxAdminAnswer))
+		return refusal(response.Status, data)
+	}
+	if _, err := io.Copy(w, timedReader{response.Body, silence}); err != nil {
+		return fmt.Errorf("the stream from the node is cut off: %w", err)
+	}
+	return nil
+}
+
+// timedReader runs a timer of exportSilence during each Read.
+type timedReader struct {
+	from  io.Reader
+	timer *time.Timer
+}
+
+func (r timedReader) Read(p []byte) (int, error) {
+	r.timer.Reset(exportSilence)
+	defer r.timer.Stop()
+	return r.from.Read(p)
+}

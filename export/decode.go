@@ -1,0 +1,98 @@
+package export
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+	"unicode/utf8"
+)
+
+var errUnfinished = errors.New("the JSON object is not closed")
+
+// messageStart is how Write begins the line of a message.
+var messageStart = []byte(`{"type":"` + TypeMessage + `",`)
+
+// decode reads one record. A member that it does not know is refused: it may be misspelt.
+func decode(text []byte) (Record, error) {
+	record, err := recordFor(text)
+	if err != nil {
+		return nil, err
+	}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	if _, header := record.(*Header); !header { // that of a later format shall be refused by its number
+		decoder.DisallowUnknownFields()
+	}
+	switch err := decoder.Decode(record); {
+	case err != nil:
+		return nil, explain(err)
+	case decoder.InputOffset() < int64(len(text)):
+		return nil, errors.New("text follows the JSON object; want one object a line, ended by LF or CRLF")
+	case !utf8.Valid(text):
+		return nil, errors.New("the text is not UTF-8; save the file in that encoding")
+	}
+	return record, record.check()
+}
+
+// recordFor returns an empty record of the type that the text names.
+func recordFor(text []byte) (Record, error) {
+	switch start := bytes.TrimLeft(text, " \t"); {
+	case bytes.HasPrefix(start, messageStart): // spares most lines a second parsing
+		return &Message{}, nil
+	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
+		return nil, errors.New("the file is compressed; unpack it with gunzip")
+	case bytes.HasPrefix(start, []byte("[")):
+		return nil, errors.New("got a JSON array, want one object a line, as jq -c '.[]' makes of it")
+	}
+	var head struct {
+		Type string `json:"type"`
+	}
+	if err := json.NewDecoder(bytes.NewReader(text)).Decode(&head); err != nil {
+		return nil, explain(err)
+	}
+	switch head.Type {
+	case TypeHeader:
+		return &Header{}, nil
+	case TypeQueue:
+		return &Queue{}, nil
+	case TypeMessage:
+		return &Message{}, nil
+	case TypeTopic:
+		return &Topic{}, nil
+	case TypeSubscription:
+		return &Subscription{}, nil
+	case TypeDamaged, TypeOmitted:
+		return &Gap{}, nil
+	case TypeEnd:
+		return &End{}, nil
+	}
+	return nil, fmt.Errorf(`"type" is %q: want export, queue, message, topic, subscription, damaged, omitted or end`, head.Type)
+}
+
+// explain words an error of encoding/json without the types of Go.
+func explain(err error) error {
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return errUnfinished
+	}
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return fmt.Errorf("not JSON: %w", err)
+	}
+	wrong, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok {
+		return errors.New(strings.TrimPrefix(err.Error(), "json: "))
+	}
+	want := "a whole number"
+	switch wrong.Type.Kind() {
+	case reflect.String, reflect.Slice:
+		want = "a string in quotes"
+	case reflect.Map, reflect.Struct:
+		want = "an object"
+	}
+	if wrong.Field == "" {
+		return fmt.Errorf("got a JSON %s, want %s", wrong.Value, want)
+	}
+	return fmt.Errorf("%q has a JSON %s, want %s", wrong.Field, wrong.Value, want)
+}

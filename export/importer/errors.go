@@ -1,0 +1,48 @@
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
+	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
+	"github.com/aws/smithy-go"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
+)
+
+// isRefusal reports whether the broker will not take what a request carries, as opposed to
+// not taking requests now, or from this caller.
+func isRefusal(err error) bool {
+	answer, answered := errors.AsType[smithy.APIError](err)
+	if _, retried := errors.AsType[*retry.MaxAttemptsError](err); !answered || retried || isMissingQueue(err) {
+		return false
+	}
+	var response *smithyhttp.ResponseError
+	if !errors.As(err, &response) { // one entry of a batch
+		return answer.ErrorFault() == smithy.FaultClient
+	}
+	switch response.HTTPStatusCode() {
+	case http.StatusBadRequest, http.StatusRequestEntityTooLarge:
+		return true
+	}
+	return answer.ErrorCode() == "NotFound" || answer.ErrorCode() == "AuthorizationError" // the topic of a subscription
+}
+
+func isMissingQueue(err error) bool {
+	_, missing := errors.AsType[*types.QueueDoesNotExist](err)
+	return missing
+}
+
+// failure says which line a request was for, and what stopped it, without the SDK's layers.
+func failure(line int, what string, err error) error {
+	if answer, ok := errors.AsType[smithy.APIError](err); ok && answer.ErrorCode() == "UnknownError" {
+		err = fmt.Errorf("the endpoint does not answer as the API port of a broker does: %w", err)
+	} else if ok {
+		err = fmt.Errorf("%s: %s", answer.ErrorCode(), answer.ErrorMessage())
+	} else if unreached, ok := errors.AsType[*url.Error](err); ok {
+		err = unreached
+	}
+	return fmt.Errorf("line %d: %s: %w", line, what, err)
+}

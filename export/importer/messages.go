@@ -1,0 +1,178 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strconv"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
+	"github.com/aws/smithy-go"
+
+	"holdfast.internal/export"
+	core "holdfast.internal/sqs"
+)
+
+// stopGrace is how long an import that is told to stop waits for the answer to its last
+// batch, which the next run would otherwise send again.
+const stopGrace = 10 * time.Second
+
+// batch is the next messages of one queue.
+type batch struct {
+	queue    *queue
+	messages []message
+	size     int
+}
+
+// message is a message of the file.
+type message struct {
+	*export.Message
+	line int
+}
+
+func (im *importer) sendMessages(ctx context.Context, file io.Reader) error {
+	im.countEarlier()
+	sending, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(stopGrace, cancel) })
+	defer stop()
+	var b batch
+	read := 0
+	err := eachRecord(ctx, file, im.Partial, func(record export.Record, line int) error {
+		m, ok := record.(*export.Message)
+		if !ok {
+			return nil
+		}
+		q := im.plan.queueByName[queueName(m.Account, m.Queue)]
+		if q == nil { // of another account than Config.OnlyAccount
+			return nil
+		}
+		im.Progress("messages sent", read-len(b.messages), im.plan.messages)
+		read++
+		if q.read++; q.read <= im.journal.get(q.name).Done {
+			return nil
+		}
+		size := messageSize(m)
+		if q != b.queue || len(b.messages) == core.MaxBatchEntries || b.size+size > core.MaxMessageSize {
+			if err := im.send(sending, b.queue, b.messages); err != nil {
+				return err
+			}
+			b = batch{queue: q}
+		}
+		b.messages, b.size = append(b.messages, message{m, line}), b.size+size
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return im.send(sending, b.queue, b.messages)
+}
+
+func (im *importer) countEarlier() {
+	for _, q := range im.plan.queues {
+		noted := im.journal.get(q.name)
+		im.result.Earlier += noted.Done - noted.Refused
+		im.result.Refused += noted.Refused
+		if noted.Refused > 0 {
+			im.Tell(fmt.Sprintf("refused in an earlier run: messages of %s: %d", q.name, noted.Refused))
+		}
+	}
+}
+
+// send sends the messages that follow those which the journal has, and notes them.
+func (im *importer) send(ctx context.Context, q *queue, messages []message) error {
+	if len(messages) == 0 {
+		return nil
+	}
+	noted := im.journal.get(q.name)
+	in := &sqs.SendMessageBatchInput{QueueUrl: q.url}
+	for i, m := range messages {
+		in.Entries = append(in.Entries, newEntry(m.Message, noted.Nonce+"-"+strconv.Itoa(noted.Done+i), im.Now()))
+	}
+	out, err := im.target.as(q.Account).sqs.SendMessageBatch(ctx, in)
+	if isRefusal(err) && len(messages) > 1 { // for the fault of one, perhaps
+		for i := range messages {
+			if err := im.send(ctx, q, messages[i:i+1]); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	refused := 0
+	for i, m := range messages {
+		outcome := err
+		if err == nil {
+			outcome = entryError(out, *in.Entries[i].Id)
+		}
+		if err := im.tolerate(m.line, "message of "+q.name, outcome); err != nil {
+			return err
+		}
+		if outcome != nil {
+			refused++
+		}
+	}
+	im.result.Messages += len(messages) - refused
+	return im.journal.update(q.name, func(n *note) { n.Done, n.Refused = n.Done+len(messages), n.Refused+refused })
+}
+
+// entryError is nil for an entry that the broker says it has taken.
+func entryError(out *sqs.SendMessageBatchOutput, id string) error {
+	for _, taken := range out.Successful {
+		if aws.ToString(taken.Id) == id {
+			return nil
+		}
+	}
+	for _, failed := range out.Failed {
+		if aws.ToString(failed.Id) == id {
+			err := &smithy.GenericAPIError{Code: aws.ToString(failed.Code), Message: aws.ToString(failed.Message), Fault: smithy.FaultServer}
+			if failed.SenderFault {
+				err.Fault = smithy.FaultClient
+			}
+			return err
+		}
+	}
+	return fmt.Errorf("the answer says nothing of entry %s", id)
+}
+
+// newEntry makes the send of a message. id is the same in every attempt, and no other
+// message's. It takes the place of the deduplication id, which several messages of a queue
+// share if they came more than five minutes apart.
+func newEntry(m *export.Message, id string, now time.Time) types.SendMessageBatchRequestEntry {
+	e := types.SendMessageBatchRequestEntry{Id: &id, MessageBody: &m.Body, MessageGroupId: optional(m.GroupID)}
+	if core.IsFIFO(m.Queue) {
+		e.MessageDeduplicationId = &id
+	} else if m.State == export.Delayed {
+		left := min(max(time.UnixMilli(m.AvailableMS).Sub(now), 0), core.MaxDelay)
+		e.DelaySeconds = int32((left + time.Second - 1) / time.Second)
+	}
+	if m.TraceHeader != "" {
+		e.MessageSystemAttributes = map[string]types.MessageSystemAttributeValue{
+			"AWSTraceHeader": {DataType: new("String"), StringValue: &m.TraceHeader},
+		}
+	}
+	e.MessageAttributes = make(map[string]types.MessageAttributeValue, len(m.Attributes))
+	for name, a := range m.Attributes {
+		e.MessageAttributes[name] = types.MessageAttributeValue{DataType: &a.Type, StringValue: optional(a.Value), BinaryValue: a.Binary}
+	}
+	return e
+}
+
+// messageSize is what a message counts against the size of a batch.
+func messageSize(m *export.Message) int {
+	size := len(m.Body)
+	for name, a := range m.Attributes {
+		size += len(name) + len(a.Type) + len(a.Value) + len(a.Binary)
+	}
+	return size
+}
+
+// optional is nil for a text that is empty.
+func optional(text string) *string {
+	if text == "" {
+		return nil
+	}
+	return &text
+}

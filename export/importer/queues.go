@@ -1,0 +1,128 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"maps"
+
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
+
+	"holdfast.internal/export"
+)
+
+// lateAttributes are set after the messages are sent, each on all queues before the next.
+// A size or delay may be younger than the messages, and a RedriveAllowPolicy younger than a
+// RedrivePolicy that it would forbid; policies name what must exist first.
+var lateAttributes = []string{"MaximumMessageSize", "DelaySeconds", "RedrivePolicy", "RedriveAllowPolicy", "Policy"}
+
+// queue is a queue of the plan.
+type queue struct {
+	*export.Queue
+	name string // for people and the journal
+	line int
+	url  *string // at the target
+	read int     // messages of the file so far
+}
+
+func queueName(account, name string) string { return "queue " + account + "/" + name }
+
+func (im *importer) createQueues(ctx context.Context) error {
+	for i, q := range im.plan.queues {
+		im.Progress("queues made", i, len(im.plan.queues))
+		err := im.findOrCreateQueue(ctx, q)
+		if err == nil {
+			err = im.identifyQueue(ctx, q)
+		}
+		if err != nil {
+			return failure(q.line, q.name, err)
+		}
+		im.result.Queues++
+	}
+	return nil
+}
+
+func (im *importer) findOrCreateQueue(ctx context.Context, q *queue) error {
+	client, noted := im.target.as(q.Account).sqs, im.journal.get(q.name)
+	found, err := client.GetQueueUrl(ctx, &sqs.GetQueueUrlInput{QueueName: &q.Queue.Queue})
+	switch {
+	case err == nil:
+		im.tellIfForeign(q.name)
+		q.url = found.QueueUrl
+		return nil
+	case !isMissingQueue(err):
+		return err
+	case noted.Done > 0:
+		return im.otherTarget()
+	}
+	if err := im.journal.setUnfinished(q.name, true); err != nil {
+		return err
+	}
+	attributes := maps.Clone(q.Attributes)
+	for _, name := range lateAttributes {
+		delete(attributes, name)
+	}
+	made, err := client.CreateQueue(ctx, &sqs.CreateQueueInput{QueueName: &q.Queue.Queue, Attributes: attributes, Tags: q.Tags})
+	if err != nil {
+		return err
+	}
+	q.url = made.QueueUrl
+	return nil
+}
+
+// tellIfForeign tells of a queue or topic that exists, unless an earlier run has met it.
+func (im *importer) tellIfForeign(name string) {
+	if _, met := im.journal.notes[name]; !met {
+		im.Tell(name + " exists already and keeps its attributes and tags")
+	}
+}
+
+// identifyQueue makes sure that what the journal counts as sent went to this very queue,
+// through whichever node.
+func (im *importer) identifyQueue(ctx context.Context, q *queue) error {
+	got, err := im.target.as(q.Account).sqs.GetQueueAttributes(ctx, &sqs.GetQueueAttributesInput{
+		QueueUrl: q.url, AttributeNames: []types.QueueAttributeName{"QueueArn", "CreatedTimestamp"},
+	})
+	if err != nil {
+		return err
+	}
+	identity := got.Attributes["QueueArn"] + " " + got.Attributes["CreatedTimestamp"]
+	if noted := im.journal.get(q.name); noted.Done > 0 && noted.Target != identity {
+		return im.otherTarget()
+	}
+	if err := im.target.learn(q.Account, q.name, got.Attributes["QueueArn"]); err != nil {
+		return err
+	}
+	return im.journal.update(q.name, func(n *note) { n.Target = identity })
+}
+
+func (im *importer) otherTarget() error {
+	return fmt.Errorf("%w %s: its messages went to another broker, or to a queue that was deleted since", ErrJournal, im.Journal)
+}
+
+// finishQueues gives the queues that the import has made their lateAttributes. One of which
+// any is refused stays unfinished, for the next run.
+func (im *importer) finishQueues(ctx context.Context) error {
+	refused := map[*queue]bool{}
+	for _, name := range lateAttributes {
+		for i, q := range im.plan.queues {
+			im.Progress("queues given their "+name, i, len(im.plan.queues))
+			if q.Attributes[name] == "" || !im.journal.get(q.name).Unfinished {
+				continue
+			}
+			_, err := im.target.as(q.Account).sqs.SetQueueAttributes(ctx, &sqs.SetQueueAttributesInput{
+				QueueUrl: q.url, Attributes: map[string]string{name: im.target.rename(q.Attributes[name])},
+			})
+			refused[q] = refused[q] || err != nil
+			if err := im.tolerate(q.line, name+" of "+q.name, err); err != nil {
+				return err
+			}
+		}
+	}
+	for _, q := range im.plan.queues {
+		if err := im.journal.setUnfinished(q.name, refused[q]); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+package importer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/aws/ratelimit"
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
+	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/service/sns"
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+
+	"holdfast.internal/export"
+)
+
+// The attempts at one request outlast an election.
+const (
+	attemptTimeout = 30 * time.Second
+	maxAttempts    = 8
+	maxBackoff     = 2 * time.Second
+)
+
+// placeholderKey signs where there are no credentials. It is no account id, so it stands for
+// the broker's own account.
+const placeholderKey = "holdfast-import"
+
+var amazonDomains = []string{".amazonaws.com", ".amazonaws.com.cn", ".amazonaws.eu", ".amazonwebservices.com.cn", ".aws"}
+
+// ParseEndpoint takes the API port of a broker as a URL or as HOST:PORT, and returns its URL.
+// It refuses the hosts of Amazon, where the credentials of the environment may be good too.
+func ParseEndpoint(text string) (string, error) {
+	address := strings.TrimSpace(text)
+	if !strings.Contains(address, "://") {
+		address = "http://" + address
+	}
+	u, err := url.Parse(address)
+	if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return "", fmt.Errorf("%q: want a URL such as http://127.0.0.1:4566", text)
+	}
+	host := "." + strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
+	for _, domain := range amazonDomains {
+		if strings.HasSuffix(host, domain) {
+			return "", fmt.Errorf("%q is a host of Amazon; name a broker that runs there by its IP address or a domain of yours", text)
+		}
+	}
+	return u.String(), nil
+}
+
+// target is the broker that is imported into. Its clients are configured here alone: they
+// read no profile and ask no metadata service.
+type target struct {
+	renaming
+	endpoint      string
+	signingRegion string
+	http          *http.Client
+	keys          map[string]aws.CredentialsProvider // by account of the export
+	clients       map[string]clients                 // the same
+}
+
+// clients act as one account.
+type clients struct {
+	sqs *sqs.Client
+	sns *sns.Client
+}
+
+func newTarget(c Config, source *export.Header) (*target, error) {
+	region := cmp.Or(c.Getenv("AWS_REGION"), c.Getenv("AWS_DEFAULT_REGION"), source.Region)
+	t := &target{
+		renaming: newRenaming(source.Region, region), endpoint: c.Endpoint, signingRegion: region,
+		http: &http.Client{
+			Transport: http.DefaultTransport.(*http.Transport).Clone(), Timeout: attemptTimeout,
+			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		},
+		keys:    map[string]aws.CredentialsProvider{source.Account: credentials.NewStaticCredentialsProvider(placeholderKey, placeholderKey, "")},
+		clients: map[string]clients{},
+	}
+	id, secret := c.Getenv("AWS_ACCESS_KEY_ID"), c.Getenv("AWS_SECRET_ACCESS_KEY")
+	if (id == "") != (secret == "") {
+		return nil, errors.New("set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither")
+	}
+	if id != "" {
+		t.keys[cmp.Or(c.OnlyAccount, source.Account)] = credentials.NewStaticCredentialsProvider(id, secret, c.Getenv("AWS_SESSION_TOKEN"))
+	}
+	return t, nil
+}
+
+// as returns the clients for an account of the export. One without a key is named by its
+// id in place of a key, as a broker that checks no signatures takes it.
+func (t *target) as(account string) clients {
+	if c, ok := t.clients[account]; ok {
+		return c
+	}
+	key, ok := t.keys[account]
+	if !ok {
+		key = credentials.NewStaticCredentialsProvider(account, placeholderKey, "")
+	}
+	retryer := retry.NewStandard(func(o *retry.StandardOptions) {
+		o.MaxAttempts, o.MaxBackoff, o.RateLimiter = maxAttempts, maxBackoff, ratelimit.None
+	})
+	c := clients{
+		sqs.New(sqs.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: t.http, Retryer: retryer}),
+		sns.New(sns.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: t.http, Retryer: retryer}),
+	}
+	t.clients[account] = c
+	return c
+}

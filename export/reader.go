@@ -1,0 +1,107 @@
+package export
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// maxRecord is well above the largest message with every character escaped.
+const maxRecord = 32 << 20
+
+// ErrTruncated says that an export stops before its End.
+var ErrTruncated = errors.New(`the export is cut off: its last line, of type "end", is missing`)
+
+// Reader reads an export. It takes byte order marks, UTF-16, CRLF, blank lines, and records
+// that are spread over lines as jq prints them.
+type Reader struct {
+	lines        *bufio.Scanner
+	read         int // lines
+	line         int // where the last record begins
+	begun, ended bool
+}
+
+// NewReader returns a Reader at the start of r.
+func NewReader(r io.Reader) *Reader {
+	lines := bufio.NewScanner(transform.NewReader(r, unicode.BOMOverride(transform.Nop)))
+	lines.Buffer(make([]byte, bufferSize), maxRecord)
+	return &Reader{lines: lines}
+}
+
+// Line is where the record that Next has returned begins, counted from 1.
+func (r *Reader) Line() int { return r.line }
+
+// Next returns the next record: a *Header first, an *End last, and then io.EOF. An error
+// about the content names the line.
+func (r *Reader) Next() (Record, error) {
+	text := r.nextText()
+	switch err := r.lines.Err(); {
+	case errors.Is(err, bufio.ErrTooLong):
+		return nil, fmt.Errorf("line %d: longer than %d MiB", r.read+1, maxRecord>>20)
+	case err != nil:
+		return nil, err
+	case text == nil && r.ended:
+		return nil, io.EOF
+	case text == nil && !r.begun:
+		return nil, errors.New("the export is empty")
+	case text == nil:
+		return nil, fmt.Errorf("line %d: %w", r.read, ErrTruncated)
+	}
+	record, err := decode(text)
+	if err == nil {
+		err = r.checkPlace(record)
+	} else if errors.Is(err, errUnfinished) && r.begun && !r.ended && r.nextLine() == nil && r.lines.Err() == nil {
+		err = ErrTruncated
+	}
+	if err != nil {
+		return nil, fmt.Errorf("line %d: %w", r.line, err)
+	}
+	return record, nil
+}
+
+// nextLine skips blank lines and keeps indentation; nil at the end.
+func (r *Reader) nextLine() []byte {
+	for r.lines.Scan() {
+		r.read++
+		if line := bytes.TrimRight(r.lines.Bytes(), " \t\r"); len(line) > 0 {
+			return line
+		}
+	}
+	return nil
+}
+
+// nextText is one line, or all from a lone opening brace to the closing one below it.
+func (r *Reader) nextText() []byte {
+	line := r.nextLine()
+	r.line = r.read
+	if string(line) != "{" {
+		return line
+	}
+	text := []byte("{")
+	for line != nil && string(line) != "}" && len(text) < maxRecord {
+		if line = r.nextLine(); line != nil {
+			text = append(append(text, '\n'), line...)
+		}
+	}
+	return text
+}
+
+func (r *Reader) checkPlace(record Record) error {
+	_, header := record.(*Header)
+	switch {
+	case header && r.begun:
+		return errors.New("a second export begins here; give each a file of its own")
+	case r.ended:
+		return errors.New(`the line of type "end" must be the last`)
+	case !header && !r.begun:
+		return errors.New(`the first line must be of type "export"; a filter must keep that and the one of type "end"`)
+	}
+	r.begun = true
+	_, r.ended = record.(*End)
+	return nil
+}

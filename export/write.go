@@ -1,0 +1,53 @@
+package export
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
+)
+
+// bufferSize is how much of an export is read or written at a time.
+const bufferSize = 64 << 10
+
+// Write writes a state as of now, with one body in memory at a time. What cannot be read
+// becomes a Gap, and so does loss, if the state itself lacks something. After an error the End is missing.
+func Write(w io.Writer, v raftfsm.View, now sqs.Time, loss error) error {
+	buffer := bufio.NewWriterSize(w, bufferSize)
+	out := &writer{view: v, now: max(now, v.Now()), encoder: json.NewEncoder(buffer)}
+	out.encoder.SetEscapeHTML(false)
+	settings, totals := v.Settings(), v.Queues().Totals(out.now)
+	out.put(&Header{
+		Type: TypeHeader, Format: Format, Cluster: settings.ClusterID, Region: settings.Region, Account: settings.Account,
+		Index: v.Applied(), TimeMS: int64(out.now), Messages: totals.Visible + totals.InFlight + totals.Delayed,
+	})
+	if loss != nil {
+		out.put(&Gap{Type: TypeDamaged, What: fmt.Sprintf("all that happened after entry %d: %v", v.Applied(), loss)})
+	}
+	out.queues()
+	out.topics()
+	out.put(&End{Type: TypeEnd, Counts: out.counts})
+	if out.err != nil {
+		return out.err
+	}
+	return buffer.Flush()
+}
+
+// writer is one call of Write. After an error it writes nothing more.
+type writer struct {
+	view    raftfsm.View
+	now     sqs.Time
+	encoder *json.Encoder
+	counts  Counts
+	err     error
+}
+
+func (w *writer) put(r Record) {
+	if w.err == nil {
+		w.counts.Add(r)
+		w.err = w.encoder.Encode(r)
+	}
+}
