@@ -60,7 +60,7 @@ func (m *members) foundAt(t peer.Target) {
 	m.found[t.Name] = t.Address
 }
 
-// suggest notes where an operator says that a member has moved to.
+// suggest notes where a member is by the word of an operator, or by its own as the leader.
 func (m *members) suggest(t peer.Target) {
 	if _, ok := m.roster().named(t.Name); !ok {
 		return

@@ -45,5 +45,6 @@
 //   - After the first failed write to the log nothing is acknowledged.
 //
 // A node without Config.Members is alone: the only voter of its group, over raft's
-// in-memory transport, without a peer port.
+// in-memory transport, without a peer port. Started with them, it is the first member of
+// a cluster that others join by Node.ChangeMembers.
 package cluster

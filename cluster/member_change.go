@@ -60,7 +60,7 @@ const (
 	RefusedNotEmpty MemberRefusal = "not-empty"      // the node that is to join has data
 	RefusedQuorum   MemberRefusal = "quorum"         // too few voters would be up
 	RefusedVersion  MemberRefusal = "version"        // an older program could be a member
-	RefusedAlone    MemberRefusal = "alone"          // this node has no peer port
+	RefusedAlone    MemberRefusal = "alone"          // this node has no peer port, or is no member
 )
 
 // MemberError is the refusal of a MemberChange. The call that returns it has changed nothing.
@@ -127,6 +127,9 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 		return MemberProgress{}, refuseChange(RefusedAlone,
 			"%s runs alone, without a peer port: restart it with a --cluster that names it and the nodes to come", n.config.NodeName)
 	}
+	if n.clusterID() == "" {
+		return MemberProgress{}, refuseChange(RefusedAlone, "%s is of no cluster yet: ask a member, by its --admin", n.config.NodeName)
+	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()
 	for !n.group.isRemoved() {
@@ -144,7 +147,7 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 	if c.Action == RemoveMember && c.Name == n.config.NodeName {
 		return atStage(StageDone, "%s is no member", c.Name), nil
 	}
-	return MemberProgress{}, refuseChange(RefusedConflict, "%s was removed from its cluster: ask a member", n.config.NodeName)
+	return MemberProgress{}, refuseChange(RefusedAlone, "%s was removed from its cluster: ask a member, by its --admin", n.config.NodeName)
 }
 
 // whomToAsk is the leader, or all members if there is none: perhaps for want of the address that a

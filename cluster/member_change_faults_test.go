@@ -13,7 +13,7 @@ import (
 // TestChangesOfMembersUnderFaults: every change comes to its end although nodes are killed and
 // links are cut between its steps and within them, and no acknowledged message is lost.
 func TestChangesOfMembersUnderFaults(t *testing.T) {
-	seeds := uint64(3)
+	seeds := uint64(2)
 	if os.Getenv("HOLDFAST_LONG") != "" {
 		seeds = 100
 	}

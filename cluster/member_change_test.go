@@ -122,6 +122,7 @@ func TestAddMember(t *testing.T) {
 			t.Errorf("before the node runs: got %+v, %v", p, err)
 		}
 		c.start(added)
+		c.expectRefusal(added, AddMember, added, RefusedAlone, "ask a member")
 		c.underLoad(through, func() {
 			if stages := c.change(through, AddMember, added); stages[0] != StageCatchingUp {
 				t.Errorf("got stages %v", stages)
@@ -187,12 +188,26 @@ func TestRemoveLeader(t *testing.T) {
 	})
 }
 
+func TestPollAtRemovedMemberIsAnswered(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		i, began := c.follower(), time.Now()
+		var poll sync.WaitGroup
+		poll.Go(func() { receive(t, c.list[i], 20*time.Second) })
+		c.change(c.leader(), RemoveMember, i)
+		poll.Wait()
+		if took := time.Since(began); took > 2*leaveAfter {
+			t.Errorf("it took %v", took)
+		}
+	})
+}
+
 func TestRemovalThatIsGivenUp(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		i := c.follower()
 		if p, err := c.step(i, RemoveMember, i); err != nil || p.Stage != StageLeaving || c.reasons(i) != "about to be removed" {
 			t.Errorf("got %+v, %v, %q", p, err, c.reasons(i))
 		}
+		c.expectRefusal(i, RemoveMember, c.leader(), RefusedQuorum, c.self(i).Name)
 		send(t, c.list[i], "it serves meanwhile", 0)
 		c.expectVoters()
 	})
@@ -262,6 +277,19 @@ func TestMoveMembers(t *testing.T) {
 			c.expectVoters()
 		})
 	}
+}
+
+// A member that has moved calls the others, and so can be elected before its move is asked for.
+func TestMovedLeaderIsFound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startNodes(t, 2)
+		c.awaitApplied()
+		moved := c.leader()
+		c.kill(moved)
+		c.relocate(moved, "elsewhere:1")
+		c.start(moved)
+		createQueue(t, c.list[1-moved])
+	})
 }
 
 func TestAddressesChangedByFlagAlone(t *testing.T) {
@@ -385,9 +413,19 @@ func TestSingleNodeGrowsAndShrinks(t *testing.T) {
 			c.change(0, RemoveMember, 2)
 		})
 		c.stop(0)
-		if d := receive(t, start(t, alone), 0); len(d.Messages) != 1 || bodyOf(t, d.Messages[0]) != "kept" {
+		c.list[0] = start(t, alone)
+		if d := receive(t, c.list[0], 0); len(d.Messages) != 1 || bodyOf(t, d.Messages[0]) != "kept" {
 			t.Errorf("got %+v, want the first message", d.Messages)
 		}
+		for i := range 3 {
+			c.stop(i)
+		}
+		c.relocate(0, "elsewhere:1") // of which the next to join is not told
+		c.wipe(1)
+		c.start(0)
+		c.start(1)
+		c.change(0, AddMember, 1)
+		c.expectVoters()
 	})
 }
 

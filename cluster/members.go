@@ -36,7 +36,7 @@ type members struct {
 	reseated      chan struct{} // closed when seats changes
 
 	found     map[string]string        // the address at which each has answered last; by name
-	suggested map[string]string        // by a move; by name
+	suggested map[string]string        // see suggest; by name
 	heard     map[string]report        // the newest of each; by name
 	fails     map[string]error         // why those do not answer that did not the last time; by name
 	calls     map[string]time.Duration // when each has called this node last, or when that was to be expected

@@ -85,27 +85,37 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 	case seated:
 		return r.remove(ctx, s)
 	}
+	return r.add(ctx, seat{Target: to, id: raft.ServerID(node.RaftID)})
+}
+
+// add gives an empty node a seat without a vote.
+func (r reconfiguration) add(ctx context.Context, s seat) (MemberProgress, error) {
+	if own, event := r.dueChange(r.roster); own.id == r.group.id {
+		return spreading(), r.put(own, event)
+	}
 	if err := r.requireVersion(ctx); err != nil {
 		return MemberProgress{}, err
 	}
-	s = seat{Target: to, id: raft.ServerID(node.RaftID)}
 	return r.progressOf(s), r.put(s, "member added, without a vote until it has caught up")
 }
 
-// progressOf tells how far a member is from being a voter that answers.
+// progressOf tells how far a member is from being a voter that is ready.
 func (r reconfiguration) progressOf(s seat) MemberProgress {
 	silent := r.members.silent(s.Name)
+	heard, _ := r.members.newest(s.Name)
+	_, unaware := peer.OtherCluster(silent) // as it is for a moment after it was added
 	switch {
-	case !s.votes && !peer.Misfit(silent):
-		heard, _ := r.members.newest(s.Name)
+	case silent != nil && !unaware:
+		return atStage(StageWaiting, "%s does not take part: %s", s.Name, whyUnreachable(silent, r.clusterID()))
+	case !s.votes:
 		p := atStage(StageCatchingUp, "%s catches up, and votes when it has", s.Name)
 		if heard.LowDisk {
 			p.Detail += "; its disk is below the reserve"
 		}
 		p.Applied, p.Goal = heard.Applied, r.machine.AppliedIndex()
 		return p
-	case silent != nil:
-		return atStage(StageWaiting, "%s does not take part: %s", s.Name, whyUnreachable(silent, r.clusterID()))
+	case s.id != r.group.id && !heard.Ready:
+		return atStage(StageWaiting, "%s is not ready yet; its own status says why", s.Name)
 	}
 	return r.done("%s is a voter at %s", s.Name, s.Address)
 }
@@ -131,6 +141,8 @@ func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (Memb
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s has not the data folder of that member: bring it along, or %s", to, replaceAdvice(to))
 	case s.Target == to:
 		return r.progressOf(s), nil
+	case len(r.roster) == 1 && to != r.members.self:
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is the only member, and has the address in its --cluster: restart it with %s there", s.Name, to)
 	}
 	if err := r.requireVersion(ctx); err != nil {
 		return MemberProgress{}, err
@@ -171,7 +183,7 @@ func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 	case err != nil:
 		return err
 	case !enough(down):
-		return refuseChange(RefusedQuorum, "the quorum would be lost: without %s the voters are %s, and no majority of them is up; first bring back or remove %s",
+		return refuseChange(RefusedQuorum, "the quorum would be lost: without %s the voters are %s, and no majority of them is ready; first bring back or remove %s",
 			s.Name, rest.voters(), down.voters())
 	case s.id == r.group.id || r.members.isUp(s.Name) || len(down) > 1:
 		return r.requireVersion(ctx)
@@ -180,14 +192,14 @@ func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 }
 
 // rollCall asks members now, since one that counts as up may have died a second ago. It returns
-// those that are down or about to be, as soon as there are enough others.
+// those that are down, behind or about to stop, as soon as there are enough others.
 func (r reconfiguration) rollCall(ctx context.Context, of roster, enough func(down roster) bool) (down roster, err error) {
 	for range rollCalls {
 		of := of.without(r.config.NodeName)
 		answered := r.pings.askAll(ctx, of)
 		down = of.where(func(s seat) bool {
 			heard, _ := r.members.newest(s.Name)
-			return !answered.has(s) || heard.Draining
+			return !answered.has(s) || !heard.Ready || heard.Draining
 		})
 		if enough(down) || !sleep(ctx, pingEvery) {
 			break
@@ -249,12 +261,12 @@ func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) ra
 	return nil
 }
 
-// dueChange is one that the leader makes unasked: a node that has run alone gets its address, and
-// a member that keeps up its vote. The event is empty if there is none.
+// dueChange is one that the leader makes unasked: the only member gets the address in its
+// --cluster, and a member that keeps up gets its vote. The event is empty if there is none.
 func (n *Node) dueChange(members roster) (s seat, event string) {
 	for _, s := range members {
 		switch heard, _ := n.members.newest(s.Name); {
-		case s.id == n.group.id && s.Address == "":
+		case s.id == n.group.id && (s.Address == "" || len(members) == 1 && s.Target != n.members.self):
 			s.Target = n.members.self
 			return s, "this node has an address now, and others can join it"
 		case !s.votes && n.members.isUp(s.Name) && heard.Ready && heard.keepsUp:

@@ -33,6 +33,7 @@ func (g *gateway) route() route {
 	if known && leader.Name == g.node {
 		return route{leader: leader, here: true, known: true}
 	}
+	g.members.suggest(leader) // one that has moved can be elected before anybody knows where it is
 	return g.members.route(leader.Name, term, known)
 }
 
