@@ -34,6 +34,7 @@ func TestSchedule(t *testing.T) {
 		good, dir := recorded(t), t.TempDir()
 		foreign := []string{
 			"19990101T000000Z.backup",
+			"19990101T000000Z.backup.partial-1",
 			"holdfast-0123abcd-n1-19990101T000000Z.backup.keep",
 			"holdfast-0123abcd-n1-20990101T000000Z.backup",
 			"holdfast-0123abcd-n1-b-19990101T000000Z.backup",

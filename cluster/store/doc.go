@@ -1,3 +1,5 @@
 // Package store opens a node's data directory: who it belongs to, in which format, the
 // stores of package wal that raft runs on, and what the node knew as committed.
+//
+// While no node runs, Refound and Restore make a directory that of a new cluster of one.
 package store

@@ -1,0 +1,92 @@
+package store_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/raftfsm"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func openAsNode(dir string) (*store.Stores, store.Identity, error) {
+	return store.Open(store.Config{
+		DataDir: dir, NodeName: "n1", Elapsed: func() time.Duration { return 0 }, Logger: slog.New(slog.DiscardHandler),
+	})
+}
+
+// formedFolder has a log whose last entry sets the region.
+func formedFolder(t *testing.T, region string) (dir string, id store.Identity) {
+	t.Helper()
+	dir = t.TempDir()
+	s, id, err := openAsNode(dir)
+	must(t, err)
+	settings := raftfsm.DefaultSettings()
+	settings.HandleKeys = []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
+	for i, c := range []raftfsm.Command{raftfsm.Form{ClusterID: id.ClusterID, Settings: settings}, raftfsm.SetSetting{Name: "region", Value: region}} {
+		command, err := raftfsm.AppendCommand(nil, c, nil)
+		must(t, err)
+		entry := raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, raftfsm.RollingVersion, 1), raftfsm.Origin{}, command)
+		must(t, s.Log.StoreLog(&raft.Log{Index: uint64(i + 1), Term: 1, Data: entry}))
+	}
+	must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Committed.SetMark(raftfsm.Mark{Index: 1}), s.Close()))
+	return dir, id
+}
+
+// fuse is a context that is cancelled after it was asked so many times.
+type fuse struct {
+	context.Context
+	left int
+}
+
+func (f *fuse) Err() error {
+	if f.left--; f.left < 0 {
+		return context.Canceled
+	}
+	return nil
+}
+
+// A folder is as it was or is refused, and another run makes it the new cluster's.
+func TestRefoundCutOffAtEveryStep(t *testing.T) {
+	const region = "eu-west-1"
+	for steps := 0; ; steps++ {
+		dir, old := formedFolder(t, region)
+		if _, err := store.Refound(&fuse{t.Context(), steps}, dir, store.Refounding{}); !errors.Is(err, context.Canceled) {
+			must(t, err)
+			return
+		}
+		if id, settings, _, err := replay(t, dir); !errors.Is(err, store.ErrIdentity) && (id.RaftID != old.RaftID || settings.ClusterID != old.ClusterID) {
+			t.Errorf("after %d steps: got %+v, %v; want the old folder or a refusal", steps, id, err)
+		}
+		_, err := store.Refound(t.Context(), dir, store.Refounding{})
+		must(t, err)
+		id, settings, oldest, err := replay(t, dir)
+		must(t, err)
+		if id.ClusterID == old.ClusterID || settings.ClusterID != id.ClusterID || settings.Region != region || oldest != 0 {
+			t.Errorf("again after %d steps: got %+v, a state of %s in %s, a log from %d", steps, id, settings.ClusterID, settings.Region, oldest)
+		}
+	}
+}
+
+// replay tells what a node would find.
+func replay(t *testing.T, dir string) (id store.Identity, settings raftfsm.Settings, oldest uint64, err error) {
+	s, id, err := openAsNode(dir)
+	if err != nil {
+		return id, settings, 0, err
+	}
+	defer s.Close()
+	machine := raftfsm.New(s.Bodies, nil)
+	_, err = s.Replay(t.Context(), machine)
+	return id, machine.Settings(), s.Oldest(), err
+}
