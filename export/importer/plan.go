@@ -29,7 +29,7 @@ func readPlan(ctx context.Context, file io.Reader, c Config) (*plan, error) {
 	err := eachRecord(ctx, file, c.Partial, func(record export.Record, line int) error {
 		found.Add(record)
 		c.Progress("lines checked", line, 0)
-		if end, ok := record.(*export.End); ok && end.Counts.String() != found.String() {
+		if end, ok := record.(*export.End); ok && end.String() != found.String() {
 			c.Tell(fmt.Sprintf("the file was edited: it had %v; it has %v", end.Counts, found))
 		}
 		return p.add(record, line, c)
