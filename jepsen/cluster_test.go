@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -170,6 +169,12 @@ func (c *trio) awaitCaughtUp() {
 // balanced returns a transport whose requests go to the ready nodes in turn.
 func (c *trio) balanced() http.RoundTripper {
 	c.t.Helper()
+	return c.balancedOver(3)
+}
+
+// balancedOver is balanced for a cluster of which so many nodes are ready at first.
+func (c *trio) balancedOver(ready int) http.RoundTripper {
+	c.t.Helper()
 	b, err := balance.New(c.Endpoints(), c.Transport())
 	if err != nil {
 		c.t.Fatal(err)
@@ -181,14 +186,14 @@ func (c *trio) balanced() http.RoundTripper {
 		cancel()
 		watching.Wait()
 	})
-	awaitTrue(c.t, "three ready nodes", func() bool { return b.Ready() == 3 })
+	awaitTrue(c.t, "ready nodes", func() bool { return b.Ready() == ready })
 	return b.Transport()
 }
 
 // member is what a node knows of another.
 func (c *trio) member(witness, of *fault.Node) fault.Member {
 	c.t.Helper()
-	name := fmt.Sprint("n", slices.Index(c.Nodes(), of)+1)
+	name := c.Name(of)
 	members := c.status(witness).Members
 	if i := slices.IndexFunc(members, func(m fault.Member) bool { return m.Name == name }); i >= 0 {
 		return members[i]

@@ -60,6 +60,7 @@ func TestClusterRollsFromRelease(t *testing.T) {
 	skipUnderRace(t)
 	const commit, version = "0683d0b", 2
 	released := releasedProgram(t, commit)
+	shareMachine(t)
 	timers := newTimers(t)
 	c := startTrioWith(t, fault.ClusterOptions{Binary: released, Flags: rollFlags})
 	leader := c.leader()

@@ -25,6 +25,7 @@ type grammar struct {
 	Status   statusCommand   `cmd:"" help:"Show how a node is, or several side by side."`
 	Queue    queueCommand    `cmd:"" help:"Look into queues, empty them, redrive dead letters."`
 	Topic    topicCommand    `cmd:"" help:"List topics and their subscriptions."`
+	Member   memberCommand   `cmd:"" help:"List, add, remove, replace and move the members of a cluster."`
 	Drain    drainCommand    `cmd:"" help:"Stop a node, if the others can carry on without it."`
 	Snapshot snapshotCommand `cmd:"" help:"Save a backup, check one, or restore it."`
 	Cert     certCommand     `cmd:"" help:"Make the certificates by which nodes know each other."`

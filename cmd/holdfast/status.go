@@ -246,6 +246,9 @@ func boundText(us int64) string {
 func membersText(members []admin.Member) string {
 	var words []string
 	for _, m := range members {
+		if m.Suffrage == "nonvoter" {
+			m.Name += " (nonvoter)"
+		}
 		age := time.Duration(m.LastContactMS) * time.Millisecond
 		switch {
 		case !m.Up && age == 0:

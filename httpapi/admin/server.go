@@ -24,6 +24,7 @@ type Node interface {
 	Ready() (ready bool, reasons []string)
 	Status() cluster.Status
 	TryDrain(ctx context.Context) error
+	ChangeMembers(ctx context.Context, change cluster.MemberChange) (cluster.MemberProgress, error)
 	Metrics() cluster.Metrics
 	Queues() []sqs.QueueCensus
 	Queue(key sqs.QueueKey) (sqs.QueueDescription, bool)
@@ -82,6 +83,10 @@ func New(config Config) http.Handler {
 	mux.HandleFunc("GET /status", s.getStatus)
 	mux.HandleFunc("GET /digest", s.getDigest)
 	mux.HandleFunc("GET /members", s.getMembers)
+	mux.HandleFunc("POST /members", s.wantJSON(s.postMember(cluster.AddMember)))
+	mux.HandleFunc("POST /members/{name}/replace", s.wantJSON(s.postMember(cluster.ReplaceMember)))
+	mux.HandleFunc("POST /members/{name}/move", s.wantJSON(s.postMember(cluster.MoveMember)))
+	mux.HandleFunc("DELETE /members/{name}", s.deleteMember)
 	mux.HandleFunc("POST /drain", s.wantJSON(s.postDrain))
 	mux.HandleFunc("GET /queues", s.whenReady(s.getQueues))
 	mux.HandleFunc("GET /queues/{account}/{name}", s.whenReady(s.getQueue))
@@ -189,10 +194,6 @@ func (s *server) getStatus(w http.ResponseWriter, _ *http.Request) {
 // that have applied the same entries. It walks over all queues.
 func (s *server) getDigest(w http.ResponseWriter, _ *http.Request) {
 	s.answer(w, newDigest(s.Node.FullDigest()))
-}
-
-func (s *server) getMembers(w http.ResponseWriter, _ *http.Request) {
-	s.answer(w, newStatus(s.Node.Status()).Members)
 }
 
 // refuseCondition says, as the API does, whether the change may yet happen.

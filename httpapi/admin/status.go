@@ -21,7 +21,7 @@ type Status struct {
 	Reasons   []string `json:"reasons"`    // why not ready
 	SendsHeld []string `json:"sends_held"` // why this node holds back sends and what else makes the state larger: disk, memory, bodies
 	NearLimit []string `json:"near_limit"` // what is running out on this node: disk, memory
-	Role      string   `json:"role"`       // leader, follower, candidate or nonvoter
+	Role      string   `json:"role"`       // leader, follower, candidate, nonvoter or removed
 	Leader    string   `json:"leader"`     // name of a node; empty when unknown
 	Term      uint64   `json:"term"`
 	Groups    []Group  `json:"groups"`

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 )
@@ -33,12 +32,18 @@ type ClusterOptions struct {
 // clusterSize is the number of nodes of a Cluster.
 const clusterSize = 3
 
+// peerPort is that of a node on a Network, until it moves.
+const peerPort = 4568
+
 // Cluster is three brokers that are members of one cluster: n1, n2 and n3. Its
 // methods may be called by several goroutines, but those that start and end a
 // process by one at a time for each node.
 type Cluster struct {
-	nodes   []*Node
-	options ClusterOptions
+	nodes      []*Node
+	options    ClusterOptions
+	peers      []string   // address of each node
+	identities [][]string // flags by which each proves who it is
+	moves      int        // how often a node was given another address
 }
 
 // StartCluster starts the processes and waits until all nodes are ready. If that
@@ -56,15 +61,11 @@ func StartCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 
 // NewCluster returns a cluster whose processes have yet to be started.
 func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
-	peers, err := peerAddresses(ctx, o.Network)
+	peers, err := peerAddresses(ctx, o.Network, peerPort)
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{options: o}
-	var members []string
-	for i, address := range peers {
-		members = append(members, fmt.Sprintf("%s=%s", nodeName(i), address))
-	}
+	c := &Cluster{options: o, peers: peers}
 	for i := range clusterSize {
 		identity, err := c.identityFlags(ctx, i)
 		if err != nil {
@@ -77,9 +78,8 @@ func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 		if o.Network != nil {
 			n.Host, n.Client = o.Network.Host(i), o.Network.Host(clusterSize)
 		}
-		n.Flags = append([]string{"--node", nodeName(i), "--cluster", strings.Join(members, ",")}, identity...)
-		n.Flags = append(n.Flags, o.Flags...)
-		c.nodes = append(c.nodes, NewNode(n))
+		c.nodes, c.identities = append(c.nodes, NewNode(n)), append(c.identities, identity)
+		c.SetMember(c.nodes[i])
 	}
 	return c, nil
 }
@@ -88,13 +88,13 @@ func nodeName(i int) string { return fmt.Sprint("n", i+1) }
 
 // peerAddresses chooses addresses for the peer ports, which every node must know
 // before any listens. On loopback an address of its own for each cluster keeps
-// the ports from being taken meanwhile.
-func peerAddresses(ctx context.Context, network *Network) ([]string, error) {
+// the ports from being taken meanwhile; on a network all have the given port.
+func peerAddresses(ctx context.Context, network *Network, port int) ([]string, error) {
 	var addresses []string
 	a, b := 1+rand.IntN(250), rand.IntN(250)
 	for i := range clusterSize {
 		if network != nil {
-			addresses = append(addresses, network.Host(i).Address()+":4568")
+			addresses = append(addresses, fmt.Sprint(network.Host(i).Address(), ":", port))
 			continue
 		}
 		l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", fmt.Sprintf("127.%d.%d.%d:0", a, b, i+1))

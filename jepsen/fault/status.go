@@ -47,11 +47,13 @@ type Status struct {
 
 // Member is what a node knows of a member of its cluster.
 type Member struct {
-	Name    string
-	Peer    string // address of its peer port
-	Up      bool
-	Reason  string // why it is not
-	Applied uint64
+	Name     string
+	ID       string // in raft
+	Suffrage string // voter or nonvoter
+	Peer     string // address of its peer port
+	Up       bool
+	Reason   string // why it is not
+	Applied  uint64
 }
 
 // Digest is the digest of the state at an index.

@@ -25,6 +25,7 @@ ssh() {
 `
 
 func TestUpgrading(t *testing.T) {
+	t.Parallel()
 	p := open(t, "upgrading.md")
 	names := []string{"n1", "n2", "n3"}
 	for i, name := range names {

@@ -1,0 +1,119 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"holdfast.internal/cluster/peer"
+	"holdfast.internal/httpapi/admin"
+)
+
+type memberCommand struct {
+	List    memberList    `cmd:"" help:"List the members, as one of them sees them."`
+	Add     memberAdd     `cmd:"" help:"Take in an empty node; it votes once it has caught up."`
+	Remove  memberRemove  `cmd:"" help:"Take a member out, dead or alive."`
+	Replace memberReplace `cmd:"" help:"Put an empty node in the place of the member of its name."`
+	Move    memberMove    `cmd:"" help:"Give a member a new address; it keeps its data."`
+}
+
+type memberList struct {
+	oneNode
+	jsonFlag
+}
+
+func (c *memberList) Run(out *console) error {
+	status, err := askMember(out, c.Admin)
+	if err != nil {
+		return err
+	}
+	if !status.Ready {
+		_, _ = fmt.Fprintf(out.stderr, "%s is not ready, so its list may be old: %s\n", status.Node, strings.Join(status.Reasons, "; "))
+	}
+	if c.JSON {
+		return writeJSON(out.stdout, status.Members)
+	}
+	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprintln(table, "NAME\tID\tPEER\tROLE\tBEHIND\tVERSION\tSTATE")
+	for _, m := range status.Members {
+		role, state := m.Suffrage, "up"
+		if m.Name == status.Leader {
+			role = "leader"
+		}
+		if !m.Up {
+			state = "down: " + cmp.Or(m.Reason, "no answer")
+		}
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\t%s\t%s\n", m.Name, m.ID, m.Peer, role, m.LagEntries, cmp.Or(m.Version, "-"), state)
+	}
+	return flush(table)
+}
+
+// askMember reads the status of a node, which must be a member: one that waits to be taken in
+// or was removed cannot speak for the cluster.
+func askMember(out *console, address string) (status admin.Status, err error) {
+	if err := callAdmin(out.ctx, http.MethodGet, adminURL(address)+"/status", nil, lookTimeout, &status); err != nil {
+		return status, err
+	}
+	if len(status.Members) == 0 || status.Role == "removed" {
+		return status, fmt.Errorf("%s at %s is no member of a cluster: name the admin port of one by --admin", status.Node, adminURL(address))
+	}
+	return status, nil
+}
+
+type memberRemove struct {
+	memberChange
+	Name string `arg:"" help:"Name of the member."`
+}
+
+// Run looks for the name first: to the cluster, a mistyped one is a removal that is done.
+func (c *memberRemove) Run(out *console) error {
+	status, err := askMember(out, c.Admin)
+	if err != nil {
+		return err
+	}
+	var names []string
+	for _, m := range status.Members {
+		names = append(names, m.Name)
+	}
+	name := strings.TrimSpace(c.Name)
+	if !slices.Contains(names, name) {
+		return fmt.Errorf("%q is no member; the members are %s", name, strings.Join(names, ", "))
+	}
+	return c.pursue(out, http.MethodDelete, "/members/"+url.PathEscape(name), nil)
+}
+
+type (
+	memberAdd     struct{ memberAt }
+	memberReplace struct{ memberAt }
+	memberMove    struct{ memberAt }
+)
+
+func (c *memberAdd) Run(out *console) error     { return c.post(out, "/members") }
+func (c *memberReplace) Run(out *console) error { return c.post(out, "/members/{name}/replace") }
+func (c *memberMove) Run(out *console) error    { return c.post(out, "/members/{name}/move") }
+
+// memberAt is embedded in the changes that name an address.
+type memberAt struct {
+	memberChange
+	Member string `arg:"" name:"name=host:port" help:"The node and its peer port, as in its own --cluster."`
+}
+
+func (c *memberAt) post(out *console, route string) error {
+	target, err := peer.ParseTarget(strings.TrimSpace(c.Member))
+	if err != nil {
+		return usageError("%q: want NAME=HOST:PORT, with the peer port of the node", c.Member)
+	}
+	body, err := json.Marshal(admin.MemberRequest{Name: target.Name, Peer: target.Address})
+	if err != nil {
+		return fmt.Errorf("encode request: %w", err)
+	}
+	if _, err := askMember(out, c.Admin); err != nil {
+		return err
+	}
+	return c.pursue(out, http.MethodPost, strings.Replace(route, "{name}", url.PathEscape(target.Name), 1), body)
+}

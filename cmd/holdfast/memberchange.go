@@ -1,0 +1,86 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/httpapi/admin"
+)
+
+// memberPoll is the pause between two steps of a change of members.
+const memberPoll = 200 * time.Millisecond
+
+// errUnfinished ends the message of a change that was left half way.
+var errUnfinished = errors.New("the same command goes on from here")
+
+// memberChange is embedded in the commands that change the members.
+type memberChange struct {
+	oneNode
+	jsonFlag
+	Wait time.Duration `default:"10m" placeholder:"D" help:"Give up after so long without progress (${default})."`
+}
+
+// pursue repeats a request until the change is done, and tells on stderr how it goes.
+func (c *memberChange) pursue(out *console, method, path string, body []byte) error {
+	var last admin.MemberProgress
+	told, advanced := time.Now(), time.Now()
+	for {
+		p, err := c.step(out, method, path, body)
+		if err != nil {
+			return err
+		}
+		if p.Stage == cluster.StageDone {
+			return c.writeDone(out, p)
+		}
+		if p.Detail != last.Detail || p.Goal > 0 && time.Since(told) >= progressEvery {
+			_, _ = fmt.Fprintln(out.stderr, memberProgressText(p))
+			told = time.Now()
+		}
+		if p.Stage != last.Stage || p.Applied > last.Applied {
+			advanced = time.Now()
+		}
+		if time.Since(advanced) >= c.Wait {
+			return fmt.Errorf("no progress for %v: %s; %w", c.Wait, p.Detail, errUnfinished)
+		}
+		last = p
+		select {
+		case <-out.ctx.Done(): // the next step says so
+		case <-time.After(memberPoll):
+		}
+	}
+}
+
+// step asks for the next step. A cluster without a leader is waited for: a change may move
+// the leadership itself.
+func (c *memberChange) step(out *console, method, path string, body []byte) (p admin.MemberProgress, err error) {
+	err = callAdmin(out.ctx, method, adminURL(c.Admin)+path, bytes.NewReader(body), settingTimeout, &p)
+	_, refused := errors.AsType[*statusError](err)
+	switch {
+	case isRefusal(err, http.StatusServiceUnavailable):
+		return admin.MemberProgress{Stage: cluster.StageWaiting, Detail: "waiting: " + err.Error()}, nil
+	case err == nil || refused:
+		return p, err
+	case out.ctx.Err() != nil:
+		return p, fmt.Errorf("interrupted; %w", errUnfinished)
+	}
+	return p, fmt.Errorf("%w; %w, through any member", err, errUnfinished)
+}
+
+func (c *memberChange) writeDone(out *console, p admin.MemberProgress) error {
+	if c.JSON {
+		return writeJSON(out.stdout, p)
+	}
+	_, err := fmt.Fprintln(out.stdout, p.Detail)
+	return err
+}
+
+func memberProgressText(p admin.MemberProgress) string {
+	if p.Goal == 0 {
+		return p.Detail
+	}
+	return fmt.Sprintf("%s: entry %d of %d", p.Detail, p.Applied, p.Goal)
+}

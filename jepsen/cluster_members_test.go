@@ -1,0 +1,155 @@
+package jepsen_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+	"holdfast.internal/jepsen/history"
+)
+
+// Each node in turn is removed and added, then each is replaced, then each is moved, under load.
+// So every change meets the leader too.
+func TestClusterChangesMembers(t *testing.T) {
+	skipUnderRace(t)
+	shareMachine(t)
+	rounds := 1
+	if *long {
+		rounds = 10
+	}
+	c := startTrio(t, rollFlags...)
+	load := c.drive(patience)
+	for range rounds {
+		for _, change := range []func(n, via *fault.Node){c.removeAndAdd, c.replace, c.move} {
+			for _, n := range c.Nodes() {
+				change(n, c.Others(n)[load.random.IntN(2)])
+				c.expectSameState()
+			}
+		}
+	}
+	expectSteadySends(t, c.recorder.Operations(), c.recorder.Now())
+	load.judge(bar(3*time.Second, 10*time.Second))
+	expectNoErrors(t, c.recorder.Operations())
+	awaitEqualStates(t, c.Nodes()...)
+}
+
+// removeAndAdd asks the leader for the removal, be it its own.
+func (c *trio) removeAndAdd(n, via *fault.Node) {
+	c.t.Helper()
+	c.change("remove", c.Remove, n, c.leader())
+	c.awaitVoters(c.Others(n)...)
+	c.change("add", c.Add, n, via)
+	c.awaitVoters(c.Nodes()...)
+}
+
+func (c *trio) replace(n, via *fault.Node) {
+	c.t.Helper()
+	before := c.member(via, n)
+	c.change("replace", c.Replace, n, via)
+	c.awaitVoters(c.Nodes()...)
+	if after := c.member(via, n); after.ID == before.ID {
+		c.t.Fatalf("replace: got %+v, want a new id", after)
+	}
+}
+
+func (c *trio) move(n, via *fault.Node) {
+	c.t.Helper()
+	before := c.member(via, n)
+	c.kill(n)
+	c.change("move", c.Move, n, via)
+	c.awaitVoters(c.Nodes()...)
+	if after := c.member(via, n); after.ID != before.ID || after.Peer == before.Peer {
+		c.t.Fatalf("move: got %+v, want %+v at another address", after, before)
+	}
+}
+
+// A single node grows to three under load. Then it and another are removed, and the last is a
+// single node with all that the first had.
+func TestClusterGrowsAndShrinks(t *testing.T) {
+	skipUnderRace(t)
+	shareMachine(t)
+	timers := newTimers(t)
+	c := newTrio(t, fault.ClusterOptions{Flags: rollFlags})
+	first, second, last := c.Nodes()[0], c.Nodes()[1], c.Nodes()[2]
+	c.SetAlone(first)
+	restart(t, first)
+	timers.start(first)
+	expectNoDrain(t, first, "fewer than three voters")
+	stop(t, first)
+	c.SetMember(first)
+	restart(t, first)
+
+	launchAs(t, binary, second, last) // the balancer needs their ports
+	load := c.newStorm()
+	clients := load.storm.clients("http://cluster", c.balancedOver(1))
+	clients.Timeout = patience
+	load.start(load.standard(clients))
+	c.change("add", c.Add, second, first)
+	c.change("add", c.Add, last, second)
+	c.awaitVoters(c.Nodes()...)
+	grown := lastApplied(t, first)
+	awaitTrue(t, "load on three nodes", func() bool { return lastApplied(t, last) > grown+200 })
+	c.change("remove", c.Remove, first, last)
+	c.change("remove", c.Remove, second, second)
+	c.awaitVoters(last)
+	load.stop()
+	expectUndisturbed(t, c.recorder.Operations())
+
+	c.kill(last)
+	c.SetAlone(last)
+	restart(t, last)
+	timers.expectRunning(last)
+	load.options.Slack = bar(time.Second, 10*time.Second)
+	load.storm.judge()
+}
+
+// shareMachine lets a test that mostly waits run beside others, unless its times are judged.
+func shareMachine(t *testing.T) {
+	if !*long {
+		t.Parallel()
+	}
+}
+
+// change makes a change of members, and notes it in the history.
+func (c *trio) change(what string, do func(ctx context.Context, n, via *fault.Node) error, n, via *fault.Node) {
+	c.t.Helper()
+	c.recorder.Fault(what + " " + c.Name(n))
+	must(c.t, do(c.within(2*time.Minute), n, via))
+}
+
+// awaitVoters waits until each of the nodes knows just these as members, all voting, and at
+// the same addresses.
+func (c *trio) awaitVoters(nodes ...*fault.Node) {
+	c.t.Helper()
+	for _, witness := range nodes {
+		awaitTrue(c.t, "the new members on "+c.Name(witness), func() bool {
+			return slices.EqualFunc(c.status(witness).Members, nodes, func(m fault.Member, n *fault.Node) bool {
+				own := c.member(n, n)
+				return m.Up && m.Suffrage == "voter" && m.ID == own.ID && m.Peer == own.Peer
+			})
+		})
+	}
+}
+
+// expectSteadySends fails the test if, up to end, no send was acknowledged for longer than an
+// election explains: then there was no quorum.
+func expectSteadySends(t *testing.T, operations []history.Operation, end time.Duration) {
+	t.Helper()
+	times := []time.Duration{0, end}
+	for _, o := range operations {
+		if o.Kind == history.Send && o.Outcome == history.OK {
+			times = append(times, o.Return)
+		}
+	}
+	slices.Sort(times)
+	var longest time.Duration
+	for i, at := range times[1:] {
+		longest = max(longest, at-times[i])
+	}
+	t.Logf("the longest time without an acknowledged send was %v", longest)
+	if limit := bar(3*time.Second, patience); longest > limit {
+		t.Errorf("no send was acknowledged for %v, want less than %v", longest, limit)
+	}
+}
