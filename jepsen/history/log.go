@@ -1,0 +1,36 @@
+package history
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+)
+
+// Command is one line of "holdfast wal dump". An entry of the log holds one
+// command or more.
+type Command struct {
+	Index       uint64 `json:"index"`
+	Term        uint64 `json:"term"`
+	ClusterTime int64  `json:"t,omitempty"` // ms since the Unix epoch; 0 in Raft's own entries
+	Kind        string `json:"kind"`
+	Queue       string `json:"queue,omitempty"`
+	Topic       string `json:"topic,omitempty"`
+	Result      string `json:"result,omitempty"` // "" where the dump cannot know it
+}
+
+// ReadLog reads the output of "holdfast wal dump".
+func ReadLog(r io.Reader) ([]Command, error) {
+	var log []Command
+	for lines := json.NewDecoder(r); ; {
+		var c Command
+		err := lines.Decode(&c)
+		if errors.Is(err, io.EOF) {
+			return log, nil
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read line %d of the dumped log: %w", len(log)+1, err)
+		}
+		log = append(log, c)
+	}
+}
