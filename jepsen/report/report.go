@@ -1,0 +1,62 @@
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+)
+
+// Verdict is the result of a run in one word.
+type Verdict string
+
+// The verdicts.
+const (
+	Valid     Verdict = "valid"     // no promise was broken, and all was covered
+	Violation Verdict = "violation" // a promise was broken
+	Unknown   Verdict = "unknown"   // none was broken, but the run proves too little
+	Error     Verdict = "error"     // the harness could not do its work
+)
+
+// Report is what a run was and what it showed.
+type Report struct {
+	Verdict Verdict  `json:"verdict"`
+	Reasons []string `json:"reasons,omitempty"` // why it is Unknown or Error
+
+	Version   string        `json:"version"` // of the server under test
+	Profile   string        `json:"profile"`
+	Mode      string        `json:"mode"`
+	Seed      uint64        `json:"seed"`
+	Workloads []string      `json:"workloads"`
+	Started   time.Time     `json:"started"`
+	Duration  time.Duration `json:"duration_ns"`
+
+	Operations    int               `json:"operations"`
+	Unknown       int               `json:"unknown_outcomes"`
+	LeaderChanges int               `json:"leader_changes"`
+	Faults        map[string]int    `json:"faults"`            // how often each was injected
+	Skipped       map[string]string `json:"skipped,omitempty"` // faults that could not be, and why
+
+	Violations []checker.Violation `json:"violations"`
+	Coverage   []Counter           `json:"coverage"`
+	Replay     string              `json:"replay,omitempty"` // the command that runs the same plan again
+}
+
+// Counter says how often something happened that a run must cover.
+type Counter struct {
+	Name    string `json:"name"`
+	Count   int    `json:"count"`
+	Minimum int    `json:"minimum"`
+}
+
+// WriteJSON writes the whole report, with every violation.
+func (r *Report) WriteJSON(w io.Writer) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	if err := encoder.Encode(r); err != nil {
+		return fmt.Errorf("write report as JSON: %w", err)
+	}
+	return nil
+}
