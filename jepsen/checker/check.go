@@ -11,91 +11,89 @@ import (
 
 // Queue is what the checks must know of a queue.
 type Queue struct {
-	VisibilityTimeout time.Duration // the attribute
-	Delay             time.Duration // the attribute DelaySeconds
-	FIFO              bool
-	DedupWindow       time.Duration // FIFO: how long a deduplication id is known
-	DedupByGroup      bool          // FIFO: DeduplicationScope is messageGroup
+	VisibilityTimeout time.Duration `json:"visibility_ns"`      // the attribute
+	Delay             time.Duration `json:"delay_ns,omitempty"` // the attribute DelaySeconds
+	FIFO              bool          `json:"fifo,omitempty"`
+	DedupWindow       time.Duration `json:"dedup_window_ns,omitempty"` // FIFO: how long a deduplication id is known
+	DedupByGroup      bool          `json:"dedup_by_group,omitempty"`  // FIFO: DeduplicationScope is messageGroup
 }
 
 // Options say how to judge.
 type Options struct {
-	Queues map[string]Queue
+	// Queues are those whose messages are held against their sends, by name.
+	Queues map[string]Queue `json:"queues"`
 	// Slack is how late a message may become available again after its deadline
 	// has passed, seen by a receive that was answered "nothing there". Default
 	// 2 s. Being early is never forgiven.
-	Slack time.Duration
+	Slack time.Duration `json:"slack_ns,omitempty"`
 	// Drained says that the history ends in a drain, which received and deleted
 	// until every queue was empty.
-	Drained bool
+	Drained bool `json:"drained"`
 	// Cluster says that nodes pass receives on to each other. When the answer to
 	// one is lost between them in a fault, and its leases are over when it could be
 	// repeated, it is started anew: the client gets a good answer to the second
 	// execution and never hears of the first.
-	Cluster bool
+	Cluster bool `json:"cluster"`
 }
 
 // Property is one promise that a history is held against.
 type Property struct {
-	Name  string // as in reports: "P4-lease"
-	Text  string // the promise
-	check func(*run, *verdict)
+	Name        string // as in reports: "P4-lease"
+	Text        string // the promise
+	Explanation string // what it means for an application, and how a history decides it
+	check       func(*run, *verdict)
 }
 
 // Properties returns the promises in the order of their names.
 func Properties() []Property {
-	return []Property{
-		{"P1-loss", "an acknowledged message stays until somebody deletes it", checkLoss},
-		{"P2-phantom", "what is handed out was sent, unchanged, to this queue, under the acknowledged id", checkPhantom},
-		{"P3-copies", "one send is stored once", checkCopies},
-		{"P4-lease", "a message in flight is handed out to nobody else before its visibility deadline", checkLease},
-		{"P4b-stuck", "a message whose deadline has passed is available", checkStuck},
-		{"P5-handle", "a receipt handle acts as long as its message exists; in FIFO queues while its lease lasts, and not after", checkHandle},
-		{"P6-count", "receive counts rise by one with each hand-out and never start again", checkCount},
-		{"P8-order", "a message of a FIFO group comes after those before it, and not while one of them is in flight", checkOrder},
-		{"P9-dedup", "within the window a deduplication id stands for one message, and after it for a new one", checkDedup},
-		{"P10-delay", "a delayed message appears at its time", checkDelay},
-		{"P11-delete", "a deleted message never comes back", checkDelete},
-		{"P13-residue", "an emptied queue counts no messages", checkResidue},
-		{"P17-sequence", "sequence numbers are unique and rise in the order of sends", checkSequence},
-		{"P20-time", "the timestamps of a message never change", checkTime},
-	}
+	all := slices.Concat(
+		queueProperties(),
+	)
+	slices.SortStableFunc(all, func(a, b Property) int { return a.number() - b.number() })
+	return all
+}
+
+// number is the 4 of "P4b-stuck".
+func (p Property) number() (n int) {
+	_, _ = fmt.Sscanf(p.Name, "P%d", &n) // a name without a number comes first
+	return n
 }
 
 // Violation is a proof that a promise was broken.
 type Violation struct {
-	Property string
-	Text     string
+	Property   string        `json:"property"`
+	Text       string        `json:"text"`
+	Time       time.Duration `json:"ns"`             // of the answer that shows it
+	Node       string        `json:"node,omitempty"` // which gave that answer
+	Queue      string        `json:"queue,omitempty"`
+	Topic      string        `json:"topic,omitempty"`
+	Message    string        `json:"message,omitempty"`    // its id
+	Operations []int64       `json:"operations,omitempty"` // the IDs of those that prove it
 }
 
 // Report is the verdict on a history.
 type Report struct {
 	Violations []Violation
 	Coverage   Coverage
+	Counters   Counters // Coverage by name, and what single checks count
+	Undecided  []string // what a check gave up on: such a history is not known to be valid
 }
 
-// Check judges a history.
+// Check judges a history. It may be that of a run which goes on: no later operation
+// excuses a violation.
 func Check(operations []history.Operation, o Options) Report {
 	if o.Slack == 0 {
 		o.Slack = 2 * time.Second
 	}
 	r := newRun(operations, o)
-	v := &verdict{}
+	v := &verdict{counters: Counters{}}
 	for _, p := range Properties() {
 		v.property = p.Name
 		p.check(r, v)
 	}
-	return Report{Violations: v.violations, Coverage: cover(r)}
-}
-
-// verdict collects the violations of the property being checked.
-type verdict struct {
-	property   string
-	violations []Violation
-}
-
-func (v *verdict) add(format string, arguments ...any) {
-	v.violations = append(v.violations, Violation{v.property, fmt.Sprintf(format, arguments...)})
+	coverage := cover(r)
+	coverage.addTo(v.counters)
+	return Report{Violations: v.violations, Coverage: coverage, Counters: v.counters, Undecided: v.undecided}
 }
 
 // String lists at most five violations of each property, and what was covered.

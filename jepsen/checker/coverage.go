@@ -52,6 +52,8 @@ func cover(r *run) Coverage {
 		case o.Kind == history.Fault:
 			faults = append(faults, o)
 			continue
+		case !o.Kind.ByClient():
+			continue
 		case o.Outcome == history.Info:
 			c.Unknown++
 		case o.Kind == history.Send && o.Outcome == history.OK:
@@ -71,7 +73,7 @@ func cover(r *run) Coverage {
 
 // between reports whether a fault came after the one operation and before the other.
 func between(faults []history.Operation, from, to *history.Operation) bool {
-	return slices.ContainsFunc(faults, func(f history.Operation) bool { return f.Call > from.Return && f.Return < to.Call })
+	return slices.ContainsFunc(faults, func(f history.Operation) bool { return f.Call > from.Return && f.Call < to.Call })
 }
 
 func (c *Coverage) coverMessage(r *run, m *message, faults []history.Operation) {

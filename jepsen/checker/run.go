@@ -21,6 +21,7 @@ type run struct {
 	repeats  map[dedupKey][]*history.Operation // sends to FIFO queues that may have been stored
 	attempts map[attemptKey]bool               // receives from FIFO queues without an answer
 	faults   []time.Duration
+	judged   []*history.Operation // those on the queues of the options
 	all      []history.Operation
 }
 
@@ -95,10 +96,15 @@ func newRun(operations []history.Operation, o Options) *run {
 	}
 	handles := map[string]*message{}
 	for i := range operations {
-		r.addReceive(&operations[i], handles)
+		if _, judged := o.Queues[operations[i].Queue]; judged {
+			r.judged = append(r.judged, &operations[i])
+		}
 	}
-	for i := range operations {
-		r.addOther(&operations[i], handles)
+	for _, o := range r.judged {
+		r.addReceive(o, handles)
+	}
+	for _, o := range r.judged {
+		r.addOther(o, handles)
 	}
 	slices.SortFunc(r.messages, func(a, b *message) int {
 		return cmp.Or(cmp.Compare(a.queue, b.queue), cmp.Compare(a.id, b.id))

@@ -22,6 +22,11 @@ type line struct {
 	Process    int            `json:"p,omitempty"`
 	Queue      string         `json:"q,omitempty"`
 	Phase      string         `json:"phase,omitempty"`
+	Node       string         `json:"node,omitempty"`
+	Route      Route          `json:"via,omitempty"`
+	Batch      int            `json:"batch,omitempty"`
+	Fault      string         `json:"fault,omitempty"`
+	Nodes      []string       `json:"nodes,omitempty"`
 	Body       string         `json:"body,omitempty"`
 	Delay      *time.Duration `json:"delay,omitempty"`
 	Handle     string         `json:"rh,omitempty"`
@@ -41,6 +46,7 @@ type line struct {
 	Sequence  Sequence   `json:"sn,omitempty"`
 	Messages  []Delivery `json:"v,omitempty"`
 	Value     string     `json:"value,omitempty"`
+	Names     []string   `json:"names,omitempty"`
 	Counts    *[3]int    `json:"n,omitempty"` // visible, in flight, delayed
 }
 
@@ -49,6 +55,7 @@ func invokeLine(o Operation) line {
 		ID: o.ID, Type: invoke, Nanosecond: int64(o.Call), Kind: o.Kind, Process: o.Process, Queue: o.Queue,
 		Phase: o.Phase, Body: o.Body, Handle: o.Handle, Max: o.Max, Wait: o.Wait, Text: o.Text,
 		Group: o.Group, DedupID: o.DedupID, Attempt: o.Attempt,
+		Route: o.Route, Batch: o.Batch, Fault: o.Fault, Nodes: o.Nodes,
 	}
 	switch o.Kind {
 	case Send:
@@ -63,6 +70,7 @@ func completionLine(o Operation) line {
 	l := line{
 		ID: o.ID, Type: o.Outcome, Nanosecond: int64(o.Return), Status: o.Status, Error: o.Error, Index: o.Index,
 		MessageID: o.MessageID, MD5: o.MD5, Sequence: o.Sequence, Messages: o.Messages, Value: o.Value,
+		Node: o.Node, Names: o.Names,
 	}
 	if o.Kind == Count {
 		l.Counts = &[3]int{o.Visible, o.InFlight, o.Delayed}
@@ -107,6 +115,7 @@ func apply(operations []Operation, l line) ([]Operation, error) {
 	o := &operations[l.ID]
 	o.Outcome, o.Status, o.Error, o.Index = l.Type, l.Status, l.Error, l.Index
 	o.MessageID, o.MD5, o.Sequence, o.Messages, o.Value = l.MessageID, l.MD5, l.Sequence, l.Messages, l.Value
+	o.Node, o.Names = l.Node, l.Names
 	if l.Type != Info {
 		o.Return = time.Duration(l.Nanosecond)
 	}
@@ -122,6 +131,7 @@ func invoked(l line) Operation {
 		Call: time.Duration(l.Nanosecond), Return: Never, Outcome: Info,
 		Body: l.Body, Handle: l.Handle, Max: l.Max, Wait: l.Wait, Text: l.Text,
 		Group: l.Group, DedupID: l.DedupID, Attempt: l.Attempt,
+		Route: l.Route, Batch: l.Batch, Fault: l.Fault, Nodes: l.Nodes,
 	}
 	if l.Delay != nil {
 		o.Delay = *l.Delay

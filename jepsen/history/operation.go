@@ -19,7 +19,36 @@ const (
 	Count   Kind = "count"   // the three counters of GetQueueAttributes
 	Tag     Kind = "tag"     // one tag of a queue set, by TagQueue
 	ReadTag Kind = "readtag" // that tag read, by ListQueueTags
-	Fault   Kind = "fault"   // something that the harness did to the product
+	Fault   Kind = "fault"   // something that the harness did to the product, from Call to Return
+	Stall   Kind = "stall"   // the harness itself stood still for Wait, until Call
+
+	Purge       Kind = "purge"       // one PurgeQueue
+	StartMove   Kind = "startmove"   // one StartMessageMoveTask out of the queue
+	CancelMove  Kind = "cancelmove"  // one CancelMessageMoveTask
+	CreateQueue Kind = "createqueue" // one CreateQueue, with Body as its VisibilityTimeout
+	DeleteQueue Kind = "deletequeue" // one DeleteQueue
+	Set         Kind = "set"         // that attribute set to Body, by SetQueueAttributes
+	Get         Kind = "get"         // that attribute read, by GetQueueAttributes
+	ListQueues  Kind = "listqueues"  // all pages of ListQueues, with Queue as the prefix
+)
+
+// ByClient reports whether operations of the kind are calls of a client.
+func (k Kind) ByClient() bool { return k != Fault && k != Stall }
+
+// Route says how a client chooses the node that it asks.
+type Route string
+
+// The routes.
+const (
+	Direct   Route = "direct"   // any node for each call, ready or not
+	Sticky   Route = "sticky"   // one node, until a call to it fails
+	Balanced Route = "balancer" // whichever a load balancer holds to be ready
+)
+
+// The Errors of entries of a batch that its answer does not account for.
+const (
+	NoResult    = "no result for this entry"
+	ManyResults = "several results for this entry"
 )
 
 // Outcome says what is known about the effect of an operation.
@@ -51,6 +80,9 @@ type Operation struct {
 	Process int    // the client; one operation at a time each
 	Queue   string // the queue's name
 	Phase   string // "" or Drain
+	Node    string // that was asked; "" if it is not known
+	Route   Route
+	Batch   int // how many entries its batch had; 0 if it was none
 	Call    time.Duration
 	Return  time.Duration // Never for Info
 	Outcome Outcome
@@ -67,6 +99,8 @@ type Operation struct {
 	Wait       time.Duration // Receive
 	Attempt    string        // Receive from a FIFO queue: ReceiveRequestAttemptId
 	Text       string        // Fault: what was done
+	Fault      string        // Fault: its name, such as "kill"
+	Nodes      []string      // Fault: those that it hit
 	Group      string        // Send to a FIFO queue: MessageGroupId
 	DedupID    string        // Send to a FIFO queue: MessageDeduplicationId
 
@@ -75,7 +109,8 @@ type Operation struct {
 	MD5       string     // Send: MD5OfMessageBody
 	Sequence  Sequence   // Send to a FIFO queue
 	Messages  []Delivery // Receive
-	Value     string     // ReadTag
+	Value     string     // ReadTag, Get
+	Names     []string   // ListQueues
 	Visible   int        // Count: ApproximateNumberOfMessages
 	InFlight  int        // Count: ApproximateNumberOfMessagesNotVisible
 	Delayed   int        // Count: ApproximateNumberOfMessagesDelayed

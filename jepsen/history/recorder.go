@@ -62,11 +62,22 @@ func (r *Recorder) Complete(operations ...Operation) {
 	}
 }
 
-// Fault records that the harness did something to the product.
-func (r *Recorder) Fault(text string) {
-	invoked := r.Invoke(Operation{Kind: Fault, Text: text})
-	invoked[0].Outcome = OK
-	r.Complete(invoked...)
+// Fault records that the harness did something to the product that took no time.
+func (r *Recorder) Fault(text string) { r.StartFault("", nil, text)() }
+
+// StartFault records that a fault begins to hit some nodes, and returns the function
+// that records its end.
+func (r *Recorder) StartFault(name string, nodes []string, text string) (end func()) {
+	return r.begin(Operation{Kind: Fault, Fault: name, Nodes: nodes, Text: text})
+}
+
+// Stall records that the harness has stood still for so long, until now.
+func (r *Recorder) Stall(length time.Duration) { r.begin(Operation{Kind: Stall, Wait: length})() }
+
+func (r *Recorder) begin(o Operation) (end func()) {
+	o = r.Invoke(o)[0]
+	o.Outcome = OK
+	return func() { r.Complete(o) }
 }
 
 func (r *Recorder) write(l line) {

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
+
 	"holdfast.internal/jepsen/history"
 )
 
@@ -37,6 +39,11 @@ type Client struct {
 	Phase    string        // of its operations
 	Timeout  time.Duration // 0: DefaultTimeout
 	HTTP     *http.Client  // nil: http.DefaultClient
+
+	Credentials aws.CredentialsProvider // nil: requests are not signed
+	Region      string                  // "": us-east-1
+
+	router *router // chooses in place of Endpoint, if set
 }
 
 // answer is what is known after a call.
@@ -45,6 +52,7 @@ type answer struct {
 	status  int
 	code    string // error code, or what went wrong
 	index   uint64
+	node    string
 }
 
 // call makes one call and decodes a good answer into out.
@@ -120,6 +128,7 @@ func read(response *http.Response, out any) answer {
 
 func (a answer) put(o *history.Operation) {
 	o.Outcome, o.Status, o.Error, o.Index = a.outcome, a.status, a.code, a.index
+	o.Node = a.node
 }
 
 // RefusedError is the error of a call that is not recorded and that was not answered
@@ -155,6 +164,9 @@ func (c *Client) CreateQueue(ctx context.Context, name string, attributes map[st
 func (c *Client) record(operations []history.Operation, f func([]history.Operation)) []history.Operation {
 	for i := range operations {
 		operations[i].Process, operations[i].Phase = c.Process, c.Phase
+		if c.router != nil {
+			operations[i].Route = c.router.route
+		}
 	}
 	invoked := c.Recorder.Invoke(operations...)
 	f(invoked)

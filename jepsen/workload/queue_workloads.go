@@ -1,0 +1,3 @@
+package workload
+
+func queueWorkloads() []Workload { return nil }

@@ -1,0 +1,79 @@
+package workload
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/smithy-go"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// do lets call make one call with a client of the AWS SDK, which it makes from the
+// configuration, and says what came of it. wait is how long the broker may hold it.
+func (c *Client) do(ctx context.Context, wait time.Duration, call func(context.Context, aws.Config) error) answer {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, DefaultTimeout)+wait)
+	defer cancel()
+	endpoint := c.Endpoint
+	if c.router != nil {
+		endpoint = c.router.choose()
+	}
+	x := &exchange{client: cmp.Or(c.HTTP, http.DefaultClient)}
+	a := x.judge(call(ctx, aws.Config{
+		BaseEndpoint: &endpoint, Region: cmp.Or(c.Region, "us-east-1"), Credentials: c.Credentials, HTTPClient: x,
+		Retryer: func() aws.Retryer { return aws.NopRetryer{} },
+	}))
+	if c.router != nil {
+		a.node = c.router.answered(x.response)
+	}
+	return a
+}
+
+// exchange is the HTTP client of one call. It sees how far the call came.
+type exchange struct {
+	client   *http.Client
+	response *http.Response
+	err      error
+}
+
+// Do implements aws.HTTPClient.
+func (x *exchange) Do(request *http.Request) (*http.Response, error) {
+	x.response, x.err = x.client.Do(request) //nolint:bodyclose // the caller's
+	return x.response, x.err
+}
+
+// judge says what is known of a call that ended with err.
+func (x *exchange) judge(err error) answer {
+	switch {
+	case x.err != nil:
+		return unanswered(x.err)
+	case x.response == nil: // it was never sent
+		return answer{outcome: history.Fail, code: err.Error()}
+	}
+	a := answer{outcome: history.OK, status: x.response.StatusCode}
+	a.index, _ = strconv.ParseUint(x.response.Header.Get("x-holdfast-index"), 10, 64)
+	if err == nil {
+		return a
+	}
+	a.outcome, a.code = history.Info, err.Error()
+	if refusal, ok := errors.AsType[smithy.APIError](err); ok {
+		a.code = refusal.ErrorCode()
+		if a.status < http.StatusInternalServerError || x.response.Header.Get("x-holdfast-outcome") == "not-applied" {
+			a.outcome = history.Fail
+		}
+	}
+	return a
+}
+
+// err is the error of a call that is not recorded: nil or a *RefusedError.
+func (a answer) err(action string) error {
+	if a.outcome == history.OK {
+		return nil
+	}
+	return &RefusedError{Action: action, Status: a.status, Code: a.code, Outcome: a.outcome}
+}
