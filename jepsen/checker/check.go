@@ -18,6 +18,16 @@ type Queue struct {
 	DedupByGroup      bool          `json:"dedup_by_group,omitempty"`  // FIFO: DeduplicationScope is messageGroup
 }
 
+// Topic is what the checks must know of a topic.
+type Topic struct {
+	DedupWindow time.Duration `json:"dedup_window_ns,omitempty"` // 0 unless it is a FIFO topic
+	// Endpoints says that its subscribers are HTTP endpoints with dead-letter queues,
+	// whose policy is so many Retries, each after RetryDelay.
+	Endpoints  bool          `json:"endpoints,omitempty"`
+	Retries    int           `json:"retries,omitempty"`
+	RetryDelay time.Duration `json:"retry_delay_ns,omitempty"`
+}
+
 // Options say how to judge.
 type Options struct {
 	// Queues are those whose messages are held against their sends, by name.
@@ -34,6 +44,14 @@ type Options struct {
 	// repeated, it is started anew: the client gets a good answer to the second
 	// execution and never hears of the first.
 	Cluster bool `json:"cluster"`
+
+	// Topics are those whose deliveries are held against their publishes, by name. Of
+	// all others the making and deleting is judged.
+	Topics map[string]Topic `json:"topics,omitempty"`
+	// Samples are the looks at the nodes, and Logs their dumped logs, by name. A
+	// cluster that the harness does not run has neither.
+	Samples []history.Sample             `json:"-"`
+	Logs    map[string][]history.Command `json:"-"`
 }
 
 // Property is one promise that a history is held against.

@@ -26,7 +26,7 @@ func (v *verdict) report(where Violation, format string, arguments ...any) {
 // shownBy places a violation at the answer to o. The others, of which any may be nil,
 // complete the proof.
 func shownBy(o *history.Operation, others ...*history.Operation) Violation {
-	where := Violation{Time: o.Return, Node: o.Node, Queue: o.Queue, Operations: []int64{o.ID}}
+	where := Violation{Time: o.Return, Node: o.Node, Queue: o.Queue, Topic: o.Topic, Operations: []int64{o.ID}}
 	if o.Return == history.Never {
 		where.Time = o.Call
 	}

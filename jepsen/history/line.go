@@ -38,6 +38,11 @@ type line struct {
 	DedupID    string         `json:"dd,omitempty"`
 	Attempt    string         `json:"attempt,omitempty"`
 
+	Topic        string `json:"topic,omitempty"`
+	Subscription string `json:"sub,omitempty"`
+	Level        int    `json:"level,omitempty"`
+	Filter       Filter `json:"filter,omitzero"`
+
 	Status    int        `json:"status,omitempty"`
 	Error     string     `json:"err,omitempty"`
 	Index     uint64     `json:"idx,omitempty"`
@@ -55,6 +60,7 @@ func invokeLine(o Operation) line {
 		ID: o.ID, Type: invoke, Nanosecond: int64(o.Call), Kind: o.Kind, Process: o.Process, Queue: o.Queue,
 		Phase: o.Phase, Body: o.Body, Handle: o.Handle, Max: o.Max, Wait: o.Wait, Text: o.Text,
 		Group: o.Group, DedupID: o.DedupID, Attempt: o.Attempt,
+		Topic: o.Topic, Subscription: o.Subscription, Level: o.Level, Filter: o.Filter,
 		Route: o.Route, Batch: o.Batch, Fault: o.Fault, Nodes: o.Nodes,
 	}
 	switch o.Kind {
@@ -131,6 +137,7 @@ func invoked(l line) Operation {
 		Call: time.Duration(l.Nanosecond), Return: Never, Outcome: Info,
 		Body: l.Body, Handle: l.Handle, Max: l.Max, Wait: l.Wait, Text: l.Text,
 		Group: l.Group, DedupID: l.DedupID, Attempt: l.Attempt,
+		Topic: l.Topic, Subscription: l.Subscription, Level: l.Level, Filter: l.Filter,
 		Route: l.Route, Batch: l.Batch, Fault: l.Fault, Nodes: l.Nodes,
 	}
 	if l.Delay != nil {

@@ -33,7 +33,7 @@ const (
 )
 
 // ByClient reports whether operations of the kind are calls of a client.
-func (k Kind) ByClient() bool { return k != Fault && k != Stall }
+func (k Kind) ByClient() bool { return k != Fault && k != Stall && k != Post }
 
 // Route says how a client chooses the node that it asks.
 type Route string
@@ -104,6 +104,12 @@ type Operation struct {
 	Group      string        // Send to a FIFO queue: MessageGroupId
 	DedupID    string        // Send to a FIFO queue: MessageDeduplicationId
 
+	// Of operations on topics.
+	Topic        string
+	Subscription string
+	Level        int    // Publish: the attribute that filters look at
+	Filter       Filter // Subscribe, SetFilter
+
 	// What was answered.
 	MessageID string     // Send
 	MD5       string     // Send: MD5OfMessageBody
@@ -125,6 +131,10 @@ type Delivery struct {
 	MD5       string `json:"md5"` // MD5OfBody
 	SentAt    int64  `json:"sent,omitempty"`
 	FirstAt   int64  `json:"first,omitempty"`
+
+	// PublishID is the MessageId in the envelope of a topic's message. Body and Sequence
+	// are those in the envelope then.
+	PublishID string `json:"pid,omitempty"`
 
 	// Of messages of FIFO queues.
 	Group    string   `json:"g,omitempty"`

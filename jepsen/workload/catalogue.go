@@ -9,11 +9,12 @@ import (
 
 // Workload is one way to use a broker. Any of them can run side by side in one Env.
 type Workload struct {
-	Name   string
-	Text   string // what it does, in a line
-	Topics bool   // it needs SNS
-	Weight int    // its share of the rate of a mixed run; 0 counts as 1
-	New    func(*Env) Load
+	Name    string
+	Text    string // what it does, in a line
+	Topics  bool   // it needs SNS
+	Listens bool   // it needs Env.Listen
+	Weight  int    // its share of the rate of a mixed run; 0 counts as 1
+	New     func(*Env) Load
 }
 
 // Load is a workload in one run. Its methods are called one after the other.

@@ -3,6 +3,7 @@ package workload
 import (
 	"hash/crc32"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"sync/atomic"
 	"time"
@@ -32,6 +33,9 @@ type Env struct {
 	Credentials aws.CredentialsProvider // nil: requests are not signed
 	Region      string                  // "": us-east-1
 	Timeout     time.Duration           // of a call; 0: DefaultTimeout
+
+	// Listen opens a port that the nodes can call; nil if there is none.
+	Listen func() (net.Listener, error)
 
 	// What the broker is set to.
 	DedupWindow   time.Duration // 0: five minutes
