@@ -1,9 +1,12 @@
 package jepsen_test
 
 import (
+	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"syscall"
 	"testing"
 	"time"
 
@@ -120,4 +123,21 @@ func TestClusterPowerFails(t *testing.T) {
 		c.start()
 	}
 	load.judge(15 * time.Second)
+}
+
+// Another program fills the disk of the leader: clients notice nothing.
+func TestClusterLeadershipLeavesALowDisk(t *testing.T) {
+	skipUnderRace(t)
+	c, disks := startTrioOnDisks(t)
+	low := c.leader()
+	client := c.client(low)
+	q := createQueue(t, client, "q", "30")
+	ballast, err := os.Create(filepath.Join(disks[slices.Index(c.Nodes(), low)].Path(), "ballast"))
+	must(t, err)
+	must(t, errors.Join(syscall.Fallocate(int(ballast.Fd()), 0, 0, c.status(low).Disk.FreeBytes-24<<20), ballast.Close()))
+	awaitTrue(t, "another leader", func() bool {
+		send(t, client, q, "meanwhile")
+		return c.leader() != low
+	})
+	send(t, client, q, "afterwards")
 }

@@ -1,0 +1,38 @@
+package manual_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"syscall"
+	"testing"
+
+	"holdfast.internal/jepsen/bench"
+)
+
+func TestLimitsPage(t *testing.T) {
+	p := open(t, "limits.md")
+	if os.Getenv("HOLDFAST_LONG") == "" {
+		p.Replace("1000000", "2000")
+	}
+	p.Replace("holdfast bench", "env -u HOLDFAST_ENDPOINT holdfast bench")
+	contains(t, p.Run("--capacity"), "per GiB", "message in flight")
+	data, err := os.ReadFile(p.Path("capacity.json"))
+	must(t, err)
+	var report bench.CapacityReport
+	must(t, json.Unmarshal(data, &report))
+	for _, message := range report.Costs[:3] {
+		if message.Disk < 1024 || message.Disk > 1536 {
+			t.Errorf("got %+v, want a little more disk than its body", message)
+		}
+	}
+
+	var disk syscall.Statfs_t
+	must(t, syscall.Statfs(p.Path("."), &disk))
+	p.Shell(fmt.Sprint("holdfast serve --disk-reserve ", disk.Bavail*uint64(disk.Bsize)/10*9))
+	if status := p.Run("status"); !regexp.MustCompile(`running out +disk\n`).MatchString(status) {
+		t.Errorf("no warning in:\n%s", status)
+	}
+	contains(t, p.Server("n1").Output(), "disk space is running out")
+}
