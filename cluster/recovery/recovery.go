@@ -54,6 +54,8 @@ type Loss struct {
 	// Unseen names the voters whose folders were not shown, if they are enough to have
 	// committed entries on their own.
 	Unseen []string `json:"unseen,omitempty"`
+	// Removed says that the folder is that of a former member: the cluster went on without it.
+	Removed bool `json:"removed,omitempty"`
 	// Entries is how many are known to have been committed behind the folder's last.
 	Entries uint64 `json:"entries"`
 	// Diverged are folders that have applied other entries, as after an older copy came back.
@@ -64,7 +66,7 @@ type Loss struct {
 
 // Assess tells the loss of a folder that has passed Check and is not unfinished.
 func Assess(chosen store.Folder, others []store.Folder) Loss {
-	loss := Loss{Bodies: chosen.DamagedBodies}
+	loss := Loss{Removed: chosen.Identity.Removed, Bodies: chosen.DamagedBodies}
 	unseen, committed := slices.Clone(chosen.Voters), chosen.Index
 	for _, f := range append([]store.Folder{chosen}, others...) {
 		if f.Empty {

@@ -56,6 +56,8 @@ func TestAssess(t *testing.T) {
 	witness.Heard = []store.Note{{RaftID: "n3/1", Committed: 57}, {RaftID: "n1/1", Committed: 30}}
 	diverged.Applied = raftfsm.Mark{Index: 40, Start: raftfsm.TermStart{Term: 3, Index: 10, At: 2}}
 	replaced.Identity.RaftID, emptied.Empty, ofTwo.Voters = "n2/0", true, n1.Voters[:2]
+	removed := ofTwo
+	removed.Identity.Removed = true
 	minority := Loss{Unseen: []string{"n2", "n3"}}
 	for name, test := range map[string]struct {
 		shown folders
@@ -67,6 +69,7 @@ func TestAssess(t *testing.T) {
 		"an emptied member":     {folders{n1, emptied}, minority},
 		"two of three":          {folders{n1, n2}, Loss{}},
 		"one of two":            {folders{ofTwo}, Loss{}},
+		"removed":               {folders{removed}, Loss{Removed: true}},
 		"heard of more":         {folders{n1, witness}, Loss{Entries: 7}},
 		"applied other entries": {folders{n1, diverged}, Loss{Diverged: []string{"n2"}}},
 	} {

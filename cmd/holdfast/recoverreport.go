@@ -79,6 +79,9 @@ func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 		lines = append(lines, fmt.Sprintf("May be missing: what %s acknowledged after %s. Such sends are lost, such deletes undone.",
 			strings.Join(loss.Unseen, ", "), last.Format(time.RFC3339)))
 	}
+	if loss.Removed {
+		lines = append(lines, "Missing: all that the cluster did after it had removed this member.")
+	}
 	if loss.Entries > 0 {
 		lines = append(lines, fmt.Sprintf("Missing: at least %d later entries, which other members had committed.", loss.Entries))
 	}
