@@ -174,12 +174,12 @@ func (g *group) reopen(repair func() error) error {
 		return ErrNoLeader
 	}
 	g.lower()
-	if err := g.rewindable(); err != nil {
-		return err
-	}
 	g.asked.end()
 	if err := g.raft.Load().Shutdown().Error(); err != nil {
 		return fmt.Errorf("end raft: %w", err)
+	}
+	if err := g.rewindable(); err != nil {
+		return err
 	}
 	if err := repair(); err != nil {
 		return err
@@ -197,13 +197,13 @@ func (g *group) reopen(repair func() error) error {
 
 // rewindable makes sure that there is a snapshot: a raft that is opened begins
 // with the newest one, and without one it would apply the log to a state that has
-// it.
+// it. Raft cannot be asked for it: stuck in a transfer, it refuses snapshots too.
 func (g *group) rewindable() error {
 	newest, err := newestSnapshot(g.stores.Snapshots)
 	if err != nil || newest.Index > 0 || g.machine.AppliedIndex() == 0 {
 		return err
 	}
-	if err := g.raft.Load().Snapshot().Error(); err != nil {
+	if err := g.stores.TakeFirstSnapshot(g.machine); err != nil {
 		return fmt.Errorf("take snapshot to go back to: %w", err)
 	}
 	return nil

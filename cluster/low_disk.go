@@ -5,8 +5,6 @@ import (
 	"context"
 	"slices"
 	"time"
-
-	"github.com/hashicorp/raft"
 )
 
 const (
@@ -40,7 +38,7 @@ func (h lowDiskHandOver) run(ctx context.Context) {
 
 // attempt reports whether there was a member to try.
 func (h lowDiskHandOver) attempt() bool {
-	to, ok := roomiest(h.members.up(), h.group.raft.Load().GetConfiguration().Configuration().Servers)
+	to, ok := roomiest(h.members.up(), h.members.roster())
 	if !ok {
 		return false
 	}
@@ -54,11 +52,10 @@ func (h lowDiskHandOver) attempt() bool {
 
 // roomiest is the ready voter with the most space above its reserve. That must be half of
 // the reserve at least, or disks that fill together would pass the leadership around.
-func roomiest(up []pong, servers []raft.Server) (pong, bool) {
+func roomiest(up []pong, members roster) (pong, bool) {
 	room := func(p pong) int64 { return p.FreeDisk - p.Reserve }
 	fit := slices.DeleteFunc(up, func(p pong) bool {
-		votes := slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == p.RaftID && s.Suffrage == raft.Voter })
-		return !votes || !p.Ready || p.Draining || p.LowDisk || room(p) < p.Reserve/2
+		return !members.votes(p.Name) || !p.Ready || p.Draining || p.LowDisk || room(p) < p.Reserve/2
 	})
 	if len(fit) == 0 {
 		return pong{}, false

@@ -77,17 +77,17 @@ func TestLeadershipStaysAmongDisksThatFillTogether(t *testing.T) {
 func TestOnlyAFitVoterRelievesALowDisk(t *testing.T) {
 	servers := []raft.Server{{ID: "voter", Suffrage: raft.Voter}, {ID: "learner", Suffrage: raft.Nonvoter}}
 	for _, p := range []pong{
-		{RaftID: "learner", Ready: true},
-		{RaftID: "removed", Ready: true},
-		{RaftID: "voter"},
-		{RaftID: "voter", Ready: true, Draining: true},
-		{RaftID: "voter", Ready: true, LowDisk: true},
+		{Name: "learner", Ready: true},
+		{Name: "removed", Ready: true},
+		{Name: "voter"},
+		{Name: "voter", Ready: true, Draining: true},
+		{Name: "voter", Ready: true, LowDisk: true},
 	} {
-		if _, ok := roomiest([]pong{p}, servers); ok {
+		if _, ok := roomiest([]pong{p}, rosterOf(servers)); ok {
 			t.Errorf("%+v was chosen", p)
 		}
 	}
-	if _, ok := roomiest([]pong{{RaftID: "voter", Ready: true}}, servers); !ok {
+	if _, ok := roomiest([]pong{{Name: "voter", Ready: true}}, rosterOf(servers)); !ok {
 		t.Error("a member of a release that does not tell its reserve was passed over")
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/cluster/store"
 )
 
 // faultyTransfers is a transport that lets a test decide on the last step of a transfer.
@@ -103,4 +105,39 @@ func TestTransferThatFailsIsRepeatedLater(t *testing.T) {
 			t.Error("the leadership is still on the low disk")
 		}
 	})
+}
+
+// The cluster has no snapshot yet, and a raft in a transfer takes none.
+func TestTransferToAMemberThatVanishes(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		leader, gone := c.awaitLeader(), c.follower()
+		sendMany(t, c.list[leader], queue, "before", 3)
+		c.awaitApplied()
+		c.isolate(gone)
+		if err := c.transfer(leader, gone); err == nil {
+			t.Fatal("the transfer succeeded")
+		}
+		sendMany(t, c.list[leader], queue, "after", 1)
+		c.heal()
+		if got := c.stored(); got != 4 {
+			t.Errorf("got %d messages, want 4", got)
+		}
+		c.await("equal states", time.Minute, func() bool { return c.list[leader].FullDigest() == c.list[gone].FullDigest() })
+	})
+}
+
+func TestReopenOnDiskWithoutASnapshot(t *testing.T) {
+	c := diskConfig(t)
+	n := start(t, c)
+	createQueue(t, n)
+	sendMany(t, n, queue, "before", 1)
+	if err := n.group.reopen(func() error { return nil }); err != nil {
+		t.Fatal(err)
+	}
+	if d := receive(t, n, 20*time.Second); len(d.Messages) != 1 {
+		t.Errorf("got %d messages, want 1", len(d.Messages))
+	}
+	if report, err := store.Verify(c.DataDir); err != nil || !report.OK() || report.Segments.Bodies != 1 {
+		t.Errorf("got %+v, %v, want a sound snapshot with the body", report, err)
+	}
 }

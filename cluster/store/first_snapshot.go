@@ -1,0 +1,39 @@
+package store
+
+import (
+	"errors"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/raftfsm"
+)
+
+// TakeFirstSnapshot writes the snapshot that raft would of a machine. No raft may run on the
+// stores, and they must have no snapshot yet: term and members are taken from the log.
+func (s *Stores) TakeFirstSnapshot(machine *raftfsm.Machine) error {
+	meta := raft.SnapshotMeta{Index: machine.AppliedIndex()}
+	err := s.Scan(1, meta.Index, func(e *raft.Log) error {
+		meta.Term = e.Term
+		if e.Type == raft.LogConfiguration {
+			meta.Configuration, meta.ConfigurationIndex = raft.DecodeConfiguration(e.Data), e.Index
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	snapshot, err := machine.Snapshot()
+	if err != nil {
+		return err
+	}
+	defer snapshot.Release()
+	// Raft's store in memory has a transport encode the addresses, and all do that alike.
+	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, &raft.InmemTransport{})
+	if err != nil {
+		return err
+	}
+	if err := snapshot.Persist(sink); err != nil {
+		return errors.Join(err, sink.Cancel())
+	}
+	return sink.Close()
+}
