@@ -215,7 +215,7 @@ func TestRemovalThatIsGivenUp(t *testing.T) {
 
 // Every founder is replaced in turn, so the later ones read of their predecessors in the log.
 func TestReplaceMembers(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *nodes) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
 		first := c.configs[0].InMemory
 		for i := range 3 {
 			through, _ := c.others(i)
@@ -296,7 +296,7 @@ func TestAddressesChangedByFlagAlone(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		moved := []peer.Target{{Name: "n1", Address: "n2:1"}, {Name: "n2", Address: "n1:1"}, {Name: "n3", Address: "new:1"}}
 		for i := range 3 {
-			c.stop(i)
+			c.kill(i)
 			c.configs[i].Members = moved
 		}
 		for i := range 3 {
@@ -311,7 +311,7 @@ func TestAddressesChangedByFlagAlone(t *testing.T) {
 }
 
 func TestChangesThatAreRefused(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *nodes) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
 		leader := c.leader()
 		up, down := c.others(leader)
 		stranger := c.newcomer()
