@@ -36,7 +36,7 @@ type MemberStage string
 const (
 	StageWaiting    MemberStage = "waiting"     // for what Detail says, which may need the operator
 	StageLeaving    MemberStage = "leaving"     // the member gives up its clients and its leadership
-	StageCatchingUp MemberStage = "catching-up" // the node is a member without a vote
+	StageCatchingUp MemberStage = "catching-up" // before the node gets its vote, or records its address
 	StageDone       MemberStage = "done"
 )
 

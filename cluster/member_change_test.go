@@ -279,6 +279,20 @@ func TestMoveMembers(t *testing.T) {
 	}
 }
 
+func TestMoveDisturbsNoClient(t *testing.T) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
+		moved, other := c.others(c.leader())
+		c.underLoad(other, func() {
+			c.isolate(moved) // its old address swallows all
+			c.kill(moved)
+			c.relocate(moved, "elsewhere:1")
+			c.start(moved)
+			c.change(moved, MoveMember, moved)
+		})
+		c.expectVoters()
+	})
+}
+
 // A member that has moved calls the others, and so can be elected before its move is asked for.
 func TestMovedLeaderIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

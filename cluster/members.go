@@ -226,6 +226,13 @@ func (m *members) isUp(name string) bool {
 	return ok && m.elapsed()-r.at <= upFor
 }
 
+// keepingUp is the newest answer of a member, and whether it is up, ready, and at most one
+// ping behind this node.
+func (m *members) keepingUp(name string) (pong, bool) {
+	r, _ := m.newest(name)
+	return r.pong, m.isUp(name) && r.Ready && r.keepsUp
+}
+
 // up are the newest answers of the members that answered within upFor, by name.
 func (m *members) up() []pong { return m.within(upFor) }
 

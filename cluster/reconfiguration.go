@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/hashicorp/raft"
 
@@ -131,9 +132,11 @@ func (r reconfiguration) done(format string, args ...any) MemberProgress {
 
 func spreading() MemberProgress { return atStage(StageWaiting, "the members learn of the change") }
 
-// move records the address of a member once it has answered there.
+// move records the address of a member that answers there. The member does that itself, as the
+// leader: raft v1.8.0 reads the address of a follower without its lock while it replicates.
 func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (MemberProgress, error) {
 	node, err := r.formation.inquire(ctx, to)
+	own, _ := node.memberNamed(s.Name)
 	switch {
 	case err != nil:
 		return atStage(StageWaiting, "%s; start it there, with its data folder", notReachable(to, err)), nil
@@ -141,14 +144,38 @@ func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (Memb
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s has not the data folder of that member: bring it along, or %s", to, replaceAdvice(to))
 	case s.Target == to:
 		return r.progressOf(s), nil
-	case len(r.roster) == 1 && to != r.members.self:
-		return MemberProgress{}, refuseChange(RefusedConflict, "%s is the only member, and has the address in its --cluster: restart it with %s there", s.Name, to)
+	case own != to.String():
+		return MemberProgress{}, refuseChange(RefusedConflict, "its own --cluster has it as %s: name that address, or restart it with %s there", own, to)
 	}
 	if err := r.requireVersion(ctx); err != nil {
 		return MemberProgress{}, err
 	}
-	s.Target = to
-	return spreading(), r.put(s, "member moved")
+	if s.id == r.group.id {
+		s.Target = to
+		return spreading(), r.put(s, "member moved")
+	}
+	r.announceMove(ctx, to)
+	heard, fit := r.members.keepingUp(s.Name)
+	if !fit || !s.votes {
+		p := atStage(StageCatchingUp, "%s catches up at its new address", s.Name)
+		p.Applied, p.Goal = heard.Applied, r.machine.AppliedIndex()
+		return p, nil
+	}
+	return spreading(), r.group.transfer(heard)
+}
+
+// announceMove has the followers look for a member at its new address before they need it as
+// their leader.
+func (r reconfiguration) announceMove(ctx context.Context, moved peer.Target) {
+	ctx, cancel := context.WithTimeout(ctx, freshTimeout)
+	defer cancel()
+	var told sync.WaitGroup
+	for _, s := range r.roster.without(r.config.NodeName).without(moved.Name) {
+		told.Go(func() {
+			r.askForStep(ctx, r.members.locate(s), MemberChange{Action: MoveMember, Name: moved.Name, Address: moved.Address})
+		})
+	}
+	told.Wait()
 }
 
 // remove takes a member out, after it has given up its leadership and its clients.
@@ -265,11 +292,11 @@ func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) ra
 // --cluster, and a member that keeps up gets its vote. The event is empty if there is none.
 func (n *Node) dueChange(members roster) (s seat, event string) {
 	for _, s := range members {
-		switch heard, _ := n.members.newest(s.Name); {
+		switch _, fit := n.members.keepingUp(s.Name); {
 		case s.id == n.group.id && (s.Address == "" || len(members) == 1 && s.Target != n.members.self):
 			s.Target = n.members.self
 			return s, "this node has an address now, and others can join it"
-		case !s.votes && n.members.isUp(s.Name) && heard.Ready && heard.keepsUp:
+		case !s.votes && fit:
 			s.votes = true
 			return s, "member has caught up and votes"
 		}
