@@ -215,7 +215,7 @@ func TestRemovalThatIsGivenUp(t *testing.T) {
 
 // Every founder is replaced in turn, so the later ones read of their predecessors in the log.
 func TestReplaceMembers(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *nodes) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
 		first := c.configs[0].InMemory
 		for i := range 3 {
 			through, _ := c.others(i)
@@ -279,6 +279,20 @@ func TestMoveMembers(t *testing.T) {
 	}
 }
 
+func TestMoveDisturbsNoClient(t *testing.T) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
+		moved, other := c.others(c.leader())
+		c.underLoad(other, func() {
+			c.isolate(moved) // its old address swallows all
+			c.kill(moved)
+			c.relocate(moved, "elsewhere:1")
+			c.start(moved)
+			c.change(moved, MoveMember, moved)
+		})
+		c.expectVoters()
+	})
+}
+
 // A member that has moved calls the others, and so can be elected before its move is asked for.
 func TestMovedLeaderIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -296,7 +310,7 @@ func TestAddressesChangedByFlagAlone(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		moved := []peer.Target{{Name: "n1", Address: "n2:1"}, {Name: "n2", Address: "n1:1"}, {Name: "n3", Address: "new:1"}}
 		for i := range 3 {
-			c.stop(i)
+			c.kill(i)
 			c.configs[i].Members = moved
 		}
 		for i := range 3 {
@@ -311,7 +325,7 @@ func TestAddressesChangedByFlagAlone(t *testing.T) {
 }
 
 func TestChangesThatAreRefused(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *nodes) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
 		leader := c.leader()
 		up, down := c.others(leader)
 		stranger := c.newcomer()
