@@ -1,0 +1,72 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"holdfast.internal/jepsen/checker"
+)
+
+// finding is a broken promise, told by its earliest violation.
+type finding struct {
+	checker.Violation
+	Promise checker.Property
+	Count   int // of its violations
+}
+
+// byTime returns the violations, the earliest first.
+func (r *Report) byTime() []checker.Violation {
+	return slices.SortedStableFunc(slices.Values(r.Violations), func(a, b checker.Violation) int { return cmp.Compare(a.Time, b.Time) })
+}
+
+// findings are in the order of time, since later ones often follow from the first.
+func (r *Report) findings() []*finding {
+	promises := map[string]checker.Property{}
+	for _, p := range checker.Properties() {
+		promises[p.Name] = p
+	}
+	var list []*finding
+	known := map[string]*finding{}
+	for _, v := range r.byTime() {
+		if known[v.Property] == nil {
+			known[v.Property] = &finding{Violation: v, Promise: promises[v.Property]}
+			list = append(list, known[v.Property])
+		}
+		known[v.Property].Count++
+	}
+	return list
+}
+
+// Place says where and when the promise was broken.
+func (f *finding) Place() string {
+	if f.Node == "" {
+		return "at " + seconds(f.Time)
+	}
+	return "on node " + f.Node + " at " + seconds(f.Time)
+}
+
+// fact is a line of the report, in the text as on the page.
+type fact struct{ Name, Text string }
+
+// stated leaves out the facts without a text.
+func stated(facts []fact) []fact {
+	return slices.DeleteFunc(facts, func(f fact) bool { return f.Text == "" })
+}
+
+func (f *finding) facts(h *record) []fact {
+	last, next := h.faultsAround(f.Time)
+	if last == "" {
+		last = "none until then"
+	}
+	return stated([]fact{
+		{"promise", f.Promise.Text},
+		{"what happened", f.Text},
+		{"queue", f.Queue},
+		{"topic", f.Topic},
+		{"message", f.Message},
+		{"nodes then", h.rolesAt(f.Time)},
+		{"last fault", last},
+		{"next fault", next},
+		{"violations", Number(f.Count) + " of this promise"},
+	})
+}

@@ -1,0 +1,130 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// record is a history and the samples of its nodes, each in the order of time.
+type record struct {
+	operations []*history.Operation // all but faults and stalls
+	faults     []*history.Operation
+	stalls     []*history.Operation
+	samples    map[string][]*history.Sample // by node
+	nodes      []string                     // those that were sampled or asked
+	end        time.Duration
+}
+
+func newRecord(operations []history.Operation, samples []history.Sample) *record {
+	h := &record{samples: map[string][]*history.Sample{}, end: time.Second}
+	nodes := map[string]bool{}
+	for i := range operations {
+		o := &operations[i]
+		h.end, nodes[o.Node] = max(h.end, lastHeard(o)), true
+		switch o.Kind {
+		case history.Fault:
+			h.faults = append(h.faults, o)
+		case history.Stall:
+			h.stalls = append(h.stalls, o)
+		default:
+			h.operations = append(h.operations, o)
+		}
+	}
+	byCall := func(a, b *history.Operation) int { return cmp.Compare(a.Call, b.Call) }
+	slices.SortStableFunc(h.operations, byCall)
+	slices.SortStableFunc(h.faults, byCall)
+	for i := range samples {
+		s := &samples[i]
+		h.end, nodes[s.Node] = max(h.end, seenAt(s)), true
+		h.samples[s.Node] = append(h.samples[s.Node], s)
+	}
+	for _, list := range h.samples {
+		slices.SortStableFunc(list, func(a, b *history.Sample) int { return cmp.Compare(seenAt(a), seenAt(b)) })
+	}
+	delete(nodes, "")
+	h.nodes = slices.Sorted(maps.Keys(nodes))
+	return h
+}
+
+// lastHeard is the time of an operation's answer, or of its call if it has none.
+func lastHeard(o *history.Operation) time.Duration {
+	if o.Return == history.Never {
+		return o.Call
+	}
+	return o.Return
+}
+
+// seenAt is from when a sample holds: silence from the question on, a status from the answer on.
+func seenAt(s *history.Sample) time.Duration {
+	if s.Role == "" {
+		return s.Call
+	}
+	return s.Return
+}
+
+// sampleAt returns the last sample of a node up to a time, or nil.
+func (h *record) sampleAt(node string, t time.Duration) *history.Sample {
+	list := h.samples[node]
+	if i := sort.Search(len(list), func(i int) bool { return seenAt(list[i]) > t }); i > 0 {
+		return list[i-1]
+	}
+	return nil
+}
+
+// rolesAt tells what each node had last said of itself at a time.
+func (h *record) rolesAt(t time.Duration) string {
+	var roles []string
+	for _, node := range h.nodes {
+		if s := h.sampleAt(node, t); s != nil {
+			roles = append(roles, node+": "+describeRole(s))
+		}
+	}
+	return strings.Join(roles, "; ")
+}
+
+func describeRole(s *history.Sample) string {
+	switch s.Role {
+	case "":
+		return "no answer"
+	case history.Leader:
+		return fmt.Sprintf("leader, term %d", s.Term)
+	}
+	return s.Role
+}
+
+// faultsAround describes the last fault that began up to a time, and the first after it.
+func (h *record) faultsAround(t time.Duration) (last, next string) {
+	i := sort.Search(len(h.faults), func(i int) bool { return h.faults[i].Call > t })
+	if i > 0 {
+		last = describeFault(h.faults[i-1])
+	}
+	if i < len(h.faults) {
+		next = describeFault(h.faults[i])
+	}
+	return last, next
+}
+
+func faultName(f *history.Operation) string {
+	if len(f.Nodes) == 0 {
+		return f.Fault
+	}
+	return f.Fault + " on " + strings.Join(f.Nodes, ", ")
+}
+
+func describeFault(f *history.Operation) string {
+	text := faultName(f) + " from " + seconds(f.Call)
+	if f.Return != history.Never {
+		text += " to " + seconds(f.Return)
+	}
+	if f.Text != "" {
+		text += " (" + f.Text + ")"
+	}
+	return text
+}

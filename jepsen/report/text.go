@@ -1,0 +1,91 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// maxReasons is how many reasons of a verdict are shown.
+const maxReasons = 50
+
+// Summary is the last line of the text, which scripts read.
+func (r *Report) Summary() string {
+	return fmt.Sprintf("verdict: %s  seed=%d ops=%d leader-changes=%d", r.Verdict, r.Seed, r.Operations, r.LeaderChanges)
+}
+
+// WriteText writes the report for a terminal, where the end is read first: the run, its
+// coverage, the earliest violation of each promise, and the Summary.
+func (r *Report) WriteText(w io.Writer, operations []history.Operation) error {
+	var b strings.Builder
+	line := func(format string, arguments ...any) {
+		b.WriteString(Printable(fmt.Sprintf(format, arguments...)) + "\n")
+	}
+	for _, f := range r.facts() {
+		line("%-11s %s", f.Name+":", f.Text)
+	}
+	if len(r.Coverage) > 0 {
+		line("coverage:")
+	}
+	for _, c := range r.Coverage {
+		line("%11s %s%s", Number(c.Count), c.Name, c.demand())
+	}
+	h := newRecord(operations, nil)
+	for _, found := range r.findings() {
+		line("")
+		line("VIOLATION %s %s", found.Property, found.Place())
+		for _, f := range found.facts(h) {
+			line("  %-14s %s", f.Name+":", f.Text)
+		}
+	}
+	line("")
+	for _, reason := range first(r.Reasons, maxReasons) {
+		line("reason: %s", reason)
+	}
+	line("%s", r.Summary())
+	if _, err := io.WriteString(w, b.String()); err != nil {
+		return fmt.Errorf("write report: %w", err)
+	}
+	return nil
+}
+
+// demand is what follows a counter that has a minimum.
+func (c Counter) demand() string {
+	switch {
+	case c.Minimum == 0:
+		return ""
+	case c.Count < c.Minimum:
+		return " (TOO FEW: " + Number(c.Minimum) + " needed)"
+	}
+	return " (" + Number(c.Minimum) + " needed)"
+}
+
+// facts describe the run.
+func (r *Report) facts() []fact {
+	var injected []string
+	for _, name := range slices.Sorted(maps.Keys(r.Faults)) {
+		injected = append(injected, Number(r.Faults[name])+" "+name)
+	}
+	facts := []fact{
+		{"version", r.Version},
+		{"run", fmt.Sprintf("profile %s, mode %s, seed %d", r.Profile, r.Mode, r.Seed)},
+		{"time", fmt.Sprintf("%s from %s UTC", r.Duration.Round(time.Second), r.Started.UTC().Format(time.DateTime))},
+		{"workloads", strings.Join(r.Workloads, ", ")},
+		{"operations", fmt.Sprintf("%s, %s of them with an unknown outcome", Number(r.Operations), Number(r.Unknown))},
+		{"faults", cmp.Or(strings.Join(injected, ", "), "none")},
+	}
+	skipped := map[string][]string{} // by reason
+	for _, name := range slices.Sorted(maps.Keys(r.Skipped)) {
+		skipped[r.Skipped[name]] = append(skipped[r.Skipped[name]], name)
+	}
+	for _, reason := range slices.Sorted(maps.Keys(skipped)) {
+		facts = append(facts, fact{"skipped", strings.Join(skipped[reason], ", ") + ": " + reason})
+	}
+	return stated(append(facts, fact{"replay", r.Replay}))
+}
