@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 )
@@ -27,6 +28,10 @@ type ClusterOptions struct {
 	// addresses, in the clear.
 	Network      *Network
 	ReadyTimeout time.Duration // how long a start may take; default 2 min
+	// Proxy, if not nil, carries what nodes on loopback say to each other.
+	Proxy *Proxy
+	// Adjust, if not nil, may change the options of node i, except its flags.
+	Adjust func(i int, o *Options)
 }
 
 // clusterSize is the number of nodes of a Cluster.
@@ -42,6 +47,7 @@ type Cluster struct {
 	nodes      []*Node
 	options    ClusterOptions
 	peers      []string   // address of each node
+	listens    []string   // where each listens behind a Proxy
 	identities [][]string // flags by which each proves who it is
 	moves      int        // how often a node was given another address
 }
@@ -65,7 +71,12 @@ func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{options: o, peers: peers}
+	c := &Cluster{options: o, peers: slices.Clone(peers), listens: peers}
+	for i, address := range peers {
+		if err := c.setPeer(i, address); err != nil {
+			return nil, err
+		}
+	}
 	for i := range clusterSize {
 		identity, err := c.identityFlags(ctx, i)
 		if err != nil {
@@ -78,10 +89,25 @@ func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 		if o.Network != nil {
 			n.Host, n.Client = o.Network.Host(i), o.Network.Host(clusterSize)
 		}
+		if o.Proxy != nil { // at 127.0.0.1 others may take the ports of a node that is down
+			n.Address, _, _ = net.SplitHostPort(peers[i])
+		}
+		if o.Adjust != nil {
+			o.Adjust(i, &n)
+		}
 		c.nodes, c.identities = append(c.nodes, NewNode(n)), append(c.identities, identity)
 		c.SetMember(c.nodes[i])
 	}
 	return c, nil
+}
+
+// setPeer gives node i the address of its peer port, and a proxy before it if there is to be one.
+func (c *Cluster) setPeer(i int, address string) (err error) {
+	c.peers[i], c.listens[i] = address, address
+	if c.options.Proxy != nil {
+		c.peers[i], err = c.options.Proxy.front(nodeName(i), address)
+	}
+	return err
 }
 
 func nodeName(i int) string { return fmt.Sprint("n", i+1) }

@@ -64,7 +64,7 @@ func NewDisk(dir string, size int64) (*Disk, error) {
 // namespace that somebody made meanwhile keeps the file system from before, with its
 // device, and mount would take that again.
 func (d *Disk) attach() error {
-	output, err := exec.Command("losetup", "--find", "--show", d.image).Output()
+	output, err := detach(exec.Command("losetup", "--find", "--show", d.image)).Output()
 	if err != nil {
 		return fmt.Errorf("losetup %s: %w", d.image, err)
 	}
@@ -153,7 +153,7 @@ func (d *Disk) Break() error {
 // Remount takes the disk away and brings it back, which replays its journal. All
 // processes that have files open on it must be gone.
 func (d *Disk) Remount() error {
-	if err := unix.Unmount(d.mount, 0); err != nil {
+	if err := d.unmount(); err != nil {
 		return fmt.Errorf("remount disk: %w", err)
 	}
 	if err := d.attach(); err != nil {
@@ -165,8 +165,12 @@ func (d *Disk) Remount() error {
 // Close thaws and unmounts the disk. The image stays, for whoever wants to look.
 func (d *Disk) Close() error {
 	thawed := d.Thaw()
-	if err := unix.Unmount(d.mount, 0); err != nil {
+	if err := d.unmount(); err != nil {
 		return errors.Join(thawed, fmt.Errorf("close disk: %w", err))
 	}
 	return thawed
+}
+
+func (d *Disk) unmount() error {
+	return whileBusy(func() error { return unix.Unmount(d.mount, 0) })
 }

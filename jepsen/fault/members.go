@@ -15,7 +15,7 @@ import (
 
 // Remove takes a node out of the cluster, and stops it if it runs.
 func (c *Cluster) Remove(ctx context.Context, n, via *Node) error {
-	if err := via.command(ctx, "member", "remove", c.Name(n)); err != nil || !n.Running() {
+	if _, err := via.Ask(ctx, "member", "remove", c.Name(n)); err != nil || !n.Running() {
 		return err
 	}
 	code, err := n.Stop(ctx)
@@ -49,7 +49,9 @@ func (c *Cluster) Move(ctx context.Context, n, via *Node) error {
 		return err
 	}
 	i := slices.Index(c.nodes, n)
-	c.peers[i] = addresses[i]
+	if err := c.setPeer(i, addresses[i]); err != nil {
+		return err
+	}
 	return c.enter(ctx, "move", n, via)
 }
 
@@ -59,7 +61,7 @@ func (c *Cluster) enter(ctx context.Context, action string, n, via *Node) error 
 	if err := n.Launch(ctx); err != nil {
 		return err
 	}
-	if err := via.command(ctx, "member", action, c.target(slices.Index(c.nodes, n))); err != nil {
+	if _, err := via.Ask(ctx, "member", action, c.target(slices.Index(c.nodes, n))); err != nil {
 		return err
 	}
 	return n.AwaitReady(ctx)
@@ -81,6 +83,9 @@ func (c *Cluster) SetMember(n *Node) {
 	}
 	n.options.Flags = slices.Concat([]string{"--node", c.Name(n), "--cluster", strings.Join(targets, ",")},
 		c.identities[slices.Index(c.nodes, n)], c.options.Flags)
+	if c.options.Proxy != nil {
+		n.options.Flags = append(n.options.Flags, "--peer", c.listens[slices.Index(c.nodes, n)])
+	}
 }
 
 // Name is that of a node in its cluster.
@@ -96,11 +101,17 @@ func (n *Node) Wipe() error {
 	return os.RemoveAll(n.DataDir())
 }
 
-// command runs a subcommand of holdfast against the admin port, from where clients are.
-func (n *Node) command(ctx context.Context, arguments ...string) error {
-	run := func() error { return command(ctx, n.options.Binary, append(arguments, "--admin", n.Admin())...) }
-	if n.options.Client == nil {
-		return run()
+// Ask runs a subcommand of holdfast against the admin port, from where clients are, and returns
+// what it has printed.
+func (n *Node) Ask(ctx context.Context, arguments ...string) (printed string, err error) {
+	run := func() (err error) {
+		printed, err = commandOutput(ctx, n.options.Binary, append(arguments, "--admin", n.Admin())...)
+		return err
 	}
-	return n.options.Client.inside(run)
+	if n.options.Client == nil {
+		err = run()
+	} else {
+		err = n.options.Client.inside(run)
+	}
+	return printed, err
 }

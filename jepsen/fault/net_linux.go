@@ -111,17 +111,24 @@ func (h *Host) Listen(network, address string) (l net.Listener, err error) {
 // inside runs f in a thread that is on the host: what it opens and starts is on
 // the host for ever.
 func (h *Host) inside(f func() error) error {
+	return h.visit(func() error { return unix.Setns(int(h.namespace.Fd()), unix.CLONE_NEWNET) }, f)
+}
+
+// visit runs f in a thread that enter has taken to the host. The thread comes back and lives
+// on: the nodes that it has ever started would end with it.
+func (h *Host) visit(enter, f func() error) error {
 	done := make(chan error, 1)
 	go func() {
 		runtime.LockOSThread()
 		home, err := os.Open("/proc/thread-self/ns/net")
 		if err == nil {
 			defer func() { _ = home.Close() }()
-			err = unix.Setns(int(h.namespace.Fd()), unix.CLONE_NEWNET)
+			err = enter()
 		}
 		if err != nil {
+			runtime.UnlockOSThread()
 			done <- fmt.Errorf("enter host %s: %w", h.address, err)
-			return // the thread ends with the goroutine
+			return
 		}
 		err = f()
 		if unix.Setns(int(home.Fd()), unix.CLONE_NEWNET) == nil {
@@ -134,21 +141,11 @@ func (h *Host) inside(f func() error) error {
 
 // open makes the namespace and the device of the host.
 func (h *Host) open() error {
-	done := make(chan error, 1)
-	go func() {
-		runtime.LockOSThread() // and the thread ends with the goroutine
-		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-			done <- fmt.Errorf("make network namespace: %w", err)
-			return
+	unshare := func() error { return unix.Unshare(unix.CLONE_NEWNET) }
+	return h.visit(unshare, func() (err error) {
+		if h.namespace, err = os.Open("/proc/thread-self/ns/net"); err != nil {
+			return err
 		}
-		var err error
-		h.namespace, err = os.Open("/proc/thread-self/ns/net")
-		done <- err
-	}()
-	if err := <-done; err != nil {
-		return err
-	}
-	return h.inside(func() error {
 		if err := h.openDevice(); err != nil {
 			return err
 		}

@@ -12,11 +12,24 @@ import (
 // Link is what happens to packets from one host to another. The zero value is a
 // good link.
 type Link struct {
-	Cut    bool          // they are lost
-	Loss   float64       // this part of them is lost
-	Delay  time.Duration // they arrive that much later
-	Jitter time.Duration // and up to that much more, in any order
+	Cut       bool          // they are lost
+	Loss      float64       // this part of them is lost
+	Delay     time.Duration // they arrive that much later
+	Jitter    time.Duration // and up to that much more, in any order
+	Duplicate float64       // this part of them arrives twice
+	Rate      int           // bytes a second; 0: no limit
 }
+
+// transmission is how long so many bytes keep the link busy.
+func (l Link) transmission(bytes int) time.Duration {
+	if l.Rate == 0 {
+		return 0
+	}
+	return time.Duration(bytes) * time.Second / time.Duration(l.Rate)
+}
+
+// maxQueued is how long a packet waits for a link with a Rate before it is lost.
+const maxQueued = time.Second
 
 // maxPacket bounds the packets that are read.
 const maxPacket = 64 << 10
@@ -29,6 +42,7 @@ type router struct {
 	mu     sync.Mutex
 	random *rand.Rand
 	links  map[[2]netip.Addr]Link
+	busy   map[[2]netip.Addr]time.Time // until when, of links with a Rate
 	late   latePackets
 	wake   chan struct{} // an earlier packet is in late, or the router is closed
 	closed bool
@@ -58,7 +72,7 @@ func (p *latePackets) Pop() any {
 func newRouter(devices map[netip.Addr]io.ReadWriteCloser, seed uint64) *router {
 	r := &router{
 		devices: devices, links: map[[2]netip.Addr]Link{}, wake: make(chan struct{}, 1),
-		random: rand.New(rand.NewPCG(seed, 0)),
+		random: rand.New(rand.NewPCG(seed, 0)), busy: map[[2]netip.Addr]time.Time{},
 	}
 	for from, device := range devices {
 		r.readers.Go(func() { r.read(from, device) })
@@ -87,20 +101,37 @@ func (r *router) carry(from, to netip.Addr, packet []byte) {
 		return
 	}
 	r.mu.Lock()
-	l := r.links[[2]netip.Addr{from, to}]
+	way := [2]netip.Addr{from, to}
+	l := r.links[way]
 	lost := l.Cut || l.Loss > 0 && r.random.Float64() < l.Loss
 	delay := l.Delay
 	if l.Jitter > 0 {
 		delay += time.Duration(r.random.Int64N(int64(l.Jitter)))
 	}
+	if l.Rate > 0 && !lost {
+		queued := max(time.Until(r.busy[way]), 0)
+		if lost = queued > maxQueued; !lost {
+			queued += l.transmission(len(packet))
+			r.busy[way] = time.Now().Add(queued)
+			delay += queued
+		}
+	}
+	if !lost && l.Duplicate > 0 && r.random.Float64() < l.Duplicate {
+		r.postpone(delay, device, packet)
+	}
 	if !lost && delay > 0 {
-		heap.Push(&r.late, latePacket{time.Now().Add(delay), device, append([]byte(nil), packet...)})
-		r.signal()
+		r.postpone(delay, device, packet)
 	}
 	r.mu.Unlock()
 	if !lost && delay == 0 {
 		_, _ = device.Write(packet) // a full queue loses packets, as in life
 	}
+}
+
+// postpone has a copy of a packet delivered later. The caller holds mu.
+func (r *router) postpone(delay time.Duration, to io.Writer, packet []byte) {
+	heap.Push(&r.late, latePacket{time.Now().Add(delay), to, append([]byte(nil), packet...)})
+	r.signal()
 }
 
 func (r *router) signal() {

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -31,15 +33,18 @@ const readyPoll = 5 * time.Millisecond
 
 // Options say which node to run.
 type Options struct {
-	Binary       string        // path of the holdfast binary
-	DataDir      string        // --data
-	Flags        []string      // more flags of `holdfast serve`
-	Wrapper      []string      // a command that execs the binary, such as nohup; nil for none
-	Env          []string      // more environment, KEY=VALUE
-	Output       io.Writer     // gets a copy of all that the process writes; nil for none
-	ReadyTimeout time.Duration // how long a start may take; default 2 min
-	Host         *Host         // where the process runs; nil: on this machine
-	Client       *Host         // from where it is asked whether it is ready; nil: from this machine
+	Binary       string         // path of the holdfast binary
+	DataDir      string         // --data
+	Flags        []string       // more flags of `holdfast serve`
+	Wrapper      []string       // a command that execs the binary, such as nohup; nil for none
+	Env          []string       // more environment, KEY=VALUE
+	Output       io.Writer      // gets a copy of all that the process writes; nil for none
+	ReadyTimeout time.Duration  // how long a start may take; default 2 min
+	Host         *Host          // where the process runs; nil: on this machine
+	Client       *Host          // from where it is asked whether it is ready; nil: from this machine
+	Address      string         // the loopback address that it listens at without a Host; default 127.0.0.1
+	Detached     bool           // neither Ctrl-C nor the HOLDFAST_ variables of this process reach it
+	OnExit       func(code int) // hears of each end that Kill or Terminate did not ask for; nil for none
 }
 
 // Node is one broker, whose process may come and go. Its methods may be called
@@ -58,8 +63,9 @@ type Node struct {
 
 // process is one run of the binary.
 type process struct {
-	cmd   *exec.Cmd
-	ended chan struct{} // closed when the process is gone
+	cmd      *exec.Cmd
+	ended    chan struct{} // closed when the process is gone
+	signaled atomic.Bool   // it was killed, or asked to stop
 }
 
 // NewNode returns a node whose process has yet to be started, by Launch or
@@ -140,8 +146,11 @@ type announcement struct {
 func (n *Node) spawn() (*process, <-chan announcement, error) {
 	line := slices.Concat(n.options.Wrapper, []string{n.options.Binary}, n.arguments())
 	cmd := exec.Command(line[0], line[1:]...)
-	cmd.Env = append(os.Environ(), n.options.Env...)
 	cmd.SysProcAttr = ProcessAttributes()
+	if n.options.Detached {
+		detach(cmd)
+	}
+	cmd.Env = append(cmd.Environ(), n.options.Env...)
 	stdout, stdoutWriter, err := os.Pipe()
 	if err != nil {
 		return nil, nil, fmt.Errorf("open pipe to node: %w", err)
@@ -167,6 +176,9 @@ func (n *Node) spawn() (*process, <-chan announcement, error) {
 	go func() {
 		_ = cmd.Wait() // the exit code is in ProcessState
 		<-read
+		if code := cmd.ProcessState.ExitCode(); n.options.OnExit != nil && (code > 0 || !p.signaled.Load()) {
+			n.options.OnExit(code)
+		}
 		close(p.ended)
 	}()
 	return p, announced, nil
@@ -185,7 +197,7 @@ func (n *Node) readStdout(stdout io.ReadCloser, announced chan<- announcement) {
 }
 
 func (n *Node) arguments() []string {
-	listen := "127.0.0.1:0"
+	listen := cmp.Or(n.options.Address, "127.0.0.1") + ":0"
 	if n.options.Host != nil {
 		listen = n.options.Host.Address() + ":0"
 	}
@@ -199,13 +211,26 @@ func (n *Node) arguments() []string {
 	return append(arguments, n.options.Flags...)
 }
 
+// detach keeps the signals of the terminal and the user's settings for holdfast from a command.
+func detach(cmd *exec.Cmd) *exec.Cmd {
+	cmd.SysProcAttr = cmp.Or(cmd.SysProcAttr, &syscall.SysProcAttr{})
+	cmd.SysProcAttr.Setpgid = true
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "HOLDFAST_") })
+	return cmd
+}
+
 // command runs a program to its end.
 func command(ctx context.Context, name string, arguments ...string) error {
-	output, err := exec.CommandContext(ctx, name, arguments...).CombinedOutput()
+	_, err := commandOutput(ctx, name, arguments...)
+	return err
+}
+
+func commandOutput(ctx context.Context, name string, arguments ...string) (string, error) {
+	output, err := detach(exec.CommandContext(ctx, name, arguments...)).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("%s %s: %w: %s", name, strings.Join(arguments, " "), err, strings.TrimSpace(string(output)))
+		return "", fmt.Errorf("%s %s: %w: %s", name, strings.Join(arguments, " "), err, strings.TrimSpace(string(output)))
 	}
-	return nil
+	return strings.TrimSpace(string(output)), nil
 }
 
 func host(address string) string {
@@ -316,6 +341,9 @@ func (n *Node) signal(s syscall.Signal) error {
 	p := n.current()
 	if p == nil {
 		return fmt.Errorf("send %v to node: %w", s, os.ErrProcessDone)
+	}
+	if s == syscall.SIGKILL || s == syscall.SIGTERM {
+		p.signaled.Store(true)
 	}
 	if err := p.cmd.Process.Signal(s); err != nil {
 		return fmt.Errorf("send %v to node: %w", s, err)

@@ -1,0 +1,116 @@
+package fault
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const cgroupRoot = "/sys/fs/cgroup"
+
+// Restraint is what a Cgroup does to its processes.
+type Restraint struct {
+	controller string
+	v1, v2     cgroupSetting
+}
+
+type cgroupSetting struct{ file, on, off string }
+
+var (
+	// Starved processes have a twentieth of a processor.
+	Starved = Restraint{"cpu", cgroupSetting{"cpu.cfs_quota_us", "5000", "-1"}, cgroupSetting{"cpu.max", "5000", "max"}}
+	// Frozen processes stand still, without a signal. They may not even end before Close.
+	Frozen = Restraint{"freezer", cgroupSetting{"freezer.state", "FROZEN", "THAWED"}, cgroupSetting{"cgroup.freeze", "1", "0"}}
+)
+
+// Cgroup is a control group below that of this process, whose limits thus go on to hold.
+type Cgroup struct {
+	dir     string
+	setting cgroupSetting
+}
+
+// NewCgroup makes an empty group. It returns an error that wraps ErrUnavailable where that
+// cannot be done. The caller must Close it.
+func NewCgroup(r Restraint) (*Cgroup, error) {
+	parent, setting, err := r.locate()
+	g := &Cgroup{setting: setting}
+	if err == nil {
+		g.dir, err = os.MkdirTemp(parent, "holdfast-fault-")
+	}
+	if err == nil {
+		if err = writeControl(g.dir, setting.file, setting.on); err != nil {
+			err = errors.Join(err, os.Remove(g.dir))
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("make %s cgroup: %w: %w", r.controller, ErrUnavailable, err)
+	}
+	return g, nil
+}
+
+// locate finds the group of this process: in the controller's own hierarchy, else in the unified one.
+func (r Restraint) locate() (dir string, s cgroupSetting, err error) {
+	text, err := os.ReadFile("/proc/self/cgroup")
+	if err != nil {
+		return "", s, err
+	}
+	for line := range strings.Lines(string(text)) {
+		_, rest, _ := strings.Cut(strings.TrimSpace(line), ":")
+		controllers, path, _ := strings.Cut(rest, ":")
+		if slices.Contains(strings.Split(controllers, ","), r.controller) {
+			return filepath.Join(cgroupRoot, r.controller, path), r.v1, nil
+		}
+		if controllers == "" {
+			dir = filepath.Join(cgroupRoot, path)
+		}
+	}
+	if dir == "" {
+		return "", s, errors.New("no such controller")
+	}
+	return dir, r.v2, nil
+}
+
+// Add moves the process of a node into the group.
+func (g *Cgroup) Add(n *Node) error {
+	if !n.Running() {
+		return fmt.Errorf("move node to cgroup: %w", os.ErrProcessDone)
+	}
+	return writeControl(g.dir, "cgroup.procs", strconv.Itoa(n.PID()))
+}
+
+// Close lets the processes go and removes the group.
+func (g *Cgroup) Close() error {
+	lifted := writeControl(g.dir, g.setting.file, g.setting.off)
+	pids, err := os.ReadFile(filepath.Join(g.dir, "cgroup.procs"))
+	for pid := range strings.FieldsSeq(string(pids)) {
+		if moved := writeControl(filepath.Dir(g.dir), "cgroup.procs", pid); !errors.Is(moved, syscall.ESRCH) {
+			err = errors.Join(err, moved)
+		}
+	}
+	return errors.Join(lifted, err, whileBusy(func() error { return os.Remove(g.dir) }))
+}
+
+// whileBusy repeats f for some seconds while it says EBUSY: a process that is just ending or
+// starting holds on to cgroups and file systems.
+func whileBusy(f func() error) error {
+	for end := time.Now().Add(10 * time.Second); ; time.Sleep(statusPoll) {
+		if err := f(); !errors.Is(err, syscall.EBUSY) || time.Now().After(end) {
+			return err
+		}
+	}
+}
+
+func writeControl(dir, file, value string) error {
+	f, err := os.OpenFile(filepath.Join(dir, file), os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(value)
+	return errors.Join(err, f.Close())
+}

@@ -1,0 +1,96 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// ballastName is that of the queue by which faults make load. No history knows it.
+const ballastName = "nemesis-ballast"
+
+// ballast is that queue, through one node.
+type ballast struct {
+	*sqs.Client
+	url *string
+}
+
+// newBallast has Heal delete the queue, which is yet to be created.
+func (in *injection) newBallast(via *fault.Node) ballast {
+	transport := in.Transport()
+	b := ballast{
+		Client: sqs.New(sqs.Options{
+			BaseEndpoint: new(via.Endpoint()), Region: "us-east-1", HTTPClient: &http.Client{Transport: transport},
+			Retryer: aws.NopRetryer{}, DisableMessageChecksumValidation: true,
+		}),
+		url: new(via.Endpoint() + "/000000000000/" + ballastName),
+	}
+	in.leftovers = append(in.leftovers, func(ctx context.Context) error {
+		defer transport.CloseIdleConnections()
+		return await(ctx, func() bool {
+			_, err := b.DeleteQueue(ctx, &sqs.DeleteQueueInput{QueueUrl: b.url})
+			_, gone := errors.AsType[*types.QueueDoesNotExist](err)
+			return err == nil || gone
+		})
+	})
+	return b
+}
+
+func (b ballast) create(ctx context.Context) error {
+	return await(ctx, func() bool {
+		_, err := b.CreateQueue(ctx, &sqs.CreateQueueInput{QueueName: new(ballastName)})
+		return err == nil
+	})
+}
+
+// send returns how many of count messages of a size were taken. After a failure it waits a little.
+func (b ballast) send(ctx context.Context, count, size int) int {
+	input := &sqs.SendMessageBatchInput{QueueUrl: b.url}
+	for i := range count {
+		input.Entries = append(input.Entries, types.SendMessageBatchRequestEntry{Id: new(fmt.Sprint(i)), MessageBody: new(strings.Repeat("x", size))})
+	}
+	output, err := b.SendMessageBatch(ctx, input)
+	if err != nil {
+		_ = sleep(ctx, poll)
+		return 0
+	}
+	return len(output.Successful)
+}
+
+// pushLog makes the log grow until done: by so many bytes quickly, and then by small entries.
+func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, done func() bool) error {
+	const large = 64 << 10
+	if done() {
+		return nil
+	}
+	b := in.newBallast(via)
+	var pushing sync.WaitGroup
+	defer pushing.Wait()
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	pushing.Go(func() {
+		if b.create(ctx) != nil {
+			return
+		}
+		for sent := 0; ctx.Err() == nil; {
+			size := 1
+			if sent >= entriesUnderWay && sent < entriesUnderWay+bytes/large { // behind all that a node may have already
+				size = large
+			}
+			sent += b.send(ctx, 1, size)
+		}
+	})
+	if await(ctx, done) != nil {
+		return fmt.Errorf("%w: the log did not get far enough in %v", errMissed, patience)
+	}
+	return nil
+}

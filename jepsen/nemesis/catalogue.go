@@ -1,0 +1,308 @@
+package nemesis
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// Fault is one kind of harm.
+type Fault struct {
+	Name    string
+	Family  string
+	Summary string
+
+	roles    []Role
+	needs    []*need       // what Probe looks for
+	inject   injector      // nil if a need is never met
+	shortest time.Duration // that it must last to matter
+	outage   bool          // it may hold up the whole cluster
+}
+
+// injector does harm and returns when that has lasted long enough. How to heal it is noted
+// on the way, in undo and repairs.
+type injector func(*injection, context.Context) error
+
+// The roles that a fault goes through.
+var (
+	one      = []Role{Leader, Follower, Leader}
+	leader   = []Role{Leader}
+	follower = []Role{Follower}
+	majority = []Role{Majority}
+	all      = []Role{All}
+)
+
+// Catalogue lists all faults, also those that cannot be injected.
+func Catalogue() []Fault {
+	return slices.Concat(processFaults, memberFaults, networkFaults, clockFaults, diskFaults, loadFaults)
+}
+
+// Select turns names of faults and families, and "all", into names of faults: each once, in the
+// order of the catalogue.
+func Select(names []string) ([]string, error) {
+	faults, err := selectFaults(names)
+	var selected []string
+	for _, f := range faults {
+		selected = append(selected, f.Name)
+	}
+	return selected, err
+}
+
+func selectFaults(names []string) ([]Fault, error) {
+	faults := Catalogue()
+	for _, name := range names {
+		if !slices.ContainsFunc(faults, func(f Fault) bool { return f.goesBy(name) }) {
+			return nil, fmt.Errorf("unknown fault %q: holdfast jepsen doctor lists them", name)
+		}
+	}
+	return slices.DeleteFunc(faults, func(f Fault) bool { return !slices.ContainsFunc(names, f.goesBy) }), nil
+}
+
+func (f Fault) goesBy(name string) bool {
+	return slices.Contains([]string{f.Name, f.Family, "all"}, strings.TrimSpace(name))
+}
+
+func family(name string, faults []Fault) []Fault {
+	for i := range faults {
+		faults[i].Family = name
+	}
+	return faults
+}
+
+var processFaults = family("process", []Fault{
+	{
+		Name: "kill", Summary: "SIGKILL of one node",
+		roles: one, inject: (*injection).kill,
+	},
+	{
+		Name: "kill-majority", Summary: "SIGKILL of the leader and a follower",
+		roles: majority, inject: (*injection).kill, outage: true,
+	},
+	{
+		Name: "kill-all", Summary: "SIGKILL of all nodes at once",
+		roles: all, inject: (*injection).kill, outage: true,
+	},
+	{
+		Name: "pause", Summary: "SIGSTOP of one node",
+		roles: one, inject: (*injection).pause,
+	},
+	{
+		Name: "pause-long", Summary: "SIGSTOP of the leader for up to a minute",
+		roles: leader, inject: (*injection).pause, shortest: 30 * time.Second,
+	},
+	{
+		Name: "freeze", Summary: "one node in a frozen cgroup",
+		roles: one, inject: restrain(fault.Frozen), needs: []*need{freezer},
+	},
+	{
+		Name: "starve", Summary: "one node with a twentieth of a processor",
+		roles: one, inject: restrain(fault.Starved), needs: []*need{quota},
+	},
+	{
+		Name: "restart", Summary: "SIGTERM of one node",
+		roles: one, inject: (*injection).restart,
+	},
+	{
+		Name: "rolling-restart", Summary: "SIGTERM of each node, when the one before is back",
+		roles: all, inject: (*injection).rollingRestart,
+	},
+	{
+		Name: "rolling-upgrade", Summary: "node by node to the earlier release, and forth again",
+		roles: all, inject: (*injection).rollingUpgrade, needs: []*need{release},
+	},
+	{
+		Name: "pause-commit", Summary: "the leader waits between a commit and its answer",
+		roles: leader, inject: (*injection).pauseCommit, needs: []*need{failpoints}, shortest: 6 * time.Second, outage: true,
+	},
+	{
+		Name: "crash-log", Summary: "SIGKILL just before or after an fsync of the log",
+		roles: one, inject: crashAt("before-log-sync", "after-log-sync"), needs: []*need{failpoints},
+	},
+	{
+		Name: "crash-apply", Summary: "SIGKILL just before or after entries are applied",
+		roles: one, inject: crashAt("before-apply", "after-apply"), needs: []*need{failpoints},
+	},
+	{
+		Name: "crash-answer", Summary: "SIGKILL just before an answer",
+		roles: one, inject: crashAt("before-answer"), needs: []*need{failpoints},
+	},
+	{
+		Name: "crash-snapshot", Summary: "SIGKILL while a snapshot is written, or before it gets its name",
+		roles: one, inject: crashAt("snapshot-write", "before-snapshot-rename"), needs: []*need{failpoints},
+	},
+	{
+		Name: "crash-restore", Summary: "SIGKILL while the leader's snapshot is restored",
+		roles: follower, inject: (*injection).crashInRestore, needs: []*need{failpoints},
+	},
+})
+
+var memberFaults = family("members", []Fault{
+	{
+		Name: "snapshot-install", Summary: "a follower is cut off until the log that it needs is gone",
+		roles: follower, inject: (*injection).snapshotInstall,
+	},
+	{
+		Name: "member-remove", Summary: "a member is removed, and added again",
+		roles: one, inject: (*injection).removeMember, needs: []*need{members},
+	},
+	{
+		Name: "member-replace", Summary: "a member loses its folder, and is replaced",
+		roles: one, inject: (*injection).replaceMember, needs: []*need{members},
+	},
+	{
+		Name: "member-move", Summary: "a member comes back at another address",
+		roles: one, inject: (*injection).moveMember, needs: []*need{members},
+	},
+	{
+		Name: "wipe-majority", Summary: "two nodes start on empty folders, and get theirs back later",
+		roles: majority, inject: (*injection).wipeMajority, outage: true,
+	},
+})
+
+var networkFaults = family("network", []Fault{
+	{
+		Name: "cut", Summary: "one node is cut off from the others, not from clients",
+		roles: one, inject: (*injection).cut,
+	},
+	{
+		Name: "split", Summary: "one node is cut off from the others and from clients",
+		roles: one, inject: (*injection).split, needs: []*need{packets},
+	},
+	{
+		Name: "cut-one-way", Summary: "one node sends but does not hear, or the reverse",
+		roles: one, inject: (*injection).cutOneWay,
+	},
+	{
+		Name: "bridge", Summary: "the leader and a follower reach only the third node",
+		roles: majority, inject: (*injection).bridge,
+	},
+	{
+		Name: "flap", Summary: "the links of one node come and go every 50 ms to 2 s",
+		roles: one, inject: (*injection).flap, outage: true,
+	},
+	{
+		Name: "delay", Summary: "the links of one node take 20 to 300 ms, with jitter",
+		roles: one, inject: (*injection).delay, outage: true,
+	},
+	{
+		Name: "loss", Summary: "2 to 30 % of one node's packets are lost, others doubled or reordered",
+		roles: one, inject: (*injection).loss, needs: []*need{packets}, outage: true,
+	},
+	{
+		Name: "bandwidth", Summary: "a follower that needs a snapshot has 1 Mbit/s",
+		roles: follower, inject: (*injection).bandwidth,
+	},
+	{
+		Name: "half-open", Summary: "a cut that outlasts the keepalive of connections",
+		roles: one, inject: (*injection).cut, shortest: 16 * time.Second,
+	},
+	{
+		Name: "cut-answers", Summary: "requests reach one node, and its answers are lost",
+		roles: one, inject: (*injection).cutAnswers, needs: []*need{packets}, shortest: 6 * time.Second,
+	},
+})
+
+var clockFaults = family("clocks", []Fault{
+	{
+		Name: "clock", Summary: "the wall clock of one node jumps ahead by up to an hour, and as far behind",
+		roles: one, inject: (*injection).jumpClock, needs: []*need{clocks},
+	},
+	{
+		Name: "clock-strobe", Summary: "the wall clock of one node is a second ahead or behind, by turns of 200 ms",
+		roles: one, inject: (*injection).strobeClock, needs: []*need{clocks},
+	},
+	{
+		Name: "clock-signature", Summary: "the wall clock of one node is 20 minutes ahead, more than signatures allow",
+		roles: one, inject: (*injection).outrunSignatures, needs: []*need{clocks},
+	},
+	{
+		Name: "clock-rate", Summary: "the monotonic clock of one node runs slow or fast",
+		roles: one, needs: []*need{clockRate},
+	},
+	{
+		Name: "clock-machine", Summary: "the clock of the whole machine jumps",
+		roles: all, needs: []*need{machineClock},
+	},
+})
+
+var diskFaults = family("disk", []Fault{
+	{
+		Name: "power", Summary: "one node loses power, and all that was not synced",
+		roles: one, inject: (*injection).power, needs: []*need{disks},
+	},
+	{
+		Name: "power-majority", Summary: "the leader and a follower lose power",
+		roles: majority, inject: (*injection).power, needs: []*need{disks}, outage: true,
+	},
+	{
+		Name: "power-all", Summary: "all nodes lose power at once",
+		roles: all, inject: (*injection).power, needs: []*need{disks}, outage: true,
+	},
+	{
+		Name: "power-rename", Summary: "one node loses power right after a snapshot got its name",
+		roles: one, inject: (*injection).powerAfterRename, needs: []*need{disks, failpoints},
+	},
+	{
+		Name: "disk-error", Summary: "every write and fsync of one node fails",
+		roles: one, inject: (*injection).breakDisk, needs: []*need{disks},
+	},
+	{
+		Name: "fsync-error", Summary: "a single fsync of the log fails",
+		roles: one, inject: (*injection).failSync, needs: []*need{failpoints},
+	},
+	{
+		Name: "disk-full", Summary: "the disk of one node has no room",
+		roles: one, inject: (*injection).fillDisk, needs: []*need{disks}, outage: true,
+	},
+	{
+		Name: "disk-stall", Summary: "the file system of one node is frozen",
+		roles: one, inject: (*injection).stallDisk, needs: []*need{disks}, shortest: 7 * time.Second, outage: true,
+	},
+	{
+		Name: "disk-slow", Summary: "each fsync of one node's log takes 20 to 200 ms",
+		roles: one, inject: (*injection).slowDisk, needs: []*need{failpoints},
+	},
+	{
+		Name: "torn-tail", Summary: "the end of one node's log is cut off or zeroed",
+		roles: one, inject: (*injection).tearTail, needs: []*need{members},
+	},
+	{
+		Name: "bit-flip", Summary: "a bit flips in the log, vote, snapshot or bodies of a node that is down",
+		roles: one, inject: (*injection).flipWhileDown, needs: []*need{members},
+	},
+	{
+		Name: "bit-flip-live", Summary: "a bit flips in the log, snapshot or bodies of a node that runs",
+		roles: one, inject: (*injection).flipWhileUp, needs: []*need{members}, outage: true,
+	},
+	{
+		Name: "bit-flip-majority", Summary: "a bit flips in the snapshots of two nodes",
+		roles: majority, inject: (*injection).flipMajority, outage: true,
+	},
+	{
+		Name: "stale-disk", Summary: "one node starts on an older copy of its folder",
+		roles: one, inject: (*injection).staleDisk, needs: []*need{members},
+	},
+})
+
+var loadFaults = family("load", []Fault{
+	{
+		Name: "connection-flood", Summary: "5,000 idle connections to one node, and 500 that drip their headers",
+		roles: one, inject: (*injection).floodConnections, needs: []*need{descriptors},
+	},
+	{
+		Name: "poll-flood", Summary: "2,000 long polls on one node",
+		roles: one, inject: (*injection).floodPolls, needs: []*need{descriptors},
+	},
+	{
+		Name: "slow-consumers", Summary: "messages are received and never deleted, up to the limit of those in flight",
+		roles: leader, inject: (*injection).hoardMessages,
+	},
+	{
+		Name: "backlog", Summary: "SIGKILL of one node with a backlog: what the time allows, a million at most",
+		roles: one, inject: (*injection).backlog,
+	},
+})

@@ -1,0 +1,187 @@
+package nemesis
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// The files of a data folder, as patterns.
+const (
+	logFiles   = "wal/[0-9]*"
+	voteFile   = "stable.db"
+	stateFiles = "snapshots/*/state*"
+	bodyFiles  = "segments/*"
+)
+
+// refusals are the exit codes of a node that finds damage, which may be in the number of a format.
+var refusals = []int{exitDamaged, exitOtherFormat, exitEntriesGone}
+
+// newestWritten finds the last file of a pattern that has content, and how many bytes come
+// before the zeros that a log is written into.
+func newestWritten(n *fault.Node, pattern string) (path string, written int64, err error) {
+	names, err := fs.Glob(os.DirFS(n.DataDir()), pattern)
+	if err != nil {
+		return "", 0, err
+	}
+	for _, name := range slices.Backward(names) {
+		path = filepath.Join(n.DataDir(), name)
+		content, err := os.ReadFile(path)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return "", 0, err
+		}
+		if content = bytes.TrimRight(content, "\x00"); len(content) > 0 && !strings.Contains(name, ".tmp") {
+			return path, int64(len(content)), nil
+		}
+	}
+	return "", 0, fmt.Errorf("%w: no file %s", errMissed, pattern)
+}
+
+// flip changes a bit in a file of one of the patterns, and returns how to change it back.
+func (in *injection) flip(n *fault.Node, patterns ...string) (back func() error, err error) {
+	in.explain(n, refusals...)
+	for _, i := range in.random.Perm(len(patterns)) {
+		path, written, err := newestWritten(n, patterns[i])
+		if errors.Is(err, errMissed) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		offset, bit := in.random.Int64N(written), in.random.UintN(8)
+		toggle := func() error { return fault.FlipBit(path, offset, bit) }
+		if err := toggle(); !errors.Is(err, fs.ErrNotExist) { // a node that runs removes files
+			in.note("byte %d of %s%s", offset, in.Name(n), strings.TrimPrefix(path, n.DataDir()))
+			return toggle, err
+		}
+	}
+	return nil, fmt.Errorf("%w: no file to damage", errMissed)
+}
+
+// flipWhileDown has the node replaced even if it starts, as does flipWhileUp: damage that
+// nothing has read yet would end it during another fault.
+func (in *injection) flipWhileDown(ctx context.Context) error {
+	if err := in.target.Kill(); err != nil {
+		return err
+	}
+	in.repairBy(in.Replace)
+	if _, err := in.flip(in.target, logFiles, voteFile, stateFiles, bodyFiles); err != nil {
+		return err
+	}
+	return in.tryFolders(ctx)
+}
+
+func (in *injection) flipWhileUp(ctx context.Context) error {
+	in.repairBy(in.Replace)
+	if _, err := in.flip(in.target, logFiles, stateFiles, bodyFiles); err != nil {
+		return err
+	}
+	return in.hold(ctx)
+}
+
+// flipMajority damages files that never change, so that the bits can be put back: no
+// replacement is possible without a majority.
+func (in *injection) flipMajority(ctx context.Context) error {
+	for _, n := range in.targets {
+		if err := in.pushLog(ctx, n, 0, func() bool { p, _ := positionOf(ctx, n); return p.snapshot > 0 }); err != nil {
+			return err
+		}
+	}
+	if err := each(in.targets, (*fault.Node).Kill); err != nil {
+		return err
+	}
+	for _, n := range in.targets {
+		back, err := in.flip(n, stateFiles)
+		if err != nil {
+			return err
+		}
+		in.undo.push(func() error { return errors.Join(n.Kill(), back()) })
+	}
+	return in.tryFolders(ctx)
+}
+
+func (in *injection) tearTail(ctx context.Context) error {
+	n := in.target
+	if err := n.Kill(); err != nil {
+		return err
+	}
+	// What is torn may have counted towards a majority: the others settle it first.
+	if _, err := in.leader(ctx, in.Others(n)...); err != nil {
+		return err
+	}
+	path, written, err := newestWritten(n, logFiles)
+	if err != nil {
+		return err
+	}
+	in.explain(n, refusals...)
+	in.repairs = append(in.repairs, func(ctx context.Context) error {
+		if n.Ready(ctx) {
+			return nil
+		}
+		in.note("replaced")
+		return in.change(ctx, in.Replace)
+	})
+	torn := min(written, 1+in.random.Int64N(pick[int64](in.random, 16, 4096)))
+	in.note("%d bytes", torn)
+	if err := os.Truncate(path, written-torn); err != nil {
+		return err
+	}
+	if err := fault.Append(path, make([]byte, pick(in.random, 0, torn))); err != nil {
+		return err
+	}
+	return in.tryFolders(ctx)
+}
+
+func (in *injection) staleDisk(ctx context.Context) error {
+	n := in.target
+	if err := n.Kill(); err != nil {
+		return err
+	}
+	in.undo.push(func() error { return os.RemoveAll(aside(n)) })
+	if err := os.CopyFS(aside(n), os.DirFS(n.DataDir())); err != nil {
+		return err
+	}
+	if err := in.outdateCopy(ctx); err != nil {
+		return err
+	}
+	in.explain(n, exitEntriesGone)
+	in.repairBy(in.Replace)
+	if err := putBack(n); err != nil {
+		return err
+	}
+	return in.expectRefusal(ctx)
+}
+
+// outdateCopy lets the target go on until both others have heard that it is further than before.
+func (in *injection) outdateCopy(ctx context.Context) error {
+	const noted = time.Second // members note what they have heard four times in it
+	if err := in.Heal(ctx); err != nil {
+		return err
+	}
+	before, ok := positionOf(ctx, in.target)
+	if !ok {
+		return fmt.Errorf("%w: the node does not tell its status", errMissed)
+	}
+	further := func(m fault.Member) bool {
+		return m.Name == in.Name(in.target) && m.Applied > before.applied+entriesUnderWay
+	}
+	for _, witness := range in.Others(in.target) {
+		err := in.pushLog(ctx, witness, 0, func() bool {
+			s, _ := witness.Status(ctx)
+			return slices.ContainsFunc(s.Members, further)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return sleep(ctx, noted)
+}

@@ -1,0 +1,76 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"syscall"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// The exit codes of `holdfast serve` that faults explain.
+const (
+	exitDamaged     = 3
+	exitWriteFailed = 4
+	exitStalled     = 5
+	exitNoSpace     = 6
+	exitOtherFormat = 7
+	exitEntriesGone = 10
+)
+
+func (c *Cluster) disk(n *fault.Node) *fault.Disk { return c.disks[c.index(n)] }
+
+// reboot ends a node whose disk is broken, and brings the disk back with what was synced.
+func (c *Cluster) reboot(n *fault.Node) error {
+	if err := n.Kill(); err != nil {
+		return err
+	}
+	return c.disk(n).Remount()
+}
+
+// cutDisks breaks the disks of the targets, which are paused for it as fault.Disk.Break asks.
+func (in *injection) cutDisks() error {
+	in.undo.push(func() error { return each(in.targets, in.reboot) })
+	if err := each(in.targets, (*fault.Node).Pause); err != nil {
+		return err
+	}
+	return each(in.targets, func(n *fault.Node) error { return in.disk(n).Break() })
+}
+
+func (in *injection) power(ctx context.Context) error {
+	if err := in.cutDisks(); err != nil {
+		return err
+	}
+	return in.kill(ctx)
+}
+
+func (in *injection) breakDisk(ctx context.Context) error {
+	in.explain(in.target, exitWriteFailed)
+	if err := in.cutDisks(); err != nil {
+		return err
+	}
+	if err := in.target.Resume(); err != nil {
+		return err
+	}
+	return in.hold(ctx)
+}
+
+func (in *injection) fillDisk(ctx context.Context) error {
+	in.explain(in.target, exitNoSpace)
+	disk := in.disk(in.target)
+	in.undo.push(disk.Free)
+	if err := disk.Fill(0); err != nil && !errors.Is(err, syscall.ENOSPC) { // the node may take the last blocks itself
+		return err
+	}
+	return in.hold(ctx)
+}
+
+func (in *injection) stallDisk(ctx context.Context) error {
+	in.explain(in.target, exitStalled)
+	disk := in.disk(in.target)
+	in.undo.push(disk.Thaw)
+	if err := disk.Freeze(); err != nil {
+		return err
+	}
+	return in.hold(ctx)
+}

@@ -1,0 +1,175 @@
+package nemesis
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"sync"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// ErrNotRefused says that a node served although it had lost its data or had an older copy of it.
+var ErrNotRefused = errors.New("a node serves that must refuse")
+
+// errMissed says that a fault found nothing to act on.
+var errMissed = errors.New("no effect")
+
+// Event is the start or the end of a fault. At its end nothing is in the cluster's way any more.
+type Event struct {
+	Fault  string
+	Nodes  []string
+	Detail string // at the start the role of the nodes, at the end also what was done and seen
+	End    bool
+	Outage bool // no node need serve meanwhile
+	Missed bool // at the end: it took no effect, or was interrupted
+}
+
+// injection is one fault under way.
+type injection struct {
+	*Cluster
+	step    Step
+	random  *rand.Rand
+	targets []*fault.Node
+	target  *fault.Node // the first of them
+	undo    stack
+	event   Event
+}
+
+// Execute injects the fault of a step, holds it, heals it, and waits until all nodes serve. The
+// caller sees to At and Rest. If ctx ends, the fault is lifted at once, and nodes may be down until Heal.
+func (c *Cluster) Execute(ctx context.Context, s Step) error {
+	if err := c.execute(ctx, s); err != nil {
+		return fmt.Errorf("fault %s: %w", s.Fault, err)
+	}
+	return nil
+}
+
+func (c *Cluster) execute(ctx context.Context, s Step) error {
+	f, err := s.fault()
+	if err != nil {
+		return err
+	}
+	for _, need := range f.needs {
+		if err := need.allows(c.options); err != nil {
+			return err
+		}
+	}
+	if err := c.Heal(ctx); err != nil {
+		return err
+	}
+	in := &injection{Cluster: c, step: s, random: rand.New(rand.NewPCG(s.Seed, 0))}
+	in.event = Event{Fault: f.Name, Detail: string(s.Role), Outage: f.outage}
+	if err := in.aim(ctx); err != nil {
+		return err
+	}
+	in.tell()
+	err = in.play(ctx, f)
+	in.event.End = true
+	in.tell()
+	if err != nil {
+		return err
+	}
+	return c.Heal(ctx)
+}
+
+// play injects, undoes and repairs.
+func (in *injection) play(ctx context.Context, f Fault) error {
+	err := f.inject(in, ctx)
+	in.event.Missed = err != nil
+	if errors.Is(err, errMissed) || errors.Is(err, os.ErrProcessDone) { // OnExit has heard of the latter
+		in.note("%v", err)
+		err = nil
+	}
+	if err := errors.Join(cmp.Or(ctx.Err(), err), in.undo.unwind()); err != nil {
+		return err
+	}
+	return in.repair(ctx)
+}
+
+// aim finds the nodes that have the step's role now.
+func (in *injection) aim(ctx context.Context) error {
+	leader, err := in.leader(ctx)
+	if err != nil {
+		return err
+	}
+	follower := pick(in.random, in.Others(leader)...)
+	in.targets = map[Role][]*fault.Node{Leader: {leader}, Follower: {follower}, Majority: {leader, follower}, All: in.Nodes()}[in.step.Role]
+	in.target = in.targets[0]
+	for _, n := range in.targets {
+		in.event.Nodes = append(in.event.Nodes, in.Name(n))
+	}
+	return nil
+}
+
+func (in *injection) tell() {
+	if in.options.OnFault != nil {
+		in.options.OnFault(in.event)
+	}
+}
+
+// note adds to the detail of the event.
+func (in *injection) note(format string, arguments ...any) {
+	in.event.Detail += "; " + fmt.Sprintf(format, arguments...)
+}
+
+// hold lets the fault last, and notes which of its nodes ended meanwhile.
+func (in *injection) hold(ctx context.Context) error {
+	if err := sleep(ctx, in.step.Hold); err != nil {
+		return err
+	}
+	for _, n := range in.targets {
+		if !n.Running() {
+			if code, _ := n.Wait(ctx); code > 0 {
+				in.note("%s ended with exit code %d", in.Name(n), code)
+			}
+		}
+	}
+	return nil
+}
+
+// alternate calls set with true and false by turns for as long as the fault lasts.
+func (in *injection) alternate(ctx context.Context, shortest, longest time.Duration, set func(bool) error) error {
+	for on, end := true, time.Now().Add(in.step.Hold); time.Now().Before(end); on = !on {
+		if err := set(on); err != nil {
+			return err
+		}
+		if err := sleep(ctx, min(between(in.random, shortest, longest), time.Until(end))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// each calls f for all items at once.
+func each[T any](items []T, f func(T) error) error {
+	errs := make([]error, len(items))
+	var calls sync.WaitGroup
+	for i, item := range items {
+		calls.Go(func() { errs[i] = f(item) })
+	}
+	calls.Wait()
+	return errors.Join(errs...)
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err()
+}
+
+// await waits until a condition holds.
+func await(ctx context.Context, holds func() bool) error {
+	for !holds() {
+		if err := sleep(ctx, poll); err != nil {
+			return err
+		}
+	}
+	return nil
+}

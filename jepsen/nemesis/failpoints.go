@@ -1,0 +1,79 @@
+package nemesis
+
+import (
+	"context"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// arm gives a failpoint of the target an action, and returns a test of whether it was reached.
+func (in *injection) arm(ctx context.Context, point, action string) (reached func() bool, err error) {
+	f, err := fault.ArmFailpoint(ctx, in.socket(in.index(in.target)), point, action)
+	if err != nil {
+		return nil, err
+	}
+	in.undo.push(f.Close)
+	in.note("%s: %s", point, action)
+	return func() bool {
+		select {
+		case <-f.Reached():
+			return true
+		default:
+			return false
+		}
+	}, nil
+}
+
+// at drives the target to a failpoint with an action, and goes on with then.
+func (in *injection) at(ctx context.Context, point, action string, then func(context.Context) error) error {
+	reached, err := in.arm(ctx, point, action)
+	if err != nil {
+		return err
+	}
+	if err := sleep(ctx, poll); err != nil { // better that a recorded request comes there first
+		return err
+	}
+	if err := in.pushLog(ctx, in.target, 0, reached); err != nil {
+		return err
+	}
+	return then(ctx)
+}
+
+func crashAt(points ...string) injector {
+	return func(in *injection, ctx context.Context) error {
+		return in.at(ctx, pick(in.random, points...), "wait", in.kill)
+	}
+}
+
+func (in *injection) crashInRestore(ctx context.Context) error {
+	if err := in.snapshotInstall(ctx); err != nil {
+		return err
+	}
+	reached, err := in.arm(ctx, "restore", "wait")
+	if err != nil {
+		return err
+	}
+	in.setPeerLinks(fault.Link{}, fault.Link{})
+	if err := in.patiently(ctx, func(ctx context.Context) error { return await(ctx, reached) }); err != nil {
+		return err
+	}
+	return in.kill(ctx)
+}
+
+func (in *injection) pauseCommit(ctx context.Context) error {
+	return in.at(ctx, "before-apply", "wait", in.hold)
+}
+
+func (in *injection) powerAfterRename(ctx context.Context) error {
+	return in.at(ctx, "after-snapshot-rename", "wait", in.power)
+}
+
+func (in *injection) failSync(ctx context.Context) error {
+	in.explain(in.target, exitWriteFailed)
+	return in.at(ctx, "before-log-sync", "fail", in.hold)
+}
+
+func (in *injection) slowDisk(ctx context.Context) error {
+	return in.at(ctx, "before-log-sync", between(in.random, 20*time.Millisecond, 200*time.Millisecond).String(), in.hold)
+}

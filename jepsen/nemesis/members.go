@@ -1,0 +1,144 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// memberChange is one of fault.Cluster's methods that change the members.
+type memberChange func(ctx context.Context, n, via *fault.Node) error
+
+// change changes the target's membership through the other nodes.
+func (in *injection) change(ctx context.Context, f memberChange) error {
+	others := in.Others(in.target)
+	if err := launch(ctx, others...); err != nil {
+		return err
+	}
+	return f(ctx, in.target, others[0])
+}
+
+// repairBy has Heal kill the target and bring it back by a change of members.
+func (in *injection) repairBy(f memberChange) {
+	in.repairs = append(in.repairs, func(ctx context.Context) error {
+		if err := in.target.Kill(); err != nil {
+			return err
+		}
+		return in.change(ctx, f)
+	})
+}
+
+func (in *injection) removeMember(ctx context.Context) error {
+	remove := func(ctx context.Context) error { return in.change(ctx, in.Remove) }
+	in.repairBy(func(ctx context.Context, n, via *fault.Node) error {
+		if err := in.Remove(ctx, n, via); err != nil { // it, or Add, may have been interrupted
+			return err
+		}
+		return in.Add(ctx, n, via)
+	})
+	if err := in.patiently(ctx, remove); err != nil {
+		return err
+	}
+	return in.hold(ctx)
+}
+
+func (in *injection) replaceMember(ctx context.Context) error {
+	in.repairBy(in.Replace)
+	if err := in.target.Wipe(); err != nil {
+		return err
+	}
+	return in.expectRefusal(ctx)
+}
+
+func (in *injection) moveMember(ctx context.Context) error {
+	in.repairBy(in.Move)
+	return in.restart(ctx)
+}
+
+// wipeMajority gives the folders back in the end: no replacement is possible without a majority.
+func (in *injection) wipeMajority(ctx context.Context) error {
+	if err := each(in.targets, (*fault.Node).Kill); err != nil {
+		return err
+	}
+	for _, n := range in.targets {
+		if err := os.Rename(n.DataDir(), aside(n)); err != nil {
+			return err
+		}
+		in.SetMember(n) // an empty node knows only the addresses of its command line
+		in.undo.push(func() error { return putBack(n) })
+	}
+	return in.expectRefusal(ctx)
+}
+
+// aside is where a second folder of a node is kept.
+func aside(n *fault.Node) string { return n.DataDir() + ".aside" }
+
+// putBack kills a node and gives it the folder that was kept aside.
+func putBack(n *fault.Node) error {
+	if err := n.Wipe(); err != nil {
+		return err
+	}
+	return os.Rename(aside(n), n.DataDir())
+}
+
+// tryFolders starts the targets on folders that they may refuse, and holds.
+func (in *injection) tryFolders(ctx context.Context) error {
+	if err := launch(ctx, in.targets...); err != nil && !errors.Is(err, fault.ErrEnded) {
+		return err
+	}
+	return in.hold(ctx)
+}
+
+// expectRefusal starts the targets on folders that they must not serve from.
+func (in *injection) expectRefusal(ctx context.Context) error {
+	if err := in.tryFolders(ctx); err != nil {
+		return err
+	}
+	for _, n := range in.targets {
+		if s, err := n.Status(ctx); err == nil && s.Ready {
+			return fmt.Errorf("%w: %s", ErrNotRefused, in.Name(n))
+		}
+	}
+	return nil
+}
+
+// snapshotInstall cuts the target off until neither of the others has the entries that it lacks.
+func (in *injection) snapshotInstall(ctx context.Context) error {
+	in.setPeerLinks(severed, severed)
+	others := in.Others(in.target)
+	via, err := in.leader(ctx, others...)
+	if err != nil {
+		return err
+	}
+	at, ok := positionOf(ctx, via)
+	if !ok {
+		return fmt.Errorf("%w: %s does not tell its status", errMissed, in.Name(via))
+	}
+	lacks := at.applied + entriesUnderWay
+	in.note("until the log begins after entry %d", lacks)
+	return in.pushLog(ctx, via, 3*retainedLog, func() bool {
+		return !slices.ContainsFunc(others, func(n *fault.Node) bool {
+			p, _ := positionOf(ctx, n)
+			return p.first <= lacks
+		})
+	})
+}
+
+// entriesUnderWay is more than a node's log is ahead of what the leader has applied.
+const entriesUnderWay = 64
+
+// position is where a node stands, in indexes of the log.
+type position struct{ first, snapshot, applied uint64 }
+
+func positionOf(ctx context.Context, n *fault.Node) (position, bool) {
+	s, err := n.Status(ctx)
+	if err != nil || len(s.Groups) == 0 {
+		return position{}, false
+	}
+	g := s.Groups[0]
+	return position{first: g.First, snapshot: g.Snapshot, applied: g.Applied}, true
+}

@@ -1,0 +1,146 @@
+package nemesis
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"syscall"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+// Finding says whether a fault can be injected.
+type Finding struct {
+	Fault  string `json:"fault"`
+	Reason string `json:"reason,omitempty"` // why not; "" if it can
+}
+
+// need is something that faults cannot do without.
+type need struct {
+	met    func(Options) bool                   // by the options; nil: by all
+	reason string                               // if not
+	try    func(context.Context, Options) error // asks the machine; may be nil
+}
+
+var (
+	packets = &need{met: inNetns, reason: "needs mode netns: on loopback the harness carries only the streams between nodes"}
+	disks   = &need{met: inNetns, reason: "needs mode netns, where each node has a disk of its own"}
+	release = &need{met: func(o Options) bool { return o.OldBinary != "" }, reason: "needs the program of an earlier release (--upgrade-from)"}
+	members = &need{
+		met:    func(o Options) bool { return o.OldBinary == "" },
+		reason: "needs holdfast member, and the cluster is held at the state version of an earlier release",
+	}
+	failpoints = &need{
+		met:    func(o Options) bool { return fault.CheckFailpoints(o.Binary) == nil },
+		reason: "needs a program built with -tags failpoint (--binary)",
+	}
+	clockRate    = &need{met: never, reason: "a node reads CLOCK_BOOTTIME by a system call, whose rate cannot be set for one process"}
+	machineClock = &need{met: never, reason: "never injected: the machine's clock belongs to all its programs"}
+
+	hosts       = &need{try: func(_ context.Context, o Options) error { return tryMode(o.Mode) }}
+	clocks      = &need{try: tryClock}
+	freezer     = &need{try: tryCgroup(fault.Frozen)}
+	quota       = &need{try: tryCgroup(fault.Starved)}
+	descriptors = &need{try: tryDescriptors}
+)
+
+func inNetns(o Options) bool { return o.Mode == Netns }
+
+func never(Options) bool { return false }
+
+func (n *need) allows(o Options) error {
+	if n.met != nil && !n.met(o) {
+		return fmt.Errorf("%s: %w", n.reason, fault.ErrUnavailable)
+	}
+	return nil
+}
+
+// lack says why the need is not met; "" if it is.
+func (n *need) lack(ctx context.Context, o Options) string {
+	err := n.allows(o)
+	if err == nil && n.try != nil {
+		err = n.try(ctx, o)
+	}
+	if err == nil {
+		return ""
+	}
+	return strings.ReplaceAll(err.Error(), ": "+fault.ErrUnavailable.Error(), "")
+}
+
+// Probe says of each fault of the catalogue whether it can be injected with the mode and programs
+// of o. It tries the injectors on things of its own, and leaves nothing.
+func Probe(ctx context.Context, o Options) []Finding {
+	lacks := map[*need]string{}
+	var findings []Finding
+	for _, f := range Catalogue() {
+		finding := Finding{Fault: f.Name}
+		for _, n := range append([]*need{hosts}, f.needs...) {
+			if _, known := lacks[n]; !known {
+				lacks[n] = n.lack(ctx, o)
+			}
+			finding.Reason = cmp.Or(finding.Reason, lacks[n])
+		}
+		findings = append(findings, finding)
+	}
+	return findings
+}
+
+// DefaultMode is Netns where that works, and Loopback elsewhere.
+func DefaultMode() Mode {
+	if tryMode(Netns) == nil {
+		return Netns
+	}
+	return Loopback
+}
+
+func tryMode(m Mode) error {
+	return inScratch(func(dir string) error {
+		c := &Cluster{options: Options{Mode: m, Dir: dir}}
+		_, err := c.makeHosts()
+		return errors.Join(err, c.Close())
+	})
+}
+
+func tryClock(ctx context.Context, o Options) error {
+	return inScratch(func(dir string) error {
+		n := fault.NewNode(fault.Options{Binary: o.Binary, DataDir: dir, Detached: true})
+		if err := n.Launch(ctx); err != nil {
+			return err
+		}
+		return errors.Join(n.SkewClock(time.Second), n.Kill())
+	})
+}
+
+func tryCgroup(r fault.Restraint) func(context.Context, Options) error {
+	return func(context.Context, Options) error {
+		g, err := fault.NewCgroup(r)
+		if err != nil {
+			return err
+		}
+		return g.Close()
+	}
+}
+
+func tryDescriptors(context.Context, Options) error {
+	const want = idleConnections + drippingConnections + 2000 // for the workloads
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
+		return fmt.Errorf("read the limit of open files: %w", err)
+	}
+	if limit.Cur < want {
+		return fmt.Errorf("needs %d open files, and the limit is %d (ulimit -n)", want, limit.Cur)
+	}
+	return nil
+}
+
+func inScratch(f func(dir string) error) error {
+	dir, err := os.MkdirTemp("", "holdfast-probe-")
+	if err != nil {
+		return err
+	}
+	return errors.Join(f(dir), os.RemoveAll(dir))
+}

@@ -1,0 +1,49 @@
+package nemesis
+
+import (
+	"context"
+)
+
+func (in *injection) rollingRestart(ctx context.Context) error {
+	return in.roll(ctx, in.options.Binary)
+}
+
+func (in *injection) rollingUpgrade(ctx context.Context) error {
+	in.repairs = append(in.repairs, in.rollingRestart)
+	return in.roll(ctx, in.options.OldBinary)
+}
+
+// roll restarts the nodes with a program, each when all serve. The order is the seed's.
+func (in *injection) roll(ctx context.Context, binary string) error {
+	for _, i := range in.random.Perm(size) {
+		n := in.Nodes()[i]
+		if err := in.stop(ctx, n); err != nil {
+			return err
+		}
+		n.SetBinary(binary)
+		if err := in.patiently(ctx, in.awaitServing); err != nil {
+			return err
+		}
+		if err := sleep(ctx, in.step.Hold/(2*size)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// leaveOldBinary takes a cluster that the earlier release has founded to the program under test,
+// and keeps the way back open.
+func (c *Cluster) leaveOldBinary(ctx context.Context) error {
+	via := c.Nodes()[0]
+	version, err := via.Ask(ctx, "settings", "get", "state-version")
+	if err != nil {
+		return err
+	}
+	if _, err := via.Ask(ctx, "settings", "set", "state-version-limit", version); err != nil {
+		return err
+	}
+	for _, n := range c.Nodes() {
+		n.SetBinary(c.options.Binary)
+	}
+	return c.RestartAll(ctx)
+}
