@@ -66,6 +66,8 @@ type Property struct {
 func Properties() []Property {
 	all := slices.Concat(
 		queueProperties(),
+		topicProperties(),
+		clusterProperties(),
 	)
 	slices.SortStableFunc(all, func(a, b Property) int { return a.number() - b.number() })
 	return all

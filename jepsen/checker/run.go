@@ -23,6 +23,8 @@ type run struct {
 	faults   []time.Duration
 	judged   []*history.Operation // those on the queues of the options
 	all      []history.Operation
+	topics   []*topic
+	cluster  *cluster
 }
 
 type key struct{ queue, id string }
@@ -82,6 +84,7 @@ type handout struct {
 
 func newRun(operations []history.Operation, o Options) *run {
 	r := &run{
+		topics: newTopics(operations, o.Topics), cluster: newCluster(operations, o.Samples),
 		options: o, sends: map[string]*history.Operation{}, byKey: map[key]*message{},
 		receives: map[string]*receives{}, all: operations, repeats: map[dedupKey][]*history.Operation{},
 		attempts: map[attemptKey]bool{},

@@ -6,7 +6,7 @@ import "fmt"
 // of its queue, or the path of its endpoint.
 const (
 	Publish     Kind = "publish"     // one message with Body and Level
-	Subscribe   Kind = "subscribe"   // with Filter, its confirmation included; Value is the ARN
+	Subscribe   Kind = "subscribe"   // with Filter; Value is the ARN
 	SetFilter   Kind = "setfilter"   // Filter set on the ARN in Handle
 	Unsubscribe Kind = "unsubscribe" // of the ARN in Handle
 	Collect     Kind = "collect"     // one ReceiveMessage from a subscription's queue or dead-letter queue

@@ -1,0 +1,50 @@
+package checker
+
+import (
+	"slices"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// exitDiverged is the exit code of a node that finds its state to differ from the others'.
+const exitDiverged = 8
+
+// claim is a digest as a node first showed it.
+type claim struct {
+	sample history.Sample
+	sum    string
+}
+
+func checkAgreement(r *run, v *verdict) {
+	claims, ended := map[uint64][]claim{}, map[string]bool{}
+	for _, s := range r.cluster.samples {
+		if s.Exit == exitDiverged && !ended[s.Node] {
+			ended[s.Node] = true
+			v.report(seenIn(s), "node %s ended because its state differs from that of the others: %q", s.Node, s.LastWords)
+		}
+		for _, d := range s.Digests {
+			if !slices.ContainsFunc(claims[d.Index], func(c claim) bool { return c.sample.Node == s.Node && c.sum == d.Sum }) {
+				claims[d.Index] = append(claims[d.Index], claim{s, d.Sum})
+			}
+		}
+	}
+	for _, index := range sortedKeys(claims) {
+		v.counters[DigestsCompared] += len(claims[index]) - 1
+		if usual, odd := extremes(claims[index]); usual.sum != odd.sum {
+			v.report(seenIn(odd.sample), "after entry %d of the log the state of node %s has the checksum %s, and that of node %s had %s: the same entries gave different states",
+				index, odd.sample.Node, odd.sum, usual.sample.Node, usual.sum)
+			return // digests are chained: all later ones differ too
+		}
+	}
+}
+
+// extremes returns the first claim of the commonest sum, and the first of another; the same
+// if there is no other.
+func extremes(claims []claim) (usual, odd claim) {
+	votes := map[string]int{}
+	for _, c := range claims {
+		votes[c.sum]++
+	}
+	usual = slices.MaxFunc(claims, func(a, b claim) int { return votes[a.sum] - votes[b.sum] })
+	return usual, claims[max(0, slices.IndexFunc(claims, func(c claim) bool { return c.sum != usual.sum }))]
+}

@@ -1,0 +1,96 @@
+package checker
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// postStall is how long the harness may stand still during the attempts of a message
+// before its endpoint is no witness: the broker may have given up on an attempt that the
+// endpoint saw late, or believes it has answered.
+const postStall = 5 * time.Second
+
+func postAccepted(o *history.Operation) bool {
+	return o.Status >= http.StatusOK && o.Status < http.StatusMultipleChoices
+}
+
+// postFinal reports whether the endpoint's answer forbids another attempt.
+func postFinal(o *history.Operation) bool {
+	return o.Status != 0 && o.Status != http.StatusTooManyRequests && o.Status < http.StatusInternalServerError
+}
+
+func checkRetries(r *run, v *verdict) {
+	for _, t := range r.topics {
+		if !t.Endpoints {
+			continue
+		}
+		for _, s := range t.subscriptions {
+			for _, p := range t.publishes {
+				if len(s.posts[p]) > 1 {
+					t.checkSchedule(r, v, p, s.posts[p])
+				}
+				if len(s.copies[p]) > 0 {
+					t.checkGivenUp(v, p, s.posts[p], s.copies[p][0].Operation)
+				}
+			}
+		}
+	}
+}
+
+// checkSchedule holds the attempts of one message against the policy. Each leader may
+// leave one attempt unreported, so that many need not fit.
+func (t *topic) checkSchedule(r *run, v *verdict, p *publish, posts []*history.Operation) {
+	last := posts[len(posts)-1]
+	v.counters[PostsRetried] += len(posts) - 1
+	if len(r.cluster.faultsWithin(posts[0].Call, last.Call)) > 0 {
+		v.counters[RetriesAcrossFaults]++
+	}
+	elections, known := r.cluster.elections(p.Call, last.Call)
+	if !known || r.cluster.stoodStill(p.Call, last.Call) >= postStall {
+		return
+	}
+	early, final := t.earlyPosts(posts), slices.IndexFunc(posts, postFinal)
+	switch {
+	case len(posts) > 1+t.Retries+elections:
+		v.report(r.atLeader(p.shownBy(posts[1+t.Retries+elections], posts...)),
+			"%s was posted to endpoint %s %d times; the policy allows %d attempts, and changes of leader explain at most %d more",
+			p, last.Subscription, len(posts), 1+t.Retries, elections)
+	case len(early) > elections:
+		v.report(r.atLeader(p.shownBy(early[elections], posts...)),
+			"%s was posted to endpoint %s again at %s, before the policy's delay of %s was over; changes of leader explain at most %d of its %d early attempts",
+			p, last.Subscription, seconds(early[elections].Call), t.RetryDelay, elections, len(early))
+	case final >= 0 && posts[final] != last && elections == 0 && len(r.cluster.faultsWithin(p.Call, last.Call)) == 0:
+		v.report(r.atLeader(p.shownBy(posts[final+1], posts...)),
+			"%s was posted to endpoint %s again at %s, although the answer %d at %s was final and the leader stayed",
+			p, last.Subscription, seconds(posts[final+1].Call), posts[final].Status, seconds(posts[final].Call))
+	}
+}
+
+// earlyPosts returns the fewest attempts without which the others keep their distance.
+func (t *topic) earlyPosts(posts []*history.Operation) (early []*history.Operation) {
+	var due time.Duration
+	for _, o := range posts {
+		if o.Call < due {
+			early = append(early, o)
+		} else {
+			due = o.Call + t.RetryDelay
+		}
+	}
+	return early
+}
+
+// checkGivenUp goes by time and not by the number of attempts: the endpoint sees neither
+// those that fail on the way nor those that a circuit breaker holds back.
+func (t *topic) checkGivenUp(v *verdict, p *publish, posts []*history.Operation, letter *history.Operation) {
+	if slices.ContainsFunc(posts, func(o *history.Operation) bool { return postFinal(o) && !postAccepted(o) }) {
+		return
+	}
+	v.counters[RetriesUsedUp]++
+	if end := p.Call + time.Duration(t.Retries)*t.RetryDelay; letter.Return < end {
+		v.report(p.shownBy(letter, posts...), "%s was a dead letter by %s, although endpoint %s had not refused it for good and its retries last until %s",
+			p, seconds(letter.Return), letter.Subscription, seconds(end))
+	}
+}

@@ -1,0 +1,142 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// commandOf names the command in the log that carries out each kind of operation.
+var commandOf = map[history.Kind]string{
+	history.Send:      "SendMessageBatch",
+	history.Receive:   "ReceiveMessage",
+	history.Collect:   "ReceiveMessage",
+	history.Delete:    "DeleteMessageBatch",
+	history.Change:    "ChangeMessageVisibilityBatch",
+	history.Publish:   "PublishBatch",
+	history.SetFilter: "SetSubscriptionAttributes",
+}
+
+// logEntries are the commands of a log by index.
+type logEntries map[uint64][]history.Command
+
+func checkWitness(r *run, v *verdict) {
+	var logged []*history.Operation // by call
+	for i := range r.all {
+		o := &r.all[i]
+		command := commandOf[o.Kind]
+		if o.Outcome == history.OK && o.Index != 0 && command != "" && (command != "ReceiveMessage" || len(o.Messages) > 0) {
+			logged = append(logged, o)
+		}
+	}
+	checkIndexOrder(v, logged)
+	logs := map[string]logEntries{}
+	for _, node := range sortedKeys(r.options.Logs) {
+		log := r.committed(node)
+		log.checkAnswers(v, node, logged)
+		for _, other := range sortedKeys(logs) {
+			if index, differ := log.firstDifference(logs[other]); differ {
+				v.report(r.cluster.whenApplied(node, index), "committed entry %d is %s in the log of node %s, and %s in that of node %s",
+					index, describeEntry(log[index]), node, describeEntry(logs[other][index]), other)
+			}
+		}
+		logs[node] = log
+	}
+}
+
+// checkIndexOrder reports the first call that is in the log no later than one which was
+// answered before it began.
+func checkIndexOrder(v *verdict, logged []*history.Operation) {
+	answered := slices.SortedFunc(slices.Values(logged), func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
+	highest := &history.Operation{}
+	for _, o := range logged {
+		for ; answered[0].Return < o.Call; answered = answered[1:] {
+			if answered[0].Index > highest.Index {
+				highest = answered[0]
+			}
+		}
+		if o.Index <= highest.Index {
+			v.report(shownBy(o, highest), "the %s at %s became entry %d of the log, although the %s at %s was already acknowledged as entry %d: the log has lost its end",
+				o.Kind, span(o), o.Index, highest.Kind, span(highest), highest.Index)
+			return
+		}
+	}
+}
+
+// committed returns the entries in a node's log that it had applied when it was last seen.
+// Later ones may be of a leader that was deposed.
+func (r *run) committed(node string) logEntries {
+	var applied uint64
+	for _, s := range r.cluster.byNode[node] {
+		applied = cmp.Or(s.Applied, applied)
+	}
+	log := logEntries{}
+	for _, c := range r.options.Logs[node] {
+		if c.Index <= applied {
+			log[c.Index] = append(log[c.Index], c)
+		}
+	}
+	return log
+}
+
+// checkAnswers reports the first answer that the entry which it names does not bear out.
+func (log logEntries) checkAnswers(v *verdict, node string, logged []*history.Operation) {
+	for _, o := range logged {
+		entry, kept := log[o.Index]
+		if !kept {
+			continue
+		}
+		if !slices.ContainsFunc(entry, func(c history.Command) bool { return carriesOut(c, o) }) {
+			where := shownBy(o)
+			where.Node = node
+			v.report(where, "the %s on %s at %s was acknowledged as entry %d, but in the log of node %s that is %s",
+				o.Kind, cmp.Or(o.Queue, o.Topic), span(o), o.Index, node, describeEntry(entry))
+			return
+		}
+		v.counters[AnswersInLogs]++
+	}
+}
+
+func carriesOut(c history.Command, o *history.Operation) bool {
+	if c.Kind != commandOf[o.Kind] || cmp.Or(c.Queue, c.Topic) != cmp.Or(o.Queue, o.Topic) {
+		return false
+	}
+	var received int
+	if _, err := fmt.Sscanf(c.Result, "ok, %d received", &received); err == nil {
+		return received >= len(o.Messages) // an answer that is repeated leaves out leases that are over
+	}
+	return c.Result == "" || strings.HasPrefix(c.Result, "ok")
+}
+
+// firstDifference compares the entries that both logs have, and results where both know them.
+func (log logEntries) firstDifference(other logEntries) (index uint64, differ bool) {
+	same := func(a, b history.Command) bool {
+		if a.Result == "" || b.Result == "" {
+			a.Result = b.Result
+		}
+		return a == b
+	}
+	for _, index := range sortedKeys(log) {
+		if theirs, kept := other[index]; kept && !slices.EqualFunc(log[index], theirs, same) {
+			return index, true
+		}
+	}
+	return 0, false
+}
+
+// whenApplied places a violation at the first sample of a node that had applied an entry.
+func (c *cluster) whenApplied(node string, index uint64) Violation {
+	samples := c.byNode[node]
+	return seenIn(samples[slices.IndexFunc(samples, func(s history.Sample) bool { return s.Applied >= index })])
+}
+
+func describeEntry(entry []history.Command) string {
+	var commands []string
+	for _, c := range entry {
+		commands = append(commands, strings.TrimSpace(c.Kind+" "+cmp.Or(c.Queue, c.Topic)+" "+c.Result))
+	}
+	return fmt.Sprintf("%q (term %d, cluster time %d)", commands, entry[0].Term, entry[0].ClusterTime)
+}
