@@ -145,7 +145,15 @@ MUTANTS ?= 400
 mutate:
 	$(timed) $(GO) run ./jepsen/mutate -mutants $(MUTANTS) ./$(ROOM)
 
+## mutants: does the fault harness find each bug of jepsen/mutants? (needs root; numbers and flags in ARGS)
+mutants:
+	$(timed) $(GO) run ./jepsen/mutants $(ARGS)
+
+## ledger: rewrite the table of docs/ledger.md from jepsen/ledger.jsonl
+ledger:
+	$(GO) run ./cmd/holdfast jepsen ledger jepsen/ledger.jsonl --write docs/ledger.md
+
 $(LINTER):
 	@$(call fetch,GOBIN=$(TOOLS) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINTER_VERSION))
 
-.PHONY: help build run cluster rolling cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts manual fuzz record mutate
+.PHONY: help build run cluster rolling cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts manual fuzz record mutate mutants ledger

@@ -30,12 +30,15 @@ type step struct {
 }
 
 // lifeOf follows the message of a violation through the history: by its id, by the handles
-// that it got, and by its body, which is all that a send without an answer has.
+// that it got, and by its body, which is all that a send without an answer or a raw copy has.
 func (h *record) lifeOf(v checker.Violation) *life {
 	handles, bodies := map[string]int{}, map[string]bool{} // a handle with its receive count
 	for _, o := range h.operations {
 		if d := deliveryOf(o, v.Message); d != nil {
 			handles[d.Handle], bodies[d.Body] = d.Count, true
+		}
+		if v.Message != "" && o.MessageID == v.Message {
+			bodies[o.Body] = true
 		}
 	}
 	delete(handles, "")
@@ -44,7 +47,8 @@ func (h *record) lifeOf(v checker.Violation) *life {
 	for _, o := range h.operations {
 		count, handled := handles[o.Handle]
 		proof := slices.Contains(v.Operations, o.ID)
-		if proof || handled || bodies[o.Body] || deliveryOf(o, v.Message) != nil || v.Message != "" && o.MessageID == v.Message {
+		delivered := slices.ContainsFunc(o.Messages, func(d history.Delivery) bool { return bodies[d.Body] })
+		if proof || handled || bodies[o.Body] || delivered {
 			l.Steps = append(l.Steps, step{o, proof, describeCall(o, count), describeAnswer(o, v.Message)})
 		}
 	}
@@ -54,8 +58,8 @@ func (h *record) lifeOf(v checker.Violation) *life {
 }
 
 func deliveryOf(o *history.Operation, message string) *history.Delivery {
-	for i := range o.Messages {
-		if message != "" && o.Messages[i].MessageID == message {
+	for i, d := range o.Messages {
+		if message != "" && (d.MessageID == message || d.PublishID == message) {
 			return &o.Messages[i]
 		}
 	}
@@ -136,12 +140,25 @@ func (p *phrases) addIf(condition bool, format string, arguments ...any) {
 
 // describeCall tells what was asked. Count is the receive count of its handle, or 0.
 func describeCall(o *history.Operation, count int) string {
-	p := phrases{string(o.Kind) + " " + o.Queue}
-	p.addIf(o.Kind == history.Tag || o.Kind == history.Set || o.Kind == history.CreateQueue, "value %q", o.Body)
+	if o.Kind == history.Post {
+		return "the broker posts to the endpoint " + o.Subscription
+	}
+	p := phrases{string(o.Kind) + " " + cmp.Or(o.Queue, o.Topic)}
+	p.addIf(o.Subscription != "" && o.Subscription != o.Queue, "subscription %s", o.Subscription)
+	switch o.Kind {
+	case history.Tag, history.Set, history.CreateQueue, history.SetTopic:
+		p = append(p, fmt.Sprintf("value %q", o.Body))
+	case history.Publish:
+		p = append(p, fmt.Sprint("level ", o.Level))
+	case history.Subscribe, history.SetFilter:
+		p = append(p, o.Filter.String())
+	case history.Receive, history.Change:
+		p.addIf(o.Visibility >= 0, "hide for %s", o.Visibility)
+		p.addIf(o.Visibility < 0, "hide for the queue's timeout")
+	}
 	p.addIf(o.Group != "", "group %s", o.Group)
 	p.addIf(o.DedupID != "", "deduplication id %s", o.DedupID)
 	p.addIf(o.Delay > 0, "delay %s", o.Delay)
-	p.addIf((o.Kind == history.Receive || o.Kind == history.Change) && o.Visibility >= 0, "hide for %s", o.Visibility)
 	p.addIf(count > 0, "by the handle of receive count %d", count)
 	p.addIf(o.Phase == history.Drain, "in the final drain")
 	return strings.Join(p, ", ")
@@ -149,10 +166,14 @@ func describeCall(o *history.Operation, count int) string {
 
 // describeAnswer tells the answer, as far as it is about a message.
 func describeAnswer(o *history.Operation, message string) string {
-	switch o.Outcome {
-	case history.Info:
+	switch {
+	case o.Kind == history.Post:
+		p := phrases{"endpoint: " + o.Text}
+		p.addIf(o.Status != 0, "status %d", o.Status)
+		return strings.Join(p, ", ")
+	case o.Outcome == history.Info:
 		return "outcome unknown: " + o.Error
-	case history.Fail:
+	case o.Outcome == history.Fail:
 		return "failed: " + o.Error
 	}
 	p := phrases{"ok"}

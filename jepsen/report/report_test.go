@@ -154,6 +154,15 @@ func TestLife(t *testing.T) {
 	}
 }
 
+func TestLifeOfPublishedMessage(t *testing.T) {
+	s := scene{Report: Report{Violations: []checker.Violation{{Message: "m"}}}}
+	s.add(0, history.Operation{Kind: history.Publish, Topic: "news", Body: "b", MessageID: "m"})
+	s.add(1*second, history.Operation{Kind: history.Post, Subscription: "hook", Body: "b", Status: 500})
+	s.add(2*second, history.Operation{Kind: history.Collect, Queue: "dead", Messages: []history.Delivery{{MessageID: "copy", Body: "b"}}})
+	_, page := s.write(t)
+	inOrder(t, page, "<table>", "publish news", "endpoint hook", "status 500", "collect dead")
+}
+
 func TestPlotsCount(t *testing.T) {
 	var s scene
 	for i := range 100 {
