@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -65,6 +66,9 @@ type Config struct {
 	// SnapshotEntries, for tests, has a snapshot taken after so many entries.
 	// Default 0: only by the triggers of an ordinary node.
 	SnapshotEntries uint64
+	// RetainLog, for tests, is how many bytes of log stay behind a snapshot for members that
+	// lag. 0: the defaults of package wal.
+	RetainLog int64
 	// Version is shown in Status.
 	Version string
 	// InMemory, for tests in virtual time, replaces DataDir.
@@ -102,7 +106,7 @@ func (c Config) withDefaults() (Config, error) {
 		c.Elapsed = clock.NewSteady().Elapsed
 	}
 	if c.retainBytes == 0 {
-		c.retainBytes, c.retainLimit = wal.DefaultRetainBytes, wal.DefaultRetainLimit
+		c.retainBytes, c.retainLimit = cmp.Or(c.RetainLog, wal.DefaultRetainBytes), cmp.Or(c.RetainLog, wal.DefaultRetainLimit)
 	}
 	if c.Fatal == nil {
 		c.Fatal = func(code int, err error) { panic(fmt.Sprintf("cluster: exit %d: %v", code, err)) }

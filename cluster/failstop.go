@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/failpoint"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -142,7 +143,9 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 			m.membership.note(e.Index, raft.DecodeConfiguration(e.Data))
 		}
 	}
+	failpoint.Pass(failpoint.BeforeApply)
 	applied := m.Machine.ApplyBatch(entries)
+	failpoint.Pass(failpoint.AfterApply)
 	if err := m.committed.SetMark(m.History().Mark()); err != nil { // before an answer leaves
 		m.failed(err)
 		select {}

@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/failpoint"
 	"holdfast.internal/raftfsm"
 )
 
@@ -174,5 +175,7 @@ func (g *gateway) run(ctx context.Context, s *session, c raftfsm.Command, bodies
 	o := operation{
 		gateway: g, numbering: numbering{session: s}, p: p, grows: grows(c, g.group.machine), ends: ends,
 	}
-	return o.run(ctx)
+	outcome, err := o.run(ctx)
+	failpoint.Pass(failpoint.BeforeAnswer)
+	return outcome, err
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+
+	"holdfast.internal/failpoint"
 )
 
 // OpenGeneration replaces all bodies by those of a snapshot, when commit is
@@ -18,6 +20,7 @@ import (
 // next start removes them. Bytes that WriteLive
 // did not write are an error, ErrCorrupt.
 func (s *Segments) OpenGeneration(r io.Reader, next uint64) (commit func(), err error) {
+	failpoint.Pass(failpoint.Restore)
 	if own, ok := r.(*stateReader); ok && own.snapshot.store == s {
 		return s.openOwn(own.snapshot.segments, next)
 	}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/failpoint"
 )
 
 var (
@@ -400,11 +402,15 @@ func (l *Log) write(entries []*raft.Log) error {
 	if err := l.engine.flush(); err != nil {
 		return err
 	}
+	if err := failpoint.Try(failpoint.BeforeLogSync); err != nil {
+		return err
+	}
 	began := l.options.Now()
 	if err := l.engine.sync(); err != nil {
 		return err
 	}
 	l.options.Observe(l.options.Now().Sub(began))
+	failpoint.Pass(failpoint.AfterLogSync)
 	return nil
 }
 

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/cespare/xxhash/v2"
+
+	"holdfast.internal/failpoint"
 )
 
 // pieceSize is how much of a snapshot is written between two syncs, in bytes:
@@ -251,6 +253,7 @@ func (w *stateWriter) size() int64 { return w.written + int64(len(w.piece)) }
 
 // Write adds p.
 func (w *stateWriter) Write(p []byte) (n int, err error) {
+	defer failpoint.Pass(failpoint.SnapshotWrite)
 	for len(p) > 0 && w.failed == nil {
 		m := min(len(p), pieceSize-len(w.piece))
 		w.piece = append(w.piece, p[:m]...)

@@ -16,6 +16,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/failpoint"
 )
 
 var _ raft.SnapshotStore = (*Snapshots)(nil)
@@ -480,9 +482,11 @@ func (s *Snapshots) publish(finished finishedSnapshot) (freed []*bodySegment, er
 		return nil, fmt.Errorf("%w: %s", ErrStaleSnapshot, before.ID)
 	}
 	f, path := s.options.files, filepath.Join(s.dir, finished.ID)
+	failpoint.Pass(failpoint.BeforeSnapshotRename)
 	if err := f.rename(path+tmpSuffix, path); err != nil {
 		return nil, err
 	}
+	failpoint.Pass(failpoint.AfterSnapshotRename)
 	if err := f.syncDir(s.dir); err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnsettled, err)
 	}

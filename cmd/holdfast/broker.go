@@ -278,6 +278,7 @@ func (f *serveFlags) clusterConfig(b *broker) (c cluster.Config, err error) {
 		Memory:          int64(f.Memory),
 		DiskReserve:     int64(f.DiskReserve),
 		SnapshotEntries: f.TestSnapshotEntries,
+		RetainLog:       int64(f.TestRetainLog),
 		Version:         buildVersion(),
 	}
 	if c.Seed, err = f.seed(); err != nil {

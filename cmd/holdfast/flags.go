@@ -61,6 +61,7 @@ type serveFlags struct {
 	TestMode            bool          `group:"test" help:"Allow the flags that only tests need."`
 	TestDedupWindow     time.Duration `group:"test" default:"5m" placeholder:"D" help:"Seeds how long deduplication ids are known; AWS: 5m."`
 	TestSnapshotEntries uint64        `group:"test" default:"0" placeholder:"N" help:"Snapshot after every N log entries."`
+	TestRetainLog       byteSize      `group:"test" placeholder:"SIZE" help:"Log kept for members that lag."`
 
 	file configFile // what Config names
 }
@@ -99,6 +100,8 @@ func (f *serveFlags) Validate() error {
 		return fmt.Errorf("--metrics-queues %d: want at least 0", f.MetricsQueues)
 	case f.TestSnapshotEntries > 0 && !f.TestMode:
 		return fmt.Errorf("--test-snapshot-entries needs --test-mode")
+	case f.TestRetainLog > 0 && !f.TestMode:
+		return fmt.Errorf("--test-retain-log needs --test-mode")
 	}
 	if _, err := f.seed(); err != nil {
 		return err

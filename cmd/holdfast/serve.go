@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"github.com/alecthomas/kong"
+
+	"holdfast.internal/failpoint"
 )
 
 type serveCommand struct {
@@ -26,6 +28,11 @@ func (c *serveCommand) Run(out *console, parsed *kong.Context) error {
 	c.tellDoubts(parsed, logger)
 	if c.PrintConfig {
 		return c.printConfig(out.stdout, parsed)
+	}
+	if c.TestMode {
+		if err := failpoint.Listen(); err != nil {
+			return err
+		}
 	}
 	c.Memory = limitMemory(c.Memory, logger)
 	go limitGarbage(out.ctx)

@@ -275,6 +275,10 @@ var diskFaults = family("disk", []Fault{
 		roles: one, inject: (*injection).flipWhileDown, needs: []*need{members},
 	},
 	{
+		Name: "bit-flip-log", Summary: "a bit flips in one of the newest records of a node that is down",
+		roles: one, inject: (*injection).flipInTail, needs: []*need{members},
+	},
+	{
 		Name: "bit-flip-live", Summary: "a bit flips in the log, snapshot or bodies of a node that runs",
 		roles: one, inject: (*injection).flipWhileUp, needs: []*need{members}, outage: true,
 	},

@@ -110,11 +110,34 @@ func (in *injection) flipMajority(ctx context.Context) error {
 }
 
 func (in *injection) tearTail(ctx context.Context) error {
+	return in.damageTail(ctx, func(path string, written int64) error {
+		torn := min(written, 1+in.random.Int64N(pick[int64](in.random, 16, tailSize)))
+		in.note("%d bytes", torn)
+		if err := os.Truncate(path, written-torn); err != nil {
+			return err
+		}
+		return fault.Append(path, make([]byte, pick(in.random, 0, torn)))
+	})
+}
+
+func (in *injection) flipInTail(ctx context.Context) error {
+	return in.damageTail(ctx, func(path string, written int64) error {
+		back := 1 + in.random.Int64N(min(written, tailSize))
+		in.note("%d bytes before the end", back)
+		return fault.FlipBit(path, written-back, in.random.UintN(8))
+	})
+}
+
+// tailSize is how far from the end of a log its tail is damaged.
+const tailSize = 4096
+
+// damageTail damages records that the next start reads. A node that serves after it stays as it is.
+func (in *injection) damageTail(ctx context.Context, damage func(path string, written int64) error) error {
 	n := in.target
 	if err := n.Kill(); err != nil {
 		return err
 	}
-	// What is torn may have counted towards a majority: the others settle it first.
+	// What is damaged may have counted towards a majority: the others settle it first.
 	if _, err := in.leader(ctx, in.Others(n)...); err != nil {
 		return err
 	}
@@ -130,12 +153,7 @@ func (in *injection) tearTail(ctx context.Context) error {
 		in.note("replaced")
 		return in.change(ctx, in.Replace)
 	})
-	torn := min(written, 1+in.random.Int64N(pick[int64](in.random, 16, 4096)))
-	in.note("%d bytes", torn)
-	if err := os.Truncate(path, written-torn); err != nil {
-		return err
-	}
-	if err := fault.Append(path, make([]byte, pick(in.random, 0, torn))); err != nil {
+	if err := damage(path, written); err != nil {
 		return err
 	}
 	return in.tryFolders(ctx)

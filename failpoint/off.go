@@ -1,0 +1,5 @@
+//go:build !failpoint
+
+package failpoint
+
+const enabled = false

@@ -1,0 +1,107 @@
+package nemesis
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// long has every fault played, on a program with failpoints.
+var long = os.Getenv("HOLDFAST_LONG") != ""
+
+var programs string
+
+var build = sync.OnceValues(func() (string, error) {
+	if binary := os.Getenv("HOLDFAST_BIN"); binary != "" {
+		return binary, nil
+	}
+	binary := filepath.Join(programs, "holdfast")
+	cmd := exec.Command("go", "build", "-buildvcs=false", "-o", binary)
+	if long {
+		cmd.Args = append(cmd.Args, "-tags", "failpoint")
+	}
+	cmd.Args = append(cmd.Args, "holdfast.internal/cmd/holdfast")
+	if output, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("build the broker: %w\n%s", err, output)
+	}
+	return binary, nil
+})
+
+func TestMain(m *testing.M) {
+	err := inScratch(func(dir string) error {
+		programs = dir
+		m.Run()
+		return nil
+	})
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// options are those of a cluster of which no node may end unexplained, and nothing may stay.
+func options(t *testing.T, mode Mode) Options {
+	t.Helper()
+	if err := tryMode(mode); err != nil {
+		t.Skip(err)
+	}
+	binary, err := build()
+	must(t, err)
+	dir := t.TempDir()
+	t.Cleanup(func() { expectNothingLeft(t, dir) })
+	return Options{
+		Mode: mode, Binary: binary, Dir: dir, Seed: 1, Flags: []string{"--inflight-limit", "500"},
+		OnExit: func(e Exit) { t.Errorf("%s ended with %d:\n%s", e.Node, e.Code, e.Output) },
+	}
+}
+
+func start(t *testing.T, o Options) *Cluster {
+	t.Helper()
+	c, err := Start(t.Context(), o)
+	must(t, err)
+	t.Cleanup(func() { must(t, c.Close()) })
+	return c
+}
+
+// expectNothingLeft looks for mounts and processes in dir, and for namespaces that are held open.
+func expectNothingLeft(t *testing.T, dir string) {
+	t.Helper()
+	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, file := range append(files, "/proc/self/mounts") {
+		if contains(file, dir) {
+			t.Errorf("%s still names %s", file, dir)
+		}
+	}
+	open, _ := filepath.Glob("/proc/self/fd/*")
+	for _, fd := range open {
+		if target, _ := os.Readlink(fd); strings.HasPrefix(target, "net:") || target == "/dev/net/tun" {
+			t.Errorf("%s is still open", target)
+		}
+	}
+}
+
+func contains(file, text string) bool {
+	content, _ := os.ReadFile(file)
+	return strings.Contains(string(content), text)
+}
+
+// reasons says by fault why it cannot be injected.
+func reasons(ctx context.Context, o Options) map[string]string {
+	found := map[string]string{}
+	for _, f := range Probe(ctx, o) {
+		found[f.Fault] = f.Reason
+	}
+	return found
+}
