@@ -34,6 +34,7 @@ type grammar struct {
 	Export   exportCommand   `cmd:"" help:"Write queues, messages and topics as JSON lines."`
 	Import   importCommand   `cmd:"" help:"Send what export has written to a broker."`
 	Bench    benchCommand    `cmd:"" help:"Measure how fast a node is."`
+	Jepsen   jepsenCommand   `cmd:"" help:"Break a cluster on purpose and check that it keeps its promises."`
 	Echo     echoCommand     `cmd:"" name:"bench-echo" hidden:"" help:"The echo server that bench measures against."`
 	Version  versionCommand  `cmd:"" help:"Print the version (also: --version)."`
 }
@@ -76,6 +77,9 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	}
 	if text := err.Error(); text != "" {
 		_, _ = fmt.Fprintln(stderr, "holdfast:", text)
+	}
+	if len(args) > 0 && args[0] == "jepsen" {
+		return jepsenExitCode(err)
 	}
 	return exitCode(err)
 }

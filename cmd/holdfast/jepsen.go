@@ -1,0 +1,127 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os/signal"
+	"syscall"
+
+	"holdfast.internal/jepsen"
+	"holdfast.internal/jepsen/ledger"
+	"holdfast.internal/jepsen/report"
+)
+
+// exitJepsenUsage is EX_USAGE of sysexits.h: 2 is a verdict here.
+const exitJepsenUsage = 64
+
+var verdictCodes = map[report.Verdict]int{report.Valid: 0, report.Violation: 1, report.Unknown: 2, report.Error: 3}
+
+type jepsenCommand struct {
+	Run     jepsenRun     `cmd:"" help:"Load a cluster, inject faults, and judge what its clients saw."`
+	Soak    jepsenSoak    `cmd:"" help:"Run with one seed after the other, for hours."`
+	Check   jepsenCheck   `cmd:"" help:"Judge the folder of a run again."`
+	Replay  jepsenReplay  `cmd:"" help:"Run the plan of an earlier run again."`
+	Doctor  jepsenDoctor  `cmd:"" help:"Say which faults this machine can inject, and list the workloads."`
+	Explain jepsenExplain `cmd:"" help:"Say what a property promises and how it is checked."`
+	Ledger  jepsenLedger  `cmd:"" help:"Sum up the runs in a ledger."`
+}
+
+// Help implements kong.HelpProvider.
+func (jepsenCommand) Help() string {
+	return "Exit codes: 0 valid, 1 violation, 2 unknown, 3 error, 64 wrong usage."
+}
+
+// verdictError ends the process with the code of a verdict that has been printed.
+type verdictError report.Verdict
+
+func (verdictError) Error() string { return "" }
+
+// jepsenExitCode keeps any failure from looking like a violation.
+func jepsenExitCode(err error) int {
+	if verdict, ok := errors.AsType[verdictError](err); ok {
+		return verdictCodes[report.Verdict(verdict)]
+	}
+	if errors.Is(err, jepsen.ErrUsage) || exitCode(err) == exitUsage {
+		return exitJepsenUsage
+	}
+	return verdictCodes[report.Error]
+}
+
+func endWith(verdict report.Verdict) error {
+	if verdict == report.Valid {
+		return nil
+	}
+	return verdictError(verdict)
+}
+
+// verdictFlags are embedded in the commands that end in a verdict.
+type verdictFlags struct {
+	jsonFlag
+}
+
+// print writes the report of a result. An error but of usage becomes a report as well.
+func (f verdictFlags) print(out *console, result *jepsen.Result, err error) (*report.Report, error) {
+	if errors.Is(err, jepsen.ErrUsage) {
+		return nil, err
+	}
+	if err != nil {
+		result = &jepsen.Result{Report: &report.Report{Verdict: report.Error, Reasons: []string{err.Error()}}}
+	}
+	if f.JSON {
+		return result.Report, writeJSON(out.stdout, result.Report)
+	}
+	return result.Report, result.Report.WriteText(out.stdout, result.Operations)
+}
+
+// runFlags are embedded in the commands that make runs.
+type runFlags struct {
+	targetFlags
+	Out    string `type:"path" placeholder:"DIR" help:"Folder for histories and reports (a new one in ./holdfast-runs)."`
+	Ledger string `type:"path" placeholder:"FILE" help:"Add a line for each run to this ledger."`
+	verdictFlags
+}
+
+// runOnce makes a run, prints its report and enters it in the ledger.
+func (f *runFlags) runOnce(out *console, c jepsen.Config) (*report.Report, error) {
+	c.Progress = func(line string) { remark(out, line) }
+	c.Replay = "holdfast jepsen replay " + shellQuote(c.Dir) + targetWords(c.Target)
+	result, err := jepsen.Run(out.ctx, c)
+	r, err := f.print(out, result, err)
+	if r == nil || r.Operations == 0 || f.Ledger == "" {
+		return r, err
+	}
+	if failed := ledger.Append(f.Ledger, ledger.FromReport(r)); failed != nil {
+		err = errors.Join(err, fmt.Errorf("the run is not in the ledger: %w", failed))
+	}
+	return r, err
+}
+
+// holdSignals keeps a second Ctrl-C, a closed terminal and a closed pipe from ending the
+// process before it has undone its faults.
+func holdSignals(out *console) (release func()) {
+	signals := stopSignals()
+	if tiedToTerminal() {
+		signals = append(signals, syscall.SIGHUP)
+	}
+	outliveReaders()
+	out.ctx, release = signal.NotifyContext(out.ctx, signals...)
+	return release
+}
+
+type jepsenCheck struct {
+	Dir     string `arg:"" type:"path" help:"Folder of a run."`
+	Rewrite bool   `help:"Write the reports in the folder anew."`
+	verdictFlags
+}
+
+func (c *jepsenCheck) Run(out *console) error {
+	result, err := jepsen.Check(c.Dir)
+	if err == nil && c.Rewrite {
+		err = result.Save(c.Dir)
+	}
+	r, err := c.print(out, result, err)
+	if err != nil {
+		return err
+	}
+	return endWith(r.Verdict)
+}

@@ -1,0 +1,44 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"text/tabwriter"
+
+	"holdfast.internal/jepsen/checker"
+)
+
+type jepsenExplain struct {
+	Property string `arg:"" optional:"" help:"Such as P4, lease or P4-lease. Without one, all are listed."`
+	jsonFlag
+}
+
+func (c *jepsenExplain) Run(out *console) error {
+	type property struct {
+		Name        string `json:"name"`
+		Promise     string `json:"promise"`
+		Explanation string `json:"explanation"`
+	}
+	var found []property
+	asked := strings.ToLower(strings.TrimSpace(c.Property))
+	for _, p := range checker.Properties() {
+		name := strings.ToLower(p.Name)
+		if number, word, _ := strings.Cut(name, "-"); asked == "" || asked == name || asked == number || asked == word {
+			found = append(found, property{p.Name, p.Text, p.Explanation})
+		}
+	}
+	if len(found) == 0 {
+		return usageError("no property is called %q; holdfast jepsen explain lists them", c.Property)
+	}
+	if c.JSON {
+		return writeJSON(out.stdout, found)
+	}
+	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
+	for _, p := range found {
+		_, _ = fmt.Fprintf(table, "%s\t%s\n", p.Name, p.Promise)
+		if asked != "" {
+			_, _ = fmt.Fprintf(table, "\n%s\n\n", p.Explanation)
+		}
+	}
+	return flush(table)
+}

@@ -1,0 +1,30 @@
+package main
+
+import (
+	"io"
+
+	"holdfast.internal/jepsen/ledger"
+)
+
+type jepsenLedger struct {
+	File  string `arg:"" optional:"" type:"path" default:"jepsen/ledger.jsonl" help:"What --ledger has written (${default})."`
+	Write string `type:"path" placeholder:"PAGE" help:"Put the table into a Markdown page as well, in place of the one that it has."`
+	jsonFlag
+}
+
+func (c *jepsenLedger) Run(out *console) error {
+	entries, err := ledger.Read(c.File)
+	if err != nil {
+		return err
+	}
+	if c.Write != "" {
+		if err := ledger.Rewrite(c.Write, entries); err != nil {
+			return err
+		}
+	}
+	if c.JSON {
+		return writeJSON(out.stdout, entries)
+	}
+	_, err = io.WriteString(out.stdout, ledger.Table(entries))
+	return err
+}

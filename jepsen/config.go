@@ -1,0 +1,132 @@
+package jepsen
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/jepsen/nemesis"
+	"holdfast.internal/jepsen/workload"
+)
+
+// ErrUsage says that a run was asked for that cannot be. Nothing was started.
+var ErrUsage = errors.New("wrong usage")
+
+// Existing is the mode of a run against servers that the harness has not started.
+const Existing nemesis.Mode = "existing"
+
+// maxTime bounds one run, whose history is held in memory.
+const maxTime = 2 * time.Hour
+
+// Config says what to run. What is zero is taken from the profile.
+type Config struct {
+	Profile   string        `json:"profile"`
+	Seed      uint64        `json:"seed"`
+	Mode      nemesis.Mode  `json:"mode"` // "": the best that this machine allows
+	Workloads []string      `json:"workloads"`
+	Faults    []string      `json:"faults,omitempty"` // names, which the run must inject, or families
+	NoFaults  bool          `json:"no_faults,omitempty"`
+	Time      time.Duration `json:"time_ns"` // under load; up to twice as long until all is covered
+	Rate      int           `json:"rate"`    // calls a second, of all clients together
+	Target    Target        `json:"target"`
+
+	Dir      string            `json:"-"` // gets the files of the run; new or empty
+	Plan     *nemesis.Plan     `json:"-"` // nil: made from the seed
+	Replay   string            `json:"-"` // the command that the report gives for running it again
+	Progress func(line string) `json:"-"` // called by one goroutine at a time; may be nil
+}
+
+// Target is what is tested: a program, of which the harness starts three nodes, or the
+// servers at some endpoints.
+type Target struct {
+	Binary      string `json:"binary,omitempty"`       // "": the program that is running
+	UpgradeFrom string `json:"upgrade_from,omitempty"` // an older program, for rolling upgrades
+
+	Endpoints    []string `json:"endpoints,omitempty"`
+	Region       string   `json:"region,omitempty"`
+	AccessKey    string   `json:"-"` // "": requests are not signed
+	SecretKey    string   `json:"-"`
+	SessionToken string   `json:"-"`
+}
+
+// resolve fills in what was left to the profile.
+func (c *Config) resolve() error {
+	p, known := profiles[c.Profile]
+	c.Time, c.Rate = cmp.Or(c.Time, p.time), cmp.Or(c.Rate, p.rate)
+	switch {
+	case !known:
+		return fmt.Errorf("no profile is called %q", c.Profile)
+	case c.Time < time.Second || c.Time > maxTime:
+		return fmt.Errorf("--time %s: want 1s to %s; soak goes on for longer", c.Time, maxTime)
+	case c.Rate < 0:
+		return fmt.Errorf("--rate %d: want more than 0", c.Rate)
+	case c.NoFaults && len(c.Faults) > 0:
+		return errors.New("--faults and --no-faults exclude each other")
+	}
+	if _, err := nemesis.Select(c.Faults); err != nil {
+		return err
+	}
+	if err := c.resolveMode(); err != nil {
+		return err
+	}
+	return c.resolveWorkloads()
+}
+
+func (c *Config) resolveMode() error {
+	switch t := c.Target; {
+	case len(t.Endpoints) == 0:
+		c.Mode = cmp.Or(c.Mode, nemesis.DefaultMode())
+	case !c.NoFaults:
+		return errors.New("--endpoint needs --no-faults: the harness breaks only nodes that it has started")
+	case t.Binary != "" || t.UpgradeFrom != "" || c.Mode != "" && c.Mode != Existing:
+		return errors.New("--endpoint starts no nodes: leave out --mode, --binary and --upgrade-from")
+	case (t.AccessKey == "") != (t.SecretKey == ""):
+		return errors.New("give both an access key and its secret key, or neither")
+	default:
+		c.Mode = Existing
+	}
+	return nil
+}
+
+// The names of several workloads at once.
+const (
+	allWorkloads   = "mixed"
+	queueWorkloads = "sqs"
+	topicWorkloads = "sns"
+)
+
+// resolveWorkloads leaves the names of single workloads, each once.
+func (c *Config) resolveWorkloads() error {
+	asked := c.Workloads
+	c.Workloads = nil
+	known := []string{allWorkloads, queueWorkloads, topicWorkloads}
+	for _, w := range workload.Catalogue() {
+		known = append(known, w.Name)
+		group := queueWorkloads
+		if w.Topics {
+			group = topicWorkloads
+		}
+		named := slices.Contains(asked, w.Name)
+		switch {
+		case w.Listens && c.Mode == Existing:
+			if named {
+				return fmt.Errorf("workload %s needs nodes that the harness has started", w.Name)
+			}
+		case named || len(asked) == 0 || slices.Contains(asked, allWorkloads) || slices.Contains(asked, group):
+			c.Workloads = append(c.Workloads, w.Name)
+		}
+	}
+	for _, name := range asked {
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("no workload is called %q; there are %s", name, strings.Join(known, ", "))
+		}
+	}
+	return nil
+}
+
+func (c *Config) workloads() []workload.Workload {
+	return slices.DeleteFunc(workload.Catalogue(), func(w workload.Workload) bool { return !slices.Contains(c.Workloads, w.Name) })
+}

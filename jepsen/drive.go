@@ -1,0 +1,120 @@
+package jepsen
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/nemesis"
+	"holdfast.internal/jepsen/report"
+	"holdfast.internal/jepsen/workload"
+)
+
+const (
+	// warmUp lets leases, windows and retries begin before the first fault.
+	warmUp = 3 * time.Second
+	// lookEvery is how often the history so far is judged, unless that would take more
+	// than one part in lookShare of the time.
+	lookEvery = 5 * time.Second
+	lookShare = 20
+)
+
+// drive runs the load and the plan until that is enough, or a promise is broken.
+func (r *run) drive(ctx context.Context, load workload.Load) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	var covered atomic.Bool
+	start := time.Now()
+	defer background(ctx, func(ctx context.Context) { load.Run(ctx, float64(r.Config.Rate)) })()
+	defer background(ctx, func(ctx context.Context) { stop(r.watch(ctx, start, &covered)) })()
+
+	steps := r.plan.Steps
+	for calm := min(warmUp, r.Config.Time/2); sleep(ctx, calm); {
+		if elapsed := time.Since(start); elapsed >= 2*r.Config.Time || elapsed >= r.Config.Time && covered.Load() {
+			return nil
+		}
+		if len(steps) == 0 {
+			calm = time.Second / 2
+			continue
+		}
+		if err := r.execute(ctx, steps[0]); err != nil && ctx.Err() == nil {
+			return err
+		}
+		calm, steps = steps[0].Rest, steps[1:]
+	}
+	r.tell("stopping: %v", context.Cause(ctx))
+	return context.Cause(ctx)
+}
+
+// execute takes a step, and notes the one violation that only the nemesis can see.
+func (r *run) execute(ctx context.Context, step nemesis.Step) error {
+	err := r.cluster.Execute(ctx, step)
+	if !errors.Is(err, nemesis.ErrNotRefused) {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.Witnessed = append(r.Witnessed, checker.Violation{Property: "P19-agreement", Text: err.Error(), Time: r.recorder.Now()})
+	return errViolation
+}
+
+// watch judges the history as it grows and tells how far the run is. It returns when ctx
+// ends, or with the reason why the run must.
+func (r *run) watch(ctx context.Context, start time.Time, covered *atomic.Bool) error {
+	var cost time.Duration
+	for sleep(ctx, max(min(lookEvery, r.Config.Time/2), lookShare*cost)) {
+		if err := r.recorder.Err(); err != nil {
+			return err
+		}
+		began := time.Now()
+		sofar := r.judgeSoFar()
+		cost = time.Since(began)
+		if len(sofar.Violations) > 0 {
+			return fmt.Errorf("%w: %s", errViolation, sofar.Violations[0].Property)
+		}
+		missed := uncovered(sofar)
+		covered.Store(len(missed) == 0)
+		state := "all covered"
+		if len(missed) > 0 && time.Since(start) >= r.Config.Time {
+			state = "going on: " + strings.Join(missed, ", ")
+		} else if len(missed) > 0 {
+			state = fmt.Sprintf("%d to cover", len(missed))
+		}
+		r.tell("%d%%  ops=%d unknown=%d leader-changes=%d  %s",
+			100*time.Since(start)/r.Config.Time, sofar.Operations, sofar.Unknown, sofar.LeaderChanges, state)
+	}
+	return nil
+}
+
+func (r *run) judgeSoFar() *report.Report {
+	r.mu.Lock()
+	sofar := r.record
+	sofar.Injected = maps.Clone(r.Injected)
+	r.mu.Unlock()
+	sofar.Checks.Samples = r.samples.all() // first, so that the history has every fault that they show
+	return sofar.judge(r.recorder.Operations()).Report
+}
+
+// recordFaults returns the function by which the nemesis says what it does.
+func (r *run) recordFaults() func(nemesis.Event) {
+	var end func()
+	return func(e nemesis.Event) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if !e.End {
+			end = r.recorder.StartFault(e.Fault, e.Nodes, e.Detail)
+			r.tell("%s hits %s (%s)", e.Fault, strings.Join(e.Nodes, ", "), e.Detail)
+			return
+		}
+		end()
+		r.tell("%s is over (%s)", e.Fault, e.Detail)
+		if !e.Missed {
+			r.Injected[e.Fault]++
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package jepsen
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strconv"
+	"time"
+
+	"holdfast.internal/jepsen/balance"
+	"holdfast.internal/jepsen/nemesis"
+	"holdfast.internal/jepsen/workload"
+)
+
+// The nodes are set so that a run of a minute meets both sides of each limit.
+const (
+	dedupWindow   = 10 * time.Second
+	purgeWait     = 5 * time.Second
+	inFlightLimit = 500
+)
+
+// testOwnCluster starts three nodes, tests them, and leaves only their logs.
+func (r *run) testOwnCluster(ctx context.Context) error {
+	o, err := r.clusterOptions()
+	if err != nil {
+		return err
+	}
+	defer func() { r.fail(os.RemoveAll(o.Dir)) }()
+	if r.Version, err = programVersion(ctx, o.Binary); err != nil {
+		return err
+	}
+	if err := r.makePlan(ctx, o); err != nil {
+		return err
+	}
+	r.tell("starting three nodes of %s", r.Version)
+	if r.cluster, err = nemesis.Start(ctx, o); err != nil {
+		return err
+	}
+	defer func() { r.fail(r.cluster.Close()) }()
+	if err := r.loadOwnCluster(ctx); err != nil {
+		return err
+	}
+	return r.dumpLogs(ctx, o.Binary)
+}
+
+func (r *run) clusterOptions() (o nemesis.Options, err error) {
+	c := r.Config
+	o = nemesis.Options{
+		Mode: c.Mode, Seed: c.Seed, Binary: c.Target.Binary, OldBinary: c.Target.UpgradeFrom,
+		Dir: r.folder.path(dataFolder), LogDir: r.folder.path(nodesFolder), OnFault: r.recordFaults(), OnExit: r.recordExit,
+		Flags: []string{
+			"--test-dedup-window", dedupWindow.String(), "--purge-wait", purgeWait.String(),
+			"--inflight-limit", strconv.Itoa(inFlightLimit),
+		},
+	}
+	if c.Mode == nemesis.Netns {
+		o.Flags = append(o.Flags, "--sns-allow", "10.78.0.0/24")
+	}
+	if o.Binary == "" {
+		if o.Binary, err = os.Executable(); err != nil {
+			return o, fmt.Errorf("find the running program: %w", err)
+		}
+	}
+	return o, nil
+}
+
+func (r *run) loadOwnCluster(ctx context.Context) error {
+	transport := r.cluster.Transport()
+	defer transport.CloseIdleConnections()
+	balancer, err := balance.New(r.cluster.Endpoints(), transport)
+	if err != nil {
+		return err
+	}
+	defer background(ctx, func(ctx context.Context) { balancer.Watch(ctx, func(string, bool) {}) })()
+	defer background(ctx, r.sampleNodes)()
+
+	var nodes []workload.Node
+	for _, node := range r.cluster.Nodes() {
+		nodes = append(nodes, workload.Node{Name: r.cluster.Name(node), Endpoint: node.Endpoint()})
+	}
+	env := r.newEnv(nodes)
+	env.Transport, env.Balancer, env.Listen = transport, balancer.Transport(), r.cluster.Listen
+	env.DedupWindow, env.PurgeWait, env.InFlightLimit = dedupWindow, purgeWait, inFlightLimit
+	r.Checks.Cluster = true
+	load := workload.Mix(env, r.Config.workloads())
+	defer func() {
+		ended, cancel := context.WithCancel(ctx)
+		cancel()
+		_ = load.Remove(ended) // closes its endpoints; its queues go with the nodes
+	}()
+	return r.exercise(ctx, load)
+}
+
+func (r *run) nodeNames() (names []string) {
+	for _, node := range r.cluster.Nodes() {
+		names = append(names, r.cluster.Name(node))
+	}
+	return names
+}
+
+// dumpLogs ends the nodes and takes their logs as witnesses.
+func (r *run) dumpLogs(ctx context.Context, binary string) (err error) {
+	if err := r.cluster.Kill(); err != nil {
+		return err
+	}
+	for _, node := range r.cluster.Nodes() {
+		dump := func(w io.Writer) error { return runProgram(ctx, w, binary, "wal", "dump", node.DataDir()) }
+		if err := r.folder.write(r.cluster.Name(node)+logSuffix, dump); err != nil {
+			return err
+		}
+	}
+	r.Checks.Logs, err = r.folder.readLogs()
+	return err
+}
+
+func programVersion(ctx context.Context, binary string) (string, error) {
+	var output bytes.Buffer
+	if err := runProgram(ctx, &output, binary, "version", "--json"); err != nil {
+		return "", err
+	}
+	var answer struct{ Version string }
+	if err := json.Unmarshal(output.Bytes(), &answer); err != nil {
+		return "", fmt.Errorf("%s does not tell its version as holdfast does: %w", binary, err)
+	}
+	return answer.Version, nil
+}
+
+func runProgram(ctx context.Context, stdout io.Writer, binary string, args ...string) error {
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, binary, args...)
+	cmd.Stdout, cmd.Stderr = stdout, &stderr
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("%s: %w %s", cmd, err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	return nil
+}

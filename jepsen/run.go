@@ -1,0 +1,186 @@
+package jepsen
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"holdfast.internal/jepsen/history"
+	"holdfast.internal/jepsen/nemesis"
+	"holdfast.internal/jepsen/workload"
+)
+
+const (
+	setupTimeout = time.Minute
+	drainTimeout = 3 * time.Minute
+)
+
+// errViolation ends a run early.
+var errViolation = errors.New("a promise was broken")
+
+// run is one call of Run.
+type run struct {
+	mu sync.Mutex // guards Injected and Witnessed while faults are injected
+	record
+
+	folder   folder
+	recorder *history.Recorder
+	samples  *samples
+	plan     nemesis.Plan
+	cluster  *nemesis.Cluster // nil in the mode Existing
+	telling  sync.Mutex
+}
+
+// Run loads a cluster, injects faults, and judges what the clients saw. It stops at the
+// first violation. When ctx ends, it undoes what it has done and judges the history so far.
+//
+// There is an error only if the run could not begin; later ones are told by the report.
+func Run(ctx context.Context, c Config) (*Result, error) {
+	if err := c.resolve(); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUsage, err)
+	}
+	dir, err := newFolder(c.Dir)
+	if err != nil {
+		return nil, err
+	}
+	operations, err := os.Create(dir.path(historyFile))
+	if err != nil {
+		return nil, err
+	}
+	r := &run{folder: dir, recorder: history.NewRecorder(operations), samples: &samples{}, record: record{
+		Config: c, Replay: c.Replay, Started: time.Now().UTC(), Injected: map[string]int{}, Skipped: map[string]string{},
+		Prefix: "jepsen-" + strings.ToLower(rand.Text()[:10]), // not by the seed, which two runs may share
+	}}
+	r.tell("profile %s, seed %d, mode %s: %s at %d calls/s; files in %s", c.Profile, c.Seed, c.Mode, c.Time, c.Rate, dir)
+
+	stopWatching := background(ctx, func(ctx context.Context) { watchStalls(ctx, r.recorder) })
+	if c.Mode == Existing {
+		err = r.testExisting(ctx)
+	} else {
+		err = r.testOwnCluster(ctx)
+	}
+	stopWatching()
+	switch {
+	case err != nil && ctx.Err() != nil:
+		r.doubt("the run was interrupted")
+	case errors.Is(err, nemesis.ErrNoRecovery): // P18 decides whether the nodes or the machine are to blame
+		r.doubt("%v", err)
+	case !errors.Is(err, errViolation):
+		r.fail(err)
+	}
+	r.fail(errors.Join(r.recorder.Err(), operations.Close()))
+	return r.conclude(), nil
+}
+
+// exercise takes a load from its setup to its drain.
+func (r *run) exercise(ctx context.Context, load workload.Load) error {
+	r.tell("setting up under the prefix %s: %s", r.Prefix, strings.Join(r.Config.Workloads, ", "))
+	setup, cancel := context.WithTimeout(ctx, setupTimeout)
+	defer cancel()
+	minima, err := load.Setup(setup, &r.Checks)
+	if err != nil {
+		return err
+	}
+	r.Minima = append(r.Minima, minima...)
+	if err := r.folder.writeJSON(recordFile, r.record); err != nil { // for Check, should the harness be killed
+		return err
+	}
+	if err := r.drive(ctx, load); err != nil {
+		return err
+	}
+	if !r.Config.NoFaults {
+		r.tell("restarting all nodes, so that no call without an answer takes effect later")
+		end := r.recorder.StartFault("final-restart", r.nodeNames(), "all")
+		err := r.cluster.RestartAll(ctx)
+		end()
+		if err != nil {
+			return err
+		}
+	}
+	return r.drain(ctx, load)
+}
+
+func (r *run) drain(ctx context.Context, load workload.Load) error {
+	defer background(ctx, func(ctx context.Context) {
+		for r.tell("draining"); sleep(ctx, 2*lookEvery); {
+			r.tell("still draining")
+		}
+	})()
+	limited, cancel := context.WithTimeout(ctx, drainTimeout)
+	defer cancel()
+	err := load.Drain(limited)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err != nil {
+		r.doubt("%v", err)
+	}
+	r.Checks.Drained = err == nil
+	return nil
+}
+
+// conclude judges the run and writes the rest of its files.
+func (r *run) conclude() *Result {
+	operations := r.recorder.Operations()
+	r.Duration, r.Recorded, r.Checks.Samples = r.recorder.Now(), len(operations), r.samples.all()
+	r.tell("judging")
+	r.fail(r.folder.writeSamples(r.Checks.Samples))
+	r.fail(r.folder.writeJSON(recordFile, r.record))
+	result := r.judge(operations)
+	if err := result.Save(string(r.folder)); err != nil {
+		r.fail(err)
+		return r.judge(operations)
+	}
+	r.tell("timeline: %s", r.folder.path(pageFile))
+	return result
+}
+
+func (r *run) newEnv(nodes []workload.Node) *workload.Env {
+	return &workload.Env{Recorder: r.recorder, Seed: r.Config.Seed, Prefix: r.Prefix, Nodes: func() []workload.Node { return nodes }}
+}
+
+func (r *run) doubt(format string, args ...any) {
+	r.Doubts = append(r.Doubts, fmt.Sprintf(format, args...))
+}
+
+// fail notes a failure of the harness, unless err is nil.
+func (r *run) fail(err error) {
+	if err != nil {
+		r.Failures = append(r.Failures, err.Error())
+	}
+}
+
+// tell gives a line of progress, with the time of the history.
+func (r *run) tell(format string, args ...any) {
+	if r.Config.Progress == nil {
+		return
+	}
+	r.telling.Lock()
+	defer r.telling.Unlock()
+	r.Config.Progress(fmt.Sprintf("%6.1fs  ", r.recorder.Now().Seconds()) + fmt.Sprintf(format, args...))
+}
+
+// background runs f beside the caller. stop ends its context and waits for it.
+func background(ctx context.Context, f func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { f(ctx) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// sleep reports whether d has passed before ctx has ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err() == nil
+}

@@ -1,0 +1,152 @@
+package jepsen
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// What the folder of a run holds.
+const (
+	recordFile  = "run.json"
+	planFile    = "plan.json"
+	historyFile = "history.jsonl"
+	samplesFile = "samples.jsonl"
+	logSuffix   = ".raftlog.jsonl" // after the name of a node
+	textFile    = "report.txt"
+	jsonFile    = "report.json"
+	pageFile    = "report.html"
+	nodesFolder = "nodes"
+	dataFolder  = "data" // while the nodes run
+)
+
+// folder is the path of the folder of a run.
+type folder string
+
+// newFolder refuses one that has files: the evidence of an earlier run is never overwritten.
+func newFolder(dir string) (folder, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	entries, err := os.ReadDir(dir)
+	if len(entries) > 0 {
+		return "", fmt.Errorf("%w: %s is not empty; name a new folder by --out", ErrUsage, dir)
+	}
+	return folder(dir), err
+}
+
+func (f folder) path(name string) string { return filepath.Join(string(f), name) }
+
+// write makes a file whole, or leaves it as it was.
+func (f folder) write(name string, content func(io.Writer) error) error {
+	file, err := os.Create(f.path(name + ".tmp"))
+	if err != nil {
+		return err
+	}
+	w := bufio.NewWriter(file)
+	if err := errors.Join(content(w), w.Flush(), file.Close()); err != nil {
+		return errors.Join(err, os.Remove(file.Name()))
+	}
+	return os.Rename(file.Name(), f.path(name))
+}
+
+func (f folder) read(name string, parse func(io.Reader) error) error {
+	file, err := os.Open(f.path(name))
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(parse(file), file.Close()); err != nil {
+		return fmt.Errorf("%s: %w", file.Name(), err)
+	}
+	return nil
+}
+
+func (f folder) writeJSON(name string, v any) error {
+	return f.write(name, func(w io.Writer) error {
+		encoder := json.NewEncoder(w)
+		encoder.SetIndent("", "  ")
+		return encoder.Encode(v)
+	})
+}
+
+func (f folder) readJSON(name string, v any) error {
+	return f.read(name, func(r io.Reader) error { return json.NewDecoder(r).Decode(v) })
+}
+
+func (f folder) readRecord() (r record, err error) {
+	if err = f.readJSON(recordFile, &r); errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%w: %s is not the folder of a run: it has no %s", ErrUsage, f, recordFile)
+	}
+	return r, err
+}
+
+func (f folder) writeSamples(samples []history.Sample) error {
+	return f.write(samplesFile, func(w io.Writer) error {
+		lines := json.NewEncoder(w)
+		for _, s := range samples {
+			if err := lines.Encode(s); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (f folder) readSamples() (samples []history.Sample, err error) {
+	err = f.read(samplesFile, func(r io.Reader) error {
+		for lines := json.NewDecoder(r); lines.More(); {
+			var s history.Sample
+			if err := lines.Decode(&s); err != nil {
+				return err
+			}
+			samples = append(samples, s)
+		}
+		return nil
+	})
+	return samples, err
+}
+
+// readLogs returns the dumped logs, by node.
+func (f folder) readLogs() (map[string][]history.Command, error) {
+	entries, err := os.ReadDir(string(f))
+	if err != nil {
+		return nil, err
+	}
+	logs := map[string][]history.Command{}
+	for _, entry := range entries {
+		node, isLog := strings.CutSuffix(entry.Name(), logSuffix)
+		if !isLog {
+			continue
+		}
+		err := f.read(entry.Name(), func(r io.Reader) (err error) {
+			logs[node], err = history.ReadLog(r)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return logs, nil
+}
+
+// Save writes the report into a folder: as text, as JSON and as a page.
+func (r *Result) Save(dir string) error {
+	f := folder(dir)
+	return errors.Join(
+		f.write(textFile, func(w io.Writer) error { return r.Report.WriteText(w, r.Operations) }),
+		f.write(jsonFile, r.Report.WriteJSON),
+		f.write(pageFile, func(w io.Writer) error { return r.Report.WriteHTML(w, r.Operations, r.Samples) }),
+	)
+}

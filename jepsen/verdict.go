@@ -1,0 +1,124 @@
+package jepsen
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/history"
+	"holdfast.internal/jepsen/report"
+)
+
+// record is what a verdict needs to know of a run beside its history.
+type record struct {
+	Config    Config              `json:"config"`
+	Version   string              `json:"version"`
+	Prefix    string              `json:"prefix"`
+	Replay    string              `json:"replay"`
+	Started   time.Time           `json:"started"`
+	Duration  time.Duration       `json:"duration_ns"` // 0 until the run has ended
+	Recorded  int                 `json:"recorded"`    // the length of the history by then
+	Checks    checker.Options     `json:"checks"`
+	Minima    []checker.Minimum   `json:"minima"`
+	Injected  map[string]int      `json:"injected"`
+	Skipped   map[string]string   `json:"skipped,omitempty"`
+	Witnessed []checker.Violation `json:"witnessed,omitempty"` // by the nemesis, outside the history
+	Doubts    []string            `json:"doubts,omitempty"`    // why the run cannot be valid
+	Failures  []string            `json:"failures,omitempty"`  // of the harness
+}
+
+// Result is a run that has been judged.
+type Result struct {
+	Report     *report.Report
+	Operations []history.Operation
+	Samples    []history.Sample
+}
+
+// Counters beside those of the checkers.
+const (
+	leaderChanges = "leader changes"
+	allFaults     = "faults"
+)
+
+func faultCounter(name string) string { return name + " faults" }
+
+// judge gives the verdict. A violation is a proof, so it stands whatever else went wrong.
+func (r *record) judge(operations []history.Operation) *Result {
+	checked := checker.Check(operations, r.Checks)
+	for name, n := range r.Injected {
+		checked.Counters[faultCounter(name)] = n
+		checked.Counters[allFaults] += n
+	}
+	checked.Counters[leaderChanges] = countLeaderChanges(r.Checks.Samples)
+	c := r.Config
+	out := &report.Report{
+		Version: r.Version, Profile: c.Profile, Mode: string(c.Mode), Seed: c.Seed, Workloads: c.Workloads,
+		Started: r.Started, Duration: r.Duration, Faults: r.Injected, Skipped: r.Skipped, Replay: r.Replay,
+		Unknown: checked.Counters[checker.UnknownOutcomes], LeaderChanges: checked.Counters[leaderChanges],
+		Violations: append(checked.Violations, r.Witnessed...), Coverage: r.coverage(checked.Counters),
+		Reasons: slices.Concat(r.Failures, r.Doubts, checked.Undecided),
+	}
+	for i := range operations {
+		if operations[i].Kind.ByClient() {
+			out.Operations++
+		}
+	}
+	switch {
+	case len(out.Violations) > 0:
+		out.Verdict = report.Violation
+	case len(r.Failures) > 0:
+		out.Verdict = report.Error
+	case !r.Checks.Drained:
+		out.Verdict, out.Reasons = report.Unknown, append(out.Reasons, "the queues were not drained, so a loss would not show")
+	default:
+		out.Verdict, out.Reasons = report.Valid, append(out.Reasons, uncovered(out)...)
+		if len(out.Reasons) > 0 {
+			out.Verdict = report.Unknown
+		}
+	}
+	return &Result{Report: out, Operations: operations, Samples: r.Checks.Samples}
+}
+
+// countLeaderChanges counts the terms after the first in which a leader was seen.
+func countLeaderChanges(samples []history.Sample) int {
+	terms := map[uint64]bool{}
+	for _, s := range samples {
+		if s.Role == history.Leader {
+			terms[s.Term] = true
+		}
+	}
+	return max(len(terms)-1, 0)
+}
+
+// coverage lists what the run must have met, and what else it has.
+func (r *record) coverage(counters checker.Counters) []report.Counter {
+	minima := map[string]int{}
+	for name, n := range counters {
+		if n > 0 {
+			minima[name] = 0
+		}
+	}
+	for _, m := range r.Minima {
+		if !m.Faults || !r.Config.NoFaults {
+			minima[m.Counter] = max(minima[m.Counter], m.Count)
+		}
+	}
+	var list []report.Counter
+	for _, name := range slices.Sorted(maps.Keys(minima)) {
+		list = append(list, report.Counter{Name: name, Count: counters[name], Minimum: minima[name]})
+	}
+	return list
+}
+
+// uncovered tells of each minimum that is not reached.
+func uncovered(r *report.Report) []string {
+	var missed []string
+	for _, c := range r.Coverage {
+		if c.Count < c.Minimum {
+			missed = append(missed, fmt.Sprintf("only %d of %d %s", c.Count, c.Minimum, c.Name))
+		}
+	}
+	return missed
+}
