@@ -107,7 +107,10 @@ func (w *windows) expectOpen() {
 			t.Fatalf("n%d does not know the deduplication id any more", i+1)
 		}
 		for _, q := range []workload.Queue{w.ordered, w.delayed} {
-			got := succeed(t, client.Receive(t.Context(), q, 1, 0, 0))
+			var got struct{ Messages []any } // the SDK cannot ask for a timeout of 0
+			if err := client.Call(t.Context(), "ReceiveMessage", map[string]any{"QueueUrl": q.URL, "VisibilityTimeout": 0}, &got); err != nil {
+				t.Fatal(err)
+			}
 			if len(got.Messages) > 0 && time.Now().Before(w.ends) {
 				t.Fatalf("n%d hands the message of %s out %v early", i+1, q.Name, time.Until(w.ends))
 			}

@@ -16,6 +16,14 @@ type Queue struct {
 	FIFO              bool          `json:"fifo,omitempty"`
 	DedupWindow       time.Duration `json:"dedup_window_ns,omitempty"` // FIFO: how long a deduplication id is known
 	DedupByGroup      bool          `json:"dedup_by_group,omitempty"`  // FIFO: DeduplicationScope is messageGroup
+
+	// MovesTo is the queue to which messages go on: as dead letters after MaxReceiveCount
+	// receives or, if that is 0, by move tasks. Nothing else enters that queue.
+	MovesTo         string `json:"moves_to,omitempty"`
+	MaxReceiveCount int    `json:"max_receive_count,omitempty"`
+
+	PurgeWait     time.Duration `json:"purge_wait_ns,omitempty"`   // between two purges; 0: not known
+	InFlightLimit int           `json:"in_flight_limit,omitempty"` // 0: out of reach
 }
 
 // Topic is what the checks must know of a topic.
@@ -56,16 +64,17 @@ type Options struct {
 
 // Property is one promise that a history is held against.
 type Property struct {
-	Name        string // as in reports: "P4-lease"
-	Text        string // the promise
-	Explanation string // what it means for an application, and how a history decides it
-	check       func(*run, *verdict)
+	Name          string // as in reports: "P4-lease"
+	Text          string // the promise
+	Explanation   string // what it means for an application, and how a history decides it
+	check         func(*run, *verdict)
+	secondOpinion bool // it is asked only if no other check finds anything
 }
 
 // Properties returns the promises in the order of their names.
 func Properties() []Property {
 	all := slices.Concat(
-		queueProperties(),
+		queueProperties,
 		topicProperties(),
 		clusterProperties(),
 	)
@@ -108,8 +117,14 @@ func Check(operations []history.Operation, o Options) Report {
 	r := newRun(operations, o)
 	v := &verdict{counters: Counters{}}
 	for _, p := range Properties() {
-		v.property = p.Name
-		p.check(r, v)
+		if v.property = p.Name; !p.secondOpinion {
+			p.check(r, v)
+		}
+	}
+	for _, p := range Properties() {
+		if v.property = p.Name; p.secondOpinion && len(v.violations) == 0 {
+			p.check(r, v)
+		}
 	}
 	coverage := cover(r)
 	coverage.addTo(v.counters)

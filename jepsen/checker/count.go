@@ -10,23 +10,30 @@ import (
 // receives can explain that handed out unseen.
 func checkCount(r *run, v *verdict) {
 	missing := map[string]int{}
+	lastGap := map[string]*history.Operation{}
 	hiding := map[*history.Operation]int{} // how often receives may have been executed unseen
 	for _, m := range r.messages {
-		count := 0
+		count := m.carried(r)
 		var before, latest *handout
 		for _, h := range m.handouts {
 			n := h.delivery.Count
 			gap := n - count - 1
 			if n <= count {
-				v.add("%s: count %d twice, the second at %s", m, n, span(h.Operation))
+				v.report(m.shownBy(h.Operation, before.receive()),
+					"%s was handed out %s with receive count %d, but the count had reached %d already", m, when(h.Operation), n, count)
 			}
 			if gap > 0 && gap > r.queue(m.queue).unknownBefore(h.Return)+r.executedUnseen(m, before, h, hiding) {
-				v.add("%s: count %d follows %d at %s, without receives that may have taken it", m, n, count, span(h.Operation))
+				v.report(m.shownBy(h.Operation, before.receive()),
+					"the receive count of %s jumped from %d to %d %s, and no unanswered receive can have taken it between", m, count, n, when(h.Operation))
 			}
 			if latest != nil && h.Return < latest.Call {
-				v.add("%s: count %d at %s, before count %d at %s", m, n, span(h.Operation), latest.delivery.Count, span(latest.Operation))
+				v.report(m.shownBy(latest.Operation, h.Operation), "the receive count of %s went back: it was %d %s, and %d %s",
+					m, n, when(h.Operation), latest.delivery.Count, when(latest.Operation))
 			}
-			missing[m.queue] += max(gap, 0)
+			if gap > 0 {
+				missing[m.queue] += gap
+				lastGap[m.queue] = h.Operation
+			}
 			count, before = n, h
 			if latest == nil || h.Call > latest.Call {
 				latest = h
@@ -42,7 +49,9 @@ func checkCount(r *run, v *verdict) {
 			slots += hiding[o] * o.Max
 		}
 		if missing[queue] > slots {
-			v.add("%s: %d hand-outs that nobody saw, receives that may have handed out unseen had room for %d", queue, missing[queue], slots)
+			v.report(shownBy(lastGap[queue]),
+				"the receive counts of queue %s tell of %d hand-outs that nobody saw, but unanswered receives had room for only %d",
+				queue, missing[queue], slots)
 		}
 	}
 }

@@ -35,6 +35,19 @@ const (
 	Duplicates          = "duplicates within the window"
 	DuplicatesAcross    = "duplicates across a fault"
 	Renewals            = "deduplication ids used anew"
+	HandlesAcrossNodes  = "handles used on another node"
+	OutdatedHandles     = "outdated FIFO handles refused"
+	FIFOWindows         = "FIFO windows searched"
+	DelayedMessages     = "delayed messages"
+	DeadLetters         = "dead letters"
+	MovedByTasks        = "messages moved by tasks"
+	Purges              = "purges and deletions of queues in use"
+	RegistryCalls       = "calls on short-lived queues"
+	QueueLists          = "lists of queues"
+	TagReads            = "reads of a changing tag"
+	PartialBatches      = "batches that failed in part"
+	LimitRefusals       = "receives refused at the limit"
+	EmptyPolls          = "empty long polls"
 )
 
 func (c Coverage) addTo(counters Counters) {

@@ -8,6 +8,14 @@
 //
 // The clients of a history must not retry by themselves, and every body is sent
 // once; a FIFO message that is sent again has the same deduplication id and another
-// body. A receive is repeated as the same attempt only if it got no answer. A queue has no dead-letter queue, is never purged, and its retention is
-// longer than the run.
+// body. A receive is repeated as the same attempt only if it got no answer. Messages
+// move from queue to queue in one direction, never in a circle, and retention is longer
+// than the run.
+//
+// Most checks compare intervals. Short histories, of one queue's name or of a few
+// messages of a FIFO group, are searched for a legal order by porcupine; a search that
+// takes too long leaves the history undecided.
+//
+// Nothing may be early. What is late is forgiven for Options.Slack, and for as long as
+// faults lasted or the harness stood still meanwhile.
 package checker

@@ -82,11 +82,13 @@ func checkSequence(r *run, v *verdict) {
 		for _, m := range messages {
 			m.checkOneSequence(v)
 			if other := bySequence[m.sequence()]; other != nil {
-				v.add("%s and %s both have sequence number %s", m, other, m.sequence())
+				v.report(m.shownBy(m.firstSeen(), other.firstSeen()), "%s has sequence number %s, and so has message %s", m, m.sequence(), other.id)
 			}
 			bySequence[m.sequence()] = m
 		}
-		checkRising(r, v, messages)
+		if r.sources[queue] == "" { // dead letters are numbered as they arrive
+			checkRising(r, v, messages)
+		}
 	}
 }
 
@@ -95,12 +97,13 @@ func (m *message) checkOneSequence(v *verdict) {
 	want := m.sequence()
 	for _, o := range m.accepts {
 		if o.Sequence != want {
-			v.add("%s: sequence number %s, but %s in the answer to the send at %s", m, want, o.Sequence, span(o))
+			v.report(m.shownBy(o, m.firstSeen()), "%s has sequence number %s, but a send %s was told %s", m, want, when(o), o.Sequence)
 		}
 	}
 	for _, h := range m.handouts {
 		if h.delivery.Sequence != want {
-			v.add("%s: sequence number %s, but %s in count %d", m, want, h.delivery.Sequence, h.delivery.Count)
+			v.report(m.shownBy(h.Operation, m.firstSeen()),
+				"%s has sequence number %s, but was handed out %s with %s", m, want, when(h.Operation), h.delivery.Sequence)
 		}
 	}
 }
@@ -128,7 +131,8 @@ func checkRising(r *run, v *verdict, messages []*message) {
 			}
 		}
 		if highest != nil && highest.sequence().Compare(l.sequence()) > 0 {
-			v.add("%s has sequence number %s, %s, which was stored before it, has %s", l, l.sequence(), highest, highest.sequence())
+			v.report(l.shownBy(l.firstSeen(), highest.firstSeen()),
+				"%s has sequence number %s, but message %s, which was stored before it, has the higher %s", l, l.sequence(), highest.id, highest.sequence())
 		}
 	}
 }
@@ -144,7 +148,13 @@ func checkDedup(r *run, v *verdict) {
 			for _, other := range messages[:i] {
 				otherFrom, otherUntil := other.stored(r)
 				if apart := max(until-otherFrom, otherUntil-from); until != history.Never && otherUntil != history.Never && apart < window {
-					v.add("%s and %s have the deduplication id %q and were stored within %s", other, m, m.dedupID(), apart)
+					first, second := other, m
+					if until < otherUntil {
+						first, second = m, other
+					}
+					v.report(second.shownBy(second.firstSeen(), first.firstSeen()),
+						"%s was stored as new (seen %s), though message %s had its deduplication id %q at most %s s before, and the window is %s",
+						second, when(second.firstSeen()), first.id, m.dedupID(), seconds(apart), window)
 				}
 			}
 			m.checkDuplicates(r, v, until)
@@ -158,11 +168,13 @@ func (m *message) checkDuplicates(r *run, v *verdict, until time.Duration) {
 	origin, window := m.origin(r), r.options.Queues[m.queue].DedupWindow
 	for _, o := range m.accepts {
 		if origin != nil && r.dedupKey(o) != r.dedupKey(origin) {
-			v.add("%s was sent at %s to group %q with deduplication id %q, and a send at %s to group %q with %q got its id",
-				m, span(origin), origin.Group, origin.DedupID, span(o), o.Group, o.DedupID)
+			v.report(m.shownBy(o, origin),
+				"a send %s to group %q with deduplication id %q was dropped as a duplicate of %s, which was sent to group %q with %q",
+				when(o), o.Group, o.DedupID, m, origin.Group, origin.DedupID)
 		}
-		if until != history.Never && o.Call > deadline(until, window)+r.options.Slack {
-			v.add("%s was stored by %s, and a send at %s still got its id", m, seconds(until), span(o))
+		if o.Call > r.overdue(until, deadline(until, window)) {
+			v.report(m.shownBy(o, origin),
+				"a send %s was dropped as a duplicate of %s, though that was stored by %s s and the window of %s was over", when(o), m, seconds(until), window)
 		}
 	}
 }
@@ -184,8 +196,8 @@ func (r *run) byDedup() [][]*message {
 		if sent == nil && len(m.accepts) > 0 {
 			sent = m.accepts[0]
 		}
-		if sent == nil || sent.DedupID == "" {
-			continue // checkPhantom's
+		if sent == nil || sent.DedupID == "" || sent.Queue != m.queue {
+			continue // checkPhantom's, or moved here
 		}
 		k := r.dedupKey(sent)
 		if byKey[k] == nil {
@@ -203,7 +215,7 @@ func (r *run) byDedup() [][]*message {
 // groupMember is a message of a FIFO group at its place.
 type groupMember struct {
 	*message
-	gone  time.Duration // a delete may have taken effect from then on
+	gone  time.Duration // it may have left the queue from then on
 	after time.Duration // all before it may be gone from then on
 }
 
@@ -229,7 +241,7 @@ func (r *run) groups() (groups []group, place map[*message]int, of map[*message]
 			groups = append(groups, nil)
 		}
 		of[m] = i
-		groups[i] = append(groups[i], groupMember{message: m, gone: m.deletable()})
+		groups[i] = append(groups[i], groupMember{message: m, gone: m.gone()})
 	}
 	for _, g := range groups {
 		slices.SortStableFunc(g, func(a, b groupMember) int { return a.sequence().Compare(b.sequence()) })
@@ -259,14 +271,15 @@ func checkOrder(r *run, v *verdict) {
 			m := r.byKey[key{o.Queue, d.MessageID}]
 			g := of[m]
 			if p := last[g]; p != nil && place[p] > place[m] {
-				v.add("%s before %s in the answer at %s, though it has the higher sequence number", p, m, span(o))
+				v.report(m.shownBy(o), "%s was handed out %s behind message %s, which comes after it in group %q", m, when(o), p.id, d.Group)
 			}
 			last[g], taken[m] = m, true
 			if groups[g][place[m]].after < o.Return {
 				continue
 			}
 			if e := groups[g][:place[m]].holding(o.Return, taken); e != nil {
-				v.add("%s was handed out at %s, but %s is before it in group %q and was not deleted", m, span(o), e, d.Group)
+				v.report(m.shownBy(o, e.firstSeen()),
+					"%s was handed out %s, though message %s comes before it in group %q and had not been deleted", m, when(o), e.id, d.Group)
 			}
 		}
 	}

@@ -1,7 +1,9 @@
 package checker
 
 import (
+	"net/http"
 	"slices"
+	"time"
 
 	"holdfast.internal/jepsen/history"
 )
@@ -11,28 +13,32 @@ import (
 // succeeds as well.
 func checkHandle(r *run, v *verdict) {
 	for _, m := range r.messages {
+		v.counters[HandlesAcrossNodes] += m.usesElsewhere()
 		if r.options.Queues[m.queue].FIFO {
 			m.checkLiveHandles(r, v)
 			continue
 		}
 		for _, d := range m.deletes {
-			if refused(d) {
-				v.add("%s: delete at %s refused: %s", m, span(d), d.Error)
+			if refused(d) && m.wiped > d.Return {
+				v.report(m.shownBy(d, m.issuer(d)), "a delete of %s was refused %s (%s), though its handle, issued %s, was good",
+					m, when(d), d.Error, when(m.issuer(d)))
 			}
 		}
-		gone := m.deletable()
+		gone := m.gone()
 		for _, c := range m.changes {
 			if refused(c) && gone > c.Return {
-				v.add("%s: change of visibility at %s refused: %s", m, span(c), c.Error)
+				v.report(m.shownBy(c, m.issuer(c)), "a change of the visibility of %s was refused %s (%s), though its handle, issued %s, was good",
+					m, when(c), c.Error, when(m.issuer(c)))
 			}
 		}
 	}
 }
 
 // refused reports whether the broker answered that the request is wrong, not
-// that it cannot serve it now.
+// that it cannot serve it now, distrusts the caller or has no such queue.
 func refused(o *history.Operation) bool {
-	return o.Outcome == history.Fail && o.Status >= 400 && o.Status < 500 && o.Error != "RequestThrottled"
+	return o.Outcome == history.Fail && o.Status >= 400 && o.Status < 500 && o.Error != "RequestThrottled" &&
+		o.Error != history.NoSuchQueue && o.Status != http.StatusForbidden && o.Status != http.StatusTooManyRequests
 }
 
 // checkLiveHandles looks for handles that were refused while their leases
@@ -42,24 +48,56 @@ func (m *message) checkLiveHandles(r *run, v *verdict) {
 	for _, h := range m.handouts {
 		byHandle[h.delivery.Handle] = h
 	}
-	gone := m.deletable()
+	gone := m.gone()
 	for _, o := range slices.Concat(m.deletes, m.changes) {
 		h := byHandle[o.Handle]
-		if refused(o) && o.Return < h.end && (o.Kind == history.Delete || gone > o.Return) {
-			v.add("%s: %s at %s refused (%s), but the lease of its handle, of count %d, was not over before %s",
-				m, o.Kind, span(o), o.Error, h.delivery.Count, seconds(h.end))
+		if refused(o) && o.Return < h.end && (o.Kind == history.Delete && m.wiped > o.Return || gone > o.Return) {
+			v.report(m.shownBy(o, h.Operation), "a %s of %s was refused %s (%s), though its handle, issued %s, was good until %s s",
+				o.Kind, m, when(o), o.Error, when(h.Operation), seconds(h.end))
 		}
-		if o.Outcome != history.OK || m.deletedBefore(o) {
+		newer := m.superseding(h, o.Call)
+		if newer != nil && refused(o) {
+			v.counters[OutdatedHandles]++
+		}
+		if o.Outcome != history.OK || m.deletedBefore(o) || min(m.wiped, m.movable) <= o.Return {
 			continue
 		}
-		if h.latest != history.Never && o.Call > h.latest+r.options.Slack {
-			v.add("%s: %s at %s by the handle of count %d, whose lease was over at %s",
-				m, o.Kind, span(o), h.delivery.Count, seconds(h.latest))
+		if newer == nil && o.Call > r.overdue(h.Call, h.latest) {
+			v.report(m.shownBy(o, h.Operation), "a %s of %s succeeded %s with a handle that had expired at %s s",
+				o.Kind, m, when(o), seconds(h.latest))
 		}
-		if last := m.handouts[len(m.handouts)-1]; last.delivery.Count > h.delivery.Count && last.Return < o.Call {
-			v.add("%s: %s at %s by the handle of count %d, after count %d", m, o.Kind, span(o), h.delivery.Count, last.delivery.Count)
+		if newer != nil {
+			v.report(m.shownBy(o, h.Operation, newer.Operation),
+				"a %s of %s succeeded %s with an outdated handle: the message had been handed out anew %s",
+				o.Kind, m, when(o), when(newer.Operation))
 		}
 	}
+}
+
+// superseding returns a later hand-out than h that was answered before t, or nil.
+func (m *message) superseding(h *handout, t time.Duration) *handout {
+	for _, later := range m.handouts {
+		if later.delivery.Count > h.delivery.Count && later.Return < t {
+			return later
+		}
+	}
+	return nil
+}
+
+// issuer returns the receive from which a delete or change of m has its handle.
+func (m *message) issuer(o *history.Operation) *history.Operation {
+	i := slices.IndexFunc(m.handouts, func(h *handout) bool { return h.delivery.Handle == o.Handle })
+	return m.handouts[i].Operation
+}
+
+// usesElsewhere counts how often a handle acted on another node than had issued it.
+func (m *message) usesElsewhere() (n int) {
+	for _, o := range slices.Concat(m.deletes, m.changes) {
+		if from := m.issuer(o).Node; o.Outcome == history.OK && from != "" && o.Node != "" && from != o.Node {
+			n++
+		}
+	}
+	return n
 }
 
 // deletedBefore reports whether a delete other than o may have taken effect

@@ -71,8 +71,9 @@ func checkLease(r *run, v *verdict) {
 			p, h := m.handouts[i-1], m.handouts[i]
 			disordered := h.delivery.Count == p.delivery.Count || h.Return < p.Call // checkCount's
 			if !disordered && h.Return < p.end {
-				v.add("%s: count %d at %s, then count %d at %s, but its deadline was not before %s",
-					m, p.delivery.Count, span(p.Operation), h.delivery.Count, span(h.Operation), seconds(p.end))
+				v.report(m.shownBy(h.Operation, append([]*history.Operation{p.Operation}, m.changes...)...),
+					"%s was handed out %s and had to stay hidden until %s s, but was handed out again %s, at least %s s early",
+					m, when(p.Operation), seconds(p.end), when(h.Operation), seconds(p.end-h.Return))
 			}
 		}
 	}
@@ -89,13 +90,17 @@ func checkStuck(r *run, v *verdict) {
 			if p.latest == history.Never || h.delivery.Count != p.delivery.Count+1 {
 				continue
 			}
-			if e := r.nothingThere(m.queue, p.latest+r.options.Slack, h.Call); e != nil {
-				v.add("%s: count %d at %s, deadline not after %s, next at %s, but the receive at %s found nothing",
-					m, p.delivery.Count, span(p.Operation), seconds(p.latest), span(h.Operation), span(e))
+			if e := r.nothingThere(m.queue, r.overdue(p.Call, p.latest), h.Call); e != nil {
+				v.report(m.shownBy(e, p.Operation, h.Operation),
+					"%s was handed out %s and was due again by %s s, but a receive %s found nothing; it came back only %s",
+					m, when(p.Operation), seconds(p.latest), when(e), when(h.Operation))
 			}
 		}
 	}
 }
+
+// maxWait is the longest wait of a receive.
+const maxWait = 20 * time.Second
 
 // nothingThere returns a receive of the queue that was answered without messages
 // although one was available from from until until, both at the outside. A long
@@ -103,15 +108,18 @@ func checkStuck(r *run, v *verdict) {
 // answer may be on the way for any time, so it looked no later than its wait is
 // long. In a FIFO queue what is before a message may keep it back: there it is nil.
 func (r *run) nothingThere(queue string, from, until time.Duration) *history.Operation {
-	if r.options.Queues[queue].FIFO {
+	settings := r.options.Queues[queue]
+	if settings.FIFO || from >= until {
 		return nil
 	}
-	for _, e := range r.queue(queue).empty {
+	empty := r.queue(queue).empty
+	for _, e := range empty[calledBefore(empty, from-maxWait):] {
 		if e.Call >= until {
 			return nil
 		}
 		looked := min(e.Call+e.Wait, e.Return)
-		if looked > from && e.Return < until {
+		busy := settings.MaxReceiveCount > 0 && e.Wait == 0 // with moving dead letters
+		if looked > from && e.Return < until && !busy && !r.mayBeFull(e) {
 			return e
 		}
 	}

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"crypto/md5"
 	"encoding/hex"
 	"fmt"
@@ -15,16 +16,16 @@ func checkPhantom(r *run, v *verdict) {
 	for i := range r.all {
 		o := &r.all[i]
 		if o.Kind == history.Send && o.Outcome == history.OK && o.MD5 != digest(o.Body) {
-			v.add("%s: the answer to the send at %s has MD5 %s, the body %s", o.Queue, span(o), o.MD5, digest(o.Body))
+			v.report(shownBy(o), "a send to queue %s was acknowledged %s with MD5 %s, but its body has %s", o.Queue, when(o), o.MD5, digest(o.Body))
 		}
 	}
 	for _, m := range r.messages {
 		for _, h := range m.handouts {
 			if fault := r.phantom(m, h); fault != "" {
-				v.add("%s, count %d at %s: %s", m, h.delivery.Count, span(h.Operation), fault)
+				v.report(m.shownBy(h.Operation, r.sends[h.delivery.Body]), "%s was handed out %s, but %s", m, when(h.Operation), fault)
 			}
 			if first := m.handouts[0].delivery; first.Body != h.delivery.Body {
-				v.add("%s: the body of count %d is not that of count %d", m, h.delivery.Count, first.Count)
+				v.report(m.shownBy(h.Operation, m.handouts[0].Operation), "%s was handed out %s with another body than at first", m, when(h.Operation))
 			}
 		}
 	}
@@ -34,10 +35,10 @@ func checkPhantom(r *run, v *verdict) {
 func (r *run) phantom(m *message, h *handout) string {
 	d := h.delivery
 	if _, err := history.ParseBody(d.Body); err != nil {
-		return err.Error()
+		return "its body is damaged: " + err.Error()
 	}
 	if d.MD5 != digest(d.Body) {
-		return fmt.Sprintf("MD5OfBody %s, the body has %s", d.MD5, digest(d.Body))
+		return fmt.Sprintf("its MD5OfBody is %s, and its body has %s", d.MD5, digest(d.Body))
 	}
 	send := r.sends[d.Body]
 	switch {
@@ -45,13 +46,15 @@ func (r *run) phantom(m *message, h *handout) string {
 		return "its body was never sent"
 	case send.Outcome == history.Fail:
 		return "its send was refused"
-	case send.Queue != m.queue:
+	case !r.leadsTo(send.Queue, m.queue):
 		return "it was sent to " + send.Queue
 	case send.Call > h.Return:
-		return fmt.Sprintf("it was sent at %s", span(send))
+		return fmt.Sprintf("it was sent only %s", when(send))
+	case r.filledByTasks(m.queue): // they make new messages
+		return ""
 	case send.Outcome == history.OK && send.MessageID != m.id:
 		return "its send was acknowledged as " + send.MessageID
-	case send.Group != d.Group || send.DedupID != d.DedupID:
+	case send.Group != d.Group || send.DedupID != d.DedupID && send.Queue == m.queue:
 		return fmt.Sprintf("it has group %q and deduplication id %q, its send had %q and %q", d.Group, d.DedupID, send.Group, send.DedupID)
 	}
 	return ""
@@ -62,17 +65,17 @@ func digest(body string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// checkCopies looks for a body under two message ids.
+// checkCopies looks for a body under two message ids in one queue.
 func checkCopies(r *run, v *verdict) {
-	owner := map[string]*message{}
+	owner := map[bodyKey]*message{}
 	for _, m := range r.messages {
 		for _, h := range m.handouts {
-			o := owner[h.delivery.Body]
+			o := owner[bodyKey{m.queue, h.delivery.Body}]
 			if o != nil && o != m {
-				v.add("%s has the body of %s", m, o)
+				v.report(m.shownBy(h.Operation, o.firstSeen()), "%s, handed out %s, is a second copy of message %s", m, when(h.Operation), o.id)
 				break
 			}
-			owner[h.delivery.Body] = m
+			owner[bodyKey{m.queue, h.delivery.Body}] = m
 		}
 	}
 }
@@ -83,11 +86,12 @@ func checkTime(r *run, v *verdict) {
 	for _, m := range r.messages {
 		for i := 1; i < len(m.handouts); i++ {
 			p, h := m.handouts[i-1].delivery, m.handouts[i].delivery
+			where := func() Violation { return m.shownBy(m.handouts[i].Operation, m.handouts[i-1].Operation) }
 			if p.SentAt != h.SentAt {
-				v.add("%s: SentTimestamp %d in count %d, %d in count %d", m, p.SentAt, p.Count, h.SentAt, h.Count)
+				v.report(where(), "the SentTimestamp of %s changed from %d to %d %s", m, p.SentAt, h.SentAt, when(m.handouts[i].Operation))
 			}
 			if p.FirstAt != h.FirstAt {
-				v.add("%s: ApproximateFirstReceiveTimestamp %d in count %d, %d in count %d", m, p.FirstAt, p.Count, h.FirstAt, h.Count)
+				v.report(where(), "the ApproximateFirstReceiveTimestamp of %s changed from %d to %d %s", m, p.FirstAt, h.FirstAt, when(m.handouts[i].Operation))
 			}
 		}
 	}
@@ -104,9 +108,10 @@ func checkLoss(r *run, v *verdict) {
 		if m.send == nil {
 			continue
 		}
-		lost := m.lost()
+		lost := m.final().lost()
 		if lost != "" {
-			v.add("%s, sent at %s: %s", m, span(m.send), lost)
+			v.report(m.shownBy(cmp.Or(m.final().lastHandout().receive(), m.accepts[0]), m.accepts[0]),
+				"%s was acknowledged %s and is lost: %s", m, when(m.accepts[0]), lost)
 		}
 		l := byProcess[m.send.Process]
 		if l == nil {
@@ -117,26 +122,27 @@ func checkLoss(r *run, v *verdict) {
 	}
 	for _, process := range sortedKeys(byProcess) {
 		if text := byProcess[process].summary(); text != "" {
-			v.add("%s", text)
+			v.report(Violation{Time: r.all[len(r.all)-1].Call}, "%s", text)
 		}
 	}
 }
 
 // lost says how an acknowledged message was lost, or "".
 func (m *message) lost() string {
-	if len(m.handouts) == 0 {
-		return "acknowledged, never handed out"
-	}
-	if m.deletable() != history.Never {
+	if min(m.deletable(), m.wiped) != history.Never {
 		return ""
+	}
+	if len(m.handouts) == 0 {
+		return "it was never handed out, not even when the queues were emptied at the end"
 	}
 	for _, h := range m.handouts {
 		if h.Phase == history.Drain {
 			return ""
 		}
 	}
-	last := m.handouts[len(m.handouts)-1]
-	return fmt.Sprintf("last seen as count %d at %s, never deleted, not in the drain", last.delivery.Count, span(last.Operation))
+	last := m.lastHandout()
+	return fmt.Sprintf("it was last handed out %s (receive count %d), nobody deleted it, and it never came again, in any queue",
+		when(last.Operation), last.delivery.Count)
 }
 
 // losses are the acknowledged sends of one process, and which are lost. Where
@@ -185,9 +191,13 @@ func checkDelete(r *run, v *verdict) {
 			if d.Outcome != history.OK {
 				continue
 			}
+			if m.next != nil && d.Return < m.movable {
+				arrival := m.next.firstSeen()
+				v.report(m.shownBy(arrival, d), "%s was deleted %s, but turned up in queue %s %s", m, when(d), m.next.queue, when(arrival))
+			}
 			for _, h := range m.handouts {
 				if h.Call > d.Return {
-					v.add("%s: deleted at %s, handed out as count %d at %s", m, span(d), h.delivery.Count, span(h.Operation))
+					v.report(m.shownBy(h.Operation, d), "%s was deleted %s, but was handed out again %s", m, when(d), when(h.Operation))
 				}
 			}
 		}
@@ -202,22 +212,26 @@ func checkDelay(r *run, v *verdict) {
 		}
 		first := m.handouts[0]
 		send := r.sends[first.delivery.Body]
-		if send == nil || send.Call > first.Return {
-			continue // checkPhantom's
+		if send == nil || send.Call > first.Return || send.Queue != m.queue {
+			continue // checkPhantom's, or moved here
 		}
 		delay := send.Delay
 		if delay == history.QueueDefault {
 			delay = r.options.Queues[m.queue].Delay
 		}
+		if delay > 0 {
+			v.counters[DelayedMessages]++
+		}
 		if first.Return < send.Call+delay {
-			v.add("%s: sent at %s with a delay of %s, handed out at %s", m, span(send), delay, span(first.Operation))
+			v.report(m.shownBy(first.Operation, send), "%s was sent %s with a delay of %s, but was handed out %s, at least %s s early",
+				m, when(send), delay, when(first.Operation), seconds(send.Call+delay-first.Return))
 		}
 		if send.Outcome != history.OK || first.delivery.Count != 1 {
 			continue
 		}
-		if e := r.nothingThere(m.queue, deadline(send.Return, delay)+r.options.Slack, first.Call); e != nil {
-			v.add("%s: sent at %s with a delay of %s, handed out at %s, but the receive at %s found nothing",
-				m, span(send), delay, span(first.Operation), span(e))
+		if e := r.nothingThere(m.queue, r.overdue(send.Call, deadline(send.Return, delay)), first.Call); e != nil {
+			v.report(m.shownBy(e, send, first.Operation), "%s was sent %s with a delay of %s, but a receive %s still found nothing; it came only %s",
+				m, when(send), delay, when(e), when(first.Operation))
 		}
 	}
 }
@@ -228,8 +242,9 @@ func checkResidue(r *run, v *verdict) {
 		return
 	}
 	last := map[string]*history.Operation{}
-	for _, c := range r.counts {
-		if c.Phase == history.Drain && c.Outcome == history.OK {
+	for _, c := range r.judged {
+		counted := c.Kind == history.Count && c.Outcome == history.OK
+		if c.Phase == history.Drain && (counted || c.Error == history.NoSuchQueue) {
 			last[c.Queue] = c
 		}
 	}
@@ -237,9 +252,10 @@ func checkResidue(r *run, v *verdict) {
 		c := last[queue]
 		switch {
 		case c == nil:
-			v.add("%s: not counted after the drain", queue)
+			v.report(Violation{Queue: queue}, "queue %s was not counted after the drain", queue)
 		case c.Visible != 0 || c.InFlight != 0 || c.Delayed != 0:
-			v.add("%s: %d visible, %d in flight, %d delayed after the drain", queue, c.Visible, c.InFlight, c.Delayed)
+			v.report(shownBy(c), "queue %s hands out nothing more, but %s it still counted %d messages visible, %d in flight and %d delayed",
+				queue, when(c), c.Visible, c.InFlight, c.Delayed)
 		}
 	}
 }

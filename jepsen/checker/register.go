@@ -1,7 +1,9 @@
 package checker
 
 import (
+	"cmp"
 	"net/http"
+	"slices"
 	"time"
 
 	"holdfast.internal/jepsen/history"
@@ -15,47 +17,61 @@ import (
 //	R3-failure  a read that fails is a server error that says "not-applied"
 func CheckRegister(operations []history.Operation) []Violation {
 	v := &verdict{property: "R1-written"}
-	values := registerValues(operations, v)
-
-	// With distinct values a history is linearizable unless two of them must each
-	// come before the other (Gibbons and Korach, "Testing Shared Memories", 1997).
-	v.property = "R2-fresh"
-	for i, a := range values {
-		for _, b := range values[i+1:] {
-			if a.firstReturn < b.lastCall && b.firstReturn < a.lastCall {
-				v.add("%q was there by %v and at %v or later, but %q by %v and at %v or later",
-					a.text, a.firstReturn, a.lastCall, b.text, b.firstReturn, b.lastCall)
-				break
-			}
-		}
+	pointers := make([]*history.Operation, len(operations))
+	for i := range operations {
+		pointers[i] = &operations[i]
 	}
+	values := registerValues(pointers, v)
+
+	v.property = "R2-fresh"
+	checkFresh(values, v)
 
 	v.property = "R3-failure"
 	for _, o := range operations {
 		notApplied := o.Status >= http.StatusInternalServerError && o.Outcome == history.Fail
 		if o.Kind == history.ReadTag && o.Status > http.StatusOK && !notApplied {
-			v.add("the read at %v was answered %d %s, outcome %s", o.Call, o.Status, o.Error, o.Outcome)
+			v.report(shownBy(&o), "the read at %v was answered %d %s, outcome %s", o.Call, o.Status, o.Error, o.Outcome)
 		}
 	}
 	return v.violations
 }
 
+// checkFresh uses that a history of distinct values is linearizable unless two of them must
+// each come before the other (Gibbons and Korach, "Testing Shared Memories", 1997).
+func checkFresh(values []*registerValue, v *verdict) {
+	slices.SortStableFunc(values, func(a, b *registerValue) int { return cmp.Compare(a.firstReturn, b.firstReturn) })
+	for i, a := range values {
+		for _, b := range values[i+1:] {
+			if b.firstReturn >= a.lastCall {
+				break
+			}
+			if a.firstReturn < b.lastCall {
+				v.report(shownBy(a.last, a.first, b.first, b.last),
+					"a read %s found the outdated tag %q on queue %s, though the newer %q was confirmed %s, before the read began",
+					when(a.last), a.text, a.last.Queue, b.text, when(b.first))
+				break
+			}
+		}
+	}
+}
+
 // registerValue is what the write and the reads of one value tell together.
 type registerValue struct {
 	text        string
-	written     time.Duration // the call of its write
-	firstReturn time.Duration // it had been stored by then; Never if it may not have been
-	lastCall    time.Duration // it had not been replaced by then
+	written     time.Duration      // the call of its write
+	firstReturn time.Duration      // it had been stored by then; Never if it may not have been
+	lastCall    time.Duration      // it had not been replaced by then
+	first, last *history.Operation // which tell these two
 }
 
 // registerValues returns the values that may have been stored, and reports reads of
 // others.
-func registerValues(operations []history.Operation, v *verdict) []*registerValue {
+func registerValues(operations []*history.Operation, v *verdict) []*registerValue {
 	empty := &registerValue{written: -1, firstReturn: -1, lastCall: -1}
 	values, byText := []*registerValue{empty}, map[string]*registerValue{"": empty}
 	for _, o := range operations {
 		if o.Kind == history.Tag && o.Outcome != history.Fail {
-			byText[o.Body] = &registerValue{text: o.Body, written: o.Call, firstReturn: o.Return, lastCall: o.Call}
+			byText[o.Body] = &registerValue{text: o.Body, written: o.Call, firstReturn: o.Return, lastCall: o.Call, first: o, last: o}
 			values = append(values, byText[o.Body])
 		}
 	}
@@ -65,10 +81,15 @@ func registerValues(operations []history.Operation, v *verdict) []*registerValue
 		}
 		value := byText[o.Value]
 		if value == nil || o.Return < value.written {
-			v.add("the read at %v found %q, which nobody had written", o.Call, o.Value)
+			v.report(shownBy(o), "a read %s found the tag %q on queue %s, which nobody had written", when(o), o.Value, o.Queue)
 			continue
 		}
-		value.firstReturn, value.lastCall = min(value.firstReturn, o.Return), max(value.lastCall, o.Call)
+		if o.Return < value.firstReturn {
+			value.firstReturn, value.first = o.Return, o
+		}
+		if o.Call > value.lastCall {
+			value.lastCall, value.last = o.Call, o
+		}
 	}
 	return values
 }

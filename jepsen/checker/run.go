@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 	"time"
 
 	"holdfast.internal/jepsen/history"
@@ -12,19 +13,21 @@ import (
 
 // run is a history sorted by what it is about.
 type run struct {
-	options  Options
-	sends    map[string]*history.Operation // by body
-	messages []*message                    // by key
-	byKey    map[key]*message
-	receives map[string]*receives // by queue
-	counts   []*history.Operation
-	repeats  map[dedupKey][]*history.Operation // sends to FIFO queues that may have been stored
-	attempts map[attemptKey]bool               // receives from FIFO queues without an answer
-	faults   []time.Duration
-	judged   []*history.Operation // those on the queues of the options
-	all      []history.Operation
-	topics   []*topic
-	cluster  *cluster
+	options      Options
+	sends        map[string]*history.Operation // by body
+	messages     []*message                    // by key
+	byKey        map[key]*message
+	receives     map[string]*receives              // by queue
+	repeats      map[dedupKey][]*history.Operation // sends to FIFO queues that may have been stored
+	attempts     map[attemptKey]bool               // receives from FIFO queues without an answer
+	disturbances []disturbance                     // by beginning
+	sources      map[string]string                 // by queue: from which its messages are moved
+	wipes        map[string][]*history.Operation   // by queue: purges and deletions that may have taken effect
+	full         map[*history.Operation]bool       // what mayBeFull has found
+	judged       []*history.Operation              // those on the queues of the options
+	all          []history.Operation
+	topics       []*topic
+	cluster      *cluster
 }
 
 type key struct{ queue, id string }
@@ -41,14 +44,17 @@ type receives struct {
 }
 
 // unknownBefore returns how many receives without an answer were called before t.
-func (r *receives) unknownBefore(t time.Duration) int {
-	n, _ := slices.BinarySearchFunc(r.unknown, t, func(o *history.Operation, t time.Duration) int {
+func (r *receives) unknownBefore(t time.Duration) int { return calledBefore(r.unknown, t) }
+
+// calledBefore returns how many of the operations, which are sorted by call, were called before t.
+func calledBefore(operations []*history.Operation, t time.Duration) int {
+	n, _ := slices.BinarySearchFunc(operations, t, func(o *history.Operation, t time.Duration) int {
 		return cmp.Compare(o.Call, t)
 	})
 	return n
 }
 
-// message is everything that a history tells about one message.
+// message is everything that a history tells about one message in one queue.
 type message struct {
 	key
 	send     *history.Operation // the acknowledged send; nil if there is none
@@ -56,9 +62,34 @@ type message struct {
 	deletes  []*history.Operation
 	changes  []*history.Operation
 	accepts  []*history.Operation // all acknowledged sends that got its id
+
+	wiped    time.Duration // it was not purged before, nor its queue deleted; Never if it cannot have been
+	movable  time.Duration // it was not moved to another queue before; likewise
+	next     *message      // the same in the next queue in which it was seen
+	previous *message
 }
 
-func (m *message) String() string { return m.queue + " message " + m.id }
+func (m *message) String() string { return "message " + m.id + " of queue " + m.queue }
+
+// gone returns when the message may first have left its queue; Never if it cannot have.
+func (m *message) gone() time.Duration { return min(m.deletable(), m.wiped, m.movable) }
+
+// firstSeen returns the first answer that tells of the message.
+func (m *message) firstSeen() *history.Operation {
+	answers := slices.Clone(m.accepts)
+	for _, h := range m.handouts {
+		answers = append(answers, h.Operation)
+	}
+	return slices.MinFunc(answers, func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
+}
+
+// lastHandout is nil if there is none.
+func (m *message) lastHandout() *handout {
+	if len(m.handouts) == 0 {
+		return nil
+	}
+	return m.handouts[len(m.handouts)-1]
+}
 
 // deletable returns when a delete may first have taken effect; Never if none can.
 func (m *message) deletable() time.Duration {
@@ -82,17 +113,26 @@ type handout struct {
 	latest             time.Duration // its deadline was not after; Never if unknown
 }
 
+// receive is nil if h is.
+func (h *handout) receive() *history.Operation {
+	if h == nil {
+		return nil
+	}
+	return h.Operation
+}
+
 func newRun(operations []history.Operation, o Options) *run {
 	r := &run{
 		topics: newTopics(operations, o.Topics), cluster: newCluster(operations, o.Samples),
 		options: o, sends: map[string]*history.Operation{}, byKey: map[key]*message{},
 		receives: map[string]*receives{}, all: operations, repeats: map[dedupKey][]*history.Operation{},
-		attempts: map[attemptKey]bool{},
+		attempts: map[attemptKey]bool{}, sources: map[string]string{},
+		wipes: map[string][]*history.Operation{}, full: map[*history.Operation]bool{},
 	}
 	for i := range operations {
 		switch o := &operations[i]; {
-		case o.Kind == history.Fault:
-			r.faults = append(r.faults, o.Call)
+		case o.Kind == history.Fault, o.Kind == history.Stall:
+			r.addDisturbance(o)
 		case o.Kind == history.Receive && o.Outcome == history.Info && o.Attempt != "":
 			r.attempts[attemptKey{o.Queue, o.Attempt}] = true
 		}
@@ -117,12 +157,14 @@ func newRun(operations []history.Operation, o Options) *run {
 			return cmp.Or(cmp.Compare(a.delivery.Count, b.delivery.Count), cmp.Compare(a.Call, b.Call))
 		})
 		m.bound()
+		m.wiped = r.wipeable(m)
 	}
 	for _, q := range r.receives {
 		byCall := func(a, b *history.Operation) int { return cmp.Compare(a.Call, b.Call) }
 		slices.SortFunc(q.unknown, byCall)
 		slices.SortFunc(q.empty, byCall)
 	}
+	r.followMoves()
 	return r
 }
 
@@ -135,6 +177,13 @@ func (r *run) message(queue, id string) *message {
 		r.messages = append(r.messages, m)
 	}
 	return m
+}
+
+// messagesOf returns the messages of a queue.
+func (r *run) messagesOf(queue string) []*message {
+	from := sort.Search(len(r.messages), func(i int) bool { return r.messages[i].queue >= queue })
+	until := sort.Search(len(r.messages), func(i int) bool { return r.messages[i].queue > queue })
+	return r.messages[from:until]
 }
 
 func (r *run) queue(name string) *receives {
@@ -177,16 +226,6 @@ func (r *run) visibility(o *history.Operation) time.Duration {
 	return o.Visibility
 }
 
-// faultLasts bounds how long a fault and the recovery from it take.
-const faultLasts = 30 * time.Second
-
-// nearFault reports whether o may have been under way while a fault was felt.
-func (r *run) nearFault(o *history.Operation) bool {
-	return slices.ContainsFunc(r.faults, func(fault time.Duration) bool {
-		return fault < o.Return && o.Call < fault+faultLasts
-	})
-}
-
 func (r *run) addOther(o *history.Operation, handles map[string]*message) {
 	switch o.Kind {
 	case history.Send:
@@ -207,8 +246,10 @@ func (r *run) addOther(o *history.Operation, handles map[string]*message) {
 		if m := handles[o.Handle]; m != nil {
 			m.changes = append(m.changes, o)
 		}
-	case history.Count:
-		r.counts = append(r.counts, o)
+	case history.Purge, history.DeleteQueue:
+		if o.Outcome != history.Fail {
+			r.wipes[o.Queue] = append(r.wipes[o.Queue], o)
+		}
 	}
 }
 

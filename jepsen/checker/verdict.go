@@ -15,8 +15,6 @@ type verdict struct {
 	undecided  []string
 }
 
-func (v *verdict) add(format string, arguments ...any) { v.report(Violation{}, format, arguments...) }
-
 // report adds a violation of the property being checked.
 func (v *verdict) report(where Violation, format string, arguments ...any) {
 	where.Property, where.Text = v.property, fmt.Sprintf(format, arguments...)
@@ -38,4 +36,23 @@ func shownBy(o *history.Operation, others ...*history.Operation) Violation {
 	slices.Sort(where.Operations)
 	where.Operations = slices.Compact(where.Operations)
 	return where
+}
+
+// shownBy is the function of that name for a violation that concerns m.
+func (m *message) shownBy(o *history.Operation, others ...*history.Operation) Violation {
+	where := shownBy(o, others...)
+	where.Queue, where.Message = m.queue, m.id
+	return where
+}
+
+// when tells the time and the node of an answer: "at 12.345 s on n2".
+func when(o *history.Operation) string {
+	text := "at " + seconds(o.Return) + " s"
+	if o.Return == history.Never {
+		text = "at " + seconds(o.Call) + " s or later"
+	}
+	if o.Node != "" {
+		text += " on " + o.Node
+	}
+	return text
 }

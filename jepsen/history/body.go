@@ -17,6 +17,9 @@ type Name struct {
 // filler is what bodies are padded with: characters that codecs get wrong.
 const filler = "abc\r\n\t\"\\&quot;<é漢😀>%41+/{}[]=;'~ "
 
+// Forbidden is a character that SQS refuses in a body.
+const Forbidden = "\x00"
+
 // Body returns the body that names n, at least size bytes long and at most a
 // few bytes longer: run.process.counter.filler.crc32.
 func Body(n Name, size int) string {

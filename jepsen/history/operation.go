@@ -51,6 +51,14 @@ const (
 	ManyResults = "several results for this entry"
 )
 
+// The Errors that tell something of the state of a queue.
+const (
+	NoSuchQueue     = "QueueDoesNotExist"
+	QueueExists     = "QueueNameExists"
+	PurgeInProgress = "PurgeQueueInProgress"
+	OverLimit       = "OverLimit"
+)
+
 // Outcome says what is known about the effect of an operation.
 type Outcome string
 

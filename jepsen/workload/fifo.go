@@ -38,7 +38,7 @@ func (a *actor) receiveAttempt(ctx context.Context, q Queue, d demand) []history
 	attempt := fmt.Sprintf("%d-%d", a.client.Process, a.asked)
 	for range tries {
 		o := a.client.ReceiveAttempt(ctx, q, attempt, d.limit, d.visibility, d.wait)
-		if o.Outcome == history.OK {
+		if o.Outcome == history.OK || ctx.Err() != nil {
 			return o.Messages
 		}
 		a.rest(ctx)

@@ -22,8 +22,12 @@ func (c *Client) ARN(ctx context.Context, q Queue) (string, error) {
 
 // SetRedrivePolicy makes the queue with the ARN target the dead-letter queue of q.
 func (c *Client) SetRedrivePolicy(ctx context.Context, q Queue, target string, maxReceiveCount int) error {
-	policy := fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%d}`, target, maxReceiveCount)
+	policy := redrivePolicy(target, maxReceiveCount)
 	return c.Call(ctx, "SetQueueAttributes", map[string]any{"QueueUrl": q.URL, "Attributes": map[string]string{"RedrivePolicy": policy}}, nil)
+}
+
+func redrivePolicy(target string, maxReceiveCount int) string {
+	return fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%d}`, target, maxReceiveCount)
 }
 
 // StartMoveTask starts a move task between two ARNs; rate 0 is none.

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+
 	"holdfast.internal/jepsen/history"
 )
 
@@ -50,17 +52,20 @@ func (r Register) Drive(ctx context.Context) {
 // Tag writes the register of a queue.
 func (c *Client) Tag(ctx context.Context, q Queue, value string) history.Operation {
 	operation := history.Operation{Kind: history.Tag, Queue: q.Name, Body: value}
-	return c.record([]history.Operation{operation}, func(o []history.Operation) {
-		c.call(ctx, "TagQueue", 0, map[string]any{"QueueUrl": q.URL, "Tags": map[string]string{registerTag: value}}, nil).put(&o[0])
-	})[0]
+	return c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, _ *history.Operation) error {
+		_, err := api.TagQueue(ctx, &sqs.TagQueueInput{QueueUrl: &q.URL, Tags: map[string]string{registerTag: value}})
+		return err
+	})
 }
 
 // ReadTag reads the register of a queue; it is empty before the first write.
 func (c *Client) ReadTag(ctx context.Context, q Queue) history.Operation {
 	operation := history.Operation{Kind: history.ReadTag, Queue: q.Name}
-	return c.record([]history.Operation{operation}, func(o []history.Operation) {
-		var out struct{ Tags map[string]string }
-		c.call(ctx, "ListQueueTags", 0, map[string]any{"QueueUrl": q.URL}, &out).put(&o[0])
-		o[0].Value = out.Tags[registerTag]
-	})[0]
+	return c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, o *history.Operation) error {
+		out, err := api.ListQueueTags(ctx, &sqs.ListQueueTagsInput{QueueUrl: &q.URL})
+		if err == nil {
+			o.Value = out.Tags[registerTag]
+		}
+		return err
+	})
 }

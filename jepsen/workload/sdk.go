@@ -6,9 +6,11 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/smithy-go"
 
 	"holdfast.internal/jepsen/history"
@@ -34,6 +36,13 @@ func (c *Client) do(ctx context.Context, wait time.Duration, call func(context.C
 	return a
 }
 
+// doSQS is do with a client of SQS. Wrong checksums are left for the checks to find.
+func (c *Client) doSQS(ctx context.Context, wait time.Duration, call func(context.Context, *sqs.Client) error) answer {
+	return c.do(ctx, wait, func(ctx context.Context, config aws.Config) error {
+		return call(ctx, sqs.NewFromConfig(config, func(o *sqs.Options) { o.DisableMessageChecksumValidation = true }))
+	})
+}
+
 // exchange is the HTTP client of one call. It sees how far the call came.
 type exchange struct {
 	client   *http.Client
@@ -44,6 +53,10 @@ type exchange struct {
 // Do implements aws.HTTPClient.
 func (x *exchange) Do(request *http.Request) (*http.Response, error) {
 	x.response, x.err = x.client.Do(request) //nolint:bodyclose // the caller's
+	if x.err == nil {
+		// The SDK prefers the legacy error code in this header, which only some servers send.
+		x.response.Header.Del("x-amzn-query-error")
+	}
 	return x.response, x.err
 }
 
@@ -61,11 +74,15 @@ func (x *exchange) judge(err error) answer {
 		return a
 	}
 	a.outcome, a.code = history.Info, err.Error()
+	if a.status < http.StatusBadRequest {
+		return a
+	}
+	a.code = http.StatusText(a.status)
 	if refusal, ok := errors.AsType[smithy.APIError](err); ok {
-		a.code = refusal.ErrorCode()
-		if a.status < http.StatusInternalServerError || x.response.Header.Get("x-holdfast-outcome") == "not-applied" {
-			a.outcome = history.Fail
-		}
+		a.code = strings.TrimPrefix(refusal.ErrorCode(), "UnknownError") // the SDK's word for none
+	}
+	if a.status < http.StatusInternalServerError || x.response.Header.Get("x-holdfast-outcome") == "not-applied" {
+		a.outcome = history.Fail
 	}
 	return a
 }

@@ -45,8 +45,11 @@ func (s Standard) Drive(ctx context.Context) {
 // habits are what clients do differently in other loads.
 type habits struct {
 	produce func(*actor, context.Context)
-	receive func(*actor, context.Context, Queue, demand) []history.Delivery
+	receive receiver
 }
+
+// receiver is a way to receive.
+type receiver func(*actor, context.Context, Queue, demand) []history.Delivery
 
 // demand is what a consumer asks for.
 type demand struct {
@@ -126,44 +129,56 @@ func (a *actor) body() string {
 func (a *actor) produce(ctx context.Context) {
 	call := context.WithoutCancel(ctx)
 	for ; ctx.Err() == nil; a.rest(ctx) {
-		switch a.random.IntN(10) {
-		case 0, 1:
-			bodies := make([]string, 2+a.random.IntN(9))
-			for i := range bodies {
-				bodies[i] = a.body()
-			}
-			a.client.SendBatch(call, a.queue(), bodies)
-		case 2:
-			a.client.Send(call, a.queue(), a.body(), a.seconds(1, 3))
-		default:
-			a.client.Send(call, a.queue(), a.body(), history.QueueDefault)
-		}
+		a.produceOnce(call)
 	}
+}
+
+func (a *actor) produceOnce(ctx context.Context) {
+	switch a.random.IntN(10) {
+	case 0, 1:
+		a.client.SendBatch(ctx, a.queue(), a.bodies(2+a.random.IntN(9)))
+	case 2:
+		a.client.Send(ctx, a.queue(), a.body(), a.seconds(1, 3))
+	default:
+		a.client.Send(ctx, a.queue(), a.body(), history.QueueDefault)
+	}
+}
+
+func (a *actor) bodies(count int) []string {
+	bodies := make([]string, count)
+	for i := range bodies {
+		bodies[i] = a.body()
+	}
+	return bodies
 }
 
 func (a *actor) receive(ctx context.Context, q Queue, d demand) []history.Delivery {
 	return a.client.Receive(ctx, q, d.limit, d.visibility, d.wait).Messages
 }
 
-func (a *actor) consume(ctx context.Context, receive func(*actor, context.Context, Queue, demand) []history.Delivery) {
+func (a *actor) consume(ctx context.Context, receive receiver) {
 	call := context.WithoutCancel(ctx)
 	for ; ctx.Err() == nil; a.rest(ctx) {
-		q := a.queue()
-		d := demand{limit: 1 + a.random.IntN(10), visibility: history.QueueDefault, wait: a.seconds(0, 1)}
-		if a.random.IntN(3) == 0 {
-			d.visibility = a.seconds(1, 5)
-		}
-		var now []string
-		for _, m := range receive(a, call, q, d) {
-			if a.random.IntN(2) == 0 {
-				now = append(now, m.Handle)
-			} else {
-				a.handle(call, keptHandle{q, m.Handle})
-			}
-		}
-		a.remove(call, q, now)
-		a.comeBack(call)
+		a.consumeOnce(call, receive)
 	}
+}
+
+func (a *actor) consumeOnce(ctx context.Context, receive receiver) {
+	q := a.queue()
+	d := demand{limit: 1 + a.random.IntN(10), visibility: history.QueueDefault, wait: a.seconds(0, 1)}
+	if a.random.IntN(3) == 0 {
+		d.visibility = a.seconds(1, 5)
+	}
+	var now []string
+	for _, m := range receive(a, ctx, q, d) {
+		if a.random.IntN(2) == 0 {
+			now = append(now, m.Handle)
+		} else {
+			a.handle(ctx, keptHandle{q, m.Handle})
+		}
+	}
+	a.remove(ctx, q, now)
+	a.comeBack(ctx)
 }
 
 // remove deletes messages, one by one or together.
@@ -238,12 +253,8 @@ func (a *actor) drainOnce(ctx context.Context, q Queue) bool {
 	if received.Outcome != history.OK {
 		return false
 	}
-	var handles []string
-	for _, m := range received.Messages {
-		handles = append(handles, m.Handle)
-	}
-	if len(handles) > 0 {
-		a.client.DeleteBatch(ctx, q, handles)
+	if len(received.Messages) > 0 {
+		a.client.DeleteBatch(ctx, q, handlesOf(received.Messages))
 		return false
 	}
 	c := a.client.Count(ctx, q)

@@ -1,0 +1,42 @@
+package checker
+
+import (
+	"strings"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// checkBatch looks for entries without a result of their own. What an entry did is judged
+// by the other checks, like any call.
+func checkBatch(r *run, v *verdict) {
+	for i, o := range r.judged {
+		if o.Batch == 0 {
+			continue
+		}
+		flawed := strings.Contains(o.Body, history.Forbidden)
+		switch {
+		case o.Error == history.NoResult || o.Error == history.ManyResults:
+			v.report(shownBy(o), "a %s in a batch for queue %s was answered %s with %s", o.Kind, o.Queue, when(o), o.Error)
+		case o.Kind != history.Send:
+		case flawed && o.Outcome == history.OK:
+			v.report(shownBy(o), "an entry with a forbidden character was accepted in a batch for queue %s %s", o.Queue, when(o))
+		case flawed && refused(o):
+			v.counters[PartialBatches]++
+		case refused(o) && o.Error == "InvalidMessageContents":
+			v.report(shownBy(o), "a good entry of a batch for queue %s was refused %s (%s)", o.Queue, when(o), o.Error)
+		case i > 0 && r.overtook(o, r.judged[i-1]):
+			v.report(shownBy(o, r.judged[i-1]), "two entries for group %q of queue %s were stored %s in another order than their batch had",
+				o.Group, o.Queue, when(o))
+		}
+	}
+}
+
+// overtook reports whether an entry was stored before the one that it follows in its
+// batch and group.
+func (r *run) overtook(o, before *history.Operation) bool {
+	stored := func(o *history.Operation) bool {
+		return o.Kind == history.Send && o.Outcome == history.OK && r.byKey[key{o.Queue, o.MessageID}].origin(r) == o
+	}
+	neighbours := before.Process == o.Process && before.Call == o.Call && before.Group == o.Group
+	return neighbours && o.Sequence.Compare(before.Sequence) < 0 && stored(o) && stored(before)
+}

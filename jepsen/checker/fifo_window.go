@@ -1,0 +1,88 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// windowSize is how many neighbours of a group are searched together.
+const windowSize = 6
+
+// windowState is what a sequential FIFO queue knows of these neighbours.
+type windowState [windowSize]struct {
+	stored, deleted bool
+	count           int
+}
+
+// checkWindows searches for an order of the sends, receives and deletes of each few
+// neighbours in a group. It knows no time, and leaves out queues from which messages go
+// in other ways.
+func checkWindows(r *run, v *verdict) {
+	groups, _, _ := r.groups()
+	for _, g := range groups {
+		queue := g[0].queue
+		if r.options.Queues[queue].MovesTo != "" || r.sources[queue] != "" || len(r.wipes[queue]) > 0 {
+			continue
+		}
+		what := fmt.Sprintf("group %q of queue %s", g[0].handouts[0].delivery.Group, queue)
+		for window := range slices.Chunk(g, windowSize) {
+			v.counters[FIFOWindows]++
+			transitions := window.transitions(r)
+			if o := firstImpossible(v, what, transitions); o != nil {
+				v.report(window[0].shownBy(o, leadingTo(o, transitions)...), "no order of the calls on %s explains the answer to the %s %s", what, o.Kind, when(o))
+			}
+		}
+	}
+}
+
+func (g group) transitions(r *run) []transition[windowState] {
+	var all []transition[windowState]
+	taken := map[*history.Operation]*[windowSize]int{} // the receive counts in each answer
+	for i, m := range g {
+		if send := m.origin(r); send != nil {
+			all = append(all, transition[windowState]{send, func(s windowState) (windowState, bool) { return s.store(i) }})
+		}
+		counts := map[string]int{} // by handle
+		for _, h := range m.handouts {
+			if taken[h.Operation] == nil {
+				answer := new([windowSize]int)
+				taken[h.Operation] = answer
+				all = append(all, transition[windowState]{h.Operation, func(s windowState) (windowState, bool) { return s.receive(answer) }})
+			}
+			taken[h.Operation][i], counts[h.delivery.Handle] = h.delivery.Count, h.delivery.Count
+		}
+		for _, d := range m.deletes {
+			if d.Outcome != history.Fail {
+				all = append(all, transition[windowState]{d, func(s windowState) (windowState, bool) { return s.delete(i, counts[d.Handle]) }})
+			}
+		}
+	}
+	return all
+}
+
+func (s windowState) store(i int) (windowState, bool) {
+	s[i].stored = i == 0 || s[i-1].stored
+	return s, s[i].stored
+}
+
+// receive fits if the answer has the first messages that are left, with higher counts.
+func (s windowState) receive(counts *[windowSize]int) (windowState, bool) {
+	fits, skipped := true, false
+	for i, count := range counts {
+		if count == 0 {
+			skipped = skipped || !s[i].deleted
+			continue
+		}
+		fits = fits && !skipped && s[i].stored && !s[i].deleted && count > s[i].count
+		s[i].count = count
+	}
+	return s, fits
+}
+
+// delete fits if the handle is the newest, or the message is gone already.
+func (s windowState) delete(i, count int) (windowState, bool) {
+	s[i].deleted = s[i].deleted || s[i].count == count
+	return s, s[i].deleted
+}

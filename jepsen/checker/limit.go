@@ -1,0 +1,122 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// latePolls is how many long polls in a row must be late. Fewer may be the machine's doing.
+const latePolls = 10
+
+// checkLimits holds receives against their own limits and those of the queue.
+func checkLimits(r *run, v *verdict) {
+	for _, o := range r.judged {
+		limit := r.options.Queues[o.Queue].InFlightLimit
+		switch {
+		case o.Kind != history.Receive:
+		case len(o.Messages) > o.Max:
+			v.report(shownBy(o), "a receive from queue %s asked for at most %d messages and got %d %s", o.Queue, o.Max, len(o.Messages), when(o))
+		case o.Error != history.OverLimit:
+		case o.Wait > 0:
+			v.report(shownBy(o), "a long poll of queue %s was refused with OverLimit %s; it must wait and return empty", o.Queue, when(o))
+		case limit > 0 && !r.mayBeFull(o):
+			v.report(shownBy(o), "a receive from queue %s was refused with OverLimit %s, but fewer than %d messages were in flight", o.Queue, when(o), limit)
+		default:
+			v.counters[LimitRefusals]++
+		}
+	}
+	for _, queue := range sortedKeys(r.receives) {
+		checkWaits(r, v, r.receives[queue].empty)
+		if limit := r.options.Queues[queue].InFlightLimit; limit > 0 {
+			checkInFlight(v, r.messagesOf(queue), limit)
+		}
+	}
+}
+
+func checkWaits(r *run, v *verdict, empty []*history.Operation) {
+	var late []*history.Operation
+	for _, o := range empty {
+		if o.Wait == 0 {
+			continue
+		}
+		v.counters[EmptyPolls]++
+		if o.Return <= o.Call+o.Wait+r.options.Slack || r.nearFault(o) {
+			late = nil
+			continue
+		}
+		if len(late) > 0 && o.Call < late[len(late)-1].Return {
+			continue // one standstill makes all late that wait
+		}
+		if late = append(late, o); len(late) == latePolls {
+			v.report(shownBy(o, late...), "%d long polls of queue %s in a row came back late without a fault: the last, %s, took %s s for a wait of %s",
+				latePolls, o.Queue, when(o), seconds(o.Return-o.Call), o.Wait)
+		}
+	}
+}
+
+// checkInFlight looks for a moment at which more leases than the limit certainly lasted.
+func checkInFlight(v *verdict, messages []*message, limit int) {
+	var begins []*handout
+	var ends []time.Duration
+	for _, m := range messages {
+		for _, h := range m.handouts {
+			end := min(h.Call+h.visibility, m.gone())
+			for _, c := range m.changes {
+				if c.Outcome != history.Fail && c.Return >= h.Call {
+					end = min(end, c.Call)
+				}
+			}
+			if end > h.Return {
+				begins, ends = append(begins, h), append(ends, end)
+			}
+		}
+	}
+	slices.SortFunc(begins, func(a, b *handout) int { return cmp.Compare(a.Return, b.Return) })
+	slices.Sort(ends)
+	for i, h := range begins {
+		if ended, _ := slices.BinarySearch(ends, h.Return+1); i+1-ended > limit {
+			v.report(shownBy(h.Operation), "a receive %s brought queue %s above its limit of %d messages in flight", when(h.Operation), h.Queue, limit)
+			return
+		}
+	}
+}
+
+// mayBeFull reports whether a receive may have met the limit of messages in flight.
+func (r *run) mayBeFull(o *history.Operation) bool {
+	room := r.options.Queues[o.Queue].InFlightLimit
+	if full, known := r.full[o]; known || room == 0 {
+		return full
+	}
+	q := r.queue(o.Queue)
+	for _, u := range slices.Concat(q.unknown, q.anew) {
+		if u != o && u.Call <= o.Return && u.Return >= o.Call {
+			room -= u.Max
+		}
+	}
+	for _, m := range r.messagesOf(o.Queue) {
+		if r.mayBeInFlight(m, o) {
+			room--
+		}
+	}
+	r.full[o] = room <= 0
+	return room <= 0
+}
+
+// mayBeInFlight reports whether a lease of m that somebody saw may have lasted during o.
+func (r *run) mayBeInFlight(m *message, o *history.Operation) bool {
+	if slices.ContainsFunc(m.deletes, func(d *history.Operation) bool { return d.Outcome == history.OK && d.Return < o.Call }) {
+		return false
+	}
+	lasts := func(by *history.Operation) bool {
+		return by.Outcome != history.Fail && by.Call <= o.Return && o.Call <= r.overdue(by.Call, deadline(by.Return, r.visibility(by)))
+	}
+	for _, h := range slices.Backward(m.handouts) {
+		if lasts(h.Operation) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(m.changes, lasts)
+}

@@ -1,0 +1,152 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/anishathalye/porcupine"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// actions are the operations on a queue as a whole, as the API names them.
+var actions = map[history.Kind]string{
+	history.CreateQueue: "CreateQueue", history.DeleteQueue: "DeleteQueue", history.Purge: "PurgeQueue",
+	history.Set: "SetQueueAttributes", history.Get: "GetQueueAttributes", history.Tag: "TagQueue", history.ReadTag: "ListQueueTags",
+}
+
+// queueState is what a sequential broker knows of one name.
+type queueState struct {
+	exists         bool
+	attribute, tag string
+}
+
+// apply returns the state after o, and whether o was answered as it had to be.
+func (s queueState) apply(o *history.Operation) (queueState, bool) {
+	if !s.exists && o.Kind != history.CreateQueue {
+		return s, o.Error == history.NoSuchQueue
+	}
+	ok := o.Outcome == history.OK
+	switch o.Kind {
+	case history.CreateQueue:
+		if s.exists && s.attribute != o.Body {
+			return s, o.Error == history.QueueExists
+		}
+		s.exists, s.attribute = true, o.Body
+	case history.DeleteQueue:
+		s = queueState{}
+	case history.Set:
+		s.attribute = o.Body
+	case history.Tag:
+		s.tag = o.Body
+	case history.Get:
+		ok = ok && o.Value == s.attribute
+	case history.ReadTag:
+		ok = ok && o.Value == s.tag
+	}
+	return s, ok
+}
+
+// shortLivedQueues returns, by name, the calls that tell or may have changed the state of
+// the queues that did not exist at first: those that the options do not name.
+func (r *run) shortLivedQueues() map[string][]transition[queueState] {
+	names := map[string][]transition[queueState]{}
+	for i := range r.all {
+		o := &r.all[i]
+		if actions[o.Kind] == "" || o.Queue == "" {
+			continue
+		}
+		tells := o.Outcome == history.OK || o.Error == history.NoSuchQueue || o.Error == history.QueueExists
+		mayChange := o.Outcome == history.Info && o.Kind != history.Get && o.Kind != history.ReadTag
+		if _, lasting := r.options.Queues[o.Queue]; !lasting && (tells || mayChange) {
+			names[o.Queue] = append(names[o.Queue], transition[queueState]{o, func(s queueState) (queueState, bool) { return s.apply(o) }})
+		}
+	}
+	return names
+}
+
+// checkQueueRegistry searches for an order of the calls on each name.
+func checkQueueRegistry(r *run, v *verdict) {
+	names := r.shortLivedQueues()
+	for _, name := range sortedKeys(names) {
+		v.counters[RegistryCalls] += len(names[name])
+		if o := firstImpossible(v, "queue "+name, names[name]); o != nil {
+			v.report(shownBy(o, leadingTo(o, names[name])...),
+				"%s of queue %s was answered %q %s, which is outdated or wrong: no order of the calls until then explains it",
+				actions[o.Kind], name, cmp.Or(o.Error, o.Value, "ok"), when(o))
+		}
+	}
+	checkLastingQueues(r, v)
+}
+
+// checkLastingQueues looks at the queues that existed from the start: they stay, and
+// their tags are registers.
+func checkLastingQueues(r *run, v *verdict) {
+	tags, vanished := map[string][]*history.Operation{}, map[string]bool{}
+	for _, o := range r.judged {
+		if o.Kind == history.Tag || o.Kind == history.ReadTag {
+			tags[o.Queue] = append(tags[o.Queue], o)
+		}
+		if o.Kind == history.ReadTag && o.Outcome == history.OK {
+			v.counters[TagReads]++
+		}
+		deleted := func(w *history.Operation) bool { return w.Kind == history.DeleteQueue && w.Call <= o.Return }
+		if o.Error == history.NoSuchQueue && !vanished[o.Queue] && !slices.ContainsFunc(r.wipes[o.Queue], deleted) {
+			vanished[o.Queue] = true
+			v.report(shownBy(o), "queue %s was made and never deleted, but %s it was said not to exist", o.Queue, when(o))
+		}
+	}
+	for _, queue := range sortedKeys(tags) {
+		checkFresh(registerValues(tags[queue], v), v)
+	}
+}
+
+// checkQueueLists takes a list as a read of whether a queue exists, for each name by itself:
+// pages are read at different moments.
+func checkQueueLists(r *run, v *verdict) {
+	names := r.shortLivedQueues()
+	var lists []*history.Operation
+	for i := range r.all {
+		if o := &r.all[i]; o.Kind == history.ListQueues && o.Outcome == history.OK {
+			lists = append(lists, o)
+			for _, name := range o.Names {
+				if _, lasting := r.options.Queues[name]; !lasting && names[name] == nil {
+					names[name] = nil // nobody made it
+				}
+			}
+		}
+	}
+	v.counters[QueueLists] += len(lists)
+	for _, name := range sortedKeys(names) {
+		transitions := slices.Concat(names[name], listings(name, names[name], lists))
+		o := firstImpossible(v, "queue "+name, transitions)
+		if o == nil || linearizableUntil(o.Return, names[name]) == porcupine.Illegal { // checkQueueRegistry's
+			continue
+		}
+		where := shownBy(o, leadingTo(o, transitions)...)
+		where.Queue = name
+		switch {
+		case o.Kind != history.ListQueues:
+			v.report(where, "the answer to %s of queue %s %s contradicts what ListQueues had said before", actions[o.Kind], name, when(o))
+		case slices.Contains(o.Names, name):
+			v.report(where, "ListQueues %s showed queue %s, which did not exist then", when(o), name)
+		default:
+			v.report(where, "ListQueues %s left out queue %s, which existed then", when(o), name)
+		}
+	}
+}
+
+// listings returns what lists say of a name: all that show it, and those that do not from
+// the first call on it until a while after the last.
+func listings(name string, calls []transition[queueState], lists []*history.Operation) []transition[queueState] {
+	var reads []transition[queueState]
+	for _, o := range lists {
+		listed := slices.Contains(o.Names, name)
+		near := len(calls) > 0 && o.Return >= calls[0].Call && o.Call <= calls[len(calls)-1].Call+faultLasts
+		if listed || near && strings.HasPrefix(name, o.Queue) {
+			reads = append(reads, transition[queueState]{o, func(s queueState) (queueState, bool) { return s, s.exists == listed }})
+		}
+	}
+	return reads
+}

@@ -1,0 +1,74 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// searchLimit bounds the search for an order of one short history.
+const searchLimit = 30 * time.Second
+
+// transition is an operation as a sequential model with the state S sees it.
+type transition[S comparable] struct {
+	*history.Operation
+	// apply returns the state after it, and whether its answer fits the state before.
+	apply func(S) (next S, fits bool)
+}
+
+// firstImpossible returns the first answer that no order of the operations explains, from
+// the zero state on; nil if there is none. what names the history if that is not decided.
+func firstImpossible[S comparable](v *verdict, what string, transitions []transition[S]) *history.Operation {
+	switch linearizableUntil(history.Never-1, transitions) {
+	case porcupine.Ok:
+		return nil
+	case porcupine.Unknown:
+		v.undecided = append(v.undecided, fmt.Sprintf("%s: no order of the calls on %s was found or ruled out in %s", v.property, what, searchLimit))
+		return nil
+	}
+	answered := slices.DeleteFunc(slices.Clone(transitions), func(t transition[S]) bool { return t.Return == history.Never })
+	slices.SortFunc(answered, func(a, b transition[S]) int { return cmp.Compare(a.Return, b.Return) })
+	first := sort.Search(len(answered)-1, func(i int) bool { return linearizableUntil(answered[i].Return, transitions) == porcupine.Illegal })
+	return answered[first].Operation
+}
+
+// linearizableUntil judges the history as it was at a time. An operation without an answer
+// fits any state; if it never took effect, it comes last.
+func linearizableUntil[S comparable](end time.Duration, transitions []transition[S]) porcupine.CheckResult {
+	var operations []porcupine.Operation
+	for i, t := range transitions {
+		o := porcupine.Operation{Input: i, Call: int64(t.Call), Return: int64(t.Return)}
+		if t.Return > end {
+			o.Return = int64(history.Never)
+		}
+		if t.Call <= end {
+			operations = append(operations, o)
+		}
+	}
+	return porcupine.CheckOperationsTimeout(porcupine.Model{
+		Init: func() any { return *new(S) },
+		Step: func(state, input, _ any) (bool, any) {
+			i, _ := input.(int)
+			before, _ := state.(S)
+			next, fits := transitions[i].apply(before)
+			return fits || transitions[i].Return > end, next
+		},
+	}, operations, searchLimit)
+}
+
+// leadingTo returns the operations that were called before o was answered.
+func leadingTo[S comparable](o *history.Operation, transitions []transition[S]) []*history.Operation {
+	var before []*history.Operation
+	for _, t := range transitions {
+		if t.Call <= o.Return {
+			before = append(before, t.Operation)
+		}
+	}
+	return before
+}

@@ -1,0 +1,79 @@
+package workload
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
+	"github.com/aws/smithy-go"
+)
+
+// maxAnswer bounds the answers that are read, in bytes.
+const maxAnswer = 16 << 20
+
+// Call makes any call of SQS, with JSON as the caller shapes it, and does not record
+// it. The error is a *RefusedError.
+func (c *Client) Call(ctx context.Context, action string, in, out any) error {
+	return c.do(ctx, 0, func(ctx context.Context, config aws.Config) error {
+		request, err := jsonRequest(ctx, config, action, in)
+		if err != nil {
+			return err
+		}
+		response, err := config.HTTPClient.Do(request)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = response.Body.Close() }()
+		return readJSON(response, out)
+	}).err(action)
+}
+
+func jsonRequest(ctx context.Context, config aws.Config, action string, in any) (*http.Request, error) {
+	body, err := json.Marshal(in)
+	if err != nil {
+		return nil, err
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, *config.BaseEndpoint, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Content-Type", "application/x-amz-json-1.0")
+	request.Header.Set("X-Amz-Target", "AmazonSQS."+action)
+	if config.Credentials == nil {
+		return request, nil
+	}
+	credentials, err := config.Credentials.Retrieve(ctx)
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256(body)
+	return request, v4.NewSigner().SignHTTP(ctx, credentials, request, hex.EncodeToString(sum[:]), "sqs", config.Region, time.Now())
+}
+
+func readJSON(response *http.Response, out any) error {
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
+	if err != nil {
+		return err
+	}
+	if response.StatusCode == http.StatusOK {
+		if out == nil || len(body) == 0 {
+			return nil
+		}
+		return json.Unmarshal(body, out)
+	}
+	var failure struct {
+		Type string `json:"__type"`
+	}
+	if err := json.Unmarshal(body, &failure); err != nil {
+		return err
+	}
+	return &smithy.GenericAPIError{Code: failure.Type[strings.LastIndexByte(failure.Type, '#')+1:]}
+}

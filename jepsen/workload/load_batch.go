@@ -1,0 +1,43 @@
+package workload
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/history"
+)
+
+func newBatchLoad(env *Env) Load {
+	l := &queueLoad{env: env}
+	q := l.addQueue("batch", checker.Queue{})
+	l.addRole(2, 0.2, (*actor).sendFlawed, q)
+	l.addRole(3, 0.4, (*actor).consumeInBatches, q)
+	l.require(2, checker.PartialBatches)
+	return l
+}
+
+// sendFlawed sends a batch, half of the time with an entry that must be refused.
+func (a *actor) sendFlawed(ctx context.Context) {
+	bodies := a.bodies(2 + a.random.IntN(maxEntries-1))
+	if a.random.IntN(2) == 0 {
+		bodies[a.random.IntN(len(bodies))] += history.Forbidden
+	}
+	a.client.SendBatch(ctx, a.queue(), bodies)
+}
+
+// consumeInBatches extends or deletes all that it receives, half of the time together
+// with a handle that is none.
+func (a *actor) consumeInBatches(ctx context.Context) {
+	q := a.queue()
+	handles := handlesOf(a.client.Receive(ctx, q, maxEntries-1, history.QueueDefault, time.Second).Messages)
+	if len(handles) > 0 && a.random.IntN(2) == 0 {
+		handles = slices.Insert(handles, a.random.IntN(len(handles)+1), "no-handle")
+	}
+	if a.random.IntN(4) == 0 {
+		a.client.changeBatch(ctx, q, handles, a.seconds(1, 5))
+	} else {
+		a.client.DeleteBatch(ctx, q, handles)
+	}
+}

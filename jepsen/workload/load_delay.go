@@ -1,0 +1,27 @@
+package workload
+
+import (
+	"context"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/history"
+)
+
+func newDelayLoad(env *Env) Load {
+	l := &queueLoad{env: env}
+	q := l.addQueue("delay", checker.Queue{Delay: 5 * time.Second})
+	l.addRole(2, 0.4, (*actor).sendDelayed, q)
+	l.addRole(3, 0.5, (*actor).collect, q)
+	l.require(10, checker.DelayedMessages)
+	l.requireWithFaults(2, checker.DelaysAcrossFaults)
+	return l
+}
+
+func (a *actor) sendDelayed(ctx context.Context) {
+	delay := history.QueueDefault
+	if a.random.IntN(4) > 0 {
+		delay = a.seconds(3, longest)
+	}
+	a.client.Send(ctx, a.queue(), a.body(), delay)
+}

@@ -1,0 +1,40 @@
+package workload
+
+import (
+	"context"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/history"
+)
+
+func newStandardLoad(env *Env) Load {
+	l := &queueLoad{env: env}
+	q := l.addQueue("standard", checker.Queue{})
+	l.addRole(3, 0.15, (*actor).produceOnce, q)
+	l.addRole(6, 0.4, (*actor).work, q)
+	l.require(30, checker.MessagesSent)
+	l.require(10, checker.Redeliveries)
+	l.require(10, checker.VisibilityChanges)
+	if len(env.Nodes()) > 1 {
+		l.require(5, checker.HandlesAcrossNodes)
+	}
+	l.requireWithFaults(3, checker.LeasesAcrossFaults)
+	l.requireWithFaults(1, checker.HandlesAcrossFaults)
+	return l
+}
+
+// work consumes, and now and then takes a lease that outlasts a restart and lets it run out.
+func (a *actor) work(ctx context.Context) {
+	if a.random.IntN(6) == 0 {
+		a.client.Receive(ctx, a.queue(), 2, a.seconds(longest/2, longest), time.Second)
+		return
+	}
+	a.consumeOnce(ctx, (*actor).receive)
+}
+
+// collect deletes whatever it receives.
+func (a *actor) collect(ctx context.Context) {
+	q := a.queue()
+	a.client.DeleteBatch(ctx, q, handlesOf(a.client.Receive(ctx, q, maxEntries, history.QueueDefault, time.Second).Messages))
+}

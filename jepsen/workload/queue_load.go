@@ -1,0 +1,214 @@
+package workload
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/history"
+)
+
+const (
+	// shortLease is the VisibilityTimeout of the queues.
+	shortLease = 2 * time.Second
+	// longest is the longest lease or delay, in seconds: it outlasts a restart.
+	longest = 12
+	// drainPatience is for how long a queue that counts messages may hand out none before
+	// the drain leaves them to the checks.
+	drainPatience = 3 * longest * time.Second
+)
+
+// queueLoad is a Load of some queues and of clients in roles.
+type queueLoad struct {
+	env    *Env
+	queues []*ownQueue // a queue comes after those to which its messages move
+	roles  []role
+	minima []checker.Minimum
+}
+
+// ownQueue is a queue that a load makes. Setup finds its URL and ARN.
+type ownQueue struct {
+	Queue
+	arn      string
+	settings checker.Queue
+}
+
+// role is what some clients do again and again.
+type role struct {
+	clients int
+	share   float64 // steps of all of them for each call of the load's rate
+	queues  []*ownQueue
+	step    func(*actor, context.Context)
+}
+
+// addQueue adds a queue of a name under the prefix.
+func (l *queueLoad) addQueue(name string, settings checker.Queue) *ownQueue {
+	settings.VisibilityTimeout, settings.PurgeWait = shortLease, l.env.PurgeWait
+	if settings.FIFO {
+		name += ".fifo"
+		settings.DedupWindow = cmp.Or(l.env.DedupWindow, 5*time.Minute)
+	} else {
+		settings.InFlightLimit = l.env.InFlightLimit
+	}
+	q := &ownQueue{Queue: Queue{Name: l.env.Prefix + "-" + name}, settings: settings}
+	l.queues = append(l.queues, q)
+	return q
+}
+
+func (l *queueLoad) addRole(clients int, share float64, step func(*actor, context.Context), queues ...*ownQueue) {
+	l.roles = append(l.roles, role{clients, share, queues, step})
+}
+
+func (l *queueLoad) require(count int, counter string) {
+	l.minima = append(l.minima, checker.Minimum{Counter: counter, Count: count})
+}
+
+func (l *queueLoad) requireWithFaults(count int, counter string) {
+	l.minima = append(l.minima, checker.Minimum{Counter: counter, Count: count, Faults: true})
+}
+
+func (l *queueLoad) Setup(ctx context.Context, options *checker.Options) ([]checker.Minimum, error) {
+	c := l.env.NewClient()
+	arns := map[string]string{}
+	for _, q := range l.queues {
+		err := untilAnswered(ctx, func() (err error) {
+			if q.Queue, err = c.CreateQueue(ctx, q.Name, q.attributes(arns)); err == nil {
+				q.arn, err = c.ARN(ctx, q.Queue)
+			}
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("create queue %s: %w", q.Name, err)
+		}
+		arns[q.Name], options.Queues[q.Name] = q.arn, q.settings
+	}
+	return l.minima, nil
+}
+
+func (q *ownQueue) attributes(arns map[string]string) map[string]string {
+	s := q.settings
+	attributes := map[string]string{visibilityTimeout: fmt.Sprint(wholeSeconds(s.VisibilityTimeout))}
+	if s.Delay > 0 {
+		attributes["DelaySeconds"] = fmt.Sprint(wholeSeconds(s.Delay))
+	}
+	if s.FIFO {
+		attributes["FifoQueue"] = "true"
+	}
+	if s.DedupByGroup {
+		attributes["DeduplicationScope"] = "messageGroup"
+	}
+	if s.MaxReceiveCount > 0 {
+		attributes["RedrivePolicy"] = redrivePolicy(arns[s.MovesTo], s.MaxReceiveCount)
+	}
+	return attributes
+}
+
+// untilAnswered repeats a call, for some seconds, while the broker cannot serve it.
+func untilAnswered(ctx context.Context, call func() error) error {
+	for try := 1; ; try++ {
+		err := call()
+		refusal, ok := errors.AsType[*RefusedError](err)
+		if !ok || refusal.Status/100 == 4 || try == tries || !idle(ctx, 250*time.Millisecond) {
+			return err
+		}
+	}
+}
+
+// idle waits, and reports whether ctx has lasted so long.
+func idle(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err() == nil
+}
+
+func (l *queueLoad) Run(ctx context.Context, rate float64) {
+	// A step of many calls gets the time of one to end.
+	calls, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	var clients sync.WaitGroup
+	number := 0
+	for _, r := range l.roles {
+		load := Standard{Run: l.env.Prefix, Pause: time.Duration(float64(r.clients) / (r.share * rate) * float64(time.Second))}
+		for _, q := range r.queues {
+			load.Queues = append(load.Queues, q.Queue)
+		}
+		for range r.clients {
+			number++
+			a := &actor{load: load, client: l.env.NewClient(), random: l.env.Random(strings.TrimPrefix(l.queues[0].Name, l.env.Prefix), number)}
+			clients.Go(func() {
+				for a.rest(ctx); ctx.Err() == nil; a.rest(ctx) {
+					r.step(a, calls)
+				}
+			})
+		}
+	}
+	<-ctx.Done()
+	defer time.AfterFunc(cmp.Or(l.env.Timeout, DefaultTimeout), cancel).Stop()
+	clients.Wait()
+}
+
+func (l *queueLoad) Drain(ctx context.Context) error {
+	c := l.env.NewClient()
+	c.Phase = history.Drain
+	for _, q := range slices.Backward(l.queues) {
+		if err := c.emptyQueue(ctx, q.Queue); err != nil {
+			return fmt.Errorf("empty queue %s: %w", q.Name, err)
+		}
+	}
+	return nil
+}
+
+// emptyQueue receives and deletes until a queue is empty, is gone, or keeps back for too
+// long what it counts.
+func (c *Client) emptyQueue(ctx context.Context, q Queue) error {
+	var inVain time.Duration // has the broker been polled since it handed something out
+	for ctx.Err() == nil {
+		began := time.Now()
+		o := c.Receive(ctx, q, maxEntries, longest*time.Second, drainWait)
+		if len(o.Messages) > 0 {
+			inVain = 0
+			c.DeleteBatch(ctx, q, handlesOf(o.Messages))
+			continue
+		}
+		if o.Outcome == history.OK {
+			inVain += min(time.Since(began), drainWait)
+			o = c.Count(ctx, q)
+		}
+		switch {
+		case o.Error == history.NoSuchQueue:
+			return nil
+		case o.Outcome != history.OK:
+			inVain = 0
+			idle(ctx, drainWait/4)
+		case o.Visible+o.InFlight+o.Delayed == 0, inVain >= drainPatience:
+			return nil
+		}
+	}
+	return context.Cause(ctx)
+}
+
+func (l *queueLoad) Remove(ctx context.Context) error {
+	var names []string
+	for _, q := range slices.Backward(l.queues) {
+		names = append(names, q.Name)
+	}
+	return l.env.NewClient().removeQueues(ctx, names)
+}
+
+func (c *Client) removeQueues(ctx context.Context, names []string) error {
+	var errs []error
+	for _, name := range names {
+		if err := untilAnswered(ctx, func() error { return c.removeQueue(ctx, name) }); err != nil {
+			errs = append(errs, fmt.Errorf("delete queue %s: %w", name, err))
+		}
+	}
+	return errors.Join(errs...)
+}
