@@ -18,6 +18,9 @@ import (
 // ballastName is that of the queue by which faults make load. No history knows it.
 const ballastName = "nemesis-ballast"
 
+// large is the size of messages that are to fill the log.
+const large = 64 << 10
+
 // ballast is that queue, through one node.
 type ballast struct {
 	*sqs.Client
@@ -68,16 +71,13 @@ func (b ballast) send(ctx context.Context, count, size int) int {
 
 // pushLog makes the log grow until done: by so many bytes quickly, and then by small entries.
 func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, done func() bool) error {
-	const large = 64 << 10
 	if done() {
 		return nil
 	}
 	b := in.newBallast(via)
-	var pushing sync.WaitGroup
-	defer pushing.Wait()
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	pushing.Go(func() {
+	defer background(ctx, func(ctx context.Context) {
 		if b.create(ctx) != nil {
 			return
 		}
@@ -88,9 +88,31 @@ func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, do
 			}
 			sent += b.send(ctx, 1, size)
 		}
-	})
+	})()
 	if await(ctx, done) != nil {
 		return fmt.Errorf("%w: the log did not get far enough in %v", errMissed, patience)
 	}
 	return nil
+}
+
+// holdWriting is hold with one write, and so many bytes more: an idle node does not notice its disk.
+func (in *injection) holdWriting(ctx context.Context, bytes int) error {
+	b := in.newBallast(in.Others(in.target)[0])
+	defer background(ctx, func(ctx context.Context) {
+		for err := b.create(ctx); err == nil && bytes > 0; err = ctx.Err() {
+			bytes -= large * b.send(ctx, 1, large)
+		}
+	})()
+	return in.hold(ctx)
+}
+
+// background runs f until stop is called, which waits for its end.
+func background(ctx context.Context, f func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { f(ctx) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
 }

@@ -194,7 +194,7 @@ var networkFaults = family("network", []Fault{
 	},
 	{
 		Name: "bandwidth", Summary: "a follower that needs a snapshot has 1 Mbit/s",
-		roles: follower, inject: (*injection).bandwidth,
+		roles: follower, inject: (*injection).bandwidth, shortest: 8 * time.Second,
 	},
 	{
 		Name: "half-open", Summary: "a cut that outlasts the keepalive of connections",

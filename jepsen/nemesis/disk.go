@@ -52,7 +52,7 @@ func (in *injection) breakDisk(ctx context.Context) error {
 	if err := in.target.Resume(); err != nil {
 		return err
 	}
-	return in.hold(ctx)
+	return in.holdWriting(ctx, 0)
 }
 
 func (in *injection) fillDisk(ctx context.Context) error {
@@ -62,7 +62,7 @@ func (in *injection) fillDisk(ctx context.Context) error {
 	if err := disk.Fill(0); err != nil && !errors.Is(err, syscall.ENOSPC) { // the node may take the last blocks itself
 		return err
 	}
-	return in.hold(ctx)
+	return in.holdWriting(ctx, retainedLog) // more than the log has laid out ahead
 }
 
 func (in *injection) stallDisk(ctx context.Context) error {
@@ -72,5 +72,5 @@ func (in *injection) stallDisk(ctx context.Context) error {
 	if err := disk.Freeze(); err != nil {
 		return err
 	}
-	return in.hold(ctx)
+	return in.holdWriting(ctx, 0)
 }

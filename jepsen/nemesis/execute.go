@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// ErrNotRefused says that a node served although it had lost its data or had an older copy of it.
+// ErrNotRefused says that a node went on without its data, on an older copy, or after a failed fsync.
 var ErrNotRefused = errors.New("a node serves that must refuse")
 
 // errMissed says that a fault found nothing to act on.

@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"holdfast.internal/jepsen/fault"
@@ -71,7 +72,14 @@ func (in *injection) powerAfterRename(ctx context.Context) error {
 
 func (in *injection) failSync(ctx context.Context) error {
 	in.explain(in.target, exitWriteFailed)
-	return in.at(ctx, "before-log-sync", "fail", in.hold)
+	return in.at(ctx, "before-log-sync", "fail", func(ctx context.Context) error {
+		limited, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		if _, err := in.target.Wait(limited); err != nil {
+			return fmt.Errorf("%w: %s runs on after a failed fsync", ErrNotRefused, in.Name(in.target))
+		}
+		return in.hold(ctx)
+	})
 }
 
 func (in *injection) slowDisk(ctx context.Context) error {

@@ -33,14 +33,19 @@ func (in *injection) repairBy(f memberChange) {
 }
 
 func (in *injection) removeMember(ctx context.Context) error {
-	remove := func(ctx context.Context) error { return in.change(ctx, in.Remove) }
 	in.repairBy(func(ctx context.Context, n, via *fault.Node) error {
-		if err := in.Remove(ctx, n, via); err != nil { // it, or Add, may have been interrupted
+		// The removal, or an earlier Add, may have been interrupted, and may still go through.
+		err := await(ctx, func() bool {
+			s, _ := via.Status(ctx)
+			listed := slices.ContainsFunc(s.Members, func(m fault.Member) bool { return m.Name == in.Name(n) })
+			return s.Ready && (!listed || in.Remove(ctx, n, via) == nil)
+		})
+		if err != nil {
 			return err
 		}
 		return in.Add(ctx, n, via)
 	})
-	if err := in.patiently(ctx, remove); err != nil {
+	if err := in.patiently(ctx, func(ctx context.Context) error { return in.change(ctx, in.Remove) }); err != nil {
 		return err
 	}
 	return in.hold(ctx)
