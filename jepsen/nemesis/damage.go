@@ -185,21 +185,8 @@ func (in *injection) outdateCopy(ctx context.Context) error {
 	if err := in.Heal(ctx); err != nil {
 		return err
 	}
-	before, ok := positionOf(ctx, in.target)
-	if !ok {
-		return fmt.Errorf("%w: the node does not tell its status", errMissed)
-	}
-	further := func(m fault.Member) bool {
-		return m.Name == in.Name(in.target) && m.Applied > before.applied+entriesUnderWay
-	}
-	for _, witness := range in.Others(in.target) {
-		err := in.pushLog(ctx, witness, 0, func() bool {
-			s, _ := witness.Status(ctx)
-			return slices.ContainsFunc(s.Members, further)
-		})
-		if err != nil {
-			return err
-		}
+	if err := in.awaitHeard(ctx, entriesUnderWay); err != nil {
+		return err
 	}
 	return sleep(ctx, noted)
 }

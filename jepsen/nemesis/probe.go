@@ -98,10 +98,20 @@ func DefaultMode() Mode {
 }
 
 func tryMode(m Mode) error {
+	if m != Netns {
+		return nil
+	}
+	network, err := fault.NewNetwork(1, 0)
+	if err != nil {
+		return err
+	}
+	network.Close()
 	return inScratch(func(dir string) error {
-		c := &Cluster{options: Options{Mode: m, Dir: dir}}
-		_, err := c.makeHosts()
-		return errors.Join(err, c.Close())
+		disk, err := fault.NewDisk(dir, 8<<20)
+		if err != nil {
+			return err
+		}
+		return disk.Close()
 	})
 }
 
