@@ -79,7 +79,7 @@ func TestFailStopDecidesTheExitCode(t *testing.T) {
 		}
 		b := &broker{
 			log: slog.New(slog.DiscardHandler), exit: func(int) {}, api: api, admin: &http.Server{ReadHeaderTimeout: time.Minute},
-			ended: make(chan error, 2), hangup: make(chan os.Signal, 1),
+			stopped: make(chan struct{}), ended: make(chan error, 2), hangup: make(chan os.Signal, 1),
 		}
 		if err := b.listen(&serveFlags{Listen: "127.0.0.1:0", Admin: "127.0.0.1:0"}); err != nil {
 			t.Fatal(err)
