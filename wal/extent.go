@@ -13,19 +13,21 @@ type Extent struct {
 	First, LastTerm        uint64 // of the log
 	Snapshot, SnapshotTerm uint64 // index and term of the newest snapshot
 	Term                   uint64 // of the stable store
+	// Joining: the node joins a cluster, and so has the leader's term before it has an entry.
+	Joining bool
 }
 
 // IsBlank reports whether there is neither log nor snapshot.
 func (e Extent) IsBlank() bool { return e.First == 0 && e.Snapshot == 0 }
 
 // Check finds what raft would start on and should not, and returns ErrCorrupt for it:
-// a term without any entry, for a node that has one was bootstrapped, in term 1, and
-// lost its data; a term that is behind that of an entry, so that the node could vote
-// twice in it; and entries that are neither in the log nor in a snapshot.
+// a term without any entry, for unless it is joining, a node that has one was bootstrapped, in
+// term 1, and lost its data; a term that is behind that of an entry, so that the node could
+// vote twice in it; and entries that are neither in the log nor in a snapshot.
 func (e Extent) Check() error {
 	reached := max(e.LastTerm, e.SnapshotTerm)
 	switch {
-	case e.IsBlank() && e.Term > 1:
+	case e.IsBlank() && e.Term > 1 && !e.Joining:
 		return fmt.Errorf("%w: in term %d, but without log and snapshots; %s", ErrCorrupt, e.Term, advice)
 	case e.Term < reached:
 		return fmt.Errorf("%w: log or snapshot have entries of term %d, but %s has term %d; %s", ErrCorrupt, reached, StableFile, e.Term, advice)

@@ -104,7 +104,7 @@ func TestOtherFormatsAreNoDamage(t *testing.T) {
 				_ = stable.Close()
 			}
 			_, snapshotsErr := OpenSnapshots(filepath.Join(dir, SnapshotDir), SnapshotOptions{})
-			_, verifyErr := Verify(dir, nil)
+			_, verifyErr := Verify(dir, VerifyOptions{})
 			for _, err := range []error{errors.Join(logErr, stableErr, snapshotsErr), verifyErr} {
 				if !errors.Is(err, ErrFormat) || errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), test.want) {
 					t.Errorf("got %v, want %v with %q", err, ErrFormat, test.want)

@@ -90,12 +90,18 @@ type SegmentReport struct {
 // that it refers to, as ranges (first, count) in ascending order.
 type DecodeState func(state io.Reader) (live iter.Seq2[uint64, uint64], err error)
 
+// VerifyOptions are what Verify cannot learn from the files of this room.
+type VerifyOptions struct {
+	Decode  DecodeState
+	Joining bool // as in Extent
+}
+
 // Verify reads all that this room keeps in a data directory and changes
 // nothing, so it may run beside a node, or beside its files after an accident.
-// The state of the newest snapshot is given to decode, if that is not nil; each
+// The state of the newest snapshot is given to o.Decode, if that is not nil; each
 // body that it refers to must be there. The error is for what could not be read,
 // and ErrNoData; what is wrong with the data is in the report.
-func Verify(dataDir string, decode DecodeState) (Report, error) {
+func Verify(dataDir string, o VerifyOptions) (Report, error) {
 	var r Report
 	if err := CheckDataDir(dataDir); err != nil {
 		return r, err
@@ -114,8 +120,8 @@ func Verify(dataDir string, decode DecodeState) (Report, error) {
 	live := noBodies
 	if len(r.Snapshots) > 0 {
 		snapshot = filepath.Join(snapshot, r.Snapshots[0].ID)
-		if decode != nil {
-			live = r.decode(filepath.Join(snapshot, stateFile), decode)
+		if o.Decode != nil {
+			live = r.decode(filepath.Join(snapshot, stateFile), o.Decode)
 		}
 	}
 	if err := r.verifySegments(filepath.Join(dataDir, SegmentDir), snapshot, newest, live); err != nil {
@@ -124,7 +130,7 @@ func Verify(dataDir string, decode DecodeState) (Report, error) {
 	if err := r.problem(CheckLogThere(dataDir)); err != nil {
 		return r, fmt.Errorf("look for raft log: %w", err)
 	}
-	return r, r.compare()
+	return r, r.compare(o.Joining)
 }
 
 // CheckDataDir returns ErrNoData if a directory has nothing that this room has made, and
@@ -269,11 +275,11 @@ func verifySnapshot(dir string, name snapshotName) (snapshotMeta, []segmentFacts
 
 // compare does what a start does with what the parts say of each other. The term of
 // a node that runs is unknown, and was compared when it started.
-func (r *Report) compare() error {
+func (r *Report) compare(joining bool) error {
 	if !r.OK() {
 		return nil
 	}
-	e := Extent{First: r.Log.First, LastTerm: r.Log.LastTerm, Term: r.Stable.Term}
+	e := Extent{First: r.Log.First, LastTerm: r.Log.LastTerm, Term: r.Stable.Term, Joining: joining}
 	if len(r.Snapshots) > 0 {
 		e.Snapshot, e.SnapshotTerm = r.Snapshots[0].Index, r.Snapshots[0].Term
 	}

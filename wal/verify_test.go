@@ -39,7 +39,7 @@ func dataDir(t *testing.T) string {
 
 func verify(t *testing.T, dir string) Report {
 	t.Helper()
-	r, err := Verify(dir, nil)
+	r, err := Verify(dir, VerifyOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -226,7 +226,7 @@ func TestScan(t *testing.T) {
 func TestVerifyRefusesOtherDirectories(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "photo.jpg"), []byte("x"))
-	if _, err := Verify(dir, nil); !errors.Is(err, ErrNoData) {
+	if _, err := Verify(dir, VerifyOptions{}); !errors.Is(err, ErrNoData) {
 		t.Errorf("got %v, want ErrNoData", err)
 	}
 }
@@ -258,19 +258,19 @@ func TestVerifyDecodesTheState(t *testing.T) {
 		{"numbers above all", ranges(99, 1, 101, 50), 50},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r, err := Verify(dir, func(state io.Reader) (iter.Seq2[uint64, uint64], error) {
+			r, err := Verify(dir, VerifyOptions{Decode: func(state io.Reader) (iter.Seq2[uint64, uint64], error) {
 				b, err := io.ReadAll(state)
 				if !bytes.Contains(b, []byte("Next")) {
 					t.Errorf("got %q, want the state", b)
 				}
 				return tt.live, err
-			})
+			}})
 			if err != nil || r.Segments.Missing != tt.missing || r.OK() != (tt.missing == 0) {
 				t.Errorf("got %d missing, problems %q, error %v; want %d missing", r.Segments.Missing, r.Problems, err, tt.missing)
 			}
 		})
 	}
-	r, err := Verify(dir, func(io.Reader) (iter.Seq2[uint64, uint64], error) { return nil, errors.New("a queue without name") })
+	r, err := Verify(dir, VerifyOptions{Decode: func(io.Reader) (iter.Seq2[uint64, uint64], error) { return nil, errors.New("a queue without name") }})
 	if err != nil || len(r.Problems) != 1 || !strings.Contains(r.Problems[0], "a queue without name") {
 		t.Errorf("got problems %q, error %v; want that of the decoder", r.Problems, err)
 	}

@@ -20,13 +20,10 @@ func (s *Stores) Check() (blank bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if extent.IsBlank() && s.Identity().Joining { // it has the leader's term before it has an entry
-		return true, nil
-	}
 	if err := extent.Check(); err != nil {
 		return false, fmt.Errorf("open group: %w", err)
 	}
-	if extent.IsBlank() && extent.Term > 0 {
+	if extent.IsBlank() && extent.Term > 0 && !extent.Joining {
 		if err := s.Stable.SetUint64(KeyCurrentTerm, 0); err != nil {
 			return false, fmt.Errorf("reset term: %w", err)
 		}
@@ -36,6 +33,7 @@ func (s *Stores) Check() (blank bool, err error) {
 
 // extent is how far the stores reach.
 func (s *Stores) extent() (e wal.Extent, err error) {
+	e.Joining = s.Identity().Joining
 	if e.First, err = s.Log.FirstIndex(); err != nil {
 		return e, fmt.Errorf("read first index: %w", err)
 	}

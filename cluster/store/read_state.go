@@ -19,6 +19,10 @@ import (
 // the state before that place, and the reason as loss. The error is that of f,
 // wal.ErrLocked while a node runs, or says why there is no state.
 func ReadState(ctx context.Context, dir string, f func(v raftfsm.View, loss error) error) (err error) {
+	// A folder whose recovery was cut off may be all that is left, and still has its state.
+	if err := checkFinished(dir, recovering); err != nil {
+		return openError(dir, err)
+	}
 	if err := wal.CheckDataDir(dir); err != nil {
 		return err
 	}

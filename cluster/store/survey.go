@@ -17,7 +17,7 @@ import (
 type Folder struct {
 	Dir      string
 	Identity Identity
-	// Of one that IsEmpty, or in which Refound was cut off, nothing more is known.
+	// Of one without entry and snapshot, or in which Refound was cut off, nothing more is known.
 	Empty, Unfinished bool
 
 	Term, Index uint64   // of its last entry, committed or not
@@ -65,6 +65,9 @@ func (f *Folder) read() error {
 	}
 	if obstacles := report.Obstacles(); len(obstacles) > 0 {
 		return damageError(obstacles[0])
+	}
+	if f.Empty = report.Log.Entries == 0 && len(report.Snapshots) == 0; f.Empty {
+		return nil
 	}
 	committed, err := readCommitted(f.Dir, nil)
 	if err != nil {

@@ -12,14 +12,19 @@ import (
 
 // Verify reads all that is in the data directory of a node and changes nothing: it
 // checks what a start checks, but for what the command line must fit (name, members).
-// The error is for what could not be read, for another version's format and for a
-// directory that is none of a node (wal.ErrNoData); what is wrong is in the report.
+// The error is for what could not be read, for another version's format, for a directory
+// that is none of a node (wal.ErrNoData) and for one with an UnfinishedFile;
+// what is wrong is in the report.
 func Verify(dir string) (wal.Report, error) { return verify(dir, raftfsm.NewShadow()) }
 
 // verify is Verify, and leaves the state of the newest snapshot in machine.
 func verify(dir string, machine *raftfsm.Machine) (wal.Report, error) {
+	if err := checkFinished(dir, ""); err != nil {
+		return wal.Report{}, openError(dir, err)
+	}
+	id, _, unidentified := loadIdentity(dir)
 	committed, unread := readCommitted(dir, nil) // before the log, which a running node makes longer
-	report, err := wal.Verify(dir, decodeInto(machine))
+	report, err := wal.Verify(dir, wal.VerifyOptions{Decode: decodeInto(machine), Joining: id.Joining})
 	if err := cmp.Or(err, unread); err != nil {
 		return report, err
 	}
@@ -33,8 +38,7 @@ func verify(dir string, machine *raftfsm.Machine) (wal.Report, error) {
 	if err := wal.CheckCommitted(last, committed.Mark().Index); err != nil && report.OK() {
 		report.Problems = append(report.Problems, withAdvice(err, dir).Error())
 	}
-	_, _, err = loadIdentity(dir)
-	switch {
+	switch err := unidentified; {
 	case err == nil:
 	case errors.Is(err, ErrIdentity) && !errors.Is(err, wal.ErrFormat):
 		report.Problems = append(report.Problems, openError(dir, err).Error())

@@ -1,0 +1,49 @@
+package store_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/raftfsm"
+)
+
+func TestTermWithoutEntriesIsSoundOnlyWhileJoining(t *testing.T) {
+	for _, joining := range []bool{true, false} {
+		dir := t.TempDir()
+		s, _, err := openAsNode(dir)
+		must(t, err)
+		must(t, s.Amend(func(id *store.Identity) { id.Joining = joining }))
+		must(t, s.Stable.SetUint64(store.KeyCurrentTerm, 4))
+		if _, err := s.Check(); (err == nil) != joining {
+			t.Errorf("joining %v: a start got %v", joining, err)
+		}
+		must(t, s.Close())
+		if report, err := store.Verify(dir); err != nil || report.OK() != joining || report.Stable.Term != 4 {
+			t.Errorf("joining %v: got %+v, %v", joining, report, err)
+		}
+		if f, err := store.Survey(dir); joining && (err != nil || !f.Empty) {
+			t.Errorf("got %+v, %v; want nothing to recover", f, err)
+		}
+	}
+}
+
+func TestReadersNameAnUnfinishedCommand(t *testing.T) {
+	for command, readable := range map[string]bool{"recover": true, "snapshot restore": false} {
+		named := func(err error) bool {
+			return errors.Is(err, store.ErrIdentity) && strings.Contains(err.Error(), command+" has not finished")
+		}
+		dir, _ := formedFolder(t, "eu-west-1")
+		must(t, os.WriteFile(filepath.Join(dir, store.UnfinishedFile), []byte(command+"\n"), 0o600))
+		if _, err := store.Verify(dir); !named(err) {
+			t.Errorf("Verify during %s: got %v", command, err)
+		}
+		err := store.ReadState(t.Context(), dir, func(raftfsm.View, error) error { return nil })
+		if readable && err != nil || !readable && !named(err) {
+			t.Errorf("ReadState during %s: got %v", command, err)
+		}
+	}
+}
