@@ -148,7 +148,7 @@ func CheckMembers(members []peer.Target, node string) error {
 	case !names[node]:
 		return fmt.Errorf("this node, %q, is not among the members", node)
 	case len(members) < 2:
-		return fmt.Errorf("a cluster of one node has no list of members")
+		return fmt.Errorf("a cluster of one node has no list of members: leave it out, or name the nodes to come as well")
 	}
 	return nil
 }

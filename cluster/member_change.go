@@ -123,6 +123,9 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 	if err := c.check(); err != nil {
 		return MemberProgress{}, err
 	}
+	if n.members.alone() && c.Action == RemoveMember {
+		return MemberProgress{}, refuseChange(RefusedAlone, "%s runs alone: there is no member to remove", n.config.NodeName)
+	}
 	if n.members.alone() {
 		return MemberProgress{}, refuseChange(RefusedAlone,
 			"%s runs alone, without a peer port: restart it with a --cluster that names it and the nodes to come", n.config.NodeName)

@@ -120,6 +120,8 @@ func TestAddMember(t *testing.T) {
 		c.snapshot()
 		if p, err := c.step(through, AddMember, added); err != nil || p.Stage != StageWaiting || len(c.list[through].Status().Members) != 3 {
 			t.Errorf("before the node runs: got %+v, %v", p, err)
+		} else if !strings.Contains(p.Detail, "peer port") {
+			t.Errorf("got %q, want a hint that the address may be wrong", p.Detail)
 		}
 		c.start(added)
 		c.expectRefusal(added, AddMember, added, RefusedAlone, "ask a member")
@@ -397,6 +399,7 @@ func startGrown(t *testing.T) (c *nodes, alone Config) {
 	createQueue(t, c.list[0])
 	send(t, c.list[0], "kept", 0)
 	c.expectRefusal(0, AddMember, 1, RefusedAlone, "--cluster")
+	c.expectRefusal(0, RemoveMember, 0, RefusedAlone, "no member to remove")
 	c.stop(0)
 	c.start(1)
 	c.start(2)
@@ -481,4 +484,11 @@ func TestWipedFoundersFormNoSecondCluster(t *testing.T) {
 			c.awaitReason(i, "is called by a member of cluster")
 		}
 	})
+}
+
+func TestListOfOneMemberSaysHowToGrow(t *testing.T) {
+	err := CheckMembers([]peer.Target{{Name: "n1", Address: "n1:1"}}, "n1")
+	if err == nil || !strings.Contains(err.Error(), "nodes to come") {
+		t.Errorf("got %v, want a refusal with advice", err)
+	}
 }

@@ -73,7 +73,7 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a member already, at %s: run %s if it has moved with its data, or %s if it is empty",
 			s.Name, s.Address, memberCommand(MoveMember, to), memberCommand(ReplaceMember, to))
 	case err != nil && !foreign:
-		return atStage(StageWaiting, "%s; start it on an empty data folder", notReachable(to, err)), nil
+		return atStage(StageWaiting, "%s; check that this is its peer port, and that it runs, on an empty data folder", notReachable(to, err)), nil
 	case same:
 		return r.progressOf(s), nil
 	case node.Stage != blank:
