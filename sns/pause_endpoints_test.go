@@ -37,3 +37,21 @@ func TestPauseEndpoints(t *testing.T) {
 		t.Errorf("got %d jobs, want the confirmation of the pending one only", got)
 	}
 }
+
+// The notice has the only token that undoes what anybody may do with a link.
+func TestPauseDoesNotHoldTheNoticeOfAnUnsubscription(t *testing.T) {
+	s, at, topic, id := sns.New(), sns.Moment{Now: start, Version: 2, Outlet: &forgetful{}}, key("t"), sns.SubscriptionID{1}
+	apply := func(c sns.Command) {
+		if _, _, refusal := s.Apply(at, c); refusal != nil {
+			t.Fatalf("%+v: %v", c, refusal)
+		}
+	}
+	apply(sns.CreateTopic{Topic: topic})
+	apply(sns.Subscribe{Topic: topic, Subscription: id, Protocol: sns.HTTP, Endpoint: "http://a.test", Token: sns.Token{1}})
+	apply(sns.ConfirmSubscription{Topic: topic, Token: sns.Token{1}})
+	s.PauseEndpoints()
+	apply(sns.UnsubscribeByLink{Topic: topic, Subscription: id, Token: sns.Token{2}})
+	if paused := s.Outbox(sns.SubscriptionKey{Topic: topic, ID: id}).Paused(); paused || s.JobCount() != 1 {
+		t.Errorf("got %d jobs, paused %v; want the notice on its way", s.JobCount(), paused)
+	}
+}
