@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -27,6 +28,21 @@ func (g *group) lead(ctx context.Context) error {
 	return g.takeOver(ctx)
 }
 
+// noteLag commits the lag of this leader's clock, unless it is the one that was noted. A
+// node that is alone takes over from nobody, and gathers none.
+func (g *group) noteLag(ctx context.Context, noted time.Duration) error {
+	var lag time.Duration
+	if g.ask != nil {
+		lag = g.clock.Lag()
+	}
+	note := raftfsm.NoteLag{Milliseconds: uint32(lag.Milliseconds())}
+	if known := g.machine.InForce(note) == nil; !known || lag == noted {
+		return nil
+	}
+	_, err := g.proposeOnce(ctx, note, raftfsm.Origin{}, g.timeout)
+	return err
+}
+
 // takeOver makes this node, which raft says leads, a leader that serves:
 // everything from before is applied, the clock goes on from it, and there is a
 // cluster.
@@ -40,14 +56,18 @@ func (g *group) takeOver(ctx context.Context) error {
 		return fmt.Errorf("apply the log: %w", err)
 	}
 	var applied sqs.Time
-	g.machine.View(func(v raftfsm.View) { applied = v.Now() })
-	g.clock.Lead(applied, term)
+	var lag time.Duration
+	g.machine.View(func(v raftfsm.View) { applied, lag = v.Now(), v.Lag() })
+	g.clock.Lead(applied, lag, term)
 	g.proposing.Store(true)
 	if err := g.form(ctx, g.seed()); err != nil {
 		return fmt.Errorf("form cluster: %w", err)
 	}
 	if err := g.raiseVersion(ctx, raftfsm.RollingVersion); err != nil {
 		return err
+	}
+	if err := g.noteLag(ctx, lag); err != nil {
+		return fmt.Errorf("note the lag of cluster time: %w", err)
 	}
 	g.term.Store(term)
 	g.changes.Add(1)

@@ -30,7 +30,7 @@ func TestClusterChangesMembers(t *testing.T) {
 		}
 	}
 	expectSteadySends(t, c.recorder.Operations(), c.recorder.Now())
-	load.judgeAfterNewLeaders(bar(3*time.Second, 10*time.Second))
+	load.judge(bar(3*time.Second, 10*time.Second))
 	expectNoErrors(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 }

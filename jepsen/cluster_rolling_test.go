@@ -34,23 +34,6 @@ func (c *trio) drain(n *fault.Node) {
 	expectExit(c.t, n, 0, time.Minute)
 }
 
-// judgeAfterNewLeaders is judge after changes of leader in quick succession. Each leaves cluster
-// time behind by up to a ping's round trip, which is made up slowly, or at once when all nodes
-// restart. If there is such a lag, leases and delays run out before that restart can shorten them.
-func (s *clusterStorm) judgeAfterNewLeaders(slack time.Duration) {
-	s.t.Helper()
-	s.stop()
-	if lag := s.c.status(s.c.leader()).Time.WallOffset; lag > 0 {
-		s.t.Logf("cluster time is %d ms behind the wall clock", lag)
-		var longest time.Duration
-		for _, o := range s.recorder.Operations() {
-			longest = max(longest, o.Visibility, o.Delay, s.options.Queues[o.Queue].VisibilityTimeout)
-		}
-		time.Sleep(longest)
-	}
-	s.judge(slack)
-}
-
 // expectUndisturbed fails the test if a client saw an error or no answer, or waited long
 // for a send.
 func expectUndisturbed(t *testing.T, operations []history.Operation) {

@@ -40,7 +40,7 @@ func TestClusterRollingUpgrade(t *testing.T) {
 	awaitTrue(t, "load in the next version", func() bool { return tally(t, first) > 100 })
 	counted := lastApplied(t, first)
 	awaitTrue(t, "snapshots with the new field", func() bool { return haveSnapshots(t, counted, c.Nodes()...) })
-	load.judgeAfterNewLeaders(bar(time.Second, 10*time.Second))
+	load.judge(bar(time.Second, 10*time.Second))
 	expectUndisturbed(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 	if before, a := tally(t, first), resetTally(t, half[1]); before <= 100 || a.Status != http.StatusOK {
@@ -83,7 +83,7 @@ func TestClusterRollsFromRelease(t *testing.T) {
 	upgrade(leader)
 	awaitTrue(t, "the present version", func() bool { return c.hasVersion(presentVersion(t)) })
 	timers.expectRunning(leader)
-	load.judgeAfterNewLeaders(bar(time.Second, 10*time.Second))
+	load.judge(bar(time.Second, 10*time.Second))
 	expectUndisturbed(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 }

@@ -70,7 +70,7 @@ func TestRollingRestart(t *testing.T) {
 	restart(t, leader)
 	c.roll(binary, c.Nodes()...)
 	timers.expectRunning(leader)
-	load.judgeAfterNewLeaders(bar(time.Second, 10*time.Second))
+	load.judge(bar(time.Second, 10*time.Second))
 	expectUndisturbed(t, c.recorder.Operations())
 }
 

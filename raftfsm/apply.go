@@ -138,6 +138,8 @@ func (m *Machine) applyCommand(o *Outcome, c Command, contents [][]byte) {
 		o.Err = m.setVersion(c)
 	case AddSigningKey:
 		o.Err = m.addSigningKey(c)
+	case NoteLag:
+		m.state.lag = c
 	case Refound:
 		o.Err = m.refound(c)
 	case Form:

@@ -10,7 +10,7 @@ import (
 )
 
 // Command is what an operation asks for: a sqs.Command, a sns.Command, or one of
-// this package's own: Form, Refound, OpenSession, Pulse, SetSetting, SetVersion, AddSigningKey.
+// this package's own: Form, Refound, NoteLag, OpenSession, Pulse, SetSetting, SetVersion, AddSigningKey.
 type Command any
 
 // Result is what a command gives back: a sqs.Result or a sns.Result.
@@ -97,6 +97,7 @@ var commandKinds = [...]kind[Command]{
 	kindOf[Command](68, "StopRedrive", stopRedriveFields).since(2),
 	kindOf[Command](kindReplayStep, "ReplayStep", replayStepFields).since(2),
 	kindOf[Command](95, "Refound", refoundFields).since(3),
+	kindOf[Command](96, "NoteLag", noteLagFields).since(3),
 	kindOf[Command](128, "Form", formFields),
 	kindOf[Command](129, "SetSetting", setSettingFields),
 	kindOf[Command](130, "SetVersion", setVersionFields).since(2),

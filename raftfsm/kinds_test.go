@@ -37,7 +37,7 @@ func TestKindNumbers(t *testing.T) {
 		"61 ReportAttempts", "62 UnsubscribeByLink", "63 RetryJob", "64 RetryJobs",
 		"65 DropJob", "66 PauseSubscription", "67 StartRedrive", "68 StopRedrive",
 		"80 ReplayStep",
-		"95 Refound",
+		"95 Refound", "96 NoteLag",
 		"128 Form", "129 SetSetting", "130 SetVersion",
 	}
 	wantResults := []string{
@@ -134,7 +134,7 @@ func filledCommands() []Command {
 		filledForm(),
 		SetVersion{Version: StateVersion},
 		Refound{ClusterID: "another", PauseEndpoints: true},
-		filled[OpenSession](), filled[Pulse](), filled[SetSetting](),
+		filled[NoteLag](), filled[OpenSession](), filled[Pulse](), filled[SetSetting](),
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),
 		filled[sns.DropJob](), filled[sns.PauseSubscription](), filled[sns.StartRedrive](), filled[sns.StopRedrive](),
 		filled[sns.ReplayStep](),

@@ -57,7 +57,8 @@ type Machine struct {
 type state struct {
 	applied  uint64   // index of the newest entry
 	now      sqs.Time // of the newest entry; it never goes back
-	nextBody uint64   // numbers begin at 1
+	lag      NoteLag
+	nextBody uint64 // numbers begin at 1
 	settings *Settings
 	digest   runningDigest
 	sessions sessions

@@ -247,6 +247,9 @@ func machineFields(f *fields.Walk, s state) state {
 	versionFields(f, s.settings.Version)
 	s.applied = f.U64(s.applied)
 	s.now = fields.Time(f, s.now)
+	if f.Since(3) {
+		s.lag = noteLagFields(f, s.lag)
+	}
 	s.nextBody = f.U64(s.nextBody)
 	settings := settingsFields(f, *s.settings)
 	s.settings = &settings

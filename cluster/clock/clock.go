@@ -24,6 +24,9 @@ const (
 	stepGap   = 5 * time.Second
 	stepAfter = 10 * time.Second
 
+	// maxLag is the most that Lag tells, and so how late one that is outdated makes windows.
+	maxLag = time.Second
+
 	// loudGap is the downtime from which a cold start is logged as a warning.
 	loudGap = time.Hour
 )
@@ -76,23 +79,34 @@ func New(wall func() time.Time, elapsed func() time.Duration, nodes int, log *sl
 // Cluster time goes on from the largest estimate that this node and its peers
 // have. If none has one, every process has ended meanwhile: a cold start. Then
 // time goes on from the state, or from the lower median of the wall clocks that
-// can be read if that is ahead. The state's time is zero in a cluster that is
-// yet to be formed.
-func (c *Clock) Lead(state sqs.Time, term uint64) {
+// can be read, less the Lag of the leader before, if that is ahead. The state's time
+// is zero in a cluster that is yet to be formed.
+func (c *Clock) Lead(state sqs.Time, lag time.Duration, term uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := c.elapsed()
 	from := int64(state) * int64(time.Millisecond)
 	t, known := c.largestEstimate(now)
 	if !known {
-		t = c.coldStart(from, now)
+		t = c.coldStart(from, now) - int64(lag)
 	}
 	c.base, c.baseAt, c.rate = max(t, from), now, c.pace
 	c.role, c.term, c.gap = clockLeads, term, wallGap{}
 	c.lastRead, c.confirmed = c.base, c.base
 }
 
-// coldStart is cluster time when nobody has an estimate. It logs what that does
+// Lag is how far cluster time is behind the wall clocks, in whole milliseconds. Each change
+// of leaders may add the delay of an answer, and it shrinks at maxRate. A cold start that
+// made it up at once would end all open windows early.
+func (c *Clock) Lag() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := c.elapsed()
+	walls := c.walls(now)
+	return min(max(time.Duration(walls[(len(walls)-1)/2]-c.at(now)), 0), maxLag).Round(time.Millisecond)
+}
+
+// coldStart is the time of the walls when nobody has an estimate. It logs what that does
 // to leases, delays and retention.
 func (c *Clock) coldStart(state int64, now time.Duration) int64 {
 	walls := c.walls(now)

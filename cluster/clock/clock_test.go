@@ -56,7 +56,7 @@ func TestClockFollowsWallStepsByRate(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			f := newFakeTime()
 			c := f.clock()
-			c.Lead(0, 1)
+			c.Lead(0, 0, 1)
 			begin := c.Now()
 			f.wall = f.wall.Add(test.step)
 			f.pass(t, c, test.pass)
@@ -71,7 +71,7 @@ func TestClockFollowsWallStepsByRate(t *testing.T) {
 func TestClockStepsOnlyForGapThatLasts(t *testing.T) {
 	f := newFakeTime()
 	c := f.clock()
-	c.Lead(0, 1)
+	c.Lead(0, 0, 1)
 	for range 5 { // a wall clock that flaps is not to be trusted
 		f.wall = f.wall.Add(time.Hour)
 		f.pass(t, c, 8*time.Second)
@@ -87,7 +87,7 @@ func TestClockStepsOnlyForGapThatLasts(t *testing.T) {
 func TestClockStepsByTheSmallestGap(t *testing.T) {
 	f := newFakeTime()
 	c := f.clock()
-	c.Lead(0, 1)
+	c.Lead(0, 0, 1)
 	begin := c.Now()
 	f.wall = f.wall.Add(6 * time.Second)
 	f.pass(t, c, 9*time.Second)
@@ -101,7 +101,7 @@ func TestClockStepsByTheSmallestGap(t *testing.T) {
 func TestClockNeverGoesBack(t *testing.T) {
 	f := newFakeTime()
 	c := f.clock()
-	c.Lead(0, 1)
+	c.Lead(0, 0, 1)
 	f.pass(t, c, time.Second)
 	before := c.Now()
 	f.run -= time.Hour // no clock should do that
@@ -113,7 +113,7 @@ func TestClockNeverGoesBack(t *testing.T) {
 func TestClockAfterPause(t *testing.T) {
 	f := newFakeTime()
 	c := f.clock()
-	c.Lead(0, 1)
+	c.Lead(0, 0, 1)
 	begin := c.Now()
 	f.wall, f.run = f.wall.Add(time.Hour), f.run+time.Hour // suspended: nobody reads it
 	f.pass(t, c, time.Second)
@@ -135,7 +135,7 @@ func TestClockColdStart(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := f.clock()
-			c.Lead(test.state, 1)
+			c.Lead(test.state, 0, 1)
 			if got := c.Now(); got != test.want {
 				t.Errorf("got %d, want %d", got, test.want)
 			}
@@ -146,7 +146,7 @@ func TestClockColdStart(t *testing.T) {
 func TestClockOffset(t *testing.T) {
 	f := newFakeTime()
 	c := f.clock()
-	c.Lead(0, 1)
+	c.Lead(0, 0, 1)
 	f.wall = f.wall.Add(-time.Minute)
 	f.pass(t, c, time.Second)
 	ahead, rate := c.Offset()

@@ -27,6 +27,7 @@ type clockSim struct {
 	term   uint64
 
 	state      sqs.Time      // time of the last entry that was applied
+	lag        time.Duration // that the last leader noted
 	stampedAt  time.Duration // when that was, in real time
 	leaderless time.Duration // in all
 	quiet      bool          // no windows begin
@@ -196,7 +197,8 @@ func (s *clockSim) promote(m *simMachine) {
 	}
 	s.pass(2 * s.trip)
 	s.term++
-	m.clock.Lead(s.state, s.term)
+	m.clock.Lead(s.state, s.lag, s.term)
+	s.lag = m.clock.Lag()
 	s.leader = m
 }
 

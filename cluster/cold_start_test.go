@@ -1,0 +1,52 @@
+package cluster
+
+import (
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// A leader takes over behind the wall clocks. A restart of all nodes does not make that up.
+func TestColdStartKeepsTheLag(t *testing.T) {
+	for _, from := range []string{"log", "snapshot"} {
+		t.Run(from, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var lag atomic.Int64
+				c := newNodes(t, 3)
+				for i := range c.list {
+					c.configs[i].Now = func() time.Time { return time.Now().Add(time.Duration(lag.Load())) }
+					c.start(i)
+				}
+				c.awaitReady()
+				lag.Store(int64(300 * time.Millisecond))
+				first := c.awaitLeader()
+				c.stop(first)
+				c.start(first)
+				c.awaitReady()
+				c.awaitApplied()
+				if from == "snapshot" {
+					for _, n := range c.list {
+						if err := n.group.raft.Load().Snapshot().Error(); err != nil {
+							t.Fatal(err)
+						}
+					}
+				}
+
+				before := c.list[c.awaitLeader()].Now()
+				began := time.Now()
+				leader := c.leader()
+				for i := range c.list {
+					c.kill((leader + i) % 3)
+				}
+				for i := range c.list {
+					c.start(i)
+				}
+				passed := c.list[c.awaitLeader()].Now().Sub(before)
+				if want := time.Since(began); (passed - want).Abs() > 10*time.Millisecond {
+					t.Errorf("%v of cluster time have passed in %v", passed, want)
+				}
+			})
+		})
+	}
+}
