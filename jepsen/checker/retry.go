@@ -22,6 +22,12 @@ func postFinal(o *history.Operation) bool {
 	return o.Status != 0 && o.Status != http.StatusTooManyRequests && o.Status < http.StatusInternalServerError
 }
 
+// delaysPosts reports whether a fault holds up packets on their way to the endpoint, so
+// that one attempt may arrive right before the next.
+func delaysPosts(fault *history.Operation) bool {
+	return fault.Fault == "split" || fault.Fault == "cut-answers"
+}
+
 func checkRetries(r *run, v *verdict) {
 	for _, t := range r.topics {
 		if !t.Endpoints {
@@ -52,17 +58,18 @@ func (t *topic) checkSchedule(r *run, v *verdict, p *publish, posts []*history.O
 	if !known || r.cluster.stoodStill(p.Call, last.Call) >= postStall {
 		return
 	}
+	faults := r.cluster.faultsWithin(p.Call, last.Call)
 	early, final := t.earlyPosts(posts), slices.IndexFunc(posts, postFinal)
 	switch {
 	case len(posts) > 1+t.Retries+elections:
 		v.report(r.atLeader(p.shownBy(posts[1+t.Retries+elections], posts...)),
 			"%s was posted to endpoint %s %d times; the policy allows %d attempts, and changes of leader explain at most %d more",
 			p, last.Subscription, len(posts), 1+t.Retries, elections)
-	case len(early) > elections:
+	case len(early) > elections && !slices.ContainsFunc(faults, delaysPosts):
 		v.report(r.atLeader(p.shownBy(early[elections], posts...)),
 			"%s was posted to endpoint %s again at %s, before the policy's delay of %s was over; changes of leader explain at most %d of its %d early attempts",
 			p, last.Subscription, seconds(early[elections].Call), t.RetryDelay, elections, len(early))
-	case final >= 0 && posts[final] != last && elections == 0 && len(r.cluster.faultsWithin(p.Call, last.Call)) == 0:
+	case final >= 0 && posts[final] != last && elections == 0 && len(faults) == 0:
 		v.report(r.atLeader(p.shownBy(posts[final+1], posts...)),
 			"%s was posted to endpoint %s again at %s, although the answer %d at %s was final and the leader stayed",
 			p, last.Subscription, seconds(posts[final+1].Call), posts[final].Status, seconds(posts[final].Call))

@@ -35,5 +35,6 @@ type Load interface {
 func Catalogue() []Workload {
 	return slices.Concat(
 		queueWorkloads(),
+		topicWorkloads(),
 	)
 }

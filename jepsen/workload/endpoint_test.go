@@ -1,0 +1,79 @@
+package workload
+
+import (
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"holdfast.internal/jepsen/history"
+)
+
+func testEndpoint(t *testing.T, seed uint64) *endpoint {
+	t.Helper()
+	e, err := startEndpoint(&Env{
+		Recorder: history.NewRecorder(io.Discard), Seed: seed, Prefix: "run",
+		Listen: func() (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = e.close() })
+	return e
+}
+
+// postTo returns the status of the answer to one attempt; 0 if there was none.
+func postTo(t *testing.T, e *endpoint, topic string, counter int) int {
+	t.Helper()
+	body := history.Body(history.Name{Run: "run", Counter: counter}, 50)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, e.url+"/failing", strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	request.Header.Set("x-amz-sns-topic-arn", "arn:aws:sns:us-east-1:000000000000:"+topic)
+	response, err := new(http.Transport).RoundTrip(request)
+	if err != nil {
+		return 0
+	}
+	_ = response.Body.Close()
+	return response.StatusCode
+}
+
+func TestEndpointAnswersBySeedAndRecordsWhatItAnswered(t *testing.T) {
+	answers := func(seed uint64) (got []int) {
+		e := testEndpoint(t, seed)
+		for i := range 16 * (1 + endpointRetries) {
+			got = append(got, postTo(t, e, "run-posts", i%16))
+			if o := e.env.Recorder.Operations()[i]; o.Status != got[i] || o.Topic != "run-posts" || o.Subscription != "failing" {
+				t.Fatalf("answered %d, recorded %+v", got[i], o)
+			}
+		}
+		return got
+	}
+	first := answers(1)
+	if !slices.Equal(first, answers(1)) || slices.Equal(first, answers(2)) {
+		t.Error("the answers do not follow the seed")
+	}
+	for _, status := range []int{0, http.StatusOK, http.StatusTooManyRequests} {
+		if !slices.Contains(first, status) {
+			t.Errorf("no status %d among %v", status, first)
+		}
+	}
+}
+
+func TestEndpointRelentsForTheDrain(t *testing.T) {
+	e := testEndpoint(t, 1)
+	e.relent()
+	if status := postTo(t, e, "run-posts", 0); status != http.StatusOK {
+		t.Errorf("status %d", status)
+	}
+}
+
+func TestEndpointIgnoresOtherRuns(t *testing.T) {
+	e := testEndpoint(t, 1)
+	if status := postTo(t, e, "other-posts", 0); status != 0 || len(e.env.Recorder.Operations()) > 0 {
+		t.Errorf("status %d, recorded %+v", status, e.env.Recorder.Operations())
+	}
+}

@@ -1,0 +1,164 @@
+package workload
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/sns"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/history"
+)
+
+const (
+	// The drain looks for copies that are owed once in deliveryPause. After deliveryRounds
+	// in which the broker served and none came, it leaves them to the checks. That outlasts
+	// an attempt which times out and the delay after it.
+	deliveryPause  = 500 * time.Millisecond
+	deliveryRounds = 50
+)
+
+// topicLoad is a Load of one topic and its subscribers.
+type topicLoad struct {
+	queueLoad
+	name, arn   string
+	settings    checker.Topic
+	subscribers []*subscriber
+}
+
+func newTopicLoad(env *Env, name string, settings checker.Topic) topicLoad {
+	return topicLoad{queueLoad: queueLoad{env: env}, name: env.Prefix + "-" + name, settings: settings}
+}
+
+// addSubscriber adds a queue, and the one client that collects it at a share of the rate.
+func (l *topicLoad) addSubscriber(name string, filter history.Filter, share float64) *subscriber {
+	q := l.addQueue(name, checker.Queue{FIFO: l.settings.DedupWindow > 0})
+	s := &subscriber{name: q.Name, protocol: "sqs", filter: filter, attributes: map[string]string{}, queue: q}
+	l.subscribers = append(l.subscribers, s)
+	l.addRole(1, share, func(a *actor, ctx context.Context) { a.client.collectAll(ctx, s) })
+	return s
+}
+
+// raw has the subscriber get its messages without an envelope.
+func (s *subscriber) raw() *subscriber {
+	s.attributes["RawMessageDelivery"] = "true"
+	return s
+}
+
+func (l *topicLoad) Setup(ctx context.Context, options *checker.Options) ([]checker.Minimum, error) {
+	// The checks of queues are not told of these: their messages come from no send.
+	minima, err := l.queueLoad.Setup(ctx, &checker.Options{Queues: map[string]checker.Queue{}})
+	if err != nil {
+		return nil, err
+	}
+	if options.Topics == nil {
+		options.Topics = map[string]checker.Topic{}
+	}
+	options.Topics[l.name] = l.settings
+	c := l.env.NewClient()
+	if err := untilAnswered(ctx, func() error { return l.createTopic(ctx, c) }); err != nil {
+		return nil, fmt.Errorf("create topic %s: %w", l.name, err)
+	}
+	for _, s := range l.subscribers {
+		if err := untilAnswered(ctx, func() error { return l.connect(ctx, c, s) }); err != nil {
+			return nil, fmt.Errorf("subscribe %s: %w", s.name, err)
+		}
+	}
+	return minima, nil
+}
+
+func (l *topicLoad) createTopic(ctx context.Context, c *Client) error {
+	in := &sns.CreateTopicInput{Name: &l.name}
+	if l.settings.DedupWindow > 0 {
+		in.Attributes = map[string]string{"FifoTopic": "true"}
+	}
+	out, a := callSNS(ctx, c, (*sns.Client).CreateTopic, in)
+	l.arn = aws.ToString(out.TopicArn)
+	return a.err("CreateTopic")
+}
+
+// connect lets the topic send to the subscriber's queue, and subscribes it.
+func (l *topicLoad) connect(ctx context.Context, c *Client, s *subscriber) error {
+	policy := fmt.Sprintf(`{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"Service":"sns.amazonaws.com"},`+
+		`"Action":"sqs:SendMessage","Resource":%q,"Condition":{"ArnEquals":{"aws:SourceArn":%q}}}]}`, s.queue.arn, l.arn)
+	if err := c.Call(ctx, "SetQueueAttributes", map[string]any{"QueueUrl": s.queue.URL, "Attributes": map[string]string{"Policy": policy}}, nil); err != nil {
+		return err
+	}
+	s.topic = l.arn
+	if l.settings.Endpoints {
+		s.attributes["RedrivePolicy"] = fmt.Sprintf(`{"deadLetterTargetArn":%q}`, s.queue.arn)
+	} else {
+		s.endpoint = s.queue.arn
+	}
+	return c.subscribe(ctx, s, s.filter).err("Subscribe")
+}
+
+// drafts returns one message to publish, and now and then a batch.
+func (a *actor) drafts() []history.Operation {
+	count := 1
+	if a.random.IntN(4) == 0 {
+		count = 3
+	}
+	drafts := make([]history.Operation, count)
+	for i := range drafts {
+		a.sends++
+		drafts[i].Body = history.Body(history.Name{Run: a.load.Run, Process: a.client.Process, Counter: a.sends}, 100)
+	}
+	return drafts
+}
+
+// collectAll collects while the answers are full, and reports whether the last was good.
+func (c *Client) collectAll(ctx context.Context, s *subscriber) bool {
+	for {
+		if o := c.collect(ctx, s); len(o.Messages) < maxEntries {
+			return o.Outcome == history.OK
+		}
+	}
+}
+
+func (l *topicLoad) Drain(ctx context.Context) error {
+	c := l.env.NewClient()
+	c.Phase = history.Drain
+	for owed, inVain := 0, 0; inVain < deliveryRounds; inVain++ {
+		served := true
+		for _, s := range l.subscribers {
+			served = c.collectAll(ctx, s) && served
+		}
+		left := checker.Undelivered(l.env.Recorder.Operations(), map[string]checker.Topic{l.name: l.settings})
+		if served && left == 0 {
+			break
+		}
+		if !served || left != owed {
+			owed, inVain = left, 0
+		}
+		if !idle(ctx, deliveryPause) {
+			return fmt.Errorf("wait for %d deliveries of topic %s: %w", left, l.name, context.Cause(ctx))
+		}
+	}
+	return nil
+}
+
+// Remove finds the topics by their names, since an answer with an ARN may have been lost.
+func (l *topicLoad) Remove(ctx context.Context) error {
+	c := l.env.NewClient()
+	err := untilAnswered(ctx, func() error {
+		arns, listed := c.topics(ctx)
+		for _, arn := range arns {
+			if !strings.HasPrefix(nameIn(arn), l.name) {
+				continue
+			}
+			if _, a := callSNS(ctx, c, (*sns.Client).DeleteTopic, &sns.DeleteTopicInput{TopicArn: &arn}); a.outcome != history.OK {
+				return a.err("DeleteTopic")
+			}
+		}
+		return listed.err("ListTopics")
+	})
+	if err != nil {
+		err = fmt.Errorf("delete topics %s*: %w", l.name, err)
+	}
+	return errors.Join(err, l.queueLoad.Remove(ctx))
+}
