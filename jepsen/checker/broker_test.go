@@ -375,7 +375,7 @@ func TestACorrectBrokerIsNeverAccused(t *testing.T) {
 				s := test.new(seed, "")
 				s.lag = test.lag
 				report := checker.Check(s.run(test.length), test.options)
-				if len(report.Violations) > 0 {
+				if len(report.Violations)+len(report.Undecided) > 0 {
 					t.Fatalf("seed %d: %s", seed, report)
 				}
 				if !test.covers(report.Coverage) {

@@ -145,6 +145,9 @@ func (r Report) String() string {
 			fmt.Fprintf(&b, "and %d more of %s\n", n-5, p.Name)
 		}
 	}
+	for _, text := range r.Undecided {
+		fmt.Fprintf(&b, "UNDECIDED %s\n", text)
+	}
 	fmt.Fprintf(&b, "coverage: %s", r.Coverage)
 	return b.String()
 }

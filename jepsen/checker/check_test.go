@@ -87,6 +87,10 @@ func (s *story) check() checker.Report {
 			"q":      {VisibilityTimeout: 10 * second},
 			"q.fifo": {VisibilityTimeout: 10 * second, FIFO: true, DedupWindow: 20 * second},
 			"h.fifo": {VisibilityTimeout: 10 * second, FIFO: true, DedupWindow: 20 * second, DedupByGroup: true},
+			"source": {VisibilityTimeout: 10 * second, MovesTo: "dead", MaxReceiveCount: 1},
+			"dead":   {VisibilityTimeout: 10 * second, MovesTo: "target"},
+			"target": {VisibilityTimeout: 10 * second},
+			"strict": {VisibilityTimeout: 10 * second, PurgeWait: 10 * second, InFlightLimit: 1},
 		},
 		Drained: true,
 		Cluster: s.cluster,
@@ -343,7 +347,7 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 			s.drain(30, d)
 		}, "P20-time"},
 	}
-	tests = append(tests, talesOfFIFO()...)
+	tests = slices.Concat(tests, talesOfFIFO(), talesOfMoves(), talesOfPurges(), talesOfQueues(), talesOfLimits())
 	tests = append(tests, talesOfClusters()...)
 	covered := map[string]bool{}
 	for _, test := range tests {

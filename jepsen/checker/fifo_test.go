@@ -57,6 +57,13 @@ func talesOfFIFO() []tale {
 			a, b := s.post("1a", "g", 1, 1, 2), s.post("1b", "g", 2, 3, 4)
 			s.drain(30, b, a)
 		}), "P8-order"},
+		{"a delete and a new hand-out that overlap both succeed", fifo(func(s *story) {
+			a := s.post("1a", "g", 1, 1, 2)
+			s.receive(3, 4, history.QueueDefault, a)
+			s.delete("1a#1", 12, 15, history.OK)
+			s.receive(12, 15, history.QueueDefault, again(a, 2))
+			s.drain(30)
+		}), "P8b-search"},
 		{"groups do not order each other", fifo(func(s *story) {
 			a, b := s.post("1a", "g", 1, 1, 2), s.post("1b", "h", 2, 3, 4)
 			s.drain(30, b, a)

@@ -74,10 +74,10 @@ func (m *message) checkLiveHandles(r *run, v *verdict) {
 	}
 }
 
-// superseding returns a later hand-out than h that was answered before t, or nil.
+// superseding returns a later hand-out than h that was answered by t, or nil.
 func (m *message) superseding(h *handout, t time.Duration) *handout {
 	for _, later := range m.handouts {
-		if later.delivery.Count > h.delivery.Count && later.Return < t {
+		if later.delivery.Count > h.delivery.Count && later.Return <= t {
 			return later
 		}
 	}

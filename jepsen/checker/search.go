@@ -39,11 +39,13 @@ func firstImpossible[S comparable](v *verdict, what string, transitions []transi
 }
 
 // linearizableUntil judges the history as it was at a time. An operation without an answer
-// fits any state; if it never took effect, it comes last.
+// either changes the state or comes after a mark at the end: to try it in every place
+// where it does nothing would double the search with each of them.
 func linearizableUntil[S comparable](end time.Duration, transitions []transition[S]) porcupine.CheckResult {
-	var operations []porcupine.Operation
-	for i, t := range transitions {
-		o := porcupine.Operation{Input: i, Call: int64(t.Call), Return: int64(t.Return)}
+	type mark struct{}
+	operations := []porcupine.Operation{{Input: mark{}, Call: int64(history.Never - 1), Return: int64(history.Never)}}
+	for _, t := range transitions {
+		o := porcupine.Operation{Input: t, Call: int64(t.Call), Return: int64(t.Return)}
 		if t.Return > end {
 			o.Return = int64(history.Never)
 		}
@@ -54,10 +56,16 @@ func linearizableUntil[S comparable](end time.Duration, transitions []transition
 	return porcupine.CheckOperationsTimeout(porcupine.Model{
 		Init: func() any { return *new(S) },
 		Step: func(state, input, _ any) (bool, any) {
-			i, _ := input.(int)
-			before, _ := state.(S)
-			next, fits := transitions[i].apply(before)
-			return fits || transitions[i].Return > end, next
+			t, isTransition := input.(transition[S])
+			before, beforeMark := state.(S)
+			if !isTransition || !beforeMark {
+				return true, mark{}
+			}
+			next, fits := t.apply(before)
+			if t.Return > end {
+				return next != before, next
+			}
+			return fits, next
 		},
 	}, operations, searchLimit)
 }

@@ -2,6 +2,12 @@
 // and was told in a history: producers, and consumers that delete, extend,
 // release, forget and come back late.
 //
-// Its client speaks AWS JSON, tries every call once, and knows when a failed
-// call certainly did nothing.
+// Its client is the AWS SDK without retries, and knows when a failed call certainly
+// did nothing.
+//
+// The workloads of the Catalogue make their own queues under the prefix of an Env, say
+// what a run must cover, and can be mixed. Those of queues (load_*.go) need nothing but
+// the API of SQS. A check sees only what a workload provokes, so each is tested against
+// a reference model with the flaws that it is meant to find. Standard, FIFO and Register
+// are for tests that bring their own queues.
 package workload
