@@ -91,25 +91,33 @@ func (r *run) mayBeFull(o *history.Operation) bool {
 		return full
 	}
 	q := r.queue(o.Queue)
+	unseen := 0 // hand-outs that there may have been
 	for _, u := range slices.Concat(q.unknown, q.anew) {
 		if u != o && u.Call <= o.Return && u.Return >= o.Call {
-			room -= u.Max
+			unseen += u.Max
 		}
 	}
+	waiting := r.unknownSends[o.Queue] // messages that these may have taken
 	for _, m := range r.messagesOf(o.Queue) {
-		if r.mayBeInFlight(m, o) {
+		sent, _ := m.stored(r)
+		deleted := slices.ContainsFunc(m.deletes, func(d *history.Operation) bool { return d.Outcome == history.OK && d.Return < o.Call })
+		switch {
+		case sent > o.Return || deleted:
+		case r.mayBeInFlight(m, o):
 			room--
+		default:
+			waiting++
 		}
 	}
-	r.full[o] = room <= 0
-	return room <= 0
+	if r.sources[o.Queue] == "" { // what is moved arrives unseen
+		unseen = min(unseen, waiting)
+	}
+	r.full[o] = room <= unseen
+	return r.full[o]
 }
 
 // mayBeInFlight reports whether a lease of m that somebody saw may have lasted during o.
 func (r *run) mayBeInFlight(m *message, o *history.Operation) bool {
-	if slices.ContainsFunc(m.deletes, func(d *history.Operation) bool { return d.Outcome == history.OK && d.Return < o.Call }) {
-		return false
-	}
 	lasts := func(by *history.Operation) bool {
 		return by.Outcome != history.Fail && by.Call <= o.Return && o.Call <= r.overdue(by.Call, deadline(by.Return, r.visibility(by)))
 	}

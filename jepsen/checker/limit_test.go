@@ -23,6 +23,15 @@ func talesOfLimits() []tale {
 	return []tale{
 		{"OverLimit at the limit", full(func(s *story) { s.ask(history.Receive, 5, history.OverLimit) }), ""},
 		{"OverLimit after the lease", full(func(s *story) { s.ask(history.Receive, 20, history.OverLimit) }), "P22-limits"},
+		{"OverLimit after a receive without an answer", full(func(s *story) {
+			s.unanswer(s.receive(18, 19, 5*second))
+			s.ask(history.Receive, 20, history.OverLimit)
+		}), ""},
+		{"such a receive fills no empty queue", func(s *story) {
+			s.unanswer(s.in("strict").receive(18, 19, 5*second))
+			s.ask(history.Receive, 20, history.OverLimit)
+			s.drain(30)
+		}, "P22-limits"},
 		{"OverLimit to a long poll", full(func(s *story) { s.ask(history.Receive, 5, history.OverLimit).Wait = second }), "P22-limits"},
 		{"more in flight than the limit", full(func(s *story) { s.drain(7, out("b", s.send("b", 5, 6), 1)) }), "P22-limits"},
 		{"a few late polls", latePolls(9), ""},

@@ -24,6 +24,7 @@ type run struct {
 	sources      map[string]string                 // by queue: from which its messages are moved
 	wipes        map[string][]*history.Operation   // by queue: purges and deletions that may have taken effect
 	full         map[*history.Operation]bool       // what mayBeFull has found
+	unknownSends map[string]int                    // by queue
 	judged       []*history.Operation              // those on the queues of the options
 	all          []history.Operation
 	topics       []*topic
@@ -127,7 +128,7 @@ func newRun(operations []history.Operation, o Options) *run {
 		options: o, sends: map[string]*history.Operation{}, byKey: map[key]*message{},
 		receives: map[string]*receives{}, all: operations, repeats: map[dedupKey][]*history.Operation{},
 		attempts: map[attemptKey]bool{}, sources: map[string]string{},
-		wipes: map[string][]*history.Operation{}, full: map[*history.Operation]bool{},
+		wipes: map[string][]*history.Operation{}, unknownSends: map[string]int{}, full: map[*history.Operation]bool{},
 	}
 	for i := range operations {
 		switch o := &operations[i]; {
@@ -230,6 +231,9 @@ func (r *run) addOther(o *history.Operation, handles map[string]*message) {
 	switch o.Kind {
 	case history.Send:
 		r.sends[o.Body] = o
+		if o.Outcome == history.Info {
+			r.unknownSends[o.Queue]++
+		}
 		if o.Outcome == history.OK {
 			m := r.message(o.Queue, o.MessageID)
 			m.send, m.accepts = o, append(m.accepts, o)
