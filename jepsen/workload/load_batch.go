@@ -12,14 +12,14 @@ import (
 func newBatchLoad(env *Env) Load {
 	l := &queueLoad{env: env}
 	q := l.addQueue("batch", checker.Queue{})
-	l.addRole(2, 0.2, (*actor).sendFlawed, q)
-	l.addRole(3, 0.4, (*actor).consumeInBatches, q)
+	l.addRole(2, 0.2, sendFlawed, q)
+	l.addRole(3, 0.4, consumeInBatches, q)
 	l.require(2, checker.PartialBatches)
 	return l
 }
 
 // sendFlawed sends a batch, half of the time with an entry that must be refused.
-func (a *actor) sendFlawed(ctx context.Context) {
+func sendFlawed(ctx context.Context, a *actor) {
 	bodies := a.bodies(2 + a.random.IntN(maxEntries-1))
 	if a.random.IntN(2) == 0 {
 		bodies[a.random.IntN(len(bodies))] += history.Forbidden
@@ -29,7 +29,7 @@ func (a *actor) sendFlawed(ctx context.Context) {
 
 // consumeInBatches extends or deletes all that it receives, half of the time together
 // with a handle that is none.
-func (a *actor) consumeInBatches(ctx context.Context) {
+func consumeInBatches(ctx context.Context, a *actor) {
 	q := a.queue()
 	handles := handlesOf(a.client.Receive(ctx, q, maxEntries-1, history.QueueDefault, time.Second).Messages)
 	if len(handles) > 0 && a.random.IntN(2) == 0 {

@@ -12,17 +12,17 @@ func newDeadLetterLoad(env *Env) Load {
 	deadFIFO := l.addQueue("dead", checker.Queue{FIFO: true})
 	failing := l.addQueue("failing", checker.Queue{MovesTo: dead.Name, MaxReceiveCount: 3})
 	failingFIFO := l.addQueue("failing", checker.Queue{MovesTo: deadFIFO.Name, MaxReceiveCount: 2, FIFO: true})
-	l.addRole(2, 0.08, (*actor).produceOnce, failing)
-	l.addRole(1, 0.04, func(a *actor, ctx context.Context) { a.client.SendFIFO(ctx, a.queue(), a.neighbours()...) }, failingFIFO)
-	l.addRole(4, 0.4, (*actor).failMostly, failing, failingFIFO)
-	l.addRole(3, 0.15, (*actor).collect, dead, deadFIFO)
+	l.addRole(2, 0.08, produceOnce, failing)
+	l.addRole(1, 0.04, func(ctx context.Context, a *actor) { a.client.SendFIFO(ctx, a.queue(), a.neighbours()...) }, failingFIFO)
+	l.addRole(4, 0.4, failMostly, failing, failingFIFO)
+	l.addRole(3, 0.15, collect, dead, deadFIFO)
 	l.require(5, checker.DeadLetters)
 	return l
 }
 
 // failMostly lets most leases run out. It never deletes late, which would excuse the
 // loss of a dead letter.
-func (a *actor) failMostly(ctx context.Context) {
+func failMostly(ctx context.Context, a *actor) {
 	q := a.queue()
 	for _, m := range a.client.Receive(ctx, q, maxEntries, a.seconds(1, 2), a.seconds(0, 1)).Messages {
 		switch a.random.IntN(8) {

@@ -11,14 +11,14 @@ import (
 func newDelayLoad(env *Env) Load {
 	l := &queueLoad{env: env}
 	q := l.addQueue("delay", checker.Queue{Delay: 5 * time.Second})
-	l.addRole(2, 0.4, (*actor).sendDelayed, q)
-	l.addRole(3, 0.5, (*actor).collect, q)
+	l.addRole(2, 0.4, sendDelayed, q)
+	l.addRole(3, 0.5, collect, q)
 	l.require(10, checker.DelayedMessages)
 	l.requireWithFaults(2, checker.DelaysAcrossFaults)
 	return l
 }
 
-func (a *actor) sendDelayed(ctx context.Context) {
+func sendDelayed(ctx context.Context, a *actor) {
 	delay := history.QueueDefault
 	if a.random.IntN(4) > 0 {
 		delay = a.seconds(3, longest)

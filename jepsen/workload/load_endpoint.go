@@ -35,7 +35,7 @@ func newEndpointLoad(env *Env) Load {
 	l.addPath("hostile").raw()
 	failing := l.addPath("failing").raw()
 	l.addRole(3, 0.25, l.publish)
-	l.addRole(1, 0.05, func(a *actor, ctx context.Context) { a.client.setFilter(ctx, failing, levelsFrom(int(l.mark.Add(1)))) })
+	l.addRole(1, 0.05, func(ctx context.Context, a *actor) { a.client.setFilter(ctx, failing, levelsFrom(int(l.mark.Add(1)))) })
 	l.require(30, checker.PostsRetried)
 	l.require(2, checker.RetriesUsedUp)
 	l.require(3, checker.FilterChanges)

@@ -21,7 +21,7 @@ type filteredLoad struct {
 func levelsFrom(mark int) history.Filter { return history.Filter{From: mark, To: history.TopLevel} }
 func levelsUpTo(mark int) history.Filter { return history.Filter{To: mark + 1} }
 
-func (l *filteredLoad) publish(a *actor, ctx context.Context) {
+func (l *filteredLoad) publish(ctx context.Context, a *actor) {
 	drafts := a.drafts()
 	for i := range drafts {
 		drafts[i].Level = max(0, int(l.mark.Load())-1+a.random.IntN(4))
@@ -36,12 +36,12 @@ func newFanOutLoad(env *Env) Load {
 	low := l.addSubscriber("fanout-low", levelsUpTo(0), 0.06).raw()
 	guest := l.addSubscriber("fanout-guest", levelsUpTo(0), 0.06).raw()
 	l.addRole(3, 0.4, l.publish)
-	l.addRole(1, 0.05, func(a *actor, ctx context.Context) {
+	l.addRole(1, 0.05, func(ctx context.Context, a *actor) {
 		mark := int(l.mark.Add(1))
 		a.client.setFilter(ctx, high, levelsFrom(mark))
 		a.client.setFilter(ctx, low, levelsUpTo(mark))
 	})
-	l.addRole(1, 0.05, func(a *actor, ctx context.Context) {
+	l.addRole(1, 0.05, func(ctx context.Context, a *actor) {
 		if guest.arn == "" {
 			a.client.subscribe(ctx, guest, guest.filter) // the same until it is answered: another would be refused
 			return

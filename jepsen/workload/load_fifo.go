@@ -63,7 +63,7 @@ func (a *actor) neighbours() []FIFOMessage {
 
 // produce sends new messages and plans to send each again: at once if there was no
 // answer, or else soon, just before the end of its window, or after it.
-func (l *fifoLoad) produce(a *actor, ctx context.Context) {
+func (l *fifoLoad) produce(ctx context.Context, a *actor) {
 	q, messages := a.queue(), a.neighbours()
 	answers := a.client.SendFIFO(ctx, q, messages...)
 	l.mu.Lock()
@@ -79,7 +79,7 @@ func (l *fifoLoad) produce(a *actor, ctx context.Context) {
 }
 
 // repeat makes a planned send with another body, now and then to another group.
-func (l *fifoLoad) repeat(a *actor, ctx context.Context) {
+func (l *fifoLoad) repeat(ctx context.Context, a *actor) {
 	k, ok := l.dueRepeat()
 	if !ok {
 		return
@@ -107,7 +107,7 @@ func (l *fifoLoad) dueRepeat() (keptSend, bool) {
 
 // consume tries the handle of a former lease on what it receives. Then it deletes all,
 // or gives one message a lease that ends before or after those of its neighbours.
-func (l *fifoLoad) consume(a *actor, ctx context.Context) {
+func (l *fifoLoad) consume(ctx context.Context, a *actor) {
 	q := a.queue()
 	messages := a.receiveAttempt(ctx, q, demand{limit: 1 + a.random.IntN(maxEntries), visibility: a.seconds(2, 4), wait: a.seconds(0, 1)})
 	if len(messages) == 0 {

@@ -10,7 +10,7 @@ import (
 
 func newLimitLoad(env *Env) Load {
 	l := &queueLoad{env: env}
-	l.addRole(2, 0.3, (*actor).collect, l.addQueue("empty", checker.Queue{}))
+	l.addRole(2, 0.3, collect, l.addQueue("empty", checker.Queue{}))
 	l.require(3, checker.EmptyPolls)
 	if env.InFlightLimit > 0 {
 		h := &hoarder{limit: env.InFlightLimit}
@@ -30,7 +30,7 @@ type hoarder struct {
 
 // hoard receives until it gets no more, and then tries a long poll. Since that takes
 // many calls, it rests when it has met the limit a few times.
-func (h *hoarder) hoard(a *actor, ctx context.Context) {
+func (h *hoarder) hoard(ctx context.Context, a *actor) {
 	q := a.queue()
 	if time.Now().Before(h.resting) {
 		return

@@ -14,17 +14,17 @@ func newMoveLoad(env *Env) Load {
 	target := l.addQueue("move-target", checker.Queue{})
 	dead := l.addQueue("move-dead", checker.Queue{MovesTo: target.Name})
 	source := l.addQueue("move-source", checker.Queue{MovesTo: dead.Name, MaxReceiveCount: 1})
-	l.addRole(2, 0.2, (*actor).produceOnce, source)
-	l.addRole(2, 0.3, (*actor).failMostly, source)
-	l.addRole(1, 0.1, (*actor).glance, dead)
-	l.addRole(2, 0.1, func(a *actor, ctx context.Context) { a.move(ctx, dead, target) })
-	l.addRole(2, 0.15, (*actor).collect, target)
+	l.addRole(2, 0.2, produceOnce, source)
+	l.addRole(2, 0.3, failMostly, source)
+	l.addRole(1, 0.1, glance, dead)
+	l.addRole(2, 0.1, func(ctx context.Context, a *actor) { a.move(ctx, dead, target) })
+	l.addRole(2, 0.15, collect, target)
 	l.require(5, checker.MovedByTasks)
 	return l
 }
 
 // glance takes one message and lets its lease run out.
-func (a *actor) glance(ctx context.Context) {
+func glance(ctx context.Context, a *actor) {
 	a.client.Receive(ctx, a.queue(), 1, history.QueueDefault, 0)
 }
 

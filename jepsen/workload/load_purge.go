@@ -12,21 +12,21 @@ import (
 func newPurgeLoad(env *Env) Load {
 	l := &queueLoad{env: env}
 	purged, renewed := l.addQueue("purged", checker.Queue{}), l.addQueue("renewed", checker.Queue{})
-	l.addRole(2, 0.2, (*actor).produceOnce, purged, renewed)
-	l.addRole(3, 0.25, (*actor).work, purged, renewed)
-	l.addRole(1, 0.1, (*actor).purge, purged)
-	l.addRole(1, 0.1, (*actor).renew, renewed)
+	l.addRole(2, 0.2, produceOnce, purged, renewed)
+	l.addRole(3, 0.25, work, purged, renewed)
+	l.addRole(1, 0.1, purge, purged)
+	l.addRole(1, 0.1, renew, renewed)
 	l.require(1, checker.Purges)
 	return l
 }
 
-func (a *actor) purge(ctx context.Context) {
+func purge(ctx context.Context, a *actor) {
 	idle(ctx, time.Second) // messages gather, whatever the rate
 	a.client.manage(ctx, history.Purge, a.queue(), "")
 }
 
 // renew makes a queue, if it is not there, and now and then deletes it first.
-func (a *actor) renew(ctx context.Context) {
+func renew(ctx context.Context, a *actor) {
 	idle(ctx, time.Second)
 	q := a.queue()
 	if a.random.IntN(3) == 0 {

@@ -45,7 +45,7 @@ func newRegistryLoad(env *Env) Load {
 	l := &registryLoad{queueLoad: queueLoad{env: env}}
 	l.addQueue("registry", checker.Queue{})
 	l.addRole(6, 0.8, l.use)
-	l.addRole(2, 0.15, func(a *actor, ctx context.Context) { a.client.listQueues(ctx, l.prefix()) })
+	l.addRole(2, 0.15, func(ctx context.Context, a *actor) { a.client.listQueues(ctx, l.prefix()) })
 	l.addRole(1, 0.1, l.tidy)
 	l.require(30, checker.RegistryCalls)
 	l.require(3, checker.QueueLists)
@@ -54,7 +54,7 @@ func newRegistryLoad(env *Env) Load {
 
 func (l *registryLoad) prefix() string { return l.queues[0].Name + "-" }
 
-func (l *registryLoad) use(a *actor, ctx context.Context) {
+func (l *registryLoad) use(ctx context.Context, a *actor) {
 	name, kind := l.name(a.random.IntN(liveNames)), registryKinds[a.random.IntN(len(registryKinds))]
 	var value string
 	switch kind {
@@ -87,7 +87,7 @@ func (l *registryLoad) name(i int) *queueName {
 }
 
 // tidy deletes the queues of retired names. One whose outcome is unknown is left to Remove.
-func (l *registryLoad) tidy(a *actor, ctx context.Context) {
+func (l *registryLoad) tidy(ctx context.Context, a *actor) {
 	l.mu.Lock()
 	retired := l.retired
 	l.retired = nil

@@ -11,8 +11,8 @@ import (
 func newStandardLoad(env *Env) Load {
 	l := &queueLoad{env: env}
 	q := l.addQueue("standard", checker.Queue{})
-	l.addRole(3, 0.15, (*actor).produceOnce, q)
-	l.addRole(6, 0.4, (*actor).work, q)
+	l.addRole(3, 0.15, produceOnce, q)
+	l.addRole(6, 0.4, work, q)
 	l.require(30, checker.MessagesSent)
 	l.require(10, checker.Redeliveries)
 	l.require(10, checker.VisibilityChanges)
@@ -25,7 +25,7 @@ func newStandardLoad(env *Env) Load {
 }
 
 // work consumes, and now and then takes a lease that outlasts a restart and lets it run out.
-func (a *actor) work(ctx context.Context) {
+func work(ctx context.Context, a *actor) {
 	if a.random.IntN(6) == 0 {
 		a.client.Receive(ctx, a.queue(), 2, a.seconds(longest/2, longest), time.Second)
 		return
@@ -34,7 +34,7 @@ func (a *actor) work(ctx context.Context) {
 }
 
 // collect deletes whatever it receives.
-func (a *actor) collect(ctx context.Context) {
+func collect(ctx context.Context, a *actor) {
 	q := a.queue()
 	a.client.DeleteBatch(ctx, q, handlesOf(a.client.Receive(ctx, q, maxEntries, history.QueueDefault, time.Second).Messages))
 }

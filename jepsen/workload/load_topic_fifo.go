@@ -31,7 +31,7 @@ type fifoPublisher struct {
 	earlier []history.Operation
 }
 
-func (p *fifoPublisher) publish(a *actor, ctx context.Context) {
+func (p *fifoPublisher) publish(ctx context.Context, a *actor) {
 	now := a.client.Recorder.Now()
 	for len(p.earlier) > 0 && now-p.earlier[0].Call > p.load.settings.DedupWindow*3/2 {
 		p.earlier = p.earlier[1:]

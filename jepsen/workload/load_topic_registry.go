@@ -35,7 +35,7 @@ func newTopicRegistryLoad(env *Env) Load {
 	l.addQueue("topics", checker.Queue{})
 	for range 6 {
 		s := &subscriber{protocol: "sqs"}
-		l.addRole(1, 1.0/6, func(a *actor, ctx context.Context) { l.use(ctx, a, s) })
+		l.addRole(1, 1.0/6, func(ctx context.Context, a *actor) { l.use(ctx, a, s) })
 	}
 	l.require(40, checker.TopicCalls)
 	l.require(5, checker.TopicLists)

@@ -52,7 +52,7 @@ func (s *modelServer) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, errors.New("request held up")
 	}
 	out := s.execute(action, in)
-	for end := time.Now().Add(in.WaitTimeSeconds * time.Second); len(out) == 0 && time.Now().Before(end); {
+	for end := time.Now().Add(in.WaitTimeSeconds.duration()); len(out) == 0 && time.Now().Before(end); {
 		time.Sleep(200 * time.Millisecond)
 		out = s.execute(action, in)
 	}

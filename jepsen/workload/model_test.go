@@ -53,13 +53,17 @@ const (
 	losesQueues   flaw = "forgets everything in a restart"
 )
 
+type seconds int
+
+func (s seconds) duration() time.Duration { return time.Duration(s) * time.Second }
+
 // input has the parameters of all actions.
 type input struct {
 	QueueName, QueueURL, QueueNamePrefix, NextToken         string
 	SourceArn, DestinationArn, TaskHandle                   string
 	ID, MessageBody, MessageGroupID, MessageDeduplicationID string
 	ReceiptHandle                                           string
-	DelaySeconds, VisibilityTimeout, WaitTimeSeconds        time.Duration // in seconds
+	DelaySeconds, VisibilityTimeout, WaitTimeSeconds        seconds
 	MaxNumberOfMessages, MaxResults                         int
 	Attributes, Tags                                        map[string]string
 	Entries                                                 []input
@@ -99,9 +103,9 @@ func (m *modelMessage) hidden() bool { return m.due.After(time.Now()) }
 
 func (q *modelQueue) fifo() bool { return q.attributes["FifoQueue"] == "true" }
 
-func (q *modelQueue) seconds(attribute string) time.Duration {
+func (q *modelQueue) seconds(attribute string) seconds {
 	n, _ := strconv.Atoi(q.attributes[attribute])
-	return time.Duration(n)
+	return seconds(n)
 }
 
 func (q *modelQueue) add(m modelMessage) modelMessage {
@@ -240,7 +244,7 @@ func (b *model) send(q *modelQueue, in input) output {
 	if !q.fifo() || time.Since(m.sent) >= window {
 		m = q.add(modelMessage{
 			id: b.unique(), body: in.MessageBody, group: in.MessageGroupID, dedup: in.MessageDeduplicationID,
-			sent: time.Now(), due: time.Now().Add(cmp.Or(in.DelaySeconds, q.seconds("DelaySeconds")) * time.Second),
+			sent: time.Now(), due: time.Now().Add(cmp.Or(in.DelaySeconds, q.seconds("DelaySeconds")).duration()),
 		})
 		q.known[key] = m
 	}
@@ -297,7 +301,7 @@ func (b *model) bury(q *modelQueue, m *modelMessage) bool {
 
 func (b *model) handOut(q *modelQueue, m *modelMessage, in input) output {
 	m.count++
-	lease := cmp.Or(in.VisibilityTimeout, q.seconds("VisibilityTimeout")) * time.Second
+	lease := cmp.Or(in.VisibilityTimeout, q.seconds("VisibilityTimeout")).duration()
 	switch {
 	case b.flaw == slowLeases:
 		lease += 20 * time.Second
@@ -329,7 +333,7 @@ func (b *model) useHandle(action string, q *modelQueue, in input) output {
 	case q.fifo() && (!newest || !m.hidden()):
 		return refusal("InvalidParameterValue")
 	case action == "ChangeMessageVisibility":
-		m.due = time.Now().Add(in.VisibilityTimeout * time.Second)
+		m.due = time.Now().Add(in.VisibilityTimeout.duration())
 	case b.flaw != ignoresDelete || m.count > 1:
 		q.remove(m)
 	}

@@ -44,7 +44,7 @@ type role struct {
 	clients int
 	share   float64 // steps of all of them for each call of the load's rate
 	queues  []*ownQueue
-	step    func(*actor, context.Context)
+	step    func(context.Context, *actor)
 }
 
 // addQueue adds a queue of a name under the prefix.
@@ -61,7 +61,7 @@ func (l *queueLoad) addQueue(name string, settings checker.Queue) *ownQueue {
 	return q
 }
 
-func (l *queueLoad) addRole(clients int, share float64, step func(*actor, context.Context), queues ...*ownQueue) {
+func (l *queueLoad) addRole(clients int, share float64, step func(context.Context, *actor), queues ...*ownQueue) {
 	l.roles = append(l.roles, role{clients, share, queues, step})
 }
 
@@ -145,7 +145,7 @@ func (l *queueLoad) Run(ctx context.Context, rate float64) {
 			a := &actor{load: load, client: l.env.NewClient(), random: l.env.Random(strings.TrimPrefix(l.queues[0].Name, l.env.Prefix), number)}
 			clients.Go(func() {
 				for a.rest(ctx); ctx.Err() == nil; a.rest(ctx) {
-					r.step(a, calls)
+					r.step(calls, a)
 				}
 			})
 		}

@@ -1,9 +1,11 @@
 package workload
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"strconv"
 	"strings"
@@ -52,7 +54,15 @@ type exchange struct {
 
 // Do implements aws.HTTPClient.
 func (x *exchange) Do(request *http.Request) (*http.Response, error) {
-	x.response, x.err = x.client.Do(request) //nolint:bodyclose // the caller's
+	// The SDK closes its body when the answer begins. A transport that has yet to look for
+	// the body's end takes that for a failure and breaks the connection; so it gets a copy.
+	body, err := io.ReadAll(request.Body)
+	if err != nil {
+		return nil, err
+	}
+	request.Body = io.NopCloser(bytes.NewReader(body))
+	request.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
+	x.response, x.err = x.client.Do(request)
 	if x.err == nil {
 		// The SDK prefers the legacy error code in this header, which only some servers send.
 		x.response.Header.Del("x-amzn-query-error")

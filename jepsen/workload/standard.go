@@ -129,11 +129,11 @@ func (a *actor) body() string {
 func (a *actor) produce(ctx context.Context) {
 	call := context.WithoutCancel(ctx)
 	for ; ctx.Err() == nil; a.rest(ctx) {
-		a.produceOnce(call)
+		produceOnce(call, a)
 	}
 }
 
-func (a *actor) produceOnce(ctx context.Context) {
+func produceOnce(ctx context.Context, a *actor) {
 	switch a.random.IntN(10) {
 	case 0, 1:
 		a.client.SendBatch(ctx, a.queue(), a.bodies(2+a.random.IntN(9)))

@@ -39,7 +39,7 @@ func (l *topicLoad) addSubscriber(name string, filter history.Filter, share floa
 	q := l.addQueue(name, checker.Queue{FIFO: l.settings.DedupWindow > 0})
 	s := &subscriber{name: q.Name, protocol: "sqs", filter: filter, attributes: map[string]string{}, queue: q}
 	l.subscribers = append(l.subscribers, s)
-	l.addRole(1, share, func(a *actor, ctx context.Context) { a.client.collectAll(ctx, s) })
+	l.addRole(1, share, func(ctx context.Context, a *actor) { a.client.collectAll(ctx, s) })
 	return s
 }
 
