@@ -137,7 +137,7 @@ func (c *Condition) holds(r *Request, variables bool) (holds, known bool) {
 			return false, false
 		}
 	}
-	given := r.Context.values(c.Key)
+	given := r.values(c.Key)
 	if c.test == nil {
 		return slices.ContainsFunc(values, func(v string) bool { return strings.EqualFold(v, "true") == (len(given) == 0) }), true
 	}

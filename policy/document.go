@@ -39,6 +39,7 @@ type Document struct {
 // Statement is one rule of a policy. Names with Not apply to all but those that
 // are listed.
 type Statement struct {
+	Sid          string
 	Deny         bool
 	Principals   []Principal
 	NotPrincipal bool
@@ -69,7 +70,10 @@ type Principal struct {
 // language"; SQS developer guide, "Custom Amazon SQS access policy language"). A
 // policy without statements is malformed: SNS refuses one with "Policy Error: null"
 // (cloud-custodian issue 1779). An error wraps ErrMalformed or ErrPrincipal, and says why.
-func Parse(text string) (*Document, error) {
+func Parse(text string) (*Document, error) { return parse(text, (*Statement).readPrincipals) }
+
+// parse reads a policy whose statements say in the given way whom they are about.
+func parse(text string, whom func(*Statement, object) error) (*Document, error) {
 	o, err := parseObjectOf(text, "Version", "Id", "Statement")
 	if err != nil {
 		return nil, err
@@ -83,7 +87,7 @@ func Parse(text string) (*Document, error) {
 	}
 	d := &Document{}
 	for i, raw := range listOf(o["Statement"]) {
-		s, err := parseStatement(string(raw))
+		s, err := parseStatement(string(raw), whom)
 		if err != nil {
 			return nil, fmt.Errorf("statement %d: %w", i+1, err)
 		}
@@ -97,12 +101,13 @@ func Parse(text string) (*Document, error) {
 	return d, nil
 }
 
-func parseStatement(text string) (s Statement, err error) {
+func parseStatement(text string, whom func(*Statement, object) error) (s Statement, err error) {
 	o, err := parseObjectOf(text, "Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource", "Condition")
 	if err != nil {
 		return s, err
 	}
-	if _, ok := o.text("Sid"); o.has("Sid") && !ok {
+	var ok bool
+	if s.Sid, ok = o.text("Sid"); o.has("Sid") && !ok {
 		return s, malformed("Sid must be a string")
 	}
 	switch effect, _ := o.text("Effect"); effect {
@@ -112,11 +117,7 @@ func parseStatement(text string) (s Statement, err error) {
 	default:
 		return s, malformed("Effect must be Allow or Deny")
 	}
-	principal, ok := o.either("Principal", &s.NotPrincipal)
-	if !ok || s.NotPrincipal && !s.Deny { // to allow all but one is never meant
-		return s, malformed("it needs either Principal or, with Deny, NotPrincipal")
-	}
-	if s.Principals, err = parsePrincipals(principal); err != nil {
+	if err := whom(&s, o); err != nil {
 		return s, err
 	}
 	action, ok := o.either("Action", &s.NotAction)
@@ -137,6 +138,15 @@ func parseStatement(text string) (s Statement, err error) {
 	}
 	s.Conditions, err = parseConditions(o["Condition"])
 	return s, err
+}
+
+func (s *Statement) readPrincipals(o object) (err error) {
+	principal, ok := o.either("Principal", &s.NotPrincipal)
+	if !ok || s.NotPrincipal && !s.Deny { // to allow all but one is never meant
+		return malformed("it needs either Principal or, with Deny, NotPrincipal")
+	}
+	s.Principals, err = parsePrincipals(principal)
+	return err
 }
 
 // hasVariables reports whether a text of the statement may be one with variables.

@@ -23,7 +23,8 @@ type Context []ContextValue
 // times.
 type ContextValue struct{ Key, Value string }
 
-func (c Context) values(key string) []string {
+// Values implements Facts.
+func (c Context) Values(key string) []string {
 	var values []string
 	for i := range c {
 		if strings.EqualFold(c[i].Key, key) {
@@ -40,8 +41,16 @@ type Request struct {
 	Resource  string    // ARN
 	Context   Context
 
-	regional bool // the principal is SNS, and goes by its regional names too
-	work     int  // see AllowsSend
+	regional bool  // the principal is SNS, and goes by its regional names too
+	work     int   // see AllowsSend
+	facts    Facts // if there are any, they take the place of Context
+}
+
+func (r *Request) values(key string) []string {
+	if r.facts != nil {
+		return r.facts.Values(key)
+	}
+	return r.Context.Values(key)
 }
 
 // Evaluate decides by the statements of the document alone.
@@ -192,7 +201,7 @@ func (r *Request) variable(name string) (value string, ok bool) {
 		return name, true
 	}
 	key, fallback, hasFallback := strings.Cut(name, ",")
-	if values := r.Context.values(strings.TrimSpace(key)); len(values) == 1 {
+	if values := r.values(strings.TrimSpace(key)); len(values) == 1 {
 		return values[0], true
 	}
 	return strings.Trim(strings.TrimSpace(fallback), "'"), hasFallback

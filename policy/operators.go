@@ -70,7 +70,7 @@ func isLike(text, pattern string, matches func(text, pattern byte) bool) bool {
 		case star < 0:
 			return false
 		default:
-			after++
+			after += width(text[after:], '?')
 			p, t = star+1, after
 		}
 	}

@@ -1,0 +1,94 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Identity is a caller: a user, the root of an account or, if it is zero, nobody.
+type Identity struct {
+	Account  string
+	ARN      string
+	ID       string
+	Name     string // of a user; empty for root
+	Tags     []Tag
+	Policies []Named
+}
+
+// Tag is one of a user, a queue or a topic.
+type Tag struct{ Key, Value string }
+
+// Named is a policy of a user.
+type Named struct {
+	Name     string
+	Document *Document
+}
+
+// Root is the identity of an account as such.
+func Root(account string) *Identity {
+	return &Identity{Account: account, ARN: "arn:aws:iam::" + account + ":root", ID: account}
+}
+
+func (i *Identity) isUser() bool      { return i.Name != "" }
+func (i *Identity) isAnonymous() bool { return i.Account == "" }
+
+// ParseIdentity reads a policy that is given to users. Its statements name resources and no
+// principals. An error wraps ErrMalformed, and says why.
+func ParseIdentity(text string) (*Document, error) {
+	if err := checkSyntax(text); err != nil {
+		return nil, malformed("%v", err)
+	}
+	d, err := parse(text, func(_ *Statement, o object) error {
+		if o.has("Principal") || o.has("NotPrincipal") {
+			return malformed("the policy of a user has no Principal or NotPrincipal")
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for i := range d.Statements {
+		if err := d.Statements[i].checkForIdentity(); err != nil {
+			return nil, fmt.Errorf("statement %d: %w", i+1, err)
+		}
+	}
+	return d, nil
+}
+
+// checkForIdentity refuses what can match nothing: in a Deny, that would go unnoticed.
+func (s *Statement) checkForIdentity() error {
+	if len(s.Resources) == 0 {
+		return malformed("it needs either Resource or NotResource")
+	}
+	for _, action := range s.Actions {
+		if action != "*" && !strings.Contains(action, ":") {
+			return malformed("action %.100q needs a prefix such as sqs:", action)
+		}
+	}
+	for _, resource := range s.Resources {
+		if resource != "*" && !strings.HasPrefix(resource, "arn:") {
+			return malformed("resource %.100q must be an ARN or *", resource)
+		}
+	}
+	return nil
+}
+
+// batchCalls are calls of the API that no policy knows by their own name.
+var batchCalls = []string{"sqs:SendMessageBatch", "sqs:DeleteMessageBatch", "sqs:ChangeMessageVisibilityBatch", "sns:PublishBatch"}
+
+// Warnings says what in a valid policy has no effect.
+func (d *Document) Warnings() (warnings []string) {
+	for i := range d.Statements {
+		for _, call := range batchCalls {
+			if containsFold(d.Statements[i].Actions, call) {
+				warnings = append(warnings, fmt.Sprintf("statement %d: there is no action %s; %s covers batches", i+1, call, strings.TrimSuffix(call, "Batch")))
+			}
+		}
+	}
+	return warnings
+}
+
+func containsFold(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
+}
