@@ -32,6 +32,7 @@ var layers = map[string]room{
 	"sns":       {rooms: []string{"pure"}, std: pureStd},
 	"policy":    {rooms: []string{"sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"failpoint": {},
+	"sigv4":     {},
 	"wal":       {rooms: []string{"failpoint"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
 	"raftfsm":   {rooms: []string{"pure", "policy", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":  {external: []string{"github.com/icholy/digest"}},
@@ -44,12 +45,12 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "raftfsm", "policy", "sqs", "sns"},
+		rooms:    []string{"cluster", "delivery", "export", "sigv4", "raftfsm", "policy", "sqs", "sns"},
 		external: []string{"github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen": {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "sqs", "sns", "wal", "failpoint", "jepsen"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4"},
 		external: []string{"github.com/alecthomas/kong", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml"},
 	},
 }

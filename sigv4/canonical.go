@@ -1,0 +1,152 @@
+package sigv4
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/hex"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const signatureParameter = "X-Amz-Signature"
+
+// target is the part of a canonical request that clients spell differently, and proxies change.
+type target struct {
+	host, path []byte // as they are sent
+	query      string // canonical
+}
+
+// appendCanonical appends the canonical request. The path is encoded once more: only S3 does not.
+func (s *Signature) appendCanonical(buf, method []byte, t target) []byte {
+	buf = append(append(buf, method...), '\n')
+	if len(t.path) == 0 {
+		buf = append(buf, '/')
+	}
+	buf = append(appendEscaped(buf, t.path, "/"), '\n')
+	buf = append(append(buf, t.query...), '\n')
+	buf = append(append(buf, s.headers[:s.hostAt]...), t.host...)
+	buf = append(append(buf, s.headers[s.hostAt:]...), '\n')
+	buf = append(append(buf, s.names...), '\n')
+	return hex.AppendEncode(buf, s.bodyHash[:])
+}
+
+// Describe is the canonical request for a log, after Verify has compared signatures. It has the
+// names alone of headers and parameters, whose values may be tokens or messages.
+func (s *Signature) Describe(r *Request) string {
+	hidden := Signature{names: s.names, bodyHash: s.bodyHash, headers: []byte("host:\n"), hostAt: len("host:")}
+	query := canonicalQuery(s.query, func(p parameter) pair { return pair{name: escape(p.decoded.name)} })
+	return string(hidden.appendCanonical(nil, r.Method, target{r.Host, r.Path, query}))
+}
+
+// readHeaders makes the canonical lines of the signed headers.
+func (s *Signature) readHeaders(r *Request) error {
+	buf := s.headers
+	for rest, more := s.names, true; more; buf = append(buf, '\n') {
+		var name []byte
+		name, rest, more = bytes.Cut(rest, []byte(";"))
+		buf = append(append(buf, name...), ':')
+		switch string(name) {
+		case "host":
+			s.hostAt = len(buf)
+		case "content-length": // a proxy that sends chunks drops the header
+			buf = strconv.AppendInt(buf, int64(len(r.Body)), 10)
+		default:
+			values := r.Header.Values(name)
+			if len(values) == 0 {
+				return incomplete("'" + string(name) + "' is named as a SignedHeader, but it does not exist in the HTTP request.")
+			}
+			buf = appendValues(buf, values)
+		}
+	}
+	s.headers = buf
+	return nil
+}
+
+// appendValues appends the values of a header, trimmed, and with one blank for each run of them.
+func appendValues(buf []byte, values [][]byte) []byte {
+	for i, value := range values {
+		if i > 0 {
+			buf = append(buf, ',')
+		}
+		if bytes.Contains(value, []byte("  ")) || bytes.IndexByte(value, '\t') >= 0 {
+			value = bytes.Join(bytes.FieldsFunc(value, func(c rune) bool { return c == ' ' || c == '\t' }), []byte(" "))
+		}
+		buf = append(buf, bytes.Trim(value, " ")...)
+	}
+	return buf
+}
+
+// cleanPath is a path without empty and dot segments. botocore and the SDK for JavaScript sign
+// that; the one for Go signs the path as it is.
+func cleanPath(raw string) string {
+	clean := path.Clean("/" + raw)
+	if strings.HasSuffix(raw, "/") && clean != "/" {
+		return clean + "/"
+	}
+	return clean
+}
+
+type pair struct{ name, value string }
+
+// parameter is one of the URL.
+type parameter struct{ sent, decoded pair }
+
+// encoded is the spelling that the specification wants signed.
+func (p parameter) encoded() pair { return pair{escape(p.decoded.name), escape(p.decoded.value)} }
+
+// asSent is the spelling that botocore signs if it is given a whole URL.
+func (p parameter) asSent() pair { return p.sent }
+
+func parseQuery(query []byte) (parameters []parameter) {
+	for rest := string(query); rest != ""; {
+		var piece string
+		if piece, rest, _ = strings.Cut(rest, "&"); piece != "" {
+			name, value, _ := strings.Cut(piece, "=")
+			parameters = append(parameters, parameter{pair{name, value}, pair{unescape(name), unescape(value)}})
+		}
+	}
+	return parameters
+}
+
+func canonicalQuery(parameters []parameter, spell func(parameter) pair) string {
+	var pairs []pair
+	for _, p := range parameters {
+		if p.decoded.name != signatureParameter {
+			pairs = append(pairs, spell(p))
+		}
+	}
+	slices.SortFunc(pairs, func(a, b pair) int { return cmp.Or(strings.Compare(a.name, b.name), strings.Compare(a.value, b.value)) })
+	pieces := make([]string, len(pairs))
+	for i, p := range pairs {
+		pieces[i] = p.name + "=" + p.value
+	}
+	return strings.Join(pieces, "&")
+}
+
+// unescape decodes a name or value. One that is malformed stands for itself.
+func unescape(text string) string {
+	if decoded, err := url.QueryUnescape(text); err == nil {
+		return decoded
+	}
+	return text
+}
+
+func escape(text string) string { return string(appendEscaped(nil, []byte(text), "")) }
+
+// appendEscaped percent-encodes all but the unreserved characters of RFC 3986 and those in keep.
+func appendEscaped(buf, text []byte, keep string) []byte {
+	const digits = "0123456789ABCDEF"
+	for _, c := range text {
+		switch {
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '-', c == '_', c == '.', c == '~',
+			strings.IndexByte(keep, c) >= 0:
+			buf = append(buf, c)
+		default:
+			buf = append(buf, '%', digits[c>>4], digits[c&15])
+		}
+	}
+	return buf
+}

@@ -1,0 +1,228 @@
+package sigv4
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	algorithm  = "AWS4-HMAC-SHA256"
+	terminator = "aws4_request"
+	dayLayout  = "20060102"
+	timeLayout = dayLayout + "T150405Z"
+
+	maxExpires = 7 * 24 * 60 * 60 // of a presigned URL, in seconds
+)
+
+var (
+	headerAuthorization = []byte("authorization")
+	headerAmzDate       = []byte("x-amz-date")
+	headerDate          = []byte("date")
+	headerTarget        = []byte("x-amz-target")
+
+	errAlgorithm = incomplete("Unsupported AWS 'algorithm': sign with " + algorithm + ".")
+	errTwice     = incomplete("Only one signature is allowed: one Authorization header, or the X-Amz-Signature query parameter.")
+)
+
+// Signature is the signature of one request, to whose memory it refers. It may be used again for
+// another, but not concurrently.
+type Signature struct {
+	Credential Credential
+	KeyID      []byte
+
+	names   []byte // of the signed headers, with semicolons between them
+	value   []byte // in hex
+	stamp   []byte // time, in timeLayout
+	time    time.Time
+	expires time.Duration // 0 unless it is presigned
+	query   []parameter
+
+	// The canonical lines of the signed headers, without the value of host, which belongs at hostAt.
+	headers []byte
+	hostAt  int
+
+	bodyHash [sha256.Size]byte
+	scratch  []byte
+}
+
+// Present reports whether the request is signed, after Parse has succeeded.
+func (s *Signature) Present() bool { return len(s.Credential) > 0 }
+
+// Reset forgets the request.
+func (s *Signature) Reset() { *s = Signature{headers: s.headers[:0], scratch: s.scratch[:0]} }
+
+// Parse reads the signature of r. To have none is no error.
+func (s *Signature) Parse(r *Request) (err error) {
+	s.Reset()
+	s.query = parseQuery(r.Query)
+	presigned := s.parameter("X-Amz-Algorithm") != nil || s.parameter("X-Amz-Credential") != nil || s.parameter(signatureParameter) != nil
+	var timeHeader []byte
+	switch authorization := r.Header.Values(headerAuthorization); {
+	case len(authorization) == 0 && !presigned:
+		return nil
+	case len(authorization) == 0:
+		err = s.parsePresigned()
+	case len(authorization) > 1 || presigned:
+		err = errTwice
+	default:
+		timeHeader, err = s.parseAuthorization(authorization[0], r.Header)
+	}
+	if err != nil {
+		return err
+	}
+	if bytes.Count(s.Credential, []byte("/")) != 4 {
+		return incomplete("Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term.")
+	}
+	s.KeyID = s.Credential.KeyID()
+	if err := s.parseTime(); err != nil {
+		return err
+	}
+	if err := s.checkNames(r.Header, timeHeader); err != nil {
+		return err
+	}
+	return s.readHeaders(r)
+}
+
+// parseAuthorization returns the name of the header that gives the time. Unlike AWS it does not
+// repeat a header of another scheme in its error: that may be a password.
+func (s *Signature) parseAuthorization(authorization []byte, h Header) (timeHeader []byte, err error) {
+	scheme, parts, _ := bytes.Cut(authorization, []byte(" "))
+	if string(scheme) == algorithm {
+		err = s.parseParts(parts)
+	} else if bytes.HasPrefix(scheme, []byte("AWS4-")) {
+		err = errAlgorithm
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, timeHeader = range [][]byte{headerAmzDate, headerDate} {
+		if values := h.Values(timeHeader); len(values) > 0 {
+			s.stamp = values[0]
+			break
+		}
+	}
+	var missing []string
+	require := func(part []byte, what string) {
+		if len(part) == 0 {
+			missing = append(missing, "Authorization header requires "+what+".")
+		}
+	}
+	require(s.Credential, "'Credential' parameter")
+	require(s.value, "'Signature' parameter")
+	require(s.names, "'SignedHeaders' parameter")
+	require(s.stamp, "existence of either a 'X-Amz-Date' or a 'Date' header")
+	if missing != nil {
+		return nil, incomplete(strings.Join(missing, " "))
+	}
+	return timeHeader, nil
+}
+
+func (s *Signature) parseParts(parts []byte) error {
+	for len(parts) > 0 {
+		var part []byte
+		part, parts, _ = bytes.Cut(parts, []byte(","))
+		name, value, ok := bytes.Cut(bytes.TrimSpace(part), []byte("="))
+		if !ok && len(name) > 0 {
+			return incomplete("'" + string(name) + "' not a valid key=value pair (missing equal-sign) in Authorization header.")
+		}
+		switch string(name) {
+		case "Credential":
+			s.Credential = value
+		case "SignedHeaders":
+			s.names = value
+		case "Signature":
+			s.value = value
+		}
+	}
+	return nil
+}
+
+func (s *Signature) parsePresigned() error {
+	var missing []string
+	require := func(name string) []byte {
+		value := s.parameter(name)
+		if len(value) == 0 {
+			missing = append(missing, "AWS query-string parameters must include '"+name+"'.")
+		}
+		return value
+	}
+	scheme := require("X-Amz-Algorithm")
+	s.Credential, s.value = require("X-Amz-Credential"), require(signatureParameter)
+	s.names, s.stamp = require("X-Amz-SignedHeaders"), require("X-Amz-Date")
+	seconds, err := strconv.Atoi(string(require("X-Amz-Expires")))
+	switch {
+	case missing != nil:
+		return incomplete(strings.Join(missing, " "))
+	case string(scheme) != algorithm:
+		return errAlgorithm
+	case err != nil || seconds < 1 || seconds > maxExpires:
+		return incomplete("X-Amz-Expires must be a number of seconds from 1 to " + strconv.Itoa(maxExpires) + ".")
+	}
+	s.expires = time.Duration(seconds) * time.Second
+	return nil
+}
+
+// parameter returns the first value of a parameter of the URL; nil if there is none.
+func (s *Signature) parameter(name string) []byte {
+	for _, p := range s.query {
+		if p.decoded.name == name {
+			return []byte(p.decoded.value)
+		}
+	}
+	return nil
+}
+
+func (s *Signature) parseTime() (err error) {
+	if s.time, err = time.Parse(timeLayout, string(s.stamp)); err == nil {
+		return nil
+	}
+	for _, layout := range []string{time.RFC1123Z, time.RFC1123} { // botocore ends a Date in -0000
+		if s.time, err = time.ParseInLocation(layout, string(s.stamp), time.UTC); err == nil {
+			s.stamp = []byte(stamp(s.time))
+			return nil
+		}
+	}
+	return incomplete("Date must be in ISO-8601 'basic format'. Got '" + string(s.stamp) + "'.")
+}
+
+func stamp(t time.Time) string { return t.UTC().Format(timeLayout) }
+
+// checkNames holds that the signature covers the headers that say where, when and what.
+func (s *Signature) checkNames(h Header, timeHeader []byte) error {
+	var host, timed, target bool
+	var name, previous []byte
+	for rest, more := s.names, true; more; previous = name {
+		name, rest, more = bytes.Cut(rest, []byte(";"))
+		if bytes.Compare(previous, name) >= 0 || hasUpper(name) {
+			return incomplete("'SignedHeaders' must be in lower case and sorted, with each name once.")
+		}
+		host = host || string(name) == "host"
+		timed = timed || bytes.Equal(name, timeHeader)
+		target = target || bytes.Equal(name, headerTarget)
+	}
+	switch {
+	case !host:
+		return notSigned("Host")
+	case !timed && timeHeader != nil:
+		return notSigned(string(timeHeader))
+	case !target && len(h.Values(headerTarget)) > 0:
+		return notSigned(string(headerTarget))
+	}
+	return nil
+}
+
+func notSigned(header string) error {
+	return incomplete("'" + header + "' must be a 'SignedHeader' in the AWS Authorization.")
+}
+
+func hasUpper(name []byte) bool {
+	for _, c := range name {
+		if 'A' <= c && c <= 'Z' {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,65 @@
+package sigv4
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+	"time"
+)
+
+// suiteContext is the context.json of a case.
+type suiteContext struct {
+	Credentials struct {
+		Secret string `json:"secret_access_key"`
+	}
+	Region, Service string
+	Timestamp       time.Time
+	TokenAddedLater bool `json:"omit_session_token"`
+}
+
+// HOLDFAST_SIGV4_SUITE names the folder aws-signing-test-suite/v4 of awslabs/aws-c-auth, which
+// AWS's crate aws-sigv4 has as well.
+func TestCase12PublicSuite(t *testing.T) {
+	suite := os.Getenv("HOLDFAST_SIGV4_SUITE")
+	if suite == "" {
+		t.Skip("HOLDFAST_SIGV4_SUITE is not set")
+	}
+	contexts, _ := filepath.Glob(filepath.Join(suite, "*", "context.json"))
+	if len(contexts) < 38 {
+		t.Fatalf("got %d cases in %s, want at least 38", len(contexts), suite)
+	}
+	for _, file := range contexts {
+		var c suiteContext
+		if err := json.Unmarshal(readFile(t, file), &c); err != nil {
+			t.Fatal(err)
+		}
+		for _, form := range []string{"header", "query"} {
+			folder := filepath.Dir(file)
+			t.Run(filepath.Base(folder)+"/"+form, func(t *testing.T) {
+				text := readFile(t, filepath.Join(folder, form+"-signed-request.txt"))
+				if c.TokenAddedLater { // which no client of SQS or SNS does to a URL
+					text = regexp.MustCompile(`&X-Amz-Security-Token=[^& ]*`).ReplaceAll(text, nil)
+				}
+				want := Expected{c.Region, c.Service, c.Timestamp}
+				check(t, verify(readRequest(string(text)), c.Credentials.Secret, want), accepted, "")
+				if digit := &text[regexp.MustCompile(`Signature=`).FindIndex(text)[1]]; *digit == '0' {
+					*digit = '1'
+				} else {
+					*digit = '0'
+				}
+				check(t, verify(readRequest(string(text)), c.Credentials.Secret, want), Mismatch, wrongSignature)
+			})
+		}
+	}
+}
+
+func readFile(t *testing.T, path string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
