@@ -32,9 +32,9 @@ linters:
   settings:
     depguard: # the rooms, for the editor; cmd/holdfast/layers_test.go checks the same
       rules:
-        cores: # sqs and sns are pure: a list of the standard library
+        cores: # sqs, sns and iam are pure: a list of the standard library
           list-mode: strict
-          files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go", "!$test"]
+          files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go", "!$test"]
           allow:
             - bytes
             - cmp
@@ -61,7 +61,7 @@ linters:
         rooms_below: # tests of the cores included
           list-mode: lax
           allow: [holdfast.internal/httpapi/words] # their scripts show refusals as clients read them
-          files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go"]
+          files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go"]
           deny:
             - {pkg: holdfast.internal/raftfsm, desc: the cores are below raftfsm}
             - {pkg: holdfast.internal/cluster, desc: the cores are below cluster}
@@ -143,7 +143,7 @@ linters:
     rules:
       - {linters: [revive], text: QueueDefault should be of the form} # a comma after the name
       - {linters: [revive], path: ^sqs/, text: "var-naming: .*Ids"} # AWS spells it so
-      - {linters: [unparam], path: "^s[qn]s/", text: '\)\.apply - result'} # the signature is that of Command
+      - {linters: [unparam], path: "^(s[qn]s|iam)/", text: '\)\.apply - result'} # the signature is that of Command
       - path: _test\.go
         linters: [bodyclose, errcheck, forbidigo, funlen, gochecksumtype, unparam]
       - path: ^(cmd|jepsen)/

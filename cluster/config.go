@@ -11,6 +11,7 @@ import (
 
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/host"
+	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/delivery"
@@ -43,6 +44,8 @@ type Config struct {
 	Seed raftfsm.Settings
 	// SetCommand tells the operator how to put a value of Seed in force later; it may be nil.
 	SetCommand func(raftfsm.NamedSetting) string
+	// Keyring seals and opens the secrets of access keys. Nil: they are stored plain.
+	Keyring *keyring.Ring
 	// RequestTimeout is how long a command may take, and the proposal of a receive.
 	// Default 10 s.
 	RequestTimeout time.Duration

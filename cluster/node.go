@@ -43,6 +43,7 @@ type Node struct {
 	tails          *tails
 	missingTargets *missingTargets
 	undelivered    *undelivered
+	keyUses        keyUses
 	statusLog      *statusLog
 	courier        *courier.Courier
 	endpoints      delivery.Client

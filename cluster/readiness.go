@@ -96,6 +96,9 @@ func (n *Node) Ready() (bool, []string) {
 	if n.departure.lasts(n.config.Elapsed()) && !n.group.isRemoved() {
 		reasons = append(reasons, "about to be removed")
 	}
+	if err := n.Keyring().Check(n.Identities()); err != nil {
+		reasons = append(reasons, err.Error())
+	}
 	if n.draining.Load() {
 		reasons = append(reasons, "draining")
 	}

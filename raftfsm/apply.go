@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -22,7 +23,7 @@ type Applied struct {
 type Outcome struct {
 	Index  uint64  // of the entry that executed it, also if this was a repetition
 	Result Result  // nil for this package's own commands and on error
-	Err    error   // nil, a *sqs.Error, *sns.Error, *SettingError or *SessionError: an answer, not a fault
+	Err    error   // nil, a *sqs.Error, *sns.Error, *iam.Error, *SettingError or *SessionError: an answer, not a fault
 	Bodies []Fetch // of a ReceiveMessageResult: one for each message, in order
 }
 
@@ -127,6 +128,8 @@ func (m *Machine) applyCommand(o *Outcome, c Command, contents [][]byte) {
 		m.applyToQueues(o, c, contents)
 	case sns.Command:
 		m.applyToTopics(o, c, contents)
+	case iam.Update:
+		m.updateIdentities(o, c)
 	case Pulse:
 		m.pulse(o)
 		m.pulseTopics(o)

@@ -4,16 +4,17 @@ import (
 	"errors"
 	"fmt"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
-// Command is what an operation asks for: a sqs.Command, a sns.Command, or one of
+// Command is what an operation asks for: a sqs.Command, a sns.Command, an iam.Update, or one of
 // this package's own: Form, Refound, NoteLag, OpenSession, Pulse, SetSetting, SetVersion, AddSigningKey.
 type Command any
 
-// Result is what a command gives back: a sqs.Result or a sns.Result.
+// Result is what a command gives back: a sqs.Result, a sns.Result or an iam.Updated.
 type Result any
 
 type (
@@ -98,6 +99,7 @@ var commandKinds = [...]kind[Command]{
 	kindOf[Command](kindReplayStep, "ReplayStep", replayStepFields).since(2),
 	kindOf[Command](95, "Refound", refoundFields).since(3),
 	kindOf[Command](96, "NoteLag", noteLagFields).since(3),
+	kindOf[Command](100, "UpdateIdentities", iam.UpdateFields).since(3),
 	kindOf[Command](128, "Form", formFields),
 	kindOf[Command](129, "SetSetting", setSettingFields),
 	kindOf[Command](130, "SetVersion", setVersionFields).since(2),
@@ -132,6 +134,7 @@ var resultKinds = [...]kind[Result]{
 	kindOf[Result](31, "GetSMSAttributesResult", getSMSAttributesResultFields),
 	kindOf[Result](32, "ReportAttemptsResult", reportAttemptsResultFields).since(2),
 	kindOf[Result](33, "RetryJobsResult", retryJobsResultFields).since(2),
+	kindOf[Result](100, "IdentitiesUpdated", iam.UpdatedFields).since(3),
 }
 
 // kind is a row of the tables: one type that implements I.

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -38,6 +39,7 @@ func TestKindNumbers(t *testing.T) {
 		"65 DropJob", "66 PauseSubscription", "67 StartRedrive", "68 StopRedrive",
 		"80 ReplayStep",
 		"95 Refound", "96 NoteLag",
+		"100 UpdateIdentities",
 		"128 Form", "129 SetSetting", "130 SetVersion",
 	}
 	wantResults := []string{
@@ -51,6 +53,7 @@ func TestKindNumbers(t *testing.T) {
 		"27 SubscribeResult", "28 ConfirmSubscriptionResult", "29 ListSubscriptionsResult",
 		"30 GetSubscriptionAttributesResult", "31 GetSMSAttributesResult",
 		"32 ReportAttemptsResult", "33 RetryJobsResult",
+		"100 IdentitiesUpdated",
 	}
 	if got := rows(commandKinds[:]); !slices.Equal(got, wantCommands) {
 		t.Errorf("commands: got %q, want %q", got, wantCommands)
@@ -132,6 +135,7 @@ func filledCommands() []Command {
 		filled[sqs.StartMessageMoveTask](), filled[sqs.CancelMessageMoveTask](), filled[sqs.ListMessageMoveTasks](),
 		filled[sqs.ReplacePolicy](), filled[sqs.RedriveMessage](), filled[sqs.MarkMessageDamaged](), filled[sqs.DiscardMessage](),
 		filledForm(),
+		filledUpdate(),
 		SetVersion{Version: StateVersion},
 		Refound{ClusterID: "another", PauseEndpoints: true},
 		filled[NoteLag](), filled[OpenSession](), filled[Pulse](), filled[SetSetting](),
@@ -177,6 +181,7 @@ func filledResults() []Result {
 		filled[sns.SubscribeResult](), filled[sns.ConfirmSubscriptionResult](), filled[sns.ListSubscriptionsResult](),
 		filled[sns.GetSubscriptionAttributesResult](), filled[sns.GetSMSAttributesResult](),
 		filled[sns.ReportAttemptsResult](), filled[sns.RetryJobsResult](),
+		filled[iam.Updated](),
 	}
 }
 

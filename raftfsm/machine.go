@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -29,6 +30,8 @@ type Machine struct {
 	panics    atomic.Uint64
 	lastPanic atomic.Pointer[PanicReport]
 	watcher   atomic.Pointer[func(Step)]
+
+	identities atomic.Pointer[iam.State] // == state.identities
 
 	letPanic     bool              // do not recover the panics of commands
 	planted      func(sqs.Command) // for tests of the recovery; called where a command is applied
@@ -65,6 +68,8 @@ type state struct {
 	history  History
 	queues   *sqs.State
 	topics   *sns.State
+
+	identities *iam.State
 }
 
 // New returns a Machine without queues, and with DefaultSettings until Form
@@ -77,6 +82,8 @@ func New(bodies Bodies, notify func([]sqs.Event)) *Machine {
 		settings: DefaultSettings().published(),
 		queues:   sqs.New(),
 		topics:   sns.New(),
+
+		identities: iam.New(),
 	})
 	return m
 }
@@ -95,6 +102,7 @@ func (m *Machine) WithoutRecovery() *Machine {
 // install makes s the state. The caller holds the lock or is alone.
 func (m *Machine) install(s state) {
 	m.state = s
+	m.identities.Store(s.identities)
 	m.announce()
 	m.applied.Store(s.applied)
 	m.history.Store(new(s.history))

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -12,6 +13,7 @@ import (
 // The first byte of an encoded outcome that is not the number of a result.
 const (
 	outcomeNothing      = 0
+	outcomeIAMError     = 250
 	outcomeTopicError   = 252
 	outcomeSessionError = 253
 	outcomeSettingError = 254
@@ -74,6 +76,11 @@ func writeOutcomeError(f *fields.Walk, err error) {
 		topicErrorFields(f, *e)
 		return
 	}
+	if e, ok := errors.AsType[*iam.Error](err); ok {
+		f.Byte(outcomeIAMError)
+		iamErrorFields(f, *e)
+		return
+	}
 	if e, ok := errors.AsType[*SessionError](err); ok {
 		f.Byte(outcomeSessionError)
 		sessionErrorFields(f, *e)
@@ -95,6 +102,9 @@ func readOutcome(f *fields.Walk, o *Outcome) {
 		o.Err = &e
 	case outcomeTopicError:
 		e := topicErrorFields(f, sns.Error{})
+		o.Err = &e
+	case outcomeIAMError:
+		e := iamErrorFields(f, iam.Error{})
 		o.Err = &e
 	case outcomeSessionError:
 		e := sessionErrorFields(f, SessionError{})

@@ -34,7 +34,7 @@ func (p *permissions) restart(queues *sqs.State) {
 // enforced, as in AWS.
 func (m *Machine) maySend(topic sns.TopicKey, queue sqs.QueueKey, text string) (allowed bool, steps int) {
 	if text == "" {
-		return m.state.settings.QueuePolicies == PoliciesOpen, 0
+		return m.state.settings.QueuePolicies == PoliciesOpen && m.state.settings.Access == PoliciesOpen, 0
 	}
 	return m.permissions.AllowsSend(text, m.state.settings.Region, topic, queue, m.state.now, m.state.settings.Version)
 }

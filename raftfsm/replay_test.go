@@ -108,6 +108,7 @@ func record(t *testing.T, name string) {
 	sessionLog(m)
 	archiveLog(m)
 	jobLog(m)
+	identityLog(m)
 	var data []byte
 	for _, l := range m.log {
 		data = append(binary.AppendUvarint(data, uint64(len(l.Data))), l.Data...)

@@ -198,7 +198,13 @@ var settingRows = []settingRow{
 	{
 		name: "queue-policies",
 		get:  func(s *Settings) string { return string(s.QueuePolicies) },
-		set:  setQueuePolicies,
+		set:  func(s *Settings, v string) *SettingError { return setPolicyMode(&s.QueuePolicies, v) },
+	},
+	{
+		name:  "access",
+		since: 3,
+		get:   func(s *Settings) string { return string(s.Access) },
+		set:   func(s *Settings, v string) *SettingError { return setPolicyMode(&s.Access, v) },
 	},
 	{
 		name: "inflight-limit",
@@ -283,12 +289,12 @@ func setFilterLimit(s *Settings, v string) *SettingError {
 	return nil
 }
 
-func setQueuePolicies(s *Settings, v string) *SettingError {
+func setPolicyMode(setting *PolicyMode, v string) *SettingError {
 	mode := PolicyMode(v)
 	if mode != PoliciesOpen && mode != PoliciesEnforce {
 		return badValue(badPolicyMode)
 	}
-	s.QueuePolicies = mode
+	*setting = mode
 	return nil
 }
 

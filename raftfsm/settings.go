@@ -29,6 +29,9 @@ type Settings struct {
 
 	// QueuePolicies says whether the access policies of queues are enforced.
 	QueuePolicies PolicyMode
+	// Access says whether signatures are verified and requests decided. To enforce it
+	// enforces QueuePolicies too.
+	Access PolicyMode
 
 	FilterLimit int // filter policies per topic; 0: no limit
 
@@ -84,6 +87,7 @@ func DefaultSettings() Settings {
 			DedupWindow:   5 * time.Minute,
 		},
 		QueuePolicies: PoliciesOpen,
+		Access:        PoliciesOpen,
 		HTTPPolicy:    sns.HTTPPolicyAWS,
 		Delivery:      DeliverySettings{Timeout: 15 * time.Second},
 		Version:       StateVersion,
@@ -111,6 +115,7 @@ func (s Settings) withDefaults() Settings {
 	if s.QueuePolicies == "" {
 		s.QueuePolicies = d.QueuePolicies
 	}
+	s.Access = cmp.Or(s.Access, d.Access)
 	s.HTTPPolicy = cmp.Or(s.HTTPPolicy, d.HTTPPolicy)
 	s.Delivery.Timeout = cmp.Or(s.Delivery.Timeout, d.Delivery.Timeout)
 	if s.Version == 0 {
@@ -151,6 +156,9 @@ func settingsFields(f *fields.Walk, s Settings) Settings {
 	}
 	if f.Since(2) {
 		s.VersionLimit = f.U32(s.VersionLimit)
+	}
+	if f.Since(3) {
+		s.Access = PolicyMode(f.Text(string(s.Access)))
 	}
 	return s
 }

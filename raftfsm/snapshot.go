@@ -10,6 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -196,7 +197,7 @@ func readState(r io.Reader) (state, error) {
 
 func decodeState(machine, queues, topics []byte) (state, error) {
 	f := fields.Walk{Data: machine, Reading: true}
-	s := machineFields(&f, state{settings: &Settings{}})
+	s := machineFields(&f, state{settings: &Settings{}, identities: iam.New()})
 	if v := s.settings.Version; v > StateVersion { // which may be why the rest cannot be read
 		return state{}, fmt.Errorf("%w: behaviour %d, this program knows 1 to %d", ErrFormat, v, StateVersion)
 	}
@@ -257,6 +258,9 @@ func machineFields(f *fields.Walk, s state) state {
 	s.sessions = sessionsFields(f, s.sessions)
 	if f.Since(2) {
 		s.history = historyFields(f, s.history)
+	}
+	if f.Since(3) {
+		s.identities = iam.StateFields(f, s.identities)
 	}
 	return s
 }

@@ -30,14 +30,15 @@ var layers = map[string]room{
 	"pure":      {std: pureStd},
 	"sqs":       {rooms: []string{"pure"}, std: pureStd},
 	"sns":       {rooms: []string{"pure"}, std: pureStd},
+	"iam":       {rooms: []string{"pure"}, std: pureStd},
 	"policy":    {rooms: []string{"sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"failpoint": {},
 	"sigv4":     {},
 	"wal":       {rooms: []string{"failpoint"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
-	"raftfsm":   {rooms: []string{"pure", "policy", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
+	"raftfsm":   {rooms: []string{"pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":  {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "raftfsm", "policy", "pure", "sqs", "sns", "wal"},
+		rooms:    []string{"delivery", "failpoint", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
@@ -50,7 +51,7 @@ var layers = map[string]room{
 	},
 	"jepsen": {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4"},
 		external: []string{"github.com/alecthomas/kong", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml"},
 	},
 }

@@ -4,11 +4,12 @@ import (
 	"errors"
 	"strings"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
-// Describe is the code and the text of a refusal of either service, and the text of
+// Describe is the code and the text of a refusal of any service, and the text of
 // any other error.
 func Describe(err error) string {
 	if e, ok := errors.AsType[*sqs.Error](err); ok {
@@ -16,6 +17,9 @@ func Describe(err error) string {
 	}
 	if e, ok := errors.AsType[*sns.Error](err); ok {
 		return string(e.Code) + ": " + SNS(e)
+	}
+	if e, ok := errors.AsType[*iam.Error](err); ok {
+		return string(e.Code) + ": " + IAM(e)
 	}
 	return err.Error()
 }

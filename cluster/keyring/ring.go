@@ -1,0 +1,104 @@
+package keyring
+
+import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+const masterKeySize = 32
+
+// Ring is the master keys of a node, newest first. A nil Ring has none, and keeps secrets
+// plain. It is safe for concurrent use.
+type Ring struct{ keys []masterKey }
+
+type masterKey struct {
+	fingerprint string
+	aead        cipher.AEAD
+}
+
+// Parse reads master keys: 32 bytes in base64 on each line, newest first. Empty lines and
+// those that begin with # do not count. Errors never repeat the text.
+func Parse(text string) (*Ring, error) {
+	var r Ring
+	for i, line := range strings.Split(strings.TrimPrefix(text, "\uFEFF"), "\n") {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
+			continue
+		}
+		key, err := parseKey(line)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", i+1, err)
+		}
+		r.keys = append(r.keys, key)
+	}
+	if len(r.keys) == 0 {
+		return nil, errors.New("there is no key in it")
+	}
+	return &r, nil
+}
+
+func parseKey(line string) (masterKey, error) {
+	key, err := base64.StdEncoding.DecodeString(line)
+	if err != nil || len(key) != masterKeySize {
+		return masterKey{}, fmt.Errorf("a master key is %d bytes in base64", masterKeySize)
+	}
+	block, err := aes.NewCipher(key)
+	if err != nil {
+		return masterKey{}, err
+	}
+	aead, err := cipher.NewGCMWithRandomNonce(block)
+	sum := sha256.Sum256(key)
+	return masterKey{fingerprint: hex.EncodeToString(sum[:8]), aead: aead}, err
+}
+
+// Fingerprints name the keys, newest first: each is the first 16 hex digits of a key's SHA-256.
+func (r *Ring) Fingerprints() (list []string) {
+	for _, k := range r.all() {
+		list = append(list, k.fingerprint)
+	}
+	return list
+}
+
+// Newest is the first fingerprint; empty if there is none.
+func (r *Ring) Newest() string {
+	if len(r.all()) == 0 {
+		return ""
+	}
+	return r.keys[0].fingerprint
+}
+
+func (r *Ring) all() []masterKey {
+	if r == nil {
+		return nil
+	}
+	return r.keys
+}
+
+func (r *Ring) find(fingerprint string) (cipher.AEAD, error) {
+	for _, k := range r.all() {
+		if k.fingerprint == fingerprint {
+			return k.aead, nil
+		}
+	}
+	return nil, &MissingError{Needed: fingerprint, Held: r.Fingerprints()}
+}
+
+// MissingError says that a node lacks the master key of the secrets.
+type MissingError struct {
+	Needed string
+	Held   []string
+}
+
+func (e *MissingError) Error() string {
+	held := "none"
+	if len(e.Held) > 0 {
+		held = strings.Join(e.Held, ", ")
+	}
+	return fmt.Sprintf("secrets are sealed under master key %s, and this node has %s: add it to --master-key-file", e.Needed, held)
+}

@@ -1,0 +1,80 @@
+package keyring
+
+import (
+	"errors"
+	"fmt"
+
+	"holdfast.internal/iam"
+)
+
+// ErrNoMasterKey says that there is nothing to reseal under.
+var ErrNoMasterKey = errors.New("this node has no master key: start it with --master-key-file")
+
+// Check returns a *MissingError if r cannot open the secrets of s.
+func (r *Ring) Check(s *iam.State) error {
+	if s.MasterKey() == "" {
+		return nil
+	}
+	_, err := r.find(s.MasterKey())
+	return err
+}
+
+// Seal makes the secret of a new key fit for s: sealed as the others are, and the first one
+// under the newest master key. The error is a *MissingError.
+func (r *Ring) Seal(s *iam.State, id, secret string) (iam.Secret, error) {
+	if s.HasSecrets() {
+		return r.sealUnder(s.MasterKey(), id, secret)
+	}
+	return r.sealUnder(r.Newest(), id, secret)
+}
+
+func (r *Ring) sealUnder(fingerprint, id, secret string) (iam.Secret, error) {
+	if fingerprint == "" {
+		return iam.Secret{Data: secret}, nil
+	}
+	aead, err := r.find(fingerprint)
+	if err != nil {
+		return iam.Secret{}, err
+	}
+	return iam.Secret{MasterKey: fingerprint, Data: string(aead.Seal(nil, nil, []byte(secret), []byte(id)))}, nil
+}
+
+// Open returns the secret of a key. The error is a *MissingError, or tells of damage.
+func (r *Ring) Open(key *iam.Key) (string, error) {
+	if key.Secret.MasterKey == "" {
+		return key.Secret.Data, nil
+	}
+	aead, err := r.find(key.Secret.MasterKey)
+	if err != nil {
+		return "", err
+	}
+	secret, err := aead.Open(nil, nil, []byte(key.Secret.Data), []byte(key.ID))
+	if err != nil {
+		return "", fmt.Errorf("open secret of access key %s: %w", key.ID, err)
+	}
+	return string(secret), nil
+}
+
+// Reseal returns the change that moves all secrets of s to the newest master key. It is
+// empty if they are there already.
+func (r *Ring) Reseal(s *iam.State) (iam.Reseal, error) {
+	var change iam.Reseal
+	switch r.Newest() {
+	case "":
+		return change, ErrNoMasterKey
+	case s.MasterKey():
+		return change, nil
+	}
+	for key := range s.Keys() {
+		secret, err := r.Open(key)
+		if err != nil {
+			return iam.Reseal{}, err
+		}
+		sealed, err := r.sealUnder(r.Newest(), key.ID, secret)
+		if err != nil {
+			return iam.Reseal{}, err
+		}
+		change.Secrets = append(change.Secrets, iam.KeySecret{ID: key.ID, Secret: sealed})
+	}
+	return change, nil
+}

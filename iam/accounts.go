@@ -1,0 +1,98 @@
+package iam
+
+// Account is a tenant.
+type Account struct {
+	ID      string
+	Name    string // for people; may be empty
+	Created Time
+	Quotas  Quotas
+}
+
+// Quotas bound what an account may use. Zero stands for no limit.
+type Quotas struct {
+	Queues, Topics int
+	Bytes          int64 // of stored messages
+	Rate           int   // requests a second
+}
+
+func (a *Account) key() rowKey { return rowKey{account: a.ID} }
+
+// RootARN names an account as a principal.
+func RootARN(account string) string { return "arn:aws:iam::" + account + ":root" }
+
+// Account returns nil if there is none. The default account is there from the first change to it.
+func (s *State) Account(id string) *Account { return s.accounts.get(rowKey{account: id}) }
+
+// Accounts are in the order of their ids.
+func (s *State) Accounts() []*Account { return s.accounts }
+
+// needAccount makes sure that the account is in the table.
+func (d *draft) needAccount(id string) *Error {
+	switch {
+	case d.Account(id) != nil:
+		return nil
+	case id == d.at.DefaultAccount:
+		return CreateAccount{ID: id}.apply(d)
+	}
+	return Missing(ReasonNoSuchAccount, id)
+}
+
+// CreateAccount adds an account without quotas.
+type CreateAccount struct{ ID, Name string }
+
+func (c CreateAccount) apply(d *draft) *Error {
+	switch {
+	case !IsAccountID(c.ID):
+		return refuse(ValidationError, ReasonBadAccountID, c.ID)
+	case d.Account(c.ID) != nil:
+		return refuse(EntityAlreadyExists, ReasonAccountExists, c.ID)
+	}
+	return d.putAccount(&Account{ID: c.ID, Name: c.Name, Created: d.at.Now})
+}
+
+// UpdateAccount sets what is not nil.
+type UpdateAccount struct {
+	ID     string
+	Name   *string
+	Quotas *Quotas
+}
+
+func (c UpdateAccount) apply(d *draft) *Error {
+	if err := d.needAccount(c.ID); err != nil {
+		return err
+	}
+	a := *d.Account(c.ID)
+	if c.Name != nil {
+		a.Name = *c.Name
+	}
+	if c.Quotas != nil {
+		a.Quotas = *c.Quotas
+	}
+	return d.putAccount(&a)
+}
+
+func (d *draft) putAccount(a *Account) *Error {
+	if q := a.Quotas; min(q.Queues, q.Topics, q.Rate) < 0 || q.Bytes < 0 {
+		return refuse(ValidationError, ReasonBadQuota)
+	}
+	d.accounts = d.accounts.put(a)
+	return checkLength("accountName", a.Name, 0, maxAccountName)
+}
+
+// DeleteAccount removes an account that owns nothing.
+type DeleteAccount struct{ ID string }
+
+func (c DeleteAccount) apply(d *draft) *Error {
+	switch {
+	case c.ID == d.at.DefaultAccount:
+		return refuse(DeleteConflict, ReasonDefaultAccount, c.ID)
+	case d.Account(c.ID) == nil:
+		return Missing(ReasonNoSuchAccount, c.ID)
+	case len(d.Users(c.ID)) > 0 || len(d.Policies(c.ID)) > 0:
+		return refuse(DeleteConflict, ReasonAccountHasIdentities, c.ID)
+	case d.at.HasResources != nil && d.at.HasResources(c.ID):
+		return refuse(DeleteConflict, ReasonAccountHasResources, c.ID)
+	}
+	d.accounts = d.accounts.remove(rowKey{account: c.ID})
+	return nil
+}

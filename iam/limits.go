@@ -1,0 +1,83 @@
+package iam
+
+import (
+	"strings"
+	"unicode/utf8"
+)
+
+// The limits of AWS (IAM user guide, "IAM and AWS STS quotas").
+const (
+	maxUsers       = 5_000 // of an account
+	maxPolicies    = 1_500 // of an account
+	maxKeys        = 2     // of a user
+	maxAttached    = 20    // to a user
+	maxTags        = 50
+	maxPolicySize  = 6_144   // by documentSize
+	maxInlineSize  = 2_048   // by documentSize, all of a user's together
+	maxDocument    = 131_072 // with white space
+	maxUserName    = 64
+	maxPolicyName  = 128
+	maxPath        = 512
+	maxDescription = 1_000
+	maxTagKey      = 128
+	maxTagValue    = 256
+)
+
+// The limits of what AWS does not have.
+const (
+	maxAccountName = 64
+	maxTokenID     = 64
+	maxTokens      = 1_000
+	minKeyID       = 3
+	maxKeyID       = 128
+	maxSecret      = 1_024 // as it is stored
+)
+
+const digits = "0123456789"
+
+func overQuota(name string, limit int) *Error { return refuse(LimitExceeded, ReasonQuota, name, limit) }
+
+// IsAccountID reports whether text is 12 digits.
+func IsAccountID(text string) bool { return len(text) == 12 && strings.Trim(text, digits) == "" }
+
+// IsKeyID reports whether an access key can have that id: it fits into an Authorization
+// header, and does not name an account.
+func IsKeyID(id string) bool {
+	return len(id) >= minKeyID && len(id) <= maxKeyID && isPrintable(id) && !strings.ContainsAny(id, "/,=") && !IsAccountID(id)
+}
+
+func isPrintable(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' })
+}
+
+func checkName(parameter, name string, most int) *Error {
+	const allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz" + digits + "+=,.@_-"
+	if name == "" || len(name) > most || strings.Trim(name, allowed) != "" {
+		return refuse(ValidationError, ReasonBadName, parameter, name, most)
+	}
+	return nil
+}
+
+func checkPath(path string) *Error {
+	if len(path) > maxPath || !strings.HasPrefix(path, "/") || !strings.HasSuffix(path, "/") || !isPrintable(path) {
+		return refuse(ValidationError, ReasonBadPath)
+	}
+	return nil
+}
+
+func checkLength(parameter, text string, least, most int) *Error {
+	if n := utf8.RuneCountInString(text); n < least || n > most {
+		return refuse(ValidationError, ReasonBadLength, parameter, least, most)
+	}
+	return nil
+}
+
+// documentSize counts characters as AWS does: without white space.
+func documentSize(document string) (n int) {
+	for _, r := range document {
+		if !strings.ContainsRune(" \t\r\n", r) {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,126 @@
+package iam
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Policy is an identity policy. Only its newest version is kept.
+type Policy struct {
+	Account     string // BuiltInAccount for one that is built in; empty for an inline one
+	Name        string // unique among the account's and the built-in ones, without regard to case
+	Path        string
+	ID          string // ANPA…
+	Description string
+	Document    string // JSON, as it was given
+	Version     int    // from 1
+	Created     Time
+	Updated     Time
+	Tags        []Tag
+}
+
+func (p *Policy) key() rowKey { return rowKey{p.Account, p.Name} }
+
+// ARN names a policy that is not inline.
+func (p *Policy) ARN() string { return "arn:aws:iam::" + p.Account + ":policy" + p.Path + p.Name }
+
+// Policy returns the account's policy or the built-in one of that name; nil if there is none.
+func (s *State) Policy(account, name string) *Policy {
+	return cmp.Or(s.policies.get(rowKey{account, name}), builtIn.get(rowKey{BuiltInAccount, name}))
+}
+
+// Policies are an account's own, in the order of their names.
+func (s *State) Policies(account string) []*Policy { return s.policies.of(account) }
+
+// Attachments is the number of an account's users that p is attached to.
+func (s *State) Attachments(account string, p *Policy) (n int) {
+	for _, u := range s.Users(account) {
+		if slices.Contains(u.Attached, p.Name) {
+			n++
+		}
+	}
+	return n
+}
+
+// editPolicy replaces a policy by a copy, which the caller may change.
+func (d *draft) editPolicy(account, name string) (*Policy, *Error) {
+	old := d.Policy(account, name)
+	switch {
+	case old == nil:
+		return nil, Missing(ReasonNoSuchPolicy, name)
+	case old.Account == BuiltInAccount:
+		return nil, refuse(InvalidInput, ReasonPolicyBuiltIn, old.Name)
+	}
+	p := *old
+	d.policies = d.policies.put(&p)
+	return &p, nil
+}
+
+func checkDocument(document string) *Error {
+	if documentSize(document) > maxPolicySize {
+		return overQuota("PolicySize", maxPolicySize)
+	}
+	return checkLength("policyDocument", document, 1, maxDocument)
+}
+
+// CreatePolicy adds a named policy. Whoever proposes it has parsed the document.
+type CreatePolicy struct {
+	Account, Policy string
+	Path            string // empty: "/"
+	Description     string
+	Document        string
+	Tags            []Tag
+}
+
+func (c CreatePolicy) apply(d *draft) *Error {
+	path := cmp.Or(c.Path, "/")
+	tags, err := retag(nil, c.Tags, nil)
+	err = cmp.Or(err, checkName("policyName", c.Policy, maxPolicyName), checkPath(path),
+		checkLength("description", c.Description, 0, maxDescription), checkDocument(c.Document), d.needAccount(c.Account))
+	switch {
+	case err != nil:
+		return err
+	case d.Policy(c.Account, c.Policy) != nil:
+		return refuse(EntityAlreadyExists, ReasonPolicyExists, c.Policy)
+	case len(d.Policies(c.Account)) >= maxPolicies:
+		return overQuota("PoliciesPerAccount", maxPolicies)
+	}
+	d.policies = d.policies.put(&Policy{
+		Account: c.Account, Name: c.Policy, Path: path, ID: d.mintID("ANPA", rowKey{c.Account, c.Policy}),
+		Description: c.Description, Document: c.Document, Version: 1, Created: d.at.Now, Updated: d.at.Now, Tags: tags,
+	})
+	return nil
+}
+
+// UpdatePolicy replaces the document of a named policy by its next version.
+type UpdatePolicy struct{ Account, Policy, Document string }
+
+func (c UpdatePolicy) apply(d *draft) *Error {
+	p, err := d.editPolicy(c.Account, c.Policy)
+	if err := cmp.Or(err, checkDocument(c.Document)); err != nil {
+		return err
+	}
+	p.Document, p.Version, p.Updated = c.Document, p.Version+1, d.at.Now
+	d.result.PolicyVersion = p.Version
+	for _, u := range d.Users(c.Account) {
+		if slices.Contains(u.Attached, p.Name) {
+			d.copyUser(u).Revision = d.nextRevision
+		}
+	}
+	return nil
+}
+
+// DeletePolicy removes a named policy that is attached to nobody.
+type DeletePolicy struct{ Account, Policy string }
+
+func (c DeletePolicy) apply(d *draft) *Error {
+	p, err := d.editPolicy(c.Account, c.Policy)
+	switch {
+	case err != nil:
+		return err
+	case d.Attachments(c.Account, p) > 0:
+		return refuse(DeleteConflict, ReasonPolicyAttached)
+	}
+	d.policies = d.policies.remove(p.key())
+	return nil
+}

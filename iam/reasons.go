@@ -1,0 +1,40 @@
+package iam
+
+// Reason says why something was refused. Its name is stored, and never changes.
+type Reason string
+
+// The reasons. Their words, in httpapi/words, show the arguments of each.
+const (
+	ReasonOtherRevision        Reason = "OtherRevision"
+	ReasonOtherMasterKey       Reason = "OtherMasterKey"
+	ReasonQuota                Reason = "Quota"
+	ReasonNoSuchAccount        Reason = "NoSuchAccount"
+	ReasonNoSuchUser           Reason = "NoSuchUser"
+	ReasonNoSuchKey            Reason = "NoSuchKey"
+	ReasonNoSuchPolicy         Reason = "NoSuchPolicy"
+	ReasonNoSuchUserPolicy     Reason = "NoSuchUserPolicy"
+	ReasonNoSuchToken          Reason = "NoSuchToken"
+	ReasonNotAttached          Reason = "NotAttached"
+	ReasonAccountExists        Reason = "AccountExists"
+	ReasonUserExists           Reason = "UserExists"
+	ReasonKeyExists            Reason = "KeyExists"
+	ReasonPolicyExists         Reason = "PolicyExists"
+	ReasonTokenExists          Reason = "TokenExists"
+	ReasonDefaultAccount       Reason = "DefaultAccount"
+	ReasonAccountHasIdentities Reason = "AccountHasIdentities"
+	ReasonAccountHasResources  Reason = "AccountHasResources"
+	ReasonUserHasKeys          Reason = "UserHasKeys"
+	ReasonUserHasInline        Reason = "UserHasInline"
+	ReasonUserHasAttached      Reason = "UserHasAttached"
+	ReasonPolicyAttached       Reason = "PolicyAttached"
+	ReasonPolicyBuiltIn        Reason = "PolicyBuiltIn"
+	ReasonInlineTooLarge       Reason = "InlineTooLarge"
+	ReasonBadAccountID         Reason = "BadAccountID"
+	ReasonBadName              Reason = "BadName"
+	ReasonBadPath              Reason = "BadPath"
+	ReasonBadKeyID             Reason = "BadKeyID"
+	ReasonBadLength            Reason = "BadLength"
+	ReasonBadQuota             Reason = "BadQuota"
+	ReasonBadScope             Reason = "BadScope"
+	ReasonRepeatedTag          Reason = "RepeatedTag"
+)

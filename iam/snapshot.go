@@ -1,0 +1,123 @@
+package iam
+
+import "holdfast.internal/pure/fields"
+
+// StateFields writes a State, or reads another one.
+func StateFields(f *fields.Walk, from *State) *State {
+	s := *from
+	s.revision = f.U64(s.revision)
+	s.accounts = fields.Ascending(f, s.accounts, compareRows, shared(accountFields))
+	s.users = fields.Ascending(f, s.users, compareRows, shared(userFields))
+	s.policies = fields.Ascending(f, s.policies, compareRows, shared(policyFields))
+	s.tokens = fields.Ascending(f, s.tokens, compareRows, shared(tokenFields))
+	if f.Reading {
+		s.index(f)
+	}
+	return &s
+}
+
+// index works out what is not stored, and refuses what no Update leads to.
+func (s *State) index(f *fields.Walk) {
+	f.Check(s.revision > 0, "revisions begin at 1")
+	s.owners, s.masterKey = map[string]*User{}, ""
+	for _, u := range s.users {
+		f.Check(s.Account(u.Account) != nil, "user without an account")
+		for _, name := range u.Attached {
+			f.Check(s.Policy(u.Account, name) != nil, "attached policy is missing")
+		}
+		for _, k := range u.Keys {
+			f.Check(s.owners[k.ID] == nil, "two access keys have one id")
+			f.Check(s.takes(k.Secret), "secrets under two master keys")
+			s.owners[k.ID], s.masterKey = u, k.Secret.MasterKey
+		}
+	}
+}
+
+func compareRows[R row](a, b R) int { return a.key().compare(b.key()) }
+
+// shared walks over a row that others may be reading, without writing to it.
+func shared[T any](walk func(*fields.Walk, T) T) func(*fields.Walk, *T) *T {
+	return func(f *fields.Walk, v *T) *T {
+		if f.Reading {
+			var zero T
+			return new(walk(f, zero))
+		}
+		walk(f, *v)
+		return v
+	}
+}
+
+func accountFields(f *fields.Walk, a Account) Account {
+	a.ID = f.Text(a.ID)
+	a.Name = f.Text(a.Name)
+	a.Created = fields.Time(f, a.Created)
+	a.Quotas = quotasFields(f, a.Quotas)
+	return a
+}
+
+func quotasFields(f *fields.Walk, q Quotas) Quotas {
+	q.Queues = f.Int(q.Queues)
+	q.Topics = f.Int(q.Topics)
+	q.Bytes = f.I64(q.Bytes)
+	q.Rate = f.Int(q.Rate)
+	return q
+}
+
+func userFields(f *fields.Walk, u User) User {
+	u.Account = f.Text(u.Account)
+	u.Name = f.Text(u.Name)
+	u.Path = f.Text(u.Path)
+	u.ID = f.Text(u.ID)
+	u.Created = fields.Time(f, u.Created)
+	u.Tags = fields.Ascending(f, u.Tags, compareRows, tagFields)
+	u.Keys = fields.List(f, u.Keys, maxKeys, keyFields)
+	u.Inline = fields.Ascending(f, u.Inline, compareRows, shared(policyFields))
+	u.Attached = fields.Ascending(f, u.Attached, CompareNames, (*fields.Walk).Text)
+	u.Revision = f.U64(u.Revision)
+	return u
+}
+
+func tagFields(f *fields.Walk, t Tag) Tag {
+	t.Key = f.Text(t.Key)
+	t.Value = f.Text(t.Value)
+	return t
+}
+
+func keyFields(f *fields.Walk, k Key) Key {
+	k.ID = f.Text(k.ID)
+	k.Secret = secretFields(f, k.Secret)
+	k.Active = f.Bool(k.Active)
+	k.Created = fields.Time(f, k.Created)
+	k.LastUsed = fields.Time(f, k.LastUsed)
+	k.LastService = f.Text(k.LastService)
+	return k
+}
+
+func secretFields(f *fields.Walk, s Secret) Secret {
+	s.MasterKey = f.Text(s.MasterKey)
+	s.Data = f.Text(s.Data)
+	return s
+}
+
+func policyFields(f *fields.Walk, p Policy) Policy {
+	p.Account = f.Text(p.Account)
+	p.Name = f.Text(p.Name)
+	p.Path = f.Text(p.Path)
+	p.ID = f.Text(p.ID)
+	p.Description = f.Text(p.Description)
+	p.Document = f.Text(p.Document)
+	p.Version = f.Int(p.Version)
+	p.Created = fields.Time(f, p.Created)
+	p.Updated = fields.Time(f, p.Updated)
+	p.Tags = fields.Ascending(f, p.Tags, compareRows, tagFields)
+	return p
+}
+
+func tokenFields(f *fields.Walk, t Token) Token {
+	t.ID = f.Text(t.ID)
+	f.Fixed(t.Hash[:])
+	t.Scope = Scope(f.Text(string(t.Scope)))
+	t.Created = fields.Time(f, t.Created)
+	t.Expires = fields.Time(f, t.Expires)
+	return t
+}

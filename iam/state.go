@@ -1,0 +1,41 @@
+package iam
+
+import (
+	"maps"
+	"slices"
+
+	"holdfast.internal/pure/clustertime"
+)
+
+// Time is a moment of cluster time.
+type Time = clustertime.Time
+
+// State is all identities at one moment. Nobody may change it, or anything that its
+// methods return.
+type State struct {
+	revision uint64
+	accounts table[*Account]
+	users    table[*User]
+	policies table[*Policy]
+	tokens   table[*Token]
+
+	owners    map[string]*User // by the ids of their keys
+	masterKey string           // of all secrets, while there are any
+}
+
+// New returns a State without identities.
+func New() *State { return &State{revision: 1, owners: map[string]*User{}} }
+
+// Revision begins at 1, and rises with every Update that does more than note the use of keys.
+func (s *State) Revision() uint64 { return s.revision }
+
+// clone is a state whose tables may be changed. Their rows are still shared.
+func (s *State) clone() *State {
+	next := *s
+	next.accounts = slices.Clone(s.accounts)
+	next.users = slices.Clone(s.users)
+	next.policies = slices.Clone(s.policies)
+	next.tokens = slices.Clone(s.tokens)
+	next.owners = maps.Clone(s.owners)
+	return &next
+}

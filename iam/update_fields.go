@@ -1,0 +1,252 @@
+package iam
+
+import (
+	"errors"
+	"fmt"
+
+	"holdfast.internal/pure/fields"
+)
+
+// changeKinds numbers the changes in the log. As with the kinds of commands, a number is
+// never used again, and the fields of a change stay as they are.
+var changeKinds = [...]changeKind{
+	kindOf[CreateAccount](1),
+	kindOf[UpdateAccount](2),
+	kindOf[DeleteAccount](3),
+	kindOf[CreateUser](4),
+	kindOf[UpdateUser](5),
+	kindOf[TagUser](6),
+	kindOf[DeleteUser](7),
+	kindOf[AddKey](8),
+	kindOf[SetKeyActive](9),
+	kindOf[DeleteKey](10),
+	kindOf[NoteKeyUse](11),
+	kindOf[Reseal](12),
+	kindOf[CreatePolicy](13),
+	kindOf[UpdatePolicy](14),
+	kindOf[TagPolicy](15),
+	kindOf[DeletePolicy](16),
+	kindOf[AttachPolicy](17),
+	kindOf[DetachPolicy](18),
+	kindOf[PutUserPolicy](19),
+	kindOf[DeleteUserPolicy](20),
+	kindOf[AddToken](21),
+	kindOf[DeleteToken](22),
+}
+
+type changeKind struct {
+	number byte
+	zero   Change
+	is     func(Change) bool
+}
+
+func kindOf[C Change](number byte) changeKind {
+	var zero C
+	return changeKind{number, zero, func(c Change) bool { _, ok := c.(C); return ok }}
+}
+
+var errChange = errors.New("unknown kind of change")
+
+// UpdateFields writes or reads an Update.
+func UpdateFields(f *fields.Walk, u Update) Update {
+	u.IfRevision = f.U64(u.IfRevision)
+	u.Changes = fields.Slice(f, u.Changes, changeFields)
+	return u
+}
+
+func changeFields(f *fields.Walk, c Change) Change {
+	if f.Reading {
+		return readChange(f)
+	}
+	for _, k := range changeKinds {
+		if k.is(c) {
+			f.Byte(k.number)
+			return c.walk(f)
+		}
+	}
+	f.Fail(fmt.Errorf("%w: %T", errChange, c))
+	return c
+}
+
+func readChange(f *fields.Walk) Change {
+	number := f.Byte(0)
+	for _, k := range changeKinds {
+		if k.number == number {
+			return k.zero.walk(f)
+		}
+	}
+	f.Fail(fmt.Errorf("%w: %d", errChange, number))
+	return nil
+}
+
+// UpdatedFields writes or reads an Updated.
+func UpdatedFields(f *fields.Walk, u Updated) Updated {
+	u.Revision = f.U64(u.Revision)
+	u.At = fields.Time(f, u.At)
+	u.ID = f.Text(u.ID)
+	u.PolicyVersion = f.Int(u.PolicyVersion)
+	return u
+}
+
+func (c CreateAccount) walk(f *fields.Walk) Change {
+	c.ID = f.Text(c.ID)
+	c.Name = f.Text(c.Name)
+	return c
+}
+
+func (c UpdateAccount) walk(f *fields.Walk) Change {
+	c.ID = f.Text(c.ID)
+	c.Name = fields.Optional(f, c.Name, (*fields.Walk).Text)
+	c.Quotas = fields.Optional(f, c.Quotas, quotasFields)
+	return c
+}
+
+func (c DeleteAccount) walk(f *fields.Walk) Change {
+	c.ID = f.Text(c.ID)
+	return c
+}
+
+func (c CreateUser) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.Path = f.Text(c.Path)
+	c.Tags = fields.Slice(f, c.Tags, tagFields)
+	return c
+}
+
+func (c UpdateUser) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.NewName = f.Text(c.NewName)
+	c.NewPath = f.Text(c.NewPath)
+	return c
+}
+
+func (c TagUser) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.Set = fields.Slice(f, c.Set, tagFields)
+	c.Remove = fields.Slice(f, c.Remove, (*fields.Walk).Text)
+	return c
+}
+
+func (c DeleteUser) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.Force = f.Bool(c.Force)
+	return c
+}
+
+func (c AddKey) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.ID = f.Text(c.ID)
+	c.Secret = secretFields(f, c.Secret)
+	return c
+}
+
+func (c SetKeyActive) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.ID = f.Text(c.ID)
+	c.Active = f.Bool(c.Active)
+	return c
+}
+
+func (c DeleteKey) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.ID = f.Text(c.ID)
+	return c
+}
+
+func (c NoteKeyUse) walk(f *fields.Walk) Change {
+	c.ID = f.Text(c.ID)
+	c.At = fields.Time(f, c.At)
+	c.Service = f.Text(c.Service)
+	return c
+}
+
+func (c Reseal) walk(f *fields.Walk) Change {
+	c.Secrets = fields.Slice(f, c.Secrets, keySecretFields)
+	return c
+}
+
+func (c CreatePolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.Policy = f.Text(c.Policy)
+	c.Path = f.Text(c.Path)
+	c.Description = f.Text(c.Description)
+	c.Document = f.Text(c.Document)
+	c.Tags = fields.Slice(f, c.Tags, tagFields)
+	return c
+}
+
+func (c UpdatePolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.Policy = f.Text(c.Policy)
+	c.Document = f.Text(c.Document)
+	return c
+}
+
+func (c TagPolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.Policy = f.Text(c.Policy)
+	c.Set = fields.Slice(f, c.Set, tagFields)
+	c.Remove = fields.Slice(f, c.Remove, (*fields.Walk).Text)
+	return c
+}
+
+func (c DeletePolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.Policy = f.Text(c.Policy)
+	return c
+}
+
+func (c AttachPolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.Policy = f.Text(c.Policy)
+	return c
+}
+
+func (c DetachPolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.Policy = f.Text(c.Policy)
+	return c
+}
+
+func (c PutUserPolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.Policy = f.Text(c.Policy)
+	c.Document = f.Text(c.Document)
+	return c
+}
+
+func (c DeleteUserPolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.Policy = f.Text(c.Policy)
+	return c
+}
+
+func (c AddToken) walk(f *fields.Walk) Change {
+	c.ID = f.Text(c.ID)
+	f.Fixed(c.Hash[:])
+	c.Scope = Scope(f.Text(string(c.Scope)))
+	c.Expires = fields.Time(f, c.Expires)
+	return c
+}
+
+func (c DeleteToken) walk(f *fields.Walk) Change {
+	c.ID = f.Text(c.ID)
+	return c
+}
+
+func keySecretFields(f *fields.Walk, k KeySecret) KeySecret {
+	k.ID = f.Text(k.ID)
+	k.Secret = secretFields(f, k.Secret)
+	return k
+}
