@@ -14,6 +14,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/cluster/courier"
+	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -63,6 +64,8 @@ type Config struct {
 	MetricsQueues int
 	// Backups tells how the schedule of backups is doing; nil if there is none.
 	Backups func() backup.Status
+	// Audit is the audit log; nil if there is none.
+	Audit *audit.Log
 	// Stop begins to stop the process. The channel is closed when the node is.
 	Stop func() <-chan struct{}
 }
@@ -78,6 +81,7 @@ func New(config Config) http.Handler {
 	}
 	s := &server{config}
 	config.Metrics.registry.MustRegister(&collector{config.Node, config.MetricsQueues}, &certificateCollector{config.Certificates})
+	config.Metrics.registry.MustRegister(auditMetrics(config.Audit)...)
 	config.Metrics.registry.MustRegister(backupMetrics(config.Backups)...)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status", s.getStatus)
@@ -186,6 +190,7 @@ func (s *server) wantJSON(post http.HandlerFunc) http.HandlerFunc {
 func (s *server) getStatus(w http.ResponseWriter, _ *http.Request) {
 	status := newStatus(s.Node.Status())
 	status.Certificates = append(status.Certificates, s.Certificates()...)
+	status.Audit = s.Audit.Status()
 	status.Backup = s.backupStatus()
 	s.answer(w, status)
 }

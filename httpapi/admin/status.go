@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/raftfsm"
 )
 
@@ -33,6 +34,7 @@ type Status struct {
 
 	Certificates []Certificate `json:"certificates"`
 	Backup       *Backup       `json:"backup,omitempty"` // only with a schedule
+	Audit        *audit.Status `json:"audit,omitempty"`  // only with an audit log
 }
 
 // Certificate is one that connections to this node depend on.

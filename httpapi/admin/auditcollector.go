@@ -1,0 +1,33 @@
+package admin
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"holdfast.internal/httpapi/audit"
+)
+
+// auditMetrics are those of the audit log; none if there is none.
+func auditMetrics(log *audit.Log) []prometheus.Collector {
+	if log == nil {
+		return nil
+	}
+	events := func(outcome string, count func() uint64) prometheus.Collector {
+		return prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "holdfast_audit_events_total", Help: "Events of the audit log, by what became of them.",
+			ConstLabels: prometheus.Labels{"outcome": outcome},
+		}, func() float64 { return float64(count()) })
+	}
+	return []prometheus.Collector{
+		events("written", func() uint64 { return log.Status().Written }),
+		events("lost", func() uint64 { return log.Status().Lost }),
+		events("suppressed", func() uint64 { return log.Status().Suppressed }),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "holdfast_audit_failing", Help: "1 while the audit log cannot be written.",
+		}, func() float64 {
+			if log.Status().Error != "" {
+				return 1
+			}
+			return 0
+		}),
+	}
+}
