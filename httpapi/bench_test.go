@@ -19,6 +19,7 @@ import (
 // idleBroker answers at once and does nothing, so that only httpapi is
 // measured.
 type idleBroker struct {
+	noIdentities
 	settings raftfsm.Settings
 	message  cluster.Message
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -22,6 +24,14 @@ type Broker interface {
 	AwaitFormed(ctx context.Context) error
 	ParseHandle(text string) (sqs.Receipt, bool)
 	Settings() raftfsm.Settings
+	// Identities are the users and their keys, as far as this node knows them.
+	Identities() *iam.State
+	// CurrentIdentities waits until the node knows all that was decided before the call.
+	CurrentIdentities(ctx context.Context) (*iam.State, error)
+	// Keyring opens the secrets of keys.
+	Keyring() *keyring.Ring
+	// NoteKeyUse is told of each good signature of a user.
+	NoteKeyUse(key *iam.Key, service string)
 	Now() sqs.Time
 	// Ready reports whether the node can serve, and if not, why.
 	Ready() (bool, []string)

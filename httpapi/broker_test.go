@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -16,6 +18,7 @@ import (
 // stateBroker is a Broker over the real state of queues, without a log, and
 // with a clock that only tests move.
 type stateBroker struct {
+	noIdentities
 	mu       sync.Mutex
 	state    *sqs.State
 	topics   *sns.State
@@ -68,6 +71,16 @@ func (b *stateBroker) applyToTopics(c sns.Command, contents [][]byte) raftfsm.Ou
 	}
 	return raftfsm.Outcome{Index: b.index, Result: result}
 }
+
+// noIdentities is the part of a Broker that nobody needs while access is open.
+type noIdentities struct{}
+
+var nobodyKnown = iam.New()
+
+func (noIdentities) Identities() *iam.State                                { return nobodyKnown }
+func (noIdentities) CurrentIdentities(context.Context) (*iam.State, error) { return nobodyKnown, nil }
+func (noIdentities) Keyring() *keyring.Ring                                { return nil }
+func (noIdentities) NoteKeyUse(*iam.Key, string)                           {}
 
 // nowhere is an outlet without queues.
 type nowhere struct{}

@@ -1,44 +1,59 @@
 package httpapi
 
 import (
-	"bytes"
 	"slices"
 	"sync"
 
 	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/sigv4"
 )
 
-// credentialOf is what a request says in its head that it was signed with.
-func credentialOf(h *fasthttp.RequestHeader) []byte {
-	header := h.PeekCanonical(headerAuthorization)
-	if !bytes.HasPrefix(header, signatureV4) {
+// The services that requests are signed for.
+const (
+	serviceSQS = "sqs"
+	serviceSNS = "sns"
+	serviceSTS = "sts"
+	serviceIAM = "iam"
+)
+
+// headerCredential is what a request says in its head that it was signed with.
+func headerCredential(h *fasthttp.RequestHeader) sigv4.Credential {
+	return sigv4.HeaderCredential(h.PeekCanonical(headerAuthorization))
+}
+
+func isScopedTo(c sigv4.Credential, service string) bool { return string(c.Scope().Service) == service }
+
+// version2Key is the key of a signature of version 2; nil if there is none.
+func (r *request) version2Key() []byte {
+	if r.protocol != queryProtocol {
 		return nil
 	}
-	_, credential, _ := bytes.Cut(header, credentialMark)
-	credential, _, _ = bytes.Cut(credential, []byte{','})
-	return credential
+	key, _ := r.in.Bytes("AWSAccessKeyId")
+	return key
 }
 
-// scopeOf looks at a credential: key, day, region, service and aws4_request, with slashes
-// between them. A key may have slashes, too.
-func scopeOf(credential []byte) (region, service []byte) {
-	var parts [4][]byte // from the end
-	for i := range parts {
-		slash := bytes.LastIndexByte(credential, '/')
-		if slash < 0 {
-			return nil, nil
-		}
-		credential, parts[i] = credential[:slash], credential[slash+1:]
+// service is the one that a request has to be signed for: that of its action.
+func (r *request) service() string {
+	switch {
+	case r.sns:
+		return serviceSNS
+	case r.action == nil && isScopedTo(r.credential, serviceSTS), namespaceOf(r.action) == stsNamespace:
+		return serviceSTS
 	}
-	return parts[2], parts[1]
+	return serviceSQS
 }
 
-func isScopeOfSNS(credential []byte) bool {
-	_, service := scopeOf(credential)
-	return string(service) == "sns"
-}
+// globalRegion is the one that clients sign for at the global endpoints of IAM and STS.
+const globalRegion = "us-east-1"
 
-func isSignedForSNS(h *fasthttp.RequestHeader) bool { return isScopeOfSNS(credentialOf(h)) }
+// signingRegion is the region that a request to that service has to be signed for.
+func (r *request) signingRegion(service string) string {
+	if (service == serviceIAM || service == serviceSTS) && string(r.credential.Scope().Region) == globalRegion {
+		return globalRegion
+	}
+	return r.settings.Region
+}
 
 // Bounds of what otherRegions keeps, since clients may make regions up.
 const (
@@ -65,11 +80,7 @@ func (o *otherRegions) isNew(region []byte) bool {
 
 // noticeRegion tells, once a region, of clients that may expect queues of their own there.
 func (r *request) noticeRegion() {
-	credential := credentialOf(&r.http.Request.Header)
-	if credential == nil && r.protocol == queryProtocol {
-		credential, _ = r.in.Bytes("X-Amz-Credential") // a presigned URL
-	}
-	region, _ := scopeOf(credential)
+	region := r.credential.Scope().Region
 	region = region[:min(len(region), maxRegionLength)]
 	if len(region) > 0 && string(region) != r.settings.Region && r.server.regions.isNew(region) {
 		r.server.config.Logger.Warn("a client names another region; a cluster is one region, so it gets the same queues and topics",

@@ -19,6 +19,11 @@ const (
 	codeRequestTimeout     sqs.Code = "RequestTimeout"
 	codeTooLarge           sqs.Code = "RequestEntityTooLargeException"
 	codeUnsupportedMedia   sqs.Code = "UnsupportedMediaTypeException"
+
+	codeIncompleteSignature sqs.Code = "IncompleteSignatureException"
+	codeInvalidSignature    sqs.Code = "InvalidSignatureException"
+	codeUnrecognizedClient  sqs.Code = "UnrecognizedClientException"
+	codeInvalidSecurity     sqs.Code = "InvalidSecurity"
 )
 
 const (
@@ -63,6 +68,10 @@ var errorShapes = map[sqs.Code]errorShape{
 	codeRequestTimeout:               generic("RequestTimeout", "RequestTimeout", 408),
 	codeTooLarge:                     generic("RequestEntityTooLargeException", "RequestEntityTooLarge", 413),
 	codeUnsupportedMedia:             generic("UnsupportedMediaTypeException", "UnsupportedMediaType", 415),
+	codeIncompleteSignature:          generic("IncompleteSignatureException", "IncompleteSignature", 400),
+	codeInvalidSignature:             generic("InvalidSignatureException", "SignatureDoesNotMatch", 403),
+	codeUnrecognizedClient:           generic("UnrecognizedClientException", "InvalidClientTokenId", 403),
+	codeInvalidSecurity:              modeled("InvalidSecurity", "InvalidSecurity", 403),
 }
 
 func modeled(local, query string, status int) errorShape {
@@ -109,6 +118,9 @@ func answerTo(err error, call words.Call) (answer *sqsWireError, done outcome, f
 		code, message := call.Answer(refusal)
 		err = &sqsWireError{Code: code, Message: message}
 	}
+	if why, ok := errors.AsType[notServedError](err); ok {
+		return unavailable(string(why)), outcomeNotApplied, false
+	}
 	switch {
 	case errors.As(err, &answer):
 		if shapeOf(answer.Code).status >= 500 { // a command that has panicked may be half done
@@ -146,6 +158,11 @@ const unknownError = "The request failed because of an unknown error."
 
 // errPanicked stands for a panic, which the log has already.
 var errPanicked = errors.New("request panicked")
+
+// notServedError tells a client why this node has not begun its request, which another one may serve.
+type notServedError string
+
+func (e notServedError) Error() string { return string(e) }
 
 func unavailable(message string) *sqsWireError {
 	return &sqsWireError{Code: codeServiceUnavailable, Message: message}

@@ -30,7 +30,9 @@ func (k *heads) of(h *fasthttp.RequestHeader) *head {
 	return fresh
 }
 
-func (k *heads) note(h *fasthttp.RequestHeader) { *k.of(h) = head{dialectOf(h), isSignedForSNS(h)} }
+func (k *heads) note(h *fasthttp.RequestHeader) {
+	*k.of(h) = head{dialectOf(h), isScopedTo(headerCredential(h), serviceSNS)}
+}
 
 // take forgets a head and returns it; zero, which is SQS in XML, if none was read.
 func (k *heads) take(h *fasthttp.RequestHeader) (taken head) {

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 
 	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/raftfsm"
 )
 
 // serveHealth answers the paths that load balancers ask, and reports whether
@@ -18,6 +20,9 @@ func (s *Server) serveHealth(ctx *fasthttp.RequestCtx) bool {
 		s.respondHealth(ctx, fasthttp.StatusOK, []byte(`{"ok":true}`))
 	case "/health/ready":
 		ready, reasons := s.broker.Ready()
+		if ready && s.config.NeverOpen && s.broker.Settings().Access != raftfsm.PoliciesEnforce {
+			ready, reasons = false, []string{errOpenToNetwork.Error()}
+		}
 		status := fasthttp.StatusOK
 		if !ready {
 			status = fasthttp.StatusServiceUnavailable

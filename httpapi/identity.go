@@ -1,57 +1,49 @@
 package httpapi
 
-import (
-	"bytes"
-)
+import "holdfast.internal/iam"
 
-// caller is who sent a request. Without credentials to check, any signature is
-// taken for good.
+// caller is who sent a request: a user, the root of an account, or nobody.
 type caller struct {
-	account string // 12 digits
+	account string // 12 digits; for nobody the cluster's own
 	signed  bool
+
+	// These are known only while access is enforced.
+	keyID      string
+	user       *iam.User  // nil for the root key
+	identities *iam.State // in which user was found
 }
 
 // senderID is what a message says about its sender: the account id stands for
 // the root of an account (SQS developer guide, SenderId).
 func (c caller) senderID() string {
-	if !c.signed {
+	switch {
+	case !c.signed:
 		return "anonymous"
+	case c.user != nil:
+		return c.user.ID
 	}
 	return c.account
 }
 
-var (
-	credentialMark   = []byte("Credential=")
-	signatureV4      = []byte("AWS4-HMAC-SHA256")
-	credentialEnding = []byte("/")
-)
-
-// identify finds out who calls. An access key id of 12 digits names an account;
-// any other belongs to the cluster's own.
-func (r *request) identify() {
-	key := r.accessKey()
-	r.caller = caller{account: r.settings.Account, signed: len(key) > 0}
-	if isAccount(key) {
-		r.caller.account = string(key)
+// arn names a caller who has signed.
+func (c caller) arn() string {
+	if c.user != nil {
+		return c.user.ARN()
 	}
+	return iam.RootARN(c.account)
 }
 
-// accessKey returns the id of the key that the request says it was signed with.
-func (r *request) accessKey() []byte {
-	if header := r.http.Request.Header.PeekCanonical(headerAuthorization); bytes.HasPrefix(header, signatureV4) {
-		_, credential, _ := bytes.Cut(header, credentialMark)
-		key, _, _ := bytes.Cut(credential, credentialEnding)
-		return key
+// claimedCaller is who calls while access is open, where any signature is taken for good. An
+// access key id of 12 digits names an account; any other belongs to the cluster's own.
+func (r *request) claimedCaller() caller {
+	key := r.credential.KeyID()
+	if r.credential == nil {
+		key = r.version2Key()
 	}
-	if r.protocol != queryProtocol {
-		return nil
+	if isAccount(key) {
+		return caller{account: string(key), signed: true}
 	}
-	if credential, ok := r.in.Bytes("X-Amz-Credential"); ok { // a presigned URL
-		key, _, _ := bytes.Cut(credential, credentialEnding)
-		return key
-	}
-	key, _ := r.in.Bytes("AWSAccessKeyId") // signature version 2
-	return key
+	return caller{account: r.settings.Account, signed: len(key) > 0}
 }
 
 // isAccount reports whether s is an account id: 12 digits.

@@ -15,6 +15,7 @@ import (
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
 )
 
@@ -34,6 +35,9 @@ type request struct {
 	began    time.Time
 	index    uint64 // of the log entry that decided the answer; 0 for none
 	handle   string // the ReceiptHandle, which refusals repeat
+
+	credential sigv4.Credential // as the request claims it; nil if it has none
+	verifier   verifier
 
 	in  wire.Input
 	out wire.Output
@@ -70,6 +74,7 @@ func (r *request) begin(ctx *fasthttp.RequestCtx) {
 		r.began = r.server.config.Now()
 	}
 	r.dialect = dialectOfWhole(&ctx.Request)
+	r.credential = headerCredential(&ctx.Request.Header)
 }
 
 // serve finds the action, reads the request, and carries it out.
@@ -81,7 +86,7 @@ func (r *request) serve() error {
 		r.settings = r.server.broker.Settings()
 	}
 	if encoding := r.http.Request.Header.PeekCanonical(headerContentEncoding); len(encoding) > 0 && !bytes.EqualFold(encoding, identityEncoding) {
-		r.sns = isSignedForSNS(&r.http.Request.Header)
+		r.sns = isScopedTo(r.credential, serviceSNS)
 		return &sqsWireError{Code: codeUnsupportedMedia, Message: "Content-Encoding is not supported."}
 	}
 	var err error
@@ -90,11 +95,9 @@ func (r *request) serve() error {
 	} else {
 		err = r.readQuery()
 	}
-	if err != nil {
+	if err := cmp.Or(r.authenticate(), err); err != nil { // AWS looks at the signature first
 		return err
 	}
-	r.identify()
-	r.noticeRegion()
 	r.beginResponse()
 	if r.link != nil {
 		return r.serveLink()
@@ -121,6 +124,9 @@ func (r *request) readJSON() error {
 func (r *request) readQuery() error {
 	unreadable := r.readForm()
 	r.in = r.form.Root()
+	if r.credential == nil {
+		r.credential, _ = r.in.Bytes("X-Amz-Credential") // a presigned URL
+	}
 	r.path, _ = parseQueuePath(string(r.http.URI().PathOriginal()))
 	name, ok := r.in.Text("Action")
 	if ok {
@@ -309,6 +315,8 @@ func appendJSONError(buf []byte, shape errorShape, message string) []byte {
 func (r *request) release() {
 	r.document.Release()
 	r.form.Release()
+	r.verifier.release()
+	r.credential = nil
 	if body := r.http.Request.SwapBody(nil); cap(body) <= keptBuffer {
 		r.http.Request.SwapBody(body)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
 )
 
@@ -30,8 +31,12 @@ type Config struct {
 	// discarded.
 	Logger *slog.Logger
 	// TrustedProxies are the peers whose X-Forwarded-* headers count in the
-	// queue URLs that are answered, and in aws:SecureTransport. Default: none.
+	// queue URLs that are answered, in signatures and in aws:SecureTransport. Default: none.
 	TrustedProxies []netip.Prefix
+	// RootKey signs as the root of the cluster's own account. Default: there is none.
+	RootKey sigv4.Credentials
+	// NeverOpen has nothing served while access is open: the port is open to a network.
+	NeverOpen bool
 	// NodeName is said in the x-holdfast-node header. Default: no header.
 	NodeName string
 	// MaxBody is the largest request body on the wire, in bytes. Default 7 MiB:
@@ -109,6 +114,8 @@ type Server struct {
 	bodies      bodyBudget
 	heads       heads
 	regions     otherRegions
+	rootKey     *sigv4.Key // nil if there is none
+	keys        openedKeys
 	draining    atomic.Bool
 	certificate atomic.Pointer[tls.Certificate]
 	common      atomic.Pointer[commonHeaders]
@@ -123,6 +130,10 @@ func New(broker Broker, c Config) (*Server, error) {
 		if err := s.ReloadCertificate(); err != nil {
 			return nil, err
 		}
+	}
+	s.keys.byID = map[string]openedKey{}
+	if c.RootKey.ID != "" {
+		s.rootKey = sigv4.NewKey(c.RootKey.Secret)
 	}
 	s.context, s.cancel = context.WithCancel(context.Background())
 	s.requests.New = func() any { return &request{server: s} }

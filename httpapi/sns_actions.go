@@ -65,8 +65,7 @@ func (r *request) isSNS(name string) bool {
 	if one, other := snsActions[name] != nil, queryAction(name) != nil; one != other {
 		return one
 	}
-	presigned, _ := r.in.Text("X-Amz-Credential")
-	return r.path.Name == "" && (isSignedForSNS(&r.http.Request.Header) || isScopeOfSNS([]byte(presigned)))
+	return r.path.Name == "" && isScopedTo(r.credential, serviceSNS)
 }
 
 // findSNS finds the action.

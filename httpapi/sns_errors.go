@@ -22,15 +22,25 @@ const (
 	snsRequestTimeout     sns.Code = "RequestTimeout"
 	snsTooLarge           sns.Code = "RequestEntityTooLarge"
 	snsUnsupportedMedia   sns.Code = "UnsupportedMediaType"
+
+	snsIncompleteSignature sns.Code = "IncompleteSignature"
+	snsInvalidSignature    sns.Code = "SignatureDoesNotMatch"
+	snsUnrecognizedClient  sns.Code = "InvalidClientTokenId"
+	snsInvalidSecurity     sns.Code = "InvalidSecurity"
 )
 
-// unreadableCodes are the codes for requests that could not be read, where they
+// unreadableCodes are the codes for requests that could not be read or verified, where they
 // are not MalformedQueryString.
 var unreadableCodes = map[sqs.Code]sns.Code{
 	codeRequestTimeout:   snsRequestTimeout,
 	codeTooLarge:         snsTooLarge,
 	codeUnsupportedMedia: snsUnsupportedMedia,
 	sqs.RequestThrottled: sns.Throttling,
+
+	codeIncompleteSignature: snsIncompleteSignature,
+	codeInvalidSignature:    snsInvalidSignature,
+	codeUnrecognizedClient:  snsUnrecognizedClient,
+	codeInvalidSecurity:     snsInvalidSecurity,
 }
 
 // snsStatuses has the codes whose HTTP status is not 400 (SNS API reference, the
@@ -44,6 +54,9 @@ var snsStatuses = map[sns.Code]int{
 	sns.ReplayLimitExceeded:       403,
 	"TopicLimitExceeded":          403,
 	snsMissingToken:               403,
+	snsInvalidSignature:           403,
+	snsUnrecognizedClient:         403,
+	snsInvalidSecurity:            403,
 	sns.InternalError:             500,
 	snsServiceUnavailable:         503,
 	snsRequestTimeout:             408,
@@ -83,6 +96,9 @@ func snsAnswerTo(err error) (answer *snsWireError, done outcome, fault bool) {
 			code = snsMalformedQuery
 		}
 		return &snsWireError{Code: code, Message: unreadable.Message}, outcomeDecided, false
+	}
+	if why, ok := errors.AsType[notServedError](err); ok {
+		return &snsWireError{Code: snsServiceUnavailable, Message: string(why)}, outcomeNotApplied, false
 	}
 	switch {
 	case errors.Is(err, cluster.ErrNoLeader):
