@@ -51,6 +51,7 @@ type pong struct {
 
 	Ports    []string                `json:"ports,omitempty"` // its peer and admin ports
 	Supports uint32                  `json:"supports"`        // the newest state version that its program knows
+	InForce  uint32                  `json:"in_force"`        // the state version, as far as it has applied
 	Mark     raftfsm.Mark            `json:"mark"`            // the newest entry that it knows as committed
 	Clock    clock.Reading           `json:"clock"`
 	Digests  []raftfsm.IndexedDigest `json:"digests,omitempty"` // the newest of the running digest
@@ -204,7 +205,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Commit: raft.CommitIndex(), Applied: n.machine.AppliedIndex(), Last: raft.LastIndex(),
 		FreeDisk: r.free, Reserve: n.config.DiskReserve, LowDisk: r.lowDisk, Draining: n.mayStop(),
 		Clock: n.clock.Reading(), Digests: n.machine.Digests(),
-		Supports: raftfsm.StateVersion, Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
+		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 	}
 	p.Ready, _ = n.Ready()
 	return plainJSON(p)

@@ -188,10 +188,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 		confirmations: newConfirmations(n.members.hasMajority),
 		seed: func() raftfsm.Settings {
 			seed := c.Seed
-			seed.ClusterID, seed.Version = n.clusterID(), n.members.supported()
-			if seed.VersionLimit != 0 {
-				seed.Version = min(seed.Version, seed.VersionLimit)
-			}
+			seed.ClusterID, seed.Version = n.clusterID(), seedVersion(seed, n.members.supported())
 			return seed
 		},
 		setCommand: c.SetCommand,

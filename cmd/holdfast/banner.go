@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"holdfast.internal/raftfsm"
 )
 
 // announce says where the node listens, whatever the level of the log: on stdout for
@@ -36,13 +38,17 @@ func (c *serveCommand) banner(b *broker) string {
 	if b.peerPort != nil {
 		peers = fmt.Sprintf("peer   %s, member of %s\n", b.peerPort.Addr(), strings.Join(c.Cluster, ","))
 	}
-	region := c.Region // a member that knows no other one yet says what it was told
+	region, access := c.Region, c.seedAccess() // a member that knows no other one yet says what it was told
 	if settings := b.node.Settings(); settings.ClusterID != "" {
-		region = settings.Region
+		region, access = settings.Region, settings.Access
+	}
+	key := "AWS_ACCESS_KEY_ID=any AWS_SECRET_ACCESS_KEY=any "
+	if access == raftfsm.PoliciesEnforce {
+		key = c.rootKeyVariables()
 	}
 	return fmt.Sprintf(`holdfast %s, node %s, data in %s
 api    %s
 admin  %s
-%stry    AWS_ACCESS_KEY_ID=any AWS_SECRET_ACCESS_KEY=any aws --endpoint-url %s --region %s sqs create-queue --queue-name hello
-`, buildVersion(), c.Node, wholePath(c.Data), b.apiURL(), b.adminURL(), peers, b.apiURL(), region)
+%stry    %saws --endpoint-url %s --region %s sqs create-queue --queue-name hello
+`, buildVersion(), c.Node, wholePath(c.Data), b.apiURL(), b.adminURL(), peers, key, b.apiURL(), region)
 }

@@ -59,7 +59,7 @@ type broker struct {
 	admin     *http.Server
 	peers     *peer.Credentials         // nil: in the clear, or alone
 	apiFiles  *fileWatch                // of certificate and key; nil without https
-	ended     chan error                // from a port that stopped serving by itself
+	ended     chan error                // from a port that stopped serving by itself, or from watchAccess
 	failed    atomic.Pointer[exitError] // why failStop ends the process
 	hangup    chan os.Signal            // SIGHUP
 	drained   chan struct{}             // the admin port asks for the stop
@@ -78,7 +78,7 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 		}
 	}
 	b := &broker{
-		log: logger, exit: os.Exit, https: f.TLSCert != "", ended: make(chan error, 2), hangup: make(chan os.Signal, 1),
+		log: logger, exit: os.Exit, https: f.TLSCert != "", ended: make(chan error, 3), hangup: make(chan os.Signal, 1),
 		terminal: tiedToTerminal(), drained: make(chan struct{}, 1), stopped: make(chan struct{}),
 	}
 	signal.Notify(b.hangup, syscall.SIGHUP) // one that comes while the node starts must not end the process
@@ -110,6 +110,9 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	if b.node, err = cluster.Start(ctx, config); err != nil {
 		return &exitError{cluster.ExitCode(err), fmt.Errorf("start node: %w", err)}
 	}
+	if err := b.watchAccess(ctx, f); err != nil {
+		return errors.Join(err, b.node.Close())
+	}
 	if b.https {
 		b.apiFiles = watchFiles(f.TLSCert, f.TLSKey)
 	}
@@ -122,6 +125,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 			Node: b.node, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
 			Backups: b.startBackups(f),
 			Stop:    b.askToStop,
+			RootKey: f.rootKey, NeverOpen: f.neverOpen(),
 		}),
 		ReadHeaderTimeout: adminHeaderTimeout,
 		ErrorLog:          slog.NewLogLogger(b.log.Handler(), slog.LevelDebug),
@@ -295,6 +299,8 @@ func (f *serveFlags) apiConfig(logger *slog.Logger, metrics *admin.Metrics) http
 	return httpapi.Config{
 		Logger:         logger,
 		TrustedProxies: f.TrustedProxy,
+		RootKey:        f.rootKey,
+		NeverOpen:      f.neverOpen(),
 		NodeName:       f.Node,
 		CertFile:       f.TLSCert,
 		KeyFile:        f.TLSKey,

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"time"
 
-	"holdfast.internal/cluster/peer"
 	"holdfast.internal/delivery"
 	"holdfast.internal/raftfsm"
 )
@@ -34,8 +33,10 @@ type serveFlags struct {
 
 	TLSCert      string         `name:"tls-cert" type:"path" placeholder:"FILE" help:"Certificate of the API port, which is https then; reread when it changes, and on SIGHUP."`
 	TLSKey       string         `name:"tls-key" type:"path" placeholder:"FILE" help:"Key of that certificate."`
-	TrustedProxy []netip.Prefix `placeholder:"CIDR" help:"Load balancers whose X-Forwarded headers name the host in queue URLs."`
-	Insecure     bool           `help:"Listen on other addresses than loopback although nobody has to sign in."`
+	TrustedProxy []netip.Prefix `placeholder:"CIDR" help:"Load balancers whose X-Forwarded headers name the host in queue URLs and signatures."`
+	Insecure     bool           `help:"Listen on other addresses than loopback although nobody has to sign in; a new cluster verifies nothing."`
+
+	rootKeyFlags
 
 	RequestTimeout time.Duration `default:"10s" placeholder:"D" help:"How long a request waits for a leader (${default})."`
 	Memory         byteSize      `placeholder:"SIZE" help:"Limit of the state held in memory (half of the RAM, or of the container's limit)."`
@@ -112,6 +113,9 @@ func (f *serveFlags) Validate() error {
 	if err := f.checkBackups(); err != nil {
 		return err
 	}
+	if err := f.readRootKey(); err != nil {
+		return err
+	}
 	return f.checkExposure()
 }
 
@@ -119,7 +123,7 @@ func (f *serveFlags) Validate() error {
 // `settings set`.
 func (f *serveFlags) seed() (raftfsm.Settings, error) {
 	seed := raftfsm.DefaultSettings()
-	seed.TestMode = f.TestMode
+	seed.TestMode, seed.Access = f.TestMode, f.seedAccess()
 	settings := []raftfsm.NamedSetting{
 		{Name: "account", Value: f.Account},
 		{Name: "region", Value: f.Region},
@@ -144,22 +148,6 @@ func (f *serveFlags) seed() (raftfsm.Settings, error) {
 		}
 	}
 	return seed, delivery.Rules(seed.Delivery).Check()
-}
-
-// checkExposure refuses to serve a network as long as any signature is
-// accepted and the admin port asks for none.
-func (f *serveFlags) checkExposure() error {
-	for _, port := range []struct{ flag, address string }{{"--listen", f.Listen}, {"--admin", f.Admin}} {
-		host, err := peer.SplitAddress(port.address)
-		if err != nil {
-			return fmt.Errorf("%s %q: want HOST:PORT", port.flag, port.address)
-		}
-		if !f.Insecure && !isLoopback(host) {
-			return fmt.Errorf("%s %s is open to the network and nobody has to sign in: choose a loopback address, or say --insecure",
-				port.flag, port.address)
-		}
-	}
-	return nil
 }
 
 func isLoopback(host string) bool {

@@ -91,9 +91,21 @@ type settingsSet struct {
 	jsonFlag
 	Name  string `arg:"" help:"Name of the setting, as of the flag of serve that seeds it."`
 	Value string `arg:"" help:"Its new value: a list with commas, a file for sns-ca, empty for none."`
+
+	DryRun bool `env:"-" help:"With access enforce: list what would stop working, and change nothing."`
 }
 
 func (c *settingsSet) Run(out *console, parsed *kong.Context) error {
+	switch {
+	case c.DryRun && !c.enforcesAccess():
+		return usageError("--dry-run goes with access enforce only")
+	case c.DryRun:
+		return c.previewAccess(out)
+	case c.enforcesAccess() && !c.JSON:
+		if err := c.previewAccess(out); err != nil {
+			return err
+		}
+	}
 	value, err := c.proposedValue(parsed.Model)
 	if err != nil {
 		return err

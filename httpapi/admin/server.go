@@ -16,6 +16,7 @@ import (
 	"holdfast.internal/cluster/courier"
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -45,6 +46,7 @@ type Node interface {
 	Tail(queue sqs.QueueKey) (*cluster.Tail, error)
 	Trace(ctx context.Context, id sqs.MessageID) (raftfsm.Trace, error)
 	Settings() raftfsm.Settings
+	Enforcement(ctx context.Context) (cluster.Enforcement, error)
 	FullDigest() raftfsm.IndexedDigest
 	Now() sqs.Time
 	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
@@ -66,6 +68,10 @@ type Config struct {
 	Backups func() backup.Status
 	// Audit is the audit log; nil if there is none.
 	Audit *audit.Log
+	// RootKey is the operator's; zero if there is none.
+	RootKey sigv4.Credentials
+	// NeverOpen says that the node listens on a network, and was not told that anybody may call.
+	NeverOpen bool
 	// Stop begins to stop the process. The channel is closed when the node is.
 	Stop func() <-chan struct{}
 }
@@ -118,6 +124,7 @@ func New(config Config) http.Handler {
 	mux.HandleFunc("POST /backup", s.wantJSON(s.whenReady(s.postBackup)))
 	mux.HandleFunc("POST /signing-keys", s.wantJSON(s.postSigningKey))
 	mux.HandleFunc("GET /settings", s.whenReady(s.getSettings))
+	mux.HandleFunc("GET /settings/access/effects", s.getAccessEffects)
 	mux.HandleFunc("PUT /settings/{name}", s.putSetting)
 	mux.Handle("GET /metrics", config.Metrics.handler())
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)

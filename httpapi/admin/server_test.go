@@ -374,3 +374,7 @@ func TestOtherMethods(t *testing.T) {
 		}
 	}
 }
+
+func (*fakeNode) Enforcement(context.Context) (cluster.Enforcement, error) {
+	return cluster.Enforcement{}, nil
+}

@@ -25,6 +25,9 @@ func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusBadRequest, err.Error())
 		return
 	}
+	if name == AccessSetting && !s.maySetAccess(w, r, raftfsm.PolicyMode(value)) {
+		return
+	}
 	outcome, err := s.Node.Do(r.Context(), raftfsm.SetSetting{Name: name, Value: string(value)})
 	if err != nil {
 		s.refuseCondition(w, err)

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
+	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+)
+
+const testRootSecret = "the-secret-of-the-root"
+
+// rootKeyArgs are the flags of a root key whose file has this content.
+func rootKeyArgs(t *testing.T, id, content string) []string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "root.secret")
+	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return []string{"--root-access-key", id, "--root-secret-key-file", file}
+}
+
+// listAs lists the queues with a key, and wants an error with this code, or for "" none.
+func (s *served) listAs(id, secret, code string) {
+	s.t.Helper()
+	_, err := s.SQS.ListQueues(s.t.Context(), &sqs.ListQueuesInput{}, func(o *sqs.Options) {
+		o.Credentials = credentials.NewStaticCredentialsProvider(id, secret, "")
+		o.HTTPSignerV4 = v4.NewSigner() // one that was used remembers the secret of an id
+	})
+	if (err == nil) != (code == "") || err != nil && !strings.Contains(err.Error(), code) {
+		s.t.Errorf("key %s: got %v, want code %q", id, err, code)
+	}
+}
+
+func checkSaid(t *testing.T, said string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(said, text) {
+			t.Errorf("got %q, want %q in it", said, text)
+		}
+	}
+}
+
+func TestCase58RootKey(t *testing.T) {
+	data := t.TempDir()
+	s := serve(t, data, rootKeyArgs(t, "first", "\ufeff"+testRootSecret+" \r\n")...)
+	s.listAs("first", testRootSecret, "")
+	s.listAs("any", "any", "InvalidClientTokenId")
+	s.stop()
+
+	checkSaid(t, command(t, exitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"),
+		"neither a user nor a root key", "holdfast key generate")
+
+	s = serve(t, data, append(rootKeyArgs(t, "second", testRootSecret+"2"), "--insecure")...) // which opens nothing
+	s.listAs("first", testRootSecret, "InvalidClientTokenId")
+	s.listAs("second", testRootSecret, "SignatureDoesNotMatch")
+	s.listAs("second", testRootSecret+"2", "")
+}
+
+func TestRootKeyFlags(t *testing.T) {
+	for text, args := range map[string][]string{
+		"go together":      {"--root-access-key", "root"},
+		"no such file":     {"--root-access-key", "root", "--root-secret-key-file", filepath.Join(t.TempDir(), "none")},
+		"no account id":    rootKeyArgs(t, "111111111111", testRootSecret),
+		"16 to 128":        rootKeyArgs(t, "root", ""),
+		"the secret alone": rootKeyArgs(t, "root", "root\n"+testRootSecret),
+	} {
+		checkSaid(t, command(t, exitUsage, append([]string{"serve", "--print-config"}, args...)...), text)
+	}
+	args := append([]string{"serve", "--print-config", "--listen", ":4566"}, rootKeyArgs(t, "root", testRootSecret)...)
+	if said := command(t, 0, args...); strings.Contains(said, testRootSecret) {
+		t.Errorf("the secret is printed: %s", said)
+	}
+}

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/raftfsm"
+)
+
+func (c *settingsSet) enforcesAccess() bool {
+	return c.Name == admin.AccessSetting && c.Value == string(raftfsm.PoliciesEnforce)
+}
+
+// previewAccess lists what stops working under enforce, and answers no if the change would be refused.
+func (c *settingsSet) previewAccess(out *console) error {
+	var effects admin.AccessEffects
+	err := callAdmin(out.ctx, http.MethodGet, adminURL(c.Admin)+"/settings/access/effects", nil, settingTimeout, &effects)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		err = writeJSON(out.stdout, effects)
+	} else {
+		_, err = fmt.Fprint(out.stdout, describeAccessEffects(effects))
+	}
+	if len(effects.Obstacles) > 0 {
+		return errors.New("access cannot be set to enforce: " + strings.Join(effects.Obstacles, "; "))
+	}
+	return err
+}
+
+func describeAccessEffects(effects admin.AccessEffects) string {
+	if effects.Enforced {
+		return "Access is enforced already.\n"
+	}
+	var deliveries []string
+	for _, d := range effects.Deliveries {
+		line := d.Subscription + " to " + d.Queue
+		if d.DeadLetters {
+			line += " (dead letters)"
+		}
+		deliveries = append(deliveries, line)
+	}
+	section := func(title string, lines []string) string {
+		if len(lines) == 0 {
+			return ""
+		}
+		return title + ":\n  " + strings.Join(lines, "\n  ") + "\n"
+	}
+	return "Under enforce, programs need a real key and the cluster's region; scrapes and commands from other machines need a token or a key.\n" +
+		section("Deliveries that stop, since the queue has no policy that lets the topic in", deliveries) +
+		section("Accounts that have queues or topics, but no user with an active key", effects.Accounts) +
+		section("Queues whose policy begins to hold for every caller, signed or not", effects.Policies)
+}

@@ -1,0 +1,81 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+)
+
+// AccessSetting is the name of the setting that says whether requests are verified.
+const AccessSetting = "access"
+
+// AccessEffects is the answer of GET /settings/access/effects: what enforce would change.
+type AccessEffects struct {
+	Enforced   bool              `json:"enforced"`  // already, so nothing
+	Obstacles  []string          `json:"obstacles"` // why it would be refused
+	Deliveries []StoppedDelivery `json:"stopped_deliveries"`
+	Accounts   []string          `json:"accounts_without_keys"`
+	Policies   []string          `json:"queues_with_policies"` // ACCOUNT/NAME
+}
+
+// StoppedDelivery is one to a queue that has no policy.
+type StoppedDelivery struct {
+	Subscription string `json:"subscription"` // its ARN
+	Queue        string `json:"queue"`        // ACCOUNT/NAME
+	DeadLetters  bool   `json:"dead_letters"` // it is the subscription's dead-letter queue
+}
+
+func (s *server) getAccessEffects(w http.ResponseWriter, r *http.Request) {
+	effects, err := s.accessEffects(r.Context())
+	if err != nil {
+		s.refuseCondition(w, err)
+		return
+	}
+	s.answer(w, effects)
+}
+
+func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
+	found, err := s.Node.Enforcement(ctx)
+	if err != nil {
+		return AccessEffects{}, err
+	}
+	settings := s.Node.Settings()
+	effects := AccessEffects{
+		Enforced: settings.Access == raftfsm.PoliciesEnforce, Obstacles: append([]string{}, found.Obstacles...),
+		Deliveries: []StoppedDelivery{}, Accounts: append([]string{}, found.Accounts...), Policies: []string{},
+	}
+	if !effects.Enforced && !found.HasUsers && s.RootKey.ID == "" {
+		effects.Obstacles = append(effects.Obstacles, "nobody could sign in: start the nodes with --root-access-key, or run holdfast user add")
+	}
+	for _, t := range found.Targets {
+		arn := sns.TopicARN(settings.Region, t.Subscription.Topic) + ":" + t.Subscription.ID.String()
+		effects.Deliveries = append(effects.Deliveries, StoppedDelivery{arn, t.Queue.Account + "/" + t.Queue.Name, t.DeadLetters})
+	}
+	for _, queue := range found.Policies {
+		effects.Policies = append(effects.Policies, queue.Account+"/"+queue.Name)
+	}
+	return effects, nil
+}
+
+// maySetAccess makes the checks that apply cannot, since they are about nodes. If it says no, it has answered.
+func (s *server) maySetAccess(w http.ResponseWriter, r *http.Request, to raftfsm.PolicyMode) bool {
+	var obstacles []string
+	switch {
+	case to == raftfsm.PoliciesOpen && s.NeverOpen:
+		obstacles = []string{"this node listens on a network and would serve nothing: start all nodes with --insecure first"}
+	case to == raftfsm.PoliciesEnforce:
+		effects, err := s.accessEffects(r.Context())
+		if err != nil {
+			s.refuseCondition(w, err)
+			return false
+		}
+		obstacles = effects.Obstacles
+	}
+	if len(obstacles) > 0 {
+		s.refuse(w, http.StatusConflict, "access cannot be set to "+string(to)+": "+strings.Join(obstacles, "; "))
+	}
+	return len(obstacles) == 0
+}

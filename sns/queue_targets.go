@@ -1,0 +1,23 @@
+package sns
+
+// QueueTarget is a queue that a subscription sends to.
+type QueueTarget struct {
+	Subscription SubscriptionKey
+	Queue        QueueARN
+	DeadLetters  bool // it is the queue of the RedrivePolicy, not the endpoint
+}
+
+// QueueTargets yields those of all confirmed subscriptions, in the order of their topics. It only reads.
+func (s *State) QueueTargets(yield func(QueueTarget) bool) {
+	for t := range s.directory.all {
+		for sub := range t.receivers.all {
+			key := SubscriptionKey{Topic: t.key, ID: sub.id}
+			if queue, ok := parseQueueARN(sub.endpoint); ok && !yield(QueueTarget{Subscription: key, Queue: queue}) {
+				return
+			}
+			if queue := sub.extra().redrive; queue != (QueueARN{}) && !yield(QueueTarget{Subscription: key, Queue: queue, DeadLetters: true}) {
+				return
+			}
+		}
+	}
+}
