@@ -28,6 +28,7 @@ const (
 // makes the state smaller. To create what is there already passes, too: many a
 // consumer begins with that.
 func grows(c raftfsm.Command, machine *raftfsm.Machine) (grows bool) {
+	c, _ = raftfsm.Unguard(c)
 	switch c := c.(type) {
 	case sqs.SendMessageBatch, sqs.TagQueue, sns.PublishBatch, sns.ReplayStep, sns.Subscribe, sns.TagResource:
 		return true

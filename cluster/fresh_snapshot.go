@@ -25,12 +25,7 @@ func (n *Node) CatchUp(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()
-	for n.machine.AppliedIndex() < outcome.Index {
-		if !sleep(ctx, retryEvery) {
-			return fmt.Errorf("%w: this node has entry %d of %d", ErrNoLeader, n.machine.AppliedIndex(), outcome.Index)
-		}
-	}
-	return nil
+	return n.awaitApplied(ctx, outcome.Index)
 }
 
 // OpenSnapshot takes a snapshot that has all that any member acknowledged before the call,

@@ -72,7 +72,7 @@ func (n *Node) clusterID() string {
 
 // Do has the leader execute a command and returns its outcome. A question, and a command
 // about a queue or topic that does not exist, are answered from its state without an entry,
-// and fail with ErrNoLeader only.
+// and fail with ErrNoLeader only. Any of them may be a *raftfsm.Guarded, which is not kept.
 //
 // A SendMessageBatch has one body
 // (sqs.AppendContent) per entry, and so has a PublishBatch (sns.AppendMessage). An
@@ -83,13 +83,15 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 	if n.group.isRemoved() {
 		return raftfsm.Outcome{}, errNoMember
 	}
-	if err := n.machine.InForce(c); err != nil {
+	c = n.machine.Sendable(c)
+	bare, _ := raftfsm.Unguard(c)
+	if err := n.machine.InForce(bare); err != nil {
 		return raftfsm.Outcome{}, fmt.Errorf("%w: %w", ErrNoLeader, err)
 	}
-	if raftfsm.IsQuestion(c) {
+	if raftfsm.IsQuestion(bare) {
 		return n.read(ctx, c, n.config.RequestTimeout)
 	}
-	if _, ok := c.(sns.CreateTopic); ok {
+	if _, ok := bare.(sns.CreateTopic); ok {
 		if err := n.ensureSigningKey(ctx); err != nil {
 			return raftfsm.Outcome{}, err
 		}
@@ -104,7 +106,7 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 	return n.group.propose(ctx, c, bodies)
 }
 
-// Receive is ReceiveMessage. It waits for messages up to wait; a negative wait
+// Receive is ReceiveMessage while access is open. It waits for messages up to wait; a negative wait
 // stands for the queue's ReceiveMessageWaitTimeSeconds, and 0 is a short poll.
 // Waiting takes no entry in the log.
 //
@@ -115,27 +117,33 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 // The error is that of Do, or the *sqs.Error that the queue answers with; then
 // Delivery.Index is set.
 func (n *Node) Receive(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration, alive func() bool) (Delivery, error) {
-	outcome, err := n.receive(ctx, c, wait, alive)
+	return n.Poll(ctx, line.Poll{Command: c, Wait: wait, Alive: alive})
+}
+
+// Poll is Receive under premises. If they do not hold when it comes or when it has its turn, the
+// error is raftfsm.ErrOutdated.
+func (n *Node) Poll(ctx context.Context, p line.Poll) (Delivery, error) {
+	outcome, err := n.receive(ctx, p)
 	if err != nil {
 		return Delivery{}, err
 	}
 	return deliver(outcome, n.machine.Settings(), func(m sqs.Received, err error) {
-		n.damage.withheld(context.WithoutCancel(ctx), c.Queue, m, err)
+		n.damage.withheld(context.WithoutCancel(ctx), p.Command.Queue, m, err)
 	})
 }
 
-func (n *Node) receive(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration, alive func() bool) (raftfsm.Outcome, error) {
+func (n *Node) receive(ctx context.Context, p line.Poll) (raftfsm.Outcome, error) {
 	if n.group.isRemoved() {
 		return raftfsm.Outcome{}, errNoMember
 	}
-	began := n.config.Elapsed()
-	if outcome, err := n.readMissing(ctx, c, max(wait, 0)+receiveGrace); !errors.Is(err, raftfsm.ErrNeedsLog) {
+	began := n.config.Elapsed() - p.Waited
+	if outcome, err := n.readMissing(ctx, n.machine.Sendable(p.Guarded()), max(p.Wait-p.Waited, 0)+receiveGrace); !errors.Is(err, raftfsm.ErrNeedsLog) {
 		return outcome, err
 	}
 	if n.gateway != nil {
-		return n.gateway.receive(ctx, line.Poll{Command: c, Wait: wait, Alive: alive}, began)
+		return n.gateway.receive(ctx, p, began)
 	}
-	return n.line.Receive(ctx, &line.Poll{Command: c, Wait: wait, Alive: alive})
+	return n.line.Receive(ctx, &p)
 }
 
 // ParseHandle reads a receipt handle; false for a text that no node of this

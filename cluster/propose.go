@@ -42,7 +42,7 @@ func (g *group) proposeOnce(ctx context.Context, c raftfsm.Command, o raftfsm.Or
 	p.expired.Reset(timeout)
 	p.origin = o
 	var err error
-	if p.command, err = raftfsm.AppendCommand(p.command[:0], c, nil); err != nil {
+	if p.command, err = raftfsm.AppendCommand(p.command[:0], g.machine.Sendable(c), nil); err != nil {
 		g.coalescer.recycle(p)
 		return raftfsm.Outcome{}, err
 	}

@@ -42,7 +42,7 @@ func (n *Node) read(ctx context.Context, c raftfsm.Command, timeout time.Duratio
 // The error is raftfsm.ErrNeedsLog if it exists. This comes before the command is proposed for the
 // first time and never after: one that may be stored must not be told that its queue is gone.
 func (n *Node) readMissing(ctx context.Context, c raftfsm.Command, timeout time.Duration) (raftfsm.Outcome, error) {
-	if !n.machine.Lacks(c) {
+	if bare, _ := raftfsm.Unguard(c); !n.machine.Lacks(bare) {
 		return raftfsm.Outcome{}, raftfsm.ErrNeedsLog
 	}
 	return n.read(ctx, c, timeout)

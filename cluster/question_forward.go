@@ -154,7 +154,7 @@ func (g *gateway) answerQuestions(ctx context.Context, from string, request []by
 }
 
 func (g *gateway) appendQuestionAnswer(dst, command []byte) []byte {
-	c, _, err := raftfsm.DecodeCommand(command)
+	c, err := raftfsm.DecodeGuarded(command)
 	if err != nil {
 		g.log.Error("question was not understood", "err", err)
 		return append(dst, byte(statusFault))

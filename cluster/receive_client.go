@@ -9,7 +9,6 @@ import (
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sqs"
 )
 
 const (
@@ -143,7 +142,7 @@ func (r *clientReceive) isParked(number uint64) {
 }
 
 // proposeHere puts the receive into the log of this node, once.
-func (r *clientReceive) proposeHere(ctx context.Context, c sqs.ReceiveMessage) (raftfsm.Outcome, error) {
+func (r *clientReceive) proposeHere(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 	if !r.enlist() {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
@@ -217,7 +216,7 @@ func (r *clientReceive) there(ctx context.Context, reign *reign, to peer.Target)
 	}
 	id, wait := r.waits.enter()
 	defer r.waits.leave(id, wait)
-	command, err := raftfsm.AppendCommand(nil, r.Command, nil)
+	command, err := raftfsm.AppendCommand(nil, r.group.machine.Sendable(r.Guarded()), nil)
 	if err != nil {
 		return raftfsm.Outcome{}, err
 	}

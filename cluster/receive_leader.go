@@ -31,7 +31,11 @@ func (g *gateway) answerReceive(ctx context.Context, from string, request []byte
 	if err != nil {
 		return answerError(fmt.Errorf("read receive: %w", err))
 	}
-	command, _, err := raftfsm.DecodeCommand(op.Command)
+	command, err := raftfsm.DecodeGuarded(op.Command)
+	command, premises := raftfsm.Unguard(command)
+	if premises == nil { // of a member before state version 3, to which access is open
+		premises = new(raftfsm.Premises)
+	}
 	c, ok := command.(sqs.ReceiveMessage)
 	if err != nil || !ok {
 		return answerError(fmt.Errorf("read receive: %w", errors.Join(errForward, err)))
@@ -45,13 +49,13 @@ func (g *gateway) answerReceive(ctx context.Context, from string, request []byte
 	}
 	v := forwardedReceive{gateway: g, from: target, id: call.id, origin: op.Origin, left: call.left, began: g.elapsed()}
 	outcome, err := g.line.Receive(ctx, &line.Poll{
-		Command: c, Wait: call.wait, Waited: call.waited, Again: call.again, Remote: true,
+		Command: c, Premises: *premises, Wait: call.wait, Waited: call.waited, Again: call.again, Remote: true,
 		Turn: v.turn, Parked: v.parked, Propose: v.propose,
 	})
 	return g.answer(&outcome, err)
 }
 
-func (v *forwardedReceive) propose(ctx context.Context, c sqs.ReceiveMessage) (raftfsm.Outcome, error) {
+func (v *forwardedReceive) propose(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 	return v.group.proposeOnce(ctx, c, v.origin, v.left-(v.elapsed()-v.began))
 }
 

@@ -256,7 +256,7 @@ func TestDeletedQueueLeavesNoLine(t *testing.T) {
 func holdBack(n *Node) func(error) {
 	gate, inner := make(chan error), n.line.Propose
 	var held atomic.Bool
-	n.line.Propose = func(ctx context.Context, c sqs.ReceiveMessage) (raftfsm.Outcome, error) {
+	n.line.Propose = func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 		if held.CompareAndSwap(false, true) {
 			if err := <-gate; err != nil {
 				return raftfsm.Outcome{}, err

@@ -140,10 +140,11 @@ func (n *Node) open(dog *watchdog) (err error) {
 	})
 	n.stores.Retention.Lowest = func() uint64 { return n.members.lowestApplied(n.machine.AppliedIndex()) }
 	n.tails = &tails{machine: n.machine}
-	receive := func(ctx context.Context, c sqs.ReceiveMessage) (raftfsm.Outcome, error) {
-		return n.group.propose(ctx, c, nil)
+	receive := func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
+		return n.group.propose(ctx, n.machine.Sendable(c), nil)
 	}
 	n.line = line.New(receive, n.machine.View, n.clock.Now, c.Elapsed)
+	n.line.Holds = n.machine.Holds
 	if err := n.openGroup(id, dog); err != nil {
 		return err
 	}

@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/line"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
@@ -32,6 +32,7 @@ func newIdleBroker(body string) *idleBroker {
 }
 
 func (b *idleBroker) Do(_ context.Context, c raftfsm.Command, _ ...[]byte) (raftfsm.Outcome, error) {
+	c, _ = raftfsm.Unguard(c)
 	switch c := c.(type) {
 	case sqs.SendMessageBatch:
 		sent := sqs.SendMessageBatchResult{Entries: make([]sqs.SendResult, len(c.Entries))}
@@ -45,8 +46,8 @@ func (b *idleBroker) Do(_ context.Context, c raftfsm.Command, _ ...[]byte) (raft
 	return raftfsm.Outcome{Index: 1, Result: sqs.Done{}}, nil
 }
 
-func (b *idleBroker) Receive(_ context.Context, c sqs.ReceiveMessage, _ time.Duration, _ func() bool) (cluster.Delivery, error) {
-	d := cluster.Delivery{Index: 1, Messages: make([]cluster.Message, c.MaxMessages)}
+func (b *idleBroker) Poll(_ context.Context, p line.Poll) (cluster.Delivery, error) {
+	d := cluster.Delivery{Index: 1, Messages: make([]cluster.Message, p.Command.MaxMessages)}
 	for i := range d.Messages {
 		d.Messages[i] = b.message
 	}

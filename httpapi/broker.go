@@ -1,11 +1,12 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
-	"time"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/cluster/line"
 	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
@@ -16,9 +17,14 @@ type Broker interface {
 	// Do carries out a command; bodies are kept, one for each message that it
 	// sends. The error is one of cluster's sentinels, or a fault.
 	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
-	// Receive waits for messages as long as wait says (negative: as long as the
-	// queue says) and alive reports true.
-	Receive(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration, alive func() bool) (cluster.Delivery, error)
+	// Poll is a receive, which may wait.
+	Poll(ctx context.Context, p line.Poll) (cluster.Delivery, error)
+	// Sync waits until the node has applied all that was acknowledged before the call.
+	Sync(ctx context.Context) error
+	// Resource is what decisions need of a queue or topic, as far as this node knows it.
+	Resource(key raftfsm.ResourceKey) *raftfsm.Resource
+	// Origins are the queues to which a move task without a destination may take messages.
+	Origins(source sqs.QueueKey) []sqs.QueueKey
 	// AwaitFormed waits until Settings and ParseHandle know the cluster. The error
 	// is that of Do.
 	AwaitFormed(ctx context.Context) error
@@ -39,14 +45,15 @@ type Broker interface {
 
 // do has the broker carry out a command or answer a question, of either service. R is
 // the type of the result; any where the caller has no use for it. The error may be a refusal.
+// It may also start the request over (carryOut), so an action makes one change, as its last call.
 func do[R any](r *request, c raftfsm.Command, bodies ...[]byte) (result R, err error) {
-	done, err := r.server.broker.Do(r.server.context, c, bodies...)
-	if err != nil {
+	if err := r.checkAuthorized(c); err != nil {
 		return result, err
 	}
-	r.index = done.Index
-	if done.Err != nil {
-		return result, done.Err
+	done, err := r.send(c, bodies...)
+	r.index = cmp.Or(done.Index, r.index)
+	if err != nil {
+		return result, err
 	}
 	return done.Result.(R), nil
 }

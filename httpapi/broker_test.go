@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/cluster/line"
 	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -43,6 +44,7 @@ func newStateBroker() *stateBroker {
 }
 
 func (b *stateBroker) Do(_ context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
+	c, _ = raftfsm.Unguard(c)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.fault != nil {
@@ -79,6 +81,9 @@ var nobodyKnown = iam.New()
 
 func (noIdentities) Identities() *iam.State                                { return nobodyKnown }
 func (noIdentities) CurrentIdentities(context.Context) (*iam.State, error) { return nobodyKnown, nil }
+func (noIdentities) Sync(context.Context) error                            { return nil }
+func (noIdentities) Resource(raftfsm.ResourceKey) *raftfsm.Resource        { return nil }
+func (noIdentities) Origins(sqs.QueueKey) []sqs.QueueKey                   { return nil }
 func (noIdentities) Keyring() *keyring.Ring                                { return nil }
 func (noIdentities) NoteKeyUse(*iam.Key, string)                           {}
 
@@ -108,13 +113,13 @@ func (b *stateBroker) apply(c sqs.Command, bodies [][]byte) raftfsm.Outcome {
 	return out
 }
 
-func (b *stateBroker) Receive(_ context.Context, c sqs.ReceiveMessage, _ time.Duration, _ func() bool) (cluster.Delivery, error) {
+func (b *stateBroker) Poll(_ context.Context, p line.Poll) (cluster.Delivery, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.fault != nil {
 		return cluster.Delivery{}, b.fault
 	}
-	out := b.apply(c, nil)
+	out := b.apply(p.Command, nil)
 	d := cluster.Delivery{Index: out.Index}
 	if out.Err != nil {
 		return d, out.Err

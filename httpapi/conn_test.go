@@ -20,8 +20,8 @@ import (
 	"time"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/line"
 	"holdfast.internal/httpapi"
-	"holdfast.internal/sqs"
 )
 
 // parkingBroker holds a receive until the test lets it go.
@@ -31,8 +31,8 @@ type parkingBroker struct {
 	resume chan struct{}
 }
 
-func (b *parkingBroker) Receive(ctx context.Context, _ sqs.ReceiveMessage, _ time.Duration, alive func() bool) (cluster.Delivery, error) {
-	b.parked <- alive
+func (b *parkingBroker) Poll(ctx context.Context, p line.Poll) (cluster.Delivery, error) {
+	b.parked <- p.Alive
 	select {
 	case <-b.resume:
 		return cluster.Delivery{}, nil

@@ -108,6 +108,7 @@ type panickyBroker struct {
 }
 
 func (b *panickyBroker) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
+	c, _ = raftfsm.Unguard(c)
 	b.once.Do(func() { panic("a broken invariant") })
 	return b.stateBroker.Do(ctx, c, bodies...)
 }

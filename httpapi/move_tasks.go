@@ -152,13 +152,16 @@ func (r *request) taskQueue(parameter, text string) (sqs.QueueKey, *sqs.Error) {
 
 // ownQueue returns the queue that an ARN names; the key is zero if it can be no
 // queue of the caller.
-func (r *request) ownQueue(text string) sqs.QueueKey {
+func (r *request) ownQueue(text string) sqs.QueueKey { return r.own(r.queueOf(text)) }
+
+// queueOf reads the ARN of a queue of this region; the key is zero if it is none.
+func (r *request) queueOf(text string) sqs.QueueKey {
 	a, ok := parseARN(text)
 	key := sqs.QueueKey{Account: a.account, Name: a.resource}
-	if !ok || a.service != "sqs" || a.region != r.settings.Region || !sqs.ValidQueueName(key.Name) {
+	if !ok || a.service != "sqs" || a.region != r.settings.Region || !isAccount(key.Account) || !sqs.ValidQueueName(key.Name) {
 		return sqs.QueueKey{}
 	}
-	return r.own(key)
+	return key
 }
 
 // doTask is do for a command about the move tasks of a queue, if it can be one.

@@ -11,12 +11,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf8"
 
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/line"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
@@ -29,6 +29,7 @@ type noteBroker struct {
 }
 
 func (b *noteBroker) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
+	c, _ = raftfsm.Unguard(c)
 	b.commands = append(b.commands, c, bodies)
 	switch c.(type) {
 	case sqs.ListQueues:
@@ -43,8 +44,8 @@ func (b *noteBroker) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte
 	return b.idleBroker.Do(ctx, c, bodies...)
 }
 
-func (b *noteBroker) Receive(_ context.Context, c sqs.ReceiveMessage, wait time.Duration, _ func() bool) (cluster.Delivery, error) {
-	b.commands = append(b.commands, c, wait)
+func (b *noteBroker) Poll(_ context.Context, p line.Poll) (cluster.Delivery, error) {
+	b.commands = append(b.commands, p.Command, p.Wait)
 	return cluster.Delivery{Index: 1}, nil
 }
 

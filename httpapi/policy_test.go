@@ -66,20 +66,26 @@ func TestTopicPolicies(t *testing.T) {
 	e.sns("Action=CreateTopic&Name=orders")
 	many := func(n int, text string) string { return strings.TrimSuffix(strings.Repeat(text+",", n), ",") }
 	accounts := func(n int) string {
-		return `{"Effect":"Allow","Principal":{"AWS":[` + many(n, `"111122223333"`) + `]},"Action":"SNS:Publish"}`
+		return `{"Effect":"Allow","Principal":{"AWS":[` + many(n, `"111122223333"`) + `]},"Action":"SNS:Publish","Resource":"*"}`
 	}
-	const publish = `{"Effect":"Allow","Principal":"*","Action":"SNS:Publish"}`
+	publish := func(n int) string {
+		statements := make([]string, n)
+		for i := range statements {
+			statements[i] = fmt.Sprintf(`{"Sid":"%d","Effect":"Allow","Principal":"*","Action":"SNS:Publish","Resource":"*"}`, i)
+		}
+		return strings.Join(statements, ",")
+	}
 	for statements, reason := range map[string]string{
 		`{"Effect":"Allow","Principal":{"AWS":"nobody"},"Action":"SNS:Publish","Resource":"*"}`: "Policy Error: PrincipalNotFound",
 		`{"Effect":"Allow","Principal":{"AWS":"*"},"Action":"sqs:SendMessage","Resource":"*"}`:  "Policy statement action out of service scope!",
 		`{"Effect":"Allow","Principal":{"AWS":"*"},"Action":["SNS:Publishx"],"Resource":"*"}`:   "Policy statement action out of service scope!",
-		many(101, publish): "Policy Error: policy has more than 100 statements",
-		accounts(201):      "Policy Error: policy has more than 200 principals",
-		many(100, publish): "",
-		accounts(200):      "",
-		`{"Effect":"Allow","Principal":{"AWS":"*"},"Action":["SNS:Pub*","sns:subscribe"],"Resource":"*"}`:                            "",
-		`{"Effect":"Deny","Principal":"*","NotAction":["SNS:Publish"],"Resource":"*"}`:                                               "",
-		`{"Effect":"Allow","Principal":{"AWS":"*"},"Action":"*","Condition":{"ArnLikeIfExists":{"aws:SourceArn":"arn:aws:s3:::b"}}}`: "",
+		publish(101):  "Policy Error: policy has more than 100 statements",
+		accounts(201): "Policy Error: policy has more than 200 principals",
+		publish(100):  "",
+		accounts(200): "",
+		`{"Effect":"Allow","Principal":{"AWS":"*"},"Action":["SNS:Pub*","sns:subscribe"],"Resource":"*"}`:                                           "",
+		`{"Effect":"Deny","Principal":"*","NotAction":["SNS:Publish"],"Resource":"*"}`:                                                              "",
+		`{"Effect":"Allow","Principal":{"AWS":"*"},"Action":"*","Resource":"*","Condition":{"ArnLikeIfExists":{"aws:SourceArn":"arn:aws:s3:::b"}}}`: "",
 	} {
 		r := e.sns("Action=SetTopicAttributes&AttributeName=Policy&TopicArn=" + ordersARN + "&AttributeValue=" + url.QueryEscape(policyOf(statements)))
 		if reason == "" && r.status != 200 || reason != "" && !strings.Contains(r.body, "<Message>Invalid parameter: "+reason+"</Message>") {

@@ -70,6 +70,9 @@ func setQueueAttributes(r *request) error {
 	if invalid != nil {
 		return r.invalid(queue, invalid)
 	}
+	if err := r.checkNewQueuePolicy(queue, attributes, false); err != nil {
+		return err
+	}
 	_, err := do[any](r, sqs.SetQueueAttributes{Queue: queue, Attributes: attributes})
 	return err
 }

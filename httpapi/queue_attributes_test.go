@@ -150,28 +150,28 @@ func TestRedriveAllowPolicy(t *testing.T) {
 func TestPolicy(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"q"}`)
-	const statement = `{"Effect":"Allow","Principal":"*","Action":"SQS:SendMessage"}`
+	const statement = `{"Effect":"Allow","Principal":"*","Action":"SQS:SendMessage","Resource":"*"}`
 	for document, want := range map[string]bool{
 		`{"Statement":` + statement + `}`:                                   true,
 		`{"Statement":[` + statement + `,` + statement + `]}`:               true,
 		`{"Version":"2008-10-17","Id":"x","Statement":[` + statement + `]}`: true,
-		`{"Version":"2012-10-17","Statement":[{"Sid":"a","Effect":"Deny","NotPrincipal":{"AWS":"*"},"NotAction":"SQS:x","NotResource":"*","Condition":{}}]}`: true,
-		`{"Version":"2012","Statement":` + statement + `}`:                                 false,
-		`{"Version":5,"Statement":` + statement + `}`:                                      false,
-		`{"Statement":` + statement + `,"Other":1}`:                                        false,
-		`{"Version":"2012-10-17"}`:                                                         false,
-		`{"Statement":[]}`:                                                                 false,
-		`{"Statement":"x"}`:                                                                false,
-		`{"Statement":[` + strings.Repeat(statement+",", 19) + statement + `]}`:            true,
-		`{"Statement":[` + strings.Repeat(statement+",", 20) + statement + `]}`:            false,
-		`{"Statement":{"Effect":"Maybe","Principal":"*","Action":"*"}}`:                    false,
-		`{"Statement":{"Principal":"*","Action":"*"}}`:                                     false,
-		`{"Statement":{"Effect":"Allow","Action":"*"}}`:                                    false,
-		`{"Statement":{"Effect":"Allow","Principal":"*"}}`:                                 false,
-		`{"Statement":{"Effect":"Allow","NotPrincipal":"*","Action":"*"}}`:                 false,
-		`{"Statement":{"Effect":"Allow","Principal":"*","NotPrincipal":"*","Action":"*"}}`: false,
-		`{"Statement":{"Effect":"Allow","Principal":"*","Action":"*","Other":1}}`:          false,
-		`{"Id":"` + strings.Repeat("x", 8192) + `","Statement":` + statement + `}`:         false,
+		`{"Version":"2012-10-17","Statement":[{"Sid":"a","Effect":"Deny","NotPrincipal":{"AWS":"*"},"NotAction":"SQS:x*","NotResource":"*","Condition":{}}]}`: true,
+		`{"Version":"2012","Statement":` + statement + `}`:                                                false,
+		`{"Version":5,"Statement":` + statement + `}`:                                                     false,
+		`{"Statement":` + statement + `,"Other":1}`:                                                       false,
+		`{"Version":"2012-10-17"}`:                                                                        false,
+		`{"Statement":[]}`:                                                                                false,
+		`{"Statement":"x"}`:                                                                               false,
+		`{"Statement":[` + strings.Repeat(statement+",", 19) + statement + `]}`:                           true,
+		`{"Statement":[` + strings.Repeat(statement+",", 20) + statement + `]}`:                           false,
+		`{"Statement":{"Resource":"*","Effect":"Maybe","Principal":"*","Action":"*"}}`:                    false,
+		`{"Statement":{"Resource":"*","Principal":"*","Action":"*"}}`:                                     false,
+		`{"Statement":{"Resource":"*","Effect":"Allow","Action":"*"}}`:                                    false,
+		`{"Statement":{"Resource":"*","Effect":"Allow","Principal":"*"}}`:                                 false,
+		`{"Statement":{"Resource":"*","Effect":"Allow","NotPrincipal":"*","Action":"*"}}`:                 false,
+		`{"Statement":{"Resource":"*","Effect":"Allow","Principal":"*","NotPrincipal":"*","Action":"*"}}`: false,
+		`{"Statement":{"Resource":"*","Effect":"Allow","Principal":"*","Action":"*","Other":1}}`:          false,
+		`{"Id":"` + strings.Repeat("x", 8192) + `","Statement":` + statement + `}`:                        false,
 		`[]`: false, `x`: false, `5`: false, `null`: false,
 
 		`{"Statement":` + statement + `,"Statement":` + statement + `,"Id":"x","Version":"2012-10-17"}`:     false,
@@ -186,7 +186,7 @@ func TestPolicy(t *testing.T) {
 		grammar(`"Action":"sqs:CreateQueue"`, ours):                                                         true,
 		grammar(`"Action":"sqs:CreateQueue"`, `"Principal":{"AWS":["000000000000","111111111111"]}`):        false,
 		grammar(`"Resource":"arn:aws:sqs:us-east-1:000000000000:q"`):                                        true,
-		grammar(`"Resource":["*","arn:aws:sqs:*"]`):                                                         true,
+		grammar(`"Resource":["*","arn:aws:sqs:*"]`):                                                         false,
 		grammar(`"Resource":5`):                                                                             false,
 		grammar(`"Resource":"*","NotResource":"*"`):                                                         false,
 		grammar(`"Principal":{"AWS":"111111111111"}`):                                                       true,
@@ -232,7 +232,7 @@ const ours = `"Principal":{"AWS":"arn:aws:iam::000000000000:user/x"}`
 // that it needs.
 func grammar(members ...string) string {
 	text := strings.Join(members, ",")
-	for _, needed := range []string{`"Effect":"Allow"`, `"Principal":"*"`, `"Action":"SQS:SendMessage"`} {
+	for _, needed := range []string{`"Effect":"Allow"`, `"Principal":"*"`, `"Action":"SQS:SendMessage"`, `"Resource":"*"`} {
 		if name, _, _ := strings.Cut(needed, ":"); !strings.Contains(text, name+":") {
 			text += "," + needed
 		}

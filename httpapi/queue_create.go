@@ -37,6 +37,9 @@ func createQueue(r *request) error {
 	if err := sqs.ValidateTags(name, c.Tags); err != nil {
 		return err
 	}
+	if err := r.checkNewQueuePolicy(queue, attributes, true); err != nil {
+		return err
+	}
 	if err := r.takeEqualPolicy(queue, attributes); err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ type rivalBroker struct {
 }
 
 func (b *rivalBroker) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
+	c, _ = raftfsm.Unguard(c)
 	if _, ok := c.(sqs.ReplacePolicy); ok && b.rivals > 0 {
 		b.rivals--
 		policy := fmt.Sprintf(`{"Statement":[{"Sid":"rival%d","Effect":"Deny","Principal":"*","Action":"SQS:*"}]}`, b.rivals)
@@ -58,7 +59,7 @@ func TestPermissionsAmongRivals(t *testing.T) {
 func TestPolicyLimit(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"q"}`)
-	long := `{"Id":"` + strings.Repeat("x", 8000) + `","Statement":{"Effect":"Deny","Principal":"*","Action":"SQS:*"}}`
+	long := `{"Id":"` + strings.Repeat("x", 8000) + `","Statement":{"Effect":"Deny","Principal":"*","Action":"SQS:*","Resource":"*"}}`
 	if r, _ := e.setAttribute(sqs.Policy, long); r.status != 200 {
 		t.Fatalf("got %s", r.body)
 	}

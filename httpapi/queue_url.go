@@ -10,15 +10,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// queue returns the queue that a request names by its QueueUrl or, in the Query
-// protocol, by the path that it was sent to. The name is empty if no queue of
-// the caller can be meant.
+// queue returns the queue that a request is about. The name is empty if none can be meant
+// that the caller may use.
 func (r *request) queue() sqs.QueueKey {
+	if r.enforced() {
+		return r.decision.queue
+	}
+	return r.own(r.namedQueue())
+}
+
+// namedQueue returns the queue that a request names by its QueueUrl or, in the Query
+// protocol, by the path that it was sent to.
+func (r *request) namedQueue() sqs.QueueKey {
 	text, ok := r.in.Text("QueueUrl")
 	switch {
 	case ok:
 	case r.protocol == queryProtocol && r.path.Name != "":
-		return r.own(r.path)
+		return r.path
 	default:
 		return sqs.QueueKey{}
 	}
@@ -29,7 +37,7 @@ func (r *request) queue() sqs.QueueKey {
 	if key.Account == "" {
 		key.Account = r.caller.account
 	}
-	return r.own(key)
+	return key
 }
 
 // own returns key if it is one of the caller's, and the zero key otherwise: the
@@ -168,7 +176,10 @@ func getQueueURL(r *request) error {
 	if err := r.in.Err(); err != nil {
 		return malformed(err)
 	}
+	queue := sqs.QueueKey{Account: r.caller.account, Name: name}
 	switch {
+	case r.decision.allowed:
+		queue = r.queue()
 	case !named:
 		return noQueueName()
 	case name == "":
@@ -178,7 +189,6 @@ func getQueueURL(r *request) error {
 	case !sqs.ValidQueueName(name):
 		return sqs.NoSuchQueue()
 	}
-	queue := sqs.QueueKey{Account: r.caller.account, Name: name}
 	if _, err := do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
 		return err
 	}

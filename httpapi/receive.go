@@ -135,7 +135,7 @@ func receiveMessage(r *request) error {
 		return r.invalid(queue, invalid)
 	}
 	command, wait := c.command(queue)
-	delivery, err := r.server.broker.Receive(r.server.context, command, wait, aliveFunc(r.http.Conn()))
+	delivery, err := r.poll(command, wait)
 	r.index = delivery.Index
 	if err != nil || len(delivery.Messages) == 0 {
 		return err

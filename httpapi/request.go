@@ -39,6 +39,10 @@ type request struct {
 	credential sigv4.Credential // as the request claims it; nil if it has none
 	verifier   verifier
 
+	decision decision
+	guard    raftfsm.Guarded // has the premises of the decision
+	waited   time.Duration   // for messages, in earlier attempts
+
 	in  wire.Input
 	out wire.Output
 
@@ -95,9 +99,11 @@ func (r *request) serve() error {
 	} else {
 		err = r.readQuery()
 	}
-	if err := cmp.Or(r.authenticate(), err); err != nil { // AWS looks at the signature first
-		return err
-	}
+	return r.carryOut(err)
+}
+
+// act runs the action.
+func (r *request) act() error {
 	r.beginResponse()
 	if r.link != nil {
 		return r.serveLink()
@@ -315,6 +321,7 @@ func appendJSONError(buf []byte, shape errorShape, message string) []byte {
 func (r *request) release() {
 	r.document.Release()
 	r.form.Release()
+	r.decision, r.waited = decision{}, 0
 	r.verifier.release()
 	r.credential = nil
 	if body := r.http.Request.SwapBody(nil); cap(body) <= keptBuffer {

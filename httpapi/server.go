@@ -20,6 +20,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
@@ -113,6 +114,8 @@ type Server struct {
 	connections connections
 	bodies      bodyBudget
 	heads       heads
+	callers     verdicts.Callers
+	verdicts    verdicts.Cache
 	regions     otherRegions
 	rootKey     *sigv4.Key // nil if there is none
 	keys        openedKeys

@@ -48,9 +48,10 @@ func (r *request) topicOf(text string) (sns.TopicKey, bool) {
 }
 
 // mayUse refuses who may not do what he asks for with the topic of another
-// account, or has not signed. A topic's policy may allow it.
+// account, or has not signed. A topic's policy may allow it. While access is
+// enforced, the action's rule has decided already, here and in mayManage.
 func (r *request) mayUse(topic sns.TopicKey) error {
-	if r.action.open || r.caller.signed && r.caller.account == topic.Account {
+	if r.enforced() || r.action.open || r.caller.signed && r.caller.account == topic.Account {
 		return nil
 	}
 	return r.checkPolicy(topic)
@@ -83,7 +84,7 @@ func (r *request) subscriptionParameter() (sns.TopicKey, sns.SubscriptionID, err
 // subscription belongs to his account, or the request is not signed.
 func (r *request) mayManage(topic sns.TopicKey, id sns.SubscriptionID, arn string) error {
 	switch {
-	case r.action.open && !r.caller.signed, r.caller.signed && r.caller.account == topic.Account:
+	case r.enforced(), r.action.open && !r.caller.signed, r.caller.signed && r.caller.account == topic.Account:
 		return nil
 	case !r.caller.signed:
 		return errUnsigned

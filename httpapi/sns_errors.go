@@ -14,6 +14,7 @@ import (
 // The errors of the protocol itself, and of the service as a whole, beside those
 // of sns.
 const (
+	snsAccessDenied       sns.Code = "AccessDenied"
 	snsInvalidAction      sns.Code = "InvalidAction"
 	snsMissingAction      sns.Code = "MissingAction"
 	snsMissingToken       sns.Code = "MissingAuthenticationToken"
@@ -53,6 +54,7 @@ var snsStatuses = map[sns.Code]int{
 	sns.FilterPolicyLimitExceeded: 403,
 	sns.ReplayLimitExceeded:       403,
 	"TopicLimitExceeded":          403,
+	snsAccessDenied:               403,
 	snsMissingToken:               403,
 	snsInvalidSignature:           403,
 	snsUnrecognizedClient:         403,

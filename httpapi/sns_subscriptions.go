@@ -35,7 +35,7 @@ func subscribe(r *request) error {
 	}
 	c := sns.Subscribe{
 		Topic: topic, Subscription: r.server.config.NewID(), Protocol: protocol, Endpoint: endpoint,
-		Attributes: asAttributes(pairs), Principal: "arn:aws:iam::" + r.caller.account + ":root", Owner: r.caller.account,
+		Attributes: asAttributes(pairs), Principal: r.caller.arn(), Owner: r.caller.account,
 		Token: newToken(),
 	}
 	if refusal := c.Check(); refusal != nil {

@@ -37,6 +37,9 @@ func createTopic(r *request) error {
 		if refusal := policy.CheckTopic(text); refusal != nil {
 			return refusal.InAttributes()
 		}
+		if err := r.checkNewTopicPolicy(c.Topic, text, true); err != nil {
+			return err
+		}
 	}
 	c.Attributes = attributes
 	if c.DataProtectionPolicy, refusal = sns.CanonicalDataProtectionPolicy(c.Topic, protection); refusal != nil {
@@ -158,6 +161,9 @@ func setTopicAttributes(r *request) error {
 	if canonical.Name == sns.Policy {
 		if refusal := policy.CheckTopic(canonical.Value); refusal != nil {
 			return r.refuseTo(topic, refusal)
+		}
+		if err := r.checkNewTopicPolicy(topic, canonical.Value, false); err != nil {
+			return err
 		}
 	}
 	_, err = do[any](r, sns.SetTopicAttributes{Topic: topic, Attribute: canonical})

@@ -12,7 +12,8 @@ type Facts interface {
 	Values(key string) []string
 }
 
-// fact is a key of Facts with the values that it had.
+// fact is a key of Facts with the values that it had. They hold for the whole decision, though
+// the clock goes on.
 type fact struct {
 	key    string
 	values []string

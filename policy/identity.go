@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"holdfast.internal/iam"
 )
 
 // Identity is a caller: a user, the root of an account or, if it is zero, nobody.
@@ -19,6 +21,15 @@ type Identity struct {
 // Tag is one of a user, a queue or a topic.
 type Tag struct{ Key, Value string }
 
+// Tags converts the tags of a service.
+func Tags[T ~struct{ Key, Value string }](tags []T) []Tag {
+	converted := make([]Tag, len(tags))
+	for i, t := range tags {
+		converted[i] = Tag(t)
+	}
+	return converted
+}
+
 // Named is a policy of a user.
 type Named struct {
 	Name     string
@@ -28,6 +39,22 @@ type Named struct {
 // Root is the identity of an account as such.
 func Root(account string) *Identity {
 	return &Identity{Account: account, ARN: "arn:aws:iam::" + account + ":root", ID: account}
+}
+
+// denyAll stands in for a user's policy that cannot be read: it may have been meant to deny.
+var denyAll = &Document{Statements: []Statement{{Deny: true, Actions: []string{"*"}}}}
+
+// User is the identity of a user of the state, with its policies parsed.
+func User(state *iam.State, u *iam.User) *Identity {
+	identity := &Identity{Account: u.Account, ARN: u.ARN(), ID: u.ID, Name: u.Name, Tags: Tags(u.Tags)}
+	for _, p := range state.PoliciesOf(u) {
+		d, err := ParseIdentity(p.Document)
+		if err != nil {
+			d = denyAll
+		}
+		identity.Policies = append(identity.Policies, Named{p.Name, d})
+	}
+	return identity
 }
 
 func (i *Identity) isUser() bool      { return i.Name != "" }

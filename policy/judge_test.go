@@ -352,20 +352,20 @@ func (d dice) request(c *trial) {
 }
 
 func TestDecideAgreesWithTheJudge(t *testing.T) {
-	const requests = 8 // of the same parties, so that verdicts are remembered
+	const requests = 8 // of the same parties, whose parsing takes most of the time
 	cases := 16_000
 	if os.Getenv("HOLDFAST_LONG") != "" {
 		cases = 1_000_000
 	}
-	d, verdicts, reasons := dice{rand.New(rand.NewPCG(1, 2))}, policy.NewVerdicts(), map[policy.Reason]int{}
+	d, reasons := dice{rand.New(rand.NewPCG(1, 2))}, map[policy.Reason]int{}
 	for range cases / requests {
 		c := d.parties(t)
 		for range requests {
 			d.request(c)
 			got, want := policy.Decide(c.Query), c.judge()
 			want.ReadTags, want.ReadClock = got.ReadTags, got.ReadClock
-			if remembered := verdicts.Decide(c.Query); got != want || remembered != want {
-				t.Fatalf("decided %+v\nremembered %+v\njudged %+v\n%+v\non %+v", got, remembered, want, c, c.Resource)
+			if got != want {
+				t.Fatalf("decided %+v\njudged %+v\n%+v\non %+v", got, want, c, c.Resource)
 			}
 			reasons[got.Reason]++
 			checkUnread(t, c, got)

@@ -23,7 +23,7 @@ type Applied struct {
 type Outcome struct {
 	Index  uint64  // of the entry that executed it, also if this was a repetition
 	Result Result  // nil for this package's own commands and on error
-	Err    error   // nil, a *sqs.Error, *sns.Error, *iam.Error, *SettingError or *SessionError: an answer, not a fault
+	Err    error   // nil, ErrOutdated, a *sqs.Error, *sns.Error, *iam.Error, *SettingError or *SessionError: an answer, not a fault
 	Bodies []Fetch // of a ReceiveMessageResult: one for each message, in order
 }
 
@@ -109,20 +109,21 @@ func (m *Machine) applyEntry(e *raft.Log) *Applied {
 }
 
 func (m *Machine) applyOperation(o *Outcome, op *Operation) {
-	c, contents, err := appendBodies(m.contents[:0], op.Command, &m.names)
+	c, premises, contents, err := decodeCommand(m.contents[:0], op.Command, &m.names, &m.premises)
 	if err != nil {
 		panic(fmt.Sprintf("raftfsm: entry %d: %v", o.Index, err))
 	}
 	if op.Origin.Session == 0 {
-		m.applyCommand(o, c, contents)
+		m.applyGuarded(o, premises, c, contents)
 	} else {
-		m.applyInSession(o, op.Origin, c, contents)
+		m.applyInSession(o, op.Origin, premises, c, contents)
 	}
 	clear(contents)
 	m.contents = contents
 }
 
 func (m *Machine) applyCommand(o *Outcome, c Command, contents [][]byte) {
+	m.resources.forget(c)
 	switch c := c.(type) {
 	case sqs.Command:
 		m.applyToQueues(o, c, contents)

@@ -37,6 +37,9 @@ type (
 // kindPublishBatch is a number of commandKinds that others ask for.
 const kindPublishBatch = 30
 
+// kindGuard is the number of no command: Premises and a command follow it. State version 3 has brought it.
+const kindGuard = 120
+
 // commandKinds numbers the commands in the log, and the questions between nodes.
 // A number is never used again
 // for another command, and the fields of a command never change: old logs and
@@ -195,6 +198,7 @@ var (
 // commands have none. It fails for what is
 // not a command and for lists that are longer than any valid request's.
 func AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte, error) {
+	c, premises := Unguard(c)
 	k := findKind(commandKinds[:], c)
 	if k == nil {
 		return dst, fmt.Errorf("encode %T: %w", c, errNotCommand)
@@ -203,6 +207,10 @@ func AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte, error) {
 		return dst, fmt.Errorf("encode %s: %w: %d bodies", k.name, errBodies, len(bodies))
 	}
 	f := fields.Walk{Data: dst}
+	if premises != nil {
+		f.Byte(kindGuard)
+		premisesFields(&f, premises)
+	}
 	f.Byte(k.number)
 	k.write(&f, c)
 	for _, b := range bodies {
@@ -217,6 +225,8 @@ func AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte, error) {
 // bodiesOf is the number of bodies that travel beside c.
 func bodiesOf(c Command) int {
 	switch c := c.(type) {
+	case *Guarded:
+		return bodiesOf(c.Command)
 	case sqs.SendMessageBatch:
 		return len(c.Entries)
 	case sns.PublishBatch:
@@ -226,28 +236,30 @@ func bodiesOf(c Command) int {
 }
 
 // DecodeCommand is the inverse of AppendCommand. The bodies alias b, which must
-// not change afterwards.
+// not change afterwards. A guard is dropped.
 func DecodeCommand(b []byte) (Command, [][]byte, error) {
-	return appendBodies(nil, b, nil)
+	c, _, bodies, err := decodeCommand(nil, b, nil, new(Premises))
+	return c, bodies, err
 }
 
-// appendBodies is DecodeCommand with the bodies in the spare room of dst, and
-// names out of an interner.
-func appendBodies(dst [][]byte, b []byte, names *interner) (Command, [][]byte, error) {
+// decodeCommand is DecodeCommand with the bodies in the spare room of dst, names out of
+// an interner, and the premises, if there are any, in room.
+func decodeCommand(dst [][]byte, b []byte, names *interner, room *Premises) (Command, *Premises, [][]byte, error) {
 	f := fields.Walk{Data: b, Reading: true, Names: names}
+	premises := readGuard(&f, room)
 	number := f.Byte(0)
 	k := findNumber(commandKinds[:], number)
 	if k == nil { // an empty command has number 0, which no kind has
-		return nil, nil, fmt.Errorf("decode command: %w %d", errKind, number)
+		return nil, nil, nil, fmt.Errorf("decode command: %w %d", errKind, number)
 	}
 	c := k.read(&f)
 	for range bodiesOf(c) {
 		dst = append(dst, f.Bytes(nil))
 	}
 	if err := f.End(); err != nil {
-		return nil, nil, fmt.Errorf("decode %s: %w", k.name, err)
+		return nil, nil, nil, fmt.Errorf("decode %s: %w", k.name, err)
 	}
-	return c, dst, nil
+	return c, premises, dst, nil
 }
 
 // CommandName is the name of a command as the log's readers print it: the AWS

@@ -39,6 +39,7 @@ type Machine struct {
 
 	receivers   receivers
 	known       knownTargets
+	resources   resources
 	signatures  signatures
 	permissions permissions // only while an entry is applied
 
@@ -49,6 +50,7 @@ type Machine struct {
 	// calls touches it.
 	names       interner
 	entry       entryRoom
+	premises    Premises
 	contents    [][]byte
 	events      []sqs.Event
 	told        map[sqs.QueueKey]struct{} // queues that have an event of a publish
@@ -114,6 +116,7 @@ func (m *Machine) install(s state) {
 // announce makes the settings of the state those that Settings returns. The caller
 // holds the lock or is alone.
 func (m *Machine) announce() {
+	m.resources.known.Clear() // of another state, or with another region in their ARNs
 	m.published.Store(m.state.settings)
 	select {
 	case <-m.formed:

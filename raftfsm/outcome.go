@@ -14,6 +14,7 @@ import (
 const (
 	outcomeNothing      = 0
 	outcomeIAMError     = 250
+	outcomeOutdated     = 251
 	outcomeTopicError   = 252
 	outcomeSessionError = 253
 	outcomeSettingError = 254
@@ -66,6 +67,10 @@ func outcomeFields(f *fields.Walk, o *Outcome) {
 }
 
 func writeOutcomeError(f *fields.Walk, err error) {
+	if errors.Is(err, ErrOutdated) {
+		f.Byte(outcomeOutdated)
+		return
+	}
 	if e, ok := errors.AsType[*sqs.Error](err); ok {
 		f.Byte(outcomeError)
 		errorFields(f, *e)
@@ -97,6 +102,8 @@ func writeOutcomeError(f *fields.Walk, err error) {
 func readOutcome(f *fields.Walk, o *Outcome) {
 	switch number := f.Byte(0); number {
 	case outcomeNothing:
+	case outcomeOutdated:
+		o.Err = ErrOutdated
 	case outcomeError:
 		e := errorFields(f, sqs.Error{})
 		o.Err = &e

@@ -21,6 +21,10 @@ func IsQuestion(c Command) bool {
 	return false
 }
 
+// Probe is a question that costs nothing and is never refused. It tells the leader's applied index
+// and, under a guard, whether the premises hold.
+func Probe() Command { return sqs.ListQueues{Limit: 1} } // of no account
+
 // AppendQuestion encodes a command for Read at another node, which needs no bodies.
 func AppendQuestion(dst []byte, c Command) ([]byte, error) {
 	return AppendCommand(dst, c, make([][]byte, bodiesOf(c)))
@@ -40,6 +44,10 @@ func (m *Machine) Read(now sqs.Time, c Command) (o Outcome, err error) {
 			o, err = Outcome{}, fmt.Errorf("%s panicked: %v\n%s", CommandName(c), p, debug.Stack())
 		}
 	}()
+	c, premises := Unguard(c)
+	if !m.holdsLocked(premises) {
+		return Outcome{Index: m.state.applied, Err: ErrOutdated}, nil
+	}
 	now = max(now, m.state.now)
 	switch c := c.(type) {
 	case sqs.Question:

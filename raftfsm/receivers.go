@@ -45,6 +45,7 @@ func (r *receivers) restart(topics *sns.State) {
 // command is applied it may be another. It takes no lock.
 func (m *Machine) FanOut(command []byte) int {
 	f := fields.Walk{Data: command, Reading: true}
+	skipGuard(&f)
 	number := f.Byte(0)
 	if number == kindReplayStep {
 		return sns.MaxReplayStep

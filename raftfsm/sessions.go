@@ -203,7 +203,7 @@ func isRepeatable(c Command, o *Outcome) bool {
 }
 
 // applyInSession applies a command that names a session.
-func (m *Machine) applyInSession(o *Outcome, origin Origin, c Command, contents [][]byte) {
+func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, c Command, contents [][]byte) {
 	s, _ := m.state.sessions.find(origin.Session, m.state.now)
 	if s == nil {
 		o.Err = &SessionError{origin.Session, origin.Number, SessionUnknown}
@@ -218,7 +218,7 @@ func (m *Machine) applyInSession(o *Outcome, origin Origin, c Command, contents 
 		return
 	}
 	delete(s.kept, origin.Number)
-	m.applyCommand(o, c, contents)
+	m.applyGuarded(o, premises, c, contents)
 	if !isRepeatable(c, o) {
 		s.kept[origin.Number] = kept{o.Index, o.Result, o.Err}
 	}

@@ -56,3 +56,13 @@ func DefaultPolicy(region string, topic TopicKey) string {
 		`"SNS:RemovePermission","SNS:DeleteTopic","SNS:Subscribe","SNS:ListSubscriptionsByTopic","SNS:Publish"],` +
 		`"Resource":"` + TopicARN(region, topic) + `","Condition":{"StringEquals":{"AWS:SourceOwner":"` + topic.Account + `"}}}]}`
 }
+
+// Policy returns the access policy of a topic; empty if it has the default one, false if
+// there is no such topic. It only reads.
+func (s *State) Policy(key TopicKey) (string, bool) {
+	t := s.topics[key]
+	if t == nil {
+		return "", false
+	}
+	return t.attributes.value(Policy), true
+}

@@ -68,6 +68,8 @@ const (
 	ReasonBadPrincipal      Reason = "BadPrincipal"
 	ReasonTooManyStatements Reason = "TooManyStatements"
 	ReasonTooManyPrincipals Reason = "TooManyPrincipals"
+	ReasonNotOneResource    Reason = "NotOneResource"
+	ReasonRepeatedSid       Reason = "RepeatedSid"
 	ReasonActionOutOfScope  Reason = "ActionOutOfScope"
 	ReasonLabelExists       Reason = "LabelExists"
 	ReasonBadAccount        Reason = "BadAccount"

@@ -116,3 +116,11 @@ func (s *State) taggable(key TopicKey) (*topic, *Error) {
 func findTag(tags []Tag, key string) (int, bool) {
 	return slices.BinarySearchFunc(tags, key, func(t Tag, key string) int { return strings.Compare(t.Key, key) })
 }
+
+// Tags are those of a topic, if it exists. They must not be changed.
+func (s *State) Tags(key TopicKey) []Tag {
+	if t := s.topics[key]; t != nil {
+		return t.tags
+	}
+	return nil
+}

@@ -40,6 +40,8 @@ type moves interface {
 	pack(slot uint32) parcel
 	// unpack adds a message from another queue, whatever the delay and deduplication ids.
 	unpack(now Time, p parcel)
+	// knownOrigins are those that any message has.
+	knownOrigins() *names[origin]
 }
 
 // timers do what time alone has brought about, as far as the steps go. freed reports

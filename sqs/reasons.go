@@ -67,18 +67,20 @@ const (
 
 // Reasons about access policies.
 const (
-	ReasonBadLabel          Reason = "BadLabel"
-	ReasonLabelExists       Reason = "LabelExists"
-	ReasonNoSuchLabel       Reason = "NoSuchLabel"
-	ReasonNoPolicy          Reason = "NoPolicy"
-	ReasonBadPrincipal      Reason = "BadPrincipal"
-	ReasonOwnerOnlyAction   Reason = "OwnerOnlyAction"
-	ReasonUnknownAction     Reason = "UnknownAction"
-	ReasonTooManyStatements Reason = "TooManyStatements"
-	ReasonTooManyActions    Reason = "TooManyActions"
-	ReasonTooManyPrincipals Reason = "TooManyPrincipals"
-	ReasonPolicyTooLong     Reason = "PolicyTooLong"
-	ReasonPolicyContended   Reason = "PolicyContended"
+	ReasonBadLabel             Reason = "BadLabel"
+	ReasonLabelExists          Reason = "LabelExists"
+	ReasonNoSuchLabel          Reason = "NoSuchLabel"
+	ReasonNoPolicy             Reason = "NoPolicy"
+	ReasonBadPrincipal         Reason = "BadPrincipal"
+	ReasonOwnerOnlyAction      Reason = "OwnerOnlyAction"
+	ReasonUnknownAction        Reason = "UnknownAction"
+	ReasonTooManyStatements    Reason = "TooManyStatements"
+	ReasonUnknownPolicyAction  Reason = "UnknownPolicyAction"
+	ReasonTooManyPolicyActions Reason = "TooManyPolicyActions"
+	ReasonTooManyActions       Reason = "TooManyActions"
+	ReasonTooManyPrincipals    Reason = "TooManyPrincipals"
+	ReasonPolicyTooLong        Reason = "PolicyTooLong"
+	ReasonPolicyContended      Reason = "PolicyContended"
 )
 
 // Reasons about batches.

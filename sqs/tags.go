@@ -87,3 +87,11 @@ func (c ListQueueTags) apply(s *State, _ Moment) (Result, []Event, *Error) {
 }
 
 func compareTag(t Tag, key string) int { return strings.Compare(t.Key, key) }
+
+// Tags are those of a queue, if it exists. They must not be changed.
+func (s *State) Tags(key QueueKey) []Tag {
+	if q := s.queues[key]; q != nil {
+		return q.tags
+	}
+	return nil
+}

@@ -23,11 +23,12 @@ import (
 // serves the ends of all waits, the looks at the clients, and the messages that
 // become available by the clock.
 type Line struct {
-	Propose func(context.Context, sqs.ReceiveMessage) (raftfsm.Outcome, error)
+	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
 	view    func(func(raftfsm.View))
 	now     func() sqs.Time
 	elapsed func() time.Duration
 	Proven  func() bool // this node leads for certain, or did leaseLength ago
+	Holds   func(*raftfsm.Premises) bool
 
 	mu       sync.Mutex // taken before the machine's lock, never inside of it
 	queues   map[sqs.QueueKey]*queueLine
@@ -67,12 +68,13 @@ type waiter struct {
 }
 
 // New makes the line of a node that leads. Its ticker is Run.
-func New(propose func(context.Context, sqs.ReceiveMessage) (raftfsm.Outcome, error), view func(func(raftfsm.View)),
+func New(propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error), view func(func(raftfsm.View)),
 	now func() sqs.Time, elapsed func() time.Duration,
 ) *Line {
 	l := &Line{
 		Propose: propose, view: view, now: now, elapsed: elapsed,
 		Proven:  func() bool { return true },
+		Holds:   func(*raftfsm.Premises) bool { return true },
 		queues:  make(map[sqs.QueueKey]*queueLine),
 		started: make(chan struct{}, 1),
 	}
@@ -86,11 +88,12 @@ var ErrMoved = errors.New("not the leader")
 
 // Poll is a ReceiveMessage that may wait.
 type Poll struct {
-	Command sqs.ReceiveMessage
-	Wait    time.Duration // negative: the queue's own
-	Waited  time.Duration // of it, before it came to this line
-	Again   bool          // it may have been executed: only the log can answer
-	Remote  bool          // its client is at another node, which may drain or not
+	Command  sqs.ReceiveMessage
+	Premises raftfsm.Premises
+	Wait     time.Duration // negative: the queue's own
+	Waited   time.Duration // of it, before it came to this line
+	Again    bool          // it may have been executed: only the log can answer
+	Remote   bool          // its client is at another node, which may drain or not
 
 	// Alive, which may be nil, is asked once a second whether the client is still
 	// there, and once more when it has its turn.
@@ -101,7 +104,12 @@ type Poll struct {
 	// receive begins to wait.
 	Parked func()
 	// Propose, if it is not nil, takes the place of the line's.
-	Propose func(context.Context, sqs.ReceiveMessage) (raftfsm.Outcome, error)
+	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
+}
+
+// Guarded is the command under its premises.
+func (p *Poll) Guarded() raftfsm.Command {
+	return &raftfsm.Guarded{Premises: p.Premises, Command: p.Command}
 }
 
 // Receive waits: until there are messages, until the wait is over, until ctx is
@@ -119,7 +127,7 @@ func (l *Line) Receive(ctx context.Context, p *Poll) (raftfsm.Outcome, error) {
 	case entry.moved:
 		return raftfsm.Outcome{}, ErrMoved
 	case entry.ask:
-		outcome, err := p.Propose(ctx, p.Command)
+		outcome, err := p.Propose(ctx, p.Guarded())
 		if isEmpty(outcome, err) {
 			l.countEmpty(p.Command.Queue)
 		}
@@ -132,7 +140,7 @@ func (l *Line) Receive(ctx context.Context, p *Poll) (raftfsm.Outcome, error) {
 		return raftfsm.Outcome{}, nil
 	}
 	for {
-		outcome, err := p.Propose(ctx, p.Command)
+		outcome, err := p.Propose(ctx, p.Guarded())
 		if !l.comeBack(w, isEmpty(outcome, err)) {
 			return outcome, err
 		}
@@ -158,7 +166,8 @@ type entrance struct {
 }
 
 // enter lets a receiver go at once, or parks it if it waits. Without a fresh
-// proof that this node leads, an empty answer has to come from the log.
+// proof that this node leads, an empty answer has to come from the log, and so has
+// the answer to premises that seem outdated.
 func (l *Line) enter(w *waiter, p *Poll) entrance {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -189,7 +198,7 @@ func (l *Line) enter(w *waiter, p *Poll) entrance {
 	w.remote = p.Remote
 	proven := l.Proven()
 	switch {
-	case sight.available > q.proposed || p.Again || !proven && !short:
+	case sight.available > q.proposed || p.Again || !proven && !short || !l.Holds(&p.Premises):
 		q.proposed++
 		w.turn = true
 		return entrance{short: short, turn: true}

@@ -31,7 +31,7 @@ var layers = map[string]room{
 	"sqs":       {rooms: []string{"pure"}, std: pureStd},
 	"sns":       {rooms: []string{"pure"}, std: pureStd},
 	"iam":       {rooms: []string{"pure"}, std: pureStd},
-	"policy":    {rooms: []string{"sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
+	"policy":    {rooms: []string{"iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"failpoint": {},
 	"sigv4":     {},
 	"wal":       {rooms: []string{"failpoint"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},

@@ -106,6 +106,8 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonBadPrincipal:      invalid + "Policy Error: PrincipalNotFound",
 	sns.ReasonTooManyStatements: invalid + "Policy Error: policy has more than {0} statements",
 	sns.ReasonTooManyPrincipals: invalid + "Policy Error: policy has more than {0} principals",
+	sns.ReasonNotOneResource:    invalid + "Policy statement must apply to a single resource!",
+	sns.ReasonRepeatedSid:       invalid + "Every policy statement must have a unique ID",
 	sns.ReasonActionOutOfScope:  invalid + "Policy statement action out of service scope!",
 	sns.ReasonLabelExists:       invalid + "Statement already exists",
 	sns.ReasonBadAccount:        invalid + "A provided account ID is not valid",
