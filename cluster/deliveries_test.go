@@ -255,7 +255,7 @@ func TestFailuresAreLogged(t *testing.T) {
 		}
 		for i := range byte(20) {
 			elsewhere := fmt.Sprint("arn:aws:sqs:eu-west-1:000000000000:q", i)
-			do(t, n, sns.Subscribe{Topic: hookTopic, Subscription: sns.SubscriptionID{2, i}, Protocol: sns.SQS, Endpoint: elsewhere})
+			do(t, n, sns.Subscribe{Topic: hookTopic, Subscription: sns.SubscriptionID{2, i}, Protocol: sns.SQS, Endpoint: elsewhere, Owner: hookTopic.Account})
 		}
 		for message := range 5 {
 			publishNumbers(t, n, message, 1)

@@ -53,7 +53,7 @@ var snsStatuses = map[sns.Code]int{
 	sns.SubscriptionLimitExceeded: 403,
 	sns.FilterPolicyLimitExceeded: 403,
 	sns.ReplayLimitExceeded:       403,
-	"TopicLimitExceeded":          403,
+	sns.TopicLimitExceeded:        403,
 	snsAccessDenied:               403,
 	snsMissingToken:               403,
 	snsInvalidSignature:           403,

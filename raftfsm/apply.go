@@ -210,7 +210,7 @@ func (m *Machine) applyIsolated(index uint64, c sqs.Command) (result sqs.Result,
 	if m.planted != nil {
 		m.planted(c)
 	}
-	result, events, refusal := m.state.queues.Apply(m.moment(), c)
+	result, events, refusal := m.state.queues.Apply(m.momentFor(c), c)
 	m.addEvents(index, events)
 	return result, refusal, false
 }

@@ -125,6 +125,10 @@ func attributesMD5(list []sqs.MessageAttribute) (digest [md5.Size]byte) {
 }
 
 func (m *Machine) envelope(s *Settings, number uint64, c sqs.Copy, stored *sns.Stored) ([]byte, error) {
+	if sns.Shape(c.Shape&shapeMask) == sns.Confirming {
+		confirmation, err := m.renderCall(s, sns.QueuedConfirmation(stored), *stored)
+		return confirmation.Content, err
+	}
 	e := s.envelopeOf(stored, c.Receiver, protocolOf(c))
 	e.Replayed = c.Shape&replayedMark != 0
 	if key := s.signingKeyAt(stored.At); key != nil && stored.SignatureVersion != 0 {

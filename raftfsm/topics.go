@@ -47,7 +47,7 @@ func (m *Machine) applyTopicIsolated(index uint64, c sns.Command) (result sns.Re
 	if m.plantedTopic != nil {
 		m.plantedTopic(c)
 	}
-	result, events, refusal := m.state.topics.Apply(m.topicMoment(index), c)
+	result, events, refusal := m.state.topics.Apply(m.topicMomentFor(index, c), c)
 	m.topicEvents = append(m.topicEvents, events...)
 	return result, refusal, false
 }
@@ -106,9 +106,10 @@ func (o outlet) Deliver(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	}), steps
 }
 
-// reaches reports whether a queue is of the region and account of a topic.
+// reaches reports whether a queue is where a topic can send to.
 func (o outlet) reaches(topic sns.TopicKey, queue sns.QueueARN) bool {
-	return queue.Region == o.state.settings.Region && queue.Account == topic.Account
+	s := o.state.settings
+	return queue.Region == s.Region && (queue.Account == topic.Account || s.Version >= sns.AccountsVersion)
 }
 
 // permits returns Delivered if a queue exists and lets a topic send.
@@ -117,7 +118,10 @@ func (o outlet) permits(topic sns.TopicKey, queue sns.QueueARN) (outcome sns.Out
 		return sns.QueueElsewhere, 0
 	}
 	policy, ok := o.state.queues.Policy(queueKeyOf(queue))
-	if !ok {
+	switch {
+	case policy == "" && queue.Account != topic.Account: // whether it exists is not for another account to learn
+		return sns.QueueDenied, 0
+	case !ok:
 		return sns.QueueGone, 0
 	}
 	allowed, steps := o.maySend(topic, queueKeyOf(queue), policy)

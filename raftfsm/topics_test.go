@@ -220,7 +220,7 @@ func verify(t *testing.T, m *testMachine, notification []byte, version string) {
 		t.Fatal(err)
 	}
 	text := ""
-	for _, name := range []string{"Message", "MessageId", "Subject", "Timestamp", "TopicArn", "Type"} {
+	for _, name := range []string{"Message", "MessageId", "Subject", "SubscribeURL", "Timestamp", "Token", "TopicArn", "Type"} {
 		if value, ok := n[name]; ok {
 			text += name + "\n" + value + "\n"
 		}

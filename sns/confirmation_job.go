@@ -7,8 +7,13 @@ type confirmationState struct {
 	signatureVersion byte // of the topic when the job was made
 }
 
-// sendConfirmation makes the job of a confirmation, in place of an older one.
-func (s *State) sendConfirmation(o *Outbox, kind JobKind) {
+// sendConfirmation makes the job of a confirmation, in place of an older one. A queue needs
+// no job.
+func (s *State) sendConfirmation(at *Moment, o *Outbox, kind JobKind) {
+	if sub := o.subscription(); sub.protocol == SQS {
+		s.confirmInQueue(at, o.topic, sub, kind)
+		return
+	}
 	s.dropConfirmation(o)
 	j := Job{Kind: kind, Shape: Enveloped, DueAt: s.now}
 	sent := o.confirmation.sentAt
@@ -52,6 +57,6 @@ func (s *State) confirmAgain(at *Moment, t *topic, known *subscription, token To
 	s.await(at, t, &again, token)
 	s.replace(t, known, &again)
 	if !onItsWay {
-		s.sendConfirmation(o, SubscriptionConfirmation)
+		s.sendConfirmation(at, o, SubscriptionConfirmation)
 	}
 }

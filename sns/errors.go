@@ -21,6 +21,7 @@ const (
 	Throttling                   Code = "Throttling"
 	FilterPolicyLimitExceeded    Code = "FilterPolicyLimitExceeded"
 	SubscriptionLimitExceeded    Code = "SubscriptionLimitExceeded"
+	TopicLimitExceeded           Code = "TopicLimitExceeded"
 	ReplayLimitExceeded          Code = "ReplayLimitExceeded"
 	InvalidState                 Code = "InvalidState"
 	TagLimitExceeded             Code = "TagLimitExceeded"

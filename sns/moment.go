@@ -16,9 +16,10 @@ type Moment struct {
 	Now     Time
 	Rules   Rules
 	Version uint32 // of the state, in force
-	Outlet  Outlet // where publishes go; nil in a Moment of a command that is none
+	Outlet  Outlet // where publishes go, and confirmations for queues
 
 	DeadLetters DeadLetters // where redrives take from
+	MaxTopics   int         // the quota of the account of a CreateTopic; 0: none
 }
 
 // Rules are the replicated settings that change what commands do.
@@ -68,8 +69,9 @@ type Shape uint8
 
 // The shapes of a copy.
 const (
-	Enveloped Shape = iota + 1
-	Raw             // the message as it is, its attributes as those of the queue's message
+	Enveloped  Shape = iota + 1
+	Raw              // the message as it is, its attributes as those of the queue's message
+	Confirming       // no publish, but a confirmation (QueuedConfirmation)
 )
 
 // Outcome says what became of a copy.
@@ -83,7 +85,7 @@ const (
 	QueueDenied            // the queue's policy does not let the topic send
 	QueueBroken            // the queue is damaged
 	Unsuitable             // the message cannot be one of a queue (State decides this)
-	QueueElsewhere         // the queue is of another region or account
+	QueueElsewhere         // the queue is of another region or, before AccountsVersion, account
 )
 
 // Why a job is given up.

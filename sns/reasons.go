@@ -29,6 +29,7 @@ const (
 	ReasonTagKeyRepeated    Reason = "TagKeyRepeated"
 	ReasonTagCharacters     Reason = "TagCharacters"
 	ReasonTagKeyReserved    Reason = "TagKeyReserved"
+	ReasonTooManyTopics     Reason = "TooManyTopics"
 	ReasonTooManyTags       Reason = "TooManyTags"
 )
 
@@ -56,6 +57,7 @@ const (
 	ReasonReplayPointType       Reason = "ReplayPointType"
 	ReasonReplayUnknownMember   Reason = "ReplayUnknownMember"
 	ReasonReplayPoint           Reason = "ReplayPoint"
+	ReasonReplayPending         Reason = "ReplayPending"
 	ReasonReplayNeedsArchive    Reason = "ReplayNeedsArchive"
 	ReasonTooManyReplays        Reason = "TooManyReplays"
 )

@@ -86,7 +86,7 @@ func (c StartRedrive) apply(s *State, at Moment) (Result, *Error) {
 		return nil, Invalid(ReasonRedrivePending)
 	case c.Former != SubscriptionID{} && t.ids[c.Former] != nil:
 		return nil, Invalid(ReasonRedriveFromLive)
-	case !exists:
+	case !exists, queue.Account != t.key.Account && queue.Account != sub.owner: // others let the topic send, not take
 		return nil, Invalid(ReasonNoDeadLetterQueue)
 	case len(s.redrives) >= maxRedrives:
 		return nil, Invalid(ReasonTooManyRedrives, maxRedrives)
@@ -171,7 +171,7 @@ func (s *State) runRedrive(at *Moment, o *Outbox) (steps int) {
 		if l.Sequence > r.last {
 			break
 		}
-		if l.Subscription != r.from {
+		if l.Subscription != r.from || l.Shape == Confirming {
 			r.Foreign++
 			continue
 		}

@@ -66,13 +66,15 @@ func (s *subscription) replayWindow() (replayWindow, bool) {
 }
 
 // checkReplay checks that the replay which a subscription asks for, if any, can start now.
-func (s *State) checkReplay(t *topic, sub *subscription) *Error {
+func (s *State) checkReplay(t *topic, sub *subscription, pending bool) *Error {
 	w, ok := sub.replayWindow()
 	switch {
 	case !ok:
 		return nil
 	case !t.archives():
 		return Invalid(ReasonReplayNeedsArchive)
+	case pending:
+		return Invalid(ReasonReplayPending)
 	case w.start < wholeSeconds(t.archive.cutoff(s.now)) || w.start > s.now:
 		return Invalid(ReasonReplayPoint, "StartingPoint")
 	}

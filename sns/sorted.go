@@ -156,3 +156,12 @@ func (s *sorted[T]) freeze() sorted[T] {
 	}
 	return sorted[T]{compare: s.compare, pages: slices.Clone(s.pages), count: s.count}
 }
+
+// rank counts the items that are less than v.
+func (s *sorted[T]) rank(v T) int {
+	p, n, _ := s.seek(v)
+	for _, page := range s.pages[:p] {
+		n += len(page)
+	}
+	return n
+}

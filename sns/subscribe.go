@@ -33,22 +33,30 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 	}
 	fresh := &subscription{
 		id: c.Subscription, protocol: c.Protocol, endpoint: c.Endpoint,
-		principal: s.intern(c.Principal), owner: s.intern(c.Owner), authenticated: !c.Protocol.confirms(),
+		principal: s.intern(c.Principal), owner: s.intern(c.Owner),
 	}
+	pending := c.Protocol.confirms() || fresh.needsConsent(&at)
+	fresh.authenticated = !pending
 	if err := fresh.changeAll(t, c.Attributes); err != nil {
 		return nil, err
 	}
-	if known, ok := t.directory.find(fresh); ok {
+	known, exists := t.directory.find(fresh)
+	// The owner of a queue is not bound by what another account has asked for it.
+	replaces := exists && known.pending() && !pending
+	if exists && !replaces {
 		return s.subscribeAgain(&at, t, known, fresh, c)
 	}
 	if err := s.checkRoom(t, fresh); err != nil {
 		return nil, err
 	}
-	if err := s.checkReplay(t, fresh); err != nil {
+	if err := s.checkReplay(t, fresh, pending); err != nil {
 		return nil, err.InAttributes()
 	}
+	if replaces {
+		s.drop(t, known)
+	}
 	t.counters.Subscribed++
-	if c.Protocol.confirms() {
+	if pending {
 		s.await(&at, t, fresh, c.Token)
 	} else {
 		t.lastNumber++
@@ -57,7 +65,7 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 	s.add(t, fresh)
 	s.followReplayPolicy(t, fresh)
 	if fresh.pending() && at.Version >= jobsVersion {
-		s.sendConfirmation(t.openOutbox(fresh.id), SubscriptionConfirmation)
+		s.sendConfirmation(&at, t.openOutbox(fresh.id), SubscriptionConfirmation)
 	}
 	return SubscribeResult{Subscription: fresh.id, Pending: fresh.pending()}, nil
 }

@@ -73,7 +73,7 @@ func (c SetSubscriptionAttributes) apply(s *State, _ Moment) (Result, *Error) {
 		return nil, err
 	}
 	if c.Attribute.Name == ReplayPolicy {
-		if err := s.checkReplay(t, &changed); err != nil {
+		if err := s.checkReplay(t, &changed, sub.pending()); err != nil {
 			return nil, err
 		}
 		s.followReplayPolicy(t, &changed)

@@ -29,6 +29,9 @@ func (c CreateTopic) apply(s *State, at Moment) (Result, *Error) {
 	if len(c.Tags) > MaxTags {
 		return nil, tooManyTags()
 	}
+	if at.MaxTopics > 0 && s.countTopics(c.Topic.Account) >= at.MaxTopics {
+		return nil, Refuse(TopicLimitExceeded, ReasonTooManyTopics, c.Topic.Account, at.MaxTopics)
+	}
 	h := header{key: c.Topic, createdAt: at.Now, tags: slices.Clone(c.Tags), dataProtection: c.DataProtectionPolicy}
 	for _, a := range given {
 		if a.Name != FifoTopic || a.Value == "true" { // false is as good as not given
@@ -43,6 +46,14 @@ func (c CreateTopic) apply(s *State, at Moment) (Result, *Error) {
 	s.insert(t)
 	s.followArchivePolicy(t)
 	return Done{}, nil
+}
+
+// countTopics counts those of an account, which stand together in the directory.
+func (s *State) countTopics(account string) int {
+	start := func(account string) int {
+		return s.directory.rank(&topic{header: header{key: TopicKey{Account: account}}})
+	}
+	return start(account+"\x00") - start(account)
 }
 
 // createAgain compares what the command says, and nothing else, with what holds

@@ -20,11 +20,14 @@ func (c UnsubscribeByLink) apply(s *State, at Moment) (Result, *Error) {
 	departed, m := *sub, sub.extra()
 	m.expires = s.now.WindowEnd(TokenLife)
 	m.tokens = []confirmationToken{{token: c.Token, until: m.expires}}
+	if sub.protocol == SQS {
+		m.attributes = m.attributes.with(ReplayPolicy, "") // its replay is gone
+	}
 	departed.number, departed.more = 0, &m
 	o := t.openOutbox(sub.id)
 	s.keepDeparted(o, &departed)
 	s.schedule.Note(t, m.expires)
-	s.sendConfirmation(o, UnsubscribeConfirmation)
+	s.sendConfirmation(&at, o, UnsubscribeConfirmation)
 	return Done{}, nil
 }
 

@@ -14,6 +14,8 @@ type Moment struct {
 	NextBody uint64 // the number of the next body to be stored
 	Rules    Rules
 	Version  uint32 // of the state, in force
+
+	MaxQueues int // the quota of the account of a CreateQueue; 0: none
 }
 
 // Rules are the replicated settings that change what commands do.

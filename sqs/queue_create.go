@@ -33,6 +33,9 @@ func (c CreateQueue) apply(s *State, at Moment) (Result, []Event, *Error) {
 	if err := s.changed(c.Queue, &settings, c.Attributes, at.Version); err != nil {
 		return nil, nil, err
 	}
+	if at.MaxQueues > 0 && s.countQueues(c.Queue.Account) >= at.MaxQueues {
+		return nil, nil, Refuse(OverLimit, ReasonTooManyQueues, c.Queue.Account, at.MaxQueues)
+	}
 	s.lastIncarnation++
 	q := &queue{header: header{
 		key:         c.Queue,
@@ -45,6 +48,11 @@ func (c CreateQueue) apply(s *State, at Moment) (Result, []Event, *Error) {
 	q.empty()
 	s.insert(q)
 	return Done{}, nil, nil
+}
+
+// countQueues counts those of an account, which stand together in the directory.
+func (s *State) countQueues(account string) int {
+	return s.place(QueueKey{Account: account + "\x00"}) - s.place(QueueKey{Account: account})
 }
 
 // createAgain compares only what the command says, with what holds now (AWS

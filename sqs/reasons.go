@@ -39,6 +39,7 @@ const (
 
 // Reasons about tags.
 const (
+	ReasonTooManyQueues      Reason = "TooManyQueues"
 	ReasonTooManyTags        Reason = "TooManyTags"
 	ReasonTagKeyReserved     Reason = "TagKeyReserved"
 	ReasonTagKeyCharacters   Reason = "TagKeyCharacters"

@@ -75,6 +75,7 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonTagKeyRepeated:    invalid + "Duplicated keys are not allowed.",
 	sns.ReasonTagCharacters:     invalid + "Tags Reason: The given tag(s) contain invalid characters",
 	sns.ReasonTagKeyReserved:    invalid + "Tags Reason: keys that begin with aws: are reserved",
+	sns.ReasonTooManyTopics:     "Account {0} has reached its quota of topics, which is {1}",
 	sns.ReasonTooManyTags:       "Could not complete request: tag quota of per resource exceeded",
 
 	// The attributes of topics and subscriptions.
@@ -92,6 +93,7 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonReplayPointType:            invalid + "ReplayPolicy: Invalid PointType",
 	sns.ReasonReplayUnknownMember:        invalid + "ReplayPolicy: Unexpected JSON member: {0}",
 	sns.ReasonReplayPoint:                invalid + "ReplayPolicy: Invalid {0} value",
+	sns.ReasonReplayPending:              invalid + "ReplayPolicy: Subscription is pending confirmation",
 	sns.ReasonReplayNeedsArchive:         invalid + "ReplayPolicy: Topic does not have an ArchivePolicy",
 	sns.ReasonTooManyReplays:             "Replay limit exceeded: at most {0} replays can run at a time",
 	sns.ReasonRawUnsupported:             invalid + "Delivery protocol [{0}] does not support raw message delivery.",

@@ -84,6 +84,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonQueueTypeFixed:            "Invalid value for the parameter FifoQueue. Reason: Modifying queue type is not supported.",
 
 	// Tags.
+	sqs.ReasonTooManyQueues:      "Account {0} has reached its quota of queues, which is {1}.",
 	sqs.ReasonTooManyTags:        "Too many tags added for queue {0}.",
 	sqs.ReasonTagKeyReserved:     "Tag keys must not begin with aws:, which is reserved for system use.",
 	sqs.ReasonTagKeyCharacters:   "Tag keys may only contain unicode letters, digits, whitespace, or one of these symbols: _ . : / = + - @",

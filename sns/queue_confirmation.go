@@ -1,0 +1,61 @@
+package sns
+
+// AccountsVersion is the state version from which topics reach the queues of other accounts.
+const AccountsVersion = 3
+
+// needsConsent reports whether a new subscription is of a queue that the subscriber does not
+// own. Whoever reads that queue has to confirm it (SNS developer guide, "Sending Amazon SNS
+// messages to an Amazon SQS queue in a different account").
+func (s *subscription) needsConsent(at *Moment) bool {
+	if s.protocol != SQS || at.Version < AccountsVersion {
+		return false
+	}
+	queue, _ := parseQueueARN(s.endpoint)
+	return queue.Account != s.owner
+}
+
+// The attributes in which the record of a confirmation keeps what no publish has.
+const (
+	tokenAttribute = "Token"
+	typeAttribute  = "Type"
+)
+
+// confirmInQueue puts a confirmation into the queue of a subscription, in the log entry at
+// hand. If the queue does not take it, it goes nowhere: a dead-letter queue is the
+// subscriber's choice, who must not get the token.
+func (s *State) confirmInQueue(at *Moment, t *topic, sub *subscription, kind JobKind) {
+	queue, _ := parseQueueARN(sub.endpoint)
+	call := Call{
+		Job:          Job{Kind: kind, Number: at.Index, CreatedAt: s.now},
+		Subscription: SubscriptionKey{Topic: t.key, ID: sub.id}, signatureVersion: max(1, t.settings.version),
+	}
+	stored := call.Confirmation(queue.Region)
+	m := &stored.Message
+	m.Attributes = []MessageAttribute{
+		{Name: tokenAttribute, Value: []byte(sub.newestToken().token.String())}, {Name: typeAttribute, Value: []byte{byte(kind)}},
+	}
+	if IsFIFO(queue.Name) {
+		m.GroupID, m.DeduplicationID = m.ID.String(), m.ID.String() // left unread, it holds up no other message
+	}
+	outcome, _ := at.Outlet.Deliver(&Copy{
+		Queue: queue, Topic: t.key, Subscription: sub.id, Shape: Confirming, Size: len(m.Text),
+		Body: at.Outlet.Store(appendStored(nil, &stored, AppendMessage(nil, m))), GroupID: m.GroupID, DeduplicationID: m.DeduplicationID,
+	})
+	if outcome != Delivered {
+		s.addEvent(Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: outcome})
+	}
+}
+
+// QueuedConfirmation is the call whose Content a copy of the shape Confirming has.
+func QueuedConfirmation(s *Stored) *Call {
+	c := &Call{Job: Job{Shape: Enveloped}, Protocol: SQS}
+	for _, a := range s.Message.Attributes {
+		switch a.Name {
+		case tokenAttribute:
+			c.token = ParseToken(string(a.Value))
+		case typeAttribute:
+			c.Kind = JobKind(a.Value[0])
+		}
+	}
+	return c
+}
