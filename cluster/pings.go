@@ -55,6 +55,8 @@ type pong struct {
 	Mark     raftfsm.Mark            `json:"mark"`            // the newest entry that it knows as committed
 	Clock    clock.Reading           `json:"clock"`
 	Digests  []raftfsm.IndexedDigest `json:"digests,omitempty"` // the newest of the running digest
+
+	MasterKeys []string `json:"master_keys,omitempty"` // their fingerprints
 }
 
 // pings asks all other members how they are, all the time.
@@ -206,6 +208,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		FreeDisk: r.free, Reserve: n.config.DiskReserve, LowDisk: r.lowDisk, Draining: n.mayStop(),
 		Clock: n.clock.Reading(), Digests: n.machine.Digests(),
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
+		MasterKeys: n.Keyring().Fingerprints(),
 	}
 	p.Ready, _ = n.Ready()
 	return plainJSON(p)

@@ -37,6 +37,7 @@ type Status struct {
 	Totals    sqs.Totals
 	Topics    sns.Totals
 	Memory    MemoryStatus
+	Secrets   SecretsStatus
 }
 
 // FormatStatus is about the versions of the state.
@@ -121,6 +122,7 @@ func (n *Node) Status() Status {
 		Term:      group.Term,
 		Groups:    []GroupStatus{group},
 		Time:      TimeStatus{Cluster: n.clock.Now()},
+		Secrets:   n.secretsStatus(),
 		Disk:      n.diskStatus(),
 		Held:      n.group.admission.reasons(),
 		Near:      n.gauges.read().near,

@@ -34,6 +34,8 @@ type Header struct {
 	Index    uint64 `json:"index"`   // of the last log entry in the state
 	TimeMS   int64  `json:"time_ms"`
 	Messages int    `json:"messages"` // to come, damaged ones included
+	// OmitsIdentities says that the cluster has accounts, users, their policies or tokens, which no export holds.
+	OmitsIdentities bool `json:"omits_identities,omitempty"`
 }
 
 // Queue comes before its messages.

@@ -23,6 +23,7 @@ func Write(w io.Writer, v raftfsm.View, now sqs.Time, loss error) error {
 	out.put(&Header{
 		Type: TypeHeader, Format: Format, Cluster: settings.ClusterID, Region: settings.Region, Account: settings.Account,
 		Index: v.Applied(), TimeMS: int64(out.now), Messages: totals.Visible + totals.InFlight + totals.Delayed,
+		OmitsIdentities: !v.Identities().IsEmpty(),
 	})
 	if loss != nil {
 		out.put(&Gap{Type: TypeDamaged, What: fmt.Sprintf("all that happened after entry %d: %v", v.Applied(), loss)})

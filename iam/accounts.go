@@ -11,8 +11,7 @@ type Account struct {
 // Quotas bound what an account may use. Zero stands for no limit.
 type Quotas struct {
 	Queues, Topics int
-	Bytes          int64 // of stored messages
-	Rate           int   // requests a second
+	Rate           int // requests a second
 }
 
 func (a *Account) key() rowKey { return rowKey{account: a.ID} }
@@ -72,7 +71,7 @@ func (c UpdateAccount) apply(d *draft) *Error {
 }
 
 func (d *draft) putAccount(a *Account) *Error {
-	if q := a.Quotas; min(q.Queues, q.Topics, q.Rate) < 0 || q.Bytes < 0 {
+	if q := a.Quotas; min(q.Queues, q.Topics, q.Rate) < 0 {
 		return refuse(ValidationError, ReasonBadQuota)
 	}
 	d.accounts = d.accounts.put(a)

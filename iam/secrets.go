@@ -3,7 +3,7 @@ package iam
 // Secret is the secret of an access key as it is stored.
 type Secret struct {
 	MasterKey string // fingerprint of the key that Data is sealed under; empty: Data is the secret
-	Data      string `json:"-"`
+	Data      string
 }
 
 // String keeps the secret out of whatever prints a key or a change.

@@ -58,7 +58,6 @@ func accountFields(f *fields.Walk, a Account) Account {
 func quotasFields(f *fields.Walk, q Quotas) Quotas {
 	q.Queues = f.Int(q.Queues)
 	q.Topics = f.Int(q.Topics)
-	q.Bytes = f.I64(q.Bytes)
 	q.Rate = f.Int(q.Rate)
 	return q
 }

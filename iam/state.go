@@ -29,6 +29,9 @@ func New() *State { return &State{revision: 1, owners: map[string]*User{}} }
 // Revision begins at 1, and rises with every Update that does more than note the use of keys.
 func (s *State) Revision() uint64 { return s.revision }
 
+// IsEmpty reports whether there are no identities of any kind.
+func (s *State) IsEmpty() bool { return len(s.accounts) == 0 && len(s.tokens) == 0 }
+
 // clone is a state whose tables may be changed. Their rows are still shared.
 func (s *State) clone() *State {
 	next := *s

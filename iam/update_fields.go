@@ -3,6 +3,7 @@ package iam
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"holdfast.internal/pure/fields"
 )
@@ -32,6 +33,8 @@ var changeKinds = [...]changeKind{
 	kindOf[DeleteUserPolicy](20),
 	kindOf[AddToken](21),
 	kindOf[DeleteToken](22),
+	kindOf[RequireUser](23),
+	kindOf[RequirePolicy](24),
 }
 
 type changeKind struct {
@@ -43,6 +46,14 @@ type changeKind struct {
 func kindOf[C Change](number byte) changeKind {
 	var zero C
 	return changeKind{number, zero, func(c Change) bool { _, ok := c.(C); return ok }}
+}
+
+// ChangeNames are the kinds of an Update's changes, for those who read the log.
+func (u Update) ChangeNames() (names []string) {
+	for _, c := range u.Changes {
+		names = append(names, strings.TrimPrefix(fmt.Sprintf("%T", c), "iam."))
+	}
+	return names
 }
 
 var errChange = errors.New("unknown kind of change")
@@ -242,6 +253,22 @@ func (c AddToken) walk(f *fields.Walk) Change {
 
 func (c DeleteToken) walk(f *fields.Walk) Change {
 	c.ID = f.Text(c.ID)
+	return c
+}
+
+func (c RequireUser) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.User = f.Text(c.User)
+	c.ARN = f.Text(c.ARN)
+	c.Tags = fields.Slice(f, c.Tags, tagFields)
+	return c
+}
+
+func (c RequirePolicy) walk(f *fields.Walk) Change {
+	c.Account = f.Text(c.Account)
+	c.Policy = f.Text(c.Policy)
+	c.ARN = f.Text(c.ARN)
+	c.Tags = fields.Slice(f, c.Tags, tagFields)
 	return c
 }
 

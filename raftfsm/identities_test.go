@@ -1,6 +1,14 @@
 package raftfsm
 
-import "holdfast.internal/iam"
+import (
+	"errors"
+	"reflect"
+	"testing"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
 
 // filledUpdate has one change of each kind, with a value in every field.
 func filledUpdate() iam.Update {
@@ -10,7 +18,7 @@ func filledUpdate() iam.Update {
 		filled[iam.AddKey](), filled[iam.SetKeyActive](), filled[iam.DeleteKey](), filled[iam.NoteKeyUse](), filled[iam.Reseal](),
 		filled[iam.CreatePolicy](), filled[iam.UpdatePolicy](), filled[iam.TagPolicy](), filled[iam.DeletePolicy](),
 		filled[iam.AttachPolicy](), filled[iam.DetachPolicy](), filled[iam.PutUserPolicy](), filled[iam.DeleteUserPolicy](),
-		filled[iam.AddToken](), filled[iam.DeleteToken](),
+		filled[iam.AddToken](), filled[iam.DeleteToken](), filled[iam.RequireUser](), filled[iam.RequirePolicy](),
 	}}
 }
 
@@ -26,7 +34,7 @@ func identityLog(m *testMachine) {
 	tags := []iam.Tag{{Key: "team", Value: "pay"}}
 	m.must(updateOf(
 		iam.CreateAccount{ID: shopAccount, Name: "shop"},
-		iam.UpdateAccount{ID: shopAccount, Quotas: &iam.Quotas{Queues: 1, Topics: 2, Bytes: 3, Rate: 4}},
+		iam.UpdateAccount{ID: shopAccount, Quotas: &iam.Quotas{Queues: 1, Topics: 2, Rate: 3}},
 		iam.CreateUser{Account: shopAccount, User: "app", Path: "/prod/", Tags: tags},
 		iam.AddKey{Account: shopAccount, User: "app", ID: "AKIASHOP", Secret: iam.Secret{MasterKey: "first", Data: "sealed"}},
 		iam.NoteKeyUse{ID: "AKIASHOP", At: 3_600_000, Service: "sqs"},
@@ -35,4 +43,70 @@ func identityLog(m *testMachine) {
 		iam.PutUserPolicy{Account: shopAccount, User: "app", Policy: "own", Document: "{ }"},
 		iam.AddToken{ID: "scrape", Hash: [32]byte{1}, Scope: iam.ScopeMetrics, Expires: 5},
 	))
+}
+
+func cloneOf(t *testing.T, m *testMachine) *Machine {
+	t.Helper()
+	clone, err := m.Clone(func() ReadBody { return nil }) // by way of a snapshot's bytes
+	if err != nil {
+		t.Fatal(err)
+	}
+	return clone
+}
+
+func TestIdentitiesOutliveRefoundAndSnapshot(t *testing.T) {
+	m := newTestMachine(t)
+	identityLog(m)
+	m.must(SetSetting{Name: "access", Value: "enforce"})
+	want := m.Identities()
+	m.must(Refound{ClusterID: "another"})
+	clone := cloneOf(t, m)
+	if got := clone.Identities(); !got.HasSecrets() || !reflect.DeepEqual(got, want) || clone.Settings().Access != PoliciesEnforce {
+		t.Errorf("got %+v with access %s, want %+v enforced", got, clone.Settings().Access, want)
+	}
+}
+
+func TestIdentitiesRepeatedInASession(t *testing.T) {
+	m := newTestMachine(t)
+	m.must(OpenSession{Session: 7})
+	create := updateOf(iam.CreateUser{Account: m.Settings().Account, User: "app"})
+	for i, refused := range []bool{false, true} {
+		origin := Origin{Session: 7, Number: uint64(i + 1)}
+		first, again := m.as(origin, create), m.as(origin, create)
+		passed, _, err := DecodeOutcome(AppendOutcome(nil, StateVersion, &again))
+		if err != nil || (first.Err != nil) != refused || !reflect.DeepEqual(passed, first) {
+			t.Errorf("operation %d: got %+v, then %+v, %v; want the same, refused: %v", origin.Number, first, passed, err, refused)
+		}
+	}
+	if got, want := cloneOf(t, m).FullDigest(), m.FullDigest(); got != want {
+		t.Errorf("with both outcomes kept: got digest %v, want %v", got, want)
+	}
+}
+
+func TestIdentitiesKeepAnAccountWithResources(t *testing.T) {
+	m := newTestMachine(t)
+	queue, topic := sqs.QueueKey{Account: shopAccount, Name: "q"}, sns.TopicKey{Account: shopAccount, Name: "t"}
+	for _, life := range [][2]Command{
+		{sqs.CreateQueue{Queue: queue}, sqs.DeleteQueue{Queue: queue}},
+		{sns.CreateTopic{Topic: topic}, sns.DeleteTopic{Topic: topic}},
+	} {
+		m.must(updateOf(iam.CreateAccount{ID: shopAccount}))
+		m.must(life[0])
+		o := m.do(updateOf(iam.DeleteAccount{ID: shopAccount}))
+		if e, ok := errors.AsType[*iam.Error](o.Err); !ok || e.Reason != iam.ReasonAccountHasResources {
+			t.Fatalf("after %T: got %v, want %s", life[0], o.Err, iam.ReasonAccountHasResources)
+		}
+		m.must(life[1])
+		m.must(updateOf(iam.DeleteAccount{ID: shopAccount}))
+	}
+}
+
+func TestIdentitiesNeedVersion3(t *testing.T) {
+	m := replay(t, "testdata/logs/v2.log")
+	if err := m.InForce(iam.Update{}); !errors.Is(err, ErrNotInForce) {
+		t.Errorf("an update: got %v, want %v", err, ErrNotInForce)
+	}
+	if s := m.Settings(); s.Set("access", "enforce") == nil || s.Access != PoliciesOpen {
+		t.Errorf("got access %q, want it to stay open", s.Access)
+	}
 }

@@ -43,7 +43,7 @@ var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.Sorted
 // TestCoresArePure keeps the cores deterministic: no I/O, clock, randomness,
 // goroutine, channel or lock; no calculation with floats; no walk over a map in its random order.
 func TestCoresArePure(t *testing.T) {
-	dirs := []string{"../sqs", "../sns"}
+	dirs := []string{"../sqs", "../sns", "../iam"}
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
 			dirs = append(dirs, path)

@@ -150,15 +150,15 @@ func settingsFields(f *fields.Walk, s Settings) Settings {
 		s.HTTPPolicy = sns.HTTPPolicy(f.Text(string(s.HTTPPolicy)))
 		s.Delivery = deliverySettingsFields(f, s.Delivery)
 	}
+	if f.Since(3) {
+		s.Access = PolicyMode(f.Text(string(s.Access)))
+	}
 	s.Version = cmp.Or(f.U32(s.Version), f.Version) // of a Form without one: its writer's
 	if s.Version != f.Version {
 		f.Fail(cmp.Or(checkVersion(s.Version), errState))
 	}
 	if f.Since(2) {
 		s.VersionLimit = f.U32(s.VersionLimit)
-	}
-	if f.Since(3) {
-		s.Access = PolicyMode(f.Text(string(s.Access)))
 	}
 	return s
 }

@@ -19,13 +19,18 @@ func (r *Ring) Check(s *iam.State) error {
 	return err
 }
 
-// Seal makes the secret of a new key fit for s: sealed as the others are, and the first one
-// under the newest master key. The error is a *MissingError.
-func (r *Ring) Seal(s *iam.State, id, secret string) (iam.Secret, error) {
+// InUse is the fingerprint of the master key that a new secret of s is sealed under: that of the
+// others, and for the first one the newest. Empty stands for plain.
+func (r *Ring) InUse(s *iam.State) string {
 	if s.HasSecrets() {
-		return r.sealUnder(s.MasterKey(), id, secret)
+		return s.MasterKey()
 	}
-	return r.sealUnder(r.Newest(), id, secret)
+	return r.Newest()
+}
+
+// Seal makes the secret of a new key fit for s. The error is a *MissingError.
+func (r *Ring) Seal(s *iam.State, id, secret string) (iam.Secret, error) {
+	return r.sealUnder(r.InUse(s), id, secret)
 }
 
 func (r *Ring) sealUnder(fingerprint, id, secret string) (iam.Secret, error) {

@@ -278,6 +278,7 @@ func (f *serveFlags) clusterConfig(b *broker) (c cluster.Config, err error) {
 		PeerListener:    b.peerPort,
 		RequestTimeout:  f.RequestTimeout,
 		Logger:          b.log,
+		Keyring:         f.masterKeys,
 		Fatal:           b.failStop,
 		Memory:          int64(f.Memory),
 		DiskReserve:     int64(f.DiskReserve),

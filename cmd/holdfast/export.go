@@ -106,6 +106,9 @@ func followExport(out *console, records *export.Reader) (counts export.Counts, e
 		case *export.Header:
 			total = r.Messages
 			remark(out, fmt.Sprintf("exporting the state of %s, log entry %d", timeText(r.TimeMS), r.Index))
+			if r.OmitsIdentities {
+				remark(out, "accounts, users, their keys and policies, and tokens are left out: see holdfast identities export, or take a backup")
+			}
 		case *export.Gap:
 			remark(out, r.String())
 		}

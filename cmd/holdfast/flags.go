@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/delivery"
 	"holdfast.internal/raftfsm"
 )
@@ -38,6 +39,8 @@ type serveFlags struct {
 
 	rootKeyFlags
 
+	MasterKeyFile string `type:"path" placeholder:"FILE" help:"Keys that seal the secrets of access keys, the same on all nodes: 32 bytes in base64 on each line, newest first (none: secrets are stored plain)."`
+
 	RequestTimeout time.Duration `default:"10s" placeholder:"D" help:"How long a request waits for a leader (${default})."`
 	Memory         byteSize      `placeholder:"SIZE" help:"Limit of the state held in memory (half of the RAM, or of the container's limit)."`
 	DiskReserve    byteSize      `default:"1GiB" placeholder:"SIZE" help:"Free disk space below which nothing new is taken (${default})."`
@@ -65,6 +68,8 @@ type serveFlags struct {
 	TestRetainLog       byteSize      `group:"test" placeholder:"SIZE" help:"Log kept for members that lag."`
 
 	file configFile // what Config names
+
+	masterKeys *keyring.Ring // what MasterKeyFile holds
 }
 
 // minMemory is the least that --memory may be: below it a node is full before it
@@ -108,6 +113,9 @@ func (f *serveFlags) Validate() error {
 		return err
 	}
 	if err := f.checkCluster(); err != nil {
+		return err
+	}
+	if err := f.readMasterKeys(); err != nil {
 		return err
 	}
 	if err := f.checkBackups(); err != nil {

@@ -23,6 +23,8 @@ const settingTimeout = 30 * time.Second
 type settingsCommand struct {
 	Get settingsGet `cmd:"" help:"Print the settings in force, or one of them."`
 	Set settingsSet `cmd:"" help:"Change a setting on all nodes, for good."`
+
+	Reseal settingsReseal `cmd:"" help:"Seal the secrets of all access keys under the first key in --master-key-file."`
 }
 
 // oneNode is embedded in commands that talk to one running node.

@@ -198,6 +198,7 @@ var statusRows = []struct {
 			sizeText(s.Memory.RSSBytes), sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
 	}},
 	{"running out", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
+	{"secrets", secretsText},
 	{"backup", backupText},
 	{"sends", func(s *admin.Status) string { return sendsText(s.SendsHeld) }},
 	{"certificates", func(s *admin.Status) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -28,14 +29,15 @@ type walDump struct {
 // missing where it cannot be known: before the snapshot, and beside a running
 // node.
 type dumpLine struct {
-	Index   uint64 `json:"index"`
-	Term    uint64 `json:"term"`
-	T       int64  `json:"t,omitempty"` // cluster time, ms since the Unix epoch
-	Kind    string `json:"kind"`
-	Account string `json:"account,omitempty"`
-	Queue   string `json:"queue,omitempty"`
-	Topic   string `json:"topic,omitempty"`
-	Result  string `json:"result,omitempty"`
+	Index   uint64   `json:"index"`
+	Term    uint64   `json:"term"`
+	T       int64    `json:"t,omitempty"` // cluster time, ms since the Unix epoch
+	Kind    string   `json:"kind"`
+	Account string   `json:"account,omitempty"`
+	Queue   string   `json:"queue,omitempty"`
+	Topic   string   `json:"topic,omitempty"`
+	Changes []string `json:"changes,omitempty"` // of identities; their values may be secret
+	Result  string   `json:"result,omitempty"`
 
 	question bool // of a log of version 1; its answer is not worked out again
 }
@@ -194,10 +196,12 @@ func linesOf(entry *raft.Log) ([]dumpLine, error) {
 			return nil, err
 		}
 		line.Kind, line.Account, line.Queue, line.Topic = raftfsm.CommandName(command), "", "", ""
-		line.question = raftfsm.IsQuestion(command)
+		line.question, line.Changes = raftfsm.IsQuestion(command), nil
 		switch c := command.(type) {
 		case sqs.Command:
 			line.Account, line.Queue = c.Target().Account, c.Target().Name
+		case iam.Update:
+			line.Changes = c.ChangeNames()
 		case sns.Command:
 			line.Account, line.Topic = c.Target().Account, c.Target().Name
 		}

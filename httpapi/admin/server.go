@@ -39,6 +39,7 @@ type Node interface {
 	RetryJobs(ctx context.Context, key sns.SubscriptionKey) (int, error)
 	ResumeAll(ctx context.Context) (int, error)
 	Backup(ctx context.Context) (io.ReadCloser, error)
+	Reseal(ctx context.Context) (masterKey string, moved int, err error)
 	RotateSigningKey(ctx context.Context) (certificate string, err error)
 	Peek(ctx context.Context, queue sqs.QueueKey, state sqs.MessageState, after uint64, limit int) (cluster.PeekPage, error)
 	CatchUp(ctx context.Context) error
@@ -126,6 +127,7 @@ func New(config Config) http.Handler {
 	mux.HandleFunc("GET /settings", s.whenReady(s.getSettings))
 	mux.HandleFunc("GET /settings/access/effects", s.getAccessEffects)
 	mux.HandleFunc("PUT /settings/{name}", s.putSetting)
+	mux.HandleFunc("POST /settings/reseal", s.wantJSON(s.postReseal))
 	mux.Handle("GET /metrics", config.Metrics.handler())
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)

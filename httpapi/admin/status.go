@@ -31,6 +31,7 @@ type Status struct {
 	Disk      Disk     `json:"disk"`
 	Totals    Totals   `json:"totals"`
 	Memory    Memory   `json:"memory"`
+	Secrets   Secrets  `json:"secrets"`
 
 	Certificates []Certificate `json:"certificates"`
 	Backup       *Backup       `json:"backup,omitempty"` // only with a schedule
@@ -160,6 +161,7 @@ func newStatus(s cluster.Status) Status {
 		Ready:     s.Ready,
 		Reasons:   append([]string{}, s.Reasons...),
 		SendsHeld: append([]string{}, s.Held...),
+		Secrets:   newSecrets(s.Secrets),
 		NearLimit: append([]string{}, s.Near...),
 		Role:      s.Role,
 		Leader:    s.Leader,

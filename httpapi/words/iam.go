@@ -4,14 +4,14 @@ import "holdfast.internal/iam"
 
 // IAM is the text of a refusal about identities.
 func IAM(e *iam.Error) string {
-	text, ok := iamWords[e.Reason]
+	text, ok := iamTexts[e.Reason]
 	if !ok {
 		return unknown(string(e.Reason), e.Args)
 	}
 	return fill(text, e.Args, nil)
 }
 
-var iamWords = map[iam.Reason]string{
+var iamTexts = map[iam.Reason]string{
 	iam.ReasonOtherRevision:        "The identities were changed meanwhile. Try again.",
 	iam.ReasonOtherMasterKey:       "The secrets were sealed under another master key meanwhile. Try again.",
 	iam.ReasonQuota:                "Cannot exceed quota for {0}: {1}",

@@ -22,6 +22,9 @@ func TestTables(t *testing.T) {
 	for reason, text := range snsTexts {
 		shown["sns.Reason"+string(reason)] = countArgs(t, text, "attributes", "document", "position")
 	}
+	for reason, text := range iamTexts {
+		shown["iam.Reason"+string(reason)] = countArgs(t, text)
+	}
 	for reason, v := range sqsVariants {
 		if got, want := countArgs(t, v.text, "handle"), shown["sqs.Reason"+string(reason)]; got != want {
 			t.Errorf("variant of %s: got %d arguments, want %d", reason, got, want)
@@ -70,7 +73,7 @@ func refusalsInSource(t *testing.T) map[string][]int {
 	for _, file := range parseSource(t) {
 		note := func(e ast.Expr, counts ...int) {
 			owner, name := qualified(file, e)
-			if (owner == "sqs" || owner == "sns") && strings.HasPrefix(name, "Reason") && name != "Reason" {
+			if (owner == "sqs" || owner == "sns" || owner == "iam") && strings.HasPrefix(name, "Reason") && name != "Reason" {
 				given[owner+"."+name] = append(given[owner+"."+name], counts...)
 			}
 		}

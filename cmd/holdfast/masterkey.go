@@ -1,0 +1,58 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/httpapi/admin"
+)
+
+// readMasterKeys reads --master-key-file, if there is one.
+func (f *serveFlags) readMasterKeys() error {
+	if f.MasterKeyFile == "" {
+		return nil
+	}
+	text, err := os.ReadFile(f.MasterKeyFile)
+	if err != nil {
+		return fmt.Errorf("--master-key-file: %w", err)
+	}
+	if f.masterKeys, err = keyring.Parse(string(text)); err != nil {
+		return fmt.Errorf("--master-key-file %s: %w; this makes one: head -c 32 /dev/urandom | base64", f.MasterKeyFile, err)
+	}
+	return nil
+}
+
+type settingsReseal struct {
+	oneNode
+	jsonFlag
+}
+
+func (c *settingsReseal) Run(out *console) error {
+	var done admin.Resealed
+	if err := callAdmin(out.ctx, http.MethodPost, adminURL(c.Admin)+"/settings/reseal", nil, settingTimeout, &done); err != nil {
+		return err
+	}
+	if c.JSON {
+		return writeJSON(out.stdout, done)
+	}
+	_, err := fmt.Fprintf(out.stdout, "all secrets are sealed under master key %s; moved: %d\n", done.SealedUnder, done.Moved)
+	return err
+}
+
+// secretsText is the cell of status about secrets; empty for a node that does not tell.
+func secretsText(status *admin.Status) string {
+	s := status.Secrets
+	text := s.State
+	if s.SealedUnder != "" {
+		text += " under " + s.SealedUnder
+	}
+	switch {
+	case len(s.MasterKeys) > 0 && s.MasterKeys[0] != s.SealedUnder:
+		text += ", not resealed under " + s.MasterKeys[0]
+	case len(s.MasterKeys) == 0 && text != "":
+		text += ", no master key"
+	}
+	return text
+}
