@@ -43,12 +43,6 @@ var sqsActions = table(sqsNamespace,
 	action{name: "UntagQueue", run: untagQueue},
 )
 
-// stsActions are the actions of STS that clients ask of any endpoint. They are
-// in the Query protocol only.
-var stsActions = table(stsNamespace,
-	action{name: "GetCallerIdentity", run: getCallerIdentity, output: true},
-)
-
 func table(namespace string, actions ...action) map[string]*action {
 	byName := make(map[string]*action, len(actions))
 	for _, a := range actions {
@@ -58,14 +52,6 @@ func table(namespace string, actions ...action) map[string]*action {
 	return byName
 }
 
-// queryAction finds an action of the Query protocol; nil if there is none.
-func queryAction(name string) *action {
-	if a := sqsActions[name]; a != nil {
-		return a
-	}
-	return stsActions[name]
-}
-
 // namespaceOf returns the XML namespace of an error of the action; nil stands
 // for none in particular.
 func namespaceOf(a *action) string {
@@ -73,12 +59,4 @@ func namespaceOf(a *action) string {
 		return sqsNamespace
 	}
 	return a.namespace
-}
-
-// getCallerIdentity tells clients the account that their calls are made in.
-func getCallerIdentity(r *request) error {
-	r.out.Text("Arn", "arn:aws:iam::"+r.caller.account+":root")
-	r.out.Text("UserId", r.caller.account)
-	r.out.Text("Account", r.caller.account)
-	return nil
 }

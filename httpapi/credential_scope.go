@@ -38,8 +38,8 @@ func (r *request) service() string {
 	switch {
 	case r.sns:
 		return serviceSNS
-	case r.action == nil && isScopedTo(r.credential, serviceSTS), namespaceOf(r.action) == stsNamespace:
-		return serviceSTS
+	case r.identityAPI != nil:
+		return r.identityAPI.service
 	}
 	return serviceSQS
 }

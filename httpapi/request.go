@@ -43,6 +43,8 @@ type request struct {
 	guard    raftfsm.Guarded // has the premises of the decision
 	waited   time.Duration   // for messages, in earlier attempts
 
+	identityAPI *identityAPI // nil unless it is one of IAM or STS, whether there is such an action or not
+
 	in  wire.Input
 	out wire.Output
 
@@ -140,16 +142,19 @@ func (r *request) readQuery() error {
 	} else if r.link = r.mailLink(); r.link != nil {
 		name = r.link.action
 	}
-	r.sns = r.isSNS(name)
+	r.identityAPI = r.identityAPIOf(name)
+	r.sns = r.identityAPI == nil && r.isSNS(name)
 	switch {
 	case unreadable != nil:
 		return malformed(unreadable)
 	case r.sns:
-		return r.findSNS(name)
+		return r.findAction(name, snsActions, snsVersion)
+	case r.identityAPI != nil:
+		return r.findAction(name, r.identityAPI.actions, r.identityAPI.version)
 	case !ok:
 		return errNoAction
 	}
-	a := queryAction(name)
+	a := sqsActions[name]
 	if a == nil || a.service && r.path.Name != "" {
 		return &sqsWireError{Code: codeUnknownOperation, Message: "The action " + name + " is not valid for this endpoint."}
 	}
@@ -245,7 +250,7 @@ func (r *request) observe(status int) {
 
 // fail answers an error. What was written of a success is dropped.
 func (r *request) fail(err error) {
-	if r.sns {
+	if r.sns || r.identityAPI != nil {
 		answer, done, fault := snsAnswerTo(err)
 		r.logFault(fault, err)
 		r.refuseSNS(answer, done)
@@ -321,6 +326,7 @@ func appendJSONError(buf []byte, shape errorShape, message string) []byte {
 func (r *request) release() {
 	r.document.Release()
 	r.form.Release()
+	r.identityAPI = nil
 	r.decision, r.waited = decision{}, 0
 	r.verifier.release()
 	r.credential = nil

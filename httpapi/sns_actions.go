@@ -62,20 +62,20 @@ func (r *request) isSNS(name string) bool {
 	case sqsVersion:
 		return false
 	}
-	if one, other := snsActions[name] != nil, queryAction(name) != nil; one != other {
+	if one, other := snsActions[name] != nil, sqsActions[name] != nil; one != other {
 		return one
 	}
 	return r.path.Name == "" && isScopedTo(r.credential, serviceSNS)
 }
 
-// findSNS finds the action.
-func (r *request) findSNS(name string) error {
+// findAction finds an action of SNS, IAM or STS.
+func (r *request) findAction(name string, actions map[string]*action, version string) error {
 	if name == "" {
 		return &snsWireError{Code: snsMissingAction, Message: "The request must contain the parameter Action."}
 	}
-	a := snsActions[name]
+	a := actions[name]
 	if a == nil {
-		return &snsWireError{Code: snsInvalidAction, Message: "Could not find operation " + name + " for version " + snsVersion}
+		return &snsWireError{Code: snsInvalidAction, Message: "Could not find operation " + name + " for version " + version}
 	}
 	r.name, r.action = a.name, a
 	return nil

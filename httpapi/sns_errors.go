@@ -113,9 +113,10 @@ func snsAnswerTo(err error) (answer *snsWireError, done outcome, fault bool) {
 	return &snsWireError{Code: sns.InternalError, Message: unknownError}, outcomeUnknown, !errors.Is(err, errPanicked)
 }
 
-// refuseSNS is refuse for SNS.
+// refuseSNS is refuse for SNS, IAM and STS.
 func (r *request) refuseSNS(answer *snsWireError, done outcome) {
-	status, response := snsStatus(answer.Code), &r.http.Response
+	status, namespace := r.faultForm(answer.Code)
+	response := &r.http.Response
 	if done != outcomeDecided {
 		response.Header.Set("x-holdfast-outcome", string(done))
 	}
@@ -123,7 +124,7 @@ func (r *request) refuseSNS(answer *snsWireError, done outcome) {
 		r.showPage(status, refusalPage(answer))
 		return
 	}
-	setBody(response, r.appendFault(r.dropResponse(), snsNamespace, awsquery.Fault{
+	setBody(response, r.appendFault(r.dropResponse(), namespace, awsquery.Fault{
 		Code: string(answer.Code), Message: bounded(answer.Message), Sender: status < 500, RequestID: string(r.id[:]),
 	}))
 	response.SetStatusCode(status)

@@ -105,6 +105,12 @@ func (w *Writer) UUID(name string, id [16]byte) {
 	w.buf = append(w.buf, '"')
 }
 
+// OpenMember implements wire.Output.
+func (w *Writer) OpenMember(name string) { w.openObject(name) }
+
+// CloseMember implements wire.Output.
+func (w *Writer) CloseMember(string) { w.close('}') }
+
 // OpenList implements wire.Output.
 func (w *Writer) OpenList(l wire.List) {
 	w.name(l.JSON)

@@ -161,6 +161,12 @@ func (w *Writer) closeAround(name, inner string) {
 	}
 }
 
+// OpenMember implements wire.Output.
+func (w *Writer) OpenMember(name string) { w.open(name) }
+
+// CloseMember implements wire.Output.
+func (w *Writer) CloseMember(name string) { w.close(name) }
+
 // OpenList implements wire.Output.
 func (w *Writer) OpenList(l wire.List) { w.openAround(l.Query, l.Member) }
 

@@ -78,6 +78,10 @@ type Output interface {
 	// UUID writes an id in the form of RFC 9562.
 	UUID(name string, id [16]byte)
 
+	// OpenMember begins a member that is a structure.
+	OpenMember(name string)
+	CloseMember(name string)
+
 	OpenList(l List)
 	// Item adds a text to the open list.
 	Item(l List, text string)

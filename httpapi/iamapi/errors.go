@@ -1,0 +1,28 @@
+package iamapi
+
+import (
+	"net/http"
+
+	"holdfast.internal/iam"
+)
+
+const malformedPolicy iam.Code = "MalformedPolicyDocument"
+
+// Error is a refusal that needs no entry in the log.
+type Error struct {
+	Code    iam.Code
+	Message string
+}
+
+func (e *Error) Error() string { return string(e.Code) + ": " + e.Message }
+
+// Status is the HTTP status of an error (IAM API reference, the errors of each action).
+func Status(code iam.Code) int {
+	switch code {
+	case iam.NoSuchEntity:
+		return http.StatusNotFound
+	case iam.EntityAlreadyExists, iam.DeleteConflict, iam.LimitExceeded, iam.ConcurrentModification:
+		return http.StatusConflict
+	}
+	return http.StatusBadRequest
+}

@@ -1,0 +1,41 @@
+package iamapi
+
+import (
+	"strings"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/policy"
+)
+
+// Permission is what a request needs, with the values of its condition keys.
+type Permission struct {
+	Action       string // such as iam:CreateUser
+	Resource     string
+	ResourceTags []iam.Tag
+	RequestTags  []iam.Tag
+	TagKeys      []string
+	PolicyARN    string // that is to be attached or detached
+}
+
+// Facts adds the condition keys of IAM's actions to those of every request.
+func (p Permission) Facts(common policy.Facts) policy.Facts { return facts{p, common} }
+
+type facts struct {
+	Permission
+	common policy.Facts
+}
+
+// Values implements policy.Facts.
+func (f facts) Values(key string) []string {
+	switch family, tag, _ := strings.Cut(key, "/"); {
+	case family == "aws:requesttag":
+		return policy.TagValues(policy.Tags(f.RequestTags), tag)
+	case family == "iam:resourcetag":
+		return policy.TagValues(policy.Tags(f.ResourceTags), tag)
+	case key == "aws:tagkeys":
+		return f.TagKeys
+	case key == "iam:policyarn" && f.PolicyARN != "":
+		return []string{f.PolicyARN}
+	}
+	return f.common.Values(key)
+}

@@ -1,0 +1,116 @@
+package iamapi
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"holdfast.internal/iam"
+)
+
+// policy returns the one that the request names, if the caller may do the action to it.
+func (c *call) policy() (*iam.Policy, error) {
+	arn := c.required("PolicyArn")
+	p, missing := c.policyAt(arn)
+	if missing != nil {
+		return nil, cmp.Or(c.authorize(c.action, arn, nil), missing)
+	}
+	if err := c.authorize(c.action, arn, p.Tags); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// policyAt finds a policy of the account, or a built-in one. Only its very ARN will do, so that
+// no other spelling gets past a Deny.
+func (c *call) policyAt(arn string) (*iam.Policy, error) {
+	p := c.Identities.Policy(c.Account, arn[strings.LastIndexByte(arn, '/')+1:])
+	if p == nil || p.ARN() != arn {
+		return nil, iam.Missing(iam.ReasonNoSuchPolicy, arn)
+	}
+	c.premises = append(c.premises, iam.RequirePolicy{Account: c.Account, Policy: p.Name, ARN: arn, Tags: p.Tags})
+	return p, nil
+}
+
+func createPolicy(c *call) error {
+	p := &iam.Policy{Account: c.Account, Name: c.required("PolicyName"), Path: c.optional("Path", "/"), Tags: c.readTags(), Version: 1}
+	p.Description, _ = c.In.Text("Description")
+	document := c.required("PolicyDocument")
+	if err := c.authorizeCreation(p.ARN(), "TagPolicy"); err != nil {
+		return err
+	}
+	if err := checkDocument(document); err != nil {
+		return err
+	}
+	made, err := c.update(iam.CreatePolicy{
+		Account: c.Account, Policy: p.Name, Path: p.Path, Description: p.Description, Document: document, Tags: p.Tags,
+	})
+	if err != nil {
+		return err
+	}
+	p.ID, p.Created, p.Updated = made.ID, made.At, made.At
+	c.writePolicy(p)
+	return nil
+}
+
+func getPolicy(c *call) error {
+	p, err := c.policy()
+	if err != nil {
+		return err
+	}
+	c.writePolicy(p)
+	return nil
+}
+
+func deletePolicy(c *call) error {
+	p, err := c.policy()
+	if err != nil {
+		return err
+	}
+	return c.apply(iam.DeletePolicy{Account: c.Account, Policy: p.Name})
+}
+
+func listPolicies(c *call) error {
+	page, prefix := c.readPage(), c.optional("PathPrefix", "/")
+	scope, onlyAttached := c.oneOf("Scope", "All", "All", "AWS", "Local"), c.flag("OnlyAttached")
+	if err := c.authorize(c.action, (&iam.Policy{Account: c.Account, Path: prefix}).ARN(), nil); err != nil {
+		return err
+	}
+	policies := c.Identities.Policies(c.Account)
+	switch scope {
+	case "AWS":
+		policies = iam.BuiltInPolicies()
+	case "All":
+		policies = slices.Concat(policies, iam.BuiltInPolicies())
+	}
+	policies = filter(policies, func(p *iam.Policy) bool {
+		return strings.HasPrefix(p.Path, prefix) && (!onlyAttached || c.Identities.Attachments(c.Account, p) > 0)
+	})
+	writeList(c, "Policies", cut(c, page, policies, policyName), c.writePolicySummary)
+	return nil
+}
+
+func policyName(p *iam.Policy) string { return p.Name }
+
+func (c *call) writePolicy(p *iam.Policy) {
+	c.Out.OpenMember("Policy")
+	c.writePolicySummary(p)
+	if p.Description != "" {
+		c.Out.Text("Description", p.Description)
+	}
+	c.writeAnyTags(p.Tags)
+	c.Out.CloseMember("Policy")
+}
+
+func (c *call) writePolicySummary(p *iam.Policy) {
+	c.Out.Text("PolicyName", p.Name)
+	c.Out.Text("PolicyId", p.ID)
+	c.Out.Text("Arn", p.ARN())
+	c.Out.Text("Path", p.Path)
+	c.Out.Text("DefaultVersionId", versionID(p.Version))
+	c.Out.Int("AttachmentCount", int64(c.Identities.Attachments(c.Account, p)))
+	c.Out.Int("PermissionsBoundaryUsageCount", 0)
+	c.Out.Bool("IsAttachable", true)
+	c.writeTime("CreateDate", p.Created)
+	c.writeTime("UpdateDate", p.Updated)
+}

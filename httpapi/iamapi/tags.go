@@ -1,0 +1,76 @@
+package iamapi
+
+import "holdfast.internal/iam"
+
+func (c *call) readTags() []iam.Tag {
+	entries, _ := c.In.Structs(members("Tags"))
+	for _, in := range entries {
+		key, _ := in.Text("Key")
+		value, _ := in.Text("Value")
+		c.conditions.RequestTags = append(c.conditions.RequestTags, iam.Tag{Key: key, Value: value})
+		c.conditions.TagKeys = append(c.conditions.TagKeys, key)
+	}
+	return c.conditions.RequestTags
+}
+
+func (c *call) readTagKeys() []string {
+	c.conditions.TagKeys, _ = c.In.Texts(members("TagKeys"))
+	return c.conditions.TagKeys
+}
+
+func tagUser(c *call) error { return retagUser(c, c.readTags(), nil) }
+
+func untagUser(c *call) error { return retagUser(c, nil, c.readTagKeys()) }
+
+func retagUser(c *call, set []iam.Tag, remove []string) error {
+	u, err := c.user()
+	if err != nil {
+		return err
+	}
+	return c.apply(iam.TagUser{Account: c.Account, User: u.Name, Set: set, Remove: remove})
+}
+
+func listUserTags(c *call) error {
+	page := c.readPage()
+	u, err := c.user()
+	if err != nil {
+		return err
+	}
+	writeList(c, "Tags", cut(c, page, u.Tags, tagKey), c.writeTag)
+	return nil
+}
+
+func tagPolicy(c *call) error { return retagPolicy(c, c.readTags(), nil) }
+
+func untagPolicy(c *call) error { return retagPolicy(c, nil, c.readTagKeys()) }
+
+func retagPolicy(c *call, set []iam.Tag, remove []string) error {
+	p, err := c.policy()
+	if err != nil {
+		return err
+	}
+	return c.apply(iam.TagPolicy{Account: c.Account, Policy: p.Name, Set: set, Remove: remove})
+}
+
+func listPolicyTags(c *call) error {
+	page := c.readPage()
+	p, err := c.policy()
+	if err != nil {
+		return err
+	}
+	writeList(c, "Tags", cut(c, page, p.Tags, tagKey), c.writeTag)
+	return nil
+}
+
+func tagKey(t iam.Tag) string { return t.Key }
+
+func (c *call) writeAnyTags(tags []iam.Tag) {
+	if len(tags) > 0 {
+		writeList(c, "Tags", tags, c.writeTag)
+	}
+}
+
+func (c *call) writeTag(t iam.Tag) {
+	c.Out.Text("Key", t.Key)
+	c.Out.Text("Value", t.Value)
+}

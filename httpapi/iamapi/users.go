@@ -1,0 +1,126 @@
+package iamapi
+
+import (
+	"cmp"
+	"strings"
+
+	"holdfast.internal/iam"
+)
+
+// user returns the one that the request names, if the caller may do the action to it.
+func (c *call) user() (*iam.User, error) { return c.userNamed(c.required("UserName")) }
+
+// userOrCaller is user for the actions in which no name stands for the caller.
+func (c *call) userOrCaller() (*iam.User, error) {
+	name := c.optional("UserName", c.Caller)
+	if name == "" {
+		c.reject("Must specify userName when calling with non-User credentials")
+	}
+	return c.userNamed(name)
+}
+
+func (c *call) userNamed(name string) (*iam.User, error) {
+	u := c.Identities.User(c.Account, name)
+	if u == nil {
+		return nil, cmp.Or[error](c.authorize(c.action, c.userARN("/", name), nil), iam.Missing(iam.ReasonNoSuchUser, name))
+	}
+	if err := c.authorize(c.action, u.ARN(), u.Tags); err != nil {
+		return nil, err
+	}
+	c.premises = append(c.premises, iam.RequireUser{Account: c.Account, User: u.Name, ARN: u.ARN(), Tags: u.Tags})
+	return u, nil
+}
+
+func (c *call) userARN(path, name string) string {
+	return (&iam.User{Account: c.Account, Path: path, Name: name}).ARN()
+}
+
+func createUser(c *call) error {
+	u := &iam.User{Account: c.Account, Name: c.required("UserName"), Path: c.optional("Path", "/"), Tags: c.readTags()}
+	if err := c.authorizeCreation(u.ARN(), "TagUser"); err != nil {
+		return err
+	}
+	if _, bounded := c.In.Text("PermissionsBoundary"); bounded { // to ignore it would allow more than was meant
+		return &Error{iam.InvalidInput, "Permissions boundaries are not supported."}
+	}
+	made, err := c.update(iam.CreateUser{Account: c.Account, User: u.Name, Path: u.Path, Tags: u.Tags})
+	if err != nil {
+		return err
+	}
+	u.ID, u.Created = made.ID, made.At
+	c.writeUser(u)
+	return nil
+}
+
+func getUser(c *call) error {
+	if c.optional("UserName", c.Caller) == "" {
+		return getRoot(c)
+	}
+	u, err := c.userOrCaller()
+	if err != nil {
+		return err
+	}
+	c.writeUser(u)
+	return nil
+}
+
+// getRoot answers as AWS does to root: tools find their account that way.
+func getRoot(c *call) error {
+	if err := c.authorize(c.action, iam.RootARN(c.Account), nil); err != nil {
+		return err
+	}
+	c.Out.OpenMember("User")
+	c.Out.Text("UserId", c.Account)
+	c.Out.Text("Arn", iam.RootARN(c.Account))
+	if a := c.Identities.Account(c.Account); a != nil {
+		c.writeTime("CreateDate", a.Created)
+	}
+	c.Out.CloseMember("User")
+	return nil
+}
+
+// updateUser needs the permission for the old ARN and for the new one (IAM API reference).
+func updateUser(c *call) error {
+	u, err := c.user()
+	if err != nil {
+		return err
+	}
+	name, path := c.optional("NewUserName", u.Name), c.optional("NewPath", u.Path)
+	if err := c.authorize(c.action, c.userARN(path, name), u.Tags); err != nil {
+		return err
+	}
+	return c.apply(iam.UpdateUser{Account: c.Account, User: u.Name, NewName: name, NewPath: path})
+}
+
+func deleteUser(c *call) error {
+	u, err := c.user()
+	if err != nil {
+		return err
+	}
+	return c.apply(iam.DeleteUser{Account: c.Account, User: u.Name})
+}
+
+func listUsers(c *call) error {
+	page, prefix := c.readPage(), c.optional("PathPrefix", "/")
+	if err := c.authorize(c.action, c.userARN(prefix, ""), nil); err != nil {
+		return err
+	}
+	users := filter(c.Identities.Users(c.Account), func(u *iam.User) bool { return strings.HasPrefix(u.Path, prefix) })
+	writeList(c, "Users", cut(c, page, users, func(u *iam.User) string { return u.Name }), c.writeUserSummary)
+	return nil
+}
+
+func (c *call) writeUser(u *iam.User) {
+	c.Out.OpenMember("User")
+	c.writeUserSummary(u)
+	c.writeAnyTags(u.Tags)
+	c.Out.CloseMember("User")
+}
+
+func (c *call) writeUserSummary(u *iam.User) {
+	c.Out.Text("Path", u.Path)
+	c.Out.Text("UserName", u.Name)
+	c.Out.Text("UserId", u.ID)
+	c.Out.Text("Arn", u.ARN())
+	c.writeTime("CreateDate", u.Created)
+}
