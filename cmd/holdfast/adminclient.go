@@ -44,9 +44,9 @@ func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout 
 	if method == http.MethodPost {
 		request.Header.Set("Content-Type", "application/json")
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := sendAdmin(request)
 	if err != nil {
-		return unreached(request, err)
+		return err
 	}
 	defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
 	data, err := io.ReadAll(io.LimitReader(response.Body, maxAdminAnswer))

@@ -77,12 +77,16 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 			return nil, fmt.Errorf("load certificate %s: %w", f.TLSCert, err)
 		}
 	}
+	identities, err := f.readIdentities()
+	if err != nil {
+		return nil, err
+	}
 	b := &broker{
 		log: logger, exit: os.Exit, https: f.TLSCert != "", ended: make(chan error, 3), hangup: make(chan os.Signal, 1),
 		terminal: tiedToTerminal(), drained: make(chan struct{}, 1), stopped: make(chan struct{}),
 	}
 	signal.Notify(b.hangup, syscall.SIGHUP) // one that comes while the node starts must not end the process
-	err := b.listen(f)
+	err = b.listen(f)
 	if err == nil {
 		err = b.start(ctx, f)
 	}
@@ -90,6 +94,7 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 		signal.Stop(b.hangup)
 		return nil, errors.Join(err, closePorts(b.apiPort, b.adminPort, b.peerPort))
 	}
+	b.applyIdentities(ctx, identities, f.rootKey.ID)
 	go func() { b.ended <- b.api.Serve(b.apiPort) }()
 	go func() { b.ended <- b.admin.Serve(b.adminPort) }()
 	return b, nil
@@ -125,6 +130,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 			Node: b.node, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
 			Backups: b.startBackups(f),
 			Stop:    b.askToStop,
+			Access:  b.adminAccess(f),
 			RootKey: f.rootKey, NeverOpen: f.neverOpen(),
 		}),
 		ReadHeaderTimeout: adminHeaderTimeout,

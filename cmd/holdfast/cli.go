@@ -18,25 +18,32 @@ const (
 )
 
 // grammar is the command line. Every flag has a twin in the environment,
-// HOLDFAST_ and its name in upper case.
+// HOLDFAST_ and its name in upper case, but for switches such as --force: left in a
+// shell, they would change what a later command does.
 type grammar struct {
-	Serve    serveCommand    `cmd:"" help:"Run a node."`
-	Settings settingsCommand `cmd:"" help:"Read or change the settings that all nodes of a cluster share."`
-	Status   statusCommand   `cmd:"" help:"Show how a node is, or several side by side."`
-	Queue    queueCommand    `cmd:"" help:"Look into queues, empty them, redrive dead letters."`
-	Topic    topicCommand    `cmd:"" help:"List topics and their subscriptions."`
-	Member   memberCommand   `cmd:"" help:"List, add, remove, replace and move the members of a cluster."`
-	Drain    drainCommand    `cmd:"" help:"Stop a node, if the others can carry on without it."`
-	Snapshot snapshotCommand `cmd:"" help:"Save a backup, check one, or restore it."`
-	Cert     certCommand     `cmd:"" help:"Make the certificates by which nodes know each other."`
-	Recover  recoverCommand  `cmd:"" help:"Make a cluster of one out of the newest folder that is left when the majority is lost."`
-	WAL      walCommand      `cmd:"" name:"wal" help:"Check or print what a data folder holds."`
-	Export   exportCommand   `cmd:"" help:"Write queues, messages and topics as JSON lines."`
-	Import   importCommand   `cmd:"" help:"Send what export has written to a broker."`
-	Bench    benchCommand    `cmd:"" help:"Measure how fast a node is."`
-	Jepsen   jepsenCommand   `cmd:"" help:"Break a cluster on purpose and check that it keeps its promises."`
-	Echo     echoCommand     `cmd:"" name:"bench-echo" hidden:"" help:"The echo server that bench measures against."`
-	Version  versionCommand  `cmd:"" help:"Print the version (also: --version)."`
+	Serve      serveCommand      `cmd:"" help:"Run a node."`
+	Settings   settingsCommand   `cmd:"" help:"Read or change the settings that all nodes of a cluster share."`
+	Status     statusCommand     `cmd:"" help:"Show how a node is, or several side by side."`
+	Queue      queueCommand      `cmd:"" help:"Look into queues, empty them, redrive dead letters."`
+	Topic      topicCommand      `cmd:"" help:"List topics and their subscriptions."`
+	Account    accountCommand    `cmd:"" help:"List, add and remove accounts, and set their quotas."`
+	User       userCommand       `cmd:"" help:"List, add and remove the users of an account."`
+	Key        keyCommand        `cmd:"" help:"Make, disable and remove access keys."`
+	Policy     policyCommand     `cmd:"" help:"Say what users may do, and check it."`
+	Token      tokenCommand      `cmd:"" help:"Make and remove tokens for the admin port."`
+	Identities identitiesCommand `cmd:"" help:"Keep accounts, users, keys and policies in a file."`
+	Member     memberCommand     `cmd:"" help:"List, add, remove, replace and move the members of a cluster."`
+	Drain      drainCommand      `cmd:"" help:"Stop a node, if the others can carry on without it."`
+	Snapshot   snapshotCommand   `cmd:"" help:"Save a backup, check one, or restore it."`
+	Cert       certCommand       `cmd:"" help:"Make the certificates by which nodes know each other."`
+	Recover    recoverCommand    `cmd:"" help:"Make a cluster of one out of the newest folder that is left when the majority is lost."`
+	WAL        walCommand        `cmd:"" name:"wal" help:"Check or print what a data folder holds."`
+	Export     exportCommand     `cmd:"" help:"Write queues, messages and topics as JSON lines."`
+	Import     importCommand     `cmd:"" help:"Send what export has written to a broker."`
+	Bench      benchCommand      `cmd:"" help:"Measure how fast a node is."`
+	Jepsen     jepsenCommand     `cmd:"" help:"Break a cluster on purpose and check that it keeps its promises."`
+	Echo       echoCommand       `cmd:"" name:"bench-echo" hidden:"" help:"The echo server that bench measures against."`
+	Version    versionCommand    `cmd:"" help:"Print the version (also: --version)."`
 }
 
 // console is what a subcommand may touch of the process that it runs in.

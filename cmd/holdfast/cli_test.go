@@ -63,6 +63,12 @@ func TestEveryFlagHasAnEnvironmentTwin(t *testing.T) {
 			if flag.Name == "help" {
 				continue
 			}
+			if slices.Contains([]string{"force", "prune", "dry-run"}, flag.Name) {
+				if len(flag.Envs) > 0 {
+					t.Errorf("%s --%s: got twin %v, want none", command.Path(), flag.Name, flag.Envs)
+				}
+				continue
+			}
 			if command.Name == "bench" && flag.Name == "json" {
 				continue // a file here, yes or no everywhere else: HOLDFAST_BENCH_JSON
 			}

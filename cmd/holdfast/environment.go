@@ -19,7 +19,7 @@ const envPrefix = "HOLDFAST"
 // flag, of whatever command, and is none: it was probably misspelt. Its value may be a
 // secret.
 func tellUnknown(app *kong.Application, log *slog.Logger) {
-	known := map[string]bool{}
+	known := map[string]bool{tokenVariable: true, tokenFileVariable: true}
 	for _, command := range app.Leaves(false) {
 		for _, flag := range command.Flags {
 			for _, name := range flag.Envs {

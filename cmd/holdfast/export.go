@@ -136,9 +136,9 @@ func (c *exportCommand) fromNode(ctx context.Context, w io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("address %s: %w", c.Admin, err)
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := sendAdmin(request)
 	if err != nil {
-		return unreached(request, err)
+		return err
 	}
 	defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
 	if response.StatusCode == http.StatusNotFound {

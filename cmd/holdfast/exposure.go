@@ -39,7 +39,7 @@ func (f *serveFlags) seedAccess() raftfsm.PolicyMode {
 }
 
 // bringsKeys reports whether somebody can sign in although the state has no users.
-func (f *serveFlags) bringsKeys() bool { return f.RootAccessKey != "" }
+func (f *serveFlags) bringsKeys() bool { return f.RootAccessKey != "" || f.Identities != "" }
 
 // checkExposure refuses to make a cluster that nobody can sign in to.
 func (f *serveFlags) checkExposure() error {

@@ -38,6 +38,8 @@ type serveFlags struct {
 	Insecure     bool           `help:"Listen on other addresses than loopback although nobody has to sign in; a new cluster verifies nothing."`
 
 	rootKeyFlags
+	adminFlags
+	Identities string `type:"path" placeholder:"FILE" help:"Accounts, users, keys and policies to create or update at each start (holdfast identities)."`
 
 	MasterKeyFile string `type:"path" placeholder:"FILE" help:"Keys that seal the secrets of access keys, the same on all nodes: 32 bytes in base64 on each line, newest first (none: secrets are stored plain)."`
 
@@ -116,6 +118,9 @@ func (f *serveFlags) Validate() error {
 		return err
 	}
 	if err := f.readMasterKeys(); err != nil {
+		return err
+	}
+	if err := f.checkAdminHosts(); err != nil {
 		return err
 	}
 	if err := f.checkBackups(); err != nil {

@@ -52,7 +52,7 @@ var layers = map[string]room{
 	"jepsen": {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"cmd/holdfast": {
 		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4"},
-		external: []string{"github.com/alecthomas/kong", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml"},
+		external: []string{"github.com/alecthomas/kong", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "gopkg.in/ini.v1"},
 	},
 }
 

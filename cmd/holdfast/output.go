@@ -13,8 +13,14 @@ type jsonFlag struct {
 }
 
 // writeJSON writes v as one line.
-func writeJSON(w io.Writer, v any) error {
+func writeJSON(w io.Writer, v any) error { return encodeJSON(w, v, "") }
+
+// writeIndented writes v as JSON that people edit.
+func writeIndented(w io.Writer, v any) error { return encodeJSON(w, v, "  ") }
+
+func encodeJSON(w io.Writer, v any, indent string) error {
 	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", indent)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(v); err != nil {
 		return fmt.Errorf("write answer: %w", err)

@@ -34,7 +34,7 @@ type queueCommand struct {
 type oneQueue struct {
 	oneNode
 	jsonFlag
-	Account string `placeholder:"ID" help:"Account of the queue (the cluster's own)."`
+	Account string `placeholder:"ID" help:"Account of the queue (that of the user who signs, or else the cluster's own)."`
 	Name    string `arg:"" help:"Name of the queue."`
 }
 
@@ -50,12 +50,17 @@ func (c *oneQueue) url(out *console, stale staleFlag) (string, error) {
 	return adminURL(c.Admin) + "/queues/" + url.PathEscape(account) + "/" + url.PathEscape(c.Name), nil
 }
 
-// accountOr is the account that was given, or else the cluster's own.
-func accountOr(out *console, admin, account string, stale staleFlag) (string, error) {
+// accountOr is the account that was given, or that of the user who signs, or the cluster's own.
+func accountOr(out *console, address, account string, stale staleFlag) (string, error) {
 	if account != "" {
 		return account, nil
 	}
-	settings, err := readSettings(out, admin, stale)
+	var caller admin.Caller
+	err := callAdmin(out.ctx, http.MethodGet, adminURL(address)+"/caller"+stale.query(url.Values{}), nil, lookTimeout, &caller)
+	if !isRefusal(err, http.StatusNotFound) {
+		return caller.Account, err
+	}
+	settings, err := readSettings(out, address, stale) // of an older version
 	return settings["account"], err
 }
 

@@ -26,9 +26,9 @@ func (c *queueTail) Run(out *console) error {
 	if err != nil {
 		return fmt.Errorf("address %s: %w", target, err)
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := sendAdmin(request)
 	if err != nil {
-		return stopped(out.ctx, fmt.Errorf("reach node: %w", err))
+		return stopped(out.ctx, err)
 	}
 	defer response.Body.Close() //nolint:errcheck // abandoned
 	if response.StatusCode != http.StatusOK {

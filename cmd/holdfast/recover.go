@@ -12,7 +12,7 @@ import (
 
 type recoverCommand struct {
 	jsonFlag
-	DryRun bool     `help:"Compare the folders and tell what may be missing, but change nothing."`
+	DryRun bool     `env:"-" help:"Compare the folders and tell what may be missing, but change nothing."`
 	Dirs   []string `arg:"" name:"dir" type:"path" help:"Data folders of stopped members. The first is recovered, if none is newer; the others are only read."`
 }
 

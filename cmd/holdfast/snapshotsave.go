@@ -79,9 +79,9 @@ func (c *snapshotSave) ask(ctx context.Context) (io.ReadCloser, error) {
 		return nil, fmt.Errorf("address %s: %w", c.Admin, err)
 	}
 	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
+	response, err := sendAdmin(request)
 	if err != nil {
-		return nil, unreached(request, err)
+		return nil, err
 	}
 	if response.StatusCode == http.StatusOK {
 		return response.Body, nil

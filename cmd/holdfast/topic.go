@@ -58,7 +58,7 @@ type topicSubscriptions struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Account string `placeholder:"ID" help:"Account of the topic (the cluster's own)."`
+	Account string `placeholder:"ID" help:"Account of the topic (that of the user who signs, or else the cluster's own)."`
 	Name    string `arg:"" help:"Name of the topic, or its ARN."`
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,7 +66,7 @@ func TestDump(t *testing.T) {
 
 	received := got[slices.IndexFunc(got, func(line dumpLine) bool { return line.Kind == "ReceiveMessage" })]
 	only := dump(t, data, "--from", fmt.Sprint(received.Index), "--to", fmt.Sprint(received.Index))
-	if len(only) != 1 || only[0] != received {
+	if len(only) != 1 || !reflect.DeepEqual(only[0], received) {
 		t.Errorf("--from and --to one entry: got %+v, want %+v", only, received)
 	}
 }

@@ -24,7 +24,7 @@ func (n *fakeNode) Backup(context.Context) (io.ReadCloser, error) {
 func failingPort() http.Handler {
 	node := &fakeNode{}
 	node.status.Ready, node.settings.ClusterID = true, "c"
-	return admin.New(admin.Config{Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler)})
+	return admin.New(admin.Config{Access: insecure, Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler)})
 }
 
 // A client that checks nothing, such as curl, must not take half a backup for a whole one.

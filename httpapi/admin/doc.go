@@ -1,8 +1,11 @@
 // Package admin is the operator's side of a node, on a port of its own: status,
-// metrics, queues, topics and their jobs, settings and profiles. Nobody signs in
-// here, so the port belongs on loopback or behind something that asks.
+// metrics, queues, topics and their jobs, settings, identities and profiles.
+//
+// Each route (routes.go) has a rule (rules.go), which the gate (gate.go) holds
+// against the caller before the handler runs. A handler that lists the things of
+// all accounts shows what caller.sees. docs/admin-port.md tells it for operators.
 //
 // The face: New gives the http.Handler, Metrics takes what the API port
-// observes. The package reads a node through the interface Node and decides
-// nothing; what changes something proposes commands as any client would.
+// observes. The package reads a node through the interface Node;
+// what changes something proposes commands as any client would.
 package admin

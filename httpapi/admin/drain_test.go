@@ -34,7 +34,7 @@ func TestDrain(t *testing.T) {
 			stopped, finish := context.WithCancel(t.Context())
 			defer finish()
 			server := httptest.NewServer(admin.New(admin.Config{
-				Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler),
+				Access: insecure, Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler),
 				Stop: func() <-chan struct{} {
 					asked.Store(true)
 					time.AfterFunc(50*time.Millisecond, finish)

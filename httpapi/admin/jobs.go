@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -77,12 +78,23 @@ func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	region, page := s.Node.Settings().Region, s.Node.Jobs(query)
+	region, page := s.Node.Settings().Region, s.jobsFor(callerOf(r), query)
 	answer := JobPage{Jobs: each(page.Jobs, func(j sns.ListedJob) Job { return newJob(region, &j) })}
 	if page.More {
 		answer.Next = jobID(region, page.Next)
 	}
 	s.answer(w, answer)
+}
+
+// jobsFor shows a user the stretch of its account: jobs are in the order of their topics' keys.
+func (s *server) jobsFor(c caller, query sns.JobQuery) sns.JobPage {
+	if !c.sees(query.After.Subscription.Topic.Account) {
+		query.After = sns.JobPlace{Subscription: sns.SubscriptionKey{Topic: sns.TopicKey{Account: c.user.Account}}}
+	}
+	page := s.Node.Jobs(query)
+	page.Jobs = slices.DeleteFunc(page.Jobs, func(j sns.ListedJob) bool { return !c.sees(j.Subscription.Topic.Account) })
+	page.More = page.More && c.sees(page.Next.Subscription.Topic.Account)
+	return page
 }
 
 func (s *server) parseJobQuery(r *http.Request) (q sns.JobQuery, err error) {

@@ -54,6 +54,8 @@ func (s *server) deleteMember(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *server) changeMembers(w http.ResponseWriter, r *http.Request, change cluster.MemberChange) {
+	note(r, "name", change.Name)
+	note(r, "peer", change.Address)
 	p, err := s.Node.ChangeMembers(r.Context(), change)
 	if refused, ok := errors.AsType[*cluster.MemberError](err); ok {
 		s.refuse(w, memberRefusalStatus(refused.Reason), refused.Message)

@@ -39,7 +39,7 @@ func TestMetrics(t *testing.T) {
 	metrics := admin.NewMetrics()
 	metrics.ObserveRequest("SendMessage", 200, 3*time.Millisecond)
 	handler := admin.New(admin.Config{
-		Node: node, Metrics: metrics, Certificates: certificates, Logger: slog.New(slog.DiscardHandler), MetricsQueues: 10,
+		Access: insecure, Node: node, Metrics: metrics, Certificates: certificates, Logger: slog.New(slog.DiscardHandler), MetricsQueues: 10,
 	})
 	datadriven.RunTest(t, "testdata/metrics", func(t *testing.T, _ *datadriven.TestData) string {
 		return holdfastLines(call(t, handler, http.MethodGet, "/metrics", "", http.StatusOK))
@@ -60,7 +60,7 @@ func (n *countingNode) Topics() []sns.TopicCensus { n.topics++; return n.fakeNod
 // A scrape asks for everything once.
 func TestMetricsAskOnce(t *testing.T) {
 	node := &countingNode{fakeNode: newNode()}
-	handler := admin.New(admin.Config{Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), MetricsQueues: 10})
+	handler := admin.New(admin.Config{Access: insecure, Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), MetricsQueues: 10})
 	call(t, handler, http.MethodGet, "/metrics", "", http.StatusOK)
 	if node.status != 1 || node.metrics != 1 || node.queues != 1 || node.topics != 1 {
 		t.Errorf("got status %d, metrics %d, queues %d, topics %d times, want each once", node.status, node.metrics, node.queues, node.topics)
@@ -145,7 +145,7 @@ func TestMetricsCapRequests(t *testing.T) {
 	for i := range 10_000 {
 		metrics.ObserveRequest(fmt.Sprintf("Action%d", i), 400, time.Millisecond)
 	}
-	handler := admin.New(admin.Config{Node: newNode(), Metrics: metrics, Logger: slog.New(slog.DiscardHandler)})
+	handler := admin.New(admin.Config{Access: insecure, Node: newNode(), Metrics: metrics, Logger: slog.New(slog.DiscardHandler)})
 	got := call(t, handler, http.MethodGet, "/metrics", "", http.StatusOK)
 	if n := strings.Count(got, "holdfast_http_request_seconds_count{"); n > 600 {
 		t.Errorf("got %d series of requests, want at most 600", n)

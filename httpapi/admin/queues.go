@@ -48,7 +48,7 @@ func (s *server) getQueues(w http.ResponseWriter, r *http.Request) {
 	account, prefix := r.FormValue("account"), r.FormValue("prefix")
 	queues := []Queue{}
 	for _, q := range readQueues(s.Node, &metrics) {
-		if (account == "" || q.Queue.Account == account) && strings.HasPrefix(q.Queue.Name, prefix) {
+		if callerOf(r).sees(q.Queue.Account) && (account == "" || q.Queue.Account == account) && strings.HasPrefix(q.Queue.Name, prefix) {
 			queues = append(queues, newQueue(q))
 		}
 	}

@@ -97,6 +97,11 @@ func (s *server) postRedrive(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusBadRequest, err.Error())
 		return
 	}
+	note(r, "to", wanted.To)
+	if err := s.permitRedrive(r, destination); err != nil {
+		visitOf(r).refuse(err)
+		return
+	}
 	if wanted.MessageID != "" {
 		s.redriveMessage(w, r, wanted.MessageID, destination)
 		return

@@ -8,13 +8,14 @@ import (
 	"log/slog"
 	"mime"
 	"net/http"
-	"net/http/pprof"
 	"strings"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/cluster/courier"
+	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"
@@ -48,6 +49,11 @@ type Node interface {
 	Trace(ctx context.Context, id sqs.MessageID) (raftfsm.Trace, error)
 	Settings() raftfsm.Settings
 	Enforcement(ctx context.Context) (cluster.Enforcement, error)
+	Identities() *iam.State
+	CurrentIdentities(ctx context.Context) (*iam.State, error)
+	Keyring() *keyring.Ring
+	NoteKeyUse(key *iam.Key, service string)
+	Resource(key raftfsm.ResourceKey) *raftfsm.Resource
 	FullDigest() raftfsm.IndexedDigest
 	Now() sqs.Time
 	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
@@ -69,6 +75,8 @@ type Config struct {
 	Backups func() backup.Status
 	// Audit is the audit log; nil if there is none.
 	Audit *audit.Log
+	// Access says who is asked for a key or token.
+	Access Access
 	// RootKey is the operator's; zero if there is none.
 	RootKey sigv4.Credentials
 	// NeverOpen says that the node listens on a network, and was not told that anybody may call.
@@ -79,6 +87,7 @@ type Config struct {
 
 type server struct {
 	Config
+	origins http.CrossOriginProtection
 }
 
 // New makes the handler of the admin port.
@@ -86,54 +95,14 @@ func New(config Config) http.Handler {
 	if config.Certificates == nil {
 		config.Certificates = func() []Certificate { return nil }
 	}
-	s := &server{config}
+	s := &server{Config: config}
 	config.Metrics.registry.MustRegister(&collector{config.Node, config.MetricsQueues}, &certificateCollector{config.Certificates})
 	config.Metrics.registry.MustRegister(auditMetrics(config.Audit)...)
 	config.Metrics.registry.MustRegister(backupMetrics(config.Backups)...)
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /status", s.getStatus)
-	mux.HandleFunc("GET /digest", s.getDigest)
-	mux.HandleFunc("GET /members", s.getMembers)
-	mux.HandleFunc("POST /members", s.wantJSON(s.postMember(cluster.AddMember)))
-	mux.HandleFunc("POST /members/{name}/replace", s.wantJSON(s.postMember(cluster.ReplaceMember)))
-	mux.HandleFunc("POST /members/{name}/move", s.wantJSON(s.postMember(cluster.MoveMember)))
-	mux.HandleFunc("DELETE /members/{name}", s.deleteMember)
-	mux.HandleFunc("POST /drain", s.wantJSON(s.postDrain))
-	mux.HandleFunc("GET /queues", s.whenReady(s.getQueues))
-	mux.HandleFunc("GET /queues/{account}/{name}", s.whenReady(s.getQueue))
-	mux.HandleFunc("GET /queues/{account}/{name}/messages", s.whenReady(s.getMessages))
-	mux.HandleFunc("DELETE /queues/{account}/{name}/messages", s.deleteMessages)
-	mux.HandleFunc("DELETE /queues/{account}/{name}/messages/{id}", s.whenReady(s.deleteMessage))
-	mux.HandleFunc("GET /queues/{account}/{name}/redrive", s.getRedrive)
-	mux.HandleFunc("POST /queues/{account}/{name}/redrive", s.wantJSON(s.postRedrive))
-	mux.HandleFunc("DELETE /queues/{account}/{name}/redrive", s.deleteRedrive)
-	mux.HandleFunc("GET /queues/{account}/{name}/tail", s.whenReady(s.getTail))
-	mux.HandleFunc("GET /messages/{id}/trace", s.whenReady(s.getTrace))
-	mux.HandleFunc("GET /export", s.whenReady(s.getExport()))
-	mux.HandleFunc("GET /topics", s.whenReady(s.getTopics))
-	mux.HandleFunc("GET /topics/{account}/{name}/subscriptions", s.whenReady(s.getSubscriptions))
-	mux.HandleFunc("GET /jobs", s.whenReady(s.getJobs))
-	mux.HandleFunc("POST /subscriptions/{arn}/jobs/{number}/retry", s.wantJSON(s.ofSubscription(s.retryJob)))
-	mux.HandleFunc("DELETE /subscriptions/{arn}/jobs/{number}", s.ofSubscription(s.dropJob))
-	mux.HandleFunc("POST /subscriptions/{arn}/retry", s.wantJSON(s.ofSubscription(s.retryJobs)))
-	mux.HandleFunc("POST /subscriptions/{arn}/pause", s.wantJSON(s.ofSubscription(s.setPaused(true))))
-	mux.HandleFunc("POST /subscriptions/{arn}/resume", s.wantJSON(s.ofSubscription(s.setPaused(false))))
-	mux.HandleFunc("GET /subscriptions/{arn}/redrive", s.ofSubscription(s.getSubscriptionRedrive))
-	mux.HandleFunc("POST /subscriptions/{arn}/redrive", s.wantJSON(s.ofSubscription(s.postSubscriptionRedrive)))
-	mux.HandleFunc("DELETE /subscriptions/{arn}/redrive", s.ofSubscription(s.deleteSubscriptionRedrive))
-	mux.HandleFunc("POST /subscriptions/resume", s.wantJSON(s.whenReady(s.resumeAll)))
-	mux.HandleFunc("POST /backup", s.wantJSON(s.whenReady(s.postBackup)))
-	mux.HandleFunc("POST /signing-keys", s.wantJSON(s.postSigningKey))
-	mux.HandleFunc("GET /settings", s.whenReady(s.getSettings))
-	mux.HandleFunc("GET /settings/access/effects", s.getAccessEffects)
-	mux.HandleFunc("PUT /settings/{name}", s.putSetting)
-	mux.HandleFunc("POST /settings/reseal", s.wantJSON(s.postReseal))
-	mux.Handle("GET /metrics", config.Metrics.handler())
-	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
-	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
-	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
-	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+	for _, route := range s.routes() {
+		mux.Handle(route.pattern, s.guard(route))
+	}
 	return s.orRefuse(mux)
 }
 

@@ -25,6 +25,7 @@ import (
 // fakeNode is a node that stands still, but for its settings.
 type fakeNode struct {
 	fakeJobs
+	fakeIdentities
 	status    cluster.Status
 	metrics   cluster.Metrics
 	queues    []sqs.QueueCensus
@@ -153,9 +154,11 @@ func certificates() []admin.Certificate {
 	}
 }
 
+var insecure = admin.Access{Insecure: true}
+
 func newHandler(node admin.Node, queues int) http.Handler {
 	return admin.New(admin.Config{
-		Node: node, Metrics: admin.NewMetrics(), Certificates: certificates, Logger: slog.New(slog.DiscardHandler), MetricsQueues: queues,
+		Access: insecure, Node: node, Metrics: admin.NewMetrics(), Certificates: certificates, Logger: slog.New(slog.DiscardHandler), MetricsQueues: queues,
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 )
 
 // Trace is the answer of GET /messages/{id}/trace.
@@ -54,8 +55,27 @@ func (s *server) getTrace(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		s.refuse(w, http.StatusInternalServerError, err.Error())
 	default:
-		s.answer(w, NewTrace(trace))
+		s.answer(w, NewTrace(traceFor(callerOf(r), trace)))
 	}
+}
+
+// traceFor leaves out what happened in accounts that the caller does not see.
+func traceFor(c caller, whole raftfsm.Trace) raftfsm.Trace {
+	part := whole
+	part.Steps, part.Found = nil, whole.Found && c.sees(whole.Queue.Account)
+	for _, step := range whole.Steps {
+		if c.sees(step.Queue.Account) {
+			part.Steps = append(part.Steps, stepFor(c, step))
+		}
+	}
+	return part
+}
+
+func stepFor(c caller, step raftfsm.Step) raftfsm.Step {
+	if !c.sees(step.To.Account) {
+		step.To, step.ToSequence = sqs.QueueKey{}, 0
+	}
+	return step
 }
 
 // getTail streams what happens to the messages of a queue from now on, one JSON
@@ -86,7 +106,7 @@ func (s *server) getTail(w http.ResponseWriter, r *http.Request) {
 		if err != nil {
 			return // as did the client, or the node ends
 		}
-		step := newStep(event.Step)
+		step := newStep(stepFor(callerOf(r), event.Step))
 		step.Dropped = event.Dropped
 		if err := encoder.Encode(step); err != nil {
 			return

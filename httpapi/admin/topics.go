@@ -38,7 +38,7 @@ func (s *server) getTopics(w http.ResponseWriter, r *http.Request) {
 	account, prefix := r.FormValue("account"), r.FormValue("prefix")
 	topics, jobs := []Topic{}, s.jobsByTopic()
 	for _, t := range s.Node.Topics() {
-		if (account == "" || t.Topic.Account == account) && strings.HasPrefix(t.Topic.Name, prefix) {
+		if callerOf(r).sees(t.Topic.Account) && (account == "" || t.Topic.Account == account) && strings.HasPrefix(t.Topic.Name, prefix) {
 			topics = append(topics, newTopic(t, jobs[t.Topic]))
 		}
 	}
@@ -89,7 +89,11 @@ func (s *server) getSubscriptions(w http.ResponseWriter, r *http.Request) {
 	settings := s.Node.Settings()
 	answer := TopicSubscriptions{Topic: newTopic(census, s.jobsByTopic()[key]), Subscriptions: []Subscription{}}
 	for _, sub := range page.Subscriptions {
-		answer.Subscriptions = append(answer.Subscriptions, s.newSubscription(&settings, sub))
+		shown := s.newSubscription(&settings, sub)
+		if !callerOf(r).isOperator() {
+			shown.Token = "" // it would confirm in the name of the endpoint's owner
+		}
+		answer.Subscriptions = append(answer.Subscriptions, shown)
 	}
 	if page.More {
 		answer.Next = placeText(sns.PlaceOf(page.Subscriptions[len(page.Subscriptions)-1]))

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"net/http"
+
+	"holdfast.internal/httpapi/admin"
+)
+
+type accountCommand struct {
+	List   accountList   `cmd:"" help:"List accounts with their quotas."`
+	Add    accountAdd    `cmd:"" help:"Add an account."`
+	Set    accountSet    `cmd:"" help:"Change the name or the quotas of an account."`
+	Remove accountRemove `cmd:"" help:"Remove an account that has no users, policies, queues or topics."`
+}
+
+type accountList struct{ identityClient }
+
+func (c *accountList) Run(out *console) error {
+	accounts, err := c.accounts(out)
+	if err != nil {
+		return err
+	}
+	lines := []string{row("id", "name", "users", "max queues", "max topics", "max rate")}
+	for _, a := range accounts {
+		lines = append(lines, row(a.ID, a.Name, a.Users, quotaCell(a.Queues), quotaCell(a.Topics), quotaCell(a.Rate)))
+	}
+	return c.print(out, accounts, lines...)
+}
+
+func (c *identityClient) accounts(out *console) (accounts []admin.Account, err error) {
+	err = c.call(out, adminRequest{method: http.MethodGet, path: route{"accounts"}}, &accounts)
+	return accounts, err
+}
+
+func quotaCell(quota int) any {
+	if quota == 0 {
+		return ""
+	}
+	return quota
+}
+
+// oneAccount is embedded in commands about an account as such.
+type oneAccount struct {
+	identityClient
+	ID string `arg:"" help:"The 12 digits of the account."`
+}
+
+type accountAdd struct {
+	oneAccount
+	Name string `placeholder:"TEXT" help:"What people call it."`
+}
+
+func (c *accountAdd) Run(out *console) error {
+	wanted := admin.NewAccount{ID: c.ID, Name: c.Name}
+	return c.change(out, adminRequest{method: http.MethodPost, path: route{"accounts"}, body: wanted}, "added account "+c.ID)
+}
+
+type accountSet struct {
+	oneAccount
+	Name      *string `placeholder:"TEXT" help:"What people call it."`
+	MaxQueues *int    `placeholder:"N" help:"Queues that it may have; 0: no limit."`
+	MaxTopics *int    `placeholder:"N" help:"Topics that it may have; 0: no limit."`
+	MaxRate   *int    `placeholder:"N" help:"Requests a second; 0: no limit."`
+}
+
+func (c *accountSet) Run(out *console) error {
+	wanted := admin.AccountChange{Name: c.Name, Queues: c.MaxQueues, Topics: c.MaxTopics, Rate: c.MaxRate}
+	if wanted == (admin.AccountChange{}) {
+		return usageError("say what to set: --name, --max-queues, --max-topics or --max-rate")
+	}
+	return c.change(out, adminRequest{method: http.MethodPatch, path: route{"accounts", c.ID}, body: wanted}, "changed account "+c.ID)
+}
+
+type accountRemove struct{ oneAccount }
+
+func (c *accountRemove) Run(out *console) error {
+	return c.change(out, adminRequest{method: http.MethodDelete, path: route{"accounts", c.ID}}, "removed account "+c.ID)
+}

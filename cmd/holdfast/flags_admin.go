@@ -1,0 +1,39 @@
+package main
+
+import (
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+
+	"holdfast.internal/httpapi/admin"
+)
+
+// adminFlags say who gets in on the admin port.
+type adminFlags struct {
+	AdminAuth string   `enum:"auto,always" default:"auto" placeholder:"auto|always" help:"When the admin port asks for a key or token (${default}); always: also on loopback, and with --insecure."`
+	AdminHost []string `placeholder:"NAME" help:"Names under which the admin port is reached, beside its addresses, localhost and the host of --public-url."`
+}
+
+func (f *adminFlags) checkAdminHosts() error {
+	for _, host := range f.AdminHost {
+		if u, err := url.Parse("//" + host); err != nil || u.Host != host || strings.Contains(host, "*") {
+			return fmt.Errorf("--admin-host %q: want a name such as n1.example.org, with or without a port", host)
+		}
+	}
+	return nil
+}
+
+// adminAccess says who gets in on the admin port, and warns if that is the whole network.
+func (b *broker) adminAccess(f *serveFlags) admin.Access {
+	address, isTCP := b.adminPort.Addr().(*net.TCPAddr)
+	loopback, lenient := isTCP && address.IP.IsLoopback(), f.AdminAuth != "always"
+	access := admin.Access{
+		TrustLoopback: lenient && loopback, Insecure: lenient && f.Insecure,
+		Hosts: append([]string{f.Admin}, f.AdminHost...), TrustedProxies: f.TrustedProxy,
+	}
+	if !loopback && access.IsOpen(b.node.Settings()) {
+		b.log.Warn("whoever reaches the admin port may do everything while the setting access is open; --admin-auth always ends that", "address", f.Admin)
+	}
+	return access
+}

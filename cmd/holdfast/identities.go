@@ -1,0 +1,86 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"holdfast.internal/httpapi/identityfile"
+)
+
+type identitiesCommand struct {
+	Apply  identitiesApply  `cmd:"" help:"Create and update the accounts, users, keys and policies that a file names: all, or none."`
+	Export identitiesExport `cmd:"" help:"Print all identities as such a file, without secrets."`
+}
+
+type identitiesApply struct {
+	identityClient
+	File   string `arg:"" type:"path" help:"The identities, in JSON; - for standard input."`
+	DryRun bool   `env:"-" help:"Tell what would change, and change nothing."`
+	Prune  bool   `env:"-" help:"Remove what the file does not name, in all accounts."`
+}
+
+func (c *identitiesApply) Run(out *console) error {
+	text, err := readFileOrStdin(out, c.File)
+	if err != nil {
+		return err
+	}
+	file, err := identityfile.Read(text, filepath.Dir(c.File))
+	if err != nil {
+		return fmt.Errorf("nothing applied: %s: %w", c.File, err)
+	}
+	var report identityfile.Report
+	query := url.Values{"dry-run": {strconv.FormatBool(c.DryRun)}, "prune": {strconv.FormatBool(c.Prune)}}
+	if err := c.call(out, adminRequest{method: http.MethodPut, path: route{"identities"}, query: query, body: file}, &report); err != nil {
+		return err
+	}
+	for _, warning := range report.Warnings {
+		remark(out, "warning: "+warning)
+	}
+	summary := fmt.Sprintf("changes made: %d", len(report.Changes))
+	switch {
+	case len(report.Changes) == 0:
+		summary = "nothing to change"
+	case c.DryRun:
+		summary = "dry run: nothing was changed"
+	}
+	return c.print(out, report, append(report.Changes, summary)...)
+}
+
+type identitiesExport struct{ identityClient }
+
+func (c *identitiesExport) Run(out *console) error {
+	var file json.RawMessage
+	if err := c.call(out, adminRequest{method: http.MethodGet, path: route{"identities"}}, &file); err != nil {
+		return err
+	}
+	if c.JSON {
+		return writeJSON(out.stdout, file)
+	}
+	return writeIndented(out.stdout, file)
+}
+
+// readFileOrStdin reads standard input for the path "-", until the command is told to stop.
+func readFileOrStdin(out *console, path string) ([]byte, error) {
+	if path != "-" {
+		return os.ReadFile(path)
+	}
+	var text []byte
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		text, err = io.ReadAll(out.stdin)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return text, err
+	case <-out.ctx.Done():
+		return nil, fmt.Errorf("read standard input: %w", out.ctx.Err())
+	}
+}

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"text/tabwriter"
+
+	"holdfast.internal/httpapi/admin"
+)
+
+// identityClient is embedded in the commands about identities.
+type identityClient struct {
+	oneNode
+	jsonFlag
+}
+
+// route is a path of the admin port, in segments that may be anything a person has typed.
+type route []string
+
+func (c *identityClient) url(path route) (string, error) {
+	target := []string{adminURL(c.Admin)}
+	for _, segment := range path {
+		if segment == "" {
+			return "", usageError("a name or id is empty")
+		}
+		if segment = url.PathEscape(segment); segment == "." || segment == ".." { // names too, and no steps in a path
+			segment = strings.Repeat("%2E", len(segment))
+		}
+		target = append(target, segment)
+	}
+	return strings.Join(target, "/"), nil
+}
+
+// adminRequest is a request of an identityClient.
+type adminRequest struct {
+	method string
+	path   route
+	query  url.Values
+	body   any // sent as JSON; bytes as they are
+}
+
+func (c *identityClient) call(out *console, r adminRequest, answer any) error {
+	target, err := c.url(r.path)
+	if err != nil {
+		return err
+	}
+	if len(r.query) > 0 {
+		target += "?" + r.query.Encode()
+	}
+	var body bytes.Buffer
+	switch content := r.body.(type) {
+	case nil:
+	case []byte:
+		body.Write(content)
+	default:
+		if err := writeJSON(&body, content); err != nil {
+			return err
+		}
+	}
+	return callAdmin(out.ctx, r.method, target, &body, settingTimeout, answer)
+}
+
+// change sends a request whose answer says only that it is done.
+func (c *identityClient) change(out *console, r adminRequest, done string) error {
+	var committed admin.Committed
+	if err := c.call(out, r, &committed); err != nil {
+		return err
+	}
+	return c.print(out, committed, done)
+}
+
+// print writes the answer in JSON, or else the lines.
+func (c *identityClient) print(out *console, answer any, lines ...string) error {
+	if c.JSON {
+		return writeJSON(out.stdout, answer)
+	}
+	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
+	if _, err := io.WriteString(table, strings.Join(lines, "\n")+"\n"); err != nil {
+		return fmt.Errorf("write answer: %w", err)
+	}
+	return flush(table)
+}
+
+// row is a line of a table.
+func row(cells ...any) string {
+	texts := make([]string, len(cells))
+	for i, cell := range cells {
+		if texts[i] = oneLine(fmt.Sprint(cell)); texts[i] == "" {
+			texts[i] = "-"
+		}
+	}
+	return strings.Join(texts, "\t")
+}
+
+func timeOrNever(ms int64) string {
+	if ms == 0 {
+		return "never"
+	}
+	return timeText(ms)
+}
+
+// accountClient is embedded in the commands about what is in one account. Its paths begin there.
+type accountClient struct {
+	identityClient
+	Account string `placeholder:"ID" help:"Account (that of the user who signs, or else the cluster's own)."`
+}
+
+func (c *accountClient) call(out *console, r adminRequest, answer any) (err error) {
+	if r.path, err = c.inAccount(out, r.path); err != nil {
+		return err
+	}
+	return c.identityClient.call(out, r, answer)
+}
+
+func (c *accountClient) change(out *console, r adminRequest, done string) (err error) {
+	if r.path, err = c.inAccount(out, r.path); err != nil {
+		return err
+	}
+	return c.identityClient.change(out, r, done)
+}
+
+func (c *accountClient) inAccount(out *console, path route) (route, error) {
+	account, err := accountOr(out, c.Admin, c.Account, staleFlag{Stale: true}) // the request itself waits for a leader
+	return append(route{"accounts", account}, path...), err
+}

@@ -1,0 +1,71 @@
+package admin
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+
+	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/iam"
+)
+
+// note adds a parameter to the audit event of a request. Those of its path are there anyway.
+func note(r *http.Request, name string, value any) { visitOf(r).parameters[name] = value }
+
+// record writes the audit event when the answer begins: of every change, sensitive read and
+// denial. Of other errors it keeps the status only, since their texts may repeat the request.
+func (v *visit) record(status int) {
+	if v.recorded {
+		return
+	}
+	v.recorded = true
+	r := v.request
+	readOnly := r.Method == http.MethodGet || r.Method == http.MethodHead
+	if v.server.Audit == nil || readOnly && !v.route.rule.sensitive && v.denial == nil {
+		return
+	}
+	for segment := range strings.SplitSeq(v.route.pattern, "/") {
+		if name := strings.Trim(segment, "{}"); name != segment {
+			v.parameters[name] = r.PathValue(name)
+		}
+	}
+	settings := v.server.Node.Settings()
+	event := &audit.Event{
+		Time: v.server.now(), Source: Service, Name: v.route.name, Region: settings.Region, RequestID: uuidText(wire.RandomUUID()),
+		Account:  cmp.Or(r.PathValue("account"), arnTarget(r.PathValue("arn")).account, settings.Account),
+		ReadOnly: readOnly || v.route.rule.sensitive, Identity: v.caller.auditIdentity(settings.Account),
+		Address: v.server.clientAddress(r), UserAgent: r.UserAgent(), Request: v.parameters,
+	}
+	if status >= http.StatusBadRequest {
+		event.ErrorCode = errorCode(status)
+	}
+	if v.denial != nil {
+		event.ErrorMessage = v.denial.Error()
+	}
+	v.Header().Set("x-amzn-RequestId", event.RequestID)
+	v.server.Audit.Record(event)
+}
+
+func errorCode(status int) string {
+	if status == http.StatusForbidden {
+		return "AccessDenied"
+	}
+	return strings.ReplaceAll(http.StatusText(status), " ", "")
+}
+
+func (c caller) auditIdentity(rootAccount string) audit.Identity {
+	switch {
+	case c.trusted:
+		return audit.Identity{Type: audit.Operator}
+	case c.token != nil:
+		return audit.Identity{Type: audit.Operator, PrincipalID: c.token.ID}
+	case c.root:
+		return audit.Identity{Type: audit.Root, PrincipalID: rootAccount, ARN: iam.RootARN(rootAccount), Account: rootAccount, KeyID: c.keyID}
+	case c.user != nil:
+		return audit.Identity{
+			Type: audit.IAMUser, PrincipalID: c.user.ID, ARN: c.user.ARN(), Account: c.user.Account, KeyID: c.keyID, UserName: c.user.Name,
+		}
+	}
+	return audit.Identity{Type: audit.Unknown, KeyID: c.keyID}
+}

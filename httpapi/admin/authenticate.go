@@ -1,0 +1,112 @@
+package admin
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/sigv4"
+)
+
+// Service is what requests to this port are signed for, in any region.
+const Service = "holdfast"
+
+// leaderPatience is how long a route that works without a leader waits for one. It is well
+// below the timeouts of scrapes and of holdfast status.
+const leaderPatience = time.Second
+
+// authenticate finds out who holds the token or the key of a request.
+func (s *server) authenticate(r *http.Request, leaderless bool) (caller, error) {
+	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
+		return s.byToken(r.Context(), strings.TrimSpace(token), leaderless)
+	}
+	var signature sigv4.Signature
+	if err := signature.Parse(sigv4.FromHTTP(r, nil)); err != nil {
+		return caller{}, refusef(http.StatusUnauthorized, "the request has neither a bearer token nor a complete signature")
+	}
+	if !signature.Present() {
+		return caller{}, refusef(http.StatusUnauthorized, "this port asks for an access key or a token")
+	}
+	return s.bySignature(r, &signature)
+}
+
+func (s *server) byToken(ctx context.Context, token string, leaderless bool) (caller, error) {
+	if leaderless {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, leaderPatience)
+		defer cancel()
+	}
+	state, err := s.currentCredentials(ctx)
+	if err != nil {
+		if !leaderless {
+			return caller{}, err
+		}
+		state = s.Node.Identities()
+	}
+	c := tokenCaller(state, sha256.Sum256([]byte(token)), s.Node.Now())
+	if c.token == nil {
+		return c, cmp.Or(err, refusef(http.StatusUnauthorized, "the token is unknown, was removed or has expired"))
+	}
+	return c, nil
+}
+
+func (s *server) bySignature(r *http.Request, signature *sigv4.Signature) (caller, error) {
+	id := string(signature.KeyID)
+	if root := s.RootKey; root.ID != "" && id == root.ID {
+		err := s.verify(r, signature, root.Secret)
+		return caller{root: err == nil, keyID: id}, err
+	}
+	state, err := s.currentCredentials(r.Context())
+	if err != nil {
+		return caller{}, err
+	}
+	user, key := state.Key(id)
+	if key == nil || !key.Active {
+		return caller{}, refusef(http.StatusUnauthorized, "the access key is unknown or disabled")
+	}
+	secret, err := s.Node.Keyring().Open(key)
+	if err == nil {
+		err = s.verify(r, signature, secret)
+	}
+	if err != nil {
+		return caller{keyID: id}, err
+	}
+	s.Node.NoteKeyUse(key, Service)
+	return caller{user: user, keyID: id, state: state}, nil
+}
+
+// currentCredentials lack every key and token that was revoked, through any node, before the call.
+func (s *server) currentCredentials(ctx context.Context) (*iam.State, error) {
+	state, err := s.Node.CurrentIdentities(ctx)
+	if err != nil {
+		return nil, refusef(http.StatusServiceUnavailable, "this node cannot tell which keys and tokens hold (the root key needs no leader): %v", err)
+	}
+	return state, nil
+}
+
+// verify reads the body, which the signature covers, and puts it back for the handler.
+func (s *server) verify(r *http.Request, signature *sigv4.Signature, secret string) error {
+	body, err := readBody(r)
+	if err != nil {
+		return err
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	signed := sigv4.FromHTTP(r, body)
+	signed.Aliases = func() ([]string, string) { return s.Access.Hosts, "" }
+	err = signature.Parse(signed) // again: the length of the body may be signed
+	if err == nil {
+		err = signature.Verify(signed, sigv4.NewKey(secret), sigv4.Expected{Service: Service, Now: s.now()})
+	}
+	if err != nil {
+		return refusef(http.StatusUnauthorized, "%v", err)
+	}
+	return nil
+}
+
+func (s *server) now() time.Time { return time.UnixMilli(int64(s.Node.Now())).UTC() }

@@ -1,0 +1,50 @@
+package admin
+
+import (
+	"net/http"
+
+	"holdfast.internal/iam"
+)
+
+// caller is who has sent a request: one of the four, or nobody.
+type caller struct {
+	trusted bool // was asked for nothing (Access)
+	root    bool
+	token   *iam.Token
+	user    *iam.User
+
+	keyID string     // of root or user, or as nobody claimed it
+	state *iam.State // that has the user
+}
+
+// isOperator reports whether the caller may do everything.
+func (c caller) isOperator() bool {
+	return c.trusted || c.root || c.token != nil && c.token.Scope == iam.ScopeAdmin
+}
+
+// sees reports whether lists show the things of an account to a caller who was let in.
+func (c caller) sees(account string) bool { return c.user == nil || c.user.Account == account }
+
+// tokenCaller is nobody unless the state has that token, and it has not expired.
+func tokenCaller(state *iam.State, hash [32]byte, now iam.Time) caller {
+	if token := state.Token(hash); token != nil && (token.Expires == 0 || now < token.Expires) {
+		return caller{token: token}
+	}
+	return caller{}
+}
+
+// Caller is the answer of GET /caller.
+type Caller struct {
+	Account  string `json:"account"` // of a user; else the cluster's own
+	User     string `json:"user,omitempty"`
+	Operator bool   `json:"operator"`
+}
+
+func (s *server) getCaller(w http.ResponseWriter, r *http.Request) {
+	c := callerOf(r)
+	if c.user != nil {
+		s.answer(w, Caller{Account: c.user.Account, User: c.user.Name})
+		return
+	}
+	s.answer(w, Caller{Account: s.Node.Settings().Account, Operator: c.isOperator()})
+}

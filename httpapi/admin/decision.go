@@ -1,0 +1,62 @@
+package admin
+
+import (
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+)
+
+// decide asks as the API port does. The policy of a queue or topic has no say in the actions
+// of this port, or its "Action": "*" would make administrators.
+func decide(state *iam.State, user *iam.User, action string, resource *policy.Resource, facts policy.Context) policy.Verdict {
+	service, _, _ := strings.Cut(action, ":")
+	return policy.Decide(policy.Query{
+		Caller: policy.User(state, user), Action: action, Resource: resource, Facts: facts,
+		Entitled: strings.EqualFold(service, Service) && resource.Account == user.Account,
+	})
+}
+
+func explain(user *iam.User, action string, resource *policy.Resource, v policy.Verdict) string {
+	is := "is not"
+	if v.Allowed() {
+		is = "is"
+	}
+	return fmt.Sprintf("User: %s %s authorized to perform: %s on resource: %s%s", user.ARN(), is, action, resource.ARN, v.Why(action))
+}
+
+func (s *server) resource(t target) *policy.Resource {
+	if t.service == "" {
+		return &policy.Resource{ARN: iam.RootARN(t.account), Account: t.account}
+	}
+	return s.Node.Resource(raftfsm.ResourceKey{Account: t.account, Name: t.name, Topic: t.service == "sns"}).Parsed()
+}
+
+// requestFacts are the condition keys of a request.
+func (s *server) requestFacts(r *http.Request) policy.Context {
+	return s.withClusterFacts(policy.Context{
+		{Key: "aws:SourceIp", Value: s.clientAddress(r)},
+		{Key: "aws:SecureTransport", Value: strconv.FormatBool(s.cameByTLS(r))},
+		{Key: "aws:UserAgent", Value: r.UserAgent()},
+	})
+}
+
+// withClusterFacts adds time and region, unless they are given.
+func (s *server) withClusterFacts(facts policy.Context) policy.Context {
+	now := s.now()
+	for _, fact := range []policy.ContextValue{
+		{Key: "aws:CurrentTime", Value: now.Format(time.RFC3339)},
+		{Key: "aws:EpochTime", Value: strconv.FormatInt(now.Unix(), 10)},
+		{Key: "aws:RequestedRegion", Value: s.Node.Settings().Region},
+	} {
+		if facts.Values(fact.Key) == nil {
+			facts = append(facts, fact)
+		}
+	}
+	return facts
+}

@@ -1,0 +1,90 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+
+	"holdfast.internal/raftfsm"
+)
+
+// Access says who gets in. The zero value asks everybody for a key or a token.
+type Access struct {
+	// TrustLoopback takes programs on this machine for the operator. It is for a port
+	// that listens on loopback only.
+	TrustLoopback bool
+	// Insecure takes everybody for the operator while the setting access is open.
+	Insecure       bool
+	Hosts          []string       // names under which the port is reached
+	TrustedProxies []netip.Prefix // whose X-Forwarded headers are believed
+}
+
+// IsOpen reports whether the port serves whoever reaches it.
+func (a Access) IsOpen(settings raftfsm.Settings) bool {
+	return a.Insecure && settings.Access != raftfsm.PoliciesEnforce
+}
+
+// guard serves a route to those whom its rule lets in.
+func (s *server) guard(route route) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		v := &visit{ResponseWriter: w, server: s, route: route, parameters: map[string]any{}}
+		v.request = r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
+		if err := s.admit(v); err != nil {
+			v.refuse(err)
+			return
+		}
+		route.serve(v, v.request)
+		v.record(http.StatusOK) // if it has written nothing
+	}
+}
+
+func (s *server) admit(v *visit) (err error) {
+	r, settings := v.request, s.Node.Settings()
+	open := s.Access.IsOpen(settings)
+	if host := hostName(r.Host); !open && !s.answersTo(host, settings.PublicURL) {
+		return refusef(http.StatusMisdirectedRequest, "this port does not answer to the name %.255q: ask by its address, or start the node with --admin-host", host)
+	}
+	if s.origins.Check(r) != nil {
+		return refusef(http.StatusForbidden, "a web page of another origin may change nothing here")
+	}
+	if open || s.Access.TrustLoopback && isLocal(r) {
+		v.caller = caller{trusted: true}
+		return nil
+	}
+	if v.caller, err = s.authenticate(r, v.route.rule.leaderless); err != nil {
+		return err
+	}
+	return s.permit(r, v.caller, v.route)
+}
+
+// answersTo stops DNS rebinding, by which a web page makes its own name lead to this port.
+// That takes a name, so addresses pass, and so does a client of HTTP/1.0 that names no host.
+func (s *server) answersTo(host, publicURL string) bool {
+	if _, err := netip.ParseAddr(host); err == nil || host == "localhost" || host == "" {
+		return true
+	}
+	if public, err := url.Parse(publicURL); err == nil && hostName(public.Host) == host {
+		return true
+	}
+	return slices.ContainsFunc(s.Access.Hosts, func(allowed string) bool { return hostName(allowed) == host })
+}
+
+// isLocal tells a program on this machine from a reverse proxy on it.
+func isLocal(r *http.Request) bool {
+	for name := range r.Header {
+		if name == "Forwarded" || name == "X-Real-Ip" || strings.HasPrefix(name, "X-Forwarded-") {
+			return false
+		}
+	}
+	host := hostName(r.Host)
+	address, err := netip.ParseAddr(host)
+	return host == "localhost" || host == "" || err == nil && address.IsLoopback()
+}
+
+// hostName is a host without its port, in one spelling.
+func hostName(host string) string {
+	return strings.ToLower(strings.TrimSuffix((&url.URL{Host: host}).Hostname(), "."))
+}

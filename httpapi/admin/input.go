@@ -1,0 +1,52 @@
+package admin
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+	"strconv"
+)
+
+// maxBody bounds the body of a signed request, and of one about identities.
+const maxBody = 1 << 20
+
+func readBody(r *http.Request) ([]byte, error) {
+	body, err := io.ReadAll(io.LimitReader(r.Body, maxBody+1))
+	switch {
+	case err != nil:
+		return nil, refusef(http.StatusBadRequest, "read body: %v", err)
+	case len(body) > maxBody:
+		return nil, refusef(http.StatusRequestEntityTooLarge, "the request is larger than %d MiB", maxBody>>20)
+	}
+	return body, nil
+}
+
+// decodeBody takes an empty body for the zero value.
+func decodeBody[T any](r *http.Request) (value T, err error) {
+	body, err := readBody(r)
+	if err != nil || len(body) == 0 {
+		return value, err
+	}
+	decoder := json.NewDecoder(bytes.NewReader(body))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&value); err != nil {
+		return value, refusef(http.StatusBadRequest, "decode body: %v", err)
+	}
+	return value, nil
+}
+
+// readSwitches reads a query that has nothing but these: a misspelt dry run must not be a real one.
+func readSwitches(r *http.Request, switches map[string]*bool) error {
+	for name, values := range r.URL.Query() {
+		on, err := strconv.ParseBool(values[0])
+		switch {
+		case switches[name] == nil:
+			return refusef(http.StatusBadRequest, "there is no parameter %q", name)
+		case err != nil:
+			return refusef(http.StatusBadRequest, "%s %q: want true or false", name, values[0])
+		}
+		*switches[name] = on
+	}
+	return nil
+}

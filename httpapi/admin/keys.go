@@ -1,0 +1,97 @@
+package admin
+
+import (
+	"cmp"
+	"net/http"
+
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/iam"
+)
+
+// Key is an element of GET /accounts/{account}/users/{user}/keys. Times are since the Unix epoch.
+type Key struct {
+	ID         string `json:"id"`
+	User       string `json:"user"`
+	Active     bool   `json:"active"`
+	CreatedMS  int64  `json:"created_ms"`
+	LastUsedMS int64  `json:"last_used_ms"` // to the hour; 0: never
+}
+
+// KeyPair is the body of a POST there, and its answer. The node makes what the body leaves
+// out, and answers with a secret only if it has made it.
+type KeyPair struct {
+	ID     string `json:"id,omitempty"`
+	Secret string `json:"secret,omitempty"`
+}
+
+// RandomKeyPair makes an access key that nobody has yet.
+func RandomKeyPair() KeyPair {
+	id, secret := keyring.NewAccessKey()
+	return KeyPair{ID: id, Secret: secret}
+}
+
+// KeyChange is the body of PATCH /accounts/{account}/users/{user}/keys/{key}.
+type KeyChange struct {
+	Active *bool `json:"active"`
+}
+
+func keysOf(u *iam.User) []Key {
+	return each(u.Keys, func(k iam.Key) Key {
+		return Key{ID: k.ID, User: u.Name, Active: k.Active, CreatedMS: int64(k.Created), LastUsedMS: int64(k.LastUsed)}
+	})
+}
+
+func getKeys(r *http.Request, state *iam.State) (any, error) {
+	u, err := findUser(r, state, r.PathValue("user"))
+	if err != nil {
+		return nil, err
+	}
+	return keysOf(u), nil
+}
+
+func (s *server) postKey(r *http.Request, state *iam.State) (any, error) {
+	given, err := decodeBody[KeyPair](r)
+	if err != nil {
+		return nil, err
+	}
+	if given.ID != "" && !callerOf(r).isOperator() { // or a tenant could find out, and occupy, those of others
+		return nil, refusef(http.StatusForbidden, "to choose the id of a key takes the root key or a token of scope admin")
+	}
+	random := RandomKeyPair()
+	pair := KeyPair{ID: cmp.Or(given.ID, random.ID), Secret: cmp.Or(given.Secret, random.Secret)}
+	addKey, err := s.addKey(r, state, r.PathValue("user"), pair)
+	if err != nil {
+		return nil, err
+	}
+	if given.Secret != "" {
+		pair.Secret = ""
+	}
+	_, err = s.change(r, addKey)
+	return pair, err
+}
+
+// addKey is the change that gives a key to a user in the account of the path.
+func (s *server) addKey(r *http.Request, state *iam.State, user string, pair KeyPair) (iam.Change, error) {
+	if pair.ID == s.RootKey.ID {
+		return nil, refusef(http.StatusConflict, "that is the id of the root key")
+	}
+	note(r, "key", pair.ID)
+	sealed, err := s.Node.Keyring().Seal(state, pair.ID, pair.Secret)
+	return iam.AddKey{Account: r.PathValue("account"), User: user, ID: pair.ID, Secret: sealed}, err
+}
+
+func (s *server) patchKey(r *http.Request, _ *iam.State) (any, error) {
+	wanted, err := decodeBody[KeyChange](r)
+	if err != nil {
+		return nil, err
+	}
+	if wanted.Active == nil {
+		return nil, refusef(http.StatusBadRequest, "want active: true or false")
+	}
+	note(r, "active", *wanted.Active)
+	return s.change(r, iam.SetKeyActive{Account: r.PathValue("account"), User: r.PathValue("user"), ID: r.PathValue("key"), Active: *wanted.Active})
+}
+
+func (s *server) deleteKey(r *http.Request, _ *iam.State) (any, error) {
+	return s.change(r, iam.DeleteKey{Account: r.PathValue("account"), User: r.PathValue("user"), ID: r.PathValue("key")})
+}

@@ -1,0 +1,81 @@
+package admin
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/policy"
+)
+
+// Policy is an element of GET /accounts/{account}/policies.
+type Policy struct {
+	Name     string          `json:"name"`
+	ARN      string          `json:"arn"`
+	Version  int             `json:"version"`
+	Users    int             `json:"users"` // of this account, that it is attached to
+	Document json.RawMessage `json:"document"`
+}
+
+// StoredPolicy is the answer of PUT /accounts/{account}/policies/{policy}, whose body is the document.
+type StoredPolicy struct {
+	Changed  bool     `json:"changed"`
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+func newPolicy(state *iam.State, account string, p *iam.Policy) Policy {
+	return Policy{Name: p.Name, ARN: p.ARN(), Version: p.Version, Users: state.Attachments(account, p), Document: json.RawMessage(p.Document)}
+}
+
+func getPolicies(r *http.Request, state *iam.State) (any, error) {
+	account := r.PathValue("account")
+	all := slices.Concat(state.Policies(account), iam.BuiltInPolicies())
+	return each(all, func(p *iam.Policy) Policy { return newPolicy(state, account, p) }), nil
+}
+
+func getPolicy(r *http.Request, state *iam.State) (any, error) {
+	account, name := r.PathValue("account"), r.PathValue("policy")
+	p := state.Policy(account, name)
+	if p == nil {
+		return nil, iam.Missing(iam.ReasonNoSuchPolicy, name)
+	}
+	return newPolicy(state, account, p), nil
+}
+
+func (s *server) putPolicy(r *http.Request, state *iam.State) (any, error) {
+	body, err := readBody(r)
+	if err != nil {
+		return nil, err
+	}
+	text := strings.TrimSpace(strings.TrimPrefix(string(body), "\ufeff"))
+	document, err := policy.ParseIdentity(text)
+	if err != nil {
+		return nil, refusef(http.StatusBadRequest, "%v", err)
+	}
+	note(r, "policyDocument", text)
+	account, name := r.PathValue("account"), r.PathValue("policy")
+	stored := StoredPolicy{Changed: true, Warnings: document.Warnings()}
+	switch old := state.Policy(account, name); {
+	case old == nil:
+		_, err = s.change(r, iam.CreatePolicy{Account: account, Policy: name, Document: text})
+	case old.Document != text:
+		_, err = s.change(r, iam.UpdatePolicy{Account: account, Policy: name, Document: text})
+	default:
+		stored.Changed = false
+	}
+	return stored, err
+}
+
+func (s *server) deletePolicy(r *http.Request, _ *iam.State) (any, error) {
+	return s.change(r, iam.DeletePolicy{Account: r.PathValue("account"), Policy: r.PathValue("policy")})
+}
+
+func (s *server) attachPolicy(r *http.Request, _ *iam.State) (any, error) {
+	return s.change(r, iam.AttachPolicy{Account: r.PathValue("account"), User: r.PathValue("user"), Policy: r.PathValue("policy")})
+}
+
+func (s *server) detachPolicy(r *http.Request, _ *iam.State) (any, error) {
+	return s.change(r, iam.DetachPolicy{Account: r.PathValue("account"), User: r.PathValue("user"), Policy: r.PathValue("policy")})
+}

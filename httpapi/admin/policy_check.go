@@ -1,0 +1,79 @@
+package admin
+
+import (
+	"net/http"
+	"strings"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+)
+
+// Check is the body of POST /accounts/{account}/check.
+type Check struct {
+	User     string              `json:"user"`
+	Action   string              `json:"action"`
+	Resource string              `json:"resource"`          // an ARN, *, or the name of a queue or topic of the account
+	Context  map[string][]string `json:"context,omitempty"` // condition keys, beside time and region
+}
+
+// Decision is the answer.
+type Decision struct {
+	Allowed   bool   `json:"allowed"`
+	Reason    string `json:"reason"`
+	Policy    string `json:"policy,omitempty"`    // of the user; empty if that of the resource decides, or none
+	Statement int    `json:"statement,omitempty"` // from 1
+	Sid       string `json:"sid,omitempty"`
+	Enforced  bool   `json:"enforced"` // the setting access is enforce
+}
+
+func (s *server) postCheck(r *http.Request, state *iam.State) (any, error) {
+	check, err := decodeBody[Check](r)
+	if err != nil {
+		return nil, err
+	}
+	user, err := findUser(r, state, check.User)
+	if err != nil {
+		return nil, err
+	}
+	resource, err := s.checkedResource(check, user.Account)
+	if err != nil {
+		return nil, err
+	}
+	if !callerOf(r).sees(resource.Account) {
+		return nil, errOtherAccount
+	}
+	var facts policy.Context
+	for key, values := range check.Context {
+		for _, value := range values {
+			facts = append(facts, policy.ContextValue{Key: key, Value: value})
+		}
+	}
+	action := strings.TrimSuffix(check.Action, "Batch") // policies know a batch by the action of its entries
+	v := decide(state, user, action, resource, s.withClusterFacts(facts))
+	return Decision{
+		Allowed: v.Allowed(), Reason: explain(user, action, resource, v), Policy: v.Policy, Statement: v.Statement, Sid: v.Sid,
+		Enforced: s.Node.Settings().Access == raftfsm.PoliciesEnforce,
+	}, nil
+}
+
+func (s *server) checkedResource(check Check, account string) (*policy.Resource, error) {
+	service, name, _ := strings.Cut(strings.ToLower(check.Action), ":")
+	arn, isARN := sns.ParseARN(check.Resource)
+	switch region := s.Node.Settings().Region; {
+	case service == "" || name == "" || strings.ContainsAny(check.Action, "*?"):
+		return nil, refusef(http.StatusBadRequest, "action %q: want one such as sqs:SendMessage", check.Action)
+	case check.Resource == "*":
+		return &policy.Resource{ARN: "*", Account: account}, nil
+	case isARN && arn.Service != "sqs" && arn.Service != "sns":
+		return &policy.Resource{ARN: check.Resource, Account: arn.Account}, nil
+	case isARN && arn.Region != region:
+		return nil, refusef(http.StatusBadRequest, "resource %q: the region of this cluster is %s", check.Resource, region)
+	case isARN:
+		return s.resource(arnTarget(check.Resource)), nil
+	case (service == "sqs" || service == "sns") && check.Resource != "" && !strings.ContainsAny(check.Resource, ":/"):
+		return s.resource(target{service, account, check.Resource}), nil
+	}
+	return nil, refusef(http.StatusBadRequest, "resource %q: want an ARN, *, or for an action of sqs or sns a name", check.Resource)
+}

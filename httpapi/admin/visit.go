@@ -1,0 +1,81 @@
+package admin
+
+import (
+	"bufio"
+	"errors"
+	"net"
+	"net/http"
+)
+
+// visit is one request with its answer, which it watches for the audit log and for rule.stream.
+type visit struct {
+	http.ResponseWriter
+	server  *server
+	route   route
+	request *http.Request
+	caller  caller
+
+	parameters map[string]any // for the audit log
+	denial     error          // why the caller was turned away
+	recorded   bool
+}
+
+type visitKey struct{}
+
+func visitOf(r *http.Request) *visit { return r.Context().Value(visitKey{}).(*visit) }
+
+func callerOf(r *http.Request) caller { return visitOf(r).caller }
+
+// refuse turns the caller away.
+func (v *visit) refuse(denial error) {
+	v.denial = denial
+	v.server.fail(v, denial)
+}
+
+func (v *visit) WriteHeader(status int) {
+	v.record(status)
+	v.ResponseWriter.WriteHeader(status)
+}
+
+var errRevoked = errors.New("the caller has lost the right to this answer")
+
+func (v *visit) Write(p []byte) (int, error) {
+	v.record(http.StatusOK)
+	if v.route.rule.stream && v.denial == nil && !v.isStillPermitted() {
+		return 0, errRevoked
+	}
+	return v.ResponseWriter.Write(p)
+}
+
+// Hijack records a drain while the audit log is still open.
+func (v *visit) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	v.record(http.StatusOK)
+	return http.NewResponseController(v.ResponseWriter).Hijack()
+}
+
+// Unwrap is for http.ResponseController.
+func (v *visit) Unwrap() http.ResponseWriter { return v.ResponseWriter }
+
+// isStillPermitted goes by this node's state, which is at least as new as anything it streams.
+func (v *visit) isStillPermitted() bool {
+	s, c := v.server, v.caller
+	switch {
+	case c.trusted:
+		return s.Access.TrustLoopback && isLocal(v.request) || s.Access.IsOpen(s.Node.Settings())
+	case c.token != nil:
+		return tokenCaller(s.Node.Identities(), c.token.Hash, s.Node.Now()).token != nil
+	case c.root || c.state == s.Node.Identities():
+		return true
+	}
+	c.state = s.Node.Identities()
+	user, key := c.state.Key(c.keyID)
+	if key == nil || !key.Active || user.ID != c.user.ID {
+		return false
+	}
+	c.user = user
+	if s.permit(v.request, c, v.route) != nil {
+		return false
+	}
+	v.caller = c
+	return true
+}

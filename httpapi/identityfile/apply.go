@@ -1,0 +1,110 @@
+package identityfile
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sort"
+
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/httpapi/words"
+	"holdfast.internal/iam"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+// Node is what Apply needs of a *cluster.Node.
+type Node interface {
+	CurrentIdentities(ctx context.Context) (*iam.State, error)
+	Keyring() *keyring.Ring
+	Settings() raftfsm.Settings
+	Queues() []sqs.QueueCensus
+	Topics() []sns.TopicCensus
+	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
+}
+
+// Options say how a file is applied.
+type Options struct {
+	DryRun    bool
+	Prune     bool   // remove what the file does not name
+	RootKeyID string // which no user's key may have
+}
+
+// Report says what was changed, or would be.
+type Report struct {
+	Changes  []string `json:"changes"`
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// RefusedError says that a file does not fit the state. Nothing was changed, and to try again will not help.
+type RefusedError struct{ Why string }
+
+func (e *RefusedError) Error() string { return e.Why }
+
+// maxAttempts bounds how often Apply begins again because somebody else was faster, as
+// when all nodes start with the same file.
+const maxAttempts = 5
+
+// Apply makes the identities of the cluster what the file says.
+func Apply(ctx context.Context, node Node, f *File, options Options) (Report, error) {
+	warnings, err := f.check()
+	if err != nil {
+		return Report{}, &RefusedError{err.Error()}
+	}
+	for attempt := 1; ; attempt++ {
+		changes, err := applyOnce(ctx, node, f, options)
+		if e, ok := errors.AsType[*iam.Error](err); !ok || e.Code != iam.ConcurrentModification || attempt == maxAttempts {
+			return Report{Changes: changes, Warnings: warnings}, err
+		}
+	}
+}
+
+func applyOnce(ctx context.Context, node Node, f *File, options Options) (changes []string, err error) {
+	state, err := node.CurrentIdentities(ctx)
+	if err != nil {
+		return nil, err
+	}
+	at := momentOf(node)
+	p := plan{Options: options, state: state, ring: node.Keyring(), lines: []string{}}
+	if p.Prune {
+		p.prune(f, at.DefaultAccount)
+	}
+	for _, a := range f.Accounts {
+		if err := p.account(a); err != nil {
+			return nil, err
+		}
+	}
+	if err := p.rehearse(at); err != nil {
+		return nil, err
+	}
+	if !p.DryRun && len(p.changes) > 0 {
+		outcome, err := node.Do(ctx, iam.Update{IfRevision: state.Revision(), Changes: p.changes})
+		if err := cmp.Or(err, outcome.Err); err != nil {
+			return nil, err
+		}
+	}
+	return p.lines, nil
+}
+
+func momentOf(node Node) iam.Moment {
+	return iam.Moment{DefaultAccount: node.Settings().Account, HasResources: func(account string) bool {
+		return slices.ContainsFunc(node.Queues(), func(q sqs.QueueCensus) bool { return q.Queue.Account == account }) ||
+			slices.ContainsFunc(node.Topics(), func(t sns.TopicCensus) bool { return t.Topic.Account == account })
+	}}
+}
+
+// rehearse names the first change that the state would refuse.
+func (p *plan) rehearse(at iam.Moment) error {
+	try := func(n int) *iam.Error {
+		_, _, refusal := p.state.Apply(at, iam.Update{Changes: p.changes[:n]})
+		return refusal
+	}
+	refusal := try(len(p.changes))
+	if refusal == nil {
+		return nil
+	}
+	first := sort.Search(len(p.changes)-1, func(i int) bool { return try(i+1) != nil })
+	return &RefusedError{p.lines[first] + ": " + words.IAM(refusal)}
+}

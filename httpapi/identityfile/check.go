@@ -1,0 +1,83 @@
+package identityfile
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/policy"
+)
+
+// checker finds what is wrong with a file whatever the state is.
+type checker struct {
+	seen     map[string]bool
+	problems []error
+	warnings []string
+}
+
+func (f *File) check() (warnings []string, err error) {
+	if f.Accounts == nil { // pruning by it would remove everybody
+		return nil, errors.New(`want {"accounts": [...]}`)
+	}
+	c := checker{seen: map[string]bool{}}
+	for _, a := range f.Accounts {
+		where := fmt.Sprintf("account %q", a.ID)
+		c.once(where)
+		if !iam.IsAccountID(a.ID) {
+			c.fail(where, "want 12 digits")
+		}
+		c.policies(where, a.Policies)
+		for _, u := range a.Users {
+			c.user(fmt.Sprintf("%s: user %q", where, u.Name), u)
+		}
+	}
+	return c.warnings, errors.Join(c.problems...)
+}
+
+func (c *checker) user(where string, u User) {
+	c.once(where)
+	c.policies(where, u.Inline)
+	for key := range u.Tags {
+		c.once(fmt.Sprintf("%s: tag %q", where, key))
+	}
+	for _, k := range u.Keys {
+		switch {
+		case !iam.IsKeyID(k.ID): // not repeated: it may be a secret in the wrong place
+			c.fail(where, "the id of a key has 3 to 128 characters without / , = or blanks, and is not 12 digits")
+		case k.SecretFile != "" || k.SecretEnv != "":
+			c.fail(where, "a node reads no secret_file or secret_env for a request: send secret, as holdfast identities apply does")
+		default:
+			c.once("key " + k.ID)
+		}
+	}
+}
+
+func (c *checker) policies(owner string, policies Policies) {
+	for _, name := range slices.Sorted(maps.Keys(policies)) {
+		where := fmt.Sprintf("%s: policy %q", owner, name)
+		c.once(where)
+		document, err := policy.ParseIdentity(string(policies[name]))
+		if err != nil {
+			c.fail(where, err.Error())
+			continue
+		}
+		for _, warning := range document.Warnings() {
+			c.warnings = append(c.warnings, where+": "+warning)
+		}
+	}
+}
+
+func (c *checker) once(what string) {
+	folded := strings.ToLower(what)
+	if c.seen[folded] {
+		c.fail(what, "it is there twice")
+	}
+	c.seen[folded] = true
+}
+
+func (c *checker) fail(where, problem string) {
+	c.problems = append(c.problems, errors.New(where+": "+problem))
+}

@@ -1,0 +1,128 @@
+package identityfile
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/iam"
+)
+
+// plan is the way from a state to what a file says.
+type plan struct {
+	Options
+	state   *iam.State
+	ring    *keyring.Ring
+	changes []iam.Change
+	lines   []string // one for each change
+}
+
+func (p *plan) add(change iam.Change, format string, args ...any) {
+	p.changes = append(p.changes, change)
+	p.lines = append(p.lines, fmt.Sprintf(format, args...))
+}
+
+func (p *plan) account(a Account) error {
+	old := p.state.Account(a.ID)
+	if old == nil {
+		old = &iam.Account{Name: a.Name}
+		p.add(iam.CreateAccount{ID: a.ID, Name: a.Name}, "add account %s", a.ID)
+	}
+	if a.Name != "" && a.Name != old.Name {
+		p.add(iam.UpdateAccount{ID: a.ID, Name: &a.Name}, "rename account %s", a.ID)
+	}
+	if quotas := (*iam.Quotas)(a.Quotas); quotas != nil && *quotas != old.Quotas {
+		p.add(iam.UpdateAccount{ID: a.ID, Quotas: quotas}, "set quotas of account %s", a.ID)
+	}
+	for _, name := range slices.Sorted(maps.Keys(a.Policies)) {
+		switch stored, document := p.state.Policy(a.ID, name), compact(a.Policies[name]); {
+		case stored == nil:
+			p.add(iam.CreatePolicy{Account: a.ID, Policy: name, Document: document}, "add policy %s/%s", a.ID, name)
+		case compact([]byte(stored.Document)) != document:
+			p.add(iam.UpdatePolicy{Account: a.ID, Policy: name, Document: document}, "change policy %s/%s", a.ID, name)
+		}
+	}
+	for _, u := range a.Users {
+		p.user(a.ID, u)
+		for _, k := range u.Keys {
+			if err := p.key(a.ID, u.Name, k); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (p *plan) user(account string, u User) {
+	old, who := p.state.User(account, u.Name), account+"/"+u.Name
+	if old == nil {
+		old = &iam.User{Path: u.Path}
+		p.add(iam.CreateUser{Account: account, User: u.Name, Path: u.Path}, "add user %s", who)
+	}
+	if u.Path != "" && u.Path != old.Path {
+		p.add(iam.UpdateUser{Account: account, User: u.Name, NewPath: u.Path}, "set path of user %s", who)
+	}
+	for _, key := range slices.Sorted(maps.Keys(u.Tags)) {
+		if tag := (iam.Tag{Key: key, Value: u.Tags[key]}); !slices.Contains(old.Tags, tag) {
+			p.add(iam.TagUser{Account: account, User: u.Name, Set: []iam.Tag{tag}}, "set tag %q of user %s", key, who)
+		}
+	}
+	for _, name := range u.Attach {
+		if !hasName(slices.Values(old.Attached), name) {
+			p.add(iam.AttachPolicy{Account: account, User: u.Name, Policy: name}, "attach policy %s to user %s", name, who)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(u.Inline)) {
+		if stored, document := old.InlinePolicy(name), compact(u.Inline[name]); stored == nil || compact([]byte(stored.Document)) != document {
+			p.add(iam.PutUserPolicy{Account: account, User: u.Name, Policy: name, Document: document}, "put inline policy %s of user %s", name, who)
+		}
+	}
+}
+
+func (p *plan) key(account, user string, k Key) error {
+	what := fmt.Sprintf("key %s of user %s/%s", k.ID, account, user)
+	owner, old := p.state.Key(k.ID)
+	oldSecret, active := "", true
+	switch {
+	case k.ID == p.RootKeyID:
+		return &RefusedError{what + ": that is the id of the root key"}
+	case old != nil && owner == p.state.User(account, user):
+		var err error
+		if oldSecret, err = p.ring.Open(old); err != nil {
+			return err
+		}
+		active = old.Active
+	case k.Secret == "":
+		return &RefusedError{what + " is new, and needs secret_file or secret_env"}
+	}
+	wanted := *cmp.Or(k.Active, &active)
+	if k.Secret != "" && k.Secret != oldSecret {
+		sealed, err := p.ring.Seal(p.state, k.ID, k.Secret)
+		if err != nil {
+			return err
+		}
+		if oldSecret != "" {
+			p.add(iam.DeleteKey{Account: account, User: user, ID: k.ID}, "remove %s, whose secret differs", what)
+		}
+		p.add(iam.AddKey{Account: account, User: user, ID: k.ID, Secret: sealed}, "add %s", what)
+		active = true
+	}
+	switch change := (iam.SetKeyActive{Account: account, User: user, ID: k.ID, Active: wanted}); {
+	case wanted && !active:
+		p.add(change, "enable %s", what)
+	case active && !wanted:
+		p.add(change, "disable %s", what)
+	}
+	return nil
+}
+
+// compact is a document without its layout.
+func compact(document []byte) string {
+	var text bytes.Buffer
+	_ = json.Compact(&text, document) // it has been parsed
+	return text.String()
+}

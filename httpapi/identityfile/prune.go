@@ -1,0 +1,72 @@
+package identityfile
+
+import (
+	"iter"
+	"maps"
+	"slices"
+
+	"holdfast.internal/iam"
+)
+
+// prune removes what the file does not name. It comes first in a plan, which makes room
+// under the limits and lets a key go to another user.
+func (p *plan) prune(f *File, defaultAccount string) {
+	for _, old := range p.state.Accounts() {
+		a, named := find(f.Accounts, func(a Account) bool { return a.ID == old.ID })
+		for _, stored := range p.state.Users(old.ID) {
+			if u, ok := find(a.Users, func(u User) bool { return iam.CompareNames(u.Name, stored.Name) == 0 }); ok {
+				p.pruneUser(stored, u)
+			} else {
+				p.add(iam.DeleteUser{Account: old.ID, User: stored.Name, Force: true}, "remove user %s/%s", old.ID, stored.Name)
+			}
+		}
+		for _, stored := range p.state.Policies(old.ID) {
+			if !hasName(maps.Keys(a.Policies), stored.Name) {
+				p.add(iam.DeletePolicy{Account: old.ID, Policy: stored.Name}, "remove policy %s/%s", old.ID, stored.Name)
+			}
+		}
+		if !named && old.ID != defaultAccount {
+			p.add(iam.DeleteAccount{ID: old.ID}, "remove account %s", old.ID)
+		}
+	}
+}
+
+func (p *plan) pruneUser(old *iam.User, u User) {
+	account, who := old.Account, old.Account+"/"+old.Name
+	for _, stored := range old.Keys {
+		if !slices.ContainsFunc(u.Keys, func(k Key) bool { return k.ID == stored.ID }) {
+			p.add(iam.DeleteKey{Account: account, User: u.Name, ID: stored.ID}, "remove key %s of user %s", stored.ID, who)
+		}
+	}
+	for _, name := range old.Attached {
+		if !hasName(slices.Values(u.Attach), name) {
+			p.add(iam.DetachPolicy{Account: account, User: u.Name, Policy: name}, "detach policy %s from user %s", name, who)
+		}
+	}
+	for _, stored := range old.Inline {
+		if !hasName(maps.Keys(u.Inline), stored.Name) {
+			p.add(iam.DeleteUserPolicy{Account: account, User: u.Name, Policy: stored.Name}, "remove inline policy %s of user %s", stored.Name, who)
+		}
+	}
+	for _, tag := range old.Tags {
+		if !hasName(maps.Keys(u.Tags), tag.Key) {
+			p.add(iam.TagUser{Account: account, User: u.Name, Remove: []string{tag.Key}}, "remove tag %q of user %s", tag.Key, who)
+		}
+	}
+}
+
+func find[T any](list []T, matches func(T) bool) (found T, ok bool) {
+	if i := slices.IndexFunc(list, matches); i >= 0 {
+		return list[i], true
+	}
+	return found, false
+}
+
+func hasName(names iter.Seq[string], wanted string) bool {
+	for name := range names {
+		if iam.CompareNames(name, wanted) == 0 {
+			return true
+		}
+	}
+	return false
+}

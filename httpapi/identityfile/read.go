@@ -1,0 +1,82 @@
+package identityfile
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+const byteOrderMark = "\ufeff"
+
+// Read parses and checks the text of a file that lies in folder, and fetches the secrets that it names.
+func Read(text []byte, folder string) (*File, error) {
+	f, err := parse(bytes.TrimPrefix(text, []byte(byteOrderMark)))
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range f.Accounts {
+		for _, u := range a.Users {
+			for i := range u.Keys {
+				if err := u.Keys[i].fetchSecret(folder); err != nil {
+					return nil, fmt.Errorf("account %q: user %q: key %d: %w", a.ID, u.Name, i+1, err)
+				}
+			}
+		}
+	}
+	_, err = f.check()
+	return f, err
+}
+
+func parse(text []byte) (*File, error) {
+	// Unlike a Decoder, Unmarshal sees what follows the value.
+	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); ok {
+		return nil, fmt.Errorf("line %d: %w", lineAt(text, syntax.Offset), syntax)
+	}
+	var f File
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	err := decoder.Decode(&f)
+	if misfit, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return nil, fmt.Errorf("line %d: %q cannot be a JSON %s", lineAt(text, misfit.Offset), misfit.Field, misfit.Value)
+	}
+	return &f, err
+}
+
+func lineAt(text []byte, offset int64) int { return 1 + bytes.Count(text[:offset], []byte("\n")) }
+
+// fetchSecret replaces SecretFile or SecretEnv by Secret.
+func (k *Key) fetchSecret(folder string) (err error) {
+	path, variable := k.SecretFile, k.SecretEnv
+	k.SecretFile, k.SecretEnv = "", ""
+	switch {
+	case path == "" && variable == "":
+	case k.Secret != "" || path != "" && variable != "":
+		err = errors.New("want one of secret, secret_file and secret_env")
+	case variable != "":
+		if k.Secret = strings.TrimSpace(os.Getenv(variable)); k.Secret == "" {
+			err = fmt.Errorf("the environment has no %q", variable)
+		}
+	case filepath.IsAbs(path):
+		k.Secret, err = ReadSecret(path)
+	default:
+		k.Secret, err = ReadSecret(filepath.Join(folder, path))
+	}
+	return err
+}
+
+// ReadSecret reads a file of one line, without the blanks around it.
+func ReadSecret(path string) (string, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return "", err
+	}
+	secret := strings.TrimSpace(strings.TrimPrefix(string(text), byteOrderMark))
+	if secret == "" || strings.ContainsAny(secret, "\r\n\x00") {
+		return "", fmt.Errorf("%s: want one line of text, with the secret", path)
+	}
+	return secret, nil
+}
