@@ -116,8 +116,9 @@ fuzz:
 		$(GO) test -run '^$$' -fuzz "^$$name$$" -exec '$(fuzztime) $(FUZZTIME)' -fuzzminimizetime 10x "$$package"; \
 	done
 
-## bench: measure a node against its floors (text and bench.json)
+## bench: measure a node against its floors (text and bench.json), and what access control costs
 bench: build
+	$(GO) test ./httpapi -run '^$$' -bench VerifyAndDecide
 	bin/holdfast bench --floor --json bench.json
 
 ## bench-backlog: BACKLOG messages (default 10 million), received after a restart

@@ -2,8 +2,10 @@ package httpapi_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"testing"
@@ -46,6 +48,14 @@ func (w *world) get(target string) response {
 	w.t.Helper()
 	r, _ := http.NewRequest("GET", w.url+target, nil)
 	return w.send(r)
+}
+
+func TestCase13Unsigned(t *testing.T) {
+	a := newWorld(t).nobody
+	a.call(sqsJSON, "ListQueues").expect(t, 403, "#AccessDeniedException", `"Message":"Access to the resource `)
+	a.call(sqsQuery, "ListQueues").expect(t, 403, "<Code>AccessDenied<")
+	a.call(snsQuery, "ListTopics").expect(t, 403, "<Code>MissingAuthenticationToken<")
+	a.call(stsQuery, "GetCallerIdentity").expect(t, 403, "<Code>MissingAuthenticationToken<")
 }
 
 func TestCase14UnknownKey(t *testing.T) {
@@ -214,6 +224,30 @@ func TestCases28And29Rotation(t *testing.T) {
 	third.lists(goodSignature)
 	w.change(remove)
 	third.lists(unknownKey)
+}
+
+func TestCase31WithoutSignature(t *testing.T) {
+	w := newWorld(t, func(c *cluster.Config, _ *httpapi.Config) { c.Site.Loopback = true })
+	posted := make(chan []byte, 10)
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		posted <- body
+	}))
+	defer hook.Close()
+	w.full.call(snsQuery, "Subscribe", "TopicArn", worldTopic, "Protocol", "http", "Endpoint", hook.URL).expect(t, 200)
+	var confirmation struct{ SubscribeURL, SigningCertURL, Token string }
+	select {
+	case body := <-posted:
+		json.Unmarshal(body, &confirmation)
+	case <-time.After(time.Minute):
+		t.Fatal("got no confirmation")
+	}
+	wrong := w.full
+	wrong.key.Secret = "wrong"
+	wrong.call(snsQuery, "ConfirmSubscription", "TopicArn", worldTopic, "Token", confirmation.Token).expect(t, 403, wrongSignature.query)
+	for _, target := range []string{"/health", "/health/live", "/health/ready", confirmation.SigningCertURL, confirmation.SubscribeURL} {
+		w.get(strings.TrimPrefix(target, w.node.Settings().SNSURL)).expect(t, 200)
+	}
 }
 
 func TestPresignedURL(t *testing.T) {

@@ -8,6 +8,9 @@
 //	s, err := httpapi.New(node, httpapi.Config{...})
 //	err = s.Serve(listener) // until Shutdown
 //
+// Who calls is found out first (authenticate.go): a wrong signature is refused before an
+// unknown action.
+//
 // An action reads its request through wire.Input and writes its response
 // through wire.Output, so that both protocols are served by the same code. It
 // reads everything before it judges anything: AWS reports a value of the wrong

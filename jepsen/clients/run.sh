@@ -7,7 +7,7 @@
 #
 #   run.sh                starts bin/holdfast on a free loopback port, fresh data
 #   run.sh boto3 java     only these of: cli boto3 boto3-query celery javascript consumer java spring sns-validator
-#                         webhook webhook-ruby
+#                         webhook webhook-ruby signatures
 #   run.sh terraform      builds Terraform and its provider first (ten minutes of processor time)
 #   HOLDFAST_TERRAFORM=FOLDER run.sh terraform    with the terraform and terraform-provider-aws of the folder
 #   HOLDFAST_ENDPOINT=http://127.0.0.1:4566 run.sh    against a running broker
@@ -156,6 +156,32 @@ webhook-ruby() (
 	SSL_CERT_FILE=$data/cert.pem ruby "$here/webhook/validate.rb" "$endpoint" "$data/posted.json"
 )
 
+# A broker of its own that verifies, a user, and a proxy in front.
+signatures() (
+	if ! command -v faketime >/dev/null; then
+		echo "signatures: skipped: it needs faketime" >&2
+		return 77
+	fi
+	install venv "$here/python/requirements.txt" venv venv requirements.txt
+	install javascript "$here/javascript/package-lock.json" npm_packages
+	install java "$here/java/pom.xml" jars java
+	maven java compile
+	cp "$here/signatures/signed.mjs" "$cache/javascript/"
+	serve
+	export HOLDFAST_ADMIN=$admin AWS_ENDPOINT_URL=$endpoint PROXY_LOG=$data/statuses PROXY AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
+	coproc node "$here/signatures/proxy.mjs" "$endpoint" "$PROXY_LOG"
+	read -r -u "${COPROC[0]}" PROXY
+	key=$("$root/bin/holdfast" user add app --policy AmazonSQSFullAccess --policy AmazonSNSFullAccess --key)
+	eval "$key"
+	"$root/bin/holdfast" settings set public-url "$PROXY" >/dev/null
+	"$root/bin/holdfast" settings set access enforce >/dev/null
+	cd "$here/signatures"
+	./check.sh boto3 "$cache/venv/bin/python" signed.py
+	./check.sh cli ./signed.sh "$cache/venv/bin/aws"
+	./check.sh javascript node "$cache/javascript/signed.mjs"
+	./check.sh java java -cp "$cache/java/target/classes:$cache/java/lib/*" holdfast.Signed
+)
+
 # 77, as of a test that is skipped, where Terraform is not there and cannot be built.
 terraform() {
 	local folder=${HOLDFAST_TERRAFORM:-$cache/terraform}
@@ -204,7 +230,7 @@ endpoint=${HOLDFAST_ENDPOINT:-}
 [[ -n $endpoint ]] || serve
 
 clients=("$@")
-[[ ${#clients[@]} -gt 0 ]] || clients=(cli boto3 boto3-query celery javascript consumer java spring sns-validator webhook webhook-ruby)
+[[ ${#clients[@]} -gt 0 ]] || clients=(cli boto3 boto3-query celery javascript consumer java spring sns-validator webhook webhook-ruby signatures)
 passed=0 failed=0 skipped=0
 for client in "${clients[@]}"; do
 	set +e # as a condition the client would run without -e
