@@ -132,4 +132,8 @@ func (r *request) signedPart() *sigv4.Request {
 
 type signedHeader struct{ *fasthttp.RequestHeader }
 
-func (h signedHeader) Values(name []byte) [][]byte { return h.PeekAll(string(name)) }
+func (h signedHeader) Values(key string) [][]byte {
+	h.DisableNormalizing() // key is normal, and making it so again takes longer than finding it
+	defer h.EnableNormalizing()
+	return h.PeekAll(key)
+}

@@ -42,24 +42,23 @@ func (s *Signature) Describe(r *Request) string {
 }
 
 // readHeaders makes the canonical lines of the signed headers.
-func (s *Signature) readHeaders(r *Request) error {
+func (s *Signature) readHeaders(r *Request, list *headerList) error {
 	buf := s.headers
-	for rest, more := s.names, true; more; buf = append(buf, '\n') {
-		var name []byte
-		name, rest, more = bytes.Cut(rest, []byte(";"))
+	for i, name := range list.names {
 		buf = append(append(buf, name...), ':')
-		switch string(name) {
+		switch name {
 		case "host":
 			s.hostAt = len(buf)
 		case "content-length": // a proxy that sends chunks drops the header
 			buf = strconv.AppendInt(buf, int64(len(r.Body)), 10)
 		default:
-			values := r.Header.Values(name)
+			values := r.Header.Values(list.keys[i])
 			if len(values) == 0 {
-				return incomplete("'" + string(name) + "' is named as a SignedHeader, but it does not exist in the HTTP request.")
+				return incomplete("'" + name + "' is named as a SignedHeader, but it does not exist in the HTTP request.")
 			}
 			buf = appendValues(buf, values)
 		}
+		buf = append(buf, '\n')
 	}
 	s.headers = buf
 	return nil
@@ -71,12 +70,20 @@ func appendValues(buf []byte, values [][]byte) []byte {
 		if i > 0 {
 			buf = append(buf, ',')
 		}
-		if bytes.Contains(value, []byte("  ")) || bytes.IndexByte(value, '\t') >= 0 {
+		if hasSpareBlanks(value) {
 			value = bytes.Join(bytes.FieldsFunc(value, func(c rune) bool { return c == ' ' || c == '\t' }), []byte(" "))
 		}
-		buf = append(buf, bytes.Trim(value, " ")...)
+		buf = append(buf, value...)
 	}
 	return buf
+}
+
+func hasSpareBlanks(value []byte) bool {
+	if bytes.IndexByte(value, '\t') >= 0 {
+		return true
+	}
+	first := bytes.IndexByte(value, ' ')
+	return first == 0 || first > 0 && (value[len(value)-1] == ' ' || bytes.Contains(value[first:], []byte("  ")))
 }
 
 // cleanPath is a path without empty and dot segments. botocore and the SDK for JavaScript sign

@@ -10,5 +10,5 @@
 //
 // The signer of the AWS SDK is no verifier: it chooses by itself which headers to sign, and knows
 // one canonical form where clients have several (canonical.go). With a [Signature] that is used
-// again, a request without a query that is signed as it arrives costs no allocation.
+// again, a request without a query that is signed as it arrives rarely allocates.
 package sigv4

@@ -18,11 +18,6 @@ const (
 )
 
 var (
-	headerAuthorization = []byte("authorization")
-	headerAmzDate       = []byte("x-amz-date")
-	headerDate          = []byte("date")
-	headerTarget        = []byte("x-amz-target")
-
 	errAlgorithm = incomplete("Unsupported AWS 'algorithm': sign with " + algorithm + ".")
 	errTwice     = incomplete("Only one signature is allowed: one Authorization header, or the X-Amz-Signature query parameter.")
 )
@@ -33,10 +28,9 @@ type Signature struct {
 	Credential Credential
 	KeyID      []byte
 
-	names   []byte // of the signed headers, with semicolons between them
-	value   []byte // in hex
-	stamp   []byte // time, in timeLayout
-	time    time.Time
+	names   []byte        // of the signed headers, with semicolons between them
+	value   []byte        // in hex
+	stamp   []byte        // time, in timeLayout
 	expires time.Duration // 0 unless it is presigned
 	query   []parameter
 
@@ -46,20 +40,27 @@ type Signature struct {
 
 	bodyHash [sha256.Size]byte
 	scratch  []byte
+
+	// These outlast Reset: the next request is likely to be of the same second and the same SDK.
+	time      time.Time
+	timeStamp string // that time was read from
+	lists     headerLists
 }
 
 // Present reports whether the request is signed, after Parse has succeeded.
 func (s *Signature) Present() bool { return len(s.Credential) > 0 }
 
 // Reset forgets the request.
-func (s *Signature) Reset() { *s = Signature{headers: s.headers[:0], scratch: s.scratch[:0]} }
+func (s *Signature) Reset() {
+	*s = Signature{headers: s.headers[:0], scratch: s.scratch[:0], time: s.time, timeStamp: s.timeStamp, lists: s.lists}
+}
 
 // Parse reads the signature of r. To have none is no error.
 func (s *Signature) Parse(r *Request) (err error) {
 	s.Reset()
 	s.query = parseQuery(r.Query)
 	presigned := s.parameter("X-Amz-Algorithm") != nil || s.parameter("X-Amz-Credential") != nil || s.parameter(signatureParameter) != nil
-	var timeHeader []byte
+	var timeHeader string
 	switch authorization := r.Header.Values(headerAuthorization); {
 	case len(authorization) == 0 && !presigned:
 		return nil
@@ -80,15 +81,16 @@ func (s *Signature) Parse(r *Request) (err error) {
 	if err := s.parseTime(); err != nil {
 		return err
 	}
-	if err := s.checkNames(r.Header, timeHeader); err != nil {
+	list := s.lists.of(s.names)
+	if err := list.check(r.Header, timeHeader); err != nil {
 		return err
 	}
-	return s.readHeaders(r)
+	return s.readHeaders(r, list)
 }
 
 // parseAuthorization returns the name of the header that gives the time. Unlike AWS it does not
 // repeat a header of another scheme in its error: that may be a password.
-func (s *Signature) parseAuthorization(authorization []byte, h Header) (timeHeader []byte, err error) {
+func (s *Signature) parseAuthorization(authorization []byte, h Header) (timeHeader string, err error) {
 	scheme, parts, _ := bytes.Cut(authorization, []byte(" "))
 	if string(scheme) == algorithm {
 		err = s.parseParts(parts)
@@ -96,9 +98,9 @@ func (s *Signature) parseAuthorization(authorization []byte, h Header) (timeHead
 		err = errAlgorithm
 	}
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	for _, timeHeader = range [][]byte{headerAmzDate, headerDate} {
+	for _, timeHeader = range []string{headerAmzDate, headerDate} {
 		if values := h.Values(timeHeader); len(values) > 0 {
 			s.stamp = values[0]
 			break
@@ -115,7 +117,7 @@ func (s *Signature) parseAuthorization(authorization []byte, h Header) (timeHead
 	require(s.names, "'SignedHeaders' parameter")
 	require(s.stamp, "existence of either a 'X-Amz-Date' or a 'Date' header")
 	if missing != nil {
-		return nil, incomplete(strings.Join(missing, " "))
+		return "", incomplete(strings.Join(missing, " "))
 	}
 	return timeHeader, nil
 }
@@ -175,13 +177,14 @@ func (s *Signature) parameter(name string) []byte {
 	return nil
 }
 
-func (s *Signature) parseTime() (err error) {
-	if s.time, err = time.Parse(timeLayout, string(s.stamp)); err == nil {
+func (s *Signature) parseTime() error {
+	if string(s.stamp) == s.timeStamp {
 		return nil
 	}
-	for _, layout := range []string{time.RFC1123Z, time.RFC1123} { // botocore ends a Date in -0000
-		if s.time, err = time.ParseInLocation(layout, string(s.stamp), time.UTC); err == nil {
-			s.stamp = []byte(stamp(s.time))
+	for _, layout := range []string{timeLayout, time.RFC1123Z, time.RFC1123} { // botocore ends a Date in -0000
+		if t, err := time.ParseInLocation(layout, string(s.stamp), time.UTC); err == nil {
+			s.time, s.timeStamp = t.Truncate(time.Second), stamp(t)
+			s.stamp = []byte(s.timeStamp)
 			return nil
 		}
 	}
@@ -189,40 +192,3 @@ func (s *Signature) parseTime() (err error) {
 }
 
 func stamp(t time.Time) string { return t.UTC().Format(timeLayout) }
-
-// checkNames holds that the signature covers the headers that say where, when and what.
-func (s *Signature) checkNames(h Header, timeHeader []byte) error {
-	var host, timed, target bool
-	var name, previous []byte
-	for rest, more := s.names, true; more; previous = name {
-		name, rest, more = bytes.Cut(rest, []byte(";"))
-		if bytes.Compare(previous, name) >= 0 || hasUpper(name) {
-			return incomplete("'SignedHeaders' must be in lower case and sorted, with each name once.")
-		}
-		host = host || string(name) == "host"
-		timed = timed || bytes.Equal(name, timeHeader)
-		target = target || bytes.Equal(name, headerTarget)
-	}
-	switch {
-	case !host:
-		return notSigned("Host")
-	case !timed && timeHeader != nil:
-		return notSigned(string(timeHeader))
-	case !target && len(h.Values(headerTarget)) > 0:
-		return notSigned(string(headerTarget))
-	}
-	return nil
-}
-
-func notSigned(header string) error {
-	return incomplete("'" + header + "' must be a 'SignedHeader' in the AWS Authorization.")
-}
-
-func hasUpper(name []byte) bool {
-	for _, c := range name {
-		if 'A' <= c && c <= 'Z' {
-			return true
-		}
-	}
-	return false
-}

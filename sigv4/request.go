@@ -22,9 +22,9 @@ type Request struct {
 
 // Header gives the headers of a request, other than Host and Content-Length.
 type Header interface {
-	// Values returns the values of a header, whose name is in lower case, in the order of their
-	// arrival. The outer slice need only be valid until the next call.
-	Values(name []byte) [][]byte
+	// Values returns the values of a header, spelt as http.CanonicalHeaderKey does, in the order
+	// of their arrival. The outer slice need only be valid until the next call.
+	Values(key string) [][]byte
 }
 
 // FromHTTP describes a request of net/http whose body has been read.
@@ -37,8 +37,8 @@ func FromHTTP(r *http.Request, body []byte) *Request {
 
 type httpHeader http.Header
 
-func (h httpHeader) Values(name []byte) (values [][]byte) {
-	for _, value := range http.Header(h).Values(string(name)) {
+func (h httpHeader) Values(key string) (values [][]byte) {
+	for _, value := range h[key] {
 		values = append(values, []byte(value))
 	}
 	return values

@@ -29,7 +29,7 @@ func Sign(r *http.Request, body []byte, c Credentials, region, service string, n
 	slices.Sort(names)
 	request := FromHTTP(r, body)
 	s := Signature{names: []byte(strings.Join(names, ";")), stamp: []byte(at), query: parseQuery(request.Query), bodyHash: sha256.Sum256(body)}
-	_ = s.readHeaders(request) // all of them are there
+	_ = s.readHeaders(request, s.lists.of(s.names)) // all of them are there
 	scope := strings.Join([]string{at[:len(dayLayout)], region, service, terminator}, "/")
 	signature := s.compute(NewKey(c.Secret).signingKey([]byte(scope)), request.Method, s.targetOf(request))
 	r.Header.Set("Authorization", fmt.Sprintf("%s Credential=%s/%s, SignedHeaders=%s, Signature=%s", algorithm, c.ID, scope, s.names, signature[:]))

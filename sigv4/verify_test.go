@@ -156,9 +156,9 @@ func TestChangedRequests(t *testing.T) {
 		{1, "X-Amz-Date:", "Other:", Incomplete, "either a 'X-Amz-Date' or a 'Date'"},
 		{1, "T000000Z", "", Incomplete, "ISO-8601"},
 		{1, ";host", "", Incomplete, "'Host' must be"},
-		{1, ";x-amz-date", "", Incomplete, "'x-amz-date' must be"},
-		{1, ";x-amz-target", "", Incomplete, "'x-amz-target' must be"},
-		{10, "\nHost", "\nX-Amz-Target:AmazonSQS.PurgeQueue\nHost", Incomplete, "'x-amz-target' must be"},
+		{1, ";x-amz-date", "", Incomplete, "'X-Amz-Date' must be"},
+		{1, ";x-amz-target", "", Incomplete, "'X-Amz-Target' must be"},
+		{10, "\nHost", "\nX-Amz-Target:AmazonSQS.PurgeQueue\nHost", Incomplete, "'X-Amz-Target' must be"},
 		{1, "=content-type", "=accept;content-type", Incomplete, "'accept' is named"},
 		{1, "=content-type", "=Content-Type", Incomplete, "lower case"},
 		{1, ";host", ";host;host", Incomplete, "sorted"},
@@ -192,7 +192,7 @@ func TestTime(t *testing.T) {
 	check(t, vectors[10].verify(61*time.Second), Mismatch, "Signature expired")
 }
 
-// One key signs for more scopes than it remembers.
+// One Key and one Signature serve more scopes, times and lists of headers than they remember.
 func TestSigningKeys(t *testing.T) {
 	key := NewKey(exampleSecret)
 	const want = "b32f6587a2d446c47a963397d87c5b56f10c9d509275021c1ad6f5ea68e10007"
@@ -203,6 +203,7 @@ func TestSigningKeys(t *testing.T) {
 	for i := range 40 {
 		now := newYear.AddDate(0, 0, i/2%10)
 		r, _ := http.NewRequest("PUT", "http://holdfast.test/a%2Fb?c=d+e", nil)
+		r.Header.Set(fmt.Sprint("X-Amz-Meta-", i/3%10), "x")
 		Sign(r, []byte("body"), Credentials{"id", exampleSecret}, "here", "holdfast", now)
 		request := FromHTTP(r, []byte("body"))
 		check(t, s.Parse(request), accepted, "")
