@@ -16,6 +16,10 @@
 // reads everything before it judges anything: AWS reports a value of the wrong
 // type first, then a missing queue, then the first rule that was broken.
 //
+// Between authentication and the action stand the rule against web pages (cross_origin.go)
+// and the rate of the account (quotas.go). What was answered goes to the audit log
+// (audit_event.go).
+//
 // Nothing that is handed to the Broker refers to memory of the HTTP server,
 // which is used again for the next request.
 package httpapi

@@ -129,6 +129,8 @@ func answerTo(err error, call words.Call) (answer *sqsWireError, done outcome, f
 		return answer, outcomeDecided, false
 	case errors.Is(err, cluster.ErrNoLeader):
 		return unavailable("No leader could take the request. Try again."), outcomeNotApplied, false
+	case errors.Is(err, errOverRate):
+		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The account is over its quota of requests a second. Try again."}, outcomeNotApplied, false
 	case errors.Is(err, cluster.ErrOverloaded):
 		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The service is over one of its limits. Try again."}, outcomeNotApplied, false
 	case errors.Is(err, cluster.ErrOutcomeUnknown), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):

@@ -26,6 +26,9 @@ var errUndecided = errors.New("action was not authorized")
 func (r *request) carryOut(unreadable error) error {
 	for n := range maxAttempts {
 		refused, err := r.attempt(unreadable)
+		if errors.Is(err, errOverRate) {
+			return err // at no cost to the leader; the client tries again
+		}
 		if n == 0 && !refused && r.enforced() && !r.decision.sent {
 			_, outdated := r.send(raftfsm.Probe()) // an answer of this node alone needs the leader's word too
 			err = cmp.Or(outdated, err)
@@ -47,6 +50,12 @@ func (r *request) carryOut(unreadable error) error {
 func (r *request) attempt(unreadable error) (refused bool, err error) {
 	if err := r.authenticate(); err != nil { // AWS looks at the signature first
 		return true, err
+	}
+	if err := r.checkOrigin(); err != nil {
+		return true, err
+	}
+	if err := r.checkRate(); err != nil {
+		return false, err
 	}
 	r.beginDecision()
 	if unreadable != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"io"
 	"net"
 	"net/url"
 	"reflect"
@@ -18,6 +19,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/httpapi"
+	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -228,7 +230,9 @@ func FuzzProtocolParity(f *testing.F) {
 // handle serves one request without a connection.
 func handle(t *testing.T, broker httpapi.Broker, req *fasthttp.Request) *fasthttp.Response {
 	t.Helper()
-	server, err := httpapi.New(broker, httpapi.Config{NewID: func() [16]byte { return [16]byte{1} }})
+	log := audit.New(io.Discard, audit.Config{Data: true}) // which reads the request once more
+	defer log.Close(t.Context())
+	server, err := httpapi.New(broker, httpapi.Config{NewID: func() [16]byte { return [16]byte{1} }, Audit: log})
 	if err != nil {
 		t.Fatal(err)
 	}

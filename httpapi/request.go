@@ -45,6 +45,9 @@ type request struct {
 
 	identityAPI *identityAPI // nil unless it is one of IAM or STS, whether there is such an action or not
 
+	counted bool // against the rate of its account
+	trail   trail
+
 	in  wire.Input
 	out wire.Output
 
@@ -107,6 +110,7 @@ func (r *request) serve() error {
 // act runs the action.
 func (r *request) act() error {
 	r.beginResponse()
+	r.auditResponse()
 	if r.link != nil {
 		return r.serveLink()
 	}
@@ -206,7 +210,9 @@ func (r *request) finish() {
 		var digits [20]byte
 		h.SetBytesV("x-holdfast-index", strconv.AppendUint(digits[:0], r.index, 10))
 	}
+	r.server.shareAnswer(r.http)
 	r.observe(response.StatusCode())
+	r.audit(response.StatusCode())
 }
 
 // keptBuffer is the largest buffer, in bytes, that a connection keeps from one
@@ -250,6 +256,7 @@ func (r *request) observe(status int) {
 
 // fail answers an error. What was written of a success is dropped.
 func (r *request) fail(err error) {
+	r.observeQuota(err)
 	if r.sns || r.identityAPI != nil {
 		answer, done, fault := snsAnswerTo(err)
 		r.logFault(fault, err)
@@ -274,6 +281,7 @@ func (r *request) logFault(fault bool, err error) {
 // refuse makes the response an error. What was written of a success is dropped.
 func (r *request) refuse(answer *sqsWireError, done outcome) {
 	shape := shapeOf(answer.Code)
+	r.trail = trail{code: shape.query, message: answer.Message}
 	response := &r.http.Response
 	buf := r.dropResponse()
 	status := shape.status
@@ -327,6 +335,7 @@ func (r *request) release() {
 	r.document.Release()
 	r.form.Release()
 	r.identityAPI = nil
+	r.counted, r.trail = false, trail{}
 	r.decision, r.waited = decision{}, 0
 	r.verifier.release()
 	r.credential = nil

@@ -20,6 +20,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/sigv4"
@@ -65,7 +66,15 @@ type Config struct {
 	// name ("" if there is no such action), the HTTP status, and the time from
 	// the whole request to the response.
 	Observe func(action string, status int, d time.Duration)
-	// Now is the clock for Observe and for MaxBodies. Default time.Now.
+	// OverQuota, if it is there, is told of every request that a quota of an account
+	// has refused: "queues", "topics" or "rate".
+	OverQuota func(account, quota string)
+	// Audit is the audit log. Default: none.
+	Audit *audit.Log
+	// CORSOrigins are those whose web pages may call the API, as browsers spell them;
+	// "*" stands for all. Default: none.
+	CORSOrigins []string
+	// Now is the clock for Observe, MaxBodies and the rates of accounts. Default time.Now.
 	Now func() time.Time
 	// NewID makes the ids of messages and requests. Default: random ones.
 	NewID func() [16]byte
@@ -122,6 +131,9 @@ type Server struct {
 	draining    atomic.Bool
 	certificate atomic.Pointer[tls.Certificate]
 	common      atomic.Pointer[commonHeaders]
+
+	rates         rates
+	warnedOfPages atomic.Pointer[time.Time]
 }
 
 // New returns a server in front of broker. It fails only if the certificate
@@ -234,7 +246,7 @@ func (s *Server) Abort() {
 // handle serves one request.
 func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 	defer s.bodies.release(&ctx.Request.Header)
-	if s.serveHealth(ctx) || s.serveCertificate(ctx) {
+	if s.serveHealth(ctx) || s.serveCertificate(ctx) || s.servePreflight(ctx) {
 		return
 	}
 	r := s.requests.Get().(*request)

@@ -117,6 +117,7 @@ func snsAnswerTo(err error) (answer *snsWireError, done outcome, fault bool) {
 func (r *request) refuseSNS(answer *snsWireError, done outcome) {
 	status, namespace := r.faultForm(answer.Code)
 	response := &r.http.Response
+	r.trail = trail{code: string(answer.Code), message: answer.Message}
 	if done != outcomeDecided {
 		response.Header.Set("x-holdfast-outcome", string(done))
 	}

@@ -78,15 +78,21 @@ func (r *request) browsedLink(action string) *link {
 	return nil
 }
 
-// serveLink answers with a page. A link in a mail acts only by the POST of its
+// linkActs reports whether the action is taken. A link in a mail acts only by the POST of its
 // button, since scanners open every link; one in an envelope acts at once, as at AWS.
+func (r *request) linkActs() bool {
+	_, inEnvelope := r.in.Text("Action")
+	return inEnvelope || r.http.IsPost()
+}
+
+// serveLink answers with a page.
 func (r *request) serveLink() error {
 	arn, err := r.arnParameter(r.link.parameter)
 	if err != nil {
 		return err
 	}
 	shown := r.link.ask
-	if _, inEnvelope := r.in.Text("Action"); inEnvelope || r.http.IsPost() {
+	if r.linkActs() {
 		if err := r.action.run(r); err != nil {
 			return err
 		}

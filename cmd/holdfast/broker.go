@@ -19,6 +19,7 @@ import (
 	"holdfast.internal/delivery"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/raftfsm"
 )
 
@@ -57,6 +58,7 @@ type broker struct {
 	node      *cluster.Node
 	api       *httpapi.Server
 	admin     *http.Server
+	audit     *audit.Log                // nil if there is none
 	peers     *peer.Credentials         // nil: in the clear, or alone
 	apiFiles  *fileWatch                // of certificate and key; nil without https
 	ended     chan error                // from a port that stopped serving by itself, or from watchAccess
@@ -88,10 +90,14 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 	signal.Notify(b.hangup, syscall.SIGHUP) // one that comes while the node starts must not end the process
 	err = b.listen(f)
 	if err == nil {
+		err = b.startAudit(&f.auditFlags)
+	}
+	if err == nil {
 		err = b.start(ctx, f)
 	}
 	if err != nil {
 		signal.Stop(b.hangup)
+		b.stopAudit()
 		return nil, errors.Join(err, closePorts(b.apiPort, b.adminPort, b.peerPort))
 	}
 	b.applyIdentities(ctx, identities, f.rootKey.ID)
@@ -122,12 +128,13 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 		b.apiFiles = watchFiles(f.TLSCert, f.TLSKey)
 	}
 	metrics := admin.NewMetrics()
-	if b.api, err = httpapi.New(b.node, f.apiConfig(b.log, metrics)); err != nil {
+	if b.api, err = httpapi.New(b.node, f.apiConfig(b.log, metrics, b.audit)); err != nil {
 		return errors.Join(err, b.node.Close())
 	}
 	b.admin = &http.Server{
 		Handler: admin.New(admin.Config{
 			Node: b.node, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
+			Audit:   b.audit,
 			Backups: b.startBackups(f),
 			Stop:    b.askToStop,
 			Access:  b.adminAccess(f),
@@ -239,6 +246,7 @@ func (b *broker) stop() {
 		b.log.Warn("connections broken before their answers", "err", err)
 	}
 	b.breakConnections()
+	b.stopAudit()
 
 	closed := make(chan error, 1)
 	go func() { closed <- b.node.Close() }()
@@ -302,7 +310,7 @@ func (f *serveFlags) clusterConfig(b *broker) (c cluster.Config, err error) {
 	return c, err
 }
 
-func (f *serveFlags) apiConfig(logger *slog.Logger, metrics *admin.Metrics) httpapi.Config {
+func (f *serveFlags) apiConfig(logger *slog.Logger, metrics *admin.Metrics, auditLog *audit.Log) httpapi.Config {
 	return httpapi.Config{
 		Logger:         logger,
 		TrustedProxies: f.TrustedProxy,
@@ -314,5 +322,8 @@ func (f *serveFlags) apiConfig(logger *slog.Logger, metrics *admin.Metrics) http
 		MaxBodies:      requestBudget(f.Memory),
 		MaxConnections: maxConnections(),
 		Observe:        metrics.ObserveRequest,
+		OverQuota:      metrics.ObserveOverQuota,
+		Audit:          auditLog,
+		CORSOrigins:    f.CORSOrigin,
 	}
 }

@@ -35,6 +35,7 @@ type serveFlags struct {
 	TLSCert      string         `name:"tls-cert" type:"path" placeholder:"FILE" help:"Certificate of the API port, which is https then; reread when it changes, and on SIGHUP."`
 	TLSKey       string         `name:"tls-key" type:"path" placeholder:"FILE" help:"Key of that certificate."`
 	TrustedProxy []netip.Prefix `placeholder:"CIDR" help:"Load balancers whose X-Forwarded headers name the host in queue URLs and signatures."`
+	CORSOrigin   []string       `name:"cors-origin" placeholder:"ORIGIN" help:"Web pages that may call the API, as in http://localhost:3000; *: all."`
 	Insecure     bool           `help:"Listen on other addresses than loopback although nobody has to sign in; a new cluster verifies nothing."`
 
 	rootKeyFlags
@@ -51,6 +52,7 @@ type serveFlags struct {
 	MetricsQueues  int           `default:"1000" placeholder:"N" help:"Queues with metrics of their own; the rest is summed up (${default})."`
 
 	backupFlags
+	auditFlags
 
 	Region         string        `group:"settings" default:"us-east-1" placeholder:"NAME" help:"Region in ARNs (${default})."`
 	Account        string        `group:"settings" default:"000000000000" placeholder:"ID" help:"Account of whoever does not name one (${default})."`
@@ -121,6 +123,12 @@ func (f *serveFlags) Validate() error {
 		return err
 	}
 	if err := f.checkAdminHosts(); err != nil {
+		return err
+	}
+	if err := f.checkAudit(); err != nil {
+		return err
+	}
+	if err := f.checkOrigins(); err != nil {
 		return err
 	}
 	if err := f.checkBackups(); err != nil {

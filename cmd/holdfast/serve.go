@@ -36,6 +36,7 @@ func (c *serveCommand) Run(out *console, parsed *kong.Context) error {
 	}
 	c.Memory = limitMemory(c.Memory, logger)
 	go limitGarbage(out.ctx)
+	c.auditStdout = out.stdout
 	b, err := startBroker(out.ctx, &c.serveFlags, logger)
 	if errors.Is(err, context.Canceled) {
 		return nil // told to stop before it had begun

@@ -200,6 +200,7 @@ var statusRows = []struct {
 	{"running out", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
 	{"secrets", secretsText},
 	{"backup", backupText},
+	{"audit log", auditText},
 	{"sends", func(s *admin.Status) string { return sendsText(s.SendsHeld) }},
 	{"certificates", func(s *admin.Status) string {
 		var words []string
@@ -294,6 +295,9 @@ func writeStatusTable(w io.Writer, nodes []nodeStatus) error {
 		}
 		if s := node.Status; s != nil && s.Backup != nil && s.Backup.Error != "" {
 			_, _ = fmt.Fprintf(w, "the last backup of %s failed: %s\n", s.Node, s.Backup.Error)
+		}
+		if s := node.Status; s != nil && s.Audit != nil && s.Audit.Error != "" {
+			_, _ = fmt.Fprintf(w, "the audit log of %s has stopped: %s\n", s.Node, s.Audit.Error)
 		}
 	}
 	for _, line := range slices.Concat(silences(nodes), expiries(nodes)) {

@@ -18,8 +18,9 @@ const maxRequestSeries = 512
 // Metrics gathers what the API port observes of its requests. It is safe for
 // concurrent use.
 type Metrics struct {
-	registry *prometheus.Registry
-	requests *prometheus.HistogramVec
+	registry  *prometheus.Registry
+	requests  *prometheus.HistogramVec
+	overQuota *prometheus.CounterVec
 
 	mu     sync.RWMutex
 	series map[requestKey]prometheus.Observer
@@ -40,9 +41,13 @@ func NewMetrics() *Metrics {
 			Help:    "Time from the end of a request to the start of its answer; long polls include their wait.",
 			Buckets: prometheus.ExponentialBuckets(250e-6, 2, 18), // to 33 s; a long poll takes up to 20
 		}, []string{"action", "code"}),
+		overQuota: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "holdfast_quota_refusals_total",
+			Help: "Requests that this node refused for a quota of their account.",
+		}, []string{"account", "quota"}),
 		series: map[requestKey]prometheus.Observer{},
 	}
-	m.registry.MustRegister(m.requests,
+	m.registry.MustRegister(m.requests, m.overQuota,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -58,6 +63,11 @@ func (m *Metrics) ObserveRequest(action string, status int, d time.Duration) {
 		observer = m.newSeries(key)
 	}
 	observer.Observe(d.Seconds())
+}
+
+// ObserveOverQuota counts a refusal. Only operators set quotas, so clients cannot add series.
+func (m *Metrics) ObserveOverQuota(account, quota string) {
+	m.overQuota.WithLabelValues(account, quota).Inc()
 }
 
 func (m *Metrics) newSeries(key requestKey) prometheus.Observer {

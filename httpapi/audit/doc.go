@@ -7,5 +7,5 @@
 // be written again.
 //
 // The ports choose what an Event holds, and give it no body, secret or token. This
-// package cuts the credentials out of URLs and bounds the length of texts.
+// package cuts credentials and queries out of URLs and bounds the length of texts.
 package audit

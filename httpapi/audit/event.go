@@ -80,8 +80,8 @@ const (
 	maxLine   = 100 << 10
 )
 
-// line encodes an event. Parameters that make it too long are left out, so that no
-// request escapes the log by its size.
+// line encodes an event. One that is too long keeps its short texts, so that padding
+// does not hide what a request has named.
 func (e *Event) line() []byte {
 	r := record{Version: "1.09", Event: *e, ID: string(wire.AppendUUID(nil, wire.RandomUUID())), Type: "AwsApiCall", Category: "Management"}
 	if e.Data {
@@ -95,10 +95,22 @@ func (e *Event) line() []byte {
 	r.Request, r.Response = cleanMap(e.Request), cleanMap(e.Response)
 	line, err := json.Marshal(&r)
 	if err != nil || len(line) > maxLine {
-		r.Request, r.Response = map[string]any{"omitted": true}, nil
+		r.Request, r.Response = shortTexts(r.Request), shortTexts(r.Response)
 		line, _ = json.Marshal(&r) // only the maps can hold what JSON cannot
 	}
 	return append(line, '\n')
+}
+
+func shortTexts(values map[string]any) map[string]any {
+	short := map[string]any{}
+	for name, value := range values {
+		if text, ok := value.(string); ok && len(text) <= maxRemark {
+			short[name] = text
+		} else {
+			short["omitted"] = true
+		}
+	}
+	return short
 }
 
 func cleanMap(values map[string]any) map[string]any {
@@ -128,8 +140,12 @@ func cleanMap(values map[string]any) map[string]any {
 // unescaped. In a JSON document it stays within one string.
 var userInfo = regexp.MustCompile(`://[^"]*@`)
 
+// urlQuery is where the URL of a function may have its key.
+var urlQuery = regexp.MustCompile(`(://[^"\s?]*\?)[^"\s]+`)
+
 func cleanText(text string, limit int) string {
 	text = userInfo.ReplaceAllLiteralString(text, "://****@")
+	text = urlQuery.ReplaceAllString(text, "${1}****")
 	if len(text) > limit {
 		return text[:limit] + "…"
 	}

@@ -42,7 +42,7 @@ func TestLine(t *testing.T) {
 	e := Event{
 		Time: time.UnixMilli(1_700_000_000_123), Name: "Subscribe", UserAgent: "two\nlines" + strings.Repeat("x", 8000),
 		ErrorMessage: "not smtp://u:hunter2@mail",
-		Request:      map[string]any{"a": map[string]any{"b": []string{"https://u:@/ hunter2@host/p"}}, "policy": `["https://a","b@c"]`},
+		Request:      map[string]any{"a": map[string]any{"b": []string{"https://u:@/ hunter2@host/p?code=hunter2"}}, "policy": `["https://a","b@c"]`},
 	}
 	line := string(e.line())
 	wantParts(t, line, `{"eventVersion":"1.09","eventTime":"2023-11-14T22:13:20Z"`, `https://****@host/p`, `https://a\",\"b@c`, `"eventCategory":"Management"`)
@@ -50,7 +50,7 @@ func TestLine(t *testing.T) {
 		t.Errorf("got %s, want one short line without the password", line)
 	}
 	e.Request[strings.Repeat("k", maxLine)] = 1
-	wantParts(t, string(e.line()), `"eventName":"Subscribe"`, `"requestParameters":{"omitted":true}`)
+	wantParts(t, string(e.line()), `"eventName":"Subscribe"`, `"requestParameters":{"omitted":true,"policy":`)
 }
 
 func TestDataEvents(t *testing.T) {
