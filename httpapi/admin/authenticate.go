@@ -17,9 +17,12 @@ import (
 // Service is what requests to this port are signed for, in any region.
 const Service = "holdfast"
 
-// leaderPatience is how long a route that works without a leader waits for one. It is well
-// below the timeouts of scrapes and of holdfast status.
-const leaderPatience = time.Second
+// How long a look at credentials waits for a leader: less than commands and scrapes wait
+// for the answer, or they would take the node for silent.
+const (
+	leaderPatience     = 5 * time.Second
+	leaderlessPatience = time.Second // of a route that goes on without one
+)
 
 // authenticate finds out who holds the token or the key of a request.
 func (s *server) authenticate(r *http.Request, leaderless bool) (caller, error) {
@@ -39,7 +42,7 @@ func (s *server) authenticate(r *http.Request, leaderless bool) (caller, error) 
 func (s *server) byToken(ctx context.Context, token string, leaderless bool) (caller, error) {
 	if leaderless {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, leaderPatience)
+		ctx, cancel = context.WithTimeout(ctx, leaderlessPatience)
 		defer cancel()
 	}
 	state, err := s.currentCredentials(ctx)
@@ -83,6 +86,8 @@ func (s *server) bySignature(r *http.Request, signature *sigv4.Signature) (calle
 
 // currentCredentials lack every key and token that was revoked, through any node, before the call.
 func (s *server) currentCredentials(ctx context.Context) (*iam.State, error) {
+	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	defer cancel()
 	state, err := s.Node.CurrentIdentities(ctx)
 	if err != nil {
 		return nil, refusef(http.StatusServiceUnavailable, "this node cannot tell which keys and tokens hold (the root key needs no leader): %v", err)

@@ -33,8 +33,11 @@ func (f *fakeIdentities) Identities() *iam.State    { return f.applied }
 func (*fakeIdentities) Keyring() *keyring.Ring      { return nil }
 func (*fakeIdentities) NoteKeyUse(*iam.Key, string) {}
 
-func (f *fakeIdentities) CurrentIdentities(context.Context) (*iam.State, error) {
+func (f *fakeIdentities) CurrentIdentities(ctx context.Context) (*iam.State, error) {
 	if f.committed == nil {
+		if _, bounded := ctx.Deadline(); !bounded {
+			panic("this wait for a leader would outlast the client")
+		}
 		return nil, cluster.ErrNoLeader
 	}
 	f.applied = f.committed
