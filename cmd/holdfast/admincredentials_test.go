@@ -33,13 +33,6 @@ func setVariables(t *testing.T, assignments string) {
 	}
 }
 
-func wantIn(t *testing.T, got, want string) {
-	t.Helper()
-	if !strings.Contains(got, want) {
-		t.Errorf("got %q, want %q in it", got, want)
-	}
-}
-
 // serveGuarded starts a node whose admin port asks everybody while its API port is open. The
 // commands of the test have its root key.
 func serveGuarded(t *testing.T) (s *served, folder string) {
@@ -88,7 +81,7 @@ func TestAdminCredentials(t *testing.T) {
 			if test.refusal == "" {
 				command(t, 0, "queue", "list")
 			} else {
-				wantIn(t, command(t, exitNo, "queue", "list"), test.refusal)
+				checkSaid(t, command(t, exitNo, "queue", "list"), test.refusal)
 			}
 		})
 	}

@@ -49,7 +49,7 @@ func TestIdentitiesAtStart(t *testing.T) {
 	const text = `{"accounts":[{"id":"111111111111","users":[
 {"name":"ann","attach":["AdministratorAccess"],"keys":[{"id":"ann","secret_file":"secret"}]}]}]}`
 	writeFile(t, file, text)
-	wantIn(t, command(t, exitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--identities", file), "secret: no such file")
+	checkSaid(t, command(t, exitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--identities", file), "secret: no such file")
 	if _, err := os.Stat(data); err == nil {
 		t.Error("a start that was refused has made the data folder")
 	}
@@ -62,8 +62,8 @@ func TestIdentitiesAtStart(t *testing.T) {
 	} {
 		writeFile(t, file, start.text)
 		s := serve(t, data, "--identities", file, "--admin-auth", "always")
-		wantIn(t, command(t, 0, "user", "show", "ann", "--admin", s.Admin), "111111111111:user/ann")
+		checkSaid(t, command(t, 0, "user", "show", "ann", "--admin", s.Admin), "111111111111:user/ann")
 		s.stop()
-		wantIn(t, s.log.String(), start.logged)
+		checkSaid(t, s.log.String(), start.logged)
 	}
 }

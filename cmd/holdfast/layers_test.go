@@ -46,7 +46,7 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "sigv4", "raftfsm", "policy", "sqs", "sns"},
+		rooms:    []string{"cluster", "delivery", "export", "sigv4", "iam", "raftfsm", "policy", "sqs", "sns"},
 		external: []string{"github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen": {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
