@@ -31,6 +31,6 @@ func TestAuditPage(t *testing.T) {
 	p.Shell("holdfast serve --audit-log -")
 	node = p.Server("n1")
 	node.AwaitReady()
-	p.Run("curl")
+	p.Shell("curl -fsS http://127.0.0.1:4566 -d Action=CreateQueue -d QueueName=other")
 	p.Await("the event on stdout", func() bool { return strings.Contains(node.Output(), `"eventName":"CreateQueue"`) })
 }
