@@ -39,8 +39,8 @@ rolling: build
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	exec bin/holdfast-trial -roll $(ARGS)
 
-## test: all that CI runs: lint, unit, race, conformance, kills, hosts, manual, cluster, fuzz
-test: modules lint unit race conformance kills hosts manual cluster-tests fuzz
+## test: all that CI runs: lint, unit, race, conformance, kills, hosts, manual, cluster, harness, fuzz
+test: modules lint unit race conformance kills hosts manual cluster-tests harness fuzz
 
 # What the other steps would fetch in passing.
 modules:
@@ -103,6 +103,21 @@ test-cluster: export HOLDFAST_LONG := 1
 test-cluster:
 	$(timed) $(GO) test -count=1 -v -timeout 3h -run '$(three)' ./jepsen
 
+## harness: the ci profile of holdfast jepsen, with the faults that this user can inject (flags in ARGS)
+harness: build
+	rm -rf holdfast-runs/ci
+	$(timed) bin/holdfast jepsen run --profile ci --seed 1 --out holdfast-runs/ci $(ARGS)
+
+## soak: all faults, failpoints too, for HOURS (default 1), into the ledger (flags in ARGS)
+HOURS ?= 1
+soak:
+	CGO_ENABLED=0 $(GO) build -trimpath -tags failpoint -ldflags '-X main.version=$(VERSION)' -o bin/holdfast-failpoints ./cmd/holdfast
+	exec bin/holdfast-failpoints jepsen soak --hours $(HOURS) --ledger jepsen/ledger.jsonl $(ARGS)
+
+## elasticmq: the harness against ElasticMQ in memory, left alone and restarted (needs Java and Maven)
+elasticmq: build
+	$(timed) jepsen/elasticmq/run.sh
+
 ## fuzz: each fuzz target for FUZZTIME (default 10s)
 FUZZTIME = 10s
 # An interrupt ends a target, not -fuzztime: until go1.27 the end of that time
@@ -156,4 +171,5 @@ ledger:
 $(LINTER):
 	@$(call fetch,GOBIN=$(TOOLS) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINTER_VERSION))
 
+.PHONY: harness soak elasticmq
 .PHONY: help build run cluster rolling cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts manual fuzz record mutate mutants ledger

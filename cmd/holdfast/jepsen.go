@@ -3,7 +3,9 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
 	"os/signal"
+	"path/filepath"
 	"syscall"
 
 	"holdfast.internal/jepsen"
@@ -83,6 +85,9 @@ type runFlags struct {
 
 // runOnce makes a run, prints its report and enters it in the ledger.
 func (f *runFlags) runOnce(out *console, c jepsen.Config) (*report.Report, error) {
+	if _, err := os.Stat(filepath.Dir(f.Ledger)); err != nil {
+		return nil, usageError("--ledger: %w", err)
+	}
 	c.Progress = func(line string) { remark(out, line) }
 	c.Replay = "holdfast jepsen replay " + shellQuote(c.Dir) + targetWords(c.Target)
 	result, err := jepsen.Run(out.ctx, c)
@@ -97,14 +102,14 @@ func (f *runFlags) runOnce(out *console, c jepsen.Config) (*report.Report, error
 }
 
 // holdSignals keeps a second Ctrl-C, a closed terminal and a closed pipe from ending the
-// process before it has undone its faults.
+// process before it has undone its faults and given its verdict.
 func holdSignals(out *console) (release func()) {
-	signals := stopSignals()
-	if tiedToTerminal() {
-		signals = append(signals, syscall.SIGHUP)
-	}
 	outliveReaders()
-	out.ctx, release = signal.NotifyContext(out.ctx, signals...)
+	signal.Notify(make(chan os.Signal, 1), stopSignals()...)
+	if !tiedToTerminal() {
+		return func() {}
+	}
+	out.ctx, release = signal.NotifyContext(out.ctx, syscall.SIGHUP)
 	return release
 }
 

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"holdfast.internal/jepsen/report"
+)
+
+func TestJepsenWithoutARun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "")
+	for _, test := range []struct {
+		line string
+		code int
+		want string
+	}{
+		{"", 64, "run"},
+		{"run --sed 1", 64, "--seed"},
+		{"run --profile slow", 64, "quick"},
+		{"run --time 3h", 64, "soak"},
+		{"run --rate=-1", 64, "--rate -1"},
+		{"run --faults kil", 64, `"kil"`},
+		{"run --faults kill --no-faults", 64, "exclude"},
+		{"run --mode loopback --workloads lifo", 64, "fifo"},
+		{"run --binary missing", 64, "missing"},
+		{"run --endpoint 127.0.0.1:0", 64, "needs --no-faults"},
+		{"run --endpoint 127.0.0.1:0 --no-faults --mode netns", 64, "starts no nodes"},
+		{"run --endpoint 127.0.0.1:0 --no-faults --access-key a", 64, "or neither"},
+		{"run --endpoint http://a:b@127.0.0.1:0", 64, "no password"},
+		{"run --endpoint ftp://127.0.0.1:0", 64, "want a URL"},
+		{"run --ledger missing/ledger", 64, "--ledger"},
+		{"soak --hours 0", 64, "--hours 0"},
+		{"replay . --times 0", 64, "--times 0"},
+		{"check .", 64, "not the folder of a run"},
+		{"explain P99", 64, `"P99"`},
+		{"explain p4", 0, "P4-lease"},
+		{"explain", 0, "P1-loss"},
+		{"doctor --mode loopback --binary " + os.DevNull, 0, "needs mode netns"},
+		{"ledger missing", 3, "missing"},
+	} {
+		var output strings.Builder
+		code := run(t.Context(), strings.Fields("jepsen "+test.line), strings.NewReader(""), &output, &output)
+		if code != test.code || !strings.Contains(output.String(), test.want) {
+			t.Errorf("%s: got exit %d and %q, want %d and %q", test.line, code, &output, test.code, test.want)
+		}
+	}
+	if left, _ := os.ReadDir("."); len(left) > 0 {
+		t.Errorf("got %v, want no files", left)
+	}
+}
+
+func TestSeriesEndsWithTheGravestVerdict(t *testing.T) {
+	var runs series
+	for i, verdict := range []report.Verdict{report.Valid, report.Unknown, report.Violation, report.Violation, report.Error} {
+		runs = append(runs, &report.Report{Verdict: verdict, Seed: uint64(i), Operations: 10, LeaderChanges: 1})
+	}
+	var stdout strings.Builder
+	code := jepsenExitCode(runs.conclude(&console{stdout: &stdout}, false))
+	if want := "verdict: violation  seed=2 ops=50 leader-changes=5\n"; code != 1 || !strings.HasSuffix(stdout.String(), want) {
+		t.Errorf("got exit %d and %q, want 1 and %q", code, &stdout, want)
+	}
+}

@@ -1,0 +1,185 @@
+package jepsen_test
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+)
+
+const toolSecret = "not-for-reports"
+
+// tool runs holdfast jepsen in a folder, as a terminal would.
+type tool struct {
+	t           *testing.T
+	dir         string
+	interruptAt string // Ctrl-C is pressed at this text in the progress, and at the next line
+}
+
+// expect checks the exit code and the last line, and returns the report and the progress.
+func (h tool) expect(verdict, line string) (stdout, stderr string) {
+	h.t.Helper()
+	ctx, cancel := context.WithTimeout(h.t.Context(), 5*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, binary, strings.Fields("jepsen "+line)...)
+	cmd.Dir, cmd.SysProcAttr = h.dir, &syscall.SysProcAttr{Setpgid: true}
+	cmd.Env = append(os.Environ(), "AWS_ACCESS_KEY_ID=tester", "AWS_SECRET_ACCESS_KEY="+toolSecret, "AWS_SESSION_TOKEN=")
+	var report, progress strings.Builder
+	cmd.Stdout = &report
+	pipe, err := cmd.StderrPipe()
+	must(h.t, err)
+	must(h.t, cmd.Start())
+	for lines, presses := bufio.NewScanner(pipe), 0; lines.Scan(); {
+		fmt.Fprintln(&progress, lines.Text())
+		if h.interruptAt != "" && presses < 2 && strings.Contains(progress.String(), h.interruptAt) {
+			presses++
+			syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) // a test in the background ignores SIGINT
+		}
+	}
+	cmd.Wait()
+	code := map[string]int{"valid": 0, "violation": 1, "unknown": 2, "error": 3, "usage": 64}[verdict]
+	last := regexp.MustCompile(`\nverdict: ` + verdict + `  seed=\d+ ops=\d+ leader-changes=\d+\n$`)
+	if cmd.ProcessState.ExitCode() != code || verdict != "usage" && !last.MatchString(report.String()) {
+		h.t.Fatalf("%s: got %s, want %s:\n%s%s", line, cmd.ProcessState, verdict, &progress, &report)
+	}
+	return report.String(), progress.String()
+}
+
+func expectText(t *testing.T, text, want string) {
+	t.Helper()
+	if !strings.Contains(text, want) {
+		t.Errorf("want %q in:\n%s", want, text)
+	}
+}
+
+// startBehind starts a node, and before it a proxy that passes on what intercept has not answered.
+func startBehind(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) (node, proxy string) {
+	t.Helper()
+	n, err := fault.Start(t.Context(), fault.Options{Binary: binary, DataDir: t.TempDir(), Flags: []string{"--disk-reserve", "1MiB"}})
+	must(t, err)
+	t.Cleanup(func() { n.Kill() })
+	target, err := url.Parse(n.Endpoint())
+	must(t, err)
+	forward := httputil.NewSingleHostReverseProxy(target)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !intercept(w, r) {
+			forward.ServeHTTP(w, r)
+		}
+	}))
+	t.Cleanup(server.Close)
+	return n.Endpoint(), server.URL
+}
+
+func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
+	t.Parallel()
+	node, endpoint := startBehind(t, func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodPost {
+			expectText(t, r.Header.Get("Authorization"), "Credential=tester/")
+		}
+		return false
+	})
+	ask := func(form string) string {
+		response, err := http.Post(node, "application/x-www-form-urlencoded", strings.NewReader(form))
+		must(t, err)
+		defer response.Body.Close()
+		body, err := io.ReadAll(response.Body)
+		must(t, err)
+		answer, _, _ := strings.Cut(string(body), "<ResponseMetadata>")
+		return answer
+	}
+	list := func() string {
+		return ask("Action=ListQueues") + ask("Action=ListTopics") + ask("Action=ListSubscriptions")
+	}
+	ask("Action=CreateQueue&QueueName=jepsen-orders")
+	ask("Action=CreateTopic&Name=jepsen-news")
+	before := list()
+	expectText(t, before, "jepsen-orders")
+	expectText(t, before, "jepsen-news")
+
+	h := tool{t, t.TempDir(), "ops="}
+	h.expect("unknown", "run --time 1h --out run --no-faults --endpoint "+endpoint)
+	if after := list(); after != before {
+		t.Errorf("got %s, want %s", after, before)
+	}
+	files, err := filepath.Glob(filepath.Join(h.dir, "run", "*"))
+	must(t, err)
+	for _, file := range files {
+		if text, err := os.ReadFile(file); err != nil || strings.Contains(string(text), toolSecret) {
+			t.Errorf("%s: has the secret key, or %v", file, err)
+		}
+	}
+}
+
+func TestRunStopsAtTheFirstViolation(t *testing.T) {
+	t.Parallel()
+	_, endpoint := startBehind(t, func(w http.ResponseWriter, r *http.Request) bool {
+		if r.Header.Get("X-Amz-Target") != "AmazonSQS.DeleteMessage" {
+			return false
+		}
+		io.WriteString(w, "{}")
+		return true
+	})
+	h := tool{t: t, dir: t.TempDir()}
+	soaked, _ := h.expect("violation", "soak --seed 7 --time 1h --workloads standard --ledger ledger --out . --no-faults --endpoint "+endpoint)
+	expectText(t, soaked, "P11-delete")
+	checked, _ := h.expect("violation", "check seed-7")
+	expectText(t, soaked, checked)
+	ledger, err := os.ReadFile(filepath.Join(h.dir, "ledger"))
+	must(t, err)
+	expectText(t, string(ledger), `"violation"`)
+
+	h.expect("usage", "run --mode loopback --out seed-7")
+	h.expect("usage", "replay seed-7")
+	replayed, _ := h.expect("violation", "replay seed-7 --endpoint "+endpoint)
+	expectText(t, replayed, "violation: 1 of 1")
+
+	must(t, os.Truncate(filepath.Join(h.dir, "seed-7", "history.jsonl"), 0))
+	h.expect("error", "check seed-7")
+}
+
+func TestRunThatCoversTooLittleIsUnknown(t *testing.T) {
+	t.Parallel()
+	report, progress := tool{t: t, dir: t.TempDir()}.expect("unknown", "run --mode loopback --no-faults --workloads standard --time 2s --rate 1")
+	expectText(t, report, "only ")
+	var began, ended float64
+	for line := range strings.Lines(progress) {
+		if strings.Contains(line, "s  setting up") {
+			fmt.Sscanf(line, "%fs", &began)
+		} else if strings.Contains(line, "s  draining") {
+			fmt.Sscanf(line, "%fs", &ended)
+		}
+	}
+	if ended-began < 3.8 { // the times are rounded
+		t.Errorf("got %.1f s under load, want twice the time:\n%s", ended-began, progress)
+	}
+}
+
+func TestInterruptedRunLeavesOnlyItsReport(t *testing.T) {
+	t.Parallel()
+	h := tool{t, t.TempDir(), "pause-long hits"}
+	report, _ := h.expect("unknown", "run --faults pause-long --workloads standard --rate 20 --out run")
+	expectText(t, report, "interrupted")
+	if _, err := os.Stat(filepath.Join(h.dir, "run", "data")); !os.IsNotExist(err) {
+		t.Errorf("data of the nodes: got %v, want it gone", err)
+	}
+	if mounts, _ := os.ReadFile("/proc/mounts"); strings.Contains(string(mounts), h.dir) {
+		t.Errorf("disks are left:\n%s", mounts)
+	}
+	if again, _ := h.expect("unknown", "check run"); again != report {
+		t.Errorf("check: got\n%s\nwant\n%s", again, report)
+	}
+}
