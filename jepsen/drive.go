@@ -19,9 +19,10 @@ const (
 	// warmUp lets leases, windows and retries begin before the first fault.
 	warmUp = 3 * time.Second
 	// lookEvery is how often the history so far is judged, unless that would take more
-	// than one part in lookShare of the time.
-	lookEvery = 5 * time.Second
-	lookShare = 20
+	// than one part in lookShare of the time. No run has fewer than fewestLooks.
+	lookEvery   = 5 * time.Second
+	lookShare   = 20
+	fewestLooks = 8
 )
 
 // drive runs the load and the plan until that is enough, or a promise is broken.
@@ -67,7 +68,7 @@ func (r *run) execute(ctx context.Context, step nemesis.Step) error {
 // ends, or with the reason why the run must.
 func (r *run) watch(ctx context.Context, start time.Time, covered *atomic.Bool) error {
 	var cost time.Duration
-	for sleep(ctx, max(min(lookEvery, r.Config.Time/2), lookShare*cost)) {
+	for sleep(ctx, min(max(lookEvery, lookShare*cost), r.Config.Time/fewestLooks)) {
 		if err := r.recorder.Err(); err != nil {
 			return err
 		}
