@@ -87,6 +87,9 @@ func planMinima(c Config, plan nemesis.Plan, faults []string) []checker.Minimum 
 		}
 	}
 	minima := []checker.Minimum{{Counter: allFaults, Count: (steps + 1) / 2}, {Counter: leaderChanges, Count: (elections + 1) / 2}}
+	if slices.ContainsFunc(plan.Steps[:steps], func(s nemesis.Step) bool { return s.Fault == "kill-all" }) { // which leaves the calls under way without an answer
+		minima = append(minima, checker.Minimum{Counter: checker.UnknownOutcomes, Count: 1})
+	}
 	for _, name := range faults {
 		if slices.Contains(due, name) {
 			minima = append(minima, checker.Minimum{Counter: faultCounter(name), Count: 1})
