@@ -47,7 +47,7 @@ type Target struct {
 
 	Endpoints    []string `json:"endpoints,omitempty"`
 	Region       string   `json:"region,omitempty"`
-	AccessKey    string   `json:"-"` // "": requests are not signed
+	AccessKey    string   `json:"-"` // "": none is needed
 	SecretKey    string   `json:"-"`
 	SessionToken string   `json:"-"`
 }

@@ -80,8 +80,10 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 // exercise takes a load from its setup to its drain.
 func (r *run) exercise(ctx context.Context, load workload.Load) error {
 	r.tell("setting up under the prefix %s: %s", r.Prefix, strings.Join(r.Config.Workloads, ", "))
-	setup, cancel := context.WithTimeout(ctx, setupTimeout)
+	setup, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout)
 	defer cancel()
+	// A call that is cut short at once could make its queue after the queues were removed.
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(workload.DefaultTimeout, cancel) })()
 	minima, err := load.Setup(setup, &r.Checks)
 	if err != nil {
 		return err

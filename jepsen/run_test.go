@@ -92,8 +92,11 @@ func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
 		}
 		return false
 	})
-	ask := func(form string) string {
-		response, err := http.Post(node, "application/x-www-form-urlencoded", strings.NewReader(form))
+	ask := func(service, form string) string {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, node+"/?"+form, nil)
+		must(t, err)
+		request.Header.Set("Authorization", "AWS4-HMAC-SHA256 Credential=tester/20260101/us-east-1/"+service+"/aws4_request, SignedHeaders=host, Signature=0")
+		response, err := http.DefaultClient.Do(request)
 		must(t, err)
 		defer response.Body.Close()
 		body, err := io.ReadAll(response.Body)
@@ -102,10 +105,10 @@ func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
 		return answer
 	}
 	list := func() string {
-		return ask("Action=ListQueues") + ask("Action=ListTopics") + ask("Action=ListSubscriptions")
+		return ask("sqs", "Action=ListQueues") + ask("sns", "Version=2010-03-31&Action=ListTopics") + ask("sns", "Version=2010-03-31&Action=ListSubscriptions")
 	}
-	ask("Action=CreateQueue&QueueName=jepsen-orders")
-	ask("Action=CreateTopic&Name=jepsen-news")
+	ask("sqs", "Action=CreateQueue&QueueName=jepsen-orders")
+	ask("sns", "Version=2010-03-31&Action=CreateTopic&Name=jepsen-news")
 	before := list()
 	expectText(t, before, "jepsen-orders")
 	expectText(t, before, "jepsen-news")

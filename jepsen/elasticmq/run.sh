@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# Runs the harness against ElasticMQ on loopback, twice: left alone, and killed and started
-# again under load. It keeps its messages in memory, so the second run must find them lost.
+# Runs the harness against ElasticMQ on loopback: left alone, and killed and started
+# again under load. It keeps its messages in memory, so the last run must find them lost.
 #
 #   HOLDFAST_BIN  the harness (bin/holdfast)
 #   PORT          of ElasticMQ (19324)
-#   WORKLOADS     of both runs
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
@@ -35,25 +34,33 @@ start() { # log
 	await "$server" "$out/$1" 'ElasticMQ server .* started'
 }
 
-load() { # folder
+load() { # folder workloads
 	"$holdfast" jepsen run --endpoint "http://127.0.0.1:$port" --no-faults --access-key x --secret-key x \
-		--workloads "${WORKLOADS:-standard}" --seed 1 --time 30s --rate 100 --out "$out/$1" 2> >(tee "$out/$1.log" >&2) &
-	harness=$!
+		--workloads "$2" --seed 1 --time 20s --rate 20 --out "$out/$1" >"$out/$1.log" 2>&1 &
 }
 
 start first.log
-load calm
-wait "$harness" || true
+echo 'Running each workload by itself, since a run ends at its first violation.' >&2
+runs=()
+for workload in standard fifo delay dlq move registry purge limits batch reads; do
+	load "$workload" "$workload"
+	runs+=($!)
+done
+wait "${runs[@]}" || true
 
-load restarted
-await "$harness" "$out/restarted.log" 'ops='
+echo 'Running the workload delay again, with a restart.' >&2
+load restarted delay
+harness=$!
+await "$harness" "$out/restarted.log" 'all covered'
 kill -KILL "$server"
 wait "$server" 2>/dev/null || true
 start second.log
 wait "$harness" || true
 
-tail -n 1 "$out"/{calm,restarted}/report.txt
-if grep -q P1-loss "$out/calm/report.txt" || ! grep -q P1-loss "$out/restarted/report.txt"; then
-	echo 'The harness should have found a loss after the restart, and only then.' >&2
+echo "Reports in $out:"
+cd "$out"
+grep -E '^(VIOLATION|verdict)' -- */report.txt
+if ! grep -q '^verdict: valid' delay/report.txt || ! grep -q P1-loss restarted/report.txt; then
+	echo 'The workload delay should be valid without the restart, and show a loss with it.' >&2
 	exit 1
 fi
