@@ -123,6 +123,9 @@ func (r *run) drain(ctx context.Context, load workload.Load) error {
 		r.doubt("%v", err)
 	}
 	r.Checks.Drained = err == nil
+	if r.cluster != nil {
+		r.settleStates(ctx)
+	}
 	return nil
 }
 

@@ -38,6 +38,7 @@ func (s *samples) all() []history.Sample {
 // sampleNodes asks each node for its status until ctx ends, and once more then.
 func (r *run) sampleNodes(ctx context.Context) {
 	var nodes sync.WaitGroup
+	nodes.Go(func() { r.watchStates(ctx) })
 	for _, node := range r.cluster.Nodes() {
 		nodes.Go(func() {
 			var digests []fault.Digest

@@ -16,22 +16,41 @@ type claim struct {
 }
 
 func checkAgreement(r *run, v *verdict) {
-	claims, ended := map[uint64][]claim{}, map[string]bool{}
+	running, whole, ended := digests{}, digests{}, map[string]bool{}
 	for _, s := range r.cluster.samples {
 		if s.Exit == exitDiverged && !ended[s.Node] {
 			ended[s.Node] = true
 			v.report(seenIn(s), "node %s ended because its state differs from that of the others: %q", s.Node, s.LastWords)
 		}
 		for _, d := range s.Digests {
-			if !slices.ContainsFunc(claims[d.Index], func(c claim) bool { return c.sample.Node == s.Node && c.sum == d.Sum }) {
-				claims[d.Index] = append(claims[d.Index], claim{s, d.Sum})
-			}
+			running.add(s, d)
+		}
+		if s.State.Index > 0 {
+			whole.add(s, s.State)
 		}
 	}
+	running.compare(v)
+	whole.compare(v)
+}
+
+// digests are those of one kind, by index.
+type digests map[uint64][]claim
+
+func (claims digests) add(s history.Sample, d history.Digest) {
+	if !slices.ContainsFunc(claims[d.Index], func(c claim) bool { return c.sample.Node == s.Node && c.sum == d.Sum }) {
+		claims[d.Index] = append(claims[d.Index], claim{s, d.Sum})
+	}
+}
+
+func (claims digests) compare(v *verdict) {
 	for _, index := range sortedKeys(claims) {
 		v.counters[DigestsCompared] += len(claims[index]) - 1
 		if usual, odd := extremes(claims[index]); usual.sum != odd.sum {
-			v.report(seenIn(odd.sample), "after entry %d of the log the state of node %s has the checksum %s, and that of node %s had %s: the same entries gave different states",
+			where := seenIn(odd.sample)
+			if len(claims[index]) == 2 && usual.sample.Node != odd.sample.Node {
+				where.Node = "" // either may be the one that is wrong
+			}
+			v.report(where, "after entry %d of the log the state of node %s has the checksum %s, and that of node %s had %s: the same entries gave different states",
 				index, odd.sample.Node, odd.sum, usual.sample.Node, usual.sum)
 			return // digests are chained: all later ones differ too
 		}

@@ -19,7 +19,8 @@ func clusterProperties() []Property {
 		Name: "P19-agreement", check: checkAgreement,
 		Text: "all nodes make the same state of the same log",
 		Explanation: "Otherwise a change of leader would change what is in the queues. Each node keeps a running checksum of the outcomes of all entries, and " +
-			"shows it for every 4,096th. The harness compares these between nodes, and for one node before and after a restart. A node that finds itself " +
+			"shows it for every 4,096th. The harness compares these between nodes, and for one node before and after a restart; likewise " +
+			"checksums of the whole state, which it asks for every two seconds and at the end. A node that finds itself " +
 			"outvoted ends with exit code 8: that protects clients, and is a violation all the same. The usual causes are a clock or the order of a map " +
 			"in the state machine, and a damaged entry that was applied.",
 	}, {

@@ -73,6 +73,17 @@ func TestNodesAreJudged(t *testing.T) {
 
 		{"node is outvoted", "P19-agreement n3", func(e *evidence) { e.samples["n3"][28].Exit, e.samples["n3"][29].Exit = 8, 8 }},
 		{"digest differs", "P19-agreement n1", func(e *evidence) { e.samples["n1"][29].Digests[0].Sum = "bb" }},
+		{"whole state differs", "P19-agreement n2", func(e *evidence) {
+			for node, sum := range map[string]string{"n1": "cc", "n2": "dd", "n3": "cc"} {
+				e.samples[node][29].State = history.Digest{Index: 7, Sum: sum}
+			}
+		}},
+		{"one against one blames neither", "P19-agreement ", func(e *evidence) {
+			e.samples["n1"][29].State, e.samples["n2"][29].State = history.Digest{Index: 7, Sum: "cc"}, history.Digest{Index: 7, Sum: "dd"}
+		}},
+		{"whole state is no running digest", "", func(e *evidence) {
+			e.samples["n1"][29].State = history.Digest{Index: e.samples["n1"][29].Digests[0].Index, Sum: "cc"}
+		}},
 		{"digest changes", "P19-agreement n2", func(e *evidence) { e.samples["n2"][15].Digests[0].Sum = "bb" }},
 
 		{"index is given twice", "P19b-log n2", func(e *evidence) { e.operations[9].Index-- }},

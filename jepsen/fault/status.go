@@ -70,25 +70,31 @@ func (s Status) applied() uint64 {
 }
 
 // Status asks the node for its status.
-func (n *Node) Status(ctx context.Context) (Status, error) {
-	var s Status
+func (n *Node) Status(ctx context.Context) (Status, error) { return getJSON[Status](ctx, n, "status") }
+
+// Digest asks the node for the digest of its whole state.
+func (n *Node) Digest(ctx context.Context) (Digest, error) { return getJSON[Digest](ctx, n, "digest") }
+
+// getJSON reads a route of the node's admin port.
+func getJSON[T any](ctx context.Context, n *Node, route string) (T, error) {
+	var s T
 	if !n.Running() {
-		return s, fmt.Errorf("get status of node: %w", os.ErrProcessDone)
+		return s, fmt.Errorf("get %s of node: %w", route, os.ErrProcessDone)
 	}
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.Admin()+"/status", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.Admin()+"/"+route, nil)
 	if err != nil {
-		return s, fmt.Errorf("get status of node: %w", err)
+		return s, fmt.Errorf("get %s of node: %w", route, err)
 	}
 	request.Close = true
 	response, err := n.http.Do(request)
 	if err != nil {
-		return s, fmt.Errorf("get status of node: %w", err)
+		return s, fmt.Errorf("get %s of node: %w", route, err)
 	}
 	err = json.NewDecoder(response.Body).Decode(&s)
 	if err := errors.Join(err, response.Body.Close()); err != nil {
-		return s, fmt.Errorf("read status of node: %w", err)
+		return s, fmt.Errorf("read %s of node: %w", route, err)
 	}
 	return s, nil
 }

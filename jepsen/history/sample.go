@@ -21,6 +21,7 @@ type Sample struct {
 	Snapshot    uint64   `json:"snapshot,omitempty"` // index of its newest snapshot
 	ClusterTime int64    `json:"time,omitempty"`     // ms since the Unix epoch
 	Digests     []Digest `json:"digests,omitempty"`  // those of the node's previous sample may be left out
+	State       Digest   `json:"state,omitzero"`     // of its whole state, soon after Return; in some samples only
 }
 
 // Leader is the Role of a node that believes it leads.
