@@ -1,0 +1,133 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"holdfast.internal/jepsen/checker"
+	"holdfast.internal/jepsen/report"
+)
+
+const (
+	seeds    = 3
+	runTime  = 100 * time.Second // under load; the final restart and the drain come on top
+	runLimit = 3 * time.Minute   // then a run is interrupted
+)
+
+// hunt runs the harness against mutants.
+type hunt struct {
+	harness   string // the program without a patch
+	dir       string
+	everySeed bool
+
+	building sync.Mutex // one build takes all processors
+	printing sync.Mutex
+	out      io.Writer
+}
+
+func (h *hunt) say(format string, arguments ...any) {
+	h.printing.Lock()
+	defer h.printing.Unlock()
+	_, _ = fmt.Fprintf(h.out, format+"\n", arguments...)
+}
+
+// all returns the names of the mutants that were not found.
+func (h *hunt) all(ctx context.Context, mutants []mutant, parallel int) (survivors []string) {
+	found := make([]bool, len(mutants))
+	places := make(chan struct{}, parallel)
+	var wg sync.WaitGroup
+	for i, m := range mutants {
+		if places <- struct{}{}; ctx.Err() != nil {
+			break
+		}
+		h.say("%s (%d of %d): %s", m.name, i+1, len(mutants), m.bug)
+		wg.Go(func() {
+			found[i] = h.one(ctx, m)
+			<-places
+		})
+	}
+	wg.Wait()
+	for i, m := range mutants {
+		if !found[i] {
+			survivors = append(survivors, m.name)
+		}
+	}
+	return survivors
+}
+
+// one builds a mutant, and reports whether a run finds it.
+func (h *hunt) one(ctx context.Context, m mutant) (found bool) {
+	h.building.Lock()
+	binary, err := build(ctx, filepath.Join(h.dir, m.name), m.hunks)
+	h.building.Unlock()
+	if err != nil {
+		h.say("%s: %v", m.name, err)
+		return false
+	}
+	for seed := 1; seed <= seeds && ctx.Err() == nil && (!found || h.everySeed); seed++ {
+		began := time.Now()
+		r, err := h.run(ctx, m, binary, seed)
+		if err != nil {
+			h.say("%s seed %d: %v", m.name, seed, err)
+			continue
+		}
+		fits, text := m.judge(r)
+		found = found || fits
+		h.say("%s seed %d, %s: %s", m.name, seed, time.Since(began).Round(time.Second), text)
+	}
+	return found
+}
+
+func (h *hunt) run(ctx context.Context, m mutant, binary string, seed int) (*report.Report, error) {
+	dir := filepath.Join(h.dir, m.name, "seed-"+strconv.Itoa(seed))
+	if err := os.RemoveAll(dir); err != nil {
+		return nil, fmt.Errorf("remove the run before: %w", err)
+	}
+	faults := "--no-faults"
+	if len(m.faults) > 0 {
+		faults = "--faults=" + strings.Join(m.faults, ",")
+	}
+	ctx, cancel := context.WithTimeout(ctx, runLimit)
+	defer cancel()
+	c := exec.CommandContext(ctx, h.harness, "jepsen", "run", "--profile=ci", "--binary", binary, "--out", dir,
+		"--seed", strconv.Itoa(seed), "--time", runTime.String(), "--workloads", strings.Join(m.workloads, ","), faults)
+	// The harness must heal its faults: it gets one interrupt, from here and not from the terminal.
+	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) }
+	output, ended := c.CombinedOutput()
+	var r report.Report
+	text, err := os.ReadFile(filepath.Join(dir, "report.json"))
+	if err == nil {
+		err = json.Unmarshal(text, &r)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("no report: %w\n%s", errors.Join(ended, err), output)
+	}
+	return &r, nil
+}
+
+// judge reports whether a run has found the mutant. Any other violation may be luck, or a
+// patch that breaks more than it says.
+func (m mutant) judge(r *report.Report) (found bool, text string) {
+	broken := checker.Report{Violations: r.Violations}.Broken()
+	fitting := slices.DeleteFunc(slices.Clone(broken), func(name string) bool { return !slices.Contains(m.properties, name) })
+	switch {
+	case len(fitting) > 0:
+		return true, "found by " + strings.Join(fitting, ", ")
+	case len(broken) > 0:
+		return false, fmt.Sprintf("NOT FOUND: broke %s, but not %s", strings.Join(broken, ", "), strings.Join(m.properties, " or "))
+	}
+	return false, "NOT FOUND: " + report.Printable(strings.Join(append([]string{string(r.Verdict)}, r.Reasons...), "; "))
+}

@@ -1,0 +1,53 @@
+// Command mutants tests the fault harness. It plants the bugs of jepsen/mutants/NN.patch
+// into the broker, one at a time, and fails unless the harness finds each on real processes:
+//
+//	go run ./jepsen/mutants [-parallel 3] [-every-seed] [NN ...]
+//
+// It runs in the root of the repository. README.md tells how a patch is written.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+)
+
+func main() {
+	h := &hunt{out: os.Stdout}
+	parallel := flag.Int("parallel", 3, "how many mutants run side by side")
+	flag.BoolVar(&h.everySeed, "every-seed", false, "go on with the other seeds when a mutant is found")
+	flag.StringVar(&h.dir, "out", "bin/mutants", "the `folder` for programs and runs")
+	flag.Parse()
+	if err := run(h, flag.Args(), max(*parallel, 1)); err != nil {
+		fmt.Fprintln(os.Stderr, "mutants:", err)
+		os.Exit(1)
+	}
+}
+
+func run(h *hunt, names []string, parallel int) error {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	defer stop()
+	mutants, err := load("jepsen/mutants", names)
+	if err != nil {
+		return err
+	}
+	h.say("Building the harness. Reports go to %s.", filepath.Join(h.dir, "NN", "seed-N"))
+	if h.harness, err = build(ctx, filepath.Join(h.dir, "harness"), nil); err != nil {
+		return err
+	}
+	survivors := h.all(ctx, mutants, parallel)
+	h.say("%d of %d mutants found", len(mutants)-len(survivors), len(mutants))
+	switch {
+	case ctx.Err() != nil:
+		return errors.New("interrupted")
+	case len(survivors) > 0:
+		return fmt.Errorf("not found: %s", strings.Join(survivors, " "))
+	}
+	return nil
+}
