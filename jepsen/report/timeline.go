@@ -29,7 +29,7 @@ func (h *record) drawCluster(c *chart) {
 	calls[""].draw(c, "other calls")
 	var stalls strip
 	for _, s := range h.stalls {
-		stalls.cover(c, s.Call-s.Wait, s.Call, unanswered)
+		stalls.cover(c, s.Call-s.Wait, s.Call, stalled)
 	}
 	stalls.draw(c, "harness stood still")
 }
@@ -125,9 +125,10 @@ const (
 	unserved
 	unanswered
 	faulted
+	stalled
 )
 
-var shadeClasses = [...]string{answered: "answered", unserved: "unserved", unanswered: "unanswered", faulted: "fault"}
+var shadeClasses = [...]string{answered: "answered", unserved: "unserved", unanswered: "unanswered", faulted: "fault", stalled: "stalled"}
 
 // shadeOf counts a 4xx as an answer: workloads ask for refusals all the time.
 func shadeOf(o *history.Operation) shade {
