@@ -16,6 +16,10 @@
 // messages of a FIFO group, are searched for a legal order by porcupine; a search that
 // takes too long leaves the history undecided.
 //
+// Topics are judged by what their subscribers got: queues, each emptied by one client, and
+// the harness's own endpoint. The checks of the cluster also use what no client sees: samples
+// of the nodes' status, and their dumped logs.
+//
 // Nothing may be early. What is late is forgiven for Options.Slack, and for as long as
 // faults lasted or the harness stood still meanwhile.
 package checker

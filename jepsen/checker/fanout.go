@@ -33,8 +33,8 @@ func (s *subscription) lacks(p *publish) bool {
 func checkFanOut(r *run, v *verdict) {
 	for _, t := range r.topics {
 		for _, a := range t.strays {
-			v.report(shownBy(a.Operation), "subscriber %s got a message at %s that was not published to %s with that body and id, or whose publish was refused",
-				a.Subscription, span(a.Operation), a.Topic)
+			v.report(shownBy(a.Operation), "subscriber %s got a message %s that was not published to %s with that body and id, or whose publish was refused",
+				a.Subscription, when(a.Operation), a.Topic)
 		}
 		for _, s := range t.subscriptions {
 			for _, p := range t.publishes {
@@ -61,7 +61,7 @@ func (s *subscription) reportLoss(r *run, v *verdict, p *publish) {
 	}
 	last := posts[len(posts)-1]
 	v.report(r.atLeader(p.shownBy(last, slices.Concat(posts, held)...)),
-		"%s is lost: attempt %d at endpoint %s failed at %s, no other followed, and it is not in the dead-letter queue", p, len(posts), s.name, seconds(last.Call))
+		"%s is lost: attempt %d at endpoint %s failed at %s s, no other followed, and it is not in the dead-letter queue", p, len(posts), s.name, seconds(last.Call))
 }
 
 func checkFilters(r *run, v *verdict) {
@@ -94,7 +94,7 @@ func (s *subscription) checkFilter(v *verdict, p *publish) {
 		v.counters[FilteredOut]++
 		return
 	}
-	v.report(p.shownBy(got, held...), "%s came at %s to subscriber %s, which %s", p, span(got), s.name, describeSettings(held))
+	v.report(p.shownBy(got, held...), "%s came %s to subscriber %s, which %s", p, when(got), s.name, describeSettings(held))
 }
 
 // describeSettings tells of the newest of the settings that may have held at a publish.
@@ -104,7 +104,7 @@ func describeSettings(held []*history.Operation) string {
 	}
 	o := held[len(held)-1]
 	if o.Kind == history.Unsubscribe {
-		return "was unsubscribed at " + span(o)
+		return "was unsubscribed " + when(o)
 	}
-	return fmt.Sprintf("at the publish asked for %s (since %s)", o.Filter, span(o))
+	return fmt.Sprintf("at the publish asked for %s (set %s)", o.Filter, when(o))
 }

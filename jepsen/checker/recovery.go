@@ -49,7 +49,7 @@ func (r *run) checkServes(v *verdict, node string) {
 		case r.cluster.excuses(node, from, o.Call+o.Wait+callLasts):
 			failed = nil
 		case len(failed) >= outageCalls && o.Call-from > recoveryTime+r.cluster.stoodStill(from, o.Call+callLasts):
-			v.report(shownBy(o, failed[0]), "node %s served none of the %d calls from %s to %s, although no fault kept it from a majority; the last ended in %q",
+			v.report(shownBy(o, failed[0]), "node %s served none of the %d calls from %s s to %s s, although no fault kept it from a majority; the last ended in %q",
 				node, len(failed), seconds(from), seconds(o.Call), o.Error)
 			return
 		}

@@ -80,8 +80,8 @@ func (t *topic) checkWindow(r *run, v *verdict, publishes []*publish) {
 			continue
 		}
 		from, until := acceptedWithin(publishes, p.id)
-		if p.Call > deadline(until, t.DedupWindow)+r.options.Slack+r.cluster.stoodStill(until, p.Call) {
-			v.report(p.shownBy(p.Operation), "%s was taken for a duplicate of one accepted by %s, although the window of %s was over", p, seconds(until), t.DedupWindow)
+		if p.Call > r.overdue(until, deadline(until, t.DedupWindow)) {
+			v.report(p.shownBy(p.Operation), "%s was taken for a duplicate of one accepted by %s s, although the window of %s was over", p, seconds(until), t.DedupWindow)
 		}
 		if p.duplicate {
 			v.counters[TopicDuplicates]++

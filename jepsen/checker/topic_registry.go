@@ -3,15 +3,9 @@ package checker
 import (
 	"fmt"
 	"slices"
-	"time"
-
-	"github.com/anishathalye/porcupine"
 
 	"holdfast.internal/jepsen/history"
 )
-
-// topicSearchTime bounds the search for an order of the calls on one topic.
-const topicSearchTime = 20 * time.Second
 
 // topicState is the model of a topic with one queue that may subscribe.
 type topicState struct {
@@ -59,20 +53,19 @@ func (s topicState) told(arn string) (topicState, bool) {
 	return s, s.exists && s.subscribed && (arn == "" || arn == s.arn)
 }
 
-// topicModel needs no choice for a call without an answer: that it never took effect is
-// the same as that it came last.
-var topicModel = porcupine.Model{
-	Init: func() any { return topicState{} },
-	Step: func(state, input, _ any) (bool, any) {
-		s, o := state.(topicState), input.(*history.Operation)
+// topicCall is a call as the model sees it.
+type topicCall = transition[topicState]
+
+func newTopicCall(o *history.Operation) topicCall {
+	return topicCall{o, func(s topicState) (topicState, bool) {
 		if o.Outcome == history.Fail {
-			return !s.exists, s
+			return s, !s.exists
 		}
-		if next, ok := s.after(o); ok {
-			return true, next
+		if next, fits := s.after(o); fits {
+			return next, true
 		}
-		return o.Outcome == history.Info, s
-	},
+		return s, false
+	}}
 }
 
 // tellsOfTopic reports whether o may have changed its topic, or says how it was.
@@ -95,9 +88,10 @@ func checkTopicRegistry(r *run, v *verdict) {
 	}
 }
 
+// checkTopicLists leaves out the topics whose other calls are at fault.
 func checkTopicLists(r *run, v *verdict) {
 	for _, calls := range r.topicLives() {
-		if others := withoutTopicLists(calls); orderTopicCalls(others, history.Never) == porcupine.Ok {
+		if others := withoutTopicLists(calls); firstImpossible(&verdict{}, "", others) == nil {
 			v.counters[TopicLists] += len(calls) - len(others)
 			checkTopicLife(v, calls)
 		}
@@ -105,12 +99,12 @@ func checkTopicLists(r *run, v *verdict) {
 }
 
 // topicLives returns the calls on each topic that is not one of Options.Topics.
-func (r *run) topicLives() (lives [][]*history.Operation) {
-	byName := map[string][]*history.Operation{}
+func (r *run) topicLives() (lives [][]topicCall) {
+	byName := map[string][]topicCall{}
 	for i := range r.all {
 		o := &r.all[i]
 		if _, known := r.options.Topics[o.Topic]; o.Topic != "" && !known && tellsOfTopic(o) {
-			byName[o.Topic] = append(byName[o.Topic], o)
+			byName[o.Topic] = append(byName[o.Topic], newTopicCall(o))
 		}
 	}
 	for _, name := range sortedKeys(byName) {
@@ -119,43 +113,19 @@ func (r *run) topicLives() (lives [][]*history.Operation) {
 	return lives
 }
 
-func withoutTopicLists(calls []*history.Operation) []*history.Operation {
-	return slices.DeleteFunc(slices.Clone(calls), func(o *history.Operation) bool { return o.Kind == history.ListTopics })
+func withoutTopicLists(calls []topicCall) []topicCall {
+	return slices.DeleteFunc(slices.Clone(calls), func(c topicCall) bool { return c.Kind == history.ListTopics })
 }
 
 // checkTopicLife reports the first answer that no order of the calls explains.
-func checkTopicLife(v *verdict, calls []*history.Operation) {
-	switch orderTopicCalls(calls, history.Never) {
-	case porcupine.Unknown:
-		v.undecided = append(v.undecided, fmt.Sprintf("%s: no order of the calls on topic %s was found within %s", v.property, calls[0].Topic, topicSearchTime))
-	case porcupine.Illegal:
-		var first *history.Operation
-		for _, o := range calls {
-			if (first == nil || o.Return < first.Return) && orderTopicCalls(calls, o.Return) != porcupine.Ok {
-				first = o
-			}
-		}
-		before := slices.DeleteFunc(slices.Clone(calls), func(o *history.Operation) bool { return o.Call > first.Return })
-		v.report(shownBy(first, before...), "%s at %s was answered %s about topic %s, which no order of the %d calls until then explains: the answer is stale, or a change was lost",
-			first.Kind, span(first), describeTopicAnswer(first), first.Topic, len(before))
+func checkTopicLife(v *verdict, calls []topicCall) {
+	if len(calls) == 0 {
+		return
 	}
-}
-
-// orderTopicCalls searches for an order of the calls, as they were known at a time.
-func orderTopicCalls(calls []*history.Operation, at time.Duration) porcupine.CheckResult {
-	var known []porcupine.Operation
-	for _, o := range calls {
-		if o.Call > at {
-			continue
-		}
-		if o.Return > at {
-			open := *o
-			open.Outcome, open.Return, open.Value = history.Info, history.Never, ""
-			o = &open
-		}
-		known = append(known, porcupine.Operation{Input: o, Call: int64(o.Call), Return: int64(o.Return)})
+	if o := firstImpossible(v, "topic "+calls[0].Topic, calls); o != nil {
+		v.report(shownBy(o, leadingTo(o, calls)...), "%s of topic %s was answered %s %s, which no order of the calls until then explains: the answer is stale, or a change was lost",
+			o.Kind, o.Topic, describeTopicAnswer(o), when(o))
 	}
-	return porcupine.CheckOperationsTimeout(topicModel, known, topicSearchTime)
 }
 
 func describeTopicAnswer(o *history.Operation) string {

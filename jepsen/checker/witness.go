@@ -59,8 +59,8 @@ func checkIndexOrder(v *verdict, logged []*history.Operation) {
 			}
 		}
 		if o.Index <= highest.Index {
-			v.report(shownBy(o, highest), "the %s at %s became entry %d of the log, although the %s at %s was already acknowledged as entry %d: the log has lost its end",
-				o.Kind, span(o), o.Index, highest.Kind, span(highest), highest.Index)
+			v.report(shownBy(o, highest), "the %s %s became entry %d of the log, although the %s %s was already acknowledged as entry %d: the log has lost its end",
+				o.Kind, when(o), o.Index, highest.Kind, when(highest), highest.Index)
 			return
 		}
 	}
@@ -92,8 +92,8 @@ func (log logEntries) checkAnswers(v *verdict, node string, logged []*history.Op
 		if !slices.ContainsFunc(entry, func(c history.Command) bool { return carriesOut(c, o) }) {
 			where := shownBy(o)
 			where.Node = node
-			v.report(where, "the %s on %s at %s was acknowledged as entry %d, but in the log of node %s that is %s",
-				o.Kind, cmp.Or(o.Queue, o.Topic), span(o), o.Index, node, describeEntry(entry))
+			v.report(where, "the %s on %s %s was acknowledged as entry %d, but in the log of node %s that is %s",
+				o.Kind, cmp.Or(o.Queue, o.Topic), when(o), o.Index, node, describeEntry(entry))
 			return
 		}
 		v.counters[AnswersInLogs]++
