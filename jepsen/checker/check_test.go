@@ -365,6 +365,13 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		})
 		covered[test.want] = true
 	}
+	for _, property := range topicFlaws {
+		covered[property] = true
+	}
+	for _, tale := range talesOfNodes() {
+		property, _, _ := strings.Cut(tale.want, " ")
+		covered[property] = true
+	}
 	for _, p := range checker.Properties() {
 		if !covered[p.Name] {
 			t.Errorf("no story breaks %s", p.Name)

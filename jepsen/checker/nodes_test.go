@@ -52,15 +52,18 @@ func (e *evidence) post(times ...time.Duration) {
 	}
 }
 
-func TestNodesAreJudged(t *testing.T) {
+// nodeTale changes the evidence; want lists the property and node of each violation.
+type nodeTale struct {
+	name, want string
+	change     func(*evidence)
+}
+
+func talesOfNodes() []nodeTale {
 	fault := func(name string, nodes ...string) history.Operation {
 		return history.Operation{Kind: history.Fault, Fault: name, Nodes: nodes, Outcome: history.OK, Return: 12 * time.Second}
 	}
 	stall := history.Operation{Kind: history.Stall, Call: 8 * time.Second, Wait: 6 * time.Second}
-	for _, c := range []struct {
-		name, want string
-		change     func(*evidence)
-	}{
+	return []nodeTale{
 		{"all is well", "", func(*evidence) {}},
 		{"short outage", "", func(e *evidence) { e.outage(10) }},
 		{"long outage", "P18-recovery n2", func(e *evidence) { e.outage(15) }},
@@ -109,7 +112,11 @@ func TestNodesAreJudged(t *testing.T) {
 		{"attempts that the network held up", "", func(e *evidence) { e.post(8, 9, 9); e.outage(0, fault("split", "n1")) }},
 		{"attempts that the harness saw late", "", func(e *evidence) { e.post(8, 9, 9); e.outage(0, stall) }},
 		{"attempts of leaders that n1 does not know", "", func(e *evidence) { e.post(8, 9, 9); e.samples["n2"][9].Term++; e.samples["n3"][9].Term++ }},
-	} {
+	}
+}
+
+func TestNodesAreJudged(t *testing.T) {
+	for _, c := range talesOfNodes() {
 		t.Run(c.name, func(t *testing.T) {
 			e := newEvidence()
 			c.change(e)

@@ -42,32 +42,35 @@ func TestCorrectTopicsAreNeverAccused(t *testing.T) {
 	}
 }
 
+// topicFlaws are the flaws that the model can have, with the property that each breaks.
+var topicFlaws = map[string]string{
+	"subscriber is skipped":           "P14-fanout",
+	"unanswered publish goes to some": "P14-fanout",
+	"copy is made twice":              "P14-fanout",
+	"copy is invented":                "P14-fanout",
+	"failover forgets jobs":           "P14-fanout",
+	"filter is applied at delivery":   "P14-fanout",
+	"filter is ignored":               "P14-filter",
+	"unsubscribe does nothing":        "P14-filter",
+	"failover restarts schedules":     "P14-retry",
+	"retry is early":                  "P14-retry",
+	"refusal is retried":              "P14-retry",
+	"job is given up early":           "P14-retry",
+	"copy overtakes":                  "P15-order",
+	"copy is numbered anew":           "P15-order",
+	"deduplication id is forgotten":   "P15-dedup",
+	"deduplication ids collide":       "P15-dedup",
+	"window never ends":               "P15-dedup",
+	"duplicate is delivered":          "P15-dedup",
+	"attribute is stale":              "P16-topics",
+	"topic is not found":              "P16-topics",
+	"subscription is made twice":      "P16-topics",
+	"deleted topic is listed":         "P16b-topics",
+}
+
 func TestFlawsOfTopicsAreFound(t *testing.T) {
 	t.Parallel()
-	for flaw, property := range map[string]string{
-		"subscriber is skipped":           "P14-fanout",
-		"unanswered publish goes to some": "P14-fanout",
-		"copy is made twice":              "P14-fanout",
-		"copy is invented":                "P14-fanout",
-		"failover forgets jobs":           "P14-fanout",
-		"filter is applied at delivery":   "P14-fanout",
-		"filter is ignored":               "P14-filter",
-		"unsubscribe does nothing":        "P14-filter",
-		"failover restarts schedules":     "P14-retry",
-		"retry is early":                  "P14-retry",
-		"refusal is retried":              "P14-retry",
-		"job is given up early":           "P14-retry",
-		"copy overtakes":                  "P15-order",
-		"copy is numbered anew":           "P15-order",
-		"deduplication id is forgotten":   "P15-dedup",
-		"deduplication ids collide":       "P15-dedup",
-		"window never ends":               "P15-dedup",
-		"duplicate is delivered":          "P15-dedup",
-		"attribute is stale":              "P16-topics",
-		"topic is not found":              "P16-topics",
-		"subscription is made twice":      "P16-topics",
-		"deleted topic is listed":         "P16b-topics",
-	} {
+	for flaw, property := range topicFlaws {
 		t.Run(flaw, func(t *testing.T) {
 			report := newTopicWorld(1, flaw).checkAt(history.Never)
 			i := slices.IndexFunc(report.Violations, func(v checker.Violation) bool { return v.Property == property })

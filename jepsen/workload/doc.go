@@ -6,12 +6,10 @@
 // did nothing.
 //
 // The workloads of the Catalogue make their own queues under the prefix of an Env, say
-// what a run must cover, and can be mixed. Those of queues (load_*.go) need nothing but
+// what a run must cover, and can be mixed. Those of queues need nothing but
 // the API of SQS. A check sees only what a workload provokes, so each is tested against
 // a reference model with the flaws that it is meant to find. Standard, FIFO and Register
 // are for tests that bring their own queues.
-// Its client speaks AWS JSON, tries every call once, and knows when a failed
-// call certainly did nothing.
 //
 // The workloads of topics subscribe queues of their own, and an HTTP endpoint in this
 // process that records each attempt and misbehaves by the seed (endpoint_script.go).
