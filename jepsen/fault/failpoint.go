@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// FailpointVariable, in the environment of a node, names the socket for ArmFailpoint.
+// FailpointVariable names the socket for ArmFailpoint in the environment of a node.
 const FailpointVariable = "FAILPOINT_SOCKET"
 
 // CheckFailpoints returns an error that wraps ErrUnavailable if a program has no failpoints.
