@@ -257,14 +257,6 @@ func (r *run) addOther(o *history.Operation, handles map[string]*message) {
 	}
 }
 
-// span tells when an operation happened, in seconds.
-func span(o *history.Operation) string {
-	if o.Return == history.Never {
-		return fmt.Sprintf("[%.3f, unknown]", o.Call.Seconds())
-	}
-	return fmt.Sprintf("[%.3f, %.3f]", o.Call.Seconds(), o.Return.Seconds())
-}
-
 func seconds(t time.Duration) string {
 	if t == history.Never {
 		return "never"
