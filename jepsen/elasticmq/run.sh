@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the harness against ElasticMQ on loopback: left alone, and killed and started
-# again under load. It keeps its messages in memory, so the last run must find them lost.
+# again under load. It keeps its messages in memory, so the harness must find them lost then.
 #
 #   HOLDFAST_BIN  the harness (bin/holdfast)
 #   PORT          of ElasticMQ (19324)
@@ -26,8 +26,8 @@ await() {
 	done
 }
 
-start() { # log
-	java -XX:TieredStopAtLevel=1 -cp "$(cat "$out/classpath")" -Drest-stats.enabled=false \
+start() { # log options
+	java -XX:TieredStopAtLevel=1 -cp "$(cat "$out/classpath")" "${@:2}" -Drest-stats.enabled=false \
 		-Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port="$port" \
 		-Dnode-address.host=127.0.0.1 -Dnode-address.port="$port" org.elasticmq.server.Main >"$out/$1" 2>&1 &
 	server=$!
@@ -48,19 +48,23 @@ for workload in standard fifo delay dlq move registry purge limits batch reads; 
 done
 wait "${runs[@]}" || true
 
-echo 'Running the workload delay again, with a restart.' >&2
+echo 'Running the workload delay twice over a restart, whose configuration declares the queue of one run.' >&2
 load restarted delay
-harness=$!
-await "$harness" "$out/restarted.log" 'all covered'
+runs=($!)
+load declared delay
+runs+=($!)
+await "${runs[0]}" "$out/restarted.log" 'all covered'
+await "${runs[1]}" "$out/declared.log" 'all covered'
+queue=$(grep -o -m 1 'jepsen-[a-z0-9]*-delay' "$out/declared/run.json")
 kill -KILL "$server"
 wait "$server" 2>/dev/null || true
-start second.log
-wait "$harness" || true
+start second.log "-Dqueues.$queue.delay=5s" "-Dqueues.$queue.defaultVisibilityTimeout=2s"
+wait "${runs[@]}" || true
 
 echo "Reports in $out:"
 cd "$out"
 grep -E '^(VIOLATION|verdict)' -- */report.txt
-if ! grep -q '^verdict: valid' delay/report.txt || ! grep -q P1-loss restarted/report.txt; then
+if ! grep -q '^verdict: valid' delay/report.txt || ! grep -q P1-loss declared/report.txt; then
 	echo 'The workload delay should be valid without the restart, and show a loss with it.' >&2
 	exit 1
 fi
