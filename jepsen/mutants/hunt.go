@@ -22,8 +22,8 @@ import (
 
 const (
 	seeds    = 3
-	runTime  = 100 * time.Second // under load; the final restart and the drain come on top
-	runLimit = 3 * time.Minute   // then a run is interrupted
+	runTime  = time.Minute     // of load; it may double for coverage, and a loss shows only after the drain
+	runLimit = 3 * time.Minute // then a run is interrupted
 )
 
 // hunt runs the harness against mutants.
