@@ -191,7 +191,7 @@ func checkDelete(r *run, v *verdict) {
 			if d.Outcome != history.OK {
 				continue
 			}
-			if m.next != nil && d.Return < m.movable {
+			if m.next != nil && d.Return < min(m.movable, m.next.firstSeen().Return) { // if it turned up first, it is in two queues: P13
 				arrival := m.next.firstSeen()
 				v.report(m.shownBy(arrival, d), "%s was deleted %s, but turned up in queue %s %s", m, when(d), m.next.queue, when(arrival))
 			}
