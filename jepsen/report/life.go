@@ -113,7 +113,7 @@ func (l *life) draw(h *record, t time.Duration) {
 	for _, s := range l.Steps {
 		y, end := c.lane(fmt.Sprintf("#%d %s", s.ID, s.Kind), laneHeight), lastHeard(s.Operation)
 		if hidden := s.hides(); hidden > 0 {
-			c.bar(y, end, end+hidden, "hidden", s.Asked)
+			c.bar(y, s.Call, s.Call+hidden, "hidden", s.Asked) // from the call, since no more is certain
 		}
 		c.bar(y, s.Call, end, shadeClasses[shadeOf(s.Operation)], s.Answer)
 		c.Labels = append(c.Labels, label{c.x(end) + 2*columnWidth, y + laneHeight/2, "", s.Node})
@@ -159,7 +159,7 @@ func describeCall(o *history.Operation, count int) string {
 	p.addIf(o.Group != "", "group %s", o.Group)
 	p.addIf(o.DedupID != "", "deduplication id %s", o.DedupID)
 	p.addIf(o.Delay > 0, "delay %s", o.Delay)
-	p.addIf(count > 0, "by the handle of receive count %d", count)
+	p.addIf(count > 0, "handle of count %d", count)
 	p.addIf(o.Phase == history.Drain, "in the final drain")
 	return strings.Join(p, ", ")
 }
