@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strings"
@@ -104,9 +105,20 @@ func (t *target) as(account string) clients {
 		o.MaxAttempts, o.MaxBackoff, o.RateLimiter = maxAttempts, maxBackoff, ratelimit.None
 	})
 	c := clients{
-		sqs.New(sqs.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: t.http, Retryer: retryer}),
-		sns.New(sns.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: t.http, Retryer: retryer}),
+		sqs.New(sqs.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: plainBodies{t.http}, Retryer: retryer}),
+		sns.New(sns.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: plainBodies{t.http}, Retryer: retryer}),
 	}
 	t.clients[account] = c
 	return c
+}
+
+// plainBodies hides the WriteTo of the SDK's request bodies. The SDK closes a body when the
+// answer begins, and WriteTo fails from then on. A transport that has yet to look for the
+// body's end would break the connection for that, and a stored batch would be sent again.
+type plainBodies struct{ client *http.Client }
+
+// Do implements aws.HTTPClient.
+func (p plainBodies) Do(request *http.Request) (*http.Response, error) {
+	request.Body = struct{ io.ReadCloser }{request.Body}
+	return p.client.Do(request)
 }

@@ -1,6 +1,13 @@
 package importer
 
-import "testing"
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"holdfast.internal/export"
+)
 
 func TestParseEndpoint(t *testing.T) {
 	for text, want := range map[string]string{
@@ -14,5 +21,31 @@ func TestParseEndpoint(t *testing.T) {
 		if got, err := ParseEndpoint(text); got != want || (err != nil) != (want == "") {
 			t.Errorf("%q: got %q, %v, want %q", text, got, err, want)
 		}
+	}
+}
+
+// keptBody is a transport that reads a request, answers, and keeps its body.
+type keptBody struct{ body io.Reader }
+
+func (k *keptBody) RoundTrip(r *http.Request) (*http.Response, error) {
+	k.body = r.Body
+	_, err := io.CopyN(io.Discard, r.Body, r.ContentLength)
+	return httptest.NewRecorder().Result(), err
+}
+
+// net/http looks for surplus bytes in this way, and may come to it after the answer.
+func TestBodyEndsCleanlyAfterItsAnswer(t *testing.T) {
+	config := Config{Endpoint: "http://holdfast.test", Getenv: func(string) string { return "" }}
+	to, err := newTarget(config, &export.Header{Region: "us-east-1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	transport := &keptBody{}
+	to.http.Transport = transport
+	if _, err := to.as("000000000000").sqs.ListQueues(t.Context(), nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := io.Copy(io.Discard, transport.body); err != nil {
+		t.Error(err)
 	}
 }
