@@ -107,7 +107,7 @@ func appendOneOrMore(dst []byte, texts []string) []byte {
 
 func hasLabel(statement json.RawMessage, label string) bool {
 	var s struct{ Sid string }
-	return json.Unmarshal(statement, &s) == nil && s.Sid == label
+	return label != "" && json.Unmarshal(statement, &s) == nil && s.Sid == label
 }
 
 // find reports whether a statement has the label.
