@@ -3,7 +3,7 @@
 // as data.
 //
 // The face is Node: Start opens the data directory, the raft group and its
-// stores; Do has one command executed, or a question answered; Receive is the long
+// stores; Do has one command executed, or a question answered; Poll is the long
 // poll; Close drains and stops. A Node only delegates to its parts:
 //
 //	group        the raft group: set-up, leadership, proposals and their retries

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
+	"sync"
 	"testing"
 
 	"holdfast.internal/cluster"
@@ -82,12 +83,11 @@ func deadLettersTo(queue string) []string {
 
 // playInWorlds gives each case a world of its own, in each protocol of SQS.
 func playInWorlds(t *testing.T, cases map[string]func(*testing.T, *world, api)) {
+	var all sync.WaitGroup // not t.Parallel, which allows few: a world mostly waits for its election
+	defer all.Wait()
 	for name, play := range cases {
 		for _, to := range []api{sqsJSON, sqsQuery} {
-			t.Run(name+"/"+to.name, func(t *testing.T) {
-				t.Parallel()
-				play(t, newWorld(t), to)
-			})
+			all.Go(func() { t.Run(name+"/"+to.name, func(t *testing.T) { play(t, newWorld(t), to) }) })
 		}
 	}
 }
@@ -245,6 +245,7 @@ func TestDecisionCases(t *testing.T) {
 }
 
 func TestSourceBehindTrustedProxies(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t, func(_ *cluster.Config, c *httpapi.Config) {
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})

@@ -9,6 +9,7 @@ import (
 )
 
 func TestNewQueuePoliciesAreStricter(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	seven := strings.Repeat(`"sqs:SendMessage",`, 6) + `"sqs:Get*"`
 	of := func(members string) string { return policyOf(`{"Effect":"Allow","Principal":"*",` + members + `}`) }
@@ -37,6 +38,7 @@ func TestNewQueuePoliciesAreStricter(t *testing.T) {
 }
 
 func TestNewTopicPoliciesAreStricter(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	const single, unique = "Policy statement must apply to a single resource!", "Every policy statement must have a unique ID"
 	named, unnamed := says("Allow", "*", about("*"), `"Sid":"a"`), says("Allow", "*", about("*"))

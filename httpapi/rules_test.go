@@ -76,6 +76,7 @@ func (a actor) subscribeOwnQueue(account, topic string) string {
 }
 
 func TestEveryActionNeedsItsPermission(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	one := w.addUser(accountA, "one")
 	for to, action := range everyAction {
@@ -97,6 +98,7 @@ func TestEveryActionNeedsItsPermission(t *testing.T) {
 }
 
 func TestTwoAccountsTryEveryActionOnEachOther(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.b.call(sqsJSON, "CreateQueue", "QueueName", "q").expect(t, 200)
 	w.b.call(snsQuery, "CreateTopic", "Name", "t").expect(t, 200)
@@ -122,6 +124,7 @@ func TestTwoAccountsTryEveryActionOnEachOther(t *testing.T) {
 }
 
 func TestCase38WhatOnlyTheOwnerMayDo(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.queueSays(says("Allow", "SQS:*", about(accountB)))
 	w.root.setTopicPolicy(policyOf(says("Allow", "SNS:*", about(accountB)))).expect(t, 200)
@@ -146,6 +149,7 @@ func TestCase38WhatOnlyTheOwnerMayDo(t *testing.T) {
 }
 
 func TestEveryTargetOfPublishIsDecided(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	for parameter, target := range map[string]string{"TargetArn": worldTopic, "PhoneNumber": "+15555550100"} {
 		w.none.call(snsQuery, "Publish", parameter, target, "Message", "m").expect(t, 403, "on resource: "+target)

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -46,6 +47,11 @@ const (
 
 var fullAccess = []string{"AmazonSQSFullAccess", "AmazonSNSFullAccess"}
 
+// worldSigningKey spares each world the making of an RSA key for its first topic.
+var worldSigningKey = sync.OnceValues(func() (raftfsm.SigningKey, error) {
+	return raftfsm.NewSigningKey(iam.Time(time.Now().UnixMilli()), []string{"sns.example"})
+})
+
 func newWorld(t testing.TB, options ...func(*cluster.Config, *httpapi.Config)) *world {
 	t.Helper()
 	nodeConfig := cluster.Config{InMemory: store.NewInMemory(), Memory: 1 << 40, RequestTimeout: time.Minute, Seed: raftfsm.DefaultSettings()}
@@ -62,6 +68,11 @@ func newWorld(t testing.TB, options ...func(*cluster.Config, *httpapi.Config)) *
 	e := serveBroker(t, nil, node, config)
 	w := &world{t: t, node: node, server: e.server, url: "http://" + e.addr, client: &http.Client{Transport: &http.Transport{}}}
 	t.Cleanup(w.client.CloseIdleConnections)
+	key, err := worldSigningKey()
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.do(raftfsm.AddSigningKey{Key: key, First: true})
 	w.change(iam.CreateAccount{ID: accountB, Name: "b"})
 	w.root, w.nobody = actor{w: w, key: config.RootKey}, actor{w: w}
 	w.full, w.none, w.b = w.addUser(accountA, "full", fullAccess...), w.addUser(accountA, "none"), w.addUser(accountB, "b", fullAccess...)

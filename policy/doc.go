@@ -6,8 +6,15 @@
 // member, operator or version as a whole, and whoever has no Document treats the
 // policy as one that allows nothing.
 //
+// Decide is for clients while access is enforced, and runs at the edge. Document.Evaluate knows
+// accounts only; it decides the deliveries of topics in apply, so it, Parse and the operators
+// change only behind a state version.
+//
 //	document.go                            parsing
-//	evaluate.go condition.go operators.go  evaluation
+//	evaluate.go condition.go operators.go  what one document says
+//	identity.go                            callers, and the policies of users
+//	decide.go facts.go                     what all policies say together; condition keys
+//	strict.go                              what is refused of new policies only
 //	queue.go topic.go                      what each service accepts, AddPermission and RemovePermission
 //	edit.go                                changing statements, with the rest left as it was written
 //	delivery.go cache.go                   whether a queue takes what a topic sends

@@ -19,3 +19,10 @@ func TestLabelStaysText(t *testing.T) {
 		t.Errorf("got %s, %v, want %s", after, err, before)
 	}
 }
+
+func TestEmptyLabelNamesNoStatement(t *testing.T) {
+	const text = `{"Statement":[{"Effect":"Deny","Principal":"*","Action":"SNS:Publish"}]}`
+	if after, err := policy.RemoveFromTopic(text, ""); err != nil || after != text {
+		t.Errorf("got %s, %v", after, err)
+	}
+}
