@@ -59,7 +59,8 @@ type Node struct {
 	closing   sync.Once
 	closed    error
 
-	drainTries atomic.Int32 // calls of TryDrain under way
+	versionConfirmed atomic.Bool  // see confirmVersion
+	drainTries       atomic.Int32 // calls of TryDrain under way
 }
 
 // clusterID is that of the cluster that the node is of; empty if there is none yet.
@@ -83,8 +84,13 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 	if n.group.isRemoved() {
 		return raftfsm.Outcome{}, errNoMember
 	}
-	c = n.machine.Sendable(c)
-	bare, _ := raftfsm.Unguard(c)
+	bare, premises := raftfsm.Unguard(c)
+	if premises != nil {
+		if err := n.confirmVersion(ctx); err != nil {
+			return raftfsm.Outcome{}, err
+		}
+		c = n.machine.Sendable(c)
+	}
 	if err := n.machine.InForce(bare); err != nil {
 		return raftfsm.Outcome{}, fmt.Errorf("%w: %w", ErrNoLeader, err)
 	}
@@ -137,6 +143,9 @@ func (n *Node) receive(ctx context.Context, p line.Poll) (raftfsm.Outcome, error
 		return raftfsm.Outcome{}, errNoMember
 	}
 	began := n.config.Elapsed() - p.Waited
+	if err := n.confirmVersion(ctx); err != nil {
+		return raftfsm.Outcome{}, err
+	}
 	if outcome, err := n.readMissing(ctx, n.machine.Sendable(p.Guarded()), max(p.Wait-p.Waited, 0)+receiveGrace); !errors.Is(err, raftfsm.ErrNeedsLog) {
 		return outcome, err
 	}

@@ -69,3 +69,30 @@ func TestSyncTakesNoEntry(t *testing.T) {
 		}
 	})
 }
+
+// TestMemberThatMissedTheGuards: one that starts in a state version without guards must not drop
+// its guard, for the others may enforce by now.
+func TestMemberThatMissedTheGuards(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newNodes(t, 3)
+		for i := range c.configs {
+			c.configs[i].Seed = raftfsm.DefaultSettings()
+			c.configs[i].Seed.Version, c.configs[i].Seed.VersionLimit = 2, 2
+			c.start(i)
+		}
+		c.awaitReady()
+		leader, i := c.list[c.awaitLeader()], c.follower()
+		open := &raftfsm.Guarded{Command: sqs.CreateQueue{Queue: queue}}
+		if _, premises := raftfsm.Unguard(leader.machine.Sendable(open)); premises != nil {
+			t.Fatal("state version 2 has a guard")
+		}
+		do(t, leader, open)
+		c.stop(i)
+		do(t, leader, raftfsm.SetSetting{Name: "state-version-limit", Value: "3"})
+		do(t, leader, raftfsm.SetVersion{Version: 3})
+		do(t, leader, raftfsm.SetSetting{Name: "access", Value: "enforce"})
+		if o, err := c.start(i).Do(t.Context(), open); !errors.Is(o.Err, raftfsm.ErrOutdated) {
+			t.Errorf("got %+v, %v", o, err)
+		}
+	})
+}

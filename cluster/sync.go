@@ -20,6 +20,20 @@ func (n *Node) Sync(ctx context.Context) error {
 	return n.awaitApplied(ctx, outcome.Index)
 }
 
+// confirmVersion comes before a guard is dropped for want of its state version. A node that has just
+// started may be reading a past in which access was open, so it syncs once. Later the switch waits
+// for it (obstaclesToEnforce).
+func (n *Node) confirmVersion(ctx context.Context) error {
+	if n.machine.Version() >= raftfsm.GuardVersion || n.versionConfirmed.Load() {
+		return nil
+	}
+	if err := n.Sync(ctx); err != nil {
+		return err
+	}
+	n.versionConfirmed.Store(true)
+	return nil
+}
+
 // awaitApplied waits for an entry that is committed, which mostly is about to arrive.
 func (n *Node) awaitApplied(ctx context.Context, index uint64) error {
 	for pause := time.Millisecond; n.machine.AppliedIndex() < index; pause = min(2*pause, retryEvery) {

@@ -37,7 +37,7 @@ type (
 // kindPublishBatch is a number of commandKinds that others ask for.
 const kindPublishBatch = 30
 
-// kindGuard is the number of no command: Premises and a command follow it. State version 3 has brought it.
+// kindGuard is the number of no command: Premises and a command follow it.
 const kindGuard = 120
 
 // commandKinds numbers the commands in the log, and the questions between nodes.

@@ -42,9 +42,12 @@ func Unguard(c Command) (Command, *Premises) {
 	return c, nil
 }
 
+// GuardVersion is the state version that has brought guards.
+const GuardVersion = 3
+
 // Sendable is c without its guard while a member may not know guards. Access is open until then.
 func (m *Machine) Sendable(c Command) Command {
-	if m.Version() < 3 {
+	if m.Version() < GuardVersion {
 		c, _ = Unguard(c)
 	}
 	return c
