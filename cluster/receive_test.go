@@ -294,6 +294,23 @@ func TestTurnPassesOnWhenReceiveComesBack(t *testing.T) {
 	})
 }
 
+// A receive that is under way may take nothing: it fails, or repeats one that has its
+// messages already. So it is no reason to tell another that the queue is empty.
+func TestReceiveUnderWayHidesNoMessage(t *testing.T) {
+	for _, wait := range []time.Duration{0, time.Second} {
+		inBubble(t, func(t *testing.T, n *Node) {
+			send(t, n, "one", 0)
+			letGo := holdBack(n)
+			go func() { _, _ = n.Receive(t.Context(), receiveOne(time.Hour), 0, nil) }()
+			synctest.Wait()
+			if d := receive(t, n, wait); len(d.Messages) != 1 {
+				t.Errorf("wait of %v: got %+v, want the message", wait, d)
+			}
+			letGo(ErrOutcomeUnknown)
+		})
+	}
+}
+
 func TestEmptyReceiveKeepsItsPlace(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		send(t, n, "snatched", 0)

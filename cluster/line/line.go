@@ -13,7 +13,7 @@ import (
 
 // Line is where receivers stand who wait for messages. For a queue with k
 // available messages at most k receives are proposed at a time; the rest wait
-// here, first come, first served, and one that came back empty keeps its place.
+// here while they may, first come, first served, and one that came back empty keeps its place.
 //
 // A wake-up cannot be lost: a receiver joins and looks for messages under mu,
 // and so does whoever hears of a change (notify, the ticker, the end of another
@@ -198,7 +198,7 @@ func (l *Line) enter(w *waiter, p *Poll) entrance {
 	w.remote = p.Remote
 	proven := l.Proven()
 	switch {
-	case sight.available > q.proposed || p.Again || !proven && !short || !l.Holds(&p.Premises):
+	case sight.available > q.proposed || p.Again || !proven && !short || !l.Holds(&p.Premises) || l.hasLastChance(w):
 		q.proposed++
 		w.turn = true
 		return entrance{short: short, turn: true}
@@ -255,6 +255,9 @@ func (l *Line) news(w *waiter) (turn, over bool, err error) {
 	case l.away:
 		l.unpark(w)
 		return false, true, ErrMoved
+	case l.hasLastChance(w):
+		l.giveTurn(w)
+		return true, false, nil
 	case l.ends(w):
 		l.unpark(w)
 		w.queue.empty++
@@ -262,6 +265,13 @@ func (l *Line) news(w *waiter) (turn, over bool, err error) {
 	}
 	l.wheel.arm(w, l.elapsed())
 	return false, false, nil
+}
+
+// hasLastChance reports whether w's wait is over while a message is available that was left
+// to a proposed receive. That one may fail, or have its messages already, so only the log
+// can say that the queue is empty. The caller holds mu.
+func (l *Line) hasLastChance(w *waiter) bool {
+	return w.queue.proposed > 0 && l.elapsed() >= w.end && l.look(w.queue.key, 1).available > 0
 }
 
 // ends reports whether w is answered empty now. The caller holds mu.

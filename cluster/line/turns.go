@@ -34,15 +34,20 @@ func (l *Line) dispatch(q *queueLine) {
 // are proposed; all of them if only the log can answer. The caller holds mu.
 func (l *Line) letGo(q *queueLine, sight sight) {
 	for w := q.waiters.first; w != nil && (!sight.open || sight.available > q.proposed); w = q.waiters.first {
-		l.unpark(w)
-		w.turn = true
-		q.proposed++
+		l.giveTurn(w)
 		w.wake()
 	}
 	if !sight.open && l.queues[q.key] == q {
 		delete(l.queues, q.key)
 	}
 	l.setAlarm(q, sight.next)
+}
+
+// giveTurn takes a parked waiter out of its line, and counts it as proposed. The caller holds mu.
+func (l *Line) giveTurn(w *waiter) {
+	l.unpark(w)
+	w.turn = true
+	w.queue.proposed++
 }
 
 // setAlarm has the ticker look at the queue at a time, if it has waiters; 0 is
