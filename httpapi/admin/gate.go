@@ -13,8 +13,8 @@ import (
 
 // Access says who gets in. The zero value asks everybody for a key or a token.
 type Access struct {
-	// TrustLoopback takes programs on this machine for the operator. It is for a port
-	// that listens on loopback only.
+	// TrustLoopback takes programs on this machine for the operator, proxies only while the
+	// setting access is open. It is for a port that listens on loopback only.
 	TrustLoopback bool
 	// Insecure takes everybody for the operator while the setting access is open.
 	Insecure       bool
@@ -43,14 +43,15 @@ func (s *server) guard(route route) http.HandlerFunc {
 
 func (s *server) admit(v *visit) (err error) {
 	r, settings := v.request, s.Node.Settings()
-	open := s.Access.IsOpen(settings)
+	unenforced := settings.Access != raftfsm.PoliciesEnforce && !s.mayHaveMissedTheSwitch(v.route.rule)
+	open := s.Access.Insecure && unenforced
 	if host := hostName(r.Host); !open && !s.answersTo(host, settings.PublicURL) {
 		return refusef(http.StatusMisdirectedRequest, "this port does not answer to the name %.255q: ask by its address, or start the node with --admin-host", host)
 	}
 	if s.origins.Check(r) != nil {
 		return refusef(http.StatusForbidden, "a web page of another origin may change nothing here")
 	}
-	if open || s.Access.TrustLoopback && isLocal(r) {
+	if open || s.Access.TrustLoopback && (unenforced || isLocal(r)) {
 		v.caller = caller{trusted: true}
 		return nil
 	}
@@ -58,6 +59,17 @@ func (s *server) admit(v *visit) (err error) {
 		return err
 	}
 	return s.permit(r, v.caller, v.route)
+}
+
+// mayHaveMissedTheSwitch reports whether a state that says open is too old to go by, as that
+// of a member that starts. Without a root key nobody could get in instead, and what tells
+// of an outage is not closed by one.
+func (s *server) mayHaveMissedTheSwitch(of rule) bool {
+	if s.RootKey.ID == "" || of.leaderless {
+		return false
+	}
+	ready, _ := s.Node.Ready()
+	return !ready
 }
 
 // answersTo stops DNS rebinding, by which a web page makes its own name lead to this port.

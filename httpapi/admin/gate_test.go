@@ -187,6 +187,9 @@ func TestCase62PagesAndProxies(t *testing.T) {
 			"Origin: null": 403, "Origin: http://127.0.0.1:8080": 403, "Sec-Fetch-Site: same-site": 403, "Origin: http://127.0.0.1:4567": 200,
 			"Authorization: Basic eDp5": 200,
 		} {
+			if status == 401 && mode == raftfsm.PoliciesOpen {
+				status = 200 // proxies in front of earlier releases go on working
+			}
 			p.want(status, "nobody", "POST /signing-keys", header)
 		}
 		p.want(421, "root", "GET /status", "Host: evil.example")
@@ -203,6 +206,15 @@ func TestInsecurePortIsOpenUntilTheSwitch(t *testing.T) {
 	p.want(403, "nobody", "POST /signing-keys", "Origin: null")
 	p.settings.Access = raftfsm.PoliciesEnforce
 	p.want(401, "nobody", "GET /metrics")
+}
+
+func TestInsecurePortOfANodeThatIsBehind(t *testing.T) {
+	p := newPort(t)
+	p.settings.Access, p.access.Insecure, p.obstacles = raftfsm.PoliciesOpen, true, []string{"catching up"}
+	p.want(401, "nobody", "POST /signing-keys")
+	p.want(401, "nobody", "GET /queues?stale=true")
+	p.want(200, "root", "GET /queues?stale=true")
+	p.want(200, "nobody", "GET /metrics")
 }
 
 func TestSignatureCoversTheRequest(t *testing.T) {
