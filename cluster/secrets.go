@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// ErrCannotReseal says that a master key is not where it is needed. Nothing was changed.
+// ErrCannotReseal is a refusal, as when a master key is not where it is needed. Nothing was changed.
 var ErrCannotReseal = errors.New("cannot reseal")
 
 // secretsCheckEvery is how often a node looks whether it has something to say about secrets.

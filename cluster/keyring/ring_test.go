@@ -2,6 +2,7 @@ package keyring
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -98,6 +99,20 @@ func TestRotation(t *testing.T) {
 		if _, err := before.Reseal(s); err == nil {
 			t.Error("resealed without the new key")
 		}
+	}
+}
+
+func TestResealThatFitsNoEntry(t *testing.T) {
+	long := iam.Secret{Data: strings.Repeat("s", 1_000)}
+	var changes []iam.Change
+	for i := range 4_100 {
+		user := fmt.Sprintf("u%04d", i)
+		changes = append(changes, iam.CreateUser{Account: account, User: user},
+			iam.AddKey{Account: account, User: user, ID: user + "a", Secret: long},
+			iam.AddKey{Account: account, User: user, ID: user + "b", Secret: long})
+	}
+	if _, err := ringOf(t, newKey).Reseal(applied(t, iam.New(), changes...)); !errors.Is(err, errTooManyKeys) {
+		t.Errorf("got %v, want %v", err, errTooManyKeys)
 	}
 }
 

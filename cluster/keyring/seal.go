@@ -10,6 +10,12 @@ import (
 // ErrNoMasterKey says that there is nothing to reseal under.
 var ErrNoMasterKey = errors.New("this node has no master key: start it with --master-key-file")
 
+// maxResealSize bounds a Reseal, in bytes: it is one entry, which has to fit into a frame
+// between nodes. That is room for 80,000 keys of AWS's form.
+const maxResealSize = 8 << 20
+
+var errTooManyKeys = errors.New("there are more access keys than one entry of the log can hold")
+
 // Check returns a *MissingError if r cannot open the secrets of s.
 func (r *Ring) Check(s *iam.State) error {
 	if s.MasterKey() == "" {
@@ -70,6 +76,7 @@ func (r *Ring) Reseal(s *iam.State) (iam.Reseal, error) {
 	case s.MasterKey():
 		return change, nil
 	}
+	size := 0
 	for key := range s.Keys() {
 		secret, err := r.Open(key)
 		if err != nil {
@@ -78,6 +85,9 @@ func (r *Ring) Reseal(s *iam.State) (iam.Reseal, error) {
 		sealed, err := r.sealUnder(r.Newest(), key.ID, secret)
 		if err != nil {
 			return iam.Reseal{}, err
+		}
+		if size += len(key.ID) + len(sealed.MasterKey) + len(sealed.Data); size > maxResealSize {
+			return iam.Reseal{}, errTooManyKeys
 		}
 		change.Secrets = append(change.Secrets, iam.KeySecret{ID: key.ID, Secret: sealed})
 	}
