@@ -10,6 +10,7 @@
 #                         webhook webhook-ruby signatures
 #   run.sh terraform      builds Terraform and its provider first (ten minutes of processor time)
 #   HOLDFAST_TERRAFORM=FOLDER run.sh terraform    with the terraform and terraform-provider-aws of the folder
+#   run.sh opentofu       users, keys and policies; OpenTofu and its provider come from conda-forge
 #   HOLDFAST_ENDPOINT=http://127.0.0.1:4566 run.sh    against a running broker
 #
 # The clients are installed into .clients at the versions that are locked here,
@@ -191,6 +192,15 @@ terraform() {
 	fi
 	"$here/terraform/check.sh" "$folder" "$endpoint"
 }
+
+opentofu() (
+	local prefix=${HOLDFAST_OPENTOFU:-$cache/opentofu} packages=$here/opentofu/packages.txt
+	[[ -n ${HOLDFAST_OPENTOFU:-} ]] ||
+		install opentofu "$packages" micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge --file "$packages"
+	export AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=secret-of-this-test-only
+	serve --root-access-key root --root-secret-key-file <(echo "$AWS_SECRET_ACCESS_KEY")
+	"$here/opentofu/check.sh" "$prefix" "$endpoint"
+)
 
 # serve starts a broker, with more flags if given, and sets endpoint and admin to
 # where it listens.
