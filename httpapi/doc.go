@@ -4,6 +4,7 @@
 // the checks that need no state, error shapes, documents in attributes. The texts of
 // refusals are in words, the rules of access policies in package policy. People
 // who open a link in a message get a page in place of XML (sns_pages.go).
+// The actions of IAM are in iamapi.
 //
 //	s, err := httpapi.New(node, httpapi.Config{...})
 //	err = s.Serve(listener) // until Shutdown

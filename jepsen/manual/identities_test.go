@@ -1,0 +1,115 @@
+package manual_test
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"holdfast.internal/jepsen/manual"
+)
+
+// signedCall sends a Query request with a key, given as ID:SECRET, and returns the answer.
+func signedCall(p *manual.Page, key, service, action string) string {
+	return p.Shell(fmt.Sprintf(`curl -s -i --user "%s" --aws-sigv4 aws:amz:us-east-1:%s http://127.0.0.1:4566 -d 'Action=%s'`, key, service, action))
+}
+
+const rootKey = "root:$(cat /etc/holdfast/root.secret)"
+
+func madeKey(t *testing.T, answer string) (id, secret string) {
+	t.Helper()
+	match := regexp.MustCompile(`<AccessKeyId>(\w+)<.*<SecretAccessKey>(.{40})<`).FindStringSubmatch(answer)
+	if match == nil {
+		t.Fatalf("no key in %s", answer)
+	}
+	return match[1], match[2]
+}
+
+// filesWith names the files below a folder that hold the text: as it is, in hex or in base64.
+func filesWith(t *testing.T, folder, text string) (names []string) {
+	t.Helper()
+	spellings := []string{text, hex.EncodeToString([]byte(text))}
+	for shift := range 3 {
+		spellings = append(spellings, base64.StdEncoding.EncodeToString([]byte(text[shift:shift+18])))
+	}
+	must(t, filepath.WalkDir(folder, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		data, err := os.ReadFile(name)
+		for _, spelling := range spellings {
+			if bytes.Contains(data, []byte(spelling)) {
+				names = append(names, name)
+			}
+		}
+		return err
+	}))
+	return names
+}
+
+// keepTraces uses a key well and badly, leaves all that the node tells in /var, and stops it.
+func keepTraces(t *testing.T, p *manual.Page, key string) {
+	t.Helper()
+	answers := signedCall(p, key, "sqs", "CreateQueue&QueueName=q") + signedCall(p, key, "iam", "ListUsers") +
+		signedCall(p, key+"x", "sqs", "ListQueues") + signedCall(p, rootKey, "iam", "ListAccessKeys&UserName=app")
+	contains(t, answers, "<QueueUrl>", "AccessDenied", "SignatureDoesNotMatch", "<AccessKeyMetadata>")
+	contains(t, p.Shell(`for page in status settings metrics identities debug/pprof/{cmdline,heap?debug=1,goroutine?debug=2}; do
+  curl -sf "http://127.0.0.1:4567/$page" >> /var/pages
+done
+holdfast snapshot save /var/first.backup
+holdfast export --output /var/export`), "tokens are left out")
+	server := p.Server("n1")
+	server.Stop()
+	dump := p.Shell("holdfast wal dump /var/lib/holdfast")
+	contains(t, dump, `"AddKey"`)
+	must(t, os.WriteFile(p.Path("/var/told"), []byte(answers+dump+server.Output()), 0o600))
+}
+
+func TestIdentitiesPage(t *testing.T) {
+	p := open(t, "identities.md")
+	p.Shell("mkdir -p /etc/holdfast /var; export HOLDFAST_LOG_LEVEL=debug HOLDFAST_AUDIT_LOG=/var/audit.log")
+	p.Run("holdfast serve")
+	server := p.Server("n1")
+	server.AwaitReady()
+	id, secret := madeKey(t, p.Run("CreateAccessKey"))
+	key := id + ":" + secret
+
+	keepTraces(t, p, key)
+	t.Run("case 60: no secret is found", func(t *testing.T) {
+		contains(t, fmt.Sprint(filesWith(t, p.Path("/var"), id)), "lib/holdfast", "first.backup", "audit.log", "pages", "told")
+		for _, text := range append(strings.Fields(p.Shell("cat /etc/holdfast/*")), secret) {
+			if found := filesWith(t, p.Path("/var"), text); found != nil {
+				t.Errorf("%s is in %q", text, found)
+			}
+		}
+	})
+
+	p.Run("master.next")
+	server.Start()
+	server.AwaitReady()
+	contains(t, p.Shell("holdfast status"), "not resealed under")
+	contains(t, p.Run("settings reseal"), "moved: 1")
+	p.Run("sed -i")
+	server.Stop()
+	server.Start()
+	server.AwaitReady()
+	contains(t, signedCall(p, key, "sqs", "ListQueues"), "<QueueUrl>")
+
+	// The backup needs the master key that is now lost.
+	server.Stop()
+	p.Shell("rm -r /var/lib/holdfast; holdfast snapshot restore /var/first.backup --data /var/lib/holdfast")
+	server.Start()
+	p.Await("the warning", func() bool { return strings.Contains(server.Output(), "secrets are sealed under master key") })
+	contains(t, signedCall(p, key, "sqs", "ListQueues"), "503", "lacks the master key")
+	contains(t, p.Shell("curl -s -i http://127.0.0.1:4566/health/ready"), "503", "and this node has")
+	p.Shell("holdfast key remove " + id)
+	server.AwaitReady()
+	id, secret = madeKey(t, signedCall(p, rootKey, "iam", "CreateAccessKey&UserName=app"))
+	contains(t, signedCall(p, id+":"+secret, "sqs", "ListQueues"), "<QueueUrl>")
+}
