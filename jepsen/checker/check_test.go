@@ -389,7 +389,11 @@ func TestLossesTellWhereTheyLie(t *testing.T) {
 		}
 	}
 	s.drain(30, kept...)
-	text := s.check().String()
+	result := s.check()
+	text := result.String()
+	if len(result.Violations) != 2 {
+		t.Errorf("got %s\nwant one violation for each of 2 lost messages", text)
+	}
 	if want := "process 1 lost 2 of 5 acknowledged sends, in order: .X."; !strings.Contains(text, want) {
 		t.Errorf("got %s\nwant a line with %q", text, want)
 	}

@@ -103,27 +103,30 @@ func checkLoss(r *run, v *verdict) {
 	if !r.options.Drained {
 		return
 	}
+	var lost []*message
 	byProcess := map[int]*losses{}
 	for _, m := range r.messages {
 		if m.send == nil {
 			continue
-		}
-		lost := m.final().lost()
-		if lost != "" {
-			v.report(m.shownBy(cmp.Or(m.final().lastHandout().receive(), m.accepts[0]), m.accepts[0]),
-				"%s was acknowledged %s and is lost: %s", m, when(m.accepts[0]), lost)
 		}
 		l := byProcess[m.send.Process]
 		if l == nil {
 			l = newLosses(m.send.Process)
 			byProcess[m.send.Process] = l
 		}
-		l.add(m.send, lost != "")
-	}
-	for _, process := range sortedKeys(byProcess) {
-		if text := byProcess[process].summary(); text != "" {
-			v.report(Violation{Time: r.all[len(r.all)-1].Call}, "%s", text)
+		isLost := m.final().lost() != ""
+		l.add(m.send, isLost)
+		if isLost {
+			lost = append(lost, m)
 		}
+	}
+	summaries := map[int]string{}
+	for process, l := range byProcess {
+		summaries[process] = l.summary()
+	}
+	for _, m := range lost {
+		v.report(m.shownBy(cmp.Or(m.final().lastHandout().receive(), m.accepts[0]), m.accepts[0]),
+			"%s was acknowledged %s and is lost: %s; %s", m, when(m.accepts[0]), m.final().lost(), summaries[m.send.Process])
 	}
 }
 
@@ -164,6 +167,9 @@ func (l *losses) add(send *history.Operation, lost bool) {
 	}
 }
 
+// maxStretches bounds a summary, which each loss repeats.
+const maxStretches = 20
+
 func (l *losses) summary() string {
 	if len(l.lost) == 0 {
 		return ""
@@ -177,11 +183,15 @@ func (l *losses) summary() string {
 			c = 'X'
 		}
 		if c != last {
+			if strip.Len() == maxStretches {
+				strip.WriteString(" and so on")
+				break
+			}
 			strip.WriteByte(c)
 		}
 		last = c
 	}
-	return fmt.Sprintf("process %d lost %d of %d acknowledged sends, in order: %s", l.process, len(l.lost), len(l.sends), strip.String())
+	return fmt.Sprintf("process %d lost %d of %d acknowledged sends, in order: %s (X: a stretch of lost ones)", l.process, len(l.lost), len(l.sends), strip.String())
 }
 
 // checkDelete looks for a hand-out that began after a delete was acknowledged.
