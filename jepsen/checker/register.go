@@ -46,7 +46,7 @@ func checkFresh(values []*registerValue, v *verdict) {
 				break
 			}
 			if a.firstReturn < b.lastCall {
-				v.report(shownBy(a.last, a.first, b.first, b.last),
+				v.report(shownBy(a.last, a.write, a.first, b.write, b.first, b.last),
 					"a read %s found the outdated tag %q on queue %s, though the newer %q was confirmed %s, before the read began",
 					when(a.last), a.text, a.last.Queue, b.text, when(b.first))
 				break
@@ -62,6 +62,7 @@ type registerValue struct {
 	firstReturn time.Duration      // it had been stored by then; Never if it may not have been
 	lastCall    time.Duration      // it had not been replaced by then
 	first, last *history.Operation // which tell these two
+	write       *history.Operation // nil for the empty value
 }
 
 // registerValues returns the values that may have been stored, and reports reads of
@@ -71,7 +72,7 @@ func registerValues(operations []*history.Operation, v *verdict) []*registerValu
 	values, byText := []*registerValue{empty}, map[string]*registerValue{"": empty}
 	for _, o := range operations {
 		if o.Kind == history.Tag && o.Outcome != history.Fail {
-			byText[o.Body] = &registerValue{text: o.Body, written: o.Call, firstReturn: o.Return, lastCall: o.Call, first: o, last: o}
+			byText[o.Body] = &registerValue{text: o.Body, written: o.Call, firstReturn: o.Return, lastCall: o.Call, first: o, last: o, write: o}
 			values = append(values, byText[o.Body])
 		}
 	}

@@ -92,3 +92,14 @@ func linearizable(value string, calls []history.Operation) bool {
 	}
 	return len(calls) == 0
 }
+
+func TestOutdatedReadIsProvedWithTheNewerWrite(t *testing.T) {
+	got := checker.CheckRegister([]history.Operation{
+		{ID: 0, Kind: history.Tag, Body: "new", Call: 1, Return: 4, Outcome: history.OK},
+		{ID: 1, Kind: history.ReadTag, Value: "new", Call: 2, Return: 3, Outcome: history.OK},
+		{ID: 2, Kind: history.ReadTag, Call: 5, Return: 6, Outcome: history.OK},
+	})
+	if len(got) != 1 || len(got[0].Operations) != 3 {
+		t.Errorf("got %+v, want one violation with all three operations", got)
+	}
+}
