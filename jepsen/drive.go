@@ -97,6 +97,7 @@ func (r *run) judgeSoFar() *report.Report {
 	sofar := r.record
 	sofar.Injected = maps.Clone(r.Injected)
 	r.mu.Unlock()
+	sofar.ongoing = true
 	sofar.Checks.Samples = r.samples.all() // first, so that the history has every fault that they show
 	return sofar.judge(r.recorder.Operations()).Report
 }

@@ -27,6 +27,8 @@ type record struct {
 	Witnessed []checker.Violation `json:"witnessed,omitempty"` // by the nemesis, outside the history
 	Doubts    []string            `json:"doubts,omitempty"`    // why the run cannot be valid
 	Failures  []string            `json:"failures,omitempty"`  // of the harness
+
+	ongoing bool // calls without an answer may yet get one
 }
 
 // Result is a run that has been judged.
@@ -52,6 +54,9 @@ func (r *record) judge(operations []history.Operation) *Result {
 		checked.Counters[allFaults] += n
 	}
 	checked.Counters[leaderChanges] = countLeaderChanges(r.Checks.Samples)
+	if r.ongoing {
+		checked.Counters[checker.UnknownOutcomes] = countEndedUnknown(operations)
+	}
 	c := r.Config
 	out := &report.Report{
 		Version: r.Version, Profile: c.Profile, Mode: string(c.Mode), Seed: c.Seed, Workloads: c.Workloads,
@@ -79,6 +84,17 @@ func (r *record) judge(operations []history.Operation) *Result {
 		}
 	}
 	return &Result{Report: out, Operations: operations, Samples: r.Checks.Samples}
+}
+
+// countEndedUnknown counts the unknown outcomes but for the calls under way, which have
+// neither a status nor an error.
+func countEndedUnknown(operations []history.Operation) (n int) {
+	for i := range operations {
+		if o := &operations[i]; o.Kind.ByClient() && o.Outcome == history.Info && (o.Status != 0 || o.Error != "") {
+			n++
+		}
+	}
+	return n
 }
 
 // countLeaderChanges counts the terms after the first in which a leader was seen.

@@ -1,6 +1,7 @@
 package jepsen
 
 import (
+	"io"
 	"slices"
 	"testing"
 	"time"
@@ -42,6 +43,19 @@ func TestVerdict(t *testing.T) {
 		if got := r.judge(nil).Report; got.Verdict != test.want {
 			t.Errorf("%s: got %s %q, want %s", test.name, got.Verdict, got.Reasons, test.want)
 		}
+	}
+}
+
+func TestCallUnderWayIsNoUnknownOutcome(t *testing.T) {
+	r := &run{recorder: history.NewRecorder(io.Discard), samples: &samples{}}
+	o := r.recorder.Invoke(history.Operation{Kind: history.Send, Queue: "q"})[0]
+	if got := r.judgeSoFar().Unknown; got != 0 {
+		t.Errorf("under way: got %d, want 0", got)
+	}
+	o.Error = "connection reset"
+	r.recorder.Complete(o)
+	if got := r.judgeSoFar().Unknown; got != 1 {
+		t.Errorf("broken off: got %d, want 1", got)
 	}
 }
 
