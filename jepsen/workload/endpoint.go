@@ -93,7 +93,7 @@ func (e *endpoint) next(path, body string) reply {
 	if err != nil || script == nil || e.hostile.Err() != nil {
 		return accept
 	}
-	replies := script(e.env.Random(fmt.Sprint(path, name.Process), name.Counter))
+	replies := script(e.env.Random(fmt.Sprint(path, name.Process), name.Counter), e.env.Recorder.Now())
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	key := scripted{path, name}

@@ -33,12 +33,16 @@ var (
 	}
 )
 
+// flapPeriod is how often the flapping path is up for a second. It is longer than a
+// schedule of retries, so some messages are delivered and some given up.
+const flapPeriod = 20 * time.Second
+
 // scripts draw the replies to the attempts of one message, by path; the last is repeated.
 // Each path has a circuit breaker of its own, so attempts that hang do not hold up the
 // schedules of those that fail.
-var scripts = map[string]func(*rand.Rand) []reply{
-	"healthy": func(*rand.Rand) []reply { return []reply{accept} },
-	"failing": func(random *rand.Rand) []reply {
+var scripts = map[string]func(random *rand.Rand, now time.Duration) []reply{
+	"healthy": func(*rand.Rand, time.Duration) []reply { return []reply{accept} },
+	"failing": func(random *rand.Rand, _ time.Duration) []reply {
 		failures := slices.Repeat([]reply{retryableReplies[random.IntN(len(retryableReplies))]}, random.IntN(endpointRetries)+1)
 		switch random.IntN(4) {
 		case 0:
@@ -49,7 +53,13 @@ var scripts = map[string]func(*rand.Rand) []reply{
 			return failures
 		}
 	},
-	"hostile": func(random *rand.Rand) []reply {
+	"flapping": func(_ *rand.Rand, now time.Duration) []reply {
+		if now%flapPeriod < time.Second {
+			return []reply{accept}
+		}
+		return []reply{{status: http.StatusServiceUnavailable}}
+	},
+	"hostile": func(random *rand.Rand, _ time.Duration) []reply {
 		return []reply{hostileReplies[random.IntN(len(hostileReplies))], accept}
 	},
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"holdfast.internal/jepsen/history"
 )
@@ -59,6 +60,14 @@ func TestEndpointAnswersBySeedAndRecordsWhatItAnswered(t *testing.T) {
 	for _, status := range []int{0, http.StatusOK, http.StatusTooManyRequests} {
 		if !slices.Contains(first, status) {
 			t.Errorf("no status %d among %v", status, first)
+		}
+	}
+}
+
+func TestFlappingPathIsUpForASecondOfEachPeriod(t *testing.T) {
+	for now, up := range map[time.Duration]bool{flapPeriod - 1: false, flapPeriod: true, flapPeriod + time.Second: false, 2 * flapPeriod: true} {
+		if got := scripts["flapping"](nil, now); slices.Contains(got, accept) != up {
+			t.Errorf("at %s: got %+v, want up: %t", now, got, up)
 		}
 	}
 }

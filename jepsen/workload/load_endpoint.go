@@ -33,6 +33,7 @@ func newEndpointLoad(env *Env) Load {
 	l.topicLoad = newTopicLoad(env, "posts", checker.Topic{Endpoints: true, Retries: endpointRetries, RetryDelay: endpointRetryDelay})
 	l.addPath("healthy")
 	l.addPath("hostile").raw()
+	l.addPath("flapping").raw()
 	failing := l.addPath("failing").raw()
 	l.addRole(3, 0.25, l.publish)
 	l.addRole(1, 0.05, func(ctx context.Context, a *actor) { a.client.setFilter(ctx, failing, levelsFrom(int(l.mark.Add(1)))) })

@@ -3,7 +3,7 @@ package workload
 func topicWorkloads() []Workload {
 	return []Workload{
 		{Name: "sns-sqs", Weight: 2, Topics: true, New: newFanOutLoad, Text: "a topic fans out to queues whose filters change and whose subscriptions come and go"},
-		{Name: "sns-http", Weight: 2, Topics: true, Listens: true, New: newEndpointLoad, Text: "a topic posts to endpoints that fail, refuse, hang and drip"},
+		{Name: "sns-http", Weight: 2, Topics: true, Listens: true, New: newEndpointLoad, Text: "a topic posts to endpoints that fail, refuse, flap, hang and drip"},
 		{Name: "sns-fifo", Weight: 2, Topics: true, New: newFIFOTopicLoad, Text: "a FIFO topic with duplicates, and a subscriber that lags"},
 		{Name: "sns-registry", Weight: 2, Topics: true, New: newTopicRegistryLoad, Text: "topics and subscriptions are made, changed, read, listed and deleted"},
 	}
