@@ -38,6 +38,9 @@ func (r *run) testExisting(ctx context.Context) error {
 	if target.AccessKey != "" {
 		env.Credentials = credentials.NewStaticCredentialsProvider(target.AccessKey, target.SecretKey, target.SessionToken)
 	}
+	if err := env.ProbeNodes(ctx); err != nil {
+		return err
+	}
 	r.Checks.Cluster = true // one endpoint may be the balancer of many nodes
 	load := workload.Mix(env, r.Config.workloads())
 	defer r.remove(context.WithoutCancel(ctx), load)

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"time"
 
 	"holdfast.internal/jepsen/fault"
+	"holdfast.internal/jepsen/workload"
 )
 
 const toolSecret = "not-for-reports"
@@ -27,7 +29,8 @@ const toolSecret = "not-for-reports"
 type tool struct {
 	t           *testing.T
 	dir         string
-	interruptAt string // Ctrl-C is pressed at this text in the progress, and at the next line
+	interruptAt string         // Ctrl-C is pressed at this text in the progress, and at the next line
+	signal      syscall.Signal // in place of Ctrl-C: a test in the background ignores SIGINT
 }
 
 // expect checks the exit code and the last line, and returns the report and the progress.
@@ -36,7 +39,7 @@ func (h tool) expect(verdict, line string) (stdout, stderr string) {
 	ctx, cancel := context.WithTimeout(h.t.Context(), 5*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, binary, strings.Fields("jepsen "+line)...)
-	cmd.Dir, cmd.SysProcAttr = h.dir, &syscall.SysProcAttr{Setpgid: true}
+	cmd.Dir, cmd.SysProcAttr = h.dir, &syscall.SysProcAttr{Setsid: true}
 	cmd.Env = append(os.Environ(), "AWS_ACCESS_KEY_ID=tester", "AWS_SECRET_ACCESS_KEY="+toolSecret, "AWS_SESSION_TOKEN=")
 	var report, progress strings.Builder
 	cmd.Stdout = &report
@@ -47,7 +50,7 @@ func (h tool) expect(verdict, line string) (stdout, stderr string) {
 		fmt.Fprintln(&progress, lines.Text())
 		if h.interruptAt != "" && presses < 2 && strings.Contains(progress.String(), h.interruptAt) {
 			presses++
-			syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) // a test in the background ignores SIGINT
+			syscall.Kill(-cmd.Process.Pid, h.signal)
 		}
 	}
 	cmd.Wait()
@@ -113,8 +116,8 @@ func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
 	expectText(t, before, "jepsen-orders")
 	expectText(t, before, "jepsen-news")
 
-	h := tool{t, t.TempDir(), "ops="}
-	h.expect("unknown", "run --time 1h --out run --no-faults --endpoint "+endpoint)
+	h := tool{t, t.TempDir(), "ops=", syscall.SIGTERM}
+	h.expect("unknown", "run --time 1h --out run --no-faults --endpoint "+endpoint+","+endpoint)
 	if after := list(); after != before {
 		t.Errorf("got %s, want %s", after, before)
 	}
@@ -125,6 +128,42 @@ func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
 			t.Errorf("%s: has the secret key, or %v", file, err)
 		}
 	}
+}
+
+func passOn(http.ResponseWriter, *http.Request) bool { return false }
+
+func expectNoQueues(t *testing.T, endpoint string) {
+	t.Helper()
+	var list struct{ QueueUrls []string }
+	must(t, (&workload.Client{Endpoint: endpoint, Timeout: time.Minute}).Call(t.Context(), "ListQueues", struct{}{}, &list))
+	if len(list.QueueUrls) > 0 {
+		t.Errorf("queues are left: %v", list.QueueUrls)
+	}
+}
+
+func TestRunWithoutATerminalCleansUpAfterAHangup(t *testing.T) {
+	t.Parallel()
+	if signal.Ignored(syscall.SIGHUP) {
+		t.Skip("the harness would inherit that SIGHUP is ignored")
+	}
+	node, _ := startBehind(t, passOn)
+	tool{t, t.TempDir(), "ops=", syscall.SIGHUP}.expect("unknown", "run --time 1h --rate 10 --workloads reads --no-faults --endpoint "+node)
+	expectNoQueues(t, node)
+}
+
+func TestRunRefusesEndpointsThatAreNotOneCluster(t *testing.T) {
+	t.Parallel()
+	one, _ := startBehind(t, passOn)
+	other, noAPI := startBehind(t, func(w http.ResponseWriter, _ *http.Request) bool {
+		http.Error(w, "{}", http.StatusNotFound)
+		return true
+	})
+	for second, want := range map[string]string{other: " does not know a queue", noAPI: " does not serve SQS"} {
+		report, _ := tool{t: t, dir: t.TempDir()}.expect("error", "run --no-faults --endpoint "+one+","+second)
+		expectText(t, report, second+want)
+	}
+	expectNoQueues(t, one)
+	expectNoQueues(t, other)
 }
 
 func TestRunStopsAtTheFirstViolation(t *testing.T) {
@@ -173,7 +212,7 @@ func TestRunThatCoversTooLittleIsUnknown(t *testing.T) {
 
 func TestInterruptedRunLeavesOnlyItsReport(t *testing.T) {
 	t.Parallel()
-	h := tool{t, t.TempDir(), "pause-long hits"}
+	h := tool{t, t.TempDir(), "pause-long hits", syscall.SIGTERM}
 	report, _ := h.expect("unknown", "run --faults pause-long --workloads standard --rate 20 --out run")
 	expectText(t, report, "interrupted")
 	if _, err := os.Stat(filepath.Join(h.dir, "run", "data")); !os.IsNotExist(err) {

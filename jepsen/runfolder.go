@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"holdfast.internal/jepsen/history"
 )
@@ -37,7 +38,9 @@ func newFolder(dir string) (folder, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.MkdirAll(dir, 0o755); errors.Is(err, syscall.ENOTDIR) {
+		return "", fmt.Errorf("%w: %w; name a new folder by --out", ErrUsage, err)
+	} else if err != nil {
 		return "", err
 	}
 	entries, err := os.ReadDir(dir)
@@ -86,7 +89,7 @@ func (f folder) readJSON(name string, v any) error {
 }
 
 func (f folder) readRecord() (r record, err error) {
-	if err = f.readJSON(recordFile, &r); errors.Is(err, fs.ErrNotExist) {
+	if err = f.readJSON(recordFile, &r); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		err = fmt.Errorf("%w: %s is not the folder of a run: it has no %s", ErrUsage, f, recordFile)
 	}
 	return r, err

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -85,7 +86,7 @@ type runFlags struct {
 
 // runOnce makes a run, prints its report and enters it in the ledger.
 func (f *runFlags) runOnce(out *console, c jepsen.Config) (*report.Report, error) {
-	if _, err := os.Stat(filepath.Dir(f.Ledger)); err != nil {
+	if err := f.checkLedger(); err != nil {
 		return nil, usageError("--ledger: %w", err)
 	}
 	c.Progress = func(line string) { remark(out, line) }
@@ -101,12 +102,24 @@ func (f *runFlags) runOnce(out *console, c jepsen.Config) (*report.Report, error
 	return r, err
 }
 
-// holdSignals keeps a second Ctrl-C, a closed terminal and a closed pipe from ending the
+// checkLedger refuses a file that is no ledger, and a new one without a folder.
+func (f *runFlags) checkLedger() error {
+	if f.Ledger == "" {
+		return nil
+	}
+	_, err := ledger.Read(f.Ledger)
+	if errors.Is(err, fs.ErrNotExist) {
+		_, err = os.Stat(filepath.Dir(f.Ledger))
+	}
+	return err
+}
+
+// holdSignals keeps a second Ctrl-C, a hangup and a closed pipe from ending the
 // process before it has undone its faults and given its verdict.
 func holdSignals(out *console) (release func()) {
 	outliveReaders()
 	signal.Notify(make(chan os.Signal, 1), stopSignals()...)
-	if !tiedToTerminal() {
+	if signal.Ignored(syscall.SIGHUP) { // as by nohup
 		return func() {}
 	}
 	out.ctx, release = signal.NotifyContext(out.ctx, syscall.SIGHUP)

@@ -10,6 +10,9 @@ import (
 
 func TestJepsenWithoutARun(t *testing.T) {
 	t.Chdir(t.TempDir())
+	if err := os.WriteFile("notes", []byte("no ledger\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "")
 	for _, test := range []struct {
 		line string
@@ -31,6 +34,11 @@ func TestJepsenWithoutARun(t *testing.T) {
 		{"run --endpoint http://a:b@127.0.0.1:0", 64, "no password"},
 		{"run --endpoint ftp://127.0.0.1:0", 64, "want a URL"},
 		{"run --ledger missing/ledger", 64, "--ledger"},
+		{"run --endpoint 127.0.0.1:0 --no-faults --ledger notes", 64, "notes, line 1"},
+		{"run --endpoint 127.0.0.1:0 --no-faults --out notes", 64, "name a new folder"},
+		{"run --endpoint 127.0.0.1:0 --no-faults --rate 0", 64, "--rate 0"},
+		{"run --endpoint 127.0.0.1:0 --no-faults --time 0", 64, "--time 0"},
+		{"check notes", 64, "not the folder of a run"},
 		{"soak --hours 0", 64, "--hours 0"},
 		{"replay . --times 0", 64, "--times 0"},
 		{"check .", 64, "not the folder of a run"},
@@ -46,8 +54,8 @@ func TestJepsenWithoutARun(t *testing.T) {
 			t.Errorf("%s: got exit %d and %q, want %d and %q", test.line, code, &output, test.code, test.want)
 		}
 	}
-	if left, _ := os.ReadDir("."); len(left) > 0 {
-		t.Errorf("got %v, want no files", left)
+	if left, _ := os.ReadDir("."); len(left) != 1 {
+		t.Errorf("got %v, want no new files", left)
 	}
 }
 

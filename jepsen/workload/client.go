@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,7 +73,7 @@ type RefusedError struct {
 }
 
 func (r *RefusedError) Error() string {
-	return fmt.Sprintf("%s: status %d, %s", r.Action, r.Status, r.Code)
+	return fmt.Sprintf("%s: status %d, %s", r.Action, r.Status, cmp.Or(r.Code, http.StatusText(r.Status)))
 }
 
 // record invokes the operations, lets f make the call and set their results, and

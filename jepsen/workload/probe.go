@@ -1,0 +1,72 @@
+package workload
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"holdfast.internal/jepsen/history"
+)
+
+// probeTime bounds each call of a probe, with its repetitions.
+const probeTime = 30 * time.Second
+
+// ProbeNodes finds nodes that do not speak SQS, or are not of one cluster. Workloads
+// would scatter their queues over those, and not find them again to remove them.
+func (e *Env) ProbeNodes(ctx context.Context) (err error) {
+	name, nodes := e.Prefix+"-probe", e.Nodes()
+	for _, n := range nodes {
+		if _, err := e.clientOf(n).hasQueue(ctx, name); err != nil {
+			return fmt.Errorf("%s does not serve SQS to this client (is it the API port, are the keys right?): %w", n.Endpoint, err)
+		}
+	}
+	if len(nodes) == 1 {
+		return nil
+	}
+	first := e.clientOf(nodes[0])
+	defer func() {
+		if failed := toTheEnd(ctx, func(ctx context.Context) error { return first.removeQueue(ctx, name) }); failed != nil {
+			err = errors.Join(err, fmt.Errorf("queue %s may be left: %w", name, failed))
+		}
+	}()
+	err = toTheEnd(ctx, func(ctx context.Context) error {
+		_, err := first.CreateQueue(ctx, name, map[string]string{})
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("create queue %s: %w", name, err)
+	}
+	for _, n := range nodes[1:] {
+		switch found, err := e.clientOf(n).hasQueue(ctx, name); {
+		case err != nil:
+			return fmt.Errorf("ask %s: %w", n.Endpoint, err)
+		case !found:
+			return fmt.Errorf("%s does not know a queue that %s has made: are they nodes of one cluster?", n.Endpoint, first.Endpoint)
+		}
+	}
+	return nil
+}
+
+// toTheEnd is untilAnswered for a call that an interruption must not leave in doubt.
+func toTheEnd(ctx context.Context, call func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), probeTime)
+	defer cancel()
+	return untilAnswered(ctx, func() error { return call(ctx) })
+}
+
+// clientOf returns a client of one node, for calls that are not recorded.
+func (e *Env) clientOf(n Node) *Client {
+	return &Client{Endpoint: n.Endpoint, Timeout: e.Timeout, HTTP: &http.Client{Transport: e.Transport}, Credentials: e.Credentials, Region: e.Region}
+}
+
+func (c *Client) hasQueue(ctx context.Context, name string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	defer cancel()
+	err := untilAnswered(ctx, func() error { return c.Call(ctx, "GetQueueUrl", map[string]any{"QueueName": name}, nil) })
+	if refusal, ok := errors.AsType[*RefusedError](err); ok && refusal.Code == history.NoSuchQueue {
+		return false, nil
+	}
+	return err == nil, err
+}
