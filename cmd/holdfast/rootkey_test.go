@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 )
@@ -26,10 +25,9 @@ func rootKeyArgs(t *testing.T, id, content string) []string {
 // listAs lists the queues with a key, and wants an error with this code, or for "" none.
 func (s *served) listAs(id, secret, code string) {
 	s.t.Helper()
-	_, err := s.SQS.ListQueues(s.t.Context(), &sqs.ListQueuesInput{}, func(o *sqs.Options) {
-		o.Credentials = credentials.NewStaticCredentialsProvider(id, secret, "")
-		o.HTTPSignerV4 = v4.NewSigner() // one that was used remembers the secret of an id
-	})
+	// A client that was used remembers the signing key of an id, whatever secret it is given.
+	client := sqs.New(sqs.Options{Region: "us-east-1", BaseEndpoint: &s.API, Credentials: credentials.NewStaticCredentialsProvider(id, secret, "")})
+	_, err := client.ListQueues(s.t.Context(), &sqs.ListQueuesInput{})
 	if (err == nil) != (code == "") || err != nil && !strings.Contains(err.Error(), code) {
 		s.t.Errorf("key %s: got %v, want code %q", id, err, code)
 	}
