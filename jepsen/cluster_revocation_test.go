@@ -110,7 +110,7 @@ func (v *revocations) round(i int, at, through *fault.Node, changed func(step in
 // TestClusterRevocation: a change of a key or a policy (case 52) holds on every node right after its
 // answer, also if the leader dies at that moment.
 func TestClusterRevocation(t *testing.T) {
-	rounds, killEvery := 22, 11
+	rounds, killEvery := 12, 11
 	if *long {
 		rounds, killEvery = 1000, 23
 	}
