@@ -20,12 +20,16 @@ func TestQuotas(t *testing.T) {
 		isOver func(error) bool
 	}{
 		"queues": {
-			iam.Quotas{Queues: most, Topics: 1}, func(k sqs.QueueKey) Command { return sqs.CreateQueue{Queue: k} },
-			sqs.DeleteQueue{Queue: sqs.QueueKey{Account: tenant, Name: "0"}}, func(err error) bool { return isCode(err, sqs.OverLimit) },
+			iam.Quotas{Queues: most, Topics: 1},
+			func(k sqs.QueueKey) Command { return sqs.CreateQueue{Queue: k} },
+			sqs.DeleteQueue{Queue: sqs.QueueKey{Account: tenant, Name: "0"}},
+			func(err error) bool { return isCode(err, sqs.OverLimit) },
 		},
 		"topics": {
-			iam.Quotas{Queues: 1, Topics: most}, func(k sqs.QueueKey) Command { return sns.CreateTopic{Topic: sns.TopicKey(k)} },
-			sns.DeleteTopic{Topic: sns.TopicKey{Account: tenant, Name: "0"}}, func(err error) bool {
+			iam.Quotas{Queues: 1, Topics: most},
+			func(k sqs.QueueKey) Command { return sns.CreateTopic{Topic: sns.TopicKey(k)} },
+			sns.DeleteTopic{Topic: sns.TopicKey{Account: tenant, Name: "0"}},
+			func(err error) bool {
 				refusal, ok := errors.AsType[*sns.Error](err)
 				return ok && refusal.Code == sns.TopicLimitExceeded
 			},

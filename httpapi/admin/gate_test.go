@@ -67,8 +67,11 @@ func newPort(t *testing.T) *port {
 	p.settings.Access, p.committed = raftfsm.PoliciesEnforce, iam.New()
 	p.commit(iam.CreateAccount{ID: other})
 	for _, u := range [][3]string{
-		{own, "program", `"sqs:*","sns:*","iam:*"`}, {own, "reader", `"holdfast:Read"`}, {own, "steward", `"holdfast:*"`},
-		{own, "boss", `"*"`}, {other, "stranger", `"*"`},
+		{own, "program", `"sqs:*","sns:*","iam:*"`},
+		{own, "reader", `"holdfast:Read"`},
+		{own, "steward", `"holdfast:*"`},
+		{own, "boss", `"*"`},
+		{other, "stranger", `"*"`},
 	} {
 		p.commit(iam.CreateUser{Account: u[0], User: u[1]},
 			iam.AddKey{Account: u[0], User: u[1], ID: u[1], Secret: iam.Secret{Data: "secret of " + u[1]}},
