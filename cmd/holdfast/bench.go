@@ -1,10 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"net/http"
 	"time"
 
 	"holdfast.internal/jepsen/bench"
+	"holdfast.internal/sigv4"
 )
 
 type benchCommand struct {
@@ -31,6 +34,7 @@ func (c *benchCommand) options() bench.Options {
 	}
 	return bench.Options{
 		Endpoints:   c.Endpoint,
+		Signer:      c.signer(),
 		Protocol:    c.Protocol,
 		Client:      c.Client,
 		Connections: c.Connections,
@@ -44,6 +48,19 @@ func (c *benchCommand) options() bench.Options {
 		Floor:       c.Floor,
 		JSON:        c.JSON,
 		Version:     buildVersion(),
+	}
+}
+
+// signer has the key of the environment. It is nil without one, and for an endpoint that the
+// harness would refuse, such as Amazon's, where that key may be good too.
+func (c *benchCommand) signer() bench.Signer {
+	t, err := (&targetFlags{Endpoint: c.Endpoint}).target()
+	if err != nil || t.AccessKey == "" {
+		return nil
+	}
+	key, region := sigv4.Credentials{ID: t.AccessKey, Secret: t.SecretKey}, cmp.Or(t.Region, "us-east-1")
+	return func(r *http.Request, body []byte, service string) {
+		sigv4.Sign(r, body, key, region, service, time.Now())
 	}
 }
 

@@ -73,3 +73,11 @@ func TestRootKeyFlags(t *testing.T) {
 		t.Errorf("the secret is printed: %s", said)
 	}
 }
+
+// serveAsRoot starts a node that enforces access, and gives the environment its root key.
+func serveAsRoot(t *testing.T) *served {
+	setAWSKey(t, testRootSecret)
+	t.Setenv("AWS_ACCESS_KEY_ID", "root")
+	t.Setenv("AWS_REGION", "us-east-1")
+	return serve(t, t.TempDir(), rootKeyArgs(t, "root", testRootSecret)...)
+}

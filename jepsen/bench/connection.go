@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/url"
 	"time"
 )
 
@@ -30,7 +29,7 @@ type client interface {
 	close()
 }
 
-func newClient(name string, endpoint *url.URL) client {
+func newClient(name string, endpoint endpoint) client {
 	if name == Standard {
 		return newStandardClient(endpoint)
 	}
@@ -40,14 +39,14 @@ func newClient(name string, endpoint *url.URL) client {
 // connection is the client Raw: a keep-alive HTTP/1.1 connection with one request at a time. It
 // dials when it is first used and again after it broke.
 type connection struct {
-	endpoint *url.URL
+	endpoint endpoint
 	deadline time.Time // of every read and write; zero for none
 	conn     net.Conn
 	buffer   []byte
 	head     []byte // of the last answer: status line and headers
 }
 
-func newConnection(endpoint *url.URL) *connection {
+func newConnection(endpoint endpoint) *connection {
 	return &connection{endpoint: endpoint, buffer: make([]byte, 32<<10)}
 }
 
@@ -82,6 +81,11 @@ func (c *connection) close() {
 
 // roundTrip implements client. After an error the connection is closed.
 func (c *connection) roundTrip(ctx context.Context, request []byte) (status int, body []byte, err error) {
+	if signer := c.endpoint.signer; signer != nil {
+		if request, err = signer.rewrite(request); err != nil {
+			return 0, nil, fmt.Errorf("sign request: %w", err)
+		}
+	}
 	if c.conn == nil {
 		if err := c.dial(ctx); err != nil {
 			return 0, nil, err

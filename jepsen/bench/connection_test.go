@@ -44,7 +44,7 @@ func answering(t *testing.T, answers ...[]string) *connection {
 			conn.Close()
 		}
 	}()
-	c := newConnection(&url.URL{Scheme: "http", Host: l.Addr().String()})
+	c := newConnection(endpoint{URL: &url.URL{Scheme: "http", Host: l.Addr().String()}})
 	t.Cleanup(c.close)
 	return c
 }

@@ -96,6 +96,7 @@ func (f *floor) learn(ctx context.Context, product *target, phase string, o Opti
 		defer cleanup()
 	}
 	f.target.queues, f.target.topic = slices.Clone(product.queues), product.topic
+	f.target.endpoints[0].signer = product.endpoints[0].signer
 	raw := newConnection(product.endpoints[0]) // which has the head of an answer
 	raw.until(time.Now().Add(patience))
 	defer raw.close()

@@ -63,6 +63,7 @@ type Options struct {
 	// out among them. None: a node of Binary is started for the purpose, with its
 	// data in a temporary folder below the working directory.
 	Endpoints   []string
+	Signer      Signer        // for Endpoints that verify signatures
 	Protocol    string        // JSON (default) or Query
 	Client      string        // Standard (default) or Raw
 	Connections int           // default 64; at most 10,000

@@ -51,11 +51,29 @@ func (t *target) createTopic(ctx context.Context) (cleanup func(), err error) {
 			return nil, fmt.Errorf("parse queue URL: %w", err)
 		}
 		arn := strings.Replace(t.topic[:strings.LastIndexByte(t.topic, ':')+1], ":sns:", ":sqs:", 1) + path.Base(u.Path)
+		if c.endpoint.signer != nil { // who verifies signatures asks policies too
+			if err := t.admitTopic(ctx, c, queue, arn); err != nil {
+				return nil, fmt.Errorf("set policy of queue: %w", err)
+			}
+		}
 		if _, err := t.ask(ctx, c, "Action=Subscribe&TopicArn="+t.topic+"&Protocol=sqs&Endpoint="+arn, "<SubscriptionArn>", "<"); err != nil {
 			return nil, fmt.Errorf("subscribe: %w", err)
 		}
 	}
 	return func() { t.deleteTopic(ctx) }, nil
+}
+
+// admitTopic gives a queue the policy that lets the topic send to it.
+func (t *target) admitTopic(ctx context.Context, c *connection, queueURL, queueARN string) error {
+	policy := fmt.Appendf(nil, `{"Statement":[{"Effect":"Allow","Principal":{"Service":"sns.amazonaws.com"},"Action":"sqs:SendMessage",`+
+		`"Resource":%q,"Condition":{"ArnEquals":{"aws:SourceArn":%q}}}]}`, queueARN, t.topic)
+	r := newRequest(c.endpoint.Host, Query, callExpire)
+	r.text("Action=SetQueueAttributes&Version=2012-11-05&QueueUrl="+queueURL+"&Attribute.1.Name=Policy&Attribute.1.Value=").value(Query, policy)
+	status, answer, err := c.roundTrip(ctx, r.finish())
+	if err == nil && status != http.StatusOK {
+		return fmt.Errorf("status %d: %s", status, answer)
+	}
+	return err
 }
 
 // deleteTopic deletes the topic; one that stays does no harm.

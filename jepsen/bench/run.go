@@ -65,6 +65,9 @@ func Run(ctx context.Context, options Options, out io.Writer) (report Report, er
 func (o Options) product(ctx context.Context) (t *target, stop func() error, err error) {
 	if len(o.Endpoints) > 0 {
 		t, err := newTarget(o.Endpoints, 0)
+		if err == nil {
+			err = t.signIfAsked(ctx, o.Signer)
+		}
 		return t, func() error { return nil }, err
 	}
 	node, stop, err := Serve(ctx, o.Binary, o.Flags...)

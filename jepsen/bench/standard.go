@@ -8,21 +8,20 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"time"
 )
 
 // standardClient is the client Standard: it sends requests with net/http, over one
 // connection.
 type standardClient struct {
-	endpoint  *url.URL
+	endpoint  endpoint
 	deadline  time.Time // of every request; zero for none
 	transport http.Transport
 	heads     map[string]*http.Request // what the headers of a request mean
 	answer    bytes.Buffer
 }
 
-func newStandardClient(endpoint *url.URL) *standardClient {
+func newStandardClient(endpoint endpoint) *standardClient {
 	return &standardClient{
 		endpoint:  endpoint,
 		transport: http.Transport{MaxConnsPerHost: 1, DisableCompression: true},
@@ -74,5 +73,8 @@ func (s *standardClient) build(request []byte) (*http.Request, error) {
 	}
 	r := *known
 	r.Body = io.NopCloser(bytes.NewReader(body))
+	if signer := s.endpoint.signer; signer != nil {
+		signer.apply(&r, body)
+	}
 	return &r, nil
 }

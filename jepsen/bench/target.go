@@ -12,7 +12,7 @@ import (
 
 // target is a broker, or the echo server in its place.
 type target struct {
-	endpoints []*url.URL
+	endpoints []endpoint
 	queues    []string // URLs
 	topic     string   // ARN, in phase publish
 	echo      bool
@@ -29,7 +29,7 @@ func newTarget(endpoints []string, pid int) (*target, error) {
 		if u.Port() == "" {
 			u.Host += map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
 		}
-		t.endpoints = append(t.endpoints, u)
+		t.endpoints = append(t.endpoints, endpoint{URL: u})
 	}
 	return t, nil
 }
