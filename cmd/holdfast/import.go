@@ -57,6 +57,9 @@ func importAdvice(err error, result importer.Result) string {
 	switch {
 	case errors.Is(err, importer.ErrJournal):
 		return "To send all messages from the start, name a new --progress-file."
+	case errors.Is(err, importer.ErrUnknownKey):
+		return fmt.Sprintf("Messages sent so far: %d. The broker wants a key of that account in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; "+
+			"import several accounts one by one, with --only-account.", result.Earlier+result.Messages)
 	case errors.Is(err, importer.ErrUnfinished):
 		return fmt.Sprintf("Messages sent so far: %d. Run the same command again to go on.", result.Earlier+result.Messages)
 	case errors.Is(err, export.ErrTruncated):

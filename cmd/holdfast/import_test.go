@@ -163,3 +163,10 @@ func TestImportSignsAsTheEnvironmentSays(t *testing.T) {
 	expectMentions(t, exported(t, 0, "--admin", s.Admin), `"queues":3,"messages":3`,
 		`"111111111111","queue":"guest"`, `"222222222222","queue":"own"`, `"333333333333","queue":"guest"`)
 }
+
+func TestImportOfAnAccountWithoutAKey(t *testing.T) {
+	s := serveAsRoot(t)
+	file := saveExport(t, exportHead+strings.ReplaceAll(queueLines("a", "1"), "000000000000", "111111111111")+exportEnd)
+	expectMentions(t, command(t, exitNo, "import", file, "--endpoint", s.API), "InvalidClientTokenId", "--only-account")
+	command(t, 0, "import", file, "--endpoint", s.API, "--only-account", "111111111111")
+}

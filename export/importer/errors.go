@@ -12,6 +12,9 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 )
 
+// ErrUnknownKey is the answer of a broker that verifies signatures to a key that it does not have.
+var ErrUnknownKey = errors.New("InvalidClientTokenId")
+
 // isRefusal reports whether the broker will not take what a request carries, as opposed to
 // not taking requests now, or from this caller.
 func isRefusal(err error) bool {
@@ -39,6 +42,8 @@ func isMissingQueue(err error) bool {
 func failure(line int, what string, err error) error {
 	if answer, ok := errors.AsType[smithy.APIError](err); ok && answer.ErrorCode() == "UnknownError" {
 		err = fmt.Errorf("the endpoint does not answer as the API port of a broker does: %w", err)
+	} else if ok && answer.ErrorCode() == ErrUnknownKey.Error() {
+		err = fmt.Errorf("%w: %s", ErrUnknownKey, answer.ErrorMessage())
 	} else if ok {
 		err = fmt.Errorf("%s: %s", answer.ErrorCode(), answer.ErrorMessage())
 	} else if unreached, ok := errors.AsType[*url.Error](err); ok {
