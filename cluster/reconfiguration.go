@@ -113,6 +113,9 @@ func (r reconfiguration) progressOf(s seat) MemberProgress {
 		if heard.LowDisk {
 			p.Detail += "; its disk is below the reserve"
 		}
+		if needed := r.Identities().MasterKey(); needed != "" && heard.Applied > 0 && !slices.Contains(heard.MasterKeys, needed) {
+			p.Detail += "; it lacks master key " + needed + ": restart it with the --master-key-file of the others"
+		}
 		p.Applied, p.Goal = heard.Applied, r.machine.AppliedIndex()
 		return p
 	case s.id != r.group.id && !heard.Ready:

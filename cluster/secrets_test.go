@@ -84,6 +84,20 @@ func TestCase59AnotherMasterKey(t *testing.T) {
 	})
 }
 
+func TestAddingAMemberNamesTheMasterKeyItLacks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startSealed(t)
+		i := c.newcomer()
+		c.startWithMasterKeys(i, newMasterKey)
+		c.await("the reason", time.Minute, func() bool {
+			p, _ := c.step(0, AddMember, i)
+			return strings.Contains(p.Detail, "lacks master key "+c.list[0].Keyring().Newest())
+		})
+		c.startWithMasterKeys(i, oldMasterKey)
+		c.change(0, AddMember, i)
+	})
+}
+
 func TestMasterKeyRotatesNodeByNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startSealed(t)
