@@ -64,11 +64,15 @@ func (s *server) putIdentities(r *http.Request, _ *iam.State) (any, error) {
 	if err := readSwitches(r, map[string]*bool{"dry-run": &options.DryRun, "prune": &options.Prune}); err != nil {
 		return nil, err
 	}
-	file, err := decodeBody[identityfile.File](r)
+	body, err := readBody(r)
 	if err != nil {
 		return nil, err
 	}
-	report, err := identityfile.Apply(r.Context(), s.Node, &file, options)
+	file, err := identityfile.Parse(body)
+	if err != nil {
+		return nil, refusef(http.StatusBadRequest, "decode body: %v", err)
+	}
+	report, err := identityfile.Apply(r.Context(), s.Node, file, options)
 	note(r, "dryRun", options.DryRun)
 	note(r, "changes", report.Changes)
 	if err == nil && !options.DryRun {

@@ -14,7 +14,7 @@ const byteOrderMark = "\ufeff"
 
 // Read parses and checks the text of a file that lies in folder, and fetches the secrets that it names.
 func Read(text []byte, folder string) (*File, error) {
-	f, err := parse(bytes.TrimPrefix(text, []byte(byteOrderMark)))
+	f, err := Parse(text)
 	if err != nil {
 		return nil, err
 	}
@@ -31,7 +31,9 @@ func Read(text []byte, folder string) (*File, error) {
 	return f, err
 }
 
-func parse(text []byte) (*File, error) {
+// Parse reads the JSON of a file, and fetches no secret.
+func Parse(text []byte) (*File, error) {
+	text = bytes.TrimPrefix(text, []byte(byteOrderMark))
 	// Unlike a Decoder, Unmarshal sees what follows the value.
 	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); ok {
 		return nil, fmt.Errorf("line %d: %w", lineAt(text, syntax.Offset), syntax)
@@ -43,7 +45,51 @@ func parse(text []byte) (*File, error) {
 	if misfit, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return nil, fmt.Errorf("line %d: %q cannot be a JSON %s", lineAt(text, misfit.Offset), misfit.Field, misfit.Value)
 	}
-	return &f, err
+	if err != nil {
+		return nil, err
+	}
+	decoder = json.NewDecoder(bytes.NewReader(text))
+	if err := checkDistinct(decoder, false); err != nil {
+		return nil, fmt.Errorf("line %d: %w", lineAt(text, decoder.InputOffset()), err)
+	}
+	return &f, nil
+}
+
+// checkDistinct reads a value, and refuses an object that has a member twice. Package json decodes
+// the second over the first, which gives a user the policies and keys of another. It ignores the
+// case of fields, but not that of the names in a map. Policies have a check of their own.
+func checkDistinct(d *json.Decoder, isMap bool) error {
+	opening, err := d.Token()
+	if _, nested := opening.(json.Delim); !nested {
+		return err
+	}
+	seen := map[string]bool{}
+	for d.More() {
+		var name string
+		if opening == json.Delim('{') {
+			token, err := d.Token()
+			if err != nil {
+				return err
+			}
+			if name, _ = token.(string); !isMap {
+				name = strings.ToLower(name)
+			}
+			if seen[name] {
+				return fmt.Errorf("%q is there twice", name)
+			}
+			seen[name] = true
+		}
+		if isMap {
+			err = d.Decode(new(json.RawMessage))
+		} else {
+			err = checkDistinct(d, name == "policies" || name == "inline" || name == "tags")
+		}
+		if err != nil {
+			return err
+		}
+	}
+	_, err = d.Token()
+	return err
 }
 
 func lineAt(text []byte, offset int64) int { return 1 + bytes.Count(text[:offset], []byte("\n")) }
