@@ -76,6 +76,10 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 	}
 	start := sns.StartRedrive{Subscription: key, Rate: wanted.Rate}
 	if wanted.Former != "" {
+		if !callerOf(r).isOperator() { // nothing shows that the id was of this topic, or the queue is the caller's to read
+			visitOf(r).refuse(refusef(http.StatusForbidden, "a redrive from a former subscription takes the root key or a token of scope admin"))
+			return
+		}
 		former, err := s.keyOf(wanted.Former)
 		if err != nil || former.Topic != key.Topic || !IsSubscriptionARN(wanted.Former) {
 			s.refuse(w, http.StatusBadRequest, fmt.Sprintf("former %q: want the ARN of a former subscription of the same topic", wanted.Former))
