@@ -2,11 +2,11 @@ package httpapi
 
 import (
 	"net"
-	"net/netip"
 	"strings"
 
 	"github.com/valyala/fasthttp"
 
+	"holdfast.internal/httpapi/proxies"
 	"holdfast.internal/sqs"
 )
 
@@ -103,36 +103,16 @@ func (r *request) sentTo() (scheme, host string) {
 	if r.http.IsTLS() {
 		scheme = "https"
 	}
-	if r.server.trusts(r.http.RemoteAddr()) {
+	if r.fromTrustedProxy() {
 		return forwarded(&r.http.Request.Header, scheme, host)
 	}
 	return scheme, host
 }
 
-// trusts reports whether the peer is a proxy that may say where a request came
-// to.
-func (s *Server) trusts(peer net.Addr) bool {
-	tcp, ok := peer.(*net.TCPAddr)
-	if !ok {
-		return false
-	}
-	addr, _ := netip.AddrFromSlice(tcp.IP)
-	addr = addr.Unmap()
-	for _, prefix := range s.config.TrustedProxies {
-		if prefix.Contains(addr) {
-			return true
-		}
-	}
-	return false
-}
-
 // forwarded returns scheme and host as a proxy's headers change them. Of several
 // proxies the first one saw the client.
 func forwarded(h *fasthttp.RequestHeader, scheme, host string) (string, string) {
-	first := func(name string) string {
-		value, _, _ := strings.Cut(string(h.Peek(name)), ",")
-		return strings.TrimSpace(value)
-	}
+	first := func(name string) string { return proxies.First(string(h.Peek(name))) }
 	if proto := strings.ToLower(first("X-Forwarded-Proto")); proto == "http" || proto == "https" {
 		scheme = proto
 	}

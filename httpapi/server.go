@@ -11,7 +11,6 @@ import (
 	"math"
 	"net"
 	"net/http"
-	"net/netip"
 	"runtime/debug"
 	"strings"
 	"sync"
@@ -21,6 +20,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/httpapi/proxies"
 	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/sigv4"
@@ -34,7 +34,7 @@ type Config struct {
 	Logger *slog.Logger
 	// TrustedProxies are the peers whose X-Forwarded-* headers count in the
 	// queue URLs that are answered, in signatures and in aws:SecureTransport. Default: none.
-	TrustedProxies []netip.Prefix
+	TrustedProxies proxies.Trusted
 	// RootKey signs as the root of the cluster's own account. Default: there is none.
 	RootKey sigv4.Credentials
 	// NeverOpen has nothing served while access is open: the port is open to a network.

@@ -3,6 +3,8 @@ package httpapi
 import (
 	"net/url"
 	"strings"
+
+	"holdfast.internal/httpapi/proxies"
 )
 
 // headerSignedHost tells a client whose signature does not match which hosts were tried.
@@ -23,10 +25,9 @@ func (r *request) aliases() (hosts []string, prefix string) {
 		add(public.Scheme, public.Host)
 		prefix = strings.TrimRight(public.EscapedPath(), "/")
 	}
-	if r.server.trusts(r.http.RemoteAddr()) {
+	if r.fromTrustedProxy() {
 		scheme, withPort := r.sentTo()
-		first, _, _ := strings.Cut(string(h.Peek("X-Forwarded-Host")), ",")
-		add(scheme, strings.TrimSpace(first))
+		add(scheme, proxies.First(string(h.Peek("X-Forwarded-Host"))))
 		add(scheme, withPort)
 	}
 	return hosts, prefix

@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -37,13 +38,14 @@ func (s *server) resource(t target) *policy.Resource {
 	return s.Node.Resource(raftfsm.ResourceKey{Account: t.account, Name: t.name, Topic: t.service == "sns"}).Parsed()
 }
 
-// requestFacts are the condition keys of a request.
+// requestFacts are the condition keys of a request. As on the API port, one without a value is absent.
 func (s *server) requestFacts(r *http.Request) policy.Context {
-	return s.withClusterFacts(policy.Context{
+	facts := policy.Context{
 		{Key: "aws:SourceIp", Value: s.clientAddress(r)},
 		{Key: "aws:SecureTransport", Value: strconv.FormatBool(s.cameByTLS(r))},
 		{Key: "aws:UserAgent", Value: r.UserAgent()},
-	})
+	}
+	return s.withClusterFacts(slices.DeleteFunc(facts, func(fact policy.ContextValue) bool { return fact.Value == "" }))
 }
 
 // withClusterFacts adds time and region, unless they are given.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/httpapi/proxies"
 	"holdfast.internal/raftfsm"
 )
 
@@ -18,13 +19,18 @@ type Access struct {
 	TrustLoopback bool
 	// Insecure takes everybody for the operator while the setting access is open.
 	Insecure       bool
-	Hosts          []string       // names under which the port is reached
-	TrustedProxies []netip.Prefix // whose X-Forwarded headers are believed
+	Hosts          []string // names under which the port is reached
+	TrustedProxies proxies.Trusted
 }
 
 // IsOpen reports whether the port serves whoever reaches it.
 func (a Access) IsOpen(settings raftfsm.Settings) bool {
 	return a.Insecure && settings.Access != raftfsm.PoliciesEnforce
+}
+
+// trusts reports whether a request is taken for the operator's without credentials.
+func (a Access) trusts(r *http.Request, unenforced bool) bool {
+	return a.Insecure && unenforced || a.TrustLoopback && (unenforced || isLocal(r))
 }
 
 // guard serves a route to those whom its rule lets in.
@@ -51,7 +57,7 @@ func (s *server) admit(v *visit) (err error) {
 	if s.origins.Check(r) != nil {
 		return refusef(http.StatusForbidden, "a web page of another origin may change nothing here")
 	}
-	if open || s.Access.TrustLoopback && (unenforced || isLocal(r)) {
+	if s.Access.trusts(r, unenforced) {
 		v.caller = caller{trusted: true}
 		return nil
 	}

@@ -301,6 +301,23 @@ func TestRedriveIsNoWayAroundPolicies(t *testing.T) {
 	p.want(200, "root", to(other))
 }
 
+func TestOnlyTheOperatorRedrivesFromAFormerSubscription(t *testing.T) {
+	p := newPort(t)
+	arn := "arn:aws:sns:" + p.settings.Region + ":" + own + ":orders:5fea7756-0ea4-451a-a703-a558b933e27"
+	redrive, former := "POST /subscriptions/"+arn+"1/redrive ", `{"former":"`+arn+`2"}`
+	p.want(200, "steward", redrive+"{}")
+	p.want(403, "steward", redrive+former)
+	p.want(200, "root", redrive+former)
+}
+
+func TestStreamPassesALocalProxyWhileAccessIsOpen(t *testing.T) {
+	p := newPort(t)
+	p.settings.Access, p.access.TrustLoopback = raftfsm.PoliciesOpen, true
+	if p.want(200, "nobody", "GET /debug/pprof/cmdline", "X-Forwarded-For: 10.0.0.1") == "" {
+		t.Error("got an empty answer")
+	}
+}
+
 func TestConditionsBelieveTrustedProxiesOnly(t *testing.T) {
 	p := newPort(t)
 	p.commit(iam.PutUserPolicy{Account: own, User: "boss", Policy: "p", Document: `{"Statement":{"Effect":"Allow","Resource":"*","Action":"*",
@@ -311,6 +328,17 @@ func TestConditionsBelieveTrustedProxiesOnly(t *testing.T) {
 	p.want(200, "boss", "GET /queues", https, "X-Forwarded-For: 10.1.1.1, 192.0.2.7")
 	p.want(403, "boss", "GET /queues", https, "X-Forwarded-For: 10.1.1.1, 198.51.100.1")
 	p.want(403, "boss", "GET /queues", "X-Forwarded-For: 10.1.1.1")
+	p.want(200, "boss", "GET /queues", https+", http", "X-Forwarded-For: 10.1.1.1, 192.0.2.7")
+	p.want(403, "boss", "GET /queues", https, "X-Forwarded-For: unknown 10.1.1.1")
+}
+
+func TestConditionKeyWithoutAValueIsAbsent(t *testing.T) {
+	p := newPort(t)
+	p.commit(iam.PutUserPolicy{Account: own, User: "boss", Policy: "known", Document: `{"Statement":{"Effect":"Deny","Resource":"*","Action":"*",
+"Condition":{"Null":{"aws:SourceIp":"true"}}}}`})
+	p.access.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}
+	p.want(200, "boss", "GET /queues", "X-Forwarded-For: 10.1.1.1")
+	p.want(403, "boss", "GET /queues", "X-Forwarded-For: unknown")
 }
 
 func TestIdentitiesRequestRefused(t *testing.T) {
@@ -318,6 +346,7 @@ func TestIdentitiesRequestRefused(t *testing.T) {
 	p.want(400, "root", `PUT /identities?prune=true&dryrun=true {"accounts":[]}`)
 	p.want(400, "root", `PUT /identities?prune=true {}`)
 	p.want(400, "root", `PUT /identities {"accounts":[{"id":"`+own+`","users":[{"name":"boss","keys":[{"id":"boss","secret_env":"HOME"}]}]}]}`)
+	p.want(400, "root", `PUT /identities {"accounts":[],"accounts":[]}`)
 	p.want(413, "root", "PUT /identities "+strings.Repeat(" ", 1<<20+1))
 }
 

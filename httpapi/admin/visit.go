@@ -5,6 +5,8 @@ import (
 	"errors"
 	"net"
 	"net/http"
+
+	"holdfast.internal/raftfsm"
 )
 
 // visit is one request with its answer, which it watches for the audit log and for rule.stream.
@@ -61,7 +63,7 @@ func (v *visit) isStillPermitted() bool {
 	s, c := v.server, v.caller
 	switch {
 	case c.trusted:
-		return s.Access.TrustLoopback && isLocal(v.request) || s.Access.IsOpen(s.Node.Settings())
+		return s.Access.trusts(v.request, s.Node.Settings().Access != raftfsm.PoliciesEnforce)
 	case c.token != nil:
 		return tokenCaller(s.Node.Identities(), c.token.Hash, s.Node.Now()).token != nil
 	case c.root || c.state == s.Node.Identities():
