@@ -147,7 +147,8 @@ func (q *inquiry) askResource(r *Request, own bool) Verdict {
 	return Verdict{Reason: ResourceAllow, Statement: n, Sid: s.Sid}
 }
 
-// names says in which ways the statement lists a caller. Principals have no patterns.
+// names says in which ways the statement lists a caller. Patterns are refused in new
+// policies; one that was stored before can still keep a caller out, and never lets one in.
 func (s *Statement) names(caller *Identity) (everybody, account, self bool) {
 	for _, p := range s.Principals {
 		switch {
@@ -156,7 +157,7 @@ func (s *Statement) names(caller *Identity) (everybody, account, self bool) {
 			everybody = true
 		case p.Name == caller.Account, p.Name == "arn:aws:iam::"+caller.Account+":root":
 			account = true
-		case p.Name == caller.ARN:
+		case p.Name == caller.ARN, s.Deny && !s.NotPrincipal && like(caller.ARN, p.Name):
 			self = true
 		}
 	}

@@ -178,7 +178,7 @@ func (c *trial) judge() policy.Verdict {
 		switch {
 		case c.Entitled || !c.matches(r):
 		case r.notPrincipal && (has("*") || root && account || user && account && has(who.ARN)):
-		case r.notPrincipal, r.deny && (has("*") || account || has(who.ARN)):
+		case r.notPrincipal, r.deny && (has("*") || account || has(who.ARN) || user && has("arn:aws:iam::"+who.Account+":user/*")):
 			say(policy.ResourceDeny, "", i)
 		case r.deny, !same && !judged[c.Action].shared:
 		case has("*"), has(who.ARN), account && !same:
