@@ -92,7 +92,7 @@ func SnapshotHistory(r io.Reader) (History, error) {
 		return History{}, err
 	}
 	f := fields.Walk{Data: data, Reading: true}
-	s := machineFields(&f, state{settings: &Settings{}})
+	s := readMachine(&f)
 	return s.history, f.End()
 }
 

@@ -197,7 +197,7 @@ func readState(r io.Reader) (state, error) {
 
 func decodeState(machine, queues, topics []byte) (state, error) {
 	f := fields.Walk{Data: machine, Reading: true}
-	s := machineFields(&f, state{settings: &Settings{}, identities: iam.New()})
+	s := readMachine(&f)
 	if v := s.settings.Version; v > StateVersion { // which may be why the rest cannot be read
 		return state{}, fmt.Errorf("%w: behaviour %d, this program knows 1 to %d", ErrFormat, v, StateVersion)
 	}
@@ -241,6 +241,11 @@ func (s *state) check() error {
 		return nil
 	}
 	return validateKeys(s.settings.HandleKeys)
+}
+
+// readMachine decodes the first section.
+func readMachine(f *fields.Walk) state {
+	return machineFields(f, state{settings: &Settings{}, identities: iam.New()})
 }
 
 // machineFields are those of the state that are in no other section.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -543,5 +544,16 @@ func TestRestoreFromTheNodesOwnSnapshot(t *testing.T) {
 	}
 	if got := snapshotOf(t, restored.Machine); !bytes.Equal(got, snapshot) {
 		t.Error("another state was restored")
+	}
+}
+
+// A follower reads this of each snapshot that it is sent.
+func TestSnapshotHistoryOfEveryVersion(t *testing.T) {
+	for version := 1; version <= StateVersion; version++ {
+		m := replay(t, fmt.Sprintf("testdata/logs/v%d.log", version))
+		got, err := SnapshotHistory(bytes.NewReader(snapshotOf(t, m)))
+		if want := m.History(); err != nil || !slices.Equal(got.Starts, want.Starts) {
+			t.Errorf("version %d: got %v, %v; want %v", version, got, err, want)
+		}
 	}
 }
