@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"net/url"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 )
 
 const (
@@ -259,4 +262,27 @@ func TestSourceBehindTrustedProxies(t *testing.T) {
 			t.Errorf("%q: got %d, want %d", lines, r.status, status)
 		}
 	}
+}
+
+func TestFunctionsServeTheClustersOwnAccount(t *testing.T) {
+	function := httptest.NewServer(http.NotFoundHandler())
+	defer function.Close()
+	w := newWorld(t)
+	w.do(raftfsm.SetSetting{Name: "lambda", Value: "pay=" + function.URL})
+	subscribe := func(who actor, account string, status int) {
+		who.call(snsQuery, "CreateTopic", "Name", "own").expect(t, 200)
+		who.call(snsQuery, "Subscribe", "TopicArn", "arn:aws:sns:us-east-1:"+account+":own",
+			"Protocol", "lambda", "Endpoint", "arn:aws:lambda:us-east-1:"+account+":function:pay").expect(t, status)
+	}
+	subscribe(w.full, accountA, 200)
+	subscribe(w.b, accountB, 400)
+}
+
+// Earlier releases have stored such policies.
+func TestStoredPatternStillDenies(t *testing.T) {
+	w := newWorld(t)
+	text := policyOf(says("Deny", "*", about(principalsOfA+"user/*")))
+	w.do(sqs.ReplacePolicy{Queue: sqs.QueueKey{Account: accountA, Name: "q"}, New: text})
+	w.full.sendTo(sqsJSON, "q").expect(t, 403, resourceDeny)
+	w.root.sendTo(sqsJSON, "q").expect(t, 200)
 }

@@ -29,7 +29,7 @@ func subscribe(r *request) error {
 	if refusal := sns.ValidateEndpoint(topic, protocol, endpoint); refusal != nil {
 		return r.refuseTo(topic, refusal)
 	}
-	if protocol == sns.Lambda && !hasFunction(r.settings.Delivery.Functions, endpoint) {
+	if protocol == sns.Lambda && !hasFunction(r.functions(), endpoint) {
 		function, _ := sns.FunctionName(endpoint)
 		return r.refuseTo(topic, sns.Invalid(sns.ReasonUnknownFunction, function))
 	}
@@ -51,6 +51,15 @@ func subscribe(r *request) error {
 	}
 	r.out.Text("SubscriptionArn", r.subscriptionARN(topic, done.Subscription))
 	return nil
+}
+
+// functions is the setting lambda as far as the caller may use it. A function has no policy
+// and confirms nothing, so while access is enforced it serves the cluster's own account alone.
+func (r *request) functions() string {
+	if r.enforced() && (!r.caller.signed || r.caller.account != r.settings.Account) {
+		return ""
+	}
+	return r.settings.Delivery.Functions
 }
 
 // hasFunction reports whether the setting lambda has a URL for the function of an ARN,

@@ -582,7 +582,7 @@ func TestOutcomeRoundTrip(t *testing.T) {
 			}
 		}
 	}
-	if _, _, err := DecodeOutcome([]byte{StateVersion, 1, 100}); !errors.Is(err, errOutcome) {
+	if _, _, err := DecodeOutcome([]byte{StateVersion, 1, 200}); !errors.Is(err, errOutcome) {
 		t.Errorf("got %v, want %v", err, errOutcome)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -71,7 +72,11 @@ func TestReadmeClusterListensOnTheNetwork(t *testing.T) {
 	if example == nil {
 		t.Fatal("README.md has no command for a member")
 	}
-	args := strings.Fields(strings.ReplaceAll(string(example[1]), `\`, ""))
+	secret := filepath.Join(t.TempDir(), "root.secret")
+	if err := os.WriteFile(secret, []byte("the-secret-of-the-root-key"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	args := strings.Fields(strings.NewReplacer(`\`, "", "$root", "AKIAROOT", "root.secret", secret).Replace(string(example[1])))
 	expectFlag(t, "listen", "10.0.0.1:4566", args...)
 	expectFlag(t, "admin", "10.0.0.1:4567", args...)
 }
