@@ -1,5 +1,7 @@
 .DEFAULT_GOAL := help
+ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
+endif
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 
@@ -40,7 +42,11 @@ rolling: build
 	exec bin/holdfast-trial -roll $(ARGS)
 
 ## test: all that CI runs: lint, unit, race, conformance, kills, hosts, manual, cluster, harness, fuzz
-test: modules lint unit race conformance kills hosts manual cluster-tests harness fuzz
+test: modules lint unit race conformance kills hosts manual cluster-tests harness-beside-fuzz
+
+# Both run for a set time, so one after the other they would take twice as long.
+harness-beside-fuzz: build
+	$(MAKE) -j2 SIDE_BY_SIDE=1 harness fuzz
 
 # What the other steps would fetch in passing.
 modules:
@@ -67,7 +73,7 @@ unit:
 	$(timed) $(GO) test -timeout $(TIMEOUT) $(call packages)
 
 # What has one goroutine gives the race detector nothing to find, and takes minutes under it.
-sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /pure/
+sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /pure/
 race_test = $(GO) test -race -timeout $(TIMEOUT)
 
 ## race: those with goroutines, and a few kills, under the race detector
@@ -172,5 +178,5 @@ ledger:
 $(LINTER):
 	@$(call fetch,GOBIN=$(TOOLS) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINTER_VERSION))
 
-.PHONY: harness soak elasticmq
+.PHONY: harness harness-beside-fuzz soak elasticmq
 .PHONY: help build run cluster rolling cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts manual fuzz record mutate mutants ledger
