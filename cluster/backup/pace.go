@@ -9,7 +9,7 @@ import (
 )
 
 // A backup may share its disks with a log, whose fsync waits behind whatever is queued there.
-// So it is read and written in small pieces, and rests after each as long as that took.
+// So it is read and written in small pieces, and rests after each twice as long as that took.
 const (
 	pieceSize = 256 << 10
 	maxRest   = 20 * time.Millisecond
@@ -21,7 +21,7 @@ const (
 func paced(work func() (int, error)) (int, error) {
 	began := time.Now()
 	n, err := work()
-	time.Sleep(min(time.Since(began), maxRest))
+	time.Sleep(min(2*time.Since(began), maxRest))
 	return n, err
 }
 
