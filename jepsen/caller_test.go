@@ -23,6 +23,9 @@ const (
 type request struct {
 	Target string `json:"target,omitempty"` // X-Amz-Target; none in the Query protocol
 	Body   string `json:"body"`
+	// Invocation and Attempt are the headers by which an SDK marks its retries.
+	Invocation string `json:"invocation,omitempty"`
+	Attempt    int    `json:"attempt,omitempty"`
 }
 
 // answer is what a request is told.
@@ -40,7 +43,7 @@ func sqsRequest(action string, input object) request {
 	if err != nil {
 		panic(err)
 	}
-	return request{"AmazonSQS." + action, string(body)}
+	return request{Target: "AmazonSQS." + action, Body: string(body)}
 }
 
 // queueRequest is an action of SQS about a queue; names and values take turns.
@@ -118,6 +121,10 @@ func (b caller) do(r request) (answer, error) {
 	if r.Target != "" {
 		post.Header.Set("Content-Type", "application/x-amz-json-1.0")
 		post.Header.Set("X-Amz-Target", r.Target)
+	}
+	if r.Invocation != "" {
+		post.Header.Set("Amz-Sdk-Invocation-Id", r.Invocation)
+		post.Header.Set("Amz-Sdk-Request", fmt.Sprint("attempt=", r.Attempt))
 	}
 	response, err := b.client.Do(post)
 	if err != nil {

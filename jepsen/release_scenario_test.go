@@ -3,6 +3,7 @@ package jepsen_test
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,6 +41,9 @@ func (s *scenario) store(prefix string) {
 	}
 	if s.recording.Commit != format1Release && s.recording.Commit != version2Release {
 		s.identities(prefix + "-user")
+	}
+	if !slices.Contains([]string{format1Release, version2Release, version3Release}, s.recording.Commit) {
+		s.retriedSend(prefix + "-retried")
 	}
 	s.moveTask(prefix+"-moving", prefix+"-moved")
 	s.ask(accountQuestions()...)
@@ -192,6 +196,17 @@ func (s *scenario) identities(user string) {
 	s.operate("token", "add", "--scope", "read", "--ttl", "90d")
 	s.list("user", "list", "--json")
 	s.list("token", "list", "--json")
+}
+
+// retriedSend has a send whose retry is still within the window.
+func (s *scenario) retriedSend(q string) {
+	s.operate("settings", "set", "send-retry-window", "1h")
+	s.queue(q, object{})
+	send := sendRequest(q, "stored once")
+	send.Invocation, send.Attempt = q, 1
+	s.call(send)
+	send.Attempt++
+	s.later(send, receiveRequest(q))
 }
 
 // moveTask has a task in its middle. The counts of its queues are not asked for.

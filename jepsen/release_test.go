@@ -20,6 +20,7 @@ const releasesDir = "testdata/releases"
 const (
 	version2Release = "0683d0b"
 	version3Release = "bd3fd29"
+	version4Release = "0ed1598"
 )
 
 // releasedProgram builds the broker of a commit, once in a run. It skips the test where
