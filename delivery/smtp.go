@@ -13,14 +13,10 @@ import (
 	"strings"
 )
 
-// Replies of SMTP (RFC 5321, RFC 4954).
-const (
-	smtpOK           = 250
-	smtpAuthRequired = 530
-)
+const smtpOK = 250
 
-// mail hands one mail to the relay. Only a refusal of its recipient or its content is permanent:
-// what goes wrong before is between operator and relay, and can be mended while the mail waits.
+// mail hands one mail to the relay. Only a rejection of its recipient or its content is permanent:
+// the operator can fix everything else while the mail waits.
 func (s *sender) mail(ctx context.Context, r *Request) Result {
 	if to, err := mail.ParseAddress(r.Endpoint); err != nil || to.Address != r.Endpoint {
 		return Result{Class: Permanent, Cause: BadEndpoint, Detail: "want one mail address and nothing else"}
@@ -43,15 +39,7 @@ func (s *sender) mail(ctx context.Context, r *Request) Result {
 	if offered, _ := client.Extension("SMTPUTF8"); !offered && !isPrintableASCII(r.Endpoint) {
 		return Result{Class: Permanent, Cause: BadEndpoint, Detail: "the address is not ASCII, and the relay does not offer SMTPUTF8"}
 	}
-	if err := submit(client, r.Endpoint, composeMail(s.relay.from, r)); err != nil {
-		result := relayFailure(err)
-		if result.Status/100 == 5 && result.Status != smtpAuthRequired {
-			result.Class = Permanent
-		}
-		return result
-	}
-	_ = client.Quit() // the relay has the mail
-	return Result{Class: Delivered, Cause: Answered, Status: smtpOK}
+	return submit(client, r.Endpoint, composeMail(s.relay.from, r))
 }
 
 func relayFailure(err error) Result {
@@ -95,18 +83,22 @@ func (r *relay) begin(conn net.Conn, config *tls.Config) (*smtp.Client, error) {
 	return client, nil
 }
 
-func submit(client *smtp.Client, to string, message []byte) error {
+func submit(client *smtp.Client, to string, message []byte) Result {
 	if err := client.Rcpt(to); err != nil {
-		return err
+		return atRecipient.result(err)
 	}
 	data, err := client.Data()
+	if err == nil {
+		_, err = data.Write(message)
+	}
 	if err != nil {
-		return err
+		return relayFailure(err)
 	}
-	if _, err := data.Write(message); err != nil {
-		return err
+	if err := data.Close(); err != nil {
+		return afterContent.result(err)
 	}
-	return data.Close()
+	_ = client.Quit() // the relay has the mail
+	return Result{Class: Delivered, Cause: Answered, Status: smtpOK}
 }
 
 // plainOrLogin signs in by PLAIN, or by LOGIN where that is not offered, as at Exchange. Both keep
