@@ -140,6 +140,10 @@ func (a *appliedMembership) note(index uint64, c raft.Configuration) {
 // membership is the newest configuration that this node knows as committed.
 func (g *group) membership() membership { return g.guarded.membership.load() }
 
+// IsVoter reports whether this node is a voter in the newest configuration that it knows as committed.
+// Ready cannot include that, because the leader promotes a new member only once it is ready.
+func (n *Node) IsVoter() bool { return slices.Contains(n.group.membership().Voters, n.group.id) }
+
 // servers are those of raft's latest configuration, by which raft counts.
 func (g *group) servers() []raft.Server {
 	return g.raft.Load().GetConfiguration().Configuration().Servers

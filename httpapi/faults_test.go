@@ -169,6 +169,23 @@ func TestHeaders(t *testing.T) {
 	}
 }
 
+func TestReadinessOfVotersIsAskedFor(t *testing.T) {
+	for _, tt := range []struct {
+		path  string
+		voter bool
+		want  string
+	}{
+		{"/health/ready", false, `200 {"ready":true,"reasons":[]}`},
+		{"/health/ready?voter", false, `503 {"ready":false,"reasons":["not a voter yet"]}`},
+		{"/health/ready?voter", true, `200 {"ready":true,"reasons":[]}`},
+	} {
+		e := serve(t, newStateBroker(), httpapi.Config{IsVoter: func() bool { return tt.voter }})
+		if r := e.do("GET", tt.path, nil); fmt.Sprint(r.status, " ", r.body) != tt.want {
+			t.Errorf("%s, voter %v: got %d %s, want %s", tt.path, tt.voter, r.status, r.body, tt.want)
+		}
+	}
+}
+
 func TestHealth(t *testing.T) {
 	broker := newStateBroker()
 	e := serve(t, broker, httpapi.Config{})

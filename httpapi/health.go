@@ -23,6 +23,9 @@ func (s *Server) serveHealth(ctx *fasthttp.RequestCtx) bool {
 		if ready && s.config.NeverOpen && s.broker.Settings().Access != raftfsm.PoliciesEnforce {
 			ready, reasons = false, []string{errOpenToNetwork.Error()}
 		}
+		if ready && ctx.QueryArgs().Has("voter") && s.config.IsVoter != nil && !s.config.IsVoter() {
+			ready, reasons = false, []string{"not a voter yet"}
+		}
 		status := fasthttp.StatusOK
 		if !ready {
 			status = fasthttp.StatusServiceUnavailable

@@ -77,6 +77,8 @@ type Config struct {
 	// ConsoleURL is the address of the console for a browser that has opened this port
 	// at a host, given without the port. Default: there is no console.
 	ConsoleURL func(host string) string
+	// IsVoter tells /health/ready?voter whether a node that is ready has its vote. Default: it has.
+	IsVoter func() bool
 	// Now is the clock for Observe, MaxBodies and the rates of accounts. Default time.Now.
 	Now func() time.Time
 	// NewID makes the ids of messages and requests. Default: random ones.

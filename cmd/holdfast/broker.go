@@ -140,6 +140,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	}
 	metrics := admin.NewMetrics()
 	api := f.apiConfig(b.log, metrics, b.audit)
+	api.IsVoter = b.node.IsVoter
 	if f.Console != webconsole.Off {
 		api.ConsoleURL = b.consoleURLAt
 	}

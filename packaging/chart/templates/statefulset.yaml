@@ -17,7 +17,7 @@ spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
   podManagementPolicy: Parallel # no founder is ready before all run
-  minReadySeconds: 10 # a new member has its vote before the next pod restarts
+  minReadySeconds: 10 # only a pause: older controllers ignore it under Parallel
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels:
@@ -100,8 +100,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          readinessProbe:
-            httpGet: {path: /health/ready, port: api, scheme: {{ $scheme }}}
+          readinessProbe: # a new member has its vote before the next pod restarts
+            httpGet: {path: "/health/ready?voter", port: api, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2

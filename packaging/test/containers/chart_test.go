@@ -61,7 +61,7 @@ func TestObjects(t *testing.T) {
 		{container + "resources", "map[limits:map[memory:2Gi] requests:map[cpu:500m memory:2Gi]]"},
 		{container + "startupProbe httpGet path", "/health/live"},
 		{container + "livenessProbe httpGet path", "/health/live"},
-		{container + "readinessProbe httpGet", "map[path:/health/ready port:api scheme:HTTPS]"},
+		{container + "readinessProbe httpGet", "map[path:/health/ready?voter port:api scheme:HTTPS]"},
 		{container + "lifecycle preStop sleep seconds", "5"},
 		{"Service/holdfast-peers spec publishNotReadyAddresses", "true"},
 		{"PodDisruptionBudget/holdfast spec maxUnavailable", "1"},

@@ -63,7 +63,7 @@ func (h *host) secret(all objects, name string) map[string]string {
 
 func (h *host) isReady(name string) bool {
 	client := http.Client{Timeout: 5 * time.Second}
-	response, err := client.Get("http://" + h.addresses[name] + ":4566/health/ready")
+	response, err := client.Get("http://" + h.addresses[name] + ":4566/health/ready?voter")
 	if err != nil {
 		return false
 	}
