@@ -11,39 +11,45 @@ import (
 type undelivered struct{ reminders[sns.Event] }
 
 func newUndelivered(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *undelivered {
-	return &undelivered{reminders[sns.Event]{elapsed: elapsed, leads: leads, warn: func(e sns.Event) {
-		subscription := string(sns.AppendSubscriptionARN(nil, e.Topic.Name, e.Subscription))
-		if e.Kind == sns.TextLogged {
-			log.Info("publishes for a phone number; there is nothing that sends text messages",
-				"account", e.Topic.Account, "subscription", subscription)
-			return
+	return &undelivered{reminders[sns.Event]{elapsed: elapsed, leads: leads, warn: func(e sns.Event) { logUndelivered(log, e) }}}
+}
+
+func logUndelivered(log *slog.Logger, e sns.Event) {
+	log = log.With("account", e.Topic.Account)
+	wholeTopic := e.Subscription == sns.SubscriptionID{}
+	if wholeTopic {
+		log = log.With("topic", e.Topic.Name)
+	} else {
+		log = log.With("subscription", string(sns.AppendSubscriptionARN(nil, e.Topic.Name, e.Subscription)))
+	}
+	switch e.Kind {
+	case sns.TextLogged:
+		log.Info("publishes for a phone number; there is nothing that sends text messages")
+	case sns.PublishWithheld:
+		log.Warn("publishes are withheld from a subscription: the EndingPoint of its ReplayPolicy has passed")
+	case sns.JobsDropped:
+		if wholeTopic {
+			log.Warn("jobs were dropped with their topic", "jobs", e.Jobs)
+		} else {
+			log.Warn("jobs were dropped with their subscription", "jobs", e.Jobs)
 		}
-		if e.Kind == sns.PublishWithheld {
-			log.Warn("publishes are withheld from a subscription: the EndingPoint of its ReplayPolicy has passed",
-				"account", e.Topic.Account, "subscription", subscription)
-			return
-		}
-		if e.Kind == sns.JobsDropped && e.Subscription == (sns.SubscriptionID{}) {
-			log.Warn("jobs were dropped with their topic", "account", e.Topic.Account, "topic", e.Topic.Name, "jobs", e.Jobs)
-			return
-		}
-		if e.Kind == sns.JobsDropped {
-			log.Warn("jobs were dropped with their subscription", "account", e.Topic.Account, "subscription", subscription, "jobs", e.Jobs)
-			return
-		}
-		if e.Kind == sns.ConfirmationFailed {
-			log.Warn("a confirmation did not reach its endpoint",
-				"account", e.Topic.Account, "subscription", subscription, "reason", e.Outcome.String())
-			return
-		}
-		if e.Kind == sns.DeliveryRedriven {
-			log.Warn("publishes go to the dead-letter queue of a subscription",
-				"account", e.Topic.Account, "subscription", subscription, "reason", e.Outcome.String())
-			return
+	case sns.TopicDamaged:
+		log.Error("pending deliveries were lost with a damaged topic", "deliveries", e.Jobs)
+	case sns.CopyDeduplicated:
+		log.Warn("the queue of a subscription dropped publishes as duplicates")
+	case sns.ConfirmationFailed:
+		log.Warn("a confirmation did not reach its endpoint", "reason", e.Outcome.String())
+	case sns.DeliveryRedriven:
+		log.Warn("publishes go to the dead-letter queue of a subscription", "reason", e.Outcome.String())
+	case sns.DeliveryFailed:
+		deadLetterQueue := "none"
+		if e.DeadLettering != 0 {
+			deadLetterQueue = e.DeadLettering.String()
 		}
 		log.Error("publishes are lost for a subscription; it has no dead-letter queue that takes them",
-			"account", e.Topic.Account, "subscription", subscription, "reason", e.Outcome.String())
-	}}}
+			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterQueue)
+	case sns.StatusLogged, sns.ReplaySkipped: // statusLog and replayer log these
+	}
 }
 
 // notify hears what the publishes of a batch did.

@@ -42,17 +42,26 @@ func (o outlet) Admits(topic sns.TopicKey, queue sns.QueueARN) (sns.Outcome, int
 	return o.permits(topic, queue)
 }
 
-// Move implements sns.DeadLetters. A FIFO queue is given a deduplication id that it
-// cannot have seen.
+// Move implements sns.DeadLetters. The message bypasses the deduplication of a FIFO queue, and
+// returns to the dead-letter queue if the send panics.
 func (o outlet) Move(from, to sns.QueueARN, l sns.DeadLetter) bool {
+	legacy := o.state.settings.Version < sqs.CopyDeduplicationVersion
+	if !legacy && o.state.queues.Damaged(queueKeyOf(to)) { // since Admits, by an earlier dead letter
+		return false
+	}
 	page, _ := o.state.queues.Peek(queueKeyOf(from), o.state.now, sqs.AnyState, l.Sequence-1, 1)
 	if len(page.Messages) == 0 || !o.Take(from, l) {
 		return false
 	}
 	m := &page.Messages[0]
 	entry := sqs.CopyEntry{Queue: queueKeyOf(to), Copy: m.Copy, Body: m.Body, GroupID: m.GroupID}
-	if sqs.IsFIFO(to.Name) {
+	if legacy && sqs.IsFIFO(to.Name) {
 		entry.DeduplicationID = fmt.Sprintf("redrive:%d:%d:%d", o.index, m.Body, m.Sequence)
 	}
-	return o.send(entry) == sns.Delivered
+	moved := o.send(entry) == sns.Delivered
+	if !moved && !legacy {
+		entry.Queue = queueKeyOf(from)
+		o.send(entry)
+	}
+	return moved
 }

@@ -114,11 +114,19 @@ func (o outlet) permits(topic sns.TopicKey, queue sns.QueueARN) (outcome sns.Out
 
 // send puts a copy into its queue, and tells those who wait for it or watch it.
 func (o outlet) send(c sqs.CopyEntry) sns.Outcome {
+	deduplicates := c.DeduplicationID != "" && o.state.settings.Version >= sqs.CopyDeduplicationVersion
+	var last uint64
+	if deduplicates {
+		last = o.state.queues.LastSequence(c.Queue)
+	}
 	if refusal := o.sendIsolated(c); refusal != nil {
 		return sns.QueueBroken
 	}
 	o.tell(c.Queue)
 	o.copied(o.index, c.Queue, c.Body, c.Copy)
+	if deduplicates && o.state.queues.LastSequence(c.Queue) == last {
+		return sns.Deduplicated
+	}
 	return sns.Delivered
 }
 

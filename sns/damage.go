@@ -10,11 +10,14 @@ import (
 // deleted afterwards, and nothing else. What it held may contradict itself, so its
 // lists are built anew from its subscriptions, and archive, jobs and publishes that wait are given
 // up. Damage takes time for every subscription: it is the only change of a State
-// that does.
-func (s *State) Damage(key TopicKey) {
+// that does. It returns the event for the deliveries that it dropped, if there were any.
+func (s *State) Damage(key TopicKey) (events []Event) {
 	t := s.topics[key]
 	if t == nil {
-		return
+		return nil
+	}
+	if n := t.queuedDeliveries(); n > 0 {
+		events = []Event{{Kind: TopicDamaged, Topic: key, Jobs: n}}
 	}
 	s.dropFanOuts(t)
 	s.dropArchive(t)
@@ -36,6 +39,7 @@ func (s *State) Damage(key TopicKey) {
 	whole.damaged = true
 	s.insert(whole)
 	s.reschedule(whole)
+	return events
 }
 
 // Concerned is the topic that a command changes or looks into: of a

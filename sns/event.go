@@ -2,12 +2,13 @@ package sns
 
 // Event is what a command means for anyone else than its caller.
 type Event struct {
-	Kind         EventKind
-	Topic        TopicKey
-	Subscription SubscriptionID
-	Outcome      Outcome         // why the copy did not reach its endpoint
-	Jobs         int             // of JobsDropped
-	Status       *DeliveryStatus // of StatusLogged, which has nothing else
+	Kind          EventKind
+	Topic         TopicKey
+	Subscription  SubscriptionID
+	Outcome       Outcome         // why the copy did not reach its endpoint
+	DeadLettering Outcome         // of DeliveryFailed: why the dead-letter queue did not take the copy; 0 without one
+	Jobs          int             // of JobsDropped and TopicDamaged
+	Status        *DeliveryStatus // of StatusLogged, which has nothing else
 }
 
 // EventKind says what happened.
@@ -23,13 +24,20 @@ const (
 	// TextLogged says that a publish reached a subscription of sms, for which there
 	// is nothing but the log.
 	TextLogged
-	// ConfirmationFailed says that the job of a confirmation was given up.
+	// ConfirmationFailed says that a confirmation did not reach its endpoint or queue.
 	ConfirmationFailed
 	// StatusLogged tells of a delivery to a queue whose topic asks for a line in the log.
 	StatusLogged
 	// PublishWithheld says that a publish came after the EndingPoint of a subscription's
 	// ReplayPolicy.
 	PublishWithheld
-	// JobsDropped says that jobs went with their subscription or, if none is named, their topic.
+	// JobsDropped says that pending deliveries went with their subscription or, if none is
+	// named, their topic.
 	JobsDropped
+	// CopyDeduplicated says that the FIFO queue of a subscription dropped a copy as a duplicate.
+	CopyDeduplicated
+	// TopicDamaged says that Damage dropped the pending deliveries of a topic. Jobs counts them.
+	TopicDamaged
+	// ReplaySkipped says that a replay skipped a message whose record no member can read.
+	ReplaySkipped
 )

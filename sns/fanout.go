@@ -192,22 +192,27 @@ func (s *State) deliverToQueue(at *Moment, t *topic, sub *subscription, f *fanOu
 		if sub.raw {
 			c.Shape = Raw
 		}
-		outcome = f.send(at, t, c)
+		outcome = f.send(at, t, c, f.generation == 0)
 	}
 	s.logCopy(t, sub, &f.stored, outcome)
 	if outcome == Delivered {
 		t.counters.Delivered++
 		return true
 	}
+	if outcome == Deduplicated { // as in AWS, no failure and so no dead letter
+		s.addEvent(Event{Kind: CopyDeduplicated, Topic: t.key, Subscription: sub.id, Outcome: outcome})
+		return false
+	}
 	t.counters.Failed++
 	event := Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: outcome}
 	if sub.more != nil && sub.more.redrive.Name != "" {
 		c.Queue = sub.more.redrive
-		if f.send(at, t, c) == Delivered {
+		if outcome = f.send(at, t, c, false); outcome == Delivered {
 			t.counters.Redriven++
 			event.Kind = DeliveryRedriven
 		} else {
 			t.counters.RedriveFailed++
+			event.DeadLettering = outcome
 		}
 	}
 	s.addEvent(event)
@@ -220,14 +225,19 @@ func canBeRaw(m *Message) bool {
 	return len(m.TextFor(SQS)) > 0 && !m.Unfit && len(m.Attributes) <= MaxQueueAttributes
 }
 
+// deduplicationVersion is the state version from which dead letters and replayed copies bypass
+// the deduplication of a FIFO queue.
+const deduplicationVersion = 5
+
 // send puts one copy into a queue. To a standard queue of a FIFO topic neither id
-// is sent (AWS recording test_fifo_topic_to_regular_sqs).
-func (f *fanOut) send(at *Moment, t *topic, c Copy) Outcome {
+// is sent (AWS recording test_fifo_topic_to_regular_sqs). Only a live copy for the subscribed
+// queue is subject to deduplication: the dead letters of one publish all share its ID.
+func (f *fanOut) send(at *Moment, t *topic, c Copy, deduplicate bool) Outcome {
 	m := &f.stored.Message
 	if IsFIFO(c.Queue.Name) == IsFIFO(t.key.Name) {
 		c.GroupID = m.GroupID
 	}
-	if IsFIFO(c.Queue.Name) {
+	if IsFIFO(c.Queue.Name) && (deduplicate || at.Version < deduplicationVersion) {
 		c.DeduplicationID = f.dedupID
 	}
 	f.store(at)

@@ -61,13 +61,14 @@ type jobLimits struct{ total, perSubscription int }
 
 // jobTable holds the jobs of one topic.
 type jobTable struct {
-	ids      map[SubscriptionID]*Outbox
-	outboxes sorted[*Outbox]       // by id
-	departed sorted[*subscription] // that a token can restore, by the time when it ends
-	past     pastConfirmations
-	count    int // jobs
-	lastJob  uint64
-	counters [Lambda + 1]JobCounters // by protocol
+	ids           map[SubscriptionID]*Outbox
+	outboxes      sorted[*Outbox]       // by id
+	departed      sorted[*subscription] // that a token can restore, by the time when it ends
+	past          pastConfirmations
+	count         int // jobs
+	notifications int // of those, the ones that are no confirmations
+	lastJob       uint64
+	counters      [Lambda + 1]JobCounters // by protocol
 }
 
 // jobTable returns the table of the topic, which is made when it is first needed.
@@ -117,6 +118,7 @@ func (s *State) giveUp(at *Moment, o *Outbox, j Job, why Outcome) (steps int) {
 			event.Kind = DeliveryRedriven
 		} else {
 			counters.RedriveFailed++
+			event.DeadLettering = outcome
 		}
 	}
 	s.addEvent(event)

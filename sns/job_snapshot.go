@@ -183,7 +183,7 @@ func (w *topicWalk) addOutbox(z *frozenOutbox) {
 	for _, d := range order {
 		o.due.set(d)
 	}
-	s.countJobs(o, o.jobs.count)
+	s.countOutbox(o, 1)
 	if o.jobs.count > 0 {
 		s.touch(o)
 	}

@@ -53,7 +53,8 @@ type Copy struct {
 	GroupID      string // empty: none
 
 	// DeduplicationID is that of the publish: explicit, or the SHA-256 of the
-	// message in hex. Empty towards a standard queue.
+	// message in hex. It is empty for a standard queue, and for a copy that a FIFO queue must
+	// not deduplicate.
 	DeduplicationID string
 
 	Generation uint32 // of the replay that brings it; 0: none does
@@ -77,8 +78,8 @@ const (
 // Outcome says what became of a copy.
 type Outcome uint8
 
-// The outcomes of Outlet.Deliver. All but Delivered are client-side errors, which
-// are not tried again (SNS developer guide, "Message delivery retries").
+// The outcomes of Outlet.Deliver. All but Delivered and Deduplicated are client-side errors,
+// which are not tried again (SNS developer guide, "Message delivery retries").
 const (
 	Delivered      Outcome = iota + 1
 	QueueGone              // there is no such queue in this cluster
@@ -86,6 +87,7 @@ const (
 	QueueBroken            // the queue is damaged
 	Unsuitable             // the message cannot be one of a queue (State decides this)
 	QueueElsewhere         // the queue is of another region or, before AccountsVersion, account
+	Deduplicated           // the FIFO queue already had a message with that deduplication ID
 )
 
 // Why a job is given up.
@@ -111,6 +113,8 @@ func (o Outcome) String() string {
 		return "message cannot be delivered raw"
 	case QueueElsewhere:
 		return "queue is in another region or account"
+	case Deduplicated:
+		return "deduplicated by the queue"
 	case PermanentFailure:
 		return "permanent failure"
 	case RetriesExhausted:

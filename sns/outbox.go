@@ -149,7 +149,7 @@ func (s *State) closeOutbox(t *topic, id SubscriptionID) {
 		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: id, Jobs: o.jobs.count})
 	}
 	t.jobs.past.keep(s.now, o)
-	s.countJobs(o, -o.jobs.count)
+	s.countOutbox(o, -1)
 	s.endRedrive(o, 0)
 	s.forgetOutbox(o)
 }
@@ -172,14 +172,14 @@ func (s *State) addJob(o *Outbox, j Job) {
 	j.Number, j.CreatedAt = o.topic.jobs.lastJob, s.now
 	o.jobs.set(j)
 	o.due.set(dueJob{j.DueAt, j.Number})
-	s.countJobs(o, 1)
+	s.countJobs(o, j.Kind, 1)
 	s.touch(o)
 }
 
 func (s *State) removeJob(o *Outbox, j Job) {
 	o.jobs.remove(j)
 	o.due.remove(dueJob{j.DueAt, j.Number})
-	s.countJobs(o, -1)
+	s.countJobs(o, j.Kind, -1)
 }
 
 // setDue stores a job with another due time.
@@ -190,9 +190,19 @@ func (o *Outbox) setDue(j Job, at Time) {
 	o.due.set(dueJob{at, j.Number})
 }
 
-func (s *State) countJobs(o *Outbox, n int) {
+func (s *State) countJobs(o *Outbox, kind JobKind, n int) {
 	o.topic.jobs.count += n
+	if kind == Notification {
+		o.topic.jobs.notifications += n
+	}
 	s.jobs += n
+}
+
+// countOutbox adds or subtracts all jobs of an outbox. A confirmation is always the only one.
+func (s *State) countOutbox(o *Outbox, sign int) {
+	if j, ok := o.jobs.first(); ok {
+		s.countJobs(o, j.Kind, sign*o.jobs.count)
+	}
 }
 
 // touch has ChangedSince yield an outbox.

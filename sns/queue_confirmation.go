@@ -42,7 +42,7 @@ func (s *State) confirmInQueue(at *Moment, t *topic, sub *subscription, kind Job
 		Body: at.Outlet.Store(appendStored(nil, &stored, AppendMessage(nil, m))), GroupID: m.GroupID, DeduplicationID: m.DeduplicationID,
 	})
 	if outcome != Delivered {
-		s.addEvent(Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: outcome})
+		s.addEvent(Event{Kind: ConfirmationFailed, Topic: t.key, Subscription: sub.id, Outcome: outcome})
 	}
 }
 

@@ -92,6 +92,7 @@ func (s *State) replayOne(at *Moment, t *topic, sub *subscription, r *replay, en
 	switch {
 	case m.Unreadable:
 		counters.Unreadable++
+		s.addEvent(Event{Kind: ReplaySkipped, Topic: t.key, Subscription: sub.id})
 		return 1
 	case m.Filter != Matched:
 		t.counters.countFiltered(m.Filter)

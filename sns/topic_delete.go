@@ -15,12 +15,12 @@ func (c DeleteTopic) apply(s *State, _ Moment) (Result, *Error) {
 	if t.archives() {
 		return nil, Refuse(InvalidState, ReasonTopicHasArchive)
 	}
+	if n := t.pendingDeliveries(); n > 0 {
+		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Jobs: n})
+	}
 	s.schedule.Remove(t)
 	s.dropArchive(t)
 	s.dropFanOuts(t)
-	if t.called > 0 && t.jobs != nil && t.jobs.count > 0 {
-		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Jobs: t.jobs.count})
-	}
 	s.leaveJobs(t)
 	delete(s.topics, t.key)
 	s.directory.remove(t)

@@ -45,9 +45,13 @@ type CopyEntry struct {
 	Body    uint64
 	Size    int    // bytes that it counts in Counters.SentBytes
 	GroupID string // required on FIFO queues, optional on standard ones
-	// DeduplicationID is required on FIFO queues, and empty on standard ones.
+	// DeduplicationID is empty on standard queues. From CopyDeduplicationVersion on, a FIFO
+	// queue neither checks nor remembers a copy that has none.
 	DeduplicationID string
 }
+
+// CopyDeduplicationVersion is the state version from which a copy can bypass deduplication.
+const CopyDeduplicationVersion = 5
 
 // SendCopy sends a message as SendMessageBatch does, without its checks of size:
 // they are for whoever stored the content. A duplicate is no error. Whoever waits

@@ -119,6 +119,9 @@ func (q *fifoQueue) checkSend(entries []SendEntry) *Error {
 // send that was accepted, and goes on after the message is deleted (AWS recordings
 // test_deduplication_interval, test_fifo_deduplication_arrives_once_after_delete).
 func (q *fifoQueue) send(at Moment, e SendEntry, body uint64, from origin) SendResult {
+	if at.Version >= CopyDeduplicationVersion && !from.copy.none() && e.DeduplicationID == "" {
+		return q.enqueue(at.Now, e, body, from)
+	}
 	f, window := q.fifo, at.Rules.DedupWindow
 	f.dedup.Forget(at.Now, window, forgottenBySend)
 	key := dedup.NewKey(e.DeduplicationID, &e.BodySHA256, e.GroupID, q.settings.scopedByGroup)
@@ -130,15 +133,21 @@ func (q *fifoQueue) send(at Moment, e SendEntry, body uint64, from origin) SendR
 		q.counters.Deduplicated++
 		return SendResult{MessageID: known.ID, SequenceNumber: known.Sequence}
 	}
+	sent := q.enqueue(at.Now, e, body, from)
+	if window > 0 {
+		f.dedup.Add(key, dedup.Original{At: at.Now, ID: sent.MessageID, Sequence: sent.SequenceNumber})
+	}
+	return sent
+}
+
+// enqueue adds a message without deduplication.
+func (q *fifoQueue) enqueue(now Time, e SendEntry, body uint64, from origin) SendResult {
 	q.lastSequence++
 	q.counters.Sent++
 	q.counters.SentBytes += uint64(e.Size)
 	if !from.copy.none() {
 		e.MessageID = from.copy.MessageID(body)
 	}
-	if window > 0 {
-		f.dedup.Add(key, dedup.Original{At: at.Now, ID: e.MessageID, Sequence: q.lastSequence})
-	}
-	f.add(record{sequence: q.lastSequence, body: body, sentAt: at.Now, origin: f.origins.use(from)}, e.GroupID)
+	q.fifo.add(record{sequence: q.lastSequence, body: body, sentAt: now, origin: q.fifo.origins.use(from)}, e.GroupID)
 	return SendResult{Body: body, MessageID: e.MessageID, SequenceNumber: q.lastSequence}
 }
