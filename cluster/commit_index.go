@@ -17,6 +17,5 @@ func (g *group) commitIndex() uint64 { return g.overlap.Durable(g.raft.Load().Co
 // request. Raft v1.8.0 has a follower apply its own log up to that index, although behind the
 // request it may hold other entries, such as those that a leader replicated and then lost.
 func (g *guard) limitCommit(args *raft.AppendEntriesRequest) {
-	end := args.PrevLogEntry + uint64(len(args.Entries))
-	args.LeaderCommitIndex = min(g.durable(args.LeaderCommitIndex), end)
+	args.LeaderCommitIndex = min(g.durable(args.LeaderCommitIndex), lastIndexOf(args))
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -62,7 +63,8 @@ func (l *haltingLog) IsMonotonic() bool {
 
 // haltingStable is the stable store as raft knows it. Raft panics when it cannot
 // write a term, and goes on when it cannot write a vote; but after a failed write
-// nobody knows what is on the disk.
+// nobody knows what is on the disk. A term that decreases is a failed write too:
+// the node could vote twice in one term.
 type haltingStable struct {
 	raft.StableStore
 	elapsed func() time.Duration
@@ -70,6 +72,7 @@ type haltingStable struct {
 	failed  func(error)
 	first   atomic.Pointer[error] // the first error of a write
 	began   atomic.Int64          // the write that runs, by elapsed, ns; 0: none runs
+	term    atomic.Uint64         // stored last; raft stores it again when it starts
 }
 
 // Set implements raft.StableStore. It does not return when a write has failed.
@@ -79,7 +82,22 @@ func (s *haltingStable) Set(key, value []byte) error {
 
 // SetUint64 implements raft.StableStore, as Set.
 func (s *haltingStable) SetUint64(key []byte, value uint64) error {
+	if bytes.Equal(key, store.KeyCurrentTerm) {
+		return s.write(func() error { return s.setTerm(value) })
+	}
 	return s.write(func() error { return s.StableStore.SetUint64(key, value) })
+}
+
+// setTerm is called by one goroutine at a time, since raft gets no heartbeat handler.
+func (s *haltingStable) setTerm(term uint64) error {
+	if stored := s.term.Load(); term < stored {
+		return fmt.Errorf("store term %d: the term is %d already, and must not decrease", term, stored)
+	}
+	if err := s.StableStore.SetUint64(store.KeyCurrentTerm, term); err != nil {
+		return err
+	}
+	s.term.Store(term)
+	return nil
 }
 
 // busy is how long the write that runs now has been running.

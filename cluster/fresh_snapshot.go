@@ -38,7 +38,7 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 	if r := n.gauges.read(); r.lowDisk && r.free < r.heap+n.stores.Bodies.Pending() {
 		return nil, nil, fmt.Errorf("take snapshot: only %d MiB of this node's disk are free", r.free>>20)
 	}
-	if err := n.group.raft.Load().Snapshot().Error(); err != nil {
+	if err := n.group.takeSnapshot(); err != nil {
 		return nil, nil, fmt.Errorf("take snapshot: %w", err)
 	}
 	snapshots := n.stores.Unpinned()

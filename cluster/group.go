@@ -48,6 +48,9 @@ type group struct {
 
 	openedWith raft.SnapshotMeta // the newest snapshot at the start
 
+	snapshotting chan struct{} // see guardConfig
+	resends      *snapshotBackoff
+
 	admission *admission
 	coalescer *coalescer
 
@@ -120,6 +123,10 @@ func openGroup(c groupConfig) (*group, error) {
 		admission: &admission{pending: c.stores.Bodies.Pending},
 		reopened:  make(chan struct{}, 1),
 		turnover:  make(chan struct{}),
+
+		asked:        outstanding{elapsed: c.elapsed},
+		snapshotting: make(chan struct{}, 1),
+		resends:      newSnapshotBackoff(c.elapsed, c.log),
 	}
 	g.overlap = overlap.New(c.stores.Log, g.overlaps)
 	g.guarded.awaitDurable = g.overlap.Await
@@ -167,10 +174,11 @@ func (g *group) openRaft() error {
 func (g *group) guard(transport guardedTransport) *guard {
 	return newGuard(transport, guardConfig{
 		log: g.stores.Log, snapshots: g.stores.Snapshots,
+		snapshotting: g.snapshotting, resends: g.resends,
 		applied:    g.machine.AppliedIndex,
-		last:       func() uint64 { return g.raft.Load().LastIndex() },
+		term:       g.stable.term.Load,
+		servers:    g.servers,
 		durable:    g.overlap.Durable,
-		follows:    g.follows,
 		vet:        g.vet,
 		reopen:     g.reopen,
 		breakLinks: g.breakLinks,

@@ -2,22 +2,23 @@ package cluster
 
 import "github.com/hashicorp/raft"
 
-// SetHeartbeatHandler implements raft.Transport. Raft takes heartbeats beside its main goroutine,
-// so that they do not wait for the disk. Only a follower may have them that way. In raft v1.8.0 a
-// successor's heartbeat raises a leader's term without waking its loop, which then stores the next
-// command under the successor's term, where it passes for the successor's entry of that index.
-func (g *guard) SetHeartbeatHandler(handle func(raft.RPC)) {
-	g.Transport.SetHeartbeatHandler(func(rpc raft.RPC) {
-		if g.follows() {
-			handle(rpc)
-		} else {
-			g.pass(rpc)
-		}
-	})
-}
+// SetHeartbeatHandler implements raft.Transport, and discards raft's handler. That handler runs
+// beside raft's main goroutine and writes term, state and leader without a lock: it can lower the
+// term, or raise that of a leader which then goes on storing commands.
+func (g *guard) SetHeartbeatHandler(func(raft.RPC)) { g.Transport.SetHeartbeatHandler(g.heartbeat) }
 
-// follows reports whether raft runs, and neither leads nor stands for election.
-func (g *group) follows() bool {
-	r := g.raft.Load()
-	return r != nil && r.State() == raft.Follower
+// heartbeat passes a heartbeat to raft's main goroutine. If that is busy, as with an fsync, a
+// heartbeat of the current term is acknowledged here, so that the leader does not step down over a
+// slow disk. That changes nothing on this node, and the leader learns only that it was reached.
+func (g *guard) heartbeat(rpc raft.RPC) {
+	select {
+	case g.out <- rpc:
+		return
+	default:
+	}
+	if term := g.term(); rpc.Command.(*raft.AppendEntriesRequest).Term == term {
+		rpc.Respond(&raft.AppendEntriesResponse{Term: term, Success: true}, nil)
+		return
+	}
+	g.pass(rpc)
 }

@@ -54,10 +54,10 @@ func (n *Node) call(ctx context.Context, to peer.Target, method byte, request []
 // transport is what a raft talks to the other members with.
 func (n *Node) transport() guardedTransport {
 	network := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: n.port.Raft(0), MaxPool: raftPool, Timeout: raftIOTimeout,
+		Stream: n.port.Raft(0), MaxPool: raftPool, MaxRPCsInFlight: raftInFlight, Timeout: raftIOTimeout,
 		ServerAddressProvider: addressBook{n.members}, Logger: newRaftLogger(n.config.Logger),
 	})
-	return &quietTransport{closingTransport: network}
+	return &quietTransport{closingTransport: abortingTransport{network}}
 }
 
 // breakLinks closes the connections to the member at a raft address.

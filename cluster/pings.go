@@ -48,6 +48,7 @@ type pong struct {
 	LowDisk   bool   `json:"low_disk,omitempty"` // below its reserve
 	Ready     bool   `json:"ready,omitempty"`
 	Draining  bool   `json:"draining,omitempty"`
+	Stall     string `json:"stall,omitempty"` // why it cannot commit, if it is the leader
 
 	Ports    []string                `json:"ports,omitempty"` // its peer and admin ports
 	Supports uint32                  `json:"supports"`        // the newest state version that its program knows
@@ -206,7 +207,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Name: n.config.NodeName, RaftID: string(n.group.id), ClusterID: n.clusterID(), Version: n.config.Version,
 		Term: term, Leader: leader.Name, Leads: n.group.leading.Load(),
 		Commit: n.group.commitIndex(), Applied: n.machine.AppliedIndex(), Last: raft.LastIndex(),
-		FreeDisk: r.free, Reserve: n.config.DiskReserve, LowDisk: r.lowDisk, Draining: n.mayStop(),
+		FreeDisk: r.free, Reserve: n.config.DiskReserve, LowDisk: r.lowDisk, Draining: n.mayStop(), Stall: n.ownStall(),
 		Clock: n.clock.Reading(), Digests: n.machine.Digests(),
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Console: n.config.Console,

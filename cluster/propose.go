@@ -87,11 +87,15 @@ func (g *group) pause(ctx context.Context, p *proposal) bool {
 // apply puts an entry into the log if this node may propose. Error of the future is
 // called once.
 func (g *group) apply(entry []byte) raft.ApplyFuture {
-	if !g.proposing.Load() || !g.asked.ask() {
+	if !g.proposing.Load() {
 		return refused{}
 	}
-	began, ticket := g.elapsed(), g.confirmations.tickets.Load()
-	future := &entryFuture{g.raft.Load().Apply(entry, g.timeout), &g.asked}
+	began, ok := g.asked.ask()
+	if !ok {
+		return refused{}
+	}
+	ticket := g.confirmations.tickets.Load()
+	future := &entryFuture{g.raft.Load().Apply(entry, g.timeout), &g.asked, began}
 	if g.lease == nil {
 		return future
 	}

@@ -16,7 +16,7 @@ const maxRepeatsLeftOut = 12
 // left out if the follower has answered a heartbeat since the request before: when heartbeats
 // are held up, as by lost packets, repeats keep the follower from calling an election.
 //
-// It must see requests as they go on the wire, so all other wrappers go around it.
+// It must see requests as they go on the wire, so wrappers that change them go around it.
 type quietTransport struct {
 	closingTransport
 	answered sync.Map // raft.ServerID to *atomic.Bool: since the pipeline last looked

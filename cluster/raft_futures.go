@@ -1,7 +1,9 @@
 package cluster
 
 import (
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -11,23 +13,44 @@ import (
 // waits for that would wait for ever. So nobody asks a raft that is about to end,
 // and it ends when it has answered all.
 type outstanding struct {
+	elapsed func() time.Duration
+
 	mu     sync.Mutex
 	ending bool
 	asked  sync.WaitGroup
+	since  []time.Duration // when each was asked, oldest first
 }
 
-// ask reports whether raft may be asked; then answered has to follow.
-func (o *outstanding) ask() bool {
+// ask reports whether raft may be asked; then answered has to follow, with the time returned.
+func (o *outstanding) ask() (began time.Duration, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.ending {
-		return false
+		return 0, false
 	}
 	o.asked.Add(1)
-	return true
+	began = o.elapsed()
+	o.since = append(o.since, began)
+	return began, true
 }
 
-func (o *outstanding) answered() { o.asked.Done() }
+func (o *outstanding) answered(began time.Duration) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	i := slices.Index(o.since, began)
+	o.since = slices.Delete(o.since, i, i+1)
+	o.asked.Done()
+}
+
+// longestWait is for how long the oldest request has been unanswered.
+func (o *outstanding) longestWait() time.Duration {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if len(o.since) == 0 {
+		return 0
+	}
+	return o.elapsed() - o.since[0]
+}
 
 // end refuses what is asked from now on, and waits for the answers to the rest.
 // Raft gives them in the time of an election at most, since a leader that reaches
@@ -48,10 +71,11 @@ func (o *outstanding) begin() {
 
 // await asks raft, and waits for the answer.
 func (o *outstanding) await(ask func() raft.Future) error {
-	if !o.ask() {
+	began, ok := o.ask()
+	if !ok {
 		return raft.ErrRaftShutdown
 	}
-	defer o.answered()
+	defer o.answered(began)
 	return ask().Error()
 }
 
@@ -59,10 +83,11 @@ func (o *outstanding) await(ask func() raft.Future) error {
 type entryFuture struct {
 	raft.ApplyFuture
 	outstanding *outstanding
+	began       time.Duration
 }
 
 // Error implements raft.Future.
 func (f *entryFuture) Error() error {
-	defer f.outstanding.answered()
+	defer f.outstanding.answered(f.began)
 	return f.ApplyFuture.Error()
 }

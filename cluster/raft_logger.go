@@ -46,7 +46,7 @@ func (s raftSink) Accept(name string, level hclog.Level, text string, args ...an
 func levelOf(level hclog.Level, text string, args []any) slog.Level {
 	ordinary, known := ordinaryLevels[text]
 	switch {
-	case isFirstElection(text, args), isMissingEntry(args):
+	case isFirstElection(text, args), hasError(args, raft.ErrLogNotFound), hasError(args, errSnapshotBackoff), hasError(args, errDeposed):
 		return slog.LevelDebug
 	case known:
 		return ordinary
@@ -77,13 +77,13 @@ var ordinaryLevels = map[string]slog.Level{
 	"target does not support pre-vote RPC, treating as granted":  slog.LevelDebug,
 
 	// Of nodes that join or were removed, which say so themselves.
-	"not part of stable configuration, aborting election":           slog.LevelDebug,
-	"rejecting pre-vote request since node is not in configuration": slog.LevelDebug,
-	"unable to get address for server, using fallback address":      slog.LevelDebug,
+	"not part of stable configuration, aborting election":      slog.LevelDebug,
+	"unable to get address for server, using fallback address": slog.LevelDebug,
 
 	// A follower's log is brought in line with the leader's.
 	"appendEntries rejected, sending older logs": slog.LevelDebug,
 	"previous log term mis-match":                slog.LevelDebug,
+	"skipping application of old log":            slog.LevelDebug,
 	"clearing log suffix":                        slog.LevelInfo,
 
 	// Many times a second, of members that raft cannot reach and of connections that
@@ -106,11 +106,11 @@ var ordinaryLevels = map[string]slog.Level{
 	"failed to receive whole snapshot": slog.LevelWarn,
 }
 
-// isMissingEntry reports whether raft looked for an entry that is not in the log: then
-// a member is too far behind, and gets older ones or a snapshot.
-func isMissingEntry(args []any) bool {
+// hasError reports whether raft logs the target error. With raft.ErrLogNotFound a member
+// is too far behind, and gets older entries or a snapshot.
+func hasError(args []any, target error) bool {
 	for i := 0; i+1 < len(args); i += 2 {
-		if err, ok := args[i+1].(error); ok && errors.Is(err, raft.ErrLogNotFound) {
+		if err, ok := args[i+1].(error); ok && errors.Is(err, target) {
 			return true
 		}
 	}

@@ -90,9 +90,12 @@ func (r *readiness) reasons() (why []string) {
 }
 
 // Ready reports whether the node serves: it is a member of a cluster that has a
-// leader, has applied its log, and is not draining. If not, it says why.
+// leader and commits, has applied its log, and is not draining. If not, it says why.
 func (n *Node) Ready() (bool, []string) {
 	reasons := n.unready()
+	if stall := n.commitStall(); stall != "" {
+		reasons = append(reasons, stall)
+	}
 	if n.departure.lasts(n.config.Elapsed()) && !n.group.isRemoved() {
 		reasons = append(reasons, "about to be removed")
 	}

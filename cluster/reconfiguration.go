@@ -126,7 +126,7 @@ func (r reconfiguration) progressOf(s seat) MemberProgress {
 }
 
 // done is StageDone once all members that are ready know of the change. One that does not would
-// list the old members, and deny a new one its vote.
+// list the old members.
 func (r reconfiguration) done(format string, args ...any) MemberProgress {
 	if slices.ContainsFunc(r.members.up(), func(p pong) bool { return p.Ready && p.Applied < r.index }) {
 		return spreading()

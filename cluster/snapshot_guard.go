@@ -4,13 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"holdfast.internal/wal"
 )
 
 // snapshotStall is how long the sender of a snapshot may send nothing. Raft reads
@@ -18,10 +14,14 @@ import (
 // sender that is paused would take this node out of the cluster.
 const snapshotStall = 5 * time.Second
 
-// guard is a transport that looks at each snapshot before raft installs it. Raft
-// v1.8.0 installs whatever comes: a snapshot older than the state, which would go
-// back, and one over a log that goes on behind it in another way, after which raft
-// refuses every entry (hashicorp/raft issue 697).
+var (
+	errConflictingLog = errors.New("the log conflicts with the snapshot and is being cut")
+	errSnapshotting   = errors.New("the follower is taking a snapshot of its own")
+)
+
+// install decides about a snapshot. Raft v1.8.0 installs whatever comes: a snapshot older than the
+// state, which would go back, and one over a log that goes on behind it in another way, after which
+// raft refuses every entry (hashicorp/raft issue 697).
 //
 // For a snapshot of index S and term T:
 //
@@ -30,152 +30,88 @@ const snapshotStall = 5 * time.Second
 //   - The log reaches S, with another term: the log from S on is dropped and raft
 //     opened anew. The leader sends the snapshot again, and raft takes it.
 //   - Else it goes to raft.
-type guard struct {
-	raft.Transport
-	raft.WithPreVote
-	guardConfig
-
-	out     chan raft.RPC
-	stop    chan struct{}
-	stopped sync.Once
-	ended   chan struct{}
-}
-
-// guardedTransport is what a guard can be put around. Without WithPreVote raft
-// would hold elections without asking first.
-type guardedTransport interface {
-	raft.Transport
-	raft.WithPreVote
-}
-
-// guardConfig is what a guard needs of its node.
-type guardConfig struct {
-	log       raft.LogStore
-	snapshots raft.SnapshotStore
-	// applied is the index of the newest entry that the machine has.
-	applied func() uint64
-	// last is what raft takes for its last index.
-	last func() uint64
-	// durable lowers an index to what is durable here.
-	durable func(index uint64) uint64
-	// follows reports whether raft is a follower.
-	follows func() bool
-	// vet reports whether raft may have a request at all.
-	vet func(*raft.RPC) bool
-	// reopen ends raft, calls repair and starts raft on the same stores, with
-	// another guard.
-	reopen func(repair func() error) error
-	// breakLinks closes the connections to a node.
-	breakLinks func(raft.ServerAddress)
-	// installed hears how the installation of a snapshot ended; nil: well.
-	installed func(error)
-	// fatal is called when reopen failed.
-	fatal  func(error)
-	logger *slog.Logger
-}
-
-// newGuard puts a guard around a transport, which it closes in the end. Raft calls
-// Close.
-func newGuard(inner guardedTransport, c guardConfig) *guard {
-	g := &guard{
-		Transport: inner, WithPreVote: inner, guardConfig: c,
-		out: make(chan raft.RPC), stop: make(chan struct{}), ended: make(chan struct{}),
-	}
-	go g.run()
-	return g
-}
-
-// Consumer implements raft.Transport.
-func (g *guard) Consumer() <-chan raft.RPC { return g.out }
-
-// Close implements raft.WithClose.
-func (g *guard) Close() error {
-	g.stopped.Do(func() { close(g.stop) })
-	<-g.ended
-	if inner, ok := g.Transport.(raft.WithClose); ok {
-		return inner.Close()
-	}
-	return nil
-}
-
-func (g *guard) run() {
-	defer close(g.ended)
-	for {
-		select {
-		case rpc := <-g.Transport.Consumer():
-			if request, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
-				g.install(rpc, request)
-			} else if g.vetted(&rpc) {
-				g.pass(rpc)
-			}
-		case <-g.stop:
-			return
-		}
-	}
-}
-
-// vetted reports whether raft may have a request, and refuses it otherwise.
-func (g *guard) vetted(rpc *raft.RPC) bool {
-	if g.vet(rpc) {
-		return true
-	}
-	rpc.Respond(nil, wal.ErrCommitted)
-	return false
-}
-
-// pass hands rpc to raft; false if the guard was closed.
-func (g *guard) pass(rpc raft.RPC) bool {
-	select {
-	case g.out <- rpc:
-		return true
-	case <-g.stop:
-		return false
-	}
-}
-
-// install decides about a snapshot.
 func (g *guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
-	if !g.settle() {
+	term, ok := g.fence(request)
+	if !ok {
 		return
 	}
 	leader := raft.ServerAddress(request.Addr)
 	rpc.Reader = newStallReader(rpc.Reader, func() { g.breakLinks(leader) })
+	if term > request.Term {
+		go discardSnapshot(rpc, term, false)
+		return
+	}
 	if !g.vetted(&rpc) {
 		return
 	}
+	refuse := func(err error) {
+		rpc.Respond(&raft.InstallSnapshotResponse{Term: term}, err)
+		g.breakLinks(leader) // it would go on sending
+	}
 	switch verdict, err := g.judge(request.LastLogIndex, request.LastLogTerm); {
 	case err != nil:
-		rpc.Respond(&raft.InstallSnapshotResponse{Term: request.Term}, err)
-		g.breakLinks(leader) // it would go on sending
+		refuse(err)
 	case verdict == snapshotKnown:
-		go answerKnown(rpc, request)
+		go discardSnapshot(rpc, term, true)
 	case verdict == snapshotConflicts:
 		g.logger.Warn("log conflicts with the leader's snapshot", "index", request.LastLogIndex, "term", request.LastLogTerm)
-		rpc.Respond(&raft.InstallSnapshotResponse{Term: request.Term}, errConflictingLog)
-		g.breakLinks(leader)
-		go g.restart(request.LastLogIndex)
+		refuse(errConflictingLog)
+		go g.restartWithoutConflict(request.LastLogIndex, request.LastLogTerm)
 	default:
-		g.pass(g.watched(rpc, request.LastLogIndex))
+		if err := g.passSnapshot(rpc); err != nil {
+			refuse(err)
+		}
 	}
 }
 
-var errConflictingLog = errors.New("the log conflicts with the snapshot and is being cut")
+// fence gives raft a heartbeat of the snapshot's sender, and returns raft's term after it; false if
+// the guard was closed. Raft has then finished all earlier requests and stepped down. So the log
+// stays as it is until raft gets the snapshot, unless a later term begins, in which raft ignores it.
+func (g *guard) fence(request *raft.InstallSnapshotRequest) (term uint64, ok bool) {
+	heartbeat := &raft.AppendEntriesRequest{RPCHeader: request.RPCHeader, Term: request.Term}
+	response, ok := g.call(raft.RPC{Command: heartbeat})
+	if r, isResponse := response.Response.(*raft.AppendEntriesResponse); isResponse {
+		term = r.Term
+	}
+	return term, ok
+}
 
-// settle waits until raft has done all that was passed to it: only then does the
-// log say what it will be when raft gets the snapshot. Raft does one thing after
-// the other, and answers a request of term 0 without doing anything.
-func (g *guard) settle() bool {
-	answer := make(chan raft.RPCResponse, 1)
-	nothing := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	if !g.pass(raft.RPC{Command: nothing, RespChan: answer}) {
-		return false
+// call passes a request to raft and waits for the response; false if the guard was closed.
+func (g *guard) call(rpc raft.RPC) (raft.RPCResponse, bool) {
+	responses := make(chan raft.RPCResponse, 1)
+	rpc.RespChan = responses
+	if !g.pass(rpc) {
+		return raft.RPCResponse{}, false
 	}
 	select {
-	case <-answer:
-		return true
+	case response := <-responses:
+		return response, true
 	case <-g.stop:
-		return false
+		return raft.RPCResponse{}, false
 	}
+}
+
+// passSnapshot has raft install a snapshot, but not while it takes one: raft would record whichever
+// finishes last as its newest.
+func (g *guard) passSnapshot(rpc raft.RPC) error {
+	select {
+	case g.snapshotting <- struct{}{}:
+		defer func() { <-g.snapshotting }()
+	default:
+		return errSnapshotting
+	}
+	if response, ok := g.call(rpc); ok {
+		g.installed(response.Error)
+		rpc.RespChan <- response
+	}
+	return nil
+}
+
+// takeSnapshot has raft take a snapshot, after any installation that is in progress.
+func (g *group) takeSnapshot() error {
+	g.snapshotting <- struct{}{}
+	defer func() { <-g.snapshotting }()
+	return g.raft.Load().Snapshot().Error()
 }
 
 type snapshotVerdict int
@@ -195,18 +131,10 @@ func (g *guard) judge(index, term uint64) (snapshotVerdict, error) {
 	if index <= max(g.applied(), newest.Index) {
 		return snapshotKnown, nil
 	}
-	last, err := g.log.LastIndex()
-	if err != nil {
-		return 0, fmt.Errorf("read last index: %w", err)
-	}
-	if last < index {
-		return snapshotNew, nil
-	}
-	matches, err := hasEntry(g.log, index, term)
-	switch {
-	case err != nil:
-		return 0, err
-	case matches:
+	switch own, found, err := termOf(g.log, index); {
+	case err != nil || !found:
+		return snapshotNew, err
+	case own == term:
 		return snapshotKnown, nil
 	}
 	return snapshotConflicts, nil
@@ -224,50 +152,35 @@ func newestSnapshot(snapshots raft.SnapshotStore) (raft.SnapshotMeta, error) {
 	return *list[0], nil
 }
 
-// hasEntry reports whether the log has an entry of this index and term.
-func hasEntry(log raft.LogStore, index, term uint64) (bool, error) {
+// termOf returns the term of an entry, if the log has it.
+func termOf(log raft.LogStore, index uint64) (term uint64, found bool, err error) {
 	var e raft.Log
-	err := log.GetLog(index, &e)
-	if errors.Is(err, raft.ErrLogNotFound) {
-		return false, nil
+	switch err := log.GetLog(index, &e); {
+	case errors.Is(err, raft.ErrLogNotFound):
+		return 0, false, nil
+	case err != nil:
+		return 0, false, fmt.Errorf("read entry %d: %w", index, err)
 	}
-	if err != nil {
-		return false, fmt.Errorf("read entry %d: %w", index, err)
-	}
-	return e.Term == term, nil
+	return e.Term, true, nil
 }
 
-// answerKnown reads a snapshot to its end, since the leader looks at the answer
-// only then, and answers as if it were installed.
-func answerKnown(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
+// discardSnapshot reads a snapshot to its end, since the leader looks at the response only then.
+func discardSnapshot(rpc raft.RPC, term uint64, success bool) {
 	_, err := io.Copy(io.Discard, rpc.Reader)
-	rpc.Respond(&raft.InstallSnapshotResponse{Term: request.Term, Success: err == nil}, err)
+	rpc.Respond(&raft.InstallSnapshotResponse{Term: term, Success: success && err == nil}, err)
 }
 
-// watched is rpc with an ear for the answer, and a look at raft after a snapshot was
-// installed: its last index must be that of the snapshot. It is not if this node
-// appended entries of its own after judge, as a leader of some moments.
-func (g *guard) watched(rpc raft.RPC, index uint64) raft.RPC {
-	answer, asked := make(chan raft.RPCResponse, 1), rpc.RespChan
-	rpc.RespChan = answer
-	go func() {
-		select {
-		case a := <-answer:
-			g.installed(a.Error) // before the answer, which the next one may follow
-			asked <- a
-			installed, ok := a.Response.(*raft.InstallSnapshotResponse)
-			if ok && installed.Success && g.last() > index {
-				g.restart(index)
-			}
-		case <-g.stop:
+// restartWithoutConflict restarts raft without the entries that conflict with a snapshot. It
+// compares again while raft is stopped: an entry that differs from a committed one is not committed,
+// nor is any after it, however late this runs.
+func (g *guard) restartWithoutConflict(index, term uint64) {
+	err := g.reopen(func() error {
+		own, found, err := termOf(g.log, index)
+		if !found || own == term {
+			return err
 		}
-	}()
-	return rpc
-}
-
-// restart opens raft anew without the log from an index on.
-func (g *guard) restart(from uint64) {
-	err := g.reopen(func() error { return cutLog(g.log, from) })
+		return cutLog(g.log, index)
+	})
 	if err != nil && !errors.Is(err, ErrNoLeader) { // it says that the node ends
 		g.fatal(fmt.Errorf("open raft anew: %w", err))
 	}
@@ -292,14 +205,8 @@ func mendLog(log raft.LogStore, snapshots raft.SnapshotStore) error {
 	if err != nil || newest.Index == 0 {
 		return err
 	}
-	var e raft.Log
-	switch err := log.GetLog(newest.Index, &e); {
-	case errors.Is(err, raft.ErrLogNotFound):
-		return nil
-	case err != nil:
-		return fmt.Errorf("read entry %d: %w", newest.Index, err)
-	case e.Term == newest.Term:
-		return nil
+	if own, found, err := termOf(log, newest.Index); !found || own == newest.Term {
+		return err
 	}
 	first, err := log.FirstIndex()
 	if err != nil {

@@ -120,7 +120,7 @@ func (f *guarded) open() {
 	}
 	f.guard = newGuard(keptOpen{f.inner}, guardConfig{
 		log: f.log, snapshots: f.snapshots, applied: f.fsm.reached,
-		last: func() uint64 { return f.raft.LastIndex() },
+		term: func() uint64 { return f.raft.CurrentTerm() }, snapshotting: make(chan struct{}, 1),
 		reopen: func(repair func() error) error {
 			f.reopened++
 			err := f.raft.Shutdown().Error()
@@ -162,14 +162,19 @@ func (f *guarded) append(term, before, beforeTerm, last, commit uint64) bool {
 	return response.Success
 }
 
+// installRequest is that of the leader of term 3.
+func (f *guarded) installRequest(index, term uint64, size int) *raft.InstallSnapshotRequest {
+	return &raft.InstallSnapshotRequest{
+		RPCHeader: header(), SnapshotVersion: raft.SnapshotVersionMax, Term: 3, LastLogIndex: index, LastLogTerm: term,
+		Configuration: raft.EncodeConfiguration(f.members), ConfigurationIndex: 1, Size: int64(size),
+	}
+}
+
 // install has the leader of term 3 send a snapshot.
 func (f *guarded) install(index, term uint64, state io.Reader, size int) (bool, error) {
 	f.t.Helper()
 	var response raft.InstallSnapshotResponse
-	err := f.leader.InstallSnapshot("f", "f", &raft.InstallSnapshotRequest{
-		RPCHeader: header(), SnapshotVersion: raft.SnapshotVersionMax, Term: 3, LastLogIndex: index, LastLogTerm: term,
-		Configuration: raft.EncodeConfiguration(f.members), ConfigurationIndex: 1, Size: int64(size),
-	}, &response, state)
+	err := f.leader.InstallSnapshot("f", "f", f.installRequest(index, term, size), &response, state)
 	return response.Success, err
 }
 
@@ -388,4 +393,80 @@ func TestGuardAgainstPausedSender(t *testing.T) {
 			})
 		})
 	}
+}
+
+// expectCommitted has the leader of term 3 commit the entries up to last, lets the guard's delayed
+// work go on, and checks that the entries are still there.
+func (f *guarded) expectCommitted(before, beforeTerm, last uint64, resume func()) {
+	f.t.Helper()
+	if !f.append(3, before, beforeTerm, last, last) {
+		f.t.Fatal("append: got refused")
+	}
+	synctest.Wait()
+	resume()
+	synctest.Wait()
+	if got, _ := f.log.LastIndex(); got != last {
+		f.t.Errorf("the log ends with entry %d, want %d, which is committed", got, last)
+	}
+}
+
+// The goroutine that has released the response to a snapshot is delayed. The leader goes on.
+func TestDelayAfterAnInstallTruncatesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newGuarded(t)
+		response := make(chan raft.RPCResponse) // holds up whoever responds
+		request := f.installRequest(20, 3, 2)
+		go f.guard.install(raft.RPC{Command: request, Reader: strings.NewReader("20"), RespChan: response}, request)
+		synctest.Wait()
+		f.expectCommitted(20, 3, 25, func() { <-response })
+	})
+}
+
+// The leader replaces the conflicting entries before the guard gets to truncate them.
+func TestDelayedTruncationSparesNewEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newGuarded(t)
+		f.append(2, 1, 1, 10, 3)
+		resumed, reopen := make(chan struct{}), f.guard.reopen
+		f.guard.reopen = func(repair func() error) error {
+			<-resumed
+			return reopen(repair)
+		}
+		if ok, _ := f.install(6, 3, strings.NewReader("6"), 1); ok {
+			t.Fatal("a conflicting snapshot: got installed")
+		}
+		f.expectCommitted(3, 2, 12, func() { close(resumed) })
+	})
+}
+
+func TestSnapshotOfADeposedLeaderIsRefused(t *testing.T) {
+	for name, index := range map[string]uint64{"known": 3, "conflicting": 6, "new": 20} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newGuarded(t)
+				f.append(4, 1, 1, 10, 3)
+				synctest.Wait()
+				var response raft.InstallSnapshotResponse
+				err := f.leader.InstallSnapshot("f", "f", f.installRequest(index, 3, 1), &response, strings.NewReader("x"))
+				synctest.Wait()
+				if err != nil || response.Success || response.Term != 4 || f.reopened > 0 {
+					t.Errorf("got %+v, %v and %d restarts; want a refusal with term 4", response, err, f.reopened)
+				}
+			})
+		})
+	}
+}
+
+func TestSnapshotIsNotInstalledWhileOneIsTaken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newGuarded(t)
+		f.guard.snapshotting <- struct{}{}
+		if ok, err := f.install(20, 3, strings.NewReader("20"), 2); ok || !errors.Is(err, errSnapshotting) {
+			t.Errorf("meanwhile: got %v, %v, want %v", ok, err, errSnapshotting)
+		}
+		<-f.guard.snapshotting
+		if ok, err := f.install(20, 3, strings.NewReader("20"), 2); !ok || f.fsm.restored != 1 {
+			t.Errorf("afterwards: got %v, %v", ok, err)
+		}
+	})
 }

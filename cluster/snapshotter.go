@@ -129,7 +129,7 @@ func newSnapshotter(c Config, g *group, s *store.Stores, disk *gauges) *snapshot
 			return r.free, r.lowDisk
 		},
 		full:    func() bool { return disk.read().fullHeap },
-		take:    func() error { return g.raft.Load().Snapshot().Error() },
+		take:    g.takeSnapshot,
 		applied: g.machine.AppliedIndex,
 		written: func() uint64 { return replayed + s.Written() },
 		pending: s.Bodies.Pending,

@@ -59,7 +59,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	pulse := &pulse{group: n.group, log: c.Logger}
 	loops := []func(context.Context){
 		n.group.follow, n.gauges.run, n.missingTargets.run, n.undelivered.run, pulse.run, n.snapshotter.run, newReplayer(n).run,
-		n.statusLog.run, n.removalLog.run, n.runCourier, n.reportKeyUses, n.warnOfSecrets,
+		n.statusLog.run, n.removalLog.run, n.runCourier, n.reportKeyUses, n.warnOfSecrets, n.logStalls,
 	}
 	if n.gateway != nil {
 		loops = append(append(loops, n.group.keepNotes), n.gateway.loops()...)

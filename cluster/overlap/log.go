@@ -18,6 +18,8 @@ type Log struct {
 	raft.LogStore
 	leads func() bool
 	tail  atomic.Pointer[tail] // nil: all is durable
+
+	storing atomic.Bool
 }
 
 // tail is the batch at the end of the log that is not known to be durable.
@@ -40,6 +42,8 @@ func (l *Log) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 // StoreLogs implements raft.LogStore. When it returns, all earlier entries are durable, and so
 // are these unless they are commands of this node as the leader.
 func (l *Log) StoreLogs(entries []*raft.Log) error {
+	l.storing.Store(true)
+	defer l.storing.Store(false)
 	if t := l.tail.Load(); t != nil {
 		if err := t.wait(); err != nil {
 			return err
@@ -88,6 +92,9 @@ func (l *Log) Durable(index uint64) uint64 {
 	}
 	return index
 }
+
+// Syncing reports whether entries are being written or synced.
+func (l *Log) Syncing() bool { return l.storing.Load() || l.tail.Load() != nil }
 
 // IsMonotonic implements raft.MonotonicLogStore for the store that is wrapped.
 func (l *Log) IsMonotonic() bool {

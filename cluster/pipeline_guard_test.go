@@ -1,0 +1,52 @@
+package cluster
+
+import (
+	"errors"
+	"io"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// The test plays raft's part: it reads responses up to the first rejection, and sends on.
+func TestPipelineDoesNotBlockAfterARejection(t *testing.T) {
+	var ends [2]*raft.NetworkTransport
+	for i := range ends {
+		var err error
+		if ends[i], err = raft.NewTCPTransport("127.0.0.1:0", nil, raftPool, time.Minute, io.Discard); err != nil {
+			t.Fatal(err)
+		}
+		defer ends[i].Close()
+	}
+	const rejected = 5
+	go func() {
+		for {
+			select {
+			case rpc := <-ends[1].Consumer():
+				rpc.Respond(&raft.AppendEntriesResponse{Success: rpc.Command.(*raft.AppendEntriesRequest).PrevLogEntry < rejected}, nil)
+			case <-t.Context().Done():
+				return
+			}
+		}
+	}()
+	p, err := abortingTransport{ends[0]}.AppendEntriesPipeline("follower", ends[1].LocalAddr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	go func() {
+		for (<-p.Consumer()).Response().Success { //nolint:revive // the condition does the work
+		}
+	}()
+	defer time.AfterFunc(20*time.Second, func() { p.Close() }).Stop() // ends a deadlock
+
+	var index uint64
+	for err == nil {
+		index++
+		_, err = p.AppendEntries(&raft.AppendEntriesRequest{PrevLogEntry: index}, &raft.AppendEntriesResponse{})
+	}
+	if !errors.Is(err, errPipelineAborted) || index != rejected+raftInFlight {
+		t.Errorf("got %v for request %d, want %v for request %d", err, index, errPipelineAborted, rejected+raftInFlight)
+	}
+}

@@ -1,0 +1,97 @@
+package cluster
+
+import (
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/hashicorp/raft"
+)
+
+var (
+	errDeposed            = errors.New("the request is of a term that has ended")
+	errUncommittedRemoval = errors.New("the recipient's removal is not committed yet")
+)
+
+// AppendEntries implements raft.Transport.
+func (g *guard) AppendEntries(
+	id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
+) error {
+	if err := g.prepare(id, args); err != nil {
+		return err
+	}
+	err := g.Transport.AppendEntries(id, target, args, resp)
+	if err == nil && resp.Success && lastIndexOf(args) > 0 { // not a heartbeat
+		g.resends.reset(id)
+	}
+	return err
+}
+
+// AppendEntriesPipeline implements raft.Transport.
+func (g *guard) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
+	p, err := g.Transport.AppendEntriesPipeline(id, target)
+	if err != nil {
+		return nil, err
+	}
+	return pipeline{p, g, id}, nil
+}
+
+// pipeline is a raft.AppendPipeline whose requests are prepared as the guard's own are.
+type pipeline struct {
+	raft.AppendPipeline
+	guard *guard
+	to    raft.ServerID
+}
+
+// AppendEntries implements raft.AppendPipeline.
+func (p pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	if err := p.guard.prepare(p.to, args); err != nil {
+		return nil, err
+	}
+	return p.AppendPipeline.AppendEntries(args, resp)
+}
+
+// InstallSnapshot implements raft.Transport.
+func (g *guard) InstallSnapshot(
+	id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader,
+) error {
+	if err := g.checkTerm(args.Term); err != nil {
+		return err
+	}
+	return g.resends.send(id, args, data, func(data io.Reader) error {
+		return g.Transport.InstallSnapshot(id, target, args, resp, data)
+	})
+}
+
+// prepare limits an outgoing request, or refuses to send it.
+func (g *guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error {
+	if err := g.checkTerm(args.Term); err != nil {
+		return err
+	}
+	shorten(args)
+	g.limitCommit(args)
+	if removesUncommitted(args, to) {
+		return errUncommittedRemoval
+	}
+	return nil
+}
+
+// checkTerm refuses a request of an earlier term than this node's. Raft's replication goroutines
+// outlive their term by up to ten seconds, and go on reading a log that the next leader rewrites.
+// Their requests could mix both logs, or carry entries of a later term than their own.
+func (g *guard) checkTerm(term uint64) error {
+	if term < g.term() {
+		return errDeposed
+	}
+	return nil
+}
+
+// removesUncommitted reports whether a request has an uncommitted configuration without the
+// recipient. Raft v1.8.0 does not campaign after it has stored one, yet denies its vote to shorter
+// logs. If the leader then failed, the others might need that vote for ever.
+func removesUncommitted(args *raft.AppendEntriesRequest, to raft.ServerID) bool {
+	return slices.ContainsFunc(args.Entries, func(e *raft.Log) bool {
+		return e.Type == raft.LogConfiguration && e.Index > args.LeaderCommitIndex &&
+			!slices.ContainsFunc(raft.DecodeConfiguration(e.Data).Servers, func(s raft.Server) bool { return s.ID == to })
+	})
+}

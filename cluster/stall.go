@@ -1,0 +1,78 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// commitGrace is how long an entry may wait for its commit before all nodes report unready.
+const commitGrace = 5 * time.Second
+
+// commitStall says why the cluster does not commit; it is empty if it does. A follower has it from
+// the leader's response to its last ping. Commands that backpressure holds are not proposed yet, and
+// so do not count.
+func (n *Node) commitStall() string {
+	r := n.group.raft.Load()
+	if r.State() == raft.Leader {
+		return n.ownStall()
+	}
+	for _, p := range n.members.up() {
+		if p.Stall != "" && p.Term >= r.CurrentTerm() {
+			return p.Stall
+		}
+	}
+	return ""
+}
+
+// ownStall is commitStall of the leader, and empty on other nodes.
+func (n *Node) ownStall() string {
+	r, waited := n.group.raft.Load(), n.group.asked.longestWait()
+	if waited <= commitGrace || r.State() != raft.Leader {
+		return ""
+	}
+	return fmt.Sprintf("commits have stalled for %s: %s", waited.Round(time.Second), n.stallCause(r))
+}
+
+func (n *Node) stallCause(r *raft.Raft) string {
+	leader, last := "the leader "+n.config.NodeName, r.LastIndex()
+	switch {
+	case n.group.overlap.Syncing():
+		return leader + " has not synced its log"
+	case r.CommitIndex() >= last:
+		return leader + " has not applied its committed entries"
+	}
+	var causes []string
+	for _, s := range n.members.roster().voters().without(n.config.NodeName) {
+		heard, _ := n.members.newest(s.Name)
+		switch snapshots := n.group.resends.get(s.id, r.CurrentTerm()).count; {
+		case !n.members.isUp(s.Name):
+			causes = append(causes, s.Name+" does not respond")
+		case snapshots > 1:
+			causes = append(causes, fmt.Sprintf("%s was sent %d snapshots and accepts no entries", s.Name, snapshots))
+		case heard.Last < last:
+			causes = append(causes, fmt.Sprintf("%s has stored the log only up to entry %d of %d", s.Name, heard.Last, last))
+		default:
+			causes = append(causes, s.Name+" has not acknowledged the entries that it has stored")
+		}
+	}
+	return fmt.Sprintf("%s waits for a majority (%s)", leader, strings.Join(causes, ", "))
+}
+
+// logStalls logs when commits stall on this node as the leader, and when that ends, until ctx is done.
+func (n *Node) logStalls(ctx context.Context) {
+	stalled := false
+	for ticks := time.Tick(time.Second); awaitTick(ctx, ticks); {
+		switch stall := n.ownStall(); {
+		case stall != "" && !stalled:
+			stalled = true
+			n.config.Logger.Warn("node is not ready", "reason", stall)
+		case stall == "" && stalled:
+			stalled = false
+			n.config.Logger.Info("commits no longer stall on this node")
+		}
+	}
+}
