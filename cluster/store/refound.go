@@ -81,10 +81,12 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 	if machine.Settings().ClusterID == "" {
 		return Refounded{}, fmt.Errorf("%s has no state of a cluster", dir)
 	}
-	id, index, term := mintIdentity(r.NodeName, false), last+1, extent.Term+1
+	gap := newIdentifierGap()
+	id, index, term := mintIdentity(r.NodeName, false), last+gap, extent.Term+1
 	if err := applyRefound(machine, index, term, raftfsm.Refound{ClusterID: id.ClusterID, PauseEndpoints: r.PauseEndpoints}); err != nil {
 		return Refounded{}, err
 	}
+	machine.SkipIdentifiers(gap)
 	for _, step := range []func() error{
 		func() error { return markUnfinished(dir, command) },
 		func() error { return s.Stable.SetUint64(KeyCurrentTerm, term) },

@@ -1,0 +1,17 @@
+package raftfsm
+
+// SkipIdentifiers advances every counter from which client-visible identifiers are made by gap,
+// so that a restored state does not issue those of the history that it has lost. It changes
+// values only, and so works in every state version.
+//
+// It is not a command: call it while no node runs, then take a snapshot and discard the machine.
+// Bodies accepts a gap in its numbers only when it opens a snapshot.
+func (m *Machine) SkipIdentifiers(gap uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.state.nextBody += gap
+	m.state.queues.SkipIdentifiers(gap)
+	m.state.topics.SkipIdentifiers(gap)
+	m.state.identities = m.state.identities.SkipIdentifiers(gap)
+	m.identities.Store(m.state.identities)
+}
