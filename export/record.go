@@ -5,6 +5,10 @@ import "fmt"
 // Format is the version of the lines that this program writes and reads.
 const Format = 1
 
+// ImportHeader marks a request of an import. The broker then accepts what its state can hold,
+// where the API would accept less. docs/export.md lists the differences.
+const ImportHeader = "X-Holdfast-Import"
+
 // Record is one line: a *Header, *Queue, *Message, *Topic, *Subscription, *Gap or *End.
 // Its member "type" says which. Times are in milliseconds since the Unix epoch.
 type Record interface {

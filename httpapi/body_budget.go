@@ -94,12 +94,21 @@ func (b *bodyBudget) dropOld(now time.Time) {
 // be. A body for which there is no room is refused like one that is too large;
 // handleUnreadable tells them apart.
 func (s *Server) admit(h *fasthttp.RequestHeader) fasthttp.RequestConfig {
-	n := h.ContentLength()
+	n, limit := h.ContentLength(), s.maxBody(h)
 	if n == -1 {
-		n = s.config.MaxBody // chunked: it may become so large
+		n = limit // chunked: it may become so large
 	}
-	if n <= smallBody || n > s.config.MaxBody || s.bodies.reserve(h, n) {
-		return fasthttp.RequestConfig{}
+	if n <= smallBody || n > limit || s.bodies.reserve(h, n) {
+		return fasthttp.RequestConfig{MaxRequestBodySize: limit}
 	}
 	return fasthttp.RequestConfig{MaxRequestBodySize: 1}
+}
+
+// maxBody is the largest body of the request of that head. The control characters of an imported
+// envelope are escaped twice, which fills the usual limit by itself.
+func (s *Server) maxBody(h *fasthttp.RequestHeader) int {
+	if isImport(h) {
+		return s.config.MaxBody + envelopeMargin
+	}
+	return s.config.MaxBody
 }

@@ -10,7 +10,8 @@ import (
 )
 
 // checkNewQueuePolicy refuses a Policy among the attributes that AWS would not take, unless the
-// queue has it already: programs declare their queues again at every start.
+// queue has it already: programs declare their queues again at every start. An import may
+// bring such a policy from an older release.
 func (r *request) checkNewQueuePolicy(queue sqs.QueueKey, attributes []sqs.Attribute, creating bool) error {
 	i := slices.IndexFunc(attributes, func(a sqs.Attribute) bool { return a.Name == sqs.Policy && a.Value != "" })
 	if i < 0 {
@@ -18,7 +19,7 @@ func (r *request) checkNewQueuePolicy(queue sqs.QueueKey, attributes []sqs.Attri
 	}
 	text := attributes[i].Value
 	why, refusal := policy.CheckNewForQueue(text, r.enforced())
-	if refusal == nil {
+	if refusal == nil || r.importing() {
 		return nil
 	}
 	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
@@ -37,7 +38,7 @@ func (r *request) checkNewQueuePolicy(queue sqs.QueueKey, attributes []sqs.Attri
 // checkNewTopicPolicy is checkNewQueuePolicy for a topic.
 func (r *request) checkNewTopicPolicy(topic sns.TopicKey, text string, creating bool) error {
 	refusal := policy.CheckNewForTopic(text, r.enforced())
-	if refusal == nil {
+	if refusal == nil || r.importing() {
 		return nil
 	}
 	stored, err := r.topicPolicy(topic)

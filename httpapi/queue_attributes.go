@@ -73,6 +73,9 @@ func setQueueAttributes(r *request) error {
 	if err := r.checkNewQueuePolicy(queue, attributes, false); err != nil {
 		return err
 	}
+	if r.importsRedrivePolicy(attributes) {
+		return r.importRedrivePolicy(queue, attributes[0])
+	}
 	_, err := do[any](r, sqs.SetQueueAttributes{Queue: queue, Attributes: attributes})
 	return err
 }

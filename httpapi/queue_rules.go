@@ -24,7 +24,7 @@ var sqsRules = map[string]rule{
 	"ReceiveMessage":               onQueue,
 	"RemovePermission":             onQueue,
 	"SendMessage":                  onQueue,
-	"SendMessageBatch":             onQueue,
+	"SendMessageBatch":             onSendBatch,
 	"SetQueueAttributes":           onQueue,
 	"StartMessageMoveTask":         onNewTask,
 	"TagQueue":                     onQueueTags,

@@ -38,6 +38,7 @@ type message struct {
 	named     bool   // a deduplication id was given
 	lists     bool   // an attribute was given a list
 	ambiguous string // an attribute that was given both a text and bytes
+	imported  bool   // see request.importing
 	system    []sqs.MessageAttribute
 	systemMD5 [16]byte
 }
@@ -102,7 +103,11 @@ func (m *message) validateContent() *sqs.Error {
 	if m.ambiguous != "" {
 		return sqs.Invalid(sqs.ReasonAttributeTwoValues, m.ambiguous)
 	}
-	if err := sqs.ValidateMessageAttributes(m.content.Attributes); err != nil {
+	validate := sqs.ValidateMessageAttributes
+	if m.imported {
+		validate = validateImportedAttributes
+	}
+	if err := validate(m.content.Attributes); err != nil {
 		return err
 	}
 	return m.validateSystem()
@@ -252,9 +257,18 @@ func (r *request) traceHeader() string {
 // tooLong answers a message larger than any queue takes, with the limit of
 // this one.
 func (r *request) tooLong(queue sqs.QueueKey) error {
-	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
+	limit, err := r.sizeLimit(queue)
 	if err != nil {
 		return err
+	}
+	return sqs.MessageTooLong(limit)
+}
+
+// sizeLimit is the MaximumMessageSize of a queue.
+func (r *request) sizeLimit(queue sqs.QueueKey) (int, error) {
+	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
+	if err != nil {
+		return 0, err
 	}
 	limit := sqs.MaxMessageSize
 	for _, a := range found.Attributes {
@@ -262,10 +276,10 @@ func (r *request) tooLong(queue sqs.QueueKey) error {
 			continue
 		}
 		if limit, err = strconv.Atoi(a.Value); err != nil {
-			return fmt.Errorf("read %s of queue %s: %w", a.Name, queue.Name, err)
+			return 0, fmt.Errorf("read %s of queue %s: %w", a.Name, queue.Name, err)
 		}
 	}
-	return sqs.MessageTooLong(limit)
+	return limit, nil
 }
 
 // writeSent answers for one message that was sent. The digests are those of
@@ -294,10 +308,11 @@ func sequenceText(n uint64) string { return strconv.FormatUint(firstSequence+n, 
 
 func sendMessageBatch(r *request) error {
 	queue := r.queue()
-	b := r.readBatch(sendEntries)
+	b, imported := r.readBatch(sendEntries), r.importing()
 	messages := make([]message, len(b.entries))
 	for i, in := range b.entries {
 		messages[i] = readMessage(in)
+		messages[i].imported = imported
 	}
 	if err := r.check(queue); err != nil {
 		return err
@@ -306,7 +321,7 @@ func sendMessageBatch(r *request) error {
 		return err
 	}
 	fifo := sqs.IsFIFO(queue.Name)
-	if err := validateMessages(messages, fifo); err != nil {
+	if err := validateMessages(messages, fifo, imported); err != nil {
 		return r.invalid(queue, err)
 	}
 	c := sqs.SendMessageBatch{Queue: queue, Entries: make([]sqs.SendEntry, 0, len(messages))}
@@ -327,6 +342,11 @@ func sendMessageBatch(r *request) error {
 	}
 	if len(c.Entries) == 0 {
 		return r.answerFailed(queue, &b)
+	}
+	if imported {
+		if err := r.exemptFromSizeLimit(c); err != nil {
+			return err
+		}
 	}
 	sent, err := do[sqs.SendMessageBatchResult](r, r.sendCommand(c, messages...), records...)
 	if err != nil {
@@ -351,12 +371,12 @@ func (r *request) checkContentBased(queue sqs.QueueKey) error {
 }
 
 // validateMessages checks what fails a batch as a whole.
-func validateMessages(messages []message, fifo bool) *sqs.Error {
+func validateMessages(messages []message, fifo, imported bool) *sqs.Error {
 	size := 0
 	for i := range messages {
 		size += messages[i].size()
 	}
-	if size > sqs.MaxMessageSize {
+	if size > sqs.MaxMessageSize && (!imported || size > maxImportedSize) {
 		return sqs.BatchTooLong(size)
 	}
 	for i := range messages {

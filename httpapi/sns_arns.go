@@ -51,7 +51,7 @@ func (r *request) topicOf(text string) (sns.TopicKey, bool) {
 // account, or has not signed. A topic's policy may allow it. While access is
 // enforced, the action's rule has decided already, here and in mayManage.
 func (r *request) mayUse(topic sns.TopicKey) error {
-	if r.enforced() || r.action.open || r.caller.signed && r.caller.account == topic.Account {
+	if r.enforced() || r.action.open || r.caller.signed && r.caller.account == topic.Account || r.importsSubscription() {
 		return nil
 	}
 	return r.checkPolicy(topic)

@@ -26,7 +26,11 @@ func subscribe(r *request) error {
 	if protocol == 0 {
 		return r.refuseTo(topic, sns.UnknownProtocol(name))
 	}
-	if refusal := sns.ValidateEndpoint(topic, protocol, endpoint); refusal != nil {
+	validateEndpoint, check := sns.ValidateEndpoint, sns.Subscribe.Check
+	if r.importing() {
+		validateEndpoint, check = sns.ValidateImportedEndpoint, sns.Subscribe.CheckImported
+	}
+	if refusal := validateEndpoint(topic, protocol, endpoint); refusal != nil {
 		return r.refuseTo(topic, refusal)
 	}
 	if protocol == sns.Lambda && !hasFunction(r.functions(), endpoint) {
@@ -38,7 +42,7 @@ func subscribe(r *request) error {
 		Attributes: asAttributes(pairs), Principal: r.caller.arn(), Owner: r.caller.account,
 		Token: newToken(),
 	}
-	if refusal := c.Check(); refusal != nil {
+	if refusal := check(c); refusal != nil {
 		return r.refuseTo(topic, refusal)
 	}
 	done, err := do[sns.SubscribeResult](r, c)

@@ -49,7 +49,7 @@ func (r *request) readTags() ([]sns.Tag, error) {
 // has them already: programs declare their topics again at every start.
 func (r *request) checkTagCharacters(topic sns.TopicKey, tags []sns.Tag) error {
 	invalid := slices.DeleteFunc(slices.Clone(tags), sns.Tag.Valid)
-	if len(invalid) == 0 {
+	if len(invalid) == 0 || r.importing() {
 		return nil
 	}
 	stored, err := do[sns.ListTagsForResourceResult](r, sns.ListTagsForResource{Topic: topic})

@@ -159,7 +159,7 @@ func setTopicAttributes(r *request) error {
 		return r.refuseTo(topic, refusal)
 	}
 	if canonical.Name == sns.Policy {
-		if refusal := policy.CheckTopic(canonical.Value); refusal != nil {
+		if refusal := policy.CheckTopic(canonical.Value); refusal != nil && !r.importsEmptyPolicy(canonical.Value) {
 			return r.refuseTo(topic, refusal)
 		}
 		if err := r.checkNewTopicPolicy(topic, canonical.Value, false); err != nil {

@@ -22,7 +22,7 @@ func (s *Server) handleUnreadable(ctx *fasthttp.RequestCtx, err error) {
 		lingerOn(ctx.Conn())
 	}
 	switch {
-	case errors.Is(err, fasthttp.ErrBodyTooLarge) && (had || ctx.Request.Header.ContentLength() > s.config.MaxBody):
+	case errors.Is(err, fasthttp.ErrBodyTooLarge) && (had || ctx.Request.Header.ContentLength() > s.maxBody(&ctx.Request.Header)):
 		s.refuseUnread(ctx, head, &sqsWireError{Code: codeTooLarge, Message: "The request is larger than the limit."}, outcomeDecided)
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
 		s.refuseUnread(ctx, head, &sqsWireError{Code: sqs.RequestThrottled, Message: "There are too many large requests. Try again."}, outcomeNotApplied)

@@ -40,6 +40,9 @@ const (
 	kindConfirmed    = 144
 )
 
+// ImportVersion is the state version that brings sqs.ImportRedrivePolicy.
+const ImportVersion = 5
+
 // kindGuard is the number of no command: Premises and a command follow it.
 const kindGuard = 120
 
@@ -74,6 +77,7 @@ var commandKinds = [...]kind[Command]{
 	kindOf[Command](22, "OpenSession", openSessionFields),
 	kindOf[Command](23, "MarkMessageDamaged", markMessageDamagedFields),
 	kindOf[Command](24, "DiscardMessage", discardMessageFields).since(2),
+	kindOf[Command](29, "ImportRedrivePolicy", importRedrivePolicyFields).since(ImportVersion),
 	kindOf[Command](31, "CreateTopic", createTopicFields),
 	kindOf[Command](32, "DeleteTopic", deleteTopicFields),
 	kindOf[Command](33, "ListTopics", listTopicsFields),

@@ -104,6 +104,12 @@ func getQueueAttributesFields(f *fields.Walk, c sqs.GetQueueAttributes) sqs.GetQ
 	return c
 }
 
+func importRedrivePolicyFields(f *fields.Walk, c sqs.ImportRedrivePolicy) sqs.ImportRedrivePolicy {
+	c.Queue = queueKeyFields(f, c.Queue)
+	c.Policy = attributeFields(f, c.Policy)
+	return c
+}
+
 func setQueueAttributesFields(f *fields.Walk, c sqs.SetQueueAttributes) sqs.SetQueueAttributes {
 	c.Queue = queueKeyFields(f, c.Queue)
 	c.Attributes = fields.List(f, c.Attributes, maxAttributes, attributeFields)

@@ -134,19 +134,20 @@ func TestImportTellsWhatIsRefused(t *testing.T) {
 	setAWSKey(t, "")
 	s := serve(t, t.TempDir())
 	createQueue(t, s, "a", map[string]string{"MaximumMessageSize": "1024"})
-	dangling := fmt.Sprintf(`{"RedrivePolicy":%q}`, `{"deadLetterTargetArn":"`+testQueueARN("gone")+`","maxReceiveCount":1}`)
+	closed := createQueue(t, s, "closed", map[string]string{"RedriveAllowPolicy": `{"redrivePermission":"denyAll"}`})
+	forbidden := fmt.Sprintf(`{"RedrivePolicy":%q}`, `{"deadLetterTargetArn":"`+testQueueARN("closed")+`","maxReceiveCount":1}`)
 	largest := strings.Repeat("x", 1<<20)
 	file := saveExport(t, exportHead+
 		strings.Replace(queueLines("a", "one", largest[:2000], `\u0000`, "two"), "{}", `{"MaximumMessageSize":"4096"}`, 1)+
-		strings.Replace(queueLines("b", largest+"x", largest, "three"), "{}", dangling, 1)+
+		strings.Replace(queueLines("b", strings.Repeat(largest, 7)[1<<19:], largest, "three"), "{}", forbidden, 1)+
 		strings.Replace(queueLines("c.fifo", "bad group", "four"), `"g"`, `"g g"`, 1)+exportEnd)
 	expectMentions(t, command(t, exitNo, "import", file, "--endpoint", s.API), "000000000000/a exists already",
 		"refused: line 4: ", "refused: line 5: ", "refused: line 7: RedrivePolicy", "refused: line 8: ", "refused: line 12: ", "has refused: 5")
-	createQueue(t, s, "gone", nil)
+	setQueueAttribute(t, s, closed, "RedriveAllowPolicy", "")
 	expectMentions(t, command(t, exitNo, "import", file, "--endpoint", s.API), "in an earlier run", "has refused: 4")
 	expectStoredBodies(t, s, "one", "two", largest, "three", "four")
 	expectMentions(t, getAttributes(t, s, "a")["MaximumMessageSize"], "1024")
-	expectMentions(t, getAttributes(t, s, "b")["RedrivePolicy"], "gone")
+	expectMentions(t, getAttributes(t, s, "b")["RedrivePolicy"], "closed")
 }
 
 func TestImportSignsAsTheEnvironmentSays(t *testing.T) {

@@ -30,7 +30,8 @@ type batch struct {
 // message is a message of the file.
 type message struct {
 	*export.Message
-	line int
+	line   int
+	beyond bool // see isBeyondAPI
 }
 
 func (im *importer) sendMessages(ctx context.Context, file io.Reader) error {
@@ -56,13 +57,14 @@ func (im *importer) sendMessages(ctx context.Context, file io.Reader) error {
 			return nil
 		}
 		size := messageSize(m)
-		if q != b.queue || len(b.messages) == core.MaxBatchEntries || b.size+size > core.MaxMessageSize {
+		beyond := isBeyondAPI(m, size, q)
+		if q != b.queue || beyond != b.messages[0].beyond || len(b.messages) == core.MaxBatchEntries || b.size+size > core.MaxMessageSize {
 			if err := im.send(sending, b.queue, b.messages); err != nil {
 				return err
 			}
 			b = batch{queue: q}
 		}
-		b.messages, b.size = append(b.messages, message{m, line}), b.size+size
+		b.messages, b.size = append(b.messages, message{m, line, beyond}), b.size+size
 		return nil
 	})
 	if err != nil {
@@ -92,7 +94,11 @@ func (im *importer) send(ctx context.Context, q *queue, messages []message) erro
 	for i, m := range messages {
 		in.Entries = append(in.Entries, newEntry(m.Message, noted.Nonce+"-"+strconv.Itoa(noted.Done+i), im.Now()))
 	}
-	out, err := im.target.as(q.Account).sqs.SendMessageBatch(ctx, in)
+	var options []func(*sqs.Options)
+	if messages[0].beyond {
+		options = append(options, sqs.WithAPIOptions(markImport))
+	}
+	out, err := im.target.as(q.Account).sqs.SendMessageBatch(ctx, in, options...)
 	if isRefusal(err) && len(messages) > 1 { // for the fault of one, perhaps
 		for i := range messages {
 			if err := im.send(ctx, q, messages[i:i+1]); err != nil {
@@ -158,6 +164,25 @@ func newEntry(m *export.Message, id string, now time.Time) types.SendMessageBatc
 		e.MessageAttributes[name] = types.MessageAttributeValue{DataType: &a.Type, StringValue: optional(a.Value), BinaryValue: a.Binary}
 	}
 	return e
+}
+
+// isBeyondAPI reports whether no client could have sent the message to its queue as that was exported:
+// it came from a topic or another queue, or before the limit was lowered.
+func isBeyondAPI(m *export.Message, size int, q *queue) bool {
+	limit, err := strconv.Atoi(q.Attributes[string(core.MaximumMessageSize)])
+	if size > core.MaxMessageSize || err == nil && size > limit {
+		return true
+	}
+	for name, a := range m.Attributes {
+		one := core.MessageAttribute{Name: name, DataType: a.Type, Value: a.Binary, Binary: a.Binary != nil}
+		if !one.Binary {
+			one.Value = []byte(a.Value)
+		}
+		if core.ValidateMessageAttributes([]core.MessageAttribute{one}) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // messageSize is what a message counts against the size of a batch.

@@ -110,9 +110,7 @@ func (im *importer) finishQueues(ctx context.Context) error {
 			if q.Attributes[name] == "" || !im.journal.get(q.name).Unfinished {
 				continue
 			}
-			_, err := im.target.as(q.Account).sqs.SetQueueAttributes(ctx, &sqs.SetQueueAttributesInput{
-				QueueUrl: q.url, Attributes: map[string]string{name: im.target.rename(q.Attributes[name])},
-			})
+			err := im.setAttribute(ctx, q, name)
 			refused[q] = refused[q] || err != nil
 			if err := im.tolerate(q.line, name+" of "+q.name, err); err != nil {
 				return err
@@ -124,5 +122,21 @@ func (im *importer) finishQueues(ctx context.Context) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// setAttribute gives a queue one attribute of the export. A value that only an import may set, such as
+// a policy whose dead-letter queue is missing, is worth a warning.
+func (im *importer) setAttribute(ctx context.Context, q *queue, name string) error {
+	client := im.target.as(q.Account).sqs
+	in := &sqs.SetQueueAttributesInput{QueueUrl: q.url, Attributes: map[string]string{name: im.target.rename(q.Attributes[name])}}
+	_, refusal := client.SetQueueAttributes(ctx, in)
+	if !isRefusal(refusal) {
+		return refusal
+	}
+	if _, err := client.SetQueueAttributes(ctx, in, sqs.WithAPIOptions(markImport)); err != nil {
+		return refusal
+	}
+	im.Tell("imported in spite of: " + failure(q.line, name+" of "+q.name, refusal).Error())
 	return nil
 }

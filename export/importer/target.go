@@ -16,6 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"holdfast.internal/export"
 )
@@ -106,11 +107,16 @@ func (t *target) as(account string) clients {
 	})
 	c := clients{
 		sqs.New(sqs.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: plainBodies{t.http}, Retryer: retryer}),
-		sns.New(sns.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: plainBodies{t.http}, Retryer: retryer}),
+		sns.New(sns.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: plainBodies{t.http}, Retryer: retryer},
+			sns.WithAPIOptions(markImport)),
 	}
 	t.clients[account] = c
 	return c
 }
+
+// markImport adds export.ImportHeader. Calls of SQS have it only where they need it, because it
+// takes further permissions there.
+var markImport = smithyhttp.SetHeaderValue(export.ImportHeader, "true")
 
 // plainBodies hides the WriteTo of the SDK's request bodies. The SDK closes a body when the
 // answer begins, and WriteTo fails from then on. A transport that has yet to look for the

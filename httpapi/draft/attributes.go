@@ -39,36 +39,48 @@ func readAttributes(in wire.Input, path string, missing func(string)) ([]sns.Mes
 
 // readPublishAttribute reads and checks one attribute (AWS recordings
 // test_empty_or_wrong_message_attributes, test_message_attributes_prefixes).
-func readPublishAttribute(e wire.Entry) (a sns.MessageAttribute, refusal *sns.Error) {
+func readPublishAttribute(e wire.Entry) (a sns.MessageAttribute, _ *sns.Error) {
 	a.Name = e.Key
 	a.DataType, _ = e.Value.Text("DataType")
-	if refusal = checkAttributeName(a.Name); refusal != nil {
-		return a, refusal
-	}
-	base, label, labelled := strings.Cut(a.DataType, ".")
-	if base != "String" && base != "Number" && base != "Binary" || labelled && label == "" {
-		return a, sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeTypeUnknown, a.Name)
-	}
 	text, hasText := e.Value.Text("StringValue")
 	blob, hasBlob := e.Value.Blob("BinaryValue")
-	a.Binary = base == "Binary"
-	a.Value = []byte(text)
-	field, wrong := "String", hasBlob && !hasText
+	base, _, _ := strings.Cut(a.DataType, ".")
+	a.Value, a.Binary = []byte(text), base == "Binary"
+	wrongField := hasBlob && !hasText
 	if a.Binary {
-		a.Value = blob
-		field, wrong = "Binary", hasText && !hasBlob
+		a.Value, wrongField = blob, hasText && !hasBlob
+	}
+	return a, checkAttribute(a, wrongField)
+}
+
+// ValidAttribute reports whether a publish can have the attribute.
+func ValidAttribute(a sns.MessageAttribute) bool {
+	return checkAttribute(a, a.Binary != strings.HasPrefix(a.DataType, "Binary")) == nil
+}
+
+// checkAttribute checks an attribute; wrongField says that its value came in the field of another type.
+func checkAttribute(a sns.MessageAttribute, wrongField bool) *sns.Error {
+	if refusal := checkAttributeName(a.Name); refusal != nil {
+		return refusal
+	}
+	base, label, labelled := strings.Cut(a.DataType, ".")
+	field := "String"
+	if a.Binary {
+		field = "Binary"
 	}
 	switch {
-	case wrong:
-		return a, sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeWrongField, a.Name, base, field)
+	case base != "String" && base != "Number" && base != "Binary" || labelled && label == "":
+		return sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeTypeUnknown, a.Name)
+	case wrongField:
+		return sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeWrongField, a.Name, base, field)
 	case len(a.Value) == 0:
-		return a, sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeValueEmpty, a.Name, base)
-	case base == "Number" && !sns.IsNumber(text):
-		return a, sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeNotANumber, a.Name)
+		return sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeValueEmpty, a.Name, base)
+	case base == "Number" && !sns.IsNumber(string(a.Value)):
+		return sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeNotANumber, a.Name)
 	case !a.Binary && !sqs.ValidText(a.Value):
-		return a, sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeBadValue)
+		return sns.Refuse(sns.ParameterValueInvalid, sns.ReasonAttributeBadValue)
 	}
-	return a, nil
+	return nil
 }
 
 // checkAttributeName checks the name of a message attribute.
