@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 )
@@ -71,31 +70,59 @@ func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{options: o, peers: slices.Clone(peers), listens: peers}
-	for i, address := range peers {
-		if err := c.setPeer(i, address); err != nil {
+	c := &Cluster{options: o}
+	for _, address := range peers {
+		if err := c.addNode(ctx, address); err != nil {
 			return nil, err
 		}
 	}
-	for i := range clusterSize {
-		identity, err := c.identityFlags(ctx, i)
-		if err != nil {
-			return nil, err
-		}
-		n := Options{Binary: o.Binary, DataDir: filepath.Join(o.Dir, nodeName(i)), ReadyTimeout: o.ReadyTimeout}
-		if o.Data != nil {
-			n.DataDir = o.Data[i]
-		}
-		if o.Network != nil {
-			n.Host, n.Client = o.Network.Host(i), o.Network.Host(clusterSize)
-		}
-		if o.Adjust != nil {
-			o.Adjust(i, &n)
-		}
-		c.nodes, c.identities = append(c.nodes, NewNode(n)), append(c.identities, identity)
-		c.SetMember(c.nodes[i])
+	for _, n := range c.nodes {
+		c.SetMember(n)
 	}
 	return c, nil
+}
+
+// addNode appends a node with that peer address. It has no flags yet.
+func (c *Cluster) addNode(ctx context.Context, address string) error {
+	i, o := len(c.nodes), c.options
+	c.peers, c.listens = append(c.peers, ""), append(c.listens, "")
+	if err := c.setPeer(i, address); err != nil {
+		return err
+	}
+	identity, err := c.identityFlags(ctx, i)
+	if err != nil {
+		return err
+	}
+	n := Options{Binary: o.Binary, DataDir: filepath.Join(o.Dir, nodeName(i)), ReadyTimeout: o.ReadyTimeout}
+	if i < len(o.Data) {
+		n.DataDir = o.Data[i]
+	}
+	if o.Network != nil {
+		n.Host, n.Client = o.Network.Host(i), o.Network.Host(clusterSize)
+	}
+	if o.Adjust != nil {
+		o.Adjust(i, &n)
+	}
+	c.nodes, c.identities = append(c.nodes, NewNode(n)), append(c.identities, identity)
+	return nil
+}
+
+// Spare appends a node that is no member and has yet to be started; see Add. The command lines of
+// the others do not name it. The cluster must run on loopback.
+func (c *Cluster) Spare(ctx context.Context) (*Node, error) {
+	if c.options.Network != nil {
+		return nil, errors.New("the network has no host for a spare node")
+	}
+	addresses, err := peerAddresses(ctx, nil, peerPort)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.addNode(ctx, addresses[0]); err != nil {
+		return nil, err
+	}
+	n := c.nodes[len(c.nodes)-1]
+	c.SetMember(n)
+	return n, nil
 }
 
 // setPeer gives node i the address of its peer port, and a proxy before it if there is to be one.
@@ -187,7 +214,7 @@ func (c *Cluster) Kill() error {
 	return c.each(func(n *Node) error { return n.Kill() })
 }
 
-// Nodes are n1, n2 and n3.
+// Nodes are n1, n2, n3 and any spares.
 func (c *Cluster) Nodes() []*Node { return c.nodes }
 
 // Others are all nodes but one.

@@ -1,0 +1,119 @@
+package jepsen_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"holdfast.internal/jepsen/fault"
+	"holdfast.internal/jepsen/history"
+)
+
+// Two of three nodes keep serving, under load through the balancer: first when one of them was slow
+// right after it had installed a snapshot, then when one of them has missed a change of members.
+func TestClusterMajorityKeepsServing(t *testing.T) {
+	skipUnderRace(t)
+	program := failpointProgram(t)
+	shareMachine(t)
+	sockets, err := os.MkdirTemp("", "failpoints") //nolint:usetesting // the path of a socket must be short
+	must(t, err)
+	defer os.RemoveAll(sockets)
+	proxy := fault.NewProxy(1)
+	defer proxy.Close()
+	c := startTrioWith(t, fault.ClusterOptions{
+		Binary: program, Proxy: proxy, Flags: []string{"--test-mode", "--test-snapshot-entries", "100", "--test-retain-log", "1MiB"},
+		Adjust: func(_ int, o *fault.Options) {
+			o.Env = []string{fault.FailpointVariable + "=" + filepath.Join(sockets, filepath.Base(o.DataDir))}
+		},
+	})
+	founders := c.Nodes()
+	spare, err := c.Spare(t.Context())
+	must(t, err)
+	must(t, spare.Launch(t.Context())) // the balancer needs its port
+	load := c.drive(patience)
+
+	leader := c.leader(founders...)
+	followers := slices.DeleteFunc(slices.Clone(founders), func(n *fault.Node) bool { return n == leader })
+	slow, third := followers[0], followers[1]
+	c.stallAfterSnapshot(proxy, filepath.Join(sockets, c.Name(slow)), leader, slow, third)
+	c.kill(third)
+	c.expectFullCycle()
+	if strings.Contains(leader.Output(), "sent snapshots repeatedly") {
+		t.Error("the leader repeated the snapshot")
+	}
+
+	restart(t, third)
+	c.kill(slow)
+	c.change("add", c.Add, spare, leader)
+	c.change("remove", c.Remove, third, leader)
+	c.kill(leader)
+	restart(t, slow)
+	c.expectFullCycle()
+
+	load.stop()
+	load.options.Slack = time.Minute // there was no majority for a while
+	load.storm.judge()
+	awaitEqualStates(t, slow, spare)
+}
+
+// failpointProgram builds the broker with failpoints.
+func failpointProgram(t *testing.T) string {
+	t.Helper()
+	if fault.CheckFailpoints(binary) == nil {
+		return binary
+	}
+	program := filepath.Join(t.TempDir(), "holdfast")
+	if code, said := execute(t, "go", "build", "-buildvcs=false", "-tags", "failpoint", "-o", program, "../cmd/holdfast"); code != 0 {
+		t.Fatalf("build with failpoints:\n%s", said)
+	}
+	return program
+}
+
+// stallAfterSnapshot has a follower install a snapshot, and holds up its next fsync until the
+// leader's request has timed out.
+func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, follower, third *fault.Node) {
+	c.t.Helper()
+	setLinks := func(l fault.Link) {
+		for _, from := range []*fault.Node{leader, third} {
+			proxy.Set(c.Name(from), c.Name(follower), l)
+		}
+	}
+	c.kill(follower)
+	lacks := c.status(leader).Groups[0].Applied + 10 // it may have stored entries that are not applied yet
+	c.awaitLogFrom(leader, lacks+1)
+	c.awaitLogFrom(third, lacks+1)
+	setLinks(fault.Link{Cut: true})
+	must(c.t, follower.Launch(c.t.Context()))
+	point, err := fault.ArmFailpoint(c.t.Context(), socket, "before-log-sync", "wait")
+	must(c.t, err)
+	setLinks(fault.Link{})
+	select {
+	case <-point.Reached():
+	case <-c.within(2 * time.Minute).Done():
+		c.t.Fatal("the follower stores no entry")
+	}
+	if got := c.status(follower).Groups[0].Snapshot; got < lacks {
+		c.t.Fatalf("the follower has a snapshot of entry %d, want the leader's", got)
+	}
+	time.Sleep(3500 * time.Millisecond)
+	must(c.t, point.Close())
+}
+
+// expectFullCycle waits until the load has sent, received and deleted more messages.
+func (c *trio) expectFullCycle() {
+	c.t.Helper()
+	since := c.recorder.Now()
+	awaitTrue(c.t, "sends, receives and deletes", func() bool {
+		time.Sleep(100 * time.Millisecond)
+		done := map[history.Kind]int{}
+		for _, o := range c.recorder.Operations() {
+			if o.Call > since && o.Outcome == history.OK && (o.Kind != history.Receive || len(o.Messages) > 0) {
+				done[o.Kind]++
+			}
+		}
+		return min(done[history.Send], done[history.Receive], done[history.Delete]) >= 20
+	})
+}
