@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // Client makes attempts, and keeps connections between them. Its zero value waits for
@@ -50,7 +51,8 @@ func (c *Client) Configure(rules Rules, site Site) error {
 // CloseIdleConnections closes the connections that no attempt uses.
 func (c *Client) CloseIdleConnections() { c.current.Load().closeIdle() }
 
-// Send makes one attempt, which ends with ctx or Rules.Timeout at the latest.
+// Send makes one attempt, which ends with ctx or its timeout at the latest: that of its function,
+// or else Rules.Timeout.
 func (c *Client) Send(ctx context.Context, r Request) Result {
 	s := c.current.Load()
 	switch {
@@ -59,11 +61,19 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 	case s.err != nil:
 		return Result{Class: Retryable, Cause: NotConfigured, Detail: excerpt(s.err.Error())}
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.rules.Timeout)
+	timeout, began := s.rules.Timeout, time.Now()
+	if r.Channel == Function {
+		limits, _ := s.functions.Limits(r.Endpoint)
+		timeout = max(timeout, limits.Timeout)
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	result := s.send(ctx, &r)
 	if result.Cause == TimedOut || result.Cause == Unreachable && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		result.Cause, result.Detail = TimedOut, fmt.Sprintf("no answer within %v", s.rules.Timeout)
+		if time.Since(began) < timeout {
+			timeout = s.rules.Timeout // that of connecting
+		}
+		result.Cause, result.Detail = TimedOut, fmt.Sprintf("no answer within %v", timeout)
 	}
 	return result
 }

@@ -24,6 +24,9 @@ type Rules struct {
 	Proxy       string // URL
 	Functions   string // NAME=URL
 	SMTP        string // URL
+
+	// A default and NAME=VALUE for each exception; empty: 30s, and 32.
+	FunctionTimeout, FunctionConcurrency string
 }
 
 // Check tells what is wrong with the rules, under the name of the setting. It quotes no URL,
@@ -37,7 +40,7 @@ type parsedRules struct {
 	allow, deny []netip.Prefix
 	roots       *x509.CertPool // nil: those of the system
 	proxy       *url.URL       // nil: none
-	functions   map[string]*url.URL
+	functions   Functions
 	relay       *relay // nil: none
 }
 
@@ -57,8 +60,8 @@ func (r Rules) parse() (p parsedRules, err error) {
 	if p.proxy, err = parseProxy(r.Proxy); err != nil {
 		return p, fmt.Errorf("setting sns-proxy: %w", err)
 	}
-	if p.functions, err = parseFunctions(r.Functions); err != nil {
-		return p, fmt.Errorf("setting lambda: %w", err)
+	if p.functions, err = r.ParseFunctions(); err != nil {
+		return p, err
 	}
 	if p.relay, err = parseRelay(r.SMTP); err != nil {
 		return p, fmt.Errorf("setting smtp: %w", err)

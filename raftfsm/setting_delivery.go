@@ -23,6 +23,9 @@ type DeliverySettings struct {
 	Proxy       string // URL
 	Functions   string // NAME=URL, separated by commas
 	SMTP        string // URL
+
+	// A default and NAME=VALUE for each exception, separated by commas.
+	FunctionTimeout, FunctionConcurrency string
 }
 
 // MaxSettingSize bounds the value of a setting.
@@ -37,6 +40,10 @@ func deliverySettingsFields(f *fields.Walk, d DeliverySettings) DeliverySettings
 	d.Proxy = f.Text(d.Proxy)
 	d.Functions = f.Text(d.Functions)
 	d.SMTP = f.Text(d.SMTP)
+	if f.Since(5) {
+		d.FunctionTimeout = f.Text(d.FunctionTimeout)
+		d.FunctionConcurrency = f.Text(d.FunctionConcurrency)
+	}
 	return d
 }
 
@@ -58,6 +65,13 @@ func deliveryTextRow(name string, show func(string) string, field func(*Delivery
 			return nil
 		},
 	}
+}
+
+// functionLimitRow describes a setting that is a default with exceptions for functions.
+func functionLimitRow(name string, field func(*DeliverySettings) *string) settingRow {
+	row := deliveryTextRow(name, nil, field)
+	row.since = 5
+	return row
 }
 
 func setHTTPPolicy(s *Settings, v string) *SettingError {

@@ -46,3 +46,15 @@ func TestDeliverySettingsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestFunctionLimitsNeedVersion5(t *testing.T) {
+	for name, value := range map[string]string{"lambda-timeout": "30s,resize=2m", "lambda-concurrency": "8,resize=1"} {
+		s := formedSettings()
+		if err := s.Set(name, value); err != nil || named(s, name) != value {
+			t.Errorf("%s: got %q, %v, want %q", name, named(s, name), err, value)
+		}
+		if s.Version = 4; s.Set(name, value) == nil {
+			t.Errorf("%s is known in version 4", name)
+		}
+	}
+}

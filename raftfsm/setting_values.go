@@ -210,6 +210,8 @@ var settingRows = []settingRow{
 	deliveryTextRow("sns-deny", nil, func(d *DeliverySettings) *string { return &d.Deny }),
 	deliveryTextRow("sns-proxy", maskURL, func(d *DeliverySettings) *string { return &d.Proxy }),
 	deliveryTextRow("lambda", maskURLs, func(d *DeliverySettings) *string { return &d.Functions }),
+	functionLimitRow("lambda-timeout", func(d *DeliverySettings) *string { return &d.FunctionTimeout }),
+	functionLimitRow("lambda-concurrency", func(d *DeliverySettings) *string { return &d.FunctionConcurrency }),
 	deliveryTextRow("smtp", maskURL, func(d *DeliverySettings) *string { return &d.SMTP }),
 	{
 		name: "queue-policies",

@@ -90,7 +90,7 @@ func DefaultSettings() Settings {
 		QueuePolicies: PoliciesOpen,
 		Access:        PoliciesOpen,
 		HTTPPolicy:    sns.HTTPPolicyAWS,
-		Delivery:      DeliverySettings{Timeout: 15 * time.Second},
+		Delivery:      DeliverySettings{Timeout: 15 * time.Second, FunctionTimeout: "30s", FunctionConcurrency: "32"},
 		Version:       StateVersion,
 	}
 }
@@ -119,6 +119,8 @@ func (s Settings) withDefaults() Settings {
 	s.Access = cmp.Or(s.Access, d.Access)
 	s.HTTPPolicy = cmp.Or(s.HTTPPolicy, d.HTTPPolicy)
 	s.Delivery.Timeout = cmp.Or(s.Delivery.Timeout, d.Delivery.Timeout)
+	s.Delivery.FunctionTimeout = cmp.Or(s.Delivery.FunctionTimeout, d.Delivery.FunctionTimeout)
+	s.Delivery.FunctionConcurrency = cmp.Or(s.Delivery.FunctionConcurrency, d.Delivery.FunctionConcurrency)
 	if s.Version == 0 {
 		s.Version = d.Version
 	}

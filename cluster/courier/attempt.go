@@ -16,6 +16,7 @@ const warnEvery = time.Minute
 type attempt struct {
 	sns.Call
 	lane        *lane
+	line        *line // whose place it takes
 	contentType string
 	render      func() (raftfsm.Rendered, error)
 }

@@ -13,7 +13,7 @@ const (
 	breakerTime     = 30 * time.Second
 )
 
-// breaker is the run of retryable failures that an endpoint is in.
+// breaker is the run of retryable failures that a subscription is in.
 type breaker struct {
 	failures    uint32
 	first, last sns.Time

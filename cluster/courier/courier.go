@@ -47,9 +47,9 @@ func (c *Courier) Serve(ctx context.Context) {
 
 // Stats tell what a Courier does. All but the counter are 0 unless it serves.
 type Stats struct {
-	Running          int // attempts
-	FailingEndpoints int // that have had a retryable failure, and no success since
-	OpenBreakers     int
+	Running          int    // attempts
+	FailingEndpoints int    // with a subscription that has had a retryable failure, and no success since
+	OpenBreakers     int    // of subscriptions
 	RefusedAddresses uint64 // attempts that the address rule stopped in this process
 }
 
@@ -63,14 +63,16 @@ func (c *Courier) Stats() Stats {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s.Running = d.endpoints.running()
-	for _, e := range d.endpoints.byName {
-		if e.failing() {
-			s.FailingEndpoints++
+	failing := map[*endpoint]struct{}{}
+	for _, l := range d.lanes {
+		if l.failing() {
+			failing[l.endpoint] = struct{}{}
 		}
-		if e.open(now) {
+		if l.open(now) {
 			s.OpenBreakers++
 		}
 	}
+	s.FailingEndpoints = len(failing)
 	return s
 }
 
@@ -91,15 +93,15 @@ func (c *Courier) Running() map[sns.JobPlace]bool {
 	return running
 }
 
-// BreakerOpen reports whether that of a subscription's endpoint is. A Courier that does not
-// serve goes by the subscription's own failures, as it would if it took over.
+// BreakerOpen reports whether that of a subscription is. A Courier that does not serve goes by
+// the failures in the state, as it would if it took over.
 func (c *Courier) BreakerOpen(key sns.SubscriptionKey, h sns.Health) bool {
 	b, now := breakerOf(h), c.config.Now()
 	if d := c.serving.Load(); d != nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		if l := d.lanes[key]; l != nil {
-			b = l.endpoint.breaker
+			b = l.breaker
 		}
 	}
 	return b.open(now)

@@ -1,12 +1,14 @@
 package courier
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"holdfast.internal/delivery"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/schedule"
 	"holdfast.internal/raftfsm"
@@ -41,8 +43,10 @@ type dispatcher struct {
 	lanes     map[sns.SubscriptionKey]*lane
 	timers    schedule.Schedule[*lane]
 	endpoints endpoints
-	taken     int    // jobs of all lanes
-	revision  uint64 // of the state, up to which changes have been looked at
+	rules     delivery.Rules     // by which lanes were given their endpoints
+	functions delivery.Functions // of rules
+	taken     int                // jobs of all lanes
+	revision  uint64             // of the state, up to which changes have been looked at
 }
 
 // view is what a round sees.
@@ -50,7 +54,6 @@ type view struct {
 	raftfsm.View
 	now      sns.Time
 	fallback sns.HTTPPolicy
-	timeout  time.Duration
 }
 
 func newDispatcher(c Config, refused *atomic.Uint64) *dispatcher {
@@ -94,7 +97,8 @@ func (d *dispatcher) round(ctx context.Context, state raftfsm.View, now sns.Time
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	settings := state.Settings()
-	v := &view{View: state, now: max(now, state.Now()), fallback: settings.HTTPPolicy, timeout: settings.Delivery.Timeout}
+	v := &view{View: state, now: max(now, state.Now()), fallback: settings.HTTPPolicy}
+	d.followRules(v, delivery.Rules(settings.Delivery))
 	d.followChanges(v)
 	for left := roundSteps; left > 0 && d.timers.Next() <= v.now; left-- {
 		d.look(v, d.timers.First())
@@ -105,12 +109,38 @@ func (d *dispatcher) round(ctx context.Context, state raftfsm.View, now sns.Time
 	return min(d.timers.Next(), v.now.Add(maxSleep)).Sub(v.now)
 }
 
+// followRules gives the lanes the endpoints and limits of changed settings.
+func (d *dispatcher) followRules(v *view, rules delivery.Rules) {
+	if rules == d.rules {
+		return
+	}
+	d.rules = rules
+	d.functions, _ = rules.ParseFunctions() // every attempt reports the error
+	for _, l := range d.lanes {
+		if o := v.Topics().Outbox(l.key); o != nil {
+			before := l.endpoint
+			if d.bind(l, o); l.endpoint != before {
+				l.leaveLine()
+			}
+			d.endpoints.release(before)
+			d.timers.Note(l, v.now)
+		}
+	}
+}
+
+func (d *dispatcher) bind(l *lane, o *sns.Outbox) {
+	protocol, address := o.Endpoint()
+	t := targetOf(protocol, address, d.functions, d.rules.Timeout)
+	l.endpoint, l.timeout = d.endpoints.acquire(t), t.timeout
+}
+
 func (d *dispatcher) followChanges(v *view) {
 	left := roundSteps
 	for revision, key := range v.Topics().ChangedSince(d.revision) {
 		if o := v.Topics().Outbox(key); o != nil {
 			if d.lanes[key] == nil {
-				d.lanes[key] = &lane{key: key, endpoint: d.endpoints.acquire(o), taken: map[uint64]struct{}{}}
+				d.lanes[key] = &lane{key: key, breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]struct{}{}}
+				d.bind(d.lanes[key], o)
 			}
 			d.look(v, d.lanes[key])
 		}
@@ -127,17 +157,21 @@ func (d *dispatcher) look(v *view, l *lane) {
 	d.timers.Remove(l)
 	o := v.Topics().Outbox(l.key)
 	switch _, at := l.next(v, o); {
-	case at <= v.now:
+	case at <= v.now && l.held(v.now): // the end of its attempt brings it back
 		jobs, again := l.overdue(v, o, maxTaken-maxRunning-d.taken)
 		for _, j := range jobs {
 			d.take(l, j.Number)
 			d.reports <- sns.Report{Subscription: l.key, Job: j.Number, Attempt: j.Attempts, Verdict: sns.Overdue}
 		}
 		d.timers.Note(l, again)
+	case at <= v.now:
+		if l.running == 0 {
+			l.waitingSince = cmp.Or(l.waitingSince, v.now)
+		}
 		d.endpoints.enqueue(l)
 	case at != clustertime.Never:
 		d.timers.Note(l, at)
-	case len(l.taken) > 0 || l.queued: // a release or its turn brings it back
+	case len(l.taken) > 0 || l.line != nil: // a release or its turn brings it back
 	case v.now < l.usedAt.Add(laneLinger):
 		d.timers.Note(l, l.usedAt.Add(laneLinger))
 	default:
@@ -152,19 +186,22 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 		if d.taken >= maxTaken {
 			return false
 		}
-		l := d.endpoints.next(v.now)
+		l, from := d.endpoints.next()
 		if l == nil {
 			return false
 		}
 		o := v.Topics().Outbox(l.key)
-		if number, at := l.next(v, o); at <= v.now {
-			a := &attempt{Call: o.Call(number), lane: l, contentType: l.policy.ContentType}
+		if number, at := l.next(v, o); at <= v.now && !l.held(v.now) {
+			l.noteWait(v.now, o)
+			a := &attempt{Call: o.Call(number), lane: l, line: from, contentType: l.policy.ContentType}
 			a.render = v.Render(&a.Call)
 			l.throttle.spend()
 			d.take(l, number)
-			d.endpoints.begin(l.endpoint)
-			d.workers.Go(func() { d.finish(l, d.attempt(ctx, a)) })
+			l.running++
+			d.endpoints.begin(from)
+			d.workers.Go(func() { d.finish(a, d.attempt(ctx, a)) })
 		}
+		l.waitingSince = 0
 		d.look(v, l)
 	}
 	return true
@@ -172,10 +209,13 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 
 // finish frees the place of an attempt. Its job stays taken until the report is applied;
 // one without a verdict is as if it had not begun.
-func (d *dispatcher) finish(l *lane, r sns.Report) {
+func (d *dispatcher) finish(a *attempt, r sns.Report) {
 	now := d.Now()
 	d.mu.Lock()
-	d.endpoints.end(l.endpoint, now, r.Verdict)
+	d.endpoints.end(a.line)
+	a.lane.running--
+	a.lane.note(now, r.Verdict)
+	d.timers.Note(a.lane, now)
 	d.mu.Unlock()
 	if r.Verdict == 0 {
 		d.release(r)

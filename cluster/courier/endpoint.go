@@ -3,15 +3,17 @@ package courier
 import (
 	"net/url"
 	"strings"
+	"time"
 
+	"holdfast.internal/delivery"
 	"holdfast.internal/sns"
 )
 
 // The most attempts that run at a time.
 const (
 	maxRunning         = 1024
-	maxFailingRunning  = 256 // of all endpoints that failed last
-	maxEndpointRunning = 32
+	maxFailingRunning  = 256 // of all subscriptions that failed last
+	maxEndpointRunning = 32  // unless it is a function, which has a setting
 
 	// freePerAttempt is how many places must be free for each attempt that an endpoint runs
 	// beyond its first. Endpoints that hang have not failed until their timeout; this keeps
@@ -19,31 +21,55 @@ const (
 	freePerAttempt = 16
 )
 
-// endpoint is what the subscriptions of one URL or function, or all of mail, have in common.
+// target names the endpoint of a subscription, with the limits that the settings give it.
+type target struct {
+	name        string
+	concurrency int
+	timeout     time.Duration
+}
+
+// targetOf is the same for URLs that differ only in credentials or query, and for all mail.
+func targetOf(p sns.Protocol, address string, functions delivery.Functions, timeout time.Duration) target {
+	t := target{name: address, concurrency: maxEndpointRunning, timeout: timeout}
+	switch p {
+	case sns.Email, sns.EmailJSON:
+		t.name = "relay"
+	case sns.Lambda:
+		if f, ok := functions.Limits(address); ok {
+			t = target{name: "function " + f.Group, concurrency: f.Concurrency, timeout: f.Timeout}
+		}
+	default:
+		if u, err := url.Parse(address); err == nil {
+			t.name = u.Scheme + "://" + strings.ToLower(u.Host) + u.Path
+		}
+	}
+	return t
+}
+
+// endpoint is the concurrency limit that the subscriptions of one target share. They share
+// nothing else: each has its own circuit breaker.
 type endpoint struct {
-	breaker
-	name    string
-	lanes   int
-	running int
-	due     queue[*lane] // that have a job to attempt
-	queued  bool         // in the line of a share
+	name             string
+	concurrency      int
+	lanes            int
+	healthy, failing line
 }
 
-// endpointName is the same for URLs that differ only in credentials or query.
-func endpointName(p sns.Protocol, address string) string {
-	if p == sns.Email || p == sns.EmailJSON {
-		return "relay"
-	}
-	if u, err := url.Parse(address); err == nil && p != sns.Lambda {
-		return u.Scheme + "://" + strings.ToLower(u.Host) + u.Path
-	}
-	return address
+func (e *endpoint) running() int { return e.healthy.running + e.failing.running }
+
+// line is the part of an endpoint that belongs to one share.
+type line struct {
+	endpoint *endpoint
+	share    *share
+	running  int          // attempts that began in this line
+	due      queue[*lane] // that have a job to attempt
+	queued   bool         // in its share
 }
 
-// share is the endpoints that failed last, or the others.
+// share is the subscriptions that failed last, or the others.
 type share struct {
 	running int
-	line    queue[*endpoint]
+	lines   queue[*line]
 }
 
 // endpoints decides whose turn it is: the shares take turns, as do the endpoints of a
@@ -54,32 +80,31 @@ type endpoints struct {
 	failingFirst     bool
 }
 
-// acquire returns the endpoint of a new lane.
-func (s *endpoints) acquire(o *sns.Outbox) *endpoint {
-	name := endpointName(o.Endpoint())
-	e := s.byName[name]
+// acquire returns the endpoint for a lane.
+func (s *endpoints) acquire(t target) *endpoint {
+	e := s.byName[t.name]
 	if e == nil {
-		e = &endpoint{name: name, breaker: breakerOf(o.Health())}
-		s.byName[name] = e
+		e = &endpoint{name: t.name}
+		e.healthy, e.failing = line{endpoint: e, share: &s.healthy}, line{endpoint: e, share: &s.failing}
+		s.byName[t.name] = e
 	}
+	e.concurrency = t.concurrency
 	e.lanes++
 	return e
 }
 
 func (s *endpoints) release(e *endpoint) {
-	if e.lanes--; e.lanes == 0 {
+	e.lanes--
+	s.dropIfUnused(e)
+}
+
+func (s *endpoints) dropIfUnused(e *endpoint) {
+	if e.lanes == 0 && e.running() == 0 {
 		delete(s.byName, e.name)
 	}
 }
 
 func (s *endpoints) running() int { return s.healthy.running + s.failing.running }
-
-func (s *endpoints) shareOf(e *endpoint) *share {
-	if e.failing() {
-		return &s.failing
-	}
-	return &s.healthy
-}
 
 // free is how many more attempts a share may run.
 func (s *endpoints) free(of *share) int {
@@ -89,75 +114,84 @@ func (s *endpoints) free(of *share) int {
 	return maxRunning - s.running()
 }
 
-// limit is how many attempts an endpoint may run now.
-func (s *endpoints) limit(e *endpoint, now sns.Time) int {
-	if e.open(now) {
-		return 1
+// hasRoom reports whether a line may begin an attempt. Failing subscriptions leave half of
+// an endpoint to the healthy ones.
+func (s *endpoints) hasRoom(q *line) bool {
+	e, most := q.endpoint, 1+s.free(q.share)/freePerAttempt
+	if q.share == &s.failing {
+		most = min(most, (e.concurrency+1)/2)
 	}
-	return min(1+s.free(s.shareOf(e))/freePerAttempt, maxEndpointRunning)
+	return q.running < most && e.running() < e.concurrency
 }
 
-// enqueue has a lane wait for its turn.
+// enqueue has a lane wait for its turn, in the line that its health and endpoint call for.
 func (s *endpoints) enqueue(l *lane) {
-	if !l.queued {
-		l.queued = true
-		l.endpoint.due.push(l)
+	q := &l.endpoint.healthy
+	if l.failing() {
+		q = &l.endpoint.failing
 	}
-	s.lineUp(l.endpoint)
+	if l.line != q {
+		l.leaveLine()
+		l.line = q
+		q.due.push(l)
+	}
+	q.lineUp()
 }
 
-func (s *endpoints) lineUp(e *endpoint) {
-	if !e.queued && len(e.due) > 0 {
-		e.queued = true
-		s.shareOf(e).line.push(e)
+func (l *lane) leaveLine() {
+	if l.line != nil {
+		l.line.due.remove(l)
+		l.line = nil
 	}
 }
 
-// next returns the lane whose turn it is; nil if none may begin an attempt.
-func (s *endpoints) next(now sns.Time) *lane {
+func (q *line) lineUp() {
+	if !q.queued && len(q.due) > 0 {
+		q.queued = true
+		q.share.lines.push(q)
+	}
+}
+
+// next returns the lane whose turn it is, and the line that it has left; nil if none may
+// begin an attempt.
+func (s *endpoints) next() (*lane, *line) {
 	first, second := &s.healthy, &s.failing
 	if s.failingFirst {
 		first, second = second, first
 	}
-	l := s.nextOf(first, now)
+	l, q := s.nextOf(first)
 	if l == nil {
-		return s.nextOf(second, now)
+		return s.nextOf(second)
 	}
 	s.failingFirst = !s.failingFirst
-	return l
+	return l, q
 }
 
-// nextOf is next within a share. An endpoint at its limit leaves the line until one of its
-// attempts ends.
-func (s *endpoints) nextOf(sh *share, now sns.Time) *lane {
-	for len(sh.line) > 0 && s.free(sh) > 0 {
-		e := sh.line.pop()
-		e.queued = false
-		if e.running < s.limit(e, now) {
-			l := e.due.pop()
-			l.queued = false
-			s.lineUp(e)
-			return l
+// nextOf is next within a share. A line without room leaves it until an attempt of its
+// endpoint ends.
+func (s *endpoints) nextOf(sh *share) (*lane, *line) {
+	for len(sh.lines) > 0 && s.free(sh) > 0 {
+		q := sh.lines.pop()
+		q.queued = false
+		if len(q.due) > 0 && s.hasRoom(q) {
+			l := q.due.pop()
+			l.line = nil
+			q.lineUp()
+			return l, q
 		}
 	}
-	return nil
+	return nil, nil
 }
 
-func (s *endpoints) begin(e *endpoint) {
-	e.running++
-	s.shareOf(e).running++
+func (s *endpoints) begin(q *line) {
+	q.running++
+	q.share.running++
 }
 
-// end takes in the end of an attempt, which may move the endpoint to the other share.
-func (s *endpoints) end(e *endpoint, now sns.Time, v sns.Verdict) {
-	before := s.shareOf(e)
-	before.running -= e.running
-	e.running--
-	e.note(now, v)
-	s.shareOf(e).running += e.running
-	if e.queued && s.shareOf(e) != before {
-		before.line.remove(e)
-		e.queued = false
-	}
-	s.lineUp(e)
+func (s *endpoints) end(q *line) {
+	q.running--
+	q.share.running--
+	q.endpoint.healthy.lineUp()
+	q.endpoint.failing.lineUp()
+	s.dropIfUnused(q.endpoint)
 }

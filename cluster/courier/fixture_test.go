@@ -2,6 +2,7 @@ package courier
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"log/slog"
@@ -169,20 +170,28 @@ type hook struct {
 	running, peak int
 }
 
-// subscribe makes a raw subscription with the dead-letter queue, and confirms it.
+// subscribe makes a raw HTTP subscription with the dead-letter queue, and confirms it.
 func (l *leader) subscribe(path string, a answer, policy string) *hook {
-	h := &hook{key: sns.SubscriptionKey{Topic: topic}, answer: a}
-	copy(h.key.ID[:], path)
-	c := sns.Subscribe{Topic: topic, Subscription: h.key.ID, Protocol: sns.HTTP, Endpoint: "http://127.0.0.1/" + path, Attributes: []sns.Attribute{
-		{Name: sns.RawMessageDelivery, Value: "true"},
-		{Name: sns.DeliveryPolicy, Value: policy},
-		{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"arn:aws:sqs:us-east-1:000000000000:dead"}`},
-	}}
-	copy(c.Token[:], path)
+	return l.subscribeTo(sns.HTTP, "http://127.0.0.1/"+path, a,
+		sns.Attribute{Name: sns.RawMessageDelivery, Value: "true"}, sns.Attribute{Name: sns.DeliveryPolicy, Value: policy})
+}
+
+// subscribeTo makes a subscription of any protocol with the dead-letter queue, and confirms it.
+func (l *leader) subscribeTo(p sns.Protocol, endpoint string, a answer, attributes ...sns.Attribute) *hook {
+	h, id := &hook{key: sns.SubscriptionKey{Topic: topic}, answer: a}, sha256.Sum256([]byte(endpoint))
+	copy(h.key.ID[:], id[:])
+	c := sns.Subscribe{Topic: topic, Subscription: h.key.ID, Protocol: p, Endpoint: endpoint, Attributes: append(attributes,
+		sns.Attribute{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"arn:aws:sqs:us-east-1:000000000000:dead"}`},
+	)}
+	copy(c.Token[:], id[:])
 	l.hooks.Store(c.Endpoint, h)
 	subscribe, _ := raftfsm.AppendCommand(nil, c, nil)
 	confirm, _ := raftfsm.AppendCommand(nil, sns.ConfirmSubscription{Token: c.Token}, nil)
-	l.apply(subscribe, confirm)
+	if p == sns.Lambda {
+		l.apply(subscribe)
+	} else {
+		l.apply(subscribe, confirm)
+	}
 	return h
 }
 

@@ -1,7 +1,6 @@
 package courier
 
 import (
-	"cmp"
 	"sync/atomic"
 	"time"
 
@@ -25,14 +24,34 @@ const (
 // lane is the courier's side of the outbox of one subscription.
 type lane struct {
 	schedule.Slot // when to look at the outbox again
-	key           sns.SubscriptionKey
-	endpoint      *endpoint
-	policy        *sns.JobPolicy
-	throttle      throttle
-	taken         map[uint64]struct{} // jobs that run, or whose report is not applied yet
-	queued        bool                // at its endpoint
-	usedAt        sns.Time            // when a job was last released
-	warnedAt      atomic.Int64        // cluster time; the only field that attempts use
+	breaker
+	key          sns.SubscriptionKey
+	endpoint     *endpoint
+	timeout      time.Duration // of an attempt
+	policy       *sns.JobPolicy
+	throttle     throttle
+	running      int                 // attempts
+	taken        map[uint64]struct{} // jobs that run, or whose report is not applied yet
+	line         *line               // in which it waits for its turn; nil if it does not
+	waitingSince sns.Time            // in line with no attempt running; 0 if it is not
+	waits        waits
+	createdAt    sns.Time
+	usedAt       sns.Time     // when a job was last released
+	warnedAt     atomic.Int64 // cluster time; the only field that attempts use
+}
+
+// held reports whether the lane's own breaker keeps it from beginning an attempt.
+func (l *lane) held(now sns.Time) bool { return l.running > 0 && l.open(now) }
+
+// noteWait records the time for which the lane has stood in line, now that its turn has come.
+func (l *lane) noteWait(now sns.Time, o *sns.Outbox) {
+	if l.waitingSince != 0 && l.failing() {
+		for oldest := range o.ByAge {
+			l.waits.forget(max(oldest.CreatedAt, l.first))
+			break
+		}
+		l.waits.add(now, now.Sub(l.waitingSince), l.policy.Retries.Span(l.timeout))
+	}
 }
 
 // next returns the job to attempt next and from when; Never if there is none. The outbox
@@ -50,16 +69,17 @@ func (l *lane) next(v *view, o *sns.Outbox) (number uint64, at sns.Time) {
 	return 0, clustertime.Never
 }
 
-// overdue returns up to limit jobs that an open breaker has held back for as long as their
-// schedule would have lasted, and when to ask again. Time in which the endpoint was healthy
-// or paused does not count.
+// overdue returns up to limit jobs that the lane's own breaker has held back for as long as
+// their schedule would have lasted, and when to ask again. Time in which the subscription was
+// healthy, paused or waiting for a shared limit does not count. Nor does the time before this
+// leadership, whose waits are unknown.
 func (l *lane) overdue(v *view, o *sns.Outbox, limit int) (jobs []sns.Job, again sns.Time) {
-	e, again := l.endpoint, v.now.Add(overdueEvery)
-	held := e.open(v.now) && (e.running > 0 || l.queued)
-	since, span := max(cmp.Or(e.first, v.now), o.ResumedAt()), l.policy.Retries.Span(v.timeout)
+	again = v.now.Add(overdueEvery)
+	since, span := max(l.first, l.createdAt, o.ResumedAt()), l.policy.Retries.Span(l.timeout)
 	for j := range o.ByAge {
-		deadline := max(j.CreatedAt, since).WindowEnd(span)
-		if deadline > v.now || !held || len(jobs) >= min(limit, maxLaneTaken-len(l.taken)) {
+		start := max(j.CreatedAt, since)
+		deadline := start.WindowEnd(span + l.waits.since(start))
+		if deadline > v.now || len(jobs) >= min(limit, maxLaneTaken-len(l.taken)) {
 			return jobs, max(deadline, again)
 		}
 		if _, taken := l.taken[j.Number]; !taken {

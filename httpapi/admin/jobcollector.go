@@ -48,7 +48,7 @@ var (
 
 	runningAttempts  = description("sns_running_attempts", "Calls of endpoints that this node has open.")
 	failingEndpoints = description("sns_failing_endpoints", "Endpoints whose last call by this node failed.")
-	openBreakers     = description("sns_open_breakers", "Endpoints that this node calls once at a time, since they keep failing.")
+	openBreakers     = description("sns_open_breakers", "Subscriptions limited to one attempt at a time because they keep failing.")
 	refusedAddresses = description("sns_refused_addresses_total", "Calls that this node did not make, since the address is forbidden.")
 )
 

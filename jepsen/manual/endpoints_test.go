@@ -12,4 +12,5 @@ func TestEndpointsPage(t *testing.T) {
 	p.Shell("rm -r holdfast-data")
 	p.Run("--lambda")
 	awaitOutput(p, "holdfast settings get lambda", "resize=http://"+p.Address("127.0.0.1:9000"))
+	contains(t, p.Run("lambda-timeout"), "lambda-timeout is 30s,resize=2m")
 }

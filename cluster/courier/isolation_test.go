@@ -1,0 +1,143 @@
+package courier
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+)
+
+const (
+	functionARN = "arn:aws:lambda:us-east-1:" + account + ":function:"
+	emulatorURL = "http://127.0.0.1:9000/2015-03-31/functions/function/invocations"
+)
+
+func (l *leader) set(name, value string) { l.do(raftfsm.SetSetting{Name: name, Value: value}) }
+
+// count is the number of posts that were answered with a status.
+func (h *hook) count(status int) (n int) {
+	for _, p := range h.record() {
+		if p.status == status {
+			n++
+		}
+	}
+	return n
+}
+
+func TestFailingNeighboursDoNotHoldBackASubscription(t *testing.T) {
+	for p, endpoint := range map[sns.Protocol]string{
+		sns.HTTP: "http://127.0.0.1/hook?t=%v", sns.Email: "%v@example.test", sns.Lambda: functionARN + "f:%v",
+	} {
+		withLeader(t, func(t *testing.T, l *leader) {
+			l.set("lambda", "f=http://127.0.0.1/f")
+			for i := range 40 {
+				l.subscribeTo(p, fmt.Sprintf(endpoint, i), hangs)
+			}
+			l.publish(20)
+			time.Sleep(time.Minute)
+			healthy := l.subscribeTo(p, fmt.Sprintf(endpoint, "good"), accepts)
+			l.publish(20)
+			time.Sleep(time.Second)
+			equal(t, endpoint+": delivered", healthy.count(200), 20)
+			equal(t, "its breaker is open", l.BreakerOpen(healthy.key, sns.Health{}), false)
+		})
+	}
+}
+
+// The subscription's own breaker opens, and then it waits for its turn among so many others
+// that a single wait outlasts its schedule.
+func TestWaitingForASharedLimitUsesNoRetries(t *testing.T) {
+	for _, tt := range []struct {
+		limit, path string
+		neighbours  int
+	}{{"of the endpoint", "h?%v", 200}, {"of all failing subscriptions", "%v", 1000}} {
+		withLeader(t, func(t *testing.T, l *leader) {
+			h := l.subscribe(fmt.Sprintf(tt.path, "own"), fails, `{"healthyRetryPolicy":{"minDelayTarget":20,"maxDelayTarget":20,"numRetries":2}}`)
+			l.publish(10)
+			time.Sleep(time.Second)
+			for i := range tt.neighbours {
+				l.subscribe(fmt.Sprintf(tt.path, i), hangs, `{"healthyRetryPolicy":{"minDelayTarget":1,"maxDelayTarget":1,"numRetries":50}}`)
+			}
+			l.publish(1)
+			time.Sleep(4 * time.Minute)
+			l.stop()
+			l.start() // the next leader does not know how long it has waited
+			time.Sleep(3 * time.Minute)
+			h.set(accepts)
+			time.Sleep(5 * time.Minute)
+			failures, delivered := map[int]int{}, map[int]bool{}
+			for _, p := range h.record() {
+				if delivered[p.message] = p.status == 200; p.status != 200 {
+					failures[p.message]++
+				}
+			}
+			for m := 1; m <= l.published; m++ {
+				if !delivered[m] && failures[m] < 3 {
+					t.Errorf("limit %s: message %d was dropped after %d of 3 attempts", tt.limit, m, failures[m])
+				}
+			}
+		})
+	}
+}
+
+// Waiting postpones deadlines by no more than it lasted, so dead subscriptions that compete
+// for a limit do not fill the cluster with pending deliveries.
+func TestBacklogOfCompetingDeadSubscriptionsIsBounded(t *testing.T) {
+	withLeader(t, func(t *testing.T, l *leader) {
+		const subscriptions, every = 32, 5 * time.Second // twice the endpoint's limit for them
+		for i := range subscriptions {
+			l.subscribe(fmt.Sprint("h?", i), hangs, "")
+		}
+		for range time.Hour / every {
+			l.publish(1)
+			time.Sleep(every)
+		}
+		if jobs, most := l.census().Jobs, subscriptions*int(6*time.Minute/every); jobs > most {
+			t.Errorf("got %d pending deliveries, want at most %d", jobs, most)
+		}
+	})
+}
+
+func TestEmulatorGetsOneCallAtATime(t *testing.T) {
+	withLeader(t, func(t *testing.T, l *leader) {
+		l.set("lambda", "f="+emulatorURL+",g="+emulatorURL)
+		for _, name := range []string{"f", "f:live", "g"} {
+			l.subscribeTo(sns.Lambda, functionARN+name, answer{200, 17 * time.Second})
+		}
+		l.publish(5)
+		for range 15 * 17 {
+			time.Sleep(time.Second)
+			if running := l.Stats().Running; running > 1 {
+				t.Fatalf("%d calls at a time", running)
+			}
+		}
+		time.Sleep(time.Second)
+		equal(t, "counters", l.census().JobCounters, sns.JobCounters{Attempts: 15, Delivered: 15})
+	})
+}
+
+func TestFunctionConcurrencyFollowsTheSettings(t *testing.T) {
+	withLeader(t, func(t *testing.T, l *leader) {
+		l.set("lambda", "f=http://127.0.0.1/f")
+		l.subscribeTo(sns.Lambda, functionARN+"f", answer{200, time.Second})
+		l.subscribeTo(sns.Lambda, functionARN+"f:live", answer{200, time.Second})
+		l.publish(500)
+		time.Sleep(500 * time.Millisecond)
+		for _, tt := range []struct {
+			name, value string
+			want        int
+		}{
+			{"lambda-concurrency", "32", 32},
+			{"lambda-concurrency", "4", 4},
+			{"lambda-concurrency", "4,f=40", 40},
+			{"lambda-concurrency", "4,g=40", 4},
+			{"lambda", "f=" + emulatorURL, 1},
+		} {
+			l.set(tt.name, tt.value)
+			time.Sleep(3 * time.Second)
+			equal(t, tt.name+" "+tt.value, l.Stats().Running, tt.want)
+		}
+	})
+}

@@ -1,0 +1,153 @@
+package delivery
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	defaultFunctionTimeout     = 30 * time.Second
+	maxFunctionTimeout         = 900 * time.Second // as at AWS
+	defaultFunctionConcurrency = 32
+	maxFunctionConcurrency     = 1250
+
+	// emulatorPath is the only path of AWS's Lambda runtime interface emulator. The emulator
+	// answers when the handler has finished, keeps the handler running if the caller hangs up,
+	// and crashes or returns an empty 400 if a second call arrives meanwhile.
+	emulatorPath = "/2015-03-31/functions/function/invocations"
+)
+
+// functionName matches the name of a function, perhaps with a version or an alias.
+var functionName = regexp.MustCompile(`^[\w-]{1,64}(:[\w$-]{1,128})?$`)
+
+// FunctionLimits bound the calls of a function.
+type FunctionLimits struct {
+	// Group is the same for all functions whose calls count against one Concurrency.
+	Group       string
+	Concurrency int
+	Timeout     time.Duration
+}
+
+type function struct {
+	FunctionLimits
+	url *url.URL
+}
+
+func (f *function) isEmulator() bool { return f.url.Path == emulatorPath }
+
+// Functions are the functions that Rules name. The zero value has none.
+type Functions struct{ byName map[string]*function }
+
+// Limits returns those of the function with an ARN, and false if it has no URL.
+func (fs Functions) Limits(arn string) (FunctionLimits, bool) {
+	if f := fs.find(arn); f != nil {
+		return f.FunctionLimits, true
+	}
+	return FunctionLimits{}, false
+}
+
+func (fs Functions) find(arn string) *function {
+	_, name, _ := strings.Cut(arn, ":function:")
+	return forFunction(fs.byName, name)
+}
+
+// forFunction returns the value of a version or alias, or else that of its function.
+func forFunction[T comparable](values map[string]T, name string) T {
+	unqualified, _, _ := strings.Cut(name, ":")
+	return cmp.Or(values[name], values[unqualified])
+}
+
+// ParseFunctions reads the rules for functions. Its errors are those of Check.
+func (r Rules) ParseFunctions() (Functions, error) {
+	urls, err := parseFunctionURLs(r.Functions)
+	if err != nil {
+		return Functions{}, fmt.Errorf("setting lambda: %w", err)
+	}
+	timeouts, err := parsePerFunction(r.FunctionTimeout, parseFunctionTimeout)
+	if err != nil {
+		return Functions{}, fmt.Errorf("setting lambda-timeout: %w", err)
+	}
+	concurrencies, err := parsePerFunction(r.FunctionConcurrency, parseFunctionConcurrency)
+	if err != nil {
+		return Functions{}, fmt.Errorf("setting lambda-concurrency: %w", err)
+	}
+	byName, lowest := map[string]*function{}, map[string]int{}
+	for name, u := range urls {
+		f := &function{url: u, FunctionLimits: FunctionLimits{
+			Group:       name,
+			Concurrency: cmp.Or(concurrencies[""], defaultFunctionConcurrency),
+			Timeout:     cmp.Or(timeouts[""], defaultFunctionTimeout),
+		}}
+		if f.isEmulator() { // a call that timed out would overlap with the next
+			f.FunctionLimits = FunctionLimits{Group: "//" + strings.ToLower(u.Host), Concurrency: 1, Timeout: maxFunctionTimeout}
+		}
+		f.Concurrency = cmp.Or(forFunction(concurrencies, name), f.Concurrency)
+		f.Timeout = max(cmp.Or(forFunction(timeouts, name), f.Timeout), r.Timeout)
+		byName[name], lowest[f.Group] = f, min(f.Concurrency, cmp.Or(lowest[f.Group], f.Concurrency))
+	}
+	for _, f := range byName {
+		f.Concurrency = lowest[f.Group]
+	}
+	return Functions{byName}, nil
+}
+
+func parseFunctionURLs(list string) (map[string]*url.URL, error) {
+	urls := map[string]*url.URL{}
+	for _, item := range splitList(list) {
+		name, address, ok := strings.Cut(item, "=")
+		if !ok || !functionName.MatchString(name) {
+			return nil, errors.New("want NAME=URL, with a name of letters, digits, hyphens and underscores, and %2C for a comma in the URL")
+		}
+		if urls[name] != nil {
+			return nil, fmt.Errorf("%s is named twice", name)
+		}
+		u, err := parseURL(address, "http", "https")
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		urls[name] = u
+	}
+	return urls, nil
+}
+
+// parsePerFunction reads a default and exceptions, as in 30s,resize=2m. The default has the empty name.
+func parsePerFunction[T any](list string, parse func(string) (T, error)) (map[string]T, error) {
+	values := map[string]T{}
+	for _, item := range splitList(list) {
+		name, text, named := strings.Cut(item, "=")
+		if !named {
+			name, text = "", item
+		}
+		if _, repeated := values[name]; repeated || named && !functionName.MatchString(name) {
+			return nil, fmt.Errorf("%q: want one default, and NAME=VALUE once for each exception", item)
+		}
+		value, err := parse(text)
+		if err != nil {
+			return nil, fmt.Errorf("%q: %w", item, err)
+		}
+		values[name] = value
+	}
+	return values, nil
+}
+
+func parseFunctionTimeout(text string) (time.Duration, error) {
+	d, err := time.ParseDuration(text)
+	if err != nil || d < time.Second || d > maxFunctionTimeout {
+		return 0, errors.New("want a duration from 1s to 900s")
+	}
+	return d, nil
+}
+
+func parseFunctionConcurrency(text string) (int, error) {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 1 || n > maxFunctionConcurrency {
+		return 0, fmt.Errorf("want a number from 1 to %d", maxFunctionConcurrency)
+	}
+	return n, nil
+}
