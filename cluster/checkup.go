@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -20,7 +21,20 @@ const (
 // that a queue which is made and subscribed meanwhile does not seem to be missing.
 func (n *Node) Checkups() ([]*sqs.Checkup, []*sns.Checkup) {
 	topics := n.topicCheckups()
+	for _, t := range topics {
+		for i := range t.Stalled {
+			s := &t.Stalled[i]
+			s.BreakerOpen = n.courier.BreakerOpen(sns.SubscriptionKey{Topic: t.Topic, ID: s.Subscription}, s.Health)
+		}
+	}
 	return n.queueCheckups(), topics
+}
+
+// RecentDrops lists the queues and topics that dropped messages in the last loss.Window.
+func (n *Node) RecentDrops() (drops []loss.Record) {
+	now := n.clock.Now()
+	n.machine.View(func(v raftfsm.View) { drops = v.RecentDrops(now) })
+	return drops
 }
 
 func (n *Node) queueCheckups() (all []*sqs.Checkup) {

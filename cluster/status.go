@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -36,6 +37,7 @@ type Status struct {
 	Disk      DiskStatus
 	Totals    sqs.Totals
 	Topics    sns.Totals
+	Drops     loss.Totals
 	Memory    MemoryStatus
 	Secrets   SecretsStatus
 }
@@ -139,6 +141,7 @@ func (n *Node) Status() Status {
 	s.Members = n.memberStatus(group, s.Time.WallOffset)
 	n.machine.View(func(v raftfsm.View) {
 		s.Totals, s.Topics = v.Queues().Totals(s.Time.Cluster), v.Topics().Totals()
+		s.Drops = v.DropTotals()
 		s.Groups[0].Sessions = v.Sessions()
 	})
 	return s

@@ -279,6 +279,9 @@ const mergeWindow = 16
 // addEvents adds to the batch's events those that it does not have yet. The
 // order of different events of a queue stays. Moves are for the watcher alone.
 func (m *Machine) addEvents(index uint64, events []sqs.Event) {
+	if m.state.keepsLosses() {
+		m.state.losses.AddQueueEvents(m.state.now, events)
+	}
 	for _, e := range events {
 		switch {
 		case e.Kind == sqs.MessageMoved:

@@ -7,10 +7,6 @@ import (
 	"holdfast.internal/sqs"
 )
 
-func deadLetterPolicy(queue string) sns.Attribute {
-	return sns.Attribute{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"` + testQueueARN(queue) + `"}`}
-}
-
 func (m *testMachine) createFIFOQueue(name string) {
 	m.t.Helper()
 	m.must(sqs.CreateQueue{Queue: testQueue(name), Attributes: []sqs.Attribute{{Name: sqs.FifoQueue, Value: "true"}}})
@@ -52,8 +48,8 @@ func TestSharedFIFODeadLetterQueueKeepsEveryDeadLetter(t *testing.T) {
 	m := newTestMachine(t)
 	m.createFIFOQueue("dead.fifo")
 	m.createFIFOTopic("t.fifo")
-	m.subscribeMissing(1, "t.fifo", "a.fifo", deadLetterPolicy("dead.fifo"))
-	m.subscribeMissing(2, "t.fifo", "b.fifo", deadLetterPolicy("dead.fifo"))
+	m.subscribeMissing(1, "t.fifo", "a.fifo", redrivePolicy("dead.fifo"))
+	m.subscribeMissing(2, "t.fifo", "b.fifo", redrivePolicy("dead.fifo"))
 	m.publishFIFO("t.fifo", "d")
 	m.wantVisible("dead.fifo", 2)
 
@@ -73,7 +69,7 @@ func TestDeadLettersStayOutOfTheDeduplicationWindow(t *testing.T) {
 		m := newTestMachine(t)
 		m.createFIFOTopic("failing.fifo")
 		m.createFIFOTopic("working.fifo")
-		m.subscribeMissing(1, "failing.fifo", "missing.fifo", deadLetterPolicy("q.fifo"))
+		m.subscribeMissing(1, "failing.fifo", "missing.fifo", redrivePolicy("q.fifo"))
 		m.subscribe(2, "working.fifo", "q.fifo")
 		for _, topic := range order {
 			m.publishFIFO(topic, "d")
@@ -87,7 +83,7 @@ func TestCopyThatItsQueueDeduplicatesIsNotCountedAsDelivered(t *testing.T) {
 	m.createFIFOQueue("dead.fifo")
 	for i, topic := range []string{"a.fifo", "b.fifo"} {
 		m.createFIFOTopic(topic)
-		m.subscribe(i+1, topic, "q.fifo", deadLetterPolicy("dead.fifo"))
+		m.subscribe(i+1, topic, "q.fifo", redrivePolicy("dead.fifo"))
 		m.publishFIFO(topic, "d")
 	}
 	m.wantVisible("q.fifo", 1)
@@ -102,7 +98,7 @@ func TestRedriveKeepsDeadLettersWhenTheTargetQueuePanics(t *testing.T) {
 	m.letPanic = false
 	m.must(sqs.CreateQueue{Queue: testQueue("dead")})
 	m.must(sns.CreateTopic{Topic: testTopic("t")})
-	m.subscribeMissing(1, "t", "q", deadLetterPolicy("dead"))
+	m.subscribeMissing(1, "t", "q", redrivePolicy("dead"))
 	for range 3 {
 		m.publish(sns.Message{TopicARN: topicARN("t"), Text: []byte("x")})
 	}

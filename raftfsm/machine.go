@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -73,6 +74,7 @@ type state struct {
 
 	identities    *iam.State
 	confirmations []confirmation // the oldest first
+	losses        loss.Ledger
 }
 
 // New returns a Machine without queues, and with DefaultSettings until Form

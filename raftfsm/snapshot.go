@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -67,6 +68,7 @@ func (m *Machine) copyState() *snapshot {
 	s.state.digest.kept = m.state.digest.list()
 	s.state.sessions = m.state.sessions.freeze()
 	s.state.confirmations = slices.Clone(m.state.confirmations)
+	s.state.losses = m.state.losses.Clone()
 	return s
 }
 
@@ -271,6 +273,9 @@ func machineFields(f *fields.Walk, s state) state {
 	}
 	if f.Since(ConfirmedVersion) {
 		s.confirmations = fields.List(f, s.confirmations, maxConfirmations, confirmationFields)
+	}
+	if f.Since(loss.Version) {
+		s.losses = loss.LedgerFields(f, s.losses)
 	}
 	return s
 }

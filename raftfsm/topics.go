@@ -17,7 +17,7 @@ func (m *Machine) applyToTopics(o *Outcome, c sns.Command, contents [][]byte) {
 	}
 	result, refusal, panicked := m.applyTopicIsolated(o.Index, c)
 	if panicked {
-		m.state.topics.Damage(m.state.topics.Concerned(c))
+		m.addTopicEvents(m.state.topics.Damage(m.state.topics.Concerned(c)))
 	}
 	if refusal != nil {
 		o.Err = refusal
@@ -49,7 +49,7 @@ func (m *Machine) applyTopicIsolated(index uint64, c sns.Command) (result sns.Re
 		m.plantedTopic(c)
 	}
 	result, events, refusal := m.state.topics.Apply(m.topicMomentFor(index, c), c)
-	m.topicEvents = append(m.topicEvents, events...)
+	m.addTopicEvents(events)
 	return result, refusal, false
 }
 
@@ -64,12 +64,12 @@ func (m *Machine) pulseTopics(o *Outcome) {
 			topic, at := m.state.topics.Working()
 			m.report(PanicReport{Index: o.Index, Command: CommandName(Pulse{}), Queue: sqs.QueueKey(topic), Value: fmt.Sprint(p)})
 			if at {
-				m.state.topics.Damage(topic)
+				m.addTopicEvents(m.state.topics.Damage(topic))
 			}
 			o.Err = &errTopicPanicked
 		}
 	}()
-	m.topicEvents = append(m.topicEvents, m.state.topics.Pulse(m.topicMoment(o.Index))...)
+	m.addTopicEvents(m.state.topics.Pulse(m.topicMoment(o.Index)))
 }
 
 func (m *Machine) topicMoment(index uint64) sns.Moment {

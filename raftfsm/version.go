@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/pure/fields"
 )
 
@@ -45,6 +46,9 @@ func (m *Machine) setVersion(c SetVersion) error {
 	}
 	if s.Version < RollingVersion {
 		m.state.sessions = sessions{} // their processes have ended, and their refusals have no facts
+	}
+	if s.Version < loss.Version && c.Version >= loss.Version {
+		m.state.losses = loss.NewLedger(m.state.dropTotals())
 	}
 	s.Version = c.Version
 	m.publish(s)

@@ -6,8 +6,18 @@ type Checkup struct {
 	Damaged   bool
 	MaxSize   int
 	HasKMSKey bool
-	Confirmed int     // subscriptions
-	Routes    []Route // of the first of them
+	Confirmed int       // subscriptions
+	Routes    []Route   // of the first of them
+	Stalled   []Stalled // as many at most
+}
+
+// Stalled is a subscription that is paused, or has pending deliveries to a failing endpoint.
+type Stalled struct {
+	Subscription SubscriptionID
+	Jobs         int
+	Paused       bool
+	Health       Health
+	BreakerOpen  bool // set by the caller: State knows no circuit breakers
 }
 
 // Route is where the copies for a confirmed subscription go.
@@ -28,7 +38,7 @@ func (s *State) Checkups(after TopicKey, size, maxRoutes int) (page []*Checkup) 
 		}
 		c := t.checkup(maxRoutes)
 		page = append(page, c)
-		if size -= 1 + len(c.Routes); size <= 0 {
+		if size -= 1 + len(c.Routes) + len(c.Stalled); size <= 0 {
 			break
 		}
 	}
@@ -50,5 +60,22 @@ func (t *topic) checkup(maxRoutes int) *Checkup {
 		}
 		c.Routes = append(c.Routes, route)
 	}
+	c.Stalled = t.stalled(maxRoutes)
 	return c
+}
+
+func (t *topic) stalled(limit int) (list []Stalled) {
+	if t.jobs == nil {
+		return nil
+	}
+	for o := range t.jobs.outboxes.all {
+		if len(list) == limit {
+			break
+		}
+		failing := o.jobs.count > 0 && o.health.Failures > 0 && !o.subscription().pending()
+		if failing || o.paused && o.departed == nil {
+			list = append(list, Stalled{Subscription: o.id, Jobs: o.jobs.count, Paused: o.paused, Health: o.health})
+		}
+	}
+	return list
 }

@@ -49,7 +49,7 @@ type QuietCensus struct {
 type Totals struct {
 	Queues, Visible, InFlight, Delayed int
 	Damaged                            int    // queues
-	Lost                               uint64 // messages of these queues
+	Lost, Expired                      uint64 // messages of these queues
 	DeletedWithQueues                  uint64 // messages that were in a queue when it was deleted
 }
 
@@ -172,6 +172,7 @@ func (s *State) Totals(now Time) Totals {
 			t.Damaged++
 		}
 		t.Lost += q.counters.Lost
+		t.Expired += q.counters.Expired
 	}
 	return t
 }

@@ -35,4 +35,6 @@ const (
 	// MessagesRemoved says that messages have expired, or what a purge or the deletion
 	// of the queue took, which may be nothing.
 	MessagesRemoved
+	// MessageLost says that a message was dropped because its content is damaged on every node.
+	MessageLost
 )

@@ -21,8 +21,13 @@ func (c MarkMessageDamaged) apply(s *State, at Moment) (Result, []Event, *Error)
 		return nil, nil, err
 	}
 	full, wake := q.full(at), q.wake(at.Now, q.inFlightLimit(at.Rules))
+	lost := q.counters.Lost
 	freed := q.lose(c)
-	return Done{}, q.roomEvent(freed || full && !q.full(at) || q.wake(at.Now, q.inFlightLimit(at.Rules)) < wake), nil
+	events := q.roomEvent(freed || full && !q.full(at) || q.wake(at.Now, q.inFlightLimit(at.Rules)) < wake)
+	if q.counters.Lost > lost {
+		events = append(events, Event{Kind: MessageLost, Queue: q.key})
+	}
+	return Done{}, events, nil
 }
 
 func (q *standardQueue) lose(c MarkMessageDamaged) (freed bool) {

@@ -585,6 +585,7 @@ func showEvents(events []sqs.Event) string {
 		}
 		kind := map[sqs.EventKind]string{
 			sqs.MessagesAvailable: "available", sqs.QueueDeleted: "deleted", sqs.DeadLetterTargetMissing: "target missing",
+			sqs.MessageLost: "lost a message",
 		}[e.Kind]
 		fmt.Fprintf(&b, "event: %s %s\n", e.Queue.Name, kind)
 	}

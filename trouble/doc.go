@@ -6,7 +6,7 @@
 // command are written for the findings that are selected. So a report on ten thousand queues
 // is cheap, and serves readers who reach the node by different addresses.
 //
-// The rules are in nodes.go, messages.go, attributes.go, dead_letter_queues.go, topics.go
-// and queue_policies.go. A finding tells nothing of an account but that of its subject, and
-// no command deletes a message.
+// The rules are in nodes.go, backups.go, messages.go, drops.go, attributes.go,
+// dead_letter_queues.go, topics.go, deliveries.go and queue_policies.go. A finding tells nothing
+// of an account but that of its subject, and no command deletes a message.
 package trouble

@@ -3,6 +3,7 @@ package trouble
 import (
 	"time"
 
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -14,6 +15,7 @@ type Facts struct {
 	Nodes  []Node
 	Queues []*sqs.Checkup
 	Topics []*sns.Checkup
+	Drops  []loss.Record // of the last loss.Window
 
 	Region       string
 	StateVersion uint32
@@ -31,6 +33,14 @@ type Node struct {
 	DiskFree, DiskReserve int64
 	Down                  []DownMember
 	Certificates          []Certificate // those that have expired, or will soon
+	Backups               *Backups      // nil without a schedule
+}
+
+// Backups is the state of a node's backup schedule.
+type Backups struct {
+	Every  time.Duration
+	Waited time.Duration // since the last good backup began, or the node started if that is later
+	Error  string        // of the last attempt
 }
 
 // DownMember is a member that does not answer a node.

@@ -18,7 +18,7 @@ type Severity string
 
 // The severities, worst first.
 const (
-	Critical Severity = "critical" // requests fail, or messages are about to be lost
+	Critical Severity = "critical" // requests fail, or messages were or are about to be lost
 	Warning  Severity = "warning"  // somebody should look
 	Advice   Severity = "advice"   // the configuration invites trouble
 )
@@ -55,6 +55,10 @@ const (
 	sendsHeld
 	certificateExpired
 	damaged
+	lost
+	deliveriesLost
+	replaySkipped
+	expired
 	expiring
 	topicKeptOut
 	subscribedQueueGone
@@ -62,7 +66,12 @@ const (
 	memberDown
 	diskLow
 	certificateExpiring
-	lost
+	backupFailing
+	breakerOpen
+	subscriptionPaused
+	deliveriesDiscarded
+	deliveriesDeduplicated
+	smsNotSent
 	deadLetterQueueGone
 	unread
 	poison
@@ -89,21 +98,30 @@ var kinds = [...]struct {
 	sendsHeld:           {"sends-held", Critical},
 	certificateExpired:  {"certificate-expired", Critical},
 	damaged:             {"damaged", Critical},
+	lost:                {"lost", Critical},
+	deliveriesLost:      {"deliveries-lost", Critical},
+	replaySkipped:       {"replay-skipped", Critical},
+	expired:             {"expired", Critical},
 	expiring:            {"expiring", Critical},
 	topicKeptOut:        {"topic-kept-out", Critical},
 	subscribedQueueGone: {"subscribed-queue-gone", Critical},
 
-	memberDown:          {"member-down", Warning},
-	diskLow:             {"disk-low", Warning},
-	certificateExpiring: {"certificate-expiring", Warning},
-	lost:                {"lost", Warning},
-	deadLetterQueueGone: {"dead-letter-queue-gone", Warning},
-	unread:              {"unread", Warning},
-	poison:              {"poison", Warning},
-	inFlightLimit:       {"in-flight-limit", Warning},
-	late:                {"late", Warning},
-	moveTaskFailed:      {"move-task-failed", Warning},
-	deadLetters:         {"dead-letters", Warning},
+	memberDown:             {"member-down", Warning},
+	diskLow:                {"disk-low", Warning},
+	certificateExpiring:    {"certificate-expiring", Warning},
+	backupFailing:          {"backup-failing", Warning},
+	breakerOpen:            {"circuit-breaker-open", Warning},
+	subscriptionPaused:     {"subscription-paused", Warning},
+	deliveriesDiscarded:    {"deliveries-discarded", Warning},
+	deliveriesDeduplicated: {"deliveries-deduplicated", Warning},
+	smsNotSent:             {"sms-not-sent", Warning},
+	deadLetterQueueGone:    {"dead-letter-queue-gone", Warning},
+	unread:                 {"unread", Warning},
+	poison:                 {"poison", Warning},
+	inFlightLimit:          {"in-flight-limit", Warning},
+	late:                   {"late", Warning},
+	moveTaskFailed:         {"move-task-failed", Warning},
+	deadLetters:            {"dead-letters", Warning},
 
 	shortVisibility:               {"short-visibility", Advice},
 	shortDeadLetterRetention:      {"short-dead-letter-retention", Advice},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/sqs"
 )
 
@@ -35,7 +36,7 @@ func (r *Report) examineLosses(q *queue) {
 			return text + "The command gains time: it keeps messages for 14 days.", sh.set(q, sqs.MessageRetentionPeriod, seconds(maxRetention))
 		})
 	}
-	if q.Lost > 0 {
+	if q.Lost > 0 && r.facts.StateVersion < loss.Version { // later versions know when: examineDrops
 		r.seen(lost, q.subject(), "", func(sh shell) (string, string) {
 			return fmt.Sprintf("The queue has given up %s whose content was damaged on every node. Check the disks.", count(int(q.Lost), "message")),
 				sh.queue("show", q)

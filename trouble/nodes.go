@@ -13,6 +13,9 @@ func (r *Report) examineNodes() {
 	down := map[string]bool{}
 	for _, n := range r.facts.Nodes {
 		r.examineNode(n)
+		if n.Backups != nil {
+			r.examineBackups(n.Name, n.Backups)
+		}
 		for _, c := range n.Certificates {
 			r.noteCertificate(n.Name, c)
 		}

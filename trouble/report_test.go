@@ -93,6 +93,14 @@ func TestRules(t *testing.T) {
 		}, "certificate-expired n1, certificate-expiring n1", "holdfast cert renew n1"},
 		{"damaged", func(w *world) { w.q.Damaged, w.q.HasKMSKey, w.topic.Damaged = true, true, true }, "damaged t, damaged q", ""},
 		{"lost", func(w *world) { w.q.Lost = 2 }, "lost q", "2 messages"},
+		{"lost long ago", func(w *world) { w.q.Lost, w.StateVersion = 2, 5 }, "", ""},
+		{"backup failed", func(w *world) { w.node.Backups = &trouble.Backups{Error: "disk full"} }, "backup-failing n1", "disk full"},
+		{"backup is slow", func(w *world) { w.node.Backups = &trouble.Backups{Every: time.Hour, Waited: 2 * time.Hour} }, "", ""},
+		{"backup hangs", func(w *world) { w.node.Backups = &trouble.Backups{Every: time.Hour, Waited: 3 * time.Hour} }, "backup-failing n1", "3 hours"},
+		{"endpoint failed once", func(w *world) { w.topic.Stalled = []sns.Stalled{{Jobs: 1}} }, "", ""},
+		{"stalled", func(w *world) {
+			w.topic.Stalled = []sns.Stalled{{Jobs: 3, BreakerOpen: true}, {Jobs: 4, BreakerOpen: true}, {Jobs: 9, Paused: true, BreakerOpen: true}}
+		}, "circuit-breaker-open t, subscription-paused t", "2 subscriptions behind an open circuit breaker, with 7 pending"},
 		{"in time", func(w *world) { wait(w.q, 2*time.Minute) }, "", ""},
 		{"late", func(w *world) { wait(w.q, 121*time.Second) }, "late q", ""},
 		{"delayed by design", func(w *world) { wait(w.q, 16*time.Minute); w.q.Delay = 15 * time.Minute }, "", ""},

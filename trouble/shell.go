@@ -60,6 +60,10 @@ func (sh shell) queue(verb string, q *queue, flags ...string) string {
 	return command + " " + Operand(q.Queue.Name)
 }
 
+func (sh shell) subscriptions(topic string) string {
+	return sh.holdfast("topic", "subscriptions", "--account", sh.account) + " " + Operand(topic)
+}
+
 func (sh shell) peek(q *queue) string {
 	if q.Visible == 0 && q.InFlight > 0 {
 		return sh.queue("peek", q, "--state", "inflight")

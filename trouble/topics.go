@@ -17,7 +17,11 @@ func queueKey(arn sns.QueueARN) sqs.QueueKey {
 }
 
 func (r *Report) subscriptionARN(t *sns.Checkup, route *sns.Route) string {
-	return string(sns.AppendSubscriptionARN(nil, sns.TopicARN(r.facts.Region, t.Topic), route.Subscription))
+	return r.arnOf(t.Topic, route.Subscription)
+}
+
+func (r *Report) arnOf(topic sns.TopicKey, id sns.SubscriptionID) string {
+	return string(sns.AppendSubscriptionARN(nil, sns.TopicARN(r.facts.Region, topic), id))
 }
 
 func (r *Report) linkTopics() {
@@ -55,6 +59,7 @@ func (r *Report) examineTopic(t *sns.Checkup) {
 		})
 		return
 	}
+	r.examineDeliveries(t)
 	if t.HasKMSKey {
 		r.seen(notEncrypted, subject, "", func(sh shell) (string, string) {
 			return notEncryptedText, sh.aws("sns", "set-topic-attributes", "--topic-arn", sns.TopicARN(r.facts.Region, t.Topic),

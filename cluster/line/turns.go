@@ -11,7 +11,7 @@ func (l *Line) Notify(events []sqs.Event) {
 	defer l.mu.Unlock()
 	for _, e := range events {
 		q := l.queues[e.Queue]
-		if q == nil || e.Kind == sqs.DeadLetterTargetMissing || e.Kind == sqs.MessagesRemoved {
+		if q == nil || e.Kind == sqs.DeadLetterTargetMissing || e.Kind == sqs.MessagesRemoved || e.Kind == sqs.MessageLost {
 			continue
 		}
 		if e.Kind == sqs.QueueDeleted {

@@ -30,20 +30,21 @@ const raftModule = "github.com/hashicorp/raft"
 const peersProgram = "jepsen/bench/peers"
 
 var layers = map[string]room{
-	"pure":      {std: pureStd},
-	"sqs":       {rooms: []string{"pure"}, std: pureStd},
-	"sns":       {rooms: []string{"pure"}, std: pureStd},
-	"iam":       {rooms: []string{"pure"}, std: pureStd},
-	"policy":    {rooms: []string{"iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
-	"trouble":   {rooms: []string{"policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
-	"failpoint": {},
-	"packaging": {external: []string{"golang.org/x/crypto/x509roots"}},
-	"sigv4":     {},
-	"wal":       {rooms: []string{"failpoint"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
-	"raftfsm":   {rooms: []string{"pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
-	"delivery":  {external: []string{"github.com/icholy/digest"}},
+	"pure":          {std: pureStd},
+	"sqs":           {rooms: []string{"pure"}, std: pureStd},
+	"sns":           {rooms: []string{"pure"}, std: pureStd},
+	"iam":           {rooms: []string{"pure"}, std: pureStd},
+	"policy":        {rooms: []string{"iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
+	"internal/loss": {rooms: []string{"pure", "sqs", "sns"}, std: pureStd},
+	"trouble":       {rooms: []string{"internal/loss", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
+	"failpoint":     {},
+	"packaging":     {external: []string{"golang.org/x/crypto/x509roots"}},
+	"sigv4":         {},
+	"wal":           {rooms: []string{"failpoint"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
+	"raftfsm":       {rooms: []string{"internal/loss", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
+	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
+		rooms:    []string{"delivery", "failpoint", "internal/loss", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
@@ -51,7 +52,7 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble"},
+		rooms:    []string{"cluster", "delivery", "export", "internal/loss", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble"},
 		external: []string{"github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen":       {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
@@ -109,7 +110,7 @@ func (r room) allow(importer, imported string) bool {
 // its own affair.
 func roomOf(importPath string) string {
 	name := strings.TrimPrefix(importPath, module+"/")
-	if strings.HasPrefix(name, "cmd/") || name == peersProgram {
+	if strings.HasPrefix(name, "cmd/") || strings.HasPrefix(name, "internal/") || name == peersProgram {
 		return name
 	}
 	top, _, _ := strings.Cut(name, "/")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -200,6 +201,7 @@ var statusRows = []struct {
 		return fmt.Sprintf("%d queues, %d topics", s.Totals.Damaged, s.Totals.DamagedTopics)
 	}},
 	{"lost messages", func(s *admin.Status) string { return fmt.Sprint(s.Totals.Lost) }},
+	{"dropped", droppedText},
 	{"disk", func(s *admin.Status) string {
 		return fmt.Sprintf("%s, %s free, reserve %s", s.Disk.State, sizeText(s.Disk.FreeBytes), sizeText(s.Disk.ReserveBytes))
 	}},
@@ -232,6 +234,15 @@ var holdTexts = map[string]string{
 	"disk":   "disk below the reserve",
 	"memory": "live memory above the limit",
 	"bodies": "too much that is in no snapshot yet",
+}
+
+// droppedText breaks the dropped messages down by cause.
+func droppedText(s *admin.Status) string {
+	var words []string
+	for _, cause := range slices.Sorted(maps.Keys(s.Dropped)) {
+		words = append(words, fmt.Sprintf("%d %s", s.Dropped[cause], cause))
+	}
+	return strings.Join(words, ", ")
 }
 
 // sendsText tells whether sends are held back.

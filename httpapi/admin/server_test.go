@@ -17,6 +17,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -139,7 +140,8 @@ func newNode() *fakeNode {
 				FreeBytes: 25, ReserveBytes: 26, State: "ok", FsyncP50: 27 * time.Microsecond, FsyncP99: 28 * time.Microsecond,
 				Segments: 29, SegmentBytes: 30, SnapshotPause: 38 * time.Microsecond,
 			},
-			Totals: sqs.Totals{Queues: 31, Visible: 32, InFlight: 33, Delayed: 34, Damaged: 35, Lost: 38},
+			Totals: sqs.Totals{Queues: 31, Visible: 32, InFlight: 33, Delayed: 34, Damaged: 35},
+			Drops:  loss.Totals{loss.DamagedBody: 8, loss.Undeliverable: 30, loss.Unsubscribed: 42},
 			Topics: sns.Totals{Topics: 39, Confirmed: 20, Pending: 21, Damaged: 40},
 			Memory: cluster.MemoryStatus{RSSBytes: 36, HeapBytes: 37, LimitBytes: 41},
 		},

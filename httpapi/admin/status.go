@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 )
 
@@ -32,6 +33,9 @@ type Status struct {
 	Totals    Totals   `json:"totals"`
 	Memory    Memory   `json:"memory"`
 	Secrets   Secrets  `json:"secrets"`
+
+	// Dropped counts messages and deliveries by loss.Cause, leaving out causes without any.
+	Dropped map[string]uint64 `json:"dropped,omitempty"`
 
 	Certificates []Certificate `json:"certificates"`
 	Backup       *Backup       `json:"backup,omitempty"` // only with a schedule
@@ -142,7 +146,7 @@ type Totals struct {
 	JobsOldestDueMS int64  `json:"jobs_oldest_due_ms"` // for how long it has been due
 	Damaged         int    `json:"damaged"`            // queues that a panic closed
 	DamagedTopics   int    `json:"damaged_topics"`     // likewise
-	Lost            uint64 `json:"lost"`               // messages whose content is damaged on every node
+	Lost            uint64 `json:"lost"`               // messages and deliveries: the part of Status.Dropped that is a loss
 }
 
 // Memory is what the process uses.
@@ -196,15 +200,26 @@ func newStatus(s cluster.Status) Status {
 			Delayed:       s.Totals.Delayed,
 			Damaged:       s.Totals.Damaged,
 			DamagedTopics: s.Topics.Damaged,
-			Lost:          s.Totals.Lost,
+			Lost:          s.Drops.Lost(),
 
 			JobsWaiting:     s.Topics.Jobs,
 			JobsOldestDueMS: overdueMS(s.Topics.OldestDue, s.Time.Cluster),
 		},
-		Memory: Memory(s.Memory),
+		Memory:  Memory(s.Memory),
+		Dropped: newDropped(s.Drops),
 
 		Certificates: []Certificate{},
 	}
+}
+
+func newDropped(totals loss.Totals) map[string]uint64 {
+	dropped := map[string]uint64{}
+	for cause, n := range totals.All {
+		if n > 0 {
+			dropped[cause.String()] = n
+		}
+	}
+	return dropped
 }
 
 func newGroup(g cluster.GroupStatus) Group {

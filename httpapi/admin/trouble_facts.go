@@ -39,8 +39,7 @@ func (s *server) examine(fresh bool) *trouble.Report {
 }
 
 func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
-	facts, status := stateFacts(s.Node, now), newStatus(s.Node.Status())
-	status.Certificates = s.Certificates()
+	facts, status := stateFacts(s.Node, now), s.status()
 	facts.Nodes = []trouble.Node{status.Facts()}
 	return facts
 }
@@ -53,6 +52,7 @@ func stateFacts(node Node, now sqs.Time) trouble.Facts {
 		AccessEnforced: settings.Access == raftfsm.PoliciesEnforce, PoliciesEnforced: settings.QueuePolicies == raftfsm.PoliciesEnforce,
 	}
 	facts.Queues, facts.Topics = node.Checkups()
+	facts.Drops = node.RecentDrops()
 	return facts
 }
 
@@ -60,6 +60,15 @@ func stateFacts(node Node, now sqs.Time) trouble.Facts {
 func (s *Status) Facts() trouble.Node {
 	n := trouble.Node{
 		Name: s.Node, Ready: s.Ready, Reasons: s.Reasons, SendsHeld: s.SendsHeld, DiskFree: s.Disk.FreeBytes, DiskReserve: s.Disk.ReserveBytes,
+	}
+	if b := s.Backup; b != nil {
+		waited := s.UptimeMS
+		if b.File != "" {
+			waited = min(waited, b.AgeMS)
+		}
+		n.Backups = &trouble.Backups{
+			Every: time.Duration(b.EveryMS) * time.Millisecond, Waited: time.Duration(waited) * time.Millisecond, Error: b.Error,
+		}
 	}
 	for _, m := range s.Members {
 		if !m.Up {

@@ -2,12 +2,15 @@ package admin_test
 
 import (
 	"encoding/json"
+	"errors"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"holdfast.internal/cluster/backup"
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
@@ -18,6 +21,15 @@ func (n *fakeNode) Checkups() (queues []*sqs.Checkup, _ []*sns.Checkup) {
 		queues = append(queues, &sqs.Checkup{QueueCensus: q})
 	}
 	return queues, nil
+}
+
+func (n *fakeNode) RecentDrops() (drops []loss.Record) {
+	for _, q := range n.queues {
+		if q.Lost > 0 {
+			drops = append(drops, loss.Record{Key: loss.Key{Cause: loss.DamagedBody, Account: q.Queue.Account, Name: q.Queue.Name}, Count: q.Lost})
+		}
+	}
+	return drops
 }
 
 // newTroubledPort holds back sends, and has advice on a queue of each account.
@@ -63,6 +75,20 @@ func TestTroubleByCallerAndQuery(t *testing.T) {
 	})
 	if f := p.wantFindings("reader", "", "ours", 1)[0]; f.Command != "" || !strings.Contains(f.Text, "not authorized") {
 		t.Errorf("got %+v, want nothing of the queue's attributes", f)
+	}
+}
+
+func TestFailingBackupIsAFinding(t *testing.T) {
+	p := newTroubledPort(t)
+	config := p.config()
+	config.Backups = func() backup.Status { return backup.Status{Err: errors.New("disk full")} }
+	handler := admin.New(config)
+	for _, line := range []string{"GET /trouble", "GET /cluster"} {
+		response := httptest.NewRecorder()
+		handler.ServeHTTP(response, p.request("root", line))
+		if got := response.Body.String(); !strings.Contains(got, `"kind":"backup-failing"`) {
+			t.Errorf("%s: got %s, want the finding", line, got)
+		}
 	}
 }
 

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/aws/aws-sdk-go-v2/service/sns"
+)
+
+// doctor runs `doctor queues` for the trouble of the story's topic and queue.
+func (s *story) doctor(code int) string {
+	s.Helper()
+	return command(s.T, code, "doctor", "queues", "--only", "trouble", "--prefix", s.name, "--admin", s.broker.Admin)
+}
+
+func TestDeliveryTroubleIsReported(t *testing.T) {
+	tellStories(t, serveStories(t), map[string]func(*story){
+		"webhook returns 404 without a dead-letter queue": storyLostDeliveries,
+		"circuit breaker opens":                           storyOpenBreaker,
+		"paused subscription is deleted":                  storyPausedAndDeleted,
+	})
+}
+
+func storyLostDeliveries(s *story) {
+	h, arn := s.confirmedWebhook("RedrivePolicy", "{}")
+	s.doctor(0)
+	h.answer(http.StatusNotFound, "")
+	for range 20 {
+		s.publish("m")
+	}
+	s.settle()
+
+	finding := "critical: topic 000000000000/" + s.name + ": deliveries-lost"
+	s.contains(s.doctor(1), finding, "Dropped 20 messages", arn, "permanent failure", "no dead-letter queue")
+	status := command(s.T, 0, "status", "--admin", s.broker.Admin)
+	s.contains(strings.Join(strings.Fields(status), " "), finding, "lost messages 20 ", "20 undeliverable")
+	s.contains(s.look("/status"), `"lost":20`)
+	s.contains(s.look("/console/"), "Dropped 20 messages", "critical")
+	s.contains(s.look("/metrics"),
+		`holdfast_sns_findings{account="000000000000",kind="deliveries-lost",topic="`+s.name+`"} 1`)
+	s.contains(s.logged("publishes are lost"), `"dead_letter_queue":"none"`)
+}
+
+func storyOpenBreaker(s *story) {
+	h, arn := s.confirmedWebhook()
+	h.answer(http.StatusServiceUnavailable, "")
+	for range 5 {
+		s.publish("m")
+	}
+	s.await("the finding", func() bool {
+		return strings.Contains(s.look("/trouble?fresh=true&prefix="+s.name), "circuit-breaker-open")
+	})
+	s.contains(s.doctor(1), "warning: ", "5 pending deliveries", arn)
+}
+
+func storyPausedAndDeleted(s *story) {
+	_, arn := s.confirmedWebhook()
+	s.run(0, "pause", arn)
+	s.publish("m")
+	s.publish("m")
+	s.contains(s.doctor(1), "subscription-paused", "2 pending deliveries", "holdfast topic resume "+arn)
+	_, err := s.sns.Unsubscribe(s.Context(), &sns.UnsubscribeInput{SubscriptionArn: &arn})
+	s.must(err)
+	s.contains(s.doctor(1), "deliveries-discarded", "Dropped 2 messages", "0 critical, 1 warning")
+}

@@ -1,0 +1,52 @@
+package loss
+
+// Cause is why a message or a delivery was dropped. The numbers are stored, and never change.
+type Cause uint8
+
+// The causes. The first two concern queues, the others topics.
+const (
+	Expired       Cause = iota // the retention period ended
+	DamagedBody                // no member can read the body
+	Undeliverable              // a delivery failed for good, and no dead-letter queue took it
+	DamagedTopic               // a panic closed the topic while the delivery was pending
+	ReplaySkipped              // a replay could not read the archived message
+	Deduplicated               // the subscribed FIFO queue had seen the deduplication ID
+	Unsubscribed               // the subscription or topic was deleted while the delivery was pending
+	SMSNotSent                 // Holdfast sends no text messages
+
+	causeCount
+)
+
+var causeNames = [causeCount]string{
+	Expired: "expired", DamagedBody: "damaged-body", Undeliverable: "undeliverable", DamagedTopic: "damaged-topic",
+	ReplaySkipped: "replay-skipped", Deduplicated: "deduplicated", Unsubscribed: "unsubscribed", SMSNotSent: "sms-not-sent",
+}
+
+// String is the name in metrics and in GET /status.
+func (c Cause) String() string { return causeNames[c] }
+
+// IsLoss reports whether the drop counts as a lost message. The other causes follow from a
+// request or a configuration, whose author may not have expected the drop.
+func (c Cause) IsLoss() bool { return c <= ReplaySkipped }
+
+// Totals counts drops by cause.
+type Totals [causeCount]uint64
+
+// All yields every cause with its count.
+func (t Totals) All(yield func(Cause, uint64) bool) {
+	for c, n := range t {
+		if !yield(Cause(c), n) {
+			return
+		}
+	}
+}
+
+// Lost sums up the causes that are losses.
+func (t Totals) Lost() (lost uint64) {
+	for c, n := range t.All {
+		if c.IsLoss() {
+			lost += n
+		}
+	}
+	return lost
+}

@@ -1,0 +1,31 @@
+package raftfsm
+
+import (
+	"holdfast.internal/internal/loss"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+func (s *state) keepsLosses() bool { return s.settings.Version >= loss.Version }
+
+// addTopicEvents adds events to those of the batch, and counts the drops among them.
+func (m *Machine) addTopicEvents(events []sns.Event) {
+	m.topicEvents = append(m.topicEvents, events...)
+	if m.state.keepsLosses() {
+		m.state.losses.AddTopicEvents(m.state.now, events)
+	}
+}
+
+// DropTotals counts the messages and deliveries that were dropped. Before loss.Version it
+// covers only the queues and topics that still exist.
+func (v View) DropTotals() loss.Totals { return v.state.dropTotals() }
+
+func (s *state) dropTotals() loss.Totals {
+	if s.keepsLosses() {
+		return s.losses.Totals()
+	}
+	return loss.Estimate(s.now, s.queues, s.topics)
+}
+
+// RecentDrops lists the drops of the last loss.Window; none before loss.Version.
+func (v View) RecentDrops(now sqs.Time) []loss.Record { return v.state.losses.Recent(now) }

@@ -1,0 +1,38 @@
+package trouble
+
+import (
+	"fmt"
+	"slices"
+
+	"holdfast.internal/sns"
+)
+
+// examineDeliveries finds the subscriptions of a topic whose deliveries are held up: one finding
+// for the paused ones, and one for those behind an open circuit breaker.
+func (r *Report) examineDeliveries(t *sns.Checkup) {
+	paused := slices.DeleteFunc(slices.Clone(t.Stalled), func(s sns.Stalled) bool { return !s.Paused })
+	if len(paused) > 0 {
+		r.seen(subscriptionPaused, topicSubject(t), "", func(sh shell) (string, string) {
+			arn := r.arnOf(t.Topic, paused[0].Subscription)
+			return fmt.Sprintf("It has %s paused by a restore or an operator, with %d pending deliveries. "+
+					"Beyond %d for one subscription, new deliveries fail. The command resumes %s.",
+					count(len(paused), "subscription"), pendingOf(paused), sns.MaxSubscriptionJobs, arn),
+				sh.holdfast("topic", "resume", arn)
+		})
+	}
+	open := slices.DeleteFunc(slices.Clone(t.Stalled), func(s sns.Stalled) bool { return s.Paused || !s.BreakerOpen })
+	if len(open) > 0 {
+		r.seen(breakerOpen, topicSubject(t), "", func(sh shell) (string, string) {
+			return fmt.Sprintf("It has %s behind an open circuit breaker, with %d pending deliveries: the endpoint of %s keeps failing. "+
+					"Fix it before the retries run out.", count(len(open), "subscription"), pendingOf(open), r.arnOf(t.Topic, open[0].Subscription)),
+				sh.subscriptions(t.Topic.Name)
+		})
+	}
+}
+
+func pendingOf(stalled []sns.Stalled) (n int) {
+	for _, s := range stalled {
+		n += s.Jobs
+	}
+	return n
+}
