@@ -37,7 +37,7 @@ func storyLostDeliveries(s *story) {
 	s.contains(strings.Join(strings.Fields(status), " "), finding, "lost messages 20 ", "20 undeliverable")
 	s.contains(s.look("/status"), `"lost":20`)
 	s.contains(s.look("/console/"), "Dropped 20 messages", "critical")
-	s.contains(s.look("/metrics"),
+	s.contains(s.look("/metrics"), `holdfast_dropped_messages_total{cause="undeliverable"} 20`,
 		`holdfast_sns_findings{account="000000000000",kind="deliveries-lost",topic="`+s.name+`"} 1`)
 	s.contains(s.logged("publishes are lost"), `"dead_letter_queue":"none"`)
 }

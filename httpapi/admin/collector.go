@@ -146,6 +146,8 @@ var (
 		"1 for a member that answers this node, and for the node itself.", []string{"member"}, nil)
 	memberLagDescription = prometheus.NewDesc("holdfast_member_lag_entries",
 		"Entries that this node has applied, and the member has not.", []string{"member"}, nil)
+	droppedDescription = prometheus.NewDesc("holdfast_dropped_messages_total",
+		"Messages and deliveries that were dropped without a request to drop them; the same on every node.", []string{"cause"}, nil)
 	buildDescription = prometheus.NewDesc("holdfast_build_info",
 		"Always 1; tells the name of the node and the version of its program.", []string{"member", "version"}, nil)
 )
@@ -181,6 +183,9 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	}
 	out <- prometheus.MustNewConstMetric(buildDescription, prometheus.GaugeValue, 1, status.Node, status.Version)
 	collectConditions(out, &status)
+	for cause, n := range status.Drops.All {
+		out <- prometheus.MustNewConstMetric(droppedDescription, prometheus.CounterValue, float64(n), cause.String())
+	}
 	out <- newHistogram(fsyncDescription, metrics.Fsyncs)
 	leads := status.Role == "leader"
 	collectQueues(out, capQueues(readQueues(c.node, &metrics), c.limit), leads)

@@ -142,6 +142,14 @@ groups:
           summary: "Queue {{ $labels.account }}/{{ $labels.queue }} is about to lose messages to retention"
           runbook: docs/alarms.md#holdfastmessagesexpiring
 
+      - alert: HoldfastMessagesLost
+        expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind=~"lost|expired"}[1m]))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has lost messages: {{ $labels.kind }}"
+          runbook: docs/alarms.md#holdfastmessageslost
+
       - alert: HoldfastQueueDamaged
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind="damaged"}[1m]))
         for: 2m
@@ -151,7 +159,7 @@ groups:
           runbook: docs/alarms.md#holdfastqueuedamaged
 
       - alert: HoldfastQueueTrouble
-        expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind=~"poison|lost|dead-letter-queue-gone|move-task-failed"}[1m]))
+        expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind=~"poison|dead-letter-queue-gone|move-task-failed"}[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -165,6 +173,22 @@ groups:
         annotations:
           summary: "Topic {{ $labels.account }}/{{ $labels.topic }} cannot deliver: {{ $labels.kind }}"
           runbook: docs/alarms.md#holdfasttopiccannotdeliver
+
+      - alert: HoldfastDeliveriesLost
+        expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"deliveries-lost|replay-skipped"}[1m]))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has lost deliveries: {{ $labels.kind }}"
+          runbook: docs/alarms.md#holdfastdeliverieslost
+
+      - alert: HoldfastTopicTrouble
+        expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"circuit-breaker-open|subscription-paused|deliveries-discarded|deliveries-deduplicated|sms-not-sent|dead-letter-queue-gone"}[1m]))
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has the finding {{ $labels.kind }}"
+          runbook: docs/alarms.md#holdfasttopictrouble
 
       - alert: HoldfastDeliveriesFailed
         expr: max by (job, account, topic, protocol) (increase(holdfast_sns_number_of_notifications_failed_total{role=""}[10m])) > 0

@@ -187,6 +187,17 @@ tests:
       - {expr: *fired, eval_time: 1m}
       - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastMessagesExpiring",severity="critical"}', value: 1}]}
 
+  - name: HoldfastMessagesLost
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_sqs_findings{job="holdfast",instance="n1",account="1",queue="a",kind="expired"}', values: 1+0x20}
+      - {series: 'holdfast_sqs_findings{job="holdfast",instance="n2",account="1",queue="b",role="follower",kind="expired"}', values: 1+0x20}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 1m}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastMessagesLost",severity="critical"}', value: 1}]}
+
   - name: HoldfastQueueDamaged
     interval: 1m
     input_series:
@@ -219,6 +230,28 @@ tests:
     promql_expr_test:
       - {expr: *fired, eval_time: 1m}
       - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTopicCannotDeliver",severity="critical"}', value: 1}]}
+
+  - name: HoldfastDeliveriesLost
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_sns_findings{job="holdfast",instance="n1",account="1",topic="a",kind="deliveries-lost"}', values: 1+0x20}
+      - {series: 'holdfast_sns_findings{job="holdfast",instance="n2",account="1",topic="b",role="follower",kind="deliveries-lost"}', values: 1+0x20}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 1m}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastDeliveriesLost",severity="critical"}', value: 1}]}
+
+  - name: HoldfastTopicTrouble
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_sns_findings{job="holdfast",instance="n1",account="1",topic="a",kind="circuit-breaker-open"}', values: 1+0x20}
+      - {series: 'holdfast_sns_findings{job="holdfast",instance="n2",account="1",topic="b",role="follower",kind="circuit-breaker-open"}', values: 1+0x20}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 1m}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTopicTrouble",severity="warning"}', value: 1}]}
 
   - name: HoldfastDeliveriesFailed
     interval: 1m
