@@ -46,6 +46,7 @@ linters:
             - encoding/hex
             - errors
             - fmt
+            - holdfast.internal/internal/unicode15
             - holdfast.internal/pure
             - iter
             - maps
@@ -55,7 +56,7 @@ linters:
             - strconv
             - strings
             - time
-            - unicode
+            - unicode/utf8
           deny:
             - {pkg: math/rand, desc: identifiers come in with the command}
         rooms_below: # tests of the cores included

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // Condition is a test of one key of the request's context.
@@ -66,7 +68,7 @@ var operators = map[string]struct {
 
 // timed reports whether the condition looks at the time.
 func (c Condition) timed() bool {
-	return strings.EqualFold(c.Key, currentTime) || strings.EqualFold(c.Key, epochTime)
+	return unicode15.EqualFold(c.Key, currentTime) || unicode15.EqualFold(c.Key, epochTime)
 }
 
 // parseConditions reads an object of operators to objects of keys to values.
@@ -141,7 +143,7 @@ func (c *Condition) holds(r *Request, variables bool) (holds, known bool) {
 	}
 	given := r.values(c.Key)
 	if c.test == nil {
-		return slices.ContainsFunc(values, func(v string) bool { return strings.EqualFold(v, "true") == (len(given) == 0) }), true
+		return slices.ContainsFunc(values, func(v string) bool { return unicode15.EqualFold(v, "true") == (len(given) == 0) }), true
 	}
 	if len(given) == 0 {
 		return c.ifExists || c.of == forAllValues || c.of == oneValue && c.negated, true

@@ -3,6 +3,8 @@ package policy
 import (
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // Resource is what an action is done to.
@@ -217,5 +219,5 @@ var rescueActions = []string{
 // isSharable reports whether a resource's policy can give the action to those outside its account.
 func isSharable(action string) bool {
 	service, name, _ := strings.Cut(action, ":")
-	return strings.EqualFold(service, "sqs") && containsFold(grantable, name) || strings.EqualFold(service, "sns") && isTopicAction(name)
+	return unicode15.EqualFold(service, "sqs") && containsFold(grantable, name) || unicode15.EqualFold(service, "sns") && isTopicAction(name)
 }

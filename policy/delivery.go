@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // SNS is the principal that topics send as.
@@ -16,7 +18,7 @@ func isRegionalSNS(p Principal) bool {
 	if p.Kind != Service {
 		return false
 	}
-	rest, ok := strings.CutPrefix(strings.ToLower(p.Name), "sns.")
+	rest, ok := strings.CutPrefix(unicode15.ToLower(p.Name), "sns.")
 	region, domain, _ := strings.Cut(rest, ".")
 	return ok && region != "" && domain == "amazonaws.com"
 }

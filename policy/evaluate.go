@@ -3,6 +3,8 @@ package policy
 import (
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // Decision is what a policy says to a request.
@@ -27,7 +29,7 @@ type ContextValue struct{ Key, Value string }
 func (c Context) Values(key string) []string {
 	var values []string
 	for i := range c {
-		if strings.EqualFold(c[i].Key, key) {
+		if unicode15.EqualFold(c[i].Key, key) {
 			values = append(values, c[i].Value)
 		}
 	}
@@ -126,7 +128,7 @@ func (p Principal) is(named Principal) bool {
 		return false
 	}
 	if p.Kind != AWS {
-		return strings.EqualFold(named.Name, p.Name)
+		return unicode15.EqualFold(named.Name, p.Name)
 	}
 	if account := named.Account(); isAccount(named.Name) || strings.HasSuffix(named.Name, ":root") {
 		return account == p.Account()
@@ -201,8 +203,8 @@ func (r *Request) variable(name string) (value string, ok bool) {
 		return name, true
 	}
 	key, fallback, hasFallback := strings.Cut(name, ",")
-	if values := r.values(strings.TrimSpace(key)); len(values) == 1 {
+	if values := r.values(unicode15.TrimSpace(key)); len(values) == 1 {
 		return values[0], true
 	}
-	return strings.Trim(strings.TrimSpace(fallback), "'"), hasFallback
+	return strings.Trim(unicode15.TrimSpace(fallback), "'"), hasFallback
 }

@@ -3,6 +3,8 @@ package policy
 import (
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // Facts has the condition keys that differ from one request to the next, such as aws:SourceIp.
@@ -21,7 +23,7 @@ type fact struct {
 
 // Values are those of any condition key (IAM user guide, "AWS global condition context keys").
 func (q *inquiry) Values(key string) []string {
-	key = strings.ToLower(key)
+	key = unicode15.ToLower(key)
 	if name, ok := strings.CutPrefix(key, "aws:principaltag/"); ok {
 		return TagValues(q.Caller.Tags, name)
 	}
@@ -84,9 +86,9 @@ func (q *Query) property(key string) (value string, ok bool) {
 // TagValues are the values of the tags that a condition key means. Case does not count in its
 // name, so there may be several.
 func TagValues(tags []Tag, name string) (values []string) {
-	name = strings.ToLower(name)
+	name = unicode15.ToLower(name)
 	for _, t := range tags {
-		if key := strings.ToLower(t.Key); key == name {
+		if key := unicode15.ToLower(t.Key); key == name {
 			values = append(values, t.Value)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/unicode15"
 )
 
 // Identity is a caller: a user, the root of an account or, if it is zero, nobody.
@@ -117,5 +118,5 @@ func (d *Document) Warnings() (warnings []string) {
 }
 
 func containsFold(names []string, name string) bool {
-	return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
+	return slices.ContainsFunc(names, func(n string) bool { return unicode15.EqualFold(n, name) })
 }

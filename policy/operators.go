@@ -5,15 +5,17 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // test holds a value of the request against one of the policy.
 type test func(given, wanted string) bool
 
 func stringEquals(given, wanted string) bool           { return given == wanted }
-func stringEqualsIgnoreCase(given, wanted string) bool { return strings.EqualFold(given, wanted) }
+func stringEqualsIgnoreCase(given, wanted string) bool { return unicode15.EqualFold(given, wanted) }
 func stringLike(given, wanted string) bool             { return like(given, wanted) }
-func boolEquals(given, wanted string) bool             { return strings.EqualFold(given, wanted) }
+func boolEquals(given, wanted string) bool             { return unicode15.EqualFold(given, wanted) }
 
 // In a pattern, these stand for characters that are no wildcards. No policy and
 // no request has them: JSON and ARNs have no control characters in clear.

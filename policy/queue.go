@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/unicode15"
 	"holdfast.internal/sqs"
 )
 
@@ -105,10 +106,10 @@ func isQueueAction(name string, toOthers bool) bool {
 	if name == "*" {
 		return true
 	}
-	if len(name) < 5 || !strings.EqualFold(name[:4], "sqs:") {
+	if len(name) < 5 || !unicode15.EqualFold(name[:4], "sqs:") {
 		return false
 	}
-	return !toOthers || !slices.ContainsFunc(ownersOnly, func(n string) bool { return strings.EqualFold(n, name[4:]) })
+	return !toOthers || !slices.ContainsFunc(ownersOnly, func(n string) bool { return unicode15.EqualFold(n, name[4:]) })
 }
 
 // CheckForQueue makes the checks in the order of AWS; actionsName is what the protocol

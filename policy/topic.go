@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"holdfast.internal/internal/unicode15"
 	"holdfast.internal/sns"
 )
 
@@ -24,7 +25,7 @@ var topicScope = []string{
 
 // isTopicAction reports whether the policy of a topic may name the action, without
 // its prefix.
-func isTopicAction(name string) bool { return slices.Contains(topicScope, strings.ToLower(name)) }
+func isTopicAction(name string) bool { return slices.Contains(topicScope, unicode15.ToLower(name)) }
 
 // CheckTopic says what is wrong with the access policy of a topic. What would be
 // evaluated as a policy that allows nothing is not stored in the first place.
@@ -53,7 +54,7 @@ func CheckTopic(text string) *sns.Error {
 // is one of SNS.
 func inTopicScope(action string) bool {
 	service, name, ok := strings.Cut(action, ":")
-	return action == "*" || ok && strings.EqualFold(service, "sns") && (strings.ContainsAny(name, "*?") || isTopicAction(name))
+	return action == "*" || ok && unicode15.EqualFold(service, "sns") && (strings.ContainsAny(name, "*?") || isTopicAction(name))
 }
 
 // CheckForTopic says why no topic can be given the permission.

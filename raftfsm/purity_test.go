@@ -21,13 +21,18 @@ import (
 )
 
 // pureImports is all that the cores may import beside pure/: nothing of it can tell one
-// replica from another. Hashes with a seed of the process (hash/maphash) and
-// reflection are not among it.
+// replica from another. Hashes with a seed of the process (hash/maphash),
+// reflection and the toolchain's Unicode tables are not among it.
 var pureImports = []string{
 	"bytes", "cmp", "container/heap", "crypto/md5", "crypto/sha256", "encoding/base64",
-	"encoding/binary", "encoding/hex", "encoding/json", "errors", "fmt", "iter", "maps", "math",
-	"math/bits", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8",
+	"encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math",
+	"math/bits", "slices", "sort", "strconv", "strings", "time", "unicode/utf8",
+	"holdfast.internal/iam", "holdfast.internal/sns", "holdfast.internal/sqs", "holdfast.internal/internal/unicode15",
 }
+
+// policyImports are those that package policy may have besides. TestParsersBehaveAsReleased
+// covers the two parsers, and reflect only compares decoded JSON.
+var policyImports = []string{"encoding/json", "net/netip", "reflect"}
 
 // impure are functions of pure packages that read the clock of the machine or
 // wait for it.
@@ -41,9 +46,10 @@ var impure = []string{
 var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.SortedStableFunc"}
 
 // TestCoresArePure keeps the cores deterministic: no I/O, clock, randomness,
-// goroutine, channel or lock; no calculation with floats; no walk over a map in its random order.
+// goroutine, channel or lock; no calculation with floats; no walk over a map in its random order; no
+// use of the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
-	dirs := []string{"../sqs", "../sns", "../iam"}
+	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/loss", "../internal/unicode15"}
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
 			dirs = append(dirs, path)
@@ -72,6 +78,12 @@ func TestPurityTestFindsIt(t *testing.T) {
 		"tag":        "type s struct {\n\tA int `json:\"a\"`\n}",
 		"float":      "func f(a int) int { return int(float64(a) * 1.5) }",
 		"float sum":  "func f(a float64) float64 {\n\ta += 1\n\treturn a\n}",
+		"unicode":    "import \"unicode\"\n\nvar f = unicode.IsLetter",
+		"regexp":     "import _ \"regexp\"",
+		"fold":       "import \"strings\"\n\nvar f = strings.EqualFold",
+		"renamed":    "import b \"bytes\"\n\nvar f = b.ToLower",
+		"quote":      "import \"strconv\"\n\nvar f = strconv.Quote",
+		"verb":       "import \"fmt\"\n\nvar s = fmt.Sprintf(\"%.9q\", \"a\")",
 		"goroutines": "func f(c chan int) {\n\tselect {\n\tcase <-c:\n\t}\n}",
 	}
 	for name, source := range plants {
@@ -104,6 +116,7 @@ type inspector struct {
 	fset     *token.FileSet
 	info     *types.Info
 	ordered  map[ast.Node]bool // arguments of orderedWalks
+	imports  []string          // that are allowed
 	problems []string
 }
 
@@ -113,6 +126,10 @@ func impurities(t *testing.T, dir string) []string {
 		fset:    sourceFiles,
 		info:    &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}, Defs: map[*ast.Ident]types.Object{}},
 		ordered: map[ast.Node]bool{},
+		imports: pureImports,
+	}
+	if filepath.Base(dir) == "policy" {
+		in.imports = slices.Concat(pureImports, policyImports)
 	}
 	files := parseProduct(t, in.fset, dir)
 	conf := types.Config{Importer: sourceImporter}
@@ -121,6 +138,7 @@ func impurities(t *testing.T, dir string) []string {
 	}
 	for _, f := range files {
 		ast.Inspect(f, in.inspect)
+		in.inspectUnicode(f)
 	}
 	return in.problems
 }
@@ -132,7 +150,7 @@ func (in *inspector) report(n ast.Node, format string, args ...any) {
 func (in *inspector) inspect(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.ImportSpec:
-		if path, err := strconv.Unquote(n.Path.Value); err != nil || !slices.Contains(pureImports, path) && !strings.HasPrefix(path, "holdfast.internal/pure/") {
+		if path, err := strconv.Unquote(n.Path.Value); err != nil || !slices.Contains(in.imports, path) && !strings.HasPrefix(path, "holdfast.internal/pure/") {
 			in.report(n, "imports %s", n.Path.Value)
 		}
 	case *ast.GoStmt, *ast.SelectStmt, *ast.SendStmt, *ast.ChanType:

@@ -2,8 +2,9 @@ package sns
 
 import (
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // longForms are the characters whose upper-case or lower-case form is several
@@ -110,7 +111,7 @@ func forms(c rune) (lower, upper rune, long string) {
 	case c < utf8.RuneSelf || c > 0xFFFF:
 		return c, c, ""
 	}
-	lower, upper = unicode.ToLower(c), unicode.ToUpper(c)
+	lower, upper = unicode15.LowerRune(c), unicode15.UpperRune(c)
 	long = longForms[c]
 	switch {
 	case c == 'İ': // the only one with a long lower-case form

@@ -3,6 +3,8 @@ package sns
 import (
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // The defaults of the documents (AWS recording test_topic_delivery_policy_crud).
@@ -150,7 +152,7 @@ func checkPolicies(policy members, prefix, retryPath, throttlePath, requestPath 
 		if prefix == "" {
 			return s
 		}
-		return prefix + strings.ToUpper(s[:1]) + s[1:]
+		return prefix + unicode15.ToUpper(s[:1]) + s[1:]
 	}
 	if raw := policy.value(name("healthyRetryPolicy")); raw != "" {
 		if err := checkRetryPolicy(raw, retryPath); err != nil {

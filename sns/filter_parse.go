@@ -3,6 +3,8 @@ package sns
 import (
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // orKey joins alternatives if its value is fit for it; else it is a key like
@@ -20,8 +22,8 @@ var reservedKeys = []string{
 // EmptyFilterPolicy reports whether the text of a FilterPolicy attribute means
 // that there is no policy: it is empty or an empty object.
 func EmptyFilterPolicy(text string) bool {
-	rest, ok := strings.CutPrefix(strings.TrimSpace(text), "{")
-	return text == "" || ok && strings.TrimSpace(rest) == "}"
+	rest, ok := strings.CutPrefix(unicode15.TrimSpace(text), "{")
+	return text == "" || ok && unicode15.TrimSpace(rest) == "}"
 }
 
 // ParseFilterPolicy compiles a filter policy (SNS developer guide, "Amazon SNS

@@ -3,7 +3,8 @@ package sns
 import (
 	"errors"
 	"slices"
-	"strings"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // GetSubscriptionAttributes asks for all attributes of a subscription.
@@ -175,7 +176,7 @@ func (s *subscription) put(name AttributeName, value string) {
 }
 
 func (s *subscription) changeRaw(value string) *Error {
-	lower := strings.ToLower(value)
+	lower := unicode15.ToLower(value)
 	switch {
 	case lower != "true" && lower != "false":
 		return Invalid(ReasonNotABoolean, RawMessageDelivery, value)

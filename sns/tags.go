@@ -3,7 +3,8 @@ package sns
 import (
 	"slices"
 	"strings"
-	"unicode"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // Tag is a cost allocation tag of a topic.
@@ -13,7 +14,8 @@ type Tag struct{ Key, Value string }
 // Combining marks count as letters: many scripts cannot be written without them.
 func (t Tag) Valid() bool {
 	return !strings.ContainsFunc(t.Key+t.Value, func(r rune) bool {
-		return !unicode.In(r, unicode.L, unicode.M, unicode.N, unicode.Z) && !strings.ContainsRune("_.:/=+-@", r)
+		return !unicode15.IsLetter(r) && !unicode15.IsMark(r) && !unicode15.IsNumber(r) && !unicode15.IsSeparator(r) &&
+			!strings.ContainsRune("_.:/=+-@", r)
 	})
 }
 
@@ -94,7 +96,7 @@ func SortTags(tags []Tag) *Error {
 		if i > 0 && tags[i].Key == tags[i-1].Key {
 			return Invalid(ReasonTagKeyRepeated)
 		}
-		if strings.HasPrefix(strings.ToLower(tags[i].Key), "aws:") {
+		if strings.HasPrefix(unicode15.ToLower(tags[i].Key), "aws:") {
 			return Invalid(ReasonTagKeyReserved)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // GetTopicAttributes asks for all attributes of a topic.
@@ -129,7 +131,7 @@ func topicRuleOf(name AttributeName) (topicRule, bool) {
 
 // WantsFIFO reports whether the attributes of a CreateTopic ask for a FIFO topic.
 func WantsFIFO(given []Attribute) bool {
-	return slices.ContainsFunc(given, func(a Attribute) bool { return a.Name == FifoTopic && strings.EqualFold(a.Value, "true") })
+	return slices.ContainsFunc(given, func(a Attribute) bool { return a.Name == FifoTopic && unicode15.EqualFold(a.Value, "true") })
 }
 
 // CanonicalTopicAttributes checks the attributes of a CreateTopic and sorts them.
@@ -195,7 +197,7 @@ func tooLong(name AttributeName) *Error {
 
 func booleanOf(name AttributeName) func(string) (string, *Error) {
 	return func(value string) (string, *Error) {
-		text := strings.ToLower(value)
+		text := unicode15.ToLower(value)
 		if text != "true" && text != "false" {
 			return "", Invalid(ReasonNotABoolean, name, value)
 		}

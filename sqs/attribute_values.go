@@ -3,8 +3,8 @@ package sqs
 import (
 	"math"
 	"strconv"
-	"strings"
 
+	"holdfast.internal/internal/unicode15"
 	"holdfast.internal/pure/fields"
 )
 
@@ -51,7 +51,7 @@ func (v number) walk(f *fields.Walk, s *settings) {
 type boolean struct{ field func(*settings) *bool }
 
 func (boolean) canonical(text string) (string, bool) {
-	return strings.ToLower(text), strings.EqualFold(text, "true") || strings.EqualFold(text, "false")
+	return unicode15.ToLower(text), unicode15.EqualFold(text, "true") || unicode15.EqualFold(text, "false")
 }
 
 func (v boolean) set(s *settings, a *Attribute) bool {

@@ -8,8 +8,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // MessageAttribute is one attribute that a sender gave to a message.
@@ -119,7 +120,7 @@ func attributeNameRune(r rune) bool {
 	if r < utf8.RuneSelf {
 		return isAlphanumeric(byte(r)) || r == '_' || r == '-' || r == '.'
 	}
-	return r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
+	return r != utf8.RuneError && (unicode15.IsLetter(r) || unicode15.IsDigit(r))
 }
 
 func validateAttributeValue(a *MessageAttribute) *Error {
@@ -174,7 +175,7 @@ func significantDigits(mantissa string) int {
 }
 
 func hasPrefixFold(s, prefix string) bool {
-	return len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix)
+	return len(s) >= len(prefix) && unicode15.EqualFold(s[:len(prefix)], prefix)
 }
 
 func isAlphanumeric(c byte) bool {

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 	"unicode/utf8"
+
+	"holdfast.internal/internal/unicode15"
 )
 
 // ValidText reports whether text is UTF-8 of the characters that a message may
@@ -198,7 +199,7 @@ func ValidateTagKey(key string) *Error {
 
 func tagText(s string) bool {
 	for _, r := range s {
-		if !unicode.IsLetter(r) && !unicode.IsNumber(r) && !unicode.IsSpace(r) && !strings.ContainsRune("_.:/=+-@", r) {
+		if !unicode15.IsLetter(r) && !unicode15.IsNumber(r) && !unicode15.IsSpace(r) && !strings.ContainsRune("_.:/=+-@", r) {
 			return false
 		}
 	}

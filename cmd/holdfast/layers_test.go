@@ -31,10 +31,10 @@ const peersProgram = "jepsen/bench/peers"
 
 var layers = map[string]room{
 	"pure":          {std: pureStd},
-	"sqs":           {rooms: []string{"pure"}, std: pureStd},
-	"sns":           {rooms: []string{"pure"}, std: pureStd},
+	"sqs":           {rooms: []string{"internal/unicode15", "pure"}, std: pureStd},
+	"sns":           {rooms: []string{"internal/unicode15", "pure"}, std: pureStd},
 	"iam":           {rooms: []string{"pure"}, std: pureStd},
-	"policy":        {rooms: []string{"iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
+	"policy":        {rooms: []string{"internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"internal/loss": {rooms: []string{"pure", "sqs", "sns"}, std: pureStd},
 	"trouble":       {rooms: []string{"internal/loss", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
 	"failpoint":     {},
@@ -57,6 +57,9 @@ var layers = map[string]room{
 	},
 	"jepsen":       {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"holdfasttest": {external: []string{"github.com/aws"}},
+
+	"internal/unicode15": {std: pureStd},
+
 	peersProgram: {
 		rooms:    []string{"jepsen"},
 		external: []string{"github.com/nats-io/nats.go", "github.com/rabbitmq/amqp091-go"},
