@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -32,6 +33,8 @@ func grows(c raftfsm.Command, machine *raftfsm.Machine) (grows bool) {
 	switch c := raftfsm.Unconfirm(c).(type) {
 	case sqs.SendMessageBatch, sqs.SendAttempt, sqs.TagQueue, sns.PublishBatch, sns.ReplayStep, sns.Subscribe, sns.TagResource:
 		return true
+	case iam.Update:
+		return c.Grows()
 	case sqs.CreateQueue:
 		machine.View(func(v raftfsm.View) { grows = !v.Queues().Has(c.Queue) })
 	case sns.CreateTopic:

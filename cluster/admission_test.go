@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -41,6 +42,40 @@ func TestGrowingCommands(t *testing.T) {
 		} {
 			if grows(c, n.group.machine) {
 				t.Errorf("%T is held back although it does not make the state larger", c)
+			}
+		}
+	})
+}
+
+func TestBackpressureHoldsNewIdentitiesButNotRevocations(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *Node) {
+		const user = "app"
+		account, tags := queue.Account, []iam.Tag{{Key: "team", Value: "pay"}}
+		addKey := func(id string) iam.Change {
+			return iam.AddKey{Account: account, User: user, ID: id, Secret: iam.Secret{Data: "secret"}}
+		}
+		do(t, n, iam.Update{Changes: []iam.Change{iam.CreateUser{Account: account, User: user, Tags: tags}, addKey("AKIAFIRST")}})
+		if err := n.group.admission.admit(t.Context(), nil, maxHeld); err != nil {
+			t.Fatal(err)
+		}
+		defer n.group.admission.release(maxHeld)
+
+		for _, c := range []iam.Change{
+			iam.CreateAccount{}, iam.CreateUser{}, iam.CreatePolicy{}, iam.PutUserPolicy{}, iam.AttachPolicy{}, iam.AddKey{}, iam.AddToken{},
+			iam.TagUser{Set: tags}, iam.TagPolicy{Set: tags},
+		} {
+			if _, err := n.Do(t.Context(), iam.Update{Changes: []iam.Change{iam.RequireUser{}, c}}); !errors.Is(err, ErrOverloaded) {
+				t.Errorf("%T: got %v, want %v", c, err, ErrOverloaded)
+			}
+		}
+		for _, changes := range [][]iam.Change{
+			{iam.TagUser{Account: account, User: user, Remove: []string{"team"}}},
+			{addKey("AKIASECOND"), iam.SetKeyActive{Account: account, User: user, ID: "AKIAFIRST"}},
+			{iam.DeleteKey{Account: account, User: user, ID: "AKIAFIRST"}, addKey("AKIATHIRD")},
+			{iam.DeleteKey{Account: account, User: user, ID: "AKIASECOND"}},
+		} {
+			if o, err := n.Do(t.Context(), iam.Update{Changes: changes}); err != nil || o.Err != nil {
+				t.Errorf("%+v: got %v, %v; want success", changes, err, o.Err)
 			}
 		}
 	})

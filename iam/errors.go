@@ -17,6 +17,7 @@ const (
 	ConcurrentModification Code = "ConcurrentModification"
 	ValidationError        Code = "ValidationError"
 	InvalidInput           Code = "InvalidInput"
+	ServiceFailure         Code = "ServiceFailure"
 )
 
 // Error is a refusal. It is part of the replicated outcome, so it holds facts and no words.

@@ -37,4 +37,5 @@ const (
 	ReasonBadQuota             Reason = "BadQuota"
 	ReasonBadScope             Reason = "BadScope"
 	ReasonRepeatedTag          Reason = "RepeatedTag"
+	ReasonPanicked             Reason = "Panicked"
 )

@@ -139,11 +139,11 @@ func (m *Machine) applyCommand(o *Outcome, c Command, contents [][]byte) {
 	case OpenSession:
 		o.Err = m.state.sessions.open(c, m.state.now)
 	case SetSetting:
-		o.Err = m.setSetting(o.Index, c)
+		m.failOnPanic(o, c, func() error { return m.setSetting(o.Index, c) })
 	case SetVersion:
 		o.Err = m.setVersion(c)
 	case AddSigningKey:
-		o.Err = m.addSigningKey(c)
+		m.failOnPanic(o, c, func() error { return m.addSigningKey(c) })
 	case NoteLag:
 		m.state.lag = c
 	case Refound:
@@ -177,7 +177,7 @@ func (m *Machine) applyToQueues(o *Outcome, c sqs.Command, contents [][]byte) {
 	}
 	o.Result = result
 	m.known.follow(c)
-	m.permissions.follow(m.state.queues, c)
+	m.followPolicy(o.Index, c)
 	if sent, ok := result.(sqs.SendMessageBatchResult); ok {
 		m.storeSent(sent, contents)
 	}

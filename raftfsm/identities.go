@@ -13,7 +13,16 @@ func (m *Machine) Identities() *iam.State { return m.identities.Load() }
 // Identities may be kept beyond the view.
 func (v View) Identities() *iam.State { return v.state.identities }
 
+// errIdentitiesPanicked answers an update that panicked. Identities are immutable, so it has changed nothing.
+var errIdentitiesPanicked = iam.Error{Code: iam.ServiceFailure, Reason: iam.ReasonPanicked}
+
 func (m *Machine) updateIdentities(o *Outcome, c iam.Update) {
+	if m.isolate(o.Index, CommandName(c), func() { m.applyUpdate(o, c) }) {
+		o.Err = &errIdentitiesPanicked
+	}
+}
+
+func (m *Machine) applyUpdate(o *Outcome, c iam.Update) {
 	at := iam.Moment{Now: m.state.now, DefaultAccount: m.state.settings.Account, HasResources: m.state.hasResources}
 	next, result, refusal := m.state.identities.Apply(at, c)
 	if refusal != nil {

@@ -113,7 +113,7 @@ func (m *Machine) install(s state) {
 	m.history.Store(new(s.history))
 	m.receivers.restart(s.topics)
 	m.known.clear()
-	m.permissions.restart(s.queues)
+	m.cachePolicies()
 }
 
 // announce makes the settings of the state those that Settings returns. The caller

@@ -9,23 +9,28 @@ import (
 // permissions keeps the parsed access policies in step with the queues.
 type permissions struct{ *policy.Cache }
 
-// follow parses the policy that a command has given a queue. A publish to very many
+// followPolicy parses the policy that a command has given a queue. A publish to very many
 // queues would else parse those of all, which takes several times as long as the
 // copies.
-func (p *permissions) follow(queues *sqs.State, c sqs.Command) {
+func (m *Machine) followPolicy(index uint64, c sqs.Command) {
 	switch c.(type) { //nolint:gochecksumtype // the others leave policies as they are
 	case sqs.CreateQueue, sqs.SetQueueAttributes, sqs.ReplacePolicy, sqs.DeleteQueue:
-		text, _ := queues.Policy(c.Target())
-		p.Set(c.Target(), text)
+		text, _ := m.state.queues.Policy(c.Target())
+		m.cachePolicy(index, c.Target(), text)
 	}
 }
 
-// restart does the same for a state that takes the place of another.
-func (p *permissions) restart(queues *sqs.State) {
-	p.Cache = policy.NewCache()
-	for queue, text := range queues.Policies {
-		p.Set(queue, text)
+// cachePolicies does the same for a state that has taken the place of another.
+func (m *Machine) cachePolicies() {
+	m.permissions.Cache = policy.NewCache()
+	for queue, text := range m.state.queues.Policies {
+		m.cachePolicy(m.state.applied, queue, text)
 	}
+}
+
+// cachePolicy leaves a policy whose parser panics to the publish that needs it, which is isolated.
+func (m *Machine) cachePolicy(index uint64, queue sqs.QueueKey, text string) {
+	m.isolate(index, "ParsePolicy", func() { m.permissions.Set(queue, text) })
 }
 
 // reaches reports whether a queue is where a topic can send to.

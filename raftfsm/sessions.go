@@ -235,9 +235,11 @@ func (m *Machine) answerAgain(o *Outcome, c Command, answer kept) bool {
 	}
 	var current []sqs.Received
 	for _, r := range received.Messages {
-		if m.state.queues.Holds(c.(sqs.ReceiveMessage).Queue, r.Receipt, m.state.now) {
-			current = append(current, r)
-		}
+		m.isolate(o.Index, "CheckReceipt", func() { // after a panic the message counts as gone
+			if m.state.queues.Holds(c.(sqs.ReceiveMessage).Queue, r.Receipt, m.state.now) {
+				current = append(current, r)
+			}
+		})
 	}
 	if len(current) == 0 {
 		return false

@@ -59,7 +59,8 @@ func (m *Machine) Watch(f func(Step)) {
 	m.watcher.Store(&f)
 }
 
-// watch is the watcher's side of one command.
+// watch is the watcher's side of one command. It runs on one replica only, so its panics must not
+// reach the isolation of the command, which would damage a queue or topic there alone.
 type watch struct {
 	*Machine
 	tell  func(Step)
@@ -102,7 +103,8 @@ func (w *watch) message(queue sqs.QueueKey, sequence uint64) sqs.Peeked {
 	if sequence == 0 {
 		return sqs.Peeked{}
 	}
-	page, _ := w.state.queues.Peek(queue, w.state.now, sqs.AnyState, sequence-1, 1)
+	var page sqs.PeekResult
+	w.isolate(w.index, "Watch", func() { page, _ = w.state.queues.Peek(queue, w.state.now, sqs.AnyState, sequence-1, 1) })
 	if len(page.Messages) == 0 || page.Messages[0].Sequence != sequence {
 		return sqs.Peeked{}
 	}
@@ -115,7 +117,7 @@ func (w *watch) step(s Step) {
 	if s.Body != 0 && s.Content == nil {
 		s.Content, _ = w.resolve(s.Body, s.Copy)
 	}
-	w.tell(s)
+	w.isolate(w.index, "Watch", func() { w.tell(s) })
 }
 
 // result tells what a command did that was not refused.

@@ -47,6 +47,8 @@ func asRefusal(err error) *refusalError {
 			return &refusalError{http.StatusNotFound, words.IAM(e)}
 		case iam.ValidationError, iam.InvalidInput:
 			return &refusalError{http.StatusBadRequest, words.IAM(e)}
+		case iam.ServiceFailure:
+			return &refusalError{http.StatusInternalServerError, words.IAM(e)}
 		}
 		return &refusalError{http.StatusConflict, words.IAM(e)}
 	}

@@ -23,6 +23,8 @@ func Status(code iam.Code) int {
 		return http.StatusNotFound
 	case iam.EntityAlreadyExists, iam.DeleteConflict, iam.LimitExceeded, iam.ConcurrentModification:
 		return http.StatusConflict
+	case iam.ServiceFailure:
+		return http.StatusInternalServerError
 	}
 	return http.StatusBadRequest
 }

@@ -13,6 +13,7 @@ func IAM(e *iam.Error) string {
 
 var iamTexts = map[iam.Reason]string{
 	iam.ReasonOtherRevision:        "The identities were changed meanwhile. Try again.",
+	iam.ReasonPanicked:             "The request failed because of an internal error, and nothing was changed.",
 	iam.ReasonOtherMasterKey:       "The secrets were sealed under another master key meanwhile. Try again.",
 	iam.ReasonQuota:                "Cannot exceed quota for {0}: {1}",
 	iam.ReasonNoSuchAccount:        "The account {0} cannot be found.",
