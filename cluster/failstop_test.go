@@ -1,9 +1,11 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -222,4 +224,15 @@ func TestDiskFailsAtFirstStart(t *testing.T) {
 	case <-ctx.Done():
 		t.Error("the node waits for its disk")
 	}
+}
+
+func TestFailedRestoreEndsTheNode(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *Node) {
+		code := 0
+		n.group.guarded.fatal = func(c int, _ error) { code = c }
+		stream := streamOf(t, n)
+		if err := n.group.guarded.Restore(io.NopCloser(bytes.NewReader(stream[:len(stream)/2]))); err == nil || code != ExitRestore {
+			t.Errorf("got %v and exit code %d, want %d", err, code, ExitRestore)
+		}
+	})
 }

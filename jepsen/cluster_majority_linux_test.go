@@ -24,7 +24,7 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	proxy := fault.NewProxy(1)
 	defer proxy.Close()
 	c := startTrioWith(t, fault.ClusterOptions{
-		Binary: program, Proxy: proxy, Flags: []string{"--test-mode", "--test-snapshot-entries", "100", "--test-retain-log", "1MiB"},
+		Binary: program, Proxy: proxy, Flags: []string{"--test-mode", "--test-retain-log", "1MiB"},
 		Adjust: func(_ int, o *fault.Options) {
 			o.Env = []string{fault.FailpointVariable + "=" + filepath.Join(sockets, filepath.Base(o.DataDir))}
 		},
@@ -39,7 +39,6 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	followers := slices.DeleteFunc(slices.Clone(founders), func(n *fault.Node) bool { return n == leader })
 	slow, third := followers[0], followers[1]
 	c.stallAfterSnapshot(proxy, filepath.Join(sockets, c.Name(slow)), leader, slow, third)
-	c.kill(third)
 	c.expectFullCycle()
 	if strings.Contains(leader.Output(), "sent snapshots repeatedly") {
 		t.Error("the leader repeated the snapshot")
@@ -73,7 +72,8 @@ func failpointProgram(t *testing.T) string {
 }
 
 // stallAfterSnapshot has a follower install a snapshot, and holds up its next fsync until the
-// leader's request has timed out.
+// leader's request has timed out. The third node is killed meanwhile. Snapshots are taken by
+// backups only, since a newer one would hide the fault.
 func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, follower, third *fault.Node) {
 	c.t.Helper()
 	setLinks := func(l fault.Link) {
@@ -83,8 +83,15 @@ func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, fol
 	}
 	c.kill(follower)
 	lacks := c.status(leader).Groups[0].Applied + 10 // it may have stored entries that are not applied yet
-	c.awaitLogFrom(leader, lacks+1)
-	c.awaitLogFrom(third, lacks+1)
+	filler := createQueue(c.t, c.unrecorded(leader), "filler", "30")
+	for _, n := range []*fault.Node{leader, third} {
+		awaitTrue(c.t, "the compaction of the log", func() bool {
+			c.pour(c.t.Context(), filler, []*fault.Node{n}, 5<<20, 1<<40)
+			_, err := n.Ask(c.t.Context(), "snapshot", "save", filepath.Join(c.t.TempDir(), "backup"))
+			must(c.t, err)
+			return c.status(n).Groups[0].First > lacks
+		})
+	}
 	setLinks(fault.Link{Cut: true})
 	must(c.t, follower.Launch(c.t.Context()))
 	point, err := fault.ArmFailpoint(c.t.Context(), socket, "before-log-sync", "wait")
@@ -95,6 +102,7 @@ func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, fol
 	case <-c.within(2 * time.Minute).Done():
 		c.t.Fatal("the follower stores no entry")
 	}
+	c.kill(third)
 	if got := c.status(follower).Groups[0].Snapshot; got < lacks {
 		c.t.Fatalf("the follower has a snapshot of entry %d, want the leader's", got)
 	}
