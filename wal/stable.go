@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"runtime/debug"
 	"sync"
@@ -86,7 +87,7 @@ func OpenStable(path string) (*Stable, error) {
 // LockStable keeps a node from starting on the store at path until Close, and changes nothing:
 // OpenStable writes at each call. It returns ErrLocked if a node runs.
 func LockStable(path string) (io.Closer, error) {
-	s, err := openBolt(path, &bbolt.Options{Timeout: lockTimeout, ReadOnly: true})
+	s, err := openBolt(path, &bbolt.Options{Timeout: lockTimeout, ReadOnly: true, OpenFile: openExisting})
 	if errors.Is(err, bbolt.ErrTimeout) {
 		err = ErrLocked
 	}
@@ -94,6 +95,11 @@ func LockStable(path string) (io.Closer, error) {
 		return nil, fmt.Errorf("open %s: %w", path, err)
 	}
 	return s, nil
+}
+
+// openExisting opens a file for bbolt, which would create a missing one even to read it.
+func openExisting(path string, flag int, mode os.FileMode) (*os.File, error) {
+	return os.OpenFile(path, flag&^os.O_CREATE, mode)
 }
 
 // checkFormat looks at the format before anything else is read. One without a number

@@ -168,3 +168,10 @@ func TestVoteAheadOfTheTermIsRefused(t *testing.T) {
 	}
 	openStable(t, path)
 }
+
+func TestLockStableCreatesNoFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "stable.db")
+	if _, err := LockStable(path); !errors.Is(err, os.ErrNotExist) || exists(path) {
+		t.Errorf("got %v, and a file: %v; want ErrNotExist and none", err, exists(path))
+	}
+}

@@ -75,7 +75,7 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 	if err := syncDir(c.DataDir); err != nil { // a file system that cannot is refused before a file is written
 		return nil, Identity{}, fmt.Errorf("check data directory: %w", err)
 	}
-	id, known, err := c.identity()
+	id, _, err := c.identity() // before the lock, which writes
 	if err != nil {
 		return nil, id, openError(c.DataDir, err)
 	}
@@ -89,6 +89,10 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 			err = errors.Join(err, s.Close())
 		}
 	}()
+	id, known, err := c.identity() // whoever held the lock meanwhile may have changed it
+	if err != nil {
+		return nil, id, openError(c.DataDir, err)
+	}
 	if !known {
 		// A script that empties a folder of format 1, file by file, leaves this one behind.
 		if err := os.RemoveAll(filepath.Join(c.DataDir, CommittedFile)); err != nil {
