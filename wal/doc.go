@@ -53,11 +53,13 @@
 //  4. After the first error of a write, a sync or a truncation the state of the
 //     file is unknown and the page cache may lie: the log refuses everything
 //     and calls Fatal. An fsync is never retried.
-//  5. DeleteRange at the front unlinks whole segments, oldest first, so a crash
-//     leaves a log without holes. At the back the engine writes the shortened
-//     segment as a TEMP file, syncs it, renames it to an END file and removes
-//     what it replaces; OpenLog finishes what it finds half done. (START files
-//     are the same for the front; older engines leave them.)
+//  5. DeleteRange at the front unlinks whole segments, oldest first and with a
+//     sync of the directory after each, so a crash leaves a log without holes.
+//     At the back it writes the shortened segment as a TEMP file, syncs it,
+//     renames it to an END file, removes what that replaces and renames it
+//     again, with a sync of the directory after each of the last three steps;
+//     OpenLog finishes what it finds half done. (START files are the same for
+//     the front; older engines leave them.)
 //  6. A reset (all entries go, or an entry leaves a gap after a snapshot) builds
 //     DIR/wal.new with one empty segment, syncs it, renames DIR/wal to
 //     DIR/wal.old, then DIR/wal.new to DIR/wal, with a sync of DIR after each.

@@ -2,11 +2,14 @@ package wal
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
-	"os"
+	"io"
+	"io/fs"
 	"path/filepath"
 	"sort"
 
+	"github.com/hashicorp/raft"
 	twal "github.com/tidwall/wal"
 )
 
@@ -27,7 +30,7 @@ const (
 // Segments are taken off the front by removing their files, without telling
 // tidwall: its own TruncateFront writes the segment that stays anew, which
 // held up StoreLogs for 8 ms. That is safe because nothing below bounds is
-// ever read, and truncateBack touches only segments from its index on.
+// ever read. The back is truncated while tidwall is closed.
 type tidwall struct {
 	dir         string
 	segmentSize int
@@ -180,7 +183,15 @@ func (t *tidwall) endAhead() error {
 	return nil
 }
 
-func (t *tidwall) read(index uint64) ([]byte, error) { return t.log.Read(index) }
+// read catches the panic of tidwall over a segment that has fewer records than it had.
+func (t *tidwall) read(index uint64) (record []byte, err error) {
+	defer func() {
+		if p := recover(); p != nil || errors.Is(err, twal.ErrCorrupt) {
+			err = corrupt(filepath.Join(t.dir, t.segments[t.wholeSegments(index-1)].name), 0, "the segment has changed since it was verified")
+		}
+	}()
+	return t.log.Read(index)
+}
 
 func (t *tidwall) forget(limit, target uint64, retain int64) ([]segment, error) {
 	whole := t.wholeSegments(target)
@@ -221,44 +232,76 @@ func (t *tidwall) reopen() error {
 	return nil
 }
 
-// remove deletes the oldest file first, so that a crash leaves no hole. It
-// reads no field that changes.
+// remove deletes the oldest file first, and each for good before the next, so that a
+// crash leaves no hole. It reads no field that changes.
 func (t *tidwall) remove(forgotten []segment) error {
 	for _, s := range forgotten {
 		if err := t.files.removeAll(filepath.Join(t.dir, s.name)); err != nil {
 			return fmt.Errorf("remove segment %s: %w", s.name, err)
 		}
-	}
-	if err := t.files.syncDir(t.dir); err != nil {
-		return fmt.Errorf("sync log directory: %w", err)
+		// The directory is missing while a reset replaces it, which removes the files too.
+		if err := t.files.syncDir(t.dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("sync log directory: %w", err)
+		}
 	}
 	return nil
 }
 
+// truncateBack takes the steps of tidwall's TruncateBack, which syncs the directory after none
+// of them: a power cut could keep the removal of a segment and lose the file that replaces it.
 func (t *tidwall) truncateBack(last uint64) error {
-	if err := t.endAhead(); err != nil {
-		return err
-	}
-	if err := t.log.TruncateBack(last); err != nil {
-		return fmt.Errorf("truncate after entry %d: %w", last, err)
-	}
 	if last == t.last {
 		return nil
 	}
-	t.last = last
-	for len(t.segments) > 1 && t.tail().first > last {
-		t.bytes -= t.tail().size
-		t.segments = t.segments[:len(t.segments)-1]
+	if err := t.close(); err != nil {
+		return fmt.Errorf("close engine to truncate: %w", err)
 	}
-	info, err := os.Stat(filepath.Join(t.dir, t.tail().name))
+	n := t.wholeSegments(last - 1)
+	size, err := t.endAt(t.segments[n], last)
 	if err != nil {
-		return err
+		return fmt.Errorf("truncate after entry %d: %w", last, err)
 	}
-	t.grow(info.Size() - t.tail().size)
-	if err := t.files.syncDir(t.dir); err != nil {
-		return fmt.Errorf("sync log directory: %w", err)
+	for _, s := range t.segments[n+1:] {
+		t.bytes -= s.size
 	}
-	return nil
+	t.segments, t.last = t.segments[:n+1], last
+	t.grow(size - t.tail().size)
+	return t.open()
+}
+
+// endAt replaces s and all later segments by the records of s up to last, and returns their size.
+func (t *tidwall) endAt(s segment, last uint64) (int64, error) {
+	path := filepath.Join(t.dir, s.name)
+	data, err := readFile(path, nil)
+	if err != nil {
+		return 0, err
+	}
+	end, next, _ := scanRecords(data, s.first, func(e *raft.Log) error {
+		if e.Index > last {
+			return io.EOF
+		}
+		return nil
+	})
+	if next != last+1 {
+		return 0, corrupt(path, int64(end), "entry %d is damaged or missing", next)
+	}
+	temp := path + endSuffix + tempSuffix
+	out, err := t.files.create(temp)
+	if err != nil {
+		return 0, err
+	}
+	_, err = out.Write(data[:end])
+	if err := errors.Join(err, out.Sync(), out.Close()); err != nil {
+		return 0, err
+	}
+	if err := t.files.rename(temp, path+endSuffix); err != nil {
+		return 0, err
+	}
+	layout, err := readLayout(t.dir)
+	if err != nil {
+		return 0, err
+	}
+	return int64(end), layout.carryOut(t.files)
 }
 
 func (t *tidwall) close() error {

@@ -284,8 +284,8 @@ func TestDirectoryIsSyncedWithEachChangeOfNames(t *testing.T) {
 		{"append that begins a segment", func() error { return l.StoreLogs(entries(2, 2, 1, 2000)) }, 1},
 		{"append of several segments", func() error { return l.StoreLogs(entries(3, 8, 1, 900)) }, 1},
 		{"append after that", func() error { return l.StoreLogs(entries(9, 9, 1, 100)) }, 0},
-		{"truncation of the back", func() error { return l.DeleteRange(8, 9) }, 1},
-		{"removal at the front", func() error { return l.DeleteRange(1, 5) }, 1},
+		{"truncation of the back", func() error { return l.DeleteRange(8, 9) }, 3},
+		{"removal at the front", func() error { return l.DeleteRange(1, 6) }, 2},
 	} {
 		f.dirs = nil
 		if err := tt.call(); err != nil {
