@@ -61,8 +61,15 @@ func TestBackpressureHoldsNewIdentitiesButNotRevocations(t *testing.T) {
 		defer n.group.admission.release(maxHeld)
 
 		for _, c := range []iam.Change{
-			iam.CreateAccount{}, iam.CreateUser{}, iam.CreatePolicy{}, iam.PutUserPolicy{}, iam.AttachPolicy{}, iam.AddKey{}, iam.AddToken{},
-			iam.TagUser{Set: tags}, iam.TagPolicy{Set: tags},
+			iam.CreateAccount{},
+			iam.CreateUser{},
+			iam.CreatePolicy{},
+			iam.PutUserPolicy{},
+			iam.AttachPolicy{},
+			iam.AddKey{},
+			iam.AddToken{},
+			iam.TagUser{Set: tags},
+			iam.TagPolicy{Set: tags},
 		} {
 			if _, err := n.Do(t.Context(), iam.Update{Changes: []iam.Change{iam.RequireUser{}, c}}); !errors.Is(err, ErrOverloaded) {
 				t.Errorf("%T: got %v, want %v", c, err, ErrOverloaded)

@@ -106,11 +106,7 @@ func (g *gauges) report(before, now reading) {
 	if panics := g.machine.Panics(); panics != g.panics {
 		g.panics = panics
 		if p, ok := g.machine.LastPanic(); ok {
-			message := "command panicked"
-			if p.Queue.Name != "" {
-				message += "; its queue is damaged"
-			}
-			g.log.Error(message, "index", p.Index, "command", p.Command,
+			g.log.Error("command panicked; its queue is damaged, if it names one", "index", p.Index, "command", p.Command,
 				"account", p.Queue.Account, "queue", p.Queue.Name, "panic", p.Value, "stack", p.Stack)
 		}
 	}

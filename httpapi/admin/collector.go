@@ -76,7 +76,7 @@ var nodeMetrics = []metric{
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Refused) },
 	},
 	{
-		description("panics_total", "Commands that ended in a panic and closed their queue."), prometheus.CounterValue,
+		description("panics_total", "Panics that were contained while applying commands. One in a queue or topic closes it."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Panics) },
 	},
 	{

@@ -1,3 +1,5 @@
+// Code generated from package unicode of Go 1.26. DO NOT EDIT.
+
 package unicode15
 
 // These tables hold the data of Unicode 15.0.0 as Go 1.26 has it. Never change them: stored logs
