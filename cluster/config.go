@@ -41,6 +41,9 @@ type Config struct {
 	// Site tells whether the API listens on loopback only, and this node's peer and admin
 	// ports, which no member calls as the endpoint of a subscription.
 	Site delivery.Site
+	// APIURL is where subscribers reach this node. It replaces the bootstrap node's address in
+	// the links of the SNS messages that this node renders. Empty: that address stays.
+	APIURL string
 	// Seed is what the replicated settings are when the cluster forms. Later it
 	// is only compared with them. Its cluster id and keys are not looked at.
 	// Default raftfsm.DefaultSettings.

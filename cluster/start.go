@@ -135,6 +135,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 		n.removalLog.notify(events)
 		n.line.Notify(events)
 	})
+	n.machine.SetAPIURL(c.APIURL)
 	n.statusLog = newStatusLog(leads, c.Logger)
 	n.machine.NotifyTopics(func(events []sns.Event) {
 		n.undelivered.notify(events)

@@ -52,7 +52,7 @@ func (v View) Render(c *sns.Call) func() (Rendered, error) {
 }
 
 func (m *Machine) renderCall(s *Settings, c *sns.Call, stored sns.Stored) (_ Rendered, err error) {
-	e := s.envelopeOf(&stored, c.Subscription.ID, c.Protocol)
+	e := m.envelopeOf(s, &stored, c.Subscription.ID, c.Protocol)
 	switch key := s.signingKeyAt(stored.At); {
 	case key == nil || !c.Signed():
 	case c.Kind == sns.Notification:

@@ -21,6 +21,7 @@ type Machine struct {
 	bodies Bodies
 	notify func([]sqs.Event)
 
+	apiURL       string            // see SetAPIURL
 	notifyTopics func([]sns.Event) // may be nil
 	jobsChanged  chan struct{}
 

@@ -140,7 +140,7 @@ func (m *Machine) appendEnvelope(dst []byte, s *Settings, number uint64, c sqs.C
 		confirmation, err := m.renderCall(s, sns.QueuedConfirmation(stored), *stored)
 		return append(dst, confirmation.Content...), err
 	}
-	e := s.envelopeOf(stored, c.Receiver, protocolOf(c))
+	e := m.envelopeOf(s, stored, c.Receiver, protocolOf(c))
 	e.Replayed = c.Shape&replayedMark != 0
 	if key := s.signingKeyAt(stored.At); key != nil && stored.SignatureVersion != 0 {
 		var err error

@@ -230,9 +230,9 @@ func addSigningKeyFields(f *fields.Walk, c AddSigningKey) AddSigningKey {
 }
 
 // envelopeOf is what is shown of a publish beside it, without a signature.
-func (s *Settings) envelopeOf(stored *sns.Stored, id sns.SubscriptionID, p sns.Protocol) sns.Envelope {
+func (m *Machine) envelopeOf(s *Settings, stored *sns.Stored, id sns.SubscriptionID, p sns.Protocol) sns.Envelope {
 	at := stored.At
-	hosts := s.hostsAt(at)
+	hosts := s.servedAt(s.hostsAt(at), m.apiURL)
 	e := sns.Envelope{Protocol: p, SubscriptionID: id, URL: hosts.URL}
 	if key := s.signingKeyAt(at); key != nil {
 		e.SigningCertURL = hosts.CertURL + "/" + key.CertificateName()

@@ -17,6 +17,9 @@ type Facts struct {
 	Topics []*sns.Checkup
 	Drops  []loss.Record // of the last loss.Window
 
+	ClusterID, PublicURL string
+	Members              int
+
 	Region       string
 	StateVersion uint32
 	// AccessEnforced says that requests need a real key, PoliciesEnforced that a queue

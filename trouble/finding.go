@@ -26,18 +26,19 @@ const (
 // Subject is what a finding is about.
 type Subject struct {
 	Type    SubjectType `json:"type"`
-	Account string      `json:"account,omitempty"` // a node has none
+	Account string      `json:"account,omitempty"` // a cluster or node has none
 	Name    string      `json:"name"`
 }
 
-// SubjectType is node, queue or topic.
+// SubjectType is cluster, node, queue or topic.
 type SubjectType string
 
 // The types of subjects.
 const (
-	NodeSubject  SubjectType = "node"
-	QueueSubject SubjectType = "queue"
-	TopicSubject SubjectType = "topic"
+	ClusterSubject SubjectType = "cluster"
+	NodeSubject    SubjectType = "node"
+	QueueSubject   SubjectType = "queue"
+	TopicSubject   SubjectType = "topic"
 )
 
 func (s Subject) String() string {
@@ -86,6 +87,7 @@ const (
 	sizeLimit
 	notEncrypted
 	notExamined
+	noPublicURL
 	noDeadLetterQueue
 	noSubscriptionDeadLetterQueue
 )
@@ -129,6 +131,7 @@ var kinds = [...]struct {
 	sizeLimit:                     {"size-limit", Advice},
 	notEncrypted:                  {"not-encrypted", Advice},
 	notExamined:                   {"not-examined", Advice},
+	noPublicURL:                   {"no-public-url", Advice},
 	noDeadLetterQueue:             {"no-dead-letter-queue", Advice},
 	noSubscriptionDeadLetterQueue: {"no-subscription-dead-letter-queue", Advice},
 }

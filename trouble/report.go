@@ -66,6 +66,7 @@ func Examine(facts Facts, previous *Report) *Report {
 	r.linkTopics()
 
 	r.examineNodes()
+	r.examinePublicURL()
 	r.examineDrops()
 	for _, t := range facts.Topics {
 		r.examineTopic(t)

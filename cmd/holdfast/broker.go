@@ -127,7 +127,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	if f.Console != webconsole.Off {
 		config.Console = b.adminPort.Addr().String()
 	}
-	config.Seed.SNSURL = b.apiURL()
+	config.Seed.SNSURL, config.APIURL = b.apiURL(), b.apiURLAt(peerHost(&config))
 	config.SetCommand = func(given raftfsm.NamedSetting) string { return f.setCommand(b.adminURL(), given) }
 	if b.node, err = cluster.Start(ctx, config); err != nil {
 		return &exitError{cluster.ExitCode(err), fmt.Errorf("start node: %w", err)}
@@ -199,6 +199,16 @@ func (b *broker) apiURLAt(host string) string {
 	}
 	scheme, _, _ := strings.Cut(b.apiURL(), "://")
 	return scheme + "://" + net.JoinHostPort(host, fmt.Sprint(at.Port))
+}
+
+// peerHost is the name by which the other members know this machine; empty for a node without peers.
+func peerHost(c *cluster.Config) string {
+	for _, m := range c.Members {
+		if host, _, err := net.SplitHostPort(m.Address); err == nil && m.Name == c.NodeName {
+			return host
+		}
+	}
+	return ""
 }
 
 func (b *broker) adminURL() string { return portURL("http", b.adminPort.Addr()) }

@@ -40,7 +40,7 @@ func (s *server) examine(fresh bool) *trouble.Report {
 
 func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	facts, status := stateFacts(s.Node, now), s.status()
-	facts.Nodes = []trouble.Node{status.Facts()}
+	facts.Nodes, facts.Members = []trouble.Node{status.Facts()}, len(status.Members)
 	return facts
 }
 
@@ -48,7 +48,7 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 func stateFacts(node Node, now sqs.Time) trouble.Facts {
 	settings := node.Settings()
 	facts := trouble.Facts{
-		Now: now, Region: settings.Region, StateVersion: settings.Version,
+		Now: now, ClusterID: settings.ClusterID, PublicURL: settings.PublicURL, Region: settings.Region, StateVersion: settings.Version,
 		AccessEnforced: settings.Access == raftfsm.PoliciesEnforce, PoliciesEnforced: settings.QueuePolicies == raftfsm.PoliciesEnforce,
 	}
 	facts.Queues, facts.Topics = node.Checkups()

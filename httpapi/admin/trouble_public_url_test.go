@@ -1,0 +1,30 @@
+package admin_test
+
+import (
+	"testing"
+
+	"holdfast.internal/cluster"
+)
+
+func TestSeveralMembersNeedPublicURL(t *testing.T) {
+	for _, tt := range []struct {
+		members     int
+		public      string
+		query       string
+		wantSubject string
+		want        int
+	}{
+		{3, "", "", "c1", 1},
+		{3, "", "&account=" + own, "", 0},
+		{3, "https://mq.example", "", "", 0},
+		{1, "", "", "", 0},
+	} {
+		p := newPort(t)
+		p.queues, p.status.Members, p.settings.PublicURL = nil, make([]cluster.MemberStatus, tt.members), tt.public
+		for _, f := range p.wantFindings("root", "?nodes=false"+tt.query, tt.wantSubject, tt.want) {
+			if f.Kind != "no-public-url" {
+				t.Errorf("got %+v", f)
+			}
+		}
+	}
+}
