@@ -15,17 +15,25 @@ var dropRules = map[loss.Cause]struct {
 	subject SubjectType
 	text    string
 }{
-	loss.Expired: {expired, QueueSubject,
-		"the retention period ended before a consumer deleted them. Check the consumers, or raise MessageRetentionPeriod."},
+	loss.Expired: {
+		expired, QueueSubject,
+		"the retention period ended before a consumer deleted them. Check the consumers, or raise MessageRetentionPeriod.",
+	},
 	loss.DamagedBody: {lost, QueueSubject, "their content was damaged on every node. Check the disks."},
-	loss.Undeliverable: {deliveriesLost, TopicSubject,
-		"delivery failed, and no dead-letter queue took them."},
+	loss.Undeliverable: {
+		deliveriesLost, TopicSubject,
+		"delivery failed, and no dead-letter queue took them.",
+	},
 	loss.DamagedTopic: {deliveriesLost, TopicSubject, "they were pending when a fault of the broker closed the topic."},
-	loss.ReplaySkipped: {replaySkipped, TopicSubject,
-		"a replay skipped them because no member could read them. Check the disks, and replay again when all members are up."},
-	loss.Deduplicated: {deliveriesDeduplicated, TopicSubject,
+	loss.ReplaySkipped: {
+		replaySkipped, TopicSubject,
+		"a replay skipped them because no member could read them. Check the disks, and replay again when all members are up.",
+	},
+	loss.Deduplicated: {
+		deliveriesDeduplicated, TopicSubject,
 		"the topic accepted them, but a subscribed FIFO queue had already seen their deduplication IDs. " +
-			"Use IDs that are unique among all senders of that queue, and give topic and queue the same deduplication scope."},
+			"Use IDs that are unique among all senders of that queue, and give topic and queue the same deduplication scope.",
+	},
 	loss.Unsubscribed: {deliveriesDiscarded, TopicSubject, "they were still pending when their subscription or the topic was deleted."},
 	loss.SMSNotSent:   {smsNotSent, TopicSubject, "Holdfast does not send text messages. Remove the sms subscription."},
 }
