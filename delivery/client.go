@@ -8,7 +8,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 )
 
 // Client makes attempts, and keeps connections between them. Its zero value waits for
@@ -61,7 +60,7 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 	case s.err != nil:
 		return Result{Class: Retryable, Cause: NotConfigured, Detail: excerpt(s.err.Error())}
 	}
-	timeout, began := s.rules.Timeout, time.Now()
+	timeout := s.rules.Timeout
 	if r.Channel == Function {
 		limits, _ := s.functions.Limits(r.Endpoint)
 		timeout = max(timeout, limits.Timeout)
@@ -70,7 +69,7 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 	defer cancel()
 	result := s.send(ctx, &r)
 	if result.Cause == TimedOut || result.Cause == Unreachable && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		if time.Since(began) < timeout {
+		if ctx.Err() == nil {
 			timeout = s.rules.Timeout // that of connecting
 		}
 		result.Cause, result.Detail = TimedOut, fmt.Sprintf("no answer within %v", timeout)

@@ -42,7 +42,7 @@ func TestFunctions(t *testing.T) {
 // caller hangs up, and a call that overlaps with it gets an empty 400.
 func startEmulator(t *testing.T, handler func()) (url string) {
 	var busy sync.Mutex
-	return startServer(t, func(w http.ResponseWriter, r *http.Request) {
+	return startServer(t, func(w http.ResponseWriter, _ *http.Request) {
 		if !busy.TryLock() {
 			w.WriteHeader(http.StatusBadRequest)
 			return
