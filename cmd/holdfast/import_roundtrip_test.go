@@ -25,7 +25,9 @@ func expectImportedAsExported(t *testing.T, lines string) (target *served, said 
 	t.Helper()
 	target = serve(t, t.TempDir())
 	said = command(t, 0, "import", saveExport(t, lines), "--endpoint", target.API)
-	expectSameContent(t, exported(t, 0, "--admin", target.Admin), lines)
+	// Abbreviated, because the comparison's regular expression takes seconds over megabytes.
+	short := strings.NewReplacer(strings.Repeat(`\\u0001`, 1024), "<1024 controls>", strings.Repeat("x", 1024), "<1024 x>")
+	expectSameContent(t, short.Replace(exported(t, 0, "--admin", target.Admin)), short.Replace(lines))
 	return target, said
 }
 
