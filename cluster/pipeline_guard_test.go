@@ -36,7 +36,7 @@ func TestPipelineDoesNotBlockAfterARejection(t *testing.T) {
 	}
 	defer p.Close()
 	go func() {
-		for (<-p.Consumer()).Response().Success { //nolint:revive // the condition does the work
+		for (<-p.Consumer()).Response().Success {
 		}
 	}()
 	defer time.AfterFunc(20*time.Second, func() { p.Close() }).Stop() // ends a deadlock

@@ -69,6 +69,8 @@ type Config struct {
 	// OverQuota, if it is there, is told of every request that a quota of an account
 	// has refused: "queues", "topics" or "rate".
 	OverQuota func(account, quota string)
+	// UnsentSMS, which may be nil, is told of every publish to a phone number.
+	UnsentSMS func(now sqs.Time)
 	// Audit is the audit log. Default: none.
 	Audit *audit.Log
 	// CORSOrigins are those whose web pages may call the API, as browsers spell them;

@@ -59,6 +59,9 @@ func (r *request) publishToPhone() error {
 		return err
 	}
 	r.server.config.Logger.Info("text message accepted, and not sent", "account", r.caller.account, "message_bytes", len(d.Whole))
+	if observe := r.server.config.UnsentSMS; observe != nil {
+		observe(r.server.broker.Now())
+	}
 	r.out.UUID("MessageId", d.Message.ID)
 	return nil
 }

@@ -17,7 +17,7 @@ func (m *Machine) applyToTopics(o *Outcome, c sns.Command, contents [][]byte) {
 	}
 	result, refusal, panicked := m.applyTopicIsolated(o.Index, c)
 	if panicked {
-		m.addTopicEvents(m.state.topics.Damage(m.state.topics.Concerned(c)))
+		m.damageTopic(m.state.topics.Concerned(c))
 	}
 	if refusal != nil {
 		o.Err = refusal
@@ -64,7 +64,7 @@ func (m *Machine) pulseTopics(o *Outcome) {
 			topic, at := m.state.topics.Working()
 			m.report(PanicReport{Index: o.Index, Command: CommandName(Pulse{}), Queue: sqs.QueueKey(topic), Value: fmt.Sprint(p)})
 			if at {
-				m.addTopicEvents(m.state.topics.Damage(topic))
+				m.damageTopic(topic)
 			}
 			o.Err = &errTopicPanicked
 		}

@@ -10,14 +10,11 @@ import (
 // deleted afterwards, and nothing else. What it held may contradict itself, so its
 // lists are built anew from its subscriptions, and archive, jobs and publishes that wait are given
 // up. Damage takes time for every subscription: it is the only change of a State
-// that does. It returns the event for the deliveries that it dropped, if there were any.
-func (s *State) Damage(key TopicKey) (events []Event) {
+// that does.
+func (s *State) Damage(key TopicKey) {
 	t := s.topics[key]
 	if t == nil {
-		return nil
-	}
-	if n := t.queuedDeliveries(); n > 0 {
-		events = []Event{{Kind: TopicDamaged, Topic: key, Jobs: n}}
+		return
 	}
 	s.dropFanOuts(t)
 	s.dropArchive(t)
@@ -39,7 +36,14 @@ func (s *State) Damage(key TopicKey) (events []Event) {
 	whole.damaged = true
 	s.insert(whole)
 	s.reschedule(whole)
-	return events
+}
+
+// DamageEvents returns the event for the deliveries that Damage would drop, if there are any.
+func (s *State) DamageEvents(key TopicKey) []Event {
+	if t := s.topics[key]; t != nil && t.queuedDeliveries() > 0 {
+		return []Event{{Kind: TopicDamaged, Topic: key, Jobs: t.queuedDeliveries()}}
+	}
+	return nil
 }
 
 // Concerned is the topic that a command changes or looks into: of a

@@ -49,6 +49,15 @@ func (r *Report) examineDrops() {
 	}
 }
 
+func (r *Report) examineUnsentSMS(n Node) {
+	if ago := r.facts.Now.Sub(n.LastUnsentSMS); n.LastUnsentSMS != 0 && ago < loss.Window {
+		r.seen(smsNotSent, nodeSubject(n.Name), "", func(shell) (string, string) {
+			return fmt.Sprintf("It accepted a publish to a PhoneNumber %s ago, but Holdfast does not send text messages. "+
+				"The log names the account.", span(ago)), ""
+		})
+	}
+}
+
 // latestDelivery names the subscription of the last drop, and why its delivery failed.
 func (r *Report) latestDelivery(d *loss.Record) string {
 	if d.Latest.Subscription == (sns.SubscriptionID{}) {

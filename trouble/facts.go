@@ -37,6 +37,7 @@ type Node struct {
 	Down                  []DownMember
 	Certificates          []Certificate // those that have expired, or will soon
 	Backups               *Backups      // nil without a schedule
+	LastUnsentSMS         sqs.Time      // of the last publish to a phone number through this node; 0: none
 }
 
 // Backups is the state of a node's backup schedule.

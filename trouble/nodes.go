@@ -13,6 +13,7 @@ func (r *Report) examineNodes() {
 	down := map[string]bool{}
 	for _, n := range r.facts.Nodes {
 		r.examineNode(n)
+		r.examineUnsentSMS(n)
 		if n.Backups != nil {
 			r.examineBackups(n.Name, n.Backups)
 		}

@@ -379,6 +379,7 @@ func (f *serveFlags) apiConfig(logger *slog.Logger, metrics *admin.Metrics, audi
 		MaxConnections: maxConnections(),
 		Observe:        metrics.ObserveRequest,
 		OverQuota:      metrics.ObserveOverQuota,
+		UnsentSMS:      metrics.ObserveUnsentSMS,
 		Audit:          auditLog,
 		CORSOrigins:    f.CORSOrigin,
 	}

@@ -19,6 +19,7 @@ func TestDeliveryTroubleIsReported(t *testing.T) {
 		"webhook returns 404 without a dead-letter queue": storyLostDeliveries,
 		"circuit breaker opens":                           storyOpenBreaker,
 		"paused subscription is deleted":                  storyPausedAndDeleted,
+		"publish to a phone number":                       storyUnsentSMS,
 	})
 }
 
@@ -63,4 +64,11 @@ func storyPausedAndDeleted(s *story) {
 	_, err := s.sns.Unsubscribe(s.Context(), &sns.UnsubscribeInput{SubscriptionArn: &arn})
 	s.must(err)
 	s.contains(s.doctor(1), "deliveries-discarded", "Dropped 2 messages", "0 critical, 1 warning")
+}
+
+func storyUnsentSMS(s *story) {
+	_, err := s.sns.Publish(s.Context(), &sns.PublishInput{PhoneNumber: new("+12025550123"), Message: new("m")})
+	s.must(err)
+	s.contains(s.look("/trouble?fresh=true"), `"kind":"sms-not-sent"`, `"type":"node"`, "PhoneNumber")
+	s.contains(s.look("/metrics"), "holdfast_sns_unsent_sms_total 1")
 }

@@ -4,11 +4,14 @@ import (
 	"net/http"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"holdfast.internal/sqs"
 )
 
 // maxRequestSeries bounds the pairs of action and status that get a series: there
@@ -21,6 +24,9 @@ type Metrics struct {
 	registry  *prometheus.Registry
 	requests  *prometheus.HistogramVec
 	overQuota *prometheus.CounterVec
+
+	unsentSMS     prometheus.Counter
+	lastUnsentSMS atomic.Int64 // cluster time; 0: never
 
 	mu     sync.RWMutex
 	series map[requestKey]prometheus.Observer
@@ -45,9 +51,13 @@ func NewMetrics() *Metrics {
 			Name: "holdfast_quota_refusals_total",
 			Help: "Requests that this node refused for a quota of their account.",
 		}, []string{"account", "quota"}),
+		unsentSMS: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "holdfast_sns_unsent_sms_total",
+			Help: "Publishes to a PhoneNumber that this node accepted. Holdfast sends no text messages.",
+		}),
 		series: map[requestKey]prometheus.Observer{},
 	}
-	m.registry.MustRegister(m.requests, m.overQuota,
+	m.registry.MustRegister(m.requests, m.overQuota, m.unsentSMS,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -68,6 +78,12 @@ func (m *Metrics) ObserveRequest(action string, status int, d time.Duration) {
 // ObserveOverQuota counts a refusal. Only operators set quotas, so clients cannot add series.
 func (m *Metrics) ObserveOverQuota(account, quota string) {
 	m.overQuota.WithLabelValues(account, quota).Inc()
+}
+
+// ObserveUnsentSMS counts a publish to a phone number, which has no topic and leaves no log entry.
+func (m *Metrics) ObserveUnsentSMS(now sqs.Time) {
+	m.unsentSMS.Inc()
+	m.lastUnsentSMS.Store(int64(now))
 }
 
 func (m *Metrics) newSeries(key requestKey) prometheus.Observer {

@@ -21,7 +21,6 @@ import (
 	"holdfast.internal/httpapi/gzipped"
 	"holdfast.internal/httpapi/history"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"
@@ -44,7 +43,6 @@ type Node interface {
 	AskTopics(q sns.Question) (sns.Result, *sns.Error)
 	TryPublish(q sns.TrialQuery) (*sns.Trial, *sns.Error)
 	Checkups() ([]*sqs.Checkup, []*sns.Checkup)
-	RecentDrops() []loss.Record
 	Deliveries(key sns.SubscriptionKey) (sns.Deliveries, bool)
 	Jobs(query sns.JobQuery) sns.JobPage
 	JobCensus() []sns.JobCensus

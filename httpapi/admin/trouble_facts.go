@@ -4,6 +4,8 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/cluster"
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
@@ -41,8 +43,14 @@ func (s *server) examine(fresh bool) *trouble.Report {
 func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	facts, status := stateFacts(s.Node, now), s.status()
 	facts.Nodes, facts.Members = []trouble.Node{status.Facts()}, len(status.Members)
+	facts.Nodes[0].LastUnsentSMS = sqs.Time(s.Metrics.lastUnsentSMS.Load())
 	return facts
 }
+
+// dropReporter is optional for a Node, so that existing implementations of that interface still compile.
+type dropReporter interface{ RecentDrops() []loss.Record }
+
+var _ dropReporter = (*cluster.Node)(nil)
 
 // stateFacts is what the rules on queues and topics go by.
 func stateFacts(node Node, now sqs.Time) trouble.Facts {
@@ -52,7 +60,9 @@ func stateFacts(node Node, now sqs.Time) trouble.Facts {
 		AccessEnforced: settings.Access == raftfsm.PoliciesEnforce, PoliciesEnforced: settings.QueuePolicies == raftfsm.PoliciesEnforce,
 	}
 	facts.Queues, facts.Topics = node.Checkups()
-	facts.Drops = node.RecentDrops()
+	if reporter, ok := node.(dropReporter); ok {
+		facts.Drops = reporter.RecentDrops()
+	}
 	return facts
 }
 
