@@ -64,8 +64,6 @@ func TestBackpressureHoldsNewIdentitiesButNotRevocations(t *testing.T) {
 			iam.CreateAccount{},
 			iam.CreateUser{},
 			iam.CreatePolicy{},
-			iam.PutUserPolicy{},
-			iam.AttachPolicy{},
 			iam.AddKey{},
 			iam.AddToken{},
 			iam.TagUser{Set: tags},
@@ -75,8 +73,10 @@ func TestBackpressureHoldsNewIdentitiesButNotRevocations(t *testing.T) {
 				t.Errorf("%T: got %v, want %v", c, err, ErrOverloaded)
 			}
 		}
+		const denyAll = `{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":"*","Resource":"*"}]}`
 		for _, changes := range [][]iam.Change{
 			{iam.TagUser{Account: account, User: user, Remove: []string{"team"}}},
+			{iam.PutUserPolicy{Account: account, User: user, Policy: "locked", Document: denyAll}},
 			{addKey("AKIASECOND"), iam.SetKeyActive{Account: account, User: user, ID: "AKIAFIRST"}},
 			{iam.DeleteKey{Account: account, User: user, ID: "AKIAFIRST"}, addKey("AKIATHIRD")},
 			{iam.DeleteKey{Account: account, User: user, ID: "AKIASECOND"}},

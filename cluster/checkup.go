@@ -31,10 +31,10 @@ func (n *Node) Checkups() ([]*sqs.Checkup, []*sns.Checkup) {
 }
 
 // RecentDrops lists the queues and topics that dropped messages in the last loss.Window.
-func (n *Node) RecentDrops() (drops []loss.Record) {
-	now := n.clock.Now()
-	n.machine.View(func(v raftfsm.View) { drops = v.RecentDrops(now) })
-	return drops
+func (n *Node) RecentDrops() []loss.Record {
+	var ledger loss.Ledger
+	n.machine.View(func(v raftfsm.View) { ledger = v.Losses() })
+	return ledger.Recent(n.clock.Now()) // sorts, so apply must not wait for it
 }
 
 func (n *Node) queueCheckups() (all []*sqs.Checkup) {

@@ -177,6 +177,7 @@ func (g *group) guard(transport guardedTransport) *guard {
 		snapshotting: g.snapshotting, resends: g.resends,
 		applied:    g.machine.AppliedIndex,
 		term:       g.stable.term.Load,
+		leads:      func() bool { return g.raft.Load().State() == raft.Leader },
 		servers:    g.servers,
 		durable:    g.overlap.Durable,
 		vet:        g.vet,

@@ -37,6 +37,8 @@ type guardConfig struct {
 	applied func() uint64
 	// term is the stored term. Raft stores a term before it acts in it.
 	term func() uint64
+	// leads reports whether raft runs and is the leader.
+	leads func() bool
 	// servers is raft's latest configuration.
 	servers func() []raft.Server
 	// durable lowers an index to what is durable here.

@@ -46,7 +46,7 @@ type pong struct {
 	FreeDisk  int64  `json:"free_disk"`          // bytes
 	Reserve   int64  `json:"reserve,omitempty"`  // of its disk, bytes
 	LowDisk   bool   `json:"low_disk,omitempty"` // below its reserve
-	Ready     bool   `json:"ready,omitempty"`
+	Ready     bool   `json:"ready,omitempty"`    // but for a commit stall
 	Draining  bool   `json:"draining,omitempty"`
 	Stall     string `json:"stall,omitempty"` // why it cannot commit, if it is the leader
 
@@ -212,7 +212,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Console: n.config.Console,
 	}
-	p.Ready, _ = n.Ready()
+	p.Ready = len(n.ownReasons()) == 0
 	return plainJSON(p)
 }
 

@@ -46,7 +46,7 @@ func (s raftSink) Accept(name string, level hclog.Level, text string, args ...an
 func levelOf(level hclog.Level, text string, args []any) slog.Level {
 	ordinary, known := ordinaryLevels[text]
 	switch {
-	case isFirstElection(text, args), hasError(args, raft.ErrLogNotFound), hasError(args, errSnapshotBackoff), hasError(args, errDeposed):
+	case isFirstElection(text, args), hasError(args, raft.ErrLogNotFound), hasError(args, errDeposed):
 		return slog.LevelDebug
 	case known:
 		return ordinary

@@ -92,10 +92,17 @@ func (r *readiness) reasons() (why []string) {
 // Ready reports whether the node serves: it is a member of a cluster that has a
 // leader and commits, has applied its log, and is not draining. If not, it says why.
 func (n *Node) Ready() (bool, []string) {
-	reasons := n.unready()
+	reasons := n.ownReasons()
 	if stall := n.commitStall(); stall != "" {
 		reasons = append(reasons, stall)
 	}
+	return len(reasons) == 0, reasons
+}
+
+// ownReasons leaves out a commit stall, which concerns all nodes. Members judge each other by
+// these reasons: a drain or a removal may be what ends the stall.
+func (n *Node) ownReasons() []string {
+	reasons := n.unready()
 	if n.departure.lasts(n.config.Elapsed()) && !n.group.isRemoved() {
 		reasons = append(reasons, "about to be removed")
 	}
@@ -105,7 +112,7 @@ func (n *Node) Ready() (bool, []string) {
 	if n.draining.Load() {
 		reasons = append(reasons, "draining")
 	}
-	return len(reasons) == 0, reasons
+	return reasons
 }
 
 func (n *Node) unready() []string {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -55,6 +56,13 @@ func (p pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.Appe
 func (g *guard) InstallSnapshot(
 	id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
+	// After an error raft would open and verify the snapshot again at once, so the pause is spent
+	// here. It polls, since raft closes the guard only after this has returned.
+	for ; g.resends.isPaused(id, args.Term); time.Sleep(resendPoll) {
+		if !g.leads() {
+			return errDeposed
+		}
+	}
 	if err := g.checkTerm(args.Term); err != nil {
 		return err
 	}

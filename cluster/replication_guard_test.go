@@ -4,9 +4,10 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -45,15 +46,16 @@ func (f *acceptingFollower) InstallSnapshot(
 type sender struct {
 	*guard
 	follower acceptingFollower
-	now      time.Duration
+	deposed  atomic.Bool
 	logged   logBuffer
 }
 
 func newSender() *sender {
-	s := &sender{}
+	s, began := &sender{}, time.Now()
 	s.guard = &guard{Transport: &s.follower, guardConfig: guardConfig{
 		term: func() uint64 { return 3 }, durable: func(index uint64) uint64 { return index },
-		resends: newSnapshotBackoff(func() time.Duration { return s.now }, slog.New(slog.NewTextHandler(&s.logged, nil))),
+		leads:   func() bool { return !s.deposed.Load() },
+		resends: newSnapshotBackoff(func() time.Duration { return time.Since(began) }, slog.New(slog.NewTextHandler(&s.logged, nil))),
 	}}
 	return s
 }
@@ -80,28 +82,39 @@ func TestRequestsOfAnEndedTermAreNotSent(t *testing.T) {
 }
 
 func TestRepeatedSnapshotsBackOffAndAreLogged(t *testing.T) {
-	s := newSender()
-	s.follower.down = true
-	for range 10 {
-		_ = s.sendSnapshot(3)
-	}
-	s.follower.down = false
-	var sentAt []int
-	for ; s.now < time.Minute; s.now += 100 * time.Millisecond {
-		if err := s.sendSnapshot(3); err == nil {
-			sentAt = append(sentAt, int(s.now.Seconds()))
+	synctest.Test(t, func(t *testing.T) {
+		s := newSender()
+		s.follower.down = true
+		for range 10 {
+			_ = s.sendSnapshot(3)
 		}
-		if err := s.sendAppend(raft.AppendEntriesRequest{Term: 3}); err != nil { // a heartbeat
+		s.follower.down = false
+		timed := func() (time.Duration, error) {
+			began := time.Now()
+			err := s.sendSnapshot(3)
+			return time.Since(began), err
+		}
+		pauses := []time.Duration{0, 0, 1, 2, 4, 8, 16, 16}
+		for i, want := range pauses {
+			waited, err := timed()
+			heartbeat := s.sendAppend(raft.AppendEntriesRequest{Term: 3})
+			if err := errors.Join(err, heartbeat); err != nil || waited != want*time.Second {
+				t.Errorf("snapshot %d: got %v after %v, want it sent after %v", i+1, err, waited, want*time.Second)
+			}
+		}
+		if got := strings.Count(s.logged.String(), `does not catch up" member=n2`); got != len(pauses)-2 {
+			t.Errorf("got %d warnings for %d snapshots:\n%s", got, len(pauses), &s.logged)
+		}
+
+		s.deposed.Store(true)
+		if waited, err := timed(); waited > 0 || !errors.Is(err, errDeposed) || s.follower.snapshots != len(pauses) {
+			t.Errorf("after the leadership: got %v after %v, want %v at once", err, waited, errDeposed)
+		}
+		if err := s.sendAppend(raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 7}); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if want := []int{0, 0, 1, 3, 7, 15, 31, 47}; !slices.Equal(sentAt, want) {
-		t.Errorf("sent at seconds %v, want %v", sentAt, want)
-	}
-	if got := strings.Count(s.logged.String(), `does not catch up" member=n2`); got != len(sentAt)-2 {
-		t.Errorf("got %d warnings for %d snapshots:\n%s", got, len(sentAt), &s.logged)
-	}
-	if err := errors.Join(s.sendAppend(raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 7}), s.sendSnapshot(3)); err != nil {
-		t.Errorf("after an accepted append: got %v, want no pause", err)
-	}
+		if waited, err := timed(); waited > 0 || err != nil {
+			t.Errorf("after an accepted append: got %v after %v, want no pause", err, waited)
+		}
+	})
 }

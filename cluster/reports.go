@@ -26,10 +26,11 @@ func (n *Node) Reports(ctx context.Context) []Report {
 	defer cancel()
 	others := n.members.roster().without(n.config.NodeName).where(func(s seat) bool { return n.members.isUp(s.Name) })
 	reports := make([]Report, len(others))
+	committing := n.commitStall() == ""
 	var asked sync.WaitGroup
 	for i, s := range others {
 		said, _ := n.members.newest(s.Name)
-		reports[i] = Report{Name: s.Name, Ready: said.Ready && !said.Draining}
+		reports[i] = Report{Name: s.Name, Ready: committing && said.Ready && !said.Draining}
 		asked.Go(func() {
 			reports[i].Body, _ = n.port.Call(ctx, n.members.locate(s), peer.MethodReport, nil) // the pings tell of a silence
 		})

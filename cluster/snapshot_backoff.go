@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"errors"
 	"io"
 	"log/slog"
 	"sync"
@@ -15,9 +14,8 @@ import (
 const (
 	minResendPause = time.Second
 	maxResendPause = 16 * time.Second
+	resendPoll     = 50 * time.Millisecond
 )
-
-var errSnapshotBackoff = errors.New("the follower was sent a snapshot a moment ago")
 
 // snapshotBackoff slows down and reports snapshots that do not help a follower. Raft v1.8.0 backs
 // off only after a failed one. It is safe for concurrent use.
@@ -41,13 +39,14 @@ func newSnapshotBackoff(elapsed func() time.Duration, log *slog.Logger) *snapsho
 	return &snapshotBackoff{elapsed: elapsed, log: log, sent: map[raft.ServerID]snapshotsSent{}}
 }
 
-// send calls transfer unless it is too soon; raft retries after an error. A transfer that reads no
-// data does not count: the follower is down.
+// isPaused reports whether it is too soon for another snapshot.
+func (b *snapshotBackoff) isPaused(to raft.ServerID, term uint64) bool {
+	return b.elapsed() < b.get(to, term).until
+}
+
+// send calls transfer and counts it, unless it reads no data: then the follower is down.
 func (b *snapshotBackoff) send(to raft.ServerID, args *raft.InstallSnapshotRequest, data io.Reader, transfer func(io.Reader) error) error {
 	s := b.get(to, args.Term)
-	if b.elapsed() < s.until {
-		return errSnapshotBackoff
-	}
 	reader := &noticingReader{Reader: data}
 	err := transfer(reader)
 	if !reader.read {

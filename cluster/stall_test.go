@@ -39,6 +39,9 @@ func TestNodesAreUnreadyWhileCommitsStall(t *testing.T) {
 				}
 			}
 		}
+		if reports := c.list[leader].Reports(t.Context()); len(reports) != 1 || reports[0].Ready {
+			t.Errorf("got reports %+v, want one of an unready member", reports)
+		}
 		c.releaseDisks()
 		<-result
 		c.expectService()
@@ -117,5 +120,40 @@ func TestBackpressureLeavesNodesReady(t *testing.T) {
 		if got := <-result; got.err == nil {
 			t.Error("the send was not held back")
 		}
+	})
+}
+
+// Of four voters one is dead, and one stores no entries. Without the dead one there is a majority.
+func TestRemovalEndsAStall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startOnModelDisks(t, 4)
+		leader := c.leader()
+		dead, slow := (leader+1)%4, (leader+2)%4
+		c.kill(dead)
+		c.disk(slow).syncUpTo(c.disk(slow).written())
+		result := ask(t, c.list[leader], "m")
+		c.awaitReason(leader, "commits have stalled")
+		letNewsSpread()
+		if _, err := c.step(leader, RemoveMember, dead); err != nil {
+			t.Error(err)
+		}
+		<-result
+		send(t, c.list[leader], "m", 0)
+	})
+}
+
+func TestStalledLeaderCanBeDrained(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		letNewsSpread()
+		leader, resumed := c.list[c.leader()], make(chan struct{})
+		leader.group.guarded.awaitDurable = func(uint64) error { <-resumed; return nil }
+		result := ask(t, leader, "m")
+		c.awaitReason(c.follower(), "commits have stalled")
+		letNewsSpread()
+		if err := leader.TryDrain(t.Context()); err != nil {
+			t.Error(err)
+		}
+		close(resumed)
+		<-result
 	})
 }

@@ -79,6 +79,12 @@ func (r *request) importRedrivePolicy(queue sqs.QueueKey, policy sqs.Attribute) 
 	return err
 }
 
+// importsAnyPolicy reports whether the request may bring a policy that is refused today. While
+// access is enforced that takes the root key, since such a policy can grant more than a new one.
+func (r *request) importsAnyPolicy() bool {
+	return r.importing() && (!r.enforced() || r.caller.signed && r.caller.user == nil)
+}
+
 // importsEmptyPolicy reports whether an import brings a topic policy whose last statement was removed.
 func (r *request) importsEmptyPolicy(text string) bool {
 	var document struct{ Statement []json.RawMessage }

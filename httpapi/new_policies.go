@@ -19,7 +19,7 @@ func (r *request) checkNewQueuePolicy(queue sqs.QueueKey, attributes []sqs.Attri
 	}
 	text := attributes[i].Value
 	why, refusal := policy.CheckNewForQueue(text, r.enforced())
-	if refusal == nil || r.importing() {
+	if refusal == nil || r.importsAnyPolicy() {
 		return nil
 	}
 	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
@@ -38,7 +38,7 @@ func (r *request) checkNewQueuePolicy(queue sqs.QueueKey, attributes []sqs.Attri
 // checkNewTopicPolicy is checkNewQueuePolicy for a topic.
 func (r *request) checkNewTopicPolicy(topic sns.TopicKey, text string, creating bool) error {
 	refusal := policy.CheckNewForTopic(text, r.enforced())
-	if refusal == nil || r.importing() {
+	if refusal == nil || r.importsAnyPolicy() {
 		return nil
 	}
 	stored, err := r.topicPolicy(topic)

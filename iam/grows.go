@@ -8,11 +8,12 @@ func (u Update) Grows() bool {
 		switch c := c.(type) {
 		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy:
 			return false
+		case PutUserPolicy, AttachPolicy: // a Deny is a usual way to lock a user out
 		case SetKeyActive:
 			if !c.Active {
 				return false
 			}
-		case CreateAccount, CreateUser, AddKey, AddToken, CreatePolicy, PutUserPolicy, AttachPolicy:
+		case CreateAccount, CreateUser, AddKey, AddToken, CreatePolicy:
 			adds = true
 		case TagUser:
 			adds = adds || len(c.Set) > 0

@@ -3,7 +3,6 @@ package raftfsm
 import (
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
 func (s *state) keepsLosses() bool { return s.settings.Version >= loss.Version }
@@ -33,5 +32,5 @@ func (s *state) dropTotals() loss.Totals {
 	return loss.Estimate(s.now, s.queues, s.topics)
 }
 
-// RecentDrops lists the drops of the last loss.Window; none before loss.Version.
-func (v View) RecentDrops(now sqs.Time) []loss.Record { return v.state.losses.Recent(now) }
+// Losses returns a copy of the ledger, which may be kept beyond the view. It is empty before loss.Version.
+func (v View) Losses() loss.Ledger { return v.state.losses.Clone() }

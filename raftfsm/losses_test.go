@@ -12,7 +12,7 @@ import (
 )
 
 func (m *testMachine) drops() (totals loss.Totals, recent []loss.Record) {
-	m.View(func(v View) { totals, recent = v.DropTotals(), v.RecentDrops(m.now) })
+	m.View(func(v View) { totals, recent = v.DropTotals(), new(v.Losses()).Recent(m.now) })
 	return totals, recent
 }
 

@@ -15,3 +15,11 @@ func (m *Machine) SkipIdentifiers(gap uint64) {
 	m.state.identities = m.state.identities.SkipIdentifiers(gap)
 	m.identities.Store(m.state.identities)
 }
+
+// SkipReceipts advances only the counters by which receipt handles name messages. Entries may be
+// applied afterwards, but those that delete a message numbered after the gap no longer find it.
+func (m *Machine) SkipReceipts(gap uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.state.queues.SkipIdentifiers(gap)
+}

@@ -366,3 +366,27 @@ func TestRemovalOfManySegmentsIsNoStall(t *testing.T) {
 		t.Errorf("removed %d segments, busy for %s at a time", removed, longest)
 	}
 }
+
+// slowDirectory calls a function for each sync of a directory.
+type slowDirectory struct {
+	syncLog
+	synced func()
+}
+
+func (f *slowDirectory) syncDir(string) error { f.synced(); return nil }
+
+// The watchdog goes by Busy.
+func TestRemovalOfManySegmentsIsNoHungWrite(t *testing.T) {
+	const fsync = 400 * time.Millisecond
+	now, longest := time.Now(), time.Duration(0)
+	f := &slowDirectory{synced: func() {}}
+	l := openLog(t, filepath.Join(t.TempDir(), "wal"), LogOptions{SegmentSize: 1000, RetainBytes: 1, files: f, Now: func() time.Time { return now }})
+	store(t, l, entries(1, 20, 1, 1000))
+	f.synced = func() {
+		now = now.Add(fsync)
+		longest = max(longest, l.Busy())
+	}
+	if err := l.DeleteRange(1, 18); err != nil || longest != fsync {
+		t.Errorf("got %v and busy for %v, want %v", err, longest, fsync)
+	}
+}

@@ -11,7 +11,7 @@ const (
 	minIdentifierGap = 1 << 40
 
 	// identifierGapRange is the size of the random part. It leaves counters below 2^53, where
-	// every JSON parser reads them exactly, for at least 31 successive restores.
+	// every JSON parser reads them exactly, for at least 31 gaps.
 	identifierGapRange = 1 << 48
 )
 

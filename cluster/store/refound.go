@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -22,6 +23,9 @@ type Refounding struct {
 	NodeName       string // empty: the one it has
 	PauseEndpoints bool
 	Logger         *slog.Logger // may be nil
+	// Minority says that a majority may have gone on without this directory, and replaced the entries
+	// that it does not know as committed.
+	Minority bool
 }
 
 // Refounded tells what a data directory has become.
@@ -74,7 +78,12 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 		return Refounded{}, openError(dir, err)
 	}
 	machine := raftfsm.New(s.Bodies, nil)
-	last, err := s.Replay(ctx, machine)
+	committed, skip := s.Committed.Mark().Index, sync.OnceFunc(func() { machine.SkipReceipts(newIdentifierGap()) })
+	last, err := s.replay(ctx, machine, func(index uint64) {
+		if r.Minority && committed > 0 && index > committed { // format 1 has no mark
+			skip()
+		}
+	})
 	if err != nil {
 		return Refounded{}, err
 	}

@@ -3,6 +3,7 @@ package store_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 )
 
 func must(t *testing.T, err error) {
@@ -35,10 +37,7 @@ func formedFolder(t *testing.T, region string) (dir string, id store.Identity) {
 	settings := raftfsm.DefaultSettings()
 	settings.HandleKeys = []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
 	for i, c := range []raftfsm.Command{raftfsm.Form{ClusterID: id.ClusterID, Settings: settings}, raftfsm.SetSetting{Name: "region", Value: region}} {
-		command, err := raftfsm.AppendCommand(nil, c, nil)
-		must(t, err)
-		entry := raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, raftfsm.RollingVersion, 1), raftfsm.Origin{}, command)
-		must(t, s.Log.StoreLog(&raft.Log{Index: uint64(i + 1), Term: 1, Data: entry}))
+		appendCommand(t, s, uint64(i+1), c)
 	}
 	must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Committed.SetMark(raftfsm.Mark{Index: 1}), s.Close()))
 	return dir, id
@@ -89,4 +88,63 @@ func replay(t *testing.T, dir string) (id store.Identity, settings raftfsm.Setti
 	machine := raftfsm.New(s.Bodies, nil)
 	_, err = s.Replay(t.Context(), machine)
 	return id, machine.Settings(), s.Oldest(), err
+}
+
+// A deposed leader has stored a send that the majority replaced by another one. A consumer holds a
+// receipt for that other message, which has the number that this one would get.
+func TestRecoveryRenumbersMessagesThatMayHaveBeenReplaced(t *testing.T) {
+	for _, name := range []string{"q", "q.fifo"} {
+		for _, minority := range []bool{false, true} {
+			dir, _ := formedFolder(t, "eu-west-1")
+			s, _, err := openAsNode(dir)
+			must(t, err)
+			queue := sqs.QueueKey{Account: "000000000000", Name: name}
+			create := sqs.CreateQueue{Queue: queue}
+			if sqs.IsFIFO(name) {
+				create.Attributes = []sqs.Attribute{{Name: sqs.FifoQueue, Value: "true"}}
+			}
+			appendCommand(t, s, 3, create)
+			for i := range uint64(3) {
+				entry := sqs.SendEntry{Size: 1, GroupID: "g"}
+				if sqs.IsFIFO(name) {
+					entry.DeduplicationID = fmt.Sprint(i)
+				}
+				appendCommand(t, s, 4+i, sqs.SendMessageBatch{Queue: queue, Entries: []sqs.SendEntry{entry}}, []byte("m"))
+			}
+			must(t, errors.Join(s.Committed.SetMark(raftfsm.Mark{Index: 4}), s.Close()))
+
+			_, err = store.Refound(t.Context(), dir, store.Refounding{Minority: minority})
+			must(t, err)
+			got := sequenceNumbers(t, dir, queue)
+			if len(got) != 3 || got[0] != 1 || (got[1] > 1<<40) != minority || got[2] != got[1]+1 {
+				t.Errorf("%s, minority %v: got sequence numbers %v", name, minority, got)
+			}
+		}
+	}
+}
+
+func appendCommand(t *testing.T, s *store.Stores, index uint64, c raftfsm.Command, bodies ...[]byte) {
+	t.Helper()
+	command, err := raftfsm.AppendCommand(nil, c, bodies)
+	must(t, err)
+	entry := raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, raftfsm.RollingVersion, 1), raftfsm.Origin{}, command)
+	must(t, s.Log.StoreLog(&raft.Log{Index: index, Term: 1, Data: entry}))
+}
+
+// sequenceNumbers are those of the messages that a node would find in a queue.
+func sequenceNumbers(t *testing.T, dir string, queue sqs.QueueKey) (numbers []uint64) {
+	t.Helper()
+	s, _, err := openAsNode(dir)
+	must(t, err)
+	defer s.Close()
+	machine := raftfsm.New(s.Bodies, nil)
+	_, err = s.Replay(t.Context(), machine)
+	must(t, err)
+	machine.View(func(v raftfsm.View) {
+		page, _ := v.Queues().Peek(queue, v.Now(), sqs.AnyState, 0, 10)
+		for _, m := range page.Messages {
+			numbers = append(numbers, m.Sequence)
+		}
+	})
+	return numbers
 }

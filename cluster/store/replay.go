@@ -14,6 +14,11 @@ import (
 // Replay gives a new machine the newest snapshot and all entries behind it, committed or
 // not, and returns the index of the last one. No raft may run on the stores.
 func (s *Stores) Replay(ctx context.Context, machine *raftfsm.Machine) (last uint64, err error) {
+	return s.replay(ctx, machine, func(uint64) {})
+}
+
+// replay is Replay that tells before the index of each entry that it is about to apply.
+func (s *Stores) replay(ctx context.Context, machine *raftfsm.Machine, before func(index uint64)) (last uint64, err error) {
 	snapshot, err := restoreNewest(s.Snapshots, machine)
 	if err != nil {
 		return 0, err
@@ -33,6 +38,7 @@ func (s *Stores) Replay(ctx context.Context, machine *raftfsm.Machine) (last uin
 		if err := s.Log.GetLog(index, &e); err != nil {
 			return 0, fmt.Errorf("read entry %d: %w", index, err)
 		}
+		before(index)
 		if err := applyEntry(machine, &e); err != nil {
 			return 0, fmt.Errorf("apply entry %d: %w", index, err)
 		}

@@ -198,11 +198,14 @@ func TestImportNeedsPermissionsToExceedTheAPI(t *testing.T) {
 	reserved := func(name string) string {
 		return strings.Replace(queueLines(name, "m"), `"body"`, `"attributes":{"AWS.x":{"type":"String","value":"v"}},"body"`, 1)
 	}
+	const pattern = `{"Statement":[{"Effect":"Allow","Principal":{"AWS":"arn:aws:iam::*:user/*"},"Action":"sqs:SendMessage","Resource":"*"}]}`
+	wildcard := strings.Replace(queueLines("c"), "{}", fmt.Sprintf(`{"Policy":%q}`, pattern), 1)
 	for _, tt := range []struct {
 		lines string
 		code  int
 		want  string
 	}{
+		{wildcard, exitNo, "refused: line 2: Policy"},
 		{queueLines("fixed", "ordinary"), 0, "messages: 1,"},
 		{reserved("fixed"), exitNo, "sqs:setqueueattributes"},
 		{reserved("own"), 0, "messages: 1,"},
@@ -211,4 +214,8 @@ func TestImportNeedsPermissionsToExceedTheAPI(t *testing.T) {
 	} {
 		expectMentions(t, command(t, tt.code, "import", saveExport(t, exportHead+tt.lines+exportEnd), "--endpoint", s.API), tt.want)
 	}
+	t.Setenv("AWS_ACCESS_KEY_ID", "root")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", testRootSecret)
+	byRoot := saveExport(t, exportHead+strings.Replace(wildcard, `"c"`, `"d"`, 1)+exportEnd)
+	expectMentions(t, command(t, 0, "import", byRoot, "--endpoint", s.API), "imported in spite of")
 }

@@ -43,7 +43,8 @@ func (c *recoverCommand) Run(out *console) error {
 	}
 	if report.Outcome == recoverPossible && !c.DryRun {
 		_, _ = fmt.Fprintf(out.stderr, "recovering %q\n", chosen.Dir)
-		made, err := store.Refound(out.ctx, chosen.Dir, store.Refounding{})
+		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // an unfinished recovery no longer tells
+		made, err := store.Refound(out.ctx, chosen.Dir, store.Refounding{Minority: minority})
 		if err != nil {
 			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
 		}
