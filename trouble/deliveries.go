@@ -14,7 +14,7 @@ func (r *Report) examineDeliveries(t *sns.Checkup) {
 	if len(paused) > 0 {
 		r.seen(subscriptionPaused, topicSubject(t), "", func(sh shell) (string, string) {
 			arn := r.arnOf(t.Topic, paused[0].Subscription)
-			return fmt.Sprintf("It has %s paused by a restore or an operator, with %d pending deliveries. "+
+			return fmt.Sprintf("It has %s paused by a restore or an operator, with %s. "+
 					"Beyond %d for one subscription, new deliveries fail. The command resumes %s.",
 					count(len(paused), "subscription"), pendingOf(paused), sns.MaxSubscriptionJobs, arn),
 				sh.holdfast("topic", "resume", arn)
@@ -23,16 +23,20 @@ func (r *Report) examineDeliveries(t *sns.Checkup) {
 	open := slices.DeleteFunc(slices.Clone(t.Stalled), func(s sns.Stalled) bool { return s.Paused || !s.BreakerOpen })
 	if len(open) > 0 {
 		r.seen(breakerOpen, topicSubject(t), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("It has %s behind an open circuit breaker, with %d pending deliveries: the endpoint of %s keeps failing. "+
+			return fmt.Sprintf("It has %s behind an open circuit breaker, with %s: the endpoint of %s keeps failing. "+
 					"Fix it before the retries run out.", count(len(open), "subscription"), pendingOf(open), r.arnOf(t.Topic, open[0].Subscription)),
 				sh.subscriptions(t.Topic.Name)
 		})
 	}
 }
 
-func pendingOf(stalled []sns.Stalled) (n int) {
+func pendingOf(stalled []sns.Stalled) string {
+	n := 0
 	for _, s := range stalled {
 		n += s.Jobs
 	}
-	return n
+	if n == 1 {
+		return "1 pending delivery"
+	}
+	return fmt.Sprintf("%d pending deliveries", n)
 }

@@ -3,6 +3,7 @@ package trouble
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/sns"
@@ -38,12 +39,18 @@ var dropRules = map[loss.Cause]struct {
 	loss.SMSNotSent:   {smsNotSent, TopicSubject, "Holdfast does not send text messages. Remove the sms subscription."},
 }
 
+// singular rewrites a text of dropRules for one message.
+var singular = strings.NewReplacer("them", "it", "they were", "it was", "their deduplication IDs", "its deduplication ID", "their", "its")
+
 func (r *Report) examineDrops() {
 	for i := range r.facts.Drops {
 		d := &r.facts.Drops[i]
 		rule := dropRules[d.Cause]
 		r.began(rule.kind, Subject{rule.subject, d.Account, d.Name}, d.First, func(sh shell) (string, string) {
 			text := fmt.Sprintf("Dropped %s, the last %s ago: %s", count(int(d.Count), "message"), span(r.facts.Now.Sub(d.Last)), rule.text)
+			if d.Count == 1 {
+				text = fmt.Sprintf("Dropped 1 message %s ago: %s", span(r.facts.Now.Sub(d.Last)), singular.Replace(rule.text))
+			}
 			return text + r.latestDelivery(d), r.inspect(sh, rule.subject, d.Name)
 		})
 	}
@@ -68,7 +75,7 @@ func (r *Report) latestDelivery(d *loss.Record) string {
 	case d.Cause != loss.Undeliverable:
 		return text + "."
 	case d.Latest.DeadLettering == 0:
-		return fmt.Sprintf("%s (%v), which had no dead-letter queue. Fix the endpoint, and set a RedrivePolicy.", text, d.Latest.Outcome)
+		return fmt.Sprintf("%s (%v), which had no dead-letter queue. With a RedrivePolicy such messages are kept.", text, d.Latest.Outcome)
 	}
 	return fmt.Sprintf("%s (%v), whose dead-letter queue failed too (%v). Fix both.", text, d.Latest.Outcome, d.Latest.DeadLettering)
 }

@@ -87,6 +87,9 @@ func TestEveryFlagHasAnEnvironmentTwin(t *testing.T) {
 			if twin := "HOLDFAST_" + strings.ToUpper(command.Name) + "_LIMIT"; flag.Name == "limit" && slices.Equal(flag.Envs, []string{twin}) {
 				continue // the limits of peek and redrive have nothing in common
 			}
+			if command.Path() == "doctor all" && flag.Name == "limit" && slices.Equal(flag.Envs, []string{"HOLDFAST_QUEUES_LIMIT"}) {
+				continue // it has the flags of doctor queues
+			}
 			if command.Name == "jobs" && flag.Name == "state" && slices.Equal(flag.Envs, []string{"HOLDFAST_JOBS_STATE"}) {
 				continue // nor have the states of messages and of jobs
 			}

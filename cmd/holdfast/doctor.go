@@ -18,10 +18,20 @@ import (
 var errNoFindings = errors.New("the node has no /trouble: it runs an older version, or this is not its admin port")
 
 type doctorCommand struct {
+	All    doctorAll    `cmd:"" default:"withargs" help:"Check the node, its peers, queues and topics (the default). Exits with 1 if anything is wrong."`
 	Queues doctorQueues `cmd:"" help:"Tell what is wrong with queues and topics, and the command that helps. Exits with 1 if anything is."`
 }
 
+type doctorAll struct{ doctorQueues }
+
+func (c *doctorAll) Run(out *console) error {
+	c.nodes = true
+	return c.doctorQueues.Run(out)
+}
+
 type doctorQueues struct {
+	nodes bool // findings on nodes too
+
 	oneNode
 	jsonFlag
 	staleFlag
@@ -57,7 +67,7 @@ func (c *doctorQueues) ask(ctx context.Context) (found trouble.Selection, err er
 	address := adminURL(c.Admin)
 	query := url.Values{
 		"account": {c.Account}, "prefix": {c.Prefix}, "only": {c.Only}, "limit": {strconv.Itoa(c.Limit)},
-		"nodes": {"false"}, "fresh": {"true"}, "admin": {withoutUser(address)},
+		"nodes": {strconv.FormatBool(c.nodes)}, "fresh": {"true"}, "admin": {withoutUser(address)},
 	}
 	err = callAdmin(ctx, http.MethodGet, address+"/trouble"+c.query(query), nil, lookTimeout, &found)
 	if isRefusal(err, http.StatusNotFound) {

@@ -134,7 +134,7 @@ func TestDoctorShowsDeadLettersAndAFailedTask(t *testing.T) {
 	args := strings.Fields(p.shell(`holdfast() { echo "$@"; }; ` + p.prescription("dead-letters")))
 	p.contains(command(t, 0, args...), "names no source")
 	status := command(t, 0, "status", "--admin", p.Admin)
-	p.contains(status, p.prescription("dead-letters"), "1 advice; to see all: holdfast doctor queues")
+	p.contains(status, p.prescription("dead-letters"), "1 advice; to see all: holdfast doctor --admin")
 	if strings.Contains(status, "advice: ") {
 		t.Errorf("want advice only counted in:\n%s", status)
 	}

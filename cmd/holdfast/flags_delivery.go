@@ -20,8 +20,8 @@ type deliveryFlags struct {
 	Lambda         []string      `placeholder:"NAME=URL" help:"Where the events of a subscribed function are posted."`
 	SMTP           string        `name:"smtp" placeholder:"URL" help:"Relay for mail: smtp[s]://[USER:PASSWORD@]HOST[:PORT][?from=ADDRESS]."`
 
-	LambdaTimeout     []string `default:"30s" placeholder:"[NAME=]D" help:"How long a call of a function may take: a default, and exceptions by name (${default})."`
-	LambdaConcurrency []string `default:"32" placeholder:"[NAME=]N" help:"Concurrent calls of a function: a default, and exceptions by name (${default})."`
+	LambdaTimeout     []functionTimeout `default:"30s" placeholder:"[NAME=]D" help:"How long a call of a function may take: a default, and exceptions by name (${default})."`
+	LambdaConcurrency []string          `default:"32" placeholder:"[NAME=]N" help:"Concurrent calls of a function: a default, and exceptions by name (${default})."`
 }
 
 func (f *deliveryFlags) deliverySettings() ([]raftfsm.NamedSetting, error) {
@@ -38,7 +38,7 @@ func (f *deliveryFlags) deliverySettings() ([]raftfsm.NamedSetting, error) {
 		{Name: caSetting, Value: authorities},
 		{Name: "sns-proxy", Value: f.SNSProxy},
 		{Name: "lambda", Value: strings.Join(f.Lambda, ",")},
-		{Name: "lambda-timeout", Value: strings.Join(f.LambdaTimeout, ",")},
+		{Name: "lambda-timeout", Value: joinFunctionTimeouts(f.LambdaTimeout)},
 		{Name: "lambda-concurrency", Value: strings.Join(f.LambdaConcurrency, ",")},
 		{Name: "smtp", Value: f.SMTP},
 	}, nil

@@ -2,8 +2,11 @@ package main
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 )
@@ -70,5 +73,23 @@ func storyUnsentSMS(s *story) {
 	_, err := s.sns.Publish(s.Context(), &sns.PublishInput{PhoneNumber: new("+12025550123"), Message: new("m")})
 	s.must(err)
 	s.contains(s.look("/trouble?fresh=true"), `"kind":"sms-not-sent"`, `"type":"node"`, "PhoneNumber")
+	s.contains(command(s.T, 1, "doctor", "--only", "trouble", "--admin", s.broker.Admin), "warning: node n1: sms-not-sent")
 	s.contains(s.look("/metrics"), "holdfast_sns_unsent_sms_total 1")
+}
+
+func TestDoctorReportsFailingBackups(t *testing.T) {
+	backups := filepath.Join(t.TempDir(), "backups")
+	s := serve(t, t.TempDir(), "--backup-every", "1s", "--backup-dir", backups)
+	command(t, 0, "doctor", "--admin", s.Admin)
+	for os.RemoveAll(backups) != nil || os.WriteFile(backups, nil, 0o600) != nil { // a backup may be under way
+		time.Sleep(10 * time.Millisecond)
+	}
+	for end := time.Now().Add(time.Minute); !strings.Contains(command(t, 0, "status", "--admin", s.Admin), "backup-failing"); {
+		if time.Now().After(end) {
+			t.Fatal("status shows no failing backup")
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	expectMentions(t, command(t, exitNo, "doctor", "--admin", s.Admin), "warning: node n1: backup-failing")
+	command(t, 0, "doctor", "queues", "--admin", s.Admin)
 }

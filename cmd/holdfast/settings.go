@@ -117,6 +117,9 @@ func (c *settingsSet) Run(out *console, parsed *kong.Context) error {
 	if err := callAdmin(out.ctx, http.MethodPut, target, strings.NewReader(value), settingTimeout, &settings); err != nil {
 		return err
 	}
+	for _, warning := range functionLimitWarnings(c.Name, settings) {
+		_, _ = fmt.Fprintln(out.stderr, "warning:", warning)
+	}
 	if c.JSON {
 		return writeJSON(out.stdout, settings)
 	}

@@ -219,7 +219,12 @@ var statusRows = []struct {
 	{"secrets", secretsText},
 	{"backup", backupText},
 	{"audit log", auditText},
-	{"sends", func(s *admin.Status) string { return sendsText(s.SendsHeld) }},
+	{"sends", func(s *admin.Status) string {
+		if !s.Ready && len(s.SendsHeld) == 0 {
+			return "not ready"
+		}
+		return sendsText(s.SendsHeld)
+	}},
 	{"certificates", func(s *admin.Status) string {
 		var words []string
 		for _, c := range s.Certificates {

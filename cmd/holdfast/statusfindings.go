@@ -34,7 +34,7 @@ func statusFindings(ctx context.Context, nodes []nodeStatus) string {
 	}
 	text := "\n" + findingsText(found.Findings) + countsText(found.Counts)
 	if queues.More+queues.Counts[trouble.Advice] > 0 {
-		text += "; to see all: holdfast doctor queues --admin " + shellQuote(withoutUser(asked.Admin))
+		text += "; to see all: holdfast doctor --admin " + shellQuote(withoutUser(asked.Admin))
 	}
 	if link := asked.Status.ConsoleURL; link != "" {
 		text += "\nconsole: " + link

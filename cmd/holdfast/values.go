@@ -23,6 +23,7 @@ func valueReaders() []kong.Option {
 		valueReader[int]{"a whole number", strconv.Atoi}.single(),
 		valueReader[uint64]{"a whole number, 0 or more", parseCount}.single(),
 		valueReader[time.Duration]{"a time such as 250ms, 10s or 1h30m", parseDuration}.single(),
+		valueReader[functionTimeout]{"a time such as 30s, or NAME=2m for one function", parseFunctionTimeout}.list(),
 		valueReader[validity]{"a time with its unit, from 1s to 100y, such as 12h, 90d or 2y", parseValidity}.single(),
 		valueReader[byteSize]{"a size such as 512MiB or 1GiB", parseByteSize}.single(),
 		kong.TypeMapper(reflect.TypeFor[bool](), kong.MapperFunc(decodeBool)),
@@ -163,6 +164,9 @@ func normalize(flag *kong.Flag, text string) (string, error) {
 	}
 	if items, ok := reflect.TypeAssert[[]string](value); ok {
 		return strings.Join(items, ","), nil
+	}
+	if items, ok := reflect.TypeAssert[[]functionTimeout](value); ok {
+		return joinFunctionTimeouts(items), nil
 	}
 	return fmt.Sprint(value), nil
 }
