@@ -74,18 +74,32 @@ packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -
 # How long the tests of one package may take: on a slow disk those of kills need 18 minutes.
 TIMEOUT = 30m
 
+# The linter runs go vet, so the stages that compile most do not.
 ## unit: the tests of every room
 unit:
-	$(timed) $(GO) test -timeout $(TIMEOUT) $(call packages)
+	$(timed) $(GO) test -vet=off -timeout $(TIMEOUT) $(call packages)
 
 # What has one goroutine gives the race detector nothing to find, and takes minutes under it.
 sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/
-race_test = $(GO) test -race -timeout $(TIMEOUT)
+race_test = $(GO) test -race -vet=off -timeout $(TIMEOUT)
+
+# Most tests of these packages try one input after the other, for minutes under the race detector.
+# race runs their concurrent ones, and race-all the rest too.
+mostly_sequential := -e /wal$$ -e /cmd/holdfast$$ -e /holdfasttest$$ -e /jepsen/bench -e /jepsen/mutate$$
+concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|During(WriteLive|A?Snapshot)$$|Overlap|RaftOn|Outlive|StopEnds
+concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
 
 ## race: those with goroutines, and a few kills, under the race detector
 race:
-	$(timed) { $(race_test) $(call packages,$(sequential)) && $(race_test) -run '^TestFrozenStays$$' ./sqs \
+	$(timed) { $(race_test) $(call packages,$(sequential) $(mostly_sequential)) \
+		&& $(race_test) -run '^TestFrozenStays$$' ./sqs && $(race_test) -run '$(concurrent_wal)' ./wal \
+		&& $(race_test) -run '$(concurrent_cli)' ./cmd/holdfast \
 		&& $(race_test) -run '^Test(Kill|ClusterKill)' ./jepsen; }
+
+## race-all: race, and every test of the packages that it covers in part
+.PHONY: race-all
+race-all: race
+	$(timed) $(race_test) $$($(GO) list ./... | grep $(mostly_sequential))
 
 ## conformance: what AWS answers, in both protocols
 conformance:

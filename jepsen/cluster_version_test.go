@@ -58,7 +58,11 @@ func TestClusterRollingUpgrade(t *testing.T) {
 // held, the release takes a folder back.
 func TestClusterRollsFromRelease(t *testing.T) {
 	skipUnderRace(t)
-	for commit, version := range map[string]int{version2Release: 2, version3Release: 3, version4Release: 4} {
+	releases := map[string]int{version2Release: 2, version4Release: 4} // the oldest that rolls, and the newest
+	if *long {
+		releases[version3Release] = 3
+	}
+	for commit, version := range releases {
 		t.Run(commit, func(t *testing.T) { rollFromRelease(t, commit, version) })
 	}
 }

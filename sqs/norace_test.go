@@ -2,6 +2,6 @@
 
 package sqs_test
 
-const defaultModelCommands = 1_000_000
+const defaultModelCommands = 250_000
 
 const underRace = false

@@ -23,10 +23,10 @@ var (
 	modelNew      = flag.Bool("model.new", os.Getenv("HOLDFAST_LONG") != "", "new seeds for TestModel, not always the same")
 )
 
-// modelDefault is ten times as many commands in the long form.
+// modelDefault is forty times as many commands in the long form.
 func modelDefault() int {
 	if os.Getenv("HOLDFAST_LONG") != "" {
-		return 10 * defaultModelCommands
+		return 40 * defaultModelCommands
 	}
 	return defaultModelCommands
 }
