@@ -12,6 +12,9 @@ TOOLS := $(CURDIR)/.tools
 LINTER := $(TOOLS)/golangci-lint
 LINTER_VERSION := v2.15.0
 
+# The linter runs go vet. With empty caches, go test would analyse all dependencies for it again.
+export GOFLAGS += -vet=off
+
 # Opens a recipe line: the stage's time is printed at its end, passed or not.
 timed = @TIMEFORMAT='$@: %0R s'; time
 
@@ -74,14 +77,13 @@ packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -
 # How long the tests of one package may take: on a slow disk those of kills need 18 minutes.
 TIMEOUT = 30m
 
-# The linter runs go vet, so the stages that compile most do not.
 ## unit: the tests of every room
 unit:
-	$(timed) $(GO) test -vet=off -timeout $(TIMEOUT) $(call packages)
+	$(timed) $(GO) test -timeout $(TIMEOUT) $(call packages)
 
 # What has one goroutine gives the race detector nothing to find, and takes minutes under it.
 sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/
-race_test = $(GO) test -race -vet=off -timeout $(TIMEOUT)
+race_test = $(GO) test -race -timeout $(TIMEOUT)
 
 # Most tests of these packages try one input after the other, for minutes under the race detector.
 # race runs their concurrent ones, and race-all the rest too.
@@ -175,7 +177,7 @@ FUZZTIME = 10s
 # fails a healthy target now and then (golang/go#75804).
 fuzztime := timeout --foreground --preserve-status --signal INT
 fuzz:
-	$(timed) $(GO) test -list '^Fuzz' ./... \
+	$(timed) $(GO) test -list '^Fuzz' $$(grep -rl --include='*_test.go' --exclude-dir='.?*' '^func Fuzz' . | xargs -n1 dirname | sort -u) \
 	| awk '/^Fuzz/ { names[n++] = $$1 } /^ok/ { for (i = 0; i < n; i++) print $$2, names[i]; n = 0 }' \
 	| while read -r package name; do \
 		echo "$$name in $$package"; \
