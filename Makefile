@@ -85,9 +85,10 @@ unit:
 sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/
 race_test = $(GO) test -race -timeout $(TIMEOUT)
 
-# Most tests of these packages try one input after the other, for minutes under the race detector.
-# race runs their concurrent ones, and race-all the rest too.
-mostly_sequential := -e /wal$$ -e /cmd/holdfast$$ -e /holdfasttest$$ -e /jepsen/bench -e /jepsen/mutate$$
+# These packages take minutes under the race detector, mostly for one input after the other.
+# race runs the concurrent tests of wal and cmd/holdfast, and race-all runs all of them.
+mostly_sequential := -e /wal$$ -e /cmd/holdfast$$ -e /cluster/clock$$ -e /httpapi/console$$ -e /holdfasttest$$ \
+	-e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
 concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|During(WriteLive|A?Snapshot)$$|Overlap|RaftOn|Outlive|StopEnds
 concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
 
@@ -98,7 +99,7 @@ race:
 		&& $(race_test) -run '$(concurrent_cli)' ./cmd/holdfast \
 		&& $(race_test) -run '^Test(Kill|ClusterKill)' ./jepsen; }
 
-## race-all: race, and every test of the packages that it covers in part
+## race-all: race, and the slow packages that it leaves out or covers in part
 .PHONY: race-all
 race-all: race
 	$(timed) $(race_test) $$($(GO) list ./... | grep $(mostly_sequential))
@@ -173,6 +174,8 @@ elasticmq: build
 
 ## fuzz: each fuzz target for FUZZTIME (default 10s)
 FUZZTIME = 10s
+# One worker leaves a core to the tests of faults, beside which CI fuzzes.
+FUZZWORKERS = 1
 # An interrupt ends a target, not -fuzztime: until go1.27 the end of that time
 # fails a healthy target now and then (golang/go#75804).
 fuzztime := timeout --foreground --preserve-status --signal INT
@@ -181,7 +184,7 @@ fuzz:
 	| awk '/^Fuzz/ { names[n++] = $$1 } /^ok/ { for (i = 0; i < n; i++) print $$2, names[i]; n = 0 }' \
 	| while read -r package name; do \
 		echo "$$name in $$package"; \
-		$(GO) test -run '^$$' -fuzz "^$$name$$" -exec '$(fuzztime) $(FUZZTIME)' -fuzzminimizetime 10x "$$package"; \
+		$(GO) test -run '^$$' -fuzz "^$$name$$" -exec '$(fuzztime) $(FUZZTIME)' -fuzzminimizetime 10x -parallel $(FUZZWORKERS) "$$package"; \
 	done
 
 ## bench: measure a node against its floors (text and bench.json), and what access control costs
@@ -217,6 +220,7 @@ bench-scale: build
 ## test-long: the long forms: slow cases, 100 kills, 10 power losses, 10 minutes a fuzz target
 test-long: export HOLDFAST_LONG := 1
 test-long: FUZZTIME = 10m
+test-long: FUZZWORKERS = $$(nproc)
 test-long: TIMEOUT = 1h
 test-long: unit conformance kills hosts manual test-console test-packages fuzz
 
