@@ -177,7 +177,7 @@ func (g *group) guard(transport guardedTransport) *guard {
 		snapshotting: g.snapshotting, resends: g.resends,
 		applied:    g.machine.AppliedIndex,
 		term:       g.stable.term.Load,
-		leads:      func() bool { return g.raft.Load().State() == raft.Leader },
+		leads:      g.isRaftLeader,
 		servers:    g.servers,
 		durable:    g.overlap.Durable,
 		vet:        g.vet,

@@ -148,7 +148,7 @@ func (g *group) follow(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-g.reopened:
-			leads = g.raft.Load().State() == raft.Leader
+			leads = g.isRaftLeader()
 		case leads = <-g.raft.Load().LeaderCh():
 		}
 		led := g.leading.Load()
@@ -165,7 +165,7 @@ func (g *group) follow(ctx context.Context) {
 
 // serve takes over, again and again as long as this node leads.
 func (g *group) serve(ctx context.Context) {
-	for ctx.Err() == nil && g.raft.Load().State() == raft.Leader {
+	for ctx.Err() == nil && g.isRaftLeader() {
 		err := g.takeOver(ctx)
 		switch {
 		case err == nil:
@@ -178,6 +178,9 @@ func (g *group) serve(ctx context.Context) {
 		sleep(ctx, retryEvery)
 	}
 }
+
+// isRaftLeader reports whether raft is in the leader state, which begins before this node serves as one.
+func (g *group) isRaftLeader() bool { return g.raft.Load().State() == raft.Leader }
 
 // leader is the node that leads, as known here, and the term. It may be this one,
 // before it serves.

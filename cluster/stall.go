@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-
-	"github.com/hashicorp/raft"
 )
 
 // commitGrace is how long an entry may wait for its commit before all nodes report unready.
@@ -16,12 +14,12 @@ const commitGrace = 5 * time.Second
 // the leader's response to its last ping. Commands that backpressure holds are not proposed yet, and
 // so do not count.
 func (n *Node) commitStall() string {
-	r := n.group.raft.Load()
-	if r.State() == raft.Leader {
+	if n.group.isRaftLeader() {
 		return n.ownStall()
 	}
+	term := n.group.raft.Load().CurrentTerm()
 	for _, p := range n.members.up() {
-		if p.Stall != "" && p.Term >= r.CurrentTerm() {
+		if p.Stall != "" && p.Term >= term {
 			return p.Stall
 		}
 	}
@@ -30,14 +28,15 @@ func (n *Node) commitStall() string {
 
 // ownStall is commitStall of the leader, and empty on other nodes.
 func (n *Node) ownStall() string {
-	r, waited := n.group.raft.Load(), n.group.asked.longestWait()
-	if waited <= commitGrace || r.State() != raft.Leader {
+	waited := n.group.asked.longestWait()
+	if waited <= commitGrace || !n.group.isRaftLeader() {
 		return ""
 	}
-	return fmt.Sprintf("commits have stalled for %s: %s", waited.Round(time.Second), n.stallCause(r))
+	return fmt.Sprintf("commits have stalled for %s: %s", waited.Round(time.Second), n.stallCause())
 }
 
-func (n *Node) stallCause(r *raft.Raft) string {
+func (n *Node) stallCause() string {
+	r := n.group.raft.Load()
 	leader, last := "the leader "+n.config.NodeName, r.LastIndex()
 	switch {
 	case n.group.overlap.Syncing():

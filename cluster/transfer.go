@@ -55,7 +55,7 @@ func (g *group) watchTransfers(ctx context.Context) {
 	var cleared uint64 // transfers after which raft has taken an entry
 	for ; ctx.Err() == nil; sleep(ctx, raftTimeout) {
 		transfers := g.transfers.Load()
-		if transfers == cleared || g.raft.Load().State() != raft.Leader {
+		if transfers == cleared || !g.isRaftLeader() {
 			continue
 		}
 		switch err := g.awaitTransferEnd(ctx); {
