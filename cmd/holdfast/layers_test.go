@@ -59,6 +59,7 @@ var layers = map[string]room{
 	"holdfasttest": {external: []string{"github.com/aws"}},
 
 	"internal/unicode15": {std: pureStd},
+	"internal/testenv":   {},
 
 	peersProgram: {
 		rooms:    []string{"jepsen"},
