@@ -26,9 +26,6 @@ var pureStd = []string{
 
 const raftModule = "github.com/hashicorp/raft"
 
-// peersProgram is a room of its own, so that no client of another broker gets into the product.
-const peersProgram = "jepsen/bench/peers"
-
 var layers = map[string]room{
 	"pure":          {std: pureStd},
 	"sqs":           {rooms: []string{"internal/unicode15", "pure"}, std: pureStd},
@@ -61,10 +58,6 @@ var layers = map[string]room{
 	"internal/unicode15": {std: pureStd},
 	"internal/testenv":   {},
 
-	peersProgram: {
-		rooms:    []string{"jepsen"},
-		external: []string{"github.com/nats-io/nats.go", "github.com/rabbitmq/amqp091-go"},
-	},
 	"cmd/holdfast": {
 		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble"},
 		external: []string{"github.com/alecthomas/kong", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "gopkg.in/ini.v1"},
@@ -114,7 +107,7 @@ func (r room) allow(importer, imported string) bool {
 // its own affair.
 func roomOf(importPath string) string {
 	name := strings.TrimPrefix(importPath, module+"/")
-	if strings.HasPrefix(name, "cmd/") || strings.HasPrefix(name, "internal/") || name == peersProgram {
+	if strings.HasPrefix(name, "cmd/") || strings.HasPrefix(name, "internal/") {
 		return name
 	}
 	top, _, _ := strings.Cut(name, "/")

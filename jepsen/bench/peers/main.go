@@ -1,6 +1,6 @@
 // Command peers measures Holdfast by turns with other brokers and with emulators of SQS,
 // which install.sh has installed (make bench-peers). docs/peers.md has method and settings.
-// It is a program of its own so that the clients of the peers stay out of holdfast.
+// It is a separate module, so that Holdfast does not depend on the RabbitMQ and NATS clients.
 package main
 
 import (
