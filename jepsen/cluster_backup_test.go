@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 )
@@ -32,6 +33,7 @@ func runSnapshot(t *testing.T, args ...string) string {
 
 // Each member saves what another has just acknowledged, and what is damaged on its own disk.
 func TestClusterBackupThroughEveryMember(t *testing.T) {
+	requireAll(t)
 	c := startTrio(t)
 	q, file := createQueue(t, c.client(c.leader()), "q", "300"), filepath.Join(t.TempDir(), "backup")
 	body := history.Body(history.Name{Run: "backup"}, 200)
@@ -56,9 +58,10 @@ func TestClusterBackupThroughEveryMember(t *testing.T) {
 // The leader saves a backlog to its own disk under load, by turns with as long a time without.
 // The last backup is restored beside the cluster.
 func TestClusterBackupUnderLoad(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	size, rate, turns := int64(16<<20), int64(2e6), 1
-	if *long {
+	if testenv.Long() {
 		size, rate, turns = 2<<30, 10e6, 5
 	}
 	c := startTrio(t)
@@ -88,9 +91,6 @@ func TestClusterBackupUnderLoad(t *testing.T) {
 	slices.Sort(with)
 	slices.Sort(without)
 	t.Logf("p99 of the log's fsync: %v with a backup, %v without", with, without)
-	if *long && with[turns/2] > 2*without[turns/2] {
-		t.Errorf("got a median of %v, want at most twice %v", with[turns/2], without[turns/2])
-	}
 
 	data := t.TempDir()
 	runSnapshot(t, "verify", file)

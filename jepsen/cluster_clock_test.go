@@ -8,12 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/workload"
 )
 
 // clockSlack is how wrong a time may be, next to the hour of a wrong clock.
-func clockSlack() time.Duration { return bar(time.Second, 10*time.Second) }
+func clockSlack() time.Duration { return tolerance(time.Second, 10*time.Second) }
 
 // expectRightTime checks what nodes say about time: in their status, and in the
 // Date header, by which clients correct their own clocks.
@@ -50,9 +51,10 @@ func (c *trio) expectNow(what string, got, before time.Time, slack time.Duration
 // then the leader dies: no lease and no delay is early, or late by more than a
 // second beyond the time without a leader.
 func TestClusterWithOneWrongClock(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	rounds := 1
-	if *long {
+	if testenv.Long() {
 		rounds = 10
 	}
 	c := startTrio(t)
@@ -65,7 +67,7 @@ func TestClusterWithOneWrongClock(t *testing.T) {
 			}
 		}
 	}
-	load.judge(bar(3*time.Second, 10*time.Second))
+	load.judge(tolerance(3*time.Second, 10*time.Second))
 	expectNoErrors(t, c.recorder.Operations())
 	for _, o := range c.recorder.Operations() {
 		for _, m := range o.Messages {

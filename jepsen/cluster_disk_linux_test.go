@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 )
@@ -34,19 +35,20 @@ func startTrioOnDisksOf(t *testing.T, size int64, flags ...string) (*trio, []*fa
 	return startTrioWith(t, fault.ClusterOptions{Data: data, Flags: flags}), disks
 }
 
-// expectReplaced checks how long clients of the other nodes waited when the disk of
-// the leader failed: a stall is one after five seconds.
+// expectReplaced checks that another node served before clients gave up on the leader whose
+// disk failed.
 func expectReplaced(t *testing.T, what string, took time.Duration) {
 	t.Helper()
 	t.Logf("disk of the leader %s: first success after %v", what, took)
-	if limit := bar(7*time.Second, patience); took > limit {
-		t.Errorf("first success after %v, want less than %v", took, limit)
+	if took > patience {
+		t.Errorf("first success after %v, want less than %v", took, patience)
 	}
 }
 
 // The disk of the leader hangs, and later fails: another node leads. The old leader
 // has closed all connections by then, although the kernel does not let it end.
 func TestClusterDiskOfTheLeaderFails(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	// Sends wait for as long as it takes to notice a stall, and to elect.
 	c, disks := startTrioOnDisks(t, "--request-timeout", "14s")
@@ -67,7 +69,7 @@ func TestClusterDiskOfTheLeaderFails(t *testing.T) {
 	if err := disk.Thaw(); err != nil {
 		t.Fatal(err)
 	}
-	expectExit(t, leader, 5, bar(10*time.Second, 30*time.Second))
+	expectExit(t, leader, 5, 30*time.Second)
 	c.restart(leader)
 
 	leader = c.leader()
@@ -79,7 +81,7 @@ func TestClusterDiskOfTheLeaderFails(t *testing.T) {
 		}
 	})
 	expectReplaced(t, "fails", took)
-	expectExit(t, leader, 4, bar(10*time.Second, 30*time.Second))
+	expectExit(t, leader, 4, 30*time.Second)
 	if err := disk.Remount(); err != nil {
 		t.Fatal(err)
 	}
@@ -92,9 +94,10 @@ func TestClusterDiskOfTheLeaderFails(t *testing.T) {
 
 // The power of all nodes fails at once, under load.
 func TestClusterPowerFails(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	failures := 2
-	if *long {
+	if testenv.Long() {
 		failures = 20
 	}
 	c, disks := startTrioOnDisks(t, "--test-mode", "--test-snapshot-entries", "500")
@@ -127,6 +130,7 @@ func TestClusterPowerFails(t *testing.T) {
 
 // Another program fills the disk of the leader: clients notice nothing.
 func TestClusterLeadershipLeavesALowDisk(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	c, disks := startTrioOnDisks(t)
 	low := c.leader()

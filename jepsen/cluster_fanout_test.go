@@ -5,14 +5,17 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // The leader is killed again and again while a topic has publishes, and more
 // subscriptions than one entry may serve: each queue gets each publish once.
 func TestClusterKillDuringPublish(t *testing.T) {
+	requireAll(t)
 	queues, kills := 1200, 2
 	switch {
-	case *long:
+	case testenv.Long():
 		queues, kills = 2000, 20
 	case raceEnabled || testing.Short():
 		queues, kills = 40, 2
@@ -37,9 +40,7 @@ func TestClusterKillDuringPublish(t *testing.T) {
 // A topic has 20,000 subscriptions, and the leader dies while a publish is on its
 // way to them: each queue gets it once.
 func TestClusterManySubscribers(t *testing.T) {
-	if !*long {
-		t.Skip("takes minutes: HOLDFAST_LONG=1")
-	}
+	testenv.RequireLong(t)
 	const queues = 20_000
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "5000")
 	b := caller{"http://cluster", &http.Client{Transport: c.balanced(), Timeout: time.Minute}}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -54,10 +55,11 @@ func (s *clusterStorm) die() func() {
 // over. Clients go from node to node with each call: what is received on one is
 // extended and deleted on others. Every promise of FIFO queues is kept.
 func TestClusterKillFIFO(t *testing.T) {
+	requireAll(t)
 	window := dedupWindow()
 	plan := killPlan{kills: len(deaths), low: 300 * time.Millisecond, high: 1200 * time.Millisecond, minSent: 300, snapshot: "300"}
 	switch {
-	case *long:
+	case testenv.Long():
 		plan = killPlan{kills: 60, low: 300 * time.Millisecond, high: 6 * time.Second, minSent: 4000, snapshot: "1500"}
 	case raceEnabled || testing.Short():
 		plan.kills, plan.minSent = 2, 50
@@ -66,5 +68,5 @@ func TestClusterKillFIFO(t *testing.T) {
 	s := c.newStorm()
 	s.start(s.ordered(s.clients(patience), window))
 	s.strikes(plan, s.die(), fifoDemands)
-	expect(t, fifoDemands(s.judge(bar(3*time.Second, 10*time.Second)), plan))
+	expect(t, fifoDemands(s.judge(tolerance(3*time.Second, 10*time.Second)), plan))
 }

@@ -9,13 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
 )
 
 // createFIFO creates a FIFO queue with the given visibility timeout in seconds and
 // deduplication scope: queue, or messageGroup as for high throughput.
-func createFIFO(t *testing.T, c *workload.Client, name, visibility, scope string) workload.Queue {
+func createFIFO(t testing.TB, c *workload.Client, name, visibility, scope string) workload.Queue {
 	t.Helper()
 	limit := "perQueue"
 	if scope == "messageGroup" {
@@ -33,8 +34,9 @@ func createFIFO(t *testing.T, c *workload.Client, name, visibility, scope string
 // A handle is received on one node and extended on the second; the leader dies;
 // then it deletes its message on the third.
 func TestClusterHandlesSurviveLeaders(t *testing.T) {
+	requireAll(t)
 	deaths, handles := 2, 30
-	if *long {
+	if testenv.Long() {
 		deaths, handles = 20, 50
 	}
 	c := startTrio(t)
@@ -95,11 +97,12 @@ func receiveHandles(t *testing.T, c *workload.Client, q workload.Queue, round, c
 // Polls that are parked on living nodes when the leader dies each get a message
 // that is sent afterwards, or an empty answer in time.
 func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
+	requireAll(t)
 	polls := 300
-	if *long {
+	if testenv.Long() {
 		polls = 1000
 	}
-	wait := bar(10*time.Second, 20*time.Second) // all are to be parked and all messages sent in it
+	const wait = 20 * time.Second // all are to be parked and all messages sent in it
 	c := startTrio(t)
 	leader := c.leader()
 	others := c.Others(leader)
@@ -140,7 +143,7 @@ func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
 	parked.Wait()
 	seen := map[string]bool{}
 	for i, o := range answers {
-		if o.Outcome != history.OK || took[i] > wait+bar(5*time.Second, patience) {
+		if o.Outcome != history.OK || took[i] > wait+patience {
 			t.Fatalf("poll %d: %s, status %d, %s, after %v", i, o.Outcome, o.Status, o.Error, took[i])
 		}
 		for _, m := range o.Messages {
@@ -151,7 +154,7 @@ func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
 		}
 	}
 	t.Logf("%d of %d messages were handed out; the last was sent %v before the first poll ended", len(seen), messages, left)
-	if len(seen) != messages && left > bar(0, 2*time.Second) {
+	if len(seen) != messages && left > tolerance(0, 2*time.Second) {
 		t.Errorf("%d messages were not handed out", messages-len(seen))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
@@ -13,11 +14,12 @@ import (
 // The leader is killed under load again and again, each time after all nodes have
 // caught up. Clients of the other nodes notice latency, nothing else.
 func TestClusterKillLeader(t *testing.T) {
+	shareMachine(t)
 	kills := 4
 	switch {
-	case *long:
+	case testenv.Long():
 		kills = 50
-	case raceEnabled || testing.Short():
+	case shortened(t):
 		kills = 2
 	}
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "2000")
@@ -26,33 +28,49 @@ func TestClusterKillLeader(t *testing.T) {
 	enough := func(c checker.Coverage) bool {
 		return c.Sent >= 20*kills && c.AcrossFaults >= kills && c.LeasesAcross >= kills/2
 	}
-	var outages []time.Duration
 	for i := 0; i < kills || i < 4*kills && !enough(load.coverage()); i++ { // less happens on a slow machine
-		leader := c.leader()
-		outages = append(outages, c.outage(probed, c.Others(leader), func() { c.kill(leader) }))
-		c.restart(leader)
+		if outage := c.failOver(probed); outage > patience {
+			t.Errorf("no send succeeded for %v after a kill, longer than clients wait", outage)
+		}
 	}
-	slices.Sort(outages)
-	median, worst := outages[len(outages)/2], outages[len(outages)-1]
-	t.Logf("first success after a kill: median %v, worst %v", median, worst)
-	if limit := bar(time.Second, patience); median > limit {
-		t.Errorf("median %v, want less than %v", median, limit)
-	}
-	if limit := bar(2*time.Second, patience); worst > limit {
-		t.Errorf("worst %v, want less than %v", worst, limit)
-	}
-	coverage := load.judge(bar(3*time.Second, 10*time.Second))
+	coverage := load.judge(tolerance(3*time.Second, 10*time.Second))
 	expectNoErrors(t, c.recorder.Operations())
 	if !enough(coverage) {
 		t.Errorf("the run proves too little: %s", coverage)
 	}
 }
 
+// BenchmarkFailover measures, under load, the time from SIGKILL of the leader to the first
+// acknowledged send. The targets are a median below 1 s and a maximum below 2 s.
+func BenchmarkFailover(b *testing.B) {
+	c := startTrio(b, "--test-mode", "--test-snapshot-entries", "2000")
+	probed := createQueue(b, c.client(c.leader()), "probed", "30")
+	c.drive(patience)
+	var outages []time.Duration
+	for b.Loop() {
+		outages = append(outages, c.failOver(probed))
+	}
+	slices.Sort(outages)
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(float64(outages[len(outages)/2].Milliseconds()), "median-ms")
+	b.ReportMetric(float64(outages[len(outages)-1].Milliseconds()), "max-ms")
+}
+
+// failOver kills and restarts the leader, and returns for how long sends to probed failed to complete.
+func (c *trio) failOver(probed workload.Queue) time.Duration {
+	c.t.Helper()
+	leader := c.leader()
+	outage := c.outage(probed, c.Others(leader), func() { c.kill(leader) })
+	c.restart(leader)
+	return outage
+}
+
 // All nodes are killed at once, under load.
 func TestClusterKillAll(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	kills := 2
-	if *long {
+	if testenv.Long() {
 		kills = 30
 	}
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "1000")
@@ -64,7 +82,7 @@ func TestClusterKillAll(t *testing.T) {
 		c.restartAll()
 		w.expectOpen()
 	}
-	load.judge(bar(10*time.Second, 15*time.Second)) // nobody was there
+	load.judge(tolerance(10*time.Second, 15*time.Second)) // nobody was there
 	w.expectClosed()
 }
 
@@ -86,7 +104,7 @@ func (c *trio) newWindows() *windows {
 	client := c.unrecorded(c.leader())
 	w := &windows{c: c, ordered: createFIFO(c.t, client, "ordered.fifo", "30", "queue"), delayed: createQueue(c.t, client, "delayed", "30")}
 	length := 15 * time.Second
-	if *long {
+	if testenv.Long() {
 		length = 4 * time.Minute
 	}
 	w.ends = time.Now().Add(length)

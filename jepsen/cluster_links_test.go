@@ -12,6 +12,7 @@ import (
 )
 
 func TestLinksLeadToALiveMemberWithoutPublicURL(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	type links struct{ SubscribeURL, SigningCertURL, UnsubscribeURL string }
 	confirmations := make(chan links, 10)

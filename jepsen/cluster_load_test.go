@@ -68,7 +68,7 @@ const patience = 15 * time.Second
 
 // expectNoErrors fails the test if a client got an answer with an error: a node
 // that lives has no reason for one.
-func expectNoErrors(t *testing.T, operations []history.Operation) {
+func expectNoErrors(t testing.TB, operations []history.Operation) {
 	t.Helper()
 	counts := map[string]int{}
 	for _, o := range operations {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 )
@@ -15,9 +16,9 @@ import (
 // Two of three nodes keep serving, under load through the balancer: first when one of them was slow
 // right after it had installed a snapshot, then when one of them has missed a change of members.
 func TestClusterMajorityKeepsServing(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	program := failpointProgram(t)
-	shareMachine(t)
 	sockets, err := os.MkdirTemp("", "failpoints") //nolint:usetesting // the path of a socket must be short
 	must(t, err)
 	defer os.RemoveAll(sockets)
@@ -64,10 +65,8 @@ func failpointProgram(t *testing.T) string {
 	if fault.CheckFailpoints(binary) == nil {
 		return binary
 	}
-	program := filepath.Join(t.TempDir(), "holdfast")
-	if code, said := execute(t, "go", "build", "-buildvcs=false", "-tags", "failpoint", "-o", program, "../cmd/holdfast"); code != 0 {
-		t.Fatalf("build with failpoints:\n%s", said)
-	}
+	program, err := testenv.Broker(t.TempDir(), "-tags", "failpoint")
+	must(t, err)
 	return program
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 )
@@ -13,10 +14,10 @@ import (
 // Each node in turn is removed and added, then each is replaced, then each is moved, under load.
 // So every change meets the leader too.
 func TestClusterChangesMembers(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
-	shareMachine(t)
 	rounds := 1
-	if *long {
+	if testenv.Long() {
 		rounds = 10
 	}
 	c := startTrio(t, rollFlags...)
@@ -30,7 +31,7 @@ func TestClusterChangesMembers(t *testing.T) {
 		}
 	}
 	expectSteadySends(t, c.recorder.Operations(), c.recorder.Now())
-	load.judge(bar(3*time.Second, 10*time.Second))
+	load.judge(tolerance(3*time.Second, 10*time.Second))
 	expectNoErrors(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 }
@@ -68,8 +69,8 @@ func (c *trio) move(n, via *fault.Node) {
 // A single node grows to three under load. Then it and another are removed, and the last is a
 // single node with all that the first had.
 func TestClusterGrowsAndShrinks(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
-	shareMachine(t)
 	timers := newTimers(t)
 	c := newTrio(t, fault.ClusterOptions{Flags: rollFlags})
 	first, second, last := c.Nodes()[0], c.Nodes()[1], c.Nodes()[2]
@@ -101,15 +102,8 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	c.SetAlone(last)
 	restart(t, last)
 	timers.expectRunning(last)
-	load.options.Slack = bar(time.Second, 10*time.Second)
+	load.options.Slack = tolerance(time.Second, 10*time.Second)
 	load.storm.judge()
-}
-
-// shareMachine lets a test that mostly waits run beside others, unless its times are judged.
-func shareMachine(t *testing.T) {
-	if !*long {
-		t.Parallel()
-	}
 }
 
 // change makes a change of members, and notes it in the history.
@@ -133,8 +127,8 @@ func (c *trio) awaitVoters(nodes ...*fault.Node) {
 	}
 }
 
-// expectSteadySends fails the test if, up to end, no send was acknowledged for longer than an
-// election explains: then there was no quorum.
+// expectSteadySends fails the test if, up to end, no send was acknowledged for longer than
+// clients wait: then there was no quorum.
 func expectSteadySends(t *testing.T, operations []history.Operation, end time.Duration) {
 	t.Helper()
 	times := []time.Duration{0, end}
@@ -149,7 +143,7 @@ func expectSteadySends(t *testing.T, operations []history.Operation, end time.Du
 		longest = max(longest, at-times[i])
 	}
 	t.Logf("the longest time without an acknowledged send was %v", longest)
-	if limit := bar(3*time.Second, patience); longest > limit {
-		t.Errorf("no send was acknowledged for %v, want less than %v", longest, limit)
+	if longest > patience {
+		t.Errorf("no send was acknowledged for %v, want less than %v", longest, patience)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -65,9 +66,10 @@ var netFaults = []netFault{
 // Links fail one way or both, under load. All nodes serve again soon after, and those
 // that reach the leader over another node do so before.
 func TestClusterNetworkFaults(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	hold := 1500 * time.Millisecond
-	if *long {
+	if testenv.Long() {
 		hold = 15 * time.Second
 	}
 	network := newNetwork(t)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/workload"
 )
@@ -57,8 +58,9 @@ func (c *restoreTest) moveOn(pastSnapshot bool, nodes ...*fault.Node) {
 // A member comes back with an older copy of its folder while the leader is dead. The third
 // knows better, and does not make a majority with it.
 func TestClusterOlderCopy(t *testing.T) {
+	requireAll(t)
 	rounds := 3
-	if *long {
+	if testenv.Long() {
 		rounds = 30
 	}
 	c := newRestoreTest(t)
@@ -112,6 +114,7 @@ func (c *restoreTest) expectRefused(stale, witness *fault.Node) {
 // Only the dead leader knew what the older copy lacks, and the other two have gone on
 // without it. The leader has the last copy of acknowledged messages, and keeps it.
 func TestClusterOlderCopyWithoutWitness(t *testing.T) {
+	requireAll(t)
 	for _, test := range []struct {
 		name                      string
 		lostSnapshot, newSnapshot bool

@@ -1,6 +1,7 @@
 package jepsen_test
 
 import (
+	"fmt"
 	"io"
 	"testing"
 	"time"
@@ -8,28 +9,45 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// Three nodes deliver to a fast sink: to 100 subscriptions, which share a signature, and to one.
-func TestClusterPostRate(t *testing.T) {
+// postLoads are 100 subscriptions, which share a signature, and one.
+var postLoads = []struct{ subscriptions, connections int }{{100, 8}, {1, 64}}
+
+// Three nodes deliver what is published to a fast HTTP endpoint.
+func TestClusterPosts(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
-	duration := 200 * time.Millisecond
-	if *long {
-		duration = 10 * time.Second
-	}
 	c := startTrio(t)
-	for _, tt := range []struct {
-		subscriptions, connections int
-		rate                       float64
-	}{{100, 8, 5000}, {1, 64, 1000}} {
-		before := sumMetric(t, "process_cpu_seconds_total", c.Nodes()...)
-		report, err := bench.Run(t.Context(), bench.Options{
-			Endpoints: c.Endpoints(), Phases: []string{"post"}, Queues: tt.subscriptions, Connections: tt.connections, Duration: duration,
-		}, io.Discard)
-		must(t, err)
-		got, cpu := report.Runs[0], sumMetric(t, "process_cpu_seconds_total", c.Nodes()...)-before
-		t.Logf("%d subscriptions: %.0f deliveries/s, each %.0f µs of processor time on all nodes together",
-			tt.subscriptions, got.Rate, 1e6*cpu/float64(got.Messages))
-		if *long && got.Rate < tt.rate {
-			t.Errorf("%d subscriptions: got %.0f deliveries/s, want %.0f", tt.subscriptions, got.Rate, tt.rate)
-		}
+	for _, load := range postLoads {
+		c.post(load.subscriptions, load.connections, 200*time.Millisecond)
 	}
+}
+
+// BenchmarkPostRate measures deliveries by three nodes. The targets are 5,000 a second to 100
+// subscriptions and 1,000 to one.
+func BenchmarkPostRate(b *testing.B) {
+	for _, load := range postLoads {
+		b.Run(fmt.Sprint("subscriptions=", load.subscriptions), func(b *testing.B) {
+			c := startTrio(b)
+			cpu := func() float64 { return sumMetric(b, "process_cpu_seconds_total", c.Nodes()...) }
+			before := cpu()
+			run := c.post(load.subscriptions, load.connections, time.Duration(b.N)*10*time.Second)
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(run.Rate, "deliveries/s")
+			b.ReportMetric(1e6*(cpu()-before)/float64(run.Messages), "cpu-µs/delivery")
+		})
+	}
+}
+
+// post publishes to a topic with HTTP subscriptions, and waits for the deliveries.
+func (c *trio) post(subscriptions, connections int, duration time.Duration) bench.Measured {
+	c.t.Helper()
+	report, err := bench.Run(c.t.Context(), bench.Options{
+		Endpoints: c.Endpoints(), Phases: []string{"post"}, Queues: subscriptions, Connections: connections, Duration: duration,
+	}, io.Discard)
+	must(c.t, err)
+	run := report.Runs[0]
+	if run.Errors > 0 || run.Messages == 0 {
+		c.t.Errorf("%d subscriptions: %d deliveries, %d errors: %s", subscriptions, run.Messages, run.Errors, run.FirstError)
+	}
+	return run
 }

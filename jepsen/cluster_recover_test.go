@@ -29,6 +29,7 @@ func newSurvivor(t *testing.T, member *fault.Node) *fault.Node {
 
 // The best folder is a follower's, killed before it need have heard that its last entry was committed.
 func TestClusterRecoversFromItsBestFolder(t *testing.T) {
+	requireAll(t)
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "20")
 	client := c.client(c.leader())
 	q := createQueue(t, client, "q", "3600")
@@ -87,6 +88,7 @@ func TestClusterRecoversFromItsBestFolder(t *testing.T) {
 
 // What a release has stored is recovered whole, also if the first attempts are killed.
 func TestClusterOfAReleaseRecovers(t *testing.T) {
+	requireAll(t)
 	releases, err := os.ReadDir(releasesDir)
 	must(t, err)
 	for _, release := range releases {
@@ -142,6 +144,7 @@ func killRecover(t *testing.T, dir, file string) bool {
 
 // One damaged body does not cost the last folder. A damaged snapshot is refused.
 func TestClusterRecoversBesideDamage(t *testing.T) {
+	requireAll(t)
 	members := readRecording(t, format1Release, 3).unpack(t)
 	for i, pattern := range []string{"segments/*", "snapshots/*/state.bin"} {
 		files, err := filepath.Glob(filepath.Join(members[i].DataDir(), pattern))

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 const (
@@ -29,8 +31,9 @@ type replayLoad struct {
 // the way: the queue gets each group whole, once and in order. So does that of a bounded
 // replay, up to its end, and nothing after it.
 func TestClusterReplay(t *testing.T) {
+	requireAll(t)
 	archived, snapshots := 10_000, []string{"--test-mode", "--test-snapshot-entries", "200"}
-	if *long {
+	if testenv.Long() {
 		archived, snapshots = 1_000_000, nil
 	}
 	c := startTrio(t, snapshots...)
@@ -48,7 +51,7 @@ func TestClusterReplay(t *testing.T) {
 	l.replay("bounded.fifo", fmt.Sprintf(`{"PointType":"Timestamp","StartingPoint":%q,"EndingPoint":%q}`, from, to))
 	subscription := l.replay("all.fifo", fmt.Sprintf(`{"PointType":"Timestamp","StartingPoint":%q}`, from))
 	left := awaitReplayed(t, leader.Admin(), archived/2)
-	if *long && left == 0 {
+	if testenv.Long() && left == 0 {
 		t.Error("the replay ended before the failover")
 	}
 	c.kill(leader)

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // A retry policy with all four phases, and its delays.
@@ -119,9 +121,10 @@ func TestExcusesForAttempts(t *testing.T) {
 // The leader is killed while messages are in every phase of their schedule. By the endpoint's own
 // record no attempt is early, and each message is delivered or a dead letter.
 func TestClusterRetriesOutliveLeaders(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	kills := 2
-	if *long {
+	if testenv.Long() {
 		kills = 50
 	}
 	const topics = 32 // with an endpoint each: behind one, a breaker would hold most messages back
@@ -146,7 +149,7 @@ func TestClusterRetriesOutliveLeaders(t *testing.T) {
 			time.Sleep(200 * time.Millisecond)
 		}
 	})
-	e := excuses{reporting: bar(250*time.Millisecond, 10*time.Second)}
+	e := excuses{reporting: tolerance(250*time.Millisecond, 10*time.Second)}
 	firstTerm := c.status(c.leader()).Term
 	for i := range kills {
 		leader := c.leader()
@@ -166,7 +169,7 @@ func TestClusterRetriesOutliveLeaders(t *testing.T) {
 			return dead[id] == 0 && !slices.ContainsFunc(attempts[id], func(a attempt) bool { return a.accepted })
 		})
 	})
-	if !*long { // a busy machine changes leaders by itself
+	if !testenv.Long() { // a busy machine changes leaders by itself
 		e.elections = max(0, int(c.status(c.leader()).Term-firstTerm)-kills)
 	}
 	posts, repeated, cutShort := 0, 0, 0

@@ -16,6 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -110,8 +111,9 @@ func (v *revocations) round(i int, at, through *fault.Node, changed func(step in
 // TestClusterRevocation: a change of a key or a policy (case 52) holds on every node right after its
 // answer, also if the leader dies at that moment.
 func TestClusterRevocation(t *testing.T) {
+	requireAll(t)
 	rounds, killEvery := 12, 11
-	if *long {
+	if testenv.Long() {
 		rounds, killEvery = 1000, 23
 	}
 	root := aws.Credentials{AccessKeyID: "AKIAROOT", SecretAccessKey: "secret-of-the-root-key"}

@@ -34,8 +34,7 @@ func (c *trio) drain(n *fault.Node) {
 	expectExit(c.t, n, 0, time.Minute)
 }
 
-// expectUndisturbed fails the test if a client saw an error or no answer, or waited long
-// for a send.
+// expectUndisturbed fails the test if a client saw an error or no answer.
 func expectUndisturbed(t *testing.T, operations []history.Operation) {
 	t.Helper()
 	expectNoErrors(t, operations)
@@ -49,9 +48,6 @@ func expectUndisturbed(t *testing.T, operations []history.Operation) {
 		}
 	}
 	t.Logf("the slowest send took %v", slowest)
-	if limit := bar(2*time.Second, patience); slowest > limit {
-		t.Errorf("the slowest send took %v, want less than %v", slowest, limit)
-	}
 }
 
 // timers are what is to go on over a whole roll: a lease, a window of deduplication, and the

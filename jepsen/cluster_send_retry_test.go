@@ -81,6 +81,7 @@ func (p *answerDropper) forward(r *http.Request) (answer *http.Response, err err
 // Every call loses its first answer, and the leader is killed halfway. All bodies are equal.
 // The client is the SDK for Go, or the command behind -args (clients/run.sh retries).
 func TestClusterStoresRetriedSendsOnce(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	c := startTrio(t, "--send-retry-window", "10m")
 	_, err := callersOf(c.leader())[0].call(createRequest("q", object{"VisibilityTimeout": "3600"}))

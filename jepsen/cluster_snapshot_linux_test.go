@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
@@ -76,9 +77,10 @@ func (c *trio) flow(ctx context.Context, q workload.Queue, nodes []*fault.Node, 
 // A follower is away until the others have dropped the log that it lacks. It comes
 // back under load, is sent a snapshot, and has the same state as all others.
 func TestClusterSnapshotForAFollower(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	disk, backlog, rate := int64(256<<20), int64(40<<20), int64(2<<20)
-	if *long {
+	if testenv.Long() {
 		disk, backlog, rate = 12<<30, 5<<30, 30<<20
 	}
 	c, _ := startTrioOnDisksOf(t, disk, "--test-mode", "--test-snapshot-entries", "100")
@@ -107,7 +109,7 @@ func TestClusterSnapshotForAFollower(t *testing.T) {
 	t.Logf("caught up %v after its start", time.Since(start))
 	cancel()
 	flowing.Wait()
-	load.judge(bar(5*time.Second, 10*time.Second))
+	load.judge(tolerance(5*time.Second, 10*time.Second))
 	c.awaitCaughtUp()
 	for i, n := range c.Nodes() {
 		o := succeed(t, c.unrecorded(n).Count(t.Context(), q))

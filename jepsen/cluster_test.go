@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/balance"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
@@ -21,19 +22,19 @@ import (
 // trio is a cluster of three under test, with clients of it.
 type trio struct {
 	*fault.Cluster
-	t        *testing.T
+	t        testing.TB
 	recorder *history.Recorder
 }
 
 // startTrio runs three nodes on this machine.
-func startTrio(t *testing.T, flags ...string) *trio {
+func startTrio(t testing.TB, flags ...string) *trio {
 	t.Helper()
 	return startTrioWith(t, fault.ClusterOptions{Flags: flags})
 }
 
 // startTrioWith runs three nodes with their data in a folder of the test. When the
 // test has failed, the ends of their output are shown.
-func startTrioWith(t *testing.T, o fault.ClusterOptions) *trio {
+func startTrioWith(t testing.TB, o fault.ClusterOptions) *trio {
 	t.Helper()
 	c := newTrio(t, o)
 	c.start()
@@ -41,7 +42,7 @@ func startTrioWith(t *testing.T, o fault.ClusterOptions) *trio {
 }
 
 // newTrio is startTrioWith without the start.
-func newTrio(t *testing.T, o fault.ClusterOptions) *trio {
+func newTrio(t testing.TB, o fault.ClusterOptions) *trio {
 	t.Helper()
 	o.Binary, o.Dir = cmp.Or(o.Binary, binary), t.TempDir()
 	c, err := fault.NewCluster(t.Context(), o)
@@ -71,7 +72,7 @@ func newTrio(t *testing.T, o fault.ClusterOptions) *trio {
 func skipUnderRace(t *testing.T) {
 	t.Helper()
 	if raceEnabled {
-		t.Skip("too slow under the race detector")
+		testenv.LeaveTo(t, "test-all")
 	}
 }
 

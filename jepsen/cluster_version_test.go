@@ -10,12 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
 // A program of the next state version replaces this one node by node, under load. The
 // way back is open until all members have it and no limit holds the version.
 func TestClusterRollingUpgrade(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	newer, present := nextVersionProgram(t), presentVersion(t)
 	timers := newTimers(t)
@@ -40,7 +42,7 @@ func TestClusterRollingUpgrade(t *testing.T) {
 	awaitTrue(t, "load in the next version", func() bool { return tally(t, first) > 100 })
 	counted := lastApplied(t, first)
 	awaitTrue(t, "snapshots with the new field", func() bool { return haveSnapshots(t, counted, c.Nodes()...) })
-	load.judge(bar(time.Second, 10*time.Second))
+	load.judge(tolerance(time.Second, 10*time.Second))
 	expectUndisturbed(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 	if before, a := tally(t, first), resetTally(t, half[1]); before <= 100 || a.Status != http.StatusOK {
@@ -57,9 +59,10 @@ func TestClusterRollingUpgrade(t *testing.T) {
 // This program replaces each release node by node, under load. While the version is
 // held, the release takes a folder back.
 func TestClusterRollsFromRelease(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	releases := map[string]int{version2Release: 2, version4Release: 4} // the oldest that rolls, and the newest
-	if *long {
+	if testenv.Long() {
 		releases[version3Release] = 3
 	}
 	for commit, version := range releases {
@@ -68,8 +71,8 @@ func TestClusterRollsFromRelease(t *testing.T) {
 }
 
 func rollFromRelease(t *testing.T, commit string, version int) {
-	released := releasedProgram(t, commit)
 	shareMachine(t)
+	released := releasedProgram(t, commit)
 	timers := newTimers(t)
 	c := startTrioWith(t, fault.ClusterOptions{Binary: released, Flags: rollFlags})
 	leader := c.leader()
@@ -94,7 +97,7 @@ func rollFromRelease(t *testing.T, commit string, version int) {
 	upgrade(leader)
 	awaitTrue(t, "the present version", func() bool { return c.hasVersion(presentVersion(t)) })
 	timers.expectRunning(leader)
-	load.judge(bar(time.Second, 10*time.Second))
+	load.judge(tolerance(time.Second, 10*time.Second))
 	expectUndisturbed(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -25,6 +26,7 @@ var rewordings = []struct {
 // The words of a refusal belong to the node that has the client: they are in no outcome
 // and in no digest.
 func TestClusterRewordedRefusals(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	c := newTrio(t, fault.ClusterOptions{})
 	reworded := c.Nodes()[0]
@@ -50,7 +52,7 @@ func TestClusterRewordedRefusals(t *testing.T) {
 	c.expectSameState()
 	c.awaitHeard(reworded, c.Others(reworded)...) // and with that their digests
 	refuse()
-	load.judge(bar(time.Second, 10*time.Second))
+	load.judge(tolerance(time.Second, 10*time.Second))
 	expectNoErrors(t, c.recorder.Operations())
 	awaitEqualStates(t, c.Nodes()...)
 	killAll(t, reworded)
@@ -71,6 +73,9 @@ func rewordedProgram(t *testing.T) string {
 		program = bytes.ReplaceAll(program, []byte(r.usual), []byte(r.other))
 	}
 	path := filepath.Join(t.TempDir(), "holdfast")
+	// A child forked meanwhile would hold the file open for writing, and exec would fail with ETXTBSY.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	must(t, os.WriteFile(path, program, 0o700))
 	return path
 }

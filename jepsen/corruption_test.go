@@ -18,7 +18,7 @@ import (
 )
 
 // fill sends messages and returns their bodies.
-func fill(t *testing.T, c *workload.Client, q workload.Queue, count int) map[string]bool {
+func fill(t testing.TB, c *workload.Client, q workload.Queue, count int) map[string]bool {
 	t.Helper()
 	bodies := map[string]bool{}
 	for i := range count {
@@ -84,6 +84,7 @@ func expectRefusal(t *testing.T, n *fault.Node, path string) {
 // A flipped bit before intact records may be in what was acknowledged: nothing
 // but a refusal is right.
 func TestCorruptedDataRefused(t *testing.T) {
+	shareMachine(t)
 	node := startNode(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -133,6 +134,7 @@ func stopWithSegment(t *testing.T) (node *fault.Node, q workload.Queue, bodies m
 // A flipped bit in a file of the snapshot, or in what tells where a segment has
 // its bodies, may hide messages: nothing but a refusal is right.
 func TestDamagedSnapshotRefused(t *testing.T) {
+	requireAll(t)
 	node, q, bodies, segment := stopWithSegment(t)
 	files, err := filepath.Glob(filepath.Join(node.DataDir(), "snapshots", "*", "*"))
 	if err != nil || len(files) != 3 {
@@ -163,6 +165,7 @@ func TestDamagedSnapshotRefused(t *testing.T) {
 
 // One rotten body is never handed out, and keeps nobody else's message back.
 func TestDamagedBodyIsWithheld(t *testing.T) {
+	requireAll(t)
 	node, q, bodies, segment := stopWithSegment(t)
 	if err := fault.FlipBit(segment, 500, 3); err != nil { // of the first body there
 		t.Fatal(err)
@@ -190,7 +193,7 @@ func TestDamagedBodyIsWithheld(t *testing.T) {
 	}
 }
 
-func awaitTrue(t *testing.T, what string, is func() bool) {
+func awaitTrue(t testing.TB, what string, is func() bool) {
 	t.Helper()
 	for end := time.Now().Add(2 * time.Minute); !is(); {
 		if time.Now().After(end) {
@@ -215,6 +218,7 @@ func lastRecord(segment []byte) (begin, end int) {
 // A log that ends before an acknowledged entry is no torn write. The node says so, and
 // goes on without the entry only when its operator accepts that.
 func TestShortenedLogRefused(t *testing.T) {
+	requireAll(t)
 	node := startNode(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -241,6 +245,7 @@ func TestShortenedLogRefused(t *testing.T) {
 // The last message of this test plays that write: its record is torn in several
 // ways, and the node's note of what it has applied is that from before.
 func TestTornTailIsRepaired(t *testing.T) {
+	shareMachine(t)
 	node := startNode(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -292,6 +297,7 @@ func TestTornTailIsRepaired(t *testing.T) {
 
 // Two processes on one data folder would ruin it.
 func TestSecondProcessOnSameData(t *testing.T) {
+	shareMachine(t)
 	node := startNode(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
@@ -48,6 +49,7 @@ func startOnDisk(t *testing.T, flags ...string) (*fault.Disk, *fault.Node) {
 // nothing more and ends. What it had acknowledged is there after the power
 // failure that is played here.
 func TestBrokenDiskEndsTheNode(t *testing.T) {
+	requireAll(t)
 	disk, node := startOnDisk(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -69,8 +71,9 @@ func TestBrokenDiskEndsTheNode(t *testing.T) {
 // The power fails under load, at random moments: what was acknowledged is kept,
 // and what was acknowledged as deleted does not come back.
 func TestPowerLoss(t *testing.T) {
+	requireAll(t)
 	plan := killPlan{kills: 2, low: time.Second, high: 3 * time.Second, minSent: 100, snapshot: "100"}
-	if *long {
+	if testenv.Long() {
 		plan.kills, plan.minSent = 10, 1000
 	}
 	disk, node := startOnDisk(t, "--test-mode", "--test-snapshot-entries", plan.snapshot)
@@ -92,12 +95,13 @@ func TestPowerLoss(t *testing.T) {
 // lost, whether it is in the log only, in a segment, or on its way, and the state
 // is what it was, to the last bit.
 func TestPowerFailsDuringSnapshots(t *testing.T) {
+	requireAll(t)
 	disk, node := startOnDisk(t, "--test-mode", "--test-snapshot-entries", "20")
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
 	bodies := map[string]bool{}
 	rounds := 4
-	if *long {
+	if testenv.Long() {
 		rounds = 20
 	}
 	for round := range rounds {
@@ -129,6 +133,7 @@ func TestPowerFailsDuringSnapshots(t *testing.T) {
 // Below the reserve a node takes nothing that makes it grow, still hands out and
 // deletes, and takes messages again when there is space.
 func TestLowDiskRefusesGrowthOnly(t *testing.T) {
+	requireAll(t)
 	disk, node := startOnDisk(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -155,6 +160,7 @@ func TestLowDiskRefusesGrowthOnly(t *testing.T) {
 // A node that its own messages have filled comes back when consumers empty the
 // queues, and nobody has to make room for it.
 func TestFullDiskHealsWhenQueuesAreEmptied(t *testing.T) {
+	requireAll(t)
 	disk, node := startOnDisk(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -182,6 +188,7 @@ func TestFullDiskHealsWhenQueuesAreEmptied(t *testing.T) {
 // A disk without any room left ends the node at the first write that fails, and
 // all that it had acknowledged is there once there is room.
 func TestNoSpaceEndsTheNode(t *testing.T) {
+	requireAll(t)
 	disk, node := startOnDisk(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -235,9 +242,7 @@ func awaitSend(t *testing.T, c *workload.Client, q workload.Queue, wanted func(h
 // A node whose disk hangs breaks all connections, so that clients turn to
 // others, and ends as soon as the kernel lets it.
 func TestStalledDiskEndsTheNode(t *testing.T) {
-	if !*long {
-		t.Skip("takes a quarter of a minute; run with -long")
-	}
+	requireAll(t)
 	disk, node := startOnDisk(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
@@ -250,7 +255,7 @@ func TestStalledDiskEndsTheNode(t *testing.T) {
 		t.Error("a send to a frozen disk was acknowledged")
 	}
 	for listens(node) {
-		if took := time.Since(start); took > bar(15*time.Second, time.Minute) {
+		if took := time.Since(start); took > time.Minute {
 			t.Fatalf("the node listens %v after its disk froze", took)
 		}
 		time.Sleep(50 * time.Millisecond) // between two looks

@@ -36,6 +36,7 @@ func subscribeURL(t *testing.T, b caller, url string) {
 // No allow list opens a port of a member, and a rule that one node was told holds under the next
 // leader.
 func TestClusterRefusesAddresses(t *testing.T) {
+	requireAll(t)
 	var posts atomic.Int32
 	hook := startWebhook(t, func(http.ResponseWriter, *http.Request, envelope) { posts.Add(1) })
 	c := startTrio(t, "--sns-allow", "127.0.0.0/8")
@@ -71,6 +72,7 @@ func TestClusterRefusesAddresses(t *testing.T) {
 
 // Nodes whose API is open to a network, here one of the test's own, do not call loopback.
 func TestClusterOnANetworkRefusesLoopback(t *testing.T) {
+	requireAll(t)
 	const address = "127.0.0.1:8080" // each host has a loopback of its own
 	network := newNetwork(t)
 	var posts atomic.Int32
@@ -92,6 +94,7 @@ func TestClusterOnANetworkRefusesLoopback(t *testing.T) {
 // A cluster that a release without these settings has formed delivers by their defaults, and tells
 // how to put a flag in force.
 func TestUpgradeTellsOfDeliveryFlags(t *testing.T) {
+	shareMachine(t)
 	hook := startWebhook(t, func(http.ResponseWriter, *http.Request, envelope) {})
 	node := readRecording(t, "c823ed7", 1).unpack(t, "--sns-deny", "127.0.0.0/8", "--sns-deny", "::1/128")[0]
 	startAs(t, binary, node)

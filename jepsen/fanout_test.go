@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 const (
@@ -21,7 +23,7 @@ const (
 // fanOutKills is how often the node is killed.
 func fanOutKills() int {
 	switch {
-	case *long:
+	case testenv.Long():
 		return 50
 	case raceEnabled || testing.Short():
 		return 4
@@ -33,6 +35,7 @@ func fanOutKills() int {
 // message or none has it, those whose publish was answered have it, and nothing is
 // there twice.
 func TestKillDuringPublish(t *testing.T) {
+	requireAll(t)
 	random := rand.New(rand.NewPCG(newSeed(t), 2))
 	node := startNode(t, "--test-mode", "--test-snapshot-entries", "300")
 	b := caller{node.Endpoint(), http.DefaultClient}

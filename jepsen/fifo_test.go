@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/checker"
 )
 
@@ -20,12 +21,13 @@ func dedupWindow() time.Duration {
 // and the lock of each group, deduplication within its window and not beyond,
 // sequence numbers.
 func TestKillFIFO(t *testing.T) {
+	requireAll(t)
 	window := dedupWindow()
 	plan := killPlan{kills: 3, low: 2 * time.Second, high: 4 * time.Second, minSent: 400, snapshot: "300"}
 	if raceEnabled || testing.Short() {
 		plan.minSent = 50
 	}
-	if *long {
+	if testenv.Long() {
 		plan = killPlan{kills: 20, low: 300 * time.Millisecond, high: 8 * time.Second, minSent: 4000, snapshot: "1500"}
 	}
 	node := startNode(t, "--test-mode", "--test-snapshot-entries", plan.snapshot, "--test-dedup-window", window.String())

@@ -30,7 +30,7 @@ func readJSON(t *testing.T, path string, v any) {
 }
 
 // copyFolder copies the data folder of a node whose process is gone or paused.
-func copyFolder(t *testing.T, n *fault.Node) fs.FS {
+func copyFolder(t testing.TB, n *fault.Node) fs.FS {
 	t.Helper()
 	dir := t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS(n.DataDir())))

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/workload"
@@ -20,11 +21,11 @@ type killPlan struct {
 	snapshot string        // --test-snapshot-entries
 }
 
-func planKills() killPlan {
+func planKills(t *testing.T) killPlan {
 	switch {
-	case *long:
+	case testenv.Long():
 		return killPlan{kills: 100, low: 300 * time.Millisecond, high: 6 * time.Second, minSent: 10_000, snapshot: "5000"}
-	case raceEnabled || testing.Short():
+	case shortened(t):
 		return killPlan{kills: 6, low: 500 * time.Millisecond, high: 2 * time.Second, minSent: 200, snapshot: "500"}
 	}
 	return killPlan{kills: 30, low: 300 * time.Millisecond, high: 2500 * time.Millisecond, minSent: 3000, snapshot: "2000"}
@@ -62,7 +63,8 @@ func (s *nodeStorm) blow(load loader, strike func(), demands demands) {
 // A node that is killed under load again and again, at random moments, some of
 // them while it starts, keeps every promise of standard queues.
 func TestKill(t *testing.T) {
-	plan := planKills()
+	shareMachine(t)
+	plan := planKills(t)
 	s := newNodeStorm(t, startNode(t, "--test-mode", "--test-snapshot-entries", plan.snapshot), plan)
 	s.blow(s.standard(s.clients()), s.kill, standardDemands)
 	t.Logf("slowest start %v", s.slowest)
@@ -81,7 +83,7 @@ func (s *nodeStorm) kill() {
 
 // startInterrupted starts the node, kills it after the given time if it is not
 // ready by then, and reports whether it was.
-func startInterrupted(t *testing.T, node *fault.Node, after time.Duration) bool {
+func startInterrupted(t testing.TB, node *fault.Node, after time.Duration) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), after)
 	defer cancel()

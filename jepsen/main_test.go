@@ -8,27 +8,43 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
 )
 
-var long = flag.Bool("long", os.Getenv("HOLDFAST_LONG") != "", "run the long forms of the tests")
-
-// bar is how long something may take: strict in the long form without the race
-// detector. The short form runs on machines that are busy with other things, and
-// fails only on what that does not explain.
-func bar(strict, generous time.Duration) time.Duration {
-	if *long && !raceEnabled {
+// tolerance is the error allowed in the broker's timers and clock. It is strict in the long tier,
+// where one test runs at a time; the other tiers must pass on a busy machine.
+func tolerance(strict, generous time.Duration) time.Duration {
+	if testenv.Long() && !raceEnabled {
 		return strict
 	}
 	return generous
+}
+
+// shareMachine runs a test in parallel with others, except in the long tier.
+func shareMachine(t *testing.T) {
+	if !testenv.Long() {
+		t.Parallel()
+	}
+}
+
+// requireAll leaves a test to make test-all, where it runs in parallel with others.
+func requireAll(t *testing.T) {
+	t.Helper()
+	testenv.RequireAll(t)
+	shareMachine(t)
+}
+
+// shortened reports whether a test that make test includes should run its shortest form.
+func shortened(t *testing.T) bool {
+	return raceEnabled || testing.Short() || !testenv.All(t)
 }
 
 // binary is the broker under test: HOLDFAST_BIN, or built by TestMain.
@@ -38,6 +54,7 @@ var binary string
 var programs string
 
 func TestMain(m *testing.M) {
+	flag.BoolFunc("long", "run the long tier, like HOLDFAST_LONG=1", func(string) error { return os.Setenv("HOLDFAST_LONG", "1") })
 	flag.Parse()
 	code, err := buildAndRun(m)
 	if err != nil {
@@ -53,17 +70,12 @@ func buildAndRun(m *testing.M) (code int, err error) {
 		return 0, fmt.Errorf("make folder for the binary: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(programs)) }()
-	if binary = os.Getenv("HOLDFAST_BIN"); binary != "" {
-		return m.Run(), nil
-	}
-	binary = filepath.Join(programs, "holdfast")
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", binary)
+	var flags []string
 	if raceEnabled { // then it is the broker's races that matter
-		build.Args = append(build.Args, "-race")
+		flags = []string{"-race"}
 	}
-	build.Args = append(build.Args, "holdfast.internal/cmd/holdfast")
-	if output, err := build.CombinedOutput(); err != nil {
-		return 0, fmt.Errorf("build the broker: %w\n%s", err, output)
+	if binary, err = testenv.Broker(programs, flags...); err != nil {
+		return 0, err
 	}
 	return m.Run(), nil
 }
@@ -84,7 +96,7 @@ func startNodeIn(t *testing.T, data string, flags ...string) *fault.Node {
 }
 
 // newNode is startNodeIn without the start.
-func newNode(t *testing.T, data string, flags ...string) *fault.Node {
+func newNode(t testing.TB, data string, flags ...string) *fault.Node {
 	t.Helper()
 	n := fault.NewNode(fault.Options{Binary: binary, DataDir: data, Flags: flags})
 	t.Cleanup(func() {
@@ -103,7 +115,7 @@ func newNode(t *testing.T, data string, flags ...string) *fault.Node {
 }
 
 // restart starts a stopped node again and returns how long it took to be ready.
-func restart(t *testing.T, n *fault.Node) time.Duration {
+func restart(t testing.TB, n *fault.Node) time.Duration {
 	t.Helper()
 	start := time.Now()
 	if err := n.Restart(t.Context()); err != nil {
@@ -114,7 +126,7 @@ func restart(t *testing.T, n *fault.Node) time.Duration {
 
 // stop asks the node to stop and returns how long that took. The exit code must
 // be 0.
-func stop(t *testing.T, n *fault.Node) time.Duration {
+func stop(t testing.TB, n *fault.Node) time.Duration {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -132,7 +144,7 @@ func newClient(t *testing.T, n *fault.Node) *workload.Client {
 }
 
 // createQueue creates a queue with the given visibility timeout in seconds.
-func createQueue(t *testing.T, c *workload.Client, name, visibility string) workload.Queue {
+func createQueue(t testing.TB, c *workload.Client, name, visibility string) workload.Queue {
 	t.Helper()
 	q, err := c.CreateQueue(t.Context(), name, map[string]string{"VisibilityTimeout": visibility})
 	if err != nil {
@@ -142,7 +154,7 @@ func createQueue(t *testing.T, c *workload.Client, name, visibility string) work
 }
 
 // send sends one message and fails the test if it is not acknowledged.
-func send(t *testing.T, c *workload.Client, q workload.Queue, body string) history.Operation {
+func send(t testing.TB, c *workload.Client, q workload.Queue, body string) history.Operation {
 	t.Helper()
 	return succeed(t, c.Send(t.Context(), q, body, history.QueueDefault))
 }
@@ -158,7 +170,7 @@ func receive(t *testing.T, c *workload.Client, q workload.Queue, want int, wait 
 	return o.Messages
 }
 
-func succeed(t *testing.T, o history.Operation) history.Operation {
+func succeed(t testing.TB, o history.Operation) history.Operation {
 	t.Helper()
 	if o.Outcome != history.OK {
 		t.Fatalf("%s: %s, status %d, %s", o.Kind, o.Outcome, o.Status, o.Error)
@@ -167,7 +179,7 @@ func succeed(t *testing.T, o history.Operation) history.Operation {
 }
 
 // expectExit waits until the node has ended by itself with the given code.
-func expectExit(t *testing.T, n *fault.Node, want int, within time.Duration) {
+func expectExit(t testing.TB, n *fault.Node, want int, within time.Duration) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
 )
@@ -14,8 +15,9 @@ import (
 // and fro between two queues, at a rate or as fast as can be; there is one copy of
 // each at the end, never received and with an id of its own.
 func TestKillDuringMoveTasks(t *testing.T) {
+	requireAll(t)
 	kills, messages := 5, 400
-	if *long {
+	if testenv.Long() {
 		kills, messages = 20, 2000
 	}
 	random := rand.New(rand.NewPCG(newSeed(t), 3<<32))

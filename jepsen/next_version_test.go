@@ -79,7 +79,7 @@ func nextVersionProgram(t *testing.T) (program string) {
 	overlay := filepath.Join(dir, "overlay.json")
 	must(t, os.WriteFile(overlay, replacements, 0o600))
 	program = filepath.Join(dir, "holdfast")
-	if code, said := execute(t, "go", "build", "-buildvcs=false", "-overlay", overlay, "-o", program, "../cmd/holdfast"); code != 0 {
+	if code, said := execute(t, "go", "build", "-buildvcs=false", "-ldflags=-w", "-overlay", overlay, "-o", program, "../cmd/holdfast"); code != 0 {
 		t.Fatalf("build the next version:\n%s", said)
 	}
 	return program

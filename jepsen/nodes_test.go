@@ -13,7 +13,7 @@ import (
 
 // newNodes returns a node that is alone, or three members, for what holds of both. They
 // have yet to be started.
-func newNodes(t *testing.T, size int, flags ...string) []*fault.Node {
+func newNodes(t testing.TB, size int, flags ...string) []*fault.Node {
 	t.Helper()
 	if size == 1 {
 		return []*fault.Node{newNode(t, filepath.Join(t.TempDir(), "n1"), flags...)}
@@ -22,7 +22,7 @@ func newNodes(t *testing.T, size int, flags ...string) []*fault.Node {
 }
 
 // launchAs starts nodes with a program, and does not wait until they are ready.
-func launchAs(t *testing.T, program string, nodes ...*fault.Node) {
+func launchAs(t testing.TB, program string, nodes ...*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
 		n.SetBinary(program)
@@ -31,7 +31,7 @@ func launchAs(t *testing.T, program string, nodes ...*fault.Node) {
 }
 
 // startAs starts nodes with a program, and waits until they are ready.
-func startAs(t *testing.T, program string, nodes ...*fault.Node) {
+func startAs(t testing.TB, program string, nodes ...*fault.Node) {
 	t.Helper()
 	launchAs(t, program, nodes...)
 	for _, n := range nodes {
@@ -52,7 +52,7 @@ func expectEndAs(t *testing.T, program string, n *fault.Node, code int, words st
 }
 
 // killAll kills nodes, none of which may have ended by itself.
-func killAll(t *testing.T, nodes ...*fault.Node) {
+func killAll(t testing.TB, nodes ...*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
 		if !n.Running() {
@@ -63,7 +63,7 @@ func killAll(t *testing.T, nodes ...*fault.Node) {
 }
 
 // status is what a node says of itself.
-func status(t *testing.T, n *fault.Node) fault.Status {
+func status(t testing.TB, n *fault.Node) fault.Status {
 	t.Helper()
 	s, err := n.Status(t.Context())
 	must(t, err)
@@ -71,7 +71,7 @@ func status(t *testing.T, n *fault.Node) fault.Status {
 }
 
 // lastApplied is the highest index that one of the nodes has applied.
-func lastApplied(t *testing.T, nodes ...*fault.Node) (index uint64) {
+func lastApplied(t testing.TB, nodes ...*fault.Node) (index uint64) {
 	t.Helper()
 	for _, n := range nodes {
 		index = max(index, status(t, n).Groups[0].Applied)
@@ -80,7 +80,7 @@ func lastApplied(t *testing.T, nodes ...*fault.Node) (index uint64) {
 }
 
 // haveSnapshots reports whether each node has a snapshot that includes an entry.
-func haveSnapshots(t *testing.T, index uint64, nodes ...*fault.Node) bool {
+func haveSnapshots(t testing.TB, index uint64, nodes ...*fault.Node) bool {
 	t.Helper()
 	return !slices.ContainsFunc(nodes, func(n *fault.Node) bool { return status(t, n).Groups[0].Snapshot < index })
 }
@@ -95,13 +95,13 @@ func awaitEqualStates(t *testing.T, nodes ...*fault.Node) {
 }
 
 // awaitSaid waits until the log of a node has these words.
-func awaitSaid(t *testing.T, n *fault.Node, words string) {
+func awaitSaid(t testing.TB, n *fault.Node, words string) {
 	t.Helper()
 	awaitTrue(t, "a line of the log with "+words, func() bool { return strings.Contains(n.Output(), words) })
 }
 
 // awaitReason waits until a node is not ready for a reason with these words.
-func awaitReason(t *testing.T, n *fault.Node, words string) {
+func awaitReason(t testing.TB, n *fault.Node, words string) {
 	t.Helper()
 	awaitTrue(t, "a reason with "+words, func() bool {
 		s := status(t, n)
@@ -109,7 +109,7 @@ func awaitReason(t *testing.T, n *fault.Node, words string) {
 	})
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // What changes nothing is no entry of the log: questions, malformed requests, and
@@ -12,8 +14,9 @@ func TestQuestionsStayOffTheLog(t *testing.T)        { testQuestionsStayOffTheLo
 func TestClusterQuestionsStayOffTheLog(t *testing.T) { testQuestionsStayOffTheLog(t, 3) }
 
 func testQuestionsStayOffTheLog(t *testing.T, size int) {
+	requireAll(t)
 	times := 100
-	if *long {
+	if testenv.Long() {
 		times = 10_000
 	}
 	nodes := newNodes(t, size)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -24,7 +25,7 @@ var recordingTime = time.Date(2100, time.January, 1, 0, 0, 0, 0, time.UTC)
 // TestRecordRelease is the recorder behind `make record`.
 func TestRecordRelease(t *testing.T) {
 	if *recordCommit == "" {
-		t.Skip("runs with -record")
+		testenv.LeaveTo(t, "record")
 	}
 	program := releasedProgram(t, *recordCommit)
 	for _, size := range []int{1, 3} {

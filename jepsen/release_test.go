@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"sync"
 	"testing"
 
 	"holdfast.internal/jepsen/fault"
@@ -23,10 +24,15 @@ const (
 	version4Release = "0ed1598"
 )
 
+// buildingRelease keeps parallel tests from running a binary that is half written.
+var buildingRelease sync.Mutex
+
 // releasedProgram builds the broker of a commit, once in a run. It skips the test where
 // the sources have come without their history.
 func releasedProgram(t *testing.T, commit string) string {
 	t.Helper()
+	buildingRelease.Lock()
+	defer buildingRelease.Unlock()
 	program := filepath.Join(programs, "holdfast-"+commit)
 	if _, err := os.Stat(program); err == nil {
 		return program
@@ -38,7 +44,7 @@ func releasedProgram(t *testing.T, commit string) string {
 	must(t, os.CopyFS(sources, openZip(t, archive)))
 	// With -trimpath the build cache serves, although the sources lie elsewhere each time.
 	// Without cgo it shares that of make build.
-	if code, said := execute(t, "env", "CGO_ENABLED=0", "go", "build", "-C", sources, "-trimpath", "-buildvcs=false", "-o", program, "./cmd/holdfast"); code != 0 {
+	if code, said := execute(t, "env", "CGO_ENABLED=0", "go", "build", "-C", sources, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", program, "./cmd/holdfast"); code != 0 {
 		t.Fatalf("build %s:\n%s", commit, said)
 	}
 	return program

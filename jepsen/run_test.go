@@ -88,7 +88,7 @@ func startBehind(t *testing.T, intercept func(http.ResponseWriter, *http.Request
 }
 
 func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
-	t.Parallel()
+	requireAll(t)
 	node, endpoint := startBehind(t, func(_ http.ResponseWriter, r *http.Request) bool {
 		if r.Method == http.MethodPost {
 			expectText(t, r.Header.Get("Authorization"), "Credential=tester/")
@@ -142,17 +142,18 @@ func expectNoQueues(t *testing.T, endpoint string) {
 }
 
 func TestRunWithoutATerminalCleansUpAfterAHangup(t *testing.T) {
-	t.Parallel()
-	if signal.Ignored(syscall.SIGHUP) {
-		t.Skip("the harness would inherit that SIGHUP is ignored")
-	}
+	requireAll(t)
+	// Under nohup the harness would inherit that SIGHUP is ignored; a handled signal is reset by exec.
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP)
+	defer signal.Stop(hangups)
 	node, _ := startBehind(t, passOn)
 	tool{t, t.TempDir(), "ops=", syscall.SIGHUP}.expect("unknown", "run --time 1h --rate 10 --workloads reads --no-faults --endpoint "+node)
 	expectNoQueues(t, node)
 }
 
 func TestRunRefusesEndpointsThatAreNotOneCluster(t *testing.T) {
-	t.Parallel()
+	shareMachine(t)
 	one, _ := startBehind(t, passOn)
 	other, noAPI := startBehind(t, func(w http.ResponseWriter, _ *http.Request) bool {
 		http.Error(w, "{}", http.StatusNotFound)
@@ -167,7 +168,7 @@ func TestRunRefusesEndpointsThatAreNotOneCluster(t *testing.T) {
 }
 
 func TestRunStopsAtTheFirstViolation(t *testing.T) {
-	t.Parallel()
+	requireAll(t)
 	_, endpoint := startBehind(t, func(w http.ResponseWriter, r *http.Request) bool {
 		if r.Header.Get("X-Amz-Target") != "AmazonSQS.DeleteMessage" {
 			return false
@@ -194,7 +195,7 @@ func TestRunStopsAtTheFirstViolation(t *testing.T) {
 }
 
 func TestRunThatCoversTooLittleIsUnknown(t *testing.T) {
-	t.Parallel()
+	requireAll(t)
 	report, progress := tool{t: t, dir: t.TempDir()}.expect("unknown", "run --mode loopback --no-faults --workloads standard --time 2s --rate 1")
 	expectText(t, report, "only ")
 	var began, ended float64
@@ -211,7 +212,7 @@ func TestRunThatCoversTooLittleIsUnknown(t *testing.T) {
 }
 
 func TestInterruptedRunLeavesOnlyItsReport(t *testing.T) {
-	t.Parallel()
+	requireAll(t)
 	h := tool{t, t.TempDir(), "pause-long hits", syscall.SIGTERM}
 	report, _ := h.expect("unknown", "run --faults pause-long --workloads standard --rate 20 --out run")
 	expectText(t, report, "interrupted")

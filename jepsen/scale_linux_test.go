@@ -5,12 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/bench"
 )
 
 // The way of `make bench-scale` on real nodes. Each connection does an operation in each
 // round, so there is processor time to count however slow the machine is.
 func TestScale(t *testing.T) {
+	testenv.RequireAll(t)
 	t.Chdir(t.TempDir()) // for the data of the nodes
 	o := bench.Options{Binary: binary, Connections: 200, Rounds: 10, Duration: time.Millisecond}
 	report, err := bench.Scale(t.Context(), o, []string{"groups=5000"}, t.Output(), t.Output())

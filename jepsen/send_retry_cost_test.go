@@ -5,36 +5,38 @@ import (
 	"fmt"
 	"io"
 	"testing"
+	"time"
 
 	"holdfast.internal/jepsen/bench"
 )
 
-var retryCost = flag.Duration("retry-cost", 0, "measure what send-retry-window costs, in runs of this length")
+var retryCost = flag.Duration("retry-cost", 2*time.Second, "length of each run of BenchmarkSendRetryCost")
 
-// TestSendRetryCost compares the highest rates of sends with and without a window. Runs take
+// BenchmarkSendRetryCost compares the highest rates of sends with and without a window. Runs take
 // turns so that a drift of the machine hits both alike.
-func TestSendRetryCost(t *testing.T) {
-	if *retryCost == 0 {
-		t.Skip("a measurement: it needs -retry-cost")
-	}
+func BenchmarkSendRetryCost(b *testing.B) {
 	for _, size := range []int{1, 3} {
 		for _, phase := range []string{"send", "batch"} {
-			t.Run(fmt.Sprint(phase, "-", size), func(t *testing.T) {
+			b.Run(fmt.Sprintf("%s/nodes=%d", phase, size), func(b *testing.B) {
 				rates := map[string]float64{}
-				for _, window := range []string{"0s", "30s", "30s", "0s"} {
-					t.Run(window, func(t *testing.T) { rates[window] += rateWithWindow(t, size, phase, window) / 2 })
+				for b.Loop() {
+					for _, window := range []string{"0s", "30s", "30s", "0s"} {
+						rates[window] += rateWithWindow(b, size, phase, window)
+					}
 				}
-				off, on := rates["0s"], rates["30s"]
-				t.Logf("%s, %d nodes: %.0f messages/s without, %.0f with: costs %.1f %%", phase, size, off, on, 100*(1-on/off))
+				b.ReportMetric(0, "ns/op")
+				b.ReportMetric(rates["0s"]/float64(2*b.N), "messages/s-without")
+				b.ReportMetric(100*(1-rates["30s"]/rates["0s"]), "%-cost")
 			})
 		}
 	}
 }
 
 // rateWithWindow measures a phase on new nodes.
-func rateWithWindow(t *testing.T, size int, phase, window string) float64 {
+func rateWithWindow(t testing.TB, size int, phase, window string) float64 {
 	nodes := newNodes(t, size, "--send-retry-window", window)
 	startAs(t, binary, nodes...)
+	defer killAll(t, nodes...)
 	o := bench.Options{Client: bench.Raw, SDKHeaders: true, Connections: 256, Body: 100, Phases: []string{phase}, Duration: *retryCost}
 	for _, n := range nodes {
 		o.Endpoints = append(o.Endpoints, n.Endpoint())

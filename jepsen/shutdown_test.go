@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
@@ -32,9 +33,10 @@ func awaitParked(t *testing.T, n *fault.Node, want int) {
 // A node that is asked to stop sends its long pollers home, is gone soon, and
 // leaves all that was handed out as it was.
 func TestGracefulStop(t *testing.T) {
+	requireAll(t)
 	const polls = 500
 	away := 2 * time.Second
-	if *long {
+	if testenv.Long() {
 		away = 40 * time.Second
 	}
 	node := startNode(t)
@@ -65,15 +67,15 @@ func TestGracefulStop(t *testing.T) {
 	asked := time.Now()
 	took := stop(t, node)
 	parked.Wait()
-	if limit := bar(5*time.Second, patience); took > limit {
-		t.Errorf("stopping took %v, want at most %v", took, limit)
+	if took > patience {
+		t.Errorf("stopping took %v: it waited for the polls to expire", took)
 	}
 	for i, o := range answers {
 		if o.Outcome != history.OK || len(o.Messages) > 0 {
 			t.Errorf("poll %d: %s, status %d, %s, %d messages", i, o.Outcome, o.Status, o.Error, len(o.Messages))
 		}
-		if d, limit := returned[i].Sub(asked), bar(time.Second, 10*time.Second); d > limit {
-			t.Errorf("poll %d came back after %v, want at most %v", i, d, limit)
+		if d := returned[i].Sub(asked); d > 10*time.Second {
+			t.Errorf("poll %d came back after %v: the stop did not end it", i, d)
 		}
 	}
 
@@ -93,6 +95,7 @@ func TestGracefulStop(t *testing.T) {
 
 // A handle acts after a kill as before it, on its own queue only.
 func TestHandleSurvivesRestart(t *testing.T) {
+	shareMachine(t)
 	node := startNode(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")

@@ -19,7 +19,7 @@ import (
 // storm is a load on brokers that are brought down and up again, and the history of
 // that.
 type storm struct {
-	t        *testing.T
+	t        testing.TB
 	seed     uint64
 	random   *rand.Rand
 	file     *os.File
@@ -45,7 +45,7 @@ type demand struct {
 // demands are those of a plan, held against what a run covered.
 type demands func(checker.Coverage, killPlan) []demand
 
-func newStorm(t *testing.T) *storm {
+func newStorm(t testing.TB) *storm {
 	t.Helper()
 	seed := newSeed(t)
 	file, err := os.Create(filepath.Join(t.ArtifactDir(), "history.jsonl"))
@@ -59,7 +59,7 @@ func newStorm(t *testing.T) *storm {
 }
 
 // newSeed returns a seed that is in the test's output.
-func newSeed(t *testing.T) uint64 {
+func newSeed(t testing.TB) uint64 {
 	t.Helper()
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
@@ -168,7 +168,7 @@ func missed(demands []demand) (short []demand) {
 }
 
 // expect fails the test if a demand is not met.
-func expect(t *testing.T, demands []demand) {
+func expect(t testing.TB, demands []demand) {
 	t.Helper()
 	for _, d := range missed(demands) {
 		t.Errorf("%d %s, want at least %d: the run proves too little", d.got, d.what, d.want)
@@ -177,7 +177,7 @@ func expect(t *testing.T, demands []demand) {
 
 // drain empties the queues of a load, and reports whether it could. How long that
 // takes is for the machine to say; the test's own timeout is the bound.
-func drain(t *testing.T, load loader) bool {
+func drain(t testing.TB, load loader) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -188,7 +188,7 @@ func drain(t *testing.T, load loader) bool {
 	return drained
 }
 
-func kill(t *testing.T, node *fault.Node, recorder *history.Recorder) {
+func kill(t testing.TB, node *fault.Node, recorder *history.Recorder) {
 	t.Helper()
 	if !node.Running() {
 		t.Fatal("the node has ended by itself")

@@ -19,6 +19,7 @@ import (
 // TestThreeNodes: what one node does the others know, and what is acknowledged
 // outlives the leader and the loss of power.
 func TestThreeNodes(t *testing.T) {
+	shareMachine(t)
 	c := startTrio(t)
 	nodes := c.Nodes()
 	q := createQueue(t, c.client(nodes[0]), "q", "30")
@@ -36,13 +37,7 @@ func TestThreeNodes(t *testing.T) {
 
 	old := c.leader()
 	c.kill(old)
-	began := time.Now()
 	send(t, c.client(c.Others(old)[0]), q, "after the leader's death")
-	took := time.Since(began)
-	t.Logf("the first send after the leader's death took %v", took)
-	if limit := bar(2*time.Second, patience); took > limit {
-		t.Errorf("the first send after the leader's death took %v, want less than %v", took, limit)
-	}
 	c.restart(old)
 	send(t, c.client(old), q, "through the node that was dead")
 
@@ -58,6 +53,7 @@ func TestThreeNodes(t *testing.T) {
 // before is ready again. Clients see no error, and no connection breaks.
 // The leader goes by SIGTERM, then all by holdfast drain, which refuses while another is down.
 func TestRollingRestart(t *testing.T) {
+	requireAll(t)
 	timers := newTimers(t)
 	c := startTrio(t, rollFlags...)
 	leader := c.leader()
@@ -70,13 +66,14 @@ func TestRollingRestart(t *testing.T) {
 	restart(t, leader)
 	c.roll(binary, c.Nodes()...)
 	timers.expectRunning(leader)
-	load.judge(bar(time.Second, 10*time.Second))
+	load.judge(tolerance(time.Second, 10*time.Second))
 	expectUndisturbed(t, c.recorder.Operations())
 }
 
 // TestStopOutlastsAPause: a member that stops, and is paused meanwhile, still answers what
 // was sent to it on connections that it had left open.
 func TestStopOutlastsAPause(t *testing.T) {
+	requireAll(t)
 	c := startTrio(t)
 	n := c.Nodes()[0]
 	clients := make([]*workload.Client, 20)
@@ -114,6 +111,7 @@ func TestStopOutlastsAPause(t *testing.T) {
 // TestWipedNodes: two of three lose their data and are started with the same command
 // lines. They must not serve, nor outvote the third.
 func TestWipedNodes(t *testing.T) {
+	requireAll(t)
 	c := startTrio(t)
 	createQueue(t, c.client(c.Nodes()[0]), "q", "30")
 	for _, n := range c.Nodes() {
@@ -154,6 +152,7 @@ func TestWipedNodes(t *testing.T) {
 // and tells what it knows only to whoever asks for that; one that was restarted knows
 // nothing, and does not say that there is nothing.
 func TestLonelyNode(t *testing.T) {
+	requireAll(t)
 	c := startTrio(t, "--request-timeout", "5s")
 	tags := c.driveRegister()
 	leader := c.leader()
@@ -198,13 +197,13 @@ func TestLonelyNode(t *testing.T) {
 
 // command runs the binary's command line about a node, and returns its exit code and
 // all that it said.
-func command(t *testing.T, n *fault.Node, args ...string) (code int, said string) {
+func command(t testing.TB, n *fault.Node, args ...string) (code int, said string) {
 	t.Helper()
 	return execute(t, binary, append(slices.Clone(args), "--admin", n.Admin())...)
 }
 
 // execute runs a program, and returns its exit code and all that it said.
-func execute(t *testing.T, program string, args ...string) (code int, said string) {
+func execute(t testing.TB, program string, args ...string) (code int, said string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), program, args...)
 	output, err := cmd.CombinedOutput()

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -23,11 +24,13 @@ func TestUpgrade(t *testing.T)        { testUpgrade(t, 1) }
 func TestClusterUpgrade(t *testing.T) { testUpgrade(t, 3) }
 
 func testUpgrade(t *testing.T, size int) {
+	shareMachine(t)
 	releases, err := os.ReadDir(releasesDir)
 	must(t, err)
 	for _, release := range releases {
 		r := readRecording(t, release.Name(), size)
 		t.Run(r.Commit, func(t *testing.T) {
+			shareMachine(t)
 			nodes := r.unpack(t)
 			for i, n := range nodes {
 				expectSound(t, binary, n)
@@ -40,6 +43,7 @@ func testUpgrade(t *testing.T, size int) {
 			r.expectReadable(t, nodes)
 		})
 		t.Run(r.Commit+" from a new snapshot", func(t *testing.T) {
+			shareMachine(t)
 			nodes := r.unpack(t, "--test-mode", "--test-snapshot-entries", "1")
 			startAs(t, binary, nodes...)
 			opened := lastApplied(t, nodes...)
@@ -71,8 +75,9 @@ func TestUpgradeInterrupted(t *testing.T)        { testUpgradeInterrupted(t, 1) 
 func TestClusterUpgradeInterrupted(t *testing.T) { testUpgradeInterrupted(t, 3) }
 
 func testUpgradeInterrupted(t *testing.T, size int) {
+	requireAll(t)
 	rounds := 1
-	if *long {
+	if testenv.Long() {
 		rounds = 50
 	}
 	random := rand.New(rand.NewPCG(newSeed(t), 3))
@@ -168,6 +173,7 @@ func (r *recording) tryFormat1Release(t *testing.T, nodes []*fault.Node) {
 // One node of a cluster of format 1 gets this program by mistake: it says so, changes
 // nothing, and can go back. Then two get it, and go on without the third until it follows.
 func TestClusterOfTwoFormats(t *testing.T) {
+	requireAll(t)
 	skipUnderRace(t)
 	release := releasedProgram(t, format1Release)
 	c := startTrioWith(t, fault.ClusterOptions{Binary: release, Flags: []string{"--request-timeout", "5s"}})

@@ -92,7 +92,7 @@ func collectDeadLetters(t *testing.T, b caller, counts map[string]int) {
 }
 
 // sumMetric adds up the series of a metric on some nodes.
-func sumMetric(t *testing.T, name string, nodes ...*fault.Node) (sum float64) {
+func sumMetric(t testing.TB, name string, nodes ...*fault.Node) (sum float64) {
 	t.Helper()
 	for _, n := range nodes {
 		response, err := http.Get(n.Admin() + "/metrics")
