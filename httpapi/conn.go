@@ -187,7 +187,7 @@ func (c *conn) isAlive() bool {
 	// Control, not Read: a read would fail once the read deadline of the
 	// request is over, which a long poll outlives.
 	err := c.raw.Control(func(fd uintptr) {
-		fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}
+		fds := []unix.PollFd{{Fd: int32(fd), Events: pollPeerClosed}}
 		n, err := unix.Poll(fds, 0)
 		gone = err == nil && n > 0
 	})

@@ -4,8 +4,6 @@ import (
 	"io"
 	"os"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // A backup may share its disks with a log, whose fsync waits behind whatever is queued there.
@@ -58,7 +56,7 @@ func (w pacedFile) Write(p []byte) (int, error) {
 		if err == nil {
 			err = w.f.Sync()
 		}
-		_ = unix.Fadvise(int(w.f.Fd()), 0, 0, unix.FADV_DONTNEED) // only advice
+		dropPages(w.f)
 		return n, err
 	})
 }

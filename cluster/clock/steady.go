@@ -7,13 +7,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Steady is CLOCK_BOOTTIME, which knows no steps and counts the time that the
+// Steady is BootTime, which knows no steps and counts the time that the
 // machine was suspended. Reading it takes a system call; so in between it goes by
 // Go's monotonic clock, which stops while the machine is suspended, and looks
 // for a suspension every steadyEvery.
 type Steady struct {
 	began  time.Time    // read for its monotonic part
-	looked atomic.Int64 // when CLOCK_BOOTTIME was read, in monotonic ns since began
+	looked atomic.Int64 // when BootTime was read, in monotonic ns since began
 	ahead  atomic.Int64 // ns that it is ahead of monotonic ns since began; never falls
 }
 
@@ -52,11 +52,11 @@ func (c *Steady) monotonic() int64 {
 	return int64(time.Since(c.began)) //nolint:forbidigo // only the monotonic part counts
 }
 
-// BootTime is CLOCK_BOOTTIME.
+// BootTime is the time since the machine started, including the time that it was suspended.
 func BootTime() time.Duration {
 	var ts unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {
-		panic("cluster: read CLOCK_BOOTTIME: " + err.Error()) // every Linux since 2.6.39 has it
+	if err := unix.ClockGettime(bootClock, &ts); err != nil {
+		panic("cluster: read the time since boot: " + err.Error()) // every system that Go supports has the clock
 	}
 	return time.Duration(ts.Nano())
 }

@@ -3,30 +3,13 @@ package host
 import (
 	"io/fs"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-
-	"golang.org/x/sys/unix"
 )
 
 const unlimited int64 = math.MaxInt64
-
-// Memory returns how many bytes this process may use, and what says so: "RAM" or
-// "cgroup", whichever is smaller.
-func Memory() (bytes int64, source string) {
-	var info unix.Sysinfo_t
-	if err := unix.Sysinfo(&info); err != nil {
-		panic("host: read sysinfo: " + err.Error()) // it fails for a bad pointer only
-	}
-	ram := int64(info.Totalram) * int64(info.Unit)
-	if limit := cgroupLimit(os.DirFS("/")); limit < ram {
-		return limit, "cgroup"
-	}
-	return ram, "RAM"
-}
 
 // cgroupLimit is the smallest memory limit of this process's cgroups and of their
 // parents. A machine may have both versions of cgroups at once.

@@ -2,7 +2,6 @@ package host
 
 import (
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 )
@@ -31,23 +30,6 @@ func readMounts(root fs.FS) (mounts []mount) {
 		})
 	}
 	return mounts
-}
-
-// FileSystem names the file system that holds dir, as in "vboxsf at /mnt".
-func FileSystem(dir string) string {
-	if absolute, err := filepath.Abs(dir); err == nil {
-		dir = absolute
-	}
-	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
-		dir = resolved
-	}
-	name, longest := "of unknown type", 0
-	for _, m := range readMounts(os.DirFS("/")) {
-		if _, ok := within(m.point, dir); ok && len(m.point) >= longest { // a later mount hides an earlier one
-			name, longest = m.fsType+" at "+m.point, len(m.point)
-		}
-	}
-	return name
 }
 
 // within returns path relative to dir, and whether it is dir or lies below it.

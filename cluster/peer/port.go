@@ -10,8 +10,6 @@ import (
 	"sync"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 const (
@@ -105,24 +103,39 @@ type Port struct {
 // again ever more rarely, and is deaf for as long again after the link has healed.
 const unacknowledged = 3 * time.Second
 
-// limitSilence sets unacknowledged on a socket; those that a listener accepts
-// inherit it.
+// limitSilence sets unacknowledged on a socket.
 func limitSilence(_, _ string, conn syscall.RawConn) error {
 	var err error
 	controlErr := conn.Control(func(fd uintptr) {
-		err = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(unacknowledged.Milliseconds()))
+		err = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, retransmitOption, int(unacknowledged/retransmitUnit))
 	})
 	return errors.Join(controlErr, err)
 }
 
+// limitingListener calls limitSilence for each connection: on macOS they do not inherit the
+// option from the listener.
+type limitingListener struct{ *net.TCPListener }
+
+// Accept implements net.Listener.
+func (l limitingListener) Accept() (net.Conn, error) {
+	conn, err := l.AcceptTCP()
+	if err != nil {
+		return nil, err
+	}
+	if raw, err := conn.SyscallConn(); err == nil {
+		_ = limitSilence("", "", raw) // fails if the connection is already reset, which its first read reports
+	}
+	return conn, nil
+}
+
 // ListenTCP opens addr, a host:port, for a Port; port 0 takes a free one.
 func ListenTCP(addr string) (net.Listener, error) {
-	lc := net.ListenConfig{KeepAliveConfig: keepAlive, Control: limitSilence}
+	lc := net.ListenConfig{KeepAliveConfig: keepAlive}
 	ln, err := lc.Listen(context.Background(), "tcp", addr)
 	if err != nil {
 		return nil, fmt.Errorf("open peer port: %w", err)
 	}
-	return ln, nil
+	return limitingListener{ln.(*net.TCPListener)}, nil
 }
 
 // New makes a port of a listener, which it closes in the end.

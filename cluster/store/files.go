@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -59,7 +58,7 @@ func DiskSpace(dir string) (size, free int64, err error) {
 	if err := unix.Statfs(dir, &s); err != nil {
 		return 0, 0, err
 	}
-	block := cmp.Or(s.Frsize, s.Bsize) // Bsize is the best size of a write, which may be many blocks
+	block := blockSize(&s)
 	return int64(s.Blocks) * block, int64(s.Bavail) * block, nil
 }
 

@@ -212,8 +212,11 @@ var statusRows = []struct {
 		return fmt.Sprintf("p50 %s, p99 %s", boundText(s.Disk.FsyncP50US), boundText(s.Disk.FsyncP99US))
 	}},
 	{"memory", func(s *admin.Status) string {
-		return fmt.Sprintf("%s, live %s, limit %s",
-			sizeText(s.Memory.RSSBytes), sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
+		resident := "unknown"
+		if s.Memory.RSSBytes > 0 {
+			resident = sizeText(s.Memory.RSSBytes)
+		}
+		return fmt.Sprintf("%s, live %s, limit %s", resident, sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
 	}},
 	{"running out", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
 	{"secrets", secretsText},

@@ -151,7 +151,7 @@ type Totals struct {
 
 // Memory is what the process uses.
 type Memory struct {
-	RSSBytes   int64 `json:"rss_bytes"`
+	RSSBytes   int64 `json:"rss_bytes"`   // 0 if it is not known, as on macOS
 	HeapBytes  int64 `json:"heap_bytes"`  // that the last garbage collection left
 	LimitBytes int64 `json:"limit_bytes"` // of the heap: above it sends are held
 }

@@ -76,9 +76,13 @@ func (c *clusterData) live() live {
 		for _, g := range s.Groups {
 			logBytes += g.LogBytes
 		}
+		resident := "unknown"
+		if s.Memory.RSSBytes > 0 {
+			resident = size(s.Memory.RSSBytes)
+		}
 		l.set(m.Name, map[string]string{
 			"uptime": age(s.UptimeMS), "free": size(s.Disk.FreeBytes), "log": size(logBytes), "bodies": size(s.Disk.SegmentBytes),
-			"heap": size(s.Memory.HeapBytes), "rss": size(s.Memory.RSSBytes),
+			"heap": size(s.Memory.HeapBytes), "rss": resident,
 			"p50": rate(float64(s.Disk.FsyncP50US) / 1000), "p99": rate(float64(s.Disk.FsyncP99US) / 1000),
 		})
 		if s.Backup != nil {

@@ -1,0 +1,6 @@
+package backup
+
+import "os"
+
+// dropPages leaves eviction to the kernel: macOS has no posix_fadvise.
+func dropPages(*os.File) {}
