@@ -13,6 +13,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/holdfasttest"
+	"holdfast.internal/internal/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -23,17 +24,16 @@ func TestMain(m *testing.M) {
 }
 
 func buildAndRun(m *testing.M) error {
-	if os.Getenv("HOLDFAST_BIN") == "" {
-		dir, err := os.MkdirTemp("", "holdfasttest-")
-		if err != nil {
-			return err
-		}
-		defer os.RemoveAll(dir)
-		if output, err := exec.Command("go", "build", "-buildvcs=false", "-o", dir, "holdfast.internal/cmd/holdfast").CombinedOutput(); err != nil {
-			return fmt.Errorf("build the broker: %w\n%s", err, output)
-		}
-		os.Setenv("HOLDFAST_BIN", filepath.Join(dir, "holdfast"))
+	dir, err := os.MkdirTemp("", "holdfasttest-")
+	if err != nil {
+		return err
 	}
+	defer os.RemoveAll(dir)
+	binary, err := testenv.Broker(dir)
+	if err != nil {
+		return err
+	}
+	os.Setenv("HOLDFAST_BIN", binary)
 	m.Run()
 	return nil
 }

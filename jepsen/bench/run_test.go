@@ -153,7 +153,7 @@ func TestRunMeasuresEveryPhaseAgainstItsFloor(t *testing.T) {
 			var out bytes.Buffer
 			report, err := Run(t.Context(), Options{
 				Endpoints: []string{endpoint}, Protocol: test.protocol, Client: test.client, Connections: 4, Queues: 2, Body: 1024,
-				Duration: 50 * time.Millisecond, Floor: true, Rounds: 3, JSON: file, Version: "v",
+				Duration: 10 * time.Millisecond, Floor: true, Rounds: 3, JSON: file, Version: "v",
 			}, &out)
 			if err != nil {
 				t.Fatalf("%v\n%s", err, &out)

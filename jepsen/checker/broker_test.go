@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
@@ -346,6 +347,7 @@ var judged = checker.Options{Queues: map[string]checker.Queue{"q": {VisibilityTi
 
 // The slow runs are those of a machine on which requests and answers take seconds.
 func TestACorrectBrokerIsNeverAccused(t *testing.T) {
+	seeds := testenv.Size[uint64](t, 2, 20, 20)
 	covers := func(c checker.Coverage) bool {
 		return c.Unknown > 0 && c.Redeliveries >= 10 && c.AcrossFaults > 0 && c.LeasesAcross > 0 && c.DelaysAcross > 0 && c.EmptyReceives > 0
 	}
@@ -367,10 +369,6 @@ func TestACorrectBrokerIsNeverAccused(t *testing.T) {
 		{"FIFO, slow", newFIFOSimulation, judgedFIFO, 4000, 4 * time.Minute, coversSlow},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			seeds := uint64(20)
-			if testing.Short() {
-				seeds = 5
-			}
 			for seed := range seeds {
 				s := test.new(seed, "")
 				s.lag = test.lag
@@ -404,6 +402,7 @@ var standardMistakes = map[mistake]string{
 }
 
 func TestMistakesAreFound(t *testing.T) {
+	seeds := testenv.Size[uint64](t, 1, 3, 3)
 	for _, queue := range []struct {
 		name     string
 		new      func(uint64, mistake) *simulation
@@ -416,7 +415,7 @@ func TestMistakesAreFound(t *testing.T) {
 	} {
 		for mistake, want := range queue.mistakes {
 			t.Run(queue.name+": "+string(mistake), func(t *testing.T) {
-				for seed := range uint64(3) {
+				for seed := range seeds {
 					options := queue.options
 					options.Cluster = seed == 2 // which excuses some counts
 					report := checker.Check(queue.new(seed, mistake).run(queue.length), options)

@@ -3,22 +3,19 @@ package checker_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"sort"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
 
 func TestCorrectTopicsAreNeverAccused(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(20)
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		seeds = 1000
-	}
+	seeds := testenv.Size[uint64](t, 20, 20, 1000)
 	covered := checker.Counters{}
 	for seed := range seeds {
 		w := newTopicWorld(seed, "")

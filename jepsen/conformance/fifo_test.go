@@ -241,13 +241,17 @@ func TestDeduplication(t *testing.T) {
 			s.bodies(s.receive(q, ten), "x", "y")
 		}},
 		{id: "F17", title: "the window is counted from the accepted send", setting: quick, play: func(s *scene) {
-			q := s.fifo()
-			start := time.Now()
-			sent := s.send(q, "1", inGroup, dedup("id"))
-			accepted := time.Now()
-			second := s.send(q, "2", inGroup, dedup("id"))
-			if time.Since(start) > 2900*time.Millisecond {
-				s.Skip("the machine is too busy to send twice within the window")
+			var q string
+			var sent, second tree
+			var accepted time.Time
+			// Start over with a new queue if a stall has pushed the second send out of the window.
+			for inWindow := false; !inWindow; {
+				q = s.fifo()
+				start := time.Now()
+				sent = s.send(q, "1", inGroup, dedup("id"))
+				accepted = time.Now()
+				second = s.send(q, "2", inGroup, dedup("id"))
+				inWindow = time.Since(start) < 2900*time.Millisecond
 			}
 			s.isDuplicate(second, sent)
 			time.Sleep(time.Until(accepted.Add(3500 * time.Millisecond)))

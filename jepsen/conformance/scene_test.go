@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // scene is one case being played in one protocol.
@@ -36,7 +38,7 @@ func play(t *testing.T, scripts []script) {
 		t.Run(c.id, func(t *testing.T) {
 			t.Parallel()
 			if c.long && !*long {
-				t.Skipf("%s: takes long, runs with -long", c.title)
+				testenv.LeaveTo(t, "test-long")
 			}
 			for _, w := range []wire{jsonWire, queryWire} {
 				if c.only != "" && c.only != w {

@@ -2,22 +2,23 @@ package conformance
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
-var long = flag.Bool("long", os.Getenv("HOLDFAST_LONG") != "", "also play the cases that take a minute")
+var long = flag.Bool("long", testenv.Long(), "also play the cases that take a minute")
 
 // setting is a way of starting the broker. Most cases want the defaults.
 type setting int
@@ -73,7 +74,7 @@ func run(m *testing.M) int {
 	defer sink.Close()
 	settingFlags[functions] = []string{"--region", "eu-west-1", "--lambda", "f=" + sink.URL + functionPath}
 	brokers.scratch = scratch
-	brokers.build = sync.OnceValues(buildBroker)
+	brokers.build = sync.OnceValues(func() (string, error) { return testenv.Broker(scratch) })
 	code := m.Run()
 	for s, b := range brokers.started {
 		if b.err != nil {
@@ -130,36 +131,19 @@ func startBroker(s setting) (*fault.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return fault.Start(context.Background(), fault.Options{
+	node, err := fault.Start(context.Background(), fault.Options{
 		Binary:  binary,
 		DataDir: filepath.Join(brokers.scratch, fmt.Sprint("data-", s)),
 		// The first requests of all cases come at once, to what may be a slow machine.
 		Flags: append([]string{"--request-timeout", "1m", "--sns-http-timeout", "1m"}, settingFlags[s]...),
 	})
-}
-
-func buildBroker() (string, error) {
-	binary := filepath.Join(brokers.scratch, "holdfast")
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", binary, "../../cmd/holdfast")
-	if output, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the broker: %w\n%s", err, output)
-	}
-	return binary, lookAtSources()
-}
-
-// lookAtSources opens the folders that the broker is built from. go test
-// remembers what a test opened and plays it again when that has changed; what a
-// compiler read that the test ran it does not see.
-func lookAtSources() error {
-	const form = "{{with .Module}}{{if .Main}}{{$.Dir}}{{end}}{{end}}"
-	folders, err := exec.Command("go", "list", "-deps", "-f", form, "../../cmd/holdfast").Output()
 	if err != nil {
-		return fmt.Errorf("list the sources of the broker: %w", err)
+		return nil, err
 	}
-	for folder := range strings.FieldsSeq(string(folders)) {
-		if _, err := os.ReadDir(folder); err != nil {
-			return fmt.Errorf("look at the sources of the broker: %w", err)
-		}
+	// The first topic makes the broker generate an RSA key. Dozens of concurrent first topics
+	// would generate one each, which can outlast their timeout on a busy machine.
+	if _, err := snsWire.do(client, node.Endpoint(), snsRequest("CreateTopic", in{"Name": "first"})); err != nil {
+		return nil, errors.Join(err, node.Kill())
 	}
-	return nil
+	return node, nil
 }

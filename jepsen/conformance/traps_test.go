@@ -238,8 +238,10 @@ func TestTraps(t *testing.T) {
 			messages := s.receive(q, most(10, 60))
 			s.bodies(messages, "a-1", "a-2", "a-3", "a-4", "a-5")
 			s.none(q) // and no error
-			s.change(q, handle(messages[2]), 1)
-			s.took(func() { s.bodies(s.receive(q, waitLong), "b-1") }, 900*time.Millisecond, early)
+			s.took(func() {
+				s.change(q, handle(messages[2]), 1)
+				s.bodies(s.receive(q, waitLong), "b-1")
+			}, 900*time.Millisecond, early)
 		}},
 		{id: "remade", title: "a handle of a queue that was made anew", play: func(s *scene) {
 			q := s.queue()

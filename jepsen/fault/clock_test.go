@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -41,6 +42,7 @@ func clocks(t *testing.T, n *fault.Node) (wall time.Time, uptime time.Duration) 
 }
 
 func TestSkewClockOfOneProcess(t *testing.T) {
+	testenv.RequireAll(t) // needs ptrace
 	n, other := start(t), start(t)
 	_, before := clocks(t, n)
 	for _, by := range []time.Duration{time.Hour, -2 * time.Hour, time.Second, 0} {
@@ -59,6 +61,7 @@ func TestSkewClockOfOneProcess(t *testing.T) {
 
 // The clock is set while all threads read it.
 func TestSkewClockOfBusyProcess(t *testing.T) {
+	testenv.RequireAll(t) // needs ptrace
 	n := start(t)
 	stop := make(chan struct{})
 	var answered [4]atomic.Int64

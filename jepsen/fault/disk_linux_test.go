@@ -11,11 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
 func newDisk(t *testing.T) *fault.Disk {
 	t.Helper()
+	testenv.RequireAll(t)
 	d, err := fault.NewDisk(t.TempDir(), 16<<20)
 	if errors.Is(err, fault.ErrUnavailable) {
 		t.Skip(err)

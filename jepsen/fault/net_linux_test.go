@@ -8,11 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
 func newNetwork(t *testing.T, hosts int) *fault.Network {
 	t.Helper()
+	testenv.RequireAll(t)
 	n, err := fault.NewNetwork(hosts, 1)
 	if errors.Is(err, fault.ErrUnavailable) {
 		t.Skip(err)

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/workload"
 )
@@ -27,7 +28,7 @@ func TestOutputWithoutReader(t *testing.T) {
 		reader, writer, err := os.Pipe()
 		must(t, err)
 		must(t, reader.Close())
-		words := append(after(line), binary, "serve", "--json", "--data", t.TempDir(), "--disk-reserve", "16MiB",
+		words := append(after(line), broker(t), "serve", "--json", "--data", t.TempDir(), "--disk-reserve", "16MiB",
 			"--listen", "127.0.0.1:1", "--admin", "127.0.0.1:2")
 		cmd := exec.CommandContext(t.Context(), words[0], words[1:]...)
 		cmd.Stdout, cmd.Stderr = writer, writer
@@ -51,6 +52,7 @@ func TestOutputWithoutReader(t *testing.T) {
 
 // While clients want more descriptors than there are, log and snapshots still get theirs.
 func TestFewDescriptors(t *testing.T) {
+	testenv.RequireAll(t)
 	const limit = 128
 	n := start(t, fault.Options{Wrapper: after(fmt.Sprint("ulimit -n ", limit)), Flags: snapshotOften})
 	q := openQueue(t, n.Endpoint(), "q") // keeps its connection

@@ -3,6 +3,6 @@
 //
 // It has tests only (`make hosts`). Each runs in a process of its own, whose mount
 // and network namespaces end with it, if it mounts anything or needs addresses. That
-// takes root; a test that cannot run says why. HOLDFAST_BIN names a binary to test in
-// place of a fresh build, and HOLDFAST_LONG asks for the long forms.
+// needs root, so most of them run in make test-all; a test that cannot run says why.
+// HOLDFAST_BIN names a binary to test in place of a fresh build.
 package hosts

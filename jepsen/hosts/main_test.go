@@ -6,41 +6,37 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
+	"sync"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // patience is how long anything may take on a busy machine.
 const patience = 2 * time.Minute
 
-var (
-	binary = os.Getenv("HOLDFAST_BIN")
-	long   = os.Getenv("HOLDFAST_LONG") != ""
-)
+// buildDir holds the broker if the tests have to build it.
+var buildDir string
+
+var build = sync.OnceValues(func() (string, error) { return testenv.Broker(buildDir) })
 
 func TestMain(m *testing.M) {
-	if err := buildAndRun(m); err != nil {
+	var err error
+	if buildDir, err = os.MkdirTemp("", "holdfast-hosts-"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+	defer os.RemoveAll(buildDir)
+	m.Run()
 }
 
-func buildAndRun(m *testing.M) error {
-	if binary == "" {
-		dir, err := os.MkdirTemp("", "holdfast-hosts-")
-		if err != nil {
-			return err
-		}
-		defer os.RemoveAll(dir)
-		binary = filepath.Join(dir, "holdfast")
-		build := exec.Command("go", "build", "-buildvcs=false", "-o", binary, "holdfast.internal/cmd/holdfast")
-		if output, err := build.CombinedOutput(); err != nil {
-			return fmt.Errorf("build the broker: %w\n%s", err, output)
-		}
-	}
-	m.Run()
-	return nil
+// broker returns the path of the broker under test.
+func broker(t *testing.T) string {
+	t.Helper()
+	binary, err := build()
+	must(t, err)
+	return binary
 }
 
 func must(t *testing.T, err error) {

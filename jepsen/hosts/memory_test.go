@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -119,7 +120,7 @@ func (q queue) drain(connections int) int {
 // empty drains a queue of the messages that it has taken; the short form purges it.
 func (q queue) empty(taken, connections int) {
 	q.t.Helper()
-	if !long {
+	if !testenv.Long() {
 		must(q.t, q.call("PurgeQueue", arguments{}, nil))
 	} else if got := q.drain(connections); got < taken {
 		q.t.Errorf("received %d messages of %d", got, taken)
@@ -131,10 +132,7 @@ func TestFloodOfLargeBodies(t *testing.T) {
 		return
 	}
 	const limit = 512 << 20
-	total := int64(250) // MiB: more than may wait for a snapshot
-	if long {
-		total = 1500
-	}
+	total := testenv.Size[int64](t, 250, 250, 1500) // MiB: more than may wait for a snapshot
 	tellMemory(t, limit)
 	n := start(t, fault.Options{Flags: []string{"--request-timeout", "1m"}})
 	q, body := openQueue(t, n.Endpoint(), "q"), strings.Repeat("x", 1<<20)
@@ -152,10 +150,7 @@ func TestFloodFillsMemory(t *testing.T) {
 	if !isolated(t) {
 		return
 	}
-	limit := uint64(192 << 20)
-	if long {
-		limit = 512 << 20
-	}
+	limit := testenv.Size[uint64](t, 192, 192, 512) << 20
 	tellMemory(t, limit)
 	n := start(t, fault.Options{})
 	if got := n.status().Memory.LimitBytes; got != limit/2 {
@@ -172,7 +167,7 @@ func TestFloodFillsMemory(t *testing.T) {
 		return q.call("SendMessageBatch", arguments{"Entries": entries}, nil)
 	}
 	batches := flood(t, 64, send, func(_, throttled int64) bool {
-		return throttled > 0 || !long && strings.Contains(n.Output(), "sends wait")
+		return throttled > 0 || !testenv.Long() && strings.Contains(n.Output(), "sends wait")
 	})
 	q.empty(10*batches, 64)
 	await(t, "a send to be taken", func() bool { return send() == nil })

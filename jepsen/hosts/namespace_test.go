@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // outerMounts, in the environment of an isolated test, names the mount namespace that it has left.
@@ -20,6 +22,7 @@ const outerMounts = "HOSTS_TEST_OUTER_MOUNTS"
 // this is that run. If not, the test has its result and must return.
 func isolated(t *testing.T) bool {
 	t.Helper()
+	testenv.RequireAll(t)
 	mounts, err := os.Readlink("/proc/self/ns/mnt")
 	must(t, err)
 	if outer := os.Getenv(outerMounts); outer != "" && outer != mounts {
@@ -29,7 +32,7 @@ func isolated(t *testing.T) bool {
 	t.Parallel()
 	var output strings.Builder
 	cmd := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.v", "-test.run=^"+t.Name()+"$")
-	cmd.Env = append(os.Environ(), outerMounts+"="+mounts, "HOLDFAST_BIN="+binary)
+	cmd.Env = append(os.Environ(), outerMounts+"="+mounts, "HOLDFAST_BIN="+broker(t))
 	cmd.Stdout, cmd.Stderr = &output, &output
 	// With Unshareflags, unlike Cloneflags, Go makes all mounts private.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: unix.CLONE_NEWNS | unix.CLONE_NEWNET, Pdeathsig: unix.SIGKILL}

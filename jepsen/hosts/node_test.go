@@ -28,7 +28,7 @@ type node struct {
 // newNode returns a node that has yet to be started, and ends with the test.
 func newNode(t *testing.T, o fault.Options) node {
 	t.Helper()
-	o.Binary = binary
+	o.Binary = broker(t)
 	if o.DataDir == "" {
 		o.DataDir = t.TempDir()
 	}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -17,6 +18,7 @@ import (
 // of shell. Closing the file hangs up.
 func startInTerminal(t *testing.T, line string) (node, *os.File) {
 	t.Helper()
+	testenv.RequireAll(t)
 	terminal, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
 		t.Skipf("cannot make a terminal: %v", err)
@@ -51,6 +53,7 @@ func TestNohupOutlivesTerminal(t *testing.T) {
 }
 
 func TestHangupWithoutTerminal(t *testing.T) {
+	testenv.RequireAll(t)
 	unignore(unix.SIGHUP)
 	n := start(t, fault.Options{Wrapper: []string{program(t, "setsid")}})
 	must(t, unix.Kill(n.PID(), unix.SIGHUP))
@@ -66,6 +69,7 @@ func TestInterruptEndsNode(t *testing.T) {
 }
 
 func TestIgnoredInterrupt(t *testing.T) {
+	testenv.RequireAll(t)
 	n := start(t, fault.Options{Wrapper: after(`trap "" INT`)})
 	if n.process("SigIgn", 16)&(1<<(unix.SIGINT-1)) == 0 {
 		t.Fatal("SIGINT is no longer ignored")

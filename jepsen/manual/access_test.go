@@ -1,15 +1,8 @@
 package manual_test
 
-import (
-	"os/exec"
-	"testing"
-)
+import "testing"
 
 func TestAccessPage(t *testing.T) {
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip(err)
-	}
-	t.Parallel()
 	p := open(t, "access.md")
 	listAs := func(key string) string {
 		return p.Shell(`curl -sS --aws-sigv4 aws:amz:us-east-1:sqs --user "` + key + `" -d Action=ListQueues http://10.0.0.1:4566/`)

@@ -3,7 +3,6 @@ package manual_test
 import "testing"
 
 func TestArchivesPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "archives.md")
 	useAWS(t, p)
 	serve(p, "audit.fifo")

@@ -19,7 +19,6 @@ import (
 // Under load all certificates are renewed, the leader's expires, every node restarts, and
 // key and authority change. No send fails, and every node has every message.
 func TestCertificates(t *testing.T) {
-	t.Parallel()
 	p := open(t, "certificates.md")
 	c := &certifiedCluster{t: t, page: p, nodes: []string{"n1", "n2", "n3"}}
 	c.start()

@@ -39,9 +39,7 @@ func TestClientsPage(t *testing.T) {
 cd shop; cat > shop_test.go; cp ../holdfast/go.{mod,sum} .; go mod edit -module shop
 go() { [[ $* == "mod tidy" ]] || command go "$@"; }
 `
-	holdfast, err := filepath.Abs(binary)
-	must(t, err)
-	user := exec.CommandContext(t.Context(), "bash", "-ec", prepare+p.Take("go test"), "bash", checkout, holdfast)
+	user := exec.CommandContext(t.Context(), "bash", "-ec", prepare+p.Take("go test"), "bash", checkout, broker(t))
 	user.Dir, user.Stdin = t.TempDir(), strings.NewReader(program("go"))
 	user.Env = append(os.Environ(), "HOLDFAST_BIN=", "GOPROXY=off", "GOWORK=off")
 	if output, err := user.CombinedOutput(); err != nil || !strings.Contains(string(output), "PASS") {

@@ -8,7 +8,6 @@ import (
 )
 
 func TestClusterPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "cluster.md")
 	p.UseAWS(tool.Path(t, "aws"))
 	checkOut(t, p)

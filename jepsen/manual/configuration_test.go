@@ -6,7 +6,6 @@ import (
 )
 
 func TestConfigurationPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "configuration.md")
 	page, err := os.ReadFile("../../docs/configuration.md")
 	must(t, err)

@@ -6,7 +6,6 @@ import (
 )
 
 func TestDeadLettersPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "dead-letters.md")
 	useAWS(t, p)
 	serve(p, "other")

@@ -8,7 +8,6 @@ import (
 )
 
 func TestDevelopmentPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "development.md")
 	linkMakefile(t, p)
 	help := p.Run("make help")

@@ -3,7 +3,6 @@ package manual_test
 import "testing"
 
 func TestEndpointsPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "endpoints.md")
 	serve(p)
 	contains(t, p.Run("sns-deny"), "sns-deny is 10.0.0.0/8")

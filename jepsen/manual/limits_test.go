@@ -8,12 +8,13 @@ import (
 	"syscall"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/bench"
 )
 
 func TestLimitsPage(t *testing.T) {
 	p := open(t, "limits.md")
-	if os.Getenv("HOLDFAST_LONG") == "" {
+	if !testenv.Long() {
 		p.Replace("1000000", "2000")
 	}
 	p.Replace("holdfast bench", "env -u HOLDFAST_ENDPOINT holdfast bench")

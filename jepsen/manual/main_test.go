@@ -3,38 +3,36 @@ package manual_test
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
-var binary = os.Getenv("HOLDFAST_BIN")
+// buildDir holds the broker if the tests have to build it.
+var buildDir string
+
+var build = sync.OnceValues(func() (string, error) { return testenv.Broker(buildDir) })
 
 func TestMain(m *testing.M) {
-	if err := buildAndRun(m); err != nil {
+	var err error
+	if buildDir, err = os.MkdirTemp("", "holdfast-manual-"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+	defer os.RemoveAll(buildDir)
+	m.Run()
 }
 
-func buildAndRun(m *testing.M) error {
-	if binary == "" {
-		dir, err := os.MkdirTemp("", "holdfast-manual-")
-		if err != nil {
-			return err
-		}
-		defer os.RemoveAll(dir)
-		binary = filepath.Join(dir, "holdfast")
-		build := exec.Command("go", "build", "-buildvcs=false", "-o", binary, "holdfast.internal/cmd/holdfast")
-		if output, err := build.CombinedOutput(); err != nil {
-			return fmt.Errorf("build the broker: %w\n%s", err, output)
-		}
-	}
-	m.Run()
-	return nil
+// broker returns the path of the broker under test.
+func broker(t *testing.T) string {
+	t.Helper()
+	binary, err := build()
+	must(t, err)
+	return binary
 }
 
 func must(t *testing.T, err error) {
@@ -44,10 +42,12 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// open opens a page of docs/.
+// open opens a page of docs/, and makes the test parallel. Pages need bash, curl and other programs.
 func open(t *testing.T, name string) *manual.Page {
 	t.Helper()
-	return manual.Open(t, filepath.Join("..", "..", "docs", name), binary)
+	testenv.RequireAll(t)
+	t.Parallel()
+	return manual.Open(t, filepath.Join("..", "..", "docs", name), broker(t))
 }
 
 // contains checks that the output has all the texts.

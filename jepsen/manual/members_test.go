@@ -7,7 +7,6 @@ import (
 )
 
 func TestMembers(t *testing.T) {
-	t.Parallel()
 	p := open(t, "members.md")
 	expectRefusal := func(command, reason string) {
 		t.Helper()

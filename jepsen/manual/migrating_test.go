@@ -3,7 +3,6 @@ package manual_test
 import "testing"
 
 func TestMigratingPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "migrating.md")
 	useAWS(t, p)
 	p.Shell("holdfast serve --node amazon --data amazon --region eu-west-1 --account 123456789012 --listen 10.0.0.1:4566 --admin 10.0.0.1:4567")

@@ -3,7 +3,6 @@ package manual_test
 import "testing"
 
 func TestOperationsPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "operations.md")
 	serve(p, "orders")
 	call(p, "SendMessage&QueueUrl=orders&MessageBody=hello")

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
@@ -20,6 +21,7 @@ func writePage(t *testing.T, markdown string) string {
 }
 
 func TestRunnerFollowsAPage(t *testing.T) {
+	testenv.RequireAll(t)
 	file := writePage(t, `
 ~~~sh
 mkdir /srv; cd /srv; name=solo
@@ -44,7 +46,7 @@ holdfast serve --no-such-flag
 			t.Error("the server outlives its test")
 		}
 	})
-	p := manual.Open(t, file, binary)
+	p := manual.Open(t, file, broker(t))
 	p.Run("serve")
 	server := p.Server("solo")
 	contains(t, server.Output(), p.Path("/var/lib/holdfast"), p.Address("127.0.0.1:4566"))
@@ -71,6 +73,7 @@ func (f *failures) Fatalf(format string, args ...any) {
 }
 
 func TestRunnerFails(t *testing.T) {
+	testenv.RequireAll(t)
 	for want, markdown := range map[string]string{
 		"4: block was not run": "~~~\necho\n~~~\n~~~\ntrue\n~~~",
 		"got exit code 1":      "~~~\nfalse | cat\necho\n~~~",
@@ -83,7 +86,7 @@ func TestRunnerFails(t *testing.T) {
 		file := writePage(t, markdown)
 		t.Run(want, func(t *testing.T) {
 			got.T = t
-			manual.Open(&got, file, binary).Run("echo")
+			manual.Open(&got, file, broker(t)).Run("echo")
 		})
 		contains(t, got.text, want)
 	}

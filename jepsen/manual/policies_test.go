@@ -3,7 +3,6 @@ package manual_test
 import "testing"
 
 func TestPoliciesPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "policies.md")
 	p.Shell("holdfast serve")
 	contains(t, p.Run("policy check"), "allowed by statement 1", "SendToOwn")

@@ -3,7 +3,6 @@ package manual_test
 import "testing"
 
 func TestQueuesPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "queues.md")
 	serve(p, "jobs.fifo")
 	call(p, "SendMessage&QueueUrl=jobs.fifo&MessageBody=job&MessageGroupId=ann&MessageDeduplicationId=1")

@@ -8,7 +8,6 @@ import (
 )
 
 func TestReadme(t *testing.T) {
-	t.Parallel()
 	p := open(t, "../README.md")
 	p.UseAWS(tool.Path(t, "aws"))
 	checkOut(t, p)

@@ -3,7 +3,6 @@ package manual_test
 import "testing"
 
 func TestRetriesPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "retries.md")
 	serve(p)
 	contains(t, p.Run("settings set"), "send-retry-window is 30s")

@@ -7,7 +7,6 @@ import (
 )
 
 func TestTopicsPage(t *testing.T) {
-	t.Parallel()
 	p := open(t, "topics.md")
 	useAWS(t, p)
 	serve(p, "hello")

@@ -25,7 +25,6 @@ ssh() {
 `
 
 func TestUpgrading(t *testing.T) {
-	t.Parallel()
 	p := open(t, "upgrading.md")
 	names := []string{"n1", "n2", "n3"}
 	for i, name := range names {
@@ -62,7 +61,7 @@ func TestUpgrading(t *testing.T) {
 // install puts the broker at path, behind a condition of the shell.
 func install(t *testing.T, path, condition string) {
 	t.Helper()
-	must(t, os.WriteFile(path, fmt.Appendf(nil, "#!/bin/sh\n%s exec %q \"$@\"\n", condition, binary), 0o700))
+	must(t, os.WriteFile(path, fmt.Appendf(nil, "#!/bin/sh\n%s exec %q \"$@\"\n", condition, broker(t)), 0o700))
 }
 
 // startTrial runs make cluster in the folder of the page. It returns the path of the broker.

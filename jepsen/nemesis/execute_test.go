@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -95,6 +96,7 @@ func TestFaultsShowAndHeal(t *testing.T) {
 }
 
 func TestSnapshotInstall(t *testing.T) {
+	testenv.RequireAll(t) // writes more than the retained log
 	o := options(t, Loopback)
 	var last Event
 	o.OnFault = func(e Event) { last = e }
@@ -131,11 +133,15 @@ func TestCloseAfterInterruption(t *testing.T) {
 }
 
 func TestInterruptedStartLeavesNothing(t *testing.T) {
-	o := options(t, DefaultMode())
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := Start(ctx, o); !errors.Is(err, context.Canceled) {
-		t.Errorf("got %v, want it canceled", err)
+	for _, mode := range []Mode{Loopback, Netns} {
+		t.Run(string(mode), func(t *testing.T) {
+			o := options(t, mode)
+			ctx, cancel := context.WithCancel(t.Context())
+			cancel()
+			if _, err := Start(ctx, o); !errors.Is(err, context.Canceled) {
+				t.Errorf("got %v, want it canceled", err)
+			}
+		})
 	}
 }
 

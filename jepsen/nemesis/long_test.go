@@ -7,13 +7,13 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // eachStep deals the whole catalogue once in each mode. HOLDFAST_OLD_BIN names a release to roll to.
 func eachStep(t *testing.T, seed uint64, play func(*testing.T, *Cluster, Step)) {
-	if !long {
-		t.Skip("takes minutes: set HOLDFAST_LONG")
-	}
+	testenv.RequireLong(t)
 	plan, err := NewPlan(PlanOptions{Seed: seed, Faults: []string{"all"}, Length: time.Hour, Hold: 2 * time.Second})
 	must(t, err)
 	for _, mode := range []Mode{Netns, Loopback} {

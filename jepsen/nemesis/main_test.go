@@ -4,32 +4,22 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
-)
 
-// long has every fault played, on a program with failpoints.
-var long = os.Getenv("HOLDFAST_LONG") != ""
+	"holdfast.internal/internal/testenv"
+)
 
 var programs string
 
+// build returns the broker. The long tier injects every fault, which needs failpoints.
 var build = sync.OnceValues(func() (string, error) {
-	if binary := os.Getenv("HOLDFAST_BIN"); binary != "" {
-		return binary, nil
+	if testenv.Long() {
+		return testenv.Broker(programs, "-tags", "failpoint")
 	}
-	binary := filepath.Join(programs, "holdfast")
-	cmd := exec.Command("go", "build", "-buildvcs=false", "-o", binary)
-	if long {
-		cmd.Args = append(cmd.Args, "-tags", "failpoint")
-	}
-	cmd.Args = append(cmd.Args, "holdfast.internal/cmd/holdfast")
-	if output, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the broker: %w\n%s", err, output)
-	}
-	return binary, nil
+	return testenv.Broker(programs)
 })
 
 func TestMain(m *testing.M) {
@@ -54,6 +44,9 @@ func must(t *testing.T, err error) {
 // options are those of a cluster of which no node may end unexplained, and nothing may stay.
 func options(t *testing.T, mode Mode) Options {
 	t.Helper()
+	if mode == Netns {
+		testenv.RequireAll(t)
+	}
 	if err := tryMode(mode); err != nil {
 		t.Skip(err)
 	}

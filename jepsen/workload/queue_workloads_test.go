@@ -5,12 +5,12 @@ import (
 	"errors"
 	"io"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
@@ -78,10 +78,7 @@ func (r modelRun) check() checker.Report {
 }
 
 func TestTheModelIsNeverAccused(t *testing.T) {
-	seeds, workloads := 30, workloadsOfQueues()
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		seeds = 1000
-	}
+	seeds, workloads := testenv.Size(t, 30, 30, 1000), workloadsOfQueues()
 	operations, unknown := 0, 0
 	for seed := range seeds {
 		w := workloads[seed%len(workloads)]

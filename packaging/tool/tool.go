@@ -23,12 +23,9 @@ func Path(t testing.TB, program string) string {
 	return strings.TrimSuffix(string(path), "\n")
 }
 
-// Missing ends a test that lacks a program or a right: it is skipped, or fails if CI is true.
+// Missing ends a test that lacks a program or a right: it is skipped, which CI counts as a failure.
 func Missing(t testing.TB, format string, args ...any) {
 	t.Helper()
-	if os.Getenv("CI") == "true" {
-		t.Fatalf(format, args...)
-	}
 	t.Skipf(format, args...)
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -36,20 +37,20 @@ type host struct {
 // isolate runs the test again with mounts and a network of its own, where it gets a host.
 // Outside it returns nil, having fetched the programs.
 func isolate(t *testing.T, programs ...string) *host {
+	testenv.RequireAll(t)
 	mounts, err := os.Readlink("/proc/self/ns/mnt")
 	must(t, err)
 	if outer := os.Getenv(outerMounts); outer != "" && outer != mounts {
 		return newHost(t)
 	}
 	t.Parallel()
-	if os.Getenv("HOLDFAST_BIN") == "" {
-		tool.Missing(t, "needs HOLDFAST_BIN: run make test-packages")
-	}
+	binary, err := testenv.Broker(t.TempDir())
+	must(t, err)
 	for _, program := range programs {
 		tool.Path(t, program)
 	}
 	again := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.run=^"+t.Name()+"$")
-	again.Env = append(os.Environ(), outerMounts+"="+mounts, "NO_PROXY=*")
+	again.Env = append(os.Environ(), outerMounts+"="+mounts, "HOLDFAST_BIN="+binary, "NO_PROXY=*")
 	again.Stdout, again.Stderr = t.Output(), t.Output()
 	// With Unshareflags, unlike Cloneflags, Go makes all mounts private.
 	again.SysProcAttr = &syscall.SysProcAttr{Unshareflags: unix.CLONE_NEWNS | unix.CLONE_NEWNET, Pdeathsig: unix.SIGKILL}

@@ -4,18 +4,16 @@ package containers
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
 
 func TestKubernetesPage(t *testing.T) {
-	if os.Getenv("HOLDFAST_LONG") == "" {
-		t.Skip("starts an API server: make test-long")
-	}
+	testenv.RequireLong(t) // starts an API server
 	h := isolate(t, "helm", "kubectl", "etcd", "kube-apiserver", "kube-controller-manager")
 	if h == nil {
 		return

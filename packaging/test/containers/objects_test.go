@@ -13,6 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -72,6 +73,7 @@ func (o object) fields() map[string]string {
 type objects map[string]object
 
 func helm(t *testing.T, args ...string) (string, error) {
+	testenv.RequireAll(t)
 	command := exec.CommandContext(t.Context(), tool.Path(t, "helm"), args...)
 	command.Env = []string{"HOME=" + t.TempDir()}
 	output, err := command.CombinedOutput()

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -53,9 +54,7 @@ func TestArchiveHolds(t *testing.T) {
 }
 
 func TestOtherArchitecture(t *testing.T) {
-	if !long {
-		t.Skip("compiles for minutes: set HOLDFAST_LONG")
-	}
+	testenv.RequireLong(t) // compiles for minutes
 	t.Parallel()
 	other := map[string]string{"amd64": "arm64", "arm64": "amd64"}[runtime.GOARCH]
 	contains(t, bash(t, unpack(t, other), `"$1" holdfast version`, tool.Path(t, "qemu-"+unameOf[other])), "holdfast 1.2.3\n")

@@ -12,12 +12,11 @@ import (
 	"sync"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
 var (
-	long = os.Getenv("HOLDFAST_LONG") != ""
-
 	// shared holds the repository and the packages of all tests.
 	shared string
 
@@ -64,6 +63,7 @@ var built struct {
 // dist returns the folder with the packages of the working tree, released as 1.2.3.
 func dist(t *testing.T) string {
 	t.Helper()
+	testenv.RequireAll(t)
 	tool.Path(t, "dpkg-deb")
 	tool.Path(t, "rpmbuild")
 	built.once.Do(func() {
@@ -98,7 +98,7 @@ func buildInClone(t *testing.T, dir, preparation string) string {
 }
 
 func architectures() []string {
-	if long {
+	if testenv.Long() {
 		return []string{"amd64", "arm64"}
 	}
 	return []string{runtime.GOARCH}

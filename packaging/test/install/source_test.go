@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -22,7 +23,7 @@ func TestSameBytesTwice(t *testing.T) {
 	t.Parallel()
 	first := dist(t)
 	preparation := "umask 077; export TZ=Asia/Tokyo"
-	if long {
+	if testenv.Long() {
 		preparation += " GOCACHE=$PWD/empty-cache"
 	}
 	second := buildInClone(t, filepath.Join(t.TempDir(), "another földer"), preparation)
@@ -31,6 +32,7 @@ func TestSameBytesTwice(t *testing.T) {
 }
 
 func TestVersionsAscend(t *testing.T) {
+	testenv.RequireAll(t)
 	t.Parallel()
 	tool.Path(t, "dpkg-deb")
 	dir, script, previous := t.TempDir(), filepath.Join(tool.Checkout(t), "packaging", "version"), "0~"

@@ -4,6 +4,7 @@ package install_test
 
 import (
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -40,7 +41,12 @@ func TestEachExitCodeRestartsOrWaits(t *testing.T) {
 		"exitNo": true, "ExitLogError": true, "ExitStall": true, "ExitNoSpace": true,
 		"exitUsage": false, "ExitCorrupt": false, "ExitIdentity": false, "ExitDigest": false, "ExitRestore": false, "ExitCommitted": false,
 	}
-	source := bash(t, tool.Checkout(t), "cat cmd/holdfast/cli.go cluster/*.go")
+	source := read(t, tool.Checkout(t), "cmd/holdfast/cli.go")
+	files, err := filepath.Glob(filepath.Join(tool.Checkout(t), "cluster", "*.go"))
+	must(t, err)
+	for _, file := range files {
+		source += read(t, file)
+	}
 	var waits []string
 	for _, constant := range regexp.MustCompile(`\b([Ee]xit[A-Z]\w+) += (\d+)`).FindAllStringSubmatch(source, -1) {
 		if restart, known := restarts[constant[1]]; !known {

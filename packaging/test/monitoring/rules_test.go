@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -72,6 +73,7 @@ func rules(t *testing.T) (all []rule) {
 }
 
 func promtool(t *testing.T, args ...string) (string, error) {
+	testenv.RequireAll(t)
 	output, err := exec.CommandContext(t.Context(), tool.Path(t, "promtool"), args...).CombinedOutput()
 	return string(output), err
 }

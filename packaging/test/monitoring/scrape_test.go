@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
@@ -31,11 +32,10 @@ for i in 1 2 3; do ask sns "Publish&TopicArn=$topic&Message=$i"; done
 for i in 1 2 3 4; do ask sqs 'ReceiveMessage&VisibilityTimeout=0&QueueUrl=http://127.0.0.1:4566/000000000000/orders'; done`
 
 func TestPrometheusScrapesANode(t *testing.T) {
-	binary := os.Getenv("HOLDFAST_BIN")
-	if binary == "" {
-		tool.Missing(t, "needs HOLDFAST_BIN: run make test-packages")
-	}
+	testenv.RequireAll(t)
 	t.Parallel()
+	binary, err := testenv.Broker(t.TempDir())
+	must(t, err)
 	p := manual.Open(t, "../../../docs/alarms.md", binary)
 	p.StandIn("promtool", fmt.Sprintf(`exec %q "$@"`, tool.Path(t, "promtool")))
 	must(t, os.CopyFS(p.Path("prometheus"), os.DirFS("../../prometheus")))

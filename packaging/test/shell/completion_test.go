@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"holdfast.internal/holdfasttest"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -28,10 +29,10 @@ func must(t *testing.T, err error) {
 }
 
 func TestCompletion(t *testing.T) {
-	binary := os.Getenv("HOLDFAST_BIN")
-	if binary == "" {
-		tool.Missing(t, "needs HOLDFAST_BIN, as make test-packages sets it")
-	}
+	testenv.RequireAll(t)
+	binary, err := testenv.Broker(t.TempDir())
+	must(t, err)
+	t.Setenv("HOLDFAST_BIN", binary)
 	broker := holdfasttest.Start(t)
 	answer, err := http.PostForm(broker.URL, url.Values{"Action": {"CreateQueue"}, "QueueName": {"orders"}})
 	must(t, err)
