@@ -89,8 +89,9 @@ func (b *broker) sendFIFO(now time.Duration, o *history.Operation) {
 func (b *broker) receiveFIFO(now time.Duration, o *history.Operation) {
 	o.Messages = nil
 	locked := map[string]bool{}
-	queue := slices.Clone(b.messages)
+	queue := b.messages
 	if b.mistake == queuesAtTail {
+		queue = slices.Clone(queue)
 		slices.SortStableFunc(queue, func(x, y *stored) int { return min(x.count, 1) - min(y.count, 1) })
 	}
 	for _, m := range queue {
