@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -458,7 +459,7 @@ func TestStatus(t *testing.T) {
 	if s.Totals.Queues != 1 || s.Totals.Visible != 1 || s.Totals.Delayed != 1 {
 		t.Errorf("got totals %+v, want 1 queue, 1 visible, 1 delayed", s.Totals)
 	}
-	if s.Disk.State != "ok" || s.Disk.FreeBytes == 0 || s.Disk.FsyncP99 == 0 || s.Memory.RSSBytes == 0 {
+	if s.Disk.State != "ok" || s.Disk.FreeBytes == 0 || s.Disk.FsyncP99 == 0 || (runtime.GOOS == "linux" && s.Memory.RSSBytes == 0) {
 		t.Errorf("got disk %+v, memory %+v", s.Disk, s.Memory)
 	}
 	if off := s.Time.WallOffset; off < -time.Second || off > time.Second {

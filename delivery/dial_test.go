@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/http"
 	"net/netip"
@@ -75,17 +76,17 @@ func (s *nameServer) answer(m *dnsmessage.Message) {
 	}
 }
 
-// closedPort holds a port of 127.0.0.1 without listening on it, so that nobody else does.
+// closedPort holds a port of 127.0.0.1 without listening on it, so that nobody else does. Its
+// socket is connected: at one that is only bound, macOS ignores a connection attempt.
 func closedPort(t *testing.T) netip.AddrPort {
 	t.Helper()
-	loopback := [4]byte{127, 0, 0, 1}
-	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	t.Cleanup(func() { syscall.Close(socket) })
-	must(t, syscall.Bind(socket, &syscall.SockaddrInet4{Addr: loopback}))
-	bound, err := syscall.Getsockname(socket)
+	t.Cleanup(func() { listener.Close() })
+	conn, err := net.DialTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, listener.Addr().(*net.TCPAddr))
 	must(t, err)
-	return netip.AddrPortFrom(netip.AddrFrom4(loopback), uint16(bound.(*syscall.SockaddrInet4).Port))
+	t.Cleanup(func() { conn.Close() })
+	return netip.MustParseAddrPort(conn.LocalAddr().String())
 }
 
 func TestRefusedAddressesSeeNoConnection(t *testing.T) {
@@ -114,11 +115,14 @@ func TestRefusedAddressesSeeNoConnection(t *testing.T) {
 // Story 15, story 16: all addresses of a name are tried, which may have an underscore.
 func TestNameWithSeveralAddresses(t *testing.T) {
 	down := closedPort(t).String()
+	up, err := net.Listen("tcp", strings.Replace(down, "127.0.0.1", "127.0.0.2", 1))
+	if errors.Is(err, syscall.EADDRNOTAVAIL) {
+		t.Skip("needs loopback addresses other than 127.0.0.1")
+	}
+	must(t, err)
 	s := newServer(t, func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Connection", "close") })
 	s.Listener.Close()
-	var err error
-	s.Listener, err = net.Listen("tcp", strings.Replace(down, "127.0.0.1", "127.0.0.2", 1))
-	must(t, err)
+	s.Listener = up
 	s.Start()
 	r := notification(strings.Replace(down, "127.0.0.1", "http://my_hook.test", 1))
 	c, names := newResolvingClient(t, Rules{}, local)

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"holdfast.internal/internal/orphan"
 )
 
 const programVariable = "HOLDFAST_BIN"
@@ -22,6 +24,7 @@ const patience = time.Minute
 // process is that of a broker.
 type process struct {
 	command *exec.Cmd
+	wait    func() error
 	stdout  io.Reader
 	log     bytes.Buffer // to be read after stop
 	stopped chan struct{}
@@ -41,7 +44,9 @@ func startProcess(dir string, flags []string) (_ *process, err error) {
 	go func() {
 		runtime.LockOSThread() // to Linux this thread is the parent, so it must last (golang/go#27505)
 		defer runtime.UnlockOSThread()
-		started <- command.Start()
+		var err error
+		p.wait, err = orphan.Start(command, syscall.SIGTERM)
+		started <- err
 		<-p.stopped
 	}()
 	if err := <-started; err != nil {
@@ -71,7 +76,7 @@ func (p *process) stop() error {
 	defer close(p.stopped)
 	defer p.killIfLate().Stop()
 	_ = p.command.Process.Signal(syscall.SIGTERM) // Wait tells if it has ended before
-	return p.command.Wait()
+	return p.wait()
 }
 
 func (p *process) killIfLate() *time.Timer {

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -129,9 +130,12 @@ func TestPinOutlivesFilesAndGenerations(t *testing.T) {
 }
 
 // removedButOpen are the files of dir that this process has open and that have
-// no name any more.
+// no name any more. Only Linux tells.
 func removedButOpen(t *testing.T, dir string) (removed []string) {
 	t.Helper()
+	if runtime.GOOS != "linux" {
+		return nil
+	}
 	for _, fd := range readDir(t, "/proc/self/fd") {
 		path, err := os.Readlink(filepath.Join("/proc/self/fd", fd))
 		if err == nil && strings.HasPrefix(path, dir) && strings.HasSuffix(path, " (deleted)") {

@@ -52,11 +52,12 @@ var layers = map[string]room{
 		rooms:    []string{"cluster", "delivery", "export", "internal/loss", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble"},
 		external: []string{"github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
-	"jepsen":       {external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
-	"holdfasttest": {external: []string{"github.com/aws"}},
+	"jepsen":       {rooms: []string{"internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
+	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
 	"internal/unicode15": {std: pureStd},
 	"internal/testenv":   {},
+	"internal/orphan":    {},
 
 	"cmd/holdfast": {
 		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble"},

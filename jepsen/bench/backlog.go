@@ -50,6 +50,9 @@ func backlogForms() []backlogForm {
 // purged, deleted with its queue, or expires, while another queue is watched. o
 // has no endpoints.
 func Backlog(ctx context.Context, o Options, messages int, out io.Writer) (BacklogReport, error) {
+	if !hasProc {
+		return BacklogReport{}, errNoProc
+	}
 	o, err := o.withDefaults()
 	if err != nil {
 		return BacklogReport{}, err

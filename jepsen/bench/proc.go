@@ -3,7 +3,9 @@ package bench
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -12,6 +14,11 @@ import (
 // ticksPerSecond is the unit of /proc/PID/stat: USER_HZ, 100 on every machine that
 // Linux runs on today.
 const ticksPerSecond = 100
+
+// hasProc says whether the memory and processor time of another process can be read.
+const hasProc = runtime.GOOS == "linux"
+
+var errNoProc = errors.New("measuring the memory and CPU time of a node needs Linux")
 
 // peakMemory is the most memory that a process has had, in bytes; 0 if that is
 // not known.

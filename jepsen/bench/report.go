@@ -199,7 +199,10 @@ func (t *table) write(format string, arguments ...any) {
 func (t *table) row(r Measured) {
 	floor, ratio, floorCPU := "-", "-", "-"
 	if r.Ratio > 0 {
-		floor, ratio, floorCPU = fmt.Sprintf("%.0f", r.FloorRate), fmt.Sprintf("%.2f", r.Ratio), fmt.Sprintf("%.1f", r.FloorCPU)
+		floor, ratio = fmt.Sprintf("%.0f", r.FloorRate), fmt.Sprintf("%.2f", r.Ratio)
+	}
+	if r.FloorCPU > 0 {
+		floorCPU = fmt.Sprintf("%.1f", r.FloorCPU)
 	}
 	nodeCPU := "?" // of nodes that somebody else runs
 	if r.ServerCPU > 0 {

@@ -136,7 +136,10 @@ func (o Options) measurePhase(ctx context.Context, product *target, f *floor, ph
 		ratios = append(ratios, m.rate()/low.rate())
 	}
 	r := o.summary(phase, measured)
-	r.FloorRate, r.Ratio, r.FloorCPU = median(floors), median(ratios), median(floorCPU)
+	r.FloorRate, r.Ratio = median(floors), median(ratios)
+	if hasProc { // otherwise the echo server's share is not known
+		r.FloorCPU = median(floorCPU)
+	}
 	return r, nil
 }
 

@@ -41,6 +41,9 @@ type AtSize struct {
 // and at ten times that, in the named dimensions (see ValidateScale). It writes a table to
 // out, and what it is busy with to progress. o has no endpoints.
 func Scale(ctx context.Context, o Options, names []string, out, progress io.Writer) (ScaleReport, error) {
+	if !hasProc {
+		return ScaleReport{}, errNoProc
+	}
 	o, err := o.withDefaults()
 	if err != nil {
 		return ScaleReport{}, err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
@@ -141,20 +140,17 @@ func nodeName(i int) string { return fmt.Sprint("n", i+1) }
 // the ports from being taken meanwhile; on a network all have the given port.
 func peerAddresses(ctx context.Context, network *Network, port int) ([]string, error) {
 	var addresses []string
-	a, b := 1+rand.IntN(250), rand.IntN(250)
-	for i := range clusterSize {
+	for i, host := range loopbackHosts(clusterSize) {
 		if network != nil {
 			addresses = append(addresses, fmt.Sprint(network.Host(i).Address(), ":", port))
 			continue
 		}
-		l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", fmt.Sprintf("127.%d.%d.%d:0", a, b, i+1))
+		l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", host+":0")
 		if err != nil {
 			return nil, fmt.Errorf("choose peer address: %w", err)
 		}
+		defer l.Close() //nolint:errcheck // open until all are chosen, so that the ports differ
 		addresses = append(addresses, l.Addr().String())
-		if err := l.Close(); err != nil {
-			return nil, fmt.Errorf("choose peer address: %w", err)
-		}
 	}
 	return addresses, nil
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"os"
@@ -18,6 +17,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"holdfast.internal/internal/orphan"
 )
 
 // ErrNotReady says that a node ran but did not become ready in time.
@@ -157,8 +158,9 @@ func (n *Node) spawn() (*process, <-chan announcement, error) {
 	}
 	cmd.Stdout = stdoutWriter
 	cmd.Stderr = n.sink()
+	wait := cmd.Wait
 	if n.options.Host == nil {
-		err = cmd.Start()
+		wait, err = orphan.Start(cmd, syscall.SIGKILL)
 	} else {
 		err = n.options.Host.inside(cmd.Start)
 	}
@@ -174,7 +176,7 @@ func (n *Node) spawn() (*process, <-chan announcement, error) {
 		n.readStdout(stdout, announced)
 	}()
 	go func() {
-		_ = cmd.Wait() // the exit code is in ProcessState
+		_ = wait() // the exit code is in ProcessState
 		<-read
 		if code := cmd.ProcessState.ExitCode(); n.options.OnExit != nil && (code > 0 || !p.signaled.Load()) {
 			n.options.OnExit(code)
@@ -197,8 +199,7 @@ func (n *Node) readStdout(stdout io.ReadCloser, announced chan<- announcement) {
 }
 
 func (n *Node) arguments() []string {
-	// An address of its own: at 127.0.0.1 others may take the ports of a node that is down.
-	listen := fmt.Sprintf("127.%d.%d.1:0", 1+rand.IntN(250), rand.IntN(250))
+	listen := loopbackHosts(1)[0] + ":0"
 	if n.options.Host != nil {
 		listen = n.options.Host.Address() + ":0"
 	}

@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -8,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 )
 
 var (
@@ -35,6 +37,9 @@ func (p *Page) Address(written string) string {
 	written = net.JoinHostPort(host, port)
 	for p.addresses[written] == "" {
 		listener, err := net.Listen("tcp", p.hosts[host]+":0")
+		if errors.Is(err, syscall.EADDRNOTAVAIL) {
+			p.t.Skip("needs loopback addresses other than 127.0.0.1")
+		}
 		p.must(err)
 		p.must(listener.Close())
 		if free := listener.Addr().String(); !slices.Contains(slices.Collect(maps.Values(p.addresses)), free) {

@@ -21,6 +21,7 @@ import (
 	"syscall"
 	"time"
 
+	"holdfast.internal/internal/orphan"
 	"holdfast.internal/jepsen/balance"
 )
 
@@ -191,7 +192,8 @@ func (t *trial) startNode(ctx context.Context, i int) error {
 	cmd.SysProcAttr = childAttributes()
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = stopTimeout
-	if err := cmd.Start(); err != nil {
+	wait, err := orphan.Start(cmd, syscall.SIGTERM)
+	if err != nil {
 		return fmt.Errorf("start n%d: %w", i, err)
 	}
 	say("n%d     process %d", i, cmd.Process.Pid)
@@ -199,7 +201,7 @@ func (t *trial) startNode(ctx context.Context, i int) error {
 	t.children[i] = c
 	go func() {
 		defer close(c.ended)
-		_ = cmd.Wait() // how it ended is in ProcessState
+		_ = wait() // how it ended is in ProcessState
 		if ctx.Err() == nil && !c.drained.Load() {
 			say("n%d ended (%s)%s; to have it back, in another terminal:\n  %s %s",
 				i, cmd.ProcessState, t.reason(i, cmd.ProcessState, began), t.binary, strings.Join(t.arguments(i), " "))
