@@ -6,31 +6,41 @@ import (
 )
 
 func (r *release) packArchives(_ context.Context, dist tree) error {
+	for _, system := range r.archiveSystems {
+		files, err := r.archiveFiles(system)
+		if err != nil {
+			return err
+		}
+		for _, p := range r.programs[system] {
+			files["holdfast"] = p.binary
+			files.add(".", r.legalFiles(p))
+			name := fmt.Sprintf("holdfast-%s-%s-%s", r.version, system, p.architecture)
+			if dist[name+".tar.gz"], err = files.tarball(name, r.time); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// archiveFiles are the files that do not depend on the architecture.
+func (r *release) archiveFiles(system string) (tree, error) {
 	files := tree{
 		"completions/holdfast.bash": r.completions["bash"],
 		"completions/holdfast.fish": r.completions["fish"],
 		"completions/_holdfast":     r.completions["zsh"],
 	}
 	files.add("man", r.manPages)
-	err := files.read(map[string]string{
+	sources := map[string]string{
 		"README.md":             "README.md",
 		"docs":                  "docs",
 		"holdfast.yaml":         "packaging/holdfast.yaml",
-		"holdfast.service":      "packaging/holdfast.service",
-		"sysusers.conf":         "packaging/sysusers.conf",
 		"prometheus/rules.yaml": "packaging/prometheus/rules.yaml",
 		"grafana/holdfast.json": "packaging/grafana/holdfast.json",
-	})
-	if err != nil {
-		return err
 	}
-	for _, p := range r.programs {
-		files["holdfast"] = p.binary
-		files.add(".", r.legalFiles(p))
-		name := fmt.Sprintf("holdfast-%s-linux-%s", r.version, p.architecture)
-		if dist[name+".tar.gz"], err = files.tarball(name, r.time); err != nil {
-			return err
-		}
+	if system == "linux" {
+		sources["holdfast.service"] = "packaging/holdfast.service"
+		sources["sysusers.conf"] = "packaging/sysusers.conf"
 	}
-	return nil
+	return files, files.read(sources)
 }

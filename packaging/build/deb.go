@@ -26,7 +26,7 @@ func (r *release) packDebs(ctx context.Context, dist tree) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range r.programs {
+	for _, p := range r.programs["linux"] {
 		files, err := r.debFiles(p)
 		if err != nil {
 			return err

@@ -24,7 +24,7 @@ Public License 2.0, whose text is in THIRD_PARTY_NOTICES.
 func (r *release) packImages(_ context.Context, dist tree) error {
 	name, reference := "holdfast-"+r.version+"-image", "holdfast:"+r.tag()
 	var images []ociImage
-	for _, p := range r.programs {
+	for _, p := range r.programs["linux"] {
 		layer, err := r.imageFiles(p).tar(r.time)
 		if err != nil {
 			return err

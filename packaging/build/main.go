@@ -1,5 +1,5 @@
 // Command build is `make packages`. Run in the root of the checkout, it replaces dist/
-// with the archive, deb, rpm and image of each architecture, the chart and their sums.
+// with the archives, deb, rpm and image of each architecture, the chart and their sums.
 // packaging/DESIGN.md gives the reasons.
 package main
 
@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -19,13 +20,39 @@ import (
 const outputDir = "dist"
 
 var (
+	allSystems       = []string{"darwin", "linux"}
 	allArchitectures = []string{"amd64", "arm64"}
 	allFormats       = []string{"archive", "deb", "rpm", "image", "chart"}
 )
 
+// selection is what the flags ask for.
+type selection struct {
+	archiveSystems, architectures, formats []string
+}
+
+// needs reports whether a selected format contains the binary for system.
+func (s selection) needs(system string) bool {
+	return slices.ContainsFunc(s.formats, func(format string) bool {
+		if format == "archive" {
+			return slices.Contains(s.archiveSystems, system)
+		}
+		return format != "chart" && system == "linux"
+	})
+}
+
+// defaultFormats leaves out deb and rpm on a Mac, where packaging/tools cannot fetch their tools.
+func defaultFormats() []string {
+	if runtime.GOOS == "darwin" {
+		return []string{"archive", "image", "chart"}
+	}
+	return allFormats
+}
+
 func main() {
-	architectures := listFlag("arch", allArchitectures)
-	formats := listFlag("only", allFormats)
+	s := selection{allSystems, allArchitectures, defaultFormats()}
+	listFlag(&s.archiveSystems, "os", "build archives only for", allSystems)
+	listFlag(&s.architectures, "arch", "build only", allArchitectures)
+	listFlag(&s.formats, "only", "build only", allFormats)
 	flag.Parse()
 	if flag.NArg() > 0 {
 		fmt.Fprintf(os.Stderr, "unexpected argument %q\n", flag.Arg(0))
@@ -34,7 +61,7 @@ func main() {
 	}
 	syscall.Umask(0o022) // dpkg-deb takes the modes from the disk
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := build(ctx, *architectures, *formats, os.Stderr)
+	err := build(ctx, s, os.Stderr)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "packages:", err)
@@ -42,31 +69,30 @@ func main() {
 	}
 }
 
-// listFlag defines a flag that picks some of the choices, by default all.
-func listFlag(name string, choices []string) *[]string {
-	picked, all := choices, strings.Join(choices, ",")
-	flag.Func(name, "build only this `list` out of "+all, func(value string) error {
-		picked = strings.Split(strings.ReplaceAll(value, " ", ""), ",")
+// listFlag defines a flag that picks some of the choices.
+func listFlag(list *[]string, name, usage string, choices []string) {
+	all := strings.Join(choices, ",")
+	flag.Func(name, usage+" this `list` out of "+all, func(value string) error {
+		picked := strings.Split(strings.ReplaceAll(value, " ", ""), ",")
 		slices.Sort(picked)
-		picked = slices.Compact(picked)
 		for _, choice := range picked {
 			if !slices.Contains(choices, choice) {
 				return fmt.Errorf("%q is not one of %s", choice, all)
 			}
 		}
+		*list = slices.Compact(picked)
 		return nil
 	})
-	return &picked
 }
 
 // build leaves dist/ alone until all is built.
-func build(ctx context.Context, architectures, formats []string, progress io.Writer) error {
+func build(ctx context.Context, s selection, progress io.Writer) error {
 	scratch, err := os.MkdirTemp("", "holdfast-packages-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch) //nolint:errcheck // nothing depends on it
-	r, err := newRelease(ctx, scratch, architectures, progress)
+	r, err := newRelease(ctx, scratch, s, progress)
 	if err != nil {
 		return err
 	}
@@ -74,7 +100,7 @@ func build(ctx context.Context, architectures, formats []string, progress io.Wri
 		"archive": r.packArchives, "deb": r.packDebs, "rpm": r.packRPMs, "image": r.packImages, "chart": r.packChart,
 	}
 	dist := tree{}
-	for _, format := range formats {
+	for _, format := range s.formats {
 		r.report("Packing the %s.", format)
 		if err := packers[format](ctx, dist); err != nil {
 			return fmt.Errorf("%s: %w", format, err)

@@ -32,8 +32,8 @@ type goModule struct {
 }
 
 // notices returns THIRD_PARTY_NOTICES for the packages that are linked into the binary.
-func (r *release) notices(ctx context.Context, architecture string) ([]byte, error) {
-	list, err := r.run(ctx, goEnvironment(architecture), "go", "list", "-deps", "-json=Dir,Root,Module", mainPackage)
+func (r *release) notices(ctx context.Context, system, architecture string) ([]byte, error) {
+	list, err := r.run(ctx, goEnvironment(system, architecture), "go", "list", "-deps", "-json=Dir,Root,Module", mainPackage)
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ const mainPackage = "./cmd/holdfast"
 
 // release is what all formats are made of.
 type release struct {
+	selection
 	scratch  string
 	progress io.Writer
 
@@ -27,20 +28,20 @@ type release struct {
 	time     time.Time // of every file
 	license  license
 
-	programs    []program
-	completions map[string]file // by shell
+	programs    map[string][]program // by operating system
+	completions map[string]file      // by shell
 	manPages    tree
 }
 
-// program is the binary for one architecture.
+// program is the binary for one operating system and architecture.
 type program struct {
 	architecture string // as Go, Debian and OCI name it
 	binary       file
 	notices      file
 }
 
-func newRelease(ctx context.Context, scratch string, architectures []string, progress io.Writer) (*release, error) {
-	r := &release{scratch: scratch, progress: progress}
+func newRelease(ctx context.Context, scratch string, s selection, progress io.Writer) (*release, error) {
+	r := &release{selection: s, scratch: scratch, progress: progress, programs: map[string][]program{}}
 	err := r.identify(ctx)
 	if err != nil {
 		return nil, err
@@ -48,22 +49,34 @@ func newRelease(ctx context.Context, scratch string, architectures []string, pro
 	if r.license, err = readLicense("LICENSE"); err != nil {
 		return nil, err
 	}
-	for _, architecture := range architectures {
-		path, err := r.compile(ctx, architecture)
-		if err != nil {
+	for _, system := range allSystems {
+		if !s.needs(system) {
+			continue
+		}
+		if err := r.addPrograms(ctx, system); err != nil {
 			return nil, err
+		}
+	}
+	return r, r.generateHelp(ctx)
+}
+
+func (r *release) addPrograms(ctx context.Context, system string) error {
+	for _, architecture := range r.architectures {
+		path, err := r.compile(ctx, system, architecture)
+		if err != nil {
+			return err
 		}
 		binary, err := os.ReadFile(path)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		notices, err := r.notices(ctx, architecture)
+		notices, err := r.notices(ctx, system, architecture)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		r.programs = append(r.programs, program{architecture, executable(binary), regular(notices)})
+		r.programs[system] = append(r.programs[system], program{architecture, executable(binary), regular(notices)})
 	}
-	return r, r.generateHelp(ctx)
+	return nil
 }
 
 // identify takes version, revision and time from the commit.
@@ -93,28 +106,28 @@ func (r *release) tag() string {
 }
 
 // goEnvironment compiles as `make build` does, and so shares its cache, whatever the user has set.
-func goEnvironment(architecture string) []string {
+func goEnvironment(system, architecture string) []string {
 	return []string{
-		"CGO_ENABLED=0", "GOOS=linux", "GOARCH=" + architecture, "GOAMD64=v1", "GOARM64=v8.0",
+		"CGO_ENABLED=0", "GOOS=" + system, "GOARCH=" + architecture, "GOAMD64=v1", "GOARM64=v8.0",
 		"GOFLAGS=-trimpath -buildvcs=false", "GOWORK=off",
 	}
 }
 
 // compile returns the path of the binary, which it builds once.
-func (r *release) compile(ctx context.Context, architecture string) (string, error) {
-	path := filepath.Join(r.scratch, architecture, "holdfast")
+func (r *release) compile(ctx context.Context, system, architecture string) (string, error) {
+	path := filepath.Join(r.scratch, system, architecture, "holdfast")
 	if _, err := os.Stat(path); err == nil {
 		return path, nil
 	}
-	r.report("Compiling %s for %s. The first time, that can take minutes.", r.version, architecture)
-	_, err := r.run(ctx, goEnvironment(architecture),
+	r.report("Compiling %s for %s/%s. The first time, that can take minutes.", r.version, system, architecture)
+	_, err := r.run(ctx, goEnvironment(system, architecture),
 		"go", "build", "-ldflags", "-s -w -X main.version="+r.version, "-o", path, mainPackage)
 	return path, err
 }
 
 // generateHelp has the program write its completions and man pages.
 func (r *release) generateHelp(ctx context.Context) error {
-	holdfast, err := r.compile(ctx, runtime.GOARCH)
+	holdfast, err := r.compile(ctx, runtime.GOOS, runtime.GOARCH)
 	if err != nil {
 		return err
 	}
