@@ -105,7 +105,7 @@ func TestPeerCertificateIsReread(t *testing.T) {
 	command(t, 0, "cert", "ca", "--dir", dir)
 	command(t, 0, "cert", "node", "n1", "--dir", dir)
 	own := certificate(t, path("n1.pem"))
-	s := serve(t, t.TempDir(), "--cluster", "n1=127.0.0.1:1,n2=127.0.0.1:2", "--peer", "127.0.0.1:0",
+	s := serve(t, t.TempDir(), "--cluster", "n1=127.0.0.2:1,n2=127.0.0.1:2", "--peer", "127.0.0.1:0",
 		"--peer-ca", path("ca.pem"), "--peer-cert", path("n1.pem"), "--peer-key", path("n1-key.pem"))
 	hangUp(t)
 	waitForLog(t, s, "certificate reread")
