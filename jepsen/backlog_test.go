@@ -3,6 +3,7 @@ package jepsen_test
 import (
 	"bytes"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 
 // A short backlog, in the way of `make bench-backlog`: what is measured is
 // shown, and every message of it is on disk after the restart.
+	skipWithoutProc(t)
 func TestBacklog(t *testing.T) {
 	testenv.RequireAll(t)
 	t.Chdir(t.TempDir()) // for the data of the nodes
@@ -50,6 +52,7 @@ func TestBacklog(t *testing.T) {
 // The rates are not judged here, since other tests may have the machine.
 func TestBacklogOfAMillion(t *testing.T) {
 	testenv.RequireAll(t)
+	skipWithoutProc(t)
 	skipUnderRace(t)
 	t.Chdir(t.TempDir()) // for the data of the node
 	var out bytes.Buffer
@@ -82,5 +85,12 @@ func TestBacklogBeyondASmallMemory(t *testing.T) {
 	}
 	if o := succeed(t, client.Count(t.Context(), q)); o.Visible != messages {
 		t.Errorf("got %d messages, want %d", o.Visible, messages)
+	}
+}
+
+func skipWithoutProc(t *testing.T) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("the backlog benchmark needs Linux")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"path"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync"
@@ -99,7 +100,7 @@ func TestBadEndpointsBesideHealthyOnes(t *testing.T) {
 
 	memory := sumMetric(t, "process_resident_memory_bytes", node) / (1 << 20)
 	t.Logf("p99 %v alone, %v beside %d posts to bad endpoints; %.0f MiB resident", alone, beside, posts.Load(), memory)
-	if memory == 0 || memory > 512 {
+	if runtime.GOOS == "linux" && (memory == 0 || memory > 512) { // macOS does not report it
 		t.Errorf("got %.0f MiB resident, want at most 512", memory)
 	}
 }

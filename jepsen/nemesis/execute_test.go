@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -25,6 +27,14 @@ func inProc(file, text string) symptom {
 	return func(_ context.Context, n *fault.Node) bool {
 		return contains(fmt.Sprintf("/proc/%d/%s", n.PID(), file), text)
 	}
+}
+
+func stopped(ctx context.Context, n *fault.Node) bool {
+	if runtime.GOOS == "linux" {
+		return inProc("status", "(stopped)")(ctx, n)
+	}
+	state, _ := exec.CommandContext(ctx, "ps", "-o", "state=", "-p", fmt.Sprint(n.PID())).Output()
+	return strings.Contains(string(state), "T")
 }
 
 func inStatus(shows func(fault.Status) bool) symptom {
@@ -63,7 +73,7 @@ func TestFaultsShowAndHeal(t *testing.T) {
 		shows symptom
 	}{
 		Loopback: {
-			{"pause", Follower, inProc("status", "(stopped)")},
+			{"pause", Follower, stopped},
 			{"cut", Follower, unready},
 			{"member-replace", Follower, unready},
 			{"poll-flood", Leader, inStatus(func(s fault.Status) bool { return s.Groups[0].ParkedPolls > 100 })},
