@@ -5,7 +5,8 @@
 set -euo pipefail
 [[ ${CHROMIUM-} != [^/]*/* ]] || CHROMIUM=$PWD/$CHROMIUM
 cd "$(dirname "$0")"
-PATH=$PWD/node_modules/.bin:$PATH
+node=$(../../packaging/tools node)
+PATH=$PWD/node_modules/.bin:${node%/*}:$PATH
 
 if ! cmp -s package-lock.json node_modules/.installed; then
 	echo "Installing the packages of $PWD." >&2

@@ -5,10 +5,13 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 tools=$here/../../../.clients/lint
 versions=$(cat "$0" "$here/../javascript/package-lock.json" | cksum)
+node=$("$here/../../../packaging/tools" node)
+python=$("$here/../../../packaging/tools" python3)
+PATH=${node%/*}:$PATH
 mkdir -p "$tools"
 cd "$tools"
 if [[ $(cat installed 2>/dev/null) != "$versions" ]]; then
-	python3 -m venv --clear venv
+	"$python" -m venv --clear venv
 	venv/bin/pip install --quiet --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 requests==2.34.2
 	cp "$here"/../javascript/package{,-lock}.json .
 	npm ci --silent --no-audit --no-fund --include=dev
