@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/policy"
 )
 
@@ -353,10 +353,7 @@ func (d dice) request(c *trial) {
 
 func TestDecideAgreesWithTheJudge(t *testing.T) {
 	const requests = 8 // of the same parties, whose parsing takes most of the time
-	cases := 16_000
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		cases = 1_000_000
-	}
+	cases := testenv.Size(t, 16_000, 16_000, 1_000_000)
 	d, reasons := dice{rand.New(rand.NewPCG(1, 2))}, map[policy.Reason]int{}
 	for range cases / requests {
 		c := d.parties(t)

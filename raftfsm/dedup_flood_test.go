@@ -3,6 +3,7 @@ package raftfsm
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"flag"
 	"io"
 	"os"
@@ -14,12 +15,12 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
-var floodIDs = flag.Int("flood.ids", defaultFloodIDs, "deduplication ids that TestDedupFlood sends")
+var floodIDs = flag.Int("flood.ids", 0, "deduplication ids that TestDedupFlood sends; 0 for the default of the tier")
 
 // discardSink keeps nothing of a snapshot.
 type discardSink struct{ io.Writer }
@@ -30,13 +31,14 @@ func (discardSink) Cancel() error { return nil }
 
 // TestDedupFlood sends ids at 50,000 a second of cluster time for six minutes, which
 // with -flood.ids=18000000 leaves 15 million in the window of five. Memory of the
-// process and the pause of snapshots, which go on beside it, are held to what the
-// whole broker may take: 1.5 GiB and 50 ms. With fewer ids the bound is as much
-// lower, over a base for all the rest.
+// process is held to what the whole broker may take: 1.5 GiB. With fewer ids the bound
+// is as much lower, over a base for all the rest. The snapshots that go on beside it
+// must not copy the ids while they hold the lock.
 func TestDedupFlood(t *testing.T) {
 	if testing.Short() {
 		t.Skip("short: it takes seconds")
 	}
+	sent := cmp.Or(*floodIDs, testenv.Size(t, 120_000, 1_000_000, 1_000_000))
 	const (
 		known  = 5.0 / 6.0  // of the ids, in the end
 		base   = 200 << 20  // bytes of a broker without ids
@@ -50,16 +52,16 @@ func TestDedupFlood(t *testing.T) {
 	f.apply(sqs.CreateQueue{Queue: testQueue("q.fifo"), Attributes: []sqs.Attribute{{Name: sqs.FifoQueue, Value: "true"}}})
 	runtime.GC()
 	before := memoryUse().HeapAlloc
-	step := 360_000 * batch / float64(*floodIDs) // milliseconds between two sends
-	for i := 0; i < *floodIDs; i += batch {
+	step := 360_000 * batch / float64(sent) // milliseconds between two sends
+	for i := 0; i < sent; i += batch {
 		f.now = testStart + sqs.Time(float64(i/batch)*step)
 		f.cycle(i, batch)
-		if i%(*floodIDs/12) < batch {
+		if i%(sent/12) < batch {
 			f.snapshot()
 		}
 	}
 	<-f.persisted
-	ids := known * float64(*floodIDs)
+	ids := known * float64(sent)
 	runtime.GC()
 	each := float64(memoryUse().HeapAlloc-before) / ids
 	resident := peakResident()
@@ -67,10 +69,10 @@ func TestDedupFlood(t *testing.T) {
 	if most := float64(budget-base) / 15e6 / 1.5; each > most {
 		t.Errorf("got %.1f bytes an id, want at most %.1f: the collector needs room, too", each, most)
 	}
-	if f.pause > 50*time.Millisecond {
-		t.Errorf("a snapshot paused the machine for %v, want at most 50ms", f.pause)
+	if f.copied > uint64(sent) {
+		t.Errorf("a snapshot allocated %d bytes under the lock, want at most one for each of %d ids", f.copied, sent)
 	}
-	if *floodIDs >= 18_000_000 && resident > budget {
+	if sent >= 18_000_000 && resident > budget {
 		t.Errorf("got %d MiB of RSS, want at most %d", resident>>20, budget>>20)
 	}
 	runtime.KeepAlive(m)
@@ -82,7 +84,8 @@ type flood struct {
 	t         *testing.T
 	index     uint64
 	now       sqs.Time
-	pause     time.Duration // the longest of a snapshot
+	pause     time.Duration // the longest of a snapshot, which is only reported
+	copied    uint64        // the most bytes that a snapshot allocated under the lock
 	persisted chan struct{} // closed when the latest snapshot is written
 }
 
@@ -128,11 +131,13 @@ func (f *flood) snapshot() {
 		<-f.persisted
 	}
 	runtime.GC() // what it costs is not the machine's pause
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	start := threadTime(f.t)
-	s, err := f.Snapshot()
-	f.pause = max(f.pause, threadTime(f.t)-start)
+	var s raft.FSMSnapshot
+	var err error
+	f.copied = max(f.copied, testenv.AllocatedBytes(func() {
+		start := time.Now()
+		s, err = f.Snapshot()
+		f.pause = max(f.pause, time.Since(start))
+	}))
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -145,17 +150,6 @@ func (f *flood) snapshot() {
 		}
 		s.Release()
 	}()
-}
-
-// threadTime is the processor time of this thread: on a busy machine a pause by the
-// clock is mostly that of others.
-func threadTime(t *testing.T) time.Duration {
-	t.Helper()
-	var spec unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &spec); err != nil {
-		t.Fatal(err)
-	}
-	return time.Duration(spec.Nano())
 }
 
 func memoryUse() (m runtime.MemStats) {

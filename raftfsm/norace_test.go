@@ -3,5 +3,3 @@
 package raftfsm
 
 const raceEnabled = false
-
-const defaultFloodIDs = 1_000_000

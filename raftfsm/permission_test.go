@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -19,7 +20,7 @@ func sendPolicy(queue, topic string) string {
 // also after a restart.
 func TestPoliciesAreParsedBefore(t *testing.T) {
 	if raceEnabled {
-		t.Skip("the race detector allocates, too")
+		testenv.LeaveTo(t, "test") // the race detector allocates, too
 	}
 	const queues = 21
 	key := func(i int) sqs.QueueKey { return sqs.QueueKey{Account: "000000000000", Name: fmt.Sprint("q", i)} }

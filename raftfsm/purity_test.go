@@ -8,11 +8,13 @@ package raftfsm_test
 import (
 	"fmt"
 	"go/ast"
+	"go/build"
 	"go/importer"
 	"go/parser"
 	"go/token"
 	"go/types"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -120,8 +122,23 @@ type inspector struct {
 	problems []string
 }
 
+// findGOROOT tells the importer where the standard library is, which a test binary built with
+// -trimpath does not know.
+func findGOROOT(t *testing.T) {
+	t.Helper()
+	if build.Default.GOROOT != "" {
+		return
+	}
+	root, err := exec.CommandContext(t.Context(), "go", "env", "GOROOT").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	build.Default.GOROOT = strings.TrimSpace(string(root))
+}
+
 func impurities(t *testing.T, dir string) []string {
 	t.Helper()
+	findGOROOT(t)
 	in := &inspector{
 		fset:    sourceFiles,
 		info:    &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}, Defs: map[*ast.Ident]types.Object{}},

@@ -2,24 +2,17 @@ package sns_test
 
 import (
 	"math/rand/v2"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
 
-// TestFilterAgainstNaive holds the engine against the naive one: a million
-// evaluations, ten with HOLDFAST_LONG=1.
+// TestFilterAgainstNaive holds the engine against the naive one.
 func TestFilterAgainstNaive(t *testing.T) {
-	evaluations := 1_000_000
-	switch {
-	case os.Getenv("HOLDFAST_LONG") == "1":
-		evaluations *= 10
-	case testing.Short() || raceEnabled:
-		evaluations /= 20
-	}
+	evaluations := testenv.Size(t, 50_000, 1_000_000, 10_000_000)
 	const policies, messages = 25, 40
 	matched, accepted, tried := 0, 0, 0
 	for seed := uint64(0); evaluations > 0; seed++ {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
 
@@ -70,7 +71,7 @@ func (f *forgetful) Store([]byte) uint64 {
 // TestJobMemory measures a full outbox, and one in which every third job is left.
 func TestJobMemory(t *testing.T) {
 	if raceEnabled {
-		t.Skip("one goroutine, and sizes differ")
+		testenv.LeaveTo(t, "test") // the race detector changes the sizes
 	}
 	heap := func() int {
 		runtime.GC()

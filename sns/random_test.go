@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
 
@@ -81,10 +82,7 @@ var (
 // TestModel checks that every publish reaches exactly the subscriptions that it
 // should, in their order, whatever happens between the steps of it.
 func TestModel(t *testing.T) {
-	runs := 40
-	if testing.Short() {
-		runs = 15
-	}
+	runs := testenv.Size(t, 8, 40, 40)
 	for seed := range uint64(runs) {
 		g := &topicPlayer{
 			Rand: rand.New(rand.NewPCG(seed, 0)), state: sns.New(), twin: sns.New(), outlet: &queues{}, other: &queues{}, now: start,

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
 
@@ -122,10 +123,10 @@ func TestDamage(t *testing.T) {
 	}
 }
 
-// TestMemory holds what a subscription takes.
+// TestMemory holds what a subscription takes, and that a snapshot does not copy it.
 func TestMemory(t *testing.T) {
 	if raceEnabled {
-		t.Skip("the race detector takes memory of its own")
+		testenv.LeaveTo(t, "test") // the race detector takes memory of its own
 	}
 	const topics, each = 10, 10_000
 	var before, after runtime.MemStats
@@ -152,17 +153,10 @@ func TestMemory(t *testing.T) {
 	if taken > 300 {
 		t.Errorf("got %.0f bytes for each subscription, want at most 300", taken)
 	}
-	shortest := time.Hour // of some tries, since other processes run, too
-	for range 10 {
-		begin := time.Now()
-		s.Freeze()
-		shortest = min(shortest, time.Since(begin))
+	copied := testenv.AllocatedBytes(func() { s.Freeze() })
+	if copied > topics*each {
+		t.Errorf("Freeze allocated %d bytes, want at most one for each of %d subscriptions", copied, topics*each)
 	}
-	t.Logf("freezing %d subscriptions takes %v", topics*each, shortest)
-	if shortest > 5*time.Millisecond {
-		t.Errorf("freezing %d subscriptions took %v", topics*each, shortest)
-	}
-	runtime.KeepAlive(s)
 }
 
 // The bytes of a released version never change.

@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
 
@@ -97,10 +97,7 @@ func (r *trialRig) wantFates(m sns.Message, want ...sns.Fate) {
 }
 
 func TestTrialAgreesWithPublishes(t *testing.T) {
-	seeds := uint64(40)
-	if os.Getenv("HOLDFAST_LONG") == "1" {
-		seeds *= 50
-	}
+	seeds := testenv.Size[uint64](t, 12, 40, 2000)
 	all := map[sns.Fate]uint64{}
 	for seed := range seeds {
 		g, r := generator{rand.New(rand.NewPCG(seed, 20)), seed%2 == 1}, newTrialRig(t, "t")

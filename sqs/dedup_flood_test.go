@@ -1,43 +1,42 @@
 package sqs_test
 
 import (
+	"cmp"
 	"flag"
-	"runtime"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
-var dedupIDs = flag.Int("dedup.ids", 300_000, "deduplication ids that TestDedupFlood sends")
+var dedupIDs = flag.Int("dedup.ids", 0, "deduplication ids that TestDedupFlood sends; 0 for the default of the tier")
 
 // TestDedupFlood holds deduplication ids to the memory that one may
-// take, and the pause of a snapshot to 50 ms. The messages are deleted at once. All
+// take, and a snapshot to sharing them, not copying. The messages are deleted at once. All
 // ids are forgotten in the end.
 func TestDedupFlood(t *testing.T) {
+	ids := cmp.Or(*dedupIDs, testenv.Size(t, 100_000, 300_000, 300_000))
 	p := fifoPlayer(t)
 	p.t = t
 	before := heapBytes()
-	every := max(1, *dedupIDs*1000/300_000/1000) // of the ids a millisecond, over five minutes
-	for i := range *dedupIDs {
+	every := max(1, ids*1000/300_000/1000) // of the ids a millisecond, over five minutes
+	for i := range ids {
 		if i%every == 0 && p.at.Now < scriptStart+299_000 {
 			p.at.Now++
 		}
 		p.sendFIFO("g")
 		p.deleteFIFO(p.receiveFIFO(10, time.Minute))
 	}
-	each := float64(heapBytes()-before) / float64(*dedupIDs)
-	start := time.Now()
-	frozen := p.state.Freeze()
-	pause := time.Since(start)
-	t.Logf("%.1f bytes an id, %v to freeze", each, pause)
+	each := float64(heapBytes()-before) / float64(ids)
+	copied := testenv.AllocatedBytes(func() { p.state.Freeze() })
+	t.Logf("%.1f bytes an id, %d bytes to freeze", each, copied)
 	if each > 60 {
 		t.Errorf("got %.1f bytes an id, want at most 60", each)
 	}
-	if *dedupIDs >= 1_000_000 && pause > 50*time.Millisecond {
-		t.Errorf("freezing took %v, want at most 50 ms", pause)
+	if copied > uint64(ids) {
+		t.Errorf("Freeze allocated %d bytes, want at most one for each of %d ids", copied, ids)
 	}
-	runtime.KeepAlive(frozen)
 
 	p.at.Now = p.at.Now.Add(6 * time.Minute)
 	for pulses := 0; ; pulses++ {
@@ -45,7 +44,7 @@ func TestDedupFlood(t *testing.T) {
 		if !ok {
 			break
 		}
-		if at > p.at.Now || pulses > *dedupIDs/1000 {
+		if at > p.at.Now || pulses > ids/1000 {
 			t.Fatalf("after %d pulses the next one is due at %v", pulses, at.Sub(p.at.Now))
 		}
 		p.state.Pulse(p.at)

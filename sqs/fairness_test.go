@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
@@ -18,7 +19,7 @@ import (
 // noisy tenant, and the mean time until one of the consumers comes free.
 func TestFairQueueDwell(t *testing.T) {
 	if underRace {
-		t.Skip("one goroutine in virtual time")
+		testenv.LeaveTo(t, "test") // one goroutine, so the race detector only slows it down
 	}
 	for _, test := range []struct {
 		consumers int
@@ -33,6 +34,9 @@ func TestFairQueueDwell(t *testing.T) {
 		{64, 950, true, 30 * time.Second, 10 * time.Second},
 		{8, 900, true, 2 * time.Minute, 0},
 	} {
+		if test.consumers > 8 && !testenv.All(t) {
+			continue // eight times the messages
+		}
 		t.Run(fmt.Sprintf("%d consumers, load %d, random %t", test.consumers, test.load, test.random), func(t *testing.T) {
 			sim := func(noise int, groups bool) time.Duration {
 				s := newSimulation(t, test.consumers, test.load, noise)

@@ -14,12 +14,12 @@ import (
 
 // player applies commands that must succeed, on a clock of its own.
 type player struct {
-	t     *testing.T
+	t     testing.TB
 	state *sqs.State
 	at    sqs.Moment
 }
 
-func newPlayer(t *testing.T) *player {
+func newPlayer(t testing.TB) *player {
 	t.Helper()
 	p := &player{t: t, state: sqs.New(), at: sqs.Moment{Now: scriptStart, NextBody: 1}}
 	p.do(sqs.CreateQueue{Queue: key("q")})

@@ -6,16 +6,20 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
 // TestMemory holds the index to the bytes of heap that each message or queue may
 // take. The figures are in docs/performance.md.
 func TestMemory(t *testing.T) {
-	if underRace || testing.Short() {
+	if underRace {
+		testenv.LeaveTo(t, "test") // the race detector changes the sizes
+	}
+	if testing.Short() {
 		t.Skip("figures, not rules")
 	}
-	const messages = 200_000
+	messages := testenv.Size(t, 60_000, 200_000, 200_000)
 	for _, test := range []struct {
 		name string
 		most float64 // bytes each

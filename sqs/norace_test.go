@@ -2,6 +2,4 @@
 
 package sqs_test
 
-const defaultModelCommands = 250_000
-
 const underRace = false

@@ -2,10 +2,10 @@ package sqs_test
 
 import (
 	"bytes"
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"reflect"
 	"runtime/debug"
 	"slices"
@@ -14,22 +14,15 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
 var (
-	modelCommands = flag.Int("model.commands", modelDefault(), "commands that TestModel plays")
+	modelCommands = flag.Int("model.commands", 0, "commands that TestModel plays; 0 for the default of the tier")
 	modelSeed     = flag.Uint64("model.seed", 0, "seed of the only run of TestModel; 0 for many")
-	modelNew      = flag.Bool("model.new", os.Getenv("HOLDFAST_LONG") != "", "new seeds for TestModel, not always the same")
+	modelNew      = flag.Bool("model.new", testenv.Long(), "new seeds for TestModel, not always the same")
 )
-
-// modelDefault is forty times as many commands in the long form.
-func modelDefault() int {
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		return 40 * defaultModelCommands
-	}
-	return defaultModelCommands
-}
 
 // TestModel plays random commands to a State and to a model that is too simple
 // to be wrong, and compares every answer. A run ends after 5,000 commands, so
@@ -38,13 +31,10 @@ func modelDefault() int {
 func TestModel(t *testing.T) {
 	const run = 5000
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the heap is small, and a collection costs more than all in it
+	commands := cmp.Or(*modelCommands, testenv.Size(t, 30_000, 250_000, 10_000_000))
 	if *modelSeed != 0 {
-		playModel(t, *modelSeed, *modelCommands)
+		playModel(t, *modelSeed, commands)
 		return
-	}
-	commands := *modelCommands
-	if testing.Short() {
-		commands = min(commands, 30_000)
 	}
 	for done := 0; done < commands && !t.Failed(); done += run {
 		seed := uint64(1 + done/run)

@@ -132,7 +132,7 @@ func (s *script) repeat(t *testing.T, d datadriven.TestData) (answer string) {
 
 // thaw returns the state after a round trip, and checks that its encoding is
 // the same.
-func thaw(t *testing.T, s *sqs.State) *sqs.State {
+func thaw(t testing.TB, s *sqs.State) *sqs.State {
 	t.Helper()
 	data := s.Freeze().AppendTo(nil)
 	thawed, err := sqs.Thaw(data, 0)
@@ -507,7 +507,7 @@ func attributeArgs(t *testing.T, d *datadriven.TestData) (attributes []sqs.Attri
 	return attributes, tags
 }
 
-func attribute(t *testing.T, name sqs.AttributeName, value string) sqs.Attribute {
+func attribute(t testing.TB, name sqs.AttributeName, value string) sqs.Attribute {
 	t.Helper()
 	a := sqs.Attribute{Name: name, Value: value}
 	first, second, _ := strings.Cut(value, ":")

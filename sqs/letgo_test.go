@@ -1,0 +1,96 @@
+package sqs_test
+
+import (
+	"testing"
+	"time"
+
+	"holdfast.internal/internal/testenv"
+	"holdfast.internal/sqs"
+)
+
+// removals are the commands after which a queue loses all its messages.
+var removals = map[string]sqs.Command{
+	"purge":  sqs.PurgeQueue{Queue: key("q")},
+	"delete": sqs.DeleteQueue{Queue: key("q")},
+	"expiry": sqs.SetQueueAttributes{Queue: key("q"), Attributes: []sqs.Attribute{{Name: sqs.MessageRetentionPeriod, Value: "60"}}},
+}
+
+// halfReceived returns a queue whose messages are two minutes old. Half of them were received.
+func halfReceived(tb testing.TB, messages int) *player {
+	tb.Helper()
+	p := newPlayer(tb)
+	p.flood(messages, 10)
+	p.receive(messages/2, time.Second)
+	p.at.Now = p.at.Now.Add(2 * time.Minute)
+	return p
+}
+
+// letGo applies a command and the pulses that follow it, each through measure.
+func (p *player) letGo(c sqs.Command, measure func(call func())) {
+	p.t.Helper()
+	measure(func() { p.do(c) })
+	for at, due := p.state.NextPulse(); due && at <= p.at.Now; at, due = p.state.NextPulse() {
+		measure(func() { p.state.Pulse(p.at) })
+	}
+	if n := p.state.Messages(); n != 0 {
+		p.t.Errorf("%d messages are left", n)
+	}
+}
+
+// Calls to other queues wait while a queue is purged, deleted or expires, so no call may do work
+// for each of its messages. Received messages expire one by one, over many pulses.
+func TestLettingGoKeepsNobodyWaiting(t *testing.T) {
+	const perPulse, maxBytes = 1000, 32 << 10
+	messages := testenv.Size(t, 100_000, 1_000_000, 1_000_000)
+	for name, command := range removals {
+		t.Run(name, func(t *testing.T) {
+			calls, largest := 0, uint64(0)
+			halfReceived(t, messages).letGo(command, func(call func()) {
+				calls++
+				largest = max(largest, testenv.AllocatedBytes(call))
+			})
+			t.Logf("%d calls of at most %d bytes", calls, largest)
+			if largest > maxBytes {
+				t.Errorf("one call allocated %d bytes, want at most %d", largest, maxBytes)
+			}
+			least := 1
+			if name == "expiry" {
+				least += messages / 2 / perPulse
+			}
+			if calls < least || calls > least+1 {
+				t.Errorf("got %d calls, want %d or one more", calls, least)
+			}
+		})
+	}
+}
+
+// BenchmarkLettingGo reports the longest call that removes a million messages.
+func BenchmarkLettingGo(b *testing.B) {
+	for name, command := range removals {
+		b.Run(name, func(b *testing.B) {
+			var longest time.Duration
+			for b.Loop() {
+				halfReceived(b, 1_000_000).letGo(command, func(call func()) {
+					began := time.Now()
+					call()
+					longest = max(longest, time.Since(began))
+				})
+			}
+			b.ReportMetric(longest.Seconds()*1000, "longest-ms")
+		})
+	}
+}
+
+// A snapshot shares the messages with the queue: neither Freeze nor the next receive copies them.
+func TestFreezeKeepsNobodyWaiting(t *testing.T) {
+	messages := testenv.Size(t, 200_000, 1_000_000, 1_000_000)
+	p := newPlayer(t)
+	p.flood(messages, 10)
+	p.receive(messages/2, time.Hour)
+	freeze := testenv.AllocatedBytes(func() { p.state.Freeze() })
+	receive := testenv.AllocatedBytes(func() { p.receive(10, time.Hour) })
+	t.Logf("%d bytes to freeze, %d to receive", freeze, receive)
+	if max(freeze, receive) > uint64(messages) {
+		t.Errorf("Freeze allocated %d bytes and the next receive %d, want at most one for each of %d messages", freeze, receive, messages)
+	}
+}
