@@ -126,7 +126,7 @@ func TestTornRecordBeforeZeros(t *testing.T) {
 	dir, path, end := killedLog(t, 5, size)
 	whole := read(t, path)
 	start := len(segmentOf(entries(1, 4, 1, size)))
-	for from := start; from < end; from++ {
+	for _, from := range recordOffsets(t, start, end) {
 		torn := bytes.Clone(whole)
 		clear(torn[from:])
 		write(t, path, torn)
@@ -144,7 +144,7 @@ func TestBitFlipBeforeZerosIsRefused(t *testing.T) {
 		dir, path, end := killedLog(t, 3, size)
 		whole := read(t, path)
 		start := len(segmentOf(entries(1, 2, 1, size)))
-		for at := start; at < end; at++ {
+		for _, at := range recordOffsets(t, start, end) {
 			for _, bit := range bitsAt(at - start) {
 				damaged := bytes.Clone(whole)
 				damaged[at] ^= 1 << bit

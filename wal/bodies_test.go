@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"testing/iotest"
+
+	"holdfast.internal/internal/testenv"
 )
 
 func bodyOf(number uint64, size int) []byte {
@@ -240,7 +242,7 @@ func TestDamagedStreamIsRefused(t *testing.T) {
 // TestBodiesAgainstMap runs random rounds of appending, dying and snapshots,
 // and compares every body and the stream with a map.
 func TestBodiesAgainstMap(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range testenv.Size[uint64](t, 1, 6, 6) {
 		random := rand.New(rand.NewPCG(seed, 2))
 		b, want := NewBodies(), map[uint64]int{}
 		next := uint64(1)

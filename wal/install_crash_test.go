@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // sentSnapshot is the newest snapshot of a node as it travels to another one.
@@ -120,10 +122,7 @@ func install(n *bodyNode, log *Log, sent sentSnapshot) error {
 // next start finds the node as it was, with its log, or with the whole snapshot.
 func TestPowerCutDuringInstall(t *testing.T) {
 	sent := sendSnapshot(t)
-	step := 1
-	if underRace { // it is slow, and finds no more
-		step = 4
-	}
+	step := testenv.Size(t, 4, 1, 1)
 	for _, variant := range []struct{ lateRemovals, keep bool }{{}, {true, false}, {true, true}} {
 		var before, after int
 		for calls := 0; ; calls += step {

@@ -11,6 +11,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -219,10 +220,7 @@ func TestDigestsAfterPowerCuts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	step := 1
-	if underRace {
-		step = 5
-	}
+	step := testenv.Size(t, 5, 1, 1)
 	for _, variant := range []struct{ lateRemovals, keep bool }{{}, {true, false}, {true, true}} {
 		restored := map[uint64]int{}
 		for calls := 0; ; calls += step {

@@ -11,12 +11,14 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
 // mountDisk is an ext4 with a journal, of its own.
 func mountDisk(t *testing.T, size int64) *fault.Disk {
 	t.Helper()
+	testenv.RequireAll(t) // a loop device needs root
 	disk, err := fault.NewDisk(t.TempDir(), size)
 	if errors.Is(err, fault.ErrUnavailable) {
 		t.Skip(err)

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -120,10 +121,7 @@ func TestPowerCuts(t *testing.T) {
 	if dir := os.Getenv(cutVariable); dir != "" {
 		runUntilCut(dir)
 	}
-	cuts := uint64(3)
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		cuts = 200
-	}
+	cuts := testenv.Size[uint64](t, 3, 3, 200)
 	disk := mountDisk(t, 64<<20)
 	c := &cutLog{terms: map[uint64]uint64{}}
 	for seed := range cuts {

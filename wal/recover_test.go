@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // writeLog makes a log of entries 1 to last in a fresh directory.
@@ -125,13 +127,26 @@ func startsAt(at, start int) uint64 {
 	return 1
 }
 
+// recordOffsets returns the offsets of a record at which a test damages it. In make test these
+// are its header, its last byte, both sides of sector boundaries and a sample; else all of them.
+func recordOffsets(t *testing.T, start, end int) (offsets []int) {
+	t.Helper()
+	step := testenv.Size(t, 25, 1, 1)
+	for at := start; at < end; at++ {
+		if (at-start)%step == 0 || at-start <= 2+recordHeader || at == end-1 || (at+1)%sectorSize <= 2 {
+			offsets = append(offsets, at)
+		}
+	}
+	return offsets
+}
+
 func TestTornTailAtEveryByte(t *testing.T) {
 	for _, size := range []int{10, 700} { // within a sector; over more than one
 		dir := writeLog(t, 5, size, 0)
 		path := segmentPaths(t, dir)[0]
 		whole := read(t, path)
 		start := len(segmentOf(entries(1, 4, 1, size)))
-		for cut := start; cut < len(whole); cut++ {
+		for _, cut := range recordOffsets(t, start, len(whole)) {
 			write(t, path, whole[:cut])
 			checkStarts(t, dir, startsAt(cut, start), 4, size, 0)
 			if t.Failed() {
@@ -147,7 +162,7 @@ func TestTailThatReadsAsZerosFromAnyByte(t *testing.T) {
 	path := segmentPaths(t, dir)[0]
 	whole := read(t, path)
 	start := len(segmentOf(entries(1, 4, 1, size)))
-	for from := start; from < len(whole); from++ {
+	for _, from := range recordOffsets(t, start, len(whole)) {
 		torn := append([]byte(nil), whole...)
 		clear(torn[from:])
 		write(t, path, torn)
@@ -224,7 +239,7 @@ func TestBitFlipInTheLastRecordIsRefused(t *testing.T) {
 	path := segmentPaths(t, dir)[0]
 	whole := read(t, path)
 	start := len(segmentOf(entries(1, 2, 1, size)))
-	for at := start; at < len(whole); at++ {
+	for _, at := range recordOffsets(t, start, len(whole)) {
 		for _, bit := range bitsAt(at - start) {
 			damaged := append([]byte(nil), whole...)
 			damaged[at] ^= 1 << bit

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // openWith opens a node with limits of its own.
@@ -122,13 +124,13 @@ func TestDamagedBodyIsMergedAsItIs(t *testing.T) {
 	mustCheck(t, n)
 }
 
-// TestFilesOfADay takes 200 snapshots of queues of which half are read: the
+// TestFilesOfADay takes many snapshots of queues of which half are read: the
 // files stay few, and what they take stays near to what is live.
 func TestFilesOfADay(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	limits := segmentLimits{bytes: 64 << 10, bodies: 1 << 20, small: 8 << 10, merge: 64 << 10}
 	n := openWith(t, t.TempDir(), limits)
-	for range 200 {
+	for range testenv.Size(t, 50, 200, 200) {
 		first := n.machine.Next
 		n.append(100+random.IntN(300), bodies60)
 		n.kill(func(number uint64) bool { return number >= first && number%2 == 0 || random.IntN(300) == 0 })

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/cespare/xxhash/v2"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // writeSegment writes bodies of a size to one segment.
@@ -90,7 +92,8 @@ func TestFlippedBitInASegment(t *testing.T) {
 	}
 	s := writeSegment(t, 10, numbers...)
 	whole := read(t, s.path)
-	for at := range whole {
+	step := testenv.Size(t, 7, 1, 1)
+	for at := 0; at < len(whole); at += step {
 		flipped := slices.Clone(whole)
 		flipped[at] ^= 1 << (at % 8)
 		write(t, s.path, flipped)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // crashNode is a node on faulty files with segments that the next snapshots
@@ -32,10 +34,7 @@ func crashNode(dir string, f files) (*bodyNode, error) {
 // of two snapshots, which write, merge and unlink: the next start finds the
 // bodies of the last one that was finished, or of the one after it.
 func TestPowerCutAfterEveryCall(t *testing.T) {
-	step := 1
-	if underRace { // it is slow, and finds no more
-		step = 4
-	}
+	step := testenv.Size(t, 4, 1, 1)
 	for _, variant := range []struct{ lateRemovals, keep bool }{{}, {true, false}, {true, true}} {
 		var before, first, second int
 		for calls := 0; ; calls += step {

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/testenv"
 )
 
 func TestBodiesOverSnapshotsAndRestarts(t *testing.T) {
@@ -332,10 +334,11 @@ func TestDamagedTransferIsRefused(t *testing.T) {
 		}
 		mustCheck(t, to)
 	}
-	for at := len(transferMagic); at < len(whole); at += 3 {
+	step := testenv.Size(t, 7, 1, 1)
+	for at := len(transferMagic); at < len(whole); at += 3 * step {
 		refused("cut at", at, whole[:at])
 	}
-	for at := len(transferMagic); at < len(whole); at += 5 {
+	for at := len(transferMagic); at < len(whole); at += 5 * step {
 		if at >= bodies && at < len(whole)-frameHeader-8 {
 			continue // in the frame of a body, which is then damaged
 		}
@@ -442,7 +445,7 @@ func TestStreamBecomesSegments(t *testing.T) {
 // TestSegmentsAgainstMap runs random rounds of appending, dying, snapshots that
 // succeed or are given up, restarts and transfers.
 func TestSegmentsAgainstMap(t *testing.T) {
-	for seed := range uint64(8) {
+	for seed := range testenv.Size[uint64](t, 2, 8, 8) {
 		random := rand.New(rand.NewPCG(seed, 3))
 		dir := t.TempDir()
 		n := mustOpenNode(t, dir)

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"holdfast.internal/internal/testenv"
 )
 
 func openStable(t *testing.T, path string) *Stable {
@@ -111,7 +113,7 @@ func TestStableIsTheNodeLock(t *testing.T) {
 // bbolt does not look at does not matter.
 func TestDamagedStableStore(t *testing.T) {
 	if underRace {
-		t.Skip("bbolt reads beyond the end of its map, and the race detector dies of that")
+		testenv.LeaveTo(t, "test") // bbolt reads beyond the end of its map, and the race detector dies of that
 	}
 	path := filepath.Join(t.TempDir(), "stable.db")
 	s := openStable(t, path)
@@ -148,7 +150,8 @@ func TestDamagedStableStore(t *testing.T) {
 	for size := 512; size < len(whole); size += 2048 {
 		check(fmt.Sprintf("%d of %d bytes", size, len(whole)), whole[:size])
 	}
-	for at := 3; at < len(whole); at += 61 {
+	step := testenv.Size(t, 7*61, 61, 61)
+	for at := 3; at < len(whole); at += step {
 		damaged := bytes.Clone(whole)
 		damaged[at] ^= 0x55
 		check(fmt.Sprintf("byte %d", at), damaged)

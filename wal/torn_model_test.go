@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // modelEntry is an entry of random size and content: empty ones, ones of zeros and
@@ -87,10 +89,7 @@ func (d *disk) start(file []byte) (last uint64, err error) {
 // A power cut leaves any of the sectors of a batch, and of the last one a part: the
 // log starts, with all that was acknowledged.
 func TestAnySectorsOfTheLastBatch(t *testing.T) {
-	seeds := uint64(4000)
-	if underRace {
-		seeds = 400
-	}
+	seeds := testenv.Size[uint64](t, 400, 4000, 4000)
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 1))
 		d := newDisk(r)
@@ -132,10 +131,7 @@ func TestEachChoiceOfSectors(t *testing.T) {
 // Damage of what was acknowledged is refused: any bit, and any sector that has
 // become another one. Sectors that are zeros are what a crash leaves.
 func TestDamageBeforeZerosIsRefused(t *testing.T) {
-	seeds := uint64(4000)
-	if underRace {
-		seeds = 400
-	}
+	seeds := testenv.Size[uint64](t, 400, 4000, 4000)
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 2))
 		d := newDisk(r)

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // A node without a disk, and every simulation, runs on twins in memory: raft's own
@@ -15,7 +17,7 @@ import (
 // whatever is done to both, both answer alike.
 
 func TestLogTwins(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range testenv.Size[uint64](t, 1, 6, 6) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		disk, memory := openLog(t, filepath.Join(t.TempDir(), LogDir), LogOptions{SegmentSize: 2000, RingBytes: 1000}), raft.NewInmemStore()
 		term := uint64(1)
