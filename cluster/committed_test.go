@@ -19,6 +19,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -261,12 +262,9 @@ func TestStartRefusesLogThatLostAppliedEntries(t *testing.T) {
 }
 
 // Nodes are stopped, killed, and lose what was not synced, at random and under load, some with
-// tails that were never committed. HOLDFAST_LONG=1 makes it 1,000 times.
+// tails that were never committed.
 func TestRestartsRaiseNoAlarm(t *testing.T) {
-	restarts := 20
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		restarts = 1000
-	}
+	restarts := testenv.Size(t, 20, 20, 1000)
 	onDisk(t, func(t *testing.T, c *nodes) {
 		r, log := rand.New(rand.NewPCG(8, 8)), &logBuffer{}
 		var sends []<-chan asked

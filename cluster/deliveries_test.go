@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -143,10 +144,7 @@ func followsSchedule(posts []hookPost, delays []time.Duration, kills []time.Time
 // TestSchedulesOutliveLeaders kills leaders during and after each attempt of a schedule with
 // all four phases, while older messages are in later ones.
 func TestSchedulesOutliveLeaders(t *testing.T) {
-	rounds := 50
-	if raceEnabled || testing.Short() {
-		rounds = 14
-	}
+	rounds := testenv.Size(t, 14, 50, 50)
 	delays := []time.Duration{0, time.Second, time.Second, 2 * time.Second, 3 * time.Second, 3 * time.Second}
 	synctest.Test(t, func(t *testing.T) {
 		c, h := startWithHooks(t, func() bool { return false })

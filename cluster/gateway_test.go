@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -206,10 +207,7 @@ func TestSendsWhileLeadersDie(t *testing.T) {
 // another, the leader dies, and they are deleted on the third.
 func TestHandlesOutliveLeaders(t *testing.T) {
 	const messages = 50
-	deaths := 20
-	if raceEnabled {
-		deaths = 4 // each of both queues and both orders
-	}
+	deaths := testenv.Size(t, 4, 20, 20) // four cover both queues and both orders
 	fifo := sqs.QueueKey{Account: queue.Account, Name: "q.fifo"}
 	inCluster(t, func(t *testing.T, c *nodes) {
 		do(t, c.list[0], sqs.CreateQueue{Queue: fifo, Attributes: []sqs.Attribute{{Name: sqs.FifoQueue, Value: "true"}}})

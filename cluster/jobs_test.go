@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"os"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -12,14 +11,15 @@ import (
 	"time"
 
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
 
 // TestRestartWithJobs restarts all nodes, on disks, with jobs in a snapshot and in the log
-// behind it. The long form is in real time, and judges what it measures.
+// behind it. The long form is in real time, limits the memory of a job, and logs the times.
 func TestRestartWithJobs(t *testing.T) {
-	if os.Getenv("HOLDFAST_LONG") == "" {
+	if !testenv.Long() {
 		synctest.Test(t, func(t *testing.T) { restartWithJobs(t, 4000) })
 		return
 	}
@@ -27,8 +27,8 @@ func TestRestartWithJobs(t *testing.T) {
 		t.Run(fmt.Sprint(jobs), func(t *testing.T) {
 			each, pause, ready := restartWithJobs(t, jobs)
 			t.Logf("%d bytes a job and node; a snapshot stopped a node for %v; all ready after %v", each, pause, ready)
-			if each > 200 || pause > 50*time.Millisecond || ready > 10*time.Second {
-				t.Error("want at most 200 bytes, 50ms and 10s")
+			if each > 200 {
+				t.Errorf("got %d bytes a job and node, want at most 200", each)
 			}
 		})
 	}

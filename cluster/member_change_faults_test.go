@@ -4,19 +4,17 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // TestChangesOfMembersUnderFaults: every change comes to its end although nodes are killed and
 // links are cut between its steps and within them, and no acknowledged message is lost.
 func TestChangesOfMembersUnderFaults(t *testing.T) {
-	seeds := uint64(2)
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		seeds = 100
-	}
+	seeds := testenv.Size[uint64](t, 1, 2, 100)
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			inCluster(t, func(t *testing.T, c *nodes) {

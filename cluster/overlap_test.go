@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"sync"
 	"syscall"
@@ -16,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -131,7 +131,7 @@ func (r *crashRun) crashAndRecover(kept func(*modelDisk) uint64) {
 // page cache has what was not synced. Clusters of more than three are killed in the long form only.
 func inCrashes(t *testing.T, name string, size int, lead func(*testing.T, *crashRun)) {
 	for crash, kept := range map[string]func(*modelDisk) uint64{"power": (*modelDisk).synced, "kill": (*modelDisk).written} {
-		if crash == "kill" && size > 3 && os.Getenv("HOLDFAST_LONG") == "" {
+		if crash == "kill" && size > 3 && !testenv.Long() {
 			continue
 		}
 		t.Run(name+" "+crash, func(t *testing.T) {
@@ -173,9 +173,9 @@ func crashPoints(size, entries int) (points [][]int) {
 
 func TestCrashAtEveryPointOfAnEntry(t *testing.T) {
 	entriesBySize := map[int]int{1: 2, 3: 2, 5: 1}
-	if os.Getenv("HOLDFAST_LONG") != "" {
+	if testenv.Long() {
 		entriesBySize = map[int]int{1: 3, 2: 3, 3: 3, 4: 2, 5: 2}
-	} else if raceEnabled {
+	} else if !testenv.All(t) {
 		entriesBySize = map[int]int{1: 2, 3: 1}
 	}
 	for size, entries := range entriesBySize {

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
@@ -58,7 +59,7 @@ func TestMoveTaskKeepsItsRate(t *testing.T) {
 		rate int
 		down time.Duration
 	}{{1, 0}, {3, 0}, {30, 0}, {500, 0}, {30, time.Second}, {500, time.Second}} {
-		if raceEnabled && test.rate == 500 {
+		if test.rate == 500 && !testenv.All(t) {
 			continue // tens of thousands of messages
 		}
 		t.Run(fmt.Sprintf("%d a second, down for %v", test.rate, test.down), func(t *testing.T) {

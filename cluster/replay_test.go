@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
 
@@ -60,10 +61,10 @@ func TestReplayOverADamagedBody(t *testing.T) {
 		"the one that has it returns": {damaged: 2, away: true, returns: true},
 		"it never returns":            {damaged: 2, away: true, skipped: []int{3}},
 	} {
+		if test.away && !test.returns && !testenv.All(t) {
+			continue // five minutes of heartbeats take seconds
+		}
 		t.Run(name, func(t *testing.T) {
-			if raceEnabled && test.away && !test.returns {
-				t.Skip("five minutes of heartbeats are slow under the race detector")
-			}
 			synctest.Test(t, func(t *testing.T) {
 				c := startDiskNodes(t)
 				leader := c.awaitLeader()

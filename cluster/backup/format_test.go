@@ -11,6 +11,7 @@ import (
 
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/wal"
 )
 
@@ -76,7 +77,8 @@ func expectRestored(t *testing.T, dir string, made store.Refounded) {
 
 func TestEveryChangeIsFound(t *testing.T) {
 	good := recorded(t)
-	for i := range good {
+	step := testenv.Size(t, 7, 1, 1)
+	for i := 0; i < len(good); i += step {
 		flipped := slices.Clone(good)
 		flipped[i] ^= 1 << (i % 8)
 		if _, err := verify(flipped); err == nil {

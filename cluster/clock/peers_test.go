@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
@@ -206,7 +207,7 @@ func TestClusterTimeNeverStepsBack(t *testing.T) {
 
 // All processes end. At the cold start one of the walls is wrong.
 func TestClusterTimeAtAColdStart(t *testing.T) {
-	for i := range 3 {
+	for i := testenv.Size(t, 2, 0, 0); i < 3; i++ { // the last node becomes the leader
 		for _, step := range []time.Duration{2 * time.Hour, -2 * time.Hour} {
 			t.Run(fmt.Sprintf("n%d by %v", i+1, step), func(t *testing.T) {
 				s := newClockSim(t, 9)
@@ -397,10 +398,7 @@ func TestClusterTimeOverSlowConnections(t *testing.T) {
 
 // Everything at once, one node at a time.
 func TestClusterTimeUnderRandomFaults(t *testing.T) {
-	seeds := uint64(12)
-	if raceEnabled {
-		seeds = 3 // the simulation is one goroutine
-	}
+	seeds := testenv.Size[uint64](t, 3, 12, 12)
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			s := newClockSim(t, seed)

@@ -2,10 +2,10 @@ package courier
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
 
@@ -100,7 +100,7 @@ func TestHangingEndpointsStarveNobody(t *testing.T) {
 func TestDeadEndpoint(t *testing.T) {
 	const burst, schedule = 10, 133 * time.Second
 	every, length := 500*time.Millisecond, 5*time.Minute
-	if os.Getenv("HOLDFAST_LONG") != "" {
+	if testenv.Long() {
 		every, length = 10*time.Millisecond, time.Hour
 	}
 	withLeader(t, func(t *testing.T, l *leader) {
