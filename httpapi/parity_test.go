@@ -196,7 +196,7 @@ func FuzzProtocolParity(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, action uint8, flags uint16, a, b string, n int64, value []byte) {
 		if !utf8.ValidString(a) || !utf8.ValidString(b) || flags>>15 == 0 && !utf8.Valid(value) {
-			t.Skip("no JSON request says so")
+			return // JSON cannot express this request
 		}
 		name := parityActions[int(action)%len(parityActions)]
 		m := requestOf(name, flags, a, b, n, value)

@@ -54,7 +54,10 @@ var worldSigningKey = sync.OnceValues(func() (raftfsm.SigningKey, error) {
 
 func newWorld(t testing.TB, options ...func(*cluster.Config, *httpapi.Config)) *world {
 	t.Helper()
-	nodeConfig := cluster.Config{InMemory: store.NewInMemory(), Memory: 1 << 40, RequestTimeout: time.Minute, Seed: raftfsm.DefaultSettings()}
+	nodeConfig := cluster.Config{
+		InMemory: store.NewInMemory(), Memory: 1 << 40, RequestTimeout: time.Minute, Seed: raftfsm.DefaultSettings(),
+		Ephemeral: true, // does not wait for an election timeout
+	}
 	nodeConfig.Seed.Account, nodeConfig.Seed.Access = accountA, raftfsm.PoliciesEnforce
 	config := httpapi.Config{RootKey: sigv4.Credentials{ID: "AKIAROOT", Secret: "secret-of-the-root-key"}}
 	for _, option := range options {

@@ -55,7 +55,7 @@ func newSite(t *testing.T, options ...option) *site {
 	elapsed := func() time.Duration { return time.Since(began) + time.Duration(s.skipped.Load()) }
 	var err error
 	s.node, err = cluster.Start(t.Context(), cluster.Config{
-		DataDir: t.TempDir(), DiskReserve: 1, Memory: 1 << 40, Logger: slog.New(slog.DiscardHandler),
+		DataDir: t.TempDir(), Ephemeral: true, DiskReserve: 1, Memory: 1 << 40, Logger: slog.New(slog.DiscardHandler),
 		Elapsed: elapsed, Now: func() time.Time { return began.Add(elapsed()) }, Site: delivery.Site{Loopback: true},
 	})
 	s.must(err)
