@@ -52,6 +52,7 @@ func TestURLOrARNForName(t *testing.T) {
 }
 
 func TestAPIPortForAdminPort(t *testing.T) {
+	t.Parallel()
 	const want = "this is the API port"
 	s := serve(t, t.TempDir())
 	for _, line := range []string{"status", "queue list", "queue peek dead", "member list"} {

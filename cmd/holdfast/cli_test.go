@@ -16,16 +16,6 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// The environment of whoever runs the tests is not theirs.
-func TestMain(m *testing.M) {
-	for _, variable := range os.Environ() {
-		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "HOLDFAST_") || name == "NOTIFY_SOCKET" {
-			_ = os.Unsetenv(name)
-		}
-	}
-	os.Exit(m.Run())
-}
-
 // TestCommandLine runs the lines of testdata/commandline and compares exit code
 // and output. What is on stderr is marked as such.
 func TestCommandLine(t *testing.T) {

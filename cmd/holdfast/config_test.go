@@ -123,6 +123,7 @@ func TestConfigFileIsNotBlamedForAFlag(t *testing.T) {
 }
 
 func TestConfigFileWithASecondDocument(t *testing.T) {
+	t.Parallel()
 	path := writeConfig(t, "node: first\n---\nnode: second\n")
 	expectFlag(t, "node", "first", "--config", path)
 	expectMentions(t, serve(t, t.TempDir(), "--config", path).log.String(), path, "line 3", "key node", "first YAML document")

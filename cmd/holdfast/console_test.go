@@ -8,6 +8,7 @@ import (
 )
 
 func TestCommandsLinkToTheConsole(t *testing.T) {
+	t.Parallel()
 	p := newPatient(t)
 	_, err := p.SQS.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: new("orders")})
 	p.must(err)

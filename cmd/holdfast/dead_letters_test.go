@@ -20,6 +20,7 @@ func wantMentioned(t *testing.T, text string, parts ...string) {
 }
 
 func TestQueueRedriveStopsOnReturn(t *testing.T) {
+	t.Parallel()
 	const messages = 60 // a minute at the rate of the task
 	s := serve(t, t.TempDir())
 	createQueue(t, s, "dead", nil)
@@ -48,6 +49,7 @@ func TestQueueRedriveStopsOnReturn(t *testing.T) {
 
 // Of three copies one is purged, one goes with its queue, and one stays.
 func TestCopiesOfAPublishAreAccountedFor(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	client := sns.New(sns.Options{Region: "us-east-1", BaseEndpoint: &s.API, Credentials: s.SQS.Options().Credentials})
 	topic := createTopic(t, client, "news", nil)

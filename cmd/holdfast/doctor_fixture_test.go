@@ -40,7 +40,7 @@ func newPatient(t *testing.T) *patient {
 	elapsed := func() time.Duration { return time.Duration(p.elapsed.Load()) }
 	var err error
 	p.node, err = cluster.Start(t.Context(), cluster.Config{
-		DataDir: t.TempDir(), DiskReserve: 1, Memory: 1 << 40, Logger: log,
+		DataDir: t.TempDir(), Ephemeral: true, DiskReserve: 1, Memory: 1 << 40, Logger: log,
 		Elapsed: elapsed, Now: func() time.Time { return friday.Add(elapsed()) },
 	})
 	p.must(err)

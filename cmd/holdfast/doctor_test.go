@@ -10,6 +10,8 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
+
+	"holdfast.internal/internal/testenv"
 )
 
 func (p *patient) queue(name string, attributes map[string]string) string {
@@ -47,6 +49,7 @@ func deadLettersTo(queue string, receives int) map[string]string {
 }
 
 func TestDoctorsCommandsCure(t *testing.T) {
+	testenv.RequireAll(t) // the commands need the AWS CLI
 	for name, play := range map[string]func(*testing.T, *patient){
 		"awkward name": func(t *testing.T, p *patient) {
 			p.queue("-"+strings.Repeat("x", 74)+".fifo", map[string]string{"FifoQueue": "true"})
@@ -121,6 +124,7 @@ func TestDoctorsCommandsCure(t *testing.T) {
 }
 
 func TestDoctorShowsDeadLettersAndAFailedTask(t *testing.T) {
+	t.Parallel()
 	p := newPatient(t)
 	dead := p.queue("-dead", nil)
 	p.queue("q", deadLettersTo("-dead", 5))
@@ -141,6 +145,7 @@ func TestDoctorShowsDeadLettersAndAFailedTask(t *testing.T) {
 }
 
 func TestDoctorReadsAllPages(t *testing.T) {
+	t.Parallel()
 	p := newPatient(t)
 	for i := range 260 {
 		p.topicInto(fmt.Sprint("t", i), fmt.Sprint("q", i))
@@ -149,6 +154,7 @@ func TestDoctorReadsAllPages(t *testing.T) {
 }
 
 func TestDoctorNamesThePortsOfTheNode(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	createQueue(t, s, "q", nil)
 	if got := command(t, exitNo, "doctor", "queues", "--json", "--admin", s.Admin); !strings.Contains(got, "--endpoint-url "+s.API+" ") {

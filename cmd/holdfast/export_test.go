@@ -48,7 +48,7 @@ func expectSameContent(t *testing.T, got, want string) {
 }
 
 func TestExportRoundTrip(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	source := serve(t, t.TempDir())
 	policy := `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":"*","Action":"sqs:SendMessage","Resource":"` + testQueueARN("a") + `"}]}`
 	dead := createQueue(t, source, "dead", nil)
@@ -137,7 +137,7 @@ func contentsOf(dir string) map[string]string {
 }
 
 func TestExportOfReleasedFolders(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	for _, archive := range []string{"c823ed7/nodes-1", "c823ed7/nodes-3", "0683d0b/nodes-1", "0683d0b/nodes-3", "bd3fd29/nodes-1", "0ed1598/nodes-1"} {
 		t.Run(archive, func(t *testing.T) {
 			dir := releasedFolders(t, archive)[0]

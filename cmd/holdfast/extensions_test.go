@@ -41,6 +41,7 @@ func receiveUpTo(t *testing.T, s *served, queue string, most int32) (bodies stri
 }
 
 func TestInFlightLimitOfAQueue(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	for _, name := range []string{"q", "q.fifo"} {
 		queue, _ := sendThree(t, s, name, map[string]string{"InFlightLimit": "2"})
@@ -60,6 +61,7 @@ func TestInFlightLimitOfAQueue(t *testing.T) {
 }
 
 func TestDeleteOneMessage(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	for _, name := range []string{"q", "q.fifo"} {
 		queue, ids := sendThree(t, s, name, map[string]string{})

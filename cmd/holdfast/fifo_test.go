@@ -71,6 +71,7 @@ func testFIFO(t *testing.T, s *served) {
 // TestFIFORestart stops a node while a group is locked, ids are known and a
 // receive may be repeated, once with and once without a snapshot.
 func TestFIFORestart(t *testing.T) {
+	t.Parallel()
 	for _, args := range [][]string{nil, {"--test-mode", "--test-snapshot-entries", "1"}} {
 		data := t.TempDir()
 		attempt := func(s *served, queue string) []types.Message {

@@ -56,6 +56,7 @@ func TestTakenPortNamesItsFlag(t *testing.T) {
 }
 
 func TestChangedPublicURLNamesTheCommand(t *testing.T) {
+	t.Parallel()
 	data := t.TempDir()
 	serve(t, data, "--public-url", "http://old.test").stop()
 	s := serve(t, data, "--public-url", "http://new.test")

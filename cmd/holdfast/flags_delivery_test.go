@@ -16,6 +16,7 @@ func expectMasked(t *testing.T, text, want string) {
 }
 
 func TestPasswordsOfSettingsAreNeverShown(t *testing.T) {
+	t.Parallel()
 	for name, value := range map[string]string{
 		"smtp": "smtp://u:hunter2@relay.test", "sns-proxy": "http://u:hunter2@proxy.test", "lambda": "f=http://u:hunter2@f.test",
 	} {
@@ -40,6 +41,7 @@ func TestPasswordsOfSettingsAreNeverShown(t *testing.T) {
 }
 
 func TestAuthoritiesSettingIsReadFromAFile(t *testing.T) {
+	t.Parallel()
 	cert, key := filepath.Join(t.TempDir(), "cert.pem"), filepath.Join(t.TempDir(), "key.pem")
 	writeCertificate(t, cert, key, 1)
 	s := serve(t, t.TempDir(), "--sns-ca", cert)
@@ -55,6 +57,7 @@ func TestAuthoritiesSettingIsReadFromAFile(t *testing.T) {
 }
 
 func TestHTTPPolicySettingIsTheEffectivePolicy(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir(), "--sns-http-policy", "guide")
 	snsCall(t, s, "CreateTopic", "Name", "t")
 	attributes := func() string {

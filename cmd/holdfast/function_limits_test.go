@@ -6,6 +6,7 @@ import (
 )
 
 func TestLambdaTimeoutTakesEverySpellingOfATime(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir(), "--lambda-timeout", "45, resize = 2M")
 	expectMentions(t, command(t, 0, "settings", "get", "lambda-timeout", "--admin", s.Admin), "45s,resize=2m0s")
 	for typed, want := range map[string]string{"60": "1m0s", "1m 30s": "1m30s", "30s,resize=120": "30s,resize=2m0s", "2m": "2m"} {

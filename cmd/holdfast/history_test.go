@@ -9,6 +9,7 @@ import (
 
 // The queue is there before the start, so that the first sample has it and no minute need pass.
 func TestNodeRecordsHistoryUnasked(t *testing.T) {
+	t.Parallel()
 	data := t.TempDir()
 	s := serve(t, data)
 	createQueue(t, s, "work", nil)

@@ -11,6 +11,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/export"
+	"holdfast.internal/internal/testenv"
 )
 
 func setQueueAttribute(t *testing.T, s *served, queueURL, name, value string) {
@@ -49,8 +50,9 @@ func publishedAttribute(n int, name, dataType, value string) []string {
 }
 
 func TestImportTakesEveryMessageOfATopic(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	source := serve(t, t.TempDir())
+	size := testenv.Size(t, 200<<10, 1<<20, 1<<20) // six times as much is more than a send may have
 	var eleven []string
 	for n := range 11 {
 		eleven = append(eleven, publishedAttribute(n+1, fmt.Sprint("a", n), "String", "v")...)
@@ -70,7 +72,7 @@ func TestImportTakesEveryMessageOfATopic(t *testing.T) {
 		{"eleven-attributes", "m", false, eleven},
 		{"forbidden-characters", "\x00\x1b\uffff\u2028", false, nil},
 		{"largest-raw", strings.Repeat("x", 1<<20), true, nil},
-		{"largest-envelope", strings.Repeat("\x01", 1<<20), false, nil},
+		{"largest-envelope", strings.Repeat("\x01", size), false, nil},
 	}
 	for _, tt := range cases {
 		topic, queue := subscribedQueue(t, source, tt.name, tt.raw)
@@ -81,13 +83,13 @@ func TestImportTakesEveryMessageOfATopic(t *testing.T) {
 	lines := exported(t, 0, "--admin", source.Admin)
 	expectMentions(t, lines[strings.LastIndex(lines, "{"):], fmt.Sprintf(`"messages":%d,`, 3*len(cases)))
 	target, _ := expectImportedAsExported(t, lines)
-	if got := receive(t, target, target.API+"/000000000000/largest-envelope", 3); len(got) != 3 || len(*got[1].Body) < 6<<20 {
+	if got := receive(t, target, target.API+"/000000000000/largest-envelope", 3); len(got) != 3 || len(*got[1].Body) < 6*size {
 		t.Errorf("got %d messages, want three with the envelope in the middle", len(got))
 	}
 }
 
 func TestImportTakesWhatLaterChangesLeftBehind(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	source := serve(t, t.TempDir())
 	gone := createQueue(t, source, "gone", nil)
 	createQueue(t, source, "dangling", map[string]string{"RedrivePolicy": `{"deadLetterTargetArn":"` + testQueueARN("gone") + `","maxReceiveCount":1}`})
@@ -116,7 +118,7 @@ func TestImportTakesWhatLaterChangesLeftBehind(t *testing.T) {
 }
 
 func TestImportTakesWhatTheAPINoLongerDoes(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	const (
 		queue        = `{"type":"queue","account":"000000000000","queue":"%s","attributes":{%s}}`
 		topic        = `{"type":"topic","account":"000000000000","topic":"%s",%s}`
@@ -150,6 +152,7 @@ func TestImportTakesWhatTheAPINoLongerDoes(t *testing.T) {
 }
 
 func TestOnlyAnImportMaySendWhatATopicCanDeliver(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	queue := createQueue(t, s, "q", nil)
 	for _, tt := range []struct {

@@ -21,7 +21,7 @@ const (
 	exportEnd  = `{"type":"end"}` + "\n"
 )
 
-// setAWSKey gives the environment credentials, or none.
+// setAWSKey gives the environment credentials.
 func setAWSKey(t *testing.T, key string) {
 	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"} {
 		t.Setenv(name, key)
@@ -79,7 +79,7 @@ func watchBatches(t *testing.T, s *served, f func(n int32, answer *http.Response
 }
 
 func TestImportGoesOn(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	bodies := strings.Split("abcdefghijklmnopqrstuvwxyz", "")
 	first := strings.Replace(queueLines("a", bodies...), "{}", `{"DelaySeconds":"7"}`, 1)
@@ -113,7 +113,7 @@ func TestImportGoesOn(t *testing.T) {
 }
 
 func TestImportChecksBeforeItSends(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	lines := exportHead + queueLines("q", "one", "two")
 	cut := lines[:len(lines)-5]
@@ -131,7 +131,7 @@ func TestImportChecksBeforeItSends(t *testing.T) {
 }
 
 func TestImportTellsWhatIsRefused(t *testing.T) {
-	setAWSKey(t, "")
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	createQueue(t, s, "a", map[string]string{"MaximumMessageSize": "1024"})
 	closed := createQueue(t, s, "closed", map[string]string{"RedriveAllowPolicy": `{"redrivePermission":"denyAll"}`})

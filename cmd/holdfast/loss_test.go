@@ -18,6 +18,7 @@ func (s *story) doctor(code int) string {
 }
 
 func TestDeliveryTroubleIsReported(t *testing.T) {
+	t.Parallel()
 	tellStories(t, serveStories(t), map[string]func(*story){
 		"webhook returns 404 without a dead-letter queue": storyLostDeliveries,
 		"circuit breaker opens":                           storyOpenBreaker,
@@ -78,6 +79,7 @@ func storyUnsentSMS(s *story) {
 }
 
 func TestDoctorReportsFailingBackups(t *testing.T) {
+	t.Parallel()
 	backups := filepath.Join(t.TempDir(), "backups")
 	s := serve(t, t.TempDir(), "--backup-every", "1s", "--backup-dir", backups)
 	command(t, 0, "doctor", "--admin", s.Admin)

@@ -41,6 +41,7 @@ type queueScript struct {
 //	metrics NAME                     the numbers of a queue that are not 0
 //	stop                             the broker
 func TestQueueCommand(t *testing.T) {
+	t.Parallel()
 	datadriven.Walk(t, "testdata/queue", func(t *testing.T, path string) {
 		data := t.TempDir()
 		s := &queueScript{served: serve(t, data, "--purge-wait", "1h"), t: t, data: data, ids: map[string]string{}, handles: map[string]string{}}
@@ -225,6 +226,7 @@ func (s *queueScript) metrics(queue string) string {
 
 // tail prints from the moment on at which it is connected.
 func TestQueueTail(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	queue := createQueue(t, s, "orders", nil)
 	for _, format := range []string{"text", "json"} {
@@ -282,6 +284,7 @@ func firstLine(t *testing.T, s *served, queue string, stdout io.Reader) string {
 
 // The end of the node ends a tail, at once and with a no.
 func TestQueueTailOfStoppedNode(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	queue := createQueue(t, s, "orders", nil)
 	stdout, writer := io.Pipe()

@@ -15,6 +15,7 @@ import (
 
 // Told to stop, the command says how to look, and the task goes on.
 func TestQueueRedriveStopped(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	dead := createQueue(t, s, "dead", nil)
 	createQueue(t, s, "orders", map[string]string{

@@ -20,6 +20,7 @@ func TestRecoverTakesPathsAsTheyAre(t *testing.T) {
 
 // One that was cut off before its last step looks like a cluster of one, but does not start.
 func TestRecoverFinishesWhatWasCutOff(t *testing.T) {
+	t.Parallel()
 	data := t.TempDir()
 	serve(t, data).stop()
 	if err := os.WriteFile(filepath.Join(data, store.UnfinishedFile), []byte("recover\n"), 0o600); err != nil {

@@ -17,6 +17,7 @@ import (
 // Four clusters continue from the same state: the original, two restores of its backup, and a
 // recovery of a lagging copy. Each gets the same requests.
 func TestRestoreAndRecoverReuseNoIdentifier(t *testing.T) {
+	t.Parallel()
 	const topic = testTopicARN + ".fifo"
 	data, lagging, file := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "backup")
 	first := serve(t, data)

@@ -43,6 +43,7 @@ func checkSaid(t *testing.T, said string, texts ...string) {
 }
 
 func TestCase58RootKey(t *testing.T) {
+	t.Parallel()
 	data := t.TempDir()
 	s := serve(t, data, rootKeyArgs(t, "first", "\ufeff"+testRootSecret+" \r\n")...)
 	s.listAs("first", testRootSecret, "")

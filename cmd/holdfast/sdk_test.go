@@ -18,6 +18,7 @@ import (
 // The AWS SDK for Go v2, as it comes: it checks the MD5 of every body and
 // attribute that it sends and receives.
 func TestSDK(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	for name, test := range map[string]func(*testing.T, *served){
 		"lifecycle":  testLifecycle,

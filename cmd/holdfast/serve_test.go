@@ -120,6 +120,7 @@ func command(t *testing.T, code int, args ...string) string {
 // A variable that is misspelt is told of, without its value, and one that other
 // commands know is not.
 func TestUnknownVariables(t *testing.T) {
+	unsetTier(t)
 	t.Setenv("HOLDFAST_PURGE_WIAT", "secret")
 	t.Setenv("HOLDFAST_BENCH_JSON", "report.json")
 	t.Setenv("HOLDFAST_PURGE_WAIT", "2s")
@@ -173,6 +174,7 @@ func (b *lockedBuffer) String() string {
 
 // A stopped broker goes on where it was: messages, leases, handles, settings.
 func TestRestart(t *testing.T) {
+	t.Parallel()
 	ctx, data := t.Context(), t.TempDir()
 	first := serve(t, data, "--account", "111122223333")
 	queue := createQueue(t, first, "orders", map[string]string{"VisibilityTimeout": "600"})
@@ -215,6 +217,7 @@ func opposite(body string) string {
 }
 
 func TestDataFolderInUse(t *testing.T) {
+	t.Parallel()
 	data := t.TempDir()
 	serve(t, data)
 	var stdout, stderr bytes.Buffer
@@ -228,6 +231,7 @@ func TestDataFolderInUse(t *testing.T) {
 }
 
 func TestPortInUse(t *testing.T) {
+	t.Parallel()
 	first := serve(t, t.TempDir())
 	out := command(t, exitNo, "serve", "--data", t.TempDir(), "--listen", strings.TrimPrefix(first.API, "http://"))
 	if !strings.Contains(out, "address already in use") {
@@ -237,6 +241,7 @@ func TestPortInUse(t *testing.T) {
 
 // At a stop, parked polls get an empty answer, soon, and their connections end.
 func TestStopAnswersParkedPolls(t *testing.T) {
+	t.Parallel()
 	const polls = 50
 	s := serve(t, t.TempDir())
 	queue := createQueue(t, s, "quiet", nil)
@@ -292,6 +297,7 @@ func waitForGroup(t *testing.T, s *served, what string, is func(admin.Group) boo
 }
 
 func TestSettingsAndStatusCommands(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir(), "--purge-wait", "17s")
 	if got := command(t, 0, "settings", "get", "purge-wait", "--admin", s.Admin); got != "17s\n" {
 		t.Errorf("settings get: got %q, want 17s", got)
@@ -335,6 +341,7 @@ func TestStopDuringStart(t *testing.T) {
 
 // TestAnnouncedRegion is the one in force, which the flag has only seeded.
 func TestAnnouncedRegion(t *testing.T) {
+	t.Parallel()
 	data := t.TempDir()
 	serve(t, data, "--region", "eu-west-1").stop()
 	ctx, cancel := context.WithCancel(t.Context())

@@ -6,6 +6,7 @@ import (
 )
 
 func TestSwitchToEnforce(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	enforce := func(code int, flags ...string) string {
 		t.Helper()

@@ -21,6 +21,7 @@ import (
 var recordBackup = flag.String("record-backup", "", "copy the backup of TestSnapshotRestore to this file, for cluster/backup/testdata")
 
 func TestSnapshotRestore(t *testing.T) {
+	t.Parallel()
 	tellStories(t, serveStories(t), map[string]func(*story){"hooks": testRestoredCopy})
 }
 
@@ -119,6 +120,7 @@ func TestSnapshotRefusals(t *testing.T) {
 }
 
 func TestBackupScheduleIsShown(t *testing.T) {
+	t.Parallel()
 	data, dir := t.TempDir(), filepath.Join(t.TempDir(), "backups")
 	start := func(until string) *story {
 		s := &story{T: t, broker: serve(t, data, "--backup-every", "1h", "--backup-dir", dir)}

@@ -15,6 +15,7 @@ import (
 
 // The AWS SDK for Go v2, as it comes, with topics.
 func TestTopicSDK(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	client := sns.New(sns.Options{
 		Region: "us-east-1", BaseEndpoint: &s.API, Credentials: credentials.NewStaticCredentialsProvider("any", "any", ""),

@@ -14,6 +14,7 @@ import (
 const functionARN = "arn:aws:lambda:us-east-1:000000000000:function:"
 
 func TestFunctionStories(t *testing.T) {
+	t.Parallel()
 	typed, structured, failing := newWebhook(t), newWebhook(t), newWebhook(t)
 	broker := serveStories(t, "--lambda", "typed="+typed.URL, "--lambda", "structured="+structured.URL, "--lambda", "failing="+failing.URL)
 	tellStories(t, broker, map[string]func(*story){

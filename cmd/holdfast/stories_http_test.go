@@ -12,6 +12,7 @@ import (
 // The stories are what happened to users of other brokers. jepsen/conformance/README.md
 // says where each is tested.
 func TestWebhookStories(t *testing.T) {
+	t.Parallel()
 	tellStories(t, serveStories(t), map[string]func(*story){
 		"story 1 the token decides":            storyTokenDecides,
 		"story 2 confirmed inside the handler": storyConfirmedInHandler,
@@ -32,6 +33,7 @@ func TestWebhookStories(t *testing.T) {
 }
 
 func TestContainerStories(t *testing.T) {
+	t.Parallel()
 	const public = "https://broker.example.com/aws"
 	tellStories(t, serveStories(t, "--public-url", public), map[string]func(*story){
 		"story 6 a link that cannot be followed": func(s *story) {

@@ -14,6 +14,7 @@ import (
 )
 
 func TestMailStories(t *testing.T) {
+	t.Parallel()
 	relay := newMailRelay(t)
 	by := func(protocol string, tell func(*story, *reader)) func(*story) {
 		return func(s *story) { tell(s, s.newReader(relay, protocol, "reader")) }

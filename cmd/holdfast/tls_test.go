@@ -208,6 +208,7 @@ func writeCertificate(t *testing.T, certFile, keyFile string, serial int64) {
 }
 
 func TestAPICertificateIsTakenUpWithoutASignal(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	certFile, keyFile := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
 	writeCertificate(t, certFile, keyFile, 1)

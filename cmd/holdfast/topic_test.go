@@ -43,6 +43,7 @@ func testQueueARN(name string) string { return "arn:aws:sqs:us-east-1:0000000000
 // A queue whose policy no longer lets the topic send: every copy is in the
 // subscription's dead-letter queue, and metric, command line and log tell so.
 func TestTopicCommand(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir(), "--queue-policies", "enforce", "--sns-cert-url", "https://sns.example.com")
 	allow := `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"Service":"sns.amazonaws.com"},"Action":"sqs:SendMessage",` +
 		`"Resource":"*","Condition":{"ArnEquals":{"aws:SourceArn":"` + testTopicARN + `"}}}]}`

@@ -13,6 +13,7 @@ import (
 
 // A bounded replay leaves its subscription silent, and log, metrics and command line say so.
 func TestTopicArchives(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	const topic = testTopicARN + ".fifo"
 	createQueue(t, s, "work", nil)

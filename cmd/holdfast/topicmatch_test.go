@@ -7,6 +7,7 @@ import (
 )
 
 func TestTopicMatch(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	createQueue(t, s, "work", nil)
 	snsCall(t, s, "CreateTopic", "Name", "orders")

@@ -15,6 +15,7 @@ import (
 const noSubscription = ":5fea7756-0ea4-451a-a703-a558b933e274"
 
 func TestSteering(t *testing.T) {
+	t.Parallel()
 	tellStories(t, serveStories(t), map[string]func(*story){
 		"retry and drop":  testRetryAndDrop,
 		"pause and pages": testPauseAndPages,

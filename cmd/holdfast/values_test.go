@@ -51,6 +51,7 @@ func TestBlanksBetweenMembers(t *testing.T) {
 }
 
 func TestSettingsSetTakesTheSpellingsOfFlags(t *testing.T) {
+	t.Parallel()
 	s := serve(t, t.TempDir())
 	for _, test := range []struct{ name, typed, want string }{
 		{"purge-wait", "90", "90s"},

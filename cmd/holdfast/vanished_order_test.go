@@ -3,19 +3,20 @@ package main
 import (
 	"encoding/json"
 	"net/http"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sqs"
 )
 
 // TestOrderThatVanished: on a queue with default settings, a worker hangs for 40 s on one
 // message and never deletes it. The age metric stays green until retention takes it.
 func TestOrderThatVanished(t *testing.T) {
+	t.Parallel()
 	const hang, retention = 40 * time.Second, 4 * day
 	p := newPatient(t)
 	fulfil := p.queue("fulfil", nil)
@@ -33,10 +34,7 @@ func TestOrderThatVanished(t *testing.T) {
 	p.wantMetric("poison_messages", "1")
 	p.contains(p.doctor(), "fulfil: poison, since 2026-03-06T20:00:07Z")
 
-	pause := time.Hour
-	if os.Getenv("HOLDFAST_LONG") != "" {
-		pause = hang
-	}
+	pause := testenv.Size(t, time.Hour, time.Hour, hang)
 	for end.Sub(p.node.Now()) > pause {
 		p.pass(pause)
 		p.wantMessages(fulfil, 1)

@@ -41,6 +41,7 @@ func writeLog(t *testing.T) (data string) {
 }
 
 func TestDump(t *testing.T) {
+	t.Parallel()
 	data := writeLog(t)
 	before, _ := os.ReadFile(filepath.Join(data, "stable.db"))
 	got := dump(t, data)
@@ -74,6 +75,7 @@ func TestDump(t *testing.T) {
 // The results of what a snapshot covers are unknown; those of what follows are
 // not.
 func TestDumpAfterSnapshot(t *testing.T) {
+	t.Parallel()
 	const every = 20 // entries; all of the test are fewer than twice as many, so that one snapshot is taken, whenever
 	data := t.TempDir()
 	s := serve(t, data, "--test-mode", "--test-snapshot-entries", strconv.Itoa(every))
@@ -104,6 +106,7 @@ func TestDumpAfterSnapshot(t *testing.T) {
 
 // Beside a running node there are no results, and nothing is touched.
 func TestDumpOfRunningNode(t *testing.T) {
+	t.Parallel()
 	data := t.TempDir()
 	s := serve(t, data)
 	createQueue(t, s, "orders", nil)
@@ -116,6 +119,7 @@ func TestDumpOfRunningNode(t *testing.T) {
 }
 
 func TestVerify(t *testing.T) {
+	t.Parallel()
 	data := writeLog(t)
 	if got := command(t, 0, "wal", "verify", data); !strings.Contains(got, "sound") {
 		t.Errorf("got %q, want sound", got)
@@ -150,6 +154,7 @@ func TestVerify(t *testing.T) {
 
 // What a start refuses, verify finds, in the same words.
 func TestVerifyFindsWhatServeRefuses(t *testing.T) {
+	t.Parallel()
 	healthy := writeLog(t)
 	remove := func(names ...string) func(t *testing.T, data string) {
 		return func(t *testing.T, data string) {
