@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testenv"
 )
 
 // suiteContext is the context.json of a case.
@@ -24,7 +26,7 @@ type suiteContext struct {
 func TestCase12PublicSuite(t *testing.T) {
 	suite := os.Getenv("HOLDFAST_SIGV4_SUITE")
 	if suite == "" {
-		t.Skip("HOLDFAST_SIGV4_SUITE is not set")
+		testenv.LeaveTo(t, "test-clients") // which downloads the suite
 	}
 	contexts, _ := filepath.Glob(filepath.Join(suite, "*", "context.json"))
 	if len(contexts) < 38 {

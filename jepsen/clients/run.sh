@@ -7,7 +7,7 @@
 #
 #   run.sh                starts bin/holdfast on a free loopback port, fresh data
 #   run.sh boto3 java     only these of: cli boto3 boto3-query celery javascript consumer java spring sns-validator
-#                         webhook webhook-ruby signatures retries
+#                         webhook webhook-ruby signatures sigv4-suite retries
 #   run.sh terraform      builds Terraform and its provider first (ten minutes of processor time)
 #   HOLDFAST_TERRAFORM=FOLDER run.sh terraform    with the terraform and terraform-provider-aws of the folder
 #   run.sh opentofu       users, keys and policies; OpenTofu and its provider come from conda-forge
@@ -183,6 +183,18 @@ signatures() (
 	./check.sh java java -cp "$cache/java/target/classes:$cache/java/lib/*" holdfast.Signed
 )
 
+# AWS's suite of signed requests, from its crate aws-sigv4.
+sigv4-suite() {
+	local version=1.7.2 suite
+	if ! command -v cargo >/dev/null; then
+		echo "sigv4-suite: skipped: it needs cargo" >&2
+		return 77
+	fi
+	cargo info --quiet "aws-sigv4@$version" >/dev/null # downloads and unpacks it
+	suite=("${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/"aws-sigv4-$version"/aws-signing-test-suite/v4)
+	HOLDFAST_SIGV4_SUITE=${suite[0]} go -C "$root" test ./sigv4 -count 1 -run PublicSuite
+}
+
 # Three nodes of their own, behind a proxy that drops the first answer to each call.
 retries() {
 	install venv "$here/python/requirements.txt" venv venv requirements.txt
@@ -256,7 +268,7 @@ endpoint=${HOLDFAST_ENDPOINT:-}
 [[ -n $endpoint ]] || serve
 
 clients=("$@")
-[[ ${#clients[@]} -gt 0 ]] || clients=(cli boto3 boto3-query celery javascript consumer java spring sns-validator webhook webhook-ruby signatures retries)
+[[ ${#clients[@]} -gt 0 ]] || clients=(cli boto3 boto3-query celery javascript consumer java spring sns-validator webhook webhook-ruby signatures sigv4-suite retries)
 passed=0 failed=0 skipped=0
 for client in "${clients[@]}"; do
 	set +e # as a condition the client would run without -e
