@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
@@ -69,8 +71,10 @@ func (f *failures) Errorf(format string, args ...any) { f.text += fmt.Sprintf(fo
 
 func (f *failures) Fatalf(format string, args ...any) {
 	f.Errorf(format, args...)
-	f.SkipNow()
+	runtime.Goexit()
 }
+
+func (f *failures) Failed() bool { return f.text != "" }
 
 func TestRunnerFails(t *testing.T) {
 	testenv.RequireAll(t)
@@ -86,7 +90,10 @@ func TestRunnerFails(t *testing.T) {
 		file := writePage(t, markdown)
 		t.Run(want, func(t *testing.T) {
 			got.T = t
-			manual.Open(&got, file, broker(t)).Run("echo")
+			binary := broker(t)
+			var page sync.WaitGroup // Fatalf ends this goroutine instead of the subtest
+			page.Go(func() { manual.Open(&got, file, binary).Run("echo") })
+			page.Wait()
 		})
 		contains(t, got.text, want)
 	}

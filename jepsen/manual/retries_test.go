@@ -7,5 +7,5 @@ func TestRetriesPage(t *testing.T) {
 	serve(p)
 	contains(t, p.Run("settings set"), "send-retry-window is 30s")
 	checkGoTest(t, p)
-	contains(t, p.Run("go test"), "func TestSendRetryCost")
+	contains(t, p.Run("go test"), "func BenchmarkSendRetryCost")
 }

@@ -75,15 +75,15 @@ func linkMakefile(t *testing.T, p *manual.Page) {
 }
 
 // checkGoTest stands in for a go test that would take minutes or change the checkout: the
-// package must have the test and the flags.
+// package must have the test or benchmark, and the flags.
 func checkGoTest(t *testing.T, p *manual.Page) {
 	t.Helper()
 	p.StandIn("go", fmt.Sprintf(`test "$1" = test
 cd %q/"$2"
 for word; do
   case $word in
-  -run | -v | -timeout) ;;
-  Test*) grep "^func $word(" *_test.go ;;
+  -run | -bench | -v | -timeout) ;;
+  Test* | Benchmark*) grep "^func $word(" *_test.go ;;
   -*) grep "flag\..*(\"${word#-}\"" *_test.go ;;
   esac
 done`, tool.Checkout(t)))
