@@ -1,3 +1,5 @@
+# The targets of the README work with GNU make 3.81 and bash 3.2, as on macOS. That make ignores
+# .SHELLFLAGS, so their recipes must not rely on -e or pipefail.
 .DEFAULT_GOAL := help
 ifndef SIDE_BY_SIDE
 .NOTPARALLEL:
@@ -9,11 +11,20 @@ GO ?= go
 ARGS ?=
 VERSION := $(shell packaging/version)
 TOOLS := $(CURDIR)/.tools
-LINTER := $(TOOLS)/golangci-lint
+LINTER := .tools/golangci-lint
 LINTER_VERSION := v2.15.0
+GOTESTSUM := .tools/gotestsum
+GOTESTSUM_VERSION := v1.13.0
+APIDIFF := .tools/apidiff
+APIDIFF_VERSION := v0.0.0-20261211212107-2c960c75c82f
 
-# The linter runs go vet. With empty caches, go test would analyse all dependencies for it again.
-export GOFLAGS += -vet=off
+# The newest release, whose exported Go API must keep working.
+API_RELEASE := 0ed1598
+
+# All targets compile the same way, so that each package is compiled once.
+# The linter runs go vet; go test would analyse all dependencies for it again.
+export CGO_ENABLED := 0
+export GOFLAGS += -trimpath -vet=off
 
 # Opens a recipe line: the stage's time is printed at its end, passed or not.
 timed = @TIMEFORMAT='$@: %0R s'; time
@@ -28,7 +39,7 @@ help:
 ## build: compile bin/holdfast, one static binary
 build:
 	@echo 'Building bin/holdfast. The first build downloads and compiles its modules, which can take minutes.' >&2
-	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w -X main.version=$(VERSION)' -o bin/holdfast ./cmd/holdfast
+	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/holdfast ./cmd/holdfast
 
 ## run: build and run one node on ./holdfast-data (flags in ARGS)
 run: build
@@ -44,46 +55,101 @@ rolling: build
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	exec bin/holdfast-trial -roll $(ARGS)
 
-## test: all that CI runs: unit, race, conformance, hosts, cluster, kills, harness, lint, manual, packages, console, fuzz
-test: modules unit race conformance hosts faults-beside-tools
+# Where the output of go test -json is kept for the summary.
+RESULTS ?= bin/test-results
 
-# The tests of faults wait for timeouts much of their time, which the others use.
-.PHONY: faults-beside-tools fault-lane tool-lane
-faults-beside-tools: build
-	$(MAKE) -j2 SIDE_BY_SIDE=1 fault-lane tool-lane
-fault-lane:
-	$(MAKE) SIDE_BY_SIDE= --old-file build cluster-tests kills harness
-tool-lane:
-	nice -n 5 $(MAKE) SIDE_BY_SIDE= --old-file build lint manual test-packages test-console fuzz
+# How many packages, and tests of a package, run at once. Many tests wait more than they compute.
+JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+
+# How long the tests of one package may take.
+TIMEOUT = 30m
+
+# Runs go test with the arguments that follow, and keeps the results under the name $(1).
+FORMAT = pkgname-and-test-fails
+go_test = HOLDFAST_BIN="$$PWD/bin/holdfast" $(GOTESTSUM) --format $(FORMAT) --format-icons text --format-hide-empty-pkg \
+	--hide-summary skipped --jsonfile '$(RESULTS)/$(1).json' --raw-command -- \
+	$(GO) test -json -count=1 -p $(JOBS) -parallel $(JOBS) -timeout $(TIMEOUT)
+report = $(GO) run ./internal/testenv/report
+.PHONY: test-tools
+test-tools: modules build $(GOTESTSUM)
+
+## test: every package, AWS conformance, recorded data directories and a leader kill; needs only Go
+test: test-tools
+	@rm -f '$(RESULTS)'/*.json
+	@echo 'Running the tests. The first run compiles them, which takes minutes.' >&2
+	$(timed) { status=0; $(call go_test,test) ./... || status=$$?; $(report) '$(RESULTS)/test.json' && exit $$status; }
+
+## test-all: all that CI runs: test, then race, linters, privileged faults, harness, browser, packages, manual, fuzz
+.PHONY: test-all prerequisites test-rest system-lane compute-lane deferred
+test-all: prerequisites test test-rest
+
+prerequisites:
+	@.ci/prerequisites
+
+# What test-all adds. The tests of real processes wait much of their time, which the compilers use.
+test-rest: test-tools lint-console
+	$(timed) { status=0; $(MAKE) -k -j2 SIDE_BY_SIDE=1 system-lane compute-lane || status=$$?; \
+		$(report) -all '$(RESULTS)'/*.json && exit $$status; }
+stages = $(MAKE) SIDE_BY_SIDE= --old-file build --old-file modules --old-file lint-console
+system-lane:
+	+$(stages) deferred harness test-console race
+compute-lane:
+	+nice -n 10 $(stages) lint test-peers api darwin fuzz
+
+# The tests that make test skipped or shortened.
+deferred: export HOLDFAST_ALL := 1
+deferred: test-tools
+	$(timed) $(call go_test,$@) $$($(report) -more '$(RESULTS)/test.json')
 
 # What the other steps would fetch in passing.
 modules:
 	@$(call fetch,$(GO) list -deps -test ./... > /dev/null)
 
+# The module of the peer benchmark.
+peers := jepsen/bench/peers
+
+## api: compare the exported Go API with the newest release (needs the git history)
+.PHONY: api darwin test-peers
+api: $(APIDIFF)
+	$(timed) .ci/api $(APIDIFF) $(API_RELEASE)
+
+## darwin: compile and vet for macOS, tests included
+darwin:
+	$(timed) for arch in arm64 amd64; do GOOS=darwin GOARCH=$$arch $(GO) vet ./... || exit; done
+
+test-peers:
+	@$(call fetch,$(GO) list -C $(peers) -deps -test ./... > /dev/null)
+	$(GO) test -C $(peers) -count=1 ./...
+
 ## lint: the linters of .golangci.yml; those of the webhook checks and the console (needs Python 3 and Node.js)
 lint: $(LINTER) lint-console
 	$(timed) $(LINTER) run ./...
+	cd $(peers) && ../../../$(LINTER) run ./...
 	@$(call fetch,jepsen/clients/webhook/lint.sh install)
 	$(timed) jepsen/clients/webhook/lint.sh
 
 ## fmt: format the code
 fmt: $(LINTER)
 	$(LINTER) fmt ./...
+	cd $(peers) && ../../../$(LINTER) fmt ./...
 	jepsen/console/run.sh fmt
 
 # The packages whose tests run in this process, without some; the others start brokers.
 packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -e /jepsen/hosts$$ -e /jepsen/manual$$ -e /packaging/test/ $(1))
 
-# How long the tests of one package may take: on a slow disk those of kills need 18 minutes.
-TIMEOUT = 30m
+# These targets run one part of the tests, in the form that make test-all runs.
+parts := unit conformance kills hosts manual test-packages cluster-tests
+$(parts): export HOLDFAST_ALL := 1
+$(parts): test-tools
+kills hosts manual test-packages cluster-tests test-cluster: FORMAT = testname
 
-## unit: the tests of every room
+## unit: the tests that run in one process
 unit:
-	$(timed) $(GO) test -timeout $(TIMEOUT) $(call packages)
+	$(timed) $(call go_test,$@) $(call packages)
 
 # What has one goroutine gives the race detector nothing to find, and takes minutes under it.
 sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/
-race_test = $(GO) test -race -timeout $(TIMEOUT)
+race_test = CGO_ENABLED=1 $(call go_test,race-$(1)) -race
 
 # These packages take minutes under the race detector, mostly for one input after the other.
 # race runs the concurrent tests of wal and cmd/holdfast, and race-all runs all of them.
@@ -93,32 +159,32 @@ concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|D
 concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
 
 ## race: those with goroutines, and a few kills, under the race detector
-race:
-	$(timed) { $(race_test) $(call packages,$(sequential) $(mostly_sequential)) \
-		&& $(race_test) -run '^TestFrozenStays$$' ./sqs && $(race_test) -run '$(concurrent_wal)' ./wal \
-		&& $(race_test) -run '$(concurrent_cli)' ./cmd/holdfast \
-		&& $(race_test) -run '^Test(Kill|ClusterKill)' ./jepsen; }
+race: test-tools
+	$(timed) { $(call race_test,packages) $(call packages,$(sequential) $(mostly_sequential)) \
+		&& $(call race_test,sqs) -run '^TestFrozenStays$$' ./sqs && $(call race_test,wal) -run '$(concurrent_wal)' ./wal \
+		&& $(call race_test,cli) -run '$(concurrent_cli)' ./cmd/holdfast \
+		&& HOLDFAST_ALL=1 $(call race_test,kills) -run '^Test(Kill|ClusterKill)' ./jepsen; }
 
 ## race-all: race, and the slow packages that it leaves out or covers in part
 .PHONY: race-all
 race-all: race
-	$(timed) $(race_test) $$($(GO) list ./... | grep $(mostly_sequential))
+	$(timed) $(call race_test,slow) $$($(GO) list ./... | grep $(mostly_sequential))
 
 ## conformance: what AWS answers, in both protocols
 conformance:
-	$(timed) $(GO) test -count=1 -timeout $(TIMEOUT) ./jepsen/conformance
+	$(timed) $(call go_test,$@) ./jepsen/conformance
 
 ## kills: kill -9 under load, stops, damaged logs, clients that leave
 kills:
-	$(timed) $(GO) test -count=1 -timeout $(TIMEOUT) -skip '$(three)' ./jepsen
+	$(timed) $(call go_test,$@) -skip '$(three)' ./jepsen
 
-## hosts: overlays, shared folders, signals, memory limits, IPv6; says what it skips
+## hosts: overlays, shared folders, signals, memory limits, IPv6
 hosts:
-	$(timed) $(GO) test -count=1 -v -timeout $(TIMEOUT) ./jepsen/hosts | grep -v '^=== '
+	$(timed) $(call go_test,$@) ./jepsen/hosts
 
 ## manual: the commands in the pages of docs/, against real processes
 manual:
-	$(timed) $(GO) test -count=1 -timeout $(TIMEOUT) ./jepsen/manual
+	$(timed) $(call go_test,$@) ./jepsen/manual
 
 ## test-console: the console in Chromium, which is fetched if need be (arguments of playwright test in ARGS)
 .PHONY: test-console lint-console
@@ -138,34 +204,35 @@ docs:
 ## packages: archive, deb, rpm, image and chart in dist/ (fewer: ARGS='-arch amd64 -only deb')
 .PHONY: packages
 packages:
-	CGO_ENABLED=0 $(GO) run -trimpath ./packaging/build $(ARGS)
+	$(GO) run ./packaging/build $(ARGS)
 
-## test-packages: install and run what make packages builds; says what it skips
+## test-packages: install and run what make packages builds
 .PHONY: test-packages
-test-packages: build
-	$(timed) HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test -count=1 -v -timeout $(TIMEOUT) ./packaging/test/... | grep -v '^=== '
+test-packages:
+	$(timed) $(call go_test,$@) ./packaging/test/...
 
 # The tests of three nodes.
 three := ^(TestCluster|TestThreeNodes|TestRollingRestart|TestStopOutlastsAPause|TestWipedNodes)
 
 ## cluster-tests: three nodes: kills, cuts, disks, clocks, polls, snapshots
 cluster-tests:
-	$(timed) $(GO) test -count=1 -timeout $(TIMEOUT) -run '$(three)' ./jepsen
+	$(timed) $(call go_test,$@) -run '$(three)' ./jepsen
 
 ## test-cluster: the long form of the same, about an hour
 test-cluster: export HOLDFAST_LONG := 1
-test-cluster:
-	$(timed) $(GO) test -count=1 -v -timeout 3h -run '$(three)' ./jepsen
+test-cluster: TIMEOUT = 3h
+test-cluster: test-tools
+	$(timed) $(call go_test,$@) -run '$(three)' ./jepsen
 
 ## harness: the ci profile of holdfast jepsen, with the faults that this user can inject (flags in ARGS)
 harness: build
 	rm -rf holdfast-runs/ci
-	$(timed) bin/holdfast jepsen run --profile ci --seed 1 --out holdfast-runs/ci $(ARGS)
+	$(timed) bin/holdfast jepsen run --profile ci --seed 1 --out holdfast-runs/ci $(if $(filter true,$(CI)),--mode netns) $(ARGS)
 
 ## soak: all faults, failpoints too, for HOURS (default 1), into the ledger (flags in ARGS)
 HOURS ?= 1
 soak:
-	CGO_ENABLED=0 $(GO) build -trimpath -tags failpoint -ldflags '-X main.version=$(VERSION)' -o bin/holdfast-failpoints ./cmd/holdfast
+	$(GO) build -tags failpoint -ldflags '-X main.version=$(VERSION)' -o bin/holdfast-failpoints ./cmd/holdfast
 	exec bin/holdfast-failpoints jepsen soak --hours $(HOURS) --ledger jepsen/ledger.jsonl $(ARGS)
 
 ## elasticmq: the harness against ElasticMQ in memory, left alone and restarted (needs Java and Maven)
@@ -203,8 +270,14 @@ PEERS ?= rabbitmq nats elasticmq fauxqs goaws
 .PHONY: bench-peers
 bench-peers: build
 	GO='$(GO)' jepsen/bench/peers/install.sh '$(TOOLS)/peers' $(PEERS)
-	$(GO) build -o bin/holdfast-peers ./jepsen/bench/peers
+	$(GO) build -C $(peers) -o "$$PWD/bin/holdfast-peers" .
 	exec bin/holdfast-peers -tools '$(TOOLS)/peers' $(ARGS) $(PEERS)
+
+## bench-cluster: failover time, delivery rate and the cost of the retry window on three nodes
+.PHONY: bench-cluster
+bench-cluster: build
+	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench Failover -benchtime 50x
+	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench 'PostRate|SendRetryCost' -benchtime 1x
 
 ## bench-backlog: BACKLOG messages (default 10 million), received after a restart
 BACKLOG ?= 10000000
@@ -221,7 +294,7 @@ bench-scale: build
 test-long: export HOLDFAST_LONG := 1
 test-long: FUZZTIME = 10m
 test-long: FUZZWORKERS = $$(nproc)
-test-long: TIMEOUT = 1h
+test-long: TIMEOUT = 3h
 test-long: unit conformance kills hosts manual test-console test-packages fuzz
 
 ## test-clients: AWS CLI, boto3, JavaScript and Java SDKs against a node
@@ -246,8 +319,13 @@ mutants:
 ledger:
 	$(GO) run ./cmd/holdfast jepsen ledger jepsen/ledger.jsonl --write docs/ledger.md
 
+go_install = @$(call fetch,GOBIN='$(TOOLS)' $(GO) install $(1))
 $(LINTER):
-	@$(call fetch,GOBIN=$(TOOLS) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINTER_VERSION))
+	$(call go_install,github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINTER_VERSION))
+$(GOTESTSUM):
+	$(call go_install,gotest.tools/gotestsum@$(GOTESTSUM_VERSION))
+$(APIDIFF):
+	$(call go_install,golang.org/x/exp/cmd/apidiff@$(APIDIFF_VERSION))
 
 .PHONY: harness soak elasticmq
 .PHONY: help build run cluster rolling cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts manual fuzz record mutate mutants ledger
