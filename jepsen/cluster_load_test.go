@@ -27,6 +27,7 @@ func (c *trio) newStorm() *clusterStorm {
 	s := &clusterStorm{storm: newStorm(c.t), c: c}
 	s.options.Cluster = true
 	c.recorder = s.recorder
+	c.stepDowns.recorder.Store(s.recorder)
 	return s
 }
 

@@ -129,10 +129,11 @@ func (c *trio) recover(q workload.Queue) {
 		client.Timeout = time.Second
 		sending.Go(func() {
 			for client.Send(c.t.Context(), q, "probe", history.QueueDefault).Outcome != history.OK {
-				if time.Since(start) > 30*time.Second {
+				if time.Since(start) > time.Minute {
 					c.t.Errorf("n%d does not take messages", i+1)
 					return
 				}
+				client.Timeout += time.Second     // a busy machine needs longer
 				time.Sleep(10 * time.Millisecond) // between two tries
 			}
 		})

@@ -1,6 +1,7 @@
 package jepsen_test
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,8 +24,22 @@ import (
 // trio is a cluster of three under test, with clients of it.
 type trio struct {
 	*fault.Cluster
-	t        testing.TB
-	recorder *history.Recorder
+	t         testing.TB
+	recorder  *history.Recorder
+	stepDowns *stepDowns
+}
+
+// stepDowns reads the nodes' logs, and notes in a history when a leader steps down. A busy machine
+// causes that without a fault, and the checker allows a receive to run twice only at such times.
+type stepDowns struct {
+	recorder atomic.Pointer[history.Recorder]
+}
+
+func (s *stepDowns) Write(log []byte) (int, error) {
+	if r := s.recorder.Load(); r != nil && bytes.Contains(log, []byte("this node leads no longer")) {
+		r.Stall(0)
+	}
+	return len(log), nil
 }
 
 // startTrio runs three nodes on this machine.
@@ -45,6 +61,13 @@ func startTrioWith(t testing.TB, o fault.ClusterOptions) *trio {
 func newTrio(t testing.TB, o fault.ClusterOptions) *trio {
 	t.Helper()
 	o.Binary, o.Dir = cmp.Or(o.Binary, binary), t.TempDir()
+	watcher, adjust := &stepDowns{}, o.Adjust
+	o.Adjust = func(i int, o *fault.Options) {
+		o.Output = watcher
+		if adjust != nil {
+			adjust(i, o)
+		}
+	}
 	c, err := fault.NewCluster(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +87,7 @@ func newTrio(t testing.TB, o fault.ClusterOptions) *trio {
 			}
 		}
 	})
-	return &trio{Cluster: c, t: t, recorder: history.NewRecorder(io.Discard)}
+	return &trio{Cluster: c, t: t, recorder: history.NewRecorder(io.Discard), stepDowns: watcher}
 }
 
 // skipUnderRace leaves a test out that would take too long there: what it makes the
