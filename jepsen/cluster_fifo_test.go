@@ -56,7 +56,6 @@ func (s *clusterStorm) die() func() {
 // extended and deleted on others. Every promise of FIFO queues is kept.
 func TestClusterKillFIFO(t *testing.T) {
 	requireAll(t)
-	window := dedupWindow()
 	plan := killPlan{kills: len(deaths), low: 300 * time.Millisecond, high: 1200 * time.Millisecond, minSent: 300, snapshot: "300"}
 	switch {
 	case testenv.Long():
@@ -64,9 +63,9 @@ func TestClusterKillFIFO(t *testing.T) {
 	case raceEnabled || testing.Short():
 		plan.kills, plan.minSent = 2, 50
 	}
-	c := startTrio(t, "--test-mode", "--test-snapshot-entries", plan.snapshot, "--test-dedup-window", window.String())
+	c := startTrio(t, "--test-mode", "--test-snapshot-entries", plan.snapshot, "--test-dedup-window", dedupWindow.String())
 	s := c.newStorm()
-	s.start(s.ordered(s.clients(patience), window))
+	s.start(s.ordered(s.clients(patience), dedupWindow))
 	s.strikes(plan, s.die(), fifoDemands)
 	expect(t, fifoDemands(s.judge(tolerance(3*time.Second, 10*time.Second)), plan))
 }

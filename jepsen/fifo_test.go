@@ -9,20 +9,14 @@ import (
 )
 
 // dedupWindow is how long the nodes know a deduplication id: not long, so that many
-// are used anew, but longer than a node takes to start.
-func dedupWindow() time.Duration {
-	if raceEnabled {
-		return 5 * time.Second
-	}
-	return 3 * time.Second
-}
+// are used anew, but longer than a node takes to start on a busy machine.
+const dedupWindow = 5 * time.Second
 
 // A node that is killed under load keeps the promises of FIFO queues: the order
 // and the lock of each group, deduplication within its window and not beyond,
 // sequence numbers.
 func TestKillFIFO(t *testing.T) {
 	requireAll(t)
-	window := dedupWindow()
 	plan := killPlan{kills: 3, low: 2 * time.Second, high: 4 * time.Second, minSent: 400, snapshot: "300"}
 	if raceEnabled || testing.Short() {
 		plan.minSent = 50
@@ -30,9 +24,9 @@ func TestKillFIFO(t *testing.T) {
 	if testenv.Long() {
 		plan = killPlan{kills: 20, low: 300 * time.Millisecond, high: 8 * time.Second, minSent: 4000, snapshot: "1500"}
 	}
-	node := startNode(t, "--test-mode", "--test-snapshot-entries", plan.snapshot, "--test-dedup-window", window.String())
+	node := startNode(t, "--test-mode", "--test-snapshot-entries", plan.snapshot, "--test-dedup-window", dedupWindow.String())
 	s := newNodeStorm(t, node, plan)
-	s.blow(s.ordered(s.clients(), window), s.kill, fifoDemands)
+	s.blow(s.ordered(s.clients(), dedupWindow), s.kill, fifoDemands)
 }
 
 // fifoDemands are the situations that the promises of FIFO queues are about.

@@ -56,8 +56,10 @@ var layers = map[string]room{
 	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
 	"internal/unicode15": {std: pureStd},
-	"internal/testenv":   {},
-	"internal/orphan":    {},
+
+	"internal/testenv":        {},
+	"internal/testenv/report": {rooms: []string{"internal/testenv"}},
+	"internal/orphan":         {},
 
 	"cmd/holdfast": {
 		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble"},

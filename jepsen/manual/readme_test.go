@@ -24,5 +24,5 @@ func TestReadme(t *testing.T) {
 	awaitOutput(p, "curl -fsS http://127.0.0.1:4566 -d Action=CreateQueue -d QueueName=hello", "/000000000000/hello")
 
 	p.Shell("ARGS= MAKEFLAGS=--dry-run") // this test is a part of it
-	contains(t, p.Run("make test"), "./jepsen/manual")
+	contains(t, p.Run("make test"), " test -json ", " ./...")
 }
