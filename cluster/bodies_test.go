@@ -44,6 +44,7 @@ func sendToDisk(t *testing.T, c Config) *Node {
 }
 
 func TestBodiesAreReadFromDisk(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := sendToDisk(t, c)
 	s := n.Status()
@@ -110,6 +111,7 @@ func receiveAll(t *testing.T, n *Node, missing ...int) {
 }
 
 func TestDamagedBodyKeepsBackNoOther(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	var log logBuffer
 	c.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelError}))
@@ -190,6 +192,7 @@ func TestBodyThatNobodyHas(t *testing.T) {
 
 // What a node says of bodies that it does not have.
 func TestOwnBodies(t *testing.T) {
+	t.Parallel()
 	n := sendToDisk(t, diskConfig(t))
 	send(t, n, "in memory", 0)
 	for number, want := range map[uint64]bodyState{0: bodyDamaged, 1: bodyIntact, 11: bodyIntact, 12: bodyUnknown} {

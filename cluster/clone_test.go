@@ -26,6 +26,7 @@ func expectLongBodies(t *testing.T, v raftfsm.View, count int) {
 }
 
 func TestCloneKeepsItsMoment(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := sendToDisk(t, c)
 	send(t, n, longBody(10), 0) // in memory

@@ -239,6 +239,7 @@ func TestDamagedNotesAreToldOnce(t *testing.T) {
 }
 
 func TestStartRefusesLogThatLostAppliedEntries(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := start(t, c)
 	createQueue(t, n)

@@ -16,6 +16,7 @@ import (
 // TestFolderOfAnotherVersion: a node that finds it says so, and ends with the code for
 // a folder that is not its own rather than with that for damage.
 func TestFolderOfAnotherVersion(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	if err := start(t, c).Close(); err != nil {
 		t.Fatal(err)
@@ -39,6 +40,7 @@ func TestFolderOfAnotherVersion(t *testing.T) {
 // TestSnapshotOfAnotherVersion: the state in a snapshot has versions of its own, which
 // the machine finds. raft does not return its error.
 func TestSnapshotOfAnotherVersion(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	if err := start(t, c).Close(); err != nil {
 		t.Fatal(err)

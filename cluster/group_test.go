@@ -115,6 +115,7 @@ func TestNoLeaderUntilDeadline(t *testing.T) {
 }
 
 func TestGrowingCommandsAreRefusedBelowReserve(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := start(t, c)
 	createQueue(t, n)

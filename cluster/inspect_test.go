@@ -189,6 +189,7 @@ func TestTailsAreBounded(t *testing.T) {
 }
 
 func TestTrace(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	c.SnapshotEntries = 4
 	n := start(t, c)
@@ -222,6 +223,7 @@ func TestTrace(t *testing.T) {
 
 // shadow goes on from the newest snapshot, if the log reaches it.
 func TestShadow(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	c.SnapshotEntries = 3
 	n := start(t, c)

@@ -111,6 +111,7 @@ func bodyOf(t testing.TB, m Message) string {
 }
 
 func TestSendReceiveDelete(t *testing.T) {
+	t.Parallel()
 	n := start(t, diskConfig(t))
 	createQueue(t, n)
 	send(t, n, "hello", 0)
@@ -136,6 +137,7 @@ func TestSendReceiveDelete(t *testing.T) {
 }
 
 func TestRestartKeepsMessagesLeasesAndCounts(t *testing.T) {
+	t.Parallel()
 	for _, snapshots := range []bool{false, true} {
 		t.Run(fmt.Sprintf("snapshots=%v", snapshots), func(t *testing.T) {
 			c := diskConfig(t)
@@ -196,6 +198,7 @@ func awaitSnapshot(t *testing.T, n *Node) {
 }
 
 func TestStartRefusesOthersDirectory(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := start(t, c)
 	if _, err := Start(t.Context(), c); err == nil {
@@ -209,6 +212,7 @@ func TestStartRefusesOthersDirectory(t *testing.T) {
 }
 
 func TestStartAfterCrashInBootstrap(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	s, _, err := store.Open(store.Config{DataDir: c.DataDir, NodeName: c.NodeName, Elapsed: c.Elapsed, Logger: c.Logger})
 	if err != nil {
@@ -227,6 +231,7 @@ func TestStartAfterCrashInBootstrap(t *testing.T) {
 }
 
 func TestStartRefusesDirectoryWithoutLog(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	s, _, err := store.Open(store.Config{DataDir: c.DataDir, NodeName: c.NodeName, Elapsed: c.Elapsed, Logger: c.Logger})
 	if err != nil {
@@ -244,6 +249,7 @@ func TestStartRefusesDirectoryWithoutLog(t *testing.T) {
 }
 
 func TestSeedIsObeyedOnce(t *testing.T) {
+	t.Parallel()
 	var logged logBuffer
 	c := diskConfig(t)
 	c.Logger = slog.New(slog.NewTextHandler(&logged, nil))

@@ -38,6 +38,7 @@ func TestDiskReason(t *testing.T) {
 // A member with a low disk goes on with the others; when it falls behind, it names its
 // disk.
 func TestLowDiskIsAReasonOfAMember(t *testing.T) {
+	t.Parallel()
 	c := newNodes(t, 3)
 	c.configs[0].InMemory, c.configs[0].DataDir, c.configs[0].DiskReserve = nil, t.TempDir(), 1<<62
 	for i := range 3 {

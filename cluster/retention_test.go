@@ -25,6 +25,7 @@ func fillLog(t *testing.T, n *Node) {
 // What a log has grown to while a snapshot was being sent may have filled the disk:
 // a start gives it back before anything is written.
 func TestStartGivesBackTheLog(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := start(t, c)
 	createQueue(t, n)
@@ -44,6 +45,7 @@ func TestStartGivesBackTheLog(t *testing.T) {
 
 // A disk below its reserve has the log given back at the next look.
 func TestScarceDiskGivesBackTheLog(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	c.retainBytes = 1
 	n := start(t, c)
@@ -60,6 +62,7 @@ func TestScarceDiskGivesBackTheLog(t *testing.T) {
 // The status tells what is on disk, for that is what a trace can see and a follower
 // can get, though raft has deleted some of it.
 func TestStatusShowsTheOldestEntryOnDisk(t *testing.T) {
+	t.Parallel()
 	n := start(t, diskConfig(t))
 	createQueue(t, n)
 	send(t, n, "kept", 0)
@@ -76,6 +79,7 @@ func TestStatusShowsTheOldestEntryOnDisk(t *testing.T) {
 
 // A node that restores its own snapshot pins nothing.
 func TestOwnSnapshotPinsNothing(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := start(t, c)
 	createQueue(t, n)

@@ -127,6 +127,7 @@ func TestTransferToAMemberThatVanishes(t *testing.T) {
 }
 
 func TestReopenOnDiskWithoutASnapshot(t *testing.T) {
+	t.Parallel()
 	c := diskConfig(t)
 	n := start(t, c)
 	createQueue(t, n)
