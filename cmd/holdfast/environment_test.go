@@ -6,7 +6,6 @@ import (
 )
 
 func TestVariablesOfKubernetesServices(t *testing.T) {
-	unsetTier(t)
 	for _, service := range []string{"HOLDFAST_", "HOLDFAST_ADMIN_"} {
 		for name, value := range map[string]string{
 			"SERVICE_HOST": "10.0.0.11", "SERVICE_PORT": "4566", "SERVICE_PORT_HTTP_API": "4566",

@@ -120,7 +120,6 @@ func command(t *testing.T, code int, args ...string) string {
 // A variable that is misspelt is told of, without its value, and one that other
 // commands know is not.
 func TestUnknownVariables(t *testing.T) {
-	unsetTier(t)
 	t.Setenv("HOLDFAST_PURGE_WIAT", "secret")
 	t.Setenv("HOLDFAST_BENCH_JSON", "report.json")
 	t.Setenv("HOLDFAST_PURGE_WAIT", "2s")

@@ -20,13 +20,19 @@ const (
 	MoreInAll = "more-in-test-all"
 )
 
+// atStart is the environment before TestMain, which may hide these variables from the broker.
+var atStart = map[string]string{"HOLDFAST_ALL": os.Getenv("HOLDFAST_ALL"), "HOLDFAST_LONG": os.Getenv("HOLDFAST_LONG")}
+
+// isSet reads the variable again, because the cache of go test sees only what a running test reads.
+func isSet(name string) bool { return os.Getenv(name) != "" || atStart[name] != "" }
+
 // Long reports whether the long tier is running.
-func Long() bool { return os.Getenv("HOLDFAST_LONG") != "" }
+func Long() bool { return isSet("HOLDFAST_LONG") }
 
 // All reports whether the tier of make test-all, or the long one, is running. If not, it marks
 // the test, which make test-all then runs again.
 func All(t testing.TB) bool {
-	if Long() || os.Getenv("HOLDFAST_ALL") != "" {
+	if Long() || isSet("HOLDFAST_ALL") {
 		return true
 	}
 	t.Attr(MoreInAll, "true")
