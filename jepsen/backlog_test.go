@@ -14,9 +14,9 @@ import (
 
 // A short backlog, in the way of `make bench-backlog`: what is measured is
 // shown, and every message of it is on disk after the restart.
-	skipWithoutProc(t)
 func TestBacklog(t *testing.T) {
 	testenv.RequireAll(t)
+	skipWithoutProc(t)
 	t.Chdir(t.TempDir()) // for the data of the nodes
 	var out bytes.Buffer
 	o := bench.Options{
