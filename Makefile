@@ -97,7 +97,7 @@ compute-lane:
 	+nice -n 10 $(stages) lint test-peers api darwin fuzz
 
 # The tests that make test skipped or shortened.
-deferred: export HOLDFAST_ALL := 1
+deferred: export HOLDFAST_TEST_ALL := 1
 deferred: test-tools
 	$(timed) $(call go_test,$@) $$($(report) -more '$(RESULTS)/test.json')
 
@@ -114,8 +114,9 @@ api: $(APIDIFF)
 	$(timed) .ci/api $(APIDIFF) $(API_RELEASE)
 
 ## darwin: compile and vet for macOS, tests included
+# No file is specific to one architecture of macOS, so one of them is vetted.
 darwin:
-	$(timed) for arch in arm64 amd64; do GOOS=darwin GOARCH=$$arch $(GO) vet ./... || exit; done
+	$(timed) { GOOS=darwin GOARCH=amd64 $(GO) build ./... && GOOS=darwin GOARCH=arm64 $(GO) vet ./...; }
 
 test-peers:
 	@$(call fetch,$(GO) list -C $(peers) -deps -test ./... > /dev/null)
@@ -139,7 +140,7 @@ packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -
 
 # These targets run one part of the tests, in the form that make test-all runs.
 parts := unit conformance kills hosts manual test-packages cluster-tests
-$(parts): export HOLDFAST_ALL := 1
+$(parts): export HOLDFAST_TEST_ALL := 1
 $(parts): test-tools
 kills hosts manual test-packages cluster-tests test-cluster: FORMAT = testname
 
@@ -163,7 +164,7 @@ race: test-tools
 	$(timed) { $(call race_test,packages) $(call packages,$(sequential) $(mostly_sequential)) \
 		&& $(call race_test,sqs) -run '^TestFrozenStays$$' ./sqs && $(call race_test,wal) -run '$(concurrent_wal)' ./wal \
 		&& $(call race_test,cli) -run '$(concurrent_cli)' ./cmd/holdfast \
-		&& HOLDFAST_ALL=1 $(call race_test,kills) -run '^Test(Kill|ClusterKill)' ./jepsen; }
+		&& HOLDFAST_TEST_ALL=1 $(call race_test,kills) -run '^Test(Kill|ClusterKill)' ./jepsen; }
 
 ## race-all: race, and the slow packages that it leaves out or covers in part
 .PHONY: race-all

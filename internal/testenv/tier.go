@@ -3,7 +3,7 @@
 // There are three tiers, each of which includes the one before it:
 //
 //	make test       any user, with Go alone     the default of go test
-//	make test-all   root and other tools        HOLDFAST_ALL=1
+//	make test-all   root and other tools        HOLDFAST_TEST_ALL=1
 //	make test-long  hours                       HOLDFAST_LONG=1
 package testenv
 
@@ -21,7 +21,7 @@ const (
 )
 
 // atStart is the environment before TestMain, which may hide these variables from the broker.
-var atStart = map[string]string{"HOLDFAST_ALL": os.Getenv("HOLDFAST_ALL"), "HOLDFAST_LONG": os.Getenv("HOLDFAST_LONG")}
+var atStart = map[string]string{"HOLDFAST_TEST_ALL": os.Getenv("HOLDFAST_TEST_ALL"), "HOLDFAST_LONG": os.Getenv("HOLDFAST_LONG")}
 
 // isSet reads the variable again, because the cache of go test sees only what a running test reads.
 func isSet(name string) bool { return os.Getenv(name) != "" || atStart[name] != "" }
@@ -32,7 +32,7 @@ func Long() bool { return isSet("HOLDFAST_LONG") }
 // All reports whether the tier of make test-all, or the long one, is running. If not, it marks
 // the test, which make test-all then runs again.
 func All(t testing.TB) bool {
-	if Long() || isSet("HOLDFAST_ALL") {
+	if Long() || isSet("HOLDFAST_TEST_ALL") {
 		return true
 	}
 	t.Attr(MoreInAll, "true")

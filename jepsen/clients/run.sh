@@ -208,7 +208,7 @@ retries() {
 }
 
 retried() { # command
-	HOLDFAST_ALL=1 HOLDFAST_BIN=$root/bin/holdfast go -C "$root" test ./jepsen -count 1 -v -run TestClusterStoresRetriedSendsOnce -args "$@"
+	HOLDFAST_TEST_ALL=1 HOLDFAST_BIN=$root/bin/holdfast go -C "$root" test ./jepsen -count 1 -v -run TestClusterStoresRetriedSendsOnce -args "$@"
 }
 
 # 77, as of a test that is skipped, where Terraform is not there and cannot be built.

@@ -17,7 +17,7 @@ func TestReport(t *testing.T) {
 	}
 	goCommand := func(all string, args ...string) []byte {
 		command := exec.CommandContext(t.Context(), "go", args...)
-		command.Env = append(os.Environ(), "HOLDFAST_LONG=", "HOLDFAST_ALL="+all)
+		command.Env = append(os.Environ(), "HOLDFAST_LONG=", "HOLDFAST_TEST_ALL="+all)
 		output, _ := command.Output() // some are meant to fail
 		return output
 	}
