@@ -13,7 +13,7 @@ func TestDevelopmentPage(t *testing.T) {
 	help := p.Run("make help")
 	page, err := os.ReadFile("../../docs/development.md")
 	must(t, err)
-	for _, row := range regexp.MustCompile("(?m)^\\| `([^|]+)` ").FindAllStringSubmatch(string(page), -1) {
+	for _, row := range regexp.MustCompile("(?m)^\\| `(?:make )?([a-z`, -]+)` \\|").FindAllStringSubmatch(string(page), -1) {
 		for target := range strings.SplitSeq(row[1], "`, `") {
 			contains(t, help, "\n"+target+" ")
 		}
