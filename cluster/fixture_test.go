@@ -1,15 +1,18 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/raftfsm"
 )
 
 // nodes is a cluster in one bubble: nodes n1, n2… in memory, with peer ports on a
@@ -148,7 +151,8 @@ func (c *nodes) follower() int {
 	return -1
 }
 
-// awaitReady waits until all nodes that run are ready.
+// awaitReady waits until all nodes that run are ready. If all run, it also waits for the state
+// version: a cluster that formed before its last member answered starts with an older one.
 func (c *nodes) awaitReady() {
 	c.t.Helper()
 	c.await("all ready", 30*time.Second, func() bool {
@@ -157,6 +161,9 @@ func (c *nodes) awaitReady() {
 				continue
 			}
 			if ready, _ := n.Ready(); !ready {
+				return false
+			}
+			if s := n.Settings(); !slices.Contains(c.list, nil) && s.Version < cmp.Or(s.VersionLimit, raftfsm.StateVersion) {
 				return false
 			}
 		}
