@@ -56,19 +56,20 @@ rolling: build
 	exec bin/holdfast-trial -roll $(ARGS)
 
 # Where the output of go test -json is kept for the summary.
-RESULTS ?= bin/test-results
+RESULTS = bin/test-results
 
 # How many packages, and tests of a package, run at once. Many tests wait more than they compute.
-JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+JOBS = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 
 # How long the tests of one package may take.
 TIMEOUT = 30m
 
-# Runs go test with the arguments that follow, and keeps the results under the name $(1).
+# $(call go_test,NAME,ARGUMENTS) runs go test, keeps the results under that name, and summarizes them.
 FORMAT = pkgname-and-test-fails
-go_test = HOLDFAST_BIN="$$PWD/bin/holdfast" $(GOTESTSUM) --format $(FORMAT) --format-icons text --format-hide-empty-pkg \
-	--hide-summary skipped --jsonfile '$(RESULTS)/$(1).json' --raw-command -- \
-	$(GO) test -json -count=1 -p $(JOBS) -parallel $(JOBS) -timeout $(TIMEOUT)
+go_test = $(timed) { status=0; $(test_env) HOLDFAST_BIN="$$PWD/bin/holdfast" $(GOTESTSUM) --format $(FORMAT) \
+	--format-icons text --format-hide-empty-pkg --hide-summary skipped --jsonfile '$(RESULTS)/$(1).json' --raw-command -- \
+	$(GO) test -json -count=1 -p $(JOBS) -parallel $(JOBS) -timeout $(TIMEOUT) $(2) || status=$$?; \
+	$(report) '$(RESULTS)/$(1).json' && exit $$status; }
 report = $(GO) run ./internal/testenv/report
 .PHONY: test-tools
 test-tools: modules build $(GOTESTSUM)
@@ -77,7 +78,7 @@ test-tools: modules build $(GOTESTSUM)
 test: test-tools
 	@rm -f '$(RESULTS)'/*.json
 	@echo 'Running the tests. The first run compiles them, which takes minutes.' >&2
-	$(timed) { status=0; $(call go_test,test) ./... || status=$$?; $(report) '$(RESULTS)/test.json' && exit $$status; }
+	$(call go_test,$@,./...)
 
 ## test-all: all that CI runs: test, then race, linters, privileged faults, harness, browser, packages, manual, fuzz
 .PHONY: test-all prerequisites test-rest system-lane compute-lane deferred
@@ -86,7 +87,7 @@ test-all: prerequisites test test-rest
 prerequisites:
 	@.ci/prerequisites
 
-# What test-all adds. The tests of real processes wait much of their time, which the compilers use.
+# What test-all adds. The tests of real processes mostly wait, so the CPU-bound stages run beside them.
 test-rest: test-tools lint-console
 	$(timed) { status=0; $(MAKE) -k -j2 SIDE_BY_SIDE=1 system-lane compute-lane || status=$$?; \
 		$(report) -all '$(RESULTS)'/*.json && exit $$status; }
@@ -99,7 +100,7 @@ compute-lane:
 # The tests that make test skipped or shortened.
 deferred: export HOLDFAST_TEST_ALL := 1
 deferred: test-tools
-	$(timed) $(call go_test,$@) $$($(report) -more '$(RESULTS)/test.json')
+	$(call go_test,$@,$$($(report) -more '$(RESULTS)/test.json'))
 
 # What the other steps would fetch in passing.
 modules:
@@ -139,18 +140,18 @@ fmt: $(LINTER)
 packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -e /jepsen/hosts$$ -e /jepsen/manual$$ -e /packaging/test/ $(1))
 
 # These targets run one part of the tests, in the form that make test-all runs.
-parts := unit conformance kills hosts manual test-packages cluster-tests
+parts := race race-all unit conformance kills hosts manual test-packages cluster-tests
 $(parts): export HOLDFAST_TEST_ALL := 1
 $(parts): test-tools
 kills hosts manual test-packages cluster-tests test-cluster: FORMAT = testname
 
 ## unit: the tests that run in one process
 unit:
-	$(timed) $(call go_test,$@) $(call packages)
+	$(call go_test,$@,$(call packages))
 
 # What has one goroutine gives the race detector nothing to find, and takes minutes under it.
 sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/
-race_test = CGO_ENABLED=1 $(call go_test,race-$(1)) -race
+race race-all: test_env = CGO_ENABLED=1
 
 # These packages take minutes under the race detector, mostly for one input after the other.
 # race runs the concurrent tests of wal and cmd/holdfast, and race-all runs all of them.
@@ -160,32 +161,33 @@ concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|D
 concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
 
 ## race: those with goroutines, and a few kills, under the race detector
-race: test-tools
-	$(timed) { $(call race_test,packages) $(call packages,$(sequential) $(mostly_sequential)) \
-		&& $(call race_test,sqs) -run '^TestFrozenStays$$' ./sqs && $(call race_test,wal) -run '$(concurrent_wal)' ./wal \
-		&& $(call race_test,cli) -run '$(concurrent_cli)' ./cmd/holdfast \
-		&& HOLDFAST_TEST_ALL=1 $(call race_test,kills) -run '^Test(Kill|ClusterKill)' ./jepsen; }
+race:
+	$(call go_test,race,-race $(call packages,$(sequential) $(mostly_sequential)))
+	$(call go_test,race-sqs,-race -run '^TestFrozenStays$$' ./sqs)
+	$(call go_test,race-wal,-race -run '$(concurrent_wal)' ./wal)
+	$(call go_test,race-cli,-race -run '$(concurrent_cli)' ./cmd/holdfast)
+	$(call go_test,race-kills,-race -run '^Test(Kill|ClusterKill)' ./jepsen)
 
 ## race-all: race, and the slow packages that it leaves out or covers in part
 .PHONY: race-all
 race-all: race
-	$(timed) $(call race_test,slow) $$($(GO) list ./... | grep $(mostly_sequential))
+	$(call go_test,$@,-race $$($(GO) list ./... | grep $(mostly_sequential)))
 
 ## conformance: what AWS answers, in both protocols
 conformance:
-	$(timed) $(call go_test,$@) ./jepsen/conformance
+	$(call go_test,$@,./jepsen/conformance)
 
 ## kills: kill -9 under load, stops, damaged logs, clients that leave
 kills:
-	$(timed) $(call go_test,$@) -skip '$(three)' ./jepsen
+	$(call go_test,$@,-skip '$(three)' ./jepsen)
 
 ## hosts: overlays, shared folders, signals, memory limits, IPv6
 hosts:
-	$(timed) $(call go_test,$@) ./jepsen/hosts
+	$(call go_test,$@,./jepsen/hosts)
 
 ## manual: the commands in the pages of docs/, against real processes
 manual:
-	$(timed) $(call go_test,$@) ./jepsen/manual
+	$(call go_test,$@,./jepsen/manual)
 
 ## test-console: the console in Chromium, which is fetched if need be (arguments of playwright test in ARGS)
 .PHONY: test-console lint-console
@@ -210,25 +212,26 @@ packages:
 ## test-packages: install and run what make packages builds
 .PHONY: test-packages
 test-packages:
-	$(timed) $(call go_test,$@) ./packaging/test/...
+	$(call go_test,$@,./packaging/test/...)
 
 # The tests of three nodes.
 three := ^(TestCluster|TestThreeNodes|TestRollingRestart|TestStopOutlastsAPause|TestWipedNodes)
 
 ## cluster-tests: three nodes: kills, cuts, disks, clocks, polls, snapshots
 cluster-tests:
-	$(timed) $(call go_test,$@) -run '$(three)' ./jepsen
+	$(call go_test,$@,-run '$(three)' ./jepsen)
 
 ## test-cluster: the long form of the same, about an hour
 test-cluster: export HOLDFAST_LONG := 1
 test-cluster: TIMEOUT = 3h
 test-cluster: test-tools
-	$(timed) $(call go_test,$@) -run '$(three)' ./jepsen
+	$(call go_test,$@,-run '$(three)' ./jepsen)
 
 ## harness: the ci profile of holdfast jepsen, with the faults that this user can inject (flags in ARGS)
 harness: build
 	rm -rf holdfast-runs/ci
 	$(timed) bin/holdfast jepsen run --profile ci --seed 1 --out holdfast-runs/ci $(if $(filter true,$(CI)),--mode netns) $(ARGS)
+	@if [[ $${CI-} == true ]] && grep -q '"skipped"' holdfast-runs/ci/report.json; then echo 'A skipped fault is a failure in CI.' >&2; exit 1; fi
 
 ## soak: all faults, failpoints too, for HOURS (default 1), into the ledger (flags in ARGS)
 HOURS ?= 1

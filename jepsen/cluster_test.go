@@ -63,7 +63,9 @@ func newTrio(t testing.TB, o fault.ClusterOptions) *trio {
 	o.Binary, o.Dir = cmp.Or(o.Binary, binary), t.TempDir()
 	watcher, adjust := &stepDowns{}, o.Adjust
 	o.Adjust = func(i int, o *fault.Options) {
-		o.Output = watcher
+		if !testenv.Long() { // on its idle machine, nothing excuses a step-down
+			o.Output = watcher
+		}
 		if adjust != nil {
 			adjust(i, o)
 		}

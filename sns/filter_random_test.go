@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestFilterAgainstNaive holds the engine against the naive one.
+// TestFilterAgainstNaive compares the engine with the naive one.
 func TestFilterAgainstNaive(t *testing.T) {
 	evaluations := testenv.Size(t, 50_000, 1_000_000, 10_000_000)
 	const policies, messages = 25, 40

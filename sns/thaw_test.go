@@ -123,7 +123,7 @@ func TestDamage(t *testing.T) {
 	}
 }
 
-// TestMemory holds what a subscription takes, and that a snapshot does not copy it.
+// TestMemory limits the memory of a subscription, and checks that a snapshot does not copy it.
 func TestMemory(t *testing.T) {
 	if raceEnabled {
 		testenv.LeaveTo(t, "test") // the race detector takes memory of its own

@@ -37,8 +37,8 @@ func (p *player) letGo(c sqs.Command, measure func(call func())) {
 	}
 }
 
-// Calls to other queues wait while a queue is purged, deleted or expires, so no call may do work
-// for each of its messages. Received messages expire one by one, over many pulses.
+// Calls to other queues wait while a queue is purged, deleted or expires, so no call may allocate
+// for each of its messages, and received messages expire over many pulses. BenchmarkLettingGo has the times.
 func TestLettingGoKeepsNobodyWaiting(t *testing.T) {
 	const perPulse, maxBytes = 1000, 32 << 10
 	messages := testenv.Size(t, 100_000, 1_000_000, 1_000_000)

@@ -132,7 +132,7 @@ func TestPinOutlivesFilesAndGenerations(t *testing.T) {
 }
 
 // removedButOpen are the files of dir that this process has open and that have
-// no name any more. Only Linux tells.
+// no name any more. Linux only.
 func removedButOpen(t *testing.T, dir string) (removed []string) {
 	t.Helper()
 	if runtime.GOOS != "linux" {

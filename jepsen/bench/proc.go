@@ -15,7 +15,7 @@ import (
 // Linux runs on today.
 const ticksPerSecond = 100
 
-// hasProc says whether the memory and processor time of another process can be read.
+// hasProc says whether the memory and CPU time of another process can be read.
 const hasProc = runtime.GOOS == "linux"
 
 var errNoProc = errors.New("measuring the memory and CPU time of a node needs Linux")

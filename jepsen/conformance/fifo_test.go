@@ -245,7 +245,10 @@ func TestDeduplication(t *testing.T) {
 			var sent, second tree
 			var accepted time.Time
 			// Start over with a new queue if a stall has pushed the second send out of the window.
-			for inWindow := false; !inWindow; {
+			for tries, inWindow := 0, false; !inWindow; tries++ {
+				if tries == 5 {
+					s.Fatal("two sends never fit into the deduplication window")
+				}
 				q = s.fifo()
 				start := time.Now()
 				sent = s.send(q, "1", inGroup, dedup("id"))

@@ -23,7 +23,7 @@ func Path(t testing.TB, program string) string {
 	return strings.TrimSuffix(string(path), "\n")
 }
 
-// Missing ends a test that lacks a program or a right: it is skipped, which CI counts as a failure.
+// Missing ends a test that lacks a program or a privilege: it is skipped, which CI counts as a failure.
 func Missing(t testing.TB, format string, args ...any) {
 	t.Helper()
 	t.Skipf(format, args...)

@@ -55,7 +55,7 @@ func TestReport(t *testing.T) {
 			"a stage of make test-all did not run",
 			[][]byte{quick},
 			true, true, false,
-			long + "Skipped 2 unexpectedly: runs in make test-all\n    sample TestPrivileged\n    sample TestSlow\n" + forbidden + "4 passed, 0 failed, 3 skipped\n",
+			long + "Skipped 3 unexpectedly: runs in make test-all\n    sample TestPrivileged\n    sample TestSized/rounds\n    sample TestSlow\n" + forbidden + "4 passed, 0 failed, 3 skipped\n",
 		},
 		{"failure", [][]byte{run("", "Pass|Fail")}, false, false, false, "Failed: sample TestFail\n1 passed, 1 failed, 0 skipped\n"},
 		{"crash", [][]byte{run("", "Pass|Exit")}, false, false, false, "Failed: sample TestExit\n1 passed, 1 failed, 0 skipped\n"},

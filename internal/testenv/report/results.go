@@ -24,6 +24,7 @@ type result struct {
 	passed, failed bool
 	skips          []string // the reason of each
 	more           bool     // it asked make test-all to run it again
+	runs           int
 	running        bool
 	lastLog        string // t.Skip logs its reason last
 }
@@ -60,7 +61,7 @@ func (rs results) add(e event) {
 	}
 	switch e.Action {
 	case "start", "run":
-		r.running, r.lastLog = true, ""
+		r.runs, r.running, r.lastLog = r.runs+1, true, ""
 	case "output":
 		if match := logLine.FindStringSubmatch(e.Output); match != nil {
 			r.lastLog = strings.TrimSpace(match[1])

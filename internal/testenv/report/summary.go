@@ -57,8 +57,11 @@ func (rs results) summary(all, failOnSkip bool) (text string, ok bool) {
 }
 
 // unexpectedSkip returns the reason of a skip that names no make target. If all is set, it also
-// returns that of a test that make test-all should have run and did not.
+// returns one for a test that make test-all should have run, or run in full, and did not.
 func (r *result) unexpectedSkip(all bool) (reason string, found bool) {
+	if all && r.more && r.runs == 1 {
+		return testenv.RunsIn + "test-all", true
+	}
 	due := all && !r.passed && !r.failed
 	for _, reason = range r.skips {
 		target, named := strings.CutPrefix(reason, testenv.RunsIn)
