@@ -95,7 +95,8 @@ stages = $(MAKE) SIDE_BY_SIDE= --old-file build --old-file modules --old-file li
 system-lane:
 	+$(stages) deferred harness test-console race
 compute-lane:
-	+nice -n 10 $(stages) lint test-peers api darwin fuzz
+	+$(stages) fuzz
+	+nice -n 10 $(stages) lint test-peers api darwin
 
 # The tests that make test skipped or shortened.
 deferred: export HOLDFAST_TEST_ALL := 1
@@ -115,9 +116,14 @@ api: $(APIDIFF)
 	$(timed) .ci/api $(APIDIFF) $(API_RELEASE)
 
 ## darwin: compile and vet for macOS, tests included
-# No file is specific to one architecture of macOS, so one of them is vetted.
+# Compiling without optimization is quicker. No file is specific to one architecture of macOS, so one is vetted.
+darwin_go = GOOS=darwin $(GO) $(1) -gcflags='all=-N -l'
 darwin:
-	$(timed) { GOOS=darwin GOARCH=amd64 $(GO) build ./... && GOOS=darwin GOARCH=arm64 $(GO) vet ./...; }
+	$(timed) for arch in amd64 arm64; do \
+		GOARCH=$$arch $(call darwin_go,build) ./...; \
+		GOARCH=$$arch $(call darwin_go,build) -ldflags=-w -o /dev/null ./cmd/holdfast; \
+	done
+	$(timed) GOARCH=arm64 $(call darwin_go,vet) ./...
 
 test-peers:
 	@$(call fetch,$(GO) list -C $(peers) -deps -test ./... > /dev/null)
@@ -250,12 +256,17 @@ FUZZWORKERS = 1
 # An interrupt ends a target, not -fuzztime: until go1.27 the end of that time
 # fails a healthy target now and then (golang/go#75804).
 fuzztime := timeout --foreground --preserve-status --signal INT
+# go test -fuzz would compile all dependencies again, with instrumentation. This instruments the module alone.
 fuzz:
-	$(timed) $(GO) test -list '^Fuzz' $$(grep -rl --include='*_test.go' --exclude-dir='.?*' '^func Fuzz' . | xargs -n1 dirname | sort -u) \
-	| awk '/^Fuzz/ { names[n++] = $$1 } /^ok/ { for (i = 0; i < n; i++) print $$2, names[i]; n = 0 }' \
-	| while read -r package name; do \
-		echo "$$name in $$package"; \
-		$(GO) test -run '^$$' -fuzz "^$$name$$" -exec '$(fuzztime) $(FUZZTIME)' -fuzzminimizetime 10x -parallel $(FUZZWORKERS) "$$package"; \
+	$(timed) for dir in $$(grep -rl --include='*_test.go' --exclude-dir='.?*' '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
+		program=$$PWD/bin/fuzz.test corpus=$$($(GO) env GOCACHE)/fuzz/$$($(GO) list $$dir); \
+		$(GO) test -c -gcflags='holdfast.internal/...=-d=libfuzzer' -ldflags=-w -o "$$program" $$dir; \
+		names=$$("$$program" -test.list '^Fuzz'); \
+		for name in $$names; do \
+			echo "$$name in $$dir"; \
+			(cd $$dir && $(fuzztime) $(FUZZTIME) "$$program" -test.run '^$$' -test.fuzz "^$$name$$" \
+				-test.fuzzcachedir "$$corpus" -test.fuzzminimizetime 10x -test.parallel $(FUZZWORKERS)); \
+		done; \
 	done
 
 ## bench: measure a node against its floors (text and bench.json), and what access control costs

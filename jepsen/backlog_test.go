@@ -51,7 +51,7 @@ func TestBacklog(t *testing.T) {
 // largest state: each message received, every second one deleted by its handle.
 // The rates are not judged here, since other tests may have the machine.
 func TestBacklogOfAMillion(t *testing.T) {
-	testenv.RequireAll(t)
+	testenv.RequireLong(t)
 	skipWithoutProc(t)
 	skipUnderRace(t)
 	t.Chdir(t.TempDir()) // for the data of the node

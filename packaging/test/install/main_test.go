@@ -92,8 +92,9 @@ func buildInClone(t *testing.T, dir, preparation string) string {
 		git clone --quiet "$1" "$2"
 		cd "$2"
 		ln -s "$3/.tools" .tools
-		export ARGS="-arch $4"
-		`+page(t).build, repository(), dir, tool.Checkout(t), strings.Join(architectures(), ","))
+		export ARGS="-arch $4 -os $5"
+		`+page(t).build, repository(), dir, tool.Checkout(t), strings.Join(architectures(), ","),
+		testenv.Size(t, "linux", "linux", "darwin,linux"))
 	return filepath.Join(dir, "dist")
 }
 
