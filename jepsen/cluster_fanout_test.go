@@ -17,7 +17,7 @@ func TestClusterKillDuringPublish(t *testing.T) {
 	switch {
 	case testenv.Long():
 		queues, kills = 2000, 20
-	case raceEnabled || testing.Short():
+	case shortened(t):
 		queues, kills = 40, 2
 	}
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "500")

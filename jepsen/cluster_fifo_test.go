@@ -60,7 +60,7 @@ func TestClusterKillFIFO(t *testing.T) {
 	switch {
 	case testenv.Long():
 		plan = killPlan{kills: 60, low: 300 * time.Millisecond, high: 6 * time.Second, minSent: 4000, snapshot: "1500"}
-	case raceEnabled || testing.Short():
+	case shortened(t):
 		plan.kills, plan.minSent = 2, 50
 	}
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", plan.snapshot, "--test-dedup-window", dedupWindow.String())

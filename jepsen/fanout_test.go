@@ -21,11 +21,11 @@ const (
 )
 
 // fanOutKills is how often the node is killed.
-func fanOutKills() int {
+func fanOutKills(t *testing.T) int {
 	switch {
 	case testenv.Long():
 		return 50
-	case raceEnabled || testing.Short():
+	case shortened(t):
 		return 4
 	}
 	return 12
@@ -41,7 +41,7 @@ func TestKillDuringPublish(t *testing.T) {
 	b := caller{node.Endpoint(), http.DefaultClient}
 	topic := makeFanOut(t, b, fanOutQueues)
 	answered, stop := publishAlways(t, b, topic, 0)
-	for i := 0; i < fanOutKills() || i < 4*fanOutKills() && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
+	for i := 0; i < fanOutKills(t) || i < 4*fanOutKills(t) && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
 		time.Sleep(100*time.Millisecond + time.Duration(random.Int64N(int64(900*time.Millisecond))))
 		if err := node.Kill(); err != nil {
 			t.Fatal(err)

@@ -18,7 +18,7 @@ const dedupWindow = 5 * time.Second
 func TestKillFIFO(t *testing.T) {
 	requireAll(t)
 	plan := killPlan{kills: 3, low: 2 * time.Second, high: 4 * time.Second, minSent: 400, snapshot: "300"}
-	if raceEnabled || testing.Short() {
+	if shortened(t) {
 		plan.minSent = 50
 	}
 	if testenv.Long() {

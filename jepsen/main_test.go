@@ -42,7 +42,7 @@ func requireAll(t *testing.T) {
 	shareMachine(t)
 }
 
-// shortened reports whether a test that make test includes should run its shortest form.
+// shortened reports whether a test should run its shortest form: in make test, with -short or with -race.
 func shortened(t *testing.T) bool {
 	return raceEnabled || testing.Short() || !testenv.All(t)
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -78,10 +79,8 @@ func nextVersionProgram(t *testing.T) (program string) {
 	must(t, err)
 	overlay := filepath.Join(dir, "overlay.json")
 	must(t, os.WriteFile(overlay, replacements, 0o600))
-	program = filepath.Join(dir, "holdfast")
-	if code, said := execute(t, "go", "build", "-buildvcs=false", "-ldflags=-w", "-overlay", overlay, "-o", program, "../cmd/holdfast"); code != 0 {
-		t.Fatalf("build the next version:\n%s", said)
-	}
+	program, err = testenv.Broker(dir, "-overlay", overlay)
+	must(t, err)
 	return program
 }
 
