@@ -45,6 +45,7 @@ type Node struct {
 	removalLog     *removalLog
 	undelivered    *undelivered
 	keyUses        keyUses
+	firstKey       firstSigningKey
 	statusLog      *statusLog
 	courier        *courier.Courier
 	endpoints      delivery.Client

@@ -1,11 +1,6 @@
 package cluster
 
 import (
-	"context"
-	"fmt"
-	"net"
-	"net/url"
-
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -35,53 +30,4 @@ func (n *Node) TryPublish(q sns.TrialQuery) (trial *sns.Trial, refusal *sns.Erro
 	now := n.clock.Now()
 	n.machine.View(func(v raftfsm.View) { trial, refusal = v.TryPublish(now, q) })
 	return trial, refusal
-}
-
-// ensureSigningKey makes the key that SNS messages are signed with, unless there is
-// one. It is done with the first topic: not every cluster has any.
-func (n *Node) ensureSigningKey(ctx context.Context) error {
-	settings := n.machine.Settings()
-	if len(settings.SigningKeys) > 0 {
-		return nil
-	}
-	_, err := n.addSigningKey(ctx, &settings, true)
-	return err
-}
-
-// RotateSigningKey makes a new key, which signs what is published from then on, and
-// returns the name of its certificate. Those of older keys are still served. The
-// error is that of Do.
-func (n *Node) RotateSigningKey(ctx context.Context) (certificate string, err error) {
-	settings := n.machine.Settings()
-	return n.addSigningKey(ctx, &settings, false)
-}
-
-func (n *Node) addSigningKey(ctx context.Context, settings *raftfsm.Settings, first bool) (certificate string, err error) {
-	key, err := raftfsm.NewSigningKey(n.clock.Now(), signingHosts(settings))
-	if err != nil {
-		return "", fmt.Errorf("add signing key: %w", err)
-	}
-	outcome, err := n.Do(ctx, raftfsm.AddSigningKey{Key: key, First: first})
-	if err == nil {
-		err = outcome.Err
-	}
-	return key.CertificateName(), err
-}
-
-// signingHosts are the names that a certificate is for: where it is fetched, and
-// the host of AWS, which can stand in front of a cluster.
-func signingHosts(settings *raftfsm.Settings) []string {
-	var hosts []string
-	for _, text := range []string{settings.SNSCertURL, settings.PublicURL, settings.SNSURL} {
-		u, err := url.Parse(text)
-		if err == nil && u.Hostname() != "" && !unspecified(u.Hostname()) {
-			hosts = append(hosts, u.Hostname())
-		}
-	}
-	return append(hosts, "sns."+settings.Region+".amazonaws.com")
-}
-
-func unspecified(host string) bool {
-	ip := net.ParseIP(host)
-	return ip != nil && ip.IsUnspecified()
 }

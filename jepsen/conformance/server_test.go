@@ -2,7 +2,6 @@ package conformance
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"net/http"
@@ -131,19 +130,10 @@ func startBroker(s setting) (*fault.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	node, err := fault.Start(context.Background(), fault.Options{
+	return fault.Start(context.Background(), fault.Options{
 		Binary:  binary,
 		DataDir: filepath.Join(brokers.scratch, fmt.Sprint("data-", s)),
 		// The first requests of all cases come at once, to what may be a slow machine.
 		Flags: append([]string{"--request-timeout", "1m", "--sns-http-timeout", "1m"}, settingFlags[s]...),
 	})
-	if err != nil {
-		return nil, err
-	}
-	// The first topic makes the broker generate an RSA key. Dozens of concurrent first topics
-	// would generate one each, which can outlast their timeout on a busy machine.
-	if _, err := snsWire.do(client, node.Endpoint(), snsRequest("CreateTopic", in{"Name": "first"})); err != nil {
-		return nil, errors.Join(err, node.Kill())
-	}
-	return node, nil
 }
