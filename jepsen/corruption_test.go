@@ -3,7 +3,9 @@ package jepsen_test
 import (
 	"context"
 	encoding "encoding/binary"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -118,17 +120,29 @@ func stopWithSegment(t *testing.T) (node *fault.Node, q workload.Queue, bodies m
 	client := newClient(t, node)
 	q = createQueue(t, client, "q", "300")
 	bodies = fill(t, client, q, 50)
-	segments := filepath.Join(node.DataDir(), "segments")
-	awaitTrue(t, "a segment", func() bool {
-		path, err := fault.NewestFile(segments)
-		return err == nil && path != ""
-	})
+	awaitSaid(t, node, "snapshot taken")
 	stop(t, node)
-	segment, err := fault.NewestFile(segments)
-	if err != nil {
-		t.Fatal(err)
+	return node, q, bodies, lastListedSegment(t, node.DataDir())
+}
+
+// lastListedSegment is the last segment that the snapshot lists. The directory can also hold a segment
+// of a snapshot that the stop aborted, which the next start deletes without reading it.
+func lastListedSegment(t *testing.T, data string) string {
+	t.Helper()
+	manifests, err := filepath.Glob(filepath.Join(data, "snapshots", "*", "bodies.json"))
+	if err != nil || len(manifests) != 1 {
+		t.Fatalf("got the manifests %v, error %v; want one", manifests, err)
 	}
-	return node, q, bodies, segment
+	text, err := os.ReadFile(manifests[0])
+	must(t, err)
+	var manifest struct {
+		Segments []struct{ First, Serial uint64 }
+	}
+	if err := json.Unmarshal(text, &manifest); err != nil || len(manifest.Segments) == 0 {
+		t.Fatalf("got the manifest %s, error %v; want a segment in it", text, err)
+	}
+	last := manifest.Segments[len(manifest.Segments)-1]
+	return filepath.Join(data, "segments", fmt.Sprintf("%020d-%d.seg", last.First, last.Serial))
 }
 
 // A flipped bit in a file of the snapshot, or in what tells where a segment has
