@@ -36,9 +36,13 @@ fetch = for pause in 2 10 20 30; do $(1) && exit; sleep $$pause; done; $(1)
 help:
 	@awk '/^## / { i = index($$0, ":"); printf "%-13s %s\n", substr($$0, 4, i - 4), substr($$0, i + 2) }' $(MAKEFILE_LIST)
 
+.PHONY: need-go
+need-go:
+	@command -v $(firstword $(GO)) > /dev/null || { echo '$(firstword $(GO)) is not on PATH. Install Go 1.26 or later: https://go.dev/dl/' >&2; exit 1; }
+
 ## build: compile bin/holdfast, one static binary
-build:
-	@echo 'Building bin/holdfast. The first build downloads and compiles its modules, which can take minutes.' >&2
+build: need-go
+	@[[ -e bin/holdfast ]] || echo 'The first build downloads and compiles the modules, which can take minutes.' >&2
 	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/holdfast ./cmd/holdfast
 
 ## run: build and run one node on ./holdfast-data (flags in ARGS)
@@ -104,7 +108,7 @@ deferred: test-tools
 	$(call go_test,$@,$$($(report) -more '$(RESULTS)/test.json'))
 
 # What the other steps would fetch in passing.
-modules:
+modules: need-go
 	@$(call fetch,$(GO) list -deps -test ./... > /dev/null)
 
 # The module of the peer benchmark.

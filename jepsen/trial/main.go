@@ -41,7 +41,7 @@ func main() {
 	flag.Parse()
 	t := trial{binary: *binary, data: *data, listen: *listen, adminListen: *admin, base: *base, insecure: *insecure}
 	if err := t.check(); err != nil {
-		_, _ = fmt.Fprintln(os.Stderr, "trial:", err)
+		_, _ = fmt.Fprintln(os.Stderr, "make cluster:", err)
 		os.Exit(2)
 	}
 	var err error
@@ -51,7 +51,7 @@ func main() {
 		err = t.run(ctx)
 	}
 	if err != nil {
-		_, _ = fmt.Fprintln(os.Stderr, "trial:", err)
+		_, _ = fmt.Fprintln(os.Stderr, "make cluster:", err)
 		os.Exit(1)
 	}
 }
@@ -103,11 +103,11 @@ func (t *trial) run(ctx context.Context) error {
 	}
 	ln, err := net.Listen("tcp", t.listen)
 	if err != nil {
-		return fmt.Errorf("open the balancer's port: %w", err)
+		return fmt.Errorf("open the load balancer's port: %w; stop what is using it, or choose another with ARGS='-listen HOST:PORT'", err)
 	}
 	adminListener, err := net.Listen("tcp", t.adminListen)
 	if err != nil {
-		return fmt.Errorf("open the balancer's admin port: %w", err)
+		return fmt.Errorf("open the load balancer's admin port: %w; stop what is using it, or choose another with ARGS='-admin HOST:PORT'", err)
 	}
 	balancer, admins, err := t.balancers()
 	if err != nil {

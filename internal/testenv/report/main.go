@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 )
 
 func main() {
@@ -32,6 +33,7 @@ func main() {
 		text = r.moreArguments()
 	} else {
 		text, ok = r.summary(*all, os.Getenv("CI") == "true")
+		text = "The names and output of all tests are in " + filepath.Dir(flag.Arg(0)) + ".\n" + text
 	}
 	if _, err := io.WriteString(os.Stdout, text); err != nil || !ok {
 		os.Exit(1)

@@ -40,7 +40,7 @@ func TestReport(t *testing.T) {
 		t.Fatalf("got arguments %q, want %q", arguments, want)
 	}
 	rest := run("1", strings.TrimPrefix(strings.Fields(arguments)[0], "-run="))
-	const long, root = "Skipped 1: runs in make test-long\n", "Skipped 1 unexpectedly: needs root\n    sample TestPrivileged\n"
+	const long, root = "Skipped 1: runs in make test-long (takes minutes)\n", "Skipped 1 unexpectedly: needs root\n    sample TestPrivileged\n"
 	const forbidden = "An unexpected skip is a failure in CI.\n"
 	for _, tt := range []struct {
 		name        string
@@ -48,7 +48,7 @@ func TestReport(t *testing.T) {
 		all, ci, ok bool
 		want        string
 	}{
-		{"make test", [][]byte{quick}, false, true, true, "Skipped 2: runs in make test-all\n" + long + "4 passed, 0 failed, 3 skipped\n"},
+		{"make test", [][]byte{quick}, false, true, true, "Skipped 2: runs in make test-all (slow, or needs root or another program)\n" + long + "4 passed, 0 failed, 3 skipped\n"},
 		{"make test-all", [][]byte{quick, rest}, true, false, true, long + root + "5 passed, 0 failed, 2 skipped\n"},
 		{"make test-all in CI", [][]byte{quick, rest}, true, true, false, long + root + forbidden + "5 passed, 0 failed, 2 skipped\n"},
 		{

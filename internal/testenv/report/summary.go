@@ -14,6 +14,15 @@ func (id testID) String() string {
 	return strings.TrimSpace(strings.TrimPrefix(id.Package, "holdfast.internal/") + " " + id.Test)
 }
 
+// whyLeftTo explains why tests are left to a make target.
+var whyLeftTo = map[string]string{
+	"test":         " (does not work under the race detector)",
+	"test-all":     " (slow, or needs root or another program)",
+	"test-long":    " (takes minutes)",
+	"test-clients": " (needs a download)",
+	"record":       " (writes test data for a new release)",
+}
+
 // summary counts each test once: as failed if it failed in any run, else as passed if it passed
 // in any. An unexpected skip is listed even if the test passed in another run.
 func (rs results) summary(all, failOnSkip bool) (text string, ok bool) {
@@ -38,7 +47,7 @@ func (rs results) summary(all, failOnSkip bool) (text string, ok bool) {
 	}
 	var out strings.Builder
 	for _, reason := range slices.Sorted(maps.Keys(expected)) {
-		fmt.Fprintf(&out, "Skipped %d: %s\n", expected[reason], reason)
+		fmt.Fprintf(&out, "Skipped %d: %s%s\n", expected[reason], reason, whyLeftTo[strings.TrimPrefix(reason, testenv.RunsIn)])
 	}
 	for _, reason := range slices.Sorted(maps.Keys(unexpected)) {
 		tests := slices.Sorted(slices.Values(unexpected[reason]))
