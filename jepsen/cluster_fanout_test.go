@@ -1,6 +1,7 @@
 package jepsen_test
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"testing"
@@ -23,8 +24,19 @@ func TestClusterKillDuringPublish(t *testing.T) {
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "500")
 	b := caller{"http://cluster", &http.Client{Transport: c.balanced(), Timeout: 30 * time.Second}}
 	topic := makeFanOut(t, b, queues)
-	answered, stop := publishAlways(t, b, topic, 200*time.Millisecond)
+	// Without a quota for each kill, a slow restart would add messages that slow the next one further.
+	quota := make(chan struct{}, 40)
+	answered, stop := publishAlways(t, b, topic, func(ctx context.Context) {
+		time.Sleep(200 * time.Millisecond)
+		select {
+		case <-quota:
+		case <-ctx.Done():
+		}
+	})
 	for i := 0; i < kills || i < 4*kills && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
+		for len(quota) < cap(quota) {
+			quota <- struct{}{}
+		}
 		time.Sleep(700 * time.Millisecond)
 		leader := c.leader()
 		c.kill(leader)
@@ -45,7 +57,7 @@ func TestClusterManySubscribers(t *testing.T) {
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "5000")
 	b := caller{"http://cluster", &http.Client{Transport: c.balanced(), Timeout: time.Minute}}
 	topic := makeFanOut(t, b, queues)
-	answered, stop := publishAlways(t, b, topic, time.Second)
+	answered, stop := publishAlways(t, b, topic, func(context.Context) { time.Sleep(time.Second) })
 	time.Sleep(1500 * time.Millisecond)
 	leader := c.leader()
 	c.kill(leader)

@@ -31,6 +31,7 @@ func (c *trio) pour(ctx context.Context, q workload.Queue, nodes []*fault.Node, 
 		pouring.Go(func() {
 			for ctx.Err() == nil && calls.Add(1) <= size/perCall {
 				<-ticker.C
+				dropHistory(client)
 				bodies := make([]string, pourBatch)
 				for j := range bodies {
 					bodies[j] = history.Body(history.Name{Run: "pour", Process: i, Counter: j}, pourBody)
@@ -58,6 +59,7 @@ func (c *trio) flow(ctx context.Context, q workload.Queue, nodes []*fault.Node, 
 		client := c.unrecorded(nodes[i%len(nodes)])
 		consuming.Go(func() {
 			for ctx.Err() == nil {
+				dropHistory(client)
 				var handles []string
 				for _, m := range client.Receive(context.WithoutCancel(ctx), q, 10, history.QueueDefault, time.Second).Messages {
 					handles = append(handles, m.Handle)

@@ -143,9 +143,13 @@ func (c *trio) client(n *fault.Node) *workload.Client {
 // unrecorded is a client whose operations the history does not hold.
 func (c *trio) unrecorded(n *fault.Node) *workload.Client {
 	client := c.client(n)
-	client.Recorder = history.NewRecorder(io.Discard)
+	dropHistory(client)
 	return client
 }
+
+// dropHistory gives a client an empty history of its own. A history keeps every body in memory,
+// which adds up to gigabytes in the long tier.
+func dropHistory(client *workload.Client) { client.Recorder = history.NewRecorder(io.Discard) }
 
 // status is what a node says of itself.
 func (c *trio) status(n *fault.Node) fault.Status {

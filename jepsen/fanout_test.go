@@ -40,7 +40,7 @@ func TestKillDuringPublish(t *testing.T) {
 	node := startNode(t, "--test-mode", "--test-snapshot-entries", "300")
 	b := caller{node.Endpoint(), http.DefaultClient}
 	topic := makeFanOut(t, b, fanOutQueues)
-	answered, stop := publishAlways(t, b, topic, 0)
+	answered, stop := publishAlways(t, b, topic, func(context.Context) {})
 	for i := 0; i < fanOutKills(t) || i < 4*fanOutKills(t) && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
 		time.Sleep(100*time.Millisecond + time.Duration(random.Int64N(int64(900*time.Millisecond))))
 		if err := node.Kill(); err != nil {
@@ -56,9 +56,9 @@ func TestKillDuringPublish(t *testing.T) {
 	checkFanOut(t, b, fanOutQueues, fanOutLeast, answered)
 }
 
-// publishAlways has four clients publish until stop is called, with a pause between
-// two publishes, and returns the texts that were answered.
-func publishAlways(t *testing.T, b caller, topic string, pause time.Duration) (answered *sync.Map, stop func()) {
+// publishAlways has four clients publish until stop is called. Each calls pause after a
+// successful publish. It returns the texts that were answered.
+func publishAlways(t *testing.T, b caller, topic string, pause func(context.Context)) (answered *sync.Map, stop func()) {
 	t.Helper()
 	answered = &sync.Map{}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -69,7 +69,7 @@ func publishAlways(t *testing.T, b caller, topic string, pause time.Duration) (a
 				text := fmt.Sprintf("%d-%d", p, i)
 				if _, err := query(b, url.Values{"Action": {"Publish"}, "TopicArn": {topic}, "Message": {text}}); err == nil {
 					answered.Store(text, true)
-					time.Sleep(pause)
+					pause(ctx)
 				} else {
 					time.Sleep(5 * time.Millisecond) // the node is down
 				}
