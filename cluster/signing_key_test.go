@@ -15,7 +15,9 @@ func TestConcurrentFirstTopicsGenerateOneSigningKey(t *testing.T) {
 	n := start(t, diskConfig(t))
 	var creating sync.WaitGroup
 	for i := range 32 {
-		creating.Go(func() { do(t, n, sns.CreateTopic{Topic: sns.TopicKey{Account: queue.Account, Name: fmt.Sprint("t", i)}}) })
+		creating.Go(func() {
+			do(t, n, sns.CreateTopic{Topic: sns.TopicKey{Account: queue.Account, Name: fmt.Sprint("t", i)}})
+		})
 	}
 	creating.Wait()
 
