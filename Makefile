@@ -231,7 +231,7 @@ three := ^(TestCluster|TestThreeNodes|TestRollingRestart|TestStopOutlastsAPause|
 cluster-tests:
 	$(call go_test,$@,-run '$(three)' ./jepsen)
 
-## test-cluster: the long form of the same, about an hour
+## test-cluster: the long form of the same, about two hours on two cores
 test-cluster: export HOLDFAST_LONG := 1
 test-cluster: TIMEOUT = 3h
 test-cluster: test-tools

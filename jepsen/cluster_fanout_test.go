@@ -33,15 +33,19 @@ func TestClusterKillDuringPublish(t *testing.T) {
 		case <-ctx.Done():
 		}
 	})
-	for i := 0; i < kills || i < 4*kills && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
+	publish := func() {
 		for len(quota) < cap(quota) {
 			quota <- struct{}{}
 		}
 		time.Sleep(700 * time.Millisecond)
+	}
+	for i := 0; i < kills || i < 4*kills && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
+		publish()
 		leader := c.leader()
 		c.kill(leader)
 		c.restart(leader)
 	}
+	publish()
 	stop()
 	c.kill(c.leader()) // the rest is for another leader
 	b.client.Timeout = time.Minute

@@ -16,7 +16,7 @@ func (id testID) String() string {
 
 // whyLeftTo explains why tests are left to a make target.
 var whyLeftTo = map[string]string{
-	"test":         " (does not work under the race detector)",
+	"test":         " (not run under the race detector)",
 	"test-all":     " (slow, or needs root or another program)",
 	"test-long":    " (takes minutes)",
 	"test-clients": " (needs a download)",
