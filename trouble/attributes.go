@@ -7,22 +7,22 @@ import (
 	"holdfast.internal/sqs"
 )
 
-const notEncryptedText = "KmsMasterKeyId is set, but Holdfast does not encrypt messages. Encrypt the disks and backups; " +
-	"the command removes the attribute, so that nobody relies on it."
+const notEncryptedText = "KmsMasterKeyId is set, but Holdfast does not encrypt messages. Encrypt the disks and backups instead. " +
+	"The command removes the misleading attribute."
 
 func (r *Report) examineAttributes(q *queue) {
 	// Consumers that extend their leases, or ask for longer ones, let none run out.
 	if p99 := q.Activity.Processing.P99; p99 > q.Visibility && q.Activity.LapsedLeases > 0 && q.Visibility < sqs.MaxVisibilityTimeout {
 		r.seen(shortVisibility, q.subject(), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("Consumers take %v from receive to delete (p99), but the visibility timeout is %v: "+
-					"a message is handed out again while one still works on it.", p99, q.Visibility),
+			return fmt.Sprintf("The p99 processing time is %v, but the visibility timeout is %v, "+
+					"so messages are redelivered while a consumer is still processing them. The command raises the timeout.", p99, q.Visibility),
 				sh.set(q, sqs.VisibilityTimeout, seconds(min(2*p99, sqs.MaxVisibilityTimeout)))
 		})
 	}
 	if q.largestInput > q.MaxSize {
 		r.seen(sizeLimit, q.subject(), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("Its MaximumMessageSize is %d bytes, but a topic or queue that passes messages to it takes %d: "+
-					"it gets messages that its consumers may not expect, and that nobody can send to it again.", q.MaxSize, q.largestInput),
+			return fmt.Sprintf("The queue's MaximumMessageSize is %d bytes, but a topic or source queue that feeds it accepts %d bytes. "+
+					"Consumers may receive larger messages than they expect, and cannot send them to this queue again.", q.MaxSize, q.largestInput),
 				sh.set(q, sqs.MaximumMessageSize, strconv.Itoa(q.largestInput))
 		})
 	}

@@ -13,13 +13,13 @@ func (r *Report) examineBackups(node string, b *Backups) {
 	var text string
 	switch {
 	case b.Error != "":
-		text = "Its last scheduled backup failed: " + b.Error + "."
+		text = "The node's last scheduled backup failed: " + b.Error + "."
 	case b.Waited > 2*b.Every+backupGrace:
-		text = fmt.Sprintf("It has completed no backup for %s, although one is due every %v.", span(b.Waited), b.Every)
+		text = fmt.Sprintf("The node has not completed a backup for %s, although backups are scheduled every %v.", span(b.Waited), b.Every)
 	default:
 		return
 	}
 	r.seen(backupFailing, nodeSubject(node), "", func(shell) (string, string) {
-		return text + " Check that the directory of --backup-dir is mounted, writable and has free space.", ""
+		return text + " Check that the --backup-dir directory is mounted, is writable and has free space.", ""
 	})
 }

@@ -26,7 +26,7 @@ func (q *queue) namesDeadLetterQueue() bool {
 func (r *Report) linkDeadLetterQueues() {
 	for _, source := range r.facts.Queues {
 		if target := r.queues[source.DeadLetterTarget]; target != nil && target.Queue != source.Queue {
-			target.holdsDeadLetters, target.largestInput = true, max(target.largestInput, source.MaxSize)
+			target.holdsDeadLetters, target.hasSourceQueue, target.largestInput = true, true, max(target.largestInput, source.MaxSize)
 		}
 	}
 }
@@ -36,20 +36,20 @@ func (r *Report) examineRedrivePolicy(q *queue) {
 	case !q.namesDeadLetterQueue():
 		if !q.holdsDeadLetters && !r.isMeantForDeadLetters(q) {
 			r.configured(noDeadLetterQueue, q, func(sh shell) (string, string) {
-				return fmt.Sprintf("It has no dead-letter queue: a message that always fails is handed out again for %s, and then deleted.",
+				return fmt.Sprintf("The queue has no dead-letter queue. A message that always fails is redelivered for %s and then deleted.",
 					span(q.Retention)), r.addDeadLetterQueue(sh, q)
 			})
 		}
 	case q.Dangling:
 		r.seen(deadLetterQueueGone, q.subject(), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("Its dead-letter queue %s does not exist, so messages that fail are handed out again.", q.DeadLetterTarget.Name),
-				r.restore(sh, q.DeadLetterTarget)
+			return fmt.Sprintf("The dead-letter queue %s does not exist, so failing messages are redelivered until they expire.",
+				q.DeadLetterTarget.Name), r.restore(sh, q.DeadLetterTarget)
 		})
 	case target != nil: // else it was made while the facts were read
 		r.examineRetentions(q, target)
 		if q.MaxReceiveCount < minReceives {
 			r.configured(fewReceives, q, func(sh shell) (string, string) {
-				return fmt.Sprintf("Its maxReceiveCount is %d: a restart of a consumer or a short outage makes dead letters of good messages.",
+				return fmt.Sprintf("maxReceiveCount is only %d. A consumer restart or a short outage can move valid messages to the dead-letter queue.",
 					q.MaxReceiveCount), r.setRedrivePolicy(sh, q, target.Queue)
 			})
 		}
@@ -71,10 +71,10 @@ func (r *Report) examineRetentions(q, target *queue) {
 		return
 	}
 	r.seen(shortDeadLetterRetention, q.subject(), "", func(sh shell) (text, command string) {
-		text = fmt.Sprintf("It keeps messages for %s, and its dead-letter queue %s for %s: dead letters may expire before anybody has looked.",
-			span(q.Retention), target.Queue.Name, span(target.Retention))
+		text = fmt.Sprintf("The dead-letter queue %s retains messages for %s and this queue for %s, "+
+			"so dead letters may expire before you can inspect them.", target.Queue.Name, span(target.Retention), span(q.Retention))
 		if !sqs.IsFIFO(q.Queue.Name) {
-			text += " Their time counts from the first send."
+			text += " Retention counts from the original send, not from the move."
 		}
 		if target.Retention < maxRetention {
 			command = sh.set(target, sqs.MessageRetentionPeriod, seconds(maxRetention))
@@ -83,9 +83,9 @@ func (r *Report) examineRetentions(q, target *queue) {
 		case q.Retention < maxRetention || q.holdsDeadLetters:
 			return text, command
 		case q.NextExpiry != 0 && q.NextExpiry.Sub(r.facts.Now) < sourceRetention:
-			return text + " Shorten the retention of this queue once its old messages are gone.", command
+			return text + " Shorten this queue's retention period after its old messages are processed.", command
 		}
-		return text + " Since 14 days are the most, the command shortens the retention of this queue to " + span(sourceRetention) + ".",
+		return text + " Because 14 days is the maximum, the command shortens this queue's retention period to " + span(sourceRetention) + ".",
 			inTurn(command, sh.set(q, sqs.MessageRetentionPeriod, seconds(sourceRetention)))
 	})
 }

@@ -14,8 +14,8 @@ func (r *Report) examineDeliveries(t *sns.Checkup) {
 	if len(paused) > 0 {
 		r.seen(subscriptionPaused, topicSubject(t), "", func(sh shell) (string, string) {
 			arn := r.arnOf(t.Topic, paused[0].Subscription)
-			return fmt.Sprintf("It has %s paused by a restore or an operator, with %s. "+
-					"Beyond %d for one subscription, new deliveries fail. The command resumes %s.",
+			return fmt.Sprintf("The topic has %s paused by a restore or an operator, with %s. "+
+					"New deliveries fail once a subscription has %d pending. The command resumes %s.",
 					count(len(paused), "subscription"), pendingOf(paused), sns.MaxSubscriptionJobs, arn),
 				sh.holdfast("topic", "resume", arn)
 		})
@@ -23,9 +23,9 @@ func (r *Report) examineDeliveries(t *sns.Checkup) {
 	open := slices.DeleteFunc(slices.Clone(t.Stalled), func(s sns.Stalled) bool { return s.Paused || !s.BreakerOpen })
 	if len(open) > 0 {
 		r.seen(breakerOpen, topicSubject(t), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("It has %s behind an open circuit breaker, with %s: the endpoint of %s keeps failing. "+
-					"Fix it before the retries run out.", count(len(open), "subscription"), pendingOf(open), r.arnOf(t.Topic, open[0].Subscription)),
-				sh.subscriptions(t.Topic.Name)
+			return fmt.Sprintf("The topic has %s behind an open circuit breaker, with %s. The endpoint of %s keeps failing. "+
+				"Fix the endpoint before the retries are exhausted.",
+				count(len(open), "subscription"), pendingOf(open), r.arnOf(t.Topic, open[0].Subscription)), sh.subscriptions(t.Topic.Name)
 		})
 	}
 }

@@ -1,5 +1,5 @@
 // Package trouble tells what is wrong with nodes, queues and topics: facts in, findings out.
-// It is pure: no clock, no I/O. docs/findings.md has the rules for operators.
+// It is pure: no clock, no I/O. docs/troubleshooting.md has the rules for operators.
 //
 // The face: [Examine] holds [Facts] against all rules and gives a [Report], of which
 // [Report.Select] takes what one reader asks for. A rule only notes that it applies; text and

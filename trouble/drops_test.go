@@ -25,7 +25,7 @@ func TestEveryCauseOfADropHasAFinding(t *testing.T) {
 		}
 		f := found[0]
 		if f.Subject != subject || (f.Severity == trouble.Critical) != cause.IsLoss() || f.SinceMS != int64(w.Drops[0].First) ||
-			!strings.Contains(f.Text, "3 messages, the last 5 minutes ago") || !strings.HasSuffix(f.Command, " "+subject.Name) {
+			!strings.Contains(f.Text, "3 messages, most recently 5 minutes ago") || !strings.HasSuffix(f.Command, " "+subject.Name) {
 			t.Errorf("%v: got %+v", cause, f)
 		}
 		w.Queues, w.Topics = nil, nil

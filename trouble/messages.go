@@ -29,16 +29,16 @@ func expiryNotice(retention time.Duration) time.Duration {
 func (r *Report) examineLosses(q *queue) {
 	if since := q.NextExpiry.Add(-expiryNotice(q.Retention)); q.NextExpiry != 0 && since < r.facts.Now {
 		r.began(expiring, q.subject(), since, func(sh shell) (string, string) {
-			text := fmt.Sprintf("Retention deletes the oldest message in %s. ", span(q.NextExpiry.Sub(r.facts.Now)))
+			text := fmt.Sprintf("The oldest message expires in %s. ", span(q.NextExpiry.Sub(r.facts.Now)))
 			if q.Retention == maxRetention {
-				return text + "No queue can keep it longer: process or redrive it now.", sh.peek(q)
+				return text + "The retention period is already at its maximum, so process or redrive the message now.", sh.peek(q)
 			}
-			return text + "The command gains time: it keeps messages for 14 days.", sh.set(q, sqs.MessageRetentionPeriod, seconds(maxRetention))
+			return text + "The command extends the retention period to 14 days.", sh.set(q, sqs.MessageRetentionPeriod, seconds(maxRetention))
 		})
 	}
 	if q.Lost > 0 && r.facts.StateVersion < loss.Version { // later versions know when: examineDrops
 		r.seen(lost, q.subject(), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("The queue has given up %s whose content was damaged on every node. Check the disks.", count(int(q.Lost), "message")),
+			return fmt.Sprintf("The queue has lost %s whose content was corrupt on every node. Check the disks.", count(int(q.Lost), "message")),
 				sh.queue("show", q)
 		})
 	}
@@ -47,8 +47,8 @@ func (r *Report) examineLosses(q *queue) {
 func (r *Report) examineBacklog(q *queue) {
 	if q.MaxInFlight > 0 && q.InFlight*100 >= q.MaxInFlight*inFlightPercent {
 		r.seen(inFlightLimit, q.subject(), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("It has %s in flight, and hands out no more at %d.", count(q.InFlight, "message"), q.MaxInFlight),
-				sh.queue("peek", q, "--state", "inflight")
+			return fmt.Sprintf("The queue has %s in flight. At the limit of %d, consumers cannot receive more messages.",
+				count(q.InFlight, "message"), q.MaxInFlight), sh.queue("peek", q, "--state", "inflight")
 		})
 	}
 	if q.holdsDeadLetters { // they are there to wait
@@ -69,27 +69,27 @@ func (r *Report) examineBacklog(q *queue) {
 	// While something is in flight, a locked group or the limit may be why receives get nothing.
 	if r.facts.StateVersion >= receivesVersion && q.InFlight == 0 && r.facts.Now.Sub(idle) >= unreadAfter {
 		r.began(unread, q.subject(), idle, func(sh shell) (string, string) {
-			return fmt.Sprintf("It has %s waiting, and nobody has received any for %s. Start its consumer. "+
-					"The command shows that the queue hands them out: it receives one, which counts as a try, and leaves it there.",
+			return fmt.Sprintf("The queue has %s waiting, and no consumer has received a message for %s. Check that a consumer is running. "+
+					"The command tests the queue by receiving one message without deleting it, which increases that message's receive count.",
 					count(q.Visible, "message"), span(r.facts.Now.Sub(idle))),
 				sh.aws("sqs", "receive-message", "--queue-url", sh.queueURL(q), "--visibility-timeout", "0")
 		})
 	} else if q.OldestSentAt != 0 && r.facts.Now.Sub(due) > lateAfter {
 		r.began(late, q.subject(), due.Add(lateAfter), func(sh shell) (string, string) {
-			return fmt.Sprintf("The oldest message came %s ago, with %d visible and %d in flight: consumers are too few, slow or stuck.",
-				span(r.facts.Now.Sub(arrival)), q.Visible, q.InFlight), sh.queue("show", q)
+			return fmt.Sprintf("The oldest message arrived %s ago, and the backlog is %d visible and %d in flight. "+
+				"Consumers are stuck or cannot keep up.", span(r.facts.Now.Sub(arrival)), q.Visible, q.InFlight), sh.queue("show", q)
 		})
 	}
 }
 
 func (r *Report) notePoison(q *queue) {
 	r.began(poison, q.subject(), q.Poison.OldestSentAt, func(sh shell) (string, string) {
-		text := fmt.Sprintf("It has %s that consumers received three times or more and did not delete; the oldest was sent %s ago.",
+		text := fmt.Sprintf("The queue has %s that consumers received at least three times without deleting. The oldest was sent %s ago.",
 			count(q.Poison.Count, "message"), span(r.facts.Now.Sub(q.Poison.OldestSentAt)))
 		if q.namesDeadLetterQueue() {
 			return text, sh.peek(q)
 		}
-		return text + " Without a dead-letter queue, only retention ends that.", r.addDeadLetterQueue(sh, q)
+		return text + " Without a dead-letter queue, such messages are redelivered until they expire.", r.addDeadLetterQueue(sh, q)
 	})
 }
 
@@ -99,7 +99,7 @@ func (r *Report) examineDeadLetters(q *queue) {
 	}
 	if q.TaskFailure != "" {
 		r.seen(moveTaskFailed, q.subject(), "", func(sh shell) (string, string) {
-			return fmt.Sprintf("The latest move task failed with %v, and the queue still has %s. Mend the cause, then redrive again.",
+			return fmt.Sprintf("The last redrive failed with %v, and the queue still has %s. Fix the cause, then redrive again.",
 				q.TaskFailure, count(q.Visible, "message")), sh.peek(q)
 		})
 	}
@@ -107,11 +107,31 @@ func (r *Report) examineDeadLetters(q *queue) {
 		return
 	}
 	w := func(sh shell) (string, string) {
-		return fmt.Sprintf("It holds %s. Look first, mend the cause, then redrive.", count(q.Visible, "dead letter")), sh.peek(q)
+		return fmt.Sprintf("The queue holds %s. Inspect the messages and fix the cause.%s",
+			count(q.Visible, "dead letter"), r.redriveAdvice(q)), sh.peek(q)
 	}
 	if q.OldestSentAt == 0 { // all were received three times, and have left the age
 		r.seen(deadLetters, q.subject(), "", w)
 		return
 	}
 	r.began(deadLetters, q.subject(), q.OldestSentAt, w)
+}
+
+// redriveAdvice names the command for each kind of source: queue redrive cannot return a subscription's dead letters.
+func (r *Report) redriveAdvice(q *queue) (text string) {
+	if q.hasSourceQueue {
+		text = " To return messages to their source queue, use holdfast queue redrive."
+	}
+	switch n := len(q.sourceSubscriptions); {
+	case n == 1:
+		text += " To retry the failed deliveries of the subscription, use holdfast topic redrive " + r.firstSourceSubscription(q) + "."
+	case n > 1:
+		text += fmt.Sprintf(" To retry failed deliveries, use holdfast topic redrive for each of the %d subscriptions that use this queue, "+
+			"starting with %s.", n, r.firstSourceSubscription(q))
+	}
+	return text
+}
+
+func (r *Report) firstSourceSubscription(q *queue) string {
+	return r.arnOf(q.sourceSubscriptions[0].Topic, q.sourceSubscriptions[0].ID)
 }

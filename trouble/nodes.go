@@ -40,13 +40,14 @@ func (r *Report) examineNode(n Node) {
 	}
 	if len(n.SendsHeld) > 0 {
 		r.seen(sendsHeld, subject, "", func(sh shell) (string, string) {
-			return fmt.Sprintf("The node holds back sends, since it is at its limit of %s. Receives and deletes go on, and make room.",
+			return fmt.Sprintf("The node is throttling sends because it has reached a limit (%s). "+
+				"Receives and deletes still work, and consuming messages frees capacity.",
 				strings.Join(n.SendsHeld, " and ")), sh.holdfast("queue", "list")
 		})
 	}
 	if n.DiskFree-n.DiskReserve < n.DiskReserve {
 		r.seen(diskLow, subject, "", func(sh shell) (string, string) {
-			return fmt.Sprintf("The disk has %d MiB free, and sends are held back below %d MiB. Make room, or drain the largest queues.",
+			return fmt.Sprintf("The disk has %d MiB free, and sends are throttled below %d MiB. Free disk space, or consume the largest backlogs.",
 				n.DiskFree>>20, n.DiskReserve>>20), sh.holdfast("queue", "list")
 		})
 	}
@@ -54,8 +55,9 @@ func (r *Report) examineNode(n Node) {
 
 func (r *Report) noteDownMember(witness string, m DownMember) {
 	w := func(sh shell) (string, string) {
-		return fmt.Sprintf("It does not answer %s: %s. Restart it with its data folder, or mend the network; replace it if the data is lost. "+
-			"Restart no member that answers until it is back.", witness, cmp.Or(m.Reason, "the cause is not known")), sh.holdfast("member", "list")
+		return fmt.Sprintf("The node is unreachable from %s: %s. Restart it with its data directory, or fix the network. "+
+			"If its data is lost, replace the node. Do not restart any other node until this one is back.",
+			witness, cmp.Or(m.Reason, "the cause is unknown")), sh.holdfast("member", "list")
 	}
 	if m.Silence == 0 {
 		r.seen(memberDown, nodeSubject(m.Name), "", w)
@@ -66,15 +68,19 @@ func (r *Report) noteDownMember(witness string, m DownMember) {
 
 func (r *Report) noteCertificate(node string, c Certificate) {
 	w := func(shell) (string, string) {
-		text := fmt.Sprintf("The validity of its %s certificate ends at %s. ", c.Name, c.NotAfter.UTC().Format(time.RFC3339))
-		const renew = "Renew it where the key of the authority is, and hand out the new file."
+		verb := "expires"
+		if c.Expired {
+			verb = "expired"
+		}
+		text := fmt.Sprintf("The node's %s certificate %s at %s. ", c.Name, verb, c.NotAfter.UTC().Format(time.RFC3339))
+		const renew = "Renew the certificate on the host that has the CA key, and distribute the new file."
 		switch c.Name {
 		case "peer":
 			return text + renew, CommandLine("holdfast", "cert", "renew", node)
 		case "peer-ca":
 			return text + renew, "holdfast cert renew ca"
 		}
-		return text + "Replace the file of --tls-cert.", ""
+		return text + "Replace the --tls-cert file.", ""
 	}
 	if c.Expired {
 		r.began(certificateExpired, nodeSubject(node), sqs.Time(c.NotAfter.UnixMilli()), w)

@@ -8,8 +8,8 @@ func (r *Report) examinePublicURL() {
 		return
 	}
 	r.seen(noPublicURL, Subject{Type: ClusterSubject, Name: r.facts.ClusterID}, "", func(sh shell) (string, string) {
-		return fmt.Sprintf("The cluster has %d members and no public-url, so the links in SNS messages may name a single member "+
-			"and stop working when it fails or is replaced. Set it to the load balancer's URL: holdfast settings set public-url URL",
+		return fmt.Sprintf("The cluster has %d members and no public-url, so the links in SNS messages may point to a single node "+
+			"and break when that node fails or is replaced. Set public-url to the load balancer's URL: holdfast settings set public-url URL",
 			r.facts.Members), sh.holdfast("settings", "get", "public-url")
 	})
 }

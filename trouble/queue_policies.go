@@ -22,7 +22,7 @@ func (r *Report) examinePolicy(q *queue) {
 		return
 	}
 	r.seen(topicKeptOut, q.subject(), "", func(sh shell) (string, string) {
-		text := "No policy of the queue lets in what is sent to it by " + sns.TopicARN(r.facts.Region, refused[0])
+		text := "The queue has no policy that allows messages from " + sns.TopicARN(r.facts.Region, refused[0])
 		if len(refused) > 1 {
 			text += " and " + count(len(refused)-1, "other topic")
 		}
@@ -32,16 +32,16 @@ func (r *Report) examinePolicy(q *queue) {
 		}
 		mended := r.admit(q.Policy, q.Queue, topics)
 		if _, err := policy.QueueAttribute(mended, q.Queue.Account); err != nil {
-			return fmt.Sprintf("%s. The policy takes no further statement (%v): edit it.", text, err), sh.queue("show", q)
+			return fmt.Sprintf("%s. No statement can be added to the policy (%v), so edit it manually.", text, err), sh.queue("show", q)
 		}
 		document, _ := policy.Parse(mended) // it was checked just now
 		if slices.ContainsFunc(topics, func(topic sns.TopicKey) bool { return !r.allows(document, q.Queue, topic) }) {
-			return text + ". A Deny applies, which no Allow overrules: edit it.", sh.queue("show", q)
+			return text + ". A Deny statement applies and overrides any Allow, so edit the policy manually.", sh.queue("show", q)
 		}
 		if _, refusal := policy.CheckNewForQueue(mended, r.facts.AccessEnforced); refusal != nil {
-			return text + ". The policy has a statement that is refused in a new one: edit it.", sh.queue("show", q)
+			return text + ". An existing statement is not valid in a new policy, so edit the policy manually.", sh.queue("show", q)
 		}
-		return text + ". The command adds a statement, and keeps the others.", sh.set(q, sqs.Policy, mended)
+		return text + ". The command adds an Allow statement and keeps the existing statements.", sh.set(q, sqs.Policy, mended)
 	})
 }
 

@@ -30,6 +30,9 @@ type queue struct {
 	*sqs.Checkup
 	holdsDeadLetters bool // of a queue or a subscription
 	largestInput     int  // the greatest size limit of those who pass messages to it
+
+	hasSourceQueue      bool                  // it is the dead-letter queue of a queue
+	sourceSubscriptions []sns.SubscriptionKey // it is the dead-letter queue of these
 }
 
 func (q *queue) subject() Subject { return Subject{QueueSubject, q.Queue.Account, q.Queue.Name} }
@@ -85,7 +88,8 @@ func Examine(facts Facts, previous *Report) *Report {
 func (r *Report) examineQueue(q *queue) {
 	if q.Damaged {
 		r.seen(damaged, q.subject(), "", func(sh shell) (string, string) {
-			return "A fault of the broker has closed the queue; the log has the cause. It can only be deleted and made anew.", sh.queue("show", q)
+			return "An internal error has disabled the queue. The node's log shows the cause. Delete the queue and create it again.",
+				sh.queue("show", q)
 		})
 		return
 	}

@@ -112,7 +112,7 @@ func TestRules(t *testing.T) {
 		{"below the limit", func(w *world) { w.q.InFlight = 79 }, "", ""},
 		{"near the limit", func(w *world) { w.q.InFlight = 80 }, "in-flight-limit q", ""},
 		{"dead letters", func(w *world) { wait(w.dlq, 13*day); w.dlq.Poison.Count = 1 }, "dead-letters dead", "1 dead letter."},
-		{"expiring", func(w *world) { wait(w.dlq, 13*day+time.Hour) }, "expiring dead, dead-letters dead", "in 23 hours. No queue"},
+		{"expiring", func(w *world) { wait(w.dlq, 13*day+time.Hour) }, "expiring dead, dead-letters dead", "in 23 hours. The retention period is already"},
 		{"short retention", func(w *world) { w.q.Retention = time.Minute; wait(w.q, 54*time.Second) }, "", ""},
 		{"its last tenth", func(w *world) { w.q.Retention = time.Minute; wait(w.q, 55*time.Second) }, "expiring q", "1209600"},
 		{"task failed", func(w *world) { wait(w.dlq, 0); w.dlq.TaskFailure = "Why" }, "move-task-failed dead, dead-letters dead", "Why"},
@@ -130,16 +130,16 @@ func TestRules(t *testing.T) {
 		{"narrow dead-letter queue", func(w *world) { w.dlq.MaxSize-- }, "size-limit dead", "1048576"},
 		{"policies enforced", func(w *world) { w.PoliciesEnforced = true }, "topic-kept-out q, topic-kept-out dead", " AWS_ACCESS_KEY_ID=" + own},
 		{"access enforced", func(w *world) { w.AccessEnforced = true }, "topic-kept-out q, topic-kept-out dead", ". aws --endpoint-url"},
-		{"denied", func(w *world) { w.q.Policy = `{"Statement":` + statement + `}` }, "topic-kept-out q", "A Deny applies"},
+		{"denied", func(w *world) { w.q.Policy = `{"Statement":` + statement + `}` }, "topic-kept-out q", "A Deny statement applies"},
 		{"policy that cannot be set again", func(w *world) {
 			w.q.Policy = `{"Statement":{"Effect":"Allow","Principal":"*","Action":"sqs:GetQueueUrl"}}`
-		}, "topic-kept-out q", "refused in a new one"},
+		}, "topic-kept-out q", "not valid in a new policy"},
 		{"full policy", func(w *world) {
 			w.q.Policy = `{"Statement":[` + strings.Repeat(statement+",", 19) + statement + `]}`
 		}, "topic-kept-out q", "21 statements"},
 		{"other region", func(w *world) { w.route.Queue.Region = "us-east-2" }, "subscribed-queue-gone t", "another region"},
 		{"subscription's target gone", func(w *world) { w.route.DeadLetters.Name = "x" }, "dead-letter-queue-gone t", "--queue-name=x "},
-		{"too many", func(w *world) { w.topic.Confirmed = 7 }, "not-examined t", "1 of its 7"},
+		{"too many", func(w *world) { w.topic.Confirmed = 7 }, "not-examined t", "1 of the topic's 7"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			w := newWorld()
@@ -238,5 +238,23 @@ func BenchmarkExamine(b *testing.B) {
 	for b.Loop() {
 		report = trouble.Examine(facts, report)
 		report.Select(everything())
+	}
+}
+
+func TestDeadLettersFindingNamesTheRedriveCommandThatWorks(t *testing.T) {
+	for _, tt := range []struct{ queue, subscription bool }{{true, false}, {false, true}, {true, true}} {
+		w := newWorld()
+		wait(w.dlq, 0)
+		if !tt.queue {
+			w.q.DeadLetterTarget = sqs.QueueKey{}
+		}
+		if !tt.subscription {
+			w.route.DeadLetters = sns.QueueARN{}
+		}
+		text := w.findings()[0].Text
+		topicRedrive := "holdfast topic redrive " + sns.TopicARN(region, w.topic.Topic) + ":"
+		if strings.Contains(text, "holdfast queue redrive") != tt.queue || strings.Contains(text, topicRedrive) != tt.subscription {
+			t.Errorf("sources %+v: got %q", tt, text)
+		}
 	}
 }

@@ -27,16 +27,16 @@ func (r *Report) arnOf(topic sns.TopicKey, id sns.SubscriptionID) string {
 func (r *Report) linkTopics() {
 	for _, t := range r.facts.Topics {
 		for _, route := range t.Routes {
-			r.linkTopic(t, route.Owner, route.Queue, false)
-			r.linkTopic(t, route.Owner, route.DeadLetters, true)
+			r.linkTopic(t, route, route.Queue, false)
+			r.linkTopic(t, route, route.DeadLetters, true)
 		}
 	}
 }
 
 // linkTopic believes only a subscription of the queue's own account. Anybody can name a queue,
 // and its owner must not be advised to let a stranger in.
-func (r *Report) linkTopic(t *sns.Checkup, owner string, to sns.QueueARN, deadLetters bool) {
-	if to.Region != r.facts.Region || to.Account != owner {
+func (r *Report) linkTopic(t *sns.Checkup, route sns.Route, to sns.QueueARN, deadLetters bool) {
+	if to.Region != r.facts.Region || to.Account != route.Owner {
 		return
 	}
 	key := queueKey(to)
@@ -44,8 +44,11 @@ func (r *Report) linkTopic(t *sns.Checkup, owner string, to sns.QueueARN, deadLe
 		r.senders[key] = append(topics, t.Topic)
 	}
 	if q := r.queues[key]; q != nil {
-		q.holdsDeadLetters = q.holdsDeadLetters || deadLetters
-		if t.Topic.Account == owner {
+		if deadLetters {
+			q.holdsDeadLetters = true
+			q.sourceSubscriptions = append(q.sourceSubscriptions, sns.SubscriptionKey{Topic: t.Topic, ID: route.Subscription})
+		}
+		if t.Topic.Account == route.Owner {
 			q.largestInput = max(q.largestInput, t.MaxSize)
 		}
 	}
@@ -55,7 +58,7 @@ func (r *Report) examineTopic(t *sns.Checkup) {
 	subject := topicSubject(t)
 	if t.Damaged {
 		r.seen(damaged, subject, "", func(shell) (string, string) {
-			return "A fault of the broker has closed the topic; the log has the cause. It can only be deleted and made anew.", ""
+			return "An internal error has disabled the topic. The node's log shows the cause. Delete the topic and create it again.", ""
 		})
 		return
 	}
@@ -68,7 +71,7 @@ func (r *Report) examineTopic(t *sns.Checkup) {
 	}
 	if len(t.Routes) < t.Confirmed {
 		r.seen(notExamined, subject, "", func(shell) (string, string) {
-			return fmt.Sprintf("Only the first %d of its %d subscriptions were examined.", len(t.Routes), t.Confirmed), ""
+			return fmt.Sprintf("Only the first %d of the topic's %d subscriptions were checked.", len(t.Routes), t.Confirmed), ""
 		})
 	}
 	var unguarded []*sns.Route
@@ -100,14 +103,14 @@ func (r *Report) examineTarget(t *sns.Checkup, route *sns.Route, to sns.QueueARN
 	}
 	switch q := r.queues[queueKey(to)]; {
 	case to.Region != r.facts.Region:
-		note(gone, "is in another region, which no message reaches", false)
+		note(gone, "is in another region, so messages cannot be delivered to it", false)
 	case to.Account != t.Topic.Account || to.Account != route.Owner:
 		// Whether it exists is not for another account to learn.
 		if q == nil || !r.admits(q, r.policyOf(q), t.Topic) {
-			note(topicKeptOut, "does not take the topic's messages; the account of the queue can mend that", false)
+			note(topicKeptOut, "does not accept messages from the topic. Ask the queue's owner to check the queue and its policy", false)
 		}
 	case q == nil:
-		note(gone, "does not exist. Make it again, or change the subscription", sqs.ValidQueueName(to.Name))
+		note(gone, "does not exist. Create the queue again, or change the subscription", sqs.ValidQueueName(to.Name))
 	}
 }
 
@@ -117,9 +120,10 @@ const maxMended = 10
 // noteUnguarded makes one finding of the subscriptions of a topic that have no dead-letter queue.
 func (r *Report) noteUnguarded(t *sns.Checkup, routes []*sns.Route) {
 	r.seen(noSubscriptionDeadLetterQueue, topicSubject(t), "", func(sh shell) (string, string) {
-		text := fmt.Sprintf("It has %s without a dead-letter queue: what cannot be delivered is dropped.", count(len(routes), "subscription"))
+		text := fmt.Sprintf("The topic has %s without a dead-letter queue, so messages that cannot be delivered are dropped.",
+			count(len(routes), "subscription"))
 		if len(routes) > maxMended {
-			text += fmt.Sprintf(" The command mends the first %d.", maxMended)
+			text += fmt.Sprintf(" The command fixes the first %d.", maxMended)
 		}
 		key := r.companion(sqs.QueueKey(t.Topic), "-undelivered", sns.IsFIFO(t.Topic.Name), func(other *queue) bool {
 			document, _ := policy.Parse(other.Policy) // nil allows nothing
