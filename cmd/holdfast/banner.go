@@ -39,7 +39,7 @@ func (c *serveCommand) announce(out *console, b *broker) error {
 func (c *serveCommand) banner(b *broker) string {
 	peers := ""
 	if b.peerPort != nil {
-		peers = fmt.Sprintf("peer   %s, member of %s\n", b.peerPort.Addr(), strings.Join(c.Cluster, ","))
+		peers = fmt.Sprintf("peer   %s, cluster %s\n", b.peerPort.Addr(), strings.Join(c.Cluster, ","))
 	}
 	region, access := c.Region, c.seedAccess() // a member that knows no other one yet says what it was told
 	if settings := b.node.Settings(); settings.ClusterID != "" {
@@ -49,7 +49,7 @@ func (c *serveCommand) banner(b *broker) string {
 	if access == raftfsm.PoliciesEnforce {
 		key = c.rootKeyVariables()
 	}
-	return fmt.Sprintf(`holdfast %s, node %s, data in %s
+	return fmt.Sprintf(`holdfast %s, node %s, data directory %s
 api    %s
 admin  %s
 %stry    %saws --endpoint-url %s --region %s sqs create-queue --queue-name hello

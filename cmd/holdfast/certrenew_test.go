@@ -57,7 +57,7 @@ func TestCertNamesTheWayOut(t *testing.T) {
 		{"renew n1 --ca-dir other", exitNo, "signed by this authority"},
 		{"renew ca-key", exitNo, "no certificate in it"},
 		{"renew ../n1", exitUsage, "letters"},
-		{"renew n1 --valid-for 365", exitUsage, "with its unit"},
+		{"renew n1 --valid-for 365", exitUsage, "with a unit"},
 		{"renew n1 --valid-for 0d", exitUsage, "from 1s"},
 		{"renew n1 --valid-for -1d", exitUsage, "from 1s"},
 		{"renew n1 --valid-for 101y", exitUsage, "to 100y"},

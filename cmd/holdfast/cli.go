@@ -21,33 +21,33 @@ const (
 // HOLDFAST_ and its name in upper case, but for switches such as --force: left in a
 // shell, they would change what a later command does.
 type grammar struct {
-	Serve      serveCommand      `cmd:"" help:"Run a node."`
-	Settings   settingsCommand   `cmd:"" help:"Read or change the settings that all nodes of a cluster share."`
-	Status     statusCommand     `cmd:"" help:"Show how a node is, or several side by side."`
-	Console    consoleCommand    `cmd:"" help:"Print a link that opens the web console and signs you in, once and within a minute."`
-	Doctor     doctorCommand     `cmd:"" help:"Find what is wrong, and the command that helps."`
-	Queue      queueCommand      `cmd:"" help:"Look into queues, empty them, redrive dead letters."`
-	Topic      topicCommand      `cmd:"" help:"List topics and their subscriptions."`
-	Account    accountCommand    `cmd:"" help:"List, add and remove accounts, and set their quotas."`
-	User       userCommand       `cmd:"" help:"List, add and remove the users of an account."`
-	Key        keyCommand        `cmd:"" help:"Make, disable and remove access keys."`
-	Policy     policyCommand     `cmd:"" help:"Say what users may do, and check it."`
-	Token      tokenCommand      `cmd:"" help:"Make and remove tokens for the admin port."`
-	Identities identitiesCommand `cmd:"" help:"Keep accounts, users, keys and policies in a file."`
-	Member     memberCommand     `cmd:"" help:"List, add, remove, replace and move the members of a cluster."`
-	Drain      drainCommand      `cmd:"" help:"Stop a node, if the others can carry on without it."`
-	Snapshot   snapshotCommand   `cmd:"" help:"Save a backup, check one, or restore it."`
-	Cert       certCommand       `cmd:"" help:"Make the certificates by which nodes know each other."`
-	Recover    recoverCommand    `cmd:"" help:"Make a cluster of one out of the newest folder that is left when the majority is lost."`
-	WAL        walCommand        `cmd:"" name:"wal" help:"Check or print what a data folder holds."`
-	Export     exportCommand     `cmd:"" help:"Write queues, messages and topics as JSON lines."`
-	Import     importCommand     `cmd:"" help:"Send what export has written to a broker."`
-	Bench      benchCommand      `cmd:"" help:"Measure how fast a node is."`
-	Jepsen     jepsenCommand     `cmd:"" help:"Break a cluster on purpose and check that it keeps its promises."`
-	Echo       echoCommand       `cmd:"" name:"bench-echo" hidden:"" help:"The echo server that bench measures against."`
-	Completion completionCommand `cmd:"" help:"Print the script by which bash, zsh or fish completes these commands."`
-	Complete   completeCommand   `cmd:"" hidden:"" help:"What the scripts of completion call."`
-	Man        manCommand        `cmd:"" help:"Print or write the manual pages."`
+	Serve      serveCommand      `cmd:"" help:"Run a Holdfast node."`
+	Settings   settingsCommand   `cmd:"" help:"Show or change cluster-wide settings."`
+	Status     statusCommand     `cmd:"" help:"Show the status of one or more nodes."`
+	Console    consoleCommand    `cmd:"" help:"Print a single-use sign-in link for the web console, valid for one minute."`
+	Doctor     doctorCommand     `cmd:"" help:"Diagnose problems and suggest commands that fix them."`
+	Queue      queueCommand      `cmd:"" help:"Manage queues, send and inspect messages, and redrive dead letters."`
+	Topic      topicCommand      `cmd:"" help:"Manage topics, subscriptions and pending deliveries, and publish messages."`
+	Account    accountCommand    `cmd:"" help:"Manage accounts and their quotas."`
+	User       userCommand       `cmd:"" help:"Manage the users of an account."`
+	Key        keyCommand        `cmd:"" help:"Manage access keys."`
+	Policy     policyCommand     `cmd:"" help:"Manage and test the policies that authorize users."`
+	Token      tokenCommand      `cmd:"" help:"Manage bearer tokens for the admin port."`
+	Identities identitiesCommand `cmd:"" help:"Apply or export a file of accounts, users, keys and policies."`
+	Member     memberCommand     `cmd:"" help:"List, add, remove, replace or move cluster members."`
+	Drain      drainCommand      `cmd:"" help:"Stop a node gracefully, provided that the cluster keeps its quorum."`
+	Snapshot   snapshotCommand   `cmd:"" help:"Save, verify or restore a backup."`
+	Cert       certCommand       `cmd:"" help:"Create and renew the mTLS certificates that nodes use to authenticate each other."`
+	Recover    recoverCommand    `cmd:"" help:"Force a new single-node cluster from surviving data after permanent quorum loss."`
+	WAL        walCommand        `cmd:"" name:"wal" help:"Verify or print the write-ahead log in a data directory."`
+	Export     exportCommand     `cmd:"" help:"Export queues, messages and topics as JSON lines."`
+	Import     importCommand     `cmd:"" help:"Import an export file into a broker."`
+	Bench      benchCommand      `cmd:"" help:"Measure throughput and latency."`
+	Jepsen     jepsenCommand     `cmd:"" help:"Inject faults into a test cluster and check its guarantees."`
+	Echo       echoCommand       `cmd:"" name:"bench-echo" hidden:"" help:"Run the echo server that bench uses as a baseline."`
+	Completion completionCommand `cmd:"" help:"Print the completion script for bash, zsh or fish."`
+	Complete   completeCommand   `cmd:"" hidden:"" help:"Print completion candidates (called by the completion scripts)."`
+	Man        manCommand        `cmd:"" help:"Print or install the man pages."`
 	Version    versionCommand    `cmd:"" help:"Print the version (also: --version)."`
 }
 
@@ -120,14 +120,14 @@ func parse(args []string, stdout, stderr io.Writer) (parsed *kong.Context, done 
 func newParser(g *grammar, exit func(int), stdout, stderr io.Writer) (*kong.Kong, error) {
 	options := append(valueReaders(),
 		kong.Name("holdfast"),
-		kong.Description("A message broker that speaks Amazon SQS and SNS."),
+		kong.Description("A replicated message broker compatible with Amazon SQS and SNS."),
 		kong.DefaultEnvars(envPrefix),
 		kong.Bind(&g.Serve.file),
 		kong.Resolvers(kong.ResolverFunc(resolveAdmin)),
 		kong.ExplicitGroups([]kong.Group{
-			{Key: "cluster", Title: "Members of a cluster:"},
-			{Key: "settings", Title: "Settings, which the first start of a cluster writes down (later: holdfast settings set):"},
-			{Key: "test", Title: "For tests:"},
+			{Key: "cluster", Title: "Cluster flags:"},
+			{Key: "settings", Title: "Initial cluster settings (after the first start, use holdfast settings set):"},
+			{Key: "test", Title: "Testing flags:"},
 		}),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, WrapUpperBound: 100}),
 		kong.Writers(stdout, stderr),

@@ -153,11 +153,11 @@ func TestConfigFileErrors(t *testing.T) {
 	tests := []struct {
 		name, text, want string
 	}{
-		{"unknown key", "purge_wait: 3s", `"purge_wait" is not the name of a flag of serve`},
-		{"flag of another command", "floor: true", `"floor" is not the name of a flag of serve`},
-		{"a file in the file", "config: other.yaml", `"config" is not the name of a flag of serve`},
-		{"nested", "tls: {cert: a}", "tls: line 1: neither a value nor a list of values"},
-		{"nested list", "trusted-proxy: [[a]]", "trusted-proxy: line 1: a list holds plain values only"},
+		{"unknown key", "purge_wait: 3s", `unknown key "purge_wait"; did you mean "purge-wait"?`},
+		{"flag of another command", "floor: true", `unknown key "floor"`},
+		{"a file in the file", "config: other.yaml", `unknown key "config"`},
+		{"nested", "tls: {cert: a}", "tls: line 1: expected a value or a list of values"},
+		{"nested list", "trusted-proxy: [[a]]", "trusted-proxy: line 1: list items must be plain values"},
 		{"bad value", "purge-wait: soon", "purge-wait"},
 		{"not YAML", "a: b: c", "read config file"},
 	}

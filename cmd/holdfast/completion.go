@@ -21,17 +21,17 @@ import (
 var completionScripts embed.FS
 
 type completionCommand struct {
-	Shell string `arg:"" enum:"bash,zsh,fish" help:"bash, zsh or fish."`
+	Shell string `arg:"" enum:"bash,zsh,fish" help:"Shell: bash, zsh or fish."`
 }
 
 func (c *completionCommand) Help() string {
-	return `Packages install these scripts. Otherwise add a line to the shell's start-up file:
+	return `The deb and rpm packages install these scripts. Otherwise, add one of these lines to your shell's startup file:
 
 	source <(holdfast completion bash)
 	source <(holdfast completion zsh)
 	holdfast completion fish | source
 
-Names of queues and topics come from the node that the command would ask.`
+Queue and topic names are fetched from the node that the command would connect to.`
 }
 
 func (c *completionCommand) Run(out *console) error {
@@ -50,8 +50,8 @@ const completeFiles = ":files"
 // stdin, and writes a line for each candidate: the word and, after a tab, its description.
 type completeCommand struct {
 	oneNode
-	Account         string        `help:"Account whose names are offered."`
-	CompleteTimeout time.Duration `default:"300ms" help:"How long a node may take to list names."`
+	Account         string        `help:"Account whose queue and topic names are completed."`
+	CompleteTimeout time.Duration `default:"300ms" help:"Timeout for fetching names from the node."`
 }
 
 func (c *completeCommand) Run(out *console, parsed *kong.Context) error {

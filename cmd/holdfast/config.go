@@ -19,7 +19,7 @@ type configFlag string
 func (configFlag) BeforeResolve(ctx *kong.Context, trace *kong.Path, file *configFile) error {
 	file.path = fmt.Sprint(ctx.FlagValue(trace.Flag))
 	if file.path == "" {
-		return errors.New("--config names no file")
+		return errors.New("--config is empty: specify a file")
 	}
 	data, err := os.ReadFile(kong.ExpandPath(file.path))
 	if err != nil {
@@ -57,11 +57,11 @@ func (f *configFile) checkKeys(app *kong.Application) error {
 		if known(entry.key) {
 			continue
 		}
-		hint := ""
+		hint := "; keys are the flag names of holdfast serve"
 		if meant := strings.ToLower(strings.ReplaceAll(strings.Trim(entry.key, "- "), "_", "-")); known(meant) {
 			hint = fmt.Sprintf("; did you mean %q?", meant)
 		}
-		return fmt.Errorf("line %d: %q is not the name of a flag of serve%s", entry.line, entry.key, hint)
+		return fmt.Errorf("line %d: unknown key %q%s", entry.line, entry.key, hint)
 	}
 	return nil
 }
@@ -104,7 +104,7 @@ func (f *configFile) locate(err error) error {
 	for _, mention := range flagMention.FindAllStringSubmatch(err.Error(), -1) {
 		variable := envPrefix + "_" + strings.ToUpper(strings.ReplaceAll(mention[1], "-", "_"))
 		if value, set := os.LookupEnv(variable); set && value == "" {
-			return fmt.Errorf("%w (%s is set, and empty)", err, variable)
+			return fmt.Errorf("%w (%s is set to an empty value)", err, variable)
 		}
 		for _, entry := range f.entries {
 			if entry.used && entry.key == mention[1] {
@@ -119,10 +119,10 @@ func (f *configFile) locate(err error) error {
 func (f *serveFlags) tellDoubts(parsed *kong.Context, log *slog.Logger) {
 	tellUnknown(parsed.Model, log)
 	if f.file.path != "" && len(f.file.entries) == 0 {
-		log.Warn("config file sets nothing", "file", f.file.path)
+		log.Warn("config file contains no keys", "file", f.file.path)
 	}
 	for _, place := range f.file.ignored {
-		log.Warn("only the first YAML document of the config file counts; remove the --- to use the rest",
+		log.Warn("only the first YAML document of the config file is read; remove the --- separator to use the rest",
 			"file", f.file.path, "ignored", place)
 	}
 	for _, flag := range parsed.Flags() {
@@ -131,7 +131,7 @@ func (f *serveFlags) tellDoubts(parsed *kong.Context, log *slog.Logger) {
 		}
 		path := flag.Target.String()
 		if doubt := pathDoubt(path); doubt != "" {
-			log.Warn("path taken literally", "err", f.file.locate(fmt.Errorf("--%s %q: %s", flag.Name, path, doubt)))
+			log.Warn("path is used literally and may be a mistake", "err", f.file.locate(fmt.Errorf("--%s %q: %s", flag.Name, path, doubt)))
 		}
 	}
 }

@@ -73,30 +73,30 @@ func TestConfigFileAsEditorsSaveIt(t *testing.T) {
 
 func TestConfigFileRejectionsNameFileAndLine(t *testing.T) {
 	for line, reason := range map[string]string{
-		"memory: 1,5g":                "want a size",
-		"memory: 512":                 "want at least 64MiB",
+		"memory: 1,5g":                "expected a size",
+		"memory: 512":                 "must be at least 64MiB",
 		"memory:":                     "key memory",
-		"purge-wait: 1 30":            "want a time",
+		"purge-wait: 1 30":            "expected a duration",
 		"purge-wait: 2h":              "key purge-wait",
-		"inflight-limit: 120.000":     "want a whole number",
-		"inflight-limit: 1.2E+05":     "want a whole number",
-		"insecure: WAHR":              "want true or false",
+		"inflight-limit: 120.000":     "expected a whole number",
+		"inflight-limit: 1.2E+05":     "expected a whole number",
+		"insecure: WAHR":              "expected true or false",
 		"log-level: loud":             "key log-level",
 		"account: 12":                 "12 digits",
 		"region: “eu-west-1”":         "key region",
 		"sns-allow: everybody":        "key sns-allow",
-		"listen: 4566":                "want HOST:PORT",
+		"listen: 4566":                "HOST:PORT",
 		"tls-key: key.pem":            "key tls-key",
 		"cluster:\n  - n1":            "key cluster",
 		"Purge_Wait: 3":               `did you mean "purge-wait"`,
 		"region:\u00a0eu\nmemory: 1g": "line 2 has a no-break space",
 		"// ours\nmemory: 1g":         "line 2 has a comment",
-		"```":                         "line 2 has a Markdown fence",
+		"```":                         "line 2 has a Markdown code fence",
 		"listen: [::1]:4566":          "line 2 has an IPv6 address",
 		"region: *eu":                 "unknown anchor",
-		"purge-wait: 1.5E+00":         "want a time",
-		"purge-wait: NaN":             "want a time",
-		"purge-wait: null":            "want a time",
+		"purge-wait: 1.5E+00":         "expected a duration",
+		"purge-wait: NaN":             "expected a duration",
+		"purge-wait: null":            "expected a duration",
 		"log-level:":                  "key log-level",
 		"node: n2":                    "already defined",
 		"\tregion: eu":                "tab",
@@ -109,7 +109,7 @@ func TestConfigFileRejectionsNameFileAndLine(t *testing.T) {
 			expectMentions(t, command(t, exitUsage, "serve", "--print-config", "--config", path), path, "line 2", reason)
 		}
 	}
-	for text, reason := range map[string]string{"a: b: c": "mapping values", "memory=1g": "want NAME: VALUE"} {
+	for text, reason := range map[string]string{"a: b: c": "mapping values", "memory=1g": "expected NAME: VALUE"} {
 		path := writeConfig(t, text)
 		expectMentions(t, command(t, exitUsage, "serve", "--print-config", "--config", path), path, "line 1", reason)
 	}
@@ -134,7 +134,7 @@ func TestConfigFileWithASecondDocument(t *testing.T) {
 
 func TestConfigFileIsEmpty(t *testing.T) {
 	for _, text := range []string{"", "# nothing\n", "---\n", "{}"} {
-		expectMentions(t, command(t, 0, "serve", "--print-config", "--config", writeConfig(t, text)), "config file sets nothing")
+		expectMentions(t, command(t, 0, "serve", "--print-config", "--config", writeConfig(t, text)), "config file contains no keys")
 	}
 }
 
@@ -151,7 +151,7 @@ func TestDoubtfulPathsAreKeptWithAWarning(t *testing.T) {
 	if err := os.Mkdir("~", 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for path, warning := range map[string]string{"$HOME/x": "no variable", "~/x": "a folder called ~", "“x”": "blank or quote", "x\u00a0": "blank or quote"} {
+	for path, warning := range map[string]string{"$HOME/x": "variables and ~user are not", "~/x": "a directory named ~", "“x”": "space or quote", "x\u00a0": "space or quote"} {
 		file := writeConfig(t, "data: "+path)
 		expectFlag(t, "data", path, "--config", file)
 		expectMentions(t, command(t, 0, "serve", "--print-config", "--config", file), warning, file, "line 1")

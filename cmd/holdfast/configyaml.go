@@ -61,7 +61,7 @@ func remainingPlaces(decoder *yaml.Decoder) (places []string) {
 func documentEntries(document *yaml.Node) ([]configEntry, error) {
 	root := document.Content[0]
 	if root.Kind != yaml.MappingNode && root.Tag != "!!null" {
-		return nil, fmt.Errorf("line %d: want NAME: VALUE, with an ordinary blank after the colon", root.Line)
+		return nil, fmt.Errorf("line %d: expected NAME: VALUE, with a regular space after the colon", root.Line)
 	}
 	var values map[string]yaml.Node
 	if err := root.Decode(&values); err != nil {
@@ -96,13 +96,13 @@ func nodeText(node *yaml.Node) (string, error) {
 		var items []string
 		for _, item := range node.Content {
 			if item.Kind != yaml.ScalarNode {
-				return "", fmt.Errorf("line %d: a list holds plain values only", item.Line)
+				return "", fmt.Errorf("line %d: list items must be plain values", item.Line)
 			}
 			items = append(items, item.Value)
 		}
 		return strings.Join(items, ","), nil
 	default:
-		return "", fmt.Errorf("line %d: neither a value nor a list of values", node.Line)
+		return "", fmt.Errorf("line %d: expected a value or a list of values", node.Line)
 	}
 }
 
@@ -111,10 +111,10 @@ var slips = []struct {
 	form *regexp.Regexp
 	what string
 }{
-	{regexp.MustCompile(`(?m)^[\w" -]*:?\x{a0}`), "a no-break space instead of a blank"},
+	{regexp.MustCompile(`(?m)^[\w" -]*:?\x{a0}`), "a no-break space instead of a regular space"},
 	{regexp.MustCompile(`(?m)^[ \t]*//`), "a comment that starts with // instead of #"},
 	{regexp.MustCompile(`(?m)^[\w-]+: +\[[[:xdigit:]:]+\]:`), "an IPv6 address, which needs quotes"},
-	{regexp.MustCompile("(?m)^```"), "a Markdown fence"},
+	{regexp.MustCompile("(?m)^```"), "a Markdown code fence"},
 }
 
 // syntaxError adds likely causes, and the line where the YAML library names none: for a
@@ -134,7 +134,7 @@ func syntaxError(data []byte, err error) error {
 		return errors.New(reason)
 	}
 	if isUTF16 {
-		return fmt.Errorf("%s; save the file as UTF-8 to learn the line", reason)
+		return fmt.Errorf("%s; save the file as UTF-8 to see the line number", reason)
 	}
 	if offset := strings.IndexFunc(text, isUnreadable); offset >= 0 {
 		return fmt.Errorf("line %d: byte %#02x is not text: save the file as UTF-8", lineAt(offset), text[offset])

@@ -21,7 +21,7 @@ func (c *consoleCommand) Run(out *console) error {
 	var answer admin.SignInCode
 	err := callAdmin(out.ctx, http.MethodPost, port+"/sign-in-codes", nil, lookTimeout, &answer)
 	if isRefusal(err, http.StatusNotFound) {
-		return errors.New("there is no console: this is no admin port, or that of an older version")
+		return errors.New("no console found: check that --admin is an admin port and that the node runs a version with a console")
 	}
 	if err != nil {
 		return err

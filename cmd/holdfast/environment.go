@@ -32,7 +32,7 @@ func tellUnknown(app *kong.Application, log *slog.Logger) {
 	for _, variable := range environment {
 		name, _, _ := strings.Cut(variable, "=")
 		if strings.HasPrefix(name, envPrefix+"_") && !known[name] && !serviceLink.MatchString(variable) {
-			log.Warn("environment variable ignored: no flag has that name", "variable", name)
+			log.Warn("environment variable ignored: it does not match any flag", "variable", name)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func TestEmptyVariableIsNamed(t *testing.T) {
 	for _, name := range []string{"HOLDFAST_CONFIG", "HOLDFAST_DATA", "HOLDFAST_LISTEN"} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv(name, "")
-			expectMentions(t, command(t, exitUsage, "serve", "--print-config"), name+" is set, and empty")
+			expectMentions(t, command(t, exitUsage, "serve", "--print-config"), name+" is set to an empty value")
 		})
 	}
 }

@@ -34,7 +34,7 @@ func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
 		conflict = "data"
 	}
 	if conflict != "" {
-		return usageError("--ephemeral (from %s) does not go with --%s (from %s): such a node is alone, in a temporary folder that it removes",
+		return usageError("--ephemeral (from %s) cannot be combined with --%s (from %s): an ephemeral node runs alone and deletes its data on exit",
 			f.sourceOf(parsed, "ephemeral"), conflict, f.sourceOf(parsed, conflict))
 	}
 	f.Data = ""
@@ -54,11 +54,11 @@ func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
 func (f *serveFlags) makeEphemeralFolder(log *slog.Logger) error {
 	dir, err := os.MkdirTemp("", "holdfast-ephemeral-")
 	if err != nil {
-		return fmt.Errorf("make temporary folder: %w; TMPDIR chooses another place", err)
+		return fmt.Errorf("create temporary directory: %w; set TMPDIR to use another location", err)
 	}
 	f.Data = dir
 	f.leftovers.add(func() error { return os.RemoveAll(dir) })
-	log.Warn("this node is ephemeral: its queues and messages end with it", "data", dir)
+	log.Warn("this node is ephemeral: its queues and messages are deleted when it exits", "data", dir)
 	return nil
 }
 

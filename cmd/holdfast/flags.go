@@ -15,67 +15,67 @@ import (
 // serveFlags is all that can be said about a node before it runs. Those of the
 // group "settings" only seed the replicated settings when a cluster forms.
 type serveFlags struct {
-	Config      configFlag `placeholder:"FILE" help:"Take flags from a YAML or JSON file; its keys are the names of flags."`
-	PrintConfig bool       `help:"Print the flags in force as JSON and exit."`
+	Config      configFlag `placeholder:"FILE" help:"Read flags from a YAML or JSON file whose keys are flag names."`
+	PrintConfig bool       `help:"Validate the configuration, print it as JSON and exit."`
 
-	Data   string `default:"./holdfast-data" type:"path" placeholder:"DIR" help:"Folder of the node's data (${default})."`
-	Listen string `default:"127.0.0.1:4566" placeholder:"HOST:PORT" help:"Where the API listens (${default})."`
-	Admin  string `default:"127.0.0.1:4567" placeholder:"HOST:PORT" help:"Where the admin port listens (${default})."`
-	Node   string `default:"n1" placeholder:"NAME" help:"Name of the node (${default})."`
+	Data   string `default:"./holdfast-data" type:"path" placeholder:"DIR" help:"Data directory (default: ${default})."`
+	Listen string `default:"127.0.0.1:4566" placeholder:"HOST:PORT" help:"Listen address of the SQS and SNS API (default: ${default})."`
+	Admin  string `default:"127.0.0.1:4567" placeholder:"HOST:PORT" help:"Listen address of the admin port, which serves the CLI, console and metrics (default: ${default})."`
+	Node   string `default:"n1" placeholder:"NAME" help:"Name of this node, unique in its cluster (default: ${default})."`
 
-	ExpectData bool `help:"Refuse to start on a folder without data, as when its disk is not mounted."`
+	ExpectData bool `help:"Exit with an error if the data directory is empty, for example because its disk is not mounted."`
 
-	Cluster       []string `group:"cluster" placeholder:"NAME=HOST:PORT" help:"Peer ports of this node and the others: the founders of a new cluster, later whom to ask first (holdfast member); none: this node is alone."`
-	Founder       string   `group:"cluster" placeholder:"NAME" help:"The node of --cluster that founds a new cluster by itself; the others wait to be added (none: all found it together)."`
-	Peer          string   `group:"cluster" placeholder:"HOST:PORT" help:"Where the peer port listens (this node's address in --cluster)."`
-	PeerCA        string   `group:"cluster" name:"peer-ca" type:"path" placeholder:"FILE" help:"Certificate of the authority that signed those of all members (holdfast cert ca); several in one file while one replaces the other."`
-	PeerCert      string   `group:"cluster" type:"path" placeholder:"FILE" help:"Certificate of this member (holdfast cert node). It, its key and --peer-ca are reread for the next connection when the files change, and on SIGHUP."`
-	PeerKey       string   `group:"cluster" type:"path" placeholder:"FILE" help:"Key of that certificate."`
-	InsecurePeers bool     `group:"cluster" help:"Members talk in the clear and believe each other; on loopback addresses only."`
+	Cluster       []string `group:"cluster" placeholder:"NAME=HOST:PORT" help:"Peer addresses of all nodes, including this one: the initial members of a new cluster, or the nodes to contact first in an existing one. Omit for a single node."`
+	Founder       string   `group:"cluster" placeholder:"NAME" help:"Node in --cluster that bootstraps a new cluster alone, while the others wait to be added. By default, all nodes bootstrap together."`
+	Peer          string   `group:"cluster" placeholder:"HOST:PORT" help:"Listen address for traffic between nodes (default: this node's address in --cluster)."`
+	PeerCA        string   `group:"cluster" name:"peer-ca" type:"path" placeholder:"FILE" help:"CA certificate for mTLS between nodes (see holdfast cert ca). The file can hold several CAs during a rotation."`
+	PeerCert      string   `group:"cluster" type:"path" placeholder:"FILE" help:"This node's mTLS certificate (see holdfast cert node). The certificate, key and CA are reloaded when their files change and on SIGHUP."`
+	PeerKey       string   `group:"cluster" type:"path" placeholder:"FILE" help:"Private key for --peer-cert."`
+	InsecurePeers bool     `group:"cluster" help:"Disable encryption and authentication between nodes. Requires loopback addresses, unless --insecure is set."`
 
-	TLSCert      string         `name:"tls-cert" type:"path" placeholder:"FILE" help:"Certificate of the API port, which is https then; reread when it changes, and on SIGHUP."`
-	TLSKey       string         `name:"tls-key" type:"path" placeholder:"FILE" help:"Key of that certificate."`
-	TrustedProxy []netip.Prefix `placeholder:"CIDR" help:"Load balancers whose X-Forwarded headers name the host in queue URLs and signatures."`
-	CORSOrigin   []string       `name:"cors-origin" placeholder:"ORIGIN" help:"Web pages that may call the API, as in http://localhost:3000; *: all."`
-	Insecure     bool           `help:"Listen on other addresses than loopback although nobody has to sign in; a new cluster verifies nothing."`
+	TLSCert      string         `name:"tls-cert" type:"path" placeholder:"FILE" help:"Serve the API over HTTPS with this certificate. It is reloaded when the file changes and on SIGHUP."`
+	TLSKey       string         `name:"tls-key" type:"path" placeholder:"FILE" help:"Private key for --tls-cert."`
+	TrustedProxy []netip.Prefix `placeholder:"CIDR" help:"Networks of load balancers whose X-Forwarded-* headers are trusted for the client address, queue URLs and signatures."`
+	CORSOrigin   []string       `name:"cors-origin" placeholder:"ORIGIN" help:"Browser origins allowed to call the API, such as http://localhost:3000, or * for any origin."`
+	Insecure     bool           `help:"Allow non-loopback addresses without authentication. A new cluster starts with authentication disabled."`
 
 	rootKeyFlags
 	adminFlags
-	Identities string `type:"path" placeholder:"FILE" help:"Accounts, users, keys and policies to create or update at each start (holdfast identities)."`
+	Identities string `type:"path" placeholder:"FILE" help:"Create or update the accounts, users, keys and policies in this file at every start (see holdfast identities)."`
 
-	MasterKeyFile string `type:"path" placeholder:"FILE" help:"Keys that seal the secrets of access keys, the same on all nodes: 32 bytes in base64 on each line, newest first (none: secrets are stored plain)."`
+	MasterKeyFile string `type:"path" placeholder:"FILE" help:"Master keys that encrypt stored secret access keys: one base64-encoded 32-byte key per line, newest first, identical on all nodes. Without this flag, secrets are stored unencrypted."`
 
-	RequestTimeout time.Duration `default:"10s" placeholder:"D" help:"How long a request waits for a leader (${default})."`
-	Memory         byteSize      `placeholder:"SIZE" help:"Limit of the state held in memory (half of the RAM, or of the container's limit)."`
-	DiskReserve    byteSize      `default:"1GiB" placeholder:"SIZE" help:"Free disk space below which nothing new is taken (${default})."`
-	LogFormat      string        `enum:",text,json" default:"" placeholder:"text|json" help:"Form of the log on stderr (text on a terminal, JSON otherwise)."`
-	LogLevel       string        `enum:"debug,info,warn,error" default:"info" placeholder:"LEVEL" help:"debug, info, warn or error (${default})."`
-	MetricsQueues  int           `default:"1000" placeholder:"N" help:"Queues with metrics of their own; the rest is summed up (${default})."`
+	RequestTimeout time.Duration `default:"10s" placeholder:"DURATION" help:"Maximum time that a request waits for a leader (default: ${default})."`
+	Memory         byteSize      `placeholder:"SIZE" help:"Memory limit for the broker's state; sends are throttled above it (default: half of the RAM or container limit)."`
+	DiskReserve    byteSize      `default:"1GiB" placeholder:"SIZE" help:"Reject new messages when free disk space falls below this size (default: ${default})."`
+	LogFormat      string        `enum:",text,json" default:"" placeholder:"text|json" help:"Format of the log on stderr (default: text on a terminal, otherwise json)."`
+	LogLevel       string        `enum:"debug,info,warn,error" default:"info" placeholder:"LEVEL" help:"Minimum log level: debug, info, warn or error (default: ${default})."`
+	MetricsQueues  int           `default:"1000" placeholder:"N" help:"Maximum number of queues with individual metrics; the rest are aggregated (default: ${default})."`
 
 	backupFlags
 	auditFlags
 
-	Region         string        `group:"settings" default:"us-east-1" placeholder:"NAME" help:"Region in ARNs (${default})."`
-	Account        string        `group:"settings" default:"000000000000" placeholder:"ID" help:"Account of whoever does not name one (${default})."`
-	PublicURL      string        `group:"settings" name:"public-url" placeholder:"URL" help:"Start of every queue URL, whatever host a request was sent to, and of the URLs in SNS messages."`
-	QueuePolicies  string        `group:"settings" enum:"open,enforce" default:"open" placeholder:"open|enforce" help:"Whether a queue without a policy takes what topics send (${default}); enforce: as AWS, it does not."`
-	SNSCertURL     string        `group:"settings" name:"sns-cert-url" placeholder:"URL" help:"Start of the URL of the certificate in signed SNS messages (that of other URLs)."`
-	SNSFilterLimit int           `group:"settings" name:"sns-filter-limit" default:"0" placeholder:"N" help:"Filter policies per topic; 0: no limit; AWS: 200 (${default})."`
-	PurgeWait      time.Duration `group:"settings" default:"60s" placeholder:"D" help:"Time between two purges of a queue (${default})."`
-	DeleteWait     time.Duration `group:"settings" default:"0s" placeholder:"D" help:"Time before the name of a deleted queue is free; AWS: 60s (${default})."`
-	InflightLimit  int           `group:"settings" default:"120000" placeholder:"N" help:"Messages in flight per queue (${default})."`
+	Region         string        `group:"settings" default:"us-east-1" placeholder:"NAME" help:"AWS region used in ARNs and signatures (default: ${default})."`
+	Account        string        `group:"settings" default:"000000000000" placeholder:"ID" help:"Account ID for requests that do not identify an account (default: ${default})."`
+	PublicURL      string        `group:"settings" name:"public-url" placeholder:"URL" help:"Base URL for queue URLs and for links in SNS messages. By default, queue URLs use the host of each request."`
+	QueuePolicies  string        `group:"settings" enum:"open,enforce" default:"open" placeholder:"open|enforce" help:"Whether topics can deliver to a queue that has no policy: open allows it; enforce denies it, as AWS does (default: ${default})."`
+	SNSCertURL     string        `group:"settings" name:"sns-cert-url" placeholder:"URL" help:"Base URL for the SigningCertURL of SNS messages (default: the base URL of their other links)."`
+	SNSFilterLimit int           `group:"settings" name:"sns-filter-limit" default:"0" placeholder:"N" help:"Maximum number of filter policies per topic, or 0 for no limit. AWS allows 200 (default: ${default})."`
+	PurgeWait      time.Duration `group:"settings" default:"60s" placeholder:"DURATION" help:"Minimum time between two purges of a queue (default: ${default})."`
+	DeleteWait     time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Time before the name of a deleted queue can be reused. AWS uses 60s (default: ${default})."`
+	InflightLimit  int           `group:"settings" default:"120000" placeholder:"N" help:"Maximum number of in-flight messages per queue (default: ${default})."`
 
-	SendRetryWindow time.Duration `group:"settings" default:"0s" placeholder:"D" help:"Time in which a send that an SDK repeats is stored once, such as 30s; 0s: off, as at AWS (${default})."`
+	SendRetryWindow time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Deduplicate SDK retries of a send within this window, such as 30s. 0s disables it, which matches AWS (default: ${default})."`
 
 	deliveryFlags `group:"settings"`
 
-	Ephemeral bool   `group:"test" help:"Keep nothing: a temporary folder that is removed at the end, no fsync, and free ports unless others are named."`
-	PortFile  string `group:"test" type:"path" placeholder:"FILE" help:"Write the number of the API port to this file once it answers, and remove it at the end."`
+	Ephemeral bool   `group:"test" help:"Run a throwaway node: use a temporary data directory that is deleted on exit, skip fsync, and default to free ports."`
+	PortFile  string `group:"test" type:"path" placeholder:"FILE" help:"Write the API port number to this file once the node accepts requests, and delete the file on exit."`
 
-	TestMode            bool          `group:"test" help:"Allow the flags that only tests need."`
-	TestDedupWindow     time.Duration `group:"test" default:"5m" placeholder:"D" help:"Seeds how long deduplication ids are known; AWS: 5m."`
-	TestSnapshotEntries uint64        `group:"test" default:"0" placeholder:"N" help:"Snapshot after every N log entries."`
-	TestRetainLog       byteSize      `group:"test" placeholder:"SIZE" help:"Log kept for members that lag."`
+	TestMode            bool          `group:"test" help:"Enable the other --test-* flags. Do not use in production."`
+	TestDedupWindow     time.Duration `group:"test" default:"5m" placeholder:"DURATION" help:"FIFO deduplication interval of a new cluster. AWS uses 5m (default: ${default})."`
+	TestSnapshotEntries uint64        `group:"test" default:"0" placeholder:"N" help:"Take a snapshot every N log entries."`
+	TestRetainLog       byteSize      `group:"test" placeholder:"SIZE" help:"Amount of Raft log to retain for lagging members."`
 
 	file configFile // what Config names
 
@@ -93,9 +93,9 @@ var nodeForm = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 func checkNodeFlags(data, node string) error {
 	switch {
 	case data == "":
-		return fmt.Errorf("--data names no folder")
+		return fmt.Errorf("--data is empty: specify a directory")
 	case !nodeForm.MatchString(node):
-		return fmt.Errorf("--node %q: want 1 to 64 letters, digits, dots, hyphens or underscores", node)
+		return fmt.Errorf("--node %q: expected 1 to 64 letters, digits, dots, hyphens or underscores", node)
 	}
 	return nil
 }
@@ -107,19 +107,19 @@ func (f *serveFlags) Validate() error {
 	}
 	switch {
 	case (f.TLSCert == "") != (f.TLSKey == ""):
-		return fmt.Errorf("--tls-cert and --tls-key go together")
+		return fmt.Errorf("--tls-cert and --tls-key must be set together")
 	case f.RequestTimeout <= 0:
-		return fmt.Errorf("--request-timeout %v: want more than 0", f.RequestTimeout)
+		return fmt.Errorf("--request-timeout %v: must be greater than 0", f.RequestTimeout)
 	case f.Memory > 0 && f.Memory < minMemory:
-		return fmt.Errorf("--memory %s: want at least %s", f.Memory, byteSize(minMemory))
+		return fmt.Errorf("--memory %s: must be at least %s", f.Memory, byteSize(minMemory))
 	case f.DiskReserve == 0:
-		return fmt.Errorf("--disk-reserve 0: want more than 0")
+		return fmt.Errorf("--disk-reserve 0: must be greater than 0")
 	case f.MetricsQueues < 0:
-		return fmt.Errorf("--metrics-queues %d: want at least 0", f.MetricsQueues)
+		return fmt.Errorf("--metrics-queues %d: must be at least 0", f.MetricsQueues)
 	case f.TestSnapshotEntries > 0 && !f.TestMode:
-		return fmt.Errorf("--test-snapshot-entries needs --test-mode")
+		return fmt.Errorf("--test-snapshot-entries requires --test-mode")
 	case f.TestRetainLog > 0 && !f.TestMode:
-		return fmt.Errorf("--test-retain-log needs --test-mode")
+		return fmt.Errorf("--test-retain-log requires --test-mode")
 	}
 	if _, err := f.seed(); err != nil {
 		return err

@@ -12,15 +12,15 @@ import (
 
 // adminFlags say who gets in on the admin port.
 type adminFlags struct {
-	AdminAuth string          `enum:"auto,always" default:"auto" placeholder:"auto|always" help:"When the admin port asks for a key or token (${default}); always: also on loopback, and with --insecure."`
-	AdminHost []string        `placeholder:"NAME" help:"Names under which the admin port is reached, beside its addresses, localhost and the host of --public-url."`
-	Console   webconsole.Mode `enum:"off,read,full" default:"full" placeholder:"off|read|full" help:"The web console on the admin port (${default}); read: it changes nothing."`
+	AdminAuth string          `enum:"auto,always" default:"auto" placeholder:"auto|always" help:"When the admin port requires an access key or token: auto exempts loopback and --insecure; always exempts nothing (default: ${default})."`
+	AdminHost []string        `placeholder:"NAME" help:"Host names that the admin port accepts in addition to its IP addresses, localhost and the host of --public-url."`
+	Console   webconsole.Mode `enum:"off,read,full" default:"full" placeholder:"off|read|full" help:"Mode of the web console on the admin port: off, read (read-only) or full (default: ${default})."`
 }
 
 func (f *adminFlags) checkAdminHosts() error {
 	for _, host := range f.AdminHost {
 		if u, err := url.Parse("//" + host); err != nil || u.Host != host || strings.Contains(host, "*") {
-			return fmt.Errorf("--admin-host %q: want a name such as n1.example.org, with or without a port", host)
+			return fmt.Errorf("--admin-host %q: expected a host name such as n1.example.org, with or without a port", host)
 		}
 	}
 	return nil
@@ -35,7 +35,7 @@ func (b *broker) adminAccess(f *serveFlags) admin.Access {
 		Hosts: append([]string{f.Admin}, f.AdminHost...), TrustedProxies: f.TrustedProxy,
 	}
 	if !loopback && access.IsOpen(b.node.Settings()) {
-		b.log.Warn("whoever reaches the admin port may do everything while the setting access is open; --admin-auth always ends that", "address", f.Admin)
+		b.log.Warn("the admin port gives full access without authentication while the access setting is open; use --admin-auth always to require credentials", "address", f.Admin)
 	}
 	return access
 }

@@ -10,18 +10,18 @@ import (
 
 // deliveryFlags seed the settings by which topics call endpoints (docs/endpoints.md).
 type deliveryFlags struct {
-	SNSHTTPPolicy  string        `name:"sns-http-policy" enum:"aws,guide" default:"aws" placeholder:"aws|guide" help:"Retries without a DeliveryPolicy (${default}); aws: 3 in a minute; guide: 50 in 40 minutes."`
-	SNSHTTPTimeout time.Duration `name:"sns-http-timeout" default:"15s" placeholder:"D" help:"How long one attempt at a delivery may take (${default})."`
-	SNSDenyPrivate bool          `name:"sns-deny-private" help:"Call no endpoints in private networks."`
-	SNSAllow       []string      `name:"sns-allow" placeholder:"CIDR" help:"Networks whose endpoints are called although they are loopback, private or within a denied one."`
-	SNSDeny        []string      `name:"sns-deny" placeholder:"CIDR" help:"Networks whose endpoints are not called."`
-	SNSCA          string        `name:"sns-ca" type:"path" placeholder:"FILE" help:"Authorities that deliveries trust beside those of the system."`
-	SNSProxy       string        `name:"sns-proxy" placeholder:"URL" help:"Proxy through which HTTP and HTTPS endpoints are called."`
-	Lambda         []string      `placeholder:"NAME=URL" help:"Where the events of a subscribed function are posted."`
-	SMTP           string        `name:"smtp" placeholder:"URL" help:"Relay for mail: smtp[s]://[USER:PASSWORD@]HOST[:PORT][?from=ADDRESS]."`
+	SNSHTTPPolicy  string        `name:"sns-http-policy" enum:"aws,guide" default:"aws" placeholder:"aws|guide" help:"Retry schedule for HTTP subscriptions without a DeliveryPolicy: aws is 3 retries in a minute; guide is 50 in about 40 minutes (default: ${default})."`
+	SNSHTTPTimeout time.Duration `name:"sns-http-timeout" default:"15s" placeholder:"DURATION" help:"Timeout of one delivery attempt (default: ${default})."`
+	SNSDenyPrivate bool          `name:"sns-deny-private" help:"Block deliveries to private network addresses."`
+	SNSAllow       []string      `name:"sns-allow" placeholder:"CIDR" help:"Allow deliveries to these networks even if they are loopback, private or inside a denied network."`
+	SNSDeny        []string      `name:"sns-deny" placeholder:"CIDR" help:"Block deliveries to these networks."`
+	SNSCA          string        `name:"sns-ca" type:"path" placeholder:"FILE" help:"CA certificates to trust for deliveries, in addition to the system's."`
+	SNSProxy       string        `name:"sns-proxy" placeholder:"URL" help:"Proxy for deliveries to HTTP and HTTPS subscriptions."`
+	Lambda         []string      `placeholder:"NAME=URL" help:"Invocation URL of each Lambda function that can be subscribed to a topic."`
+	SMTP           string        `name:"smtp" placeholder:"URL" help:"SMTP relay for email subscriptions: smtp[s]://[USER:PASSWORD@]HOST[:PORT][?from=ADDRESS]."`
 
-	LambdaTimeout     []functionTimeout `default:"30s" placeholder:"[NAME=]D" help:"How long a call of a function may take: a default, and exceptions by name (${default})."`
-	LambdaConcurrency []string          `default:"32" placeholder:"[NAME=]N" help:"Concurrent calls of a function: a default, and exceptions by name (${default})."`
+	LambdaTimeout     []functionTimeout `default:"30s" placeholder:"[NAME=]DURATION" help:"Timeout of a Lambda invocation, with optional overrides by function name (default: ${default})."`
+	LambdaConcurrency []string          `default:"32" placeholder:"[NAME=]N" help:"Maximum concurrent invocations per Lambda function, with optional overrides by name (default: ${default})."`
 }
 
 func (f *deliveryFlags) deliverySettings() ([]raftfsm.NamedSetting, error) {

@@ -57,9 +57,9 @@ func functionLimitWarnings(setting string, settings map[string]string) (warnings
 		name, value := splitFunctionLimit(item)
 		switch d, err := time.ParseDuration(value); {
 		case name != "" && !slices.Contains(known, name):
-			warnings = append(warnings, fmt.Sprintf("%s has no effect: the setting lambda has no function %q", item, name))
+			warnings = append(warnings, fmt.Sprintf("%s has no effect: the lambda setting has no function %q", item, name))
 		case err == nil && d < shortest:
-			warnings = append(warnings, fmt.Sprintf("%s has no effect: sns-http-timeout is longer (%v), and applies instead", item, shortest))
+			warnings = append(warnings, fmt.Sprintf("%s has no effect: sns-http-timeout is longer (%v) and applies instead", item, shortest))
 		}
 	}
 	return warnings

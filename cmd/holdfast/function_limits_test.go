@@ -12,7 +12,7 @@ func TestLambdaTimeoutTakesEverySpellingOfATime(t *testing.T) {
 	for typed, want := range map[string]string{"60": "1m0s", "1m 30s": "1m30s", "30s,resize=120": "30s,resize=2m0s", "2m": "2m"} {
 		expectMentions(t, command(t, 0, "settings", "set", "lambda-timeout", typed, "--admin", s.Admin), "lambda-timeout is "+want+"\n")
 	}
-	expectMentions(t, command(t, exitNo, "settings", "set", "lambda-timeout", "resize=soon", "--admin", s.Admin), `"resize=soon": want a time`)
+	expectMentions(t, command(t, exitNo, "settings", "set", "lambda-timeout", "resize=soon", "--admin", s.Admin), `"resize=soon": expected a duration`)
 }
 
 func TestFunctionLimitsWithoutEffectAreNamed(t *testing.T) {
@@ -22,10 +22,10 @@ func TestFunctionLimitsWithoutEffectAreNamed(t *testing.T) {
 	}
 	for setting, want := range map[string][]string{
 		"lambda-timeout": {
-			`resise=2m has no effect: the setting lambda has no function "resise"`,
-			"resize=1s has no effect: sns-http-timeout is longer (15s), and applies instead",
+			`resise=2m has no effect: the lambda setting has no function "resise"`,
+			"resize=1s has no effect: sns-http-timeout is longer (15s) and applies instead",
 		},
-		"lambda-concurrency": {`Resize=2 has no effect: the setting lambda has no function "Resize"`},
+		"lambda-concurrency": {`Resize=2 has no effect: the lambda setting has no function "Resize"`},
 		"lambda":             nil,
 	} {
 		if got := functionLimitWarnings(setting, settings); !slices.Equal(got, want) {

@@ -26,7 +26,7 @@ func (l *leftovers) remove(log *slog.Logger) {
 	defer l.mu.Unlock()
 	for _, remove := range l.removals {
 		if err := remove(); err != nil {
-			log.Warn("temporary file left behind", "err", err)
+			log.Warn("failed to remove a temporary file", "err", err)
 		}
 	}
 	l.removals = nil

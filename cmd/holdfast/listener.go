@@ -46,7 +46,7 @@ func (l *patientListener) Accept() (net.Conn, error) {
 			return conn, err
 		}
 		if now := time.Now(); now.Sub(l.said) >= acceptRemind {
-			l.log.Error("connections not accepted", "address", l.Addr().String(), "err", err)
+			l.log.Error("failed to accept connections", "address", l.Addr().String(), "err", err)
 			l.said = now
 		}
 		time.Sleep(acceptAgain)

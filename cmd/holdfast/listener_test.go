@@ -41,7 +41,7 @@ func TestPortOutlivesWantOfDescriptors(t *testing.T) {
 	if _, err := ln.Accept(); !errors.Is(err, syscall.EINVAL) {
 		t.Errorf("accept: got %v, want %v", err, syscall.EINVAL)
 	}
-	if got := strings.Count(logged.String(), "connections not accepted"); got != 1 {
+	if got := strings.Count(logged.String(), "failed to accept connections"); got != 1 {
 		t.Errorf("got %d lines, want 1: %s", got, fmt.Sprint(&logged))
 	}
 }

@@ -13,8 +13,8 @@ import (
 )
 
 type manCommand struct {
-	Page string `arg:"" optional:"" help:"A command such as serve, or holdfast.yaml (the overview)."`
-	Dir  string `type:"path" placeholder:"DIR" help:"Write all pages into man1 and man5 of this folder instead."`
+	Page string `arg:"" optional:"" help:"Page to print: a command such as serve, or holdfast.yaml (default: the overview)."`
+	Dir  string `type:"path" placeholder:"DIR" help:"Install all pages in the man1 and man5 subdirectories of DIR."`
 }
 
 func (c *manCommand) Help() string {
@@ -29,7 +29,7 @@ func (c *manCommand) Run(out *console, parsed *kong.Context) error {
 	pages := manPages(parsed.Model)
 	if c.Dir != "" {
 		if c.Page != "" {
-			return usageError("--dir writes all pages: leave out either it or %q", c.Page)
+			return usageError("--dir installs all pages and cannot be combined with the page name %q", c.Page)
 		}
 		return writeManPages(c.Dir, pages, date)
 	}
@@ -39,17 +39,17 @@ func (c *manCommand) Run(out *console, parsed *kong.Context) error {
 			return err
 		}
 	}
-	return usageError("there is no page %q: name a command of holdfast --help, or %s", c.Page, configPageName)
+	return usageError("unknown man page %q: specify a command listed by holdfast --help, or %s", c.Page, configPageName)
 }
 
 func writeManPages(dir string, pages []*manPage, date time.Time) error {
 	for _, page := range pages {
 		section := filepath.Join(dir, "man"+page.section)
 		if err := os.MkdirAll(section, 0o755); err != nil {
-			return fmt.Errorf("make folder of manual pages: %w", err)
+			return fmt.Errorf("create man page directory: %w", err)
 		}
 		if err := os.WriteFile(filepath.Join(section, page.name+"."+page.section), page.source(date), 0o644); err != nil {
-			return fmt.Errorf("write manual page: %w", err)
+			return fmt.Errorf("write man page: %w", err)
 		}
 	}
 	return nil
@@ -60,7 +60,7 @@ func manDate() (time.Time, error) {
 	if epoch := os.Getenv("SOURCE_DATE_EPOCH"); epoch != "" {
 		seconds, err := strconv.ParseInt(epoch, 10, 64)
 		if err != nil {
-			return time.Time{}, usageError("SOURCE_DATE_EPOCH %q: want seconds since 1970", epoch)
+			return time.Time{}, usageError("SOURCE_DATE_EPOCH %q: expected seconds since 1970", epoch)
 		}
 		return time.Unix(seconds, 0), nil
 	}
@@ -95,8 +95,8 @@ func overviewPage(app *kong.Application) *manPage {
 	p.heading("SYNOPSIS")
 	p.text("holdfast <command> [flags]")
 	p.heading("DESCRIPTION")
-	p.text("holdfast serve runs a node, whose clients are the unmodified SDKs and CLI of AWS. " +
-		"The other commands ask the admin port of a running node, or work on files. Each takes --help.")
+	p.text("holdfast serve runs a node. Applications connect to it with the unmodified AWS SDKs or the AWS CLI. " +
+		"The other commands connect to the admin port of a running node, or operate on local files. Every command accepts --help.")
 	p.heading("COMMANDS")
 	for _, command := range app.Children {
 		if !command.Hidden {
@@ -104,14 +104,14 @@ func overviewPage(app *kong.Application) *manPage {
 		}
 	}
 	p.heading("ENVIRONMENT")
-	p.text("The page of a command names the variable of each flag. The command line beats the environment.")
-	p.item(tokenVariable+", "+tokenFileVariable, "A token for the admin port, or the file that holds one.")
-	p.item("AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_PROFILE", "A key for the admin port, if there is no token.")
+	p.text("Each command's page lists the environment variables for its flags. Flags take precedence over variables.")
+	p.item(tokenVariable+", "+tokenFileVariable, "A token for the admin port, or the path of a file that contains it.")
+	p.item("AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_PROFILE", "An access key for the admin port, used when no token is set.")
 	p.heading("EXIT STATUS")
-	p.item("0", "The answer is yes, or the work is done.")
-	p.item(strconv.Itoa(exitNo), "The answer is no, or the work failed.")
-	p.item(strconv.Itoa(exitUsage), "The command line, the environment or the config file is wrong.")
-	p.text("serve and jepsen have further codes: see docs/operations.md and docs/harness.md.")
+	p.item("0", "The command succeeded.")
+	p.item(strconv.Itoa(exitNo), "The command failed, or a check found a problem.")
+	p.item(strconv.Itoa(exitUsage), "The command line, environment or config file is invalid.")
+	p.text("serve and jepsen have additional exit codes: see docs/troubleshooting.md and docs/harness.md.")
 	p.heading("SEE ALSO")
 	p.text(configPageName + "(5)")
 	return p
@@ -139,7 +139,7 @@ func commandPage(command *kong.Node) *manPage {
 		describeFlags(p, form, func(flag *kong.Flag) {
 			help := flag.Help
 			if len(flag.Envs) > 0 {
-				help += " Variable: " + strings.Join(flag.Envs, ", ") + "."
+				help += " Environment variable: " + strings.Join(flag.Envs, ", ") + "."
 			}
 			p.item(flag.String(), help)
 		})
@@ -150,12 +150,12 @@ func commandPage(command *kong.Node) *manPage {
 }
 
 func configPage(serve *kong.Node) *manPage {
-	p := newManPage(configPageName, "5", "The configuration of a node.")
+	p := newManPage(configPageName, "5", "Configuration file of a Holdfast node.")
 	p.heading("SYNOPSIS")
 	p.text("holdfast serve --config /etc/holdfast/holdfast.yaml")
 	p.heading("DESCRIPTION")
-	p.text("The file is YAML or JSON, and is read at the start. Its keys are the flags of holdfast serve; any other is refused. " +
-		"The command line beats the environment, which beats the file. --print-config checks it without starting a node.\n\n" +
+	p.text("The file is YAML or JSON and is read at startup. Its keys are the flag names of holdfast serve; unknown keys are rejected. " +
+		"Flags override environment variables, which override the file. --print-config validates the file without starting a node.\n\n" +
 		"\tdata: /var/lib/holdfast\n\tmemory: 2GiB\n\ttrusted-proxy: [10.0.0.0/8, 192.168.0.0/16]")
 	p.heading("KEYS")
 	describeFlags(p, serve, func(flag *kong.Flag) {

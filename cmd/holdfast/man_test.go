@@ -35,7 +35,7 @@ func TestManPagesHaveEveryFlag(t *testing.T) {
 		}
 		check("man1/"+page+".1", texts...)
 	}
-	check("man5/holdfast.yaml.5", "data: DIR", "insecure: true|false", "purge-wait: D")
+	check("man5/holdfast.yaml.5", "data: DIR", "insecure: true|false", "purge-wait: DURATION")
 	command(t, exitUsage, "man", "complete")
 }
 

@@ -39,9 +39,9 @@ func limitMemory(given byteSize, log *slog.Logger) byteSize {
 	log = log.With("limit_bytes", state, "available_bytes", available, "source", source)
 	switch {
 	case heap > available:
-		log.Warn("memory may run out before sends are held back: lower --memory to half of what is available")
+		log.Warn("the node may run out of memory before it throttles sends: lower --memory to half of the available memory")
 	case given == 0 && source != "RAM":
-		log.Info("the state may take half of the available memory; --memory sets another limit")
+		log.Info("state memory is limited to half of the available memory; use --memory to change the limit")
 	}
 	return byteSize(state)
 }

@@ -19,7 +19,7 @@ func (f *serveFlags) checkOrigins() error {
 		origin := strings.ToLower(strings.TrimSuffix(given, "/"))
 		u, err := url.Parse(origin)
 		if err != nil || u.Host == "" || origin != u.Scheme+"://"+u.Host || strings.ContainsFunc(origin, neverSent) {
-			return fmt.Errorf("--cors-origin %q: want scheme, host and port alone, in ASCII, as in http://localhost:3000; or * for all", given)
+			return fmt.Errorf("--cors-origin %q: expected an ASCII origin without a path, such as http://localhost:3000, or * for any origin", given)
 		}
 		f.CORSOrigin[i] = strings.TrimSuffix(origin, defaultPorts[u.Scheme])
 	}

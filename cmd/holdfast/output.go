@@ -9,7 +9,7 @@ import (
 
 // jsonFlag is embedded in every command whose answer has a form for machines.
 type jsonFlag struct {
-	JSON bool `name:"json" help:"Answer in JSON."`
+	JSON bool `name:"json" help:"Print the output as JSON."`
 }
 
 // writeJSON writes v as one line.
@@ -23,7 +23,7 @@ func encodeJSON(w io.Writer, v any, indent string) error {
 	encoder.SetIndent("", indent)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(v); err != nil {
-		return fmt.Errorf("write answer: %w", err)
+		return fmt.Errorf("write output: %w", err)
 	}
 	return nil
 }

@@ -63,13 +63,13 @@ func pathDoubt(path string) string {
 	isStray := func(r rune) bool { return unicode.In(r, unicode.White_Space, unicode.Quotation_Mark, unicode.Cf) }
 	switch {
 	case startsAtHome(path):
-		return "the working directory has a folder called ~, which is used instead of the home folder"
+		return "the working directory contains a directory named ~, which is used instead of the home directory"
 	case strings.HasPrefix(path, "~") || strings.HasPrefix(path, "$"):
-		return "only ~/ is expanded, no variable and no other user's home"
+		return "only ~/ is expanded; variables and ~user are not"
 	case strings.ContainsFunc(path, unicode.IsControl):
-		return "it has a control character, as a backslash between double quotes makes one"
+		return "the path contains a control character, possibly from a backslash inside double quotes"
 	case strings.TrimFunc(path, isStray) != path:
-		return "the blank or quote at its start or end is part of the name"
+		return "the leading or trailing space or quote is treated as part of the name"
 	}
 	return ""
 }

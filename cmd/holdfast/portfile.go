@@ -18,7 +18,7 @@ var portText = regexp.MustCompile(`^(\d{1,5}\n)?$`)
 // clearPortFile removes the port file that a killed node has left, so that nobody takes it for
 // this node's. It refuses that of a running node, and any other file.
 func clearPortFile(path string) error {
-	errOther := errors.New("it exists, and is no port file: name another")
+	errOther := errors.New("the file exists and is not a port file: choose another path")
 	switch info, err := os.Lstat(path); {
 	case errors.Is(err, fs.ErrNotExist):
 		_, err = os.Stat(filepath.Dir(path))
@@ -34,7 +34,7 @@ func clearPortFile(path string) error {
 	}
 	defer file.Close() //nolint:errcheck // only read
 	if errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
-		return errors.New("it is that of a running node: stop that, or name another")
+		return errors.New("the file is in use by a running node: stop that node or choose another path")
 	}
 	text, err := io.ReadAll(file)
 	if err != nil {

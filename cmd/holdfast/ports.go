@@ -48,7 +48,7 @@ func closePorts(ports ...net.Listener) error {
 // withPortAdvice adds the way out to the error of a port that could not be opened.
 func withPortAdvice(err error, flag string) error {
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return fmt.Errorf("%w; stop what listens there, or choose another address with %s", err, flag)
+		return fmt.Errorf("%w; stop the process that uses this port, or choose another address with %s", err, flag)
 	}
 	return fmt.Errorf("%w; choose another address with %s", err, flag)
 }

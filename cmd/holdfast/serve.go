@@ -69,7 +69,7 @@ func (c *serveCommand) Run(out *console, parsed *kong.Context) error {
 		c.leftovers.add(remove)
 	}
 	if err := c.announce(out, b); err != nil {
-		logger.Warn("nobody reads where this node listens", "err", err)
+		logger.Warn("failed to print the listen addresses", "err", err)
 	}
 	go b.systemd.report(b.stopped, b.node.Status)
 	go recountHeap(out.ctx, c.Memory)

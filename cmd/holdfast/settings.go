@@ -21,20 +21,20 @@ import (
 const settingTimeout = 30 * time.Second
 
 type settingsCommand struct {
-	Get settingsGet `cmd:"" help:"Print the settings in force, or one of them."`
-	Set settingsSet `cmd:"" help:"Change a setting on all nodes, for good."`
+	Get settingsGet `cmd:"" help:"Show all settings, or the value of one."`
+	Set settingsSet `cmd:"" help:"Change a setting on all nodes. The change persists across restarts."`
 
-	Reseal settingsReseal `cmd:"" help:"Seal the secrets of all access keys under the first key in --master-key-file."`
+	Reseal settingsReseal `cmd:"" help:"Re-encrypt all secret access keys with the first key in the nodes' --master-key-file."`
 }
 
 // oneNode is embedded in commands that talk to one running node.
 type oneNode struct {
-	Admin string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin port of a node (${default})."`
+	Admin string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"URL of a node's admin port (default: ${default})."`
 }
 
 // staleFlag is embedded in commands that look into the state of one running node.
 type staleFlag struct {
-	Stale bool `help:"Answer from what this node knows, although it is not ready."`
+	Stale bool `help:"Read the node's local state even if the node is not ready. The result may be stale."`
 }
 
 // query is the end of a URL that looks into the state; it changes values.
@@ -52,7 +52,7 @@ type settingsGet struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Name string `arg:"" optional:"" help:"Print the value of this one only."`
+	Name string `arg:"" optional:"" help:"Print only the stored value of this setting."`
 }
 
 func (c *settingsGet) Run(out *console) error {
@@ -63,7 +63,7 @@ func (c *settingsGet) Run(out *console) error {
 	if c.Name != "" {
 		value, ok := settings[c.Name]
 		if !ok {
-			return fmt.Errorf("there is no setting %q", c.Name)
+			return fmt.Errorf("unknown setting %q: holdfast settings get lists all settings", c.Name)
 		}
 		if c.JSON {
 			return writeJSON(out.stdout, value)
@@ -91,16 +91,16 @@ func readSettings(out *console, admin string, stale staleFlag) (settings map[str
 type settingsSet struct {
 	oneNode
 	jsonFlag
-	Name  string `arg:"" help:"Name of the setting, as of the flag of serve that seeds it."`
-	Value string `arg:"" help:"Its new value: a list with commas, a file for sns-ca, empty for none."`
+	Name  string `arg:"" help:"Name of the setting, as listed by holdfast settings get."`
+	Value string `arg:"" help:"New value. Separate list items with commas, give a file path for sns-ca, or pass '' to clear the setting."`
 
-	DryRun bool `env:"-" help:"With access enforce: list what would stop working, and change nothing."`
+	DryRun bool `env:"-" help:"With access enforce, list what would stop working without changing anything."`
 }
 
 func (c *settingsSet) Run(out *console, parsed *kong.Context) error {
 	switch {
 	case c.DryRun && !c.enforcesAccess():
-		return usageError("--dry-run goes with access enforce only")
+		return usageError("--dry-run is only supported for: holdfast settings set access enforce")
 	case c.DryRun:
 		return c.previewAccess(out)
 	case c.enforcesAccess() && !c.JSON:
@@ -154,7 +154,7 @@ func settingValue(name, typed string) (string, error) {
 		return "", fmt.Errorf("setting %s: %w", name, err)
 	}
 	if len(content) == 0 || len(content) > raftfsm.MaxSettingSize {
-		return "", fmt.Errorf("setting %s: %s: want certificates in PEM, up to %s", name, typed, byteSize(raftfsm.MaxSettingSize))
+		return "", fmt.Errorf("setting %s: %s: expected PEM certificates of at most %s", name, typed, byteSize(raftfsm.MaxSettingSize))
 	}
 	return string(content), nil
 }

@@ -29,7 +29,7 @@ func unitSize(name string) byteSize { return byteUnits[strings.ToLower(name)] }
 
 var (
 	decimalForm = regexp.MustCompile(`^\d+(\.\d+)?`)
-	errSize     = errors.New("no size below 8 EiB")
+	errSize     = errors.New("not a valid size below 8 EiB")
 )
 
 // parseByteSize rounds down to whole bytes. A fraction needs a unit: 500.000 is

@@ -55,7 +55,7 @@ func (s systemd) report(done <-chan struct{}, status func() cluster.Status) {
 		if err == nil {
 			ready = ""
 		} else if !failing {
-			s.log.Warn("systemd cannot be notified", "err", err)
+			s.log.Warn("failed to notify systemd", "err", err)
 		}
 		failing = err != nil
 		select {

@@ -22,9 +22,9 @@ func valueReaders() []kong.Option {
 		text.single(), text.list(), network.list(),
 		valueReader[int]{"a whole number", strconv.Atoi}.single(),
 		valueReader[uint64]{"a whole number, 0 or more", parseCount}.single(),
-		valueReader[time.Duration]{"a time such as 250ms, 10s or 1h30m", parseDuration}.single(),
-		valueReader[functionTimeout]{"a time such as 30s, or NAME=2m for one function", parseFunctionTimeout}.list(),
-		valueReader[validity]{"a time with its unit, from 1s to 100y, such as 12h, 90d or 2y", parseValidity}.single(),
+		valueReader[time.Duration]{"a duration such as 250ms, 10s or 1h30m", parseDuration}.single(),
+		valueReader[functionTimeout]{"a duration such as 30s, or NAME=2m for one function", parseFunctionTimeout}.list(),
+		valueReader[validity]{"a duration with a unit, from 1s to 100y, such as 12h, 90d or 2y", parseValidity}.single(),
 		valueReader[byteSize]{"a size such as 512MiB or 1GiB", parseByteSize}.single(),
 		kong.TypeMapper(reflect.TypeFor[bool](), kong.MapperFunc(decodeBool)),
 		kong.NamedMapper(pathType, kong.MapperFunc(decodePath)),
@@ -40,7 +40,7 @@ type valueReader[T any] struct {
 func (r valueReader[T]) read(text string) (reflect.Value, error) {
 	value, err := r.parse(strings.TrimSpace(text))
 	if err != nil {
-		return reflect.Value{}, fmt.Errorf("%q: want %s", text, r.wanted)
+		return reflect.Value{}, fmt.Errorf("%q: expected %s", text, r.wanted)
 	}
 	return reflect.ValueOf(value), nil
 }
@@ -92,7 +92,7 @@ func (r valueReader[T]) list() kong.Option {
 func popValue(ctx *kong.DecodeContext, wanted string) (string, error) {
 	token := ctx.Scan.Pop()
 	if !token.IsValue() && !isNegative(token.String()) { // the end of the line, or the next flag
-		return "", fmt.Errorf("want %s", wanted)
+		return "", fmt.Errorf("expected %s", wanted)
 	}
 	return token.String(), nil
 }
@@ -115,7 +115,7 @@ func decodeBool(ctx *kong.DecodeContext, target reflect.Value) error {
 	case "false", "no", "off", "0":
 		target.SetBool(false)
 	default:
-		return fmt.Errorf("%q: want true or false, yes or no, on or off, 1 or 0", text)
+		return fmt.Errorf("%q: expected true or false, yes or no, on or off, 1 or 0", text)
 	}
 	return nil
 }
