@@ -34,6 +34,9 @@ func (r *request) audit(status int) {
 		e.ErrorMessage = r.trail.message // other errors repeat the value that is wrong, whatever it is
 	}
 	e.Account = cmp.Or(e.Identity.Account, r.settings.Account)
+	if r.call != nil {
+		e.Account = r.call.Account
+	}
 	if r.in != nil {
 		e.Request, e.Resources = r.auditParameters(), r.auditResources(e.Account)
 	}
@@ -64,6 +67,9 @@ var awsKeyID = regexp.MustCompile(`^A[KS]IA[A-Z0-9]{16}$`)
 
 // auditIdentity is who has called or, if the signature was refused, whose key it named.
 func (r *request) auditIdentity() audit.Identity {
+	if r.call != nil {
+		return r.call.Identity
+	}
 	c := r.caller
 	if !c.signed && r.enforced() && r.signatureRefused() {
 		c = r.holderOf(string(r.credential.KeyID()))

@@ -27,10 +27,12 @@ func (r *request) enforced() bool { return r.settings.Access == raftfsm.Policies
 func (r *request) authenticate() error {
 	r.caller = caller{account: r.settings.Account}
 	switch {
+	case !r.enforced() && r.server.config.NeverOpen:
+		return errOpenToNetwork
+	case r.call != nil:
+		return r.adoptPrincipal()
 	case r.enforced():
 		return r.verify()
-	case r.server.config.NeverOpen:
-		return errOpenToNetwork
 	}
 	r.caller = r.claimedCaller()
 	r.noticeRegion()

@@ -31,8 +31,7 @@ func (r requestFacts) value(key string) string {
 	case "aws:sourceip":
 		return r.sourceIP()
 	case "aws:securetransport":
-		scheme, _ := r.sentTo()
-		return strconv.FormatBool(scheme == "https")
+		return strconv.FormatBool(r.secure())
 	case "aws:useragent":
 		return string(r.http.UserAgent())
 	case "aws:currenttime":

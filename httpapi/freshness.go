@@ -98,7 +98,7 @@ func (r *request) send(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, er
 
 // poll is do for a receive. Its wait goes on over all attempts.
 func (r *request) poll(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delivery, error) {
-	p := line.Poll{Command: c, Premises: r.guard.Premises, Wait: wait, Waited: r.waited, Alive: aliveFunc(r.http.Conn())}
+	p := line.Poll{Command: c, Premises: r.guard.Premises, Wait: wait, Waited: r.waited, Alive: r.alive()}
 	if connected := p.Alive; r.decision.timed { // no premise tells that a permission has run out
 		p.Alive = func() bool { return connected() && r.authorizeQueue(r.decision.action, c.Queue) == nil }
 	}

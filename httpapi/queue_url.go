@@ -89,6 +89,9 @@ func (r *request) baseURL() string {
 	if r.settings.PublicURL != "" {
 		return strings.TrimRight(r.settings.PublicURL, "/")
 	}
+	if r.call != nil {
+		return r.call.APIURL
+	}
 	scheme, host := r.sentTo()
 	return scheme + "://" + host
 }

@@ -23,6 +23,7 @@ import (
 type request struct {
 	server *Server
 	http   *fasthttp.RequestCtx
+	call   *call // nil unless it came through Server.Call
 	dialect
 	name     string  // of the action; empty until it is known
 	action   *action // nil until it is known
@@ -341,7 +342,7 @@ func (r *request) release() {
 	r.counted, r.trail = false, trail{}
 	r.decision, r.waited = decision{}, 0
 	r.verifier.release()
-	r.credential = nil
+	r.credential, r.call = nil, nil
 	if body := r.http.Request.SwapBody(nil); cap(body) <= keptBuffer {
 		r.http.Request.SwapBody(body)
 	}

@@ -256,7 +256,13 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 	if s.serveHealth(ctx) || s.serveCertificate(ctx) || s.servePreflight(ctx) || s.serveGreeting(ctx) {
 		return
 	}
+	s.serveAction(ctx, nil)
+}
+
+// serveAction serves a request for an action. The call is nil for a request from the network.
+func (s *Server) serveAction(ctx *fasthttp.RequestCtx, c *call) {
 	r := s.requests.Get().(*request)
+	r.call = c
 	r.begin(ctx)
 	s.run(r)
 	r.finish()

@@ -18,8 +18,10 @@ func (r *request) checkPolicy(topic sns.TopicKey) error {
 	if err != nil {
 		return err
 	}
-	scheme, _ := r.sentTo()
-	by := policy.Caller{Address: r.http.RemoteIP().String(), Secure: scheme == "https"}
+	by := policy.Caller{Address: r.http.RemoteIP().String(), Secure: r.secure()}
+	if r.call != nil {
+		by.Address = r.call.SourceIP
+	}
 	if r.caller.signed {
 		by.Account = r.caller.account
 	}

@@ -149,7 +149,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	}
 	b.history = history.NewRecorder(b.node)
 	port := admin.New(admin.Config{
-		Node: b.node, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
+		Node: b.node, API: b.api, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
 		Audit:   b.audit,
 		History: b.history,
 		Backups: b.startBackups(f),

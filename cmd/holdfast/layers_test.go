@@ -49,12 +49,13 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "internal/loss", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble"},
-		external: []string{"github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
+		rooms:    []string{"cluster", "delivery", "export", "internal/awsclient", "internal/loss", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble"},
+		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen":       {rooms: []string{"internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
+	"internal/awsclient": {rooms: []string{"policy"}, external: []string{"github.com/aws"}},
 	"internal/unicode15": {std: pureStd},
 
 	"internal/testenv":        {},
@@ -62,8 +63,8 @@ var layers = map[string]room{
 	"internal/orphan":         {},
 
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble"},
-		external: []string{"github.com/alecthomas/kong", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "gopkg.in/ini.v1"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/awsclient"},
+		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "gopkg.in/ini.v1"},
 	},
 }
 

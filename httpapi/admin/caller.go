@@ -38,6 +38,7 @@ type Caller struct {
 	Account  string `json:"account"` // of a user; else the cluster's own
 	User     string `json:"user,omitempty"`
 	Operator bool   `json:"operator"`
+	Region   string `json:"region"`
 }
 
 func (s *server) getCaller(w http.ResponseWriter, r *http.Request) {
@@ -46,9 +47,9 @@ func (s *server) getCaller(w http.ResponseWriter, r *http.Request) {
 
 func (s *server) describe(c caller) Caller {
 	if c.user != nil {
-		return Caller{Account: c.user.Account, User: c.user.Name}
+		return Caller{Account: c.user.Account, User: c.user.Name, Region: s.Node.Settings().Region}
 	}
-	return Caller{Account: s.Node.Settings().Account, Operator: c.isOperator()}
+	return Caller{Account: s.Node.Settings().Account, Operator: c.isOperator(), Region: s.Node.Settings().Region}
 }
 
 func (c caller) name() string {

@@ -12,12 +12,16 @@ import (
 const maxBody = 1 << 20
 
 func readBody(r *http.Request) ([]byte, error) {
-	body, err := io.ReadAll(io.LimitReader(r.Body, maxBody+1))
+	limit := maxBody
+	if v, ok := r.Context().Value(visitKey{}).(*visit); ok {
+		limit = max(limit, v.route.rule.maxBody)
+	}
+	body, err := io.ReadAll(io.LimitReader(r.Body, int64(limit)+1))
 	switch {
 	case err != nil:
 		return nil, refusef(http.StatusBadRequest, "read body: %v", err)
-	case len(body) > maxBody:
-		return nil, refusef(http.StatusRequestEntityTooLarge, "the request is larger than %d MiB", maxBody>>20)
+	case len(body) > limit:
+		return nil, refusef(http.StatusRequestEntityTooLarge, "the request is larger than %d MiB", limit>>20)
 	}
 	return body, nil
 }

@@ -30,6 +30,7 @@ func (s *server) nodeRoutes() []route {
 		{"GET /tasks", "ListRunningTasks", readers(ownAccount), s.whenReady(s.getRunningTasks)},
 		{"GET /caller", "GetCaller", anyCaller, s.whenReady(s.getCaller)},
 		{"POST /sign-in-codes", "CreateSignInCode", visitors, s.wantJSON(s.postSignInCode)},
+		{"POST /aws/{account}", "CallAPI", awsCallers, s.postAWS},
 		{"GET /members", "ListMembers", operatorOnly, s.getMembers},
 		{"POST /members", "AddMember", operatorOnly, s.wantJSON(s.postMember(cluster.AddMember))},
 		{"POST /members/{name}/replace", "ReplaceMember", operatorOnly, s.wantJSON(s.postMember(cluster.ReplaceMember))},

@@ -30,6 +30,7 @@ type rule struct {
 	leaderless bool // without a leader, tokens count as this node knows them
 	sensitive  bool // a read that the audit log records
 	stream     bool // the answer ends when the caller loses the right to it
+	maxBody    int  // in bytes; 0 for the default
 }
 
 var (

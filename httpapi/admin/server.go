@@ -75,6 +75,7 @@ var _ Node = (*cluster.Node)(nil)
 // Config is what New needs; all of it.
 type Config struct {
 	Node    Node
+	API     API
 	Metrics *Metrics // the API port observes with it already
 	// Certificates tells the certificates in force; nil if there are none.
 	Certificates func() []Certificate

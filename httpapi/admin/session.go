@@ -112,20 +112,25 @@ func (s *Session) run(routes http.Handler, answer *reply, method, path string, i
 		}
 		body = &encoded
 	}
-	r, err := http.NewRequestWithContext(context.WithValue(s.request.Context(), sessionKey{}, s), method, path, body)
+	r, err := http.NewRequestWithContext(s.request.Context(), method, path, body)
 	if err != nil {
 		return &RouteError{Status: http.StatusBadRequest, Text: err.Error()}
 	}
-	// Policies and the audit log go by where the browser is.
+	r.Header.Set("Content-Type", "application/json")
+	routes.ServeHTTP(answer, s.adopt(r))
+	return answer.err()
+}
+
+// adopt makes a request the session's own. Policies and the audit log use the browser's address.
+func (s *Session) adopt(in *http.Request) *http.Request {
+	r := in.Clone(context.WithValue(in.Context(), sessionKey{}, s))
 	r.Host, r.RemoteAddr = s.request.Host, s.request.RemoteAddr
 	for name, values := range s.request.Header {
 		if name == "User-Agent" || isForwarding(name) {
 			r.Header[name] = values
 		}
 	}
-	r.Header.Set("Content-Type", "application/json")
-	routes.ServeHTTP(answer, r)
-	return answer.err()
+	return r
 }
 
 func isForwarding(header string) bool {

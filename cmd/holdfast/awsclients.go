@@ -1,0 +1,51 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/awsclient"
+)
+
+// awsTimeout bounds one SQS or SNS request: a wait for a leader, then the longest long poll.
+const awsTimeout = queueTimeout + 20*time.Second
+
+// awsClients returns SQS and SNS clients that go through the admin port at address. An empty
+// account means that of the caller.
+func awsClients(out *console, address, account string) (*awsclient.Clients, error) {
+	var caller admin.Caller
+	if err := callAdmin(out.ctx, http.MethodGet, adminURL(address)+"/caller", nil, lookTimeout, &caller); err != nil {
+		return nil, err
+	}
+	if account == "" {
+		account = caller.Account
+	}
+	return awsclient.New(caller.Region, account, func(request *http.Request) (*http.Response, error) {
+		ctx, cancel := context.WithTimeout(request.Context(), awsTimeout)
+		defer cancel()
+		target, err := url.Parse(adminURL(address) + request.URL.EscapedPath())
+		if err != nil {
+			return nil, fmt.Errorf("address %s: %w", address, err)
+		}
+		request = request.WithContext(ctx)
+		request.URL, request.Host = target, target.Host
+		response, err := sendAdmin(request)
+		if err != nil {
+			return nil, err
+		}
+		defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
+		body, err := io.ReadAll(io.LimitReader(response.Body, maxAdminAnswer))
+		if err != nil {
+			return nil, unreached(request, err)
+		}
+		buffered := *response
+		buffered.Body = io.NopCloser(bytes.NewReader(body))
+		return &buffered, nil
+	}), nil
+}

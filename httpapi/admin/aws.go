@@ -1,0 +1,96 @@
+package admin
+
+import (
+	"bytes"
+	"io"
+	"maps"
+	"net/http"
+
+	"holdfast.internal/httpapi"
+	"holdfast.internal/iam"
+	"holdfast.internal/raftfsm"
+)
+
+// API serves SQS and SNS requests in-process. *httpapi.Server implements it.
+type API interface {
+	Call(r *http.Request, as httpapi.Principal) (*http.Response, error)
+}
+
+// maxAWSBody is the API port's limit: escaping can make a message of 1 MiB six times as long.
+const maxAWSBody = 7 << 20
+
+// awsCallers leaves authorization to the API. As a stream, a long poll returns no messages to a
+// token that was revoked while it waited.
+var awsCallers = rule{target: pathAccount, stream: true, maxBody: maxAWSBody}
+
+// postAWS passes an SQS or SNS request to the API as this port's caller.
+func (s *server) postAWS(w http.ResponseWriter, r *http.Request) {
+	response, err := s.callAPI(r)
+	if err != nil {
+		s.fail(w, err)
+		return
+	}
+	defer response.Body.Close() //nolint:errcheck // it is in memory
+	visitOf(r).recorded = true  // the API has audited it
+	maps.Copy(w.Header(), response.Header)
+	w.WriteHeader(response.StatusCode)
+	if _, err := io.Copy(w, response.Body); err != nil {
+		s.Logger.Debug("admin client left", "err", err)
+	}
+}
+
+func (s *server) callAPI(r *http.Request) (*http.Response, error) {
+	// SNS requests are forms, which any web page may post. A page cannot add these headers without a CORS preflight.
+	if r.Header.Get("X-Amz-Target") == "" && r.Header.Get("Amz-Sdk-Invocation-Id") == "" {
+		return nil, refusef(http.StatusBadRequest, "an X-Amz-Target or Amz-Sdk-Invocation-Id header is required")
+	}
+	principal, err := s.principal(r)
+	if err != nil {
+		return nil, err
+	}
+	body, err := readBody(r)
+	if err != nil {
+		return nil, err
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	return s.API.Call(r, principal)
+}
+
+// principal describes the caller to the API. An operator acts as the root of the account in the path.
+func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
+	c, settings := callerOf(r), s.Node.Settings()
+	p := httpapi.Principal{
+		Account: r.PathValue("account"), Identity: c.auditIdentity(settings.Account),
+		SourceIP: s.clientAddress(r), Secure: s.cameByTLS(r), APIURL: s.apiURL(r),
+	}
+	enforced := settings.Access == raftfsm.PoliciesEnforce
+	switch {
+	case c.user != nil:
+		p.KeyID, p.UserID = c.keyID, c.user.ID
+		if !enforced { // the API checks no policy then, but this port always does
+			visitOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), actionAdmin)
+			return p, visitOf(r).denial
+		}
+	case !iam.IsAccountID(p.Account):
+		return p, refusef(http.StatusBadRequest, "invalid account ID %.64q: expected 12 digits", p.Account)
+	case enforced && p.Account != settings.Account:
+		identities, err := s.Node.CurrentIdentities(r.Context())
+		if err != nil {
+			return p, err
+		}
+		if identities.Account(p.Account) == nil {
+			return p, refusef(http.StatusBadRequest, "account %s does not exist", p.Account)
+		}
+	}
+	return p, nil
+}
+
+// Do runs a request of an AWS SDK client as the session's caller. See internal/awsclient.
+func (s *Session) Do(in *http.Request) (*http.Response, error) {
+	r, answer := s.adopt(in), newReply()
+	s.port.ServeHTTP(answer, r)
+	return &http.Response{
+		StatusCode: answer.status, Header: answer.header, Request: in,
+		Body: io.NopCloser(&answer.body), ContentLength: int64(answer.body.Len()),
+	}, nil
+}

@@ -1,0 +1,103 @@
+package httpapi
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/httpapi/audit"
+)
+
+// Principal is a caller that another part of the process has already authenticated.
+type Principal struct {
+	Account string
+	// KeyID and UserID identify an IAM user of the account. Without them, the caller is the account's root.
+	KeyID, UserID string
+	// Identity names the caller in the audit log.
+	Identity audit.Identity
+	// SourceIP and Secure are the condition keys aws:SourceIp and aws:SecureTransport.
+	SourceIP string
+	Secure   bool
+	// APIURL is the base of queue URLs, unless the cluster has a public URL.
+	APIURL string
+}
+
+// call is the part of a request that Server.Call supplies in place of a connection and a signature.
+type call struct {
+	Principal
+	alive func() bool
+}
+
+// callHeaders are the only headers that Call passes on. All others are about the connection, the
+// signature or the format of the response.
+var callHeaders = []string{"Content-Type", "User-Agent", "X-Amz-Target", "Amz-Sdk-Invocation-Id", "Amz-Sdk-Request"}
+
+var errCallService = &sqsWireError{Code: codeUnknownOperation, Message: "Only SQS and SNS actions are available on this endpoint."}
+
+// Call serves an SQS or SNS request in-process, with the validation, authorization and audit of the
+// API port. It fails only if it cannot read the request body; an API error is a response.
+func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
+	body, err := io.ReadAll(in.Body)
+	if err != nil {
+		return nil, fmt.Errorf("read request body: %w", err)
+	}
+	var ctx fasthttp.RequestCtx
+	ctx.Init(&fasthttp.Request{}, nil, nil)
+	ctx.Request.Header.SetMethod(http.MethodPost)
+	ctx.Request.SetBody(body)
+	for _, name := range callHeaders {
+		if value := in.Header.Get(name); value != "" {
+			ctx.Request.Header.Set(name, value)
+		}
+	}
+	s.serveAction(&ctx, &call{Principal: as, alive: func() bool { return in.Context().Err() == nil }})
+
+	out := &http.Response{
+		StatusCode: ctx.Response.StatusCode(), Header: http.Header{}, Request: in,
+		Body: io.NopCloser(bytes.NewReader(ctx.Response.Body())), ContentLength: int64(len(ctx.Response.Body())),
+	}
+	for name, value := range ctx.Response.Header.All() {
+		out.Header.Add(string(name), string(value))
+	}
+	out.Header.Set("Content-Length", fmt.Sprint(out.ContentLength))
+	return out, nil
+}
+
+// adoptPrincipal replaces authentication for a call. It looks a user up again on each attempt,
+// because the user's key may have been revoked in between.
+func (r *request) adoptPrincipal() error {
+	if r.identityAPI != nil {
+		return errCallService
+	}
+	r.caller = caller{account: r.call.Account, signed: true}
+	if r.call.UserID == "" || !r.enforced() {
+		return nil
+	}
+	identities := r.server.broker.Identities()
+	user, key := identities.Key(r.call.KeyID)
+	if key == nil || !key.Active || user.ID != r.call.UserID {
+		return errUnknownKey
+	}
+	r.caller = caller{account: user.Account, signed: true, keyID: key.ID, user: user, identities: identities}
+	return nil
+}
+
+// secure reports whether the client used TLS.
+func (r *request) secure() bool {
+	if r.call != nil {
+		return r.call.Secure
+	}
+	scheme, _ := r.sentTo()
+	return scheme == "https"
+}
+
+// alive returns a function that reports whether the client still waits for the response.
+func (r *request) alive() func() bool {
+	if r.call != nil {
+		return r.call.alive
+	}
+	return aliveFunc(r.http.Conn())
+}

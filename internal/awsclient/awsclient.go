@@ -1,0 +1,82 @@
+// Package awsclient builds AWS SDK clients whose requests go to POST /aws/{account} on the admin
+// port, or to the API server in the same process. The caller's transport supplies the credentials,
+// so the clients sign nothing and read no AWS configuration.
+package awsclient
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/aws/ratelimit"
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
+	"github.com/aws/aws-sdk-go-v2/service/sns"
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+)
+
+// Transport sends a request. Its URL has only a path.
+type Transport func(*http.Request) (*http.Response, error)
+
+// Clients act in one account. A bare queue name is a valid QueueUrl.
+type Clients struct {
+	SQS *sqs.Client
+	SNS *sns.Client
+
+	Region, Account string
+}
+
+// New returns clients for an account. Region is the cluster's, and is used for ARNs.
+func New(region, account string, transport Transport) *Clients {
+	config := aws.Config{
+		Region:       "local", // the SDK rejects some names that a cluster may have, and nothing is signed
+		BaseEndpoint: aws.String("http://holdfast.invalid"),
+		HTTPClient:   httpClient{path: "/aws/" + url.PathEscape(account), transport: transport},
+		Retryer: func() aws.Retryer {
+			return retry.NewStandard(func(o *retry.StandardOptions) {
+				o.RateLimiter, o.Backoff = ratelimit.None, retry.NewExponentialJitterBackoff(time.Second)
+			})
+		},
+	}
+	return &Clients{SQS: sqs.NewFromConfig(config), SNS: sns.NewFromConfig(config), Region: region, Account: account}
+}
+
+// QueueARN is the ARN of the account's queue with that name.
+func (c *Clients) QueueARN(name string) string { return c.arn("sqs", name) }
+
+// TopicARN is the ARN of the account's topic with that name.
+func (c *Clients) TopicARN(name string) string { return c.arn("sns", name) }
+
+func (c *Clients) arn(service, name string) string {
+	return "arn:aws:" + service + ":" + c.Region + ":" + c.Account + ":" + name
+}
+
+type httpClient struct {
+	path      string
+	transport Transport
+}
+
+// Do implements aws.HTTPClient.
+func (c httpClient) Do(in *http.Request) (*http.Response, error) {
+	body, err := io.ReadAll(in.Body)
+	if err != nil {
+		return nil, fmt.Errorf("read request body: %w", err)
+	}
+	// A new request has GetBody, which the transport needs to sign and to resend it.
+	request, err := http.NewRequestWithContext(in.Context(), http.MethodPost, c.path, bytes.NewReader(body))
+	if err != nil {
+		return nil, fmt.Errorf("build request: %w", err)
+	}
+	request.Header = in.Header.Clone()
+	response, err := c.transport(request)
+	if err != nil {
+		return nil, &transportError{err}
+	}
+	if err := portErrorOf(response); err != nil {
+		return nil, err
+	}
+	return response, nil
+}

@@ -1,0 +1,70 @@
+package awsclient
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+
+	"github.com/aws/smithy-go"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
+)
+
+// PortError is an error from the admin port or a proxy: the request has not reached the API.
+type PortError struct {
+	Status int
+	Text   string
+}
+
+func (e *PortError) Error() string { return e.Text }
+
+// RetryableError tells the SDK whether to retry.
+func (e *PortError) RetryableError() bool { return e.Status == http.StatusServiceUnavailable }
+
+// portErrorOf returns nil for a response from the API. Otherwise it consumes the response.
+func portErrorOf(response *http.Response) error {
+	fromAPI := response.Header.Get("X-Amzn-Requestid") != "" && response.Header.Get("Content-Type") != "application/json"
+	if fromAPI {
+		return nil
+	}
+	defer response.Body.Close() //nolint:errcheck // the error is already known
+	var body struct{ Error string }
+	_ = json.NewDecoder(io.LimitReader(response.Body, 64<<10)).Decode(&body) // a proxy may send anything
+	if response.StatusCode == http.StatusNotFound && body.Error != "" {
+		body.Error = "the node runs an older version of Holdfast that does not support this command; upgrade it"
+	}
+	return &PortError{response.StatusCode, cmp.Or(body.Error, "unexpected response: "+response.Status)}
+}
+
+// transportError stops the SDK from retrying anything but a network error.
+type transportError struct{ error }
+
+func (e *transportError) Unwrap() error { return e.error }
+
+func (e *transportError) RetryableError() bool {
+	_, network := errors.AsType[*url.Error](e.error)
+	return network
+}
+
+// Cause removes the SDK's operation name, status and request ID from an error, for people to read.
+// The result of an API error still matches errors.As for the SDK's error types.
+func Cause(err error) error {
+	if api, ok := errors.AsType[smithy.APIError](err); ok {
+		return &apiError{api}
+	}
+	if send, ok := errors.AsType[*smithyhttp.RequestSendError](err); ok {
+		return send.Err
+	}
+	if operation, ok := errors.AsType[*smithy.OperationError](err); ok {
+		return operation.Err
+	}
+	return err
+}
+
+type apiError struct{ api smithy.APIError }
+
+func (e *apiError) Error() string { return cmp.Or(e.api.ErrorMessage(), e.api.ErrorCode()) }
+
+func (e *apiError) Unwrap() error { return e.api }
