@@ -17,7 +17,7 @@ func (m *members) target(name string) (peer.Target, error) {
 	}
 	s, ok := m.roster().named(name)
 	if !ok {
-		return peer.Target{}, fmt.Errorf("find member %q: there is none of that name", name)
+		return peer.Target{}, fmt.Errorf("find member %q: the cluster has no member with that name", name)
 	}
 	return m.locate(s), nil
 }

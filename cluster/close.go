@@ -31,7 +31,7 @@ func (n *Node) Close() error {
 		select {
 		case n.closed = <-ended:
 		case <-time.After(closeTimeout):
-			n.closed = errors.New("close node: it is still writing")
+			n.closed = errors.New("close node: a write is still in progress")
 		}
 	})
 	return n.closed

@@ -137,9 +137,9 @@ func (g *group) abandoned(by string) {
 		reports = append(reports, fmt.Sprintf("%s entry %d", nameOf(raft.ServerID(n.RaftID)), n.Committed))
 	}
 	slices.Sort(reports)
-	g.fatal(ExitCommitted, fmt.Errorf("%w: this node has a log up to entry %d, and %s goes on with another one. "+
-		"That happens after a member was started on an older copy of its data folder (the others last reported as committed: %s). "+
-		"Log and snapshots here are unchanged and may hold the only copy of acknowledged messages: keep this data folder. "+
-		"To have the node back, %s",
+	g.fatal(ExitCommitted, fmt.Errorf("%w: the log of this node ends at entry %d, and %s has continued with a different log. "+
+		"This happens after a member was started on a stale copy of its data directory (last commit indexes that the other members reported: %s). "+
+		"The log and snapshots of this node are unchanged and may hold the only copy of acknowledged messages, so keep this data directory. "+
+		"To return the node to the cluster, %s",
 		wal.ErrCommitted, g.raft.Load().LastIndex(), by, cmp.Or(strings.Join(reports, ", "), "nothing"), replaceAdvice(g.members.self)))
 }

@@ -78,14 +78,14 @@ func TestOlderCopyIsRefused(t *testing.T) {
 		c.start(witness)
 		time.Sleep(5 * time.Second)
 		for _, said := range []string{c.reasons(stale), c.reasons(witness), c.list[witness].Status().Members[stale].Reason} {
-			if c.leader() >= 0 || !strings.Contains(said, "older copy of its data folder, for "+c.configs[stale].NodeName) {
+			if c.leader() >= 0 || !strings.Contains(said, "stale copy of its data directory ("+c.configs[stale].NodeName) {
 				t.Errorf("got leader %d and %q; want none, and the older copy named", c.leader(), said)
 			}
 		}
 		c.stop(stale)
 		c.stop(witness)
 		c.start(stale)
-		if said := c.reasons(stale); !strings.Contains(said, "older copy") {
+		if said := c.reasons(stale); !strings.Contains(said, "stale copy") {
 			t.Errorf("after a restart without a witness: got %q", said)
 		}
 		c.stop(stale)
@@ -126,7 +126,7 @@ func TestOnlyWitnessEndsWhenItReturns(t *testing.T) {
 			ended := c.expectEnd(0)
 			c.start(0)
 			c.await("the witness ends", 5*time.Second, func() bool { return len(ended) > 0 })
-			if err, got := <-ended, c.list[0].group.raft.Load().LastIndex(); got != last || !strings.Contains(err.Error(), "older copy") {
+			if err, got := <-ended, c.list[0].group.raft.Load().LastIndex(); got != last || !strings.Contains(err.Error(), "stale copy") {
 				t.Errorf("got %v with last entry %d, want it still to be %d", err, got, last)
 			}
 			if got := c.stored(); got != later {
@@ -305,7 +305,7 @@ func TestRestartsRaiseNoAlarm(t *testing.T) {
 			t.Errorf("%d messages are stored, %d were acknowledged", stored, acknowledged)
 		}
 		for line := range strings.Lines(log.String()) {
-			if strings.Contains(line, "older copy") {
+			if strings.Contains(line, "stale copy") {
 				t.Error(line)
 			}
 		}

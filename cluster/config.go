@@ -139,7 +139,7 @@ func (c Config) withDefaults() (Config, error) {
 	case !nodeName.MatchString(c.NodeName):
 		return c, fmt.Errorf("check node name %q: must match %s", c.NodeName, nodeName)
 	case c.DataDir == "" && c.InMemory == nil:
-		return c, fmt.Errorf("check data directory: none given")
+		return c, fmt.Errorf("check data directory: no directory was specified")
 	}
 	return c, c.checkMembers()
 }
@@ -152,13 +152,13 @@ func CheckMembers(members []peer.Target, node string) error {
 		_, err := peer.SplitAddress(m.Address)
 		switch {
 		case !nodeName.MatchString(m.Name):
-			return fmt.Errorf("member %q: a name must match %s", m, nodeName)
+			return fmt.Errorf("member %q: the name must match %s", m, nodeName)
 		case err != nil:
-			return fmt.Errorf("member %q: want NAME=HOST:PORT", m)
+			return fmt.Errorf("member %q: expected NAME=HOST:PORT", m)
 		case names[m.Name]:
-			return fmt.Errorf("member %q is named twice", m.Name)
+			return fmt.Errorf("member %q is listed twice", m.Name)
 		case addresses[m.Address]:
-			return fmt.Errorf("member %q has the address of another one", m)
+			return fmt.Errorf("member %q has the same address as another member", m)
 		}
 		names[m.Name], addresses[m.Address] = true, true
 	}
@@ -166,7 +166,7 @@ func CheckMembers(members []peer.Target, node string) error {
 	case !names[node]:
 		return fmt.Errorf("this node, %q, is not among the members", node)
 	case len(members) < 2:
-		return fmt.Errorf("a cluster of one node has no list of members: leave it out, or name the nodes to come as well")
+		return fmt.Errorf("the list contains only this node: omit it for a single node, or also list the nodes that will join")
 	}
 	return nil
 }
@@ -176,7 +176,7 @@ func (c Config) checkMembers() error {
 		return nil
 	}
 	if c.PeerListener == nil {
-		return fmt.Errorf("check members: no peer port given")
+		return fmt.Errorf("check members: no peer port was specified")
 	}
 	if err := CheckMembers(c.Members, c.NodeName); err != nil {
 		return fmt.Errorf("check members: %w", err)

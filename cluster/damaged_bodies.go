@@ -89,7 +89,7 @@ func (d *damage) recover(number uint64, damaged error) ([]byte, error) {
 		return nil, damaged
 	}
 	kept, err := d.repair(number, body)
-	d.log.Warn("damaged body got from another member", "number", number, "damage", damaged, "kept", kept, "err", err)
+	d.log.Warn("damaged message body was repaired from another member", "number", number, "damage", damaged, "kept", kept, "err", err)
 	if errors.Is(err, wal.ErrDamagedBody) { // it cannot be that body
 		return nil, damaged
 	}
@@ -155,16 +155,16 @@ func (d *damage) own(number uint64) (bodyState, []byte) {
 func (d *damage) withheld(ctx context.Context, queue sqs.QueueKey, m sqs.Received, damaged error) {
 	log := d.log.With("account", queue.Account, "queue", queue.Name, "sequence", m.Receipt.Sequence, "damage", damaged)
 	if !d.isLost(ctx, m.Body) {
-		log.Error("message withheld: its body is damaged here, and not every member answers that it has none")
+		log.Error("message withheld: its body is damaged on this node, and a member that has not responded may have an intact copy")
 		return
 	}
 	mark := sqs.MarkMessageDamaged{Queue: queue, Sequence: m.Receipt.Sequence, Body: m.Body}
 	outcome, err := d.do(ctx, mark)
 	if err := errors.Join(err, outcome.Err); err != nil {
-		log.Error("message withheld: its body is damaged everywhere", "err", fmt.Errorf("give it up: %w", err))
+		log.Error("message withheld: its body is damaged on every member", "err", fmt.Errorf("mark the message as lost: %w", err))
 		return
 	}
-	log.Error("message lost: its body is damaged everywhere", "index", outcome.Index)
+	log.Error("message lost: its body is damaged on every member", "index", outcome.Index)
 }
 
 // isLost reports whether all members, this one included, say that they do not have

@@ -46,7 +46,7 @@ func (l *statusLog) run(ctx context.Context) {
 			l.write(s)
 		}
 		if skipped := l.skipped.Swap(0); skipped > 0 {
-			l.log.Warn("lines of delivery status were left out: the log is too slow", "lines", skipped)
+			l.log.Warn("delivery status records were dropped because the log output is too slow", "lines", skipped)
 		}
 	}
 }

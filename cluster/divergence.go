@@ -15,7 +15,7 @@ func (n *Node) endIfDiverged(own []raftfsm.IndexedDigest) {
 	if !alone {
 		return
 	}
-	n.fatal(ExitDigest, fmt.Errorf("compare digests: at entry %d a majority of the members agree on another state; to have this node back, %s",
+	n.fatal(ExitDigest, fmt.Errorf("compare digests: at entry %d the state of this node differs from the state of a majority of the members; to return the node to the cluster, %s",
 		index, replaceAdvice(n.members.self)))
 }
 

@@ -56,7 +56,7 @@ func (n *Node) checkSpare(ctx context.Context) error {
 	case !votes:
 		return nil
 	case len(others) < majority:
-		return fmt.Errorf("%w: it has fewer than three voters", ErrNeeded)
+		return fmt.Errorf("%w: the cluster has fewer than three voters", ErrNeeded)
 	}
 	obstacles := make([]string, len(others))
 	var asked sync.WaitGroup
@@ -83,7 +83,7 @@ func (n *Node) whyUnfit(ctx context.Context, name string) string {
 	var p pong
 	switch answer, err := n.pings.call(ctx, to, peer.MethodPing, nil); {
 	case err != nil || json.Unmarshal(answer, &p) != nil:
-		return name + " does not answer"
+		return name + " does not respond"
 	case p.Draining:
 		return name + " is draining"
 	case !p.Ready:

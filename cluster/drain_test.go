@@ -18,7 +18,7 @@ func TestTryDrain(t *testing.T) {
 		refusal string
 	}{
 		{"all are ready", 3, func(*nodes) {}, ""},
-		{"one of three is dead", 3, func(c *nodes) { c.kill(1) }, "2 of 3 voters must be ready, and n2 does not answer"},
+		{"one of three is dead", 3, func(c *nodes) { c.kill(1) }, "2 of 3 voters must be ready, and n2 does not respond"},
 		{"one of three drains", 3, func(c *nodes) { c.list[2].Drain() }, "n3 is draining"},
 		{"one of three has lost its data", 3, func(c *nodes) {
 			c.stop(1)
@@ -28,7 +28,7 @@ func TestTryDrain(t *testing.T) {
 			c.start(1)
 		}, "and n2 "},
 		{"one of five is dead", 5, func(c *nodes) { c.kill(1) }, ""},
-		{"two of five are dead", 5, func(c *nodes) { c.kill(1); c.kill(2) }, "n2 does not answer, n3 does not answer"},
+		{"two of five are dead", 5, func(c *nodes) { c.kill(1); c.kill(2) }, "n2 does not respond, n3 does not respond"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -33,15 +33,15 @@ func (n *Node) Enforcement(ctx context.Context) (e Enforcement, err error) {
 // one that is still at an older version do not say that nobody has verified them.
 func (m *members) obstaclesToEnforce(inForce uint32) (obstacles []string) {
 	if inForce < enforceVersion {
-		obstacles = append(obstacles, fmt.Sprintf("state version %d is in force and %d is needed: upgrade all members, and lift state-version-limit",
+		obstacles = append(obstacles, fmt.Sprintf("the cluster is at state version %d and version %d is required: upgrade all members and set state-version-limit to 0",
 			inForce, enforceVersion))
 	}
 	for _, member := range m.others() {
 		switch report, _ := m.newest(member.Name); {
 		case !m.isUp(member.Name):
-			obstacles = append(obstacles, member.Name+" does not answer")
+			obstacles = append(obstacles, member.Name+" does not respond")
 		case report.Supports < enforceVersion:
-			obstacles = append(obstacles, member.Name+" runs a program that verifies no signatures")
+			obstacles = append(obstacles, member.Name+" runs a release that cannot verify signatures")
 		case report.InForce < enforceVersion:
 			obstacles = append(obstacles, fmt.Sprintf("%s has not reached state version %d", member.Name, enforceVersion))
 		}

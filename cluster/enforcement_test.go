@@ -49,7 +49,7 @@ func TestObstaclesToEnforce(t *testing.T) {
 			}
 			return strings.Join(e.Obstacles, "; ")
 		}
-		if got := obstacles(); !strings.Contains(got, "version 2 is in force") || strings.Count(got, "has not reached") != 2 {
+		if got := obstacles(); !strings.Contains(got, "is at state version 2 ") || strings.Count(got, "has not reached") != 2 {
 			t.Errorf("got obstacles %q, want the version, here and on two members", got)
 		}
 		if _, err := n.Do(t.Context(), raftfsm.SetSetting{Name: "state-version-limit", Value: "0"}); err != nil {
@@ -58,7 +58,7 @@ func TestObstaclesToEnforce(t *testing.T) {
 		c.await("no obstacle", time.Minute, func() bool { return obstacles() == "" })
 		down := c.follower()
 		c.kill(down)
-		c.await("a silent member", time.Minute, func() bool { return obstacles() == c.self(down).Name+" does not answer" })
+		c.await("a silent member", time.Minute, func() bool { return obstacles() == c.self(down).Name+" does not respond" })
 	})
 }
 

@@ -33,7 +33,7 @@ var ErrRestore = errors.New("restore failed")
 
 // lostDataAdvice ends the message of a member that does not start on damaged data.
 func lostDataAdvice(t peer.Target) string {
-	return "while a majority of others goes on, this node can be replaced: " + replaceAdvice(t)
+	return "if the other members still have a quorum, you can replace this node: " + replaceAdvice(t)
 }
 
 // Exit codes of `holdfast serve` for what ends a node. 0 is a clean end and 2 a

@@ -91,7 +91,7 @@ func (s *haltingStable) SetUint64(key []byte, value uint64) error {
 // setTerm is called by one goroutine at a time, since raft gets no heartbeat handler.
 func (s *haltingStable) setTerm(term uint64) error {
 	if stored := s.term.Load(); term < stored {
-		return fmt.Errorf("store term %d: the term is %d already, and must not decrease", term, stored)
+		return fmt.Errorf("store term %d: the term is already %d and must not decrease", term, stored)
 	}
 	if err := s.StableStore.SetUint64(store.KeyCurrentTerm, term); err != nil {
 		return err
@@ -158,7 +158,7 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 				m.failed(err)
 				select {}
 			}
-			m.failed(fmt.Errorf("%w: entries from %d on cannot be applied: %v\n%s", wal.ErrCorrupt, entries[0].Index, p, debug.Stack()))
+			m.failed(fmt.Errorf("%w: cannot apply the log from entry %d: %v\n%s", wal.ErrCorrupt, entries[0].Index, p, debug.Stack()))
 			select {}
 		}
 	}()

@@ -31,7 +31,7 @@ func TestFolderOfAnotherVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = Start(t.Context(), c)
-	const want = "format 2, written by a newer Holdfast; this one reads formats 1 to 1"
+	const want = "format 2, written by a newer Holdfast; this release reads formats 1 to 1"
 	if !errors.Is(err, wal.ErrFormat) || ExitCode(err) != ExitIdentity || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v with exit code %d, want %q with %d", err, ExitCode(err), want, ExitIdentity)
 	}

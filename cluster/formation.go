@@ -122,7 +122,7 @@ func stageOf(id store.Identity) stage {
 	return member
 }
 
-var errDataGone = fmt.Errorf("%w: %s says that the node is a member, but log and snapshots are gone", store.ErrIdentity, store.IdentityFile)
+var errDataGone = fmt.Errorf("%w: %s says that the node is a member, but its log and snapshots are missing", store.ErrIdentity, store.IdentityFile)
 
 // resume continues the formation of a node where it stopped. bootstrapped tells
 // that the node's log or snapshot names its members.
@@ -132,7 +132,7 @@ func (f *formation) resume(bootstrapped bool) error {
 	case stage == member && !bootstrapped && !f.identity.Joining:
 		return fmt.Errorf("%w; %s", errDataGone, lostDataAdvice(f.self))
 	case stage == blank && bootstrapped:
-		return fmt.Errorf("%w: there is data, but %s names no cluster", store.ErrIdentity, store.IdentityFile)
+		return fmt.Errorf("%w: the directory contains data, but %s has no cluster ID", store.ErrIdentity, store.IdentityFile)
 	case stage == promised && bootstrapped:
 		return f.settle()
 	case stage == member:
@@ -172,7 +172,7 @@ func (f *formation) run(ctx context.Context) error {
 	for f.clusterID() == "" {
 		obstacle, err := f.advance(ctx)
 		if err = cmp.Or(err, f.broke()); err != nil {
-			return fmt.Errorf("form cluster: %w", err)
+			return fmt.Errorf("bootstrap cluster: %w", err)
 		}
 		f.setObstacle(obstacle)
 		if obstacle != "" && obstacle != said && ctx.Err() == nil {
@@ -235,7 +235,7 @@ func (f *formation) advance(ctx context.Context) (obstacle string, err error) {
 		return "", f.join()
 	}
 	if obstacle == "" {
-		obstacle = "not all nodes have promised to be of it"
+		obstacle = "not all nodes have agreed to bootstrap the cluster"
 	}
 	return obstacle, nil
 }
@@ -288,7 +288,7 @@ func (f *formation) askAll(ctx context.Context, p *promise) ([]standing, string)
 func (f *formation) ask(ctx context.Context, to peer.Target, request []byte, mine standing) (a standing, obstacle string) {
 	a, err := f.exchange(ctx, to, request)
 	if err != nil {
-		f.log.Debug("member does not answer", "member", to, "err", err)
+		f.log.Debug("member does not respond", "member", to, "err", err)
 		return standing{}, notReachable(to, err)
 	}
 	return a, mine.obstacle(a)
@@ -315,7 +315,7 @@ func notReachable(to peer.Target, err error) string {
 func (s standing) obstacle(a standing) string {
 	switch {
 	case s.isLeftOut(a) && !a.names(s.Name):
-		return fmt.Sprintf("%s is of cluster %s, which has no member %s", a.Name, a.ClusterID, s.Name)
+		return fmt.Sprintf("%s belongs to cluster %s, which has no member %s", a.Name, a.ClusterID, s.Name)
 	case s.isLeftOut(a):
 		return fmt.Sprintf("%s has the data of cluster %s", a.Name, a.ClusterID)
 	case a.Stage == member:
@@ -328,10 +328,10 @@ func (s standing) obstacle(a standing) string {
 		if s.Stage == blank && isFounder(a.Founders, s.Name, s.RaftID) {
 			return "" // its promise is on the way
 		}
-		return fmt.Sprintf("%s is about to form cluster %s without this data folder; remove the data folders of all nodes and start again",
+		return fmt.Sprintf("%s is bootstrapping cluster %s without this data directory; remove the data directories of all nodes and start again",
 			a.Name, a.ClusterID)
 	case s.Stage == promised && a.Stage == blank && !isFounder(s.Founders, a.Name, a.RaftID):
-		return fmt.Sprintf("%s has lost its data folder while the cluster formed; remove the data folders of all nodes and start again", a.Name)
+		return fmt.Sprintf("%s lost its data directory during bootstrap; remove the data directories of all nodes and start again", a.Name)
 	}
 	return ""
 }
@@ -342,14 +342,14 @@ func (s standing) isLeftOut(a standing) bool { return a.Stage == member && a.Clu
 
 // leftOutAdvice is what the operator of such a node must know.
 func leftOutAdvice(t peer.Target) string {
-	return "this node has none of it: if its data folder was only moved or not mounted, stop the node and bring that very folder back, " +
-		"never a copy; if it is lost, run " + memberCommand(ReplaceMember, t) + ", or `holdfast recover` if a majority has lost theirs"
+	return "this node has no data from that cluster: if its data directory was moved or is not mounted, stop the node and put the original directory back, " +
+		"never a copy; if the directory is lost, run " + memberCommand(ReplaceMember, t) + ", or see `holdfast recover --help` if a majority of the members have lost their data"
 }
 
 // noMemberAdvice is what the operator of a node must know whose name the cluster does not
 // have.
 func noMemberAdvice(t peer.Target) string {
-	return "to have this node join, run " + memberCommand(AddMember, t) + "; otherwise check its --node and --cluster"
+	return "to add this node to the cluster, run " + memberCommand(AddMember, t) + "; if it should not join, check its --node and --cluster"
 }
 
 // names reports whether a node was told of a member of that name.
@@ -379,11 +379,11 @@ func isFounder(founders []store.Founder, name, raftID string) bool {
 func (f *formation) propose(mine standing, answers []standing) (obstacle string, err error) {
 	for _, a := range answers {
 		if a.Name < mine.Name || a.Stage != blank {
-			return fmt.Sprintf("%s has yet to propose one", a.Name), nil
+			return fmt.Sprintf("waiting for %s to start the bootstrap", a.Name), nil
 		}
 	}
 	if !f.listened {
-		return "listening for a cluster that has these nodes already", nil
+		return "checking whether these nodes already belong to a cluster", nil
 	}
 	p := promise{ClusterID: uuid.NewString()}
 	for _, s := range append(answers, mine) {
@@ -473,7 +473,7 @@ func (f *formation) standing() standing {
 func (f *formation) answer(_ context.Context, _ string, request []byte) []byte {
 	var r formationRequest
 	if err := json.Unmarshal(request, &r); err != nil {
-		f.log.Warn("formation request not understood", "err", err)
+		f.log.Warn("malformed bootstrap request", "err", err)
 		return nil
 	}
 	f.enter(r.From)
@@ -483,7 +483,7 @@ func (f *formation) answer(_ context.Context, _ string, request []byte) []byte {
 	}
 	if r.Promise != nil && mine.mayPromise(r) {
 		if err := f.promise(*r.Promise); err != nil {
-			f.log.Error("promise not written down", "err", err)
+			f.log.Error("cannot store the bootstrap agreement", "err", err)
 		}
 		mine = f.standing()
 	}
@@ -507,7 +507,7 @@ func (f *formation) noteStranger(mine standing, name string) {
 	}
 	f.mu.Unlock()
 	if !known {
-		f.log.Warn("a node that is no member asks to be of the cluster", "from", name, "cluster_id", mine.ClusterID)
+		f.log.Warn("bootstrap request from a node that is not a member", "from", name, "cluster_id", mine.ClusterID)
 	}
 }
 

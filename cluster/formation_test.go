@@ -99,7 +99,7 @@ func TestWipedNodesWait(t *testing.T) {
 		time.Sleep(someRounds)
 		for i := range 2 {
 			want := fmt.Sprintf("n3 has the data of cluster %s", id)
-			advice := "bring that very folder back"
+			advice := "put the original directory back"
 			if got := c.reasons(i); !strings.Contains(got, want) || !strings.Contains(got, advice) {
 				t.Errorf("got %q, want %q and %q", got, want, advice)
 			}
@@ -134,12 +134,12 @@ func TestNodeOfNoMembersName(t *testing.T) {
 		id := c.list[0].clusterID()
 		c.start(3)
 		time.Sleep(someRounds)
-		want := fmt.Sprintf("n1 is of cluster %s, which has no member n4", id)
+		want := fmt.Sprintf("n1 belongs to cluster %s, which has no member n4", id)
 		if got := c.reasons(3); !strings.Contains(got, want) || strings.Count(got, "holdfast member add n4=n4:1") != 1 || strings.Contains(got, "replace") {
 			t.Errorf("got %q, want %q, and once what to do", got, want)
 		}
 		c.stop(0)
-		if got := strings.Count(log.String(), "a node that is no member"); got != 1 {
+		if got := strings.Count(log.String(), "a node that is not a member"); got != 1 {
 			t.Errorf("got %d warnings, want 1: %s", got, log.String())
 		}
 	})
@@ -160,7 +160,7 @@ func TestOneWipedNodeWaits(t *testing.T) {
 		}
 		createQueue(t, c.list[next])
 		time.Sleep(someRounds)
-		if got := c.reasons(wiped); !strings.Contains(got, "bring that very folder back") {
+		if got := c.reasons(wiped); !strings.Contains(got, "put the original directory back") {
 			t.Errorf("got %q, want the way back in", got)
 		}
 		if got := c.list[wiped].machine.AppliedIndex(); got != 0 {
@@ -252,8 +252,8 @@ func TestPromiseIsForGood(t *testing.T) {
 		c.wipe(2)
 		c.start(2)
 		time.Sleep(someRounds)
-		for i, want := range []string{"n3 has lost its data folder", "n3 has lost its data folder", "n1 is about to form cluster"} {
-			if got := c.reasons(i); !strings.Contains(got, want) || !strings.Contains(got, "remove the data folders of all nodes") {
+		for i, want := range []string{"n3 lost its data directory", "n3 lost its data directory", "n1 is bootstrapping cluster"} {
+			if got := c.reasons(i); !strings.Contains(got, want) || !strings.Contains(got, "remove the data directories of all nodes") {
 				t.Errorf("n%d: got %q, want %q", i+1, got, want)
 			}
 		}

@@ -47,7 +47,7 @@ const (
 	statusNeedsLog                         // of a question: raftfsm.ErrNeedsLog
 )
 
-var errForward = errors.New("malformed request or answer")
+var errForward = errors.New("malformed request or response")
 
 // proposalCall is what a request says beside the operation.
 type proposalCall struct {
@@ -265,7 +265,7 @@ func readAnswer(b []byte) (o raftfsm.Outcome, leader string, err error) {
 	case statusOverloaded:
 		return o, "", ErrOverloaded
 	case statusFault:
-		return o, "", fmt.Errorf("leader answers: %s", rest)
+		return o, "", fmt.Errorf("the leader returned an error: %s", rest)
 	}
 	return o, "", errForward
 }
@@ -274,7 +274,7 @@ func readAnswer(b []byte) (o raftfsm.Outcome, leader string, err error) {
 func readOutcome(b []byte) (raftfsm.Outcome, error) {
 	o, rest, err := raftfsm.DecodeOutcome(b)
 	if err != nil {
-		return raftfsm.Outcome{}, fmt.Errorf("read answer: %w", err)
+		return raftfsm.Outcome{}, fmt.Errorf("read response: %w", err)
 	}
 	r := callReader{data: rest}
 	for len(r.data) > 0 {
@@ -283,7 +283,7 @@ func readOutcome(b []byte) (raftfsm.Outcome, error) {
 		case size == 0 && !r.bad:
 			o.Bodies = append(o.Bodies, func() ([]byte, error) { return nil, wal.ErrDamagedBody })
 		case r.bad || size-1 > uint64(len(r.data)):
-			return raftfsm.Outcome{}, fmt.Errorf("read answer: %w", errForward)
+			return raftfsm.Outcome{}, fmt.Errorf("read response: %w", errForward)
 		default:
 			content := r.data[: size-1 : size-1]
 			r.data = r.data[size-1:]

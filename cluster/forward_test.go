@@ -104,7 +104,7 @@ func TestAnsweredErrors(t *testing.T) {
 			t.Errorf("raft knows %q as the leader: got hint %q, want none", leader, hint)
 		}
 	}
-	if _, _, err := readAnswer(g.answer(nil, errors.New("disk on fire"))); err == nil || err.Error() != "leader answers: disk on fire" {
+	if _, _, err := readAnswer(g.answer(nil, errors.New("disk on fire"))); err == nil || err.Error() != "the leader returned an error: disk on fire" {
 		t.Errorf("got %v", err)
 	}
 	for _, b := range [][]byte{nil, {0}, {99}, {byte(statusAnswered)}} {

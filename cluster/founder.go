@@ -12,9 +12,9 @@ func (f *formation) proposeAlone(mine standing, answers []standing, found string
 	knowsCluster := func(s standing) bool { return s.Stage != blank || s.Claim != "" }
 	switch {
 	case knowsCluster(mine) || slices.ContainsFunc(answers, knowsCluster):
-		return cmp.Or(found, "the others are about to form one"), nil
+		return cmp.Or(found, "the other nodes are bootstrapping a cluster"), nil
 	case mine.Name != f.founder:
-		return fmt.Sprintf("%s founds it alone (--founder); %s", f.founder, noMemberAdvice(f.self)), nil
+		return fmt.Sprintf("%s is the bootstrap node (--founder); %s", f.founder, noMemberAdvice(f.self)), nil
 	}
 	return f.propose(mine, nil)
 }

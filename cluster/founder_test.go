@@ -20,7 +20,7 @@ func TestOnlyTheFounderFounds(t *testing.T) {
 		c := newFounded(t)
 		c.start(0)
 		time.Sleep(someRounds)
-		c.awaitReason(0, "n2 founds it alone")
+		c.awaitReason(0, "n2 is the bootstrap node")
 		c.start(1)
 		c.awaitReason(0, "which has no member n1")
 		c.change(1, AddMember, 0)

@@ -36,7 +36,7 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 	}
 	// What a snapshot writes is in the heap. If it filled the disk, the log would end the node.
 	if r := n.gauges.read(); r.lowDisk && r.free < r.heap+n.stores.Bodies.Pending() {
-		return nil, nil, fmt.Errorf("take snapshot: only %d MiB of this node's disk are free", r.free>>20)
+		return nil, nil, fmt.Errorf("take snapshot: the disk of this node has only %d MiB free", r.free>>20)
 	}
 	if err := n.group.takeSnapshot(); err != nil {
 		return nil, nil, fmt.Errorf("take snapshot: %w", err)

@@ -127,7 +127,7 @@ func (g *gateway) keepSession(ctx context.Context) {
 			g.log.Info("session opened", "index", outcome.Index)
 			continue
 		}
-		g.log.Debug("session not opened", "err", errors.Join(err, outcome.Err))
+		g.log.Debug("cannot open session", "err", errors.Join(err, outcome.Err))
 		sleep(ctx, retryEvery)
 	}
 }

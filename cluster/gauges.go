@@ -98,15 +98,15 @@ func (g *gauges) report(before, now reading) {
 	}
 	switch {
 	case now.fullHeap && !before.fullHeap:
-		g.log.Warn("memory is over the limit, sends wait", "heap_bytes", now.heap, "limit_bytes", g.memory,
-			"advice", "empty the queues, or raise --memory")
+		g.log.Warn("memory use is over the limit; sends are throttled", "heap_bytes", now.heap, "limit_bytes", g.memory,
+			"advice", "consume or purge messages, or raise --memory")
 	case before.fullHeap && !now.fullHeap:
-		g.log.Info("memory is below the limit again", "heap_bytes", now.heap, "limit_bytes", g.memory)
+		g.log.Info("memory use is below the limit again", "heap_bytes", now.heap, "limit_bytes", g.memory)
 	}
 	if panics := g.machine.Panics(); panics != g.panics {
 		g.panics = panics
 		if p, ok := g.machine.LastPanic(); ok {
-			g.log.Error("command panicked; its queue is damaged, if it names one", "index", p.Index, "command", p.Command,
+			g.log.Error("command panicked; its queue, if any, is marked as damaged", "index", p.Index, "command", p.Command,
 				"account", p.Queue.Account, "queue", p.Queue.Name, "panic", p.Value, "stack", p.Stack)
 		}
 	}

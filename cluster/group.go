@@ -200,7 +200,7 @@ func (g *group) reopen(repair func() error) error {
 	g.lower()
 	g.asked.end()
 	if err := g.raft.Load().Shutdown().Error(); err != nil {
-		return fmt.Errorf("end raft: %w", err)
+		return fmt.Errorf("shut down raft: %w", err)
 	}
 	if err := g.rewindable(); err != nil {
 		return err
@@ -228,7 +228,7 @@ func (g *group) rewindable() error {
 		return err
 	}
 	if err := g.stores.TakeFirstSnapshot(g.machine); err != nil {
-		return fmt.Errorf("take snapshot to go back to: %w", err)
+		return fmt.Errorf("take snapshot before reopening raft: %w", err)
 	}
 	return nil
 }

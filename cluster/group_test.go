@@ -222,7 +222,7 @@ func TestRaftLogger(t *testing.T) {
 	if got := strings.Count(out.String(), "\n"); got != 1 {
 		t.Errorf("got %d lines, want the second election alone:\n%s", got, out.String())
 	}
-	for _, want := range []string{"level=INFO", `msg="raft reports"`, `text="` + election + `"`, "last_leader_id=n2"} {
+	for _, want := range []string{"level=INFO", `msg="raft library message"`, `text="` + election + `"`, "last_leader_id=n2"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%s is missing in %s", want, out.String())
 		}

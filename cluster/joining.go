@@ -41,7 +41,7 @@ func (f *formation) enter(other standing) {
 		return
 	}
 	f.identity = id
-	f.log.Info("cluster joined", "cluster_id", id.ClusterID, "raft_id", id.RaftID)
+	f.log.Info("joined the cluster", "cluster_id", id.ClusterID, "raft_id", id.RaftID)
 	close(f.formed)
 }
 
@@ -71,5 +71,5 @@ func (f *formation) noteClaim(by, cluster string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.claimedUntil = f.elapsed() + claimFor
-	f.claim = fmt.Sprintf("%s is called by a member of cluster %q that its --cluster does not name", f.self.Name, cluster)
+	f.claim = fmt.Sprintf("%s was contacted by a member of cluster %q that is not listed in its --cluster", f.self.Name, cluster)
 }

@@ -62,13 +62,13 @@ func (g *group) takeOver(ctx context.Context) error {
 	g.clock.Lead(applied, lag, term)
 	g.proposing.Store(true)
 	if err := g.form(ctx, g.seed()); err != nil {
-		return fmt.Errorf("form cluster: %w", err)
+		return fmt.Errorf("bootstrap cluster: %w", err)
 	}
 	if err := g.raiseVersion(ctx, raftfsm.RollingVersion); err != nil {
 		return err
 	}
 	if err := g.noteLag(ctx); err != nil {
-		return fmt.Errorf("note the lag of cluster time: %w", err)
+		return fmt.Errorf("record the lag of cluster time: %w", err)
 	}
 	g.term.Store(term)
 	g.changes.Add(1)
@@ -109,7 +109,7 @@ func (g *group) form(ctx context.Context, seed raftfsm.Settings) error {
 		return err
 	}
 	if settings.ClusterID != seed.ClusterID {
-		return fmt.Errorf("%w: the state is of cluster %s, %s of %s", store.ErrIdentity, settings.ClusterID, store.IdentityFile, seed.ClusterID)
+		return fmt.Errorf("%w: the state belongs to cluster %s, but %s names cluster %s", store.ErrIdentity, settings.ClusterID, store.IdentityFile, seed.ClusterID)
 	}
 	g.compareSettings()
 	return nil
@@ -135,7 +135,7 @@ func (g *group) compareSettings() {
 			if g.setCommand != nil && raftfsm.IsChangeable(given.Name) {
 				facts = append(facts, "change_with", g.setCommand(given))
 			}
-			g.log.Warn("setting differs; the state is obeyed", facts...)
+			g.log.Warn("setting differs from the value stored in the cluster; the stored value applies", facts...)
 		}
 	})
 }
@@ -155,10 +155,10 @@ func (g *group) follow(ctx context.Context) {
 		g.lower()
 		switch {
 		case leads:
-			g.log.Info("this node leads", "term", g.raft.Load().CurrentTerm())
+			g.log.Info("this node is now the leader", "term", g.raft.Load().CurrentTerm())
 			g.serve(ctx)
 		case led:
-			g.log.Info("this node leads no longer")
+			g.log.Info("this node is no longer the leader")
 		}
 	}
 }
@@ -174,7 +174,7 @@ func (g *group) serve(ctx context.Context) {
 			g.fatal(ExitIdentity, err)
 			return
 		}
-		g.log.Warn("leadership not taken over", "err", err)
+		g.log.Warn("cannot take over as leader", "err", err)
 		sleep(ctx, retryEvery)
 	}
 }

@@ -33,7 +33,7 @@ func TestOrdinaryLifeWarnsOfNothing(t *testing.T) {
 		c.start(leader)
 		c.awaitReady()
 		time.Sleep(time.Minute)
-		warnings := strings.Count(log.String(), `msg="member does not answer"`)
+		warnings := strings.Count(log.String(), `msg="member does not respond"`)
 		if lines := strings.Count(log.String(), "\n"); lines != warnings || warnings != 2 {
 			t.Errorf("got %d lines, %d of them of the member that was killed; want 2 by the two that live:\n%s", lines, warnings, log.String())
 		}
@@ -85,12 +85,12 @@ func TestContact(t *testing.T) {
 	}{
 		{0, errors.New("broken"), ""},
 		{1, refused, ""}, // it may yet come up
-		{pingGrace, refused, "member does not answer"},
+		{pingGrace, refused, "member does not respond"},
 		{pingGrace, refused, ""},
 		{pingGrace, nil, "member is up"},
 		{pingGrace, nil, ""},
 		{pingGrace, errors.New("broken"), ""},
-		{pingGrace, errors.New("broken"), "no answer in time"},
+		{pingGrace, errors.New("broken"), "the request timed out"},
 		{pingGrace, refused, "refused"},
 		{pingGrace, nil, "member is up"},
 	} {

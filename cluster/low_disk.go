@@ -43,9 +43,9 @@ func (h lowDiskHandOver) attempt() bool {
 		return false
 	}
 	if err := h.group.transfer(to); err != nil {
-		h.group.log.Warn("leadership stays on a disk below its reserve", "tried", to.Name, "err", err, "again_in", lowDiskPause)
+		h.group.log.Warn("cannot transfer leadership, although disk space is below the reserve", "tried", to.Name, "err", err, "again_in", lowDiskPause)
 	} else {
-		h.group.log.Warn("leadership handed over: the disk is below its reserve", "to", to.Name)
+		h.group.log.Warn("leadership transferred because disk space is below the reserve", "to", to.Name)
 	}
 	return true
 }

@@ -89,7 +89,7 @@ func memberCommand(action MemberAction, t peer.Target) string {
 
 // replaceAdvice is the way back for a member whose data is of no use any more.
 func replaceAdvice(t peer.Target) string {
-	return "start it on an empty data folder and run " + memberCommand(ReplaceMember, t)
+	return "start it with an empty data directory and run " + memberCommand(ReplaceMember, t)
 }
 
 func (c MemberChange) target() peer.Target { return peer.Target{Name: c.Name, Address: c.Address} }
@@ -99,18 +99,18 @@ var hostName = regexp.MustCompile(`^[A-Za-z0-9._:%-]{1,255}$`)
 
 func (c MemberChange) check() error {
 	if !nodeName.MatchString(c.Name) {
-		return refuseChange(RefusedInvalid, "member %q: a name must match %s", c.Name, nodeName)
+		return refuseChange(RefusedInvalid, "member %q: the name must match %s", c.Name, nodeName)
 	}
 	switch c.Action {
 	case RemoveMember:
 		return nil
 	case AddMember, ReplaceMember, MoveMember:
 		if host, err := peer.SplitAddress(c.Address); err != nil || !hostName.MatchString(host) || net.ParseIP(host).IsUnspecified() {
-			return refuseChange(RefusedInvalid, "address %q: want the HOST:PORT at which the members reach the peer port of %s", c.Address, c.Name)
+			return refuseChange(RefusedInvalid, "address %q: expected the HOST:PORT at which the other members reach the peer port of %s", c.Address, c.Name)
 		}
 		return nil
 	}
-	return refuseChange(RefusedInvalid, "action %q: want add, remove, replace or move", c.Action)
+	return refuseChange(RefusedInvalid, "action %q: expected add, remove, replace or move", c.Action)
 }
 
 // ChangeMembers has the leader take the next step of a change, and tells how far that is. The
@@ -124,14 +124,14 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 		return MemberProgress{}, err
 	}
 	if n.members.alone() && c.Action == RemoveMember {
-		return MemberProgress{}, refuseChange(RefusedAlone, "%s runs alone: there is no member to remove", n.config.NodeName)
+		return MemberProgress{}, refuseChange(RefusedAlone, "%s is a single node: there is no member to remove", n.config.NodeName)
 	}
 	if n.members.alone() {
 		return MemberProgress{}, refuseChange(RefusedAlone,
-			"%s runs alone, without a peer port: restart it with a --cluster that names it and the nodes to come", n.config.NodeName)
+			"%s is a single node without a peer port: restart it with a --cluster that lists it and the nodes that will join", n.config.NodeName)
 	}
 	if n.clusterID() == "" {
-		return MemberProgress{}, refuseChange(RefusedAlone, "%s is of no cluster yet: ask a member, by its --admin", n.config.NodeName)
+		return MemberProgress{}, refuseChange(RefusedAlone, "%s has not joined a cluster yet: set --admin to the admin port of a member", n.config.NodeName)
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()
@@ -144,13 +144,13 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 			}
 		}
 		if !sleep(ctx, pingEvery) {
-			return MemberProgress{}, fmt.Errorf("%w: members are changed by a majority of %s", ErrNoLeader, n.members.roster().voters())
+			return MemberProgress{}, fmt.Errorf("%w: a membership change needs a majority of %s", ErrNoLeader, n.members.roster().voters())
 		}
 	}
 	if c.Action == RemoveMember && c.Name == n.config.NodeName {
-		return atStage(StageDone, "%s is no member", c.Name), nil
+		return atStage(StageDone, "%s is not a member", c.Name), nil
 	}
-	return MemberProgress{}, refuseChange(RefusedAlone, "%s was removed from its cluster: ask a member, by its --admin", n.config.NodeName)
+	return MemberProgress{}, refuseChange(RefusedAlone, "%s was removed from its cluster: set --admin to the admin port of a member", n.config.NodeName)
 }
 
 // whomToAsk is the leader, or all members if there is none: perhaps for want of the address that a
@@ -204,7 +204,7 @@ func (n *Node) takeStep(ctx context.Context, c MemberChange) stepAnswer {
 		return err
 	})
 	if err != nil {
-		n.config.Logger.Debug("members not changed", "action", c.Action, "member", c.Name, "err", err)
+		n.config.Logger.Debug("membership change failed", "action", c.Action, "member", c.Name, "err", err)
 		refusal, _ := errors.AsType[*MemberError](err)
 		return stepAnswer{Refusal: refusal}
 	}

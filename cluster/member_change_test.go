@@ -124,7 +124,7 @@ func TestAddMember(t *testing.T) {
 			t.Errorf("got %q, want a hint that the address may be wrong", p.Detail)
 		}
 		c.start(added)
-		c.expectRefusal(added, AddMember, added, RefusedAlone, "ask a member")
+		c.expectRefusal(added, AddMember, added, RefusedAlone, "set --admin to the admin port of a member")
 		c.underLoad(through, func() {
 			if stages := c.change(through, AddMember, added); stages[0] != StageCatchingUp {
 				t.Errorf("got stages %v", stages)
@@ -184,7 +184,7 @@ func TestRemoveLeader(t *testing.T) {
 		if got := c.list[other].Status().Term; got != term {
 			t.Errorf("the term went from %d to %d", term, got)
 		}
-		c.expectRefusal(other, AddMember, old, RefusedNotEmpty, "empty data folder")
+		c.expectRefusal(other, AddMember, old, RefusedNotEmpty, "empty data directory")
 		c.stop(old)
 		c.expectVoters()
 	})
@@ -340,8 +340,8 @@ func TestChangesThatAreRefused(t *testing.T) {
 			c.expectRefusal(up, AddMember, stranger, reason, address)
 		}
 		c.kill(down) // and counts as up for a second
-		c.expectRefusal(up, RemoveMember, up, RefusedQuorum, "bring back or remove "+c.self(down).Name)
-		c.expectRefusal(up, RemoveMember, leader, RefusedQuorum, "bring back or remove "+c.self(down).Name)
+		c.expectRefusal(up, RemoveMember, up, RefusedQuorum, "restart or remove "+c.self(down).Name)
+		c.expectRefusal(up, RemoveMember, leader, RefusedQuorum, "restart or remove "+c.self(down).Name)
 		c.wipe(down)
 		c.start(down)
 		c.expectRefusal(up, MoveMember, down, RefusedConflict, "member replace")
@@ -368,7 +368,7 @@ func TestLostMemberIsReplacedBeforeVersion3(t *testing.T) {
 		time.Sleep(2 * upFor)
 		c.expectRefusal(0, ReplaceMember, 2, RefusedVersion, "state-version-limit")
 		do(t, c.list[0], raftfsm.SetSetting{Name: "state-version-limit", Value: "3"})
-		c.expectRefusal(0, AddMember, added, RefusedVersion, "bring back or remove n3")
+		c.expectRefusal(0, AddMember, added, RefusedVersion, "restart or remove n3")
 		c.stop(added)
 		c.change(0, ReplaceMember, 2)
 		c.expectVoters()
@@ -481,14 +481,14 @@ func TestWipedFoundersFormNoSecondCluster(t *testing.T) {
 		c.start(0)
 		time.Sleep(2 * claimFor)
 		for i := range 2 {
-			c.awaitReason(i, "is called by a member of cluster")
+			c.awaitReason(i, "was contacted by a member of cluster")
 		}
 	})
 }
 
 func TestListOfOneMemberSaysHowToGrow(t *testing.T) {
 	err := CheckMembers([]peer.Target{{Name: "n1", Address: "n1:1"}}, "n1")
-	if err == nil || !strings.Contains(err.Error(), "nodes to come") {
+	if err == nil || !strings.Contains(err.Error(), "nodes that will join") {
 		t.Errorf("got %v, want a refusal with advice", err)
 	}
 }

@@ -394,11 +394,11 @@ func TestMemberThatIsLookedForElsewhere(t *testing.T) {
 		n := c.start(follower)
 		send(t, c.list[c.leader()], "missed", 0)
 		time.Sleep(time.Minute)
-		const want = "the leader does not reach this node at elsewhere:1, where --cluster has it"
+		const want = "the leader cannot reach this node at elsewhere:1, its address in --cluster"
 		if ready, reasons := n.Ready(); ready || !slices.Contains(reasons, want) {
 			t.Errorf("got ready %v, %q, want %q among the reasons", ready, reasons, want)
 		}
-		if got := strings.Count(log.String(), "the leader does not reach this node"); got != 1 {
+		if got := strings.Count(log.String(), "the leader cannot reach this node"); got != 1 {
 			t.Errorf("got %d warnings, want 1:\n%s", got, log.String())
 		}
 		c.stop(follower)

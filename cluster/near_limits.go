@@ -56,15 +56,15 @@ func (g *gauges) warnOfLimits(r reading) (near []string) {
 	switch warn, allClear := g.diskWarning.observe(r.nearDisk, now); {
 	case warn:
 		g.log.Warn("disk space is running out", "free_bytes", r.free, "reserve_bytes", g.reserve,
-			"advice", "empty the queues, or make room on the disk")
+			"advice", "consume or purge messages, or free disk space")
 	case allClear:
-		g.log.Info("disk space is ample again", "free_bytes", r.free, "reserve_bytes", g.reserve)
+		g.log.Info("disk space is sufficient again", "free_bytes", r.free, "reserve_bytes", g.reserve)
 	}
 	switch warn, allClear := g.memoryWarning.observe(isNear(r.heap, g.memory), now); {
 	case warn:
-		g.log.Warn("memory is running out", "heap_bytes", r.heap, "limit_bytes", g.memory, "advice", "empty the queues, or raise --memory")
+		g.log.Warn("memory is running out", "heap_bytes", r.heap, "limit_bytes", g.memory, "advice", "consume or purge messages, or raise --memory")
 	case allClear:
-		g.log.Info("memory is ample again", "heap_bytes", r.heap, "limit_bytes", g.memory)
+		g.log.Info("memory is sufficient again", "heap_bytes", r.heap, "limit_bytes", g.memory)
 	}
 	if g.diskWarning.stands {
 		near = append(near, HeldForDisk)

@@ -58,7 +58,7 @@ func TestWarningDoesNotFlicker(t *testing.T) {
 		now += step.after
 		near := g.warnOfLimits(reading{heap: step.heap})
 		if said := log.String(); slices.Contains(near, HeldForMemory) != step.stands ||
-			strings.Count(said, "memory is running out") != step.warnings || strings.Count(said, "memory is ample") != step.allClears {
+			strings.Count(said, "memory is running out") != step.warnings || strings.Count(said, "memory is sufficient") != step.allClears {
 			t.Fatalf("%+v: got %v and\n%s", step, near, said)
 		}
 	}

@@ -109,7 +109,7 @@ func (p *pings) seek(ctx context.Context, first peer.Target) error {
 	for _, to := range p.members.elsewhere(first) {
 		err := p.ping(ctx, to)
 		if err == nil {
-			p.log.Info("member answers at another address", "member", to.Name, "address", to.Address, "before", first.Address)
+			p.log.Info("member responds at a different address", "member", to.Name, "address", to.Address, "before", first.Address)
 			return nil
 		}
 		if _, foreign := peer.OtherCluster(err); foreign || peer.Misfit(err) {
@@ -144,13 +144,13 @@ func (c *contact) note(err error, now time.Duration) {
 	case reason == "" && c.failures == 1: // as its connections break; the next try may tell more
 		return
 	case !c.met && now-c.since < pingGrace:
-		c.log.Debug("member does not answer yet", "member", c.to.Name, "address", c.to.Address, "err", err)
+		c.log.Debug("member has not responded yet", "member", c.to.Name, "address", c.to.Address, "err", err)
 		return
 	case reason == "":
-		reason = "no answer in time"
+		reason = "the request timed out"
 	}
 	if reason != c.said {
-		c.log.Warn("member does not answer", "member", c.to.Name, "address", c.to.Address, "reason", reason)
+		c.log.Warn("member does not respond", "member", c.to.Name, "address", c.to.Address, "reason", reason)
 		c.said = reason
 	}
 }
@@ -167,7 +167,7 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 	received := p.elapsed()
 	var pong pong
 	if err := json.Unmarshal(answer, &pong); err != nil {
-		return fmt.Errorf("decode pong of %s: %w", to.Name, err)
+		return fmt.Errorf("decode ping response from %s: %w", to.Name, err)
 	}
 	pong.Name = to.Name // the port has checked who answers
 	if s, ok := p.members.roster().named(to.Name); !ok || !s.is(pong.RaftID) {
@@ -231,7 +231,7 @@ func (n *Node) heard(p pong, sent, received time.Duration) {
 	}
 	if n.members.isNewLeader(p) {
 		n.group.changes.Add(1)
-		n.config.Logger.Info("member leads", "member", p.Name, "term", p.Term)
+		n.config.Logger.Info("member is the leader", "member", p.Name, "term", p.Term)
 	}
 	switch {
 	case n.group.leading.Load():
@@ -249,7 +249,7 @@ func (n *Node) heard(p pong, sent, received time.Duration) {
 func (n *Node) noticeUnreached(leader string) {
 	unreached := n.members.isUnreachedBy(leader)
 	if n.unreached.Swap(unreached) != unreached && unreached {
-		n.config.Logger.Warn("the leader does not reach this node, which reaches it", "leader", leader,
+		n.config.Logger.Warn("the leader cannot reach this node, although this node can reach the leader", "leader", leader,
 			"address", n.members.self.Address, "listens", n.config.PeerListener.Addr().String())
 	}
 }

@@ -45,12 +45,12 @@ func (p position) below(notes []store.Note) (store.Note, bool) {
 
 // olderCopyAdvice is what the operator of a node on an older copy must know.
 func olderCopyAdvice(t peer.Target) string {
-	return "stop it and bring its newest data folder back, or " + replaceAdvice(t) + "; until then the others need a majority without it"
+	return "stop the node and put its latest data directory back, or " + replaceAdvice(t) + "; until then the other members need a quorum without it"
 }
 
 var (
-	errOtherHistory = errors.New("what it has committed is not what this node has committed: a member was started on an older copy of its data folder")
-	errNotUpgraded  = errors.New("this node's data folder is of format 1 still")
+	errOtherHistory = errors.New("its committed log differs from the committed log of this node: a member was started on a stale copy of its data directory")
+	errNotUpgraded  = errors.New("the data directory of this node still has format 1")
 )
 
 // gate is the peer.Gate of a member. It keeps raft, which trusts that nobody forgets, away from
@@ -84,7 +84,7 @@ func (t *gate) position(to string) position {
 func (t *gate) Admit(m peer.Meeting) error {
 	var said, theirs position
 	if err := cmp.Or(json.Unmarshal([]byte(m.Mine), &said), json.Unmarshal([]byte(m.Theirs), &theirs)); err != nil {
-		return fmt.Errorf("its hello is not understood: %w", err)
+		return fmt.Errorf("its handshake is malformed: %w", err)
 	}
 	g, mine := t.group(), t.position(m.With)
 	if err := g.checkSeats(m, theirs); err != nil {
@@ -143,7 +143,7 @@ func (t *gate) checkCopies(mine, theirs position, noted []store.Note) error {
 	// A node that has taken part already is needed for what was acknowledged since.
 	if g.raft.Load().CommitIndex() == 0 && g.outdated() == nil {
 		g.stores.Committed.Hear(note)
-		g.log.Error("this node takes no part in the cluster", "reason", err, "term", mine.Term, "last", mine.Last, "witness", theirs.RaftID)
+		g.log.Error("this node is excluded from the cluster", "reason", err, "term", mine.Term, "last", mine.Last, "witness", theirs.RaftID)
 		t.hangUp()
 	}
 	return err
@@ -163,12 +163,12 @@ func (g *group) outdated() error {
 func (g *group) olderCopy(who string, n store.Note) error {
 	name := nameOf(raft.ServerID(n.RaftID))
 	s, _ := g.members.roster().named(name)
-	return fmt.Errorf("%s runs on an older copy of its data folder, for %s had reported term %d and entry %d as committed: %s",
+	return fmt.Errorf("%s is running on a stale copy of its data directory (%s had already reported term %d and commit index %d): %s",
 		who, name, n.Term, n.Committed, olderCopyAdvice(peer.Target{Name: name, Address: s.Address}))
 }
 
 func checkVersions(mine, theirs position) error {
-	const text = "state version %d is in force, and %s knows only up to %d: start it with a newer Holdfast"
+	const text = "the cluster is at state version %d, but %s supports only versions up to %d: start it with a newer release"
 	switch {
 	case theirs.Supports < mine.InForce:
 		return fmt.Errorf(text, mine.InForce, "that member", theirs.Supports)

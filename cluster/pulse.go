@@ -50,7 +50,7 @@ func (p *pulse) work(ctx context.Context) time.Duration {
 			err = outcome.Err
 		}
 		if err != nil {
-			p.log.Debug("pulse was not applied", "err", err)
+			p.log.Debug("tick was not applied", "err", err)
 			return pulseEvery
 		}
 	}

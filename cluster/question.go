@@ -11,7 +11,7 @@ import (
 
 // errUnanswered says that a question met a fault, which the leader has logged. As with every
 // question, nothing was done.
-var errUnanswered = fmt.Errorf("%w: the question could not be answered", ErrNoLeader)
+var errUnanswered = fmt.Errorf("%w: the read could not be served", ErrNoLeader)
 
 // read has the leader answer from its state, without an entry (raftfsm.Machine.Read). It tries
 // until there is an answer or no time. The error is ErrNoLeader or raftfsm.ErrNeedsLog.
@@ -52,7 +52,7 @@ func (n *Node) readMissing(ctx context.Context, c raftfsm.Command, timeout time.
 func (g *group) read(c raftfsm.Command) (raftfsm.Outcome, error) {
 	outcome, err := g.machine.Read(g.clock.Now(), c)
 	if err != nil && !errors.Is(err, raftfsm.ErrNeedsLog) {
-		g.log.Error("question was not answered", "err", err)
+		g.log.Error("linearizable read failed", "err", err)
 		return raftfsm.Outcome{}, errUnanswered
 	}
 	return outcome, err

@@ -24,7 +24,7 @@ const (
 )
 
 // errAskAgain says that no leader has answered this time.
-var errAskAgain = errors.New("ask again")
+var errAskAgain = errors.New("retry the read")
 
 // question is one on its way to the leader.
 type question struct {
@@ -156,7 +156,7 @@ func (g *gateway) answerQuestions(ctx context.Context, from string, request []by
 func (g *gateway) appendQuestionAnswer(dst, command []byte) []byte {
 	c, err := raftfsm.DecodeGuarded(command)
 	if err != nil {
-		g.log.Error("question was not understood", "err", err)
+		g.log.Error("malformed read request from a member", "err", err)
 		return append(dst, byte(statusFault))
 	}
 	switch outcome, err := g.group.read(c); {

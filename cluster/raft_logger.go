@@ -38,7 +38,7 @@ func (s raftSink) Accept(name string, level hclog.Level, text string, args ...an
 		key, _ := args[i].(string)
 		attrs = append(attrs, slog.Any(strings.ReplaceAll(key, "-", "_"), args[i+1]))
 	}
-	s.log.LogAttrs(context.Background(), to, "raft reports", attrs...)
+	s.log.LogAttrs(context.Background(), to, "raft library message", attrs...)
 }
 
 // levelOf is the level of what raft says: an error is what needs hands, a warning what

@@ -64,9 +64,9 @@ func diskReason(r reading, reserve int64, installed error) string {
 	if !r.lowDisk {
 		return ""
 	}
-	reason := fmt.Sprintf("the disk has %.1f MiB free, below the reserve of %.1f MiB: give it room", inMiB(r.free), inMiB(reserve))
+	reason := fmt.Sprintf("the disk has %.1f MiB free, below the reserve of %.1f MiB: free disk space", inMiB(r.free), inMiB(reserve))
 	if r.broken {
-		reason = "the disk does not tell how much is free"
+		reason = "free disk space cannot be determined"
 	}
 	if installed != nil {
 		reason += "; the leader's snapshot could not be stored: " + installed.Error()
@@ -147,10 +147,10 @@ func (n *Node) unready() []string {
 	}
 	reasons = append(reasons, n.strangers()...)
 	if n.unreached.Load() {
-		reasons = append(reasons, fmt.Sprintf("the leader does not reach this node at %s, where --cluster has it", n.members.self.Address))
+		reasons = append(reasons, fmt.Sprintf("the leader cannot reach this node at %s, its address in --cluster", n.members.self.Address))
 	}
 	if s, _ := n.members.roster().named(n.config.NodeName); s.id == n.group.id && s.Address != "" && s.Target != n.members.self {
-		reasons = append(reasons, fmt.Sprintf("the cluster has this node at %s: if it has moved, run %s", s.Address, memberCommand(MoveMember, n.members.self)))
+		reasons = append(reasons, fmt.Sprintf("this node is registered at %s: if it has moved, run %s", s.Address, memberCommand(MoveMember, n.members.self)))
 	}
 	return reasons
 }

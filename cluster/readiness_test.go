@@ -10,7 +10,7 @@ import (
 )
 
 func TestDiskReason(t *testing.T) {
-	const room = "the disk has 0.5 MiB free, below the reserve of 2.0 MiB: give it room"
+	const room = "the disk has 0.5 MiB free, below the reserve of 2.0 MiB: free disk space"
 	full := fmt.Errorf("write state.bin: %w", syscall.ENOSPC)
 	for _, test := range []struct {
 		name      string
@@ -27,7 +27,7 @@ func TestDiskReason(t *testing.T) {
 			full,
 			room + "; the leader's snapshot could not be stored: write state.bin: no space left on device",
 		},
-		{"no answer", reading{lowDisk: true, broken: true}, nil, "the disk does not tell how much is free"},
+		{"no answer", reading{lowDisk: true, broken: true}, nil, "free disk space cannot be determined"},
 	} {
 		if got := diskReason(test.look, 2<<20, test.installed); got != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
@@ -48,7 +48,7 @@ func TestLowDiskIsAReasonOfAMember(t *testing.T) {
 	c.isolate(0)
 	c.await("reasons with the disk", 30*time.Second, func() bool {
 		ready, reasons := c.list[0].Ready()
-		return !ready && strings.Contains(strings.Join(reasons, ", "), "below the reserve of 4398046511104.0 MiB: give it room")
+		return !ready && strings.Contains(strings.Join(reasons, ", "), "below the reserve of 4398046511104.0 MiB: free disk space")
 	})
 }
 

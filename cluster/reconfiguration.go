@@ -51,9 +51,9 @@ func (r reconfiguration) step(ctx context.Context, c MemberChange) (MemberProgre
 	case c.Action == RemoveMember && seated:
 		return r.remove(ctx, s)
 	case c.Action == RemoveMember:
-		return r.done("%s is no member", c.Name), nil
+		return r.done("%s is not a member", c.Name), nil
 	case len(holders) > 0:
-		return MemberProgress{}, refuseChange(RefusedConflict, "%s is the address of member %s: move or remove that one first", c.Address, holders)
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is the address of member %s: move or remove that member first", c.Address, holders)
 	case c.Action == MoveMember && seated:
 		return r.move(ctx, s, c.target())
 	case c.Action == MoveMember:
@@ -71,19 +71,19 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 	same := seated && s.is(node.RaftID)
 	switch {
 	case seated && s.Target != to && (same || c.Action == AddMember):
-		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a member already, at %s: run %s if it has moved with its data, or %s if it is empty",
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is already a member at %s: run %s if it has moved with its data, or %s if it has no data",
 			s.Name, s.Address, memberCommand(MoveMember, to), memberCommand(ReplaceMember, to))
 	case err != nil && !foreign:
-		return atStage(StageWaiting, "%s; check that this is its peer port, and that it runs, on an empty data folder", notReachable(to, err)), nil
+		return atStage(StageWaiting, "%s; check that the node is running with an empty data directory and that this is its peer port", notReachable(to, err)), nil
 	case same:
 		return r.progressOf(s), nil
 	case node.Stage != blank:
 		return MemberProgress{}, refuseChange(RefusedNotEmpty,
-			"%s has the data of another cluster or of a removed member: start it on an empty data folder, with this cluster's members in its --cluster", to)
+			"%s has the data of another cluster or of a removed member: start it with an empty data directory and with this cluster's members in --cluster", to)
 	case node.Supports < max(membersVersion, r.machine.Version()):
 		return MemberProgress{}, olderProgram(c.Name)
 	case seated && c.Action == AddMember:
-		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a member already, with another data folder: run %s", s.Name, memberCommand(ReplaceMember, to))
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is already a member, with a different data directory: run %s", s.Name, memberCommand(ReplaceMember, to))
 	case seated:
 		return r.remove(ctx, s)
 	}
@@ -98,7 +98,7 @@ func (r reconfiguration) add(ctx context.Context, s seat) (MemberProgress, error
 	if err := r.requireVersion(ctx); err != nil {
 		return MemberProgress{}, err
 	}
-	return r.progressOf(s), r.put(s, "member added, without a vote until it has caught up")
+	return r.progressOf(s), r.put(s, "member added as a non-voter")
 }
 
 // progressOf tells how far a member is from being a voter that is ready.
@@ -108,19 +108,19 @@ func (r reconfiguration) progressOf(s seat) MemberProgress {
 	_, unaware := peer.OtherCluster(silent) // as it is for a moment after it was added
 	switch {
 	case silent != nil && !unaware:
-		return atStage(StageWaiting, "%s does not take part: %s", s.Name, whyUnreachable(silent, r.clusterID()))
+		return atStage(StageWaiting, "%s is not replicating: %s", s.Name, whyUnreachable(silent, r.clusterID()))
 	case !s.votes:
-		p := atStage(StageCatchingUp, "%s catches up, and votes when it has", s.Name)
+		p := atStage(StageCatchingUp, "%s is catching up and will then become a voter", s.Name)
 		if heard.LowDisk {
 			p.Detail += "; its disk is below the reserve"
 		}
 		if needed := r.Identities().MasterKey(); needed != "" && heard.Applied > 0 && !slices.Contains(heard.MasterKeys, needed) {
-			p.Detail += "; it lacks master key " + needed + ": restart it with the --master-key-file of the others"
+			p.Detail += "; it lacks master key " + needed + ": restart it with the same --master-key-file as the other members"
 		}
 		p.Applied, p.Goal = heard.Applied, r.machine.AppliedIndex()
 		return p
 	case s.id != r.group.id && !heard.Ready:
-		return atStage(StageWaiting, "%s is not ready yet; its own status says why", s.Name)
+		return atStage(StageWaiting, "%s is not ready yet; its status shows the reason", s.Name)
 	}
 	return r.done("%s is a voter at %s", s.Name, s.Address)
 }
@@ -134,7 +134,7 @@ func (r reconfiguration) done(format string, args ...any) MemberProgress {
 	return atStage(StageDone, format, args...)
 }
 
-func spreading() MemberProgress { return atStage(StageWaiting, "the members learn of the change") }
+func spreading() MemberProgress { return atStage(StageWaiting, "the change is being replicated to the members") }
 
 // move records the address of a member that answers there. The member does that itself, as the
 // leader: raft v1.8.0 reads the address of a follower without its lock while it replicates.
@@ -143,13 +143,13 @@ func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (Memb
 	own, _ := node.memberNamed(s.Name)
 	switch {
 	case err != nil:
-		return atStage(StageWaiting, "%s; start it there, with its data folder", notReachable(to, err)), nil
+		return atStage(StageWaiting, "%s; start the node at that address with its data directory", notReachable(to, err)), nil
 	case !s.is(node.RaftID):
-		return MemberProgress{}, refuseChange(RefusedConflict, "%s has not the data folder of that member: bring it along, or %s", to, replaceAdvice(to))
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s does not have that member's data directory: move the directory there, or %s", to, replaceAdvice(to))
 	case s.Target == to:
 		return r.progressOf(s), nil
 	case own != to.String():
-		return MemberProgress{}, refuseChange(RefusedConflict, "its own --cluster has it as %s: name that address, or restart it with %s there", own, to)
+		return MemberProgress{}, refuseChange(RefusedConflict, "the node's own --cluster lists it as %s: use that address, or restart the node with %s in --cluster", own, to)
 	}
 	if err := r.requireVersion(ctx); err != nil {
 		return MemberProgress{}, err
@@ -161,7 +161,7 @@ func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (Memb
 	r.announceMove(ctx, to)
 	heard, fit := r.members.keepingUp(s.Name)
 	if !fit || !s.votes {
-		p := atStage(StageCatchingUp, "%s catches up at its new address", s.Name)
+		p := atStage(StageCatchingUp, "%s is catching up at its new address", s.Name)
 		p.Applied, p.Goal = heard.Applied, r.machine.AppliedIndex()
 		return p, nil
 	}
@@ -189,10 +189,10 @@ func (r reconfiguration) remove(ctx context.Context, s seat) (MemberProgress, er
 	}
 	if s.id == r.group.id {
 		r.group.handOver(r.members.successor)
-		return atStage(StageLeaving, "%s hands the leadership over", s.Name), nil
+		return atStage(StageLeaving, "%s is transferring leadership", s.Name), nil
 	}
 	if r.members.isUp(s.Name) && !r.askToLeave(ctx, r.members.locate(s)) {
-		return atStage(StageLeaving, "%s is not ready any more, so that its clients go elsewhere", s.Name), nil
+		return atStage(StageLeaving, "%s now reports not ready, so that load balancers stop sending it requests", s.Name), nil
 	}
 	return spreading(), r.commit(s, "member removed", func(leader *raft.Raft) raft.Future {
 		return leader.RemoveServer(s.id, r.index, r.group.timeout)
@@ -214,7 +214,7 @@ func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 	case err != nil:
 		return err
 	case !enough(down):
-		return refuseChange(RefusedQuorum, "the quorum would be lost: without %s the voters are %s, and no majority of them is ready; first bring back or remove %s",
+		return refuseChange(RefusedQuorum, "the quorum would be lost: without %s the voters are %s, and a majority of them is not ready; first restart or remove %s",
 			s.Name, rest.voters(), down.voters())
 	case s.id == r.group.id || r.members.isUp(s.Name) || len(down) > 1:
 		return r.requireVersion(ctx)
@@ -249,7 +249,7 @@ func (r reconfiguration) requireVersion(ctx context.Context) error {
 		return err
 	}
 	if len(down) > 0 {
-		return refuseChange(RefusedVersion, "this needs state version %d, which comes into force when all members are up with this program: first bring back or remove %s",
+		return refuseChange(RefusedVersion, "this change needs state version %d, which takes effect when all members are running this release: first restart or remove %s",
 			membersVersion, down)
 	}
 	return r.group.raiseVersion(ctx, membersVersion)
@@ -258,7 +258,7 @@ func (r reconfiguration) requireVersion(ctx context.Context) error {
 // checkPrograms fails if an older program is a member, or is meant to be able to return.
 func (r reconfiguration) checkPrograms() error {
 	if s := r.machine.Settings(); s.Version < membersVersion && s.VersionLimit != 0 && s.VersionLimit < membersVersion {
-		return refuseChange(RefusedVersion, "this needs state version %d, and the setting state-version-limit holds the cluster at %d: lift it first",
+		return refuseChange(RefusedVersion, "this change needs state version %d, but state-version-limit holds the cluster at %d: raise the limit or set it to 0",
 			membersVersion, s.VersionLimit)
 	}
 	for _, p := range r.members.up() {
@@ -270,7 +270,7 @@ func (r reconfiguration) checkPrograms() error {
 }
 
 func olderProgram(name string) *MemberError {
-	return &MemberError{Reason: RefusedVersion, Message: name + " runs an older Holdfast: upgrade it first"}
+	return &MemberError{Reason: RefusedVersion, Message: name + " runs an older release: upgrade it first"}
 }
 
 // put adds a seat to the configuration, or changes it there.
@@ -288,7 +288,7 @@ func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) ra
 	if err := r.group.asked.await(func() raft.Future { return change(r.group.raft.Load()) }); err != nil {
 		return fmt.Errorf("change member %s: %w", s.Name, err)
 	}
-	r.config.Logger.Info("members changed", "change", event, "member", s.Name, "address", s.Address, "raft_id", s.id)
+	r.config.Logger.Info("membership changed", "change", event, "member", s.Name, "address", s.Address, "raft_id", s.id)
 	return nil
 }
 
@@ -299,10 +299,10 @@ func (n *Node) dueChange(members roster) (s seat, event string) {
 		switch _, fit := n.members.keepingUp(s.Name); {
 		case s.id == n.group.id && (s.Address == "" || len(members) == 1 && s.Target != n.members.self):
 			s.Target = n.members.self
-			return s, "this node has an address now, and others can join it"
+			return s, "this node registered its peer address, so other nodes can join"
 		case !s.votes && fit:
 			s.votes = true
-			return s, "member has caught up and votes"
+			return s, "member caught up and was promoted to voter"
 		}
 	}
 	return seat{}, ""
@@ -315,7 +315,7 @@ func (n *Node) completeChanges(ctx context.Context) {
 			continue
 		}
 		if err := n.reconfigure(ctx, func(r reconfiguration) error { return r.complete(ctx) }); err != nil {
-			n.config.Logger.Debug("members not changed", "err", err)
+			n.config.Logger.Debug("membership change failed", "err", err)
 		}
 	}
 }

@@ -24,7 +24,7 @@ const (
 var (
 	errRemoved      = errors.New("this node was removed from its cluster")
 	errOtherRemoved = errors.New("it was removed from the cluster")
-	errOtherFolder  = errors.New("it has another data folder than the member of its name")
+	errOtherFolder  = errors.New("its data directory is not the one that the member of that name joined with")
 
 	// errNoMember is the answer to the clients of a node that was removed.
 	errNoMember = fmt.Errorf("%w: %w", ErrNoLeader, errRemoved)
@@ -83,7 +83,7 @@ func (g *group) noticeRemoval(m membership) {
 
 // removedReason is what a node says that was removed.
 func (n *Node) removedReason() string {
-	return fmt.Sprintf("%s: stop it; to have it back, start it on an empty data folder and run %s", errRemoved, memberCommand(AddMember, n.members.self))
+	return fmt.Sprintf("%s: stop it; to add it again, start it with an empty data directory and run %s", errRemoved, memberCommand(AddMember, n.members.self))
 }
 
 // takePart runs the loops of a member until ctx is done or the node is removed. It hangs up on
@@ -109,7 +109,7 @@ func (n *Node) takePart(ctx context.Context) {
 		n.group.noticeRemoval(now)
 		before = now
 	}
-	n.config.Logger.Warn("this node takes no part in the cluster", "reason", n.removedReason())
+	n.config.Logger.Warn("this node is excluded from the cluster", "reason", n.removedReason())
 	n.gateway.drain()
 	n.hangUp()
 }

@@ -122,11 +122,11 @@ func (r *replayer) unreadable(ctx context.Context, plan *sns.ReplayPlan, body ui
 		stall.since = r.group.elapsed()
 	}
 	if r.group.elapsed()-stall.since >= replayPatience || r.isLost(ctx, body) {
-		log.Error("replay skips a message: no member can read its body", "sequence", sns.SequenceText(plan.Skip()))
+		log.Error("replay skipped a message because no member can read its body", "sequence", sns.SequenceText(plan.Skip()))
 		return
 	}
 	if !known {
-		log.Warn("replay waits: a body is damaged here, and not every member answers that it has none")
+		log.Warn("replay is waiting: a message body is damaged on this node, and a member that has not responded may have an intact copy")
 	}
 	stall.retryAt = r.group.elapsed() + replayRetry
 	r.stalled[key] = stall

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	errDeposed            = errors.New("the request is of a term that has ended")
+	errDeposed            = errors.New("the request belongs to an earlier term")
 	errUncommittedRemoval = errors.New("the recipient's removal is not committed yet")
 )
 

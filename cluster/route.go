@@ -101,12 +101,12 @@ func (d *detour) note(r route, now time.Duration) {
 		d.straight = now
 		if d.told && r.known {
 			d.told = false
-			d.log.Info("leader is reached", "leader", r.leader.Name)
+			d.log.Info("leader is directly reachable", "leader", r.leader.Name)
 		}
 		return
 	}
 	if !d.told && now-d.straight >= detourNotice {
 		d.told = true
-		d.log.Warn("leader is not reached; another member passes requests on", "leader", r.leader.Name, "through", r.via.Name)
+		d.log.Warn("leader is not directly reachable; forwarding requests through another member", "leader", r.leader.Name, "through", r.via.Name)
 	}
 }

@@ -330,10 +330,10 @@ func TestDetourIsLogged(t *testing.T) {
 		{time.Hour, straight, ""},
 		{time.Hour + detourNotice - 1, around, ""},
 		{2 * time.Hour, straight, ""},
-		{2*time.Hour + detourNotice, around, "passes requests on"},
+		{2*time.Hour + detourNotice, around, "forwarding requests"},
 		{3 * time.Hour, around, ""},
 		{3 * time.Hour, route{}, ""},
-		{3 * time.Hour, straight, "is reached"},
+		{3 * time.Hour, straight, "is directly reachable"},
 		{3 * time.Hour, straight, ""},
 	} {
 		before := log.String()

@@ -14,7 +14,7 @@ import (
 )
 
 // ErrCannotReseal is a refusal, as when a master key is not where it is needed. Nothing was changed.
-var ErrCannotReseal = errors.New("cannot reseal")
+var ErrCannotReseal = errors.New("cannot re-encrypt the secrets")
 
 // secretsCheckEvery is how often a node looks whether it has something to say about secrets.
 const secretsCheckEvery = time.Second
@@ -46,7 +46,7 @@ func (n *Node) Reseal(ctx context.Context) (masterKey string, moved int, err err
 func (n *Node) tryReseal(ctx context.Context) (int, error) {
 	newest := n.Keyring().Newest()
 	if lacking := n.membersWithout(ctx, newest); len(lacking) > 0 {
-		return 0, fmt.Errorf("%w: master key %s is unknown to %s: add it to --master-key-file there, and restart",
+		return 0, fmt.Errorf("%w: master key %s is missing on %s: add it to --master-key-file there and restart",
 			ErrCannotReseal, newest, strings.Join(lacking, ", "))
 	}
 	identities, err := n.CurrentIdentities(ctx)
@@ -90,7 +90,7 @@ func (n *Node) warnOfSecrets(ctx context.Context) {
 		if len(n.unready()) == 0 { // or the state may be one from before a Reseal
 			problem := n.secretsProblem()
 			if problem != "" && problem != said {
-				n.config.Logger.Warn("secrets of access keys need attention", "problem", problem)
+				n.config.Logger.Warn("access key secrets need attention", "problem", problem)
 			}
 			said = problem
 		}
@@ -102,7 +102,7 @@ func (n *Node) warnOfSecrets(ctx context.Context) {
 
 // secretsProblem is empty if there is none, as in an open cluster without keys.
 func (n *Node) secretsProblem() string {
-	const plain = "log, snapshots and backups hold them in plain text: "
+	const plain = "the log, snapshots and backups contain them in plain text: "
 	ring, identities := n.Keyring(), n.Identities()
 	switch err := ring.Check(identities); {
 	case err != nil:
@@ -110,7 +110,7 @@ func (n *Node) secretsProblem() string {
 	case ring.InUse(identities) != "", !identities.HasSecrets() && n.Settings().Access == raftfsm.PoliciesOpen:
 		return ""
 	case ring.Newest() == "":
-		return plain + "give every node --master-key-file"
+		return plain + "start every node with --master-key-file"
 	}
 	return plain + "run holdfast settings reseal"
 }

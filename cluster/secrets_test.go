@@ -104,7 +104,7 @@ func TestMasterKeyRotatesNodeByNode(t *testing.T) {
 		for i, lacking := range []string{"n2, n3", "n3"} {
 			n := c.startWithMasterKeys(i, newMasterKey, oldMasterKey)
 			c.awaitReady()
-			if _, _, err := n.Reseal(t.Context()); !errors.Is(err, ErrCannotReseal) || !strings.Contains(err.Error(), "unknown to "+lacking+":") {
+			if _, _, err := n.Reseal(t.Context()); !errors.Is(err, ErrCannotReseal) || !strings.Contains(err.Error(), "is missing on "+lacking+":") {
 				t.Errorf("got %v, want a refusal that names %s", err, lacking)
 			}
 			c.addSealedKey(i, "through-"+n.config.NodeName)

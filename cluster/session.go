@@ -15,11 +15,11 @@ const maxAcks = 256
 
 // errAnew says that an operation was refused unexecuted because of its number, and
 // has to begin with another one.
-var errAnew = fmt.Errorf("%w: number refused", ErrNoLeader)
+var errAnew = fmt.Errorf("%w: operation number rejected", ErrNoLeader)
 
 // errForgotten says that what an operation has done, if anything, will never be
 // known: its session has ended, or its number is finished.
-var errForgotten = fmt.Errorf("%w: result forgotten", ErrOutcomeUnknown)
+var errForgotten = fmt.Errorf("%w: the result is no longer stored", ErrOutcomeUnknown)
 
 // session numbers the operations of this node's clients, so that each can be sent
 // again until its answer arrives (raftfsm.OpenSession). It is safe for concurrent

@@ -15,8 +15,8 @@ import (
 const snapshotStall = 5 * time.Second
 
 var (
-	errConflictingLog = errors.New("the log conflicts with the snapshot and is being cut")
-	errSnapshotting   = errors.New("the follower is taking a snapshot of its own")
+	errConflictingLog = errors.New("the log conflicts with the snapshot and is being truncated")
+	errSnapshotting   = errors.New("the follower is taking its own snapshot")
 )
 
 // install decides about a snapshot. Raft v1.8.0 installs whatever comes: a snapshot older than the
@@ -182,7 +182,7 @@ func (g *guard) restartWithoutConflict(index, term uint64) {
 		return cutLog(g.log, index)
 	})
 	if err != nil && !errors.Is(err, ErrNoLeader) { // it says that the node ends
-		g.fatal(fmt.Errorf("open raft anew: %w", err))
+		g.fatal(fmt.Errorf("reopen raft: %w", err))
 	}
 }
 
@@ -193,7 +193,7 @@ func cutLog(log raft.LogStore, from uint64) error {
 		err = log.DeleteRange(from, last)
 	}
 	if err != nil {
-		return fmt.Errorf("cut log: %w", err)
+		return fmt.Errorf("truncate log: %w", err)
 	}
 	return nil
 }

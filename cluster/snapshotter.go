@@ -232,7 +232,7 @@ func (s *snapshotter) snapshot(ctx context.Context) {
 	case err != nil:
 		s.failed, s.failedAt = true, now
 		if ctx.Err() == nil && !s.ending() {
-			s.log.Error("snapshot was not taken", "err", err)
+			s.log.Error("snapshot failed", "err", err)
 		}
 		return
 	default:

@@ -58,7 +58,7 @@ func (n *Node) stallCause() string {
 			causes = append(causes, s.Name+" has not acknowledged the entries that it has stored")
 		}
 	}
-	return fmt.Sprintf("%s waits for a majority (%s)", leader, strings.Join(causes, ", "))
+	return fmt.Sprintf("%s is waiting for a quorum (%s)", leader, strings.Join(causes, ", "))
 }
 
 // logStalls logs when commits stall on this node as the leader, and when that ends, until ctx is done.
@@ -71,7 +71,7 @@ func (n *Node) logStalls(ctx context.Context) {
 			n.config.Logger.Warn("node is not ready", "reason", stall)
 		case stall == "" && stalled:
 			stalled = false
-			n.config.Logger.Info("commits no longer stall on this node")
+			n.config.Logger.Info("commits have resumed on this node")
 		}
 	}
 }

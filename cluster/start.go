@@ -236,7 +236,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 // checkAlone fails unless the node is the only member of its cluster, or a new one.
 func (n *Node) checkAlone(id store.Identity, empty bool) error {
 	if others := n.members.roster().without(id.Name); len(others) > 0 {
-		return fmt.Errorf("%w: it is that of a member of a cluster, and --cluster names no others: they are %s", store.ErrIdentity, others)
+		return fmt.Errorf("%w: it belongs to a member of a cluster, but --cluster lists no other members: they are %s", store.ErrIdentity, others)
 	}
 	if empty && (len(id.Founders) > 0 || id.JoinedAt > 0) {
 		return errDataGone

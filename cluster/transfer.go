@@ -22,15 +22,15 @@ func (g *group) handOver(successor func() (pong, bool)) {
 		if to, ok := successor(); ok {
 			err := g.transfer(to)
 			if err == nil {
-				g.log.Info("leadership handed over", "to", to.Name)
+				g.log.Info("leadership transferred", "to", to.Name)
 				return
 			}
-			g.log.Debug("leadership not handed over", "to", to.Name, "err", err)
+			g.log.Debug("leadership transfer failed", "to", to.Name, "err", err)
 		}
 		select {
 		case <-time.After(retryEvery):
 		case <-deadline:
-			g.log.Warn("leadership not handed over: the others elect a leader")
+			g.log.Warn("leadership transfer failed; the other members will elect a leader")
 			return
 		}
 	}
@@ -62,10 +62,10 @@ func (g *group) watchTransfers(ctx context.Context) {
 		case err == nil:
 			cleared = transfers
 		case errors.Is(err, raft.ErrLeadershipTransferInProgress) && transfers == g.transfers.Load():
-			g.log.Warn("raft refuses entries since a transfer of the leadership; it is opened anew")
+			g.log.Warn("raft has rejected entries since a leadership transfer; reopening it")
 			err := g.reopen(func() error { return nil })
 			if err != nil && !errors.Is(err, ErrNoLeader) { // which says that the node ends
-				g.fatal(ExitCode(err), fmt.Errorf("open raft anew: %w", err))
+				g.fatal(ExitCode(err), fmt.Errorf("reopen raft: %w", err))
 				return
 			}
 		}

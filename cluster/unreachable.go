@@ -9,18 +9,18 @@ import (
 
 // strangerAdvice is what the operator of nodes of two clusters must know. None of them
 // can tell which one is in the wrong place.
-const strangerAdvice = "stop the node that was started with a wrong --data or --cluster, and start it with its own"
+const strangerAdvice = "stop the node that was started with the wrong --data or --cluster, and start it with the correct values"
 
 // whyUnreachable says why a member does not answer, in words that stay the same from try to
 // try. Own is the cluster of this node.
 func whyUnreachable(err error, own string) string {
 	switch data, theirs := otherData(err); {
 	case theirs:
-		return fmt.Sprintf("it %s, and this node that of cluster %s: %s", data, own, strangerAdvice)
+		return fmt.Sprintf("it %s, but this node belongs to cluster %s: %s", data, own, strangerAdvice)
 	case data != "":
-		return "it " + data + ": its own status says what to do"
+		return "it " + data + ": its status shows what to do"
 	}
-	return cmp.Or(peer.Reason(err), "no answer in time")
+	return cmp.Or(peer.Reason(err), "the request timed out")
 }
 
 // otherData says which data a node has that does not answer because it is not of this
@@ -32,7 +32,7 @@ func otherData(err error) (data string, theirs bool) {
 	case !other:
 		return "", false
 	case id == "":
-		return "has no data of this cluster", false
+		return "has no data from this cluster", false
 	}
 	return "has the data of cluster " + id, true
 }
@@ -53,7 +53,7 @@ func (n *Node) strangers() (reasons []string) {
 		advise = advise || theirs
 	}
 	if advise {
-		reasons = append(reasons, fmt.Sprintf("this node has that of cluster %s: %s", n.clusterID(), strangerAdvice))
+		reasons = append(reasons, fmt.Sprintf("this node belongs to cluster %s: %s", n.clusterID(), strangerAdvice))
 	}
 	return reasons
 }

@@ -26,7 +26,7 @@ func TestNodeWithTheDataOfAnotherCluster(t *testing.T) {
 			"no leader",
 			"n1 has the data of cluster " + ours,
 			"n2 has the data of cluster " + ours,
-			"this node has that of cluster " + theirs + ": " + strangerAdvice,
+			"this node belongs to cluster " + theirs + ": " + strangerAdvice,
 		} {
 			if !slices.Contains(reasons, want) {
 				t.Errorf("got %q, want %q among the reasons", reasons, want)
@@ -36,7 +36,7 @@ func TestNodeWithTheDataOfAnotherCluster(t *testing.T) {
 			if ready, reasons := n.Ready(); !ready {
 				t.Errorf("n%d is not ready: %q", i+1, reasons)
 			}
-			want := "it has the data of cluster " + theirs + ", and this node that of cluster " + ours + ": " + strangerAdvice
+			want := "it has the data of cluster " + theirs + ", but this node belongs to cluster " + ours + ": " + strangerAdvice
 			if got := n.Status().Members[2]; got.Up || got.Reason != want {
 				t.Errorf("n%d says of n3: %+v, want %q", i+1, got, want)
 			}
@@ -68,11 +68,11 @@ func TestStatusSaysWhyMembersAreDown(t *testing.T) {
 		c.start(2)
 		time.Sleep(time.Minute)
 		status := c.list[0].Status()
-		if got := status.Members[1]; got.Up || got.Reason != "no answer in time" {
+		if got := status.Members[1]; got.Up || got.Reason != "the request timed out" {
 			t.Errorf("got %+v of one that is gone", got)
 		}
-		const want = "n3 has no data of this cluster"
-		if got := status.Members[2]; got.Up || !strings.HasPrefix(got.Reason, "it has no data of this cluster") || got.LastContact == 0 {
+		const want = "n3 has no data from this cluster"
+		if got := status.Members[2]; got.Up || !strings.HasPrefix(got.Reason, "it has no data from this cluster") || got.LastContact == 0 {
 			t.Errorf("got %+v of one that was wiped", got)
 		}
 		if !slices.Contains(status.Reasons, want) || slices.ContainsFunc(status.Reasons, func(r string) bool { return strings.Contains(r, strangerAdvice) }) {

@@ -14,8 +14,8 @@ import (
 )
 
 // format1Advice is what the operator of a member must know whose folder is of format 1.
-const format1Advice = "the data folder is of format 1, and stays so until a majority of the members speak format 2: " +
-	"stop all members and start them with this program, or start this one with the older program again"
+const format1Advice = "the data directory has format 1 and is upgraded only when a majority of the members support format 2: " +
+	"stop all members and start them with this release, or start this node with the older release again"
 
 // upgrades raises the format of the data directory, and the version of the state, when the
 // members allow it.
@@ -36,7 +36,7 @@ func (u upgrades) run(ctx context.Context) {
 			continue
 		}
 		if err := g.raiseVersion(ctx, u.members.supported()); err != nil {
-			g.log.Debug("state version not raised", "err", err)
+			g.log.Debug("cannot raise the state version", "err", err)
 		}
 	}
 }
@@ -60,7 +60,7 @@ func (u upgrades) raiseFormat(ctx context.Context) error {
 	if err := g.stores.Upgrade(); err != nil {
 		return fmt.Errorf("upgrade data directory: %w", err)
 	}
-	g.log.Info("data folder upgraded; older programs refuse it from now on", "format", store.Format)
+	g.log.Info("data directory upgraded; older releases can no longer open it", "format", store.Format)
 	return nil
 }
 
@@ -90,7 +90,7 @@ func (g *group) warnOfVersion2() {
 	g.machine.View(func(v raftfsm.View) { policies = maps.Collect(v.Queues().Policies) })
 	for queue, text := range policies {
 		if policy.DeniesRegionalSNS(text) {
-			g.log.Warn("a queue policy denies sns.REGION.amazonaws.com, which holds for topics from now on",
+			g.log.Warn("a queue policy denies sns.REGION.amazonaws.com, and that statement now applies to deliveries from topics",
 				"account", queue.Account, "queue", queue.Name)
 		}
 	}

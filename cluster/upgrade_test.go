@@ -50,8 +50,8 @@ func TestMemberThatLacksTheVersionInForce(t *testing.T) {
 	}{
 		{older, newer, "<nil>"},
 		{raised, newer, "<nil>"},
-		{older, raised, "state version 3 is in force, and this node knows only up to 2"},
-		{raised, older, "state version 3 is in force, and that member knows only up to 2"},
+		{older, raised, "the cluster is at state version 3, but this node supports only versions up to 2"},
+		{raised, older, "the cluster is at state version 3, but that member supports only versions up to 2"},
 	} {
 		if got := fmt.Sprint(checkVersions(test.mine, test.theirs)); !strings.HasPrefix(got, test.want) {
 			t.Errorf("got %s, want %s", got, test.want)

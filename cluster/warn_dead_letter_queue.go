@@ -13,7 +13,7 @@ type missingTargets struct{ reminders[sqs.QueueKey] }
 
 func newMissingTargets(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *missingTargets {
 	return &missingTargets{reminders[sqs.QueueKey]{elapsed: elapsed, leads: leads, warn: func(queue sqs.QueueKey) {
-		log.Warn("dead-letter queue is missing; its source hands out messages again", "account", queue.Account, "queue", queue.Name)
+		log.Warn("dead-letter queue is missing; its source queue keeps redelivering messages", "account", queue.Account, "queue", queue.Name)
 	}}}
 }
 

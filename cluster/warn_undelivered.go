@@ -24,29 +24,29 @@ func logUndelivered(log *slog.Logger, e sns.Event) {
 	}
 	switch e.Kind {
 	case sns.TextLogged:
-		log.Info("publishes for a phone number; there is nothing that sends text messages")
+		log.Info("messages published to a phone number are not delivered: SMS is not supported")
 	case sns.PublishWithheld:
-		log.Warn("publishes are withheld from a subscription: the EndingPoint of its ReplayPolicy has passed")
+		log.Warn("messages are withheld from a subscription: the EndingPoint of its ReplayPolicy has passed")
 	case sns.JobsDropped:
 		if wholeTopic {
-			log.Warn("jobs were dropped with their topic", "jobs", e.Jobs)
+			log.Warn("pending deliveries were dropped with their topic", "jobs", e.Jobs)
 		} else {
-			log.Warn("jobs were dropped with their subscription", "jobs", e.Jobs)
+			log.Warn("pending deliveries were dropped with their subscription", "jobs", e.Jobs)
 		}
 	case sns.TopicDamaged:
 		log.Error("pending deliveries were lost with a damaged topic", "deliveries", e.Jobs)
 	case sns.CopyDeduplicated:
-		log.Warn("the queue of a subscription dropped publishes as duplicates")
+		log.Warn("a subscribed queue dropped published messages as duplicates")
 	case sns.ConfirmationFailed:
 		log.Warn("a confirmation did not reach its endpoint", "reason", e.Outcome.String())
 	case sns.DeliveryRedriven:
-		log.Warn("publishes go to the dead-letter queue of a subscription", "reason", e.Outcome.String())
+		log.Warn("messages were moved to the dead-letter queue of a subscription", "reason", e.Outcome.String())
 	case sns.DeliveryFailed:
 		deadLetterQueue := "none"
 		if e.DeadLettering != 0 {
 			deadLetterQueue = e.DeadLettering.String()
 		}
-		log.Error("publishes are lost for a subscription; it has no dead-letter queue that takes them",
+		log.Error("messages for a subscription were lost: it has no dead-letter queue that accepts them",
 			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterQueue)
 	case sns.StatusLogged, sns.ReplaySkipped: // statusLog and replayer log these
 	}

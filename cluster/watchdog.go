@@ -52,12 +52,12 @@ func (w *watchdog) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case err := <-w.failures:
-			w.fatal(logErrorCode(err), fmt.Errorf("use log: %w", err))
+			w.fatal(logErrorCode(err), fmt.Errorf("access log store: %w", err))
 			return
 		case <-ticker.C:
 			w.tick()
 			if stall := w.stall(); stall > stallLimit || stall > leaderStallLimit && w.replaceable() {
-				w.fatal(ExitStall, fmt.Errorf("write log or vote: hangs for %s", stall))
+				w.fatal(ExitStall, fmt.Errorf("a write of the log or the vote has been blocked for %s", stall))
 				return
 			}
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 // olderCopy is what nodes call a folder that has lost what it had.
-const olderCopy = "older copy"
+const olderCopy = "stale copy"
 
 // restoreSnapshotEntries is how many entries lie between two snapshots in these tests.
 const restoreSnapshotEntries = 100

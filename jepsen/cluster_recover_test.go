@@ -57,16 +57,16 @@ func TestClusterRecoversFromItsBestFolder(t *testing.T) {
 	bestData, olderData := storedData(t, best), storedData(t, older)
 	foreign := readRecording(t, format1Release, 3).unpack(t)[0]
 	expectRecover(t, 1, "is not the newest", older.DataDir(), best.DataDir())
-	expectRecover(t, 1, "only folders of one cluster", best.DataDir(), foreign.DataDir())
-	expectRecover(t, 1, "has no data", lost.DataDir())
+	expectRecover(t, 1, "only directories of the same cluster", best.DataDir(), foreign.DataDir())
+	expectRecover(t, 1, "contains no cluster data", lost.DataDir())
 	expectRecover(t, 1, "no such file", best.DataDir(), older.DataDir()+"-misspelt")
 	expectRecover(t, 0, "May be missing", "--dry-run", best.DataDir())
 	expectRecover(t, 0, `"outcome":"possible"`, "--dry-run", "--json", best.DataDir())
 	expectStoredData(t, best, bestData)
 
-	expectRecover(t, 0, "Nothing acknowledged is missing", best.DataDir(), older.DataDir(), lost.DataDir())
-	expectRecover(t, 0, "a cluster of one already", best.DataDir())
-	expectRecover(t, 1, "if it was recovered before", older.DataDir(), best.DataDir())
+	expectRecover(t, 0, "No acknowledged write is missing", best.DataDir(), older.DataDir(), lost.DataDir())
+	expectRecover(t, 0, "already a single-node cluster", best.DataDir())
+	expectRecover(t, 1, "if it was already recovered", older.DataDir(), best.DataDir())
 	expectStoredData(t, older, olderData)
 
 	survivor := newSurvivor(t, best)
@@ -154,7 +154,7 @@ func TestClusterRecoversBesideDamage(t *testing.T) {
 		data[len(data)/4] ^= 1
 		must(t, os.WriteFile(files[0], data, 0o600))
 	}
-	expectRecover(t, 1, "is damaged, leave it out", members[0].DataDir(), members[1].DataDir())
+	expectRecover(t, 1, "is damaged, so omit it", members[0].DataDir(), members[1].DataDir())
 	expectRecover(t, 0, "Damaged bodies: 1.", members[0].DataDir())
 	startAs(t, binary, newSurvivor(t, members[0]))
 }

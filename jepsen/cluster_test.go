@@ -36,7 +36,7 @@ type stepDowns struct {
 }
 
 func (s *stepDowns) Write(log []byte) (int, error) {
-	if r := s.recorder.Load(); r != nil && bytes.Contains(log, []byte("this node leads no longer")) {
+	if r := s.recorder.Load(); r != nil && bytes.Contains(log, []byte("this node is no longer the leader")) {
 		r.Stall(0)
 	}
 	return len(log), nil

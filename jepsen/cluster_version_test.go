@@ -81,7 +81,7 @@ func rollFromRelease(t *testing.T, commit string, version int) {
 	upgrade := func(nodes ...*fault.Node) {
 		for _, n := range nodes {
 			if commit == version2Release {
-				expectNoDrain(t, n, "older than this command")
+				expectNoDrain(t, n, "a release without drain")
 			}
 			c.recorder.Fault("stop")
 			stop(t, n)
@@ -141,7 +141,7 @@ func expectTooOld(t *testing.T, n *fault.Node, version int) {
 	words := fmt.Sprintf("state version %d", version)
 	awaitTrue(t, "the refusal of the older program", func() bool {
 		s, err := n.Status(t.Context())
-		return !n.Running() || err == nil && !s.Ready && strings.Contains(fmt.Sprint(s.Reasons), words+" is in force")
+		return !n.Running() || err == nil && !s.Ready && strings.Contains(fmt.Sprint(s.Reasons), "the cluster is at "+words)
 	})
 	if !n.Running() {
 		expectExit(t, n, 7, time.Minute)

@@ -76,7 +76,7 @@ func expectRefusal(t *testing.T, n *fault.Node, path string) {
 		t.Errorf("exit code %d %v, want 3", code, err)
 	}
 	output := n.Output()[before:]
-	for _, want := range []string{filepath.Base(path), "corrupt", "keep this folder"} {
+	for _, want := range []string{filepath.Base(path), "corrupt", "do not change or delete this directory"} {
 		if !strings.Contains(output, want) {
 			t.Errorf("the refusal does not say %q:\n%s", want, output)
 		}
@@ -322,7 +322,7 @@ func TestSecondProcessOnSameData(t *testing.T) {
 	if err == nil {
 		_ = second.Kill()
 	}
-	if !errors.Is(err, fault.ErrEnded) || !strings.Contains(err.Error(), "another process uses this data directory") {
+	if !errors.Is(err, fault.ErrEnded) || !strings.Contains(err.Error(), "another process is using this data directory") {
 		t.Errorf("got %v, want a refusal that says why", err)
 	}
 	send(t, client, q, "after")

@@ -62,7 +62,7 @@ func TestRollingRestart(t *testing.T) {
 	time.Sleep(300 * time.Millisecond) // of load
 	c.recorder.Fault("stop")           // none to clients, unless the machine stands still
 	stop(t, leader)
-	expectNoDrain(t, c.Others(leader)[0], "does not answer")
+	expectNoDrain(t, c.Others(leader)[0], "does not respond")
 	restart(t, leader)
 	c.roll(binary, c.Nodes()...)
 	timers.expectRunning(leader)
@@ -130,7 +130,7 @@ func TestWipedNodes(t *testing.T) {
 		}
 	}
 	for _, n := range c.Nodes()[:2] {
-		advice := "bring that very folder back"
+		advice := "put the original directory back"
 		awaitTrue(t, advice, func() bool { return strings.Contains(fmt.Sprint(c.status(n).Reasons), advice) })
 		if s := c.status(n); s.ClusterID != "" || n.Ready(t.Context()) {
 			t.Errorf("a wiped node is of cluster %q, want none and not ready", s.ClusterID)

@@ -151,7 +151,7 @@ func (m *Machine) applyCommand(o *Outcome, c Command, contents [][]byte) {
 	case Form:
 		o.Err = m.form(c)
 	default:
-		panic(fmt.Sprintf("raftfsm: entry %d: %T has a kind, but nobody to apply it", o.Index, c))
+		panic(fmt.Sprintf("raftfsm: entry %d: %T has a kind but no handler", o.Index, c))
 	}
 	if IsQuestion(c) { // of a log of version 1: it has moved time and its session, and nobody waits for it
 		*o = Outcome{Index: o.Index}

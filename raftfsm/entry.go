@@ -17,7 +17,7 @@ const maxAcks = 16_384
 
 // ErrFormat says that an entry or a snapshot is of a format, or of a behaviour
 // (Settings.Version), that this program does not know. It is not damaged.
-var ErrFormat = errors.New("another version's format")
+var ErrFormat = errors.New("unsupported format")
 
 var errOrigin = errors.New("unknown kind of origin")
 

@@ -200,7 +200,7 @@ func findNumber[I any](kinds []kind[I], number byte) *kind[I] {
 var (
 	errKind       = errors.New("unknown kind")
 	errNotCommand = errors.New("not a command")
-	errBodies     = errors.New("as many bodies as entries to send are needed")
+	errBodies     = errors.New("the number of bodies differs from the number of entries to send")
 )
 
 // AppendCommand encodes a command. A SendMessageBatch needs one body for each

@@ -93,7 +93,7 @@ func writeOutcomeError(f *fields.Walk, err error) {
 	}
 	e, ok := errors.AsType[*SettingError](err)
 	if !ok {
-		panic(fmt.Sprintf("raftfsm: %T is no answer", err)) // Outcome.Err lists all there are
+		panic(fmt.Sprintf("raftfsm: %T is not a response type", err)) // Outcome.Err lists all there are
 	}
 	f.Byte(outcomeSettingError)
 	settingErrorFields(f, *e)

@@ -7,7 +7,7 @@ import (
 )
 
 // ErrOutdated answers a command or question whose Premises do not hold. Nothing was done.
-var ErrOutdated = errors.New("decided on an outdated state")
+var ErrOutdated = errors.New("the command's preconditions no longer hold")
 
 // Premises are what a node saw in its own state when it let a request in. They name nothing but
 // the caller and what it acts on, so changes to others outdate no decision. The zero value says

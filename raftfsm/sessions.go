@@ -46,7 +46,7 @@ func (r SessionReason) String() string {
 	case SessionUnknown:
 		return "unknown session"
 	case NumberFinished:
-		return "number is finished"
+		return "operation number already completed"
 	case SessionFull:
 		return "session is full"
 	}

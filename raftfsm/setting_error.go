@@ -47,38 +47,38 @@ const (
 // settingWords are what the operator reads, with a %s for each argument.
 var settingWords = map[SettingReason]string{
 	settingUnknown:       "there is no such setting",
-	settingFixed:         "it was fixed when the cluster formed",
-	versionFollows:       "it rises by itself when every member supports a newer one, unless state-version-limit holds it back",
+	settingFixed:         "it cannot be changed after the cluster is bootstrapped",
+	versionFollows:       "it is raised automatically when every member supports a newer version, up to state-version-limit",
 	settingEmpty:         "it cannot be empty",
-	settingNeedsTestMode: "it can be changed in test mode only; AWS has 5 minutes",
-	badClusterID:         "1 to 64 printable characters are needed",
-	badAccount:           "an account id is 12 digits",
-	badRegion:            "a region is 1 to 32 lower case letters, digits and hyphens",
-	badURL:               "a URL with http or https, a host, and neither query nor fragment is needed",
-	badFilterLimit:       "it is a number from 0 to 1000000; 0 stands for no limit",
-	badPolicyMode:        "it is open or enforce",
-	badInFlightLimit:     "it is a number from 1 to 1000000",
-	badDuration:          "it is a time from %s to %s in whole milliseconds, such as 60s",
-	badChoice:            "it is %s or %s",
-	badText:              "it is up to %s characters of ASCII without spaces; commas separate the items of a list",
-	settingTooLong:       "it is up to %s bytes",
-	maskedPassword:       "the password itself is needed in place of the stars",
-	badVersion:           "this program knows 1 to %s",
+	settingNeedsTestMode: "it can be changed only in test mode; AWS uses 5 minutes",
+	badClusterID:         "expected 1 to 64 printable characters",
+	badAccount:           "expected an account ID of 12 digits",
+	badRegion:            "expected a region of 1 to 32 lowercase letters, digits and hyphens",
+	badURL:               "expected an http or https URL with a host and without a query or fragment",
+	badFilterLimit:       "expected a number from 0 to 1000000, where 0 means no limit",
+	badPolicyMode:        "expected open or enforce",
+	badInFlightLimit:     "expected a number from 1 to 1000000",
+	badDuration:          "expected a duration from %s to %s in whole milliseconds, such as 60s",
+	badChoice:            "expected %s or %s",
+	badText:              "expected at most %s ASCII characters without spaces; separate list items with commas",
+	settingTooLong:       "expected at most %s bytes",
+	maskedPassword:       "the password is masked with asterisks; specify the real password",
+	badVersion:           "this release supports versions 1 to %s",
 	versionHeld:          "state-version-limit holds it at %s",
-	badVersionLimit:      "it is a version from %s on, which is in force; 0 stands for no limit",
-	badKeyCount:          "1 to %s keys are needed",
-	repeatedKeyID:        "two keys have the same id",
+	badVersionLimit:      "expected the current state version (%s) or higher, or 0 for no limit",
+	badKeyCount:          "expected 1 to %s keys",
+	repeatedKeyID:        "two keys have the same ID",
 	keysOutOfOrder:       "the oldest key must come first",
-	badSigningKey:        "it is no RSA key with a certificate",
-	regionInUse:          "there are queues, whose policies name the region %s",
-	accountInUse:         "there are queues or topics, which clients would not find any more in another account than %s",
-	otherCluster:         "the cluster is %s",
+	badSigningKey:        "expected an RSA key with a certificate",
+	regionInUse:          "queues already exist, and their policies refer to region %s",
+	accountInUse:         "queues or topics already exist in account %s, and clients would not find them under another account",
+	otherCluster:         "the cluster ID is %s",
 }
 
 func (e *SettingError) Error() string {
 	text := fmt.Sprintf("setting %s cannot be %q", e.Name, maskMalformed(e.Value))
 	if since := settingSince(e.Name); e.Reason == settingUnknown && since > 0 {
-		return fmt.Sprintf("%s: it needs state version %d; upgrade all members, and lift state-version-limit if it is set", text, since)
+		return fmt.Sprintf("%s: it needs state version %d; upgrade all members, and set state-version-limit to 0 if it is set", text, since)
 	}
 	words, ok := settingWords[e.Reason]
 	if !ok {

@@ -52,11 +52,11 @@ type AddSigningKey struct {
 func NewSigningKey(at sqs.Time, hosts []string) (SigningKey, error) {
 	private, err := rsa.GenerateKey(rand.Reader, signingKeyBits)
 	if err != nil {
-		return SigningKey{}, fmt.Errorf("make signing key: %w", err)
+		return SigningKey{}, fmt.Errorf("generate signing key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return SigningKey{}, fmt.Errorf("make signing key: %w", err)
+		return SigningKey{}, fmt.Errorf("generate signing key: %w", err)
 	}
 	from := time.UnixMilli(int64(at)).UTC()
 	template := &x509.Certificate{
@@ -75,7 +75,7 @@ func NewSigningKey(at sqs.Time, hosts []string) (SigningKey, error) {
 	}
 	certificate, err := x509.CreateCertificate(rand.Reader, template, template, &private.PublicKey, private)
 	if err != nil {
-		return SigningKey{}, fmt.Errorf("make certificate: %w", err)
+		return SigningKey{}, fmt.Errorf("create certificate: %w", err)
 	}
 	return SigningKey{Private: x509.MarshalPKCS1PrivateKey(private), Certificate: certificate}, nil
 }

@@ -38,7 +38,7 @@ var (
 	errMagic    = errors.New("not a snapshot")
 	errChecksum = errors.New("checksum does not match")
 	errSection  = errors.New("section is too large")
-	errState    = errors.New("state cannot be")
+	errState    = errors.New("invalid state")
 )
 
 // snapshot is the state of one moment, on its way to a sink.
@@ -203,7 +203,7 @@ func decodeState(machine, queues, topics []byte) (state, error) {
 	f := fields.Walk{Data: machine, Reading: true}
 	s := readMachine(&f)
 	if v := s.settings.Version; v > StateVersion { // which may be why the rest cannot be read
-		return state{}, fmt.Errorf("%w: behaviour %d, this program knows 1 to %d", ErrFormat, v, StateVersion)
+		return state{}, fmt.Errorf("%w: behavior version %d, but this release supports 1 to %d", ErrFormat, v, StateVersion)
 	}
 	if err := f.End(); err != nil {
 		return state{}, fmt.Errorf("machine: %w", err)

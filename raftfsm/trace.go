@@ -69,7 +69,7 @@ func TraceMessage(ctx context.Context, id sqs.MessageID, sources TraceSources) (
 
 var (
 	errSeen = errors.New("seen enough")
-	errGap  = errors.New("entries were removed meanwhile")
+	errGap  = errors.New("log entries were compacted during the trace")
 )
 
 type tracer struct {
@@ -179,7 +179,7 @@ func (t *tracer) findNow() {
 // shadowBodies keeps nothing.
 type shadowBodies struct{}
 
-var errNoBodies = errors.New("a shadow has no contents")
+var errNoBodies = errors.New("a shadow state has no message bodies")
 
 func (shadowBodies) Append(uint64, []byte) {}
 

@@ -67,7 +67,7 @@ func (m *Machine) Version() uint32 {
 // InForce returns ErrNotInForce for a command that not every member may know yet.
 func (m *Machine) InForce(c Command) error {
 	if k := findKind(commandKinds[:], c); k != nil && k.version > m.Version() {
-		return fmt.Errorf("%s %w: %d, in force is %d", k.name, ErrNotInForce, k.version, m.Version())
+		return fmt.Errorf("%s %w: it needs version %d, and the cluster is at version %d", k.name, ErrNotInForce, k.version, m.Version())
 	}
 	return nil
 }
@@ -75,7 +75,7 @@ func (m *Machine) InForce(c Command) error {
 // checkVersion returns ErrFormat for a version that this program does not know.
 func checkVersion(v uint32) error {
 	if v < 1 || v > StateVersion {
-		return fmt.Errorf("%w: state version %d, this program knows 1 to %d", ErrFormat, v, StateVersion)
+		return fmt.Errorf("%w: state version %d, but this release supports 1 to %d", ErrFormat, v, StateVersion)
 	}
 	return nil
 }

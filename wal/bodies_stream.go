@@ -28,7 +28,7 @@ const (
 	streamBuffer = 64 << 10
 )
 
-var errBodyNumber = errors.New("numbers of bodies do not ascend")
+var errBodyNumber = errors.New("body numbers are not in ascending order")
 
 func putFrameHeader(header []byte, number uint64, body []byte) {
 	binary.LittleEndian.PutUint64(header, number)
@@ -309,7 +309,7 @@ func readEnd(r io.Reader, header []byte, count uint64) error {
 		return fmt.Errorf("count: %w", err)
 	}
 	if n := binary.LittleEndian.Uint64(body[:]); n != count {
-		return fmt.Errorf("%w: %d bodies were written, %d are there", ErrCorrupt, n, count)
+		return fmt.Errorf("%w: %d bodies were written, but %d were found", ErrCorrupt, n, count)
 	}
 	return nil
 }
@@ -328,7 +328,7 @@ func readBody(r io.Reader, header, body []byte) error {
 func readFull(r io.Reader, p []byte) error {
 	_, err := io.ReadFull(r, p)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return fmt.Errorf("%w: the stream ends early", ErrCorrupt)
+		return fmt.Errorf("%w: the stream is truncated", ErrCorrupt)
 	}
 	return err
 }

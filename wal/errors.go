@@ -13,18 +13,18 @@ var (
 
 	// ErrFormat says that data on disk has a format that this program does not read.
 	// It is not damaged, and nothing was changed.
-	ErrFormat = errors.New("another version's format")
+	ErrFormat = errors.New("unsupported format")
 
 	// ErrDamagedBody says that the body of one message is on disk, but not as it
 	// was written. All other bodies are what they were.
 	ErrDamagedBody = errors.New("damaged body")
 
 	// ErrNoData says that a directory is not the data directory of a node.
-	ErrNoData = errors.New("this is not the data folder of a node")
+	ErrNoData = errors.New("not a Holdfast data directory")
 
 	// ErrLocked says that the data directory is open in another process.
 	// Nothing was changed.
-	ErrLocked = errors.New("another process uses this data directory")
+	ErrLocked = errors.New("another process is using this data directory")
 
 	// ErrClosed answers every call after Close. Nothing was done.
 	ErrClosed = errors.New("closed")
@@ -35,7 +35,7 @@ var (
 )
 
 // advice ends every message about corruption: it is what the operator must do.
-const advice = "keep this folder as it is"
+const advice = "do not change or delete this directory"
 
 // corrupt describes damage at a place that an operator can find with a hex
 // editor.

@@ -28,11 +28,11 @@ func (e Extent) Check() error {
 	reached := max(e.LastTerm, e.SnapshotTerm)
 	switch {
 	case e.IsBlank() && e.Term > 1 && !e.Joining:
-		return fmt.Errorf("%w: in term %d, but without log and snapshots; %s", ErrCorrupt, e.Term, advice)
+		return fmt.Errorf("%w: the node is in term %d but has no log and no snapshots; %s", ErrCorrupt, e.Term, advice)
 	case e.Term < reached:
-		return fmt.Errorf("%w: log or snapshot have entries of term %d, but %s has term %d; %s", ErrCorrupt, reached, StableFile, e.Term, advice)
+		return fmt.Errorf("%w: the log or snapshot has entries from term %d, but %s has term %d; %s", ErrCorrupt, reached, StableFile, e.Term, advice)
 	case e.First > e.Snapshot+1:
-		return fmt.Errorf("%w: the log begins with entry %d, but the newest snapshot reaches only to entry %d; %s",
+		return fmt.Errorf("%w: the log begins with entry %d, but the newest snapshot ends at entry %d; %s",
 			ErrCorrupt, e.First, e.Snapshot, advice)
 	}
 	return nil
@@ -67,7 +67,7 @@ func CheckLogThere(dataDir string) error {
 func CheckCommitted(last, committed uint64) error {
 	if last < committed {
 		return fmt.Errorf("%w: the log ends with entry %d, but this node has applied entry %d: "+
-			"files of it were removed, cut or replaced by older ones", ErrCommitted, last, committed)
+			"log files were removed, truncated or replaced with older copies", ErrCommitted, last, committed)
 	}
 	return nil
 }

@@ -17,13 +17,13 @@ func CheckFormat(what string, format, oldest, newest int) error {
 	case format <= newest:
 		return nil
 	}
-	return fmt.Errorf("%s: %w: format %d, written by %s Holdfast; this one reads formats %d to %d",
+	return fmt.Errorf("%s: %w: format %d, written by %s Holdfast; this release reads formats %d to %d",
 		what, ErrFormat, format, age, oldest, newest)
 }
 
 // unmarked is the ErrFormat of data without a number.
 func unmarked(what string) error {
-	return fmt.Errorf("%s: %w: it has no number, so it is from before the first release, which no Holdfast reads", what, ErrFormat)
+	return fmt.Errorf("%s: %w: it has no format number, so it predates the first release and cannot be read", what, ErrFormat)
 }
 
 // formatFile names the file in a log's directory that says how its segments are to be
@@ -50,7 +50,7 @@ func (l *layout) checkFormat() error {
 	}
 	var format int
 	if _, err := fmt.Sscanf(string(text), formatText, &format); err != nil {
-		return corrupt(path, 0, "it does not name a format")
+		return corrupt(path, 0, "it does not contain a format number")
 	}
 	return CheckFormat(l.dir, format, logFormat, logFormat)
 }

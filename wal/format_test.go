@@ -15,9 +15,9 @@ import (
 
 func TestCheckFormat(t *testing.T) {
 	for format, want := range map[int]string{
-		1: "format 1, written by an older Holdfast; this one reads formats 2 to 3",
+		1: "format 1, written by an older Holdfast; this release reads formats 2 to 3",
 		2: "", 3: "",
-		4: "format 4, written by a newer Holdfast; this one reads formats 2 to 3",
+		4: "format 4, written by a newer Holdfast; this release reads formats 2 to 3",
 	} {
 		err := CheckFormat("x", format, 2, 3)
 		if want == "" && err != nil || want != "" && (!errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), want)) {
@@ -34,13 +34,13 @@ var otherFormats = []struct {
 }{
 	{"a newer log", func(dir string) error {
 		return os.WriteFile(filepath.Join(dir, LogDir, formatFile), fmt.Appendf(nil, formatText, logFormat+1), 0o600)
-	}, "wal: another version's format: format 2, written by a newer Holdfast; this one reads formats 1 to 1"},
+	}, "wal: unsupported format: format 2, written by a newer Holdfast; this release reads formats 1 to 1"},
 	{"a log of before the first release", func(dir string) error {
 		return os.Remove(filepath.Join(dir, LogDir, formatFile))
-	}, "from before the first release"},
+	}, "predates the first release"},
 	{"a newer stable store", func(dir string) error {
 		return setStable(dir, func(s *Stable) error { return s.SetUint64(keyFormat, stableFormat+1) })
-	}, "stable.db: another version's format: format 2, written by a newer"},
+	}, "stable.db: unsupported format: format 2, written by a newer"},
 	{"a stable store of before the first release", func(dir string) error {
 		path := filepath.Join(dir, StableFile)
 		if err := os.Remove(path); err != nil {
@@ -51,12 +51,12 @@ var otherFormats = []struct {
 			return err
 		}
 		return errors.Join(s.bolt.SetUint64(keyTerm, 7), s.Close()) // without a checksum
-	}, "stable.db: another version's format: it has no number, so it is from before the first release"},
+	}, "stable.db: unsupported format: it has no format number, so it predates the first release"},
 	{"a newer snapshot", func(dir string) error {
 		return patchMeta(dir, func(meta map[string]any) {
 			meta["format"], meta["meta_checksum"] = metaFormat+1, formatChecksum(7) // over fields that nobody knows here
 		})
-	}, "meta.json: another version's format: format 2"},
+	}, "meta.json: unsupported format: format 2"},
 }
 
 // setStable changes the store of a node that does not run.

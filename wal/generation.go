@@ -36,7 +36,7 @@ func (s *Segments) OpenGeneration(r io.Reader, next uint64) (commit func(), err 
 
 func (s *Segments) openOwn(segments []*bodySegment, next uint64) (commit func(), err error) {
 	if n := len(segments); n > 0 && segments[n-1].Limit > next {
-		return nil, corrupt(segments[n-1].path, 0, "it has body %d, the state knows those below %d", segments[n-1].Limit-1, next)
+		return nil, corrupt(segments[n-1].path, 0, "it contains body %d, but the state has only bodies below %d", segments[n-1].Limit-1, next)
 	}
 	return func() { s.replace(segments, next) }, nil
 }

@@ -229,12 +229,12 @@ func (l *Log) measure() {
 func (l *Log) repair(tail segment, t torn) error {
 	path := filepath.Join(l.dir, tail.name)
 	if err := l.options.files.truncate(path, t.at); err != nil {
-		return fmt.Errorf("cut torn tail: %w", err)
+		return fmt.Errorf("truncate torn tail: %w", err)
 	}
 	if t.blank {
 		return nil
 	}
-	l.options.Logger.Warn("torn tail of raft log cut off", "path", path, "offset", t.at, "bytes", t.size)
+	l.options.Logger.Warn("truncated the torn tail of the raft log", "path", path, "offset", t.at, "bytes", t.size)
 	return nil
 }
 
@@ -401,7 +401,7 @@ func (l *Log) makeRoom(index uint64) error {
 	case index == last+1:
 		return nil
 	case index <= last && first <= last:
-		return fmt.Errorf("store entry %d: the log reaches entry %d already", index, last)
+		return fmt.Errorf("store entry %d: the log already contains entry %d", index, last)
 	}
 	return l.reset(index)
 }

@@ -30,7 +30,7 @@ func OpenReadOnly(dataDir string) (*Snapshots, *Segments, error) {
 	return snapshots, segments, nil
 }
 
-var errReadOnly = errors.New("the data directory is open for reading only")
+var errReadOnly = errors.New("the data directory is open read-only")
 
 // readOnlyFiles refuses every change.
 type readOnlyFiles struct{}

@@ -36,8 +36,8 @@ const (
 
 var (
 	errShortRecord = errors.New("record is shorter than its header")
-	errChecksum    = errors.New("checksum differs")
-	errRecordSize  = errors.New("record is not as long as its header says")
+	errChecksum    = errors.New("checksum mismatch")
+	errRecordSize  = errors.New("record length does not match its header")
 )
 
 // appendRecord appends the encoding of e to dst. position is its place in the

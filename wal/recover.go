@@ -71,7 +71,7 @@ func readLayout(dir string) (layout, error) {
 		}
 	}
 	if start != nil && end != nil {
-		return l, corrupt(filepath.Join(dir, end.name), 0, "a START and an END file at once")
+		return l, corrupt(filepath.Join(dir, end.name), 0, "both a START and an END file exist")
 	}
 	l.applyStart(start)
 	l.applyEnd(end)
@@ -200,7 +200,7 @@ func (l *layout) scan(visit func(*raft.Log) error) (scanned, error) {
 			result.first, result.last = s.first, s.first-1
 		}
 		if s.first != result.last+1 {
-			return result, corrupt(path, 0, "entry %d is expected, the segment begins with %d: a segment is missing", result.last+1, s.first)
+			return result, corrupt(path, 0, "expected entry %d, but the segment begins with %d: a segment is missing", result.last+1, s.first)
 		}
 		r := reading{path: path, buf: buf, next: s.first, isLast: i == len(l.segments)-1}
 		if err := r.read(visit); err != nil {
@@ -328,7 +328,7 @@ func finishReset(f files, dir string) error {
 			return fmt.Errorf("finish reset of log: %w", err)
 		}
 	case errors.Is(err, fs.ErrNotExist) && exists(old):
-		return corrupt(old, 0, "the log was moved away and nothing took its place")
+		return corrupt(old, 0, "the log was moved aside and its replacement is missing")
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
 	}

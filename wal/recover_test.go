@@ -94,7 +94,7 @@ func checkRefused(t *testing.T, dir, path string) {
 		t.Errorf("open: got %v, want ErrCorrupt", err)
 		return
 	}
-	for _, want := range []string{path, "offset", "keep this folder"} {
+	for _, want := range []string{path, "offset", "do not change or delete this directory"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the message %q does not say %q", err, want)
 		}

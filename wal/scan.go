@@ -14,10 +14,10 @@ const sectorSize = 512
 
 var (
 	errFrameLength  = errors.New("length of record is damaged")
-	errFrameCut     = errors.New("record reaches beyond the end of the file")
-	errRecordOrder  = errors.New("record has the index of another one")
+	errFrameCut     = errors.New("record extends beyond the end of the file")
+	errRecordOrder  = errors.New("record has an unexpected index")
 	errLaterRecord  = errors.New("intact records follow a damaged one")
-	errNotTorn      = errors.New("record is whole, so no crash left it so")
+	errNotTorn      = errors.New("record is complete, so a crash cannot explain the damage")
 	errLengthBefore = errors.New("record is intact, but its length is damaged")
 )
 

@@ -49,7 +49,7 @@ var (
 	// errNotStored says that a number has no body in the segment of its interval.
 	errNotStored = errors.New("it is not stored")
 
-	errFrame = errors.New("frame of another body")
+	errFrame = errors.New("the frame belongs to another body")
 )
 
 // segmentFacts are what a manifest says of a segment.
@@ -132,7 +132,7 @@ func openSegment(dir string, facts segmentFacts) (_ *bodySegment, err error) {
 // load reads the footer and the first numbers of the pages from r.
 func (s *bodySegment) load(r io.ReaderAt) error {
 	if s.Size < segmentHeader+segmentFooter || s.Size > maxSegmentSize {
-		return corrupt(s.path, 0, "a segment cannot have %d bytes", s.Size)
+		return corrupt(s.path, 0, "%d bytes is not a valid segment size", s.Size)
 	}
 	at := s.Size - segmentFooter
 	var footer [segmentFooter]byte
@@ -142,7 +142,7 @@ func (s *bodySegment) load(r io.ReaderAt) error {
 	sum := xxhash.Sum64(footer[:atFooterSum])
 	switch {
 	case string(footer[atFooterMagic:]) != segmentMagic:
-		return corrupt(s.path, at+atFooterMagic, "it does not end as a segment")
+		return corrupt(s.path, at+atFooterMagic, "the segment footer is missing")
 	case binary.LittleEndian.Uint64(footer[atFooterSum:]) != sum || formatChecksum(sum) != s.Checksum:
 		return corrupt(s.path, at, "footer: %v", errChecksum)
 	}
@@ -302,7 +302,7 @@ func (s *bodySegment) verify(found func(number uint64), damaged func(number uint
 		return err
 	}
 	if !bytes.Equal(header[:], []byte(segmentMagic)) {
-		return corrupt(s.path, 0, "it does not begin as a segment")
+		return corrupt(s.path, 0, "the segment header is missing")
 	}
 	for i, first := range s.pages {
 		p, err := s.page(i)
@@ -365,7 +365,7 @@ func (p *page) verify(first uint64, count int, end int64) error {
 	for i := range count {
 		at := p.place(i)
 		if at.size < frameHeader || at.size > frameHeader+maxBody || at.offset < segmentHeader || at.offset+int64(at.size) > end {
-			return fmt.Errorf("body %d cannot lie at offset %d", i, at.offset)
+			return fmt.Errorf("body %d has the invalid offset %d", i, at.offset)
 		}
 		if i > 0 && p.delta(i) <= p.delta(i-1) {
 			return errBodyNumber

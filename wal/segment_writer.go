@@ -240,7 +240,7 @@ func (r *segmentRoll) end() ([]*bodySegment, error) {
 func (r *segmentRoll) drop() {
 	if r.open != nil {
 		if err := r.open.drop(); err != nil {
-			r.store.options.Logger.Warn("unfinished segment not removed", "err", err)
+			r.store.options.Logger.Warn("cannot remove unfinished segment", "err", err)
 		}
 		r.open = nil
 	}

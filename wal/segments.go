@@ -318,7 +318,7 @@ func (s *Segments) release(held []*bodySegment) {
 			err = s.pace(func() error { return s.options.files.removeAll(g.path) })
 		}
 		if err != nil && !errors.Is(err, ErrClosed) {
-			s.options.Logger.Warn("segment not removed", "err", err) // the next start does it
+			s.options.Logger.Warn("cannot remove segment", "err", err) // the next start does it
 		}
 	}
 }
@@ -337,7 +337,7 @@ func (s *Segments) removeOrphans() error {
 		if err := s.options.files.removeAll(filepath.Join(s.dir, name)); err != nil {
 			return fmt.Errorf("remove segment: %w", err)
 		}
-		s.options.Logger.Info("segment without snapshot removed", "segment", name)
+		s.options.Logger.Info("removed a segment that no snapshot refers to", "segment", name)
 	}
 	return nil
 }

@@ -20,10 +20,10 @@ import (
 const pieceSize = 1 << 20
 
 var (
-	errCancelled = errors.New("snapshot was cancelled")
+	errCancelled = errors.New("snapshot was canceled")
 
 	// errUnsettled says that a snapshot may or may not be there at the next start.
-	errUnsettled = errors.New("it has its name, but that may not be durable")
+	errUnsettled = errors.New("the snapshot was renamed, but the rename may not be durable")
 )
 
 // sink writes one snapshot. What comes through Write is the state of this
@@ -317,12 +317,12 @@ func (i *incoming) read(r io.Reader, state *stateWriter) error {
 	}
 	size := binary.LittleEndian.Uint64(header[len(transferMagic):])
 	if size > math.MaxInt64 {
-		return fmt.Errorf("%w: a state of %d bytes", ErrCorrupt, size)
+		return fmt.Errorf("%w: invalid state size of %d bytes", ErrCorrupt, size)
 	}
 	sum := xxhash.New()
 	switch _, err := io.CopyN(state, io.TeeReader(r, sum), int64(size)); {
 	case errors.Is(err, io.EOF):
-		return fmt.Errorf("%w: the stream ends early", ErrCorrupt)
+		return fmt.Errorf("%w: the stream is truncated", ErrCorrupt)
 	case err != nil:
 		return fmt.Errorf("receive state: %w", err)
 	case sum.Sum64() != binary.LittleEndian.Uint64(header[len(transferMagic)+8:]):
@@ -334,7 +334,7 @@ func (i *incoming) read(r io.Reader, state *stateWriter) error {
 	}
 	if n, err := io.Copy(io.Discard, r); err != nil || n > 0 {
 		i.abandon()
-		return errors.Join(err, fmt.Errorf("%w: %d bytes behind the bodies", ErrCorrupt, n))
+		return errors.Join(err, fmt.Errorf("%w: %d unexpected bytes after the bodies", ErrCorrupt, n))
 	}
 	return nil
 }

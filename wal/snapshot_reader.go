@@ -19,7 +19,7 @@ const (
 	transferHeader = int64(len(transferMagic)) + 8 + 8
 )
 
-var errNoSegments = errors.New("the store of snapshots was opened without the segments")
+var errNoSegments = errors.New("the snapshot store was opened without the segments")
 
 // checkTransfer reports whether what begins with head is such a stream. One of
 // another version is ErrFormat: it must not be taken for a state.
@@ -28,7 +28,7 @@ func checkTransfer(head []byte) (bool, error) {
 		return false, nil
 	}
 	version := int(transferMagic[len(transferName)])
-	return true, CheckFormat("stream of a snapshot", int(head[len(transferName)]), version, version)
+	return true, CheckFormat("snapshot stream", int(head[len(transferName)]), version, version)
 }
 
 // transferSize is the exact size of the stream.
@@ -152,7 +152,7 @@ func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
 func StateOf(stream io.Reader) (io.Reader, error) {
 	head := make([]byte, transferHeader)
 	if _, err := io.ReadFull(stream, head); err != nil {
-		return nil, fmt.Errorf("read head of snapshot: %w", err)
+		return nil, fmt.Errorf("read snapshot header: %w", err)
 	}
 	if transfer, err := checkTransfer(head); transfer {
 		return stream, err

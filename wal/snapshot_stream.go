@@ -81,7 +81,7 @@ func passState(r io.Reader, visit func(state io.Reader) error) error {
 	case err != nil:
 		return err
 	case !is:
-		return fmt.Errorf("%w: no stream of a snapshot", ErrCorrupt)
+		return fmt.Errorf("%w: not a snapshot stream", ErrCorrupt)
 	}
 	sum := xxhash.New()
 	state := io.LimitReader(io.TeeReader(r, sum), int64(binary.LittleEndian.Uint64(header[len(transferMagic):])))
@@ -106,7 +106,7 @@ func passBodies(r io.Reader, take bodyTaker) error {
 	}
 	n, err := io.Copy(io.Discard, r)
 	if n > 0 {
-		return fmt.Errorf("%w: %d bytes behind the bodies", ErrCorrupt, n)
+		return fmt.Errorf("%w: %d unexpected bytes after the bodies", ErrCorrupt, n)
 	}
 	return err
 }

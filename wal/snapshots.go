@@ -161,7 +161,7 @@ func (s *Snapshots) open() error {
 		if err := s.remove(name.text); err != nil {
 			return err
 		}
-		s.options.Logger.Info("snapshot removed, which is older or unfinished", "snapshot", name.text)
+		s.options.Logger.Info("removed an old or unfinished snapshot", "snapshot", name.text)
 	}
 	if s.options.Segments == nil {
 		return nil
@@ -503,7 +503,7 @@ func (s *Snapshots) publish(finished finishedSnapshot) (freed []*bodySegment, er
 		return nil, nil
 	}
 	if err := s.remove(before.ID); err != nil { // the next start tries again
-		s.options.Logger.Warn("old snapshot not removed", "err", err)
+		s.options.Logger.Warn("cannot remove old snapshot", "err", err)
 	}
 	return before.segments, nil
 }

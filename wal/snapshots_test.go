@@ -224,7 +224,7 @@ func TestDamagedNewestSnapshotIsNotPassedOver(t *testing.T) {
 			if err := tt.damage(filepath.Join(dir, id)); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := OpenSnapshots(dir, SnapshotOptions{}); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), "keep this folder") {
+			if _, err := OpenSnapshots(dir, SnapshotOptions{}); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), "do not change or delete this directory") {
 				t.Errorf("open of the store: got %v, want ErrCorrupt with advice", err)
 			}
 			if strings.Contains(tt.name, "meta") {

@@ -212,7 +212,7 @@ func (s *Stable) Set(key, value []byte) error {
 	switch {
 	case bytes.Equal(key, keyVoteTerm):
 		if len(value) != 8 {
-			return fmt.Errorf("set %s: %d bytes are no term", key, len(value))
+			return fmt.Errorf("set %s: %d bytes is not a valid length for a term", key, len(value))
 		}
 		s.staged = bytes.Clone(value)
 		return nil
@@ -310,7 +310,7 @@ func (s *Stable) GetUint64(key []byte) (uint64, error) {
 		return 0, err
 	}
 	if len(value) != 8 {
-		return 0, fmt.Errorf("get %s from stable store: %d bytes are no number", key, len(value))
+		return 0, fmt.Errorf("get %s from stable store: %d bytes is not a valid length for a number", key, len(value))
 	}
 	return binary.BigEndian.Uint64(value), nil
 }

@@ -178,7 +178,7 @@ func (t *tidwall) endAhead() error {
 	a := t.ahead
 	t.ahead = nil
 	if err := a.close(t.tail().size); err != nil {
-		return fmt.Errorf("cut segment %s to its records: %w", t.tail().name, err)
+		return fmt.Errorf("truncate segment %s to its records: %w", t.tail().name, err)
 	}
 	return nil
 }

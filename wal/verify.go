@@ -173,7 +173,7 @@ func (r *Report) verifyLog(dir string) error {
 		return r.problem(err)
 	}
 	if layout.finish != "" {
-		r.note("%s: a truncation was interrupted and will be finished", filepath.Join(dir, layout.finish))
+		r.note("%s: a truncation was interrupted; the next start completes it", filepath.Join(dir, layout.finish))
 	}
 	found, err := scanRunning(layout, func(e *raft.Log) error {
 		if r.Log.Entries == 0 {
@@ -203,8 +203,8 @@ func (r *Report) noteFullTail(l layout, next uint64) {
 	if n == 0 || l.segments[n-1].size < DefaultSegmentSize || exists(filepath.Join(l.dir, segmentName(next))) {
 		return
 	}
-	r.note("%s: the last file of the log is full, but there is none for entry %d, which the node begins at once: "+
-		"unless a crash or a new leader cut the log just here, somebody removed newer files",
+	r.note("%s: the last log file is full, but the file for entry %d, which a node creates immediately, is missing: "+
+		"newer files were removed, unless a crash or a new leader truncated the log at exactly this point",
 		filepath.Join(l.dir, l.segments[n-1].name), next)
 }
 
@@ -220,7 +220,7 @@ func (r *Report) verifyStable(path string) error {
 	stable, err := openBolt(path, &bbolt.Options{Timeout: 100 * time.Millisecond, ReadOnly: true})
 	if errors.Is(err, bbolt.ErrTimeout) {
 		r.Stable.Locked = true
-		r.note("%s: not verified, a running process has it", path)
+		r.note("%s: not verified because a running process has locked it", path)
 		return nil
 	}
 	if err != nil {

@@ -26,7 +26,7 @@ func (r *Report) verifySegments(dir, snapshot string, facts []segmentFacts, live
 		r.Segments.Bytes += f.Size
 		err := r.verifySegment(dir, f, wanted)
 		if err != nil && !exists(snapshot) {
-			r.note("%s: segments not verified, a newer snapshot took its place meanwhile", snapshot)
+			r.note("%s: segments not verified because a newer snapshot replaced it during the check", snapshot)
 			return nil
 		}
 		whole = whole && err == nil
@@ -36,7 +36,7 @@ func (r *Report) verifySegments(dir, snapshot string, facts []segmentFacts, live
 	}
 	if wanted.end(); wanted.missing > 0 && whole {
 		r.Segments.Missing = wanted.missing
-		r.Problems = append(r.Problems, fmt.Sprintf("%s: no segment has body %d and %d others that the state refers to; %s",
+		r.Problems = append(r.Problems, fmt.Sprintf("%s: body %d and %d others that the state refers to are missing from the segments; %s",
 			snapshot, wanted.example, wanted.missing-1, advice))
 	}
 	if !exists(dir) {
@@ -69,7 +69,7 @@ func (r *Report) verifySegment(dir string, f segmentFacts, wanted *wantedBodies)
 		}
 	})
 	if damaged > maxDamagedBodies {
-		r.Problems = append(r.Problems, fmt.Sprintf("%s: %d damaged bodies in all", s.path, damaged))
+		r.Problems = append(r.Problems, fmt.Sprintf("%s: %d damaged bodies in total", s.path, damaged))
 	}
 	r.ofBodies = append(r.ofBodies, r.Problems[before:]...)
 	r.Segments.Damaged += damaged
@@ -84,7 +84,7 @@ func noBodies(func(first, count uint64) bool) {}
 func (r *Report) decode(path string, decode DecodeState) iter.Seq2[uint64, uint64] {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
-		r.note("%s: not decoded, a newer snapshot took its place meanwhile", path)
+		r.note("%s: not decoded because a newer snapshot replaced it during the check", path)
 		return noBodies
 	}
 	live := noBodies

@@ -80,7 +80,7 @@ func TestVerifyFindsDamage(t *testing.T) {
 	}{
 		{"flip in the log", func(t *testing.T, dir string) error {
 			return patch(segmentOfLog(t, dir, 1), func(b []byte) []byte { b[300] ^= 1; return b })
-		}, "checksum differs", ""},
+		}, "checksum mismatch", ""},
 		{"torn tail", func(t *testing.T, dir string) error {
 			return patch(segmentOfLog(t, dir, len(segmentPaths(t, filepath.Join(dir, LogDir)))-1),
 				func(b []byte) []byte { return b[:len(b)-1] })
@@ -103,7 +103,7 @@ func TestVerifyFindsDamage(t *testing.T) {
 				}
 			}
 			return errors.Join(errs...)
-		}, "reaches only to entry 40", ""},
+		}, "ends at entry 40", ""},
 		{"stable store", func(_ *testing.T, dir string) error {
 			return patch(filepath.Join(dir, StableFile), func(b []byte) []byte {
 				for i := range b {
@@ -135,7 +135,7 @@ func TestVerifyFindsDamage(t *testing.T) {
 		}, "has term 0", ""},
 		{"only a vote is left", func(_ *testing.T, dir string) error {
 			return errors.Join(os.RemoveAll(filepath.Join(dir, LogDir)), os.RemoveAll(filepath.Join(dir, SnapshotDir)))
-		}, "in term 4, but without log and snapshots", "no raft log"},
+		}, "in term 4 but has no log and no snapshots", "no raft log"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			dir := dataDir(t)
@@ -173,7 +173,7 @@ func TestVerifyNotesAFullLastFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := verify(t, dir)
-	if notes := strings.Join(r.Notes, "\n"); !r.OK() || !strings.Contains(notes, "somebody removed newer files") {
+	if notes := strings.Join(r.Notes, "\n"); !r.OK() || !strings.Contains(notes, "newer files were removed") {
 		t.Errorf("newest file removed: got problems %q, notes %q; want none, and one of a full file", r.Problems, notes)
 	}
 }

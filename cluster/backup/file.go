@@ -35,7 +35,7 @@ func Create(path string) (*File, error) {
 		err = failed.Err // the temporary name tells nobody anything
 	}
 	if err != nil {
-		return nil, fmt.Errorf("write to folder %s: %w", filepath.Dir(path), err)
+		return nil, fmt.Errorf("write to directory %s: %w", filepath.Dir(path), err)
 	}
 	return &File{path: path, temp: temp}, nil
 }
@@ -47,7 +47,7 @@ func checkReplaceable(path string) error {
 	case err != nil:
 		return err
 	case !info.Mode().IsRegular():
-		return fmt.Errorf("%s is a folder, link or device: name a file", path)
+		return fmt.Errorf("%s is a directory, link or device: specify a regular file", path)
 	case info.Size() == 0: // as mktemp leaves it
 		return nil
 	}
@@ -56,7 +56,7 @@ func checkReplaceable(path string) error {
 		return err
 	}
 	if err := errors.Join(readMagic(f), f.Close()); err != nil {
-		return fmt.Errorf("%s exists and is not replaced: %w", path, err)
+		return fmt.Errorf("%s already exists and will not be overwritten: %w", path, err)
 	}
 	return nil
 }
@@ -68,7 +68,7 @@ func (f *File) Save(r *Reader, reserve int64) (damaged uint64, err error) {
 	dir := filepath.Dir(f.path)
 	// Some file systems tell no size. Then a write says when it is full.
 	if size, free, err := store.DiskSpace(dir); err == nil && size > 0 && free-reserve < r.Header.Bytes {
-		return 0, fmt.Errorf("%s has %d MiB to spare, the backup takes %d: %w", dir, max(free-reserve, 0)>>20, r.Header.Bytes>>20+1, unix.ENOSPC)
+		return 0, fmt.Errorf("%s has %d MiB available, but the backup needs %d MiB: %w", dir, max(free-reserve, 0)>>20, r.Header.Bytes>>20+1, unix.ENOSPC)
 	}
 	w := bufio.NewWriterSize(pacedFile{f.temp}, pieceSize)
 	_, _ = w.Write(r.head) // Flush tells

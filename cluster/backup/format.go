@@ -22,8 +22,8 @@ const (
 
 // The ways in which a file can be wrong, besides wal.ErrCorrupt and wal.ErrFormat.
 var (
-	ErrNotBackup = errors.New("not a backup of Holdfast")
-	ErrCutOff    = errors.New("the backup is cut off")
+	ErrNotBackup = errors.New("not a Holdfast backup")
+	ErrCutOff    = errors.New("the backup is truncated")
 )
 
 // Header is the second line of a backup. Fields may be added within a format.
@@ -111,7 +111,7 @@ func NewReader(source io.Reader) (*Reader, error) {
 		return nil, err
 	}
 	if r.Header.Bytes <= 0 {
-		return nil, fmt.Errorf("%w: header: a snapshot of %d bytes", wal.ErrCorrupt, r.Header.Bytes)
+		return nil, fmt.Errorf("%w: header: invalid snapshot size of %d bytes", wal.ErrCorrupt, r.Header.Bytes)
 	}
 	r.head = append([]byte(magic), line...)
 	_, _ = r.sum.Write(r.head) // never fails

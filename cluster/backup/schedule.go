@@ -98,7 +98,7 @@ func (s *Schedule) attempt(ctx context.Context, f folder) error {
 	s.succeeded(f, began.Truncate(time.Second))
 	s.Logger.Info("backup saved", "file", f.path(began), "index", h.Index, "bytes", h.Bytes, "duration", s.Now().Sub(began))
 	if err := f.prune(began, s.Keep); err != nil {
-		s.Logger.Warn("old backups not removed", "err", err)
+		s.Logger.Warn("cannot remove old backups", "err", err)
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (s *Schedule) save(ctx context.Context, path string) (Header, error) {
 	r.Progress = func(int64) error { return ctx.Err() }
 	damaged, err := file.Save(r, s.reserve())
 	if damaged > 0 {
-		s.Logger.Error("backup has damaged bodies; holdfast snapshot verify tells whether messages need them", "file", path, "bodies", damaged)
+		s.Logger.Error("backup contains damaged bodies; check it with holdfast snapshot verify to see whether messages are affected", "file", path, "bodies", damaged)
 	}
 	return r.Header, err
 }

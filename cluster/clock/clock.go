@@ -115,10 +115,10 @@ func (c *Clock) coldStart(state int64, now time.Duration) int64 {
 	switch {
 	case state == 0:
 	case gap > loudGap:
-		c.log.Warn("cluster time jumps forward at a cold start: leases, delays and retention went on meanwhile",
+		c.log.Warn("cluster time jumped forward after a full restart: the downtime counts toward visibility timeouts, delays and retention",
 			"gap", gap, "walls", len(walls))
 	case gap < 0:
-		c.log.Warn("cluster time is ahead of the wall clocks: it runs slower until they meet", "gap", gap, "walls", len(walls))
+		c.log.Warn("cluster time is ahead of the wall clocks and will run slower until they match", "gap", gap, "walls", len(walls))
 	}
 	return wall
 }
@@ -176,7 +176,7 @@ func (c *Clock) steer(t int64, now time.Duration) int64 {
 		gap = time.Duration(walls[(len(walls)-1)/2] - t)
 		agreed := time.Duration(walls[len(walls)-majority] - t)
 		if step := c.gap.lasts(agreed, now); step > 0 {
-			c.log.Warn("cluster time steps forward to the wall clocks", "gap", step, "walls", len(walls))
+			c.log.Warn("cluster time stepped forward to match the wall clocks", "gap", step, "walls", len(walls))
 			t += int64(step)
 			gap -= step
 		}

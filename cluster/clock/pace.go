@@ -76,7 +76,7 @@ func (c *Clock) correctPace(now time.Duration) {
 		return
 	}
 	if c.pace == 0 || pace == 0 {
-		c.log.Warn("pace of this machine's clock is corrected", "ppm", pace)
+		c.log.Warn("correcting for the clock drift of this machine", "ppm", pace)
 	}
 	c.base, c.baseAt, c.rate = c.at(now), now, c.rate-c.pace+pace
 	c.pace = pace

@@ -183,7 +183,7 @@ func TestClusterTimeStepsAfterAllMachinesPaused(t *testing.T) {
 		t.Fatalf("stepped before the walls had agreed for ten seconds")
 	}
 	s.pass(3 * time.Second)
-	if s.steps != 1 || !strings.Contains(s.log.String(), "steps forward") {
+	if s.steps != 1 || !strings.Contains(s.log.String(), "stepped forward") {
 		t.Fatalf("%d steps, want one that is logged", s.steps)
 	}
 	s.quiet = false
@@ -226,7 +226,7 @@ func TestClusterTimeAtAColdStart(t *testing.T) {
 				s.switchLeaders(2)
 				s.steps = max(0, s.steps-1) // over the time that they were down
 				s.expect(100 * time.Millisecond)
-				if !strings.Contains(s.log.String(), "jumps forward at a cold start") {
+				if !strings.Contains(s.log.String(), "jumped forward after a full restart") {
 					t.Errorf("not logged: %s", s.log.String())
 				}
 			})
@@ -329,7 +329,7 @@ func TestClusterTimeWithOneProcessThatLivesOn(t *testing.T) {
 			s.elect(s.nodes[(lives+1)%3])
 			s.pass(time.Minute)
 			s.expect(100 * time.Millisecond)
-			if strings.Contains(s.log.String(), "cold start") {
+			if strings.Contains(s.log.String(), "full restart") {
 				t.Errorf("took it for a cold start: %s", s.log.String())
 			}
 		})

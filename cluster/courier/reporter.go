@@ -35,7 +35,7 @@ func (d *dispatcher) report(ctx context.Context) {
 		pause := reportGap
 		outcome, err := d.Propose(ctx, sns.ReportAttempts{Reports: batch})
 		if err = cmp.Or(err, outcome.Err); err != nil {
-			d.Logger.Debug("attempts were not reported", "err", err)
+			d.Logger.Debug("cannot record the results of delivery attempts", "err", err)
 			pause = reportRetry
 		} else {
 			applied := outcome.Result.(sns.ReportAttemptsResult).Applied

@@ -38,7 +38,7 @@ func Parse(text string) (*Ring, error) {
 		r.keys = append(r.keys, key)
 	}
 	if len(r.keys) == 0 {
-		return nil, errors.New("there is no key in it")
+		return nil, errors.New("the file contains no key")
 	}
 	return &r, nil
 }
@@ -46,7 +46,7 @@ func Parse(text string) (*Ring, error) {
 func parseKey(line string) (masterKey, error) {
 	key, err := base64.StdEncoding.DecodeString(line)
 	if err != nil || len(key) != masterKeySize {
-		return masterKey{}, fmt.Errorf("a master key is %d bytes in base64", masterKeySize)
+		return masterKey{}, fmt.Errorf("a master key must be %d bytes, encoded in base64", masterKeySize)
 	}
 	block, err := aes.NewCipher(key)
 	if err != nil {
@@ -100,5 +100,5 @@ func (e *MissingError) Error() string {
 	if len(e.Held) > 0 {
 		held = strings.Join(e.Held, ", ")
 	}
-	return fmt.Sprintf("secrets are sealed under master key %s, and this node has %s: add it to --master-key-file", e.Needed, held)
+	return fmt.Sprintf("secrets are encrypted with master key %s, and this node has %s: add that key to --master-key-file", e.Needed, held)
 }

@@ -34,9 +34,9 @@ func TestParse(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	for text, want := range map[string]string{
-		" \n":                "there is no key in it",
-		oldKey + "\nhunter2": "line 2: a master key is 32 bytes in base64",
-		oldKey[:32]:          "line 1: a master key is 32 bytes in base64", // would do for AES-192
+		" \n":                "the file contains no key",
+		oldKey + "\nhunter2": "line 2: a master key must be 32 bytes, encoded in base64",
+		oldKey[:32]:          "line 1: a master key must be 32 bytes, encoded in base64", // would do for AES-192
 	} {
 		if _, err := Parse(text); err == nil || err.Error() != want {
 			t.Errorf("%q: got %v, want %s", text, err, want)

@@ -14,7 +14,7 @@ var ErrNoMasterKey = errors.New("this node has no master key: start it with --ma
 // between nodes. That is room for 80,000 keys of AWS's form.
 const maxResealSize = 8 << 20
 
-var errTooManyKeys = errors.New("there are more access keys than one entry of the log can hold")
+var errTooManyKeys = errors.New("there are more access keys than fit in one log entry")
 
 // Check returns a *MissingError if r cannot open the secrets of s.
 func (r *Ring) Check(s *iam.State) error {
@@ -61,7 +61,7 @@ func (r *Ring) Open(key *iam.Key) (string, error) {
 	}
 	secret, err := aead.Open(nil, nil, []byte(key.Secret.Data), []byte(key.ID))
 	if err != nil {
-		return "", fmt.Errorf("open secret of access key %s: %w", key.ID, err)
+		return "", fmt.Errorf("decrypt secret of access key %s: %w", key.ID, err)
 	}
 	return string(secret), nil
 }

@@ -40,7 +40,7 @@ func NewAuthority(now, end time.Time) (KeyPair, error) {
 func NewCertificate(authority KeyPair, name string, hosts []string, now, end time.Time) (KeyPair, error) {
 	ca, caKey, err := authority.parse()
 	if err != nil {
-		return KeyPair{}, fmt.Errorf("read authority: %w", err)
+		return KeyPair{}, fmt.Errorf("read CA: %w", err)
 	}
 	template := &x509.Certificate{
 		Subject:     pkix.Name{CommonName: name},
@@ -49,7 +49,7 @@ func NewCertificate(authority KeyPair, name string, hosts []string, now, end tim
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
 	if err := template.VerifyHostname(name); err != nil {
-		return KeyPair{}, fmt.Errorf("check name %q: it cannot be that of a host: %w", name, err)
+		return KeyPair{}, fmt.Errorf("check name %q: it is not a valid host name: %w", name, err)
 	}
 	for _, host := range hosts {
 		if ip := net.ParseIP(host); ip != nil {
@@ -65,7 +65,7 @@ func NewCertificate(authority KeyPair, name string, hosts []string, now, end tim
 func issue(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end time.Time) (KeyPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return KeyPair{}, fmt.Errorf("make key: %w", err)
+		return KeyPair{}, fmt.Errorf("generate key: %w", err)
 	}
 	if ca == nil {
 		ca, caKey = template, key
@@ -109,7 +109,7 @@ func AuthorityEnd(authority KeyPair) (time.Time, error) {
 func (p KeyPair) parse() (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	keyBlock, _ := pem.Decode(p.Key)
 	if keyBlock == nil {
-		return nil, nil, errors.New("no PEM in its key")
+		return nil, nil, errors.New("the key file contains no PEM data")
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(keyBlock.Bytes)
 	if err != nil {
@@ -117,18 +117,18 @@ func (p KeyPair) parse() (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	}
 	key, ok := parsed.(*ecdsa.PrivateKey)
 	if !ok {
-		return nil, nil, fmt.Errorf("key is a %T, want ECDSA", parsed)
+		return nil, nil, fmt.Errorf("the key is a %T, expected ECDSA", parsed)
 	}
 	for _, cert := range blocks(p.Certificate) {
 		if cert == nil || !key.PublicKey.Equal(cert.PublicKey) {
 			continue
 		}
 		if !cert.IsCA {
-			return nil, nil, errors.New("it is not the certificate of an authority")
+			return nil, nil, errors.New("it is not a CA certificate")
 		}
 		return cert, key, nil
 	}
-	return nil, nil, errors.New("certificate and key do not belong together")
+	return nil, nil, errors.New("the certificate does not match the key")
 }
 
 // blocks yields the blocks of a PEM file, each with its certificate; nil if it holds none.

@@ -85,9 +85,9 @@ func (c *Credentials) current() proof {
 		return c.proof
 	}
 	if err := c.reread(now); err == nil {
-		c.log.Info("peer credentials reread", "not_after", c.proof.own.Leaf.NotAfter)
+		c.log.Info("peer certificates reloaded", "not_after", c.proof.own.Leaf.NotAfter)
 	} else if changed {
-		c.log.Warn("peer credentials not reread: the old ones stay", "not_after", c.proof.own.Leaf.NotAfter, "err", err)
+		c.log.Warn("cannot reload peer certificates; the previous ones stay in use", "not_after", c.proof.own.Leaf.NotAfter, "err", err)
 	}
 	return c.proof
 }
@@ -123,7 +123,7 @@ func sameFile(a, b fs.FileInfo) bool {
 func (f credentialFiles) read(name string) (proof, error) {
 	list, err := readAuthorities(f.authorities)
 	if err != nil {
-		return proof{}, fmt.Errorf("read peer authority %s: %w", f.authorities, err)
+		return proof{}, fmt.Errorf("read peer CA %s: %w", f.authorities, err)
 	}
 	cert, err := tls.LoadX509KeyPair(f.certificate, f.key)
 	if err != nil {
@@ -162,7 +162,7 @@ func readAuthorities(path string) ([]*x509.Certificate, error) {
 			break
 		}
 		if block.Type != "CERTIFICATE" {
-			return nil, fmt.Errorf("%s in it, want certificates", block.Type)
+			return nil, fmt.Errorf("the file contains a %s, expected certificates", block.Type)
 		}
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -172,9 +172,9 @@ func readAuthorities(path string) ([]*x509.Certificate, error) {
 	}
 	switch {
 	case strings.Contains(string(rest), "-----BEGIN"):
-		return nil, errors.New("it ends within a certificate")
+		return nil, errors.New("the file ends in the middle of a certificate")
 	case len(authorities) == 0:
-		return nil, errors.New("no certificate in it")
+		return nil, errors.New("the file contains no certificate")
 	}
 	return authorities, nil
 }

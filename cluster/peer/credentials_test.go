@@ -103,8 +103,8 @@ func TestReason(t *testing.T) {
 		n2   *Credentials
 		want string
 	}{
-		{"another authority", credentials(t, theirs, "n2"), "its certificate is not of this node's authority"},
-		{"another name", credentials(t, ours, "n3"), "its certificate has another name"},
+		{"another authority", credentials(t, theirs, "n2"), "its certificate is not signed by a CA that this node trusts"},
+		{"another name", credentials(t, ours, "n3"), "its certificate was issued for a different name"},
 		{"expired", credentialsOf(t, longAgo, ours, "n2"), "its certificate has expired or is not valid yet"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -120,7 +120,7 @@ func TestReason(t *testing.T) {
 		n2 := start(t, Config{Name: "n2", Credentials: credentials(t, ours, "n2")}, nil)
 		n1 := start(t, Config{Name: "n1", Credentials: credentialsOf(t, longAgo, ours, "n1")}, nil)
 		_, err := n1.Call(t.Context(), n2.Self(), MethodFormation, nil)
-		if got := Reason(err); !strings.HasPrefix(got, "it refuses this node's certificate") {
+		if got := Reason(err); !strings.HasPrefix(got, "it rejects this node's certificate") {
 			t.Errorf("got %q of %v, want that the certificate is refused", got, err)
 		}
 	})
@@ -130,10 +130,10 @@ func TestReason(t *testing.T) {
 		if got := Reason(err); !strings.Contains(got, refusedName.String()) || !errors.Is(err, ErrRefused) {
 			t.Errorf("got %q of %v, want %q", got, err, refusedName)
 		}
-		if got, want := Reason(err), `(it is "n2" of cluster c)`; !strings.HasSuffix(got, want) {
+		if got, want := Reason(err), `(it is "n2" in cluster c)`; !strings.HasSuffix(got, want) {
 			t.Errorf("got %q, want %q at its end", got, want)
 		}
-		if got, want := (helloAnswer{name: "n2"}).who(), `it is "n2", of no cluster`; got != want {
+		if got, want := (helloAnswer{name: "n2"}).who(), `it is "n2" and has no cluster`; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})
@@ -361,7 +361,7 @@ func TestCredentialsThatCannotBeUsed(t *testing.T) {
 				}
 			}
 			log := n2.log.String()
-			if n := strings.Count(log, "not reread"); n < 1 || n > 2 { // key and certificate are two changes
+			if n := strings.Count(log, "cannot reload"); n < 1 || n > 2 { // key and certificate are two changes
 				t.Errorf("got %d warnings, want one\n%s", n, log)
 			}
 			if err := n2.port.config.Credentials.Reread(); err == nil {
@@ -370,7 +370,7 @@ func TestCredentialsThatCannotBeUsed(t *testing.T) {
 			n2.name = "n2"
 			n2.write("ca", ca.Certificate)
 			n2.certify(ca)
-			if err := n1.call(n2); err != nil || !strings.Contains(n2.log.String(), "peer credentials reread") {
+			if err := n1.call(n2); err != nil || !strings.Contains(n2.log.String(), "peer certificates reloaded") {
 				t.Errorf("mended: got %v and the log\n%s", err, n2.log.String())
 			}
 		})

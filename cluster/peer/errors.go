@@ -19,7 +19,7 @@ var ErrBroken = errors.New("connection broken")
 // ErrRefused says that the hello of a connection was refused: the two nodes do
 // not belong to one cluster, or are not who they say. What comes of it wraps
 // ErrNotSent, too.
-var ErrRefused = errors.New("connection refused by the other node")
+var ErrRefused = errors.New("connection rejected by the other node")
 
 // refusedError is an ErrRefused with what the other node said.
 type refusedError struct {
@@ -51,7 +51,7 @@ func Misfit(err error) bool { return errors.Is(err, errFormat1) || errors.As(err
 var ErrClosed = errors.New("peer port closed")
 
 // errStillDialling says that a connection takes long to be made.
-var errStillDialling = errors.New("connection is still being made")
+var errStillDialling = errors.New("connection is still being established")
 
 // errTooLarge says that a frame is longer than MaxFrame.
 var errTooLarge = errors.New("frame too large")
@@ -78,17 +78,17 @@ func Reason(err error) string {
 	case errors.As(err, &refused):
 		return refused.Error()
 	case errors.As(err, &unknown):
-		return "its certificate is not of this node's authority"
+		return "its certificate is not signed by a CA that this node trusts"
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return "its certificate has expired or is not valid yet"
 	case errors.As(err, &host):
-		return "its certificate has another name"
+		return "its certificate was issued for a different name"
 	case errors.As(err, &record):
-		return "it does not speak TLS"
+		return "it does not use TLS"
 	case errors.Is(err, errNotAPeer):
 		return errNotAPeer.Error()
 	case errors.As(err, &network) && network.Op == "remote error":
-		return "it refuses this node's certificate: " + network.Err.Error()
+		return "it rejects this node's certificate: " + network.Err.Error()
 	case errors.As(err, &network) && network.Op == "dial":
 		return network.Err.Error()
 	}

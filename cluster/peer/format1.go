@@ -2,7 +2,7 @@ package peer
 
 import "errors"
 
-var errFormat1 = errors.New("it is an older Holdfast that speaks format 1, this node format 2")
+var errFormat1 = errors.New("it runs an older Holdfast that uses format 1, and this node uses format 2")
 
 // refuseFormat1 is the answer to a hello of format 1, in that format. Such a node knows no
 // verdict for it, but shows its operator the name.

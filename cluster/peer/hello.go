@@ -43,19 +43,19 @@ func (v verdict) String() string {
 	case refusedCluster:
 		return "the nodes belong to different clusters"
 	case refusedName:
-		return "another node was reached than the one meant"
+		return "a different node responded at this address"
 	case refusedSender:
-		return "the certificate does not name the sender"
+		return "the certificate does not match the sender's name"
 	case refusedUnformed:
 		return "one of the nodes has no cluster yet"
 	case refusedFormat:
-		return "the other node speaks format 1, this one format 2"
+		return "the other node uses format 1, and this node uses format 2"
 	case refusedPosition:
-		return "the data of the two nodes do not fit together"
+		return "the data directories of the two nodes are inconsistent"
 	case refusedKind:
-		return "unknown kind of connection"
+		return "unknown connection type"
 	}
-	return fmt.Sprintf("unknown verdict %d", byte(v))
+	return fmt.Sprintf("unknown handshake result %d", byte(v))
 }
 
 // hello is what the one who dials says first.
@@ -96,11 +96,11 @@ func appendPosition(b []byte, position string) []byte {
 func readPosition(r io.Reader) (string, error) {
 	var size uint16
 	if err := binary.Read(r, binary.LittleEndian, &size); err != nil {
-		return "", fmt.Errorf("read hello: %w", err)
+		return "", fmt.Errorf("read handshake: %w", err)
 	}
 	b := make([]byte, size)
 	if _, err := io.ReadFull(r, b); err != nil {
-		return "", fmt.Errorf("read hello: %w", err)
+		return "", fmt.Errorf("read handshake: %w", err)
 	}
 	return string(b), nil
 }
@@ -108,9 +108,9 @@ func readPosition(r io.Reader) (string, error) {
 // who is the node that answers, by its own word.
 func (a helloAnswer) who() string {
 	if a.cluster == "" {
-		return fmt.Sprintf("it is %q, of no cluster", a.name)
+		return fmt.Sprintf("it is %q and has no cluster", a.name)
 	}
-	return fmt.Sprintf("it is %q of cluster %s", a.name, a.cluster)
+	return fmt.Sprintf("it is %q in cluster %s", a.name, a.cluster)
 }
 
 func appendString(b []byte, s string) []byte {
@@ -152,16 +152,16 @@ var errNotAPeer = errors.New("not the peer protocol")
 // readPreamble fills b and checks that it begins with magic and format.
 func readPreamble(r io.Reader, b []byte) error {
 	if _, err := io.ReadFull(r, b); err != nil {
-		return fmt.Errorf("read hello: %w", err)
+		return fmt.Errorf("read handshake: %w", err)
 	}
 	if string(b[:len(magic)]) != magic {
-		return fmt.Errorf("read hello: %w", errNotAPeer)
+		return fmt.Errorf("read handshake: %w", errNotAPeer)
 	}
 	if b[len(magic)] == 1 {
 		return errFormat1
 	}
 	if b[len(magic)] != helloFormat {
-		return fmt.Errorf("read hello: format %d, this version knows %d", b[len(magic)], helloFormat)
+		return fmt.Errorf("read handshake: format %d, but this release supports %d", b[len(magic)], helloFormat)
 	}
 	return nil
 }
@@ -170,11 +170,11 @@ func readStrings(r io.Reader, into ...*string) error {
 	var buf [256]byte
 	for _, s := range into {
 		if _, err := io.ReadFull(r, buf[:1]); err != nil {
-			return fmt.Errorf("read hello: %w", err)
+			return fmt.Errorf("read handshake: %w", err)
 		}
 		b := buf[1 : 1+int(buf[0])]
 		if _, err := io.ReadFull(r, b); err != nil {
-			return fmt.Errorf("read hello: %w", err)
+			return fmt.Errorf("read handshake: %w", err)
 		}
 		*s = string(b)
 	}

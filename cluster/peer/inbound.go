@@ -91,17 +91,17 @@ func (s *inbound) request(f frame) error {
 	s.mu.Unlock()
 	if used {
 		cancel()
-		return fmt.Errorf("read frame: request %d is being answered", f.id)
+		return fmt.Errorf("read frame: request %d is already in progress", f.id)
 	}
 	if busy {
 		cancel()
-		return s.refuse(f.id, "too much in flight")
+		return s.refuse(f.id, "too many requests in flight")
 	}
 	go func() {
 		defer cancel()
 		answer := frame{kind: frameAnswer, id: f.id, payload: handler(ctx, s.from.from, f.payload)}
 		if len(answer.payload) > MaxFrame {
-			answer.kind, answer.payload = frameFailed, []byte("answer too large")
+			answer.kind, answer.payload = frameFailed, []byte("response too large")
 		}
 		if ctx.Err() == nil {
 			_, _ = s.out.add(ctx, answer) // fails only if nobody waits for it

@@ -100,9 +100,9 @@ func (l *link) fate(sent ticket) error {
 func (f frame) result() ([]byte, error) {
 	switch f.kind {
 	case frameRefused:
-		return nil, fmt.Errorf("%w: the other node says: %s", ErrNotSent, f.payload)
+		return nil, fmt.Errorf("%w: the other node reports: %s", ErrNotSent, f.payload)
 	case frameFailed:
-		return nil, fmt.Errorf("%w: the other node says: %s", ErrBroken, f.payload)
+		return nil, fmt.Errorf("%w: the other node reports: %s", ErrBroken, f.payload)
 	}
 	return f.payload, nil
 }

@@ -38,7 +38,7 @@ const (
 // and its caller can see whether there is time for another try.
 const roomTimeout = time.Second
 
-var errNoRoom = errors.New("too much waits to be sent")
+var errNoRoom = errors.New("the send queue is full")
 
 func newOutbox(conn net.Conn, now func() time.Time) *outbox {
 	return &outbox{conn: conn, now: now, wake: make(chan struct{}, 1)}

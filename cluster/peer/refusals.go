@@ -35,5 +35,5 @@ func (r *refusals) note(remote net.Addr, h hello, reason string) {
 	if h != (hello{}) { // else it did not come so far
 		log = log.With("from", h.from, "to", h.to, "cluster", h.cluster)
 	}
-	log.Warn("peer connection refused", "remote", remote.String(), "reason", reason, "refused_since_last", skipped)
+	log.Warn("peer connection rejected", "remote", remote.String(), "reason", reason, "refused_since_last", skipped)
 }

@@ -15,7 +15,7 @@ import (
 func Renew(authority KeyPair, file []byte, now, end time.Time) ([]byte, error) {
 	ca, caKey, err := authority.parse()
 	if err != nil {
-		return nil, fmt.Errorf("read authority: %w", err)
+		return nil, fmt.Errorf("read CA: %w", err)
 	}
 	var renewed []byte
 	found := false
@@ -30,7 +30,7 @@ func Renew(authority KeyPair, file []byte, now, end time.Time) ([]byte, error) {
 		renewed = append(renewed, pem.EncodeToMemory(block)...)
 	}
 	if !found {
-		return nil, errors.New("no certificate in it was signed by this authority")
+		return nil, errors.New("the file contains no certificate signed by this CA")
 	}
 	return renewed, nil
 }

@@ -27,7 +27,7 @@ func (t Target) RaftAddress() raft.ServerAddress { return raft.ServerAddress(t.S
 func ParseTarget(s string) (Target, error) {
 	name, address, found := strings.Cut(s, "=")
 	if !found || name == "" || address == "" {
-		return Target{}, fmt.Errorf("parse peer %q: want NAME=HOST:PORT", s)
+		return Target{}, fmt.Errorf("parse peer %q: expected NAME=HOST:PORT", s)
 	}
 	return Target{Name: name, Address: address}, nil
 }

@@ -50,7 +50,7 @@ func (p proof) config(options x509.VerifyOptions) *tls.Config {
 func (p proof) check(name string) error {
 	leaf := p.own.Leaf
 	if !slices.Contains(leaf.DNSNames, name) {
-		return fmt.Errorf("it is that of %s, and this node is %s", strings.Join(leaf.DNSNames, ", "), name)
+		return fmt.Errorf("it was issued for %s, but this node is %s", strings.Join(leaf.DNSNames, ", "), name)
 	}
 	likeLeaf := func(c x509.Certificate) *x509.Certificate {
 		c.NotBefore, c.NotAfter = leaf.NotBefore, leaf.NotAfter

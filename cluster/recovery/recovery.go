@@ -18,7 +18,7 @@ func Check(chosen store.Folder, others []store.Folder) error {
 	for _, f := range others {
 		switch {
 		case f.Unfinished:
-			return fmt.Errorf("a recovery of %q was cut off: name that folder first to finish it", f.Dir)
+			return fmt.Errorf("a recovery of %q was interrupted: list that directory first to finish it", f.Dir)
 		case f.Empty:
 		case !newest.Empty && f.Identity.ClusterID != newest.Identity.ClusterID:
 			return foreignError(newest, f)
@@ -28,22 +28,22 @@ func Check(chosen store.Folder, others []store.Folder) error {
 	}
 	switch {
 	case newest.Index == 0:
-		return fmt.Errorf("%q has no data of a cluster: check the path, and that its disk is mounted", chosen.Dir)
+		return fmt.Errorf("%q contains no cluster data: check the path and that its disk is mounted", chosen.Dir)
 	case newest.Dir != chosen.Dir:
-		return fmt.Errorf("%q is not the newest folder: %q reaches entry %d of term %d; name that one first",
+		return fmt.Errorf("%q is not the newest directory: %q has entry %d of term %d; list that directory first",
 			chosen.Dir, newest.Dir, newest.Index, newest.Term)
 	}
 	return nil
 }
 
 func foreignError(a, b store.Folder) error {
-	advice := "name only folders of one cluster"
+	advice := "list only directories of the same cluster"
 	for _, f := range []store.Folder{b, a} {
 		if !Needed(f) {
-			advice = fmt.Sprintf("%q is a cluster of one: if it was recovered before, serve it; else leave it out", f.Dir)
+			advice = fmt.Sprintf("%q is a single-node cluster: if it was already recovered, start a node on it; otherwise omit it", f.Dir)
 		}
 	}
-	return fmt.Errorf("%q is of cluster %s and %q of another, %s; %s", a.Dir, a.Identity.ClusterID, b.Dir, b.Identity.ClusterID, advice)
+	return fmt.Errorf("%q belongs to cluster %s, but %q belongs to cluster %s; %s", a.Dir, a.Identity.ClusterID, b.Dir, b.Identity.ClusterID, advice)
 }
 
 // Needed reports whether the folder is not a cluster of one as it is.

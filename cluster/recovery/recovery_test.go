@@ -32,15 +32,15 @@ func TestCheck(t *testing.T) {
 		"the only one":                 {folders{n1}, ""},
 		"one of equals":                {folders{n1, folder("n2", 3, 50), empty}, ""},
 		"later term, shorter log":      {folders{n1, folder("n2", 2, 90)}, ""},
-		"earlier term, longer log":     {folders{folder("n2", 2, 90), n1}, `"n1" reaches entry 50`},
-		"two are newer":                {folders{n1, folder("n2", 3, 52), folder("n3", 3, 51)}, `"n2" reaches entry 52`},
-		"empty":                        {folders{empty}, "no data"},
-		"empty beside data":            {folders{empty, n1}, `"n1" reaches`},
-		"foreign":                      {folders{n1, foreign}, "only folders of one cluster"},
-		"recovered before":             {folders{recovered, n1}, `"n2" is a cluster of one`},
-		"beside one that is recovered": {folders{n1, recovered}, `"n2" is a cluster of one`},
+		"earlier term, longer log":     {folders{folder("n2", 2, 90), n1}, `"n1" has entry 50`},
+		"two are newer":                {folders{n1, folder("n2", 3, 52), folder("n3", 3, 51)}, `"n2" has entry 52`},
+		"empty":                        {folders{empty}, "no cluster data"},
+		"empty beside data":            {folders{empty, n1}, `"n1" has entry`},
+		"foreign":                      {folders{n1, foreign}, "only directories of the same cluster"},
+		"recovered before":             {folders{recovered, n1}, `"n2" is a single-node cluster`},
+		"beside one that is recovered": {folders{n1, recovered}, `"n2" is a single-node cluster`},
 		"cut off":                      {folders{begun, n1}, ""},
-		"beside one that was cut off":  {folders{n1, begun}, `"begun" was cut off`},
+		"beside one that was cut off":  {folders{n1, begun}, `"begun" was interrupted`},
 	} {
 		err := Check(test.shown[0], test.shown[1:])
 		if (err == nil) != (test.refusal == "") || err != nil && !strings.Contains(err.Error(), test.refusal) {

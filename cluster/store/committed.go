@@ -36,7 +36,7 @@ const (
 )
 
 // damagedNotes is what operators are told of a slot that fails its checksum.
-const damagedNotes = "notes of what was committed are damaged: a loss before this start may go unnoticed"
+const damagedNotes = "the record of committed indexes is damaged: data loss before this start may go undetected"
 
 // Note is how far a member said that it had come. It can never lawfully be below that again.
 type Note struct {
@@ -67,7 +67,7 @@ func readCommitted(dir string, elapsed func() time.Duration) (*Committed, error)
 	c := &Committed{path: filepath.Join(dir, CommittedFile), elapsed: elapsed}
 	data, err := os.ReadFile(c.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("read what was committed: %w", err)
+		return nil, fmt.Errorf("read committed indexes: %w", err)
 	}
 	c.damaged = err == nil && len(data) != slots*slotSize
 	for i := range min(len(data)/slotSize, slots) {
@@ -97,11 +97,11 @@ func (c *Committed) open() error {
 		err = replaceFile(c.path, data)
 	}
 	if err != nil {
-		return fmt.Errorf("make file of what was committed: %w", err)
+		return fmt.Errorf("create file of committed indexes: %w", err)
 	}
 	f, err := os.OpenFile(c.path, os.O_WRONLY, 0)
 	if err != nil {
-		return fmt.Errorf("open file of what was committed: %w", err)
+		return fmt.Errorf("open file of committed indexes: %w", err)
 	}
 	c.file.Store(f)
 	return nil
@@ -138,7 +138,7 @@ func (c *Committed) SetMark(m raftfsm.Mark) error {
 	c.began.Store(max(int64(c.elapsed()), 1))
 	defer c.began.Store(0)
 	if _, err := f.WriteAt(encodeSlot(m, markFields), 0); err != nil {
-		return fmt.Errorf("note applied entry: %w", err)
+		return fmt.Errorf("record applied index: %w", err)
 	}
 	return nil
 }
@@ -182,7 +182,7 @@ func (c *Committed) Flush(sync bool) error {
 	}
 	if notes := c.Notes(); !slices.Equal(notes, c.written) {
 		if _, err := f.WriteAt(appendNotes(nil, notes), slotSize); err != nil {
-			return fmt.Errorf("note what members have committed: %w", err)
+			return fmt.Errorf("record the commit indexes of members: %w", err)
 		}
 		c.written, c.unsynced = notes, true
 	}
@@ -191,7 +191,7 @@ func (c *Committed) Flush(sync bool) error {
 	}
 	c.unsynced = false
 	if err := f.Sync(); err != nil {
-		return fmt.Errorf("note what members have committed: %w", err)
+		return fmt.Errorf("record the commit indexes of members: %w", err)
 	}
 	return nil
 }
@@ -231,5 +231,5 @@ func withAdvice(err error, dir string) error {
 	if !errors.Is(err, wal.ErrCommitted) {
 		return err
 	}
-	return fmt.Errorf("%w; bring them back, or remove %s to go on without what they held", err, filepath.Join(dir, CommittedFile))
+	return fmt.Errorf("%w; put the files back, or remove %s to continue without their entries", err, filepath.Join(dir, CommittedFile))
 }

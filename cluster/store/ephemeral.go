@@ -14,7 +14,7 @@ import (
 func OpenEphemeral(c Config) (*Stores, Identity, error) {
 	switch entries, err := os.ReadDir(c.DataDir); {
 	case err != nil:
-		return nil, Identity{}, fmt.Errorf("look into data directory: %w", err)
+		return nil, Identity{}, fmt.Errorf("read data directory: %w", err)
 	case len(entries) > 0:
 		return nil, Identity{}, openError(c.DataDir, errors.New("an ephemeral node needs an empty directory"))
 	case c.Member:

@@ -45,7 +45,7 @@ func syncDir(dir string) error {
 	}
 	err = d.Sync()
 	if errors.Is(err, unix.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
-		err = fmt.Errorf("the file system (%s) cannot sync folders, so a power failure could lose acknowledged messages: "+
+		err = fmt.Errorf("the file system (%s) cannot sync directories, so a power failure could lose acknowledged messages: "+
 			"put --data on a local disk or a volume: %w", host.FileSystem(dir), err)
 	}
 	return errors.Join(err, d.Close())

@@ -82,11 +82,11 @@ func (id Identity) fits(name string, member bool) error {
 	case id.ClusterID == "" && !member:
 		return fmt.Errorf("%w: %s is incomplete", ErrIdentity, IdentityFile)
 	case id.Name != name:
-		return fmt.Errorf("%w: it is that of node %q, not of %q", ErrIdentity, id.Name, name)
+		return fmt.Errorf("%w: it belongs to node %q, not to %q", ErrIdentity, id.Name, name)
 	case !member && id.Removed:
-		return fmt.Errorf("%w: it is that of a node that was removed from its cluster", ErrIdentity)
+		return fmt.Errorf("%w: it belongs to a node that was removed from its cluster", ErrIdentity)
 	case !member && (id.Forming || id.Joining):
-		return fmt.Errorf("%w: it is that of a member of a cluster, and --cluster names no others", ErrIdentity)
+		return fmt.Errorf("%w: it belongs to a member of a cluster, but --cluster lists no other members", ErrIdentity)
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func checkEmpty(dir string) error {
 	for _, sub := range []string{wal.LogDir, wal.SnapshotDir} {
 		entries, err := os.ReadDir(filepath.Join(dir, sub))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("look into %s: %w", sub, err)
+			return fmt.Errorf("read %s: %w", sub, err)
 		}
 		if len(entries) > 0 {
 			return fmt.Errorf("%w: there is data in %s, but no %s", ErrIdentity, sub, IdentityFile)

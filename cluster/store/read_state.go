@@ -56,7 +56,7 @@ func ReadState(ctx context.Context, dir string, f func(v raftfsm.View, loss erro
 		return loss
 	}
 	if machine.Settings().ClusterID == "" {
-		return errors.Join(fmt.Errorf("%s holds no state of a cluster", dir), loss)
+		return errors.Join(fmt.Errorf("%s contains no cluster state", dir), loss)
 	}
 	machine.View(func(v raftfsm.View) { err = f(v, loss) })
 	return err

@@ -88,7 +88,7 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 		return Refounded{}, err
 	}
 	if machine.Settings().ClusterID == "" {
-		return Refounded{}, fmt.Errorf("%s has no state of a cluster", dir)
+		return Refounded{}, fmt.Errorf("%s contains no cluster state", dir)
 	}
 	gap := newIdentifierGap()
 	id, index, term := mintIdentity(r.NodeName, false), last+gap, extent.Term+1
@@ -109,7 +109,7 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 			return Refounded{}, err
 		}
 		if err := step(); err != nil {
-			return Refounded{}, fmt.Errorf("make a new cluster in %s: %w", dir, err)
+			return Refounded{}, fmt.Errorf("create a new cluster in %s: %w", dir, err)
 		}
 	}
 	result := Refounded{Identity: id, Index: last}

@@ -20,7 +20,7 @@ import (
 // directory, not even an empty one, until a Restore has succeeded.
 func Restore(ctx context.Context, dir string, index, term uint64, stream io.Reader, r Refounding) (Refounded, error) {
 	if err := makeDirs(filepath.Clean(dir)); err != nil {
-		return Refounded{}, fmt.Errorf("make data directory: %w", err)
+		return Refounded{}, fmt.Errorf("create data directory: %w", err)
 	}
 	lock, err := os.Open(dir)
 	if err != nil {
@@ -61,7 +61,7 @@ func claim(dir string) error {
 		case err != nil:
 			return err
 		case command != restoring:
-			return fmt.Errorf("%s has the data of a node (%s), which a restore never replaces: name another folder, or move this one away", dir, name)
+			return fmt.Errorf("%s contains the data of a node (%s), and a restore never overwrites data: choose another directory or move this one away", dir, name)
 		}
 		if err := os.RemoveAll(path); err != nil {
 			return err

@@ -70,7 +70,7 @@ type Stores struct {
 // writes down who the node is, and opens log and snapshots.
 func Open(c Config) (_ *Stores, _ Identity, err error) {
 	if err := makeDirs(c.DataDir); err != nil {
-		return nil, Identity{}, fmt.Errorf("make data directory: %w", err)
+		return nil, Identity{}, fmt.Errorf("create data directory: %w", err)
 	}
 	if err := syncDir(c.DataDir); err != nil { // a file system that cannot is refused before a file is written
 		return nil, Identity{}, fmt.Errorf("check data directory: %w", err)
@@ -142,7 +142,7 @@ func (s *Stores) closeFirst(first func() error) {
 func (s *Stores) openLog(c Config) (*wal.Log, error) {
 	size, _, err := DiskSpace(c.DataDir)
 	if err != nil {
-		return nil, fmt.Errorf("ask for size of disk: %w", err)
+		return nil, fmt.Errorf("read disk size: %w", err)
 	}
 	dir := filepath.Join(c.DataDir, wal.LogDir)
 	s.Retention = &Retention{elapsed: c.Elapsed, Lowest: func() uint64 { return 0 }}

@@ -90,7 +90,7 @@ func (f *Folder) read() error {
 }
 
 // errReplacedLog ends the reading of a log that a crash left beside the snapshot that replaces it.
-var errReplacedLog = errors.New("the log does not lead to the snapshot")
+var errReplacedLog = errors.New("the log does not connect to the snapshot")
 
 // follow takes in the next entry, from that of the snapshot on.
 func (f *Folder) follow(e *raft.Log) error {

@@ -34,7 +34,7 @@ func checkFinished(dir, own string) error {
 	if err != nil || command == "" || command == own {
 		return err
 	}
-	return fmt.Errorf("%w: holdfast %s has not finished in it; if that was cut off, run it again", ErrIdentity, command)
+	return fmt.Errorf("%w: holdfast %s has not finished in this directory; if it was interrupted, run it again", ErrIdentity, command)
 }
 
 func markUnfinished(dir, command string) error {

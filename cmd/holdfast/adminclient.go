@@ -18,7 +18,7 @@ const maxAdminAnswer = 64 << 20
 const lookTimeout = 10 * time.Second
 
 // errSilent says that a node has not answered in time.
-var errSilent = errors.New("does not answer")
+var errSilent = errors.New("does not respond")
 
 // adminURL accepts an admin port as a URL or, as serve takes it, HOST:PORT. Of a list, which
 // the environment may hold for status, it takes the first.
@@ -60,7 +60,7 @@ func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout 
 		return nil
 	}
 	if err := json.Unmarshal(data, answer); err != nil {
-		return fmt.Errorf("decode answer of %s: %w", url, err)
+		return fmt.Errorf("decode response from %s: %w", url, err)
 	}
 	return nil
 }
@@ -68,12 +68,12 @@ func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout 
 // unreached says why there is no answer to the request.
 func unreached(request *http.Request, err error) error {
 	if !errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("reach node: %w", err)
+		return fmt.Errorf("cannot reach the node: %w", err)
 	}
 	if request.Method == http.MethodGet {
 		return fmt.Errorf("the node at %s %w", request.URL.Host, errSilent)
 	}
-	return fmt.Errorf("the node at %s %w; it may still do what it was told", request.URL.Host, errSilent)
+	return fmt.Errorf("the node at %s %w; it may still carry out the request", request.URL.Host, errSilent)
 }
 
 // statusError is a refusal with its HTTP status.
@@ -90,11 +90,11 @@ func isRefusal(err error, status int) bool {
 
 func refusal(response *http.Response, data []byte) error {
 	if response.Header.Get("x-holdfast-node") != "" {
-		return errors.New("this is the API port; --admin takes the admin port, 4567 by default")
+		return errors.New("this is the API port; set --admin to the admin port (4567 by default)")
 	}
 	var problem struct{ Error string }
 	if json.Unmarshal(data, &problem) == nil && problem.Error != "" {
 		return fmt.Errorf("%s", problem.Error)
 	}
-	return fmt.Errorf("node answers %s", response.Status)
+	return fmt.Errorf("the node responded with %s", response.Status)
 }

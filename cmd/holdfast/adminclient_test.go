@@ -16,15 +16,15 @@ func TestSilentNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer ln.Close()
-	silent := "the node at " + ln.Addr().String() + " does not answer"
+	silent := "the node at " + ln.Addr().String() + " does not respond"
 	for method, want := range map[string]string{
-		http.MethodGet: silent, http.MethodPut: silent + "; it may still do what it was told",
+		http.MethodGet: silent, http.MethodPut: silent + "; it may still carry out the request",
 	} {
 		err := callAdmin(t.Context(), method, adminURL(ln.Addr().String())+"/settings", strings.NewReader(""), 10*time.Millisecond, nil)
 		if err == nil || err.Error() != want {
 			t.Errorf("%s: got %v, want %s", method, err, want)
 		}
-		if got := silence(err); got != "does not answer" {
+		if got := silence(err); got != "does not respond" {
 			t.Errorf("%s in a table of nodes: got %q", method, got)
 		}
 	}

@@ -12,19 +12,19 @@ import (
 
 // backupFlags are those of serve that make a schedule of backups.
 type backupFlags struct {
-	BackupEvery time.Duration `default:"0s" placeholder:"D" help:"Save a backup so often, as in 1h (never)."`
-	BackupDir   string        `type:"path" placeholder:"DIR" help:"Folder of these backups, best on another disk."`
-	BackupKeep  int           `default:"48" placeholder:"N" help:"How many of them stay (${default})."`
+	BackupEvery time.Duration `default:"0s" placeholder:"D" help:"Interval between scheduled backups, such as 1h (no scheduled backups)."`
+	BackupDir   string        `type:"path" placeholder:"DIR" help:"Directory for scheduled backups, preferably on another disk."`
+	BackupKeep  int           `default:"48" placeholder:"N" help:"Number of scheduled backups to keep (${default})."`
 }
 
 func (f *backupFlags) checkBackups() error {
 	switch {
 	case (f.BackupEvery == 0) != (f.BackupDir == ""):
-		return errors.New("--backup-every and --backup-dir go together")
+		return errors.New("--backup-every and --backup-dir must be set together")
 	case f.BackupEvery != 0 && f.BackupEvery < time.Second:
-		return fmt.Errorf("--backup-every %v: want at least 1s", f.BackupEvery)
+		return fmt.Errorf("--backup-every %v: must be at least 1s", f.BackupEvery)
 	case f.BackupKeep < 1:
-		return fmt.Errorf("--backup-keep %d: want at least 1", f.BackupKeep)
+		return fmt.Errorf("--backup-keep %d: must be at least 1", f.BackupKeep)
 	}
 	return nil
 }

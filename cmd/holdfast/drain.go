@@ -21,7 +21,7 @@ const (
 type drainCommand struct {
 	oneNode
 	jsonFlag
-	Wait time.Duration `placeholder:"D" help:"Keep trying for so long while the cluster needs the node."`
+	Wait time.Duration `placeholder:"D" help:"How long to retry while stopping the node would cost the cluster its quorum."`
 }
 
 // Run returns when the node has stopped.
@@ -29,9 +29,9 @@ func (c *drainCommand) Run(out *console) error {
 	drained, err := c.drain(out)
 	switch {
 	case isRefusal(err, http.StatusConflict):
-		return fmt.Errorf("%w; SIGTERM stops it regardless", err)
+		return fmt.Errorf("%w; to stop the node anyway, send it SIGTERM", err)
 	case isRefusal(err, http.StatusNotFound):
-		return fmt.Errorf("%s is no admin port, or its node is older than this command: stop that with SIGTERM", adminURL(c.Admin))
+		return fmt.Errorf("%s is not an admin port, or the node runs a release without drain: stop such a node with SIGTERM", adminURL(c.Admin))
 	case err != nil:
 		return err
 	case c.JSON:

@@ -17,7 +17,7 @@ func (f *serveFlags) checkEmptyStart(out *console) error {
 	}
 	if f.ExpectData {
 		return &exitError{cluster.ExitIdentity, fmt.Errorf(
-			"--expect-data, but %q has none: mount its disk, correct --data, or leave the flag out for a first start", wholePath(f.Data))}
+			"--expect-data is set, but %q contains no data: mount its disk, correct --data, or omit the flag for the first start", wholePath(f.Data))}
 	}
 	if len(f.Cluster) > 0 {
 		return nil
@@ -26,8 +26,8 @@ func (f *serveFlags) checkEmptyStart(out *console) error {
 	if err != nil {
 		return err
 	}
-	log.Info("starting on a new, empty data folder", "data", wholePath(f.Data),
-		"advice", "if it should have data, check --data and the mount; --expect-data refuses such a start")
+	log.Info("starting on a new, empty data directory", "data", wholePath(f.Data),
+		"advice", "if it should contain data, check --data and the mount; with --expect-data the node exits instead")
 	return nil
 }
 

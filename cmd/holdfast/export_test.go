@@ -184,7 +184,7 @@ func TestExportThatFailsLeavesNoFile(t *testing.T) {
 	defer node.Close()
 	path := filepath.Join(t.TempDir(), "all.jsonl")
 	expectMentions(t, command(t, exitNo, "export", "--admin", node.URL, "-o", path), "cut off")
-	expectMentions(t, command(t, exitNo, "export", t.TempDir(), "-o", path), "not the data folder")
+	expectMentions(t, command(t, exitNo, "export", t.TempDir(), "-o", path), "not a Holdfast data directory")
 	expectMentions(t, command(t, exitUsage, "export", "--admin", node.URL, path), "not both")
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("got %v, want no file", err)

@@ -44,7 +44,7 @@ func storyLostDeliveries(s *story) {
 	s.contains(s.look("/console/"), "Dropped 20 messages", "critical")
 	s.contains(s.look("/metrics"), `holdfast_dropped_messages_total{cause="undeliverable"} 20`,
 		`holdfast_sns_findings{account="000000000000",kind="deliveries-lost",topic="`+s.name+`"} 1`)
-	s.contains(s.logged("publishes are lost"), `"dead_letter_queue":"none"`)
+	s.contains(s.logged("messages for a subscription were lost"), `"dead_letter_queue":"none"`)
 }
 
 func storyOpenBreaker(s *story) {

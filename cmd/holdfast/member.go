@@ -15,12 +15,12 @@ import (
 )
 
 type memberCommand struct {
-	List    memberList    `cmd:"" help:"List the members, as one of them sees them."`
-	Add     memberAdd     `cmd:"" help:"Take in an empty node; it votes once it has caught up."`
-	Remove  memberRemove  `cmd:"" help:"Take a member out, dead or alive."`
-	Replace memberReplace `cmd:"" help:"Put an empty node in the place of the member of its name."`
-	Move    memberMove    `cmd:"" help:"Give a member a new address; it keeps its data."`
-	Ensure  memberEnsure  `cmd:"" help:"Add and remove the nodes named, as far as that is still to do; for automation."`
+	List    memberList    `cmd:"" help:"List the members of the cluster."`
+	Add     memberAdd     `cmd:"" help:"Add an empty node. It becomes a voter once it has caught up."`
+	Remove  memberRemove  `cmd:"" help:"Remove a member, whether it is running or not."`
+	Replace memberReplace `cmd:"" help:"Replace a member that lost its data with an empty node of the same name."`
+	Move    memberMove    `cmd:"" help:"Change the peer address of a member. It keeps its data."`
+	Ensure  memberEnsure  `cmd:"" help:"Add and remove members idempotently, for use in automation."`
 }
 
 type memberList struct {
@@ -34,7 +34,7 @@ func (c *memberList) Run(out *console) error {
 		return err
 	}
 	if !status.Ready {
-		_, _ = fmt.Fprintf(out.stderr, "%s is not ready, so its list may be old: %s\n", status.Node, strings.Join(status.Reasons, "; "))
+		_, _ = fmt.Fprintf(out.stderr, "%s is not ready, so its member list may be stale: %s\n", status.Node, strings.Join(status.Reasons, "; "))
 	}
 	if c.JSON {
 		return writeJSON(out.stdout, status.Members)
@@ -47,7 +47,7 @@ func (c *memberList) Run(out *console) error {
 			role = "leader"
 		}
 		if !m.Up {
-			state = "down: " + cmp.Or(m.Reason, "no answer")
+			state = "down: " + cmp.Or(m.Reason, "no response")
 		}
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\t%s\t%s\n", m.Name, m.ID, m.Peer, role, m.LagEntries, cmp.Or(m.Version, "-"), state)
 	}
@@ -61,7 +61,7 @@ func askMember(out *console, address string) (status admin.Status, err error) {
 		return status, err
 	}
 	if len(status.Members) == 0 || status.Role == "removed" {
-		return status, fmt.Errorf("%s at %s is no member of a cluster: name the admin port of one by --admin", status.Node, adminURL(address))
+		return status, fmt.Errorf("%s at %s is not a member of a cluster: set --admin to the admin port of a member", status.Node, adminURL(address))
 	}
 	return status, nil
 }
@@ -83,7 +83,7 @@ func (c *memberRemove) Run(out *console) error {
 	}
 	name := strings.TrimSpace(c.Name)
 	if !slices.Contains(names, name) {
-		return fmt.Errorf("%q is no member; the members are %s", name, strings.Join(names, ", "))
+		return fmt.Errorf("%q is not a member; the members are %s", name, strings.Join(names, ", "))
 	}
 	return c.pursue(out, http.MethodDelete, "/members/"+url.PathEscape(name), nil)
 }
@@ -101,13 +101,13 @@ func (c *memberMove) Run(out *console) error    { return c.post(out, "/members/{
 // memberAt is embedded in the changes that name an address.
 type memberAt struct {
 	memberChange
-	Member string `arg:"" name:"name=host:port" help:"The node and its peer port, as in its own --cluster."`
+	Member string `arg:"" name:"name=host:port" help:"Name and peer address of the node, as listed in its own --cluster."`
 }
 
 func (c *memberAt) post(out *console, route string) error {
 	target, err := peer.ParseTarget(strings.TrimSpace(c.Member))
 	if err != nil {
-		return usageError("%q: want NAME=HOST:PORT, with the peer port of the node", c.Member)
+		return usageError("%q: expected NAME=HOST:PORT, with the peer port of the node", c.Member)
 	}
 	body, err := json.Marshal(admin.MemberRequest{Name: target.Name, Peer: target.Address})
 	if err != nil {

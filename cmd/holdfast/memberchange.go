@@ -15,13 +15,13 @@ import (
 const memberPoll = 200 * time.Millisecond
 
 // errUnfinished ends the message of a change that was left half way.
-var errUnfinished = errors.New("the same command goes on from here")
+var errUnfinished = errors.New("run the same command again to continue")
 
 // memberChange is embedded in the commands that change the members.
 type memberChange struct {
 	oneNode
 	jsonFlag
-	Wait time.Duration `default:"10m" placeholder:"D" help:"Give up after so long without progress (${default})."`
+	Wait time.Duration `default:"10m" placeholder:"D" help:"How long to wait without progress before failing (${default})."`
 }
 
 // pursue repeats a request until the change is done, and tells on stderr how it goes.
@@ -67,7 +67,7 @@ func (c *memberChange) step(out *console, method, path string, body []byte) (p a
 	case out.ctx.Err() != nil:
 		return p, fmt.Errorf("interrupted; %w", errUnfinished)
 	}
-	return p, fmt.Errorf("%w; %w, through any member", err, errUnfinished)
+	return p, fmt.Errorf("%w; %w, with --admin set to any member", err, errUnfinished)
 }
 
 func (c *memberChange) writeDone(out *console, p admin.MemberProgress) error {

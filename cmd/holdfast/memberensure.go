@@ -16,27 +16,27 @@ import (
 
 type memberEnsure struct {
 	jsonFlag
-	Admin   []string      `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of nodes; the first member that is ready and stays is asked (${default})."`
-	Present []string      `placeholder:"NAME=HOST:PORT" help:"Nodes to add, unless they are voters."`
+	Admin   []string      `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes. The command uses the first ready member that is not being removed (${default})."`
+	Present []string      `placeholder:"NAME=HOST:PORT" help:"Nodes to add, unless they are already voters."`
 	Absent  []string      `placeholder:"NAME" help:"Nodes to remove, if they are members."`
-	Wait    time.Duration `default:"10m" placeholder:"D" help:"Give up after so long without progress (${default})."`
+	Wait    time.Duration `default:"10m" placeholder:"D" help:"How long to wait without progress before failing (${default})."`
 
 	present []peer.Target
 }
 
 func (c *memberEnsure) Validate() error {
 	if len(c.Present)+len(c.Absent) == 0 {
-		return errors.New("name nodes by --present or --absent")
+		return errors.New("specify nodes with --present or --absent")
 	}
 	for i := range c.Absent {
 		if c.Absent[i] = strings.TrimSpace(c.Absent[i]); !nodeForm.MatchString(c.Absent[i]) {
-			return fmt.Errorf("--absent %q: want the name of a node", c.Absent[i])
+			return fmt.Errorf("--absent %q: expected a node name", c.Absent[i])
 		}
 	}
 	for _, text := range c.Present {
 		target, err := peer.ParseTarget(strings.TrimSpace(text))
 		if err != nil {
-			return fmt.Errorf("--present %q: want NAME=HOST:PORT, with the peer port of the node", text)
+			return fmt.Errorf("--present %q: expected NAME=HOST:PORT, with the peer port of the node", text)
 		}
 		if slices.Contains(c.Absent, target.Name) {
 			return fmt.Errorf("%q is in both --present and --absent", target.Name)
@@ -79,19 +79,19 @@ func (c *memberEnsure) awaitMember(out *console) (address string, members []admi
 			case err != nil:
 				obstacles = append(obstacles, err.Error())
 			case slices.Contains(c.Absent, status.Node):
-				obstacles = append(obstacles, status.Node+" is to be removed")
+				obstacles = append(obstacles, status.Node+" is listed in --absent")
 			case !status.Ready:
 				obstacles = append(obstacles, status.Node+": "+strings.Join(status.Reasons, ", "))
 			default:
 				return address, status.Members, nil
 			}
 		}
-		why := cmp.Or(strings.Join(obstacles, "; "), "--admin names none")
+		why := cmp.Or(strings.Join(obstacles, "; "), "--admin lists no address")
 		if time.Since(began) >= c.Wait {
-			return "", nil, fmt.Errorf("no member to ask after %v: %s", c.Wait, why)
+			return "", nil, fmt.Errorf("no ready member found after %v: %s", c.Wait, why)
 		}
 		if why != told {
-			_, _ = fmt.Fprintln(out.stderr, "waiting for a member to ask:", why)
+			_, _ = fmt.Fprintln(out.stderr, "waiting for a ready member:", why)
 			told = why
 		}
 		select {

@@ -15,7 +15,7 @@ func (f *serveFlags) members() ([]peer.Target, error) {
 	for _, text := range f.Cluster {
 		member, err := peer.ParseTarget(text)
 		if err != nil {
-			return nil, fmt.Errorf("--cluster %q: want NAME=HOST:PORT of each member", text)
+			return nil, fmt.Errorf("--cluster %q: expected NAME=HOST:PORT for each member", text)
 		}
 		members = append(members, member)
 	}
@@ -37,17 +37,17 @@ func (f *serveFlags) checkCluster() error {
 	certificates := f.PeerCA != "" || f.PeerCert != "" || f.PeerKey != ""
 	switch {
 	case len(members) == 0 && (certificates || f.InsecurePeers || f.Peer != ""):
-		return fmt.Errorf("--peer, --insecure-peers, --peer-ca, --peer-cert and --peer-key are for members: name all of them by --cluster")
+		return fmt.Errorf("--peer, --insecure-peers, --peer-ca, --peer-cert and --peer-key apply only to a cluster: list its members with --cluster")
 	case f.Founder != "" && addressOf(members, f.Founder) == "":
-		return fmt.Errorf("--founder %q: want the name of a node in --cluster", f.Founder)
+		return fmt.Errorf("--founder %q: expected the name of a node in --cluster", f.Founder)
 	case len(members) == 0:
 		return nil
 	case certificates && f.InsecurePeers:
-		return fmt.Errorf("--insecure-peers does not go with --peer-ca, --peer-cert and --peer-key")
+		return fmt.Errorf("--insecure-peers cannot be combined with --peer-ca, --peer-cert or --peer-key")
 	case !certificates && !f.InsecurePeers:
-		return fmt.Errorf("members of a cluster need --peer-ca, --peer-cert and --peer-key (holdfast cert makes them), or --insecure-peers for a trial on one machine")
+		return fmt.Errorf("members of a cluster need --peer-ca, --peer-cert and --peer-key for mTLS (see holdfast cert --help), or --insecure-peers for a test on one machine")
 	case certificates && (f.PeerCA == "" || f.PeerCert == "" || f.PeerKey == ""):
-		return fmt.Errorf("--peer-ca, --peer-cert and --peer-key go together")
+		return fmt.Errorf("--peer-ca, --peer-cert and --peer-key must be set together")
 	}
 	if err := f.checkPeerPort(members); err != nil {
 		return err
@@ -64,15 +64,15 @@ func (f *serveFlags) checkCluster() error {
 func (f *serveFlags) checkPeerPort(members []peer.Target) error {
 	listens, told := f.peerAddress(members), addressOf(members, f.Node)
 	if _, err := peer.SplitAddress(listens); err != nil {
-		return fmt.Errorf("--peer %q: want HOST:PORT", f.Peer)
+		return fmt.Errorf("--peer %q: expected HOST:PORT", f.Peer)
 	}
 	host, port, _ := net.SplitHostPort(listens)
 	toldHost, toldPort, _ := net.SplitHostPort(told) // --cluster was checked
 	switch {
 	case toldPort == "0":
-		return fmt.Errorf("--cluster: the others find no port 0: want the port of %q", f.Node)
+		return fmt.Errorf("--cluster: other members cannot connect to port 0: specify the peer port of %q", f.Node)
 	case host == toldHost && port != toldPort:
-		return fmt.Errorf("--peer %s: the other members look for %q at %s (--cluster)", f.Peer, f.Node, told)
+		return fmt.Errorf("--peer %s: the other members connect to %q at %s (--cluster), so the ports must match", f.Peer, f.Node, told)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func (f *serveFlags) checkLoopback(members []peer.Target) error {
 	}
 	for _, address := range addresses {
 		if host, err := peer.SplitAddress(address); err != nil || !isLoopback(host) {
-			return fmt.Errorf("--insecure-peers is for loopback addresses, and %s is none: make certificates (holdfast cert), or say --insecure", address)
+			return fmt.Errorf("--insecure-peers allows only loopback addresses, and %s is not one: create certificates (see holdfast cert --help), or add --insecure", address)
 		}
 	}
 	return nil

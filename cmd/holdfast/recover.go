@@ -12,8 +12,8 @@ import (
 
 type recoverCommand struct {
 	jsonFlag
-	DryRun bool     `env:"-" help:"Compare the folders and tell what may be missing, but change nothing."`
-	Dirs   []string `arg:"" name:"dir" type:"path" help:"Data folders of stopped members. The first is recovered, if none is newer; the others are only read."`
+	DryRun bool     `env:"-" help:"Compare the directories and report what may be missing, without changing anything."`
+	Dirs   []string `arg:"" name:"dir" type:"path" help:"Data directories of stopped members. The first is recovered unless another is newer; the others are only read."`
 }
 
 // Run answers yes when the first folder is a cluster of one, or with DryRun could become one.
@@ -60,16 +60,16 @@ func (c *recoverCommand) Run(out *console) error {
 func (c *recoverCommand) survey(out *console) (folders []store.Folder, err error) {
 	for i, dir := range c.Dirs {
 		if dir == "" { // an unset variable, not the working directory
-			return nil, usageError("folder %d has no name", i+1)
+			return nil, usageError("directory %d is an empty string", i+1)
 		}
 		dir = wholePath(dir)
-		_, _ = fmt.Fprintf(out.stderr, "reading all of %q (%d of %d)\n", dir, i+1, len(c.Dirs))
+		_, _ = fmt.Fprintf(out.stderr, "reading %q (%d of %d)\n", dir, i+1, len(c.Dirs))
 		folder, err := surveyFolder(out.ctx, dir)
 		switch {
 		case errors.Is(err, wal.ErrLocked):
 			return nil, fmt.Errorf("a node is running on %q: stop all members first", dir)
 		case errors.Is(err, wal.ErrCorrupt):
-			return nil, fmt.Errorf("%q is damaged, leave it out: %w", dir, err)
+			return nil, fmt.Errorf("%q is damaged, so omit it: %w", dir, err)
 		case err != nil:
 			return nil, err
 		}

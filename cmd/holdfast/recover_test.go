@@ -13,8 +13,8 @@ func TestRecoverTakesPathsAsTheyAre(t *testing.T) {
 	t.Chdir(here)
 	const data = "Ann's data, old"
 	serve(t, data).stop()
-	expectMentions(t, command(t, 0, "recover", data, "./"+data+"/", "--dry-run"), "a cluster of one already", "--data '"+here+`/Ann'\''s data, old'`)
-	expectMentions(t, command(t, exitUsage, "recover", data, ""), "folder 2 has no name")
+	expectMentions(t, command(t, 0, "recover", data, "./"+data+"/", "--dry-run"), "already a single-node cluster", "--data '"+here+`/Ann'\''s data, old'`)
+	expectMentions(t, command(t, exitUsage, "recover", data, ""), "directory 2 is an empty string")
 	expectMentions(t, command(t, exitNo, "recover", filepath.Join(data, store.IdentityFile)), "not a directory")
 }
 
@@ -26,6 +26,6 @@ func TestRecoverFinishesWhatWasCutOff(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(data, store.UnfinishedFile), []byte("recover\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	expectMentions(t, command(t, 0, "recover", data), "was cut off", "Recovered")
+	expectMentions(t, command(t, 0, "recover", data), "was interrupted", "Recovered")
 	serve(t, data, "--expect-data")
 }

@@ -55,7 +55,7 @@ func newRecoverReport(folders []store.Folder) *recoverReport {
 func (f shownFolder) reach() string {
 	switch {
 	case f.Unfinished:
-		return "its recovery was cut off"
+		return "its recovery was interrupted"
 	case f.Time.IsZero():
 		return "no data"
 	}
@@ -76,23 +76,24 @@ func (r *recoverReport) writeFindings(w io.Writer) error {
 // lossLines tells a loss to a person. Last is the time of the last entry that is kept.
 func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 	if len(loss.Unseen) > 0 {
-		lines = append(lines, fmt.Sprintf("May be missing: what %s acknowledged after %s. Such sends are lost, such deletes undone.",
+		lines = append(lines, fmt.Sprintf("May be missing: writes that %s acknowledged after %s. Those sends are lost, and those deletes are undone.",
 			strings.Join(loss.Unseen, ", "), last.Format(time.RFC3339)))
 	}
 	if loss.Removed {
-		lines = append(lines, "Missing: all that the cluster did after it had removed this member.")
+		lines = append(lines, "Missing: all writes after this member was removed from the cluster.")
 	}
 	if loss.Entries > 0 {
 		lines = append(lines, fmt.Sprintf("Missing: at least %d later entries, which other members had committed.", loss.Entries))
 	}
 	for _, dir := range loss.Diverged {
-		lines = append(lines, fmt.Sprintf("Missing: entries that only %q has applied. holdfast export reads its messages.", dir))
+		lines = append(lines, fmt.Sprintf("Missing: entries that only %q has applied. To read its messages, run: holdfast export %s", dir, shellQuote(dir)))
 	}
 	if loss.Bodies > 0 {
 		lines = append(lines, fmt.Sprintf("Damaged bodies: %d. Their messages will be counted as lost.", loss.Bodies))
 	}
 	if len(lines) == 0 {
-		return []string{"Nothing acknowledged is missing, unless these are older copies or members were changed since: the others were no majority."}
+		return []string{"No acknowledged write is missing, because the other members were not a majority. " +
+			"This assumes that these directories are not stale copies and that the membership has not changed since."}
 	}
 	return lines
 }
@@ -105,10 +106,10 @@ func (r *recoverReport) conclusion() string {
 	case recoverPossible:
 		return fmt.Sprintf("%q can be recovered. Nothing was changed.\n", f.Dir)
 	case recoverNeedless:
-		return fmt.Sprintf("%q is a cluster of one already. Nothing was changed. Start it:\n%s", f.Dir, serve)
+		return fmt.Sprintf("%q is already a single-node cluster. Nothing was changed. Start it with:\n%s", f.Dir, serve)
 	case recoverDone:
-		return fmt.Sprintf("Recovered as the new cluster %s. Start it with its usual flags, or alone:\n%s"+
-			"The others join on empty folders, by holdfast member add. Never start their old folders again.\n", r.ClusterID, serve)
+		return fmt.Sprintf("Recovered as the new cluster %s. Start it with its usual flags, or as a single node:\n%s"+
+			"Start the other nodes with empty data directories and add them (see holdfast member add --help). Never start them on their old directories.\n", r.ClusterID, serve)
 	}
 	return ""
 }

@@ -10,15 +10,15 @@ import (
 )
 
 type snapshotCommand struct {
-	Save    snapshotSave    `cmd:"" help:"Save a backup of a running cluster, through any member."`
-	Verify  snapshotVerify  `cmd:"" help:"Check a backup, and tell what it holds."`
-	Restore snapshotRestore `cmd:"" help:"Make the data folder of a new cluster of one from a backup."`
+	Save    snapshotSave    `cmd:"" help:"Save a backup of a running cluster from any member."`
+	Verify  snapshotVerify  `cmd:"" help:"Verify a backup file and summarize its contents."`
+	Restore snapshotRestore `cmd:"" help:"Restore a backup into the data directory of a new single-node cluster."`
 }
 
 // backupFile is embedded in the commands that take a backup.
 type backupFile struct {
 	jsonFlag
-	File string `arg:"" type:"path" help:"The backup."`
+	File string `arg:"" type:"path" help:"Path of the backup file."`
 }
 
 // read calls use with the file.
@@ -83,19 +83,19 @@ func (c *snapshotVerify) Run(out *console) error {
 			backup.Header
 			backup.Contents
 		}{found.Lost == 0, r.Header, found}
-		text := fmt.Sprintf("%s\n%d queues with %d messages; %d topics with %d subscriptions, %d jobs and %d archived messages",
+		text := fmt.Sprintf("%s\n%d queues with %d messages; %d topics with %d subscriptions, %d pending deliveries and %d archived messages",
 			backupOrigin(r.Header), found.Queues, found.Messages, found.Topics, found.Subscriptions, found.Jobs, found.Archived)
 		if answer.OK {
 			return c.tell(out, answer, text+"\nok")
 		}
 		return errors.Join(c.tell(out, answer, text),
-			fmt.Errorf("the bodies of %d messages were damaged before the backup was made; all else can be restored", found.Lost))
+			fmt.Errorf("the bodies of %d messages were damaged before the backup was taken; everything else can be restored", found.Lost))
 	})
 }
 
 type snapshotRestore struct {
 	backupFile
-	Data string `required:"" type:"path" placeholder:"DIR" help:"Folder to make; it must not have the data of a node."`
+	Data string `required:"" type:"path" placeholder:"DIR" help:"Data directory to create. It must not contain the data of a node."`
 	Node string `default:"n1" placeholder:"NAME" help:"Name of the new node (${default})."`
 }
 

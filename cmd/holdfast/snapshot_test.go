@@ -50,7 +50,7 @@ func testRestoredCopy(s *story) {
 		command(t, 0, "snapshot", "save", *recordBackup, "--admin", old.Admin)
 	}
 	send(t, old, queue, "too late")
-	s.contains(command(t, 0, "snapshot", "verify", file), "2 queues with 2 messages; 2 topics with 1 subscriptions, 1 jobs and 1 archived")
+	s.contains(command(t, 0, "snapshot", "verify", file), "2 queues with 2 messages; 2 topics with 1 subscriptions, 1 pending deliveries and 1 archived")
 	s.contains(command(t, 0, "snapshot", "restore", file, "--data", data+"/"), "--data '"+data+"/'", "topic resume --all")
 	command(t, 0, "wal", "verify", data)
 	s.equal("exit of a first run", serve(t, data).stop(), 0)
@@ -94,19 +94,19 @@ func TestSnapshotRefusals(t *testing.T) {
 		code int
 		want string
 	}{
-		{"snapshot save notes --admin " + s.Admin, exitNo, "notes exists and is not replaced"},
-		{"snapshot save . --admin " + s.Admin, exitNo, "name a file"},
-		{"snapshot save - --admin " + s.Admin, exitUsage, "name of a file"},
-		{"snapshot save missing/file --admin " + s.Admin, exitNo, "folder missing: no such file"},
+		{"snapshot save notes --admin " + s.Admin, exitNo, "notes already exists and will not be overwritten"},
+		{"snapshot save . --admin " + s.Admin, exitNo, "specify a regular file"},
+		{"snapshot save - --admin " + s.Admin, exitUsage, "expected a file name"},
+		{"snapshot save missing/file --admin " + s.Admin, exitNo, "directory missing: no such file"},
 		{"snapshot save file --admin " + s.API, exitNo, "nothing saved"},
-		{"snapshot verify notes", exitNo, "not a backup"},
-		{"snapshot restore notes --data new", exitNo, "not a backup"},
+		{"snapshot verify notes", exitNo, "not a Holdfast backup"},
+		{"snapshot restore notes --data new", exitNo, "not a Holdfast backup"},
 		{"snapshot restore good", exitUsage, "--data"},
 		{"snapshot restore good --data new --node a/b", exitUsage, "--node"},
-		{"snapshot restore good --data " + s.data, exitNo, "never replaces"},
+		{"snapshot restore good --data " + s.data, exitNo, "never overwrites"},
 		{"topic resume --admin " + s.Admin, exitUsage, "or --all"},
-		{"serve --print-config --backup-every 1h", exitUsage, "go together"},
-		{"serve --print-config --backup-dir b", exitUsage, "go together"},
+		{"serve --print-config --backup-every 1h", exitUsage, "must be set together"},
+		{"serve --print-config --backup-dir b", exitUsage, "must be set together"},
 		{"serve --print-config --backup-dir b --backup-every 1ms", exitUsage, "at least 1s"},
 		{"serve --print-config --backup-keep 0", exitUsage, "at least 1"},
 	} {

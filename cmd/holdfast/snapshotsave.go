@@ -29,18 +29,19 @@ type savedBackup struct {
 
 func (c *snapshotSave) Run(out *console) error {
 	if c.File == "" || c.File == "-" {
-		return usageError("%q: want the name of a file", c.File)
+		return usageError("%q: expected a file name", c.File)
 	}
 	saved, err := c.save(out)
 	if errors.Is(err, backup.ErrCutOff) {
-		err = fmt.Errorf("%w: the node has ended, or its log says why", err)
+		err = fmt.Errorf("%w: the node stopped or failed during the backup; check its log", err)
 	}
 	if err != nil {
 		return fmt.Errorf("nothing saved: %w", cmp.Or(context.Cause(out.ctx), err))
 	}
 	text := fmt.Sprintf("saved %s: %s", c.File, backupOrigin(saved.Header))
 	if saved.Damaged > 0 {
-		text += fmt.Sprintf("\n%d bodies are damaged on the node; holdfast snapshot verify tells whether messages need them", saved.Damaged)
+		text += fmt.Sprintf("\n%d bodies are damaged on the node; to see whether messages are affected, run: holdfast snapshot verify %s",
+			saved.Damaged, shellQuote(c.File))
 	}
 	return c.tell(out, saved, text)
 }
@@ -88,7 +89,7 @@ func (c *snapshotSave) ask(ctx context.Context) (io.ReadCloser, error) {
 	}
 	defer response.Body.Close() //nolint:errcheck // only read
 	if response.StatusCode == http.StatusNotFound {
-		return nil, fmt.Errorf("%s is no admin port, or that of a release without backups", request.URL.Host)
+		return nil, fmt.Errorf("%s is not an admin port, or the node runs a release without backups", request.URL.Host)
 	}
 	data, _ := io.ReadAll(io.LimitReader(response.Body, maxAdminAnswer))
 	return nil, refusal(response, data)

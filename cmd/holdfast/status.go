@@ -23,7 +23,7 @@ const statusTimeout = 5 * time.Second
 type statusCommand struct {
 	jsonFlag
 	Admin []string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes to show (${default})."`
-	Ready bool     `help:"Print nothing, and exit with 0 only if all of them are ready: a health check."`
+	Ready bool     `help:"Health check: print nothing, and exit with 0 only if all listed nodes are ready."`
 }
 
 // nodeStatus is what one admin port said, or why it said nothing.
@@ -160,7 +160,7 @@ var statusRows = []struct {
 }{
 	{"version", func(s *admin.Status) string { return s.Version }},
 	{"cluster", func(s *admin.Status) string { return cmp.Or(s.ClusterID, "none yet") }},
-	{"up for", func(s *admin.Status) string {
+	{"uptime", func(s *admin.Status) string {
 		return (time.Duration(s.UptimeMS) * time.Millisecond).Round(time.Second).String()
 	}},
 	{"ready", func(s *admin.Status) string {
@@ -182,8 +182,8 @@ var statusRows = []struct {
 		}
 		return fmt.Sprintf("%s, entries %d to %d", sizeText(g.LogBytes), g.First, g.Last)
 	})},
-	{"parked polls", ofGroup(func(g *admin.Group) string { return fmt.Sprint(g.ParkedPolls) })},
-	{"clock", func(s *admin.Status) string { return fmt.Sprintf("%+d ms to the cluster's", s.Time.WallOffsetMS) }},
+	{"long polls", ofGroup(func(g *admin.Group) string { return fmt.Sprint(g.ParkedPolls) })},
+	{"clock offset", func(s *admin.Status) string { return fmt.Sprintf("%+d ms", s.Time.WallOffsetMS) }},
 	{"queues", func(s *admin.Status) string { return fmt.Sprint(s.Totals.Queues) }},
 	{"messages", func(s *admin.Status) string {
 		return fmt.Sprintf("%d visible, %d in flight, %d delayed", s.Totals.Visible, s.Totals.InFlight, s.Totals.Delayed)
@@ -191,11 +191,11 @@ var statusRows = []struct {
 	{"topics", func(s *admin.Status) string {
 		return fmt.Sprintf("%d, with %d subscriptions", s.Totals.Topics, s.Totals.Subscriptions)
 	}},
-	{"jobs", func(s *admin.Status) string {
+	{"pending deliveries", func(s *admin.Status) string {
 		if s.Totals.JobsOldestDueMS == 0 {
 			return fmt.Sprint(s.Totals.JobsWaiting)
 		}
-		return fmt.Sprintf("%d, the oldest due for %v", s.Totals.JobsWaiting, time.Duration(s.Totals.JobsOldestDueMS)*time.Millisecond)
+		return fmt.Sprintf("%d, oldest overdue by %v", s.Totals.JobsWaiting, time.Duration(s.Totals.JobsOldestDueMS)*time.Millisecond)
 	}},
 	{"damaged", func(s *admin.Status) string {
 		return fmt.Sprintf("%d queues, %d topics", s.Totals.Damaged, s.Totals.DamagedTopics)
@@ -218,7 +218,7 @@ var statusRows = []struct {
 		}
 		return fmt.Sprintf("%s, live %s, limit %s", resident, sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
 	}},
-	{"running out", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
+	{"near limit", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
 	{"secrets", secretsText},
 	{"backup", backupText},
 	{"audit log", auditText},
@@ -239,9 +239,9 @@ var statusRows = []struct {
 
 // holdTexts are what the reasons of sends_held mean.
 var holdTexts = map[string]string{
-	"disk":   "disk below the reserve",
-	"memory": "live memory above the limit",
-	"bodies": "too much that is in no snapshot yet",
+	"disk":   "free disk space is below the reserve",
+	"memory": "live memory is above the limit",
+	"bodies": "too many message bodies are waiting for a snapshot",
 }
 
 // droppedText breaks the dropped messages down by cause.
@@ -256,9 +256,9 @@ func droppedText(s *admin.Status) string {
 // sendsText tells whether sends are held back.
 func sendsText(held []string) string {
 	if len(held) == 0 {
-		return "taken"
+		return "accepted"
 	}
-	return "held back: " + strings.Join(held, ", ")
+	return "throttled: " + strings.Join(held, ", ")
 }
 
 // holdText says what it means that a node holds back sends.
@@ -267,7 +267,7 @@ func holdText(s *admin.Status) string {
 	for i, reason := range s.SendsHeld {
 		words[i] = cmp.Or(holdTexts[reason], reason)
 	}
-	return fmt.Sprintf("%s holds back sends, and takes receives and deletes: %s", s.Node, strings.Join(words, ", "))
+	return fmt.Sprintf("%s is throttling sends (receives and deletes still work): %s", s.Node, strings.Join(words, ", "))
 }
 
 // boundText is the upper bound of a duration of so many microseconds.
@@ -319,9 +319,9 @@ func writeStatusTable(w io.Writer, nodes []nodeStatus) error {
 	for _, node := range nodes {
 		switch {
 		case node.refused:
-			_, _ = fmt.Fprintf(w, "%s refuses the request at %s: %s\n", cmp.Or(node.Node, "a node"), node.Admin, node.Error)
+			_, _ = fmt.Fprintf(w, "%s rejected the request at %s: %s\n", cmp.Or(node.Node, "a node"), node.Admin, node.Error)
 		case node.Error != "":
-			_, _ = fmt.Fprintf(w, "%s does not answer at %s: %s\n", cmp.Or(node.Node, "a node"), node.Admin, node.Error)
+			_, _ = fmt.Fprintf(w, "%s does not respond at %s: %s\n", cmp.Or(node.Node, "a node"), node.Admin, node.Error)
 		case !node.Status.Ready:
 			_, _ = fmt.Fprintf(w, "%s is not ready: %s\n", node.Status.Node, strings.Join(node.Status.Reasons, ", "))
 		}
@@ -365,7 +365,7 @@ func silences(nodes []nodeStatus) (lines []string) {
 		}
 	}
 	for _, s := range all {
-		lines = append(lines, fmt.Sprintf("%s does not answer %s: %s", s.of, strings.Join(told[s], ", "), s.reason))
+		lines = append(lines, fmt.Sprintf("%s does not respond to %s: %s", s.of, strings.Join(told[s], ", "), s.reason))
 	}
 	return lines
 }

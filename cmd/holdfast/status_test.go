@@ -19,7 +19,7 @@ func TestStatusTable(t *testing.T) {
 			{Name: "n1", Peer: "10.0.0.1:4568", Up: true},
 			{Name: "n2", Peer: "10.0.0.2:4568", Up: true, LagEntries: 7, LastContactMS: 130},
 			{Name: "n3", Peer: "10.0.0.3:4568", LagEntries: 9, LastContactMS: 65_432, Reason: "it has the data of cluster c2"},
-			{Name: "n4", Peer: "10.0.0.4:4568", Reason: "no answer in time"},
+			{Name: "n4", Peer: "10.0.0.4:4568", Reason: "the request timed out"},
 		},
 		Time:   admin.Time{WallOffsetMS: -12},
 		Totals: admin.Totals{Queues: 2, Topics: 3, Subscriptions: 9, Visible: 30, InFlight: 4, Delayed: 1},

@@ -243,7 +243,7 @@ func storyMissingDeadLetterQueue(s *story) {
 	s.settle()
 	s.equal("attempts", h.notifications(), 4)
 	s.equal("lost", s.metric("number_of_notifications_failed_to_redrive_to_dlq_total"), "4")
-	s.equal("warnings", strings.Count(s.logged("publishes are lost"), "publishes are lost"), 1)
+	s.equal("warnings", strings.Count(s.logged("messages for a subscription were lost"), "messages for a subscription were lost"), 1)
 }
 
 func storyDeadLetter(s *story) {

@@ -78,8 +78,8 @@ func TestTopicCommand(t *testing.T) {
 	if !strings.Contains(metrics, want+"\n") {
 		t.Errorf("got no line %s", want)
 	}
-	waitForLog(t, s, "publishes go to the dead-letter queue of a subscription")
-	if n := strings.Count(s.log.String(), "publishes go to the dead-letter queue"); n != 1 {
+	waitForLog(t, s, "messages were moved to the dead-letter queue of a subscription")
+	if n := strings.Count(s.log.String(), "messages were moved to the dead-letter queue"); n != 1 {
 		t.Errorf("got %d warnings, want 1", n)
 	}
 

@@ -33,7 +33,7 @@ func TestTopicArchives(t *testing.T) {
 		"Attributes.entry.1.value", fmt.Sprintf(`{"PointType":"Timestamp","StartingPoint":%q,"EndingPoint":%[1]q}`, point))
 	time.Sleep(2 * time.Millisecond) // past the EndingPoint
 	publish("second")
-	waitForLog(t, s, "publishes are withheld from a subscription")
+	waitForLog(t, s, "messages are withheld from a subscription")
 
 	got := strings.Join(strings.Fields(command(t, 0, "topic", "archives", "--admin", s.Admin)), " ")
 	for _, want := range []string{"orders.fifo 30 2 11 " + point + " 1 0", testQueueARN("work") + " Completed 1 0 " + point} {

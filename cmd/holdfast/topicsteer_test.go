@@ -156,8 +156,8 @@ func testDroppedJobsAreLogged(s *story) {
 	s.publish("m")
 	snsCall(s.T, s.broker, "Unsubscribe", "SubscriptionArn", first)
 	snsCall(s.T, s.broker, "DeleteTopic", "TopicArn", s.topic)
-	waitForLog(s.T, s.broker, "jobs were dropped with their subscription")
-	waitForLog(s.T, s.broker, "jobs were dropped with their topic")
+	waitForLog(s.T, s.broker, "pending deliveries were dropped with their subscription")
+	waitForLog(s.T, s.broker, "pending deliveries were dropped with their topic")
 }
 
 func testOpenBreakerIsShown(s *story) {

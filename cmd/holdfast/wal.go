@@ -11,13 +11,13 @@ import (
 )
 
 type walCommand struct {
-	Verify walVerify `cmd:"" help:"Read all that is in a data folder and say whether it is sound."`
-	Dump   walDump   `cmd:"" help:"Print the log, a command a line, in JSON."`
+	Verify walVerify `cmd:"" help:"Check the log, snapshots and message bodies in a data directory for corruption."`
+	Dump   walDump   `cmd:"" help:"Print the Raft log as JSON, one command per line."`
 }
 
 type walVerify struct {
 	jsonFlag
-	Dir string `arg:"" type:"path" help:"Data folder of a node; it is not changed."`
+	Dir string `arg:"" type:"path" help:"Data directory of a node. It is not modified."`
 }
 
 // walReport is the JSON form of a wal.Report.
@@ -104,9 +104,9 @@ func (r walReport) write(w io.Writer) error {
 	_, _ = fmt.Fprintf(table, "log\t%d entries, %d to %d, %s, segments: %d\n",
 		r.Log.Entries, r.Log.First, r.Log.Last, sizeText(r.Log.Bytes), r.Log.Segments)
 	if r.Stable.Locked {
-		_, _ = fmt.Fprintln(table, "vote\tnot read, a running node has it")
+		_, _ = fmt.Fprintln(table, "vote\tnot read: locked by a running node")
 	} else {
-		_, _ = fmt.Fprintf(table, "vote\tterm %d, voted in %d for %q\n", r.Stable.Term, r.Stable.VoteTerm, r.Stable.VotedFor)
+		_, _ = fmt.Fprintf(table, "vote\tterm %d, voted in term %d for %q\n", r.Stable.Term, r.Stable.VoteTerm, r.Stable.VotedFor)
 	}
 	for _, s := range r.Snapshots {
 		_, _ = fmt.Fprintf(table, "snapshot\tat entry %d, %s\n", s.Index, sizeText(s.Size))
@@ -121,7 +121,7 @@ func (r walReport) write(w io.Writer) error {
 	for _, problem := range r.Problems {
 		_, _ = fmt.Fprintf(table, "problem\t%s\n", problem)
 	}
-	verdict := "sound"
+	verdict := "intact"
 	if !r.OK {
 		verdict = "damaged"
 	}

@@ -121,8 +121,8 @@ func TestDumpOfRunningNode(t *testing.T) {
 func TestVerify(t *testing.T) {
 	t.Parallel()
 	data := writeLog(t)
-	if got := command(t, 0, "wal", "verify", data); !strings.Contains(got, "sound") {
-		t.Errorf("got %q, want sound", got)
+	if got := command(t, 0, "wal", "verify", data); !strings.Contains(got, "intact") {
+		t.Errorf("got %q, want intact", got)
 	}
 	stray := t.TempDir()
 	writeFile(t, filepath.Join(stray, "photo.jpg"), "x")
@@ -131,7 +131,7 @@ func TestVerify(t *testing.T) {
 		{"wal", "dump", stray},
 		{"queue", "trace", "--data", stray, "5fea7756-0ea4-451a-a703-a558b933e274"},
 	} {
-		if got, want := command(t, exitNo, args...), "holdfast: "+stray+": this is not the data folder of a node\n"; got != want {
+		if got, want := command(t, exitNo, args...), "holdfast: "+stray+": not a Holdfast data directory\n"; got != want {
 			t.Errorf("%v: got %q, want %q", args, got, want)
 		}
 	}
@@ -180,8 +180,8 @@ func TestVerifyFindsWhatServeRefuses(t *testing.T) {
 		code   int
 		words  string
 	}{
-		{"log removed", remove("wal"), cluster.ExitCorrupt, "but without log and snapshots; keep this folder as it is"},
-		{"files of the log removed", remove("wal/0*"), cluster.ExitCorrupt, "but without log and snapshots; keep this folder as it is"},
+		{"log removed", remove("wal"), cluster.ExitCorrupt, "but has no log and no snapshots; do not change or delete this directory"},
+		{"files of the log removed", remove("wal/0*"), cluster.ExitCorrupt, "but has no log and no snapshots; do not change or delete this directory"},
 		{"stable store removed", remove("stable.db"), cluster.ExitCorrupt, "but stable.db has term 0"},
 		{"stable store emptied", write("stable.db", ""), cluster.ExitCorrupt, "but stable.db has term 0"},
 		{"identity removed", remove("node.json"), cluster.ExitIdentity, "wrong data directory: there is data in wal, but no node.json"},
@@ -202,7 +202,7 @@ func TestVerifyFindsWhatServeRefuses(t *testing.T) {
 			if !strings.Contains(got, test.words) {
 				t.Errorf("serve: got %q, want %q", got, test.words)
 			}
-			if strings.Contains(got, "others") {
+			if strings.Contains(got, "other members") {
 				t.Errorf("serve alone: got %q, want no word of others", got)
 			}
 		})

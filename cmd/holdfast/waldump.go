@@ -20,9 +20,9 @@ import (
 )
 
 type walDump struct {
-	Dir  string `arg:"" type:"path" help:"Data folder of a node; it is not changed."`
-	From uint64 `placeholder:"N" help:"Begin with entry N (the first)."`
-	To   uint64 `placeholder:"N" help:"End with entry N (the last)."`
+	Dir  string `arg:"" type:"path" help:"Data directory of a node. It is not modified."`
+	From uint64 `placeholder:"N" help:"Index of the first entry to print (the start of the log)."`
+	To   uint64 `placeholder:"N" help:"Index of the last entry to print (the end of the log)."`
 }
 
 // dumpLine is one command of an entry, or an entry of raft's own. Result is

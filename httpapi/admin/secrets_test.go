@@ -20,7 +20,7 @@ func TestReseal(t *testing.T) {
 		want      string
 	}{
 		{nil, http.StatusOK, `{"sealed_under":"66687aadf862bd77","moved":2}`},
-		{cluster.ErrCannotReseal, http.StatusConflict, "cannot reseal"},
+		{cluster.ErrCannotReseal, http.StatusConflict, "cannot re-encrypt"},
 		{cluster.ErrNoLeader, http.StatusServiceUnavailable, cluster.ErrNoLeader.Error()},
 	} {
 		node := newTopicNode()

@@ -167,7 +167,7 @@ func TestFloodFillsMemory(t *testing.T) {
 		return q.call("SendMessageBatch", arguments{"Entries": entries}, nil)
 	}
 	batches := flood(t, 64, send, func(_, throttled int64) bool {
-		return throttled > 0 || !testenv.Long() && strings.Contains(n.Output(), "sends wait")
+		return throttled > 0 || !testenv.Long() && strings.Contains(n.Output(), "sends are throttled")
 	})
 	q.empty(10*batches, 64)
 	await(t, "a send to be taken", func() bool { return send() == nil })

@@ -27,7 +27,7 @@ func TestCertificates(t *testing.T) {
 		before := c.status("n1").Certificates[0].NotAfter
 		p.Run("cert renew $node")
 		for _, node := range c.nodes {
-			c.awaitLog(node, "peer credentials reread")
+			c.awaitLog(node, "peer certificates reloaded")
 			if got := c.status(node).Certificates[0].NotAfter; got.Before(before.AddDate(0, 11, 0)) {
 				t.Errorf("%s: got the end %v, want a year after %v", node, got, before)
 			}

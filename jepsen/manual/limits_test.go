@@ -32,7 +32,7 @@ func TestLimitsPage(t *testing.T) {
 	var disk syscall.Statfs_t
 	must(t, syscall.Statfs(p.Path("."), &disk))
 	p.Shell(fmt.Sprint("holdfast serve --disk-reserve ", disk.Bavail*uint64(disk.Bsize)/10*9))
-	if status := p.Run("status"); !regexp.MustCompile(`running out +disk\n`).MatchString(status) {
+	if status := p.Run("status"); !regexp.MustCompile(`near limit +disk\n`).MatchString(status) {
 		t.Errorf("no warning in:\n%s", status)
 	}
 	contains(t, p.Server("n1").Output(), "disk space is running out")

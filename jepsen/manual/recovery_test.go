@@ -53,7 +53,7 @@ func TestRecoveryPage(t *testing.T) {
 	p.Server("n1").Kill()
 	p.Shell("mv /var/lib/holdfast/n2 /mnt/old-n2; mv /var/lib/holdfast/n3 /mnt/old-n3")
 
-	contains(t, p.Run("--dry-run"), "May be missing: what n2, n3 acknowledged", "can be recovered")
+	contains(t, p.Run("--dry-run"), "May be missing: writes that n2, n3 acknowledged", "can be recovered")
 	contains(t, p.Run("recover"), "Recovered as the new cluster")
 	p.Run("--node n1")
 	send("n1", "alone")

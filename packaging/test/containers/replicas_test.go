@@ -33,7 +33,7 @@ func TestPodsFormAClusterAndMove(t *testing.T) {
 	delete(r.pods, "holdfast-0")
 	r.render(1, "--is-upgrade")
 	hook := r.startJob("holdfast-remove")
-	await(t, "the hook to wait", func() bool { return strings.Contains(hook.output(), "waiting for a member") })
+	await(t, "the hook to wait", func() bool { return strings.Contains(hook.output(), "waiting for a ready member") })
 	hook.stop()
 	if hook.ProcessState.Success() {
 		t.Fatal("the hook lets the majority go")
