@@ -77,7 +77,7 @@ func parse(line []byte) (e Entry, err error) {
 	case err != nil:
 		return e, err
 	case (e.Run == nil) == (e.Bug == nil):
-		return e, errors.New(`want either "run" or "bug"`)
+		return e, errors.New(`each line must have either "run" or "bug"`)
 	case e.Bug != nil && (e.Bug.Property == "" || e.Bug.Text == "" || e.Bug.Test == ""):
 		return e, errors.New(`a bug needs "property", "text" and "test"`)
 	}

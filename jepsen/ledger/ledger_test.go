@@ -55,27 +55,31 @@ func TestTable(t *testing.T) {
 		run(120, 150, report.Violation, checker.Violation{Property: "P4-lease"}), run(200, 260, report.Error),
 		{Bug: &Bug{Property: "P4-lease", Text: "a|b\n<c>", Test: "TestLease"}},
 	})
-	want := `| what                           | how much |
-| ------------------------------ | -------- |
-| **runs**                       |        5 |
-| error                          |        1 |
-| unknown                        |        1 |
-| valid                          |        2 |
-| violation                      |        1 |
-| **hours, summed over runs**    |     2.75 |
-| version v1                     |     2.75 |
-| mode netns                     |     2.75 |
-| workload fifo                  |     2.75 |
-| **hours on the clock**         |     2.00 |
-| **operations**                 |    4,000 |
-| **leader changes**             |       12 |
-| **faults**                     |       12 |
-| cut                            |        4 |
-| kill                           |        8 |
-| **violations**                 |        1 |
-| P4-lease                       |        1 |
-| **bugs found and mended**      |        1 |
-| P4-lease                       | a\|b\n&lt;c> (` + "`TestLease`) |\n"
+	want := `| Measure                      |      Total |
+| ---------------------------- | ---------: |
+| Runs                         |          5 |
+| Runs with verdict error      |          1 |
+| Runs with verdict unknown    |          1 |
+| Runs with verdict valid      |          2 |
+| Runs with verdict violation  |          1 |
+| Combined run time (hours)    |       2.75 |
+| Wall-clock time (hours)      |       2.00 |
+| Operations                   |      4,000 |
+| Leader changes               |         12 |
+| Faults injected              |         12 |
+| Violations                   |          1 |
+
+**Hours by version:** v1 (2.75)
+
+**Hours by mode:** netns (2.75)
+
+**Hours by workload:** fifo (2.75)
+
+**Faults by type:** cut (4), kill (8)
+
+**Violations by property:** P4-lease (1)
+
+**Fixed bug:** P4-lease: a\|b\n&lt;c> (` + "`TestLease`)\n"
 	if got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}

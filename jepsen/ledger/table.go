@@ -73,25 +73,36 @@ func onTheClock(runs []*Run) (total time.Duration) {
 	return total
 }
 
-// Table sums up a ledger, as a table in Markdown.
+// Table summarizes a ledger in Markdown: a table of totals, then lists of what the runs covered and found.
 func Table(entries []Entry) string {
 	t := sum(entries)
-	var b table
-	b.row("what", "how much")
-	b.row(strings.Repeat("-", nameWidth), "--------")
-	b.counts("runs", t.verdicts)
-	b.row("**hours, summed over runs**", hours(t.length))
-	b.lengths("version", t.versions)
-	b.lengths("mode", t.modes)
-	b.lengths("workload", t.workloads)
-	b.row("**hours on the clock**", hours(onTheClock(t.judged)))
-	b.row("**operations**", report.Number(t.operations))
-	b.row("**leader changes**", report.Number(t.leaderChanges))
-	b.counts("faults", t.faults)
-	b.counts("violations", t.violations)
-	b.row("**bugs found and mended**", report.Number(len(t.bugs)))
+	var b strings.Builder
+	row := func(name, value string) { _, _ = fmt.Fprintf(&b, "| %-28s | %10s |\n", escape(name), value) }
+	row("Measure", "Total")
+	row(strings.Repeat("-", 28), "---------:")
+	row("Runs", report.Number(total(t.verdicts)))
+	for _, verdict := range slices.Sorted(maps.Keys(t.verdicts)) {
+		row("Runs with verdict "+verdict, report.Number(t.verdicts[verdict]))
+	}
+	row("Combined run time (hours)", hours(t.length))
+	row("Wall-clock time (hours)", hours(onTheClock(t.judged)))
+	row("Operations", report.Number(t.operations))
+	row("Leader changes", report.Number(t.leaderChanges))
+	row("Faults injected", report.Number(total(t.faults)))
+	row("Violations", report.Number(total(t.violations)))
+
+	list := func(title, text string) {
+		if text != "" {
+			_, _ = fmt.Fprintf(&b, "\n**%s:** %s\n", title, escape(text))
+		}
+	}
+	list("Hours by version", join(t.versions, hours))
+	list("Hours by mode", join(t.modes, hours))
+	list("Hours by workload", join(t.workloads, hours))
+	list("Faults by type", join(t.faults, report.Number))
+	list("Violations by property", join(t.violations, report.Number))
 	for _, bug := range t.bugs {
-		b.row(bug.Property, fmt.Sprintf("%s (`%s`)", bug.Text, bug.Test))
+		list("Fixed bug", fmt.Sprintf("%s: %s (`%s`)", bug.Property, bug.Text, bug.Test))
 	}
 	return b.String()
 }
@@ -99,34 +110,24 @@ func Table(entries []Entry) string {
 // hours never rounds up.
 func hours(d time.Duration) string { return fmt.Sprintf("%.2f", d.Truncate(time.Hour/100).Hours()) }
 
-// nameWidth is what the first column is padded to, for those who read it in a terminal.
-const nameWidth = 30
+var markdownEscaper = strings.NewReplacer("|", `\|`, "<", "&lt;", "[", `\[`)
 
-var cellEscaper = strings.NewReplacer("|", `\|`, "<", "&lt;", "[", `\[`)
+func escape(text string) string { return markdownEscaper.Replace(report.Printable(text)) }
 
-type table struct{ strings.Builder }
-
-func (b *table) row(name, value string) {
-	cell := func(text string) string { return cellEscaper.Replace(report.Printable(text)) }
-	_, _ = fmt.Fprintf(b, "| %-*s | %8s |\n", nameWidth, cell(name), cell(value))
+func total(counts map[string]int) (n int) {
+	for _, count := range counts {
+		n += count
+	}
+	return n
 }
 
-// counts writes a total and its parts.
-func (b *table) counts(title string, parts map[string]int) {
-	total := 0
-	for _, n := range parts {
-		total += n
+// join lists the values by name, such as "cut (4), kill (8)".
+func join[V any](values map[string]V, format func(V) string) string {
+	var items []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		items = append(items, name+" ("+format(values[name])+")")
 	}
-	b.row("**"+title+"**", report.Number(total))
-	for _, name := range slices.Sorted(maps.Keys(parts)) {
-		b.row(name, report.Number(parts[name]))
-	}
-}
-
-func (b *table) lengths(kind string, parts map[string]time.Duration) {
-	for _, name := range slices.Sorted(maps.Keys(parts)) {
-		b.row(kind+" "+name, hours(parts[name]))
-	}
+	return strings.Join(items, ", ")
 }
 
 // The lines between which a page shows the table.
@@ -144,7 +145,7 @@ func Rewrite(path string, entries []Entry) error {
 	before, rest, _ := strings.Cut(string(page), beginMark)
 	_, after, found := strings.Cut(rest, endMark)
 	if !found {
-		return fmt.Errorf("rewrite table: %s lacks the lines %s and %s, between which it goes", path, beginMark, endMark)
+		return fmt.Errorf("rewrite table: %s must contain the marker lines %s and %s", path, beginMark, endMark)
 	}
 	// By a rename, so that a full disk does not cost the rest of the page.
 	next := path + ".new"
