@@ -13,7 +13,7 @@ import (
 )
 
 // ErrUsage says that a run was asked for that cannot be. Nothing was started.
-var ErrUsage = errors.New("wrong usage")
+var ErrUsage = errors.New("invalid usage")
 
 // Existing is the mode of a run against servers that the harness has not started.
 const Existing nemesis.Mode = "existing"
@@ -58,13 +58,13 @@ func (c *Config) resolve() error {
 	c.Time, c.Rate = cmp.Or(c.Time, p.time), cmp.Or(c.Rate, p.rate)
 	switch {
 	case !known:
-		return fmt.Errorf("no profile is called %q", c.Profile)
+		return fmt.Errorf("unknown profile %q", c.Profile)
 	case c.Time < time.Second || c.Time > maxTime:
-		return fmt.Errorf("--time %s: want 1s to %s; soak goes on for longer", c.Time, maxTime)
+		return fmt.Errorf("--time %s: must be between 1s and %s; use jepsen soak for longer tests", c.Time, maxTime)
 	case c.Rate < 0:
-		return fmt.Errorf("--rate %d: want more than 0", c.Rate)
+		return fmt.Errorf("--rate %d: must be greater than 0", c.Rate)
 	case c.NoFaults && len(c.Faults) > 0:
-		return errors.New("--faults and --no-faults exclude each other")
+		return errors.New("--faults cannot be combined with --no-faults")
 	}
 	if _, err := nemesis.Select(c.Faults); err != nil {
 		return err
@@ -80,11 +80,11 @@ func (c *Config) resolveMode() error {
 	case len(t.Endpoints) == 0:
 		c.Mode = cmp.Or(c.Mode, nemesis.DefaultMode())
 	case !c.NoFaults:
-		return errors.New("--endpoint needs --no-faults: the harness breaks only nodes that it has started")
+		return errors.New("--endpoint requires --no-faults: the harness injects faults only into nodes that it started")
 	case t.Binary != "" || t.UpgradeFrom != "" || c.Mode != "" && c.Mode != Existing:
-		return errors.New("--endpoint starts no nodes: leave out --mode, --binary and --upgrade-from")
+		return errors.New("--endpoint cannot be combined with --mode, --binary or --upgrade-from, because it starts no nodes")
 	case (t.AccessKey == "") != (t.SecretKey == ""):
-		return errors.New("give both an access key and its secret key, or neither")
+		return errors.New("set both the access key and the secret key, or neither")
 	default:
 		c.Mode = Existing
 	}
@@ -113,7 +113,7 @@ func (c *Config) resolveWorkloads() error {
 		switch {
 		case w.Listens && c.Mode == Existing:
 			if named {
-				return fmt.Errorf("workload %s needs nodes that the harness has started", w.Name)
+				return fmt.Errorf("workload %s requires nodes started by the harness, so it cannot be used with --endpoint", w.Name)
 			}
 		case named || len(asked) == 0 || slices.Contains(asked, allWorkloads) || slices.Contains(asked, group):
 			c.Workloads = append(c.Workloads, w.Name)
@@ -121,7 +121,7 @@ func (c *Config) resolveWorkloads() error {
 	}
 	for _, name := range asked {
 		if !slices.Contains(known, name) {
-			return fmt.Errorf("no workload is called %q; there are %s", name, strings.Join(known, ", "))
+			return fmt.Errorf("unknown workload %q; the workloads are %s", name, strings.Join(known, ", "))
 		}
 	}
 	return nil

@@ -80,11 +80,11 @@ func (r *run) watch(ctx context.Context, start time.Time, covered *atomic.Bool) 
 		}
 		missed := uncovered(sofar)
 		covered.Store(len(missed) == 0)
-		state := "all covered"
+		state := "coverage reached"
 		if len(missed) > 0 && time.Since(start) >= r.Config.Time {
-			state = "going on: " + strings.Join(missed, ", ")
+			state = "extending the run: " + strings.Join(missed, ", ")
 		} else if len(missed) > 0 {
-			state = fmt.Sprintf("%d to cover", len(missed))
+			state = fmt.Sprintf("%d coverage minimums not reached", len(missed))
 		}
 		r.tell("%d%%  ops=%d unknown=%d leader-changes=%d  %s",
 			100*time.Since(start)/r.Config.Time, sofar.Operations, sofar.Unknown, sofar.LeaderChanges, state)
@@ -110,11 +110,11 @@ func (r *run) recordFaults() func(nemesis.Event) {
 		defer r.mu.Unlock()
 		if !e.End {
 			end = r.recorder.StartFault(e.Fault, e.Nodes, e.Detail)
-			r.tell("%s hits %s (%s)", e.Fault, strings.Join(e.Nodes, ", "), e.Detail)
+			r.tell("%s injected on %s (%s)", e.Fault, strings.Join(e.Nodes, ", "), e.Detail)
 			return
 		}
 		end()
-		r.tell("%s is over (%s)", e.Fault, e.Detail)
+		r.tell("%s healed (%s)", e.Fault, e.Detail)
 		if !e.Missed {
 			r.Injected[e.Fault]++
 		}

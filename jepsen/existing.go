@@ -63,10 +63,10 @@ func reach(ctx context.Context, transport http.RoundTripper, endpoint string) (*
 }
 
 func (r *run) remove(ctx context.Context, load workload.Load) {
-	r.tell("removing the queues and topics of the run")
+	r.tell("deleting the queues and topics that the run created")
 	ctx, cancel := context.WithTimeout(ctx, removeTimeout)
 	defer cancel()
 	if err := load.Remove(ctx); err != nil {
-		r.fail(fmt.Errorf("queues or topics whose names begin with %s may be left: %w", r.Prefix, err))
+		r.fail(fmt.Errorf("queues or topics with the prefix %s may remain: %w", r.Prefix, err))
 	}
 }

@@ -17,7 +17,7 @@ import (
 const versionDeclaration = "const StateVersion = "
 
 // nextVersion turns this program into one of the next state version, by the rules of
-// docs/extending.md. It has a new field, the setting "tally"; a changed apply, by which sends
+// docs/development.md. It has a new field, the setting "tally"; a changed apply, by which sends
 // count in it; and a new kind, which resets it.
 var nextVersion = []struct{ file, after, insert string }{
 	{"raftfsm/version.go", versionDeclaration, "1 + "},

@@ -62,7 +62,7 @@ func (r *run) clusterOptions() (o nemesis.Options, err error) {
 	}
 	if o.Binary == "" {
 		if o.Binary, err = os.Executable(); err != nil {
-			return o, fmt.Errorf("find the running program: %w", err)
+			return o, fmt.Errorf("find the running binary: %w", err)
 		}
 	}
 	return o, nil
@@ -124,7 +124,7 @@ func programVersion(ctx context.Context, binary string) (string, error) {
 	}
 	var answer struct{ Version string }
 	if err := json.Unmarshal(output.Bytes(), &answer); err != nil {
-		return "", fmt.Errorf("%s does not tell its version as holdfast does: %w", binary, err)
+		return "", fmt.Errorf("%s did not report a holdfast version: %w", binary, err)
 	}
 	return answer.Version, nil
 }

@@ -31,7 +31,7 @@ func (r *run) makePlan(ctx context.Context, o nemesis.Options) error {
 	}
 	for _, step := range r.plan.Steps {
 		if reason, skipped := r.Skipped[step.Fault]; skipped {
-			return fmt.Errorf("the plan has the fault %s, which cannot be injected here: %s", step.Fault, reason)
+			return fmt.Errorf("the plan contains the fault %s, which cannot be injected on this machine: %s", step.Fault, reason)
 		}
 	}
 	r.Minima = planMinima(c, r.plan, faults)
@@ -57,15 +57,15 @@ func (r *run) chooseFaults(findings []nemesis.Finding) ([]string, error) {
 		default:
 			r.Skipped[f.Fault], skipped = f.Reason, append(skipped, f.Fault)
 			if slices.Contains(r.Config.Faults, f.Fault) {
-				r.doubt("the fault %s was asked for and cannot be injected: %s", f.Fault, f.Reason)
+				r.doubt("the requested fault %s cannot be injected: %s", f.Fault, f.Reason)
 			}
 		}
 	}
 	if len(possible) == 0 {
-		return nil, fmt.Errorf("none of the faults can be injected here; %s: %s", skipped[0], r.Skipped[skipped[0]])
+		return nil, fmt.Errorf("none of the faults can be injected on this machine; %s: %s", skipped[0], r.Skipped[skipped[0]])
 	}
 	if len(skipped) > 0 {
-		r.tell("not possible here: %s (holdfast jepsen doctor says why)", strings.Join(skipped, ", "))
+		r.tell("skipping unavailable faults: %s (run holdfast jepsen doctor for the reasons)", strings.Join(skipped, ", "))
 	}
 	return possible, nil
 }

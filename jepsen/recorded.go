@@ -24,10 +24,10 @@ func Check(dir string) (*Result, error) {
 		return nil, err
 	}
 	if len(operations) < r.Recorded { // without its drain, it would show losses that never were
-		return nil, fmt.Errorf("%s is cut off: it has %d of %d operations", f.path(historyFile), len(operations), r.Recorded)
+		return nil, fmt.Errorf("%s is truncated: it has %d of %d operations", f.path(historyFile), len(operations), r.Recorded)
 	}
 	if r.Duration == 0 {
-		r.Doubts = append(r.Doubts, "the run has not come to its end")
+		r.Doubts = append(r.Doubts, "the run did not finish")
 		return r.judge(operations), nil
 	}
 	if r.Checks.Samples, err = f.readSamples(); err != nil {
@@ -49,11 +49,11 @@ func ReplayConfig(dir string, target Target) (Config, error) {
 	c := r.Config
 	switch was := c.Target; {
 	case len(was.Endpoints) > 0 && len(target.Endpoints) == 0:
-		return c, fmt.Errorf("%w: the run went to %q; say by --endpoint where this one goes", ErrUsage, was.Endpoints)
+		return c, fmt.Errorf("%w: the original run used the endpoint %q; pass --endpoint to choose the endpoint for the replay", ErrUsage, was.Endpoints)
 	case was.Binary != "" && target.Binary == "":
-		return c, fmt.Errorf("%w: the run tested %q; say by --binary what this one tests", ErrUsage, was.Binary)
+		return c, fmt.Errorf("%w: the original run tested %q; pass --binary to choose the binary for the replay", ErrUsage, was.Binary)
 	case was.UpgradeFrom != "" && target.UpgradeFrom == "":
-		return c, fmt.Errorf("%w: the run upgraded from %q; name that program by --upgrade-from", ErrUsage, was.UpgradeFrom)
+		return c, fmt.Errorf("%w: the original run upgraded from %q; pass that binary with --upgrade-from", ErrUsage, was.UpgradeFrom)
 	}
 	c.Target = target
 	if !c.NoFaults {

@@ -21,7 +21,7 @@ const (
 )
 
 // errViolation ends a run early.
-var errViolation = errors.New("a promise was broken")
+var errViolation = errors.New("a property was violated")
 
 // run is one call of Run.
 type run struct {
@@ -96,7 +96,7 @@ func (r *run) exercise(ctx context.Context, load workload.Load) error {
 		return err
 	}
 	if !r.Config.NoFaults {
-		r.tell("restarting all nodes, so that no call without an answer takes effect later")
+		r.tell("restarting all nodes, so that no timed-out request can take effect later")
 		end := r.recorder.StartFault("final-restart", r.nodeNames(), "all")
 		err := r.cluster.RestartAll(ctx)
 		end()

@@ -159,7 +159,7 @@ func TestRunRefusesEndpointsThatAreNotOneCluster(t *testing.T) {
 		http.Error(w, "{}", http.StatusNotFound)
 		return true
 	})
-	for second, want := range map[string]string{other: " does not know a queue", noAPI: " does not serve SQS"} {
+	for second, want := range map[string]string{other: " cannot find a queue", noAPI: " does not serve SQS"} {
 		report, _ := tool{t: t, dir: t.TempDir()}.expect("error", "run --no-faults --endpoint "+one+","+second)
 		expectText(t, report, second+want)
 	}
@@ -213,7 +213,7 @@ func TestRunThatCoversTooLittleIsUnknown(t *testing.T) {
 
 func TestInterruptedRunLeavesOnlyItsReport(t *testing.T) {
 	requireAll(t)
-	h := tool{t, t.TempDir(), "pause-long hits", syscall.SIGTERM}
+	h := tool{t, t.TempDir(), "pause-long injected", syscall.SIGTERM}
 	report, _ := h.expect("unknown", "run --faults pause-long --workloads standard --rate 20 --out run")
 	expectText(t, report, "interrupted")
 	if _, err := os.Stat(filepath.Join(h.dir, "run", "data")); !os.IsNotExist(err) {

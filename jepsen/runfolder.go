@@ -39,13 +39,13 @@ func newFolder(dir string) (folder, error) {
 		return "", err
 	}
 	if err := os.MkdirAll(dir, 0o755); errors.Is(err, syscall.ENOTDIR) {
-		return "", fmt.Errorf("%w: %w; name a new folder by --out", ErrUsage, err)
+		return "", fmt.Errorf("%w: %w; choose a new directory with --out", ErrUsage, err)
 	} else if err != nil {
 		return "", err
 	}
 	entries, err := os.ReadDir(dir)
 	if len(entries) > 0 {
-		return "", fmt.Errorf("%w: %s is not empty; name a new folder by --out", ErrUsage, dir)
+		return "", fmt.Errorf("%w: %s is not empty; choose a new directory with --out", ErrUsage, dir)
 	}
 	return folder(dir), err
 }
@@ -90,7 +90,7 @@ func (f folder) readJSON(name string, v any) error {
 
 func (f folder) readRecord() (r record, err error) {
 	if err = f.readJSON(recordFile, &r); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		err = fmt.Errorf("%w: %s is not the folder of a run: it has no %s", ErrUsage, f, recordFile)
+		err = fmt.Errorf("%w: %s is not the output directory of a run: it has no %s", ErrUsage, f, recordFile)
 	}
 	return r, err
 }

@@ -79,8 +79,8 @@ func (r *run) sample(ctx context.Context, node *fault.Node, known []fault.Digest
 func (r *run) recordExit(e nemesis.Exit) {
 	now, output := r.recorder.Now(), strings.TrimSpace(e.Output)
 	r.samples.add(history.Sample{
-		Node: e.Node, Call: now, Return: now, Error: "the process has ended",
+		Node: e.Node, Call: now, Return: now, Error: "the process has exited",
 		Exit: e.Code, LastWords: output[strings.LastIndexByte(output, '\n')+1:],
 	})
-	r.tell("%s has ended by itself, with exit code %d", e.Node, e.Code)
+	r.tell("%s exited unexpectedly with code %d", e.Node, e.Code)
 }

@@ -76,7 +76,7 @@ func (r *record) judge(operations []history.Operation) *Result {
 	case len(r.Failures) > 0:
 		out.Verdict = report.Error
 	case !r.Checks.Drained:
-		out.Verdict, out.Reasons = report.Unknown, append(out.Reasons, "the queues were not drained, so a loss would not show")
+		out.Verdict, out.Reasons = report.Unknown, append(out.Reasons, "the queues were not drained, so lost messages could not be detected")
 	default:
 		out.Verdict, out.Reasons = report.Valid, append(out.Reasons, uncovered(out)...)
 		if len(out.Reasons) > 0 {
@@ -133,7 +133,7 @@ func uncovered(r *report.Report) []string {
 	var missed []string
 	for _, c := range r.Coverage {
 		if c.Count < c.Minimum {
-			missed = append(missed, fmt.Sprintf("only %d of %d %s", c.Count, c.Minimum, c.Name))
+			missed = append(missed, fmt.Sprintf("only %d of %d %s", c.Count, c.Minimum, c.Label()))
 		}
 	}
 	return missed

@@ -12,21 +12,21 @@ import (
 )
 
 type benchCommand struct {
-	Endpoint    []string      `placeholder:"URL" help:"API ports to load, one of each node. Without any, a node is started for the purpose."`
-	Protocol    string        `default:"json" enum:"json,query" placeholder:"json|query" help:"Protocol to speak (${default})."`
-	Client      string        `default:"standard" enum:"standard,raw" placeholder:"standard|raw" help:"What makes the load: Go's net/http, or a client that writes prepared bytes (${default})."`
-	Connections int           `short:"c" default:"64" placeholder:"N" help:"Connections at a time (${default})."`
-	Duration    time.Duration `default:"5s" placeholder:"D" help:"Of one measurement (${default})."`
+	Endpoint    []string      `placeholder:"URL" help:"API endpoints to benchmark, one for each node. By default, bench starts a temporary node."`
+	Protocol    string        `default:"json" enum:"json,query" placeholder:"json|query" help:"AWS protocol to use (${default})."`
+	Client      string        `default:"standard" enum:"standard,raw" placeholder:"standard|raw" help:"HTTP client that generates the load: standard is Go's net/http, and raw writes precomputed requests (${default})."`
+	Connections int           `short:"c" default:"64" placeholder:"N" help:"Number of concurrent connections (${default})."`
+	Duration    time.Duration `default:"5s" placeholder:"D" help:"Duration of each measurement (${default})."`
 	Body        int           `default:"1024" placeholder:"BYTES" help:"Size of a message body (${default})."`
-	Batch       int           `default:"1" placeholder:"N" help:"Messages of a send (${default})."`
-	Queues      int           `default:"1" placeholder:"N" help:"Queues to use (${default})."`
-	Groups      int           `default:"0" placeholder:"N" help:"Message groups; 0 for standard queues (${default})."`
-	Phases      []string      `placeholder:"NAME" help:"send, batch, drain, cycle, trip, wake (all of these); questions: attributes, list; with a topic to which all queues are subscribed: publish, each copy counted; deliver, what was published is received; post: deliveries to as many HTTP subscriptions as --queues says, on this machine; with --backlog: all, half, expiring."`
-	Backlog     int           `placeholder:"N" help:"Measure how N messages are received after a restart of the node, instead of phases."`
-	Capacity    int           `placeholder:"N" help:"Measure with twice N messages how many a GiB of memory and of disk holds, instead of phases; 1000000 gives steady figures."`
-	Scale       []string      `placeholder:"NAME[=N]" help:"Measure what an operation costs at size N and at a tenth of it, instead of phases: busy (10000 queues in use), queues (100000), connections (20000), backlog (30000000), groups (1000000), body (65536), or all."`
-	Floor       bool          `help:"Measure an echo server by turns, and the ratio to it."`
-	JSON        string        `name:"json" env:"HOLDFAST_BENCH_JSON" type:"path" placeholder:"FILE" help:"Write the report into a file as well."`
+	Batch       int           `default:"1" placeholder:"N" help:"Number of messages in each send request (${default})."`
+	Queues      int           `default:"1" placeholder:"N" help:"Number of queues (${default})."`
+	Groups      int           `default:"0" placeholder:"N" help:"Number of FIFO message groups, or 0 for standard queues (${default})."`
+	Phases      []string      `placeholder:"NAME" help:"Phases to run. The default is send, batch, drain, cycle, trip and wake. attributes and list measure reads. publish and deliver measure fan-out from a topic to all queues: publish counts the copies, and deliver also receives them. post measures delivery to local HTTP subscriptions, whose number is set by --queues. With --backlog, the phases are all, half and expiring."`
+	Backlog     int           `placeholder:"N" help:"Instead of the phases, measure restarting a node with a backlog of N messages and receiving from it."`
+	Capacity    int           `placeholder:"N" help:"Instead of the phases, measure how many messages fit in a GiB of memory and of disk, using twice N messages. 1000000 gives stable results."`
+	Scale       []string      `placeholder:"NAME[=N]" help:"Instead of the phases, compare the cost of an operation at size N and at a tenth of N. The dimensions are busy (10000 active queues), queues (100000), connections (20000), backlog (30000000), groups (1000000), body (65536), or all."`
+	Floor       bool          `help:"Also measure an HTTP echo server as a baseline, in alternating runs, and report the ratio."`
+	JSON        string        `name:"json" env:"HOLDFAST_BENCH_JSON" type:"path" placeholder:"FILE" help:"Also write the report to this file as JSON."`
 }
 
 func (c *benchCommand) options() bench.Options {
@@ -80,14 +80,14 @@ func (c *benchCommand) Validate() error {
 		{"queues", int64(c.Queues)},
 	} {
 		if n.value == 0 {
-			return fmt.Errorf("--%s 0: want more than 0", n.flag)
+			return fmt.Errorf("--%s 0: must be greater than 0", n.flag)
 		}
 	}
 	if c.Capacity < 0 || c.Capacity > 0 && (c.Backlog > 0 || len(c.Phases) > 0 || len(c.Endpoint) > 0) {
-		return fmt.Errorf("--capacity %d: want more than 0, and neither --backlog, --phases nor --endpoint", c.Capacity)
+		return fmt.Errorf("--capacity %d: must be greater than 0, and cannot be combined with --backlog, --phases or --endpoint", c.Capacity)
 	}
 	if len(c.Scale) > 0 && (c.Capacity > 0 || c.Backlog > 0 || len(c.Phases) > 0 || len(c.Endpoint) > 0) {
-		return errors.New("--scale: want neither --capacity, --backlog, --phases nor --endpoint")
+		return errors.New("--scale cannot be combined with --capacity, --backlog, --phases or --endpoint")
 	}
 	if err := bench.ValidateScale(c.Scale); err != nil {
 		return err

@@ -20,18 +20,18 @@ const exitJepsenUsage = 64
 var verdictCodes = map[report.Verdict]int{report.Valid: 0, report.Violation: 1, report.Unknown: 2, report.Error: 3}
 
 type jepsenCommand struct {
-	Run     jepsenRun     `cmd:"" help:"Load a cluster, inject faults, and judge what its clients saw."`
-	Soak    jepsenSoak    `cmd:"" help:"Run with one seed after the other, for hours."`
-	Check   jepsenCheck   `cmd:"" help:"Judge the folder of a run again."`
-	Replay  jepsenReplay  `cmd:"" help:"Run the plan of an earlier run again."`
-	Doctor  jepsenDoctor  `cmd:"" help:"Say which faults this machine can inject, and list the workloads."`
-	Explain jepsenExplain `cmd:"" help:"Say what a property promises and how it is checked."`
-	Ledger  jepsenLedger  `cmd:"" help:"Sum up the runs in a ledger."`
+	Run     jepsenRun     `cmd:"" help:"Run workloads against a cluster, inject faults, and check the history of operations."`
+	Soak    jepsenSoak    `cmd:"" help:"Repeat runs with consecutive seeds for a number of hours."`
+	Check   jepsenCheck   `cmd:"" help:"Check the recorded history of an earlier run."`
+	Replay  jepsenReplay  `cmd:"" help:"Repeat an earlier run with the same fault plan."`
+	Doctor  jepsenDoctor  `cmd:"" help:"List the workloads, and the faults that this machine can inject."`
+	Explain jepsenExplain `cmd:"" help:"Describe a property and how it is checked."`
+	Ledger  jepsenLedger  `cmd:"" help:"Summarize the runs in a ledger file."`
 }
 
 // Help implements kong.HelpProvider.
 func (jepsenCommand) Help() string {
-	return "Exit codes: 0 valid, 1 violation, 2 unknown, 3 error, 64 wrong usage."
+	return "Exit codes: 0 valid, 1 violation, 2 unknown, 3 error, 64 usage error."
 }
 
 // verdictError ends the process with the code of a verdict that has been printed.
@@ -79,8 +79,8 @@ func (f verdictFlags) print(out *console, result *jepsen.Result, err error) (*re
 // runFlags are embedded in the commands that make runs.
 type runFlags struct {
 	targetFlags
-	Out    string `type:"path" placeholder:"DIR" help:"Folder for histories and reports (a new one in ./holdfast-runs)."`
-	Ledger string `type:"path" placeholder:"FILE" help:"Add a line for each run to this ledger."`
+	Out    string `type:"path" placeholder:"DIR" help:"Directory for histories and reports (a new directory in ./holdfast-runs)."`
+	Ledger string `type:"path" placeholder:"FILE" help:"Append a line for each run to this ledger file."`
 	verdictFlags
 }
 
@@ -97,7 +97,7 @@ func (f *runFlags) runOnce(out *console, c jepsen.Config) (*report.Report, error
 		return r, err
 	}
 	if failed := ledger.Append(f.Ledger, ledger.FromReport(r)); failed != nil {
-		err = errors.Join(err, fmt.Errorf("the run is not in the ledger: %w", failed))
+		err = errors.Join(err, fmt.Errorf("the run could not be added to the ledger: %w", failed))
 	}
 	return r, err
 }
@@ -127,8 +127,8 @@ func holdSignals(out *console) (release func()) {
 }
 
 type jepsenCheck struct {
-	Dir     string `arg:"" type:"path" help:"Folder of a run."`
-	Rewrite bool   `help:"Write the reports in the folder anew."`
+	Dir     string `arg:"" type:"path" help:"Output directory of the run."`
+	Rewrite bool   `help:"Regenerate the reports in the directory."`
 	verdictFlags
 }
 

@@ -38,7 +38,7 @@ func (c *jepsenDoctor) Run(out *console) error {
 		return writeJSON(out.stdout, map[string]any{"mode": mode, "faults": faults, "workloads": workloads})
 	}
 	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintf(table, "mode: %s\n\nFAULT\tFAMILY\tHERE\tWHAT IT DOES, OR WHY NOT\n", mode)
+	_, _ = fmt.Fprintf(table, "mode: %s\n\nFAULT\tFAMILY\tAVAILABLE\tDESCRIPTION, OR WHY UNAVAILABLE\n", mode)
 	for _, f := range faults {
 		here := "yes"
 		if f.Obstacle != "" {
@@ -46,7 +46,7 @@ func (c *jepsenDoctor) Run(out *console) error {
 		}
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", f.Name, f.Family, here, cmp.Or(f.Obstacle, f.Summary))
 	}
-	_, _ = fmt.Fprintln(table, "\nWORKLOAD\tWHAT IT DOES")
+	_, _ = fmt.Fprintln(table, "\nWORKLOAD\tDESCRIPTION")
 	for _, w := range workloads {
 		_, _ = fmt.Fprintf(table, "%s\t%s\n", w.Name, w.Summary)
 	}
@@ -56,7 +56,7 @@ func (c *jepsenDoctor) Run(out *console) error {
 func (c *jepsenDoctor) probe(out *console, mode nemesis.Mode) ([]ability, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find the running program: %w", err)
+		return nil, fmt.Errorf("find the running binary: %w", err)
 	}
 	obstacles := map[string]string{}
 	for _, f := range nemesis.Probe(out.ctx, nemesis.Options{Mode: mode, Binary: cmp.Or(c.Binary, self), OldBinary: c.UpgradeFrom}) {

@@ -9,7 +9,7 @@ import (
 )
 
 type jepsenExplain struct {
-	Property string `arg:"" optional:"" help:"Such as P4, lease or P4-lease. Without one, all are listed."`
+	Property string `arg:"" optional:"" help:"Property to describe, such as P4, lease or P4-lease. By default, all properties are listed."`
 	jsonFlag
 }
 
@@ -28,7 +28,7 @@ func (c *jepsenExplain) Run(out *console) error {
 		}
 	}
 	if len(found) == 0 {
-		return usageError("no property is called %q; holdfast jepsen explain lists them", c.Property)
+		return usageError("unknown property %q; run holdfast jepsen explain to list the properties", c.Property)
 	}
 	if c.JSON {
 		return writeJSON(out.stdout, found)

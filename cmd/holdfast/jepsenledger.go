@@ -7,8 +7,8 @@ import (
 )
 
 type jepsenLedger struct {
-	File  string `arg:"" optional:"" type:"path" default:"jepsen/ledger.jsonl" help:"What --ledger has written (${default})."`
-	Write string `type:"path" placeholder:"PAGE" help:"Put the table into a Markdown page as well, in place of the one that it has."`
+	File  string `arg:"" optional:"" type:"path" default:"jepsen/ledger.jsonl" help:"Ledger file written by --ledger (${default})."`
+	Write string `type:"path" placeholder:"PAGE" help:"Also replace the summary in this Markdown page."`
 	jsonFlag
 }
 

@@ -12,18 +12,18 @@ import (
 )
 
 type modeFlag struct {
-	Mode string `enum:",netns,loopback" default:"" placeholder:"netns|loopback" help:"Nodes in network namespaces, which needs root, or behind proxies on loopback (the first that works)."`
+	Mode string `enum:",netns,loopback" default:"" placeholder:"netns|loopback" help:"How nodes are isolated: netns uses network namespaces and requires root, and loopback uses proxies (netns if available)."`
 }
 
 // planFlags say what a new run does.
 type planFlags struct {
-	Seed *uint64 `placeholder:"N" help:"Decides the plan of faults and what clients do (a random one)."`
+	Seed *uint64 `placeholder:"N" help:"Seed for the fault plan and the clients' choices (random)."`
 	modeFlag
-	Workloads []string       `placeholder:"NAME" help:"Workloads, as doctor lists them; or sqs, sns, mixed (mixed)."`
-	Faults    []string       `placeholder:"NAME" help:"Faults or their families, as doctor lists them (those of the profile)."`
-	NoFaults  bool           `help:"Inject none."`
-	Time      *time.Duration `placeholder:"D" help:"Time under load; up to twice that until all is covered (that of the profile)."`
-	Rate      *int           `placeholder:"N" help:"Calls a second, of all clients together (200)."`
+	Workloads []string       `placeholder:"NAME" help:"Workloads to run, as listed by jepsen doctor, or one of the sets sqs, sns and mixed (mixed)."`
+	Faults    []string       `placeholder:"NAME" help:"Faults or fault families to inject, as listed by jepsen doctor (set by the profile)."`
+	NoFaults  bool           `help:"Do not inject faults."`
+	Time      *time.Duration `placeholder:"D" help:"Duration of the load. A run takes up to twice as long if it needs more coverage (set by the profile)."`
+	Rate      *int           `placeholder:"N" help:"Total requests per second across all clients (200)."`
 	runFlags
 }
 
@@ -37,12 +37,12 @@ func (f *planFlags) config(profile string) (c jepsen.Config, err error) {
 	}
 	if f.Time != nil {
 		if c.Time = *f.Time; c.Time == 0 {
-			return c, usageError("--time 0: want 1s or more")
+			return c, usageError("--time 0: must be at least 1s")
 		}
 	}
 	if f.Rate != nil {
 		if c.Rate = *f.Rate; c.Rate == 0 {
-			return c, usageError("--rate 0: want more than 0")
+			return c, usageError("--rate 0: must be greater than 0")
 		}
 	}
 	c.Target, err = f.target()
@@ -57,7 +57,7 @@ func (f *runFlags) dir() string {
 }
 
 type jepsenRun struct {
-	Profile string `enum:"quick,ci,full" default:"quick" placeholder:"quick|ci|full" help:"A few faults in 1 minute, more in 2, or all in 10 (${default})."`
+	Profile string `enum:"quick,ci,full" default:"quick" placeholder:"quick|ci|full" help:"Duration and faults: quick injects a few faults in 1 minute, ci more in 2 minutes, and full draws from all in 10 minutes (${default})."`
 	planFlags
 }
 

@@ -11,15 +11,15 @@ import (
 )
 
 type jepsenSoak struct {
-	Hours   float64 `default:"1" placeholder:"N" help:"Begin no run after so long (${default})."`
-	Profile string  `enum:"quick,ci,full" default:"full" placeholder:"quick|ci|full" help:"Of each run (${default})."`
+	Hours   float64 `default:"1" placeholder:"N" help:"Stop starting new runs after this many hours (${default})."`
+	Profile string  `enum:"quick,ci,full" default:"full" placeholder:"quick|ci|full" help:"Profile of each run (${default})."`
 	planFlags
 }
 
 // Run stops at the first violation or error, and keeps the folders of runs that are not valid.
 func (c *jepsenSoak) Run(out *console) error {
 	if !(c.Hours > 0) {
-		return usageError("--hours %v: want more than 0", c.Hours)
+		return usageError("--hours %v: must be greater than 0", c.Hours)
 	}
 	config, err := c.config(c.Profile)
 	if err != nil {
@@ -43,19 +43,19 @@ func (c *jepsenSoak) Run(out *console) error {
 		if r.Verdict == report.Violation || r.Verdict == report.Error || hours >= c.Hours || out.ctx.Err() != nil {
 			return runs.conclude(out, c.JSON)
 		}
-		remark(out, fmt.Sprintf("%.2f of %v hours are over", hours, c.Hours))
+		remark(out, fmt.Sprintf("%.2f of %v hours elapsed", hours, c.Hours))
 	}
 }
 
 type jepsenReplay struct {
-	Dir   string `arg:"" type:"path" help:"Folder of a run."`
-	Times int    `default:"1" placeholder:"N" help:"How often: the plan is the same, the timing of processes is not (${default})."`
+	Dir   string `arg:"" type:"path" help:"Output directory of the run."`
+	Times int    `default:"1" placeholder:"N" help:"Number of replays. Each uses the same plan, but process timing varies (${default})."`
 	runFlags
 }
 
 func (c *jepsenReplay) Run(out *console) error {
 	if c.Times < 1 {
-		return usageError("--times %d: want more than 0", c.Times)
+		return usageError("--times %d: must be greater than 0", c.Times)
 	}
 	target, err := c.target()
 	if err != nil {
@@ -100,7 +100,7 @@ func (s series) conclude(out *console, asJSON bool) error {
 		_, err := fmt.Fprintf(out.stdout, "\nruns with a violation: %d of %d (valid %d, unknown %d, error %d)\n%s\n",
 			count[report.Violation], len(s), count[report.Valid], count[report.Unknown], count[report.Error], sum.Summary())
 		if err != nil {
-			return fmt.Errorf("write answer: %w", err)
+			return fmt.Errorf("write summary: %w", err)
 		}
 	}
 	return endWith(sum.Verdict)

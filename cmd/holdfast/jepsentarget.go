@@ -11,17 +11,17 @@ import (
 
 // programFlags say which programs the nodes of the harness run.
 type programFlags struct {
-	Binary      string `type:"existingfile" placeholder:"FILE" help:"The holdfast program to test (this one)."`
-	UpgradeFrom string `type:"existingfile" placeholder:"FILE" help:"An older holdfast program, for rolling upgrades."`
+	Binary      string `type:"existingfile" placeholder:"FILE" help:"The holdfast binary to test (the running binary)."`
+	UpgradeFrom string `type:"existingfile" placeholder:"FILE" help:"An older holdfast binary, for the rolling-upgrade fault."`
 }
 
 // targetFlags say what the harness tests.
 type targetFlags struct {
 	programFlags
-	Endpoint  []string `placeholder:"URL" help:"API ports of a cluster that exists, or its balancer. No nodes are started then."`
-	Region    string   `placeholder:"NAME" help:"Region to sign for (AWS_REGION, or us-east-1)."`
-	AccessKey string   `placeholder:"ID" help:"Key to sign with (AWS_ACCESS_KEY_ID)."`
-	SecretKey string   `placeholder:"SECRET" help:"Its secret (AWS_SECRET_ACCESS_KEY, which other users of the machine cannot see)."`
+	Endpoint  []string `placeholder:"URL" help:"API endpoints or load balancer of an existing cluster. The harness then starts no nodes."`
+	Region    string   `placeholder:"NAME" help:"Region for request signing (AWS_REGION, or us-east-1)."`
+	AccessKey string   `placeholder:"ID" help:"Access key ID for request signing (AWS_ACCESS_KEY_ID)."`
+	SecretKey string   `placeholder:"SECRET" help:"Secret access key. Prefer AWS_SECRET_ACCESS_KEY, because other users of the machine can see flags."`
 }
 
 func (f *targetFlags) target() (jepsen.Target, error) {
@@ -31,7 +31,7 @@ func (f *targetFlags) target() (jepsen.Target, error) {
 	}
 	for _, text := range f.Endpoint {
 		if strings.Contains(text, "@") {
-			return t, usageError("--endpoint is written into reports, so it takes no password; see --access-key")
+			return t, usageError("--endpoint must not contain a password, because it is written to reports; use --access-key and --secret-key")
 		}
 		endpoint, err := importer.ParseEndpoint(text)
 		if err != nil {

@@ -58,7 +58,7 @@ func Backlog(ctx context.Context, o Options, messages int, out io.Writer) (Backl
 		return BacklogReport{}, err
 	}
 	if len(o.Endpoints) > 0 {
-		return BacklogReport{}, errors.New("backlog: the node must be one that can be restarted")
+		return BacklogReport{}, errors.New("backlog: this benchmark restarts the node, so it cannot be used with an endpoint")
 	}
 	o.Queues, o.Client = 1, Raw
 	report := BacklogReport{

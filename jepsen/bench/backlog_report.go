@@ -76,11 +76,11 @@ func (r *BacklogRun) write(out io.Writer, messages int) error {
 	}
 	const mib = 1 << 20
 	e := &r.Emptied
-	_, err := fmt.Fprintf(out, "backlog of %d (%s): filled at %.0f/s, halved at %.0f/s, at most %d MiB of memory, snapshots paused it for at most %.1f ms\n"+
-		"  restart: ready in %.0f ms (%.0f ms of processor time), %d segments of %d MiB\n"+
-		"  received from the oldest at %.0f/s, %.2f of a queue with %d (%.0f/s); at most %d MiB of memory, %d MiB read from disk\n"+
-		"  %s: answered in %.1f ms; calls of another queue at most %.1f ms, p99 %.1f ms (before: %.1f ms, %.1f ms); %d MiB free after %.1f s; snapshots paused for at most %.1f ms\n"+
-		"  aims (memory < 1 GiB, ratio ≥ %.1f, ready < %v, pauses and other calls < %v, space back in %v): %s\n",
+	_, err := fmt.Fprintf(out, "backlog of %d (%s): filled at %.0f/s, halved at %.0f/s, peak memory %d MiB, longest snapshot pause %.1f ms\n"+
+		"  restart: ready in %.0f ms (%.0f ms of CPU time), %d segments of %d MiB\n"+
+		"  oldest messages received at %.0f/s, %.2f times the rate of a queue with %d messages (%.0f/s); peak memory %d MiB, %d MiB read from disk\n"+
+		"  %s: took %.1f ms; latency of another queue: max %.1f ms, p99 %.1f ms (before: %.1f ms, %.1f ms); %d MiB freed after %.1f s; longest snapshot pause %.1f ms\n"+
+		"  targets (memory < 1 GiB, ratio ≥ %.1f, ready < %v, pauses and other requests < %v, space freed in %v): %s\n",
 		messages, r.Backlog, r.FillRate, r.HalveRate, r.FillMemory/mib, r.Pause, r.Ready, r.ReadyCPU, r.Files, r.FileBytes/mib,
 		r.Rate, r.Ratio, r.Reference, r.ReferenceRate, r.DrainMemory/mib, r.ReadBytes/mib,
 		e.By, e.Answer, e.Max, e.P99, e.AloneMax, e.AloneP99, e.Bytes/mib, e.Space, e.Pause,

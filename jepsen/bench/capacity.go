@@ -64,7 +64,7 @@ func Capacity(ctx context.Context, o Options, messages int, out io.Writer) (Capa
 		return CapacityReport{}, err
 	}
 	if len(o.Endpoints) > 0 {
-		return CapacityReport{}, errors.New("capacity: it is measured on nodes of its own, not at an endpoint")
+		return CapacityReport{}, errors.New("capacity: this benchmark starts its own nodes, so it cannot be used with an endpoint")
 	}
 	o.Queues, o.Client = 1, Raw
 	setDefault(&o.Groups, capacityGroups)
@@ -74,7 +74,7 @@ func Capacity(ctx context.Context, o Options, messages int, out io.Writer) (Capa
 	for _, s := range []stock{
 		{kind: "waiting message", count: messages, add: fill},
 		{kind: "message in flight", count: min(messages, hiddenLimit-2*maxBatch), add: fillAndReceive},
-		{kind: "FIFO message with its id", count: messages, add: fill, groups: o.Groups},
+		{kind: "FIFO message with its ID", count: messages, add: fill, groups: o.Groups},
 		{kind: "empty queue", count: max(messages/messagesPerQueue, 1), add: addQueues},
 	} {
 		c, err := s.measure(ctx, o)
@@ -229,5 +229,5 @@ func collectGarbage(ctx context.Context, node *fault.Node) (_ int64, err error) 
 			return strconv.ParseInt(size, 10, 64)
 		}
 	}
-	return 0, errors.Join(fmt.Errorf("heap profile (%s) does not tell the size of the heap", response.Status), lines.Err())
+	return 0, errors.Join(fmt.Errorf("heap profile (%s) does not contain the heap size", response.Status), lines.Err())
 }

@@ -13,7 +13,7 @@ import (
 
 // errAnswer says that the other side does not speak the part of HTTP/1.1 that
 // this client knows: answers with a Content-Length.
-var errAnswer = errors.New("answer not understood")
+var errAnswer = errors.New("malformed response")
 
 // maxAnswer bounds the answers that are accepted, in bytes.
 const maxAnswer = 16 << 20
@@ -150,7 +150,7 @@ func (c *connection) read(filled int) (int, error) {
 		err = io.ErrNoProgress
 	}
 	if n == 0 {
-		return 0, fmt.Errorf("read answer: %w", err)
+		return 0, fmt.Errorf("read response: %w", err)
 	}
 	return n, nil
 }

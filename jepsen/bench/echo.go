@@ -36,7 +36,7 @@ type echoServer struct {
 func Echo(ctx context.Context, out io.Writer) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
-		return fmt.Errorf("listen for echoes: %w", err)
+		return fmt.Errorf("echo server: listen: %w", err)
 	}
 	if err := json.NewEncoder(out).Encode(map[string]string{"api": "http://" + listener.Addr().String()}); err != nil {
 		return fmt.Errorf("announce echo server: %w", err)
@@ -46,7 +46,7 @@ func Echo(ctx context.Context, out io.Writer) error {
 	stop := context.AfterFunc(ctx, func() { _ = listener.Close() })
 	defer stop()
 	if err := server.Serve(listener); err != nil && ctx.Err() == nil {
-		return fmt.Errorf("serve echoes: %w", err)
+		return fmt.Errorf("echo server: %w", err)
 	}
 	return nil
 }

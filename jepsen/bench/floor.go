@@ -140,17 +140,17 @@ func (f *floor) teach(ctx context.Context, c call, head, body []byte) error {
 	address := url.URL{Scheme: "http", Host: f.target.endpoints[0].Host, Path: fmt.Sprintf("/%c", firstCall+c)}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPut, address.String(), bytes.NewReader(slices.Concat(head, body)))
 	if err != nil {
-		return fmt.Errorf("teach echo server: %w", err)
+		return fmt.Errorf("configure echo server: %w", err)
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return fmt.Errorf("teach echo server: %w", err)
+		return fmt.Errorf("configure echo server: %w", err)
 	}
 	if err := response.Body.Close(); err != nil {
-		return fmt.Errorf("teach echo server: %w", err)
+		return fmt.Errorf("configure echo server: %w", err)
 	}
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("teach echo server: status %d", response.StatusCode)
+		return fmt.Errorf("configure echo server: status %d", response.StatusCode)
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ func NewLoad(ctx context.Context, o Options, phase string) (Load, error) {
 		phase, o.Batch = phaseSend, maxBatch
 	}
 	if len(o.Endpoints) == 0 || phase != phaseSend && phase != phaseCycle {
-		return Load{}, fmt.Errorf("load %q at %v: want send, batch or cycle, and an endpoint", phase, o.Endpoints)
+		return Load{}, fmt.Errorf("load %q at %v: the phase must be send, batch or cycle, and an endpoint is required", phase, o.Endpoints)
 	}
 	o, err := o.withDefaults()
 	if err != nil {

@@ -98,7 +98,7 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Binary == "" {
 		self, err := os.Executable()
 		if err != nil {
-			return o, fmt.Errorf("find own binary: %w", err)
+			return o, fmt.Errorf("find the running binary: %w", err)
 		}
 		o.Binary = self
 	}
@@ -118,23 +118,23 @@ func (o Options) Validate() error {
 	for _, e := range o.Endpoints {
 		u, err := url.Parse(e)
 		if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" {
-			return fmt.Errorf("endpoint %q: want http://HOST:PORT", e)
+			return fmt.Errorf("endpoint %q: must be http://HOST:PORT", e)
 		}
 	}
 	if o.Protocol != "" && o.Protocol != JSON && o.Protocol != Query {
-		return fmt.Errorf("protocol %q: want %s or %s", o.Protocol, JSON, Query)
+		return fmt.Errorf("protocol %q: must be %s or %s", o.Protocol, JSON, Query)
 	}
 	if o.Client != "" && o.Client != Standard && o.Client != Raw {
-		return fmt.Errorf("client %q: want %s or %s", o.Client, Standard, Raw)
+		return fmt.Errorf("client %q: must be %s or %s", o.Client, Standard, Raw)
 	}
 	for _, phase := range o.Phases {
 		if known := append(Phases(), phasePublish, phaseDeliver, phasePost, phaseAttributes, phaseList); !slices.Contains(known, phase) {
-			return fmt.Errorf("phase %q: want one of %v", phase, known)
+			return fmt.Errorf("phase %q: must be one of %v", phase, known)
 		}
 	}
 	for _, name := range o.Backlogs {
 		if !slices.ContainsFunc(backlogForms(), func(f backlogForm) bool { return f.name == name }) {
-			return fmt.Errorf("backlog %q: want all, half or expiring", name)
+			return fmt.Errorf("backlog %q: must be all, half or expiring", name)
 		}
 	}
 	for _, n := range []struct {
@@ -149,14 +149,14 @@ func (o Options) Validate() error {
 		{"rounds", o.Rounds, 1, 1000},
 	} {
 		if n.value != 0 && (n.value < n.low || n.value > n.up) {
-			return fmt.Errorf("%s %d: want %d to %d", n.name, n.value, n.low, n.up)
+			return fmt.Errorf("%s %d: must be %d to %d", n.name, n.value, n.low, n.up)
 		}
 	}
 	if o.Duration < 0 {
-		return fmt.Errorf("duration %v: want more than 0", o.Duration)
+		return fmt.Errorf("duration %v: must be greater than 0", o.Duration)
 	}
 	if o.Body*o.Batch > maxBody {
-		return fmt.Errorf("batch %d of %d bytes: want at most %d bytes in all", o.Batch, o.Body, maxBody)
+		return fmt.Errorf("batch %d of %d bytes: the total must be at most %d bytes", o.Batch, o.Body, maxBody)
 	}
 	return nil
 }

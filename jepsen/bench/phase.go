@@ -39,7 +39,7 @@ func measure(ctx context.Context, t *target, phase string, o Options) (*measurem
 		return nil, fmt.Errorf("measure %s: %w", phase, err)
 	}
 	if m.messages == 0 {
-		return nil, fmt.Errorf("measure %s: no message got through, %d errors, the first: %w", phase, m.errors, m.first)
+		return nil, fmt.Errorf("measure %s: no message succeeded, %d errors, the first: %w", phase, m.errors, m.first)
 	}
 	return m, nil
 }

@@ -90,7 +90,7 @@ func (s *sink) subscribe(ctx context.Context, t *target) (err error) {
 			}
 			confirmed[arn] = true
 		case <-time.After(patience):
-			return errors.New("no confirmation came: the broker must run on this machine, and be allowed to call loopback")
+			return errors.New("no subscription confirmation arrived: the broker must run on this machine and allow deliveries to loopback addresses")
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -136,8 +136,8 @@ func (r Report) aims() []Aim {
 		case m.Phase == phaseSend && m.Batch == maxBatch && single > 0:
 			perEcho := m.Rate / single
 			aims = append(aims, Aim{
-				g.work("SendMessageBatch × 10", m), fmt.Sprintf("≥ %v messages per SendMessage of the echo", g.batch),
-				fmt.Sprintf("%.2f (%.0f/s where it does %.0f/s)", perEcho, m.Rate, single), perEcho >= g.batch,
+				g.work("SendMessageBatch × 10", m), fmt.Sprintf("≥ %v messages per echo server request", g.batch),
+				fmt.Sprintf("%.2f (%.0f/s; echo server %.0f/s)", perEcho, m.Rate, single), perEcho >= g.batch,
 			})
 		case m.Phase == phaseCycle && m.Ratio > 0 && g.cycle > 0:
 			aims = append(aims, g.ratioAim("send + receive + delete", m, g.cycle))
@@ -148,7 +148,7 @@ func (r Report) aims() []Aim {
 		case m.Phase == phaseWake:
 			aims = append(aims, Aim{
 				"long-poll wake, p50", "≤ one commit + 1 ms",
-				fmt.Sprintf("%.2f ms, a commit is %.2f ms", m.P50/1000, m.CommitP50/1000), m.P50 <= m.CommitP50+1000,
+				fmt.Sprintf("%.2f ms; a commit takes %.2f ms", m.P50/1000, m.CommitP50/1000), m.P50 <= m.CommitP50+1000,
 			})
 		}
 	}
@@ -160,7 +160,7 @@ func (g goals) work(name string, m Measured) string {
 }
 
 func (g goals) ratioAim(name string, m Measured, goal float64) Aim {
-	return Aim{g.work(name, m), fmt.Sprintf("≥ %v of the echo", goal), fmt.Sprintf("%.2f", m.Ratio), m.Ratio >= goal}
+	return Aim{g.work(name, m), fmt.Sprintf("≥ %v of the echo server's throughput", goal), fmt.Sprintf("%.2f", m.Ratio), m.Ratio >= goal}
 }
 
 // save writes the report as JSON.
@@ -186,7 +186,7 @@ type table struct {
 func newTable(out io.Writer) *table {
 	t := &table{out: out}
 	t.write("%-10s %-5s %-8s %5s %5s %9s %9s %9s %9s %9s %6s %9s %6s   %s\n",
-		"phase", "proto", "client", "conns", "batch", "msg/s", "req/s", "p50 ms", "p99 ms", "max ms", "errors", "floor/s", "ratio", "CPU µs a request: load + node (floor)")
+		"phase", "proto", "client", "conns", "batch", "msg/s", "req/s", "p50 ms", "p99 ms", "max ms", "errors", "floor/s", "ratio", "CPU µs per request: client + node (floor)")
 	return t
 }
 
@@ -220,7 +220,7 @@ func (t *table) aims(aims []Aim) {
 	if len(aims) == 0 {
 		return
 	}
-	t.write("\n%-50s %-45s %-45s %s\n", "work", "aim", "measured", "met")
+	t.write("\n%-50s %-45s %-45s %s\n", "workload", "target", "measured", "met")
 	for _, a := range aims {
 		met := "no"
 		if a.Met {

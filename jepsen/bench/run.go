@@ -84,7 +84,7 @@ func (o Options) product(ctx context.Context) (t *target, stop func() error, err
 func Serve(ctx context.Context, binary string, flags ...string) (node *fault.Node, stop func() error, err error) {
 	dir, err := os.MkdirTemp(".", ".holdfast-bench-")
 	if err != nil {
-		return nil, nil, fmt.Errorf("make data folder: %w", err)
+		return nil, nil, fmt.Errorf("create data directory: %w", err)
 	}
 	node, err = fault.Start(ctx, fault.Options{Binary: binary, DataDir: dir, Flags: flags})
 	if err != nil {

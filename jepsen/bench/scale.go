@@ -54,7 +54,7 @@ func Scale(ctx context.Context, o Options, names []string, out, progress io.Writ
 	}
 	o.Client = Raw
 	report := ScaleReport{Version: o.Version}
-	_, _ = fmt.Fprintf(out, "Processor time of the node for a send, a receive and a delete; the aim is a ratio of at most %.1f.\n", scaleAim)
+	_, _ = fmt.Fprintf(out, "CPU time of the node for a send, a receive and a delete. The target is a ratio of at most %.1f.\n", scaleAim)
 	const columns = "     size       µs   rate/s    MiB"
 	_, _ = fmt.Fprintf(out, "%-12s%s  %s  ratio\n", "dimension", columns, columns)
 	for _, d := range chosen {
@@ -80,7 +80,7 @@ func (a AtSize) cells() string {
 func (d dimension) verdict(ratio float64) string {
 	text := fmt.Sprintf("%5.2f", ratio)
 	if d.perByte {
-		text += " a byte"
+		text += " per byte"
 	}
 	if ratio > scaleAim {
 		text += ", missed"
@@ -127,7 +127,7 @@ func (d dimension) measure(ctx context.Context, o Options, progress io.Writer) (
 
 func (d dimension) growth(usual, large AtSize) (Growth, error) {
 	if usual.CPU == 0 || large.CPU == 0 {
-		return Growth{}, errors.New("no processor time was counted: that needs Linux, and a longer duration than its clock tick")
+		return Growth{}, errors.New("no CPU time was recorded: this benchmark needs Linux and a duration longer than the kernel's clock tick")
 	}
 	g := Growth{Dimension: d.name, Usual: usual, Large: large, Ratio: large.CPU / usual.CPU}
 	if d.perByte {

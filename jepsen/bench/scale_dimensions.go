@@ -49,13 +49,13 @@ func chooseDimensions(names []string) ([]dimension, error) {
 		name, size, sized := strings.Cut(text, "=")
 		i := slices.IndexFunc(all, func(d dimension) bool { return d.name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("scale %q: want all, busy, queues, connections, backlog, groups or body", text)
+			return nil, fmt.Errorf("scale %q: must be all, busy, queues, connections, backlog, groups or body", text)
 		}
 		d := all[i]
 		if sized {
 			var err error
 			if d.large, err = strconv.Atoi(size); err != nil || d.large < d.least || d.large > d.most {
-				return nil, fmt.Errorf("scale %q: want a size of %d to %d", text, d.least, d.most)
+				return nil, fmt.Errorf("scale %q: the size must be %d to %d", text, d.least, d.most)
 			}
 		}
 		chosen = append(chosen, d)
@@ -69,7 +69,7 @@ func connectionLimit() (most int, why string) {
 	if files == 0 {
 		return math.MaxInt, ""
 	}
-	return files / 10 * 7, "for the limit of open files (ulimit -Hn)"
+	return files / 10 * 7, "because of the open file limit (ulimit -Hn)"
 }
 
 // busyQueues has each operation go to the next of many queues.

@@ -21,7 +21,7 @@ func TestChooseDimensions(t *testing.T) {
 }
 
 func TestGrowthIsThatOfTheSameWork(t *testing.T) {
-	for perByte, want := range map[bool]string{false: " 4.00, missed", true: " 0.40 a byte"} {
+	for perByte, want := range map[bool]string{false: " 4.00, missed", true: " 0.40 per byte"} {
 		d := dimension{perByte: perByte}
 		g, err := d.growth(AtSize{Size: 100, CPU: 50}, AtSize{Size: 1000, CPU: 200})
 		if got := d.verdict(g.Ratio); err != nil || got != want {

@@ -53,7 +53,7 @@ func (s *standardClient) roundTrip(ctx context.Context, request []byte) (status 
 	s.answer.Reset()
 	_, err = io.Copy(&s.answer, answer.Body)
 	if err := errors.Join(err, answer.Body.Close()); err != nil {
-		return 0, nil, fmt.Errorf("read answer: %w", err)
+		return 0, nil, fmt.Errorf("read response: %w", err)
 	}
 	return answer.StatusCode, s.answer.Bytes(), nil
 }

@@ -20,7 +20,7 @@ func checkAgreement(r *run, v *verdict) {
 	for _, s := range r.cluster.samples {
 		if s.Exit == exitDiverged && !ended[s.Node] {
 			ended[s.Node] = true
-			v.report(seenIn(s), "node %s ended because its state differs from that of the others: %q", s.Node, s.LastWords)
+			v.report(seenIn(s), "node %s exited because its state diverged from the other replicas: %q", s.Node, s.LastWords)
 		}
 		for _, d := range s.Digests {
 			running.add(s, d)
@@ -50,7 +50,7 @@ func (claims digests) compare(v *verdict) {
 			if len(claims[index]) == 2 && usual.sample.Node != odd.sample.Node {
 				where.Node = "" // either may be the one that is wrong
 			}
-			v.report(where, "after entry %d of the log the state of node %s has the checksum %s, and that of node %s had %s: the same entries gave different states",
+			v.report(where, "after log entry %d, node %s has the state checksum %s, but node %s had %s: the same entries produced different states",
 				index, odd.sample.Node, odd.sum, usual.sample.Node, usual.sum)
 			return // digests are chained: all later ones differ too
 		}

@@ -16,16 +16,16 @@ func checkBatch(r *run, v *verdict) {
 		flawed := strings.Contains(o.Body, history.Forbidden)
 		switch {
 		case o.Error == history.NoResult || o.Error == history.ManyResults:
-			v.report(shownBy(o), "a %s in a batch for queue %s was answered %s with %s", o.Kind, o.Queue, when(o), o.Error)
+			v.report(shownBy(o), "a %s in a batch for queue %s returned %s with %s", o.Kind, o.Queue, when(o), o.Error)
 		case o.Kind != history.Send:
 		case flawed && o.Outcome == history.OK:
 			v.report(shownBy(o), "an entry with a forbidden character was accepted in a batch for queue %s %s", o.Queue, when(o))
 		case flawed && refused(o):
 			v.counters[PartialBatches]++
 		case refused(o) && o.Error == "InvalidMessageContents":
-			v.report(shownBy(o), "a good entry of a batch for queue %s was refused %s (%s)", o.Queue, when(o), o.Error)
+			v.report(shownBy(o), "a valid entry of a batch for queue %s was rejected %s (%s)", o.Queue, when(o), o.Error)
 		case i > 0 && r.overtook(o, r.judged[i-1]):
-			v.report(shownBy(o, r.judged[i-1]), "two entries for group %q of queue %s were stored %s in another order than their batch had",
+			v.report(shownBy(o, r.judged[i-1]), "two entries for group %q of queue %s were stored %s in a different order than in their batch",
 				o.Group, o.Queue, when(o))
 		}
 	}

@@ -26,11 +26,11 @@ func checkClusterTime(r *run, v *verdict) {
 		most, least := s.Return-first.Call, s.Call-mark.Return
 		switch {
 		case advance(first, s) > most+most/1000+timeLead:
-			v.report(seenIn(s), "cluster time at leader %s is %s ahead of real time, so leases and delays end early", s.Node, (advance(first, s) - most).Round(time.Millisecond))
+			v.report(seenIn(s), "cluster time at leader %s is %s ahead of real time, so visibility timeouts and delays expire early", s.Node, (advance(first, s) - most).Round(time.Millisecond))
 		case before.Return < s.Call && advance(before, s) < 0:
 			v.report(seenIn(s), "cluster time at leader %s went back by %s", s.Node, -advance(before, s))
 		case least >= paceSpan && advance(mark, s) < least*9/10:
-			v.report(seenIn(s), "cluster time at leader %s advanced by only %s in %s, so leases and delays end late", s.Node, advance(mark, s), least.Round(time.Millisecond))
+			v.report(seenIn(s), "cluster time at leader %s advanced by only %s in %s, so visibility timeouts and delays expire late", s.Node, advance(mark, s), least.Round(time.Millisecond))
 		default:
 			previous[s.Term] = s
 			if least >= paceSpan {

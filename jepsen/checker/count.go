@@ -20,11 +20,11 @@ func checkCount(r *run, v *verdict) {
 			gap := n - count - 1
 			if n <= count {
 				v.report(m.shownBy(h.Operation, before.receive()),
-					"%s was handed out %s with receive count %d, but the count had reached %d already", m, when(h.Operation), n, count)
+					"%s was received %s with receive count %d, but the count had already reached %d", m, when(h.Operation), n, count)
 			}
 			if gap > 0 && gap > r.queue(m.queue).unknownBefore(h.Return)+r.executedUnseen(m, before, h, hiding) {
 				v.report(m.shownBy(h.Operation, before.receive()),
-					"the receive count of %s jumped from %d to %d %s, and no unanswered receive can have taken it between", m, count, n, when(h.Operation))
+					"the receive count of %s jumped from %d to %d %s, and no receive with an unknown outcome explains the gap", m, count, n, when(h.Operation))
 			}
 			if latest != nil && h.Return < latest.Call {
 				v.report(m.shownBy(latest.Operation, h.Operation), "the receive count of %s went back: it was %d %s, and %d %s",
@@ -50,7 +50,7 @@ func checkCount(r *run, v *verdict) {
 		}
 		if missing[queue] > slots {
 			v.report(shownBy(lastGap[queue]),
-				"the receive counts of queue %s tell of %d hand-outs that nobody saw, but unanswered receives had room for only %d",
+				"the receive counts of queue %s imply %d deliveries that no client saw, but receives with an unknown outcome explain only %d",
 				queue, missing[queue], slots)
 		}
 	}

@@ -33,12 +33,12 @@ type Coverage struct {
 }
 
 func (c Coverage) String() string {
-	text := fmt.Sprintf("%d operations (%.1f %% unknown), %d faults, %d sent, %d handed out (%d again), %d deleted (%d by old handles), %d changed; "+
-		"across faults: %d handles used, %d leases, %d delays; %d empty receives",
+	text := fmt.Sprintf("%d operations (%.1f %% unknown), %d faults, %d sent, %d received (%d redelivered), %d deleted (%d by old handles), %d changed; "+
+		"across faults: %d handles used, %d visibility timeouts, %d delays; %d empty receives",
 		c.Operations, 100*float64(c.Unknown)/float64(max(c.Operations, 1)), c.Faults, c.Sent, c.Handouts, c.Redeliveries,
 		c.Deletes, c.Superseded, c.Changes, c.AcrossFaults, c.LeasesAcross, c.DelaysAcross, c.EmptyReceives)
 	if c.InOrder+c.Repeats > 0 {
-		text += fmt.Sprintf("; FIFO: %d in order, %d repeated sends (%d across faults, %d after none was answered), %d ids used anew",
+		text += fmt.Sprintf("; FIFO: %d in order, %d repeated sends (%d across faults, %d after an unknown outcome), %d IDs reused",
 			c.InOrder, c.Repeats, c.RepeatAcross, c.Retried, c.Renewals)
 	}
 	return text

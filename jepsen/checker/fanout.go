@@ -33,7 +33,7 @@ func (s *subscription) lacks(p *publish) bool {
 func checkFanOut(r *run, v *verdict) {
 	for _, t := range r.topics {
 		for _, a := range t.strays {
-			v.report(shownBy(a.Operation), "subscriber %s got a message %s that was not published to %s with that body and id, or whose publish was refused",
+			v.report(shownBy(a.Operation), "subscriber %s received a message %s that was not published to %s with that body and ID, or whose publish was rejected",
 				a.Subscription, when(a.Operation), a.Topic)
 		}
 		for _, s := range t.subscriptions {
@@ -61,7 +61,7 @@ func (s *subscription) reportLoss(r *run, v *verdict, p *publish) {
 	}
 	last := posts[len(posts)-1]
 	v.report(r.atLeader(p.shownBy(last, slices.Concat(posts, held)...)),
-		"%s is lost: attempt %d at endpoint %s failed at %s s, no other followed, and it is not in the dead-letter queue", p, len(posts), s.name, seconds(last.Call))
+		"%s is lost: attempt %d at endpoint %s failed at %s s, no retry followed, and it is not in the dead-letter queue", p, len(posts), s.name, seconds(last.Call))
 }
 
 func checkFilters(r *run, v *verdict) {
@@ -94,17 +94,17 @@ func (s *subscription) checkFilter(v *verdict, p *publish) {
 		v.counters[FilteredOut]++
 		return
 	}
-	v.report(p.shownBy(got, held...), "%s came %s to subscriber %s, which %s", p, when(got), s.name, describeSettings(held))
+	v.report(p.shownBy(got, held...), "%s was delivered %s to subscriber %s, which %s", p, when(got), s.name, describeSettings(held))
 }
 
 // describeSettings tells of the newest of the settings that may have held at a publish.
 func describeSettings(held []*history.Operation) string {
 	if len(held) == 0 {
-		return "was not subscribed at the publish"
+		return "was not subscribed at the time of the publish"
 	}
 	o := held[len(held)-1]
 	if o.Kind == history.Unsubscribe {
 		return "was unsubscribed " + when(o)
 	}
-	return fmt.Sprintf("at the publish asked for %s (set %s)", o.Filter, when(o))
+	return fmt.Sprintf("had a filter for %s at the time of the publish (set %s)", o.Filter, when(o))
 }

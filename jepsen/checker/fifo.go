@@ -97,13 +97,13 @@ func (m *message) checkOneSequence(v *verdict) {
 	want := m.sequence()
 	for _, o := range m.accepts {
 		if o.Sequence != want {
-			v.report(m.shownBy(o, m.firstSeen()), "%s has sequence number %s, but a send %s was told %s", m, want, when(o), o.Sequence)
+			v.report(m.shownBy(o, m.firstSeen()), "%s has sequence number %s, but a send %s returned %s", m, want, when(o), o.Sequence)
 		}
 	}
 	for _, h := range m.handouts {
 		if h.delivery.Sequence != want {
 			v.report(m.shownBy(h.Operation, m.firstSeen()),
-				"%s has sequence number %s, but was handed out %s with %s", m, want, when(h.Operation), h.delivery.Sequence)
+				"%s has sequence number %s, but was received %s with %s", m, want, when(h.Operation), h.delivery.Sequence)
 		}
 	}
 }
@@ -132,7 +132,7 @@ func checkRising(r *run, v *verdict, messages []*message) {
 		}
 		if highest != nil && highest.sequence().Compare(l.sequence()) > 0 {
 			v.report(l.shownBy(l.firstSeen(), highest.firstSeen()),
-				"%s has sequence number %s, but message %s, which was stored before it, has the higher %s", l, l.sequence(), highest.id, highest.sequence())
+				"%s has sequence number %s, but message %s, which was stored earlier, has the higher number %s", l, l.sequence(), highest.id, highest.sequence())
 		}
 	}
 }
@@ -153,7 +153,7 @@ func checkDedup(r *run, v *verdict) {
 						first, second = m, other
 					}
 					v.report(second.shownBy(second.firstSeen(), first.firstSeen()),
-						"%s was stored as new (seen %s), though message %s had its deduplication id %q at most %s s before, and the window is %s",
+						"%s was stored as a new message (seen %s), although message %s used its deduplication ID %q at most %s s earlier, and the window is %s",
 						second, when(second.firstSeen()), first.id, m.dedupID(), seconds(apart), window)
 				}
 			}
@@ -169,12 +169,12 @@ func (m *message) checkDuplicates(r *run, v *verdict, until time.Duration) {
 	for _, o := range m.accepts {
 		if origin != nil && r.dedupKey(o) != r.dedupKey(origin) {
 			v.report(m.shownBy(o, origin),
-				"a send %s to group %q with deduplication id %q was dropped as a duplicate of %s, which was sent to group %q with %q",
+				"a send %s to group %q with deduplication ID %q was dropped as a duplicate of %s, which was sent to group %q with %q",
 				when(o), o.Group, o.DedupID, m, origin.Group, origin.DedupID)
 		}
 		if o.Call > r.overdue(until, deadline(until, window)) {
 			v.report(m.shownBy(o, origin),
-				"a send %s was dropped as a duplicate of %s, though that was stored by %s s and the window of %s was over", when(o), m, seconds(until), window)
+				"a send %s was dropped as a duplicate of %s, although that message was stored by %s s and the window of %s had expired", when(o), m, seconds(until), window)
 		}
 	}
 }
@@ -271,7 +271,7 @@ func checkOrder(r *run, v *verdict) {
 			m := r.byKey[key{o.Queue, d.MessageID}]
 			g := of[m]
 			if p := last[g]; p != nil && place[p] > place[m] {
-				v.report(m.shownBy(o), "%s was handed out %s behind message %s, which comes after it in group %q", m, when(o), p.id, d.Group)
+				v.report(m.shownBy(o), "%s was received %s after message %s, which follows it in group %q", m, when(o), p.id, d.Group)
 			}
 			last[g], taken[m] = m, true
 			if groups[g][place[m]].after < o.Return {
@@ -279,7 +279,7 @@ func checkOrder(r *run, v *verdict) {
 			}
 			if e := groups[g][:place[m]].holding(o.Return, taken); e != nil {
 				v.report(m.shownBy(o, e.firstSeen()),
-					"%s was handed out %s, though message %s comes before it in group %q and had not been deleted", m, when(o), e.id, d.Group)
+					"%s was received %s, although message %s precedes it in group %q and had not been deleted", m, when(o), e.id, d.Group)
 			}
 		}
 	}

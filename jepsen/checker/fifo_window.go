@@ -31,7 +31,7 @@ func checkWindows(r *run, v *verdict) {
 			v.counters[FIFOWindows]++
 			transitions := window.transitions(r)
 			if o := firstImpossible(v, what, transitions); o != nil {
-				v.report(window[0].shownBy(o, leadingTo(o, transitions)...), "no order of the calls on %s explains the answer to the %s %s", what, o.Kind, when(o))
+				v.report(window[0].shownBy(o, leadingTo(o, transitions)...), "no order of the operations on %s explains the response to the %s %s", what, o.Kind, when(o))
 			}
 		}
 	}

@@ -20,14 +20,14 @@ func checkHandle(r *run, v *verdict) {
 		}
 		for _, d := range m.deletes {
 			if refused(d) && m.wiped > d.Return {
-				v.report(m.shownBy(d, m.issuer(d)), "a delete of %s was refused %s (%s), though its handle, issued %s, was good",
+				v.report(m.shownBy(d, m.issuer(d)), "a delete of %s was rejected %s (%s), although its receipt handle, issued %s, was valid",
 					m, when(d), d.Error, when(m.issuer(d)))
 			}
 		}
 		gone := m.gone()
 		for _, c := range m.changes {
 			if refused(c) && gone > c.Return {
-				v.report(m.shownBy(c, m.issuer(c)), "a change of the visibility of %s was refused %s (%s), though its handle, issued %s, was good",
+				v.report(m.shownBy(c, m.issuer(c)), "a visibility change of %s was rejected %s (%s), although its receipt handle, issued %s, was valid",
 					m, when(c), c.Error, when(m.issuer(c)))
 			}
 		}
@@ -52,7 +52,7 @@ func (m *message) checkLiveHandles(r *run, v *verdict) {
 	for _, o := range slices.Concat(m.deletes, m.changes) {
 		h := byHandle[o.Handle]
 		if refused(o) && o.Return < h.end && (o.Kind == history.Delete && m.wiped > o.Return || gone > o.Return) {
-			v.report(m.shownBy(o, h.Operation), "a %s of %s was refused %s (%s), though its handle, issued %s, was good until %s s",
+			v.report(m.shownBy(o, h.Operation), "a %s of %s was rejected %s (%s), although its receipt handle, issued %s, was valid until %s s",
 				o.Kind, m, when(o), o.Error, when(h.Operation), seconds(h.end))
 		}
 		newer := m.superseding(h, o.Call)
@@ -63,12 +63,12 @@ func (m *message) checkLiveHandles(r *run, v *verdict) {
 			continue
 		}
 		if newer == nil && o.Call > r.overdue(h.Call, h.latest) {
-			v.report(m.shownBy(o, h.Operation), "a %s of %s succeeded %s with a handle that had expired at %s s",
+			v.report(m.shownBy(o, h.Operation), "a %s of %s succeeded %s with a receipt handle that had expired at %s s",
 				o.Kind, m, when(o), seconds(h.latest))
 		}
 		if newer != nil {
 			v.report(m.shownBy(o, h.Operation, newer.Operation),
-				"a %s of %s succeeded %s with an outdated handle: the message had been handed out anew %s",
+				"a %s of %s succeeded %s with a stale receipt handle: the message had been received again %s",
 				o.Kind, m, when(o), when(newer.Operation))
 		}
 	}

@@ -72,7 +72,7 @@ func checkLease(r *run, v *verdict) {
 			disordered := h.delivery.Count == p.delivery.Count || h.Return < p.Call // checkCount's
 			if !disordered && h.Return < p.end {
 				v.report(m.shownBy(h.Operation, append([]*history.Operation{p.Operation}, m.changes...)...),
-					"%s was handed out %s and had to stay hidden until %s s, but was handed out again %s, at least %s s early",
+					"%s was received %s and had to stay invisible until %s s, but was received again %s, at least %s s early",
 					m, when(p.Operation), seconds(p.end), when(h.Operation), seconds(p.end-h.Return))
 			}
 		}
@@ -92,7 +92,7 @@ func checkStuck(r *run, v *verdict) {
 			}
 			if e := r.nothingThere(m.queue, r.overdue(p.Call, p.latest), h.Call); e != nil {
 				v.report(m.shownBy(e, p.Operation, h.Operation),
-					"%s was handed out %s and was due again by %s s, but a receive %s found nothing; it came back only %s",
+					"%s was received %s and had to be visible again by %s s, but a receive %s returned nothing; it was not redelivered until a receive %s",
 					m, when(p.Operation), seconds(p.latest), when(e), when(h.Operation))
 			}
 		}

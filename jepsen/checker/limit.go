@@ -18,12 +18,12 @@ func checkLimits(r *run, v *verdict) {
 		switch {
 		case o.Kind != history.Receive:
 		case len(o.Messages) > o.Max:
-			v.report(shownBy(o), "a receive from queue %s asked for at most %d messages and got %d %s", o.Queue, o.Max, len(o.Messages), when(o))
+			v.report(shownBy(o), "a receive from queue %s requested at most %d messages and returned %d %s", o.Queue, o.Max, len(o.Messages), when(o))
 		case o.Error != history.OverLimit:
 		case o.Wait > 0:
-			v.report(shownBy(o), "a long poll of queue %s was refused with OverLimit %s; it must wait and return empty", o.Queue, when(o))
+			v.report(shownBy(o), "a long poll of queue %s was rejected with OverLimit %s; it must wait and return an empty response", o.Queue, when(o))
 		case limit > 0 && !r.mayBeFull(o):
-			v.report(shownBy(o), "a receive from queue %s was refused with OverLimit %s, but fewer than %d messages were in flight", o.Queue, when(o), limit)
+			v.report(shownBy(o), "a receive from queue %s was rejected with OverLimit %s, but fewer than %d messages were in flight", o.Queue, when(o), limit)
 		default:
 			v.counters[LimitRefusals]++
 		}
@@ -51,7 +51,7 @@ func checkWaits(r *run, v *verdict, empty []*history.Operation) {
 			continue // one standstill makes all late that wait
 		}
 		if late = append(late, o); len(late) == latePolls {
-			v.report(shownBy(o, late...), "%d long polls of queue %s in a row came back late without a fault: the last, %s, took %s s for a wait of %s",
+			v.report(shownBy(o, late...), "%d consecutive long polls of queue %s returned late without a fault: the last, %s, took %s s for a wait time of %s",
 				latePolls, o.Queue, when(o), seconds(o.Return-o.Call), o.Wait)
 		}
 	}

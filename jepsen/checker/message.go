@@ -22,10 +22,10 @@ func checkPhantom(r *run, v *verdict) {
 	for _, m := range r.messages {
 		for _, h := range m.handouts {
 			if fault := r.phantom(m, h); fault != "" {
-				v.report(m.shownBy(h.Operation, r.sends[h.delivery.Body]), "%s was handed out %s, but %s", m, when(h.Operation), fault)
+				v.report(m.shownBy(h.Operation, r.sends[h.delivery.Body]), "%s was received %s, but %s", m, when(h.Operation), fault)
 			}
 			if first := m.handouts[0].delivery; first.Body != h.delivery.Body {
-				v.report(m.shownBy(h.Operation, m.handouts[0].Operation), "%s was handed out %s with another body than at first", m, when(h.Operation))
+				v.report(m.shownBy(h.Operation, m.handouts[0].Operation), "%s was received %s with a different body than on its first receive", m, when(h.Operation))
 			}
 		}
 	}
@@ -35,7 +35,7 @@ func checkPhantom(r *run, v *verdict) {
 func (r *run) phantom(m *message, h *handout) string {
 	d := h.delivery
 	if _, err := history.ParseBody(d.Body); err != nil {
-		return "its body is damaged: " + err.Error()
+		return "its body is corrupt: " + err.Error()
 	}
 	if d.MD5 != digest(d.Body) {
 		return fmt.Sprintf("its MD5OfBody is %s, and its body has %s", d.MD5, digest(d.Body))
@@ -45,17 +45,17 @@ func (r *run) phantom(m *message, h *handout) string {
 	case send == nil:
 		return "its body was never sent"
 	case send.Outcome == history.Fail:
-		return "its send was refused"
+		return "its send was rejected"
 	case !r.leadsTo(send.Queue, m.queue):
 		return "it was sent to " + send.Queue
 	case send.Call > h.Return:
-		return fmt.Sprintf("it was sent only %s", when(send))
+		return fmt.Sprintf("it was sent later, %s", when(send))
 	case r.filledByTasks(m.queue): // they make new messages
 		return ""
 	case send.Outcome == history.OK && send.MessageID != m.id:
 		return "its send was acknowledged as " + send.MessageID
 	case send.Group != d.Group || send.DedupID != d.DedupID && send.Queue == m.queue:
-		return fmt.Sprintf("it has group %q and deduplication id %q, its send had %q and %q", d.Group, d.DedupID, send.Group, send.DedupID)
+		return fmt.Sprintf("it has group %q and deduplication ID %q, but was sent with %q and %q", d.Group, d.DedupID, send.Group, send.DedupID)
 	}
 	return ""
 }
@@ -72,7 +72,7 @@ func checkCopies(r *run, v *verdict) {
 		for _, h := range m.handouts {
 			o := owner[bodyKey{m.queue, h.delivery.Body}]
 			if o != nil && o != m {
-				v.report(m.shownBy(h.Operation, o.firstSeen()), "%s, handed out %s, is a second copy of message %s", m, when(h.Operation), o.id)
+				v.report(m.shownBy(h.Operation, o.firstSeen()), "%s, received %s, is a second copy of message %s", m, when(h.Operation), o.id)
 				break
 			}
 			owner[bodyKey{m.queue, h.delivery.Body}] = m
@@ -136,7 +136,7 @@ func (m *message) lost() string {
 		return ""
 	}
 	if len(m.handouts) == 0 {
-		return "it was never handed out, not even when the queues were emptied at the end"
+		return "it was never received, not even in the final drain"
 	}
 	for _, h := range m.handouts {
 		if h.Phase == history.Drain {
@@ -144,7 +144,7 @@ func (m *message) lost() string {
 		}
 	}
 	last := m.lastHandout()
-	return fmt.Sprintf("it was last handed out %s (receive count %d), nobody deleted it, and it never came again, in any queue",
+	return fmt.Sprintf("it was last received %s (receive count %d), was not deleted, and never reappeared in any queue",
 		when(last.Operation), last.delivery.Count)
 }
 
@@ -191,7 +191,7 @@ func (l *losses) summary() string {
 		}
 		last = c
 	}
-	return fmt.Sprintf("process %d lost %d of %d acknowledged sends, in order: %s (X: a stretch of lost ones)", l.process, len(l.lost), len(l.sends), strip.String())
+	return fmt.Sprintf("process %d lost %d of %d acknowledged sends, in order: %s (X: consecutive lost sends)", l.process, len(l.lost), len(l.sends), strip.String())
 }
 
 // checkDelete looks for a hand-out that began after a delete was acknowledged.
@@ -203,11 +203,11 @@ func checkDelete(r *run, v *verdict) {
 			}
 			if m.next != nil && d.Return < min(m.movable, m.next.firstSeen().Return) { // if it turned up first, it is in two queues: P13
 				arrival := m.next.firstSeen()
-				v.report(m.shownBy(arrival, d), "%s was deleted %s, but turned up in queue %s %s", m, when(d), m.next.queue, when(arrival))
+				v.report(m.shownBy(arrival, d), "%s was deleted %s, but appeared in queue %s %s", m, when(d), m.next.queue, when(arrival))
 			}
 			for _, h := range m.handouts {
 				if h.Call > d.Return {
-					v.report(m.shownBy(h.Operation, d), "%s was deleted %s, but was handed out again %s", m, when(d), when(h.Operation))
+					v.report(m.shownBy(h.Operation, d), "%s was deleted %s, but was received again %s", m, when(d), when(h.Operation))
 				}
 			}
 		}
@@ -233,14 +233,14 @@ func checkDelay(r *run, v *verdict) {
 			v.counters[DelayedMessages]++
 		}
 		if first.Return < send.Call+delay {
-			v.report(m.shownBy(first.Operation, send), "%s was sent %s with a delay of %s, but was handed out %s, at least %s s early",
+			v.report(m.shownBy(first.Operation, send), "%s was sent %s with a delay of %s, but was received %s, at least %s s early",
 				m, when(send), delay, when(first.Operation), seconds(send.Call+delay-first.Return))
 		}
 		if send.Outcome != history.OK || first.delivery.Count != 1 {
 			continue
 		}
 		if e := r.nothingThere(m.queue, r.overdue(send.Call, deadline(send.Return, delay)), first.Call); e != nil {
-			v.report(m.shownBy(e, send, first.Operation), "%s was sent %s with a delay of %s, but a receive %s still found nothing; it came only %s",
+			v.report(m.shownBy(e, send, first.Operation), "%s was sent %s with a delay of %s, but a receive %s still returned nothing; it was first received %s",
 				m, when(send), delay, when(e), when(first.Operation))
 		}
 	}
@@ -262,9 +262,9 @@ func checkResidue(r *run, v *verdict) {
 		c := last[queue]
 		switch {
 		case c == nil:
-			v.report(Violation{Queue: queue}, "queue %s was not counted after the drain", queue)
+			v.report(Violation{Queue: queue}, "the message counts of queue %s were not read after the drain", queue)
 		case c.Visible != 0 || c.InFlight != 0 || c.Delayed != 0:
-			v.report(shownBy(c), "queue %s hands out nothing more, but %s it still counted %d messages visible, %d in flight and %d delayed",
+			v.report(shownBy(c), "queue %s returns no more messages, but %s it still counted %d visible, %d in flight and %d delayed",
 				queue, when(c), c.Visible, c.InFlight, c.Delayed)
 		}
 	}

@@ -129,7 +129,7 @@ func checkMaxReceives(r *run, v *verdict) {
 		}
 		if count > most {
 			v.report(m.shownBy(last.Operation),
-				"%s was handed out %s with receive count %d, but maxReceiveCount is %d: it belonged in the dead-letter queue",
+				"%s was received %s with receive count %d, but maxReceiveCount is %d: it should have moved to the dead-letter queue",
 				m, when(last.Operation), count, most)
 		}
 		if m.next != nil && len(m.next.handouts) > 0 {
@@ -147,11 +147,11 @@ func (m *message) checkDeadLetter(r *run, v *verdict, count, most int) {
 	}
 	switch {
 	case count < most:
-		v.report(m.shownBy(arrival.Operation, last.receive()), "%s turned up in queue %s %s after at most %d receives, but maxReceiveCount is %d",
+		v.report(m.shownBy(arrival.Operation, last.receive()), "%s appeared in queue %s %s after at most %d receives, but maxReceiveCount is %d",
 			m, m.next.queue, when(arrival.Operation), count, most)
 	case !r.filledByTasks(m.next.queue) && arrival.delivery.Count <= most:
 		v.report(m.shownBy(arrival.Operation, last.receive()),
-			"%s turned up in the dead-letter queue %s with receive count %d, but the count must go on from maxReceiveCount, %d",
+			"%s appeared in the dead-letter queue %s with receive count %d, but the count must continue from maxReceiveCount, %d",
 			m, when(arrival.Operation), arrival.delivery.Count, most)
 	}
 }
@@ -165,10 +165,10 @@ func checkMove(r *run, v *verdict) {
 		}
 		switch arrival := m.next.firstSeen(); {
 		case arrival.Return < last.Call:
-			v.report(m.shownBy(last.Operation, arrival), "%s is in two queues: queue %s handed it out %s, and yet its old queue did %s",
+			v.report(m.shownBy(last.Operation, arrival), "%s is in two queues: it was received from queue %s %s, and also from its source queue %s",
 				m, m.next.queue, when(arrival), when(last.Operation))
 		case arrival.Return < last.end:
-			v.report(m.shownBy(arrival, last.Operation), "%s was handed out %s and had to stay hidden until %s s, but queue %s handed it out %s",
+			v.report(m.shownBy(arrival, last.Operation), "%s was received %s and had to stay invisible until %s s, but was received from queue %s %s",
 				m, when(last.Operation), seconds(last.end), m.next.queue, when(arrival))
 		}
 	}
@@ -180,7 +180,7 @@ func checkMove(r *run, v *verdict) {
 		for _, m := range r.messagesOf(queue) {
 			v.counters[MovedByTasks]++
 			if arrival := m.firstSeen(); arrival.Return < task {
-				v.report(m.shownBy(arrival), "%s was handed out %s, before any move task could have brought it there", m, when(arrival))
+				v.report(m.shownBy(arrival), "%s was received %s, before any move task could have moved it to that queue", m, when(arrival))
 			}
 		}
 	}

@@ -38,7 +38,7 @@ func checkPurge(r *run, v *verdict) {
 				continue
 			}
 			if i := slices.IndexFunc(done, func(w *history.Operation) bool { return seen.Return < w.Call && w.Return < last.Call }); i >= 0 {
-				v.report(m.shownBy(last.Operation, seen, done[i]), "%s was there %s and outlived the %s %s: it was handed out %s",
+				v.report(m.shownBy(last.Operation, seen, done[i]), "%s existed %s and survived the %s %s: it was received %s",
 					m, when(seen), actions[done[i].Kind], when(done[i]), when(last.Operation))
 			}
 		}
@@ -63,11 +63,11 @@ func checkPurgeWait(r *run, v *verdict, o *history.Operation) {
 		case o.Error == history.PurgeInProgress && o.Call <= r.overdue(p.Call, deadline(p.Return, wait)):
 			return
 		case o.Outcome == history.OK && p.Return < o.Call && o.Return < p.Call+shortest:
-			v.report(shownBy(o, p), "queue %s was purged %s and again %s, though a second purge within %s must be refused", o.Queue, when(p), when(o), wait)
+			v.report(shownBy(o, p), "queue %s was purged %s and again %s, although a second purge within %s must be rejected", o.Queue, when(p), when(o), wait)
 			return
 		}
 	}
 	if o.Error == history.PurgeInProgress {
-		v.report(shownBy(o), "a purge of queue %s was refused %s as too soon, but there was none in the %s before", o.Queue, when(o), wait)
+		v.report(shownBy(o), "a purge of queue %s was rejected %s as too soon, but there was no purge in the previous %s", o.Queue, when(o), wait)
 	}
 }

@@ -73,7 +73,7 @@ func checkQueueRegistry(r *run, v *verdict) {
 		v.counters[RegistryCalls] += len(names[name])
 		if o := firstImpossible(v, "queue "+name, names[name]); o != nil {
 			v.report(shownBy(o, leadingTo(o, names[name])...),
-				"%s of queue %s was answered %q %s, which is outdated or wrong: no order of the calls until then explains it",
+				"%s of queue %s returned %q %s, which is stale or wrong: no order of the preceding operations explains it",
 				actions[o.Kind], name, cmp.Or(o.Error, o.Value, "ok"), when(o))
 		}
 	}
@@ -94,7 +94,7 @@ func checkLastingQueues(r *run, v *verdict) {
 		deleted := func(w *history.Operation) bool { return w.Kind == history.DeleteQueue && w.Call <= o.Return }
 		if o.Error == history.NoSuchQueue && !vanished[o.Queue] && !slices.ContainsFunc(r.wipes[o.Queue], deleted) {
 			vanished[o.Queue] = true
-			v.report(shownBy(o), "queue %s was made and never deleted, but %s it was said not to exist", o.Queue, when(o))
+			v.report(shownBy(o), "queue %s was created and never deleted, but %s it was reported as nonexistent", o.Queue, when(o))
 		}
 	}
 	for _, queue := range sortedKeys(tags) {
@@ -128,11 +128,11 @@ func checkQueueLists(r *run, v *verdict) {
 		where.Queue = name
 		switch {
 		case o.Kind != history.ListQueues:
-			v.report(where, "the answer to %s of queue %s %s contradicts what ListQueues had said before", actions[o.Kind], name, when(o))
+			v.report(where, "the response to %s of queue %s %s contradicts an earlier ListQueues response", actions[o.Kind], name, when(o))
 		case slices.Contains(o.Names, name):
-			v.report(where, "ListQueues %s showed queue %s, which did not exist then", when(o), name)
+			v.report(where, "ListQueues %s included queue %s, which did not exist at that time", when(o), name)
 		default:
-			v.report(where, "ListQueues %s left out queue %s, which existed then", when(o), name)
+			v.report(where, "ListQueues %s omitted queue %s, which existed at that time", when(o), name)
 		}
 	}
 }

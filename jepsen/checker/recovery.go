@@ -25,7 +25,7 @@ func checkRecovery(r *run, v *verdict) {
 	for _, node := range sortedKeys(r.cluster.byNode) {
 		samples := r.cluster.byNode[node]
 		if i := slices.IndexFunc(samples, func(s history.Sample) bool { return s.Exit != 0 && s.Exit != exitDiverged }); i >= 0 {
-			v.report(seenIn(samples[i]), "node %s ended with exit code %d, which no fault explains: %q", node, samples[i].Exit, samples[i].LastWords)
+			v.report(seenIn(samples[i]), "node %s exited with code %d, which no fault explains: %q", node, samples[i].Exit, samples[i].LastWords)
 		}
 		r.checkServes(v, node)
 	}
@@ -49,7 +49,7 @@ func (r *run) checkServes(v *verdict, node string) {
 		case r.cluster.excuses(node, from, o.Call+o.Wait+callLasts):
 			failed = nil
 		case len(failed) >= outageCalls && o.Call-from > recoveryTime+r.cluster.stoodStill(from, o.Call+callLasts):
-			v.report(shownBy(o, failed[0]), "node %s served none of the %d calls from %s s to %s s, although no fault kept it from a majority; the last ended in %q",
+			v.report(shownBy(o, failed[0]), "node %s served none of the %d requests from %s s to %s s, although no fault kept it from a quorum; the last failed with %q",
 				node, len(failed), seconds(from), seconds(o.Call), o.Error)
 			return
 		}

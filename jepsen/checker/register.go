@@ -30,7 +30,7 @@ func CheckRegister(operations []history.Operation) []Violation {
 	for _, o := range operations {
 		notApplied := o.Status >= http.StatusInternalServerError && o.Outcome == history.Fail
 		if o.Kind == history.ReadTag && o.Status > http.StatusOK && !notApplied {
-			v.report(shownBy(&o), "the read at %v was answered %d %s, outcome %s", o.Call, o.Status, o.Error, o.Outcome)
+			v.report(shownBy(&o), "the read at %v returned %d %s, outcome %s", o.Call, o.Status, o.Error, o.Outcome)
 		}
 	}
 	return v.violations
@@ -47,7 +47,7 @@ func checkFresh(values []*registerValue, v *verdict) {
 			}
 			if a.firstReturn < b.lastCall {
 				v.report(shownBy(a.last, a.write, a.first, b.write, b.first, b.last),
-					"a read %s found the outdated tag %q on queue %s, though the newer %q was confirmed %s, before the read began",
+					"a read %s returned the stale tag %q of queue %s, although the newer %q was confirmed %s, before the read began",
 					when(a.last), a.text, a.last.Queue, b.text, when(b.first))
 				break
 			}
@@ -82,7 +82,7 @@ func registerValues(operations []*history.Operation, v *verdict) []*registerValu
 		}
 		value := byText[o.Value]
 		if value == nil || o.Return < value.written {
-			v.report(shownBy(o), "a read %s found the tag %q on queue %s, which nobody had written", when(o), o.Value, o.Queue)
+			v.report(shownBy(o), "a read %s returned the tag %q of queue %s, which was never written", when(o), o.Value, o.Queue)
 			continue
 		}
 		if o.Return < value.firstReturn {

@@ -63,15 +63,15 @@ func (t *topic) checkSchedule(r *run, v *verdict, p *publish, posts []*history.O
 	switch {
 	case len(posts) > 1+t.Retries+elections:
 		v.report(r.atLeader(p.shownBy(posts[1+t.Retries+elections], posts...)),
-			"%s was posted to endpoint %s %d times; the policy allows %d attempts, and changes of leader explain at most %d more",
+			"%s was posted to endpoint %s %d times; the policy allows %d attempts, and leader changes explain at most %d more",
 			p, last.Subscription, len(posts), 1+t.Retries, elections)
 	case len(early) > elections && !slices.ContainsFunc(faults, delaysPosts):
 		v.report(r.atLeader(p.shownBy(early[elections], posts...)),
-			"%s was posted to endpoint %s again at %s s, before the policy's delay of %s was over; changes of leader explain at most %d of its %d early attempts",
+			"%s was posted to endpoint %s again at %s s, before the policy's delay of %s had elapsed; leader changes explain at most %d of its %d early attempts",
 			p, last.Subscription, seconds(early[elections].Call), t.RetryDelay, elections, len(early))
 	case final >= 0 && posts[final] != last && elections == 0 && len(faults) == 0:
 		v.report(r.atLeader(p.shownBy(posts[final+1], posts...)),
-			"%s was posted to endpoint %s again at %s s, although the answer %d at %s s was final and the leader stayed",
+			"%s was posted to endpoint %s again at %s s, although the response %d at %s s was final and the leader did not change",
 			p, last.Subscription, seconds(posts[final+1].Call), posts[final].Status, seconds(posts[final].Call))
 	}
 }
@@ -97,7 +97,7 @@ func (t *topic) checkGivenUp(v *verdict, p *publish, posts []*history.Operation,
 	}
 	v.counters[RetriesUsedUp]++
 	if end := p.Call + time.Duration(t.Retries)*t.RetryDelay; letter.Return < end {
-		v.report(p.shownBy(letter, posts...), "%s was a dead letter by %s s, although endpoint %s had not refused it for good and its retries last until %s s",
+		v.report(p.shownBy(letter, posts...), "%s was in the dead-letter queue by %s s, although endpoint %s had not rejected it permanently and its retries last until %s s",
 			p, seconds(letter.Return), letter.Subscription, seconds(end))
 	}
 }

@@ -29,7 +29,7 @@ func firstImpossible[S comparable](v *verdict, what string, transitions []transi
 	case porcupine.Ok:
 		return nil
 	case porcupine.Unknown:
-		v.undecided = append(v.undecided, fmt.Sprintf("%s: no order of the calls on %s was found or ruled out in %s", v.property, what, searchLimit))
+		v.undecided = append(v.undecided, fmt.Sprintf("%s: linearizability of the operations on %s could not be decided in %s", v.property, what, searchLimit))
 		return nil
 	}
 	answered := slices.DeleteFunc(slices.Clone(transitions), func(t transition[S]) bool { return t.Return == history.Never })

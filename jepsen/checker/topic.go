@@ -27,7 +27,7 @@ type publish struct {
 }
 
 func (p *publish) String() string {
-	return fmt.Sprintf("message %s (attribute level=%d, published %s)", cmp.Or(p.id, "without a known id"), p.Level, when(p.Operation))
+	return fmt.Sprintf("message %s (attribute level=%d, published %s)", cmp.Or(p.id, "without a known ID"), p.Level, when(p.Operation))
 }
 
 // shownBy places a violation about the message at o.

@@ -56,7 +56,7 @@ func checkTopicDedup(r *run, v *verdict) {
 			first := cmp.Or(byID[p.id], p)
 			byID[p.id] = first
 			if p.id != "" && first.DedupID != p.DedupID {
-				v.report(p.shownBy(p.Operation, first.Operation), "%s with deduplication id %q was taken for a duplicate of one with %q", p, p.DedupID, first.DedupID)
+				v.report(p.shownBy(p.Operation, first.Operation), "%s with deduplication ID %q was treated as a duplicate of a message with %q", p, p.DedupID, first.DedupID)
 			}
 		}
 		for _, id := range sortedKeys(byDedupID) {
@@ -65,7 +65,7 @@ func checkTopicDedup(r *run, v *verdict) {
 		for _, s := range t.subscriptions {
 			for _, a := range s.collected {
 				if p := t.byBody[a.message.Body]; p.duplicate {
-					v.report(p.shownBy(a.Operation), "%s was delivered with two bodies: that of the original and that of a duplicate", p)
+					v.report(p.shownBy(a.Operation), "%s was delivered with two different bodies: the original's and a duplicate's", p)
 				}
 			}
 		}
@@ -81,7 +81,7 @@ func (t *topic) checkWindow(r *run, v *verdict, publishes []*publish) {
 		}
 		from, until := acceptedWithin(publishes, p.id)
 		if p.Call > r.overdue(until, deadline(until, t.DedupWindow)) {
-			v.report(p.shownBy(p.Operation), "%s was taken for a duplicate of one accepted by %s s, although the window of %s was over", p, seconds(until), t.DedupWindow)
+			v.report(p.shownBy(p.Operation), "%s was treated as a duplicate of a message accepted by %s s, although the window of %s had expired", p, seconds(until), t.DedupWindow)
 		}
 		if p.duplicate {
 			v.counters[TopicDuplicates]++
@@ -90,7 +90,7 @@ func (t *topic) checkWindow(r *run, v *verdict, publishes []*publish) {
 		for _, other := range originals {
 			otherFrom, otherUntil := acceptedWithin(publishes, other.id)
 			if max(until-otherFrom, otherUntil-from) < t.DedupWindow {
-				v.report(p.shownBy(p.Operation, other.Operation), "%s and %s have the deduplication id %q, and both were accepted within the window of %s",
+				v.report(p.shownBy(p.Operation, other.Operation), "%s and %s have the deduplication ID %q, and both were accepted within the window of %s",
 					other, p, p.DedupID, t.DedupWindow)
 			}
 		}

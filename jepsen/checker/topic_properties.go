@@ -18,44 +18,50 @@ const (
 func topicProperties() []Property {
 	return []Property{{
 		Name: "P14-fanout", check: checkFanOut,
-		Text: "a published message reaches every subscriber that asked for it: a queue once, an endpoint at least once or else its dead-letter queue",
-		Explanation: "Once Publish has succeeded, the publisher may forget the message. Each queue whose subscription and filter certainly matched " +
-			"during the call must hold exactly one copy. Each such endpoint must accept an attempt, or the message must be in its dead-letter queue, once; " +
-			"after a change of leader both can happen. A publish without an answer goes to all or to none: one copy proves that the others are owed. " +
-			"Nothing may arrive that was not published. A missing copy counts as lost only after the final drain.",
+		Text: "a published message reaches every matching subscriber: a queue once, and an endpoint at least once or else its dead-letter queue",
+		Explanation: "Once Publish has succeeded, the publisher may discard the message. Each queue whose subscription and filter " +
+			"certainly matched during the request must hold exactly one copy. Each matching endpoint must accept an attempt, or the " +
+			"message must be in its dead-letter queue once; after a leader change, both can happen. A publish with an unknown " +
+			"outcome reaches all subscribers or none, so one copy proves that the others are due. Nothing may arrive that was not " +
+			"published. A missing copy counts as lost only after the final drain.",
 	}, {
 		Name: "P14-filter", check: checkFilters,
-		Text: "a subscriber gets only what its filter matched at the moment of the publish",
-		Explanation: "Each message carries a number, its level, and each filter policy passes a range of levels. Filters change, and subscriptions come and go, " +
-			"while messages are published. A copy breaks the promise if none of the filters that can have held during the publish passes it. " +
-			"A change without an answer is taken as possible from its call on. A message that a later filter holds back shows under P14-fanout.",
+		Text: "a subscriber receives only messages that matched its filter at the time of the publish",
+		Explanation: "Each message carries a numeric level, and each filter policy matches a range of levels. Filters change, and " +
+			"subscriptions are added and removed, while messages are published. A copy is a violation if it matches none of the " +
+			"filters that can have been in effect during the publish. A change with an unknown outcome may be in effect from the " +
+			"time of its request. A message that is wrongly dropped by a later filter is reported under P14-fanout.",
 	}, {
 		Name: "P14-retry", check: checkRetries,
-		Text: "an endpoint is tried as often and as far apart as its policy says, and a new leader goes on with the schedule",
-		Explanation: "The harness is the endpoint, and records each attempt. It fails, hangs up, stalls and refuses by a script. Attempts must keep the policy's " +
-			"delay and number, and end with a 2xx, a 3xx or a 4xx other than 429. A leader can fall before it has recorded an attempt, so one more is allowed " +
-			"for each election that the nodes' terms show during the life of the message. A message that was not refused for good " +
-			"must not be a dead letter before its retries can have been used up.",
+		Text: "deliveries are retried as the delivery policy specifies, and a new leader continues the schedule",
+		Explanation: "The harness acts as the endpoint and records each attempt. Following a script, it fails, closes the " +
+			"connection, stalls or rejects the delivery. Attempts must respect the policy's delays and retry count, and must stop " +
+			"after a 2xx, a 3xx, or a 4xx other than 429. A leader can fail before it records an attempt, so one extra attempt is " +
+			"allowed for each election during the life of the message. Unless a message was rejected permanently, it must not move " +
+			"to the dead-letter queue before its retries can have been exhausted.",
 	}, {
 		Name: "P15-order", check: checkTopicOrder,
-		Text: "each subscriber of a FIFO topic gets the messages of a group in the order of their publishes",
-		Explanation: "One client empties each subscribed queue. Within a group it must see the topic's sequence numbers rise, each as it was acknowledged, " +
-			"and never a message after one whose publish began when its own had ended. One subscriber lags behind, which must not disturb the other.",
+		Text: "each subscriber of a FIFO topic receives the messages of a group in publish order",
+		Explanation: "One client drains each subscribed queue. Within a group, the topic's sequence numbers must increase and " +
+			"match those that were acknowledged, and a message must never arrive after one whose publish started after its own had " +
+			"completed. One subscriber lags, which must not affect the other.",
 	}, {
 		Name: "P15-dedup", check: checkTopicDedup,
-		Text: "within the window of a FIFO topic a deduplication id stands for one message, and after it for a new one",
-		Explanation: "A publisher that got no answer can safely publish again. The harness repeats deduplication ids with new bodies. Two message ids that were " +
-			"certainly given within one window break the promise, as do an old id after the window and two bodies delivered under one id.",
+		Text: "in a FIFO topic, a deduplication ID identifies one message within the window, and a new message after it",
+		Explanation: "A publisher that gets no response can safely retry. The harness repeats deduplication IDs with new bodies. " +
+			"It reports two message IDs that were certainly issued within one window, an old message ID returned after the window, " +
+			"and two bodies delivered under one ID.",
 	}, {
 		Name: "P16-topics", check: checkTopicRegistry,
-		Text: "topics and subscriptions are made, changed and deleted as if there were one server",
-		Explanation: "Several clients create, change, read, subscribe to and delete the same topic through different nodes. Porcupine searches for one order " +
-			"of these calls, each placed between its request and its answer, in which every answer is right (linearizability). A call without an answer " +
-			"may take effect at any later time, or never. The first answer that no order explains is reported. A search that runs out of time makes the run unknown.",
+		Text: "operations on topics and subscriptions are linearizable",
+		Explanation: "Several clients create, update, read, subscribe to and delete the same topic through different nodes. " +
+			"Porcupine searches for an order of these operations, each placed between its request and its response, in which every " +
+			"response is correct. An operation with an unknown outcome may take effect at any later time, or never. The first " +
+			"response that no order explains is reported. If the search times out, the verdict is unknown.",
 	}, {
 		Name: "P16b-topics", check: checkTopicLists,
-		Text: "ListTopics names a topic that exists, and none that does not",
-		Explanation: "A listing, over all its pages, counts as a read of whether the topic exists. It must fit into an order of the other calls on that topic, " +
-			"as under P16-topics. So a node that lists from an outdated state is found.",
+		Text: "ListTopics returns exactly the topics that exist",
+		Explanation: "A listing, across all its pages, counts as a read of whether the topic exists. It must fit into an order of " +
+			"the other operations on that topic, as in P16-topics. This detects a node that lists topics from stale state.",
 	}}
 }

@@ -123,7 +123,7 @@ func checkTopicLife(v *verdict, calls []topicCall) {
 		return
 	}
 	if o := firstImpossible(v, "topic "+calls[0].Topic, calls); o != nil {
-		v.report(shownBy(o, leadingTo(o, calls)...), "%s of topic %s was answered %s %s, which no order of the calls until then explains: the answer is stale, or a change was lost",
+		v.report(shownBy(o, leadingTo(o, calls)...), "%s of topic %s returned %s %s, which no order of the preceding operations explains: the response is stale, or a write was lost",
 			o.Kind, o.Topic, describeTopicAnswer(o), when(o))
 	}
 }
@@ -137,6 +137,6 @@ func describeTopicAnswer(o *history.Operation) string {
 	case o.Kind == history.ListTopics, o.Kind == history.ListSubscriptions:
 		return fmt.Sprintf("%q", o.Names)
 	default:
-		return "with success"
+		return "success"
 	}
 }

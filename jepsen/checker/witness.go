@@ -39,7 +39,7 @@ func checkWitness(r *run, v *verdict) {
 		log.checkAnswers(v, node, logged)
 		for _, other := range sortedKeys(logs) {
 			if index, differ := log.firstDifference(logs[other]); differ {
-				v.report(r.cluster.whenApplied(node, index), "committed entry %d is %s in the log of node %s, and %s in that of node %s",
+				v.report(r.cluster.whenApplied(node, index), "committed entry %d is %s in the log of node %s, and %s in the log of node %s",
 					index, describeEntry(log[index]), node, describeEntry(logs[other][index]), other)
 			}
 		}
@@ -59,7 +59,7 @@ func checkIndexOrder(v *verdict, logged []*history.Operation) {
 			}
 		}
 		if o.Index <= highest.Index {
-			v.report(shownBy(o, highest), "the %s %s became entry %d of the log, although the %s %s was already acknowledged as entry %d: the log has lost its end",
+			v.report(shownBy(o, highest), "the %s %s became entry %d of the log, although the %s %s was already acknowledged as entry %d: the log has lost its tail",
 				o.Kind, when(o), o.Index, highest.Kind, when(highest), highest.Index)
 			return
 		}
@@ -92,7 +92,7 @@ func (log logEntries) checkAnswers(v *verdict, node string, logged []*history.Op
 		if !slices.ContainsFunc(entry, func(c history.Command) bool { return carriesOut(c, o) }) {
 			where := shownBy(o)
 			where.Node = node
-			v.report(where, "the %s on %s %s was acknowledged as entry %d, but in the log of node %s that is %s",
+			v.report(where, "the %s on %s %s was acknowledged as entry %d, but in the log of node %s that entry is %s",
 				o.Kind, cmp.Or(o.Queue, o.Topic), when(o), o.Index, node, describeEntry(entry))
 			return
 		}

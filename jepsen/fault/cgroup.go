@@ -49,7 +49,7 @@ func NewCgroup(r Restraint) (*Cgroup, error) {
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("make %s cgroup: %w: %w", r.controller, ErrUnavailable, err)
+		return nil, fmt.Errorf("create %s cgroup: %w: %w", r.controller, ErrUnavailable, err)
 	}
 	return g, nil
 }

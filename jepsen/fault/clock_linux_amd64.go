@@ -62,7 +62,7 @@ func (n *Node) SkewClock(by time.Duration) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("skew clock of node %d: it was reading it %d times", n.PID(), skewTries)
+	return fmt.Errorf("skew clock of node %d: the node was reading the clock on each of %d attempts", n.PID(), skewTries)
 }
 
 // skewOnce stops the process and writes, unless a thread is reading the clock.
@@ -166,7 +166,7 @@ func (v *vdso) occupied(pid int) (bool, error) {
 	for _, task := range tasks {
 		text, err := os.ReadFile(task)
 		if err != nil {
-			return false, fmt.Errorf("read where a thread is: %w", err)
+			return false, fmt.Errorf("read program counter of a thread: %w", err)
 		}
 		fields := strings.Fields(string(text))
 		at, err := strconv.ParseUint(fields[len(fields)-1], 0, 64)

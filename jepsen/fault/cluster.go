@@ -13,7 +13,7 @@ import (
 )
 
 // ErrNoLeader says that no node led in time.
-var ErrNoLeader = errors.New("no leader in time")
+var ErrNoLeader = errors.New("timed out waiting for a leader")
 
 // ClusterOptions say which cluster to run.
 type ClusterOptions struct {
@@ -162,7 +162,7 @@ func (c *Cluster) identityFlags(ctx context.Context, i int) ([]string, error) {
 	}
 	dir := filepath.Join(c.options.Dir, "certificates")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("make certificates: %w", err)
+		return nil, fmt.Errorf("create certificates: %w", err)
 	}
 	if i == 0 {
 		if err := command(ctx, c.options.Binary, "cert", "ca", "--dir", dir); err != nil {
@@ -249,7 +249,7 @@ func (c *Cluster) Leader(ctx context.Context, among ...*Node) (*Node, error) {
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("look for the leader: %w", ErrNoLeader)
+			return nil, fmt.Errorf("find the leader: %w", ErrNoLeader)
 		case <-time.After(statusPoll):
 		}
 	}

@@ -43,16 +43,16 @@ func NewDisk(dir string, size int64) (*Disk, error) {
 	}
 	d := &Disk{image: filepath.Join(dir, "disk.img"), mount: filepath.Join(dir, "disk")}
 	if err := os.Mkdir(d.mount, 0o700); err != nil {
-		return nil, fmt.Errorf("make disk: %w", err)
+		return nil, fmt.Errorf("create disk: %w", err)
 	}
 	if err := os.WriteFile(d.image, nil, 0o600); err != nil {
-		return nil, fmt.Errorf("make disk: %w", err)
+		return nil, fmt.Errorf("create disk: %w", err)
 	}
 	if err := os.Truncate(d.image, size); err != nil {
-		return nil, fmt.Errorf("make disk: %w", err)
+		return nil, fmt.Errorf("create disk: %w", err)
 	}
 	if err := command(context.Background(), "mkfs.ext4", "-q", "-F", "-m", "0", d.image); err != nil {
-		return nil, fmt.Errorf("make disk: %w", err)
+		return nil, fmt.Errorf("create disk: %w", err)
 	}
 	if err := d.attach(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)

@@ -23,7 +23,7 @@ func CheckFailpoints(binary string) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("the program was built without -tags failpoint: %w", ErrUnavailable)
+	return fmt.Errorf("the binary was built without -tags failpoint: %w", ErrUnavailable)
 }
 
 // Failpoint is a place in the code of a running node at which something is to happen. Package

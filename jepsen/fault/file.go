@@ -62,7 +62,7 @@ func ZeroTail(path string, bytes int64) error {
 		return err
 	}
 	if bytes < 0 || bytes > size {
-		return fmt.Errorf("zero tail of %s: it has no %d bytes", path, bytes)
+		return fmt.Errorf("zero tail of %s: the file is shorter than %d bytes", path, bytes)
 	}
 	return overwrite(path, size-bytes, make([]byte, bytes))
 }

@@ -38,10 +38,10 @@ type Host struct {
 // /dev/net/tun. Seed decides which packets are lost. The caller must Close it.
 func NewNetwork(hosts int, seed uint64) (*Network, error) {
 	if os.Geteuid() != 0 {
-		return nil, fmt.Errorf("make network: not root: %w", ErrUnavailable)
+		return nil, fmt.Errorf("create network: not root: %w", ErrUnavailable)
 	}
 	if _, err := os.Stat("/dev/net/tun"); err != nil {
-		return nil, fmt.Errorf("make network: %w: %w", ErrUnavailable, err)
+		return nil, fmt.Errorf("create network: %w: %w", ErrUnavailable, err)
 	}
 	n := &Network{}
 	devices := map[netip.Addr]io.ReadWriteCloser{}
@@ -52,7 +52,7 @@ func NewNetwork(hosts int, seed uint64) (*Network, error) {
 			for _, h := range n.hosts {
 				h.close()
 			}
-			return nil, fmt.Errorf("make network: %w: %w", ErrUnavailable, err)
+			return nil, fmt.Errorf("create network: %w: %w", ErrUnavailable, err)
 		}
 		devices[h.address] = h.device
 	}
@@ -164,7 +164,7 @@ func (h *Host) openDevice() error {
 		err = unix.IoctlIfreq(fd, unix.TUNSETIFF, request)
 	}
 	if err != nil {
-		return errors.Join(fmt.Errorf("make device: %w", err), unix.Close(fd))
+		return errors.Join(fmt.Errorf("create device: %w", err), unix.Close(fd))
 	}
 	h.device = os.NewFile(uintptr(fd), "tun0")
 	return nil

@@ -17,7 +17,7 @@ type Host struct{}
 
 // NewNetwork returns ErrUnavailable.
 func NewNetwork(int, uint64) (*Network, error) {
-	return nil, fmt.Errorf("make network: %w", ErrUnavailable)
+	return nil, fmt.Errorf("create network: %w", ErrUnavailable)
 }
 
 // Host returns a host by number.

@@ -22,10 +22,10 @@ import (
 )
 
 // ErrNotReady says that a node ran but did not become ready in time.
-var ErrNotReady = errors.New("node not ready in time")
+var ErrNotReady = errors.New("timed out waiting for the node to become ready")
 
 // ErrEnded says that a node ended by itself before it was ready.
-var ErrEnded = errors.New("node ended before it was ready")
+var ErrEnded = errors.New("node exited before it was ready")
 
 // ErrUnavailable says that a fault cannot be injected on this machine, and why.
 var ErrUnavailable = errors.New("fault not available on this machine")
@@ -107,7 +107,7 @@ func (n *Node) Restart(ctx context.Context) error {
 // it listens. The process must not be running.
 func (n *Node) Launch(ctx context.Context) error {
 	if n.Running() {
-		return fmt.Errorf("launch node in %s: it runs", n.options.DataDir)
+		return fmt.Errorf("launch node in %s: it is already running", n.options.DataDir)
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.options.ReadyTimeout)
 	defer cancel()
@@ -251,7 +251,7 @@ func (n *Node) sink() io.Writer {
 }
 
 func (n *Node) startError(reason error) error {
-	return fmt.Errorf("start node in %s: %w; its output ends:\n%s", n.options.DataDir, reason, n.Output())
+	return fmt.Errorf("start node in %s: %w; its last output was:\n%s", n.options.DataDir, reason, n.Output())
 }
 
 // AwaitReady waits until GET /health/ready says 200. If that takes longer than

@@ -116,7 +116,7 @@ func apply(operations []Operation, l line) ([]Operation, error) {
 		return append(operations, invoked(l)), nil
 	}
 	if l.ID < 0 || l.ID >= int64(len(operations)) {
-		return nil, fmt.Errorf("operation %d answered before it was invoked", l.ID)
+		return nil, fmt.Errorf("operation %d completed before it was invoked", l.ID)
 	}
 	o := &operations[l.ID]
 	o.Outcome, o.Status, o.Error, o.Index = l.Type, l.Status, l.Error, l.Index

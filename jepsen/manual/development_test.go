@@ -18,4 +18,6 @@ func TestDevelopmentPage(t *testing.T) {
 			contains(t, help, "\n"+target+" ")
 		}
 	}
+	checkGoTest(t, p)
+	contains(t, p.Run("-record-log"), "func TestReplayOldLogs")
 }

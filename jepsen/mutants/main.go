@@ -20,9 +20,9 @@ import (
 
 func main() {
 	h := &hunt{out: os.Stdout}
-	parallel := flag.Int("parallel", 3, "how many mutants run side by side")
-	flag.BoolVar(&h.everySeed, "every-seed", false, "go on with the other seeds when a mutant is found")
-	flag.StringVar(&h.dir, "out", "bin/mutants", "the `folder` for programs and runs")
+	parallel := flag.Int("parallel", 3, "number of mutants to run in parallel")
+	flag.BoolVar(&h.everySeed, "every-seed", false, "also run the remaining seeds after a mutant is detected")
+	flag.StringVar(&h.dir, "out", "bin/mutants", "the `directory` for binaries and runs")
 	flag.Parse()
 	if err := run(h, flag.Args(), max(*parallel, 1)); err != nil {
 		fmt.Fprintln(os.Stderr, "mutants:", err)

@@ -90,7 +90,7 @@ func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, do
 		}
 	})()
 	if await(ctx, done) != nil {
-		return fmt.Errorf("%w: the log did not get far enough in %v", errMissed, patience)
+		return fmt.Errorf("%w: the log did not advance far enough in %v", errMissed, patience)
 	}
 	return nil
 }

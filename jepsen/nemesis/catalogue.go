@@ -56,7 +56,7 @@ func selectFaults(names []string) ([]Fault, error) {
 	faults := Catalogue()
 	for _, name := range names {
 		if !slices.ContainsFunc(faults, func(f Fault) bool { return f.goesBy(name) }) {
-			return nil, fmt.Errorf("unknown fault %q: holdfast jepsen doctor lists them", name)
+			return nil, fmt.Errorf("unknown fault %q: run holdfast jepsen doctor to list the faults", name)
 		}
 	}
 	return slices.DeleteFunc(faults, func(f Fault) bool { return !slices.ContainsFunc(names, f.goesBy) }), nil
@@ -99,7 +99,7 @@ var processFaults = family("process", []Fault{
 		roles: one, inject: restrain(fault.Frozen), needs: []*need{freezer},
 	},
 	{
-		Name: "starve", Summary: "one node with a twentieth of a processor",
+		Name: "starve", Summary: "one node is limited to 5% of a CPU",
 		roles: one, inject: restrain(fault.Starved), needs: []*need{quota},
 	},
 	{
@@ -107,15 +107,15 @@ var processFaults = family("process", []Fault{
 		roles: one, inject: (*injection).restart,
 	},
 	{
-		Name: "rolling-restart", Summary: "SIGTERM of each node, when the one before is back",
+		Name: "rolling-restart", Summary: "SIGTERM of each node in turn, after the previous node has recovered",
 		roles: all, inject: (*injection).rollingRestart,
 	},
 	{
-		Name: "rolling-upgrade", Summary: "node by node to the earlier release, and forth again",
+		Name: "rolling-upgrade", Summary: "rolling downgrade to the earlier release, then a rolling upgrade",
 		roles: all, inject: (*injection).rollingUpgrade, needs: []*need{release},
 	},
 	{
-		Name: "pause-commit", Summary: "the leader waits between a commit and its answer",
+		Name: "pause-commit", Summary: "the leader pauses between a commit and its response",
 		roles: leader, inject: (*injection).pauseCommit, needs: []*need{failpoints}, shortest: 6 * time.Second, outage: true,
 	},
 	{
@@ -127,11 +127,11 @@ var processFaults = family("process", []Fault{
 		roles: one, inject: crashAt("before-apply", "after-apply"), needs: []*need{failpoints},
 	},
 	{
-		Name: "crash-answer", Summary: "SIGKILL just before an answer",
+		Name: "crash-answer", Summary: "SIGKILL just before a response",
 		roles: one, inject: crashAt("before-answer"), needs: []*need{failpoints},
 	},
 	{
-		Name: "crash-snapshot", Summary: "SIGKILL while a snapshot is written, or before it gets its name",
+		Name: "crash-snapshot", Summary: "SIGKILL while a snapshot is written, or before it is renamed",
 		roles: one, inject: crashAt("snapshot-write", "before-snapshot-rename"), needs: []*need{failpoints},
 	},
 	{
@@ -142,7 +142,7 @@ var processFaults = family("process", []Fault{
 
 var memberFaults = family("members", []Fault{
 	{
-		Name: "snapshot-install", Summary: "a follower is cut off until the log that it needs is gone",
+		Name: "snapshot-install", Summary: "a follower is partitioned until the entries that it needs are compacted",
 		roles: follower, inject: (*injection).snapshotInstall,
 	},
 	{
@@ -150,30 +150,30 @@ var memberFaults = family("members", []Fault{
 		roles: one, inject: (*injection).removeMember, needs: []*need{members},
 	},
 	{
-		Name: "member-replace", Summary: "a member loses its folder, and is replaced",
+		Name: "member-replace", Summary: "a member loses its data directory, and is replaced",
 		roles: one, inject: (*injection).replaceMember, needs: []*need{members},
 	},
 	{
-		Name: "member-move", Summary: "a member comes back at another address",
+		Name: "member-move", Summary: "a member restarts at a different address",
 		roles: one, inject: (*injection).moveMember, needs: []*need{members},
 	},
 	{
-		Name: "wipe-majority", Summary: "two nodes start on empty folders, and get theirs back later",
+		Name: "wipe-majority", Summary: "two nodes start with empty data directories, which are restored later",
 		roles: majority, inject: (*injection).wipeMajority, outage: true,
 	},
 })
 
 var networkFaults = family("network", []Fault{
 	{
-		Name: "cut", Summary: "one node is cut off from the others, not from clients",
+		Name: "cut", Summary: "one node is partitioned from its peers, but not from clients",
 		roles: one, inject: (*injection).cut,
 	},
 	{
-		Name: "split", Summary: "one node is cut off from the others and from clients",
+		Name: "split", Summary: "one node is partitioned from its peers and from clients",
 		roles: one, inject: (*injection).split, needs: []*need{packets},
 	},
 	{
-		Name: "cut-one-way", Summary: "one node sends but does not hear, or the reverse",
+		Name: "cut-one-way", Summary: "one node can send to its peers but not receive, or the reverse",
 		roles: one, inject: (*injection).cutOneWay,
 	},
 	{
@@ -181,38 +181,38 @@ var networkFaults = family("network", []Fault{
 		roles: majority, inject: (*injection).bridge,
 	},
 	{
-		Name: "flap", Summary: "the links of one node come and go every 50 ms to 2 s",
+		Name: "flap", Summary: "the links of one node go down and up every 50 ms to 2 s",
 		roles: one, inject: (*injection).flap, outage: true,
 	},
 	{
-		Name: "delay", Summary: "the links of one node take 20 to 300 ms, with jitter",
+		Name: "delay", Summary: "the links of one node have 20 to 300 ms of latency, with jitter",
 		roles: one, inject: (*injection).delay, outage: true,
 	},
 	{
-		Name: "loss", Summary: "2 to 30 % of one node's packets are lost, others doubled or reordered",
+		Name: "loss", Summary: "2 to 30% of one node's packets are lost, and others duplicated or reordered",
 		roles: one, inject: (*injection).loss, needs: []*need{packets}, outage: true,
 	},
 	{
-		Name: "bandwidth", Summary: "a follower that needs a snapshot has 1 Mbit/s",
+		Name: "bandwidth", Summary: "a follower that needs a snapshot is limited to 1 Mbit/s",
 		roles: follower, inject: (*injection).bandwidth, shortest: 8 * time.Second,
 	},
 	{
-		Name: "half-open", Summary: "a cut that outlasts the keepalive of connections",
+		Name: "half-open", Summary: "a partition that outlasts the connections' keepalive",
 		roles: one, inject: (*injection).cut, shortest: 16 * time.Second,
 	},
 	{
-		Name: "cut-answers", Summary: "requests reach one node, and its answers are lost",
+		Name: "cut-answers", Summary: "requests reach one node, but its responses are lost",
 		roles: one, inject: (*injection).cutAnswers, needs: []*need{packets}, shortest: 6 * time.Second,
 	},
 })
 
 var clockFaults = family("clocks", []Fault{
 	{
-		Name: "clock", Summary: "the wall clock of one node jumps ahead by up to an hour, and as far behind",
+		Name: "clock", Summary: "the wall clock of one node jumps forward by up to an hour, then equally far behind",
 		roles: one, inject: (*injection).jumpClock, needs: []*need{clocks},
 	},
 	{
-		Name: "clock-strobe", Summary: "the wall clock of one node is a second ahead or behind, by turns of 200 ms",
+		Name: "clock-strobe", Summary: "the wall clock of one node alternates every 200 ms between a second ahead and behind",
 		roles: one, inject: (*injection).strobeClock, needs: []*need{clocks},
 	},
 	{
@@ -231,7 +231,7 @@ var clockFaults = family("clocks", []Fault{
 
 var diskFaults = family("disk", []Fault{
 	{
-		Name: "power", Summary: "one node loses power, and all that was not synced",
+		Name: "power", Summary: "one node loses power, and with it all unsynced writes",
 		roles: one, inject: (*injection).power, needs: []*need{disks},
 	},
 	{
@@ -243,7 +243,7 @@ var diskFaults = family("disk", []Fault{
 		roles: all, inject: (*injection).power, needs: []*need{disks}, outage: true,
 	},
 	{
-		Name: "power-rename", Summary: "one node loses power right after a snapshot got its name",
+		Name: "power-rename", Summary: "one node loses power right after a snapshot is renamed",
 		roles: one, inject: (*injection).powerAfterRename, needs: []*need{disks, failpoints},
 	},
 	{
@@ -255,7 +255,7 @@ var diskFaults = family("disk", []Fault{
 		roles: one, inject: (*injection).failSync, needs: []*need{failpoints},
 	},
 	{
-		Name: "disk-full", Summary: "the disk of one node has no room",
+		Name: "disk-full", Summary: "the disk of one node is full",
 		roles: one, inject: (*injection).fillDisk, needs: []*need{disks}, outage: true,
 	},
 	{
@@ -267,19 +267,19 @@ var diskFaults = family("disk", []Fault{
 		roles: one, inject: (*injection).slowDisk, needs: []*need{failpoints},
 	},
 	{
-		Name: "torn-tail", Summary: "the end of one node's log is cut off or zeroed",
+		Name: "torn-tail", Summary: "the tail of one node's log is truncated or zeroed",
 		roles: one, inject: (*injection).tearTail, needs: []*need{members},
 	},
 	{
-		Name: "bit-flip", Summary: "a bit flips in the log, vote, snapshot or bodies of a node that is down",
+		Name: "bit-flip", Summary: "a bit flips in the log, vote, snapshot or bodies of a stopped node",
 		roles: one, inject: (*injection).flipWhileDown, needs: []*need{members},
 	},
 	{
-		Name: "bit-flip-log", Summary: "a bit flips in one of the newest records of a node that is down",
+		Name: "bit-flip-log", Summary: "a bit flips in one of the newest records of a stopped node",
 		roles: one, inject: (*injection).flipInTail, needs: []*need{members},
 	},
 	{
-		Name: "bit-flip-live", Summary: "a bit flips in the log, snapshot or bodies of a node that runs",
+		Name: "bit-flip-live", Summary: "a bit flips in the log, snapshot or bodies of a running node",
 		roles: one, inject: (*injection).flipWhileUp, needs: []*need{members}, outage: true,
 	},
 	{
@@ -287,14 +287,14 @@ var diskFaults = family("disk", []Fault{
 		roles: majority, inject: (*injection).flipMajority, outage: true,
 	},
 	{
-		Name: "stale-disk", Summary: "one node starts on an older copy of its folder",
+		Name: "stale-disk", Summary: "one node starts with a stale copy of its data directory",
 		roles: one, inject: (*injection).staleDisk, needs: []*need{members},
 	},
 })
 
 var loadFaults = family("load", []Fault{
 	{
-		Name: "connection-flood", Summary: "5,000 idle connections to one node, and 500 that drip their headers",
+		Name: "connection-flood", Summary: "5,000 idle connections to one node, and 500 that send their headers slowly",
 		roles: one, inject: (*injection).floodConnections, needs: []*need{descriptors},
 	},
 	{
@@ -302,11 +302,11 @@ var loadFaults = family("load", []Fault{
 		roles: one, inject: (*injection).floodPolls, needs: []*need{descriptors},
 	},
 	{
-		Name: "slow-consumers", Summary: "messages are received and never deleted, up to the limit of those in flight",
+		Name: "slow-consumers", Summary: "messages are received and never deleted, up to the in-flight limit",
 		roles: leader, inject: (*injection).hoardMessages,
 	},
 	{
-		Name: "backlog", Summary: "SIGKILL of one node with a backlog: what the time allows, a million at most",
+		Name: "backlog", Summary: "SIGKILL of one node with a backlog of up to a million messages, as time allows",
 		roles: one, inject: (*injection).backlog,
 	},
 })

@@ -151,7 +151,7 @@ func (c *Cluster) makeHosts() (data []string, err error) {
 		return nil, nil
 	case Netns:
 	default:
-		return nil, fmt.Errorf("unknown mode %q: want %s or %s", c.options.Mode, Netns, Loopback)
+		return nil, fmt.Errorf("unknown mode %q: must be %s or %s", c.options.Mode, Netns, Loopback)
 	}
 	if c.network, err = fault.NewNetwork(serverHost+1, c.options.Seed); err != nil {
 		return nil, err

@@ -64,7 +64,7 @@ func (in *injection) flip(n *fault.Node, patterns ...string) (back func() error,
 			return toggle, err
 		}
 	}
-	return nil, fmt.Errorf("%w: no file to damage", errMissed)
+	return nil, fmt.Errorf("%w: no file to corrupt", errMissed)
 }
 
 // flipWhileDown has the node replaced even if it starts, as does flipWhileUp: damage that

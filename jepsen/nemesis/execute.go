@@ -14,7 +14,7 @@ import (
 )
 
 // ErrNotRefused says that a node went on without its data, on an older copy, or after a failed fsync.
-var ErrNotRefused = errors.New("a node serves that must refuse")
+var ErrNotRefused = errors.New("a node is serving although it must refuse to start")
 
 // errMissed says that a fault found nothing to act on.
 var errMissed = errors.New("no effect")
@@ -125,7 +125,7 @@ func (in *injection) hold(ctx context.Context) error {
 	for _, n := range in.targets {
 		if !n.Running() {
 			if code, _ := n.Wait(ctx); code > 0 {
-				in.note("%s ended with exit code %d", in.Name(n), code)
+				in.note("%s exited with code %d", in.Name(n), code)
 			}
 		}
 	}

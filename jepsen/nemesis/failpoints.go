@@ -76,7 +76,7 @@ func (in *injection) failSync(ctx context.Context) error {
 		limited, cancel := context.WithTimeout(ctx, patience)
 		defer cancel()
 		if _, err := in.target.Wait(limited); err != nil {
-			return fmt.Errorf("%w: %s runs on after a failed fsync", ErrNotRefused, in.Name(in.target))
+			return fmt.Errorf("%w: %s kept running after a failed fsync", ErrNotRefused, in.Name(in.target))
 		}
 		return in.hold(ctx)
 	})

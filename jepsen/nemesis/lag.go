@@ -22,7 +22,7 @@ func (in *injection) snapshotInstall(ctx context.Context) error {
 	}
 	at, ok := positionOf(ctx, via)
 	if !ok {
-		return fmt.Errorf("%w: %s does not tell its status", errMissed, in.Name(via))
+		return fmt.Errorf("%w: %s did not report its status", errMissed, in.Name(via))
 	}
 	lacks := at.applied + entriesUnderWay
 	in.note("until the log begins after entry %d", lacks)
@@ -38,7 +38,7 @@ func (in *injection) snapshotInstall(ctx context.Context) error {
 func (in *injection) awaitHeard(ctx context.Context, entries uint64) error {
 	now, ok := positionOf(ctx, in.target)
 	if !ok {
-		return fmt.Errorf("%w: %s does not tell its status", errMissed, in.Name(in.target))
+		return fmt.Errorf("%w: %s did not report its status", errMissed, in.Name(in.target))
 	}
 	further := func(m fault.Member) bool { return m.Name == in.Name(in.target) && m.Applied >= now.applied+entries }
 	for _, witness := range in.Others(in.target) {

@@ -47,10 +47,10 @@ func (in *injection) split(ctx context.Context) error {
 
 func (in *injection) cutOneWay(ctx context.Context) error {
 	if pick(in.random, true, false) {
-		in.note("is not heard")
+		in.note("outbound traffic dropped")
 		in.setPeerLinks(severed, fault.Link{})
 	} else {
-		in.note("does not hear")
+		in.note("inbound traffic dropped")
 		in.setPeerLinks(fault.Link{}, severed)
 	}
 	return in.hold(ctx)

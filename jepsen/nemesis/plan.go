@@ -88,7 +88,7 @@ func (s Step) fault() (Fault, error) {
 			return f, nil
 		}
 	}
-	return Fault{}, fmt.Errorf("not in the catalogue with the role %q", s.Role)
+	return Fault{}, fmt.Errorf("not in the catalog with the role %q", s.Role)
 }
 
 func pick[T any](random *rand.Rand, among ...T) T { return among[random.IntN(len(among))] }

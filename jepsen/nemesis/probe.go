@@ -27,19 +27,19 @@ type need struct {
 }
 
 var (
-	packets = &need{met: inNetns, reason: "needs mode netns: on loopback the harness carries only the streams between nodes"}
-	disks   = &need{met: inNetns, reason: "needs mode netns, where each node has a disk of its own"}
-	release = &need{met: func(o Options) bool { return o.OldBinary != "" }, reason: "needs the program of an earlier release (--upgrade-from)"}
+	packets = &need{met: inNetns, reason: "needs mode netns: in loopback mode, the harness proxies only the TCP streams between nodes"}
+	disks   = &need{met: inNetns, reason: "needs mode netns, where each node has its own disk"}
+	release = &need{met: func(o Options) bool { return o.OldBinary != "" }, reason: "needs the binary of an earlier release (--upgrade-from)"}
 	members = &need{
 		met:    func(o Options) bool { return o.OldBinary == "" },
-		reason: "needs holdfast member, and the cluster is held at the state version of an earlier release",
+		reason: "needs holdfast member, but the cluster is pinned to the state version of an earlier release",
 	}
 	failpoints = &need{
 		met:    func(o Options) bool { return fault.CheckFailpoints(o.Binary) == nil },
-		reason: "needs a program built with -tags failpoint (--binary)",
+		reason: "needs a binary built with -tags failpoint (--binary)",
 	}
 	clockRate    = &need{met: never, reason: "a node reads CLOCK_BOOTTIME by a system call, whose rate cannot be set for one process"}
-	machineClock = &need{met: never, reason: "never injected: the machine's clock belongs to all its programs"}
+	machineClock = &need{met: never, reason: "never injected: it would affect every process on the machine"}
 
 	hosts       = &need{try: func(_ context.Context, o Options) error { return tryMode(o.Mode) }}
 	clocks      = &need{try: tryClock}

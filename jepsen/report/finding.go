@@ -56,17 +56,17 @@ func stated(facts []fact) []fact {
 func (f *finding) facts(h *record) []fact {
 	last, next := h.faultsAround(f.Time)
 	if last == "" {
-		last = "none until then"
+		last = "none so far"
 	}
 	return stated([]fact{
-		{"promise", f.Promise.Text},
+		{"guarantee", f.Promise.Text},
 		{"what happened", f.Text},
 		{"queue", f.Queue},
 		{"topic", f.Topic},
 		{"message", f.Message},
-		{"nodes then", h.rolesAt(f.Time)},
+		{"node roles", h.rolesAt(f.Time)},
 		{"last fault", last},
 		{"next fault", next},
-		{"violations", Number(f.Count) + " of this promise"},
+		{"violations", Number(f.Count) + " of this property"},
 	})
 }

@@ -141,7 +141,7 @@ func (p *phrases) addIf(condition bool, format string, arguments ...any) {
 // describeCall tells what was asked. Count is the receive count of its handle, or 0.
 func describeCall(o *history.Operation, count int) string {
 	if o.Kind == history.Post {
-		return "the broker posts to the endpoint " + o.Subscription
+		return "delivery to endpoint " + o.Subscription
 	}
 	p := phrases{string(o.Kind) + " " + cmp.Or(o.Queue, o.Topic)}
 	p.addIf(o.Subscription != "" && o.Subscription != o.Queue, "subscription %s", o.Subscription)
@@ -153,13 +153,13 @@ func describeCall(o *history.Operation, count int) string {
 	case history.Subscribe, history.SetFilter:
 		p = append(p, o.Filter.String())
 	case history.Receive, history.Change:
-		p.addIf(o.Visibility >= 0, "hide for %s", o.Visibility)
-		p.addIf(o.Visibility < 0, "hide for the queue's timeout")
+		p.addIf(o.Visibility >= 0, "visibility timeout %s", o.Visibility)
+		p.addIf(o.Visibility < 0, "default visibility timeout")
 	}
 	p.addIf(o.Group != "", "group %s", o.Group)
-	p.addIf(o.DedupID != "", "deduplication id %s", o.DedupID)
+	p.addIf(o.DedupID != "", "deduplication ID %s", o.DedupID)
 	p.addIf(o.Delay > 0, "delay %s", o.Delay)
-	p.addIf(count > 0, "handle of count %d", count)
+	p.addIf(count > 0, "handle from receive %d", count)
 	p.addIf(o.Phase == history.Drain, "in the final drain")
 	return strings.Join(p, ", ")
 }

@@ -81,10 +81,10 @@ func newPage(r *Report, h *record) *page {
 		}
 		return c
 	}
-	p.Timeline, p.Clients = wholeRun("Faults and nodes"), wholeRun("Calls of each client")
+	p.Timeline, p.Clients = wholeRun("Faults and nodes"), wholeRun("Requests by client")
 	h.drawCluster(p.Timeline)
 	h.drawClients(p.Clients)
-	p.Rates, p.Latencies = wholeRun("Operations a second"), wholeRun("Latency")
+	p.Rates, p.Latencies = wholeRun("Operations per second"), wholeRun("Latency")
 	intervals := h.intervals()
 	drawRates(p.Rates, intervals)
 	drawLatencies(p.Latencies, intervals)

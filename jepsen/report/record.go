@@ -92,7 +92,7 @@ func (h *record) rolesAt(t time.Duration) string {
 func describeRole(s *history.Sample) string {
 	switch s.Role {
 	case "":
-		return "no answer"
+		return "no response"
 	case history.Leader:
 		return fmt.Sprintf("leader, term %d", s.Term)
 	}

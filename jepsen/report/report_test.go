@@ -95,7 +95,7 @@ func inOrder(t *testing.T, text string, parts ...string) string {
 func TestText(t *testing.T) {
 	text, _ := brokenLease().write(t)
 	rest := inOrder(t, text, "1,234", "1 kill", "clock, power: needs root", "1 redeliveries (TOO FEW: 50 needed)", "1 leader changes (1 needed)",
-		"VIOLATION P4-lease on node n2 at 6.000 s", "in flight", "5 s early", "kill on n1 from 3.000 s to 3.010 s", "2 of this promise",
+		"VIOLATION P4-lease on node n2 at 6.000 s", "in flight", "5 s early", "kill on n1 from 3.000 s to 3.010 s", "2 of this property",
 		"VIOLATION P1-loss at 8.000 s", "\nverdict: violation  seed=7 ops=1234 leader-changes=1\n")
 	if rest != "" {
 		t.Errorf("%q follows the verdict", rest)
@@ -116,22 +116,22 @@ func TestJSONKeepsEverything(t *testing.T) {
 
 func TestPageBeginsWithNodeTimeAndPromise(t *testing.T) {
 	_, page := brokenLease().write(t)
-	inOrder(t, page, "<h1>Promise P4-lease was broken on node n2 at 6.000 s</h1>", "in flight", "5 s early",
-		"n1: no answer; n2: leader, term 2", "kill on n1", "The life of message m", "#5 <b>proof</b>", "The whole run")
+	inOrder(t, page, "<h1>Property P4-lease was violated on node n2 at 6.000 s</h1>", "in flight", "5 s early",
+		"n1: no response; n2: leader, term 2", "kill on n1", "History of message m", "#5 <b>proof</b>", "The whole run")
 	if link := regexp.MustCompile(`<script|src=|href="[^#]|url\(|@import`).FindString(page); link != "" {
 		t.Errorf("the page has %s", link)
 	}
 }
 
 func TestPagesWithoutViolations(t *testing.T) {
-	for verdict, headline := range map[Verdict]string{Valid: "No promise was broken", Unknown: "proves too little", Error: "could not finish"} {
+	for verdict, headline := range map[Verdict]string{Valid: "No violations in", Unknown: "is inconclusive", Error: "could not finish"} {
 		s := scene{Report: Report{Verdict: verdict, Reasons: []string{"the reason"}}}
 		text, page := s.write(t)
 		inOrder(t, text, "the reason", "verdict: "+string(verdict))
 		inOrder(t, page, "<h1>", headline, "the reason")
 		s.operations = brokenLease().operations
 		_, page = s.write(t)
-		inOrder(t, page, "The life of message m<")
+		inOrder(t, page, "History of message m<")
 	}
 }
 
@@ -215,4 +215,16 @@ func TestLongRunHasSmallReport(t *testing.T) {
 	if text, page := s.write(t); len(text) > 20_000 || len(page) > 500_000 {
 		t.Errorf("%d bytes of text, %d of HTML", len(text), len(page))
 	}
+}
+
+func TestCountersKeepTheirNameInJSONOnly(t *testing.T) {
+	s := scene{Report: Report{Coverage: []Counter{{Name: checker.LeasesAcrossFaults, Count: 3}}}}
+	text, page := s.write(t)
+	inOrder(t, text, "3 visibility timeouts across a fault")
+	inOrder(t, page, "visibility timeouts across a fault")
+	var b bytes.Buffer
+	if err := s.WriteJSON(&b); err != nil {
+		t.Fatal(err)
+	}
+	inOrder(t, b.String(), `"name": "leases across a fault"`)
 }

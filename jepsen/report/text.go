@@ -34,7 +34,7 @@ func (r *Report) WriteText(w io.Writer, operations []history.Operation) error {
 		line("coverage:")
 	}
 	for _, c := range r.Coverage {
-		line("%11s %s%s", Number(c.Count), c.Name, c.demand())
+		line("%11s %s%s", Number(c.Count), c.Label(), c.demand())
 	}
 	h := newRecord(operations, nil)
 	for _, found := range r.findings() {

@@ -24,14 +24,14 @@ func (h *record) drawCluster(c *chart) {
 	for _, node := range first(h.nodes, maxNodeLanes) {
 		c.lane("", 0)
 		h.drawRoles(c, node)
-		calls[node].draw(c, "calls to "+node)
+		calls[node].draw(c, "requests to "+node)
 	}
-	calls[""].draw(c, "other calls")
+	calls[""].draw(c, "other requests")
 	var stalls strip
 	for _, s := range h.stalls {
 		stalls.cover(c, s.Call-s.Wait, s.Call, stalled)
 	}
-	stalls.draw(c, "harness stood still")
+	stalls.draw(c, "harness stalled")
 }
 
 // drawFaults puts each fault into the first lane that has room for its name. Those that

@@ -83,7 +83,7 @@ func (c *Client) manage(ctx context.Context, kind history.Kind, q Queue, value s
 				o.Value = out.Attributes[visibilityTimeout]
 			}
 		default:
-			err = fmt.Errorf("%s is no operation on a queue", kind)
+			err = fmt.Errorf("%s is not a queue operation", kind)
 		}
 		return err
 	})

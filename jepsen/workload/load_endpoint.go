@@ -78,7 +78,7 @@ func (l *endpointLoad) confirm(ctx context.Context, s *subscriber) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	case <-time.After(confirmationTime):
-		return fmt.Errorf("no token came within %s: the nodes cannot reach the address, or their settings refuse it", confirmationTime)
+		return fmt.Errorf("no confirmation token arrived within %s: the nodes cannot reach the address, or their settings deny it", confirmationTime)
 	case token := <-l.endpoint.tokens[s.name]:
 		c := l.env.NewClient()
 		return untilAnswered(ctx, func() error {

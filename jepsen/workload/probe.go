@@ -19,7 +19,7 @@ func (e *Env) ProbeNodes(ctx context.Context) (err error) {
 	name, nodes := e.Prefix+"-probe", e.Nodes()
 	for _, n := range nodes {
 		if _, err := e.clientOf(n).hasQueue(ctx, name); err != nil {
-			return fmt.Errorf("%s does not serve SQS to this client (is it the API port, are the keys right?): %w", n.Endpoint, err)
+			return fmt.Errorf("%s does not serve SQS to this client (check that it is the API port and that the credentials are valid): %w", n.Endpoint, err)
 		}
 	}
 	if len(nodes) == 1 {
@@ -28,7 +28,7 @@ func (e *Env) ProbeNodes(ctx context.Context) (err error) {
 	first := e.clientOf(nodes[0])
 	defer func() {
 		if failed := toTheEnd(ctx, func(ctx context.Context) error { return first.removeQueue(ctx, name) }); failed != nil {
-			err = errors.Join(err, fmt.Errorf("queue %s may be left: %w", name, failed))
+			err = errors.Join(err, fmt.Errorf("queue %s may remain: %w", name, failed))
 		}
 	}()
 	err = toTheEnd(ctx, func(ctx context.Context) error {
@@ -41,9 +41,9 @@ func (e *Env) ProbeNodes(ctx context.Context) (err error) {
 	for _, n := range nodes[1:] {
 		switch found, err := e.clientOf(n).hasQueue(ctx, name); {
 		case err != nil:
-			return fmt.Errorf("ask %s: %w", n.Endpoint, err)
+			return fmt.Errorf("query %s: %w", n.Endpoint, err)
 		case !found:
-			return fmt.Errorf("%s does not know a queue that %s has made: are they nodes of one cluster?", n.Endpoint, first.Endpoint)
+			return fmt.Errorf("%s cannot find a queue created through %s: check that both are nodes of the same cluster", n.Endpoint, first.Endpoint)
 		}
 	}
 	return nil

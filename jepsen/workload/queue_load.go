@@ -160,7 +160,7 @@ func (l *queueLoad) Drain(ctx context.Context) error {
 	c.Phase = history.Drain
 	for _, q := range slices.Backward(l.queues) {
 		if err := c.emptyQueue(ctx, q.Queue); err != nil {
-			return fmt.Errorf("empty queue %s: %w", q.Name, err)
+			return fmt.Errorf("drain queue %s: %w", q.Name, err)
 		}
 	}
 	return nil

@@ -43,7 +43,7 @@ func (r rig) send(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		r.note("send, "+client.name+": µs of the node", bar{most: 27}, node.Cost(0), node.Busy)
+		r.note("send, "+client.name+": node CPU µs", bar{most: 27}, node.Cost(0), node.Busy)
 		r.noteRate("send, "+client.name, client.send, node, echo)
 	}
 	return nil
@@ -65,8 +65,8 @@ func (r rig) batch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.note("ten at once: µs of the node a message", bar{most: 9}, node.Cost(0), node.Busy)
-	r.note("ten at once: messages/s", bar{}, node.Rate(), node.Busy)
+	r.note("batch of ten: node CPU µs per message", bar{most: 9}, node.Cost(0), node.Busy)
+	r.note("batch of ten: messages/s", bar{}, node.Rate(), node.Busy)
 	return nil
 }
 
@@ -80,7 +80,7 @@ func (r rig) single(ctx context.Context) error {
 }
 
 func (r rig) tail(ctx context.Context) (err error) {
-	open, err := r.halfRate(ctx, "half of the highest rate")
+	open, err := r.halfRate(ctx, "half of peak throughput")
 	if err != nil {
 		return err
 	}
@@ -89,11 +89,11 @@ func (r rig) tail(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, enforcing.Kill()) }()
-	signed, err := enforcing.halfRate(ctx, "the same with access control")
+	signed, err := enforcing.halfRate(ctx, "half of peak throughput, with access control")
 	if err != nil {
 		return err
 	}
-	r.note("access control, root key: more µs of the node a send", bar{most: 4}, signed.Cost(0)-open.Cost(0), signed.Busy)
+	r.note("access control, root key: extra node CPU µs per send", bar{most: 4}, signed.Cost(0)-open.Cost(0), signed.Busy)
 	return nil
 }
 
@@ -113,8 +113,8 @@ func (r rig) halfRate(ctx context.Context, work string) (turn.Result, error) {
 
 func (r rig) three(ctx context.Context) error {
 	costs := func(work string, t turn.Result) {
-		r.note(work+": µs of the leader", bar{most: 30}, t.Cost(0), t.Busy)
-		r.note(work+": µs of a follower", bar{most: 15}, (t.Cost(1)+t.Cost(2))/2, t.Busy)
+		r.note(work+": leader CPU µs", bar{most: 30}, t.Cost(0), t.Busy)
+		r.note(work+": follower CPU µs", bar{most: 15}, (t.Cost(1)+t.Cost(2))/2, t.Busy)
 	}
 	leader, err := r.load(ctx, "send", raw, 0)
 	if err != nil {

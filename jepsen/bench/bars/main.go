@@ -50,20 +50,20 @@ func parse(arguments []string) (options, error) {
 		names = append(names, g.name)
 	}
 	flags := flag.NewFlagSet("bars", flag.ExitOnError)
-	binary := flags.String("binary", "bin/holdfast", "the `program` to measure")
-	older := flags.String("older", "", "another `program`, measured by turns with it")
+	binary := flags.String("binary", "bin/holdfast", "the `binary` to measure")
+	older := flags.String("older", "", "a second `binary` to compare, in alternating runs")
 	only := flags.String("only", strings.Join(names, ","), "`groups` of rows")
 	rounds := flags.Int("rounds", 5, "how often each row is measured")
-	seconds := flags.Float64("seconds", 2, "length of a turn; all groups together have 20 turns a round for each program")
+	seconds := flags.Float64("seconds", 2, "duration of a run; all groups together take 20 runs per round for each binary")
 	_ = flags.Parse(arguments) // it exits on an error
 	o := options{binaries: []string{*binary}, rounds: *rounds, duration: time.Duration(*seconds * float64(time.Second))}
 	if o.rounds < 1 || o.duration <= 0 || flags.NArg() > 0 {
-		return o, errors.New("want flags only, and -rounds and -seconds above 0")
+		return o, errors.New("positional arguments are not accepted, and -rounds and -seconds must be greater than 0")
 	}
 	for name := range strings.SplitSeq(*only, ",") {
 		i := slices.Index(names, strings.TrimSpace(name))
 		if i < 0 {
-			return o, fmt.Errorf("-only %q: want some of %v", name, names)
+			return o, fmt.Errorf("-only %q: must be among %v", name, names)
 		}
 		o.groups = append(o.groups, groups[i])
 	}
@@ -85,7 +85,7 @@ func (o options) run(ctx context.Context, out, progress io.Writer) (err error) {
 		return err
 	}
 	if before.Busy > maxOtherWork {
-		_, _ = fmt.Fprintf(progress, "warning: other work keeps the cores %.0f %% busy; it raises costs and counts as busy\n", 100*before.Busy)
+		_, _ = fmt.Fprintf(progress, "warning: other processes keep the cores %.0f %% busy, which inflates the measured costs and utilization\n", 100*before.Busy)
 	}
 	var columns []*column
 	for _, binary := range o.binaries {

@@ -34,7 +34,7 @@ func (o options) measure(ctx context.Context, g group, c *column) (err error) {
 	r := rig{options: o, column: c}
 	// The temporary folder of the system may not be on a disk.
 	if r.dir, err = os.MkdirTemp(".", ".holdfast-bench-"); err != nil {
-		return fmt.Errorf("make data folder: %w", err)
+		return fmt.Errorf("create data directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(r.dir)) }()
 	if r.Holdfast, err = turn.StartHoldfast(ctx, c.binary, filepath.Join(r.dir, "open"), g.nodes); err != nil {
@@ -96,5 +96,5 @@ func (r rig) note(work string, b bar, value, busy float64) {
 // noteRate notes a rate, and its part of the echo's, which has a bar.
 func (r rig) noteRate(work string, least float64, node, echo turn.Result) {
 	r.note(work+": messages/s", bar{}, node.Rate(), node.Busy)
-	r.note(work+": of the echo's rate", bar{least: least}, node.Rate()/echo.Rate(), min(node.Busy, echo.Busy))
+	r.note(work+": fraction of echo server throughput", bar{least: least}, node.Rate()/echo.Rate(), min(node.Busy, echo.Busy))
 }

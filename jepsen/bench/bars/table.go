@@ -55,7 +55,7 @@ func table(columns []*column) string {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString("| work | bar | fdatasync |")
+	b.WriteString("| workload | target | fdatasync |")
 	for i, c := range columns {
 		fmt.Fprintf(&b, " %s | busy |", c.binary)
 		if i > 0 {

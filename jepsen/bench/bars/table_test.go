@@ -20,7 +20,7 @@ func TestTableJudgesTheMedianOfTheFirstProgram(t *testing.T) {
 		newer.add("waiting", bar{least: 2}, value, 0.8, 80)
 	}
 	older.add("cheap", bar{most: 2}, 1234.4, 1, 70) // and was interrupted
-	const want = `| work | bar | fdatasync | new | busy | old | busy | newer ÷ older |
+	const want = `| workload | target | fdatasync | new | busy | old | busy | newer ÷ older |
 |---|---|---|---|---|---|---|---|
 | cheap | ≤ 2: met | 80 µs | 2 (1 to 9) | 50 % | 1234 (1234 to 1234) | 100 % | 0.00729 (0.00729 to 0.00729) |
 | dear | ≤ 1: missed | 80 µs | 2 (1 to 9) | 50 % |

@@ -31,7 +31,7 @@ type work struct {
 
 var works = []work{
 	{title: "send", phase: "send", messages: 1},
-	{title: "ten at once", phase: "batch", messages: 10},
+	{title: "batch of ten", phase: "batch", messages: 10},
 	{title: "send + receive + delete", phase: "cycle", messages: 1, consumes: true},
 }
 
@@ -83,11 +83,11 @@ func installed(tools string, ids []string) ([]broker, error) {
 	for n, id := range ids {
 		i := slices.IndexFunc(peers, func(b broker) bool { return b.id == id })
 		if i < 0 || slices.Contains(ids[:n], id) {
-			return nil, fmt.Errorf("peer %q: want those of docs/peers.md, each once, after the flags", id)
+			return nil, fmt.Errorf("peer %q: must be one of those in docs/performance.md, named once, after the flags", id)
 		}
 		pins, err := os.ReadFile(filepath.Join(tools, id, "pins"))
 		if err != nil {
-			return nil, fmt.Errorf("%s is not installed, make bench-peers does that: %w", id, err)
+			return nil, fmt.Errorf("%s is not installed; run make bench-peers to install it: %w", id, err)
 		}
 		b := peers[i]
 		version, _, _ := strings.Cut(strings.TrimSpace(string(pins)), " ")

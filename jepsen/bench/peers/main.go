@@ -1,5 +1,5 @@
 // Command peers measures Holdfast by turns with other brokers and with emulators of SQS,
-// which install.sh has installed (make bench-peers). docs/peers.md has method and settings.
+// which install.sh has installed (make bench-peers). docs/performance.md has method and settings.
 // It is a separate module, so that Holdfast does not depend on the RabbitMQ and NATS clients.
 package main
 
@@ -43,17 +43,17 @@ func main() {
 
 func parse(arguments []string) (o options, err error) {
 	flags := flag.NewFlagSet("peers [flags] PEER...", flag.ExitOnError)
-	flags.StringVar(&o.binary, "binary", "bin/holdfast", "the `program` to measure")
-	flags.StringVar(&o.tools, "tools", ".tools/peers", "the `folder` that install.sh has filled")
-	flags.StringVar(&o.out, "out", "holdfast-runs/peers", "`folder` of table, picture and logs")
-	flags.StringVar(&o.client, "client", bench.Standard, "what speaks SQS: standard (net/http) or raw")
-	flags.IntVar(&o.rounds, "rounds", 5, "how often each work is measured")
-	seconds := flags.Float64("seconds", 3, "length of a turn; a round of all peers has 27")
+	flags.StringVar(&o.binary, "binary", "bin/holdfast", "the `binary` to measure")
+	flags.StringVar(&o.tools, "tools", ".tools/peers", "the `directory` that install.sh installed into")
+	flags.StringVar(&o.out, "out", "holdfast-runs/peers", "output `directory` for the table, chart and logs")
+	flags.StringVar(&o.client, "client", bench.Standard, "SQS client: standard (net/http) or raw")
+	flags.IntVar(&o.rounds, "rounds", 5, "how often each workload is measured")
+	seconds := flags.Float64("seconds", 3, "duration of a run; a round of all peers has 27 runs")
 	nodes := flags.Int("nodes", 0, "1 or 3 (default both)")
 	_ = flags.Parse(arguments) // it exits on an error
 	o.duration, o.sizes = time.Duration(*seconds*float64(time.Second)), map[int][]int{0: {1, 3}, 1: {1}, 3: {3}}[*nodes]
 	if o.rounds < 1 || o.duration <= 0 || o.sizes == nil {
-		return o, errors.New("want -rounds and -seconds above 0, and -nodes 1 or 3")
+		return o, errors.New("-rounds and -seconds must be greater than 0, and -nodes must be 1 or 3")
 	}
 	for _, path := range []*string{&o.binary, &o.tools} { // programs run in their data folders
 		if *path, err = filepath.Abs(*path); err != nil {

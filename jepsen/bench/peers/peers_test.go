@@ -52,7 +52,7 @@ func TestPageShowsSettingsAndVersions(t *testing.T) {
 		must(t, err)
 		return string(text)
 	}
-	page := read("../../../docs/peers.md")
+	page := read("../../../docs/performance.md")
 	files, err := settings.ReadDir("settings")
 	must(t, err)
 	for _, file := range files {

@@ -23,7 +23,7 @@ func (c *comparison) picture() string {
 		fmt.Fprintf(&b, `<text x="%d" y="%d" font-weight="%s">%s</text>`+"\n", x, y, weight, html.EscapeString(s))
 	}
 	panelHeight := (len(c.brokers) + 2) * lineHeight
-	text(margin, margin+lineHeight/2, "bold", "Messages a second; each panel has its own scale")
+	text(margin, margin+lineHeight/2, "bold", "Messages per second; each panel has its own scale")
 	top := margin + 2*lineHeight
 	for i, p := range c.panels {
 		x, y := margin+i/len(works)*panelWidth, top+i%len(works)*panelHeight
@@ -44,7 +44,7 @@ func (c *comparison) picture() string {
 	text(margin, bottom, "normal", c.caption())
 	text(margin, bottom+lineHeight, "normal", unsaturated)
 	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" role="img" font-family="sans-serif" font-size="13" fill="#1f2328">
-<title>Messages a second of Holdfast and its peers</title>
+<title>Messages per second of Holdfast and its peers</title>
 <rect width="100%%" height="100%%" fill="#fff"/>
 %s</svg>
 `, 2*(margin+panelWidth), bottom+lineHeight+margin, &b)

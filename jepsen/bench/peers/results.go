@@ -44,7 +44,7 @@ func (r *row) rate() float64 { return r.median(sample.Rate) }
 func (r *row) busy() float64 { return r.median(func(s sample) float64 { return s.Busy }) }
 
 // unsaturated explains the mark.
-var unsaturated = fmt.Sprintf("† The cores were less than %.0f %% busy: the broker waits, for the disk or for one thread.", 100*turn.Saturated)
+var unsaturated = fmt.Sprintf("† The cores were less than %.0f %% busy: the broker is limited by the disk or by a single thread.", 100*turn.Saturated)
 
 func (r *row) mark() string {
 	if r.busy() < turn.Saturated {
@@ -102,6 +102,6 @@ func (c *comparison) caption() string {
 			}
 		}
 	}
-	return fmt.Sprintf("%d publishers, %d bytes, %d cores for nodes and load, fdatasync %d µs, SQS by the %s client. Medians of turns of %g s.",
+	return fmt.Sprintf("%d publishers, %d bytes, %d cores for nodes and load, fdatasync %d µs, %s SQS client. Medians of %g s runs.",
 		publishers, bodySize, runtime.NumCPU(), turn.Median(syncs).Microseconds(), c.client, c.duration.Seconds())
 }

@@ -95,7 +95,7 @@ func (s *site) spawn(env []string, program string, arguments ...string) error {
 		defer close(gone)
 		_ = cmd.Wait() // the exit code is in ProcessState
 		select {
-		case s.ended <- fmt.Errorf("%s has ended (%v), see %s", filepath.Base(program), cmd.ProcessState, s.log.Name()):
+		case s.ended <- fmt.Errorf("%s has exited (%v), see %s", filepath.Base(program), cmd.ProcessState, s.log.Name()):
 		default:
 		}
 	}()
@@ -148,7 +148,7 @@ func (s *site) toolRate(ctx context.Context, pattern, program string, arguments 
 		}
 	}
 	if highest == 0 {
-		return 0, fmt.Errorf("the load tool named no rate, see %s", s.log.Name())
+		return 0, fmt.Errorf("the load tool reported no rate, see %s", s.log.Name())
 	}
 	return highest, nil
 }

@@ -13,7 +13,7 @@ func (c *comparison) table() string {
 	var b strings.Builder
 	fmt.Fprintln(&b, c.caption())
 	for _, p := range c.panels {
-		fmt.Fprintf(&b, "\n| %s | messages/s | lowest to highest (turns) | Holdfast does | p50, p99 | processor a message | busy | fdatasync |\n", p.title)
+		fmt.Fprintf(&b, "\n| %s | messages/s | lowest to highest (runs) | Holdfast's ratio | p50, p99 | CPU per message | busy | fdatasync |\n", p.title)
 		b.WriteString("|---|--:|--:|--:|--:|--:|--:|--:|\n")
 		for _, r := range p.rows {
 			rates, ratio := r.each(sample.Rate), ""

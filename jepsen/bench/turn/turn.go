@@ -49,7 +49,7 @@ func (t Turn) Run(ctx context.Context, steps []bench.Step) (Result, error) {
 		return Result{}, err
 	}
 	if r.Messages == 0 {
-		return Result{}, errors.New("no message got through")
+		return Result{}, errors.New("no message succeeded")
 	}
 	slices.Sort(latencies)
 	r.Usage, r.P50, r.P99 = usage, latencies[len(latencies)/2], latencies[len(latencies)*99/100]

@@ -68,7 +68,7 @@ func readCounters(pids []int) (counters, error) {
 		// The clock of clock_getcpuclockid(3): the ticks of /proc are too coarse for an idle node.
 		var used unix.Timespec
 		if err := unix.ClockGettime(int32(^pid<<3|2), &used); err != nil {
-			return c, fmt.Errorf("read processor time of process %d, which may have ended: %w", pid, err)
+			return c, fmt.Errorf("read CPU time of process %d, which may have exited: %w", pid, err)
 		}
 		c.cpu = append(c.cpu, time.Duration(used.Nano()))
 	}
