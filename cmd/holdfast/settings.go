@@ -13,6 +13,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/raftfsm"
 )
 
@@ -65,20 +66,39 @@ func (c *settingsGet) Run(out *console) error {
 		if !ok {
 			return fmt.Errorf("unknown setting %q: holdfast settings get lists all settings", c.Name)
 		}
+		noteOverrides(out, settings, c.Name)
 		if c.JSON {
 			return writeJSON(out.stdout, value)
 		}
 		_, err := fmt.Fprintln(out.stdout, value)
 		return err
 	}
+	names := slices.Sorted(maps.Keys(settings))
 	if c.JSON {
+		noteOverrides(out, settings, names...)
 		return writeJSON(out.stdout, settings)
 	}
+	overrides := admin.SettingOverrides(settings)
 	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
-	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		_, _ = fmt.Fprintf(table, "%s\t%s\n", name, settings[name])
+	for _, name := range names {
+		value := settings[name]
+		if override := overrides[name]; override != "" {
+			value += " (" + override + ")"
+		}
+		_, _ = fmt.Fprintf(table, "%s\t%s\n", name, value)
 	}
 	return flush(table)
+}
+
+// noteOverrides reports which of the named settings are overridden. It writes to stderr, because scripts read the
+// stored values from stdout.
+func noteOverrides(out *console, settings map[string]string, names ...string) {
+	overrides := admin.SettingOverrides(settings)
+	for _, name := range names {
+		if override := overrides[name]; override != "" {
+			_, _ = fmt.Fprintf(out.stderr, "note: %s is overridden (%s)\n", name, override)
+		}
+	}
 }
 
 // readSettings reads the settings in force from an admin port.
@@ -120,6 +140,7 @@ func (c *settingsSet) Run(out *console, parsed *kong.Context) error {
 	for _, warning := range functionLimitWarnings(c.Name, settings) {
 		_, _ = fmt.Fprintln(out.stderr, "warning:", warning)
 	}
+	noteOverrides(out, settings, c.Name)
 	if c.JSON {
 		return writeJSON(out.stdout, settings)
 	}

@@ -12,8 +12,9 @@ import (
 type clusterData struct {
 	admin.Cluster
 	Settings   map[string]string
-	NoSettings string // why they are not shown
-	Admin      string // the address of the port, for commands
+	Overrides  map[string]string // by setting: its effective value, where that differs
+	NoSettings string            // why they are not shown
+	Admin      string            // the address of the port, for commands
 
 	nowMS int64
 	cells map[string]string
@@ -31,6 +32,7 @@ func clusterPage(v *visit) error {
 	if err != nil {
 		c.NoSettings = err.Error()
 	}
+	c.Overrides = admin.SettingOverrides(c.Settings)
 	values := c.live()
 	c.cells = values.Cells
 	return v.render(view{
