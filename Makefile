@@ -40,21 +40,21 @@ help:
 need-go:
 	@command -v $(firstword $(GO)) > /dev/null || { echo '$(firstword $(GO)) is not on PATH. Install Go 1.26 or later: https://go.dev/dl/' >&2; exit 1; }
 
-## build: compile bin/holdfast, one static binary
+## build: compile the static binary bin/holdfast
 build: need-go
 	@[[ -e bin/holdfast ]] || echo 'The first build downloads and compiles the modules, which can take minutes.' >&2
 	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/holdfast ./cmd/holdfast
 
-## run: build and run one node on ./holdfast-data (flags in ARGS)
+## run: build and run one node with its data in ./holdfast-data (flags in ARGS)
 run: build
 	exec bin/holdfast serve $(ARGS)
 
-## cluster: three nodes on ./holdfast-cluster behind a balancer; Ctrl-C ends all (flags in ARGS)
+## cluster: run three nodes behind a load balancer, with data in ./holdfast-cluster (flags in ARGS)
 cluster: build
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	exec bin/holdfast-trial $(ARGS)
 
-## rolling: build, and restart the nodes of a running make cluster one by one (the same ARGS)
+## rolling: rebuild, then restart the nodes of a running make cluster one at a time (use the same ARGS)
 rolling: build
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	exec bin/holdfast-trial -roll $(ARGS)
@@ -78,13 +78,13 @@ report = $(GO) run ./internal/testenv/report
 .PHONY: test-tools
 test-tools: modules build $(GOTESTSUM)
 
-## test: every package, AWS conformance, recorded data directories and a leader kill; needs only Go
+## test: test every package, AWS conformance, recorded data directories and a leader failover (needs only Go)
 test: test-tools
 	@rm -f '$(RESULTS)'/*.json
 	@echo 'Running the tests. The first run compiles them, which takes minutes.' >&2
 	$(call go_test,$@,./...)
 
-## test-all: all that CI runs: test, then race, linters, privileged faults, harness, browser, packages, manual, fuzz
+## test-all: run everything in CI: test, race, linters, privileged faults, harness, browser, packages, manual, fuzz
 .PHONY: test-all prerequisites test-rest system-lane compute-lane deferred
 test-all: prerequisites test test-rest
 
@@ -119,7 +119,7 @@ peers := jepsen/bench/peers
 api: $(APIDIFF)
 	$(timed) .ci/api $(APIDIFF) $(API_RELEASE)
 
-## darwin: compile and vet for macOS, tests included
+## darwin: compile and vet the code and tests for macOS
 # Compiling without optimization is quicker. No file is specific to one architecture of macOS, so one is vetted.
 darwin_go = GOOS=darwin $(GO) $(1) -gcflags='all=-N -l'
 darwin:
@@ -133,7 +133,7 @@ test-peers:
 	@$(call fetch,$(GO) list -C $(peers) -deps -test ./... > /dev/null)
 	$(GO) test -C $(peers) -count=1 ./...
 
-## lint: the linters of .golangci.yml; those of the webhook checks and the console (needs Python 3 and Node.js)
+## lint: run the Go linters, and lint the webhook checks and the console (needs Python 3 and Node.js)
 lint: $(LINTER) lint-console
 	$(timed) $(LINTER) run ./...
 	cd $(peers) && ../../../$(LINTER) run ./...
@@ -155,7 +155,7 @@ $(parts): export HOLDFAST_TEST_ALL := 1
 $(parts): test-tools
 kills hosts manual test-packages cluster-tests test-cluster: FORMAT = testname
 
-## unit: the tests that run in one process
+## unit: run the in-process tests
 unit:
 	$(call go_test,$@,$(call packages))
 
@@ -170,7 +170,7 @@ mostly_sequential := -e /wal$$ -e /cmd/holdfast$$ -e /cluster/clock$$ -e /httpap
 concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|During(WriteLive|A?Snapshot)$$|Overlap|RaftOn|Outlive|StopEnds
 concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
 
-## race: those with goroutines, and a few kills, under the race detector
+## race: run the concurrent packages and a few crash tests under the race detector
 race:
 	$(call go_test,race,-race $(call packages,$(sequential) $(mostly_sequential)))
 	$(call go_test,race-sqs,-race -run '^TestFrozenStays$$' ./sqs)
@@ -178,28 +178,28 @@ race:
 	$(call go_test,race-cli,-race -run '$(concurrent_cli)' ./cmd/holdfast)
 	$(call go_test,race-kills,-race -run '^Test(Kill|ClusterKill)' ./jepsen)
 
-## race-all: race, and the slow packages that it leaves out or covers in part
+## race-all: run race, plus the slow packages that it skips or only partly covers
 .PHONY: race-all
 race-all: race
 	$(call go_test,$@,-race $$($(GO) list ./... | grep $(mostly_sequential)))
 
-## conformance: what AWS answers, in both protocols
+## conformance: compare responses with those of AWS, in the JSON and query protocols
 conformance:
 	$(call go_test,$@,./jepsen/conformance)
 
-## kills: kill -9 under load, stops, damaged logs, clients that leave
+## kills: test kill -9 under load, shutdowns, corrupt logs and client disconnects
 kills:
 	$(call go_test,$@,-skip '$(three)' ./jepsen)
 
-## hosts: overlays, shared folders, signals, memory limits, IPv6
+## hosts: test overlay and shared file systems, signals, memory limits and IPv6
 hosts:
 	$(call go_test,$@,./jepsen/hosts)
 
-## manual: the commands in the pages of docs/, against real processes
+## manual: run the commands in docs/ against real processes
 manual:
 	$(call go_test,$@,./jepsen/manual)
 
-## test-console: the console in Chromium, which is fetched if need be (arguments of playwright test in ARGS)
+## test-console: test the console in Chromium, downloading it if necessary (Playwright arguments in ARGS)
 .PHONY: test-console lint-console
 test-console: build lint-console
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
@@ -209,17 +209,17 @@ lint-console:
 	@$(call fetch,jepsen/console/run.sh install)
 	$(timed) jepsen/console/run.sh lint
 
-## docs: rewrite the tables of docs/ that come from the program
+## docs: regenerate the generated tables in docs/
 .PHONY: docs
 docs:
 	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./cmd/holdfast ./httpapi ./httpapi/admin
 
-## packages: archive, deb, rpm, image and chart in dist/ (fewer: ARGS='-arch amd64 -only deb')
+## packages: build the archives, deb, rpm, image and chart in dist/ (subset: ARGS='-arch amd64 -only deb')
 .PHONY: packages
 packages:
 	$(GO) run ./packaging/build $(ARGS)
 
-## test-packages: install and run what make packages builds
+## test-packages: install and run the packages that make packages builds
 .PHONY: test-packages
 test-packages:
 	$(call go_test,$@,./packaging/test/...)
@@ -227,33 +227,33 @@ test-packages:
 # The tests of three nodes.
 three := ^(TestCluster|TestThreeNodes|TestRollingRestart|TestStopOutlastsAPause|TestWipedNodes)
 
-## cluster-tests: three nodes: kills, cuts, disks, clocks, polls, snapshots
+## cluster-tests: test three nodes with crashes, partitions, disk and clock faults, long polls and snapshots
 cluster-tests:
 	$(call go_test,$@,-run '$(three)' ./jepsen)
 
-## test-cluster: the long form of the same, about two hours on two cores
+## test-cluster: run the long version of cluster-tests (about two hours on two cores)
 test-cluster: export HOLDFAST_LONG := 1
 test-cluster: TIMEOUT = 3h
 test-cluster: test-tools
 	$(call go_test,$@,-run '$(three)' ./jepsen)
 
-## harness: the ci profile of holdfast jepsen, with the faults that this user can inject (flags in ARGS)
+## harness: run the ci profile of holdfast jepsen with the faults that this user can inject (flags in ARGS)
 harness: build
 	rm -rf holdfast-runs/ci
 	$(timed) bin/holdfast jepsen run --profile ci --seed 1 --out holdfast-runs/ci $(if $(filter true,$(CI)),--mode netns) $(ARGS)
 	@if [[ $${CI-} == true ]] && grep -q '"skipped"' holdfast-runs/ci/report.json; then echo 'A skipped fault is a failure in CI.' >&2; exit 1; fi
 
-## soak: all faults, failpoints too, for HOURS (default 1), into the ledger (flags in ARGS)
+## soak: inject all faults and failpoints for HOURS (default 1), and record the run in the ledger (flags in ARGS)
 HOURS ?= 1
 soak:
 	$(GO) build -tags failpoint -ldflags '-X main.version=$(VERSION)' -o bin/holdfast-failpoints ./cmd/holdfast
 	exec bin/holdfast-failpoints jepsen soak --hours $(HOURS) --ledger jepsen/ledger.jsonl $(ARGS)
 
-## elasticmq: the harness against ElasticMQ in memory, left alone and restarted (needs Java and Maven)
+## elasticmq: run the harness against in-memory ElasticMQ, with and without restarts (needs Java and Maven)
 elasticmq: build
 	$(timed) jepsen/elasticmq/run.sh
 
-## fuzz: each fuzz target for FUZZTIME (default 10s)
+## fuzz: run each fuzz target for FUZZTIME (default 10s)
 FUZZTIME = 10s
 # One worker leaves a core to the tests of faults, beside which CI fuzzes.
 FUZZWORKERS = 1
@@ -273,18 +273,18 @@ fuzz:
 		done; \
 	done
 
-## bench: measure a node against its floors (text and bench.json), and what access control costs
+## bench: benchmark one node against disk and network baselines (text and bench.json), and measure access control overhead
 bench: build
 	$(GO) test ./httpapi -run '^$$' -bench VerifyAndDecide
 	bin/holdfast bench --floor --json bench.json
 
-## bench-bars: this build against the bars of speed; by turns with another: ARGS='-older PROGRAM'
+## bench-bars: check this build against the performance targets (compare with another build: ARGS='-older BINARY')
 .PHONY: bench-bars
 bench-bars: build
 	$(GO) build -o bin/holdfast-bars ./jepsen/bench/bars
 	exec bin/holdfast-bars $(ARGS)
 
-## bench-peers: by turns with the brokers and emulators of PEERS (needs micromamba, Java and Maven; flags in ARGS)
+## bench-peers: compare with the brokers and emulators in PEERS (needs micromamba, Java and Maven; flags in ARGS)
 PEERS ?= rabbitmq nats elasticmq fauxqs goaws
 .PHONY: bench-peers
 bench-peers: build
@@ -292,49 +292,49 @@ bench-peers: build
 	$(GO) build -C $(peers) -o "$$PWD/bin/holdfast-peers" .
 	exec bin/holdfast-peers -tools '$(TOOLS)/peers' $(ARGS) $(PEERS)
 
-## bench-cluster: failover time, delivery rate and the cost of the retry window on three nodes
+## bench-cluster: measure failover time, delivery throughput and retry window overhead on three nodes
 .PHONY: bench-cluster
 bench-cluster: build
 	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench Failover -benchtime 50x
 	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench 'PostRate|SendRetryCost' -benchtime 1x
 
-## bench-backlog: BACKLOG messages (default 10 million), received after a restart
+## bench-backlog: send BACKLOG messages (default 10 million), restart, and receive them
 BACKLOG ?= 10000000
 bench-backlog: build
 	bin/holdfast bench --backlog $(BACKLOG) --json bench-backlog.json
 
-## bench-scale: what ten times the usual costs; SCALE (default all): busy,queues,connections,backlog,groups,body
+## bench-scale: measure the cost of ten times the usual load; SCALE (default all): busy,queues,connections,backlog,groups,body
 SCALE ?= all
 .PHONY: bench-scale
 bench-scale: build
 	bin/holdfast bench --scale '$(SCALE)' --duration 10s --json bench-scale.json $(ARGS)
 
-## test-long: the long forms: slow cases, 100 kills, 10 power losses, 10 minutes a fuzz target
+## test-long: run the long tests: slow cases, 100 kills, 10 power losses, and 10 minutes per fuzz target
 test-long: export HOLDFAST_LONG := 1
 test-long: FUZZTIME = 10m
 test-long: FUZZWORKERS = $$(nproc)
 test-long: TIMEOUT = 3h
 test-long: unit conformance kills hosts manual test-console test-packages fuzz
 
-## test-clients: AWS CLI, boto3, JavaScript and Java SDKs against a node
+## test-clients: test the AWS CLI, boto3, and the JavaScript and Java SDKs against a node
 test-clients: build
 	$(timed) jepsen/clients/run.sh
 
-## record: keep data folders and answers of the commit RELEASE in jepsen/testdata (needs root)
+## record: save data directories and responses of the commit RELEASE in jepsen/testdata (needs root)
 record:
 	$(timed) $(GO) test -count=1 -v -run '^TestRecordRelease$$' ./jepsen -record $(RELEASE)
 
-## mutate: does a short test fail when a line of ROOM (default sqs) is broken? MUTANTS (default 400) are drawn
+## mutate: mutation-test the package ROOM (default sqs) with MUTANTS (default 400) random mutations
 ROOM ?= sqs
 MUTANTS ?= 400
 mutate:
 	$(timed) $(GO) run ./jepsen/mutate -mutants $(MUTANTS) ./$(ROOM)
 
-## mutants: does the fault harness find each bug of jepsen/mutants? (needs root; numbers and flags in ARGS)
+## mutants: check that the fault harness detects each bug in jepsen/mutants (needs root; numbers and flags in ARGS)
 mutants:
 	$(timed) $(GO) run ./jepsen/mutants $(ARGS)
 
-## ledger: rewrite the table of docs/ledger.md from jepsen/ledger.jsonl
+## ledger: regenerate the table in docs/ledger.md from jepsen/ledger.jsonl
 ledger:
 	$(GO) run ./cmd/holdfast jepsen ledger jepsen/ledger.jsonl --write docs/ledger.md
 

@@ -51,7 +51,7 @@ func TestUpgrading(t *testing.T) {
 	// A program that does not serve costs one node, which the next roll brings back first.
 	install(t, program, `[ "$1" != serve ] &&`)
 	said, code := p.Try("make rolling")
-	if code == 0 || !strings.Contains(said, "n1 has ended") || strings.Contains(said, "n2 has stopped") {
+	if code == 0 || !strings.Contains(said, "n1 exited") || strings.Contains(said, "n2 has stopped") {
 		t.Errorf("a roll of a broken program: got exit code %d and:\n%s", code, said)
 	}
 	install(t, program, "")

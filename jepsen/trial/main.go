@@ -31,13 +31,13 @@ const stopTimeout = 10 * time.Second
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	binary := flag.String("binary", "bin/holdfast", "the `program` to run")
-	data := flag.String("data", "holdfast-cluster", "`folder` of data and logs")
-	listen := flag.String("listen", "127.0.0.1:4566", "where the balancer listens, `HOST:PORT`")
-	admin := flag.String("admin", "127.0.0.1:4567", "where the balancer of the admin ports listens, `HOST:PORT`")
-	base := flag.Int("base", 4570, "the nodes use the three `ports` after this one, and those 10 and 20 further on")
-	insecure := flag.Bool("insecure", false, "listen on other addresses than loopback although nobody has to sign in")
-	roll := flag.Bool("roll", false, "restart the nodes of the running trial one by one")
+	binary := flag.String("binary", "bin/holdfast", "`path` of the holdfast binary")
+	data := flag.String("data", "holdfast-cluster", "`directory` for data and logs")
+	listen := flag.String("listen", "127.0.0.1:4566", "`HOST:PORT` of the load balancer for the API")
+	admin := flag.String("admin", "127.0.0.1:4567", "`HOST:PORT` of the load balancer for the admin ports")
+	base := flag.Int("base", 4570, "base `port`: node N uses base+N for the API, base+10+N for admin and base+20+N for peers")
+	insecure := flag.Bool("insecure", false, "allow non-loopback addresses, although authentication is disabled")
+	roll := flag.Bool("roll", false, "restart the nodes of the running cluster one at a time")
 	flag.Parse()
 	t := trial{binary: *binary, data: *data, listen: *listen, adminListen: *admin, base: *base, insecure: *insecure}
 	if err := t.check(); err != nil {
@@ -75,15 +75,15 @@ type child struct {
 // check refuses ports that cannot be, and to serve a network unless that is wanted.
 func (t *trial) check() error {
 	if last := t.base + 20 + nodes; t.base < 0 || last > 65535 {
-		return fmt.Errorf("-base %d: want 0 to %d", t.base, 65535-20-nodes)
+		return fmt.Errorf("-base %d: expected 0 to %d", t.base, 65535-20-nodes)
 	}
 	for _, port := range []struct{ flag, address string }{{"-listen", t.listen}, {"-admin", t.adminListen}} {
 		host, _, err := net.SplitHostPort(port.address)
 		if err != nil {
-			return fmt.Errorf("%s %q: want HOST:PORT", port.flag, port.address)
+			return fmt.Errorf("%s %q: expected HOST:PORT", port.flag, port.address)
 		}
 		if ip := net.ParseIP(host); !t.insecure && host != "localhost" && !ip.IsLoopback() {
-			return fmt.Errorf("%s %s is open to the network and nobody has to sign in: choose a loopback address, or say -insecure",
+			return fmt.Errorf("%s %s is open to the network and authentication is disabled: use a loopback address or pass -insecure",
 				port.flag, port.address)
 		}
 	}
@@ -103,11 +103,11 @@ func (t *trial) run(ctx context.Context) error {
 	}
 	ln, err := net.Listen("tcp", t.listen)
 	if err != nil {
-		return fmt.Errorf("open the load balancer's port: %w; stop what is using it, or choose another with ARGS='-listen HOST:PORT'", err)
+		return fmt.Errorf("open the load balancer's port: %w; stop the process that uses it, or choose another address with ARGS='-listen HOST:PORT'", err)
 	}
 	adminListener, err := net.Listen("tcp", t.adminListen)
 	if err != nil {
-		return fmt.Errorf("open the load balancer's admin port: %w; stop what is using it, or choose another with ARGS='-admin HOST:PORT'", err)
+		return fmt.Errorf("open the load balancer's admin port: %w; stop the process that uses it, or choose another address with ARGS='-admin HOST:PORT'", err)
 	}
 	balancer, admins, err := t.balancers()
 	if err != nil {
@@ -203,7 +203,7 @@ func (t *trial) startNode(ctx context.Context, i int) error {
 		defer close(c.ended)
 		_ = wait() // how it ended is in ProcessState
 		if ctx.Err() == nil && !c.drained.Load() {
-			say("n%d ended (%s)%s; to have it back, in another terminal:\n  %s %s",
+			say("n%d exited (%s)%s; to restart it, run this in another terminal:\n  %s %s",
 				i, cmd.ProcessState, t.reason(i, cmd.ProcessState, began), t.binary, strings.Join(t.arguments(i), " "))
 		}
 	}()
@@ -237,13 +237,13 @@ func (t *trial) explain() {
 	for i := 1; i <= nodes; i++ {
 		admins = append(admins, "http://"+t.admin(i))
 	}
-	say(`data    %s, logs of the nodes beside them
-api     http://%s, any node in turn
-admin   http://%s, likewise, for %s queue, topic, settings
+	say(`data    %s (data directories and node logs)
+api     http://%s (load balancer, round robin)
+admin   http://%s (load balancer for %s queue, topic and settings)
 console http://%s/console/
 nodes   http://%s, http://%s, http://%s
 status  %s status --admin %s
-try     kill -9 a node, or make rolling. Ctrl-C ends all.`,
+try     kill -9 a node to test failover, or run make rolling for a rolling restart. Ctrl-C stops all nodes.`,
 		t.data, t.listen, t.adminListen, t.binary, t.adminListen, t.api(1), t.api(2), t.api(3), t.binary, strings.Join(admins, ","))
 }
 

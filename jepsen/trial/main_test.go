@@ -18,14 +18,14 @@ func TestCheck(t *testing.T) {
 		{"standard", trial{listen: here, adminListen: here, base: 4570}, ""},
 		{"other loopback addresses", trial{listen: "localhost:1", adminListen: "[::1]:1"}, ""},
 		{"last ports", trial{listen: here, adminListen: here, base: 65512}, ""},
-		{"ports behind the last", trial{listen: here, adminListen: here, base: 65513}, "-base 65513: want 0 to 65512"},
+		{"ports behind the last", trial{listen: here, adminListen: here, base: 65513}, "-base 65513: expected 0 to 65512"},
 		{"ports before the first", trial{listen: here, adminListen: here, base: -1}, "-base -1"},
 		{"open", trial{listen: "0.0.0.0:4566", adminListen: here}, "-listen 0.0.0.0:4566 is open to the network"},
 		{"open, all addresses", trial{listen: ":4566", adminListen: here}, "-listen :4566 is open to the network"},
 		{"open admin port", trial{listen: here, adminListen: "10.0.0.1:4567"}, "-admin 10.0.0.1:4567 is open to the network"},
-		{"open by a name", trial{listen: "example.com:4566", adminListen: here}, "or say -insecure"},
+		{"open by a name", trial{listen: "example.com:4566", adminListen: here}, "or pass -insecure"},
 		{"open on purpose", trial{listen: "0.0.0.0:4566", adminListen: ":4567", insecure: true}, ""},
-		{"no port", trial{listen: "127.0.0.1", adminListen: here}, "want HOST:PORT"},
+		{"no port", trial{listen: "127.0.0.1", adminListen: here}, "expected HOST:PORT"},
 	} {
 		err := test.trial.check()
 		if test.want == "" && err != nil || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {

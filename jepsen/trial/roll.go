@@ -33,14 +33,14 @@ func (t *trial) askToRoll(ctx context.Context, progress io.Writer) error {
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return fmt.Errorf("does make cluster run, with the same ARGS? %w", err)
+		return fmt.Errorf("cannot reach the cluster; check that make cluster is running with the same ARGS: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("what listens at %s is not make cluster: it answers %s", t.adminListen, response.Status)
+		return fmt.Errorf("the server at %s was not started by make cluster: it responded with %s", t.adminListen, response.Status)
 	}
 	if _, err := io.Copy(progress, response.Body); err != nil {
-		return fmt.Errorf("the roll ends with the node at hand: %w", err)
+		return fmt.Errorf("the rolling restart will stop after the current node: %w", err)
 	}
 	if result := response.Trailer.Get(rollResult); result != rollDone {
 		return errors.New(result)
@@ -74,7 +74,7 @@ func (f flushing) Write(b []byte) (int, error) {
 // ready. Those that are down start first. If wanted ends, no further node is stopped.
 func (t *trial) roll(ctx, wanted context.Context, progress io.Writer) error {
 	if !t.starting.TryLock() {
-		return errors.New("another roll is under way")
+		return errors.New("another rolling restart is in progress")
 	}
 	defer t.starting.Unlock()
 	var up, down []int
@@ -138,9 +138,9 @@ func (t *trial) bringUp(ctx context.Context, progress io.Writer, which ...int) e
 		for t.checkReady(ctx, i) != nil {
 			select {
 			case <-t.children[i].ended:
-				return fmt.Errorf("n%d has ended, and the others are left as they are: see %s.log", i, t.folder(i))
+				return fmt.Errorf("n%d exited, so the remaining nodes were not restarted: see %s.log", i, t.folder(i))
 			case <-deadline:
-				return fmt.Errorf("n%d is not ready after %v, and the others are left as they are: see %s.log", i, rollPatience, t.folder(i))
+				return fmt.Errorf("n%d is not ready after %v, so the remaining nodes were not restarted: see %s.log", i, rollPatience, t.folder(i))
 			case <-time.After(readyPoll):
 			}
 		}
