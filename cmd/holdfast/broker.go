@@ -296,7 +296,7 @@ func (b *broker) stop() {
 	answers, cancelAnswers := context.WithTimeout(ctx, answerTimeout)
 	defer cancelAnswers()
 	if err := errors.Join(b.api.Shutdown(answers), b.admin.Shutdown(answers)); err != nil {
-		b.log.Warn("connections broken before their answers", "err", err)
+		b.log.Warn("shutdown closed connections with requests still in progress", "err", err)
 	}
 	b.breakConnections()
 	b.stopAudit()
@@ -306,12 +306,12 @@ func (b *broker) stop() {
 	select {
 	case err := <-closed:
 		if err != nil {
-			b.log.Error("node not closed cleanly", "err", err)
+			b.log.Error("node did not shut down cleanly", "err", err)
 			return
 		}
 		b.log.Info("stopped")
 	case <-ctx.Done():
-		b.log.Warn("node still closing: left behind")
+		b.log.Warn("shutdown timed out; exiting without waiting for the node to close")
 	}
 }
 
@@ -334,7 +334,7 @@ func (b *broker) failStop(code int, reason error) {
 	b.failed.Store(&exitError{code, reason}) // before the ports end, which wait sees
 	b.breakConnections()
 	time.AfterFunc(lastWordTimeout, func() { b.exit(code) }) // whoever reads the log may hang as well
-	b.log.Error("node ends itself", "exit_code", code, "err", reason)
+	b.log.Error("node is exiting after a fatal error", "exit_code", code, "err", reason)
 	b.leftovers.remove(b.log)
 	b.exit(code)
 }

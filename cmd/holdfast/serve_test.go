@@ -101,7 +101,7 @@ func awaitUnlocked(path string) error {
 // checkNothingHeldUp holds that the stop did not give up waiting for an answer.
 func (s *served) checkNothingHeldUp() {
 	s.t.Helper()
-	if strings.Contains(s.log.String(), "connections broken before their answers") {
+	if strings.Contains(s.log.String(), "requests still in progress") {
 		s.t.Error("an answer held up the stop until it was given up")
 	}
 }

@@ -12,15 +12,15 @@ var archiveMetrics = []struct {
 	kind       prometheus.ValueType
 	of         func(a *sns.ArchiveCensus) uint64
 }{
-	{"approximate_number_of_messages_archived", "Messages in the archive.", prometheus.GaugeValue, func(a *sns.ArchiveCensus) uint64 { return a.Messages }},
+	{"approximate_number_of_messages_archived", "Messages in the topic's archive.", prometheus.GaugeValue, func(a *sns.ArchiveCensus) uint64 { return a.Messages }},
 	{"approximate_number_of_bytes_archived", "Size of the messages in the archive.", prometheus.GaugeValue, func(a *sns.ArchiveCensus) uint64 { return a.Bytes }},
 	{"number_of_messages_archive_processing_total", "Messages added to the archive.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.Archived }},
 	{"number_of_bytes_archive_processing_total", "Size of the messages added to the archive.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.ArchivedBytes }},
-	{"number_of_replayed_notifications_delivered_total", "Copies that replays brought to their queue.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.ReplayDelivered }},
-	{"number_of_replayed_notifications_failed_total", "Copies of replays that their queue did not take.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.ReplayFailed }},
-	{"replay_unreadable_messages_total", "Messages that replays skipped because their bodies are damaged.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.Unreadable }},
-	{"replay_withheld_messages_total", "Publishes that came after the EndingPoint of a subscription.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.Withheld }},
-	{"replay_backlog_messages", "Messages that replays have yet to go over.", prometheus.GaugeValue, replayBacklog},
+	{"number_of_replayed_notifications_delivered_total", "Replayed notifications delivered to a queue.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.ReplayDelivered }},
+	{"number_of_replayed_notifications_failed_total", "Replayed notifications that could not be delivered to their queue.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.ReplayFailed }},
+	{"replay_unreadable_messages_total", "Messages that replays skipped because their bodies are corrupt.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.Unreadable }},
+	{"replay_withheld_messages_total", "Messages withheld from a subscription because they were published after its replay's EndingPoint.", prometheus.CounterValue, func(a *sns.ArchiveCensus) uint64 { return a.Withheld }},
+	{"replay_backlog_messages", "Archived messages that running replays have not processed yet.", prometheus.GaugeValue, replayBacklog},
 }
 
 func replayBacklog(a *sns.ArchiveCensus) (left uint64) {

@@ -13,7 +13,7 @@ func auditMetrics(log *audit.Log) []prometheus.Collector {
 	}
 	events := func(outcome string, count func() uint64) prometheus.Collector {
 		return prometheus.NewCounterFunc(prometheus.CounterOpts{
-			Name: "holdfast_audit_events_total", Help: "Events of the audit log, by what became of them.",
+			Name: "holdfast_audit_events_total", Help: "Audit events by outcome: written, lost or suppressed.",
 			ConstLabels: prometheus.Labels{"outcome": outcome},
 		}, func() float64 { return float64(count()) })
 	}

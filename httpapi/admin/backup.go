@@ -69,7 +69,7 @@ func backupMetrics(status func() backup.Status) []prometheus.Collector {
 	}
 	return []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "holdfast_backup_age_seconds", Help: "Time since the last good scheduled backup began; +Inf if there is none.",
+			Name: "holdfast_backup_age_seconds", Help: "Time since the last successful scheduled backup started; +Inf if there is none.",
 		}, func() float64 {
 			if s := status(); s.File != "" {
 				return s.Age.Seconds()

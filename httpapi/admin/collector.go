@@ -28,43 +28,43 @@ type metric struct {
 
 var nodeMetrics = []metric{
 	{
-		description("raft_term", "Current term."), prometheus.GaugeValue,
+		description("raft_term", "Current Raft term."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Term) },
 	},
 	{
-		description("raft_commit_index", "Index of the last entry known to be on a majority."), prometheus.GaugeValue,
+		description("raft_commit_index", "Index of the last Raft log entry known to be committed."), prometheus.GaugeValue,
 		ofGroup(func(g *cluster.GroupStatus) float64 { return float64(g.Commit) }),
 	},
 	{
-		description("raft_applied_index", "Index of the last entry applied."), prometheus.GaugeValue,
+		description("raft_applied_index", "Index of the last Raft log entry applied to the state machine."), prometheus.GaugeValue,
 		ofGroup(func(g *cluster.GroupStatus) float64 { return float64(g.Applied) }),
 	},
 	{
-		description("raft_snapshot_index", "Index of the newest snapshot."), prometheus.GaugeValue,
+		description("raft_snapshot_index", "Raft log index of the latest snapshot."), prometheus.GaugeValue,
 		ofGroup(func(g *cluster.GroupStatus) float64 { return float64(g.Snapshot) }),
 	},
 	{
-		description("raft_log_bytes", "Size of the log on disk."), prometheus.GaugeValue,
+		description("raft_log_bytes", "Size of the Raft log on disk."), prometheus.GaugeValue,
 		ofGroup(func(g *cluster.GroupStatus) float64 { return float64(g.LogBytes) }),
 	},
 	{
-		description("raft_is_leader", "1 on the leader."), prometheus.GaugeValue,
+		description("raft_is_leader", "1 if this node is the leader, otherwise 0."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return oneIf(s.Role == "leader") },
 	},
 	{
-		description("raft_leader_changes_total", "Changes of leader seen by this process."), prometheus.CounterValue,
+		description("raft_leader_changes_total", "Leader changes observed by this process."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.LeaderChanges) },
 	},
 	{
-		description("raft_entries_total", "Entries proposed."), prometheus.CounterValue,
+		description("raft_entries_total", "Raft log entries proposed."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Entries) },
 	},
 	{
-		description("raft_entry_bytes_total", "Size of the entries proposed."), prometheus.CounterValue,
+		description("raft_entry_bytes_total", "Total size of the Raft log entries proposed."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.EntryBytes) },
 	},
 	{
-		description("raft_commands_total", "Commands in the entries proposed."), prometheus.CounterValue,
+		description("raft_commands_total", "Commands in the proposed Raft log entries. One entry can batch several commands."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Commands) },
 	},
 	{
@@ -72,51 +72,51 @@ var nodeMetrics = []metric{
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Snapshots) },
 	},
 	{
-		description("refused_commands_total", "Commands held back until their deadline by a limit."), prometheus.CounterValue,
+		description("refused_commands_total", "Commands that timed out under backpressure."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Refused) },
 	},
 	{
-		description("panics_total", "Panics that were contained while applying commands. One in a queue or topic closes it."), prometheus.CounterValue,
+		description("panics_total", "Panics recovered while applying commands. A panic in a queue or topic takes that resource out of service."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Panics) },
 	},
 	{
-		description("parked_polls", "Receives that wait for a message."), prometheus.GaugeValue,
+		description("parked_polls", "Long polls that are waiting for a message."), prometheus.GaugeValue,
 		ofGroup(func(g *cluster.GroupStatus) float64 { return float64(g.ParkedPolls) }),
 	},
 	{
-		description("pending_body_bytes", "Message bodies that are in no snapshot yet."), prometheus.GaugeValue,
+		description("pending_body_bytes", "Size of the message bodies that are not yet in a snapshot."), prometheus.GaugeValue,
 		ofGroup(func(g *cluster.GroupStatus) float64 { return float64(g.PendingBytes) }),
 	},
 	{
-		description("disk_free_bytes", "Free space under the data folder."), prometheus.GaugeValue,
+		description("disk_free_bytes", "Free space on the file system of the data directory."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.FreeBytes) },
 	},
 	{
-		description("disk_reserve_bytes", "Free space below which sends are held."), prometheus.GaugeValue,
+		description("disk_reserve_bytes", "Free disk space below which sends are throttled."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.ReserveBytes) },
 	},
 	{
-		description("memory_heap_bytes", "Heap that the last garbage collection left."), prometheus.GaugeValue,
+		description("memory_heap_bytes", "Live heap size after the last garbage collection."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Memory.HeapBytes) },
 	},
 	{
-		description("memory_limit_bytes", "Heap above which sends are held."), prometheus.GaugeValue,
+		description("memory_limit_bytes", "Heap size above which sends are throttled."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Memory.LimitBytes) },
 	},
 	{
-		description("ready", "1 when the node takes requests."), prometheus.GaugeValue,
+		description("ready", "1 if this node is ready to serve requests, otherwise 0."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return oneIf(s.Ready) },
 	},
 	{
-		description("clock_offset_seconds", "How far the wall clock of this node is ahead of cluster time."), prometheus.GaugeValue,
+		description("clock_offset_seconds", "Offset of this node's wall clock from cluster time; positive if the wall clock is ahead."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return s.Time.WallOffset.Seconds() },
 	},
 	{
-		description("sqs_queues", "Queues."), prometheus.GaugeValue,
+		description("sqs_queues", "Number of queues."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Totals.Queues) },
 	},
 	{
-		description("sqs_deleted_queue_messages_total", "Messages that were in a queue when it was deleted."), prometheus.CounterValue,
+		description("sqs_deleted_queue_messages_total", "Messages discarded because their queue was deleted."), prometheus.CounterValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Totals.DeletedWithQueues) },
 	},
 }
@@ -139,17 +139,17 @@ func oneIf(yes bool) float64 {
 
 var (
 	sendsHeldDescription = prometheus.NewDesc("holdfast_sends_held",
-		"1 while sends, and what else makes the state larger, are held back for this reason.", []string{"reason"}, nil)
+		"1 while sends and other requests that grow the state are throttled for this reason.", []string{"reason"}, nil)
 	nearLimitDescription = prometheus.NewDesc("holdfast_near_limit",
-		"1 while this node is near a limit at which sends are held back, or at it.", []string{"limit"}, nil)
+		"1 while this node is near or at a limit that throttles sends.", []string{"limit"}, nil)
 	memberUpDescription = prometheus.NewDesc("holdfast_member_up",
-		"1 for a member that answers this node, and for the node itself.", []string{"member"}, nil)
+		"1 if the member is reachable from this node, or is this node.", []string{"member"}, nil)
 	memberLagDescription = prometheus.NewDesc("holdfast_member_lag_entries",
-		"Entries that this node has applied, and the member has not.", []string{"member"}, nil)
+		"Raft log entries that this node has applied but the member has not.", []string{"member"}, nil)
 	droppedDescription = prometheus.NewDesc("holdfast_dropped_messages_total",
-		"Messages and deliveries that were dropped without a request to drop them; the same on every node.", []string{"cause"}, nil)
+		"Messages and deliveries dropped without an explicit request. Every node reports the cluster-wide count.", []string{"cause"}, nil)
 	buildDescription = prometheus.NewDesc("holdfast_build_info",
-		"Always 1; tells the name of the node and the version of its program.", []string{"member", "version"}, nil)
+		"Always 1. The labels give the node's name and Holdfast version.", []string{"member", "version"}, nil)
 )
 
 // collectConditions tells what is wrong by this node's word: a series for each reason
@@ -168,7 +168,7 @@ func collectConditions(out chan<- prometheus.Metric, s *cluster.Status) {
 	}
 }
 
-var fsyncDescription = description("wal_fsync_seconds", "Time to write log entries and make them durable.")
+var fsyncDescription = description("wal_fsync_seconds", "Latency of writing and syncing Raft log entries.")
 
 // Describe implements prometheus.Collector. It tells nothing, which has the registry
 // accept the series of queues and topics with both sets of labels; a scrape has only
@@ -215,7 +215,7 @@ func newHistogram(desc *prometheus.Desc, h cluster.Histogram) prometheus.Metric 
 type certificateCollector struct{ certificates func() []Certificate }
 
 var notAfterDescription = prometheus.NewDesc("holdfast_certificate_not_after_seconds",
-	"When a certificate expires, as Unix time: peer, its authority (peer-ca), api.", []string{"certificate"}, nil)
+	"Expiration of the peer, peer-ca or api certificate, as Unix time.", []string{"certificate"}, nil)
 
 // Describe implements prometheus.Collector.
 func (c *certificateCollector) Describe(out chan<- *prometheus.Desc) { out <- notAfterDescription }

@@ -12,39 +12,39 @@ import (
 // figureMetrics are the QueueFigures as metrics. Rates are left to Prometheus.
 var figureMetrics = []queueMetric{
 	{
-		"poison_messages", "Messages that were received three times or more and are still there.",
+		"poison_messages", "Messages in the queue that have been received at least three times.",
 		prometheus.GaugeValue, func(q *queueReading) float64 { return float64(q.Poison.Count) },
 	},
 	{
-		"age_of_oldest_poison_message_seconds", "Time since the oldest message was sent that was received three times or more.",
+		"age_of_oldest_poison_message_seconds", "Age of the oldest message that has been received at least three times.",
 		prometheus.GaugeValue, func(q *queueReading) float64 { return q.poisonAge.Seconds() },
 	},
 	{
-		"locked_groups", "Groups of a FIFO queue whose first message was received and is still there.",
+		"locked_groups", "FIFO message groups whose first message has been received but not deleted.",
 		prometheus.GaugeValue, func(q *queueReading) float64 { return float64(q.LockedGroups) },
 	},
 	{
-		"longest_group_lock_seconds", "Time for which one message has kept its group of a FIFO queue locked, at most.",
+		"longest_group_lock_seconds", "Longest time for which a message has been blocking its FIFO message group.",
 		prometheus.GaugeValue, func(q *queueReading) float64 { return q.lockAge.Seconds() },
 	},
 	{
-		"time_to_drain_seconds", "Time until the queue is empty at the present rates; +Inf if it does not drain.",
+		"time_to_drain_seconds", "Estimated time until the queue is empty at current rates; +Inf if the backlog is not shrinking.",
 		prometheus.GaugeValue, func(q *queueReading) float64 { return q.drainSeconds },
 	},
 	{
-		"processing_time_p99_seconds", "99th percentile of the recent times from a receive to its delete.",
+		"processing_time_p99_seconds", "99th percentile of the time between receiving and deleting recent messages.",
 		prometheus.GaugeValue, func(q *queueReading) float64 { return q.Activity.Processing.P99.Seconds() },
 	},
 	{
-		"lapsed_leases_total", "Visibility timeouts that ran out before a delete.",
+		"lapsed_leases_total", "Visibility timeouts that expired before the message was deleted.",
 		prometheus.CounterValue, func(q *queueReading) float64 { return float64(q.Activity.LapsedLeases) },
 	},
 	{
-		"outdated_deletes_total", "Deletes with a receipt handle whose lease was over.",
+		"outdated_deletes_total", "Deletes with a receipt handle whose visibility timeout had expired.",
 		prometheus.CounterValue, func(q *queueReading) float64 { return float64(q.Activity.OutdatedDeletes) },
 	},
 	{
-		"outdated_visibility_changes_total", "Changes of visibility with a receipt handle whose lease was over.",
+		"outdated_visibility_changes_total", "Visibility changes with a receipt handle whose visibility timeout had expired.",
 		prometheus.CounterValue, func(q *queueReading) float64 { return float64(q.Activity.OutdatedChanges) },
 	},
 }
@@ -81,8 +81,8 @@ func newGroupDescriptions(fixed prometheus.Labels) groupDescriptions {
 	labels := []string{"account", "queue", "group"}
 	return groupDescriptions{
 		locked: prometheus.NewDesc("holdfast_sqs_longest_locked_group_waiting_messages",
-			"Messages that wait in the group that is locked longest, if that is a minute or more.", labels, fixed),
-		noisy: prometheus.NewDesc("holdfast_sqs_noisiest_group_messages", "Messages of the noisy group that has most.", labels, fixed),
+			"Messages waiting in the longest-blocked FIFO message group, once it has been blocked for a minute.", labels, fixed),
+		noisy: prometheus.NewDesc("holdfast_sqs_noisiest_group_messages", "Messages in the largest noisy message group.", labels, fixed),
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 
 var findingDescriptions = map[trouble.SubjectType]*prometheus.Desc{
 	trouble.QueueSubject: prometheus.NewDesc("holdfast_sqs_findings",
-		"Findings of trouble on a queue; only while there are any, and only from the leader.", []string{"account", "queue", "kind"}, nil),
+		"Active problems found on a queue. Only the leader reports this metric, and only while a problem exists.", []string{"account", "queue", "kind"}, nil),
 	trouble.TopicSubject: prometheus.NewDesc("holdfast_sns_findings",
-		"Findings of trouble on a topic; only while there are any, and only from the leader.", []string{"account", "topic", "kind"}, nil),
+		"Active problems found on a topic. Only the leader reports this metric, and only while a problem exists.", []string{"account", "topic", "kind"}, nil),
 }
 
 // collectFindings lets alerts go by the same rules as `holdfast doctor queues`. Of each kind, the

@@ -20,11 +20,11 @@ var jobMetrics = []jobMetric{
 	{"number_of_notifications_failed_total", helpFailed, prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.Failed }},
 	{"number_of_notifications_redriven_to_dlq_total", helpRedriven, prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.Redriven }},
 	{"number_of_notifications_failed_to_redrive_to_dlq_total", helpRedriveFailed, prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.RedriveFailed }},
-	{"attempts_total", "Calls of endpoints.", prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.Attempts }},
-	{"failed_attempts_total", "Calls of endpoints that failed.", prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.FailedAttempts }},
-	{"dropped_jobs_total", "Jobs dropped by an operator, or with their subscription.", prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.Dropped }},
-	{"jobs", "Deliveries that have not succeeded yet.", prometheus.GaugeValue, func(c *sns.JobCensus) uint64 { return uint64(c.Jobs) }},
-	{"subscriptions_paused", "Subscriptions whose endpoint is not called.", prometheus.GaugeValue, func(c *sns.JobCensus) uint64 { return uint64(c.Paused) }},
+	{"attempts_total", "Delivery attempts to endpoints.", prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.Attempts }},
+	{"failed_attempts_total", "Failed delivery attempts to endpoints.", prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.FailedAttempts }},
+	{"dropped_jobs_total", "Pending deliveries dropped by an operator or because their subscription was deleted.", prometheus.CounterValue, func(c *sns.JobCensus) uint64 { return c.Dropped }},
+	{"jobs", "Pending deliveries to endpoints.", prometheus.GaugeValue, func(c *sns.JobCensus) uint64 { return uint64(c.Jobs) }},
+	{"subscriptions_paused", "Subscriptions whose deliveries are paused.", prometheus.GaugeValue, func(c *sns.JobCensus) uint64 { return uint64(c.Paused) }},
 }
 
 // jobDescriptions are the descriptions of jobMetrics, and of the oldest due job.
@@ -38,7 +38,7 @@ func newJobDescriptions(fixed prometheus.Labels) (d jobDescriptions) {
 	for _, m := range jobMetrics {
 		d.metrics = append(d.metrics, prometheus.NewDesc("holdfast_sns_"+m.name, m.help, labels, fixed))
 	}
-	d.oldestDue = prometheus.NewDesc("holdfast_sns_oldest_due_job_seconds", "For how long the oldest due job has been due.", labels, fixed)
+	d.oldestDue = prometheus.NewDesc("holdfast_sns_oldest_due_job_seconds", "Time for which the most overdue pending delivery has been due.", labels, fixed)
 	return d
 }
 
@@ -46,10 +46,10 @@ var (
 	leaderJobs   = newJobDescriptions(nil)
 	followerJobs = newJobDescriptions(prometheus.Labels{"role": "follower"})
 
-	runningAttempts  = description("sns_running_attempts", "Calls of endpoints that this node has open.")
-	failingEndpoints = description("sns_failing_endpoints", "Endpoints whose last call by this node failed.")
-	openBreakers     = description("sns_open_breakers", "Subscriptions limited to one attempt at a time because they keep failing.")
-	refusedAddresses = description("sns_refused_addresses_total", "Calls that this node did not make, since the address is forbidden.")
+	runningAttempts  = description("sns_running_attempts", "Delivery attempts in progress on this node.")
+	failingEndpoints = description("sns_failing_endpoints", "Endpoints whose last delivery attempt from this node failed.")
+	openBreakers     = description("sns_open_breakers", "Subscriptions with an open circuit breaker, which limits them to one attempt at a time.")
+	refusedAddresses = description("sns_refused_addresses_total", "Delivery attempts that this node blocked because the address is not allowed.")
 )
 
 func collectJobs(out chan<- prometheus.Metric, census []sns.JobCensus, now sns.Time, leads bool) {

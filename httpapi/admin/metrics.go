@@ -44,16 +44,16 @@ func NewMetrics() *Metrics {
 		registry: prometheus.NewRegistry(),
 		requests: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "holdfast_http_request_seconds",
-			Help:    "Time from the end of a request to the start of its answer; long polls include their wait.",
+			Help:    "Latency from reading a request to starting its response, including the wait time of long polls.",
 			Buckets: prometheus.ExponentialBuckets(250e-6, 2, 18), // to 33 s; a long poll takes up to 20
 		}, []string{"action", "code"}),
 		overQuota: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_quota_refusals_total",
-			Help: "Requests that this node refused for a quota of their account.",
+			Help: "Requests that this node rejected because they exceeded an account quota.",
 		}, []string{"account", "quota"}),
 		unsentSMS: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "holdfast_sns_unsent_sms_total",
-			Help: "Publishes to a PhoneNumber that this node accepted. Holdfast sends no text messages.",
+			Help: "Publishes to a PhoneNumber that this node accepted. Holdfast does not send SMS.",
 		}),
 		series: map[requestKey]prometheus.Observer{},
 	}

@@ -23,22 +23,27 @@ func TestDocsMetrics(t *testing.T) {
 		"holdfast_sqs_": {{"name", "type", "labels", "meaning", "CloudWatch"}},
 		"holdfast_sns_": {{"name", "type", "labels", "meaning", "CloudWatch"}},
 	}
-	family := regexp.MustCompile(`# HELP (holdfast_(?:s[qn]s_)?)(\w+) (.*)\n# TYPE \w+ (\w+)\n(.*)`)
-	label := regexp.MustCompile(`(\w+)="[^"]`)
+	family := regexp.MustCompile(`# HELP (holdfast_(?:s[qn]s_)?)(\w+) (.*)\n# TYPE \w+ (\w+)\n((?:[^#].*\n)+)`)
 	for _, match := range family.FindAllStringSubmatch(scrapeEverything(t), -1) {
-		prefix, name, help, kind, sample := match[1], match[2], match[3], match[4], match[5]
-		var labels []string
-		for _, l := range label.FindAllStringSubmatch(sample, -1) {
-			if l[1] != "le" {
-				labels = append(labels, l[1])
-			}
-		}
-		row := []string{table.Code(prefix + name), kind, strings.Join(labels, ", "), help, cloudWatchName(name)}
+		prefix, name, help, kind, samples := match[1], match[2], match[3], match[4], match[5]
+		row := []string{table.Code(prefix + name), kind, strings.Join(labelNames(samples), ", "), help, cloudWatchName(name)}
 		tables[prefix] = append(tables[prefix], row[:len(tables[prefix][0])])
 	}
 	for prefix, rows := range tables {
 		table.Check(t, "../../docs/metrics.md", strings.TrimSuffix(prefix, "_"), rows)
 	}
+}
+
+// labelNames returns the labels of all samples of a metric. A label counts even where it is empty, as account is in
+// the aggregated series. The exceptions are the bucket bound, and the protocol of metrics that never have one.
+func labelNames(samples string) (names []string) {
+	for _, label := range regexp.MustCompile(`(\w+)="([^"]*)"`).FindAllStringSubmatch(samples, -1) {
+		if name, value := label[1], label[2]; name != "le" && (name != "protocol" || value != "") {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // cloudWatchName is empty for a metric that AWS does not have.

@@ -32,43 +32,43 @@ type queueReading struct {
 
 var queueMetrics = append([]queueMetric{
 	{
-		"number_of_messages_sent_total", "Messages sent; moves from another queue are not sends.", prometheus.CounterValue,
+		"number_of_messages_sent_total", "Messages sent to the queue, excluding messages moved from another queue.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.Sent) },
 	},
 	{
-		"number_of_messages_received_total", "Messages handed out, repeated deliveries included.", prometheus.CounterValue,
+		"number_of_messages_received_total", "Messages returned by ReceiveMessage, including redeliveries.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.Received) },
 	},
 	{
-		"number_of_messages_deleted_total", "Successful deletes, repeated ones included.", prometheus.CounterValue,
+		"number_of_messages_deleted_total", "Successful deletes, including repeated deletes of one message.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.Deleted) },
 	},
 	{
-		"number_of_empty_receives_total", "Receives that this node answered without a message.", prometheus.CounterValue,
+		"number_of_empty_receives_total", "ReceiveMessage requests to this node that returned no message.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.emptyReceives) },
 	},
 	{
-		"dead_letter_moves_total", "Messages that went from this queue to its dead-letter queue.", prometheus.CounterValue,
+		"dead_letter_moves_total", "Messages moved from this queue to its dead-letter queue.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.Moved) },
 	},
 	{
-		"dead_letter_target_missing_total", "Deliveries of messages that should have been in a dead-letter queue, which does not exist.",
+		"dead_letter_target_missing_total", "Messages redelivered instead of dead-lettered because the dead-letter queue does not exist.",
 		prometheus.CounterValue, func(q *queueReading) float64 { return float64(q.Stranded) },
 	},
 	{
-		"expired_messages_total", "Messages that were deleted because their retention period was over.", prometheus.CounterValue,
+		"expired_messages_total", "Messages deleted because their retention period expired.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.Expired) },
 	},
 	{
-		"purged_messages_total", "Messages that purges took.", prometheus.CounterValue,
+		"purged_messages_total", "Messages deleted by purging the queue.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.Purged) },
 	},
 	{
-		"lost_messages_total", "Messages whose content is damaged on every node, and which are not handed out any more.",
+		"lost_messages_total", "Messages that cannot be delivered because their content is corrupt on every node.",
 		prometheus.CounterValue, func(q *queueReading) float64 { return float64(q.Lost) },
 	},
 	{
-		"approximate_number_of_messages_visible", "Messages available to receivers.", prometheus.GaugeValue,
+		"approximate_number_of_messages_visible", "Messages available to consumers.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return float64(q.Visible) },
 	},
 	{
@@ -76,40 +76,40 @@ var queueMetrics = append([]queueMetric{
 		func(q *queueReading) float64 { return float64(q.InFlight) },
 	},
 	{
-		"approximate_number_of_messages_delayed", "Messages whose delay is not over.", prometheus.GaugeValue,
+		"approximate_number_of_messages_delayed", "Messages whose delivery delay has not elapsed.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return float64(q.Delayed) },
 	},
 	{
-		"number_of_deduplicated_sent_messages_total", "Sends that were duplicates in a FIFO queue, or repeated attempts in a standard one.", prometheus.CounterValue,
+		"number_of_deduplicated_sent_messages_total", "Deduplicated sends: duplicates in a FIFO queue, or SDK retries in a standard queue.", prometheus.CounterValue,
 		func(q *queueReading) float64 { return float64(q.Deduplicated) },
 	},
 	{
-		"approximate_number_of_groups_with_inflight_messages", "Groups of a FIFO queue with messages in flight.", prometheus.GaugeValue,
+		"approximate_number_of_groups_with_inflight_messages", "FIFO message groups with messages in flight.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return float64(q.GroupsInFlight) },
 	},
 	{
 		"approximate_age_of_oldest_message_seconds",
-		"Time since the oldest message was sent here or moved here. One that was received three times does not count.",
+		"Time since the oldest message was sent or moved to the queue, excluding messages received at least three times.",
 		prometheus.GaugeValue, func(q *queueReading) float64 { return q.age.Seconds() },
 	},
 	{
-		"approximate_number_of_noisy_groups", "Groups of a standard queue that take more than their share.", prometheus.GaugeValue,
+		"approximate_number_of_noisy_groups", "Message groups of a standard queue that use more than their fair share.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return float64(q.NoisyGroups) },
 	},
 	{
-		"approximate_number_of_messages_visible_in_quiet_groups", "The same as without in_quiet_groups, less the messages of noisy groups.", prometheus.GaugeValue,
+		"approximate_number_of_messages_visible_in_quiet_groups", "Messages available to consumers, excluding noisy message groups.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return float64(q.Quiet.Visible) },
 	},
 	{
-		"approximate_number_of_messages_not_visible_in_quiet_groups", "The same as without in_quiet_groups, less the messages of noisy groups.", prometheus.GaugeValue,
+		"approximate_number_of_messages_not_visible_in_quiet_groups", "Messages in flight, excluding noisy message groups.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return float64(q.Quiet.InFlight) },
 	},
 	{
-		"approximate_number_of_messages_delayed_in_quiet_groups", "The same as without in_quiet_groups, less the messages of noisy groups.", prometheus.GaugeValue,
+		"approximate_number_of_messages_delayed_in_quiet_groups", "Delayed messages, excluding noisy message groups.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return float64(q.Quiet.Delayed) },
 	},
 	{
-		"approximate_age_of_oldest_message_in_quiet_groups_seconds", "The same as without in_quiet_groups, less the messages of noisy groups.", prometheus.GaugeValue,
+		"approximate_age_of_oldest_message_in_quiet_groups_seconds", "Age of the oldest message, excluding noisy message groups.", prometheus.GaugeValue,
 		func(q *queueReading) float64 { return q.quietAge.Seconds() },
 	},
 }, figureMetrics...)

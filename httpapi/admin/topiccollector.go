@@ -20,29 +20,29 @@ type topicMetric struct {
 
 // All series of a name must have the same help, those of jobMetrics too.
 const (
-	helpDelivered     = "Copies that reached their endpoint."
-	helpFailed        = "Copies that were given up."
-	helpRedriven      = "Copies given up that are in a dead-letter queue."
-	helpRedriveFailed = "Copies given up that their dead-letter queue did not take."
+	helpDelivered     = "Notifications delivered to subscribers."
+	helpFailed        = "Notifications that failed permanently."
+	helpRedriven      = "Permanently failed notifications moved to a dead-letter queue."
+	helpRedriveFailed = "Permanently failed notifications that could not be moved to their dead-letter queue."
 )
 
 var topicMetrics = []topicMetric{
-	{"number_of_messages_published_total", "Messages accepted; duplicates are not counted.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Published }},
-	{"number_of_deduplicated_messages_total", "Publishes to a FIFO topic that were duplicates.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Deduplicated }},
+	{"number_of_messages_published_total", "Messages published, excluding duplicates.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Published }},
+	{"number_of_deduplicated_messages_total", "Duplicate messages published to a FIFO topic.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Deduplicated }},
 	{"number_of_notifications_delivered_total", helpDelivered, "sqs", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Delivered }},
 	{"number_of_notifications_delivered_total", helpDelivered, "sms", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Texts }},
 	{"number_of_notifications_failed_total", helpFailed, "sqs", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Failed }},
 	{"number_of_notifications_redriven_to_dlq_total", helpRedriven, "sqs", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Redriven }},
 	{"number_of_notifications_failed_to_redrive_to_dlq_total", helpRedriveFailed, "sqs", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.RedriveFailed }},
-	{"number_of_notifications_filtered_out_total", "Copies that a filter policy kept back, for any reason.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Filtered }},
-	{"number_of_notifications_filtered_out_message_attributes_total", "Copies kept back because the attributes did not match.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredByAttributes }},
-	{"number_of_notifications_filtered_out_message_body_total", "Copies kept back because the body did not match.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredByBody }},
-	{"number_of_notifications_filtered_out_no_message_attributes_total", "Copies kept back because there were no attributes.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredNoAttributes }},
-	{"number_of_notifications_filtered_out_invalid_attributes_total", "Copies kept back because an attribute could not be read.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredInvalidAttributes }},
-	{"number_of_notifications_filtered_out_invalid_message_body_total", "Copies kept back because the body is not a JSON object.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredInvalidBody }},
-	{"subscriptions_confirmed", "Subscriptions that get what is published.", "", prometheus.GaugeValue, func(t *sns.TopicCensus) uint64 { return uint64(t.Confirmed) }},
-	{"subscriptions_pending", "Subscriptions that wait for their confirmation.", "", prometheus.GaugeValue, func(t *sns.TopicCensus) uint64 { return uint64(t.Pending) }},
-	{"waiting_publishes", "Publishes that are not at all subscriptions yet.", "", prometheus.GaugeValue, func(t *sns.TopicCensus) uint64 { return uint64(t.Waiting) }},
+	{"number_of_notifications_filtered_out_total", "Notifications rejected by a filter policy for any reason.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.Filtered }},
+	{"number_of_notifications_filtered_out_message_attributes_total", "Notifications filtered out because the message attributes did not match.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredByAttributes }},
+	{"number_of_notifications_filtered_out_message_body_total", "Notifications filtered out because the message body did not match.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredByBody }},
+	{"number_of_notifications_filtered_out_no_message_attributes_total", "Notifications filtered out because the message had no attributes.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredNoAttributes }},
+	{"number_of_notifications_filtered_out_invalid_attributes_total", "Notifications filtered out because a message attribute was invalid.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredInvalidAttributes }},
+	{"number_of_notifications_filtered_out_invalid_message_body_total", "Notifications filtered out because the message body is not a JSON object.", "", prometheus.CounterValue, func(t *sns.TopicCensus) uint64 { return t.FilteredInvalidBody }},
+	{"subscriptions_confirmed", "Confirmed subscriptions.", "", prometheus.GaugeValue, func(t *sns.TopicCensus) uint64 { return uint64(t.Confirmed) }},
+	{"subscriptions_pending", "Subscriptions pending confirmation.", "", prometheus.GaugeValue, func(t *sns.TopicCensus) uint64 { return uint64(t.Pending) }},
+	{"waiting_publishes", "Published messages whose fan-out to subscriptions is not complete.", "", prometheus.GaugeValue, func(t *sns.TopicCensus) uint64 { return uint64(t.Waiting) }},
 }
 
 // topicDescriptions are the descriptions of topicMetrics, and of the sizes.

@@ -10,7 +10,7 @@ func TestConfigurationPage(t *testing.T) {
 	page, err := os.ReadFile("../../docs/configuration.md")
 	must(t, err)
 	must(t, os.WriteFile(p.Path("holdfast.yaml"), []byte(submatch(t, "```yaml\n([^`]+)", string(page))), 0o600))
-	p.Shell("holdfast serve --config holdfast.yaml")
+	contains(t, p.Run("--print-config"), `"purge-wait":"30s"`)
 	p.Server("n1").AwaitReady()
 	contains(t, p.Shell("holdfast settings get purge-wait"), "30s")
 

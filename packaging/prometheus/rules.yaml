@@ -1,5 +1,5 @@
-# Alerts for Holdfast (docs/alarms.md). A cluster is one job, with "holdfast" in its name.
-# Only "critical" is meant to page.
+# Alert rules for Holdfast (docs/metrics.md). Scrape each cluster as one job whose name contains "holdfast".
+# Only "critical" alerts are meant to page.
 groups:
   - name: holdfast-nodes
     rules:
@@ -8,56 +8,56 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }}: no majority, requests are refused (or no node can be scraped)"
-          runbook: docs/alarms.md#holdfastnomajority
+          summary: "{{ $labels.job }}: the cluster has no quorum and rejects requests, or no node can be scraped"
+          runbook: docs/metrics.md#holdfastnomajority
 
       - alert: HoldfastAbsent
         expr: absent(up{job=~".*holdfast.*"})
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Prometheus knows of no Holdfast node"
-          runbook: docs/alarms.md#holdfastabsent
+          summary: "Prometheus has no Holdfast scrape targets"
+          runbook: docs/metrics.md#holdfastabsent
 
       - alert: HoldfastSendsHeld
         expr: holdfast_sends_held == 1 and on (job, instance) holdfast_ready == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses sends: {{ $labels.reason }}"
-          runbook: docs/alarms.md#holdfastsendsheld
+          summary: "{{ $labels.instance }} is throttling sends: {{ $labels.reason }}"
+          runbook: docs/metrics.md#holdfastsendsheld
 
       - alert: HoldfastNodeNotReady
         expr: (holdfast_ready or 0 * up{job=~".*holdfast.*"}) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is not ready, or cannot be scraped"
-          runbook: docs/alarms.md#holdfastnodenotready
+          summary: "{{ $labels.instance }} is not ready or cannot be scraped"
+          runbook: docs/metrics.md#holdfastnodenotready
 
       - alert: HoldfastMemberDown
         expr: min by (job, member) (holdfast_member_up and on (job, instance) holdfast_ready == 1) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: member {{ $labels.member }} does not answer"
-          runbook: docs/alarms.md#holdfastmemberdown
+          summary: "{{ $labels.job }}: member {{ $labels.member }} is unreachable"
+          runbook: docs/metrics.md#holdfastmemberdown
 
       - alert: HoldfastMemberLags
         expr: max by (job, member) (holdfast_member_lag_entries and holdfast_member_up == 1) > 10000
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: member {{ $labels.member }} does not keep up"
-          runbook: docs/alarms.md#holdfastmemberlags
+          summary: "{{ $labels.job }}: member {{ $labels.member }} is more than 10,000 log entries behind"
+          runbook: docs/metrics.md#holdfastmemberlags
 
       - alert: HoldfastLeaderChanges
         expr: max by (job) (increase(holdfast_raft_leader_changes_total[10m])) > 3
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} keeps changing its leader"
-          runbook: docs/alarms.md#holdfastleaderchanges
+          summary: "{{ $labels.job }} has frequent leader changes"
+          runbook: docs/metrics.md#holdfastleaderchanges
 
       - alert: HoldfastNearLimit
         expr: holdfast_near_limit == 1
@@ -65,31 +65,31 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is running out of {{ $labels.limit }}"
-          runbook: docs/alarms.md#holdfastnearlimit
+          runbook: docs/metrics.md#holdfastnearlimit
 
       - alert: HoldfastCertificateExpires
         expr: holdfast_certificate_not_after_seconds - time() < 14 * 86400
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Certificate {{ $labels.certificate }} of {{ $labels.instance }} has less than 14 days left"
-          runbook: docs/alarms.md#holdfastcertificateexpires
+          summary: "Certificate {{ $labels.certificate }} of {{ $labels.instance }} expires in less than 14 days"
+          runbook: docs/metrics.md#holdfastcertificateexpires
 
       - alert: HoldfastClockOffset
         expr: abs(holdfast_clock_offset_seconds) > 2
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.instance }} is off cluster time"
-          runbook: docs/alarms.md#holdfastclockoffset
+          summary: "The clock of {{ $labels.instance }} differs from cluster time by more than 2 seconds"
+          runbook: docs/metrics.md#holdfastclockoffset
 
       - alert: HoldfastBackupFailed
         expr: increase(holdfast_backup_failures_total[1h]) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A backup of {{ $labels.instance }} has failed"
-          runbook: docs/alarms.md#holdfastbackupfailed
+          summary: "A scheduled backup of {{ $labels.instance }} has failed"
+          runbook: docs/metrics.md#holdfastbackupfailed
 
       - alert: HoldfastAuditFailing
         expr: holdfast_audit_failing == 1
@@ -97,9 +97,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot write its audit log"
-          runbook: docs/alarms.md#holdfastauditfailing
+          runbook: docs/metrics.md#holdfastauditfailing
 
-  # Findings come from the leader. Looking back a minute carries an alert over an election.
+  # Only the leader reports findings. The one-minute range keeps an alert active during an election.
   - name: holdfast-queues-and-topics
     rules:
       - alert: HoldfastDeadLetters
@@ -107,40 +107,40 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} holds dead letters"
-          runbook: docs/alarms.md#holdfastdeadletters
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} contains dead letters"
+          runbook: docs/metrics.md#holdfastdeadletters
 
       - alert: HoldfastQueueLate
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind="late"}[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} is more than two minutes behind"
-          runbook: docs/alarms.md#holdfastqueuelate
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has messages that have waited for more than two minutes"
+          runbook: docs/metrics.md#holdfastqueuelate
 
       - alert: HoldfastQueueUnread
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind="unread"}[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has messages, and nobody receives them"
-          runbook: docs/alarms.md#holdfastqueueunread
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has messages, but no consumer is receiving them"
+          runbook: docs/metrics.md#holdfastqueueunread
 
       - alert: HoldfastInFlightLimit
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind="in-flight-limit"}[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} is near its limit of messages in flight"
-          runbook: docs/alarms.md#holdfastinflightlimit
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} is near its in-flight message limit"
+          runbook: docs/metrics.md#holdfastinflightlimit
 
       - alert: HoldfastMessagesExpiring
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind="expiring"}[1m]))
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} is about to lose messages to retention"
-          runbook: docs/alarms.md#holdfastmessagesexpiring
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has messages near the end of their retention period"
+          runbook: docs/metrics.md#holdfastmessagesexpiring
 
       - alert: HoldfastMessagesLost
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind=~"lost|expired"}[1m]))
@@ -148,23 +148,23 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has lost messages: {{ $labels.kind }}"
-          runbook: docs/alarms.md#holdfastmessageslost
+          runbook: docs/metrics.md#holdfastmessageslost
 
       - alert: HoldfastQueueDamaged
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind="damaged"}[1m]))
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} was closed by a fault of the broker"
-          runbook: docs/alarms.md#holdfastqueuedamaged
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} is out of service after an internal broker error"
+          runbook: docs/metrics.md#holdfastqueuedamaged
 
       - alert: HoldfastQueueTrouble
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind=~"poison|dead-letter-queue-gone|move-task-failed"}[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has the finding {{ $labels.kind }}"
-          runbook: docs/alarms.md#holdfastqueuetrouble
+          summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has a problem: {{ $labels.kind }}"
+          runbook: docs/metrics.md#holdfastqueuetrouble
 
       - alert: HoldfastTopicCannotDeliver
         expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"topic-kept-out|subscribed-queue-gone|damaged"}[1m]))
@@ -172,7 +172,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Topic {{ $labels.account }}/{{ $labels.topic }} cannot deliver: {{ $labels.kind }}"
-          runbook: docs/alarms.md#holdfasttopiccannotdeliver
+          runbook: docs/metrics.md#holdfasttopiccannotdeliver
 
       - alert: HoldfastDeliveriesLost
         expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"deliveries-lost|replay-skipped"}[1m]))
@@ -180,20 +180,20 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has lost deliveries: {{ $labels.kind }}"
-          runbook: docs/alarms.md#holdfastdeliverieslost
+          runbook: docs/metrics.md#holdfastdeliverieslost
 
       - alert: HoldfastTopicTrouble
         expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"circuit-breaker-open|subscription-paused|deliveries-discarded|deliveries-deduplicated|sms-not-sent|dead-letter-queue-gone"}[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has the finding {{ $labels.kind }}"
-          runbook: docs/alarms.md#holdfasttopictrouble
+          summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has a problem: {{ $labels.kind }}"
+          runbook: docs/metrics.md#holdfasttopictrouble
 
       - alert: HoldfastDeliveriesFailed
         expr: max by (job, account, topic, protocol) (increase(holdfast_sns_number_of_notifications_failed_total{role=""}[10m])) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has given up deliveries by {{ $labels.protocol }}"
-          runbook: docs/alarms.md#holdfastdeliveriesfailed
+          summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has permanently failed {{ $labels.protocol }} deliveries"
+          runbook: docs/metrics.md#holdfastdeliveriesfailed

@@ -22,12 +22,15 @@ func page(t *testing.T) blocks {
 	t.Helper()
 	p := manual.Open(t, "../../../docs/install.md", "holdfast")
 	take := func(words string) string { return native(p.Take(words)) }
-	return blocks{
+	b := blocks{
 		source: take("make run"), build: take("make packages"), archive: take("holdfast serve"),
 		installDeb: take("dpkg --install"), removeDeb: take("dpkg --purge"),
 		installRPM: take("rpm --upgrade"), removeRPM: take("rpm --erase"),
 		service: take("systemctl enable"), docker: take("docker run"), publish: take("skopeo copy"),
 	}
+	p.Take("holdfast man") // TestInstallPage of jepsen/manual runs these two, which need no package
+	p.Take("--ready")
+	return b
 }
 
 // quickStart runs the first lines of the AWS CLI in the README.

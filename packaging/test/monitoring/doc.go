@@ -1,3 +1,3 @@
 // Package monitoring has Prometheus itself test the alert rules, the queries of the
-// dashboard, and docs/alarms.md.
+// dashboard, and docs/metrics.md.
 package monitoring

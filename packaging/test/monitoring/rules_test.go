@@ -41,12 +41,12 @@ func TestChangedRulesFail(t *testing.T) {
 }
 
 func TestEachRuleHasACaseAndAHeading(t *testing.T) {
-	page, cases, all := read(t, "../../../docs/alarms.md"), read(t, casesFile), rules(t)
+	page, cases, all := read(t, "../../../docs/metrics.md"), read(t, casesFile), rules(t)
 	for _, r := range all {
-		if heading := fmt.Sprintf("### %s\n\n*%s, after %s.*", r.Alert, r.Labels["severity"], r.For); !strings.Contains(page, heading) {
+		if heading := fmt.Sprintf("### %s\n\n*Severity: %s. Fires after %s.*", r.Alert, r.Labels["severity"], r.For); !strings.Contains(page, heading) {
 			t.Errorf("the page lacks %q", heading)
 		}
-		if r.Annotations["summary"] == "" || r.Annotations["runbook"] != "docs/alarms.md#"+strings.ToLower(r.Alert) {
+		if r.Annotations["summary"] == "" || r.Annotations["runbook"] != "docs/metrics.md#"+strings.ToLower(r.Alert) {
 			t.Errorf("%s: got %v, want a summary and a link to its heading", r.Alert, r.Annotations)
 		}
 		if !strings.Contains(cases, "name: "+r.Alert+"\n") {

@@ -36,14 +36,19 @@ func TestPrometheusScrapesANode(t *testing.T) {
 	t.Parallel()
 	binary, err := testenv.Broker(t.TempDir())
 	must(t, err)
-	p := manual.Open(t, "../../../docs/alarms.md", binary)
+	p := manual.Open(t, "../../../docs/metrics.md", binary)
 	p.StandIn("promtool", fmt.Sprintf(`exec %q "$@"`, tool.Path(t, "promtool")))
 	must(t, os.CopyFS(p.Path("prometheus"), os.DirFS("../../prometheus")))
+	if output := p.Run("/metrics"); !strings.Contains(output, "holdfast_ready 1") {
+		t.Errorf("got %q, want holdfast_ready 1", output)
+	}
+	p.Server("n1").Stop()
+	p.Shell("rm -r holdfast-data")
 	p.Shell(busyNode)
 	p.Replace("15s", "2s")
 	p.Run("check config")
 	server := startPrometheus(t, p)
-	p.Run("own-rules")
+	p.Run("custom-rules")
 
 	for _, query := range dashboardQueries(t) {
 		server.awaitSeries(query)

@@ -2,8 +2,15 @@ package manual_test
 
 import "testing"
 
-func TestShellPage(t *testing.T) {
-	p := open(t, "shell.md")
+func TestInstallPage(t *testing.T) {
+	p := open(t, "install.md")
+	// The tests in packaging/test/install run these blocks.
+	for _, words := range []string{
+		"make run", "make packages", "tar -xzf", "dpkg --install", "dpkg --purge", "rpm --upgrade", "rpm --erase",
+		"systemctl enable", "docker run", "skopeo copy",
+	} {
+		p.Take(words)
+	}
 	p.Run("holdfast man")
 	p.Shell("holdfast man serve | grep -c ephemeral; test -s .local/share/man/man1/holdfast-serve.1")
 	p.Run("--ready")
