@@ -102,10 +102,10 @@ func parseFunctionURLs(list string) (map[string]*url.URL, error) {
 	for _, item := range splitList(list) {
 		name, address, ok := strings.Cut(item, "=")
 		if !ok || !functionName.MatchString(name) {
-			return nil, errors.New("want NAME=URL, with a name of letters, digits, hyphens and underscores, and %2C for a comma in the URL")
+			return nil, errors.New("expected NAME=URL, where NAME consists of letters, digits, hyphens and underscores; write a comma in the URL as %2C")
 		}
 		if urls[name] != nil {
-			return nil, fmt.Errorf("%s is named twice", name)
+			return nil, fmt.Errorf("function %s is listed twice", name)
 		}
 		u, err := parseURL(address, "http", "https")
 		if err != nil {
@@ -125,7 +125,7 @@ func parsePerFunction[T any](list string, parse func(string) (T, error)) (map[st
 			name, text = "", item
 		}
 		if _, repeated := values[name]; repeated || named && !functionName.MatchString(name) {
-			return nil, fmt.Errorf("%q: want one default, and NAME=VALUE once for each exception", item)
+			return nil, fmt.Errorf("%q: expected at most one default value and one NAME=VALUE per function", item)
 		}
 		value, err := parse(text)
 		if err != nil {
@@ -139,7 +139,7 @@ func parsePerFunction[T any](list string, parse func(string) (T, error)) (map[st
 func parseFunctionTimeout(text string) (time.Duration, error) {
 	d, err := time.ParseDuration(text)
 	if err != nil || d < time.Second || d > maxFunctionTimeout {
-		return 0, errors.New("want a duration from 1s to 900s")
+		return 0, errors.New("expected a duration from 1s to 900s")
 	}
 	return d, nil
 }
@@ -147,7 +147,7 @@ func parseFunctionTimeout(text string) (time.Duration, error) {
 func parseFunctionConcurrency(text string) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 || n > maxFunctionConcurrency {
-		return 0, fmt.Errorf("want a number from 1 to %d", maxFunctionConcurrency)
+		return 0, fmt.Errorf("expected a number from 1 to %d", maxFunctionConcurrency)
 	}
 	return n, nil
 }

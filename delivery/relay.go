@@ -46,7 +46,7 @@ func parseRelay(text string) (*relay, error) {
 	options.Del("starttls")
 	if err != nil || len(options) > 0 || len(u.Path) > 1 || u.Fragment != "" ||
 		!slices.Contains([]string{startTLSIfOffered, startTLSRequired, startTLSOff}, startTLS) {
-		return nil, errors.New("want nothing after the host but the options from=ADDRESS and starttls=required|off")
+		return nil, errors.New("only the options from=ADDRESS and starttls=required|off may follow the host")
 	}
 	r := &relay{
 		host:        u.Hostname(),
@@ -56,7 +56,7 @@ func parseRelay(text string) (*relay, error) {
 		startTLS:    startTLS,
 	}
 	if r.from, err = mail.ParseAddress(cmp.Or(from, defaultSender)); err != nil {
-		return nil, errors.New("from: want a mail address")
+		return nil, errors.New("the from option must be an email address")
 	}
 	return r, nil
 }

@@ -46,7 +46,7 @@ type parsedRules struct {
 
 func (r Rules) parse() (p parsedRules, err error) {
 	if r.Timeout <= 0 {
-		return p, errors.New("setting sns-http-timeout: want more than 0")
+		return p, errors.New("setting sns-http-timeout: must be greater than 0")
 	}
 	if p.allow, err = parseNetworks(r.Allow); err != nil {
 		return p, fmt.Errorf("setting sns-allow: %w", err)
@@ -78,7 +78,7 @@ func parseNetworks(list string) ([]netip.Prefix, error) {
 	for _, item := range splitList(list) {
 		network, err := netip.ParsePrefix(item)
 		if err != nil || network.Addr().Is4In6() { // which would match nothing
-			return nil, fmt.Errorf("%q: want a network such as 10.0.0.0/8, or 10.0.0.1/32 for one address", item)
+			return nil, fmt.Errorf("%q: expected a network such as 10.0.0.0/8, or 10.0.0.1/32 for one address", item)
 		}
 		networks = append(networks, network)
 	}
@@ -91,7 +91,7 @@ func parseRoots(text string) (*x509.CertPool, error) {
 	}
 	block, rest := pem.Decode([]byte(text))
 	if block == nil {
-		return nil, errors.New("want certificates in PEM")
+		return nil, errors.New("expected PEM-encoded certificates")
 	}
 	roots, err := x509.SystemCertPool()
 	if err != nil {
@@ -99,7 +99,7 @@ func parseRoots(text string) (*x509.CertPool, error) {
 	}
 	for ; block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != "CERTIFICATE" {
-			return nil, fmt.Errorf("want only certificates, found %s", block.Type)
+			return nil, fmt.Errorf("expected only certificates, but found a %s block", block.Type)
 		}
 		certificate, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -114,10 +114,10 @@ func parseRoots(text string) (*x509.CertPool, error) {
 func parseURL(text string, schemes ...string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || !slices.Contains(schemes, u.Scheme) || u.Hostname() == "" || strings.Contains(text, " ") {
-		return nil, fmt.Errorf("want a URL with %s and a host, special characters percent-encoded", strings.Join(schemes, " or "))
+		return nil, fmt.Errorf("expected a URL with the scheme %s and a host; percent-encode special characters", strings.Join(schemes, " or "))
 	}
 	if portOf(u) == 0 {
-		return nil, errors.New("want a port from 1 to 65535")
+		return nil, errors.New("the port must be from 1 to 65535")
 	}
 	return u, nil
 }

@@ -12,7 +12,7 @@ import (
 
 func (h *Header) check() error {
 	if h.Format != Format {
-		return fmt.Errorf("the export has format %d, this program reads format %d", h.Format, Format)
+		return fmt.Errorf("the export has format %d, but this release reads only format %d", h.Format, Format)
 	}
 	return cmp.Or(required("region", h.Region), checkAccount("account", h.Account))
 }
@@ -23,10 +23,10 @@ func (m *Message) check() error {
 	switch m.State {
 	case "", Visible, InFlight, Delayed:
 	default:
-		return fmt.Errorf(`"state" is %q: want visible, inflight or delayed`, m.State)
+		return fmt.Errorf(`"state" is %q; expected visible, inflight or delayed`, m.State)
 	}
 	if sqs.IsFIFO(m.Queue) && m.GroupID == "" {
-		return errors.New(`a message of a FIFO queue needs a "group_id"`)
+		return errors.New(`a message in a FIFO queue needs a "group_id"`)
 	}
 	return cmp.Or(checkQueue(m.Account, m.Queue), required("body", m.Body))
 }
@@ -51,21 +51,21 @@ func required(member, value string) error {
 
 func checkAccount(member, id string) error {
 	if len(id) != 12 || strings.Trim(id, "0123456789") != "" {
-		return fmt.Errorf("%q is %q: want 12 digits", member, id)
+		return fmt.Errorf("%q is %q; expected 12 digits", member, id)
 	}
 	return nil
 }
 
 func checkQueue(account, name string) error {
 	if !sqs.ValidQueueName(name) {
-		return fmt.Errorf("%q cannot be the name of a queue", name)
+		return fmt.Errorf("%q is not a valid queue name", name)
 	}
 	return checkAccount("account", account)
 }
 
 func checkTopic(account, name string) error {
 	if sns.ValidateTopicName(name, sns.IsFIFO(name)) != nil {
-		return fmt.Errorf("%q cannot be the name of a topic", name)
+		return fmt.Errorf("%q is not a valid topic name", name)
 	}
 	return checkAccount("account", account)
 }

@@ -30,9 +30,9 @@ func decode(text []byte) (Record, error) {
 	case err != nil:
 		return nil, explain(err)
 	case decoder.InputOffset() < int64(len(text)):
-		return nil, errors.New("text follows the JSON object; want one object a line, ended by LF or CRLF")
+		return nil, errors.New("unexpected text after the JSON object; expected one object per line, with LF or CRLF line endings")
 	case !utf8.Valid(text):
-		return nil, errors.New("the text is not UTF-8; save the file in that encoding")
+		return nil, errors.New("the text is not valid UTF-8; save the file as UTF-8")
 	}
 	return record, record.check()
 }
@@ -43,9 +43,9 @@ func recordFor(text []byte) (Record, error) {
 	case bytes.HasPrefix(start, messageStart): // spares most lines a second parsing
 		return &Message{}, nil
 	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
-		return nil, errors.New("the file is compressed; unpack it with gunzip")
+		return nil, errors.New("the file is compressed; decompress it with gunzip")
 	case bytes.HasPrefix(start, []byte("[")):
-		return nil, errors.New("got a JSON array, want one object a line, as jq -c '.[]' makes of it")
+		return nil, errors.New("found a JSON array instead of one object per line; convert it with jq -c '.[]'")
 	}
 	var head struct {
 		Type string `json:"type"`
@@ -69,7 +69,7 @@ func recordFor(text []byte) (Record, error) {
 	case TypeEnd:
 		return &End{}, nil
 	}
-	return nil, fmt.Errorf(`"type" is %q: want export, queue, message, topic, subscription, damaged, omitted or end`, head.Type)
+	return nil, fmt.Errorf(`"type" is %q; expected export, queue, message, topic, subscription, damaged, omitted or end`, head.Type)
 }
 
 // explain words an error of encoding/json without the types of Go.
@@ -78,13 +78,13 @@ func explain(err error) error {
 		return errUnfinished
 	}
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return fmt.Errorf("not JSON: %w", err)
+		return fmt.Errorf("invalid JSON: %w", err)
 	}
 	wrong, ok := errors.AsType[*json.UnmarshalTypeError](err)
 	if !ok {
 		return errors.New(strings.TrimPrefix(err.Error(), "json: "))
 	}
-	want := "a whole number"
+	want := "an integer"
 	switch wrong.Type.Kind() {
 	case reflect.String, reflect.Slice:
 		want = "a string in quotes"
@@ -92,7 +92,7 @@ func explain(err error) error {
 		want = "an object"
 	}
 	if wrong.Field == "" {
-		return fmt.Errorf("got a JSON %s, want %s", wrong.Value, want)
+		return fmt.Errorf("found a JSON %s; expected %s", wrong.Value, want)
 	}
-	return fmt.Errorf("%q has a JSON %s, want %s", wrong.Field, wrong.Value, want)
+	return fmt.Errorf("%q has a JSON %s; expected %s", wrong.Field, wrong.Value, want)
 }

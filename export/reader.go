@@ -15,7 +15,7 @@ import (
 const maxRecord = 32 << 20
 
 // ErrTruncated says that an export stops before its End.
-var ErrTruncated = errors.New(`the export is cut off: its last line, of type "end", is missing`)
+var ErrTruncated = errors.New(`the export is truncated: its last line, of type "end", is missing`)
 
 // Reader reads an export. It takes byte order marks, UTF-16, CRLF, blank lines, and records
 // that are spread over lines as jq prints them.
@@ -95,11 +95,11 @@ func (r *Reader) checkPlace(record Record) error {
 	_, header := record.(*Header)
 	switch {
 	case header && r.begun:
-		return errors.New("a second export begins here; give each a file of its own")
+		return errors.New("a second export begins here; put each export in a separate file")
 	case r.ended:
 		return errors.New(`the line of type "end" must be the last`)
 	case !header && !r.begun:
-		return errors.New(`the first line must be of type "export"; a filter must keep that and the one of type "end"`)
+		return errors.New(`the first line must be of type "export"; when you filter an export, keep its first and last lines`)
 	}
 	r.begun = true
 	_, r.ended = record.(*End)

@@ -83,7 +83,7 @@ func (r *request) noticeRegion() {
 	region := r.credential.Scope().Region
 	region = region[:min(len(region), maxRegionLength)]
 	if len(region) > 0 && string(region) != r.settings.Region && r.server.regions.isNew(region) {
-		r.server.config.Logger.Warn("a client names another region; a cluster is one region, so it gets the same queues and topics",
+		r.server.config.Logger.Warn("a client signs for another region; it is served this cluster's queues and topics, whose ARNs use the region set by --region",
 			"client_region", string(region), "region", r.settings.Region)
 	}
 }

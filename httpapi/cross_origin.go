@@ -23,7 +23,7 @@ const exposedHeaders = "Date, x-amzn-RequestId, x-amzn-query-error, x-holdfast-i
 // warnOfPagesEvery is how often the log tells of pages that were refused.
 const warnOfPagesEvery = 10 * time.Second
 
-const foreignPageText = "Web pages of this origin may not call the service. See --cors-origin."
+const foreignPageText = "Cross-origin requests from this origin are not allowed. To allow them, start the node with --cors-origin."
 
 // allowedOrigin returns the origin of a request if it is one of Config.CORSOrigins; else nil.
 func (s *Server) allowedOrigin(h *fasthttp.RequestHeader) []byte {
@@ -76,7 +76,7 @@ func (r *request) checkOrigin() error {
 	}
 	now, last := s.config.Now(), s.warnedOfPages.Load()
 	if (last == nil || now.Sub(*last) >= warnOfPagesEvery) && s.warnedOfPages.CompareAndSwap(last, &now) {
-		s.config.Logger.Warn("refused a web page of another origin; --cors-origin allows one", "origin", origin, "action", r.name)
+		s.config.Logger.Warn("rejected a cross-origin browser request; use --cors-origin to allow its origin", "origin", origin, "action", r.name)
 	}
 	if r.sns || r.identityAPI != nil {
 		return &snsWireError{Code: snsAccessDenied, Message: foreignPageText}

@@ -128,13 +128,13 @@ func answerTo(err error, call words.Call) (answer *sqsWireError, done outcome, f
 		}
 		return answer, outcomeDecided, false
 	case errors.Is(err, cluster.ErrNoLeader):
-		return unavailable("No leader could take the request. Try again."), outcomeNotApplied, false
+		return unavailable(noLeaderText), outcomeNotApplied, false
 	case errors.Is(err, errOverRate):
-		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The account is over its quota of requests a second. Try again."}, outcomeNotApplied, false
+		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The account has exceeded its request rate quota. Try again."}, outcomeNotApplied, false
 	case errors.Is(err, cluster.ErrOverloaded):
-		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The service is over one of its limits. Try again."}, outcomeNotApplied, false
+		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The request was throttled because the cluster is overloaded or low on memory or disk space. Try again."}, outcomeNotApplied, false
 	case errors.Is(err, cluster.ErrOutcomeUnknown), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		return unavailable("It is not known whether the request was carried out."), outcomeUnknown, false
+		return unavailable(outcomeUnknownText), outcomeUnknown, false
 	}
 	return &sqsWireError{Code: sqs.InternalFailure, Message: unknownError}, outcomeUnknown, !errors.Is(err, errPanicked)
 }
@@ -157,6 +157,12 @@ func bounded(text string) string {
 
 // unknownError is what clients are told of faults.
 const unknownError = "The request failed because of an unknown error."
+
+// Messages that SQS and SNS share.
+const (
+	noLeaderText       = "No leader is available, so the request was not applied. Try again."
+	outcomeUnknownText = "The outcome of the request is unknown. It may or may not have been applied."
+)
 
 // errPanicked stands for a panic, which the log has already.
 var errPanicked = errors.New("request panicked")

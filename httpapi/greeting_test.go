@@ -15,7 +15,7 @@ func TestGreetingNamesTheConsole(t *testing.T) {
 	r.expect(t, 200, `<a href="http://sqs.example:4567/%3cb%3e/">http://sqs.example:4567/&lt;b&gt;/</a>`)
 
 	e = serve(t, newStateBroker(), httpapi.Config{})
-	e.do("GET", "/", nil, "Accept", navigationAccept).expect(t, 200, "switched off")
+	e.do("GET", "/", nil, "Accept", navigationAccept).expect(t, 200, "console is disabled")
 }
 
 func TestGreetingIsNotForPrograms(t *testing.T) {

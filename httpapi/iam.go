@@ -52,8 +52,8 @@ func (r *request) identityAPIOf(name string) *identityAPI {
 }
 
 const (
-	errCannotSeal      notServedError = "This node lacks the master key that it needs to seal the secret. Try again."
-	errNoIdentitiesYet notServedError = "The cluster keeps identities from state version 3 on, which needs every member to be upgraded."
+	errCannotSeal      notServedError = "This node does not have the master key needed to encrypt the secret access key. Try another node, or check --master-key-file."
+	errNoIdentitiesYet notServedError = "IAM actions require state version 3. Upgrade every member of the cluster."
 )
 
 func runIAM(r *request, a iamapi.Action) error {

@@ -39,7 +39,7 @@ func TestQuotas(t *testing.T) {
 		for range step.allowed {
 			w.full.call(sqsQuery, "ListQueues").expect(t, 200)
 		}
-		r := w.full.call(sqsJSON, "ListQueues").expect(t, 403, "#RequestThrottled", "quota of requests")
+		r := w.full.call(sqsJSON, "ListQueues").expect(t, 403, "#RequestThrottled", "request rate quota")
 		if got := r.header["x-holdfast-outcome"]; got != "not-applied" {
 			t.Errorf("got outcome %q, want not-applied", got)
 		}

@@ -172,7 +172,7 @@ func TestStatusLine(t *testing.T) {
 func TestUnparsedRequests(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	for request, want := range map[string]string{
-		"GET / HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("x", 10_000): "431 RequestHeaderSectionTooLarge: The head of the request is larger than the limit.",
+		"GET / HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("x", 10_000): "431 RequestHeaderSectionTooLarge: The request line and headers exceed the size limit.",
 		"GET / HTTP/1.1\r\n\r\n": "400 MalformedInput: The request is not valid HTTP.",
 	} {
 		if got := e.raw(request).errorDocument(t); got != want {
@@ -184,7 +184,7 @@ func TestUnparsedRequests(t *testing.T) {
 	defer client.Close()
 	write(t, client, "GET / HTTP/1.1\r\n")
 	serveOn(t, ln, broker, broker, httpapi.Config{ReadTimeout: shortTimeout})
-	want := "408 RequestTimeout: The request did not come in time."
+	want := "408 RequestTimeout: The server timed out waiting for the request."
 	if got := readAnswer(t, client).errorDocument(t); got != want {
 		t.Errorf("a request that does not end: got %s, want %s", got, want)
 	}

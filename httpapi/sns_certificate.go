@@ -15,7 +15,7 @@ func (s *Server) serveCertificate(ctx *fasthttp.RequestCtx) bool {
 		return false
 	}
 	if err := s.broker.AwaitFormed(s.context); err != nil {
-		ctx.Error("No leader. Try again.", fasthttp.StatusServiceUnavailable)
+		ctx.Error("No leader is available. Try again.", fasthttp.StatusServiceUnavailable)
 		return true
 	}
 	settings := s.broker.Settings()

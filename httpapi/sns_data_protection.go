@@ -23,7 +23,7 @@ func putDataProtectionPolicy(r *request) error {
 // expects what it says to happen.
 func (r *request) logProtection(topic sns.TopicKey, policy string) {
 	if policy != "" {
-		r.server.config.Logger.Warn("data protection policy kept, and not enforced", "account", topic.Account, "topic", topic.Name)
+		r.server.config.Logger.Warn("data protection policy is stored but not enforced", "account", topic.Account, "topic", topic.Name)
 	}
 }
 

@@ -104,11 +104,11 @@ func snsAnswerTo(err error) (answer *snsWireError, done outcome, fault bool) {
 	}
 	switch {
 	case errors.Is(err, cluster.ErrNoLeader):
-		return &snsWireError{Code: snsServiceUnavailable, Message: "No leader could take the request. Try again."}, outcomeNotApplied, false
+		return &snsWireError{Code: snsServiceUnavailable, Message: noLeaderText}, outcomeNotApplied, false
 	case errors.Is(err, cluster.ErrOverloaded):
 		return &snsWireError{Code: sns.Throttling, Message: words.SNS(sns.Refuse(sns.Throttling, sns.ReasonThrottled))}, outcomeNotApplied, false
 	case errors.Is(err, cluster.ErrOutcomeUnknown), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		return &snsWireError{Code: snsServiceUnavailable, Message: "It is not known whether the request was carried out."}, outcomeUnknown, false
+		return &snsWireError{Code: snsServiceUnavailable, Message: outcomeUnknownText}, outcomeUnknown, false
 	}
 	return &snsWireError{Code: sns.InternalError, Message: unknownError}, outcomeUnknown, !errors.Is(err, errPanicked)
 }

@@ -37,18 +37,18 @@ var links = []link{
 	{
 		action: "ConfirmSubscription", mailPath: sns.ConfirmPage, parameter: "TopicArn",
 		ask: webPage{
-			Title: "Confirm your subscription", Text: "You will get the messages of the topic", Button: "Confirm",
-			Detail: "If you did not ask for this, close the page.",
+			Title: "Confirm your subscription", Text: "Confirm that you want to receive messages from the topic", Button: "Confirm",
+			Detail: "If you did not request this subscription, close this page.",
 		},
-		done: webPage{Title: "Subscription confirmed", Text: "From now on you get the messages of the topic"},
+		done: webPage{Title: "Subscription confirmed", Text: "You are subscribed to the topic"},
 	},
 	{
 		action: "Unsubscribe", mailPath: sns.UnsubscribePage, parameter: "SubscriptionArn",
 		ask: webPage{
-			Title: "Unsubscribe?", Text: "You will get no more messages of the topic", Button: "Unsubscribe",
-			Detail: "If they come through a mailing list, this ends them for everybody on it.",
+			Title: "Unsubscribe?", Text: "You will stop receiving messages from the topic", Button: "Unsubscribe",
+			Detail: "If you receive them through a mailing list, this unsubscribes the whole list.",
 		},
-		done: webPage{Title: "Unsubscribed", Text: "You get no more messages of the topic"},
+		done: webPage{Title: "Unsubscribed", Text: "You will no longer receive messages from the topic"},
 	},
 }
 
@@ -108,11 +108,11 @@ func refusalPage(answer *snsWireError) webPage {
 	p := webPage{Detail: bounded(answer.Message)}
 	switch {
 	case answer.Code == sns.AuthorizationError:
-		p.Title, p.Text = "Nothing was changed", "This subscription cannot be changed by a link. Ask the owner of the topic."
+		p.Title, p.Text = "Nothing was changed", "This subscription cannot be changed through a link. Contact the owner of the topic."
 	case answer.Code == sns.Throttling, snsStatus(answer.Code) >= fasthttp.StatusInternalServerError:
-		p.Title, p.Text = "Please try again", "The service cannot answer right now. Reload this page in a moment."
+		p.Title, p.Text = "Please try again", "The service is temporarily unavailable. Reload this page in a moment."
 	default:
-		p.Title, p.Text = "This link does not work", "It is incomplete, or it has expired. The owner of the topic can send you a new one."
+		p.Title, p.Text = "This link does not work", "The link is incomplete or has expired. The owner of the topic can send you a new one."
 	}
 	return p
 }

@@ -23,14 +23,14 @@ func (s *Server) handleUnreadable(ctx *fasthttp.RequestCtx, err error) {
 	}
 	switch {
 	case errors.Is(err, fasthttp.ErrBodyTooLarge) && (had || ctx.Request.Header.ContentLength() > s.maxBody(&ctx.Request.Header)):
-		s.refuseUnread(ctx, head, &sqsWireError{Code: codeTooLarge, Message: "The request is larger than the limit."}, outcomeDecided)
+		s.refuseUnread(ctx, head, &sqsWireError{Code: codeTooLarge, Message: "The request body exceeds the size limit."}, outcomeDecided)
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
-		s.refuseUnread(ctx, head, &sqsWireError{Code: sqs.RequestThrottled, Message: "There are too many large requests. Try again."}, outcomeNotApplied)
+		s.refuseUnread(ctx, head, &sqsWireError{Code: sqs.RequestThrottled, Message: "Too many large requests are in progress. Try again."}, outcomeNotApplied)
 	case errors.As(err, &small):
 		s.setCommonHeaders(&ctx.Response.Header)
-		s.respondUnparsed(&ctx.Response, fasthttp.StatusRequestHeaderFieldsTooLarge, "RequestHeaderSectionTooLarge", "The head of the request is larger than the limit.")
+		s.respondUnparsed(&ctx.Response, fasthttp.StatusRequestHeaderFieldsTooLarge, "RequestHeaderSectionTooLarge", "The request line and headers exceed the size limit.")
 	case slow:
-		s.refuseUnread(ctx, head, &sqsWireError{Code: codeRequestTimeout, Message: "The request did not come in time."}, outcomeNotApplied)
+		s.refuseUnread(ctx, head, &sqsWireError{Code: codeRequestTimeout, Message: "The server timed out waiting for the request."}, outcomeNotApplied)
 		ctx.Response.Header.Set("x-amzn-query-error", "RequestTimeout;Sender") // also if not even the head came
 	default:
 		s.setCommonHeaders(&ctx.Response.Header)

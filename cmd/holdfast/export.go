@@ -26,14 +26,14 @@ const exportSilence = 2 * time.Minute
 type exportCommand struct {
 	oneNode
 	staleFlag
-	Output string `short:"o" type:"path" placeholder:"FILE" help:"New file to write, which only you can read (standard output)."`
-	Dir    string `arg:"" optional:"" type:"path" help:"Data folder of a node that does not run, instead of --admin; it is not changed."`
+	Output string `short:"o" type:"path" placeholder:"FILE" help:"Write to this new file, with mode 0600, instead of standard output."`
+	Dir    string `arg:"" optional:"" type:"path" help:"Data directory of a stopped node to export instead of --admin. The directory is not modified."`
 }
 
 // Run answers no if anything was damaged, after it has written all the rest.
 func (c *exportCommand) Run(out *console, parsed *kong.Context) error {
 	if c.Dir != "" && slices.ContainsFunc(parsed.Path, func(p *kong.Path) bool { return p.Flag != nil && p.Flag.Name == "admin" }) {
-		return usageError("give a data folder or --admin, not both; the file to write is --output")
+		return usageError("pass a data directory or --admin, not both; use --output to name the output file")
 	}
 	var counts export.Counts
 	err := c.toOutput(out, func(w io.Writer) (err error) {
@@ -45,7 +45,7 @@ func (c *exportCommand) Run(out *console, parsed *kong.Context) error {
 	}
 	remark(out, "exported "+counts.String())
 	if counts.Damaged > 0 {
-		return fmt.Errorf(`the export has all but what is damaged; lines of type "damaged": %d`, counts.Damaged)
+		return fmt.Errorf(`the export is incomplete because some data is corrupt; lines of type "damaged": %d`, counts.Damaged)
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (c *exportCommand) export(out *console, w io.Writer) (export.Counts, error)
 	produce := c.fromNode
 	if c.Dir != "" {
 		produce = c.fromFolder
-		remark(out, "reading snapshot and log of "+c.Dir)
+		remark(out, "reading the snapshot and log in "+c.Dir)
 	}
 	lines, producer := io.Pipe()
 	produced := make(chan struct{})
@@ -105,9 +105,9 @@ func followExport(out *console, records *export.Reader) (counts export.Counts, e
 		switch r := record.(type) {
 		case *export.Header:
 			total = r.Messages
-			remark(out, fmt.Sprintf("exporting the state of %s, log entry %d", timeText(r.TimeMS), r.Index))
+			remark(out, fmt.Sprintf("exporting the state as of %s (log entry %d)", timeText(r.TimeMS), r.Index))
 			if r.OmitsIdentities {
-				remark(out, "accounts, users, their keys and policies, and tokens are left out: see holdfast identities export, or take a backup")
+				remark(out, "accounts, users, access keys, identity policies and tokens are not exported; use holdfast identities export or take a backup")
 			}
 		case *export.Gap:
 			remark(out, r.String())
@@ -122,7 +122,7 @@ func followExport(out *console, records *export.Reader) (counts export.Counts, e
 func (c *exportCommand) fromFolder(ctx context.Context, w io.Writer) error {
 	err := store.ReadState(ctx, c.Dir, func(v raftfsm.View, loss error) error { return export.Write(w, v, v.Now(), loss) })
 	if errors.Is(err, wal.ErrLocked) {
-		return fmt.Errorf("a node runs on %s; stop it, or ask it with --admin", c.Dir)
+		return fmt.Errorf("a running node is using %s; stop the node, or export from it with --admin", c.Dir)
 	}
 	return err
 }
@@ -142,14 +142,14 @@ func (c *exportCommand) fromNode(ctx context.Context, w io.Writer) error {
 	}
 	defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
 	if response.StatusCode == http.StatusNotFound {
-		return fmt.Errorf("%s is no admin port, or that of an older version, whose data folder can be exported", request.URL.Host)
+		return fmt.Errorf("%s is not an admin port, or the node's release has no export route; for an older node, stop it and export its data directory", request.URL.Host)
 	}
 	if response.StatusCode != http.StatusOK {
 		data, _ := io.ReadAll(io.LimitReader(response.Body, maxAdminAnswer))
 		return refusal(response, data)
 	}
 	if _, err := io.Copy(w, timedReader{response.Body, silence}); err != nil {
-		return fmt.Errorf("the stream from the node is cut off: %w", err)
+		return fmt.Errorf("the stream from the node was interrupted: %w", err)
 	}
 	return nil
 }

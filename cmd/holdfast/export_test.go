@@ -96,7 +96,7 @@ func TestExportRoundTrip(t *testing.T) {
 	expectMentions(t, lines, `"state":"inflight"`, `"base64":"AP8="`, `"value":"7"`, "Root=1-", `"group_id":"tenant"`, `"team":"blue"`, `"team":"red"`,
 		"guest", "denyAll", `"RawMessageDelivery":"true"`, `"body":"published"`, "unconfirmed subscriptions: 1",
 		`"queues":3,"messages":16,"topics":1,"subscriptions":1`)
-	expectMentions(t, command(t, exitNo, "export", source.data), "a node runs on", "--admin")
+	expectMentions(t, command(t, exitNo, "export", source.data), "a running node is using", "--admin")
 	source.stop()
 	expectSameContent(t, exported(t, 0, source.data), lines)
 
@@ -183,8 +183,8 @@ func TestExportThatFailsLeavesNoFile(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, exportHead) }))
 	defer node.Close()
 	path := filepath.Join(t.TempDir(), "all.jsonl")
-	expectMentions(t, command(t, exitNo, "export", "--admin", node.URL, "-o", path), "cut off")
 	expectMentions(t, command(t, exitNo, "export", t.TempDir(), "-o", path), "not a Holdfast data directory")
+	expectMentions(t, command(t, exitNo, "export", "--admin", node.URL, "-o", path), "truncated")
 	expectMentions(t, command(t, exitUsage, "export", "--admin", node.URL, path), "not both")
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("got %v, want no file", err)

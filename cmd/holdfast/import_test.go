@@ -118,13 +118,13 @@ func TestImportChecksBeforeItSends(t *testing.T) {
 	lines := exportHead + queueLines("q", "one", "two")
 	cut := lines[:len(lines)-5]
 	for want, text := range map[string]string{
-		"line 4: the export is cut off":             cut,
-		"line 5: queue 000000000000/q is in line 2": lines + queueLines("q") + exportEnd,
+		"line 4: the export is truncated":             cut,
+		"line 5: queue 000000000000/q is already defined on line 2": lines + queueLines("q") + exportEnd,
 		"line 3: queue 000000000000/q has no line":  strings.Replace(lines, `"q"`, `"renamed"`, 1) + exportEnd,
 	} {
 		expectMentions(t, command(t, exitNo, "import", saveExport(t, text), "--endpoint", s.API), want, "Nothing was sent")
 	}
-	expectMentions(t, command(t, exitUsage, "import", "-", "--endpoint", s.API), "save it first")
+	expectMentions(t, command(t, exitUsage, "import", "-", "--endpoint", s.API), "save it to a file first")
 	expectMentions(t, exported(t, 0, "--admin", s.Admin), `"queues":0`)
 	command(t, 0, "import", saveExport(t, cut), "--partial", "--endpoint", s.API)
 	expectStoredBodies(t, s, "one")
@@ -141,10 +141,10 @@ func TestImportTellsWhatIsRefused(t *testing.T) {
 		strings.Replace(queueLines("a", "one", largest[:2000], `\u0000`, "two"), "{}", `{"MaximumMessageSize":"4096"}`, 1)+
 		strings.Replace(queueLines("b", strings.Repeat(largest, 7)[1<<19:], largest, "three"), "{}", forbidden, 1)+
 		strings.Replace(queueLines("c.fifo", "bad group", "four"), `"g"`, `"g g"`, 1)+exportEnd)
-	expectMentions(t, command(t, exitNo, "import", file, "--endpoint", s.API), "000000000000/a exists already",
-		"refused: line 4: ", "refused: line 5: ", "refused: line 7: RedrivePolicy", "refused: line 8: ", "refused: line 12: ", "has refused: 5")
+	expectMentions(t, command(t, exitNo, "import", file, "--endpoint", s.API), "000000000000/a already exists",
+		"rejected: line 4: ", "rejected: line 5: ", "rejected: line 7: RedrivePolicy", "rejected: line 8: ", "rejected: line 12: ", "rejected by the broker: 5")
 	setQueueAttribute(t, s, closed, "RedriveAllowPolicy", "")
-	expectMentions(t, command(t, exitNo, "import", file, "--endpoint", s.API), "in an earlier run", "has refused: 4")
+	expectMentions(t, command(t, exitNo, "import", file, "--endpoint", s.API), "in an earlier run", "rejected by the broker: 4")
 	expectStoredBodies(t, s, "one", "two", largest, "three", "four")
 	expectMentions(t, getAttributes(t, s, "a")["MaximumMessageSize"], "1024")
 	expectMentions(t, getAttributes(t, s, "b")["RedrivePolicy"], "closed")

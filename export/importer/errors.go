@@ -41,7 +41,7 @@ func isMissingQueue(err error) bool {
 // failure says which line a request was for, and what stopped it, without the SDK's layers.
 func failure(line int, what string, err error) error {
 	if answer, ok := errors.AsType[smithy.APIError](err); ok && answer.ErrorCode() == "UnknownError" {
-		err = fmt.Errorf("the endpoint does not answer as the API port of a broker does: %w", err)
+		err = fmt.Errorf("the response is not from an SQS or SNS API; check that the endpoint is the broker's API port: %w", err)
 	} else if ok && answer.ErrorCode() == ErrUnknownKey.Error() {
 		err = fmt.Errorf("%w: %s", ErrUnknownKey, answer.ErrorMessage())
 	} else if ok {

@@ -49,7 +49,7 @@ func Run(ctx context.Context, file io.ReadSeeker, c Config) (_ Result, err error
 		return Result{}, err
 	}
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return Result{}, fmt.Errorf("read the export again: %w", err)
+		return Result{}, fmt.Errorf("rewind the export file: %w", err)
 	}
 	t, err := newTarget(c, p.header)
 	if err != nil {
@@ -88,6 +88,6 @@ func (im *importer) tolerate(line int, what string, err error) error {
 		return failure(line, what, err)
 	}
 	im.result.Refused++
-	im.Tell("refused: " + failure(line, what, err).Error())
+	im.Tell("rejected: " + failure(line, what, err).Error())
 	return nil
 }

@@ -43,7 +43,7 @@ func openJournal(path string, digest uint64) (*journal, error) {
 	}
 	// A file system without locks is no reason to refuse.
 	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
-		return nil, errors.Join(fmt.Errorf("another import is running with %s", path), file.Close())
+		return nil, errors.Join(fmt.Errorf("another import is using the progress file %s", path), file.Close())
 	}
 	j := &journal{file: file, digest: digest, notes: map[string]note{}}
 	if err := j.load(); err != nil {
@@ -66,10 +66,10 @@ func (j *journal) load() error {
 		}
 		var n note
 		if err != nil || json.Unmarshal(line, &n) != nil || n.Name == "" || n.Digest == 0 {
-			return errors.New("it is damaged, or another kind of file")
+			return errors.New("the file is corrupt or is not a progress file")
 		}
 		if n.Done > 0 && n.Digest != j.digest {
-			return errors.New("it is of an export with other messages")
+			return errors.New("the file belongs to an export with different messages")
 		}
 		j.notes[n.Name] = n
 		size += int64(len(line))
@@ -91,7 +91,7 @@ func (j *journal) update(name string, change func(*note)) error {
 	change(&n)
 	j.notes[name] = n
 	if err := json.NewEncoder(j.file).Encode(n); err != nil {
-		return fmt.Errorf("note progress: %w", err)
+		return fmt.Errorf("write the progress file: %w", err)
 	}
 	return nil
 }

@@ -79,7 +79,7 @@ func (im *importer) countEarlier() {
 		im.result.Earlier += noted.Done - noted.Refused
 		im.result.Refused += noted.Refused
 		if noted.Refused > 0 {
-			im.Tell(fmt.Sprintf("refused in an earlier run: messages of %s: %d", q.name, noted.Refused))
+			im.Tell(fmt.Sprintf("messages for %s that were rejected in an earlier run: %d", q.name, noted.Refused))
 		}
 	}
 }
@@ -113,7 +113,7 @@ func (im *importer) send(ctx context.Context, q *queue, messages []message) erro
 		if err == nil {
 			outcome = entryError(out, *in.Entries[i].Id)
 		}
-		if err := im.tolerate(m.line, "message of "+q.name, outcome); err != nil {
+		if err := im.tolerate(m.line, "message for "+q.name, outcome); err != nil {
 			return err
 		}
 		if outcome != nil {
@@ -140,7 +140,7 @@ func entryError(out *sqs.SendMessageBatchOutput, id string) error {
 			return err
 		}
 	}
-	return fmt.Errorf("the answer says nothing of entry %s", id)
+	return fmt.Errorf("the response has no result for batch entry %s", id)
 }
 
 // newEntry makes the send of a message. id is the same in every attempt, and no other

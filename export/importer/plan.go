@@ -30,12 +30,12 @@ func readPlan(ctx context.Context, file io.Reader, c Config) (*plan, error) {
 		found.Add(record)
 		c.Progress("lines checked", line, 0)
 		if end, ok := record.(*export.End); ok && end.String() != found.String() {
-			c.Tell(fmt.Sprintf("the file was edited: it had %v; it has %v", end.Counts, found))
+			c.Tell(fmt.Sprintf("the file was edited: its last line lists %v, but it contains %v", end.Counts, found))
 		}
 		return p.add(record, line, c)
 	})
 	if err == nil && c.OnlyAccount != "" && len(p.queues)+len(p.topics)+len(p.subscriptions) == 0 {
-		err = fmt.Errorf("the export has nothing of account %q", c.OnlyAccount)
+		err = fmt.Errorf("the export contains no queues, topics or subscriptions of account %q", c.OnlyAccount)
 	}
 	return p, err
 }
@@ -48,7 +48,7 @@ func (p *plan) add(record export.Record, line int, c Config) error {
 	case *export.Queue:
 		if q := (&queue{Queue: r, name: queueName(r.Account, r.Queue), line: line}); wanted(r.Account) {
 			if first := p.queueByName[q.name]; first != nil {
-				return fmt.Errorf("line %d: %s is in line %d already", line, q.name, first.line)
+				return fmt.Errorf("line %d: %s is already defined on line %d", line, q.name, first.line)
 			}
 			p.queues, p.queueByName[q.name] = append(p.queues, q), q
 		}

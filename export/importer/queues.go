@@ -29,7 +29,7 @@ func queueName(account, name string) string { return "queue " + account + "/" + 
 
 func (im *importer) createQueues(ctx context.Context) error {
 	for i, q := range im.plan.queues {
-		im.Progress("queues made", i, len(im.plan.queues))
+		im.Progress("queues created", i, len(im.plan.queues))
 		err := im.findOrCreateQueue(ctx, q)
 		if err == nil {
 			err = im.identifyQueue(ctx, q)
@@ -73,7 +73,7 @@ func (im *importer) findOrCreateQueue(ctx context.Context, q *queue) error {
 // tellIfForeign tells of a queue or topic that exists, unless an earlier run has met it.
 func (im *importer) tellIfForeign(name string) {
 	if _, met := im.journal.notes[name]; !met {
-		im.Tell(name + " exists already and keeps its attributes and tags")
+		im.Tell(name + " already exists; its attributes and tags are left unchanged")
 	}
 }
 
@@ -97,7 +97,7 @@ func (im *importer) identifyQueue(ctx context.Context, q *queue) error {
 }
 
 func (im *importer) otherTarget() error {
-	return fmt.Errorf("%w %s: its messages went to another broker, or to a queue that was deleted since", ErrJournal, im.Journal)
+	return fmt.Errorf("%w %s: the messages it records were sent to another broker, or to a queue that has since been deleted", ErrJournal, im.Journal)
 }
 
 // finishQueues gives the queues that the import has made their lateAttributes. One of which
@@ -106,7 +106,7 @@ func (im *importer) finishQueues(ctx context.Context) error {
 	refused := map[*queue]bool{}
 	for _, name := range lateAttributes {
 		for i, q := range im.plan.queues {
-			im.Progress("queues given their "+name, i, len(im.plan.queues))
+			im.Progress("queues processed for "+name, i, len(im.plan.queues))
 			if q.Attributes[name] == "" || !im.journal.get(q.name).Unfinished {
 				continue
 			}
@@ -137,6 +137,6 @@ func (im *importer) setAttribute(ctx context.Context, q *queue, name string) err
 	if _, err := client.SetQueueAttributes(ctx, in, sqs.WithAPIOptions(markImport)); err != nil {
 		return refusal
 	}
-	im.Tell("imported in spite of: " + failure(q.line, name+" of "+q.name, refusal).Error())
+	im.Tell("imported although the API normally rejects it: " + failure(q.line, name+" of "+q.name, refusal).Error())
 	return nil
 }

@@ -25,10 +25,10 @@ func newRenaming(from, to string) renaming {
 func (r *renaming) learn(account, name, text string) error {
 	made, err := arn.Parse(text)
 	if err != nil {
-		return fmt.Errorf("the broker calls it %q: %w", text, err)
+		return fmt.Errorf("the broker returned the invalid ARN %q: %w", text, err)
 	}
 	if other, taken := r.names[text]; taken {
-		return fmt.Errorf("it would be %s, and so would %s; rename one", text, other)
+		return fmt.Errorf("its ARN at the target, %s, collides with that of %s; rename one of them", text, other)
 	}
 	r.to, r.accounts[account], r.names[text] = made.Region, made.AccountID, name
 	return nil

@@ -43,12 +43,12 @@ func ParseEndpoint(text string) (string, error) {
 	}
 	u, err := url.Parse(address)
 	if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return "", fmt.Errorf("%q: want a URL such as http://127.0.0.1:4566", text)
+		return "", fmt.Errorf("%q: expected a URL such as http://127.0.0.1:4566", text)
 	}
 	host := "." + strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
 	for _, domain := range amazonDomains {
 		if strings.HasSuffix(host, domain) {
-			return "", fmt.Errorf("%q is a host of Amazon; name a broker that runs there by its IP address or a domain of yours", text)
+			return "", fmt.Errorf("%q is an AWS host name; to reach a broker that runs on AWS, use its IP address or your own domain", text)
 		}
 	}
 	return u.String(), nil

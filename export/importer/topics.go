@@ -30,7 +30,7 @@ type subscription struct {
 func (im *importer) createTopics(ctx context.Context) (err error) {
 	existing := map[string]map[string]string{} // by account
 	for i, t := range im.plan.topics {
-		im.Progress("topics made", i, len(im.plan.topics))
+		im.Progress("topics created", i, len(im.plan.topics))
 		if existing[t.Account] == nil {
 			if existing[t.Account], err = listTopics(ctx, im.target.as(t.Account).sns); err != nil {
 				return failure(t.line, t.name, err)
@@ -86,7 +86,7 @@ func (im *importer) createTopic(ctx context.Context, t *topic) error {
 // accounts are known.
 func (im *importer) finishTopics(ctx context.Context) error {
 	for i, t := range im.plan.topics {
-		im.Progress("topics given their Policy", i, len(im.plan.topics))
+		im.Progress("topics processed for Policy", i, len(im.plan.topics))
 		var err error
 		if policy := t.Attributes["Policy"]; policy != "" && im.journal.get(t.name).Unfinished {
 			_, err = im.target.as(t.Account).sns.SetTopicAttributes(ctx, &sns.SetTopicAttributesInput{
@@ -106,7 +106,7 @@ func (im *importer) finishTopics(ctx context.Context) error {
 func (im *importer) subscribe(ctx context.Context) error {
 	pending := 0
 	for i, s := range im.plan.subscriptions {
-		im.Progress("subscriptions made", i, len(im.plan.subscriptions))
+		im.Progress("subscriptions created", i, len(im.plan.subscriptions))
 		in := &sns.SubscribeInput{
 			TopicArn: new(im.target.rename("arn:aws:sns:" + im.plan.header.Region + ":" + s.Account + ":" + s.Topic)),
 			Protocol: &s.Protocol, Endpoint: &s.Endpoint, Attributes: maps.Clone(s.Attributes),
@@ -129,7 +129,7 @@ func (im *importer) subscribe(ctx context.Context) error {
 		}
 	}
 	if pending > 0 {
-		im.Tell(fmt.Sprintf("subscriptions that get nothing until their endpoint confirms again: %d", pending))
+		im.Tell(fmt.Sprintf("subscriptions that receive no messages until their endpoints confirm them again: %d", pending))
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ const (
 	errSyntax   = wire.ReadError("The request is not valid JSON.")
 	errEncoding = wire.ReadError("The request is not valid UTF-8.")
 	errTooMany  = wire.ReadError("The request has too many values.")
-	errTooDeep  = wire.ReadError("The request nests too deep.")
+	errTooDeep  = wire.ReadError("The request is nested too deeply.")
 	errObject   = wire.ReadError("The request is not a JSON object.")
 )
 

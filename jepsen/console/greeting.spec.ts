@@ -16,5 +16,5 @@ test("the API port leads a browser to the console", async ({ page, node }) => {
 test("it names no console that is switched off", async ({ page, start }) => {
   const node = await start.node({ flags: ["--console", "off"] });
   await page.goto(node.apiURL);
-  await expect(page.getByRole("main")).toContainText("switched off");
+  await expect(page.getByRole("main")).toContainText("console is disabled");
 });
