@@ -99,7 +99,7 @@ func parseRoots(text string) (*x509.CertPool, error) {
 	}
 	for ; block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != "CERTIFICATE" {
-			return nil, fmt.Errorf("expected only certificates, but found a %s block", block.Type)
+			return nil, fmt.Errorf("expected only certificates, found %s", block.Type)
 		}
 		certificate, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -114,10 +114,10 @@ func parseRoots(text string) (*x509.CertPool, error) {
 func parseURL(text string, schemes ...string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || !slices.Contains(schemes, u.Scheme) || u.Hostname() == "" || strings.Contains(text, " ") {
-		return nil, fmt.Errorf("expected a URL with the scheme %s and a host; percent-encode special characters", strings.Join(schemes, " or "))
+		return nil, fmt.Errorf("want a URL with %s and a host, special characters percent-encoded", strings.Join(schemes, " or "))
 	}
 	if portOf(u) == 0 {
-		return nil, errors.New("the port must be from 1 to 65535")
+		return nil, errors.New("want a port from 1 to 65535")
 	}
 	return u, nil
 }

@@ -32,7 +32,7 @@ func decode(text []byte) (Record, error) {
 	case decoder.InputOffset() < int64(len(text)):
 		return nil, errors.New("unexpected text after the JSON object; expected one object per line, with LF or CRLF line endings")
 	case !utf8.Valid(text):
-		return nil, errors.New("the text is not valid UTF-8; save the file as UTF-8")
+		return nil, errors.New("the text is not UTF-8; save the file with UTF-8 encoding")
 	}
 	return record, record.check()
 }

@@ -15,8 +15,9 @@ import (
 var errUnknownKey = &sqsWireError{Code: codeUnrecognizedClient, Message: "The security token included in the request is invalid."}
 
 const (
-	errOpenToNetwork notServedError = "This node listens on a network without --insecure, and serves nothing while the setting access is open."
-	errSealedSecret  notServedError = "This node lacks the master key that it needs to verify the request. Try again."
+	errOpenToNetwork notServedError = "This node rejects all requests because it listens on a network address while authentication is disabled. " +
+		"Set access to enforce, or start the node with --insecure."
+	errSealedSecret notServedError = "This node lacks the master key needed to verify the request. Try another node, or check --master-key-file."
 )
 
 // enforced reports whether the request has to be verified, and allowed by a policy.
@@ -74,7 +75,11 @@ func (r *request) verifyAs(holder caller, key *sigv4.Key) error {
 	if now.IsZero() {
 		now = time.UnixMilli(int64(r.server.broker.Now()))
 	}
-	if err := v.signature.Verify(&v.request, key, sigv4.Expected{Region: r.signingRegion(service), Service: service, Now: now}); err != nil {
+	region := r.signingRegion(service)
+	if err := v.signature.Verify(&v.request, key, sigv4.Expected{Region: region, Service: service, Now: now}); err != nil {
+		if r.signedRegion() != region {
+			r.noteOtherRegion(r.signedRegion())
+		}
 		return r.signatureRefusal(err)
 	}
 	r.caller, v.verified = holder, now

@@ -52,7 +52,7 @@ func (r *request) identityAPIOf(name string) *identityAPI {
 }
 
 const (
-	errCannotSeal      notServedError = "This node does not have the master key needed to encrypt the secret access key. Try another node, or check --master-key-file."
+	errCannotSeal      notServedError = "This node lacks the master key needed to encrypt the secret access key. Try another node, or check --master-key-file."
 	errNoIdentitiesYet notServedError = "IAM actions require state version 3. Upgrade every member of the cluster."
 )
 

@@ -158,7 +158,7 @@ func (r *request) ownQueue(text string) sqs.QueueKey { return r.own(r.queueOf(te
 func (r *request) queueOf(text string) sqs.QueueKey {
 	a, ok := parseARN(text)
 	key := sqs.QueueKey{Account: a.account, Name: a.resource}
-	if !ok || a.service != "sqs" || a.region != r.settings.Region || !isAccount(key.Account) || !sqs.ValidQueueName(key.Name) {
+	if !ok || a.service != "sqs" || !r.isOwnRegion(a.region) || !isAccount(key.Account) || !sqs.ValidQueueName(key.Name) {
 		return sqs.QueueKey{}
 	}
 	return key

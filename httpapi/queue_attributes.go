@@ -45,7 +45,7 @@ func (r *request) parseAttribute(queue sqs.QueueKey, name sqs.AttributeName, tex
 	}
 	switch name {
 	case sqs.RedrivePolicyAttribute:
-		return parseRedrivePolicy(text, queue, r.settings.Region)
+		return r.parseRedrivePolicy(text, queue)
 	case sqs.RedriveAllowPolicyAttribute:
 		return parseRedriveAllowPolicy(text, r.settings.Region)
 	}

@@ -68,7 +68,7 @@ func TestRedrivePolicy(t *testing.T) {
 		`{"maxReceiveCount":1,"deadLetterTargetArn":5}`:                                         refused(`{"maxReceiveCount":1,"deadLetterTargetArn":5}`, "Dead-letter target ARN should be fully qualified ARN."),
 		`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sns:us-east-1:000000000000:dlq"}`:  refused(`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sns:us-east-1:000000000000:dlq"}`, "Only SQS queues are valid resources for deadLetterTargetArn."),
 		`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sqs:us-east-1:111111111111:dlq"}`:  refused(`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sqs:us-east-1:111111111111:dlq"}`, "Dead-letter target owner should be same as the source."),
-		`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sqs:eu-west-1:000000000000:dlq"}`:  refused(`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sqs:eu-west-1:000000000000:dlq"}`, "Dead-letter target owner should be same as the source."),
+		`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sqs:eu-west-1:000000000000:dlq"}`:  refused(`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sqs:eu-west-1:000000000000:dlq"}`, "Dead-letter target owner should be same as the source. (The request uses region eu-west-1, but this cluster's region is us-east-1. Use us-east-1 in the client and in ARNs, or create the cluster with --region eu-west-1.)"),
 		`{"maxReceiveCount":1,"deadLetterTargetArn":"arn:aws:sqs:us-east-1:000000000000:none"}`: refused(`{"deadLetterTargetArn":"arn:aws:sqs:us-east-1:000000000000:none","maxReceiveCount":1}`, "Dead letter target does not exist."),
 		`[]`: noMap, `"x"`: noMap, `{`: noMap, `null`: noMap,
 	} {

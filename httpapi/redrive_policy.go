@@ -48,7 +48,7 @@ func (d document) text(name string) (string, bool) {
 }
 
 // parseRedrivePolicy reads the RedrivePolicy of a queue.
-func parseRedrivePolicy(text string, queue sqs.QueueKey, region string) (sqs.Attribute, *sqs.Error) {
+func (r *request) parseRedrivePolicy(text string, queue sqs.QueueKey) (sqs.Attribute, *sqs.Error) {
 	d, ok := parseDocument(text)
 	if !ok {
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveMalformed)
@@ -72,7 +72,7 @@ func parseRedrivePolicy(text string, queue sqs.QueueKey, region string) (sqs.Att
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveBadARN, text)
 	case target.service != "sqs":
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNotAQueue, text)
-	case target.account != queue.Account || target.region != region:
+	case !r.isOwnRegion(target.region) || target.account != queue.Account:
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveOtherOwner, text)
 	case !sqs.ValidQueueName(target.resource):
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNoTarget, text)

@@ -40,6 +40,8 @@ type request struct {
 	credential sigv4.Credential // as the request claims it; nil if it has none
 	verifier   verifier
 
+	otherRegion string // that an ARN or the signature names; empty if none
+
 	decision decision
 	guard    raftfsm.Guarded // has the premises of the decision
 	waited   time.Duration   // for messages, in earlier attempts
@@ -263,7 +265,7 @@ func (r *request) fail(err error) {
 	if r.sns || r.identityAPI != nil {
 		answer, done, fault := snsAnswerTo(err)
 		r.logFault(fault, err)
-		r.refuseSNS(answer, done)
+		r.refuseSNS(r.explainSNS(answer), done)
 		return
 	}
 	call := words.Call{Handle: r.handle}
@@ -272,7 +274,7 @@ func (r *request) fail(err error) {
 	}
 	answer, done, fault := answerTo(err, call)
 	r.logFault(fault, err)
-	r.refuse(answer, done)
+	r.refuse(r.explainSQS(answer, err), done)
 }
 
 func (r *request) logFault(fault bool, err error) {
@@ -342,7 +344,7 @@ func (r *request) release() {
 	r.counted, r.trail = false, trail{}
 	r.decision, r.waited = decision{}, 0
 	r.verifier.release()
-	r.credential, r.call = nil, nil
+	r.credential, r.call, r.otherRegion = nil, nil, ""
 	if body := r.http.Request.SwapBody(nil); cap(body) <= keptBuffer {
 		r.http.Request.SwapBody(body)
 	}

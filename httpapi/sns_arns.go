@@ -41,7 +41,7 @@ func (r *request) topicParameter(name string) (sns.TopicKey, error) {
 // topicOf reads the ARN of a topic of this region.
 func (r *request) topicOf(text string) (sns.TopicKey, bool) {
 	a, ok := sns.ParseARN(text)
-	if !ok || a.Service != "sns" || a.Region != r.settings.Region || !isAccount(a.Account) || a.Resource == "" || strings.Contains(a.Resource, ":") {
+	if !ok || a.Service != "sns" || !r.isOwnRegion(a.Region) || !isAccount(a.Account) || a.Resource == "" || strings.Contains(a.Resource, ":") {
 		return sns.TopicKey{}, false
 	}
 	return sns.TopicKey{Account: a.Account, Name: a.Resource}, true

@@ -461,9 +461,12 @@ func TestEmptyTagKey(t *testing.T) {
 // region it must be (AWS recording test_subscribe_external_http_endpoint).
 func TestConfirmBrokenARN(t *testing.T) {
 	e, token, _ := pending(t)
-	for _, arn := range []string{"x", "arn:aws:sns:us-east-1", "arn:aws:sns:us-west-2:000000000000:orders"} {
+	for arn, rest := range map[string]string{
+		"x": "</Message>", "arn:aws:sns:us-east-1": "</Message>",
+		"arn:aws:sns:us-west-2:000000000000:orders": " (The request uses region us-west-2,",
+	} {
 		r := e.do("GET", "/?Action=ConfirmSubscription&TopicArn="+arn+"&Token="+token, nil)
-		if r.status != 400 || !strings.Contains(r.body, "<Message>Invalid parameter: Topic</Message>") {
+		if r.status != 400 || !strings.Contains(r.body, "<Message>Invalid parameter: Topic"+rest) {
 			t.Errorf("%s: got %d %s", arn, r.status, r.body)
 		}
 	}

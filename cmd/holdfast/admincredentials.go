@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,8 +8,6 @@ import (
 	"os"
 	"strings"
 	"time"
-
-	"gopkg.in/ini.v1"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/identityfile"
@@ -45,7 +42,7 @@ func sendAdmin(request *http.Request) (*http.Response, error) {
 	if problem == nil {
 		problem = credentials.present(request, time.Now())
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := doWithCABundle(request)
 	if err == nil && problem == nil {
 		response, err = credentials.correctClock(request, response)
 	}
@@ -99,24 +96,14 @@ func readSecretAt(path string) (string, error) {
 // profileCredentials reads a key from the files of the AWS CLI. It runs no credential process
 // and asks no service: what those give is for AWS.
 func profileCredentials(name string) (adminCredentials, error) {
-	for _, path := range []string{
-		cmp.Or(os.Getenv("AWS_SHARED_CREDENTIALS_FILE"), "~/.aws/credentials"), cmp.Or(os.Getenv("AWS_CONFIG_FILE"), "~/.aws/config"),
-	} {
-		path, err := expandHome(path)
-		if err != nil {
-			return adminCredentials{}, err
+	sections, err := readProfile(name)
+	for _, section := range sections {
+		if key := (sigv4.Credentials{ID: section.values["aws_access_key_id"], Secret: section.values["aws_secret_access_key"]}); key.ID != "" {
+			return adminCredentials{key: key, source: fmt.Sprintf("profile %q in %s", name, section.path)}, nil
 		}
-		options := ini.LoadOptions{Loose: true, InsensitiveKeys: true, SkipUnrecognizableLines: true, SpaceBeforeInlineComment: true}
-		file, err := ini.LoadSources(options, path)
-		if err != nil {
-			return adminCredentials{}, fmt.Errorf("read %s: %w", path, err)
-		}
-		for _, section := range []string{name, "profile " + name} {
-			values := file.Section(section).KeysHash()
-			if key := (sigv4.Credentials{ID: values["aws_access_key_id"], Secret: values["aws_secret_access_key"]}); key.ID != "" {
-				return adminCredentials{key: key, source: fmt.Sprintf("profile %q in %s", name, path)}, nil
-			}
-		}
+	}
+	if err != nil {
+		return adminCredentials{}, err
 	}
 	return adminCredentials{}, fmt.Errorf("there is no profile %q with aws_access_key_id", name)
 }
@@ -158,7 +145,7 @@ func (c adminCredentials) correctClock(request *http.Request, first *http.Respon
 	if err := c.present(again, there); err != nil {
 		return nil, err
 	}
-	return http.DefaultClient.Do(again)
+	return doWithCABundle(again)
 }
 
 func copyOfBody(request *http.Request) ([]byte, error) {

@@ -34,15 +34,17 @@ func (c *importCommand) Run(out *console) error {
 	}
 	defer file.Close() //nolint:errcheck // only read
 	journal := cmp.Or(c.ProgressFile, c.File+".progress")
+	warnOfIgnoredEndpoint(out, endpoint)
+	bundle := awsCABundle()
 	result, err := importer.Run(out.ctx, file, importer.Config{
-		Endpoint: endpoint, Journal: journal, OnlyAccount: c.OnlyAccount, Partial: c.Partial,
-		Getenv: os.Getenv, Now: time.Now, Tell: func(text string) { remark(out, text) }, Progress: countProgress(out),
+		Endpoint: endpoint, Journal: journal, OnlyAccount: c.OnlyAccount, Partial: c.Partial, RootCAs: bundle.roots,
+		Getenv: importEnvironment(out), Now: time.Now, Tell: func(text string) { remark(out, text) }, Progress: countProgress(out),
 	})
 	if result.Earlier > 0 {
 		remark(out, fmt.Sprintf("messages already sent by earlier runs, according to %s: %d", journal, result.Earlier))
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w\n%s", c.File, err, importAdvice(err, result))
+		return fmt.Errorf("%s: %w\n%s", c.File, bundle.explain(err), importAdvice(err, result))
 	}
 	if _, err := fmt.Fprintln(out.stdout, "imported", result.Counts); err != nil {
 		return fmt.Errorf("write output: %w", err)
@@ -60,6 +62,9 @@ func importAdvice(err error, result importer.Result) string {
 	case errors.Is(err, importer.ErrUnknownKey):
 		return fmt.Sprintf("Messages sent so far: %d. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, to a key of that account. "+
 			"Import multiple accounts one at a time with --only-account.", result.Earlier+result.Messages)
+	case errors.Is(err, importer.ErrBadSignature):
+		return fmt.Sprintf("Messages sent so far: %d. Check the secret access key, and set AWS_REGION to the region of the target cluster.",
+			result.Earlier+result.Messages)
 	case errors.Is(err, importer.ErrUnfinished):
 		return fmt.Sprintf("Messages sent so far: %d. Run the same command again to resume.", result.Earlier+result.Messages)
 	case errors.Is(err, export.ErrTruncated):

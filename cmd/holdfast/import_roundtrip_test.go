@@ -101,7 +101,7 @@ func TestImportTakesWhatLaterChangesLeftBehind(t *testing.T) {
 	lines := exported(t, 0, "--admin", source.Admin)
 	expectMentions(t, lines, `\"Statement\":[]`)
 	target, said := expectImportedAsExported(t, lines)
-	expectMentions(t, said, "imported although: line 2: RedrivePolicy", "does not exist")
+	expectMentions(t, said, "imported although the API normally rejects it: line 2: RedrivePolicy", "does not exist")
 
 	// The policy works again once its dead-letter queue exists.
 	gone, dangling := createQueue(t, target, "gone", nil), target.API+"/000000000000/dangling"
@@ -213,12 +213,12 @@ func TestImportNeedsPermissionsToExceedTheAPI(t *testing.T) {
 		{reserved("fixed"), exitNo, "sqs:setqueueattributes"},
 		{reserved("own"), 0, "messages: 1,"},
 		{dangling("a", "foreign"), exitNo, "rejected: line 2: RedrivePolicy"},
-		{dangling("b", "gone"), 0, "imported although"},
+		{dangling("b", "gone"), 0, "imported although the API normally rejects it"},
 	} {
 		expectMentions(t, command(t, tt.code, "import", saveExport(t, exportHead+tt.lines+exportEnd), "--endpoint", s.API), tt.want)
 	}
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", testRootSecret)
 	byRoot := saveExport(t, exportHead+strings.Replace(wildcard, `"c"`, `"d"`, 1)+exportEnd)
-	expectMentions(t, command(t, 0, "import", byRoot, "--endpoint", s.API), "imported although")
+	expectMentions(t, command(t, 0, "import", byRoot, "--endpoint", s.API), "imported although the API normally rejects it")
 }

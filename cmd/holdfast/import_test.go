@@ -118,9 +118,9 @@ func TestImportChecksBeforeItSends(t *testing.T) {
 	lines := exportHead + queueLines("q", "one", "two")
 	cut := lines[:len(lines)-5]
 	for want, text := range map[string]string{
-		"line 4: the export is truncated":             cut,
+		"line 4: the export is truncated":                           cut,
 		"line 5: queue 000000000000/q is already defined on line 2": lines + queueLines("q") + exportEnd,
-		"line 3: queue 000000000000/q has no line":  strings.Replace(lines, `"q"`, `"renamed"`, 1) + exportEnd,
+		"line 3: queue 000000000000/q has no line":                  strings.Replace(lines, `"q"`, `"renamed"`, 1) + exportEnd,
 	} {
 		expectMentions(t, command(t, exitNo, "import", saveExport(t, text), "--endpoint", s.API), want, "Nothing was sent")
 	}

@@ -15,6 +15,9 @@ import (
 // ErrUnknownKey is the answer of a broker that verifies signatures to a key that it does not have.
 var ErrUnknownKey = errors.New("InvalidClientTokenId")
 
+// ErrBadSignature is the response to a request that is signed with the wrong secret or for the wrong region.
+var ErrBadSignature = errors.New("SignatureDoesNotMatch")
+
 // isRefusal reports whether the broker will not take what a request carries, as opposed to
 // not taking requests now, or from this caller.
 func isRefusal(err error) bool {
@@ -44,6 +47,8 @@ func failure(line int, what string, err error) error {
 		err = fmt.Errorf("the response is not from an SQS or SNS API; check that the endpoint is the broker's API port: %w", err)
 	} else if ok && answer.ErrorCode() == ErrUnknownKey.Error() {
 		err = fmt.Errorf("%w: %s", ErrUnknownKey, answer.ErrorMessage())
+	} else if ok && answer.ErrorCode() == ErrBadSignature.Error() {
+		err = fmt.Errorf("%w: %s", ErrBadSignature, answer.ErrorMessage())
 	} else if ok {
 		err = fmt.Errorf("%s: %s", answer.ErrorCode(), answer.ErrorMessage())
 	} else if unreached, ok := errors.AsType[*url.Error](err); ok {

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,8 @@ type Config struct {
 	Journal     string // path of the file that notes what was sent
 	OnlyAccount string // of the export; empty: all
 	Partial     bool   // take an export that is cut off
+
+	RootCAs *x509.CertPool // for an HTTPS endpoint; nil: the system's
 
 	Getenv   func(string) string // for the credentials and region of AWS
 	Now      func() time.Time

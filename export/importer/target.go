@@ -2,6 +2,8 @@ package importer
 
 import (
 	"cmp"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -73,10 +75,12 @@ type clients struct {
 
 func newTarget(c Config, source *export.Header) (*target, error) {
 	region := cmp.Or(c.Getenv("AWS_REGION"), c.Getenv("AWS_DEFAULT_REGION"), source.Region)
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.TLSClientConfig = &tls.Config{RootCAs: c.RootCAs}
 	t := &target{
 		renaming: newRenaming(source.Region, region), endpoint: c.Endpoint, signingRegion: region,
 		http: &http.Client{
-			Transport: http.DefaultTransport.(*http.Transport).Clone(), Timeout: attemptTimeout,
+			Transport: transport, Timeout: attemptTimeout,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
 		keys:    map[string]aws.CredentialsProvider{source.Account: credentials.NewStaticCredentialsProvider(placeholderKey, placeholderKey, "")},
@@ -104,6 +108,7 @@ func (t *target) as(account string) clients {
 	}
 	retryer := retry.NewStandard(func(o *retry.StandardOptions) {
 		o.MaxAttempts, o.MaxBackoff, o.RateLimiter = maxAttempts, maxBackoff, ratelimit.None
+		o.Retryables = append([]retry.IsErrorRetryable{retry.IsErrorRetryableFunc(untrustedIsFinal)}, o.Retryables...)
 	})
 	c := clients{
 		sqs.New(sqs.Options{BaseEndpoint: &t.endpoint, Region: t.signingRegion, Credentials: key, HTTPClient: plainBodies{t.http}, Retryer: retryer}),
@@ -112,6 +117,14 @@ func (t *target) as(account string) clients {
 	}
 	t.clients[account] = c
 	return c
+}
+
+// untrustedIsFinal stops retries after a certificate from an unknown CA, which waiting does not fix.
+func untrustedIsFinal(err error) aws.Ternary {
+	if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
+		return aws.FalseTernary
+	}
+	return aws.UnknownTernary
 }
 
 // markImport adds export.ImportHeader. Calls of SQS have it only where they need it, because it

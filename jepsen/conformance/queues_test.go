@@ -378,7 +378,9 @@ func redrivePolicies(s *scene) {
 		{redrive(arn, `1.5`), ""},
 		{redrive("garbage", `1`), "Dead-letter target ARN should be fully qualified ARN."},
 		{redrive(elsewhere(2, "sns"), `1`), "Only SQS queues are valid resources for deadLetterTargetArn."},
-		{redrive(elsewhere(3, "us-west-2"), `1`), "Dead-letter target owner should be same as the source."},
+		{redrive(elsewhere(3, "us-west-2"), `1`), "Dead-letter target owner should be same as the source." + // unsigned, so Holdfast adds the cause
+			" (The request uses region us-west-2, but this cluster's region is eu-west-1. " +
+			"Use eu-west-1 in the client and in ARNs, or create the cluster with --region us-west-2.)"},
 		{redrive(elsewhere(4, "999999999999"), `1`), "Dead-letter target owner should be same as the source."},
 		{strings.Replace(redrive(arn, `1`), "}", `,"other":1}`, 1), ""},
 		{`nonsense`, ""},

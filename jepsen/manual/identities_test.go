@@ -63,7 +63,7 @@ func keepTraces(t *testing.T, p *manual.Page, key string) {
   curl -sf "http://127.0.0.1:4567/$page" >> /var/pages
 done
 holdfast snapshot save /var/first.backup
-holdfast export --output /var/export`), "tokens are left out")
+holdfast export --output /var/export`), "tokens are not exported")
 	server := p.Server("n1")
 	server.Stop()
 	dump := p.Shell("holdfast wal dump /var/lib/holdfast")

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"sync"
+)
+
+// caBundle is the trust configuration for one value of AWS_CA_BUNDLE.
+type caBundle struct {
+	path    string
+	roots   *x509.CertPool // nil for the system's CAs alone
+	client  *http.Client
+	problem error // why the file is not used
+}
+
+// caBundles caches bundles by path, so that a command with many requests reuses its connections.
+var caBundles sync.Map
+
+// awsCABundle returns the CAs that AWS_CA_BUNDLE or the selected profile's ca_bundle adds to the
+// system's. The setting may be meant for AWS, so an unusable file matters only if verification fails.
+func awsCABundle() *caBundle {
+	path := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), profileSetting("ca_bundle"))
+	if cached, ok := caBundles.Load(path); ok {
+		return cached.(*caBundle)
+	}
+	bundle := &caBundle{path: path, client: http.DefaultClient}
+	if path != "" {
+		bundle.roots, bundle.problem = systemRootsWith(path)
+	}
+	if bundle.roots != nil {
+		transport := http.DefaultTransport.(*http.Transport).Clone()
+		transport.TLSClientConfig = &tls.Config{RootCAs: bundle.roots}
+		bundle.client = &http.Client{Transport: transport}
+	}
+	caBundles.Store(path, bundle)
+	return bundle
+}
+
+func systemRootsWith(path string) (*x509.CertPool, error) {
+	path, err := expandHome(path)
+	if err != nil {
+		return nil, err
+	}
+	certificates, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	roots, err := x509.SystemCertPool()
+	if err != nil {
+		roots = x509.NewCertPool()
+	}
+	if !roots.AppendCertsFromPEM(certificates) {
+		return nil, fmt.Errorf("%s contains no PEM-encoded certificate", path)
+	}
+	return roots, nil
+}
+
+// explain adds advice to an error that an untrusted certificate caused.
+func (b *caBundle) explain(err error) error {
+	switch _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); {
+	case !untrusted:
+		return err
+	case b.problem != nil:
+		return fmt.Errorf("%w; the CA bundle (AWS_CA_BUNDLE or ca_bundle) cannot be used: %w", err, b.problem)
+	case b.path != "":
+		return fmt.Errorf("%w; the CA bundle %s does not contain the server's CA", err, b.path)
+	}
+	return fmt.Errorf("%w; to trust a private CA, set AWS_CA_BUNDLE to its PEM file", err)
+}
+
+// doWithCABundle is http.DefaultClient.Do with the CAs of awsCABundle.
+func doWithCABundle(request *http.Request) (*http.Response, error) {
+	bundle := awsCABundle()
+	response, err := bundle.client.Do(request)
+	return response, bundle.explain(err)
+}
