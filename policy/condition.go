@@ -78,7 +78,7 @@ func parseConditions(raw json.RawMessage) ([]Condition, error) {
 	}
 	o, ok := parseObject(string(raw))
 	if !ok {
-		return nil, malformed("Condition must be an object with distinct members")
+		return nil, malformed("Condition must be a JSON object without duplicate keys")
 	}
 	var conditions []Condition
 	for _, name := range slices.Sorted(maps.Keys(o)) {
@@ -88,13 +88,13 @@ func parseConditions(raw json.RawMessage) ([]Condition, error) {
 		}
 		keys, ok := parseObject(string(o[name]))
 		if !ok {
-			return nil, malformed("%s must be an object with distinct members", name)
+			return nil, malformed("%s must be a JSON object without duplicate keys", name)
 		}
 		for _, key := range slices.Sorted(maps.Keys(keys)) {
 			c := template
 			c.Key = key
 			if c.Values, ok = scalars(keys[key]); !ok || !strings.Contains(key, ":") {
-				return nil, malformed("condition key %.100q needs a prefix such as aws: and one or more plain values", key)
+				return nil, malformed("condition key %.100q needs a prefix such as aws: and one or more strings, numbers or booleans", key)
 			}
 			conditions = append(conditions, c)
 		}

@@ -96,7 +96,7 @@ func parse(text string, whom func(*Statement, object) error) (*Document, error) 
 		d.timed = d.timed || d.variables || slices.ContainsFunc(s.Conditions, Condition.timed)
 	}
 	if len(d.Statements) == 0 {
-		return nil, malformed("there is no statement")
+		return nil, malformed("the policy has no statements")
 	}
 	return d, nil
 }
@@ -122,18 +122,18 @@ func parseStatement(text string, whom func(*Statement, object) error) (s Stateme
 	}
 	action, ok := o.either("Action", &s.NotAction)
 	if !ok {
-		return s, malformed("it needs either Action or NotAction")
+		return s, malformed("exactly one of Action and NotAction is required")
 	}
 	if s.Actions, ok = oneOrMore(action); !ok {
-		return s, malformed("Action must be one or more strings, none empty")
+		return s, malformed("Action must be one or more non-empty strings")
 	}
 	if o.has("Resource") || o.has("NotResource") {
 		resource, ok := o.either("Resource", &s.NotResource)
 		if !ok {
-			return s, malformed("it has both Resource and NotResource")
+			return s, malformed("Resource and NotResource cannot be used together")
 		}
 		if s.Resources, ok = oneOrMore(resource); !ok {
-			return s, malformed("Resource must be one or more strings, none empty")
+			return s, malformed("Resource must be one or more non-empty strings")
 		}
 	}
 	s.Conditions, err = parseConditions(o["Condition"])
@@ -143,7 +143,7 @@ func parseStatement(text string, whom func(*Statement, object) error) (s Stateme
 func (s *Statement) readPrincipals(o object) (err error) {
 	principal, ok := o.either("Principal", &s.NotPrincipal)
 	if !ok || s.NotPrincipal && !s.Deny { // to allow all but one is never meant
-		return malformed("it needs either Principal or, with Deny, NotPrincipal")
+		return malformed("exactly one of Principal and NotPrincipal is required, and NotPrincipal requires Effect Deny")
 	}
 	s.Principals, err = parsePrincipals(principal)
 	return err
@@ -165,7 +165,7 @@ func parsePrincipals(raw json.RawMessage) ([]Principal, error) {
 	}
 	o, err := parseObjectOf(string(raw), string(AWS), string(Service), string(Federated))
 	if err != nil || len(o) == 0 {
-		return nil, malformed("Principal must be * or an object of AWS, Service and Federated")
+		return nil, malformed("Principal must be * or an object with the keys AWS, Service or Federated")
 	}
 	var principals []Principal
 	for _, kind := range []PrincipalKind{AWS, Service, Federated} {
@@ -174,7 +174,7 @@ func parsePrincipals(raw json.RawMessage) ([]Principal, error) {
 		}
 		names, ok := oneOrMore(o[string(kind)])
 		if !ok {
-			return nil, malformed("Principal.%s must be one or more strings, none empty", kind)
+			return nil, malformed("Principal.%s must be one or more non-empty strings", kind)
 		}
 		for _, name := range names {
 			if kind == AWS && !isPrincipal(name) {
@@ -251,11 +251,11 @@ func (o object) has(name string) bool { return len(o[name]) > 0 }
 func parseObjectOf(text string, names ...string) (object, error) {
 	o, ok := parseObject(text)
 	if !ok {
-		return nil, malformed("expected an object with distinct members")
+		return nil, malformed("expected a JSON object without duplicate keys")
 	}
 	for _, name := range slices.Sorted(maps.Keys(o)) {
 		if !slices.Contains(names, name) {
-			return nil, malformed("unknown member %.100q", name)
+			return nil, malformed("unknown element %.100q", name)
 		}
 	}
 	return o, nil

@@ -69,7 +69,7 @@ func ParseIdentity(text string) (*Document, error) {
 	}
 	d, err := parse(text, func(_ *Statement, o object) error {
 		if o.has("Principal") || o.has("NotPrincipal") {
-			return malformed("the policy of a user has no Principal or NotPrincipal")
+			return malformed("an identity-based policy must not have Principal or NotPrincipal")
 		}
 		return nil
 	})
@@ -87,7 +87,7 @@ func ParseIdentity(text string) (*Document, error) {
 // checkForIdentity refuses what can match nothing: in a Deny, that would go unnoticed.
 func (s *Statement) checkForIdentity() error {
 	if len(s.Resources) == 0 {
-		return malformed("it needs either Resource or NotResource")
+		return malformed("either Resource or NotResource is required")
 	}
 	for _, action := range s.Actions {
 		if action != "*" && !strings.Contains(action, ":") {

@@ -10,9 +10,9 @@ import (
 
 func TestParseIdentityRefuses(t *testing.T) {
 	for members, want := range map[string]string{
-		`"Action":"*","Resource":"*","Principal":"*"`:    "has no Principal",
-		`"Action":"*","Resource":"*","NotPrincipal":"*"`: "has no Principal",
-		`"Action":"*"`:                          "needs either Resource",
+		`"Action":"*","Resource":"*","Principal":"*"`:    "must not have Principal",
+		`"Action":"*","Resource":"*","NotPrincipal":"*"`: "must not have Principal",
+		`"Action":"*"`:                          "either Resource",
 		`"Action":"SendMessage","Resource":"*"`: "needs a prefix",
 		`"Action":"*","Resource":"orders"`:      "must be an ARN",
 		"\n,":                                   "line 2",

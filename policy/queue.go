@@ -81,7 +81,7 @@ func checkQueuePolicy(d *Document, account string) error {
 		gives := foreign && !s.Deny && !s.NotAction
 		for _, name := range s.Actions {
 			if !isQueueAction(name, gives) {
-				return fmt.Errorf("statement %d: %.100q is not an action of SQS that its principals can be given", i+1, name)
+				return fmt.Errorf("statement %d: %.100q is not an SQS action that can be granted to the statement's principals", i+1, name)
 			}
 		}
 	}

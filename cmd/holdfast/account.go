@@ -42,12 +42,12 @@ func quotaCell(quota int) any {
 // oneAccount is embedded in commands about an account as such.
 type oneAccount struct {
 	identityClient
-	ID string `arg:"" help:"The 12 digits of the account."`
+	ID string `arg:"" help:"12-digit account ID."`
 }
 
 type accountAdd struct {
 	oneAccount
-	Name string `placeholder:"TEXT" help:"What people call it."`
+	Name string `placeholder:"TEXT" help:"Display name of the account."`
 }
 
 func (c *accountAdd) Run(out *console) error {
@@ -57,16 +57,16 @@ func (c *accountAdd) Run(out *console) error {
 
 type accountSet struct {
 	oneAccount
-	Name      *string `placeholder:"TEXT" help:"What people call it."`
-	MaxQueues *int    `placeholder:"N" help:"Queues that it may have; 0: no limit."`
-	MaxTopics *int    `placeholder:"N" help:"Topics that it may have; 0: no limit."`
-	MaxRate   *int    `placeholder:"N" help:"Requests a second; 0: no limit."`
+	Name      *string `placeholder:"TEXT" help:"Display name of the account."`
+	MaxQueues *int    `placeholder:"N" help:"Maximum number of queues; 0 means no limit."`
+	MaxTopics *int    `placeholder:"N" help:"Maximum number of topics; 0 means no limit."`
+	MaxRate   *int    `placeholder:"N" help:"Maximum requests per second on each node; 0 means no limit."`
 }
 
 func (c *accountSet) Run(out *console) error {
 	wanted := admin.AccountChange{Name: c.Name, Queues: c.MaxQueues, Topics: c.MaxTopics, Rate: c.MaxRate}
 	if wanted == (admin.AccountChange{}) {
-		return usageError("say what to set: --name, --max-queues, --max-topics or --max-rate")
+		return usageError("nothing to set: specify --name, --max-queues, --max-topics or --max-rate")
 	}
 	return c.change(out, adminRequest{method: http.MethodPatch, path: route{"accounts", c.ID}, body: wanted}, "changed account "+c.ID)
 }

@@ -13,10 +13,10 @@ import (
 
 // auditFlags are those of serve that make an audit log.
 type auditFlags struct {
-	AuditLog  string   `type:"path" placeholder:"FILE|-" help:"Write who did what to this file, or to stdout, as JSON lines."`
-	AuditData bool     `help:"Audit also sends, receives, deletes and publishes that succeed."`
-	AuditSize byteSize `default:"100MiB" placeholder:"SIZE" help:"Size at which the audit file becomes FILE.1; 0: never (${default})."`
-	AuditKeep int      `default:"9" placeholder:"N" help:"How many such files stay (${default})."`
+	AuditLog  string   `type:"path" placeholder:"FILE|-" help:"Write an audit log of requests to this file as JSON lines; - means stdout."`
+	AuditData bool     `help:"Also audit successful sends, receives, deletes and publishes."`
+	AuditSize byteSize `default:"100MiB" placeholder:"SIZE" help:"Rotate the audit log at this size; 0 disables rotation (default: ${default})."`
+	AuditKeep int      `default:"9" placeholder:"N" help:"Number of rotated audit log files to keep (default: ${default})."`
 
 	auditStdout io.Writer // what - stands for
 }
@@ -32,11 +32,11 @@ const (
 func (f *auditFlags) checkAudit() error {
 	switch {
 	case f.AuditData && f.AuditLog == "":
-		return errors.New("--audit-data needs --audit-log")
+		return errors.New("--audit-data requires --audit-log")
 	case f.AuditSize != 0 && f.AuditSize < minAuditSize:
-		return fmt.Errorf("--audit-size %s: want 0, or at least %s", f.AuditSize, byteSize(minAuditSize))
+		return fmt.Errorf("--audit-size %s: expected 0, or at least %s", f.AuditSize, byteSize(minAuditSize))
 	case f.AuditKeep < 1:
-		return fmt.Errorf("--audit-keep %d: want at least 1", f.AuditKeep)
+		return fmt.Errorf("--audit-keep %d: expected at least 1", f.AuditKeep)
 	}
 	return nil
 }
@@ -50,7 +50,7 @@ func (b *broker) startAudit(f *auditFlags) error {
 	if f.AuditLog != "-" {
 		file := audit.File{Path: f.AuditLog, Size: int64(f.AuditSize), Keep: f.AuditKeep}
 		if err := file.Check(); err != nil {
-			return fmt.Errorf("--audit-log wants a file, or - for stdout: %w", err)
+			return fmt.Errorf("--audit-log must be a writable file, or - for stdout: %w", err)
 		}
 		out = file
 		b.terminal = false // SIGHUP may come from who has rotated the file
@@ -63,7 +63,7 @@ func (b *broker) stopAudit() {
 	ctx, cancel := context.WithTimeout(context.Background(), auditStopTimeout)
 	defer cancel()
 	if err := b.audit.Close(ctx); err != nil {
-		b.log.Error("audit log lacks its end", "err", err)
+		b.log.Error("the last audit events could not be written before shutdown", "err", err)
 	}
 }
 

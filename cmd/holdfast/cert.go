@@ -21,17 +21,23 @@ const (
 	nodeYears      = 5
 )
 
+// Certificates are public, so a service user needs to own only the private keys.
+const (
+	certificateMode fs.FileMode = 0o644
+	secretMode      fs.FileMode = 0o600
+)
+
 type certCommand struct {
-	CA    certCA    `cmd:"" name:"ca" help:"Make the authority that signs the certificates of all nodes; no node needs its key."`
-	Node  certNode  `cmd:"" help:"Make certificate and key of a node, signed by the authority."`
-	Renew certRenew `cmd:"" help:"Give the certificate of a node, or of the authority, a new end; names and key stay."`
+	CA    certCA    `cmd:"" name:"ca" help:"Create the certificate authority (CA) that signs node certificates. Nodes do not need its private key."`
+	Node  certNode  `cmd:"" help:"Create a node's private key and a certificate signed by the CA."`
+	Renew certRenew `cmd:"" help:"Renew a node certificate or the CA certificate, keeping its names and private key."`
 }
 
 // certFlags is embedded in all of these commands.
 type certFlags struct {
 	jsonFlag
-	Dir      string   `default:"." type:"path" placeholder:"DIR" help:"Folder of the files (${default}); the authority is ca.pem and ca-key.pem in it."`
-	ValidFor validity `placeholder:"D" help:"How long the certificate is valid from now, such as 90d (a node's: 5y, the authority's: 10y)."`
+	Dir      string   `default:"." type:"path" placeholder:"DIR" help:"Directory for certificates and keys, including the CA's ca.pem and ca-key.pem (default: ${default})."`
+	ValidFor validity `placeholder:"D" help:"Validity period from now, such as 90d (default: 5y for a node, 10y for the CA)."`
 }
 
 // validity is a duration that must have a unit: who types 365 means no seconds.
@@ -60,7 +66,7 @@ func (c *certFlags) end(name string, now time.Time) time.Time {
 // certSigner is embedded in the commands that need the authority.
 type certSigner struct {
 	certFlags
-	CADir string `name:"ca-dir" type:"path" placeholder:"DIR" help:"Folder of the authority, if that is not --dir."`
+	CADir string `name:"ca-dir" type:"path" placeholder:"DIR" help:"Directory that contains the CA (default: --dir)."`
 }
 
 func (c *certSigner) authority() (authority peer.KeyPair, err error) {
@@ -69,7 +75,7 @@ func (c *certSigner) authority() (authority peer.KeyPair, err error) {
 		authority.Key, err = os.ReadFile(files.Key)
 	}
 	if err != nil {
-		return peer.KeyPair{}, fmt.Errorf("read authority (made by holdfast cert ca; --ca-dir names its folder): %w", err)
+		return peer.KeyPair{}, fmt.Errorf("cannot read the CA (create it with holdfast cert ca, or set --ca-dir to its directory): %w", err)
 	}
 	return authority, nil
 }
@@ -77,7 +83,7 @@ func (c *certSigner) authority() (authority peer.KeyPair, err error) {
 // warnOfAuthority tells if it ends before a certificate that it has just signed.
 func warnOfAuthority(out *console, authority peer.KeyPair, end time.Time) {
 	if own, err := peer.AuthorityEnd(authority); err == nil && own.Before(end) {
-		_, _ = fmt.Fprintf(out.stderr, "holdfast: the authority's end comes first, %s: holdfast cert renew %s moves it\n",
+		_, _ = fmt.Fprintf(out.stderr, "holdfast: the CA expires at %s, before this certificate: renew it with holdfast cert renew %s\n",
 			own.Format(time.RFC3339), authorityName)
 	}
 }
@@ -102,7 +108,7 @@ func (c *certCA) Run(out *console) error {
 	end := c.end(authorityName, now)
 	authority, err := peer.NewAuthority(now, end)
 	if err != nil {
-		return fmt.Errorf("make authority: %w", err)
+		return fmt.Errorf("create CA: %w", err)
 	}
 	return c.write(out, authorityName, authority, end)
 }
@@ -110,14 +116,14 @@ func (c *certCA) Run(out *console) error {
 type certNode struct {
 	certSigner
 	Name string   `arg:"" help:"Name of the node, as in serve --node."`
-	Host []string `placeholder:"HOST" help:"A further name or address to put into the certificate; nodes look at NAME only."`
+	Host []string `placeholder:"HOST" help:"Additional DNS name or IP address for the certificate, for TLS clients. Peers verify only NAME."`
 }
 
 func (c *certNode) Validate() error { return checkCertName(c.Name) }
 
 func checkCertName(name string) error {
 	if !nodeForm.MatchString(name) {
-		return fmt.Errorf("%q: want 1 to 64 letters, digits, dots, hyphens or underscores", name)
+		return fmt.Errorf("invalid name %q: expected 1 to 64 letters, digits, dots, hyphens or underscores", name)
 	}
 	return nil
 }
@@ -131,7 +137,7 @@ func (c *certNode) Run(out *console) error {
 	end := c.end(c.Name, now)
 	pair, err := peer.NewCertificate(authority, c.Name, c.Host, now, end)
 	if err != nil {
-		return fmt.Errorf("make certificate: %w", err)
+		return fmt.Errorf("create certificate: %w", err)
 	}
 	if err := c.write(out, c.Name, pair, end); err != nil {
 		return err
@@ -146,17 +152,17 @@ func (c *certFlags) write(out *console, name string, pair peer.KeyPair, end time
 	files := filesOf(c.Dir, name)
 	files.NotAfter = end
 	if _, err := os.Stat(files.Certificate); err == nil {
-		return fmt.Errorf("%s exists: holdfast cert renew %s renews it; for a new key choose another --dir", files.Certificate, name)
+		return fmt.Errorf("%s already exists: renew it with holdfast cert renew %s, or choose another --dir to create a new key", files.Certificate, name)
 	}
-	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
-		return fmt.Errorf("make folder: %w", err)
+	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
+		return fmt.Errorf("create directory: %w", err)
 	}
-	if err := writeNew(files.Key, pair.Key); errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("%s exists without its certificate: move it away, or choose another --dir", files.Key)
+	if err := writeNew(files.Key, pair.Key, secretMode); errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s already exists without a certificate: move the file, or choose another --dir", files.Key)
 	} else if err != nil {
 		return fmt.Errorf("write key: %w", err)
 	}
-	if err := writeNew(files.Certificate, pair.Certificate); err != nil {
+	if err := writeNew(files.Certificate, pair.Certificate, certificateMode); err != nil {
 		return fmt.Errorf("write certificate: %w", errors.Join(err, os.Remove(files.Key)))
 	}
 	if c.JSON {
@@ -170,12 +176,13 @@ func (c *certFlags) write(out *console, name string, pair peer.KeyPair, end time
 	return err
 }
 
-// writeNew writes a file that must not be there, for its owner's eyes only.
-func writeNew(path string, data []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+// writeNew creates a file that must not exist yet. The umask does not affect its mode.
+func writeNew(path string, data []byte, mode fs.FileMode) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return err
 	}
+	_ = f.Chmod(mode) // Some file systems have no modes. At worst the umask stays in effect.
 	_, err = f.Write(data)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(path))

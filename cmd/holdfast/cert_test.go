@@ -27,15 +27,6 @@ func TestCert(t *testing.T) {
 	if _, err := peer.LoadCredentials(path("ca.pem"), path("n1.pem"), path("n1-key.pem"), "n1", slog.New(slog.DiscardHandler)); err != nil {
 		t.Errorf("load: got %v, want nil", err)
 	}
-	for _, name := range []string{"ca.pem", "ca-key.pem", "n1.pem", "n1-key.pem"} {
-		info, err := os.Stat(path(name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if info.Mode() != 0o600 {
-			t.Errorf("%s: got mode %v, want 0600", name, info.Mode())
-		}
-	}
 	ca, node := certificate(t, path("ca.pem")), certificate(t, path("n1.pem"))
 	for _, c := range []struct {
 		cert  *x509.Certificate

@@ -43,10 +43,10 @@ func tellExpiry(certificates []namedCertificate, now time.Time, log *slog.Logger
 		log := log.With("certificate", c.name, "not_after", c.NotAfter)
 		switch shown := c.at(now); {
 		case !shown.AcceptedUntil.IsZero():
-			log.Error("certificate has expired: renew it while members still accept it (holdfast cert renew)",
+			log.Error("certificate has expired: renew it before the grace period ends (holdfast cert renew)",
 				"accepted_until", shown.AcceptedUntil)
 		case shown.State == admin.CertificateExpired:
-			log.Error("certificate has expired: others refuse this node")
+			log.Error("certificate has expired: new connections to this node fail")
 		case shown.State == admin.CertificateExpiring:
 			log.Warn("certificate expires soon")
 		}
@@ -90,9 +90,9 @@ func expiries(nodes []nodeStatus) (lines []string) {
 			continue
 		}
 		remedies := map[string]string{
-			"peer":    "holdfast cert renew " + n.Status.Node,
-			"peer-ca": "holdfast cert renew " + authorityName,
-			"api":     "replace the file of --tls-cert",
+			"peer":    "run holdfast cert renew " + n.Status.Node,
+			"peer-ca": "run holdfast cert renew " + authorityName,
+			"api":     "replace the --tls-cert file",
 		}
 		for _, c := range n.Status.Certificates {
 			if text := expiryText(c); text != "" {
@@ -107,7 +107,7 @@ func expiryText(c admin.Certificate) string {
 	end := c.NotAfter.Format(time.RFC3339)
 	switch {
 	case !c.AcceptedUntil.IsZero():
-		return fmt.Sprintf("expired at %s, and members accept it until %s", end, c.AcceptedUntil.Format(time.RFC3339))
+		return fmt.Sprintf("expired at %s, and peers accept it until %s", end, c.AcceptedUntil.Format(time.RFC3339))
 	case c.State == admin.CertificateExpired:
 		return fmt.Sprintf("expired at %s, and new connections fail", end)
 	case c.State == admin.CertificateExpiring:

@@ -21,11 +21,11 @@ func TestExpiryInStatus(t *testing.T) {
 		want string
 	}{
 		{"peer", -31 * day, ""},
-		{"peer", -29 * day, "expires at 2030-01-01T00:00:00Z: holdfast cert renew n2"},
-		{"peer", time.Second, "members accept it until 2030-01-31T00:00:00Z: holdfast cert renew n2"},
-		{"peer-ca", 30 * day, "members accept it until 2030-01-31T00:00:00Z: holdfast cert renew ca"},
-		{"peer", 30*day + time.Second, "new connections fail: holdfast cert renew n2"},
-		{"api", time.Second, "new connections fail: replace the file of --tls-cert"},
+		{"peer", -29 * day, "expires at 2030-01-01T00:00:00Z: run holdfast cert renew n2"},
+		{"peer", time.Second, "peers accept it until 2030-01-31T00:00:00Z: run holdfast cert renew n2"},
+		{"peer-ca", 30 * day, "peers accept it until 2030-01-31T00:00:00Z: run holdfast cert renew ca"},
+		{"peer", 30*day + time.Second, "new connections fail: run holdfast cert renew n2"},
+		{"api", time.Second, "new connections fail: replace the --tls-cert file"},
 	} {
 		shown := namedCertificate{test.name, certificateOf2029}.at(certificateOf2029.NotAfter.Add(test.past))
 		node := nodeStatus{Status: &admin.Status{Node: "n2", Certificates: []admin.Certificate{shown}}}

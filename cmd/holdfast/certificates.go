@@ -40,7 +40,7 @@ func (b *broker) shownCertificates() (list []admin.Certificate) {
 // changes nothing.
 func (b *broker) reread() {
 	if len(b.certificates()) == 0 {
-		b.log.Info("hangup: there is no certificate to reread")
+		b.log.Info("SIGHUP received, but there are no certificates to reload")
 		return
 	}
 	failed := map[string]error{}
@@ -55,9 +55,9 @@ func (b *broker) reread() {
 		switch {
 		case !known: // it came with another one
 		case err != nil:
-			b.log.Warn("certificate not reread: the old one stays", "certificate", c.name, "not_after", c.NotAfter, "err", err)
+			b.log.Warn("certificate reload failed; keeping the previous certificate", "certificate", c.name, "not_after", c.NotAfter, "err", err)
 		default:
-			b.log.Info("certificate reread", "certificate", c.name, "not_after", c.NotAfter)
+			b.log.Info("certificate reloaded", "certificate", c.name, "not_after", c.NotAfter)
 		}
 	}
 }
@@ -67,9 +67,9 @@ func (b *broker) reread() {
 func (b *broker) watchCertificates(told reminders, now time.Time) {
 	if b.apiFiles != nil && b.apiFiles.changed() {
 		if err := b.api.ReloadCertificate(); err != nil {
-			b.log.Warn("API credentials not reread: the old ones stay", "not_after", b.api.Certificate().NotAfter, "err", err)
+			b.log.Warn("API certificate reload failed; keeping the previous certificate", "not_after", b.api.Certificate().NotAfter, "err", err)
 		} else {
-			b.log.Info("API credentials reread", "not_after", b.api.Certificate().NotAfter)
+			b.log.Info("API certificate reloaded", "not_after", b.api.Certificate().NotAfter)
 		}
 	}
 	tellExpiry(told.due(b.certificates(), now), now, b.log)

@@ -14,7 +14,7 @@ import (
 
 type certRenew struct {
 	certSigner
-	Name string `arg:"" help:"Name of the node, or ca for the authority."`
+	Name string `arg:"" help:"Name of the node, or ca to renew the CA."`
 }
 
 func (c *certRenew) Validate() error { return checkCertName(c.Name) }
@@ -27,7 +27,7 @@ func (c *certRenew) Run(out *console) error {
 	path := filesOf(c.Dir, c.Name).Certificate
 	old, err := os.ReadFile(path)
 	if err != nil {
-		return fmt.Errorf("read the certificate to renew (holdfast cert node makes the first): %w", err)
+		return fmt.Errorf("cannot read the certificate to renew (create it with holdfast cert node): %w", err)
 	}
 	now := time.Now()
 	end := c.end(c.Name, now)
@@ -76,7 +76,7 @@ func rewriteFile(path string, data []byte) error {
 func copyAccess(to *os.File, from fs.FileInfo) error {
 	if owner, ok := from.Sys().(*syscall.Stat_t); ok {
 		if err := to.Chown(int(owner.Uid), int(owner.Gid)); err != nil {
-			return fmt.Errorf("keep its owner: %w", err)
+			return fmt.Errorf("preserve file owner: %w", err)
 		}
 	}
 	return to.Chmod(from.Mode().Perm())

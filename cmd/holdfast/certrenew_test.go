@@ -52,7 +52,7 @@ func TestCertNamesTheWayOut(t *testing.T) {
 	}{
 		{"node n1", exitNo, "holdfast cert renew n1"},
 		{"node n1 --dir new", exitNo, "--ca-dir"},
-		{"node n3", exitNo, "without its certificate"},
+		{"node n3", exitNo, "without a certificate"},
 		{"renew n2", exitNo, "holdfast cert node"},
 		{"renew n1 --ca-dir other", exitNo, "signed by this CA"},
 		{"renew ca-key", exitNo, "contains no certificate"},

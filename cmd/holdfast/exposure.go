@@ -45,11 +45,11 @@ func (f *serveFlags) bringsKeys() bool { return f.RootAccessKey != "" || f.Ident
 func (f *serveFlags) checkExposure() error {
 	for _, port := range f.clientPorts() {
 		if _, err := peer.SplitAddress(port.address); err != nil {
-			return fmt.Errorf("%s %q: want HOST:PORT", port.flag, port.address)
+			return fmt.Errorf("%s %q: expected HOST:PORT", port.flag, port.address)
 		}
 	}
 	if f.neverOpen() && !f.bringsKeys() && store.IsEmpty(f.Data) {
-		return fmt.Errorf("%s is open to the network and there is no root key: %s; or choose a loopback address, or say --insecure",
+		return fmt.Errorf("%s is reachable from the network and there is no root key: %s; or use a loopback address, or pass --insecure to disable authentication",
 			f.exposedPort(), rootKeyAdvice)
 	}
 	return nil
@@ -59,10 +59,10 @@ func (f *serveFlags) checkExposure() error {
 func (f *serveFlags) checkAccess(node *cluster.Node) error {
 	switch enforced := node.Settings().Access == raftfsm.PoliciesEnforce; {
 	case !enforced && f.neverOpen():
-		return usageError("%s is open to the network and nobody has to sign in: choose a loopback address, "+
-			"or say --insecure until you have run `holdfast settings set access enforce`", f.exposedPort())
+		return usageError("%s is reachable from the network and authentication is disabled: use a loopback address, "+
+			"or pass --insecure until you have run `holdfast settings set access enforce`", f.exposedPort())
 	case enforced && !f.bringsKeys() && !node.Identities().HasUsers():
-		return usageError("access is enforced, and there is neither a user nor a root key: %s", rootKeyAdvice)
+		return usageError("authentication is required, but there is no user and no root key: %s", rootKeyAdvice)
 	}
 	return nil
 }

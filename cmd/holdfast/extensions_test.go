@@ -66,7 +66,7 @@ func TestDeleteOneMessage(t *testing.T) {
 	for _, name := range []string{"q", "q.fifo"} {
 		queue, ids := sendThree(t, s, name, map[string]string{})
 		receiveUpTo(t, s, queue, 1)
-		for _, step := range []struct{ id, want string }{{ids[0], "in flight"}, {ids[1], "<nil>"}, {ids[1], "not in the queue"}, {"b", "want a MessageId"}} {
+		for _, step := range []struct{ id, want string }{{ids[0], "in flight"}, {ids[1], "<nil>"}, {ids[1], "not in the queue"}, {"b", "expected a MessageId"}} {
 			err := callAdmin(t.Context(), http.MethodDelete, s.Admin+"/queues/000000000000/"+name+"/messages/"+step.id, nil, time.Minute, new(any))
 			if !strings.Contains(fmt.Sprint(err), step.want) {
 				t.Errorf("%s: got %v, want %s", name, err, step.want)

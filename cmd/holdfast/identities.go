@@ -14,15 +14,15 @@ import (
 )
 
 type identitiesCommand struct {
-	Apply  identitiesApply  `cmd:"" help:"Create and update the accounts, users, keys and policies that a file names: all, or none."`
-	Export identitiesExport `cmd:"" help:"Print all identities as such a file, without secrets."`
+	Apply  identitiesApply  `cmd:"" help:"Create and update the accounts, users, keys and policies in a file, atomically."`
+	Export identitiesExport `cmd:"" help:"Print all identities in the format that apply reads, without secrets."`
 }
 
 type identitiesApply struct {
 	identityClient
-	File   string `arg:"" type:"path" help:"The identities, in JSON; - for standard input."`
-	DryRun bool   `env:"-" help:"Tell what would change, and change nothing."`
-	Prune  bool   `env:"-" help:"Remove what the file does not name, in all accounts."`
+	File   string `arg:"" type:"path" help:"JSON identities file, or - for standard input."`
+	DryRun bool   `env:"-" help:"Show the changes without applying them."`
+	Prune  bool   `env:"-" help:"Remove identities that are not in the file, in all accounts."`
 }
 
 func (c *identitiesApply) Run(out *console) error {

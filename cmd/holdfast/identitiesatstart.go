@@ -41,7 +41,7 @@ func (b *broker) applyIdentities(ctx context.Context, file *identityfile.File, r
 		case err == nil:
 			b.tellApplied(report)
 		case refused:
-			b.log.Error("nothing of --identities applied: mend the file, then run holdfast identities apply", "err", err)
+			b.log.Error("the --identities file was rejected and nothing was applied: fix the file, then run holdfast identities apply", "err", err)
 		case ctx.Err() == nil && err.Error() != told:
 			told = err.Error()
 			b.log.Warn("--identities not applied yet", "err", err)
@@ -67,7 +67,7 @@ func (b *broker) applyIdentities(ctx context.Context, file *identityfile.File, r
 
 func (b *broker) tellApplied(report identityfile.Report) {
 	for _, warning := range report.Warnings {
-		b.log.Warn("part of --identities has no effect", "why", warning)
+		b.log.Warn("part of the --identities file has no effect", "why", warning)
 	}
 	for _, change := range report.Changes {
 		b.log.Info("identities changed", "change", change)

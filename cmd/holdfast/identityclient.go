@@ -24,7 +24,7 @@ func (c *identityClient) url(path route) (string, error) {
 	target := []string{adminURL(c.Admin)}
 	for _, segment := range path {
 		if segment == "" {
-			return "", usageError("a name or id is empty")
+			return "", usageError("a name or ID must not be empty")
 		}
 		if segment = url.PathEscape(segment); segment == "." || segment == ".." { // names too, and no steps in a path
 			segment = strings.Repeat("%2E", len(segment))
@@ -79,7 +79,7 @@ func (c *identityClient) print(out *console, answer any, lines ...string) error 
 	}
 	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
 	if _, err := io.WriteString(table, strings.Join(lines, "\n")+"\n"); err != nil {
-		return fmt.Errorf("write answer: %w", err)
+		return fmt.Errorf("write output: %w", err)
 	}
 	return flush(table)
 }
@@ -105,7 +105,7 @@ func timeOrNever(ms int64) string {
 // accountClient is embedded in the commands about what is in one account. Its paths begin there.
 type accountClient struct {
 	identityClient
-	Account string `placeholder:"ID" help:"Account (that of the user who signs, or else the cluster's own)."`
+	Account string `placeholder:"ID" help:"Account ID (default: the caller's account, or the cluster's default account)."`
 }
 
 func (c *accountClient) call(out *console, r adminRequest, answer any) (err error) {

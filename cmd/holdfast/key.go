@@ -12,16 +12,16 @@ import (
 
 type keyCommand struct {
 	List     keyList     `cmd:"" help:"List the access keys of an account or of a user."`
-	Add      keyAdd      `cmd:"" help:"Give a user an access key, and print it this once."`
-	Disable  keyDisable  `cmd:"" help:"Refuse a key from now on, on all nodes."`
-	Enable   keyEnable   `cmd:"" help:"Accept a disabled key again."`
-	Remove   keyRemove   `cmd:"" help:"Remove a key."`
-	Generate keyGenerate `cmd:"" help:"Make a key without asking a node: a root key, or one for a file of identities."`
+	Add      keyAdd      `cmd:"" help:"Create an access key for a user. The secret is printed only once."`
+	Disable  keyDisable  `cmd:"" help:"Disable an access key. All nodes reject it immediately."`
+	Enable   keyEnable   `cmd:"" help:"Enable a disabled access key."`
+	Remove   keyRemove   `cmd:"" help:"Delete an access key."`
+	Generate keyGenerate `cmd:"" help:"Generate an access key offline, for use as the root key or in an identities file."`
 }
 
 type keyList struct {
 	accountClient
-	User string `arg:"" optional:"" help:"Keys of this user only."`
+	User string `arg:"" optional:"" help:"List only this user's keys."`
 }
 
 func (c *keyList) Run(out *console) error {
@@ -59,8 +59,8 @@ func keyState(active bool) string {
 
 type keyAdd struct {
 	oneUser
-	KeyID      string `placeholder:"ID" help:"Id of a key that a program has already."`
-	SecretFile string `type:"path" placeholder:"FILE" help:"Read the secret from this file instead of making one."`
+	KeyID      string `placeholder:"ID" help:"Use this access key ID, such as one that an application already has."`
+	SecretFile string `type:"path" placeholder:"FILE" help:"Read the secret from this file instead of generating one."`
 }
 
 func (c *keyAdd) Run(out *console) (err error) {
@@ -93,8 +93,8 @@ func keyVariables(key admin.KeyPair) string {
 // oneKey is embedded in commands about a key that exists.
 type oneKey struct {
 	identityClient
-	Account string `placeholder:"ID" help:"Look for the key in this account only."`
-	ID      string `arg:"" help:"Id of the key."`
+	Account string `placeholder:"ID" help:"Search only this account for the key."`
+	ID      string `arg:"" help:"Access key ID."`
 }
 
 // changeKey finds the owner first: who has found a leaked key may know nothing but its id.
@@ -142,13 +142,13 @@ func (c *keyRemove) Run(out *console) error {
 
 type keyGenerate struct {
 	jsonFlag
-	SecretFile string `type:"path" placeholder:"FILE" help:"Write the secret to this new file, and print the id only."`
+	SecretFile string `type:"path" placeholder:"FILE" help:"Write the secret to this new file (mode 0600), and print only the access key ID."`
 }
 
 func (c *keyGenerate) Run(out *console) error {
 	key := admin.RandomKeyPair()
 	if c.SecretFile != "" {
-		if err := writeNew(c.SecretFile, []byte(key.Secret+"\n")); err != nil {
+		if err := writeNew(c.SecretFile, []byte(key.Secret+"\n"), secretMode); err != nil {
 			return fmt.Errorf("write secret: %w", err)
 		}
 		key.Secret = ""

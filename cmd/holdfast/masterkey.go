@@ -19,7 +19,7 @@ func (f *serveFlags) readMasterKeys() error {
 		return fmt.Errorf("--master-key-file: %w", err)
 	}
 	if f.masterKeys, err = keyring.Parse(string(text)); err != nil {
-		return fmt.Errorf("--master-key-file %s: %w; this makes one: head -c 32 /dev/urandom | base64", f.MasterKeyFile, err)
+		return fmt.Errorf("--master-key-file %s: %w; generate a key with: head -c 32 /dev/urandom | base64", f.MasterKeyFile, err)
 	}
 	return nil
 }
@@ -37,22 +37,25 @@ func (c *settingsReseal) Run(out *console) error {
 	if c.JSON {
 		return writeJSON(out.stdout, done)
 	}
-	_, err := fmt.Fprintf(out.stdout, "all secrets are sealed under master key %s; moved: %d\n", done.SealedUnder, done.Moved)
+	_, err := fmt.Fprintf(out.stdout, "all secrets are encrypted with master key %s; re-encrypted: %d\n", done.SealedUnder, done.Moved)
 	return err
 }
 
 // secretsText is the cell of status about secrets; empty for a node that does not tell.
 func secretsText(status *admin.Status) string {
 	s := status.Secrets
-	text := s.State
+	if s.State == "" {
+		return ""
+	}
+	text := "unencrypted"
 	if s.SealedUnder != "" {
-		text += " under " + s.SealedUnder
+		text = "encrypted with " + s.SealedUnder
 	}
 	switch {
-	case len(s.MasterKeys) > 0 && s.MasterKeys[0] != s.SealedUnder:
-		text += ", not resealed under " + s.MasterKeys[0]
-	case len(s.MasterKeys) == 0 && text != "":
+	case len(s.MasterKeys) == 0:
 		text += ", no master key"
+	case s.MasterKeys[0] != s.SealedUnder:
+		text += ", not yet re-encrypted with " + s.MasterKeys[0]
 	}
 	return text
 }

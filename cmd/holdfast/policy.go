@@ -10,13 +10,13 @@ import (
 )
 
 type policyCommand struct {
-	List   policyList   `cmd:"" help:"List the policies of an account, and those that are built in."`
-	Put    policyPut    `cmd:"" help:"Add a policy, or replace its document."`
+	List   policyList   `cmd:"" help:"List an account's policies and the built-in policies."`
+	Put    policyPut    `cmd:"" help:"Create a policy, or replace its document."`
 	Show   policyShow   `cmd:"" help:"Print the document of a policy."`
-	Attach policyAttach `cmd:"" help:"Give a policy to a user."`
-	Detach policyDetach `cmd:"" help:"Take a policy from a user."`
-	Remove policyRemove `cmd:"" help:"Remove a policy that no user has."`
-	Check  policyCheck  `cmd:"" help:"Tell whether a user may do something, and which statement decides."`
+	Attach policyAttach `cmd:"" help:"Attach a policy to a user."`
+	Detach policyDetach `cmd:"" help:"Detach a policy from a user."`
+	Remove policyRemove `cmd:"" help:"Remove a policy that is not attached to any user."`
+	Check  policyCheck  `cmd:"" help:"Check whether a user is authorized for an action, and show the deciding statement."`
 }
 
 type policyList struct{ accountClient }
@@ -41,7 +41,7 @@ type onePolicy struct {
 
 type policyPut struct {
 	onePolicy
-	File string `arg:"" type:"path" help:"Its document, in JSON; - for standard input."`
+	File string `arg:"" type:"path" help:"JSON policy document, or - for standard input."`
 }
 
 func (c *policyPut) Run(out *console) error {
@@ -111,7 +111,7 @@ func (c *policyCheck) Run(out *console) error {
 	for _, pair := range c.Context {
 		key, value, ok := strings.Cut(pair, "=")
 		if key = strings.TrimSpace(key); !ok || key == "" {
-			return usageError("--context %q: want KEY=VALUE", pair)
+			return usageError("--context %q: expected KEY=VALUE", pair)
 		}
 		check.Context[key] = append(check.Context[key], strings.TrimSpace(value))
 	}
@@ -120,7 +120,7 @@ func (c *policyCheck) Run(out *console) error {
 		return err
 	}
 	if !d.Enforced && !c.JSON {
-		remark(out, "the setting access is open: the API port decides like this once it is enforce")
+		remark(out, "the access setting is open, so this decision applies to API requests only after you set it to enforce")
 	}
 	if err := c.print(out, d, row(d.Reason), decidingStatement(d)); err != nil || d.Allowed {
 		return err
@@ -130,7 +130,7 @@ func (c *policyCheck) Run(out *console) error {
 
 func decidingStatement(d admin.Decision) string {
 	if d.Statement == 0 {
-		return "denied, since no statement allows it"
+		return "denied because no statement allows the action"
 	}
 	verdict, sid, policy := "denied", "", "the resource's policy"
 	if d.Allowed {

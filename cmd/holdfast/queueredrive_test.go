@@ -65,7 +65,7 @@ func cancelRedrive(t *testing.T, s *served) {
 		stdout, fail string
 	}{
 		{0, "cancelled after ", ""},
-		{exitNo, "", "no move task of this queue is running"},
+		{exitNo, "", "no redrive is running for this queue"},
 	} {
 		var stdout, stderr bytes.Buffer
 		code := run(t.Context(), []string{"queue", "redrive", "dead", "--cancel", "--admin", s.Admin}, strings.NewReader(""), &stdout, &stderr)

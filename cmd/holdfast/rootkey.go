@@ -13,13 +13,13 @@ import (
 
 // rootKeyFlags name the one key that is not in the state, and so is the way back in after any mishap.
 type rootKeyFlags struct {
-	RootAccessKey     string `placeholder:"ID" help:"Access key of the operator, and of the root of --account; the same on all nodes (holdfast key generate). A new cluster that has one verifies every request."`
-	RootSecretKeyFile string `type:"path" placeholder:"FILE" help:"Secret of that key."`
+	RootAccessKey     string `placeholder:"ID" help:"Access key ID of the root key, which has full access to the admin port and to --account. Use the same key on all nodes (see holdfast key generate). A new cluster with a root key requires authentication."`
+	RootSecretKeyFile string `type:"path" placeholder:"FILE" help:"File that contains the secret of the root key."`
 
 	rootKey sigv4.Credentials // zero: there is none
 }
 
-const rootKeyAdvice = "make one with `holdfast key generate --secret-file root.secret`, " +
+const rootKeyAdvice = "create one with `holdfast key generate --secret-file root.secret`, " +
 	"and start with --root-access-key ID --root-secret-key-file root.secret"
 
 // A short secret could be guessed from one request that was overheard.
@@ -31,9 +31,9 @@ func (f *rootKeyFlags) readRootKey() error {
 	case id == "" && f.RootSecretKeyFile == "":
 		return nil
 	case id == "" || f.RootSecretKeyFile == "":
-		return errors.New("--root-access-key and --root-secret-key-file go together")
+		return errors.New("--root-access-key and --root-secret-key-file must be used together")
 	case !iam.IsKeyID(id):
-		return errors.New("--root-access-key: want 3 to 128 characters without blank, slash, comma or equals sign, and no account id")
+		return errors.New("--root-access-key: expected 3 to 128 characters without spaces, slashes, commas or equals signs, and not a 12-digit account ID")
 	}
 	content, err := os.ReadFile(f.RootSecretKeyFile)
 	if err != nil {
@@ -41,7 +41,7 @@ func (f *rootKeyFlags) readRootKey() error {
 	}
 	secret := strings.TrimSpace(strings.TrimPrefix(string(content), "\ufeff"))
 	if !rootSecretForm.MatchString(secret) {
-		return fmt.Errorf("--root-secret-key-file %q: want the secret alone, 16 to 128 ASCII characters without blanks", f.RootSecretKeyFile)
+		return fmt.Errorf("--root-secret-key-file %q: the file must contain only the secret: 16 to 128 ASCII characters without spaces", f.RootSecretKeyFile)
 	}
 	f.rootKey = sigv4.Credentials{ID: id, Secret: secret}
 	return nil

@@ -51,7 +51,7 @@ func TestCase58RootKey(t *testing.T) {
 	s.stop()
 
 	checkSaid(t, command(t, exitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"),
-		"neither a user nor a root key", "holdfast key generate")
+		"no user and no root key", "holdfast key generate")
 
 	s = serve(t, data, append(rootKeyArgs(t, "second", testRootSecret+"2"), "--insecure")...) // which opens nothing
 	s.listAs("first", testRootSecret, "InvalidClientTokenId")
@@ -61,11 +61,11 @@ func TestCase58RootKey(t *testing.T) {
 
 func TestRootKeyFlags(t *testing.T) {
 	for text, args := range map[string][]string{
-		"go together":      {"--root-access-key", "root"},
-		"no such file":     {"--root-access-key", "root", "--root-secret-key-file", filepath.Join(t.TempDir(), "none")},
-		"no account id":    rootKeyArgs(t, "111111111111", testRootSecret),
-		"16 to 128":        rootKeyArgs(t, "root", ""),
-		"the secret alone": rootKeyArgs(t, "root", "root\n"+testRootSecret),
+		"used together":             {"--root-access-key", "root"},
+		"no such file":              {"--root-access-key", "root", "--root-secret-key-file", filepath.Join(t.TempDir(), "none")},
+		"not a 12-digit account ID": rootKeyArgs(t, "111111111111", testRootSecret),
+		"16 to 128":                 rootKeyArgs(t, "root", ""),
+		"only the secret":           rootKeyArgs(t, "root", "root\n"+testRootSecret),
 	} {
 		checkSaid(t, command(t, exitUsage, append([]string{"serve", "--print-config"}, args...)...), text)
 	}

@@ -34,7 +34,7 @@ func (c *settingsSet) previewAccess(out *console) error {
 
 func describeAccessEffects(effects admin.AccessEffects) string {
 	if effects.Enforced {
-		return "Access is enforced already.\n"
+		return "Access control is already enforced.\n"
 	}
 	var deliveries []string
 	for _, d := range effects.Deliveries {
@@ -50,8 +50,9 @@ func describeAccessEffects(effects admin.AccessEffects) string {
 		}
 		return title + ":\n  " + strings.Join(lines, "\n  ") + "\n"
 	}
-	return "Under enforce, programs need a real key and the cluster's region; scrapes and commands from other machines need a token or a key.\n" +
-		section("Deliveries that stop, since the queue has no policy that lets the topic in", deliveries) +
+	return "With access set to enforce, applications must sign requests with a valid access key and the cluster's region.\n" +
+		"Prometheus and commands on other machines need a token or an access key.\n" +
+		section("Deliveries that will stop because no queue policy allows the topic to send", deliveries) +
 		section("Accounts that have queues or topics, but no user with an active key", effects.Accounts) +
-		section("Queues whose policy begins to hold for every caller, signed or not", effects.Policies)
+		section("Queues whose policy will apply to all requests, signed or unsigned", effects.Policies)
 }

@@ -21,13 +21,13 @@ func TestSwitchToEnforce(t *testing.T) {
 	snsCall(t, s, "Subscribe", "TopicArn", testTopicARN, "Protocol", "sqs", "Endpoint", testQueueARN("bare"))
 	snsCall(t, s, "Subscribe", "TopicArn", testTopicARN, "Protocol", "sqs", "Endpoint", testQueueARN("guarded"),
 		"Attributes.entry.1.key", "RedrivePolicy", "Attributes.entry.1.value", `{"deadLetterTargetArn":"`+testQueueARN("dead")+`"}`)
-	checkSaid(t, enforce(exitNo, "--dry-run"), "nobody could sign in")
-	checkSaid(t, enforce(exitNo, "--json"), "nobody could sign in")
+	checkSaid(t, enforce(exitNo, "--dry-run"), "no root key and no user")
+	checkSaid(t, enforce(exitNo, "--json"), "no root key and no user")
 	s.stop()
 
 	s = serve(t, s.data, rootKeyArgs(t, "root", testRootSecret)...)
 	said := enforce(0, "--dry-run")
-	checkSaid(t, said, " to 000000000000/bare\n", " to 000000000000/dead (dead letters)\n", "key:\n  000000000000\n", "not:\n  000000000000/guarded\n")
+	checkSaid(t, said, " to 000000000000/bare\n", " to 000000000000/dead (dead letters)\n", "key:\n  000000000000\n", "unsigned:\n  000000000000/guarded\n")
 	if got := strings.Count(said, testTopicARN); got != 2 {
 		t.Errorf("got %d deliveries, want 2: %s", got, said)
 	}

@@ -43,13 +43,13 @@ func TestContainerStories(t *testing.T) {
 			s.settle()
 			token := s.subscription(arn).Token
 			s.equal("link", link, public+"/?Action=ConfirmSubscription&TopicArn="+s.topic+"&Token="+token)
-			s.contains(s.run(0, "subscriptions", s.name), "nobody has opened the link", "token: "+token)
+			s.contains(s.run(0, "subscriptions", s.name), "link has not been opened", "token: "+token)
 			s.equal("confirmed", s.confirm(token), arn)
 			s.equal("token afterwards", s.subscription(arn).Token, "")
 		},
 		"mail without a relay": func(s *story) {
 			s.subscribe("email", "me@example.com")
-			s.contains(s.run(0, "subscriptions", s.name), "pending: there is no mail relay: set smtp, and the confirmation is sent")
+			s.contains(s.run(0, "subscriptions", s.name), "pending: no SMTP relay is configured: set smtp, and the next attempt")
 		},
 	})
 }

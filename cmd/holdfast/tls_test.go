@@ -39,14 +39,14 @@ func TestCertificateIsReread(t *testing.T) {
 
 	writeFile(t, certFile, "no certificate")
 	hangUp(t)
-	waitForLog(t, s, `"level":"WARN","msg":"certificate not reread: the old one stays","certificate":"api","not_after":"`)
+	waitForLog(t, s, `"level":"WARN","msg":"certificate reload failed; keeping the previous certificate","certificate":"api","not_after":"`)
 	if got := servedSerial(t, s); got != 1 {
 		t.Errorf("after a bad file: got certificate %d, want 1", got)
 	}
 
 	writeCertificate(t, certFile, keyFile, 2)
 	hangUp(t)
-	waitForLog(t, s, "certificate reread")
+	waitForLog(t, s, "certificate reloaded")
 	if got := servedSerial(t, s); got != 2 {
 		t.Errorf("got certificate %d, want 2", got)
 	}
@@ -108,10 +108,10 @@ func TestPeerCertificateIsReread(t *testing.T) {
 	s := serve(t, t.TempDir(), "--cluster", "n1=127.0.0.2:1,n2=127.0.0.1:2", "--peer", "127.0.0.1:0",
 		"--peer-ca", path("ca.pem"), "--peer-cert", path("n1.pem"), "--peer-key", path("n1-key.pem"))
 	hangUp(t)
-	waitForLog(t, s, "certificate reread")
+	waitForLog(t, s, "certificate reloaded")
 	writeFile(t, path("n1.pem"), "no certificate")
 	hangUp(t)
-	waitForLog(t, s, `"level":"WARN","msg":"certificate not reread: the old one stays","certificate":"peer","not_after":"`)
+	waitForLog(t, s, `"level":"WARN","msg":"certificate reload failed; keeping the previous certificate","certificate":"peer","not_after":"`)
 	metrics := get(t, http.DefaultClient, s.Admin+"/metrics", http.StatusOK)
 	for name, cert := range map[string]*x509.Certificate{"peer": own, "peer-ca": certificate(t, path("ca.pem"))} {
 		want := fmt.Sprintf("holdfast_certificate_not_after_seconds{certificate=%q} %v\n", name, float64(cert.NotAfter.Unix()))
@@ -214,7 +214,7 @@ func TestAPICertificateIsTakenUpWithoutASignal(t *testing.T) {
 	writeCertificate(t, certFile, keyFile, 1)
 	s := serve(t, t.TempDir(), "--tls-cert", certFile, "--tls-key", keyFile)
 	writeCertificate(t, certFile, keyFile, 2)
-	waitForLog(t, s, "API credentials reread")
+	waitForLog(t, s, "API certificate reloaded")
 	if got := servedSerial(t, s); got != 2 {
 		t.Errorf("got certificate %d, want 2", got)
 	}

@@ -8,9 +8,9 @@ import (
 )
 
 type tokenCommand struct {
-	List   tokenList   `cmd:"" help:"List the tokens of the admin port."`
-	Add    tokenAdd    `cmd:"" help:"Make a token, and print it this once. Commands take it from HOLDFAST_TOKEN or HOLDFAST_TOKEN_FILE."`
-	Remove tokenRemove `cmd:"" help:"Refuse a token from now on, on all nodes."`
+	List   tokenList   `cmd:"" help:"List admin port tokens."`
+	Add    tokenAdd    `cmd:"" help:"Create a token, which is printed only once. Commands read it from HOLDFAST_TOKEN or HOLDFAST_TOKEN_FILE."`
+	Remove tokenRemove `cmd:"" help:"Revoke a token. All nodes reject it immediately."`
 }
 
 type tokenList struct{ identityClient }
@@ -29,8 +29,8 @@ func (c *tokenList) Run(out *console) error {
 
 type tokenAdd struct {
 	identityClient
-	Scope string   `required:"" enum:"metrics,read,admin" placeholder:"metrics|read|admin" help:"metrics: scrapes; read: also status, queues and topics, without messages; admin: everything."`
-	TTL   validity `name:"ttl" placeholder:"D" help:"How long it holds (for ever)."`
+	Scope string   `required:"" enum:"metrics,read,admin" placeholder:"metrics|read|admin" help:"What the token allows. metrics: only /metrics; read: also status, queues and topics, but not message contents; admin: everything."`
+	TTL   validity `name:"ttl" placeholder:"D" help:"Lifetime of the token, such as 90d (default: never expires)."`
 }
 
 func (c *tokenAdd) Run(out *console) error {
@@ -44,7 +44,7 @@ func (c *tokenAdd) Run(out *console) error {
 
 type tokenRemove struct {
 	identityClient
-	ID string `arg:"" help:"Id of the token, or the token itself."`
+	ID string `arg:"" help:"Token ID, or the token itself."`
 }
 
 func (c *tokenRemove) Run(out *console) error {

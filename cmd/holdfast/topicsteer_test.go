@@ -47,7 +47,7 @@ func testRetryAndDrop(s *story) {
 
 	h.answer(http.StatusOK, "")
 	s.run(0, "drop", jobs[0].ID)
-	s.contains(s.run(1, "drop", jobs[0].ID), "there is no such job")
+	s.contains(s.run(1, "drop", jobs[0].ID), "there is no such pending delivery")
 	s.run(0, "retry", jobs[2].ID)
 	s.equal("retried", next(s, h.posts).envelope.Message, "2")
 	s.await("two jobs", func() bool { return len(s.jobs()) == 2 })

@@ -14,7 +14,7 @@ import (
 
 type userCommand struct {
 	List   userList   `cmd:"" help:"List the users of an account."`
-	Add    userAdd    `cmd:"" help:"Add a user, with policies and a key if wanted."`
+	Add    userAdd    `cmd:"" help:"Create a user, optionally with policies and an access key."`
 	Show   userShow   `cmd:"" help:"Show the keys, policies and tags of a user."`
 	Remove userRemove `cmd:"" help:"Remove a user."`
 }
@@ -47,8 +47,8 @@ type oneUser struct {
 
 type userAdd struct {
 	oneUser
-	Policy []string `placeholder:"NAME" help:"Policies to attach (holdfast policy list)."`
-	Key    bool     `help:"Make an access key, and print it this once."`
+	Policy []string `placeholder:"NAME" help:"Policies to attach (see holdfast policy list)."`
+	Key    bool     `help:"Also create an access key. The secret is printed only once."`
 }
 
 func (c *userAdd) Run(out *console) error {
@@ -89,14 +89,14 @@ func (c *userShow) Run(out *console) error {
 
 type userRemove struct {
 	oneUser
-	Force bool `env:"-" help:"Also if it has keys or policies."`
+	Force bool `env:"-" help:"Remove the user even if it has access keys or policies."`
 }
 
 func (c *userRemove) Run(out *console) error {
 	query := url.Values{"force": {strconv.FormatBool(c.Force)}}
 	err := c.change(out, adminRequest{method: http.MethodDelete, path: route{"users", c.User}, query: query}, "removed user "+c.User)
 	if isRefusal(err, http.StatusConflict) {
-		return fmt.Errorf("%w (--force does that)", err)
+		return fmt.Errorf("%w (use --force to remove the user with its keys and policies)", err)
 	}
 	return err
 }

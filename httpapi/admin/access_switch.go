@@ -48,7 +48,7 @@ func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
 		Deliveries: []StoppedDelivery{}, Accounts: append([]string{}, found.Accounts...), Policies: []string{},
 	}
 	if !effects.Enforced && !found.HasUsers && s.RootKey.ID == "" {
-		effects.Obstacles = append(effects.Obstacles, "nobody could sign in: start the nodes with --root-access-key, or run holdfast user add")
+		effects.Obstacles = append(effects.Obstacles, "there is no root key and no user, so every request would be rejected: start the nodes with --root-access-key, or run holdfast user add")
 	}
 	for _, t := range found.Targets {
 		arn := sns.TopicARN(settings.Region, t.Subscription.Topic) + ":" + t.Subscription.ID.String()
@@ -65,7 +65,7 @@ func (s *server) maySetAccess(w http.ResponseWriter, r *http.Request, to raftfsm
 	var obstacles []string
 	switch {
 	case to == raftfsm.PoliciesOpen && s.NeverOpen:
-		obstacles = []string{"this node listens on a network and would serve nothing: start all nodes with --insecure first"}
+		obstacles = []string{"this node listens on a non-loopback address and would reject every request: restart all nodes with --insecure first"}
 	case to == raftfsm.PoliciesEnforce:
 		effects, err := s.accessEffects(r.Context())
 		if err != nil {

@@ -31,10 +31,10 @@ func (s *server) authenticate(r *http.Request, leaderless bool) (caller, error) 
 	}
 	var signature sigv4.Signature
 	if err := signature.Parse(sigv4.FromHTTP(r, nil)); err != nil {
-		return caller{}, refusef(http.StatusUnauthorized, "the request has neither a bearer token nor a complete signature")
+		return caller{}, refusef(http.StatusUnauthorized, "authentication failed: the request has neither a bearer token nor a complete signature")
 	}
 	if !signature.Present() {
-		return caller{}, refusef(http.StatusUnauthorized, "this port asks for an access key or a token")
+		return caller{}, refusef(http.StatusUnauthorized, "authentication is required: use an access key or a token")
 	}
 	return s.bySignature(r, &signature)
 }
@@ -106,7 +106,7 @@ func (s *server) currentCredentials(ctx context.Context) (*iam.State, error) {
 	defer cancel()
 	state, err := s.Node.CurrentIdentities(ctx)
 	if err != nil {
-		return nil, refusef(http.StatusServiceUnavailable, "this node cannot tell which keys and tokens hold (the root key needs no leader): %v", err)
+		return nil, refusef(http.StatusServiceUnavailable, "this node cannot verify access keys and tokens (the root key works without a leader): %v", err)
 	}
 	return state, nil
 }

@@ -35,7 +35,7 @@ func (s *server) postAWS(w http.ResponseWriter, r *http.Request) {
 	maps.Copy(w.Header(), response.Header)
 	w.WriteHeader(response.StatusCode)
 	if _, err := io.Copy(w, response.Body); err != nil {
-		s.Logger.Debug("admin client left", "err", err)
+		s.Logger.Debug("admin client disconnected", "err", err)
 	}
 }
 

@@ -26,7 +26,7 @@ func (s *server) postBackup(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/octet-stream")
 	sent, err := io.Copy(backupWriter{w}, stream)
 	if err != nil {
-		s.Logger.Warn("backup not sent whole", "to", r.RemoteAddr, "bytes", sent, "err", err)
+		s.Logger.Warn("backup transfer failed", "to", r.RemoteAddr, "bytes", sent, "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	s.Logger.Info("backup sent", "to", r.RemoteAddr, "bytes", sent)

@@ -71,7 +71,7 @@ func (s *server) surveyMembers(ctx context.Context) (Cluster, *trouble.Report) {
 		case m.Status != nil:
 			facts.Nodes = append(facts.Nodes, m.Status.Facts())
 		case m.Up:
-			facts.Nodes = append(facts.Nodes, trouble.Node{Name: m.Name, Ready: m.Ready, Reasons: []string{"its own status says why"}})
+			facts.Nodes = append(facts.Nodes, trouble.Node{Name: m.Name, Ready: m.Ready, Reasons: []string{"run holdfast status on that node for the reason"}})
 		}
 	}
 	v.report = trouble.Examine(facts, v.report)
@@ -119,11 +119,11 @@ func judgeRestart(members []ClusterMember) Restart {
 	majority := voters/2 + 1
 	switch {
 	case voters == 0:
-		return Restart{Reason: "this node is in no cluster yet"}
+		return Restart{Reason: "this node has not joined a cluster yet"}
 	case len(obstacles) > 0:
-		return Restart{Reason: fmt.Sprintf("serving takes %d of %d voters, and %s", majority, voters, strings.Join(obstacles, ", "))}
+		return Restart{Reason: fmt.Sprintf("a quorum needs %d of %d voters, and %s", majority, voters, strings.Join(obstacles, ", "))}
 	case voters == majority:
-		return Restart{Reason: "with fewer than three voters, nothing is served until the node is back"}
+		return Restart{Reason: "the cluster has fewer than three voters, so it is unavailable while a node restarts"}
 	}
-	return Restart{Safe: true, Reason: fmt.Sprintf("all %d voters are ready, and serving takes %d", voters, majority)}
+	return Restart{Safe: true, Reason: fmt.Sprintf("all %d voters are ready, and a quorum needs %d", voters, majority)}
 }

@@ -36,7 +36,7 @@ func (s *server) withConditions(r *http.Request, c raftfsm.Command) (raftfsm.Com
 	}
 	// A node that knows no cluster yet knows no version either; it refuses for want of a leader.
 	if settings := s.Node.Settings(); settings.ClusterID != "" && settings.Version < raftfsm.ConfirmedVersion {
-		return nil, refusef(http.StatusConflict, "the safeguards of this change need state version %d: upgrade all members, or use the command line", raftfsm.ConfirmedVersion)
+		return nil, refusef(http.StatusConflict, "conditional requests require state version %d: upgrade all members, or use the command line", raftfsm.ConfirmedVersion)
 	}
 	seen, err := parseSeen(r)
 	if err != nil {
@@ -60,14 +60,14 @@ func parseSeen(r *http.Request) (seen sqs.Seen, err error) {
 		}
 	}
 	if len(query["seen"]) > sqs.MaxSeenMessages {
-		return seen, refusef(http.StatusBadRequest, "seen: want at most %d", sqs.MaxSeenMessages)
+		return seen, refusef(http.StatusBadRequest, "too many seen parameters: the limit is %d", sqs.MaxSeenMessages)
 	}
 	for _, text := range query["seen"] {
 		before, after, _ := strings.Cut(text, ":")
 		sequence, sequenceErr := parseOrdinal("sequence", before)
 		count, countErr := strconv.Atoi(after)
 		if sequenceErr != nil || countErr != nil {
-			return seen, refusef(http.StatusBadRequest, "seen %q: want SEQUENCE:RECEIVE_COUNT", text)
+			return seen, refusef(http.StatusBadRequest, "invalid seen %q: expected SEQUENCE:RECEIVE_COUNT", text)
 		}
 		seen.Messages = append(seen.Messages, sqs.SeenMessage{Sequence: sequence, ReceiveCount: count})
 	}
@@ -77,7 +77,7 @@ func parseSeen(r *http.Request) (seen sqs.Seen, err error) {
 func parseOrdinal(name, text string) (uint64, error) {
 	n, err := strconv.ParseUint(text, 10, 63)
 	if err != nil || n == 0 {
-		return 0, refusef(http.StatusBadRequest, "%s %q: want a number from 1 on", name, text)
+		return 0, refusef(http.StatusBadRequest, "invalid %s %q: expected a positive integer", name, text)
 	}
 	return n, nil
 }

@@ -20,7 +20,7 @@ func (s *server) postDrain(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusConflict, err.Error())
 		return
 	}
-	s.Logger.Info("asked to drain", "client", r.RemoteAddr)
+	s.Logger.Info("drain requested", "client", r.RemoteAddr)
 	conn, _, err := http.NewResponseController(w).Hijack()
 	stopped := s.Stop()
 	if err != nil {

@@ -25,7 +25,7 @@ func TestDrain(t *testing.T) {
 	}{
 		{"spare", "application/json", nil, 200, `{"node":"n1"}`},
 		{"needed", "application/json", cluster.ErrNeeded, 409, `{"error":"the cluster needs this node"}`},
-		{"from a web page", "text/plain", nil, 415, `{"error":"want Content-Type: application/json"}`},
+		{"from a web page", "text/plain", nil, 415, `{"error":"the request must have Content-Type: application/json"}`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			node := newNode()

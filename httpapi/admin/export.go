@@ -26,7 +26,7 @@ func (s *server) getExport() http.HandlerFunc {
 		defer running.Unlock()
 		if r.FormValue("stale") != "true" {
 			if err := s.Node.CatchUp(r.Context()); err != nil {
-				s.refuse(w, http.StatusServiceUnavailable, "this node cannot make sure that its state is not stale: "+err.Error())
+				s.refuse(w, http.StatusServiceUnavailable, "this node cannot confirm that its state is up to date: "+err.Error())
 				return
 			}
 		}
@@ -34,7 +34,7 @@ func (s *server) getExport() http.HandlerFunc {
 		err := s.Node.ViewClone(func(v raftfsm.View) {
 			w.Header().Set("Content-Type", "application/x-ndjson")
 			if err := export.Write(exportWriter{w}, v, now, nil); err != nil {
-				s.Logger.Warn("export broken off", "err", err) // the client misses the last line
+				s.Logger.Warn("export interrupted", "err", err) // the client misses the last line
 			}
 		})
 		if err != nil {

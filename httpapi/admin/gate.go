@@ -68,10 +68,10 @@ func (s *server) screen(r *http.Request, by rule) (trusted bool, err error) {
 	unenforced := settings.Access != raftfsm.PoliciesEnforce && !s.mayHaveMissedTheSwitch(by)
 	open := s.Access.Insecure && unenforced
 	if host := hostName(r.Host); !open && !s.answersTo(host, settings) {
-		return false, refusef(http.StatusMisdirectedRequest, "this port does not answer to the name %.255q: ask by its address, or start the node with --admin-host", host)
+		return false, refusef(http.StatusMisdirectedRequest, "the admin port does not accept the host name %.255q: use its IP address, or add the name to --admin-host", host)
 	}
 	if s.origins.Check(r) != nil {
-		return false, refusef(http.StatusForbidden, "a web page of another origin may change nothing here")
+		return false, refusef(http.StatusForbidden, "cross-origin requests from a browser cannot make changes on the admin port")
 	}
 	return s.Access.trusts(r, unenforced), nil
 }

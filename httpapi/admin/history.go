@@ -70,7 +70,7 @@ func (s *server) answerHistory(w http.ResponseWriter, r *http.Request, record hi
 	if name := r.FormValue("metric"); name != "" {
 		values, known := answer.Metrics[name]
 		if !known {
-			s.fail(w, refusef(http.StatusBadRequest, "metric %q: want one of %s", name, strings.Join(slices.Sorted(maps.Keys(answer.Metrics)), ", ")))
+			s.fail(w, refusef(http.StatusBadRequest, "invalid metric %q: expected one of %s", name, strings.Join(slices.Sorted(maps.Keys(answer.Metrics)), ", ")))
 			return
 		}
 		answer.Metrics = map[string][]*float64{name: values}
@@ -106,7 +106,7 @@ func parseMoment(r *http.Request, name string, otherwise int64) (ms int64, err e
 		return t.UnixMilli(), nil
 	}
 	if ms, err = strconv.ParseInt(text, 10, 64); err != nil {
-		return 0, refusef(http.StatusBadRequest, "%s %q: want milliseconds since the Unix epoch, or a time such as 2026-01-31T14:00:00Z", name, text)
+		return 0, refusef(http.StatusBadRequest, "invalid %s %q: expected milliseconds since the Unix epoch, or a time such as 2026-01-31T14:00:00Z", name, text)
 	}
 	return ms, nil
 }

@@ -70,7 +70,7 @@ func (s *server) putIdentities(r *http.Request, _ *iam.State) (any, error) {
 	}
 	file, err := identityfile.Parse(body)
 	if err != nil {
-		return nil, refusef(http.StatusBadRequest, "decode body: %v", err)
+		return nil, refusef(http.StatusBadRequest, "invalid request body: %v", err)
 	}
 	report, err := identityfile.Apply(r.Context(), s.Node, file, options)
 	note(r, "dryRun", options.DryRun)

@@ -19,7 +19,7 @@ func readBody(r *http.Request) ([]byte, error) {
 	body, err := io.ReadAll(io.LimitReader(r.Body, int64(limit)+1))
 	switch {
 	case err != nil:
-		return nil, refusef(http.StatusBadRequest, "read body: %v", err)
+		return nil, refusef(http.StatusBadRequest, "cannot read the request body: %v", err)
 	case len(body) > limit:
 		return nil, refusef(http.StatusRequestEntityTooLarge, "the request is larger than %d MiB", limit>>20)
 	}
@@ -35,7 +35,7 @@ func decodeBody[T any](r *http.Request) (value T, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&value); err != nil {
-		return value, refusef(http.StatusBadRequest, "decode body: %v", err)
+		return value, refusef(http.StatusBadRequest, "invalid request body: %v", err)
 	}
 	return value, nil
 }
@@ -46,9 +46,9 @@ func readSwitches(r *http.Request, switches map[string]*bool) error {
 		on, err := strconv.ParseBool(values[0])
 		switch {
 		case switches[name] == nil:
-			return refusef(http.StatusBadRequest, "there is no parameter %q", name)
+			return refusef(http.StatusBadRequest, "unknown query parameter %q", name)
 		case err != nil:
-			return refusef(http.StatusBadRequest, "%s %q: want true or false", name, values[0])
+			return refusef(http.StatusBadRequest, "invalid %s %q: expected true or false", name, values[0])
 		}
 		*switches[name] = on
 	}

@@ -74,7 +74,7 @@ func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 	}
 	if query.State == sns.JobRunning {
 		if status := s.Node.Status(); status.Role != "leader" {
-			s.refuse(w, http.StatusConflict, fmt.Sprintf("only the leader (%q) knows which jobs are running", status.Leader))
+			s.refuse(w, http.StatusConflict, fmt.Sprintf("only the leader (%q) can list running deliveries: send the request to its admin port", status.Leader))
 			return
 		}
 	}
@@ -115,7 +115,7 @@ func (s *server) parseJobQuery(r *http.Request) (q sns.JobQuery, err error) {
 	}
 	var known bool
 	if q.State, known = jobStates[r.FormValue("state")]; !known {
-		return q, fmt.Errorf("state %q: want waiting, due or running", r.FormValue("state"))
+		return q, fmt.Errorf("invalid state %q: expected waiting, due or running", r.FormValue("state"))
 	}
 	q.Limit, err = parseLimit(r, DefaultJobs, MaxJobs)
 	return q, err
@@ -159,7 +159,7 @@ func (s *server) dropJob(w http.ResponseWriter, r *http.Request, key sns.Subscri
 func (s *server) steerJob(w http.ResponseWriter, r *http.Request, action string, command func(job uint64) sns.Command) {
 	job, err := strconv.ParseUint(r.PathValue("number"), 10, 64)
 	if err != nil {
-		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("job %q: want a number", r.PathValue("number")))
+		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid delivery number %q: expected an integer", r.PathValue("number")))
 		return
 	}
 	if _, index, ok := s.do(w, r, command(job)); ok {
@@ -179,6 +179,6 @@ func (s *server) retryJobs(w http.ResponseWriter, r *http.Request, key sns.Subsc
 		s.refuseCondition(w, err)
 		return
 	}
-	s.Logger.Info("jobs made due", "subscription", r.PathValue("arn"), "jobs", jobs)
+	s.Logger.Info("pending deliveries scheduled for immediate retry", "subscription", r.PathValue("arn"), "jobs", jobs)
 	s.answer(w, Steered{Jobs: jobs})
 }

@@ -86,12 +86,12 @@ func TestSteeringIsRefused(t *testing.T) {
 
 func TestPendingReasons(t *testing.T) {
 	for want, d := range map[string]sns.Deliveries{
-		"no valid token":         {},
+		"no valid confirmation":  {},
 		"is paused":              {Token: "t", Jobs: 1, Paused: true},
 		"waiting to be sent":     {Token: "t", Jobs: 1},
-		"will be tried again":    {Token: "t", Jobs: 1, ConfirmationFailed: true},
+		"will be retried":        {Token: "t", Jobs: 1, ConfirmationFailed: true},
 		"could not be delivered": {Token: "t", ConfirmationFailed: true},
-		"nobody has opened":      {Token: "t", ConfirmationTried: true},
+		"has not been opened":    {Token: "t", ConfirmationTried: true},
 		"no confirmation":        {Token: "t"},
 	} {
 		node := newTopicNode()

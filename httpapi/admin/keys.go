@@ -55,7 +55,7 @@ func (s *server) postKey(r *http.Request, state *iam.State) (any, error) {
 		return nil, err
 	}
 	if given.ID != "" && !callerOf(r).isOperator() { // or a tenant could find out, and occupy, those of others
-		return nil, refusef(http.StatusForbidden, "to choose the id of a key takes the root key or a token of scope admin")
+		return nil, refusef(http.StatusForbidden, "choosing an access key ID requires the root key or a token with scope admin")
 	}
 	random := RandomKeyPair()
 	pair := KeyPair{ID: cmp.Or(given.ID, random.ID), Secret: cmp.Or(given.Secret, random.Secret)}
@@ -73,7 +73,7 @@ func (s *server) postKey(r *http.Request, state *iam.State) (any, error) {
 // addKey is the change that gives a key to a user in the account of the path.
 func (s *server) addKey(r *http.Request, state *iam.State, user string, pair KeyPair) (iam.Change, error) {
 	if pair.ID == s.RootKey.ID {
-		return nil, refusef(http.StatusConflict, "that is the id of the root key")
+		return nil, refusef(http.StatusConflict, "this access key ID belongs to the root key: choose another ID")
 	}
 	note(r, "key", pair.ID)
 	sealed, err := s.Node.Keyring().Seal(state, pair.ID, pair.Secret)
@@ -86,7 +86,7 @@ func (s *server) patchKey(r *http.Request, _ *iam.State) (any, error) {
 		return nil, err
 	}
 	if wanted.Active == nil {
-		return nil, refusef(http.StatusBadRequest, "want active: true or false")
+		return nil, refusef(http.StatusBadRequest, "the request body must set active to true or false")
 	}
 	note(r, "active", *wanted.Active)
 	return s.change(r, iam.SetKeyActive{Account: r.PathValue("account"), User: r.PathValue("user"), ID: r.PathValue("key"), Active: *wanted.Active})

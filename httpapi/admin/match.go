@@ -86,20 +86,20 @@ func describeFate(v *sns.Forecast) (outcome, reason string) {
 	case sns.WouldWaitForResume:
 		return "held", "the subscription is paused"
 	case sns.WouldWaitForReplay:
-		return "held", "a replay of the archive comes first"
+		return "held", "the subscription is replaying archived messages first"
 	case sns.WouldFail:
 		return "failed", failureReason(v)
 	case sns.WouldBeFiltered:
 		return "filtered", filterReasons[v.Filter]
 	case sns.WouldBeDuplicate:
-		return "skipped", "a message with this deduplication id was published within the window"
+		return "skipped", "a message with this deduplication ID was published within the deduplication interval"
 	case sns.WouldBeUnconfirmed:
 		return "skipped", "the subscription is not confirmed"
 	case sns.WouldBeWithheld:
-		return "skipped", "the EndingPoint of its ReplayPolicy has passed"
+		return "skipped", "the EndingPoint of the subscription's ReplayPolicy has passed"
 	}
 	if v.Protocol == sns.SMS {
-		return "delivered", "text messages are logged, and not sent"
+		return "delivered", "SMS messages are logged, not sent"
 	}
 	return "delivered", ""
 }
@@ -109,17 +109,17 @@ func failureReason(v *sns.Forecast) string {
 	case v.Failure != sns.Unsuitable:
 		return v.Failure.String()
 	case v.Protocol == sns.SQS:
-		return fmt.Sprintf("raw delivery takes at most %d attributes, and a text that a queue accepts", sns.MaxQueueAttributes)
+		return fmt.Sprintf("raw delivery allows at most %d attributes, and only characters that SQS accepts", sns.MaxQueueAttributes)
 	}
-	return "this cluster does not deliver by " + v.Protocol.String()
+	return "this cluster does not support the protocol " + v.Protocol.String()
 }
 
 var filterReasons = map[sns.FilterOutcome]string{
 	sns.FilteredOutMessageAttributes:   "the attributes do not match the filter",
 	sns.FilteredOutMessageBody:         "the body does not match the filter",
-	sns.FilteredOutNoMessageAttributes: "the filter looks at attributes, not at the body, and the message has none",
+	sns.FilteredOutNoMessageAttributes: "the filter applies to message attributes, not to the body, and the message has no attributes",
 	sns.FilteredOutInvalidAttributes:   "a String.Array is not a JSON array of strings, numbers, booleans and nulls",
-	sns.FilteredOutInvalidMessageBody:  "the filter looks at the body, which is not a JSON object",
+	sns.FilteredOutInvalidMessageBody:  "the filter applies to the message body, which is not a JSON object",
 }
 
 func newFilterLine(l sns.FilterLine) FilterLine {
@@ -132,7 +132,7 @@ func newFilterLine(l sns.FilterLine) FilterLine {
 	case sns.NotANumber:
 		line.Objection = "the message has " + l.Found + ", which is a String, not a Number"
 	case sns.ValuesApart:
-		line.Objection = "it matches, but not in the same element of the array as the other keys"
+		line.Objection = "the value matches, but not in the same array element as the other keys"
 	}
 	return line
 }

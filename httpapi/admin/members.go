@@ -40,9 +40,9 @@ func (s *server) postMember(action cluster.MemberAction) http.HandlerFunc {
 		decoder.DisallowUnknownFields()
 		switch err := decoder.Decode(&request); {
 		case err != nil:
-			s.refuse(w, http.StatusBadRequest, `want {"name":"NAME","peer":"HOST:PORT"}: `+err.Error())
+			s.refuse(w, http.StatusBadRequest, `invalid request body, expected {"name":"NAME","peer":"HOST:PORT"}: `+err.Error())
 		case named != "" && request.Name != named:
-			s.refuse(w, http.StatusBadRequest, "path and body name different members")
+			s.refuse(w, http.StatusBadRequest, "the member name in the body differs from the name in the path")
 		default:
 			s.changeMembers(w, r, cluster.MemberChange{Action: action, Name: request.Name, Address: request.Peer})
 		}

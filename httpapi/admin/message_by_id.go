@@ -86,7 +86,7 @@ func (s *server) peekMessage(w http.ResponseWriter, r *http.Request, text string
 
 var (
 	errNotThere = errors.New("the message is not in the queue")
-	errNotFound = fmt.Errorf("the message is not among the oldest %d of the queue", maxSought)
+	errNotFound = fmt.Errorf("the message is not among the oldest %d messages in the queue", maxSought)
 )
 
 // seek finds a message by its id, in any state. The error is errNotThere,
@@ -96,7 +96,7 @@ func (s *server) seek(ctx context.Context, queue sqs.QueueKey, id sqs.MessageID)
 	for seen := 0; page.More && seen < maxSought; seen += max(len(page.Messages), 1) {
 		var err error
 		if page, err = s.Node.Peek(ctx, queue, sqs.AnyState, page.Next, maxPeek); err != nil {
-			return cluster.PeekedMessage{}, fmt.Errorf("look for message: %w", err)
+			return cluster.PeekedMessage{}, fmt.Errorf("search for message: %w", err)
 		}
 		for _, m := range page.Messages {
 			if messageIDOf(m) == id {

@@ -14,7 +14,7 @@ func (s *server) listMetadata(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		s.refuse(w, http.StatusBadRequest, err.Error())
 	case a.filter.readsContent():
-		s.refuse(w, http.StatusBadRequest, "a search in bodies or attributes takes "+actionReceive+" and the route of messages")
+		s.refuse(w, http.StatusBadRequest, "this route cannot search bodies or attributes: use the messages route, which requires "+actionReceive)
 	default:
 		s.answerPeek(w, r, a, newMetadata)
 	}

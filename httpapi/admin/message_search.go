@@ -33,7 +33,7 @@ type messageFilter struct {
 	attributes []string // NAME or NAME=VALUE
 }
 
-var errBadMessageID = errors.New("want a MessageId such as 5fea7756-0ea4-451a-a703-a558b933e274")
+var errBadMessageID = errors.New("expected a MessageId such as 5fea7756-0ea4-451a-a703-a558b933e274")
 
 func parseMessageFilter(r *http.Request) (messageFilter, error) {
 	f := messageFilter{group: r.FormValue("group"), contains: []byte(r.FormValue("contains"))}
@@ -41,7 +41,7 @@ func parseMessageFilter(r *http.Request) (messageFilter, error) {
 	if text := r.FormValue("id"); text != "" {
 		var ok bool
 		if f.id, ok = ParseMessageID(text); !ok {
-			return f, fmt.Errorf("id %q: %w", text, errBadMessageID)
+			return f, fmt.Errorf("invalid id %q: %w", text, errBadMessageID)
 		}
 	}
 	return f, nil

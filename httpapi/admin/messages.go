@@ -86,7 +86,7 @@ type peekArguments struct {
 func parsePeek(r *http.Request) (a peekArguments, err error) {
 	state, known := messageStates[r.FormValue("state")]
 	if !known {
-		return a, fmt.Errorf("state %q: want visible, inflight, delayed or any", r.FormValue("state"))
+		return a, fmt.Errorf("invalid state %q: expected visible, inflight, delayed or any", r.FormValue("state"))
 	}
 	a.state = state
 	if a.limit, err = parseLimit(r, defaultPeek, maxPeek); err != nil {
@@ -119,13 +119,13 @@ func parseCount(r *http.Request, name string, standard, most int) (int, error) {
 	}
 	count, err := strconv.Atoi(text)
 	if err != nil || count < 1 || count > most {
-		return 0, fmt.Errorf("%s %q: want a number from 1 to %d", name, text, most)
+		return 0, fmt.Errorf("invalid %s %q: expected a number from 1 to %d", name, text, most)
 	}
 	return count, nil
 }
 
 func badCursor(text string) error {
-	return fmt.Errorf("after %q: want the cursor of an earlier answer", text)
+	return fmt.Errorf("invalid after %q: expected the cursor from a previous response", text)
 }
 
 // getMessages shows messages without receiving or counting them.
@@ -190,7 +190,7 @@ func (s *server) refuseAnswer(w http.ResponseWriter, err error) {
 		case sns.ReasonNoSuchSubscription, sns.ReasonNoSuchTopic:
 			status, text = http.StatusNotFound, noSuchSubscription
 		case sns.ReasonNoSuchJob:
-			status, text = http.StatusNotFound, "there is no such job; it may have ended"
+			status, text = http.StatusNotFound, "there is no such pending delivery; it may have succeeded or permanently failed"
 		}
 	}
 	s.refuse(w, status, text)

@@ -120,7 +120,7 @@ func TestMessagesArguments(t *testing.T) {
 		{query: "?state=inflight&limit=1000&after=7", status: 200, peeked: "000000000000/orders 2 7 1000"},
 		{query: "?state=delayed&limit=1", status: 200, peeked: "000000000000/orders 3 0 1"},
 		{query: "?state=any", status: 200, peeked: "000000000000/orders 0 0 10"},
-		{query: "?state=gone", status: 400, want: "want visible"},
+		{query: "?state=gone", status: 400, want: "expected visible"},
 		{query: "?limit=0", status: 400, want: "from 1 to 1000"},
 		{query: "?limit=1001", status: 400, want: "from 1 to 1000"},
 		{query: "?limit=x", status: 400, want: "from 1 to 1000"},

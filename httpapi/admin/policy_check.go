@@ -63,17 +63,17 @@ func (s *server) checkedResource(check Check, account string) (*policy.Resource,
 	arn, isARN := sns.ParseARN(check.Resource)
 	switch region := s.Node.Settings().Region; {
 	case service == "" || name == "" || strings.ContainsAny(check.Action, "*?"):
-		return nil, refusef(http.StatusBadRequest, "action %q: want one such as sqs:SendMessage", check.Action)
+		return nil, refusef(http.StatusBadRequest, "invalid action %q: expected an action such as sqs:SendMessage", check.Action)
 	case check.Resource == "*":
 		return &policy.Resource{ARN: "*", Account: account}, nil
 	case isARN && arn.Service != "sqs" && arn.Service != "sns":
 		return &policy.Resource{ARN: check.Resource, Account: arn.Account}, nil
 	case isARN && arn.Region != region:
-		return nil, refusef(http.StatusBadRequest, "resource %q: the region of this cluster is %s", check.Resource, region)
+		return nil, refusef(http.StatusBadRequest, "invalid resource %q: the region of this cluster is %s", check.Resource, region)
 	case isARN:
 		return s.resource(arnTarget(check.Resource)), nil
 	case (service == "sqs" || service == "sns") && check.Resource != "" && !strings.ContainsAny(check.Resource, ":/"):
 		return s.resource(target{service, account, check.Resource}), nil
 	}
-	return nil, refusef(http.StatusBadRequest, "resource %q: want an ARN, *, or for an action of sqs or sns a name", check.Resource)
+	return nil, refusef(http.StatusBadRequest, "invalid resource %q: expected an ARN, *, or (for SQS and SNS actions) a queue or topic name", check.Resource)
 }

@@ -34,7 +34,7 @@ func ParseAttributes(lines []string) (attributes []MessageAttribute, err error) 
 		head, value, ok := strings.Cut(line, "=")
 		name, dataType, _ := strings.Cut(head, ":")
 		if !ok || name == "" {
-			return nil, fmt.Errorf("attribute %.80q: want NAME=VALUE or NAME:TYPE=VALUE", line)
+			return nil, fmt.Errorf("invalid attribute %.80q: expected NAME=VALUE or NAME:TYPE=VALUE", line)
 		}
 		attributes = append(attributes, MessageAttribute{
 			Name: strings.TrimSpace(name), Type: cmp.Or(strings.TrimSpace(dataType), "String"), Value: strings.TrimSpace(value),

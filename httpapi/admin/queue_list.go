@@ -87,15 +87,15 @@ func parseQueueQuery(r *http.Request) (q queueQuery, err error) {
 		return q, err
 	}
 	if q.sort = cmp.Or(r.FormValue("sort"), "name"); queueSorts[q.sort] == nil {
-		return q, fmt.Errorf("sort %q: want one of %s", q.sort, strings.Join(slices.Sorted(maps.Keys(queueSorts)), ", "))
+		return q, fmt.Errorf("invalid sort %q: expected one of %s", q.sort, strings.Join(slices.Sorted(maps.Keys(queueSorts)), ", "))
 	}
 	order := cmp.Or(r.FormValue("order"), "asc")
 	if q.descending = order == "desc"; !q.descending && order != "asc" {
-		return q, fmt.Errorf("order %q: want asc or desc", order)
+		return q, fmt.Errorf("invalid order %q: expected asc or desc", order)
 	}
 	only := queueFilters[r.FormValue("only")]
 	if only == nil {
-		return q, fmt.Errorf("only %q: want busy, dead or trouble", r.FormValue("only"))
+		return q, fmt.Errorf("invalid only=%q: expected busy, dead or trouble", r.FormValue("only"))
 	}
 	listed := listFilter(r)
 	q.wants = func(s *trouble.Standing) bool { return only(s) && listed(s.Queue.Account, s.Queue.Name) }

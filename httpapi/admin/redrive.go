@@ -95,7 +95,7 @@ func (s *server) postRedrive(w http.ResponseWriter, r *http.Request) {
 	decoder := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRedriveSize))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&wanted); err != nil {
-		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("decode body: %v", err))
+		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid request body: %v", err))
 		return
 	}
 	destination, err := s.checkRedrive(&wanted)
@@ -118,7 +118,7 @@ func (s *server) postRedrive(w http.ResponseWriter, r *http.Request) {
 	var start sqs.Command = c
 	switch inForce := s.Node.Settings().Version >= sqs.CarefulTasksVersion; {
 	case !inForce && wanted.StopOnReturn > 0:
-		s.refuse(w, http.StatusConflict, fmt.Sprintf("stop_on_return needs state version %d: upgrade all members", sqs.CarefulTasksVersion))
+		s.refuse(w, http.StatusConflict, fmt.Sprintf("stop_on_return requires state version %d: upgrade all members", sqs.CarefulTasksVersion))
 		return
 	case inForce && (wanted.StopOnReturn > 0 || destination == nil):
 		start = sqs.StartCarefulMoveTask{Move: c, StopOnReturn: wanted.StopOnReturn}
@@ -147,7 +147,7 @@ func (s *server) deleteRedrive(w http.ResponseWriter, r *http.Request) {
 	}
 	tasks := result.(sqs.ListMessageMoveTasksResult).Tasks
 	if len(tasks) == 0 || tasks[0].Status != sqs.TaskRunning {
-		s.refuse(w, http.StatusConflict, "no move task of this queue is running")
+		s.refuse(w, http.StatusConflict, "no redrive is running for this queue")
 		return
 	}
 	result, index, ok := s.do(w, r, sqs.CancelMessageMoveTask{Source: source, Task: tasks[0].ID})
@@ -156,7 +156,7 @@ func (s *server) deleteRedrive(w http.ResponseWriter, r *http.Request) {
 	}
 	cancelled := tasks[0]
 	cancelled.Status, cancelled.Moved = sqs.TaskCancelling, result.(sqs.CancelMessageMoveTaskResult).Moved
-	s.Logger.Info("move task cancelled", "account", source.Account, "queue", source.Name, "task", uuidText(cancelled.ID), "index", index)
+	s.Logger.Info("move task canceled", "account", source.Account, "queue", source.Name, "task", uuidText(cancelled.ID), "index", index)
 	s.answer(w, newMoveTask(cancelled))
 }
 
@@ -165,18 +165,18 @@ func (s *server) deleteRedrive(w http.ResponseWriter, r *http.Request) {
 func (s *server) checkRedrive(wanted *Redrive) (*sqs.QueueKey, error) {
 	switch {
 	case wanted.Rate < 0 || wanted.Rate > sqs.MaxMoveRate:
-		return nil, fmt.Errorf("rate %d: want 1 to %d", wanted.Rate, sqs.MaxMoveRate)
+		return nil, fmt.Errorf("invalid rate %d: expected 1 to %d", wanted.Rate, sqs.MaxMoveRate)
 	case wanted.MessageID != "" && (wanted.Rate != 0 || wanted.Limit != 0 || wanted.StopOnReturn != 0):
-		return nil, errors.New("message_id goes with neither rate nor limit nor stop_on_return")
+		return nil, errors.New("message_id cannot be combined with rate, limit or stop_on_return")
 	case wanted.To == "":
 		return nil, nil
 	}
 	parts := strings.SplitN(wanted.To, ":", 6)
 	if len(parts) != 6 || parts[0] != "arn" || parts[2] != "sqs" || !sqs.ValidQueueName(parts[5]) {
-		return nil, fmt.Errorf("to %q: want the ARN of a queue, arn:aws:sqs:REGION:ACCOUNT:NAME", wanted.To)
+		return nil, fmt.Errorf("invalid destination %q: expected a queue ARN (arn:aws:sqs:REGION:ACCOUNT:NAME)", wanted.To)
 	}
 	if region := s.Node.Settings().Region; parts[3] != region {
-		return nil, fmt.Errorf("to %q: the region of this cluster is %s", wanted.To, region)
+		return nil, fmt.Errorf("invalid destination %q: the region of this cluster is %s", wanted.To, region)
 	}
 	return &sqs.QueueKey{Account: parts[4], Name: parts[5]}, nil
 }

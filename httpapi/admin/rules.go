@@ -107,9 +107,9 @@ func (s *server) permit(r *http.Request, c caller, route route) error {
 	case c.user != nil && rule.target != nil:
 		return s.permitUser(r, c, rule.target(r, c.user.Account), rule.actions...)
 	case len(rule.scopes) > 0:
-		return refusef(http.StatusForbidden, "%s takes the root key or a token of scope %s", route.name, rule.scopes[0])
+		return refusef(http.StatusForbidden, "%s requires the root key or a token with scope %s", route.name, rule.scopes[0])
 	}
-	return refusef(http.StatusForbidden, "%s takes the root key or a token of scope admin", route.name)
+	return refusef(http.StatusForbidden, "%s requires the root key or a token with scope admin", route.name)
 }
 
 func (s *server) permitUser(r *http.Request, c caller, t target, actions ...string) error {
@@ -125,7 +125,7 @@ func (s *server) permitUser(r *http.Request, c caller, t target, actions ...stri
 	return nil
 }
 
-var errOtherAccount = refusef(http.StatusForbidden, "on this port, a user reaches its own account only")
+var errOtherAccount = refusef(http.StatusForbidden, "on the admin port, a user can access only its own account")
 
 // permitRedrive keeps a user from sending messages to another account, or to a queue in
 // which it could read what it may not read where they are.

@@ -36,7 +36,7 @@ func (s *server) postReseal(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		s.refuseCondition(w, err)
 	default:
-		s.Logger.Info("secrets resealed", "master_key", masterKey, "moved", moved)
+		s.Logger.Info("secrets re-encrypted", "master_key", masterKey, "moved", moved)
 		s.answer(w, Resealed{SealedUnder: masterKey, Moved: moved})
 	}
 }

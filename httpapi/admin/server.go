@@ -145,7 +145,7 @@ func New(config Config) *Port {
 	return &Port{s.orRefuse(mux), s.orRefuse(trials), s}
 }
 
-const nothingHere = "there is nothing here"
+const nothingHere = "not found"
 
 // orRefuse serves what mux has, and says as all refusals of this port do what it has not.
 func (s *server) orRefuse(mux *http.ServeMux) http.HandlerFunc {
@@ -157,7 +157,7 @@ func (s *server) orRefuse(mux *http.ServeMux) http.HandlerFunc {
 		}
 		nowhere.ServeHTTP(&mutedWriter{w}, r)
 		if allowed := w.Header().Get("Allow"); allowed != "" {
-			s.refuse(w, http.StatusMethodNotAllowed, "this takes "+allowed)
+			s.refuse(w, http.StatusMethodNotAllowed, "method not allowed: use "+allowed)
 			return
 		}
 		s.refuse(w, http.StatusNotFound, nothingHere)
@@ -182,7 +182,7 @@ func (s *server) whenReady(look http.HandlerFunc) http.HandlerFunc {
 		case !ready && r.FormValue("stale") != "true":
 			obstacle = "this node is not ready"
 		case s.Node.Settings().ClusterID == "":
-			obstacle = "this node knows nothing yet"
+			obstacle = "this node has no cluster state yet"
 		default:
 			look(w, r)
 			return
@@ -199,7 +199,7 @@ func (s *server) whenReady(look http.HandlerFunc) http.HandlerFunc {
 func (s *server) wantJSON(post http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-			s.refuse(w, http.StatusUnsupportedMediaType, "want Content-Type: application/json")
+			s.refuse(w, http.StatusUnsupportedMediaType, "the request must have Content-Type: application/json")
 			return
 		}
 		post(w, r)
@@ -249,7 +249,7 @@ func (s *server) answer(w http.ResponseWriter, v any) {
 	var body bytes.Buffer
 	s.write(&body, v)
 	if err := gzipped.Write(w, visit.request, http.StatusOK, body.Bytes()); err != nil {
-		s.Logger.Debug("admin client left", "err", err)
+		s.Logger.Debug("admin client disconnected", "err", err)
 	}
 }
 
@@ -261,6 +261,6 @@ func encodeJSON(w io.Writer, v any) error {
 
 func (s *server) write(w io.Writer, v any) {
 	if err := encodeJSON(w, v); err != nil {
-		s.Logger.Debug("admin client left", "err", err)
+		s.Logger.Debug("admin client disconnected", "err", err)
 	}
 }

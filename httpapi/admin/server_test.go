@@ -186,7 +186,7 @@ var looks = []string{
 func TestUnformed(t *testing.T) {
 	node := newTopicNode()
 	node.settings.ClusterID, node.obstacles = "", []string{"waits for n2", "no leader"}
-	const want = `{"error":"this node knows nothing yet: waits for n2; no leader"}` + "\n"
+	const want = `{"error":"this node has no cluster state yet: waits for n2; no leader"}` + "\n"
 	for _, path := range looks {
 		if got := call(t, newHandler(node, 10), http.MethodGet, path+"?stale=true", "", http.StatusServiceUnavailable); got != want {
 			t.Errorf("%s: got %s, want %s", path, got, want)
@@ -384,7 +384,7 @@ func TestOtherMethods(t *testing.T) {
 		if got := response.Header().Get("Allow"); response.Code != http.StatusMethodNotAllowed || got != test.allowed {
 			t.Errorf("%s %s: got %d, allowed %q, want 405, %q", test.method, test.path, response.Code, got, test.allowed)
 		}
-		if got, want := response.Body.String(), fmt.Sprintf("{\"error\":\"this takes %s\"}\n", test.allowed); got != want {
+		if got, want := response.Body.String(), fmt.Sprintf("{\"error\":\"method not allowed: use %s\"}\n", test.allowed); got != want {
 			t.Errorf("%s %s: got %q, want %q", test.method, test.path, got, want)
 		}
 	}

@@ -38,7 +38,7 @@ func (p *Port) Enter(r *http.Request, ticket string) (*Session, error) {
 	case trusted:
 		session.caller.trusted = true
 	case ticket == "":
-		return nil, &RouteError{Status: http.StatusUnauthorized, Text: "this port asks you to sign in"}
+		return nil, &RouteError{Status: http.StatusUnauthorized, Text: "authentication is required: sign in"}
 	default:
 		var holder credential
 		holder, err = s.readTicket(r.Context(), ticket)
@@ -76,7 +76,7 @@ func (s *Session) Call(method, path string, in, out any) (http.Header, error) {
 		*out = answer.body.Bytes()
 	default:
 		if err := json.Unmarshal(answer.body.Bytes(), out); err != nil {
-			return answer.header, fmt.Errorf("decode answer of %s %s: %w", method, path, err)
+			return answer.header, fmt.Errorf("decode response of %s %s: %w", method, path, err)
 		}
 	}
 	return answer.header, nil

@@ -17,7 +17,7 @@ func (s *server) getSettings(w http.ResponseWriter, _ *http.Request) {
 func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 	value, err := io.ReadAll(http.MaxBytesReader(w, r.Body, raftfsm.MaxSettingSize))
 	if err != nil {
-		s.refuse(w, http.StatusBadRequest, "the value is missing or too long")
+		s.refuse(w, http.StatusBadRequest, "the setting's value is incomplete or too long")
 		return
 	}
 	name := r.PathValue("name")

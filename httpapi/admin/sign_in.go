@@ -31,12 +31,12 @@ func (p *Port) SignIn(r *http.Request, keyID, secret string) (ticket string, err
 	s := p.server
 	return s.signIn(r, func() (credential, error) {
 		if !p.Approach(r).Private {
-			return credential{}, refusef(http.StatusForbidden, "a secret key is taken over https or on loopback only")
+			return credential{}, refusef(http.StatusForbidden, "signing in with a secret access key requires HTTPS or a loopback connection")
 		}
 		holder, err := s.keyCredential(r.Context(), keyID)
 		given, right := sha256.Sum256([]byte(secret)), sha256.Sum256([]byte(holder.secret))
 		if errors.Is(err, errUnknownKey) || err == nil && subtle.ConstantTimeCompare(given[:], right[:]) == 0 {
-			err = refusef(http.StatusUnauthorized, "the key is unknown or disabled, or this is not its secret")
+			err = refusef(http.StatusUnauthorized, "the access key is unknown or disabled, or the secret is wrong")
 		}
 		return holder, err
 	})
@@ -44,7 +44,7 @@ func (p *Port) SignIn(r *http.Request, keyID, secret string) (ticket string, err
 
 // ErrOtherNode says that a code is not of this process. Only the one that made it can tell
 // whether it was used.
-var ErrOtherNode = errors.New("this link was made by another node, or before a restart")
+var ErrOtherNode = errors.New("this sign-in link was created by another node, or before the node restarted")
 
 // Redeem gives a ticket for a code of POST /sign-in-codes. Its error is ErrOtherNode or a *RouteError.
 func (p *Port) Redeem(r *http.Request, code string) (ticket string, err error) {
@@ -55,7 +55,7 @@ func (p *Port) Redeem(r *http.Request, code string) (ticket string, err error) {
 	return s.signIn(r, func() (credential, error) {
 		c, ok := s.codes.take(code, s.Node.Now())
 		if !ok {
-			return credential{}, refusef(http.StatusUnauthorized, "this link was used already, or is older than a minute")
+			return credential{}, refusef(http.StatusUnauthorized, "this sign-in link has expired or was already used: run holdfast console for a new link")
 		}
 		return s.credentialOf(r.Context(), c)
 	})
@@ -68,7 +68,7 @@ func (s *server) signIn(r *http.Request, prove func() (credential, error)) (stri
 	}
 	address := s.clientAddress(r)
 	if !s.attempts.begin(address, s.Node.Now()) {
-		return "", s.conclude(r, event, caller{}, refusef(http.StatusTooManyRequests, "too many wrong attempts: wait a minute"))
+		return "", s.conclude(r, event, caller{}, refusef(http.StatusTooManyRequests, "too many failed sign-in attempts: try again in a minute"))
 	}
 	holder, err := prove()
 	if refusal := asRefusal(err); refusal == nil || refusal.status != http.StatusUnauthorized {
@@ -89,7 +89,7 @@ type SignInCode struct {
 func (s *server) postSignInCode(w http.ResponseWriter, r *http.Request) {
 	c := callerOf(r)
 	if s.NoConsole {
-		s.refuse(w, http.StatusConflict, "this node was started with --console off")
+		s.refuse(w, http.StatusConflict, "the console is disabled: this node was started with --console off")
 		return
 	}
 	if c.trusted {
@@ -102,7 +102,7 @@ func (s *server) postSignInCode(w http.ResponseWriter, r *http.Request) {
 	}
 	code := s.codePrefix + rand.Text()
 	if !s.codes.add(code, c.claim(), s.Node.Now()) {
-		s.refuse(w, http.StatusTooManyRequests, "too many of your links are unused: wait a minute")
+		s.refuse(w, http.StatusTooManyRequests, "you have too many unused sign-in links: try again in a minute")
 		return
 	}
 	s.answer(w, SignInCode{code})

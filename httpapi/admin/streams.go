@@ -56,7 +56,7 @@ func NewTrace(t raftfsm.Trace) Trace {
 func (s *server) getTrace(w http.ResponseWriter, r *http.Request) {
 	id, ok := ParseMessageID(r.PathValue("id"))
 	if !ok {
-		s.refuse(w, http.StatusBadRequest, "a MessageId looks like 5fea7756-0ea4-451a-a703-a558b933e274")
+		s.refuse(w, http.StatusBadRequest, "invalid message ID: expected a MessageId such as 5fea7756-0ea4-451a-a703-a558b933e274")
 		return
 	}
 	trace, err := s.Node.Trace(r.Context(), id)

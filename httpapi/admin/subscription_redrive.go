@@ -67,22 +67,22 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 	decoder := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRedriveSize))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&wanted); err != nil && !errors.Is(err, io.EOF) {
-		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("decode body: %v", err))
+		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid request body: %v", err))
 		return
 	}
 	if wanted.Rate < 0 || wanted.Rate > MaxRedriveRate {
-		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("rate %d: want 1 to %d", wanted.Rate, MaxRedriveRate))
+		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid rate %d: expected 1 to %d", wanted.Rate, MaxRedriveRate))
 		return
 	}
 	start := sns.StartRedrive{Subscription: key, Rate: wanted.Rate}
 	if wanted.Former != "" {
 		if !callerOf(r).isOperator() { // nothing shows that the id was of this topic, or the queue is the caller's to read
-			visitOf(r).refuse(refusef(http.StatusForbidden, "a redrive from a former subscription takes the root key or a token of scope admin"))
+			visitOf(r).refuse(refusef(http.StatusForbidden, "a redrive from a former subscription requires the root key or a token with scope admin"))
 			return
 		}
 		former, err := s.keyOf(wanted.Former)
 		if err != nil || former.Topic != key.Topic || !IsSubscriptionARN(wanted.Former) {
-			s.refuse(w, http.StatusBadRequest, fmt.Sprintf("former %q: want the ARN of a former subscription of the same topic", wanted.Former))
+			s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid former subscription %q: expected the ARN of a former subscription of the same topic", wanted.Former))
 			return
 		}
 		start.Former = former.ID
@@ -95,7 +95,7 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 
 func (s *server) deleteSubscriptionRedrive(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 	if _, index, ok := s.do(w, r, sns.StopRedrive{Subscription: key}); ok {
-		s.Logger.Info("redrive cancelled", "subscription", r.PathValue("arn"), "index", index)
+		s.Logger.Info("redrive canceled", "subscription", r.PathValue("arn"), "index", index)
 		s.answer(w, Committed{Index: index})
 	}
 }

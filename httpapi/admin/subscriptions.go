@@ -68,23 +68,23 @@ func (s *server) newSubscription(settings *raftfsm.Settings, listed sns.ListedSu
 func pendingReason(settings *raftfsm.Settings, p sns.Protocol, d *sns.Deliveries) string {
 	switch noRelay := (p == sns.Email || p == sns.EmailJSON) && settings.Delivery.SMTP == ""; {
 	case noRelay && d.Jobs > 0:
-		return "there is no mail relay: set smtp, and the confirmation is sent at its next attempt"
+		return "no SMTP relay is configured: set smtp, and the next attempt will send the confirmation"
 	case noRelay:
-		return "there is no mail relay: set smtp, then subscribe again"
+		return "no SMTP relay is configured: set smtp, then subscribe again"
 	case d.Token == "":
-		return "it has no valid token: subscribe again"
+		return "the subscription has no valid confirmation token: subscribe again"
 	case d.Jobs > 0 && d.Paused:
-		return "the confirmation is held back: the subscription is paused"
+		return "the confirmation has not been sent because the subscription is paused"
 	case d.Jobs > 0 && d.ConfirmationFailed:
-		return "the confirmation failed, and will be tried again"
+		return "delivery of the confirmation failed and will be retried"
 	case d.Jobs > 0:
 		return "a confirmation is waiting to be sent"
 	case d.ConfirmationFailed:
-		return "the confirmation could not be delivered: mend the endpoint, then subscribe again"
+		return "the confirmation could not be delivered: fix the endpoint, then subscribe again"
 	case !d.ConfirmationTried:
 		return "no confirmation was sent: subscribe again"
 	}
-	return "nobody has opened the link in the confirmation; subscribe again to send another"
+	return "the confirmation link has not been opened; subscribe again to send a new link"
 }
 
 func subscriptionARN(region string, key sns.SubscriptionKey) string {
@@ -105,10 +105,10 @@ func (s *server) keyOf(text string) (sns.SubscriptionKey, error) {
 	name, suffix, hasID := strings.Cut(arn.Resource, ":")
 	id, isID := sns.ParseSubscriptionID(suffix)
 	if !ok || arn.Service != "sns" || name == "" || hasID && !isID {
-		return sns.SubscriptionKey{}, fmt.Errorf("%q: want the ARN of a topic or of a subscription", text)
+		return sns.SubscriptionKey{}, fmt.Errorf("invalid ARN %q: expected a topic or subscription ARN", text)
 	}
 	if region := s.Node.Settings().Region; arn.Region != region {
-		return sns.SubscriptionKey{}, fmt.Errorf("%q: the region of this cluster is %s", text, region)
+		return sns.SubscriptionKey{}, fmt.Errorf("invalid ARN %q: the region of this cluster is %s", text, region)
 	}
 	return sns.SubscriptionKey{Topic: sns.TopicKey{Account: arn.Account, Name: name}, ID: id}, nil
 }
@@ -122,7 +122,7 @@ func (s *server) ofSubscription(handle subscriptionHandler) http.HandlerFunc {
 		arn := r.PathValue("arn")
 		switch key, err := s.keyOf(arn); {
 		case !IsSubscriptionARN(arn):
-			s.refuse(w, http.StatusBadRequest, fmt.Sprintf("%q: want the ARN of a subscription", arn))
+			s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid ARN %q: expected a subscription ARN", arn))
 		case err != nil:
 			s.refuse(w, http.StatusBadRequest, err.Error())
 		default:
@@ -152,7 +152,7 @@ func (s *server) resumeAll(w http.ResponseWriter, r *http.Request) {
 		s.Logger.Info("subscriptions resumed", "subscriptions", resumed)
 	}
 	if err != nil {
-		s.refuse(w, http.StatusServiceUnavailable, fmt.Sprintf("%d resumed, ask again for the rest: %v", resumed, err))
+		s.refuse(w, http.StatusServiceUnavailable, fmt.Sprintf("%d resumed; repeat the request to resume the rest: %v", resumed, err))
 		return
 	}
 	s.answer(w, Resumed{Subscriptions: resumed})

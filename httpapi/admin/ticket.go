@@ -32,7 +32,7 @@ type credential struct {
 	doubt  error // no leader has confirmed the token
 }
 
-var errTicket = refusef(http.StatusUnauthorized, "the sign-in has ended")
+var errTicket = refusef(http.StatusUnauthorized, "your session has expired: sign in again")
 
 // credentialOf finds what a claim names. Of a token the state has only the hash, which
 // whoever has a backup knows, so the root key vouches for it.
@@ -41,7 +41,7 @@ func (s *server) credentialOf(ctx context.Context, c claim) (credential, error) 
 		return s.keyCredential(ctx, c.KeyID)
 	}
 	if s.RootKey.ID == "" {
-		return credential{}, refusef(http.StatusUnauthorized, "a token signs in only where the nodes have a root key: use an access key")
+		return credential{}, refusef(http.StatusUnauthorized, "signing in with a token requires a root key on the nodes: use an access key instead")
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderlessPatience)
 	defer cancel()

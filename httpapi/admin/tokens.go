@@ -44,7 +44,7 @@ func (s *server) postToken(r *http.Request, _ *iam.State) (any, error) {
 		return nil, err
 	}
 	if most := time.Duration(math.MaxInt64).Milliseconds(); wanted.TTLMS < 0 || wanted.TTLMS > most {
-		return nil, refusef(http.StatusBadRequest, "ttl_ms %d: want 0 to %d", wanted.TTLMS, most)
+		return nil, refusef(http.StatusBadRequest, "invalid ttl_ms %d: expected 0 to %d", wanted.TTLMS, most)
 	}
 	t := Token{ID: strings.ToLower(rand.Text()[:tokenIDLength]), Scope: wanted.Scope, CreatedMS: int64(s.Node.Now())}
 	t.Text = tokenPrefix + t.ID + "_" + rand.Text()

@@ -50,11 +50,11 @@ func (s *server) troubleQuery(r *http.Request) (q trouble.Query, err error) {
 		return q, err
 	}
 	if q.Severities = severities[r.FormValue("only")]; q.Severities == nil {
-		return q, fmt.Errorf("only %q: want trouble or advice", r.FormValue("only"))
+		return q, fmt.Errorf("invalid only=%q: expected trouble or advice", r.FormValue("only"))
 	}
 	c, account, prefix := callerOf(r), r.FormValue("account"), r.FormValue("prefix")
 	if account != "" && !iam.IsAccountID(account) { // it would have no findings, which reads as good news
-		return q, fmt.Errorf("account %q: want its 12 digits", account)
+		return q, fmt.Errorf("invalid account %q: expected a 12-digit account ID", account)
 	}
 	queue := r.FormValue("queue")
 	nodes := c.user == nil && queue == "" && account == "" && prefix == "" && r.FormValue("nodes") != "false"

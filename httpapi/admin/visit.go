@@ -39,7 +39,7 @@ func (v *visit) WriteHeader(status int) {
 	v.ResponseWriter.WriteHeader(status)
 }
 
-var errRevoked = errors.New("the caller has lost the right to this answer")
+var errRevoked = errors.New("the caller is no longer authorized to receive this response")
 
 func (v *visit) Write(p []byte) (int, error) {
 	v.record(http.StatusOK)

@@ -81,7 +81,7 @@ func TestWithoutALeader(t *testing.T) {
 	s.addReadToken()
 	s.signInAs(ownAccount, "*")
 	s.serve(s.newPort(asksEverybody, withReports()))
-	s.get("/").want(503, "the root key needs no leader", "Sign in with another key")
+	s.get("/").want(503, "the root key works without a leader", "Sign in with another key")
 
 	const band = `<p id="not-ready"><strong>`
 	s.get(s.signInLink()).want(200, band, "It is the broker", "were not examined").lacks("orders")

@@ -82,7 +82,7 @@ func TestQueueList(t *testing.T) {
 	s.click(second, "Name").want(200, "101 queues", "events-100", `aria-sort="descending"`).lacks("events-000")
 	s.get("/queues?only=trouble").want(200, "1 queue<", ">dead-letter queue<", ">warning<")
 	s.poll("/queues?match=orders").want(200, `"2L":"1"`, `"rows":["2"]`)
-	s.get("/queues?sort=colour").want(400, "want one of")
+	s.get("/queues?sort=colour").want(400, "expected one of")
 }
 
 func TestQueuePageTellsOfPoisonAndLocks(t *testing.T) {

@@ -28,7 +28,7 @@ func (s *site) stopAtRedirects() {
 func TestOnlyBrowsersAreLedToTheConsole(t *testing.T) {
 	s := newSite(t)
 	s.do("GET", s.admin, "", "Accept", "text/html,*/*").want(200, "All is well")
-	s.do("GET", s.admin, "", "Accept", "*/*").want(404, `{"error":"there is nothing here"}`)
+	s.do("GET", s.admin, "", "Accept", "*/*").want(404, `{"error":"not found"}`)
 
 	s.serve(s.newPort(func(a *admin.Config, c *console.Config) { a.NoConsole, c.Mode = true, console.Off }))
 	s.do("GET", s.admin, "", "Accept", "text/html").want(404)
@@ -54,7 +54,7 @@ func TestHeadersAndStaticFiles(t *testing.T) {
 func TestForeignPagesAreTurnedAway(t *testing.T) {
 	s := newSite(t)
 	for _, path := range []string{"/", "/sign-in", "/sign-out"} {
-		s.post(path, nil, "Origin", "http://evil.example").want(403, "another origin")
+		s.post(path, nil, "Origin", "http://evil.example").want(403, "cross-origin")
 		s.get(path, "Host", "evil.example").want(421, "--admin-host").lacks("us-east-1")
 	}
 	s.post("/", nil, "Content-Type", "text/plain").want(415)

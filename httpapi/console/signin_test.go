@@ -112,7 +112,7 @@ func TestTicketCannotBeAltered(t *testing.T) {
 func TestTicketIsForOneCluster(t *testing.T) {
 	first, second := newSite(t, asksEverybody), newSite(t, asksEverybody) // with the same root key
 	ticket := first.browser.Jar.Cookies(first.post("/sign-in", rootForm("")).URL)[0].Value
-	second.get("/", "Accept", "application/json", "Cookie", "holdfast-"+second.node.Settings().ClusterID[:8]+"="+ticket).want(401, "has ended")
+	second.get("/", "Accept", "application/json", "Cookie", "holdfast-"+second.node.Settings().ClusterID[:8]+"="+ticket).want(401, "session has expired")
 }
 
 func TestWrongAttemptsAreLimitedAndAudited(t *testing.T) {
@@ -121,9 +121,9 @@ func TestWrongAttemptsAreLimitedAndAudited(t *testing.T) {
 	s := newSite(t, asksEverybody, func(c *admin.Config, _ *console.Config) { c.Audit = log })
 	for _, key := range []string{rootKey.ID, rootKey.ID, "", "unknown", rootKey.Secret} {
 		s.post("/sign-in", rootForm("")).want(200) // neither counts nor resets the count
-		s.post("/sign-in", url.Values{"key": {key}, "secret": {"a guess"}}).want(401, "not its secret").lacks("a guess")
+		s.post("/sign-in", url.Values{"key": {key}, "secret": {"a guess"}}).want(401, "the secret is wrong").lacks("a guess")
 	}
-	s.post("/sign-in", rootForm("")).want(429, "wait a minute")
+	s.post("/sign-in", rootForm("")).want(429, "try again in a minute")
 	s.skip(61 * time.Second)
 	s.post("/sign-in", rootForm("")).want(200)
 
@@ -140,7 +140,7 @@ func TestLinkWorksOnceWithinAMinute(t *testing.T) {
 	s.addReadToken()
 	link := s.signInLink()
 	s.get(link).want(200, "All is well", "read token")
-	s.get(link).want(401, "used already")
+	s.get(link).want(401, "already used")
 	s.get("/cluster").want(200, "Not shown").lacks("purge-wait")
 
 	for range 20 {
@@ -148,7 +148,7 @@ func TestLinkWorksOnceWithinAMinute(t *testing.T) {
 	}
 	s.askForCode().want(429)
 	s.skip(61 * time.Second)
-	s.get(link).want(401, "older than a minute")
+	s.get(link).want(401, "has expired")
 
 	link = s.signInLink()
 	s.changeIdentities(iam.DeleteToken{ID: "read"})
@@ -171,6 +171,6 @@ func TestLinkThroughABalancer(t *testing.T) {
 	s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { ports[turn.Add(1)%3].ServeHTTP(w, r) }))
 	link := s.signInLink()
 	s.get(link).want(200, "All is well")
-	s.get(link).want(401, "used already")
+	s.get(link).want(401, "already used")
 	s.get("/sign-in?code=unknown&hop=10").want(401, "another node") // this client follows fewer redirects than a browser
 }

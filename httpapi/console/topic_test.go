@@ -98,7 +98,7 @@ func TestTrialKnowsWhatQueuesWouldDo(t *testing.T) {
 	s.subscribeToNews("sqs", queuesAt+"gone")
 	const message = `{"message":"no queue takes \u0001 raw","attributes":[{"name":"kind","value":"sport"}]}`
 	trial := s.do("POST", s.admin+newsPath+"/match", message, "Content-Type", "application/json")
-	trial.want(200, "queue does not exist", "denied by the queue's policy", "raw delivery takes", `open","outcome":"delivered"`)
+	trial.want(200, "queue does not exist", "denied by the queue's policy", "raw delivery allows", `open","outcome":"delivered"`)
 	s.do("POST", s.admin+newsPath+"/messages", message, "Content-Type", "application/json").want(200)
 	var matches admin.Matches
 	s.must(json.Unmarshal([]byte(trial.HTML), &matches))
@@ -131,7 +131,7 @@ func TestBadPublicationKeepsItsForm(t *testing.T) {
 			status       int
 			want         string
 		}{
-			{"attributes", "kind", 400, "want NAME=VALUE"},
+			{"attributes", "kind", 400, "expected NAME=VALUE"},
 			{"attributes", "n:Number=x", 400, "'n'"},
 			{"attributes", "b:Binary=!", 400, "base64"},
 			{"structure", "json", 400, "Message Structure"},

@@ -20,14 +20,14 @@ type checker struct {
 
 func (f *File) check() (warnings []string, err error) {
 	if f.Accounts == nil { // pruning by it would remove everybody
-		return nil, errors.New(`want {"accounts": [...]}`)
+		return nil, errors.New(`the accounts list is missing: expected {"accounts": [...]}`)
 	}
 	c := checker{seen: map[string]bool{}}
 	for _, a := range f.Accounts {
 		where := fmt.Sprintf("account %q", a.ID)
 		c.once(where)
 		if !iam.IsAccountID(a.ID) {
-			c.fail(where, "want 12 digits")
+			c.fail(where, "expected a 12-digit account ID")
 		}
 		c.policies(where, a.Policies)
 		for _, u := range a.Users {
@@ -46,9 +46,9 @@ func (c *checker) user(where string, u User) {
 	for _, k := range u.Keys {
 		switch {
 		case !iam.IsKeyID(k.ID): // not repeated: it may be a secret in the wrong place
-			c.fail(where, "the id of a key has 3 to 128 characters without / , = or blanks, and is not 12 digits")
+			c.fail(where, "an access key ID must have 3 to 128 characters, contain no slash, comma, equals sign or space, and not be a 12-digit number")
 		case k.SecretFile != "" || k.SecretEnv != "":
-			c.fail(where, "a node reads no secret_file or secret_env for a request: send secret, as holdfast identities apply does")
+			c.fail(where, "secret_file and secret_env are not allowed in a request to the admin port: send secret, or use holdfast identities apply")
 		default:
 			c.once("key " + k.ID)
 		}
@@ -73,7 +73,7 @@ func (c *checker) policies(owner string, policies Policies) {
 func (c *checker) once(what string) {
 	folded := strings.ToLower(what)
 	if c.seen[folded] {
-		c.fail(what, "it is there twice")
+		c.fail(what, "defined more than once")
 	}
 	c.seen[folded] = true
 }

@@ -89,7 +89,7 @@ func (p *plan) key(account, user string, k Key) error {
 	oldSecret, active := "", true
 	switch {
 	case k.ID == p.RootKeyID:
-		return &RefusedError{what + ": that is the id of the root key"}
+		return &RefusedError{what + ": this access key ID belongs to the root key"}
 	case old != nil && owner == p.state.User(account, user):
 		var err error
 		if oldSecret, err = p.ring.Open(old); err != nil {

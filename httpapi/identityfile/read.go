@@ -75,7 +75,7 @@ func checkDistinct(d *json.Decoder, isMap bool) error {
 				name = strings.ToLower(name)
 			}
 			if seen[name] {
-				return fmt.Errorf("%q is there twice", name)
+				return fmt.Errorf("duplicate field %q", name)
 			}
 			seen[name] = true
 		}
@@ -101,10 +101,10 @@ func (k *Key) fetchSecret(folder string) (err error) {
 	switch {
 	case path == "" && variable == "":
 	case k.Secret != "" || path != "" && variable != "":
-		err = errors.New("want one of secret, secret_file and secret_env")
+		err = errors.New("set only one of secret, secret_file and secret_env")
 	case variable != "":
 		if k.Secret = strings.TrimSpace(os.Getenv(variable)); k.Secret == "" {
-			err = fmt.Errorf("the environment has no %q", variable)
+			err = fmt.Errorf("environment variable %q is not set or is empty", variable)
 		}
 	case filepath.IsAbs(path):
 		k.Secret, err = ReadSecret(path)
@@ -122,7 +122,7 @@ func ReadSecret(path string) (string, error) {
 	}
 	secret := strings.TrimSpace(strings.TrimPrefix(string(text), byteOrderMark))
 	if secret == "" || strings.ContainsAny(secret, "\r\n\x00") {
-		return "", fmt.Errorf("%s: want one line of text, with the secret", path)
+		return "", fmt.Errorf("%s: expected a single line that contains the secret", path)
 	}
 	return secret, nil
 }

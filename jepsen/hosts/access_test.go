@@ -81,7 +81,7 @@ func TestInsecureClusterUpgraded(t *testing.T) {
 	third := exposedMember(t, 3, folders)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	if code, err := third.Wait(ctx); code != 2 || !strings.Contains(third.Output(), "nobody has to sign in") {
+	if code, err := third.Wait(ctx); code != 2 || !strings.Contains(third.Output(), "authentication is disabled") {
 		t.Fatalf("without --insecure: got exit code %d, %v, want 2", code, err)
 	}
 	third = exposedMember(t, 3, folders, "--insecure")

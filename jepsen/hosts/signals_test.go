@@ -48,7 +48,7 @@ func TestClosedTerminalEndsNode(t *testing.T) {
 func TestNohupOutlivesTerminal(t *testing.T) {
 	n, terminal := startInTerminal(t, `trap "" HUP`)
 	must(t, terminal.Close())
-	n.awaitOutput("no certificate to reread")
+	n.awaitOutput("no certificates to reload")
 	sendOne(t, n.Endpoint())
 }
 
@@ -57,7 +57,7 @@ func TestHangupWithoutTerminal(t *testing.T) {
 	unignore(unix.SIGHUP)
 	n := start(t, fault.Options{Wrapper: []string{program(t, "setsid")}})
 	must(t, unix.Kill(n.PID(), unix.SIGHUP))
-	n.awaitOutput("no certificate to reread")
+	n.awaitOutput("no certificates to reload")
 	sendOne(t, n.Endpoint())
 }
 

@@ -34,7 +34,7 @@ func TestCertificates(t *testing.T) {
 		}
 		p.Shell("holdfast cert renew ca --valid-for 1s; cp ca.pem /etc/holdfast")
 		c.awaitLog("n1", `(holdfast cert renew)","certificate":"peer-ca"`)
-		contains(t, p.Shell("holdfast cert renew n1"), "the authority's end comes first")
+		contains(t, p.Shell("holdfast cert renew n1"), "the CA expires at")
 		p.Run("cert renew ca")
 	})
 
@@ -42,7 +42,7 @@ func TestCertificates(t *testing.T) {
 	p.Await("a leader", func() bool { leader = c.status("n1").Leader; return leader != "" })
 	c.underLoad(c.nodes, func() {
 		p.Shell("node=" + leader + "; holdfast cert renew $node --valid-for 2s; cp $node.pem /etc/holdfast")
-		c.awaitLog(leader, `"level":"ERROR","msg":"certificate has expired: renew it while members still accept it (holdfast cert renew)","certificate":"peer"`)
+		c.awaitLog(leader, `"level":"ERROR","msg":"certificate has expired: renew it before the grace period ends (holdfast cert renew)","certificate":"peer"`)
 	})
 	contains(t, p.RunExit("holdfast status", 1), "the peer certificate of "+leader+" expired at", "holdfast cert renew "+leader)
 	for _, node := range append(c.others(leader), leader) {
