@@ -20,8 +20,8 @@ const lookTimeout = 10 * time.Second
 // errSilent says that a node has not answered in time.
 var errSilent = errors.New("does not respond")
 
-// adminURL accepts an admin port as a URL or, as serve takes it, HOST:PORT. Of a list, which
-// the environment may hold for status, it takes the first.
+// adminURL accepts an admin port as a URL or, as serve takes it, HOST:PORT. Of a list it takes the
+// first address; see withFailover for the others.
 func adminURL(address string) string {
 	address, _, _ = strings.Cut(address, ",")
 	address = strings.TrimSpace(address)
@@ -31,12 +31,10 @@ func adminURL(address string) string {
 	return strings.TrimSuffix(address, "/")
 }
 
-// callAdmin does one request on an admin port and decodes the JSON answer into
-// answer, unless that is nil. The body of a POST is JSON. A refusal becomes an error
-// with the server's text.
+// callAdmin does one request on an admin port and decodes the JSON response into answer, unless
+// that is nil. The body of a POST is JSON. An error response becomes an error with the server's
+// text. The timeout applies to each address that is tried.
 func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout time.Duration, answer any) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, method, url, body)
 	if err != nil {
 		return fmt.Errorf("address %s: %w", url, err)
@@ -44,7 +42,32 @@ func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout 
 	if method == http.MethodPost {
 		request.Header.Set("Content-Type", "application/json")
 	}
-	response, err := sendAdmin(request)
+	return withFailover(request, func(request *http.Request) error { return callNode(request, timeout, answer) })
+}
+
+// sendAdmin is callAdmin for a caller that reads the response itself.
+func sendAdmin(request *http.Request) (response *http.Response, err error) {
+	err = withFailover(request, func(request *http.Request) error {
+		if response, err = sendToNode(request); err != nil {
+			return err
+		}
+		if request.Method != http.MethodGet || response.StatusCode != http.StatusServiceUnavailable {
+			return nil
+		}
+		defer response.Body.Close() //nolint:errcheck // only read
+		data, _ := io.ReadAll(io.LimitReader(response.Body, maxAdminAnswer))
+		return &statusError{refusal(response, data), response.StatusCode}
+	})
+	if err != nil {
+		return nil, err
+	}
+	return response, nil
+}
+
+func callNode(request *http.Request, timeout time.Duration, answer any) error {
+	ctx, cancel := context.WithTimeout(request.Context(), timeout)
+	defer cancel()
+	response, err := sendToNode(request.WithContext(ctx))
 	if err != nil {
 		return err
 	}
@@ -60,7 +83,7 @@ func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout 
 		return nil
 	}
 	if err := json.Unmarshal(data, answer); err != nil {
-		return fmt.Errorf("decode response from %s: %w", url, err)
+		return fmt.Errorf("decode response from %s: %w", request.URL.Redacted(), err)
 	}
 	return nil
 }

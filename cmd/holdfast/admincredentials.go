@@ -35,9 +35,9 @@ type adminCredentials struct {
 	source string // where they were found
 }
 
-// sendAdmin sends a request to an admin port with the credentials of the environment. Those
+// sendToNode sends a request to one admin port with the credentials of the environment. Those
 // may be meant for AWS, so what is wrong with them counts only if the port asks for any.
-func sendAdmin(request *http.Request) (*http.Response, error) {
+func sendToNode(request *http.Request) (*http.Response, error) {
 	credentials, problem := findCredentials()
 	if problem == nil {
 		problem = credentials.present(request, time.Now())

@@ -17,16 +17,15 @@ type consoleCommand struct {
 // Run prints nothing but the link, so that it can be handed to a browser. The link goes the way
 // that the command went, not by console-url: that may not lead to the node which has the code.
 func (c *consoleCommand) Run(out *console) error {
-	port := adminURL(c.Admin)
 	var answer admin.SignInCode
-	err := callAdmin(out.ctx, http.MethodPost, port+"/sign-in-codes", nil, lookTimeout, &answer)
+	err := callAdmin(out.ctx, http.MethodPost, adminURL(c.Admin)+"/sign-in-codes", nil, lookTimeout, &answer)
 	if isRefusal(err, http.StatusNotFound) {
 		return errors.New("no console found: check that --admin is an admin port and that the node runs a version with a console")
 	}
 	if err != nil {
 		return err
 	}
-	link := withoutUser(port) + "/console/"
+	link := withoutUser(currentAdmin(out.ctx, c.Admin)) + "/console/"
 	if answer.Code != "" {
 		link += "sign-in?code=" + url.QueryEscape(answer.Code)
 	}

@@ -54,16 +54,24 @@ func (c *memberList) Run(out *console) error {
 	return flush(table)
 }
 
-// askMember reads the status of a node, which must be a member: one that waits to be taken in
-// or was removed cannot speak for the cluster.
+// askMember reads the status of the first node in --admin that is a member: a node that is waiting
+// to be added, or was removed, cannot speak for the cluster.
 func askMember(out *console, address string) (status admin.Status, err error) {
-	if err := callAdmin(out.ctx, http.MethodGet, adminURL(address)+"/status", nil, lookTimeout, &status); err != nil {
-		return status, err
+	request, err := http.NewRequestWithContext(out.ctx, http.MethodGet, adminURL(address)+"/status", nil)
+	if err != nil {
+		return status, fmt.Errorf("address %s: %w", address, err)
 	}
-	if len(status.Members) == 0 || status.Role == "removed" {
-		return status, fmt.Errorf("%s at %s is not a member of a cluster: set --admin to the admin port of a member", status.Node, adminURL(address))
-	}
-	return status, nil
+	err = withFailover(request, func(request *http.Request) error {
+		status = admin.Status{}
+		if err := callNode(request, lookTimeout, &status); err != nil {
+			return err
+		}
+		if len(status.Members) == 0 || status.Role == "removed" {
+			return fmt.Errorf("%s at %s is not a member of a cluster: set --admin to the admin port of a member", status.Node, request.URL.Host)
+		}
+		return nil
+	})
+	return status, err
 }
 
 type memberRemove struct {

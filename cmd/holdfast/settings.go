@@ -30,7 +30,7 @@ type settingsCommand struct {
 
 // oneNode is embedded in commands that talk to one running node.
 type oneNode struct {
-	Admin string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"URL of a node's admin port (default: ${default})."`
+	Admin string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"URL of a node's admin port, or a comma-separated list to try in order (default: ${default})."`
 }
 
 // staleFlag is embedded in commands that look into the state of one running node.

@@ -105,7 +105,7 @@ func TestIdentitiesPage(t *testing.T) {
 	server.Stop()
 	p.Shell("rm -r /var/lib/holdfast; holdfast snapshot restore /var/first.backup --data /var/lib/holdfast")
 	server.Start()
-	p.Await("the warning", func() bool { return strings.Contains(server.Output(), "secrets are sealed under master key") })
+	p.Await("the warning", func() bool { return strings.Contains(server.Output(), "secrets are encrypted with master key") })
 	contains(t, signedCall(p, key, "sqs", "ListQueues"), "503", "lacks the master key")
 	contains(t, p.Shell("curl -s -i http://127.0.0.1:4566/health/ready"), "503", "and this node has")
 	p.Shell("holdfast key remove " + id)
