@@ -40,7 +40,7 @@ load() { # folder workloads
 }
 
 start first.log
-echo 'Running each workload by itself, since a run ends at its first violation.' >&2
+echo 'Running each workload separately, because a run stops at its first violation.' >&2
 runs=()
 for workload in standard fifo delay dlq move registry purge limits batch reads; do
 	load "$workload" "$workload"
@@ -48,7 +48,7 @@ for workload in standard fifo delay dlq move registry purge limits batch reads; 
 done
 wait "${runs[@]}" || true
 
-echo 'Running the workload delay twice over a restart, whose configuration declares the queue of one run.' >&2
+echo 'Running the delay workload twice across a restart. The configuration declares the queue of one of the runs.' >&2
 load restarted delay
 runs=($!)
 load declared delay

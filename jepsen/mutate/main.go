@@ -71,7 +71,7 @@ func run(out io.Writer, dir string, d draw, list bool) error {
 	}
 	work, err := os.MkdirTemp("", "mutate-")
 	if err != nil {
-		return fmt.Errorf("make folder: %w", err)
+		return fmt.Errorf("create directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 	binary, err := p.build(work, drawn)

@@ -131,7 +131,7 @@ func (q *rabbitQueue) open(members int) (steps []bench.Step, err error) {
 			return nil, err
 		}
 		if err := publisher.Confirm(false); err != nil {
-			return nil, fmt.Errorf("ask for confirms: %w", err)
+			return nil, fmt.Errorf("enable publisher confirms: %w", err)
 		}
 		steps = append(steps, q.work.step(func(ctx context.Context) error { return q.publish(ctx, publisher) }, q.consume))
 	}

@@ -62,7 +62,7 @@ func readCounters(pids []int) (counters, error) {
 		c.busy, c.all, err = parseTicks(string(stat))
 	}
 	if err != nil {
-		return c, fmt.Errorf("read how busy the cores are, which needs Linux: %w", err)
+		return c, fmt.Errorf("read CPU utilization, which requires Linux: %w", err)
 	}
 	for _, pid := range pids {
 		// The clock of clock_getcpuclockid(3): the ticks of /proc are too coarse for an idle node.
