@@ -50,7 +50,7 @@ func (r *Report) examineRedrivePolicy(q *queue) {
 		if q.MaxReceiveCount < minReceives {
 			r.configured(fewReceives, q, func(sh shell) (string, string) {
 				return fmt.Sprintf("maxReceiveCount is only %d. A consumer restart or a short outage can move valid messages to the dead-letter queue.",
-					q.MaxReceiveCount), r.setRedrivePolicy(sh, q, target.Queue)
+					q.MaxReceiveCount), sh.setRedrivePolicy(q, target.Queue)
 			})
 		}
 	}
@@ -95,14 +95,13 @@ func (r *Report) addDeadLetterQueue(sh shell, q *queue) string {
 		return other.TakesDeadLettersOf(q.Queue) && other.DeadLetterTarget != q.Queue && other.Retention >= q.Retention
 	})
 	if r.queues[key] != nil {
-		return r.setRedrivePolicy(sh, q, key)
+		return sh.setRedrivePolicy(q, key)
 	}
-	return inTurn(r.restore(sh, key), r.setRedrivePolicy(sh, q, key))
+	return inTurn(r.restore(sh, key), sh.setRedrivePolicy(q, key))
 }
 
-func (r *Report) setRedrivePolicy(sh shell, q *queue, target sqs.QueueKey) string {
-	return sh.set(q, sqs.RedrivePolicyAttribute,
-		fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%d}`, r.queueARN(target), max(q.MaxReceiveCount, minReceives)))
+func (sh shell) setRedrivePolicy(q *queue, target sqs.QueueKey) string {
+	return sh.queue("set", q, deadLetterFlag(target), "--max-receive-count", fmt.Sprint(max(q.MaxReceiveCount, minReceives)))
 }
 
 // companion names a queue after another queue or a topic: one that fits, or does not exist.

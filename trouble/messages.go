@@ -72,7 +72,7 @@ func (r *Report) examineBacklog(q *queue) {
 			return fmt.Sprintf("The queue has %s waiting, and no consumer has received a message for %s. Check that a consumer is running. "+
 					"The command tests the queue by receiving one message without deleting it, which increases that message's receive count.",
 					count(q.Visible, "message"), span(r.facts.Now.Sub(idle))),
-				sh.aws("sqs", "receive-message", "--queue-url", sh.queueURL(q), "--visibility-timeout", "0")
+				sh.queue("receive", q, "--visibility-timeout", "0")
 		})
 	} else if q.OldestSentAt != 0 && r.facts.Now.Sub(due) > lateAfter {
 		r.began(late, q.subject(), due.Add(lateAfter), func(sh shell) (string, string) {

@@ -9,8 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// examinePolicy makes one finding of all topics that a queue keeps out: a command replaces
-// the whole policy, so a second one would undo the first.
+// examinePolicy makes one finding of all topics that a queue keeps out, so that one statement allows them all.
 func (r *Report) examinePolicy(q *queue) {
 	var refused []sns.TopicKey
 	for _, topic := range r.senders[q.Queue] {
@@ -41,7 +40,7 @@ func (r *Report) examinePolicy(q *queue) {
 		if _, refusal := policy.CheckNewForQueue(mended, r.facts.AccessEnforced); refusal != nil {
 			return text + ". An existing statement is not valid in a new policy, so edit the policy manually.", sh.queue("show", q)
 		}
-		return text + ". The command adds an Allow statement and keeps the existing statements.", sh.set(q, sqs.Policy, mended)
+		return text + ". The command adds an Allow statement and keeps the existing statements.", sh.queue("set", q, r.allowFlags(topics)...)
 	})
 }
 
@@ -89,9 +88,16 @@ func (r *Report) admit(text string, queue sqs.QueueKey, topics []sns.TopicKey) s
 func (r *Report) restore(sh shell, queue sqs.QueueKey) string {
 	topics := r.senders[queue]
 	if slices.ContainsFunc(topics, func(topic sns.TopicKey) bool { return r.needsPolicy(queue, topic) }) {
-		return sh.create(queue.Name, r.admit("", queue, topics))
+		return sh.create(queue.Name, r.allowFlags(topics)...)
 	}
-	return sh.create(queue.Name, "")
+	return sh.create(queue.Name)
+}
+
+func (r *Report) allowFlags(topics []sns.TopicKey) (flags []string) {
+	for _, topic := range topics {
+		flags = append(flags, "--allow-topic", sns.TopicARN(r.facts.Region, topic))
+	}
+	return flags
 }
 
 func (r *Report) queueARN(key sqs.QueueKey) string {

@@ -162,7 +162,7 @@ func (r *Report) Select(q Query) Selection {
 				s.More++
 			} else if listed {
 				f := Finding{Kind: kind.name, Severity: kind.severity, Subject: n.subject, SinceMS: int64(n.since), OrEarlier: n.orEarlier}
-				f.Text, f.Command = n.words(shell{q.Site, r.facts.Region, n.subject.Account, r.facts.AccessEnforced})
+				f.Text, f.Command = n.words(shell{q.Site, n.subject.Account})
 				s.Findings = append(s.Findings, f)
 			}
 		}

@@ -118,18 +118,18 @@ func TestRules(t *testing.T) {
 		{"task failed", func(w *world) { wait(w.dlq, 0); w.dlq.TaskFailure = "Why" }, "move-task-failed dead, dead-letters dead", "Why"},
 		{"task failed, nothing left", func(w *world) { w.dlq.TaskFailure = "Why" }, "", ""},
 		{"heartbeats", func(w *world) { w.q.Activity.Processing.P99 = time.Minute }, "", ""},
-		{"slow", func(w *world) { w.q.Activity.Processing.P99, w.q.Activity.LapsedLeases = 7*time.Hour, 1 }, "short-visibility q", `"43200"`},
+		{"slow", func(w *world) { w.q.Activity.Processing.P99, w.q.Activity.LapsedLeases = 7*time.Hour, 1 }, "short-visibility q", "q VisibilityTimeout=43200"},
 		{"four receives", func(w *world) { w.q.MaxReceiveCount = 4 }, "few-receives q", ""},
-		{"its own target", func(w *world) { w.q.DeadLetterTarget, w.q.MaxReceiveCount = w.q.Queue, 9 }, "no-dead-letter-queue q", `Count\":9`},
-		{"it is there already", func(w *world) { w.addQueue("x"); w.addQueue("x-dlq") }, "no-dead-letter-queue x", `:x-dlq\"`},
+		{"its own target", func(w *world) { w.q.DeadLetterTarget, w.q.MaxReceiveCount = w.q.Queue, 9 }, "no-dead-letter-queue q", "--max-receive-count 9 "},
+		{"it is there already", func(w *world) { w.addQueue("x"); w.addQueue("x-dlq") }, "no-dead-letter-queue x", "--dead-letter-queue=x-dlq "},
 		{"name is taken", func(w *world) {
 			w.addQueue("x")
 			w.addQueue("x-dlq").RedriveAllow = &sqs.RedriveAllowPolicy{Permission: sqs.DenyAll}
-		}, "no-dead-letter-queue x", "--queue-name=x-dlq-2 "},
-		{"both 14 days", func(w *world) { w.q.Retention = 14 * day }, "short-dead-letter-retention q", `"1036800"`},
+		}, "no-dead-letter-queue x", " x-dlq-2 MessageRetentionPeriod="},
+		{"both 14 days", func(w *world) { w.q.Retention = 14 * day }, "short-dead-letter-retention q", "q MessageRetentionPeriod=1036800"},
 		{"narrow dead-letter queue", func(w *world) { w.dlq.MaxSize-- }, "size-limit dead", "1048576"},
-		{"policies enforced", func(w *world) { w.PoliciesEnforced = true }, "topic-kept-out q, topic-kept-out dead", " AWS_ACCESS_KEY_ID=" + own},
-		{"access enforced", func(w *world) { w.AccessEnforced = true }, "topic-kept-out q, topic-kept-out dead", ". aws --endpoint-url"},
+		{"policies enforced", func(w *world) { w.PoliciesEnforced = true }, "topic-kept-out q, topic-kept-out dead", "queue set --account " + own},
+		{"access enforced", func(w *world) { w.AccessEnforced = true }, "topic-kept-out q, topic-kept-out dead", "--allow-topic arn:aws:sns:"},
 		{"denied", func(w *world) { w.q.Policy = `{"Statement":` + statement + `}` }, "topic-kept-out q", "A Deny statement applies"},
 		{"policy that cannot be set again", func(w *world) {
 			w.q.Policy = `{"Statement":{"Effect":"Allow","Principal":"*","Action":"sqs:GetQueueUrl"}}`
@@ -138,7 +138,7 @@ func TestRules(t *testing.T) {
 			w.q.Policy = `{"Statement":[` + strings.Repeat(statement+",", 19) + statement + `]}`
 		}, "topic-kept-out q", "21 statements"},
 		{"other region", func(w *world) { w.route.Queue.Region = "us-east-2" }, "subscribed-queue-gone t", "another region"},
-		{"subscription's target gone", func(w *world) { w.route.DeadLetters.Name = "x" }, "dead-letter-queue-gone t", "--queue-name=x "},
+		{"subscription's target gone", func(w *world) { w.route.DeadLetters.Name = "x" }, "dead-letter-queue-gone t", " x MessageRetentionPeriod="},
 		{"too many", func(w *world) { w.topic.Confirmed = 7 }, "not-examined t", "1 of the topic's 7"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

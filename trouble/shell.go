@@ -1,7 +1,6 @@
 package trouble
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,70 +9,48 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Site is where the reader of a command reaches the node: two URLs.
+// Site is where the reader of a command reaches the node: two URLs. Commands use only Admin.
 type Site struct{ API, Admin string }
 
 // shell writes commands on the things of one account.
 type shell struct {
 	Site
-	region, account string
-	needsKey        bool
+	account string
 }
-
-type attributes map[sqs.AttributeName]string
-
-// aws always names the endpoint: without it the AWS CLI would call Amazon. While any key
-// will do, the command brings the one that stands for the account.
-func (sh shell) aws(args ...string) string {
-	command := CommandLine(slices.Concat([]string{"aws", "--endpoint-url", sh.API, "--region", sh.region}, args)...)
-	if sh.needsKey {
-		return command
-	}
-	return "AWS_ACCESS_KEY_ID=" + quote(sh.account) + " AWS_SECRET_ACCESS_KEY=any " + command
-}
-
-func (sh shell) queueURL(q *queue) string { return sh.API + "/" + q.Queue.Account + "/" + q.Queue.Name }
 
 func (sh shell) set(q *queue, name sqs.AttributeName, value string) string {
-	return sh.aws("sqs", "set-queue-attributes", "--queue-url", sh.queueURL(q), "--attributes", attributes{name: value}.json())
+	return sh.queue("set", q) + " " + quote(string(name)+"="+value)
 }
 
-// create makes a queue that keeps messages as long as any can. The policy may be empty.
-func (sh shell) create(name, policy string) string {
-	a := attributes{sqs.MessageRetentionPeriod: seconds(maxRetention)}
-	if sqs.IsFIFO(name) {
-		a[sqs.FifoQueue] = "true"
-	}
-	if policy != "" {
-		a[sqs.Policy] = policy
-	}
-	return sh.aws("sqs", "create-queue", "--queue-name="+name, "--attributes", a.json()) // a name may begin with a hyphen
+// create makes a queue that keeps messages as long as any can.
+func (sh shell) create(name string, flags ...string) string {
+	return sh.on("queue", "create", name, flags...) + " " + string(sqs.MessageRetentionPeriod) + "=" + seconds(maxRetention)
 }
 
 func (sh shell) holdfast(args ...string) string {
 	return CommandLine(slices.Concat([]string{"holdfast"}, args, []string{"--admin", sh.Admin})...)
 }
 
-// queue is a subcommand of holdfast queue.
-func (sh shell) queue(verb string, q *queue, flags ...string) string {
-	command := sh.holdfast(append([]string{"queue", verb, "--account", sh.account}, flags...)...)
-	return command + " " + Operand(q.Queue.Name)
+// on is a subcommand of holdfast queue or holdfast topic for one named resource.
+func (sh shell) on(noun, verb, name string, flags ...string) string {
+	return sh.holdfast(append([]string{noun, verb, "--account", sh.account}, flags...)...) + " " + Operand(name)
 }
 
-func (sh shell) subscriptions(topic string) string {
-	return sh.holdfast("topic", "subscriptions", "--account", sh.account) + " " + Operand(topic)
+// queue is a subcommand of holdfast queue.
+func (sh shell) queue(verb string, q *queue, flags ...string) string {
+	return sh.on("queue", verb, q.Queue.Name, flags...)
 }
+
+func (sh shell) subscriptions(topic string) string { return sh.on("topic", "subscriptions", topic) }
+
+// deadLetterFlag uses an equals sign, because a queue name may begin with a hyphen.
+func deadLetterFlag(queue sqs.QueueKey) string { return "--dead-letter-queue=" + queue.Name }
 
 func (sh shell) peek(q *queue) string {
 	if q.Visible == 0 && q.InFlight > 0 {
 		return sh.queue("peek", q, "--state", "inflight")
 	}
 	return sh.queue("peek", q)
-}
-
-func (a attributes) json() string {
-	data, _ := json.Marshal(a) // strings cannot fail
-	return PrintableJSON(data)
 }
 
 // PrintableJSON puts compact JSON into printable ASCII, so that a user's text comes through

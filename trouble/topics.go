@@ -65,8 +65,7 @@ func (r *Report) examineTopic(t *sns.Checkup) {
 	r.examineDeliveries(t)
 	if t.HasKMSKey {
 		r.seen(notEncrypted, subject, "", func(sh shell) (string, string) {
-			return notEncryptedText, sh.aws("sns", "set-topic-attributes", "--topic-arn", sns.TopicARN(r.facts.Region, t.Topic),
-				"--attribute-name", string(sns.KmsMasterKeyID), "--attribute-value", "")
+			return notEncryptedText, sh.on("topic", "set", t.Topic.Name) + " " + string(sns.KmsMasterKeyID) + "="
 		})
 	}
 	if len(t.Routes) < t.Confirmed {
@@ -131,11 +130,10 @@ func (r *Report) noteUnguarded(t *sns.Checkup, routes []*sns.Route) {
 		})
 		var commands []string
 		if r.queues[key] == nil {
-			commands = append(commands, sh.create(key.Name, r.admit("", key, []sns.TopicKey{t.Topic})))
+			commands = append(commands, sh.create(key.Name))
 		}
 		for _, route := range routes[:min(len(routes), maxMended)] {
-			commands = append(commands, sh.aws("sns", "set-subscription-attributes", "--subscription-arn", r.subscriptionARN(t, route),
-				"--attribute-name", string(sns.RedrivePolicy), "--attribute-value", fmt.Sprintf(`{"deadLetterTargetArn":%q}`, r.queueARN(key))))
+			commands = append(commands, sh.holdfast("topic", "set", r.subscriptionARN(t, route), deadLetterFlag(key)))
 		}
 		return text, inTurn(commands...)
 	})

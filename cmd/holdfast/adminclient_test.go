@@ -35,7 +35,7 @@ func TestNoName(t *testing.T) {
 	for _, args := range [][]string{
 		{"queue", "show", ""}, {"queue", "peek", "a/b"}, {"queue", "purge", ""}, {"queue", "tail", ".."}, {"queue", "redrive", ""},
 	} {
-		want := "\"" + args[2] + "\" cannot be the name of a queue"
+		want := `invalid queue name "` + args[2] + `"`
 		if got := command(t, exitUsage, append(args, "--admin", "127.0.0.1:1")...); !strings.Contains(got, want) {
 			t.Errorf("%q: got %q, want %s", args, got, want)
 		}
@@ -45,7 +45,7 @@ func TestNoName(t *testing.T) {
 
 func TestURLOrARNForName(t *testing.T) {
 	for _, name := range []string{"http://127.0.0.1:4566/000000000000/dead", "arn:aws:sqs:us-east-1:000000000000:dead"} {
-		if got := command(t, exitUsage, "queue", "peek", name, "--admin", "127.0.0.1:1"); !strings.Contains(got, "its last part") {
+		if got := command(t, exitUsage, "queue", "peek", name, "--admin", "127.0.0.1:1"); !strings.Contains(got, "instead of the ARN or URL") {
 			t.Errorf("%s: got %q, want to be told which part is the name", name, got)
 		}
 	}

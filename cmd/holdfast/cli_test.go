@@ -62,6 +62,9 @@ func TestEveryFlagHasAnEnvironmentTwin(t *testing.T) {
 			if flag.Name == "help" {
 				continue
 			}
+			if isMessageCommand(command) && len(flag.Envs) == 0 {
+				continue // see TestNewMessageFlagsHaveNoEnvironmentVariable
+			}
 			if slices.Contains([]string{"force", "prune", "dry-run"}, flag.Name) {
 				if len(flag.Envs) > 0 {
 					t.Errorf("%s --%s: got twin %v, want none", command.Path(), flag.Name, flag.Envs)

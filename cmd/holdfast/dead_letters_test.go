@@ -44,7 +44,7 @@ func TestQueueRedriveStopsOnReturn(t *testing.T) {
 			break
 		}
 	}
-	wantMentioned(t, <-said, "of 60 moved, ", " came back", "dead letters again")
+	wantMentioned(t, <-said, "of 60 moved, ", " dead-lettered again\n", "--stop-on-return", "messages remain in queue dead")
 }
 
 // Of three copies one is purged, one goes with its queue, and one stays.
@@ -72,8 +72,8 @@ func TestCopiesOfAPublishAreAccountedFor(t *testing.T) {
 	id := *receive(t, s, urls["kept"], 1)[0].MessageId
 
 	wantMentioned(t, command(t, 0, "queue", "trace", *published.MessageId, "--admin", s.Admin),
-		"topic news", "copy "+id, "purged", "queue-deleted", "1 message, aged ", "now: "+id)
-	wantMentioned(t, command(t, 0, "queue", "show", "emptied", "--admin", s.Admin), "taken by purges")
+		"topic news", "copy "+id, "purged", "queue-deleted", "1 message, age ", "now: "+id)
+	wantMentioned(t, command(t, 0, "queue", "show", "emptied", "--admin", s.Admin), "purged messages")
 	wantMentioned(t, get(t, http.DefaultClient, s.Admin+"/metrics", http.StatusOK),
 		`holdfast_sqs_purged_messages_total{account="000000000000",queue="emptied"} 1`, "holdfast_sqs_deleted_queue_messages_total 1")
 	s.stop()

@@ -15,11 +15,16 @@ import (
 	"holdfast.internal/trouble"
 )
 
-var errNoFindings = errors.New("the node has no /trouble: it runs an older version, or this is not its admin port")
+var errNoFindings = errors.New("GET /trouble was not found: the node runs an older version, or this address is not its admin port")
 
 type doctorCommand struct {
-	All    doctorAll    `cmd:"" default:"withargs" help:"Check the node, its peers, queues and topics (the default). Exits with 1 if anything is wrong."`
-	Queues doctorQueues `cmd:"" help:"Tell what is wrong with queues and topics, and the command that helps. Exits with 1 if anything is."`
+	All    doctorAll    `cmd:"" default:"withargs" help:"Check the node, its peers, queues and topics (the default). Exits with 1 if there are findings."`
+	Queues doctorQueues `cmd:"" help:"Check only queues and topics. Exits with 1 if there are findings."`
+}
+
+// Help is shown by kong below the summary.
+func (*doctorCommand) Help() string {
+	return "Without a subcommand, doctor runs all checks. For its flags, such as --only and --json, see holdfast doctor all --help."
 }
 
 type doctorAll struct{ doctorQueues }
@@ -35,16 +40,16 @@ type doctorQueues struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Account string `placeholder:"ID" help:"Queues and topics of this account only."`
-	Prefix  string `placeholder:"TEXT" help:"Those whose names begin so only."`
-	Only    string `enum:"trouble,advice," default:"" placeholder:"trouble|advice" help:"Only trouble now, or only advice on configuration (both)."`
-	Limit   int    `default:"100" env:"HOLDFAST_QUEUES_LIMIT" placeholder:"N" help:"At most so many, worst first, 1 to 1000 (${default})."`
+	Account string `placeholder:"ID" help:"Check only queues and topics in this account."`
+	Prefix  string `placeholder:"TEXT" help:"Check only queues and topics whose names start with this prefix."`
+	Only    string `enum:"trouble,advice," default:"" placeholder:"trouble|advice" help:"List only current problems (trouble) or only configuration advice (default: both)."`
+	Limit   int    `default:"100" env:"HOLDFAST_QUEUES_LIMIT" placeholder:"N" help:"Maximum number of findings, most severe first, 1 to 1000 (default: ${default})."`
 }
 
 // Validate is called by kong when all flags have their values.
 func (c *doctorQueues) Validate() error {
 	if c.Limit < 1 || c.Limit > admin.MaxFindings {
-		return fmt.Errorf("--limit %d: want 1 to %d", c.Limit, admin.MaxFindings)
+		return fmt.Errorf("--limit %d: expected 1 to %d", c.Limit, admin.MaxFindings)
 	}
 	return nil
 }
@@ -92,7 +97,7 @@ func (c *doctorQueues) write(w io.Writer, found trouble.Selection) error {
 	}
 	text := findingsText(found.Findings) + countsText(found.Counts)
 	if found.More > 0 {
-		text += fmt.Sprintf("; %d not shown: raise --limit, or choose by --prefix", found.More)
+		text += fmt.Sprintf("; %d not shown: raise --limit or filter with --prefix", found.More)
 	}
 	_, err := fmt.Fprintln(w, text)
 	return err

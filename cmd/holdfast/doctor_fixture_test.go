@@ -5,9 +5,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http/httptest"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -21,7 +19,6 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/packaging/tool"
 )
 
 // patient is a node with both ports, whose time passes only when the test says so.
@@ -55,7 +52,7 @@ func newPatient(t *testing.T) *patient {
 	p.API = "http://" + port.Addr().String()
 	adminPort := httptest.NewServer(admin.New(admin.Config{
 		Node: p.node, Metrics: admin.NewMetrics(), Logger: log, MetricsQueues: 10, Access: admin.Access{TrustLoopback: true},
-		APIURL: func(string) string { return p.API },
+		APIURL: func(string) string { return p.API }, API: api,
 	}))
 	t.Cleanup(adminPort.Close)
 	p.Admin = adminPort.URL
@@ -113,32 +110,26 @@ func (p *patient) prescription(kind string) string {
 func (p *patient) cure(kind string) {
 	p.t.Helper()
 	line := p.prescription(kind)
-	if strings.Count(line, " aws ") != strings.Count(line, " aws --endpoint-url "+p.API+" ") {
-		p.t.Fatalf("got %s, want the node as the endpoint of each command", line)
-	}
 	p.shell(line)
 	if printed := p.doctor(); strings.Contains(printed, ": "+kind+", ") {
 		p.t.Errorf("after %s:\n%s", line, printed)
 	}
 }
 
-// shell has neither keys nor a region for the AWS CLI.
-func (p *patient) shell(line string) string {
+// shell has a real shell split the line into holdfast commands, and runs those in this process.
+func (p *patient) shell(line string) (output string) {
 	p.t.Helper()
-	path := os.Getenv("PATH")
-	if strings.Contains(line, "aws --endpoint-url") {
-		path = filepath.Dir(tool.Path(p.t, "aws")) + string(os.PathListSeparator) + path
-	}
-	sh := exec.CommandContext(p.t.Context(), "sh", "-c", line)
-	sh.Dir, sh.Env = p.t.TempDir(), []string{
-		"PATH=" + path, "HOME=" + os.Getenv("HOME"), "AWS_EC2_METADATA_DISABLED=true",
-		"AWS_CONFIG_FILE=" + os.DevNull, "AWS_SHARED_CREDENTIALS_FILE=" + os.DevNull,
-	}
-	output, err := sh.CombinedOutput()
+	words, err := exec.CommandContext(p.t.Context(), "sh", "-c", `PATH=; holdfast() { printf '%s\t' "$@"; echo; }; `+line).CombinedOutput()
 	if err != nil {
-		p.t.Fatalf("%s: %v\n%s", line, err, output)
+		p.t.Fatalf("%s: %v\n%s", line, err, words)
 	}
-	return string(output)
+	for args := range strings.Lines(string(words)) {
+		if !strings.Contains(args, "\t--admin\t"+p.Admin+"\t") {
+			p.t.Fatalf("got %s, want the node's admin port in each command", line)
+		}
+		output += command(p.t, 0, strings.Split(strings.TrimSuffix(args, "\t\n"), "\t")...)
+	}
+	return output
 }
 
 func (p *patient) contains(text string, parts ...string) {

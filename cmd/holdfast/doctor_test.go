@@ -10,8 +10,6 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
-
-	"holdfast.internal/internal/testenv"
 )
 
 func (p *patient) queue(name string, attributes map[string]string) string {
@@ -49,7 +47,7 @@ func deadLettersTo(queue string, receives int) map[string]string {
 }
 
 func TestDoctorsCommandsCure(t *testing.T) {
-	testenv.RequireAll(t) // the commands need the AWS CLI
+	t.Parallel()
 	for name, play := range map[string]func(*testing.T, *patient){
 		"awkward name": func(t *testing.T, p *patient) {
 			p.queue("-"+strings.Repeat("x", 74)+".fifo", map[string]string{"FifoQueue": "true"})
@@ -135,8 +133,7 @@ func TestDoctorShowsDeadLettersAndAFailedTask(t *testing.T) {
 		p.pass(time.Second)
 		return strings.Contains(p.doctor(), "move-task-failed")
 	})
-	args := strings.Fields(p.shell(`holdfast() { echo "$@"; }; ` + p.prescription("dead-letters")))
-	p.contains(command(t, 0, args...), "names no source")
+	p.contains(p.shell(p.prescription("dead-letters")), "names no source")
 	status := command(t, 0, "status", "--admin", p.Admin)
 	p.contains(status, p.prescription("dead-letters"), "1 advice; to see all: holdfast doctor --admin")
 	if strings.Contains(status, "advice: ") {
@@ -153,13 +150,22 @@ func TestDoctorReadsAllPages(t *testing.T) {
 	p.contains(p.doctor(), "0 critical, 0 warning, 520 advice; 420 not shown")
 }
 
-func TestDoctorNamesThePortsOfTheNode(t *testing.T) {
+func TestDoctorNamesTheAdminPortOfTheNode(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())
 	createQueue(t, s, "q", nil)
-	if got := command(t, exitNo, "doctor", "queues", "--json", "--admin", s.Admin); !strings.Contains(got, "--endpoint-url "+s.API+" ") {
-		t.Errorf("want %s in %s", s.API, got)
+	if got := command(t, exitNo, "doctor", "queues", "--json", "--admin", s.Admin); !strings.Contains(got, "--admin "+s.Admin+" ") {
+		t.Errorf("want %s in %s", s.Admin, got)
 	}
+}
+
+func TestDoctorWithoutASubcommandRunsAllChecks(t *testing.T) {
+	s := serve(t, t.TempDir())
+	createQueue(t, s, "q", nil)
+	snsCall(t, s, "Publish", "PhoneNumber", "+12025550123", "Message", "m")
+	t.Setenv(adminVariable, s.Admin)
+	wantMentioned(t, command(t, exitNo, "doctor"), "node n1: sms-not-sent", "q: no-dead-letter-queue")
+	wantMentioned(t, command(t, 0, "doctor", "--help"), "--only", "queues")
 }
 
 func TestStatusOfOtherNodes(t *testing.T) {
@@ -169,8 +175,8 @@ func TestStatusOfOtherNodes(t *testing.T) {
 		want         []string
 	}{
 		{"older", `{"node":"n1","ready":true,"members":[{"name":"n2"}]}`, 200, 0, []string{"node n2: member-down", "older version"}},
-		{"not ready", `{"node":"n1"}`, 200, exitNo, []string{"node n1: not-ready", "not examined: no node is ready"}},
-		{"refusing", `{"error":"wrong scope"}`, 403, exitNo, []string{"a node refuses the request at", "wrong scope"}},
+		{"not ready", `{"node":"n1"}`, 200, exitNo, []string{"node n1: not-ready", "not checked: none of the queried nodes is ready"}},
+		{"refusing", `{"error":"wrong scope"}`, 403, exitNo, []string{"a node rejected the request at", "wrong scope"}},
 	} {
 		mux := http.NewServeMux()
 		mux.HandleFunc("/status", func(w http.ResponseWriter, _ *http.Request) {

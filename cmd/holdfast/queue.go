@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/sqs"
 )
 
@@ -20,39 +21,63 @@ import (
 const queueTimeout = 30 * time.Second
 
 type queueCommand struct {
-	List  queueList  `cmd:"" help:"List queues, and say where a dead-letter queue is missing."`
-	Show  queueShow  `cmd:"" help:"Show one queue: counts, counters, attributes, tags."`
-	Peek  queuePeek  `cmd:"" help:"Show messages without receiving or counting them, oldest first."`
-	Find  queueFind  `cmd:"" help:"Search the messages of a queue without receiving or counting them."`
-	Purge queuePurge `cmd:"" help:"Delete all messages of a queue."`
-	Trace queueTrace `cmd:"" help:"Tell what happened to a message, from the log and the state."`
-	Tail  queueTail  `cmd:"" help:"Print what happens to the messages of a queue from now on."`
+	Create  queueCreate  `cmd:"" help:"Create a queue and print its URL."`
+	Set     queueSet     `cmd:"" help:"Change a queue's attributes or dead-letter queue."`
+	Send    queueSend    `cmd:"" help:"Send a message and print its MessageId."`
+	Receive queueReceive `cmd:"" help:"Receive messages and print their bodies. Deletes them only with --delete."`
 
-	Redrive queueRedrive `cmd:"" help:"Move dead letters back to where they came from, or elsewhere."`
+	List  queueList  `cmd:"" help:"List queues with their message counts and dead-letter queues."`
+	Show  queueShow  `cmd:"" help:"Show a queue's statistics, attributes and tags."`
+	Peek  queuePeek  `cmd:"" help:"List messages, oldest first, without receiving them."`
+	Find  queueFind  `cmd:"" help:"Search for messages without receiving them."`
+	Purge queuePurge `cmd:"" help:"Delete all messages in a queue."`
+	Trace queueTrace `cmd:"" help:"Show a message's history and current location."`
+	Tail  queueTail  `cmd:"" help:"Print a queue's message events as they happen."`
+
+	Redrive queueRedrive `cmd:"" help:"Move messages from a dead-letter queue to their source queues or to another queue."`
 }
 
 // oneQueue is embedded in commands about one queue of a running node.
 type oneQueue struct {
 	oneNode
 	jsonFlag
-	Account string `placeholder:"ID" help:"Account of the queue (that of the user who signs, or else the cluster's own)."`
+	Account string `placeholder:"ID" help:"Account that owns the queue (default: your user's account, or the cluster's default account)."`
 	Name    string `arg:"" complete:"queues" help:"Name of the queue."`
 }
 
 // url is where the admin port has the queue.
 func (c *oneQueue) url(out *console, stale staleFlag) (string, error) {
-	if !sqs.ValidQueueName(c.Name) {
-		hint := ""
-		if strings.HasPrefix(c.Name, "arn:") || strings.Contains(c.Name, "://") {
-			hint = ": give only its last part, and the account as --account"
-		}
-		return "", usageError("%q cannot be the name of a queue%s", c.Name, hint)
+	if err := checkQueueName(c.Name); err != nil {
+		return "", err
 	}
 	account, err := accountOr(out, c.Admin, c.Account, stale)
 	if err != nil {
 		return "", err
 	}
-	return adminURL(c.Admin) + "/queues/" + url.PathEscape(account) + "/" + url.PathEscape(c.Name), nil
+	return queueURL(c.Admin, account, c.Name), nil
+}
+
+// clients returns the SDK clients for the queue's account.
+func (c *oneQueue) clients(out *console) (*awsclient.Clients, error) {
+	if err := checkQueueName(c.Name); err != nil {
+		return nil, err
+	}
+	return awsClients(out, c.Admin, c.Account)
+}
+
+func checkQueueName(name string) error {
+	switch {
+	case sqs.ValidQueueName(name):
+		return nil
+	case strings.HasPrefix(name, "arn:") || strings.Contains(name, "://"):
+		return usageError("invalid queue name %q: pass the name instead of the ARN or URL, and the account with --account", name)
+	}
+	return usageError("invalid queue name %q: expected 1 to 80 letters, digits, hyphens or underscores, and .fifo at the end for a FIFO queue", name)
+}
+
+// queueError names the queue that an SQS request failed for.
+func queueError(name string, err error) error {
+	return fmt.Errorf("queue %s: %w", name, awsclient.Cause(err))
 }
 
 // accountOr is the account that was given, or that of the user who signs, or the cluster's own.
@@ -91,8 +116,8 @@ type queueList struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Account string `placeholder:"ID" help:"Queues of this account only."`
-	Prefix  string `placeholder:"TEXT" help:"Queues whose names begin so only."`
+	Account string `placeholder:"ID" help:"List only queues in this account."`
+	Prefix  string `placeholder:"TEXT" help:"List only queues whose names start with this prefix."`
 }
 
 func (c *queueList) Run(out *console) error {
@@ -115,7 +140,7 @@ func (c *queueList) Run(out *console) error {
 
 func flush(table *tabwriter.Writer) error {
 	if err := table.Flush(); err != nil {
-		return fmt.Errorf("write answer: %w", err)
+		return fmt.Errorf("write output: %w", err)
 	}
 	return nil
 }
@@ -144,7 +169,7 @@ func deadLetterText(q *admin.Queue) string {
 // damageText is a remark on a queue that a panic closed.
 func damageText(q *admin.Queue) string {
 	if q.Damaged {
-		return "\tdamaged: it can only be deleted"
+		return "\tdamaged: delete it and create it again"
 	}
 	return ""
 }
@@ -172,29 +197,29 @@ func writeQueue(w io.Writer, q *admin.QueueDetails) error {
 		{"account", q.Account},
 		{"created", timeText(q.CreatedMS)},
 		{"modified", timeText(q.ModifiedMS)},
-		{"purged", purged},
+		{"last purge", purged},
 		{"messages", fmt.Sprintf("%d visible, %d in flight, %d delayed", q.Visible, q.InFlight, q.Delayed)},
 		{"oldest", oldestText(&q.Queue)},
 		{"poison", poisonText(&q.Queue)},
 		{"dead-letter queue", deadLetterText(&q.Queue)},
-		{"dead-letter queue of", strings.Join(q.Sources, ", ")},
+		{"source queues", strings.Join(q.Sources, ", ")},
 		{"sent", fmt.Sprintf("%d, %s", q.Sent, sizeText(int64(q.SentBytes)))},
 		{"received", fmt.Sprintf("%d, empty receives %d", q.Received, q.EmptyReceives)},
 		{"deleted", fmt.Sprint(q.Deleted)},
-		{"moved to dead letters", fmt.Sprint(q.Moved)},
-		{"not moved", fmt.Sprintf("%d deliveries for want of a dead-letter queue", q.Stranded)},
+		{"dead-lettered", fmt.Sprint(q.Moved)},
+		{"not dead-lettered", fmt.Sprintf("%d redeliveries while the dead-letter queue was missing", q.Stranded)},
 	}
 	if q.ConsoleURL != "" {
 		rows = slices.Insert(rows, 2, [2]string{"console", q.ConsoleURL})
 	}
 	if q.Expired > 0 {
-		rows = append(rows, [2]string{"expired", fmt.Sprintf("%d, deleted by retention", q.Expired)})
+		rows = append(rows, [2]string{"expired", fmt.Sprintf("%d (retention period exceeded)", q.Expired)})
 	}
 	if q.Purged > 0 {
-		rows = append(rows, [2]string{"taken by purges", fmt.Sprint(q.Purged)})
+		rows = append(rows, [2]string{"purged messages", fmt.Sprint(q.Purged)})
 	}
 	if q.Lost > 0 {
-		rows = append(rows, [2]string{"lost", fmt.Sprintf("%d, their content is damaged on every node", q.Lost)})
+		rows = append(rows, [2]string{"lost", fmt.Sprintf("%d (corrupt on every node)", q.Lost)})
 	}
 	rows = slices.Concat(rows, activityRows(&q.Queue), groupRows(q))
 	for _, name := range slices.Sorted(maps.Keys(q.Attributes)) {

@@ -164,7 +164,7 @@ var (
 	anyID   = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
 
 	anyPace       = regexp.MustCompile(`("(?:\w+_per_second|drain_ms|processing_p\d+_ms)":)[^,]+`)
-	anyPaceRow    = regexp.MustCompile(`(?m)^((?:a second|time to drain|receive to delete)  +).*`)
+	anyPaceRow    = regexp.MustCompile(`(?m)^((?:messages per second|time to drain|processing time)  +).*`)
 	anyPaceMetric = regexp.MustCompile(`^(time_to_drain|processing_time|longest_locked_group)_`)
 )
 
@@ -295,7 +295,7 @@ func TestQueueTailOfStoppedNode(t *testing.T) {
 	firstLine(t, s, queue, stdout)
 	go io.Copy(io.Discard, stdout) // it must not hold up the command
 	s.stop()
-	if got := <-code; got != exitNo || !strings.Contains(stderr.String(), "ended the stream") {
+	if got := <-code; got != exitNo || !strings.Contains(stderr.String(), "closed the event stream") {
 		t.Errorf("got exit %d, %q; want %d and the reason", got, stderr.String(), exitNo)
 	}
 	s.checkNothingHeldUp()
@@ -318,7 +318,7 @@ func TestStepTextOfLosses(t *testing.T) {
 	if err := c.printStep(&out, &admin.Step{Event: "purged", Dropped: 3}); err != nil {
 		t.Fatal(err)
 	}
-	want := "… 3 events lost: they came faster than this command reads\n1970-01-01T00:00:00.000Z  purged         -  -\n"
+	want := "… 3 events skipped because this command could not keep up\n1970-01-01T00:00:00.000Z  purged         -  -\n"
 	if got := out.String(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

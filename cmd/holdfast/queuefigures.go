@@ -14,7 +14,7 @@ func poisonText(q *admin.Queue) string {
 	if q.Poison == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d received three times or more, oldest %s", q.Poison, ageText(q.PoisonOldestMS))
+	return fmt.Sprintf("%d received at least three times, oldest %s", q.Poison, ageText(q.PoisonOldestMS))
 }
 
 // poisonRemark ends a line of queue list.
@@ -31,7 +31,7 @@ func activityRows(q *admin.Queue) [][2]string {
 		return nil
 	}
 	rows := [][2]string{
-		{"a second", fmt.Sprintf("%g sent, %g received, %g deleted", q.SentPerSecond, q.ReceivedPerSecond, q.DeletedPerSecond)},
+		{"messages per second", fmt.Sprintf("%g sent, %g received, %g deleted", q.SentPerSecond, q.ReceivedPerSecond, q.DeletedPerSecond)},
 		{"time to drain", drainText(q)},
 	}
 	if q.LastReceiveMS != 0 {
@@ -39,11 +39,11 @@ func activityRows(q *admin.Queue) [][2]string {
 	}
 	if q.ProcessingSamples > 0 {
 		p50, p99 := time.Duration(q.ProcessingP50MS)*time.Millisecond, time.Duration(q.ProcessingP99MS)*time.Millisecond
-		rows = append(rows, [2]string{"receive to delete", fmt.Sprintf("p50 %s, p99 %s", p50, p99)})
+		rows = append(rows, [2]string{"processing time", fmt.Sprintf("p50 %s, p99 %s", p50, p99)})
 	}
 	return append(rows,
-		[2]string{"leases that ran out", fmt.Sprint(q.LapsedLeases)},
-		[2]string{"outdated handles", fmt.Sprintf("deletes %d, changes of visibility %d", q.OutdatedDeletes, q.OutdatedChanges)},
+		[2]string{"visibility timeouts", fmt.Sprintf("%d expired", q.LapsedLeases)},
+		[2]string{"stale receipt handles", fmt.Sprintf("%d in deletes, %d in visibility changes", q.OutdatedDeletes, q.OutdatedChanges)},
 	)
 }
 
@@ -52,22 +52,22 @@ func drainText(q *admin.Queue) string {
 	case q.DrainMS != nil:
 		return ageText(*q.DrainMS)
 	case q.GrowthPerSecond > 0:
-		return fmt.Sprintf("never at these rates: it grows by %g a second", q.GrowthPerSecond)
+		return fmt.Sprintf("never (the backlog grows by %g per second)", q.GrowthPerSecond)
 	}
-	return "never at these rates"
+	return "never (the backlog is not shrinking)"
 }
 
 // groupRows are the rows of queue show on who blocks and who floods.
 func groupRows(q *admin.QueueDetails) (rows [][2]string) {
 	for _, g := range q.Locked {
-		rows = append(rows, [2]string{"locked group", fmt.Sprintf("%s since %s (%s): receive count %d, %d in flight, %d waiting behind",
+		rows = append(rows, [2]string{"locked group", fmt.Sprintf("%s since %s (%s): receive count %d, %d in flight, %d blocked",
 			oneLine(g.Name), timeText(g.SinceMS), ageText(g.LockedMS), g.Receives, g.InFlight, g.Waiting)})
 	}
 	if more := q.LockedGroups - len(q.Locked); more > 0 {
 		rows = append(rows, [2]string{"other locked groups", fmt.Sprint(more)})
 	}
 	for _, g := range q.Noisy {
-		rows = append(rows, [2]string{"noisy group", fmt.Sprintf("%s with %d of the messages", oneLine(g.Name), g.Messages)})
+		rows = append(rows, [2]string{"noisy group", fmt.Sprintf("%s with %d messages", oneLine(g.Name), g.Messages)})
 	}
 	if more := q.NoisyGroups - len(q.Noisy); more > 0 {
 		rows = append(rows, [2]string{"other noisy groups", fmt.Sprint(more)})

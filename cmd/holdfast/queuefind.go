@@ -12,13 +12,13 @@ import (
 
 type queueFind struct {
 	queueLook
-	Contains  string   `placeholder:"TEXT" help:"The body has this text, in this case."`
-	Attribute []string `sep:"none" placeholder:"NAME[=VALUE]" help:"The message has this attribute; may be repeated."`
-	Group     string   `placeholder:"ID" help:"The message has this MessageGroupId."`
-	MessageID string   `placeholder:"ID" help:"The message has this MessageId."`
-	State     string   `enum:"any,visible,inflight,delayed" default:"any" placeholder:"any|visible|inflight|delayed" help:"Messages in this state (${default})."`
-	Limit     int      `env:"HOLDFAST_FIND_LIMIT" default:"10" placeholder:"N" help:"Stop when so many are found, 1 to 1000 (${default})."`
-	After     string   `placeholder:"CURSOR" help:"Go on where an earlier answer ended."`
+	Contains  string   `placeholder:"TEXT" help:"Match bodies that contain this text (case-sensitive)."`
+	Attribute []string `sep:"none" placeholder:"NAME[=VALUE]" help:"Match messages with this attribute. Repeatable."`
+	Group     string   `placeholder:"ID" help:"Match messages with this MessageGroupId."`
+	MessageID string   `placeholder:"ID" help:"Match the message with this MessageId."`
+	State     string   `enum:"any,visible,inflight,delayed" default:"any" placeholder:"any|visible|inflight|delayed" help:"Search only messages in this state (default: ${default})."`
+	Limit     int      `env:"HOLDFAST_FIND_LIMIT" default:"10" placeholder:"N" help:"Maximum number of matches, 1 to 1000 (default: ${default})."`
+	After     string   `placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
 }
 
 // Validate is called by kong when all flags have their values.
@@ -26,13 +26,13 @@ func (c *queueFind) Validate() error {
 	_, isID := admin.ParseMessageID(c.MessageID)
 	switch {
 	case c.Limit < 1 || c.Limit > 1000:
-		return fmt.Errorf("--limit %d: want 1 to 1000", c.Limit)
+		return fmt.Errorf("--limit %d: expected 1 to 1000", c.Limit)
 	case c.MessageID != "" && !isID:
-		return fmt.Errorf("--message-id %q: want one such as 5fea7756-0ea4-451a-a703-a558b933e274", c.MessageID)
+		return fmt.Errorf("--message-id %q: expected a MessageId such as 5fea7756-0ea4-451a-a703-a558b933e274", c.MessageID)
 	case slices.Contains(c.Attribute, ""):
-		return errors.New("--attribute: want NAME or NAME=VALUE")
+		return errors.New("--attribute: expected NAME or NAME=VALUE")
 	case c.Contains == "" && len(c.Attribute) == 0 && c.Group == "" && c.MessageID == "":
-		return errors.New("say what to look for: --contains, --attribute, --group or --message-id")
+		return errors.New("specify at least one of --contains, --attribute, --group or --message-id")
 	}
 	return nil
 }
@@ -49,7 +49,7 @@ func (c *queueFind) Run(out *console) error {
 		err = errors.Join(err, writePage(out.stdout, &found))
 	}
 	if err == nil && len(found.Messages) == 0 {
-		return &exitError{exitNo, fmt.Errorf("no such message among the %d looked at", *found.Scanned)}
+		return &exitError{exitNo, fmt.Errorf("no matching message (%d searched)", *found.Scanned)}
 	}
 	return err
 }
@@ -66,7 +66,7 @@ func (c *queueFind) search(out *console) (admin.MessagePage, error) {
 			return found, err
 		}
 		if page.Scanned == nil { // it has ignored the filter
-			return found, errors.New("this node runs a version that cannot search: upgrade it, or ask another")
+			return found, errors.New("this node runs an older version that cannot search; upgrade it or use another node")
 		}
 		found.Messages, found.Next = append(found.Messages, page.Messages...), page.Next
 		*found.Scanned += *page.Scanned
@@ -76,6 +76,6 @@ func (c *queueFind) search(out *console) (admin.MessagePage, error) {
 		if found.Next == "" || len(found.Messages) >= c.Limit {
 			return found, nil
 		}
-		progress("messages looked at", *found.Scanned, 0)
+		progress("messages searched", *found.Scanned, 0)
 	}
 }

@@ -17,15 +17,15 @@ const maxShownBody = 200
 
 type queuePeek struct {
 	queueLook
-	State string `enum:"visible,inflight,delayed" default:"visible" placeholder:"visible|inflight|delayed" help:"Messages in this state (${default})."`
-	Limit int    `default:"10" env:"HOLDFAST_PEEK_LIMIT" placeholder:"N" help:"At most so many, 1 to 1000 (${default})."`
-	After string `placeholder:"CURSOR" help:"Go on where an earlier answer ended."`
+	State string `enum:"visible,inflight,delayed" default:"visible" placeholder:"visible|inflight|delayed" help:"List messages in this state (default: ${default})."`
+	Limit int    `default:"10" env:"HOLDFAST_PEEK_LIMIT" placeholder:"N" help:"Maximum number of messages, 1 to 1000 (default: ${default})."`
+	After string `placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
 }
 
 // Validate is called by kong when all flags have their values.
 func (c *queuePeek) Validate() error {
 	if c.Limit < 1 || c.Limit > 1000 {
-		return fmt.Errorf("--limit %d: want 1 to 1000", c.Limit)
+		return fmt.Errorf("--limit %d: expected 1 to 1000", c.Limit)
 	}
 	return nil
 }
@@ -44,7 +44,7 @@ func (c *queuePeek) Run(out *console) error {
 
 func writePage(w io.Writer, page *admin.MessagePage) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(table, "no\tmessage id\tsent\treceives\tvisible from\tgroup\tbody")
+	_, _ = fmt.Fprintln(table, "seq\tmessage id\tsent\treceives\tvisible from\tgroup\tbody")
 	for _, m := range page.Messages {
 		from := "-"
 		if m.AvailableMS != 0 {

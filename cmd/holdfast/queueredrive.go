@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/httpapi/words"
 	"holdfast.internal/sqs"
 )
 
@@ -23,12 +24,12 @@ const (
 
 type queueRedrive struct {
 	oneQueue
-	To           string  `placeholder:"ARN" help:"Queue that the messages go to (each one's own source)."`
-	Rate         *int    `placeholder:"N" help:"Messages a second, 1 to 500 (as fast as the node can)."`
-	Limit        *uint64 `xor:"messages" env:"HOLDFAST_REDRIVE_LIMIT" placeholder:"N" help:"At most so many messages (all)."`
-	MessageID    string  `name:"message-id" xor:"messages" placeholder:"ID" help:"This message only, at once."`
-	StopOnReturn *uint64 `placeholder:"N" help:"End the task when N of the messages that it moved have come back. Give them time with --rate."`
-	Cancel       bool    `help:"End the move task that is running. What it has moved stays moved."`
+	To           string  `placeholder:"QUEUE" help:"Name or ARN of the destination queue (default: each message's source queue)."`
+	Rate         *int    `placeholder:"N" help:"Messages per second, 1 to 500 (default: unlimited)."`
+	Limit        *uint64 `xor:"messages" env:"HOLDFAST_REDRIVE_LIMIT" placeholder:"N" help:"Maximum number of messages to move (default: all)."`
+	MessageID    string  `name:"message-id" xor:"messages" placeholder:"ID" help:"Move only this message."`
+	StopOnReturn *uint64 `placeholder:"N" help:"Stop when N moved messages have been dead-lettered again. Use it with a low --rate."`
+	Cancel       bool    `help:"Cancel the running redrive. Messages that were already moved are not moved back."`
 }
 
 // Validate is called by kong when all flags have their values. A zero is
@@ -36,36 +37,43 @@ type queueRedrive struct {
 func (c *queueRedrive) Validate() error {
 	switch _, ok := admin.ParseMessageID(c.MessageID); {
 	case c.Cancel && (c.To != "" || c.Rate != nil || c.Limit != nil || c.StopOnReturn != nil || c.MessageID != ""):
-		return errors.New("--cancel goes with no flag of a new move task")
+		return errors.New("--cancel cannot be combined with flags that start a redrive")
 	case c.Rate != nil && (*c.Rate < 1 || *c.Rate > sqs.MaxMoveRate):
-		return fmt.Errorf("--rate %d: want 1 to %d", *c.Rate, sqs.MaxMoveRate)
+		return fmt.Errorf("--rate %d: expected 1 to %d", *c.Rate, sqs.MaxMoveRate)
 	case c.Limit != nil && *c.Limit == 0:
-		return errors.New("--limit 0: want 1 or more")
+		return errors.New("--limit 0: expected 1 or more")
 	case c.StopOnReturn != nil && *c.StopOnReturn == 0:
-		return errors.New("--stop-on-return 0: want 1 or more")
+		return errors.New("--stop-on-return 0: expected 1 or more")
 	case c.MessageID == "":
 		return nil
 	case !ok:
-		return fmt.Errorf("--message-id %q: want one such as 5fea7756-0ea4-451a-a703-a558b933e274", c.MessageID)
+		return fmt.Errorf("--message-id %q: expected a MessageId such as 5fea7756-0ea4-451a-a703-a558b933e274", c.MessageID)
 	case c.Rate != nil:
-		return errors.New("--rate is of no use to a single message")
+		return errors.New("--rate cannot be combined with --message-id")
 	case c.StopOnReturn != nil:
-		return errors.New("--stop-on-return is of no use to a single message")
+		return errors.New("--stop-on-return cannot be combined with --message-id")
 	}
 	return nil
 }
 
 // Run answers yes when the task has come to its end and has skipped nothing.
 func (c *queueRedrive) Run(out *console) error {
-	target, err := c.url(out, staleFlag{})
+	queue, err := c.url(out, staleFlag{})
 	if err != nil {
 		return err
 	}
-	target += "/redrive"
+	target := queue + "/redrive"
 	if c.Cancel {
-		return c.cancel(out, target)
+		return c.cancel(out, queue)
 	}
 	wanted := admin.Redrive{To: c.To, MessageID: c.MessageID}
+	if sqs.ValidQueueName(c.To) {
+		clients, err := c.clients(out)
+		if err != nil {
+			return err
+		}
+		wanted.To = clients.QueueARN(c.To)
+	}
 	if c.Rate != nil {
 		wanted.Rate = *c.Rate
 	}
@@ -81,35 +89,47 @@ func (c *queueRedrive) Run(out *console) error {
 	}
 	var done admin.Redriven
 	if err := callAdmin(out.ctx, http.MethodPost, target, bytes.NewReader(body), queueTimeout, &done); err != nil {
-		return fmt.Errorf("queue %s: %w", c.Name, err)
+		return c.explainRejection(out, queue, err)
 	}
 	if done.TaskID == "" {
 		return c.writeMessage(out.stdout, &done)
 	}
 	task, err := c.follow(out, target, done.TaskID)
 	if err != nil && out.ctx.Err() != nil {
-		return fmt.Errorf("stopped looking; the move task goes on: GET %s shows it, redrive --cancel ends it", target)
+		return fmt.Errorf("interrupted, but the redrive continues: GET %s shows its progress, and queue redrive --cancel stops it", target)
 	}
 	if err != nil {
-		return fmt.Errorf("queue %s: the move task may go on (GET %s shows it): %w", c.Name, target, err)
+		return fmt.Errorf("queue %s: the redrive may still be running (GET %s shows its progress): %w", c.Name, target, err)
 	}
-	return c.writeTask(out.stdout, task)
+	return c.writeTask(out, queue, task)
+}
+
+// explainRejection replaces the errors that users get for a queue that holds a subscription's dead letters.
+func (c *queueRedrive) explainRejection(out *console, queue string, err error) error {
+	switch err.Error() {
+	case words.SQS(sqs.Invalid(sqs.ReasonNotADeadLetterQueue)):
+		return fmt.Errorf("queue %s is not the dead-letter queue of another queue%s", c.Name, topicRedriveHint(out, c.Admin, queue))
+	case words.SQS(sqs.Invalid(sqs.ReasonNoOrigin)):
+		return fmt.Errorf("queue %s: the message has no source queue; choose a destination with --to%s", c.Name, topicRedriveHint(out, c.Admin, queue))
+	}
+	return fmt.Errorf("queue %s: %w", c.Name, err)
 }
 
 // cancel ends the running move task, and answers yes when it has ended.
-func (c *queueRedrive) cancel(out *console, target string) error {
+func (c *queueRedrive) cancel(out *console, queue string) error {
+	target := queue + "/redrive"
 	var task admin.MoveTask
 	if err := callAdmin(out.ctx, http.MethodDelete, target, nil, queueTimeout, &task); err != nil {
 		return fmt.Errorf("queue %s: %w", c.Name, err)
 	}
 	ended, err := c.follow(out, target, task.TaskID)
 	if err != nil {
-		return fmt.Errorf("queue %s: the move task was told to end, but not seen to (GET %s shows it): %w", c.Name, target, err)
+		return fmt.Errorf("queue %s: the cancellation was accepted but could not be confirmed (GET %s shows the status): %w", c.Name, target, err)
 	}
 	if c.JSON {
 		return writeJSON(out.stdout, ended)
 	}
-	_, err = fmt.Fprintf(out.stdout, "%s after %d of %d\n", ended.Status, ended.Moved, ended.ToMove)
+	_, err = fmt.Fprintf(out.stdout, "%s after %s%s\n", ended.Status, moveTaskText(ended), remainingAfterTask(out, queue, ended))
 	return err
 }
 
@@ -117,7 +137,7 @@ func (c *queueRedrive) writeMessage(w io.Writer, moved *admin.Redriven) error {
 	if c.JSON {
 		return writeJSON(w, moved)
 	}
-	_, err := fmt.Fprintf(w, "%s moved to %s, where it is %s\n", c.MessageID, moved.To, moved.MessageID)
+	_, err := fmt.Fprintf(w, "%s moved to %s with the new MessageId %s\n", c.MessageID, moved.To, moved.MessageID)
 	return err
 }
 
@@ -151,36 +171,38 @@ func readTask(ctx context.Context, target, id string) (*admin.MoveTask, error) {
 			return &tasks[i], nil
 		}
 	}
-	return nil, errors.New("the task is gone: the queue was deleted, or ten others were started since")
+	return nil, errors.New("the redrive is no longer listed: the queue was deleted, or ten newer redrives were started")
 }
 
-func (c *queueRedrive) writeTask(w io.Writer, task *admin.MoveTask) error {
+func (c *queueRedrive) writeTask(out *console, queue string, task *admin.MoveTask) error {
 	var err error
 	if c.JSON {
-		err = writeJSON(w, task)
+		err = writeJSON(out.stdout, task)
 	} else {
-		_, err = fmt.Fprintln(w, moveTaskText(task))
+		_, err = fmt.Fprintln(out.stdout, moveTaskText(task)+remainingAfterTask(out, queue, task))
 	}
 	switch {
 	case err != nil || task.Status == "completed":
 		return err
+	case task.FailureReason == string(sqs.CouldNotDetermineMessageSource):
+		return fmt.Errorf("the redrive failed: %s%s", failureText(task.FailureReason), topicRedriveHint(out, c.Admin, queue))
 	case task.FailureReason != "":
-		return fmt.Errorf("the move task has %s: %s", task.Status, failureText(task.FailureReason))
+		return fmt.Errorf("the redrive failed: %s", failureText(task.FailureReason))
 	}
-	return fmt.Errorf("the move task was %s", task.Status)
+	return fmt.Errorf("the redrive was %s", task.Status)
 }
 
 // moveTaskText says how far a task has come.
 func moveTaskText(task *admin.MoveTask) string {
 	text := fmt.Sprintf("%d of %d moved", task.Moved, task.ToMove)
 	if task.Skipped > 0 {
-		text += fmt.Sprintf(", %d skipped for want of a source", task.Skipped)
+		text += fmt.Sprintf(", %d skipped (no source queue)", task.Skipped)
 	}
 	if task.Busy > 0 {
-		text += fmt.Sprintf(", %d left in flight or behind one in flight", task.Busy)
+		text += fmt.Sprintf(", %d skipped (in flight, or blocked in a FIFO group)", task.Busy)
 	}
 	if task.Returned > 0 {
-		text += fmt.Sprintf(", %d came back", task.Returned)
+		text += fmt.Sprintf(", %d dead-lettered again", task.Returned)
 	}
 	return text
 }
@@ -189,13 +211,13 @@ func moveTaskText(task *admin.MoveTask) string {
 func failureText(code string) string {
 	switch sqs.Code(code) {
 	case sqs.CouldNotDetermineMessageSource:
-		return "a message did not come here as a dead letter of another queue; name a destination with --to"
+		return "some messages have no source queue; choose a destination with --to"
 	case sqs.QueueDoesNotExist:
-		return "the queue that a message was to go to does not exist"
+		return "a message's destination queue does not exist; create the queue, or choose another with --to"
 	case sqs.MessagesCameBack:
-		return "messages that it moved are dead letters again (--stop-on-return); their consumer still fails"
+		return "moved messages were dead-lettered again (--stop-on-return); fix the consumer first"
 	case sqs.MoveTaskTimedOut:
-		return "it took more than 36 hours"
+		return "the time limit of 36 hours was exceeded; run the command again"
 	}
 	return code
 }

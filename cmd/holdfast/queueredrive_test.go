@@ -41,7 +41,7 @@ func TestQueueRedriveStopped(t *testing.T) {
 	cancel()
 	rest, err := io.ReadAll(lines)
 	target := s.Admin + "/queues/000000000000/dead/redrive"
-	if err != nil || !strings.Contains(string(rest), "goes on: GET "+target) {
+	if err != nil || !strings.Contains(string(rest), "continues: GET "+target) {
 		t.Errorf("got %q (%v), want how to look", rest, err)
 	}
 	if got := <-code; got != exitNo || stdout.Len() > 0 {
@@ -71,6 +71,9 @@ func cancelRedrive(t *testing.T, s *served) {
 		code := run(t.Context(), []string{"queue", "redrive", "dead", "--cancel", "--admin", s.Admin}, strings.NewReader(""), &stdout, &stderr)
 		if code != want.code || !strings.HasPrefix(stdout.String(), want.stdout) || !strings.Contains(stderr.String(), want.fail) {
 			t.Errorf("got exit %d, %q, %q; want %+v", code, stdout.String(), stderr.String(), want)
+		}
+		if code == 0 {
+			wantMentioned(t, stdout.String(), " in queue dead\n")
 		}
 	}
 }

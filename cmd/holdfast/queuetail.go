@@ -60,7 +60,7 @@ func (c *queueTail) print(out *console, stream io.Reader) error {
 	if err := lines.Err(); err != nil {
 		return fmt.Errorf("read events: %w", err)
 	}
-	return errors.New("the node has ended the stream")
+	return errors.New("the node closed the event stream")
 }
 
 func (c *queueTail) printStep(w io.Writer, step *admin.Step) error {
@@ -68,7 +68,7 @@ func (c *queueTail) printStep(w io.Writer, step *admin.Step) error {
 		return writeJSON(w, step)
 	}
 	if step.Dropped > 0 {
-		if _, err := fmt.Fprintf(w, "… %d events lost: they came faster than this command reads\n", step.Dropped); err != nil {
+		if _, err := fmt.Fprintf(w, "… %d events skipped because this command could not keep up\n", step.Dropped); err != nil {
 			return fmt.Errorf("write event: %w", err)
 		}
 	}

@@ -28,15 +28,15 @@ type queueTrace struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Data      string `env:"HOLDFAST_TRACE_DATA" type:"path" placeholder:"DIR" help:"Read the data folder of a stopped node instead of asking a running one."`
-	MessageID string `arg:"" name:"message-id" help:"MessageId, as SendMessage or Publish answered it, or as a receive shows it."`
+	Data      string `env:"HOLDFAST_TRACE_DATA" type:"path" placeholder:"DIR" help:"Read the data directory of a stopped node instead of querying a running node."`
+	MessageID string `arg:"" name:"message-id" help:"MessageId returned by SendMessage, Publish or ReceiveMessage."`
 }
 
 // Run answers yes when the message was found, in the log or in the state.
 func (c *queueTrace) Run(out *console) error {
 	id, ok := admin.ParseMessageID(c.MessageID)
 	if !ok {
-		return usageError("%q is no MessageId: want one such as 5fea7756-0ea4-451a-a703-a558b933e274", c.MessageID)
+		return usageError("invalid MessageId %q: expected an ID such as 5fea7756-0ea4-451a-a703-a558b933e274", c.MessageID)
 	}
 	trace, err := c.trace(out.ctx, id)
 	if err != nil {
@@ -68,11 +68,11 @@ func traceFolder(ctx context.Context, dir string, id sqs.MessageID) (admin.Trace
 		return admin.Trace{}, err
 	}
 	if _, err := os.Stat(filepath.Join(dir, wal.StableFile)); err != nil {
-		return admin.Trace{}, fmt.Errorf("open data folder: %w", err) // OpenStable would make one
+		return admin.Trace{}, fmt.Errorf("open data directory: %w", err) // OpenStable would make one
 	}
 	lock, err := wal.LockStable(filepath.Join(dir, wal.StableFile))
 	if errors.Is(err, wal.ErrLocked) {
-		return admin.Trace{}, fmt.Errorf("a node is running on %s: ask it with --admin", dir)
+		return admin.Trace{}, fmt.Errorf("a running node is using %s; query it with --admin instead of --data", dir)
 	}
 	if err != nil {
 		return admin.Trace{}, err
@@ -126,7 +126,7 @@ func traceLocked(ctx context.Context, dir string, id sqs.MessageID) (trace admin
 func writeTrace(w io.Writer, trace *admin.Trace) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	if len(trace.Steps) > 0 {
-		_, _ = fmt.Fprintln(table, "entry\ttime\tevent\tqueue\tno")
+		_, _ = fmt.Fprintln(table, "entry\ttime\tevent\tqueue\tseq")
 	}
 	for _, step := range trace.Steps {
 		cells := []string{fmt.Sprint(step.Index), timeText(step.TimeMS), step.Event, orDash(step.Queue), numberText(step.Sequence)}
@@ -160,23 +160,23 @@ func stepText(step *admin.Step) string {
 		parts = append(parts, fmt.Sprintf("receive count %d", step.ReceiveCount))
 	}
 	if step.To != "" {
-		parts = append(parts, fmt.Sprintf("to %s as %d", step.To, step.ToSequence))
+		parts = append(parts, fmt.Sprintf("to %s (seq %d)", step.To, step.ToSequence))
 	}
 	if step.ToMessageID != "" {
-		parts = append(parts, "id "+step.ToMessageID)
+		parts = append(parts, "new ID "+step.ToMessageID)
 	}
 	if step.Topic != "" {
 		parts = append(parts, "topic "+step.Topic)
 	}
 	if age := (time.Duration(step.OldestAgeMS) * time.Millisecond).Truncate(time.Second); step.Count == 1 {
-		parts = append(parts, fmt.Sprintf("1 message, aged %s", age))
+		parts = append(parts, fmt.Sprintf("1 message, age %s", age))
 	} else if step.Count > 1 {
-		parts = append(parts, fmt.Sprintf("%d messages, the oldest aged %s", step.Count, age))
+		parts = append(parts, fmt.Sprintf("%d messages, oldest age %s", step.Count, age))
 	}
 	if step.AvailableMS != 0 {
 		parts = append(parts, "visible from "+timeText(step.AvailableMS))
 	} else if step.Event == string(raftfsm.StepChanged) {
-		parts = append(parts, "visible at once")
+		parts = append(parts, "visible immediately")
 	}
 	return strings.Join(parts, ", ")
 }
@@ -192,27 +192,27 @@ func nowText(trace *admin.Trace) string {
 		}
 		return strings.Join(lines, "\n     ")
 	case len(trace.Steps) == 0:
-		return "no such message, neither in the log nor in a queue"
+		return "not found in the Raft log or in any queue"
 	case trace.Steps[0].Topic != "":
 		return "no copy in any queue"
 	}
-	return "in no queue: deleted, purged or expired"
+	return "not in any queue (deleted, purged or expired)"
 }
 
 func messagePlaceText(m *admin.Message) string {
 	if m.AvailableMS != 0 {
-		return fmt.Sprintf("%s in %s as %d until %s, receive count %d", m.State, m.Queue, m.Sequence, timeText(m.AvailableMS), m.ReceiveCount)
+		return fmt.Sprintf("%s in %s (seq %d) until %s, receive count %d", m.State, m.Queue, m.Sequence, timeText(m.AvailableMS), m.ReceiveCount)
 	}
-	return fmt.Sprintf("%s in %s as %d, receive count %d", m.State, m.Queue, m.Sequence, m.ReceiveCount)
+	return fmt.Sprintf("%s in %s (seq %d), receive count %d", m.State, m.Queue, m.Sequence, m.ReceiveCount)
 }
 
 // sightText says what the trace could not see.
 func sightText(trace *admin.Trace) string {
 	switch {
 	case trace.ExactIndex > trace.LastIndex:
-		return fmt.Sprintf("seen: entries %d to %d, their sends only", trace.FirstIndex, trace.LastIndex)
+		return fmt.Sprintf("searched: log entries %d to %d (sends only)", trace.FirstIndex, trace.LastIndex)
 	case trace.ExactIndex > trace.FirstIndex:
-		return fmt.Sprintf("seen: entries %d to %d; before %d, sends only", trace.FirstIndex, trace.LastIndex, trace.ExactIndex)
+		return fmt.Sprintf("searched: log entries %d to %d (sends only before entry %d)", trace.FirstIndex, trace.LastIndex, trace.ExactIndex)
 	}
-	return fmt.Sprintf("seen: entries %d to %d", trace.FirstIndex, trace.LastIndex)
+	return fmt.Sprintf("searched: log entries %d to %d", trace.FirstIndex, trace.LastIndex)
 }

@@ -25,7 +25,7 @@ func statusFindings(ctx context.Context, nodes []nodeStatus) string {
 	found := nodeFindings(nodes, asked)
 	queues, err := queueFindings(ctx, asked)
 	if err != nil {
-		return fmt.Sprintf("\n%squeues and topics were not examined: %v\n", findingsText(found.Findings), err)
+		return fmt.Sprintf("\n%squeues and topics were not checked: %v\n", findingsText(found.Findings), err)
 	}
 	found.Findings = append(found.Findings, queues.Findings...)
 	trouble.Sort(found.Findings)
@@ -57,7 +57,7 @@ func nodeFindings(nodes []nodeStatus, asked nodeStatus) trouble.Selection {
 
 func queueFindings(ctx context.Context, n nodeStatus) (trouble.Selection, error) {
 	if !n.Status.Ready {
-		return trouble.Selection{}, errors.New("no node is ready")
+		return trouble.Selection{}, errors.New("none of the queried nodes is ready")
 	}
 	doctor := doctorQueues{oneNode: oneNode{Admin: n.Admin}, Only: "trouble", Limit: statusFindingsLimit}
 	return doctor.ask(ctx)

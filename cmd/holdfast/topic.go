@@ -12,25 +12,30 @@ import (
 )
 
 type topicCommand struct {
-	List          topicList          `cmd:"" help:"List topics, and what became of what was published."`
+	Create    topicCreate    `cmd:"" help:"Create a topic and print its ARN."`
+	Subscribe topicSubscribe `cmd:"" help:"Subscribe a queue or an endpoint to a topic and print the subscription's ARN."`
+	Set       topicSet       `cmd:"" help:"Change the attributes of a topic or a subscription."`
+	Publish   topicPublish   `cmd:"" help:"Publish a message and print its MessageId."`
+
+	List          topicList          `cmd:"" help:"List topics with their delivery statistics."`
 	Subscriptions topicSubscriptions `cmd:"" help:"List the subscriptions of a topic."`
-	Match         topicMatch         `cmd:"" help:"Tell who would get a message, and which line of a filter says no; publishes nothing."`
-	Jobs          topicJobs          `cmd:"" help:"List the deliveries to endpoints that have not succeeded yet."`
-	Retry         topicRetry         `cmd:"" help:"Make the next attempt of a job, or of all of a subscription, now."`
-	Drop          topicDrop          `cmd:"" help:"Give a job up, without a dead letter."`
-	Pause         topicPause         `cmd:"" help:"Stop calling the endpoint of a subscription; its messages wait."`
-	Resume        topicResume        `cmd:"" help:"Call the endpoint of a paused subscription again."`
-	Redrive       topicRedrive       `cmd:"" help:"Send the dead letters of a subscription to its endpoint again."`
-	Archives      topicArchives      `cmd:"" help:"List the archives of FIFO topics, and how far their replays are."`
-	RotateKey     topicRotateKey     `cmd:"" help:"Sign what is published from now on with a new key."`
+	Match         topicMatch         `cmd:"" help:"Test a message against the filter policies without publishing it."`
+	Jobs          topicJobs          `cmd:"" help:"List pending deliveries to HTTP, Lambda and email endpoints."`
+	Retry         topicRetry         `cmd:"" help:"Retry one pending delivery, or all of a subscription's, immediately."`
+	Drop          topicDrop          `cmd:"" help:"Discard a pending delivery without sending it to the dead-letter queue."`
+	Pause         topicPause         `cmd:"" help:"Pause delivery to a subscription's endpoint. Messages stay pending."`
+	Resume        topicResume        `cmd:"" help:"Resume delivery to a paused subscription."`
+	Redrive       topicRedrive       `cmd:"" help:"Redeliver a subscription's messages from its dead-letter queue."`
+	Archives      topicArchives      `cmd:"" help:"List the archives of FIFO topics and the progress of replays."`
+	RotateKey     topicRotateKey     `cmd:"" help:"Rotate the key that signs SNS messages."`
 }
 
 type topicList struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Account string `placeholder:"ID" help:"Topics of this account only."`
-	Prefix  string `placeholder:"TEXT" help:"Topics whose names begin so only."`
+	Account string `placeholder:"ID" help:"List only topics in this account."`
+	Prefix  string `placeholder:"TEXT" help:"List only topics whose names start with this prefix."`
 }
 
 func (c *topicList) Run(out *console) error {
@@ -43,11 +48,11 @@ func (c *topicList) Run(out *console) error {
 		return writeJSON(out.stdout, topics)
 	}
 	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(table, "account\tname\tsubscriptions\tpending\tpublished\tdelivered\tfiltered\tfailed\tin dead letters")
+	_, _ = fmt.Fprintln(table, "account\tname\tsubscriptions\tunconfirmed\tpublished\tdelivered\tfiltered\tfailed\tdead-lettered")
 	for _, t := range topics {
 		remark := ""
 		if t.Damaged {
-			remark = "\tdamaged: it can only be deleted"
+			remark = "\tdamaged: delete it and create it again"
 		}
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d%s\n", t.Account, t.Name, t.Confirmed, t.Pending,
 			t.Published, t.Delivered, t.Filtered, t.Failed, t.Redriven, remark)
@@ -60,8 +65,8 @@ type oneTopic struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Account string `placeholder:"ID" help:"Account of the topic (that of the user who signs, or else the cluster's own)."`
-	Name    string `arg:"" complete:"topics" help:"Name of the topic, or its ARN."`
+	Account string `placeholder:"ID" help:"Account that owns the topic (default: your user's account, or the cluster's default account)."`
+	Name    string `arg:"" complete:"topics" help:"Name or ARN of the topic."`
 }
 
 // url is that of the topic on the admin port.
@@ -71,10 +76,10 @@ func (c *oneTopic) url(out *console) (string, error) {
 		account, name = arn.Account, arn.Resource
 	}
 	if name == "" {
-		return "", usageError("want the name of a topic, or its ARN")
+		return "", usageError("expected the name or ARN of a topic")
 	}
 	account, err := accountOr(out, c.Admin, account, c.staleFlag)
-	return adminURL(c.Admin) + "/topics/" + url.PathEscape(account) + "/" + url.PathEscape(name), err
+	return topicURL(c.Admin, account, name), err
 }
 
 type topicSubscriptions struct{ oneTopic }
@@ -84,19 +89,28 @@ func (c *topicSubscriptions) Run(out *console) error {
 	if err != nil {
 		return err
 	}
-	target := topic + "/subscriptions"
-	all := []admin.Subscription{}
-	for after, more := "", true; more; more = after != "" {
-		var page admin.TopicSubscriptions
-		if err := callAdmin(out.ctx, http.MethodGet, target+c.query(url.Values{"after": {after}}), nil, lookTimeout, &page); err != nil {
-			return fmt.Errorf("topic %s: %w", c.Name, err)
-		}
-		all, after = append(all, page.Subscriptions...), page.Next
+	all, err := readSubscriptions(out, topic, c.staleFlag)
+	if err != nil {
+		return fmt.Errorf("topic %s: %w", c.Name, err)
 	}
 	if c.JSON {
 		return writeJSON(out.stdout, all)
 	}
 	return writeSubscriptions(out.stdout, all)
+}
+
+// readSubscriptions reads all subscriptions of the topic with that admin port URL.
+func readSubscriptions(out *console, topic string, stale staleFlag) ([]admin.Subscription, error) {
+	all := []admin.Subscription{}
+	for after, more := "", true; more; more = after != "" {
+		var page admin.TopicSubscriptions
+		target := topic + "/subscriptions" + stale.query(url.Values{"after": {after}})
+		if err := callAdmin(out.ctx, http.MethodGet, target, nil, lookTimeout, &page); err != nil {
+			return nil, err
+		}
+		all, after = append(all, page.Subscriptions...), page.Next
+	}
+	return all, nil
 }
 
 // writeSubscriptions writes a table, and below it what there is to say about single ones.
@@ -111,7 +125,7 @@ func writeSubscriptions(w io.Writer, all []admin.Subscription) error {
 		case s.Paused:
 			state = "paused"
 		case s.Silent:
-			state = "silent"
+			state = "replay ended"
 		}
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", s.Protocol, oneLine(s.Endpoint), state, s.ARN)
 	}
@@ -122,11 +136,11 @@ func writeSubscriptions(w io.Writer, all []admin.Subscription) error {
 		_, _ = fmt.Fprintf(table, "\n%s %s\n", s.Protocol, oneLine(s.Endpoint))
 		switch {
 		case s.Pending:
-			_, _ = fmt.Fprintf(table, "  pending: %s\n  token: %s\n", s.PendingReason, orDash(s.Token))
+			_, _ = fmt.Fprintf(table, "  pending confirmation: %s\n  token: %s\n", s.PendingReason, orDash(s.Token))
 		case s.Silent:
-			_, _ = fmt.Fprintln(table, "  silent: the EndingPoint of its ReplayPolicy has passed; set a policy without one, or {}")
+			_, _ = fmt.Fprintln(table, "  receives no messages: the EndingPoint of its ReplayPolicy has passed; remove the EndingPoint, or set the policy to {}")
 		default:
-			_, _ = fmt.Fprintf(table, "  jobs: %d\n", s.Jobs)
+			_, _ = fmt.Fprintf(table, "  pending deliveries: %d\n", s.Jobs)
 		}
 		writeFailure(table, s.LastFailure)
 	}
@@ -146,6 +160,6 @@ func (c *topicRotateKey) Run(out *console) error {
 	if c.JSON {
 		return writeJSON(out.stdout, answer)
 	}
-	_, err := fmt.Fprintf(out.stdout, "the new certificate is %s\n", answer["certificate"])
+	_, err := fmt.Fprintf(out.stdout, "the new signing certificate is %s\n", answer["certificate"])
 	return err
 }

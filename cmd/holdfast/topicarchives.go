@@ -16,8 +16,8 @@ type topicArchives struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	Account string `placeholder:"ID" help:"Topics of this account only."`
-	Prefix  string `placeholder:"TEXT" help:"Topics whose names begin so only."`
+	Account string `placeholder:"ID" help:"List only topics in this account."`
+	Prefix  string `placeholder:"TEXT" help:"List only topics whose names start with this prefix."`
 }
 
 func (c *topicArchives) Run(out *console) error {
@@ -31,7 +31,7 @@ func (c *topicArchives) Run(out *console) error {
 		return writeJSON(out.stdout, topics)
 	}
 	table := tabwriter.NewWriter(out.stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(table, "account\tname\tdays\tmessages\tbytes\toldest\twithheld\tunreadable")
+	_, _ = fmt.Fprintln(table, "account\tname\tretention (days)\tmessages\tbytes\toldest\twithheld\tunreadable")
 	for _, t := range topics {
 		a := t.Archive
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%d\t%d\t%d\t%s\t%d\t%d\n",
@@ -44,7 +44,7 @@ func (c *topicArchives) Run(out *console) error {
 }
 
 func writeReplays(table io.Writer, topics []admin.Topic) {
-	_, _ = fmt.Fprintln(table, "\nreplay of\tto\tstatus\tdone\tleft\tsilent after")
+	_, _ = fmt.Fprintln(table, "\nreplayed topic\tendpoint\tstatus\treplayed\tremaining\tending point")
 	for _, t := range topics {
 		for _, r := range t.Archive.Replays {
 			_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%s\n", t.Name, r.Endpoint, r.Status, r.Done, r.Left, replayPoint(r.EndMS))

@@ -41,7 +41,7 @@ func TestTopicArchives(t *testing.T) {
 			t.Errorf("got %q, want %q in it", got, want)
 		}
 	}
-	if got := command(t, 0, "topic", "subscriptions", topic, "--admin", s.Admin); !strings.Contains(got, "silent: the EndingPoint") {
+	if got := command(t, 0, "topic", "subscriptions", topic, "--admin", s.Admin); !strings.Contains(got, "receives no messages: the EndingPoint") {
 		t.Errorf("got %q, want a silent subscription", got)
 	}
 	metrics := get(t, http.DefaultClient, s.Admin+"/metrics", http.StatusOK)

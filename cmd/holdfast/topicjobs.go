@@ -18,21 +18,21 @@ type topicJobs struct {
 	oneNode
 	jsonFlag
 	staleFlag
-	State string `env:"HOLDFAST_JOBS_STATE" placeholder:"waiting|due|running" help:"Jobs in this state only."`
-	Limit int    `default:"100" env:"HOLDFAST_JOBS_LIMIT" placeholder:"N" help:"At most so many (${default})."`
-	After string `placeholder:"CURSOR" help:"Go on where an earlier answer ended."`
-	Name  string `arg:"" optional:"" complete:"topics" help:"Name of a topic, or ARN of a topic or of a subscription (all)."`
+	State string `env:"HOLDFAST_JOBS_STATE" placeholder:"waiting|due|running" help:"List only deliveries in this state."`
+	Limit int    `default:"100" env:"HOLDFAST_JOBS_LIMIT" placeholder:"N" help:"Maximum number of deliveries (default: ${default})."`
+	After string `placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
+	Name  string `arg:"" optional:"" complete:"topics" help:"Topic name, topic ARN or subscription ARN (default: all topics)."`
 }
 
 // Validate is called by kong when all flags have their values.
 func (c *topicJobs) Validate() error {
 	switch arn, _ := sns.ParseARN(c.Name); {
 	case strings.Contains(c.Name, ":") && arn.Service != "sns":
-		return fmt.Errorf("%q: want the name of a topic, or the ARN of a topic or of a subscription", c.Name)
+		return fmt.Errorf("%q: expected a topic name, topic ARN or subscription ARN", c.Name)
 	case !slices.Contains([]string{"", "waiting", "due", "running"}, c.State):
-		return fmt.Errorf("--state %q: want waiting, due or running", c.State)
+		return fmt.Errorf("--state %q: expected waiting, due or running", c.State)
 	case c.Limit < 1:
-		return fmt.Errorf("--limit %d: want 1 or more", c.Limit)
+		return fmt.Errorf("--limit %d: expected 1 or more", c.Limit)
 	}
 	return nil
 }
@@ -75,9 +75,9 @@ func writeJobs(w io.Writer, page *admin.JobPage) error {
 			_, _ = fmt.Fprintf(table, "%s %s\n", j.Protocol, oneLine(j.Endpoint))
 			writeFailure(table, j.LastFailure)
 			if j.BreakerOpen {
-				_, _ = fmt.Fprintln(table, "  the circuit breaker is open: one attempt at a time")
+				_, _ = fmt.Fprintln(table, "  the circuit breaker is open, so only one delivery is attempted at a time")
 			}
-			_, _ = fmt.Fprintln(table, "  kind\tstate\tattempts\tlast status\tnext attempt\tjob")
+			_, _ = fmt.Fprintln(table, "  kind\tstate\tattempts\tlast status\tnext attempt\tdelivery id")
 		}
 		status, next := "-", timeText(j.NextAttemptMS)
 		if j.LastStatus != 0 {
@@ -92,7 +92,7 @@ func writeJobs(w io.Writer, page *admin.JobPage) error {
 	case page.Next != "":
 		_, _ = fmt.Fprintf(table, "more: --after %s\n", page.Next)
 	case len(page.Jobs) == 0:
-		_, _ = fmt.Fprintln(table, "no jobs")
+		_, _ = fmt.Fprintln(table, "no pending deliveries")
 	}
 	return flush(table)
 }

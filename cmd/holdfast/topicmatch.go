@@ -15,9 +15,9 @@ import (
 
 type topicMatch struct {
 	oneTopic
-	Message         string   `arg:"" help:"The message; - reads standard input."`
-	Attribute       []string `sep:"none" placeholder:"NAME[:TYPE]=VALUE" help:"A message attribute; TYPE is String unless it says Number, String.Array or Binary."`
-	PerProtocol     bool     `help:"The message is JSON with a text for each protocol (MessageStructure)."`
+	Message         string   `arg:"" help:"Message body, or - to read standard input."`
+	Attribute       []string `sep:"none" placeholder:"NAME[:TYPE]=VALUE" help:"Message attribute. TYPE is String (the default), Number, String.Array or Binary. Repeatable."`
+	PerProtocol     bool     `help:"Treat the body as a JSON object with one message per protocol (MessageStructure=json)."`
 	Group           string   `placeholder:"ID" help:"MessageGroupId."`
 	DeduplicationID string   `placeholder:"ID" help:"MessageDeduplicationId."`
 }
@@ -64,10 +64,10 @@ func (c *topicMatch) publication(out *console) ([]byte, error) {
 		p.Message = string(text)
 	}
 	if !utf8.ValidString(p.Message) {
-		return nil, usageError("the message is not in UTF-8")
+		return nil, usageError("the message is not valid UTF-8")
 	}
 	if strings.HasPrefix(p.Message, "\ufeff") {
-		remark(out, "the message begins with a byte order mark, so no filter takes it for JSON")
+		remark(out, "the message starts with a byte order mark, so filter policies cannot parse it as JSON")
 	}
 	return json.Marshal(p)
 }
@@ -84,11 +84,11 @@ func writeMatches(w io.Writer, all *admin.Matches) error {
 		}
 		for _, line := range m.Filter {
 			if line.Objection != "" {
-				line.Text += "  <- no: " + line.Objection
+				line.Text += "  <- no match: " + line.Objection
 			}
 			fmt.Fprintf(&text, "    %s\n", oneLine(line.Text))
 		}
 	}
-	_, err := fmt.Fprintf(w, "%s%d of %d would get it; nothing was published\n", &text, all.Receivers(), len(all.Subscriptions))
+	_, err := fmt.Fprintf(w, "%s%d of %d subscriptions would receive the message; nothing was published\n", &text, all.Receivers(), len(all.Subscriptions))
 	return err
 }

@@ -20,9 +20,9 @@ func TestTopicMatch(t *testing.T) {
   the attributes do not match the filter
     {
       "kind": ["a,b"],
-      "price": [{"numeric":[">",10]}]  <- no: the message has "12", which is a String, not a Number
+      "price": [{"numeric":[">",10]}]  <- no match: the message has "12", which is a String, not a Number
     }
-0 of 1 would get it; nothing was published
+0 of 1 subscriptions would receive the message; nothing was published
 `
 	if got := match(0, "price=12"); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
@@ -30,7 +30,7 @@ func TestTopicMatch(t *testing.T) {
 	for i := range 100 { // work is on the second page then
 		snsCall(t, s, "Subscribe", "TopicArn", testTopicARN, "Protocol", "sqs", "Endpoint", testQueueARN(fmt.Sprint("gone", i)))
 	}
-	if got := match(0, "price:Number=12"); !strings.Contains(got, "\n1 of 101 would get it") {
+	if got := match(0, "price:Number=12"); !strings.Contains(got, "\n1 of 101 subscriptions would receive the message") {
 		t.Errorf("got %s", got)
 	}
 	match(2, "price")

@@ -13,9 +13,9 @@ import (
 
 type topicRedrive struct {
 	oneSubscription
-	Rate   *int   `placeholder:"N" help:"Messages a second (no limit)."`
-	Former string `placeholder:"ARN" help:"Take the dead letters of this former subscription of the topic instead."`
-	Cancel bool   `help:"End the redrive that is running. What it has moved stays moved."`
+	Rate   *int   `placeholder:"N" help:"Messages per second (default: unlimited)."`
+	Former string `placeholder:"ARN" help:"Redeliver the dead letters of this deleted subscription of the same topic instead."`
+	Cancel bool   `help:"Cancel the running redrive. Messages that were already moved are not moved back."`
 }
 
 // Validate is called by kong when all flags have their values. A zero is refused,
@@ -23,13 +23,13 @@ type topicRedrive struct {
 func (c *topicRedrive) Validate() error {
 	switch {
 	case c.Cancel && c.Former != "":
-		return errors.New("--cancel does not go with --former")
+		return errors.New("--cancel cannot be combined with --former")
 	case c.Rate == nil:
 		return nil
 	case c.Cancel:
-		return errors.New("--cancel does not go with --rate")
+		return errors.New("--cancel cannot be combined with --rate")
 	case *c.Rate < 1 || *c.Rate > admin.MaxRedriveRate:
-		return fmt.Errorf("--rate %d: want 1 to %d", *c.Rate, admin.MaxRedriveRate)
+		return fmt.Errorf("--rate %d: expected 1 to %d", *c.Rate, admin.MaxRedriveRate)
 	}
 	return nil
 }
@@ -48,13 +48,14 @@ func (c *topicRedrive) Run(out *console) error {
 	}
 	progress, err := followRedrive(out, target, committed.Index)
 	if err != nil {
-		return fmt.Errorf("the redrive may go on (GET %s shows it, redrive --cancel ends it): %w", target, err)
+		return fmt.Errorf("the redrive may still be running (GET %s shows its progress, and topic redrive --cancel stops it): %w", target, err)
 	}
-	switch err := c.tell(out, progress, progressText(progress)+skippedText(progress)); {
+	text := progressText(progress) + skippedText(progress) + remainingForSubscription(out, c.Admin, c.Subscription)
+	switch err := c.writeResult(out, progress, text); {
 	case err != nil || c.Cancel:
 		return err
 	case progress.Failure != "":
-		return fmt.Errorf("the redrive has failed: %s", progress.Failure)
+		return fmt.Errorf("the redrive failed: %s", progress.Failure)
 	case progress.Cancelled:
 		return errors.New("the redrive was cancelled")
 	}
@@ -105,7 +106,7 @@ func progressText(p *admin.RedriveProgress) string {
 	case p.Cancelled:
 		return fmt.Sprintf("%d moved, then cancelled", p.Moved)
 	case p.Paused:
-		return fmt.Sprintf("%d moved; the subscription is paused, and the redrive waits until topic resume", p.Moved)
+		return fmt.Sprintf("%d moved; the subscription is paused, so the redrive is waiting for holdfast topic resume", p.Moved)
 	}
 	return fmt.Sprintf("%d moved", p.Moved)
 }
@@ -113,10 +114,10 @@ func progressText(p *admin.RedriveProgress) string {
 // skippedText has a line for each reason why messages stayed in the dead-letter queue.
 func skippedText(p *admin.RedriveProgress) (text string) {
 	if p.Skipped > 0 {
-		text += fmt.Sprintf("\n%d skipped: held by a consumer, or envelopes for a queue that takes raw messages", p.Skipped)
+		text += fmt.Sprintf("\n%d skipped: in flight, or in an SNS envelope although the subscription uses raw message delivery", p.Skipped)
 	}
 	if p.Foreign > 0 {
-		text += fmt.Sprintf("\n%d skipped: of other subscriptions, or of none; --former ARN takes those of one that is gone", p.Foreign)
+		text += fmt.Sprintf("\n%d skipped: not from this subscription; use --former ARN for a deleted subscription, or holdfast queue redrive for a queue", p.Foreign)
 	}
 	return text
 }

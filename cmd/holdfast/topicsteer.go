@@ -17,7 +17,7 @@ type steering struct {
 
 func (c *steering) subscriptionURL(arn string) (string, error) {
 	if !admin.IsSubscriptionARN(arn) {
-		return "", usageError("%q: want the ARN of a subscription, as topic subscriptions shows it", arn)
+		return "", usageError("invalid subscription ARN %q: holdfast topic subscriptions TOPIC lists the ARNs", arn)
 	}
 	return adminURL(c.Admin) + "/subscriptions/" + url.PathEscape(arn), nil
 }
@@ -25,25 +25,16 @@ func (c *steering) subscriptionURL(arn string) (string, error) {
 func (c *steering) jobURL(id string) (string, error) {
 	arn, number, ok := admin.ParseJobID(id)
 	if !ok {
-		return "", usageError("%q: want a job as topic jobs shows it, SUBSCRIPTION-ARN/NUMBER", id)
+		return "", usageError("invalid delivery ID %q: expected SUBSCRIPTION-ARN/NUMBER, as listed by holdfast topic jobs", id)
 	}
 	subscription, err := c.subscriptionURL(arn)
 	return fmt.Sprintf("%s/jobs/%d", subscription, number), err
 }
 
-// tell writes the node's answer, or a line about it.
-func (c *steering) tell(out *console, answer any, line string) error {
-	if c.JSON {
-		return writeJSON(out.stdout, answer)
-	}
-	_, err := fmt.Fprintln(out.stdout, line)
-	return err
-}
-
 type topicRetry struct {
 	steering
-	Subscription string `placeholder:"ARN" help:"All jobs of this subscription."`
-	Job          string `arg:"" optional:"" help:"The job, as topic jobs shows it."`
+	Subscription string `placeholder:"ARN" help:"Retry all pending deliveries of this subscription."`
+	Job          string `arg:"" optional:"" help:"Delivery ID, as listed by holdfast topic jobs."`
 }
 
 func (c *topicRetry) Run(out *console) error {
@@ -55,13 +46,13 @@ func (c *topicRetry) Run(out *console) error {
 	if err := callAdmin(out.ctx, http.MethodPost, target+"/retry", nil, queueTimeout, &done); err != nil {
 		return err
 	}
-	return c.tell(out, done, fmt.Sprintf("%d made due", done.Jobs))
+	return c.writeResult(out, done, fmt.Sprintf("deliveries scheduled for immediate retry: %d", done.Jobs))
 }
 
 func (c *topicRetry) url() (string, error) {
 	switch {
 	case (c.Job == "") == (c.Subscription == ""):
-		return "", usageError("want either a job or --subscription")
+		return "", usageError("specify either a delivery ID or --subscription")
 	case c.Job != "":
 		return c.jobURL(c.Job)
 	}
@@ -70,7 +61,7 @@ func (c *topicRetry) url() (string, error) {
 
 type topicDrop struct {
 	steering
-	Job string `arg:"" help:"The job, as topic jobs shows it."`
+	Job string `arg:"" help:"Delivery ID, as listed by holdfast topic jobs."`
 }
 
 func (c *topicDrop) Run(out *console) error {
@@ -82,7 +73,7 @@ func (c *topicDrop) Run(out *console) error {
 	if err := callAdmin(out.ctx, http.MethodDelete, target, nil, queueTimeout, &done); err != nil {
 		return err
 	}
-	return c.tell(out, done, "dropped")
+	return c.writeResult(out, done, "dropped")
 }
 
 // oneSubscription is embedded in the commands that take a subscription.
@@ -100,18 +91,18 @@ func (c *oneSubscription) setPaused(out *console, path, line string) error {
 	if err := callAdmin(out.ctx, http.MethodPost, target+path, nil, queueTimeout, &done); err != nil {
 		return err
 	}
-	return c.tell(out, done, line)
+	return c.writeResult(out, done, line)
 }
 
 type topicPause struct{ oneSubscription }
 
 func (c *topicPause) Run(out *console) error {
-	return c.setPaused(out, "/pause", "paused: its messages wait until topic resume")
+	return c.setPaused(out, "/pause", "paused; messages stay pending until you run holdfast topic resume")
 }
 
 type topicResume struct {
 	steering
-	All          bool   `help:"All subscriptions that are paused, as they are after a restore."`
+	All          bool   `help:"Resume all paused subscriptions, for example after a restore."`
 	Subscription string `arg:"" optional:"" help:"ARN of the subscription."`
 }
 
@@ -121,7 +112,7 @@ const resumeAllTimeout = 10 * time.Minute
 func (c *topicResume) Run(out *console) error {
 	switch {
 	case c.All == (c.Subscription != ""):
-		return usageError("want either the ARN of a subscription or --all")
+		return usageError("specify either a subscription ARN or --all")
 	case !c.All:
 		return (&oneSubscription{c.steering, c.Subscription}).setPaused(out, "/resume", "resumed")
 	}
@@ -129,5 +120,5 @@ func (c *topicResume) Run(out *console) error {
 	if err := callAdmin(out.ctx, http.MethodPost, adminURL(c.Admin)+"/subscriptions/resume", nil, resumeAllTimeout, &done); err != nil {
 		return err
 	}
-	return c.tell(out, done, fmt.Sprintf("%d resumed", done.Subscriptions))
+	return c.writeResult(out, done, fmt.Sprintf("%d resumed", done.Subscriptions))
 }

@@ -41,7 +41,7 @@ func testRetryAndDrop(s *story) {
 	s.equal("attempts", h.notifications(), 4)
 	jobs := s.jobs()
 	s.contains(s.run(0, "jobs", arn, "--state", "waiting"), h.URL, "503 back soon", jobs[3].ID, timeText(jobs[3].NextAttemptMS))
-	s.equal("due", s.run(0, "jobs", arn, "--state", "due"), "no jobs\n")
+	s.equal("due", s.run(0, "jobs", arn, "--state", "due"), "no pending deliveries\n")
 	s.equal("metric", s.metric("jobs"), "4")
 	s.equal("counted in /status", decode[admin.Status](s, s.look("/status")).Totals.JobsWaiting >= 4, true)
 
@@ -66,7 +66,7 @@ func testPauseAndPages(s *story) {
 	}
 	s.await("the deliveries to the other", func() bool { return len(s.jobs()) == 5 })
 	s.equal("while paused", paused.notifications(), 0)
-	s.contains(s.run(0, "subscriptions", s.name), " paused ", "jobs: 5")
+	s.contains(s.run(0, "subscriptions", s.name), " paused ", "pending deliveries: 5")
 	s.equal("by name", s.run(0, "jobs", s.name), s.run(0, "jobs", s.topic))
 	first := decode[admin.JobPage](s, s.run(0, "jobs", s.topic, "--limit", "3", "--json"))
 	rest := decode[admin.JobPage](s, s.run(0, "jobs", s.topic, "--after", first.Next, "--json"))
@@ -117,7 +117,7 @@ func testCancelledRedrive(s *story) {
 	go func() { said <- s.run(1, "redrive", arn) }()
 	s.await("the start", func() bool { return decode[admin.RedriveProgress](s, s.look("/subscriptions/"+arn+"/redrive")).Running })
 	s.run(0, "redrive", arn, "--cancel")
-	s.contains(next(s, said), "0 moved", "the redrive was cancelled")
+	s.contains(next(s, said), "0 moved", "1 message remains in queue "+s.name, "the redrive was cancelled")
 	s.equal("left in the queue", s.deadLetters(), 1)
 }
 
@@ -129,7 +129,7 @@ func testRedriveFromPredecessor(s *story) {
 	s.publish("m")
 	s.settle()
 	right, arn := s.confirmedWebhook()
-	s.contains(s.run(0, "redrive", arn), "0 moved", "2 skipped: of other subscriptions", "--former")
+	s.contains(s.run(0, "redrive", arn), "0 moved", "2 skipped: not from this subscription", "--former")
 	s.contains(s.run(1, "redrive", arn, "--former", old), "still exists")
 	snsCall(s.T, s.broker, "Unsubscribe", "SubscriptionArn", old)
 	s.contains(s.run(1, "redrive", arn, "--former", s.topic+"x"+noSubscription), "of the same topic")
@@ -211,12 +211,16 @@ func testRefusedAddress(s *story) {
 func TestRedriveAtNodeThatIsBehind(t *testing.T) {
 	answers := []string{`{"index":7}`, `{"applied":6,"moved":99}`, `{"applied":7,"running":true}`, `{"applied":8,"moved":2,"failure":"gone"}`}
 	var asked atomic.Int32
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, "/redrive") {
+			http.NotFound(w, r)
+			return
+		}
 		_, _ = fmt.Fprint(w, answers[asked.Add(1)-1])
 	}))
 	defer node.Close()
 	got := command(t, 1, "topic", "redrive", testTopicARN+noSubscription, "--admin", node.URL)
-	if !strings.HasPrefix(got, "2 moved\n") || !strings.Contains(got, "the redrive has failed: gone") {
+	if !strings.HasPrefix(got, "2 moved\n") || !strings.Contains(got, "the redrive failed: gone") {
 		t.Errorf("got %s", got)
 	}
 }

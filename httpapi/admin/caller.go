@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/raftfsm"
 )
 
 // caller is who has sent a request: one of the four, or nobody.
@@ -39,6 +40,9 @@ type Caller struct {
 	User     string `json:"user,omitempty"`
 	Operator bool   `json:"operator"`
 	Region   string `json:"region"`
+
+	// QueuePoliciesEnforced says that a queue accepts messages from a topic only if its policy allows them.
+	QueuePoliciesEnforced bool `json:"queue_policies_enforced,omitempty"`
 }
 
 func (s *server) getCaller(w http.ResponseWriter, r *http.Request) {
@@ -46,10 +50,15 @@ func (s *server) getCaller(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *server) describe(c caller) Caller {
-	if c.user != nil {
-		return Caller{Account: c.user.Account, User: c.user.Name, Region: s.Node.Settings().Region}
+	settings := s.Node.Settings()
+	described := Caller{
+		Account: settings.Account, Operator: c.isOperator(), Region: settings.Region,
+		QueuePoliciesEnforced: settings.Access == raftfsm.PoliciesEnforce || settings.QueuePolicies == raftfsm.PoliciesEnforce,
 	}
-	return Caller{Account: s.Node.Settings().Account, Operator: c.isOperator(), Region: s.Node.Settings().Region}
+	if c.user != nil {
+		described.Account, described.User = c.user.Account, c.user.Name
+	}
+	return described
 }
 
 func (c caller) name() string {

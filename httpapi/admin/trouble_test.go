@@ -101,7 +101,7 @@ func TestTroubleOfANodeThatIsNotReady(t *testing.T) {
 	p.want(503, "reader", "GET /trouble")
 }
 
-func TestTroubleNeverNamesAmazon(t *testing.T) {
+func TestAPIURLForCommandsNeverNamesAmazon(t *testing.T) {
 	const node = "http://127.0.0.1:4566"
 	p := newTroubledPort(t)
 	for public, want := range map[string]string{
@@ -109,8 +109,16 @@ func TestTroubleNeverNamesAmazon(t *testing.T) {
 		"https://sqs.us-east-1.AmazonAWS.com": node, "https://sqs.us-east-1.api.aws.:443": node,
 	} {
 		p.settings.PublicURL = public
-		if got := p.wantFindings("reader", "", "ours", 1)[0].Command; !strings.HasPrefix(got, "aws --endpoint-url "+want+" ") {
-			t.Errorf("public URL %q: got %s, want the endpoint %s", public, got, want)
+		config := p.config()
+		config.Access.TrustLoopback = true
+		request := httptest.NewRequest("GET", "http://127.0.0.1:4567/console/", nil)
+		request.RemoteAddr = "127.0.0.1:1"
+		session, err := admin.New(config).Enter(request, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if session.APIURL != want {
+			t.Errorf("public URL %q: got %s, want the endpoint %s", public, session.APIURL, want)
 		}
 	}
 }

@@ -9,5 +9,5 @@ func TestQueuesPage(t *testing.T) {
 	for _, timeout := range []string{"0", "0", "600"} {
 		call(p, "ReceiveMessage&QueueUrl=jobs.fifo&WaitTimeSeconds=20&VisibilityTimeout="+timeout)
 	}
-	contains(t, p.Run("queue show"), "1 received three times or more", "ann since")
+	contains(t, p.Run("queue show"), "1 received at least three times", "ann since")
 }

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
+)
+
+// The functions in this file add lines to the result of a redrive. A line is left out if the caller
+// may not read what it needs. Their queue arguments are admin port URLs.
+
+// maxRedriveHints limits the commands that one error lists.
+const maxRedriveHints = 10
+
+// topicRedriveHint lists the commands that redrive the subscriptions whose dead letters go to the queue.
+func topicRedriveHint(out *console, address, queue string) string {
+	var q admin.Queue
+	if callAdmin(out.ctx, http.MethodGet, queue, nil, lookTimeout, &q) != nil {
+		return ""
+	}
+	var commands []string
+	for _, t := range readQueueTopics(out, queue) {
+		if !t.DeadLetters {
+			continue
+		}
+		subscriptions, _ := readSubscriptions(out, topicURL(address, t.Account, t.Name), staleFlag{})
+		for _, s := range subscriptions {
+			if strings.HasSuffix(s.DeadLetterQueue, ":"+q.Account+":"+q.Name) {
+				commands = append(commands, trouble.CommandLine("holdfast", "topic", "redrive", s.ARN, "--admin", withoutUser(adminURL(address))))
+			}
+		}
+	}
+	if more := len(commands) - maxRedriveHints; more > 0 {
+		commands = append(commands[:maxRedriveHints], fmt.Sprintf("# and %d more subscriptions", more))
+	}
+	if len(commands) == 0 {
+		return ""
+	}
+	return "\nTopic subscriptions use this dead-letter queue. To redeliver their messages, run:\n  " + strings.Join(commands, "\n  ")
+}
+
+func readQueueTopics(out *console, queue string) []admin.QueueTopic {
+	var found admin.QueueTopics
+	_ = callAdmin(out.ctx, http.MethodGet, queue+"/topics", nil, lookTimeout, &found)
+	return found.Topics
+}
+
+func topicURL(address, account, name string) string {
+	return adminURL(address) + "/topics/" + url.PathEscape(account) + "/" + url.PathEscape(name)
+}
+
+func queueURL(address, account, name string) string {
+	return adminURL(address) + "/queues/" + url.PathEscape(account) + "/" + url.PathEscape(name)
+}
+
+// remainingAfterTask is remainingText once the node has applied the end of a task. The leader reports
+// the task, but the counts come from the queried node, which may lag behind.
+func remainingAfterTask(out *console, queue string, task *admin.MoveTask) string {
+	for deadline := time.Now().Add(lookTimeout); time.Now().Before(deadline); time.Sleep(taskPoll) {
+		var tasks []admin.MoveTask
+		if callAdmin(out.ctx, http.MethodGet, queue+"/tasks", nil, lookTimeout, &tasks) != nil {
+			break
+		}
+		if slices.ContainsFunc(tasks, func(t admin.MoveTask) bool { return t.TaskID == task.TaskID && !t.Active() }) {
+			return remainingText(out, queue)
+		}
+	}
+	return ""
+}
+
+// remainingForSubscription is remainingText for a subscription's dead-letter queue.
+func remainingForSubscription(out *console, address, subscription string) string {
+	arn, _ := sns.ParseARN(subscription)
+	topic, _, _ := strings.Cut(arn.Resource, ":")
+	subscriptions, _ := readSubscriptions(out, topicURL(address, arn.Account, topic), staleFlag{})
+	for _, s := range subscriptions {
+		if queue, ok := sns.ParseARN(s.DeadLetterQueue); ok && s.ARN == subscription {
+			return remainingText(out, queueURL(address, queue.Account, queue.Resource))
+		}
+	}
+	return ""
+}
+
+// remainingText says how many messages a queue still holds, if any.
+func remainingText(out *console, queue string) string {
+	var q admin.Queue
+	_ = callAdmin(out.ctx, http.MethodGet, queue, nil, lookTimeout, &q)
+	switch n := q.Visible + q.InFlight + q.Delayed; n {
+	case 0:
+		return ""
+	case 1:
+		return "\n1 message remains in queue " + q.Name
+	default:
+		return fmt.Sprintf("\n%d messages remain in queue %s", n, q.Name)
+	}
+}

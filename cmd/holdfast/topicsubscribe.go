@@ -1,0 +1,156 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
+	snstypes "github.com/aws/aws-sdk-go-v2/service/sns/types"
+	sqstypes "github.com/aws/aws-sdk-go-v2/service/sqs/types"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/sns"
+)
+
+// subscriptionChange holds the arguments that topic subscribe and topic set share.
+type subscriptionChange struct {
+	Attributes      attributeArgs `arg:"" optional:"" name:"name=value" help:"SNS attributes, such as RawMessageDelivery=true for a subscription."`
+	DeadLetterQueue string        `env:"-" placeholder:"NAME" help:"Keep the subscription's failed deliveries in this existing queue (sets RedrivePolicy)."`
+}
+
+// Validate is called by kong when all flags have their values.
+func (c *subscriptionChange) Validate() error {
+	if c.DeadLetterQueue != "" && c.Attributes.has(redriveAttribute) {
+		return errors.New("RedrivePolicy cannot be combined with --dead-letter-queue")
+	}
+	return nil
+}
+
+func (c *subscriptionChange) addDeadLetterQueue(out *console, address string, clients *awsclient.Clients, topic string) error {
+	c.Attributes.setDefault(redriveAttribute, fmt.Sprintf(`{"deadLetterTargetArn":%q}`, clients.QueueARN(c.DeadLetterQueue)))
+	return prepareQueue(out, address, clients, c.DeadLetterQueue, topic)
+}
+
+type topicSubscribe struct {
+	topicFlags
+	Topic string `arg:"" complete:"topics" help:"Name or ARN of the topic."`
+	subscriptionChange
+	Queue    string `env:"-" xor:"endpoint" required:"" placeholder:"NAME" help:"Deliver to this existing queue. Its policy is extended to allow the topic if necessary."`
+	Endpoint string `env:"-" xor:"endpoint" required:"" placeholder:"URL" help:"Deliver to this HTTP(S) URL, email address, function ARN or queue ARN. No policy is changed."`
+	Protocol string `env:"-" placeholder:"NAME" help:"SNS protocol, such as email-json (default: inferred from the endpoint)."`
+}
+
+func (c *topicSubscribe) Run(out *console) error {
+	protocol, err := c.protocol()
+	if err != nil {
+		return err
+	}
+	clients, err := c.clients(out, c.Topic)
+	if err != nil {
+		return err
+	}
+	topic, endpoint := topicARN(clients, c.Topic), c.Endpoint
+	// A misspelled topic must not end up in a queue policy. Subscribe reports all other errors.
+	if _, err := clients.SNS.GetTopicAttributes(out.ctx, &awssns.GetTopicAttributesInput{TopicArn: &topic}); isNotFound(err) {
+		return topicError(c.Topic, err)
+	}
+	// Policies come first, so that no message is rejected while the subscription exists without them.
+	if c.Queue != "" {
+		endpoint = clients.QueueARN(c.Queue)
+		if err := prepareQueue(out, c.Admin, clients, c.Queue, topic); err != nil {
+			return err
+		}
+	}
+	if c.DeadLetterQueue != "" {
+		if err := c.addDeadLetterQueue(out, c.Admin, clients, topic); err != nil {
+			return err
+		}
+	}
+	subscribed, err := clients.SNS.Subscribe(out.ctx, &awssns.SubscribeInput{
+		TopicArn: &topic, Protocol: &protocol, Endpoint: &endpoint, Attributes: c.Attributes.asMap(), ReturnSubscriptionArn: true,
+	})
+	if err != nil {
+		return topicError(c.Topic, err)
+	}
+	if strings.HasPrefix(protocol, "http") || strings.HasPrefix(protocol, "email") {
+		remark(out, "The endpoint must confirm the subscription before it receives messages. holdfast topic subscriptions shows the status.")
+	}
+	return c.writeResult(out, arnResult{*subscribed.SubscriptionArn}, *subscribed.SubscriptionArn)
+}
+
+func (c *topicSubscribe) protocol() (string, error) {
+	scheme, _, isURL := strings.Cut(c.Endpoint, "://")
+	switch arn, isARN := sns.ParseARN(c.Endpoint); {
+	case c.Protocol != "":
+		return c.Protocol, nil
+	case c.Queue != "":
+		return "sqs", nil
+	case isURL:
+		return strings.ToLower(scheme), nil
+	case isARN:
+		return arn.Service, nil
+	case strings.Contains(c.Endpoint, "@"):
+		return "email", nil
+	}
+	return "", usageError("invalid endpoint %q: expected an http:// or https:// URL, an email address or an ARN; use --queue for a queue name", c.Endpoint)
+}
+
+func isNotFound(err error) bool {
+	_, ok := errors.AsType[*snstypes.NotFoundException](err)
+	return ok
+}
+
+// prepareQueue checks that a queue exists, which SNS does not, and makes sure that it accepts the topic's messages.
+func prepareQueue(out *console, address string, clients *awsclient.Clients, queue, topic string) error {
+	if err := checkQueueName(queue); err != nil {
+		return err
+	}
+	topics, err := topicsToAllow(out, address, clients, queue, topic)
+	if err != nil {
+		return queueError(queue, err)
+	}
+	if len(topics) == 0 {
+		return nil
+	}
+	changed, err := clients.AllowTopics(out.ctx, queue, topics...)
+	if err != nil {
+		return queueError(queue, err)
+	}
+	if changed {
+		remark(out, fmt.Sprintf("Updated the policy of queue %s to allow messages from %s.", queue, strings.Join(topics, ", ")))
+	}
+	return nil
+}
+
+// topicsToAllow lists the topics that the queue's policy must name. Unless policies are enforced, a queue without
+// a policy accepts all topics of its account, and its first policy must not lock those out.
+func topicsToAllow(out *console, address string, clients *awsclient.Clients, queue, topic string) ([]string, error) {
+	policy, err := clients.QueueAttribute(out.ctx, queue, sqstypes.QueueAttributeNamePolicy)
+	if err != nil {
+		return nil, err
+	}
+	var caller admin.Caller
+	if err := callAdmin(out.ctx, http.MethodGet, adminURL(address)+"/caller", nil, lookTimeout, &caller); err != nil {
+		return nil, err
+	}
+	topics := []string{topic}
+	if policy != "" || caller.QueuePoliciesEnforced {
+		return topics, nil
+	}
+	if arn, _ := sns.ParseARN(topic); arn.Account == clients.Account {
+		return nil, nil
+	}
+	var senders admin.QueueTopics
+	if err := callAdmin(out.ctx, http.MethodGet, queueURL(address, clients.Account, queue)+"/topics", nil, lookTimeout, &senders); err != nil {
+		return nil, err
+	}
+	for _, t := range senders.Topics {
+		if t.Account == clients.Account {
+			topics = append(topics, clients.TopicARN(t.Name))
+		}
+	}
+	return topics, nil
+}
