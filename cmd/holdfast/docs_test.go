@@ -18,7 +18,7 @@ import (
 
 const (
 	configurationPage = "../../docs/configuration.md"
-	operationsPage    = "../../docs/operations.md"
+	operationsPage    = "../../docs/troubleshooting.md"
 )
 
 func TestDocsListFlagsAndSettings(t *testing.T) {
@@ -64,7 +64,7 @@ func TestDocsListExitCodes(t *testing.T) {
 		codes = append(codes, constant[1])
 	}
 	causes, remedies := doctable.Column(t, operationsPage, "exit codes", 1), doctable.Column(t, operationsPage, "exit codes", 2)
-	rows := [][]string{{"code", "`holdfast serve` ended because", "what to do"}}
+	rows := [][]string{{"code", "why `holdfast serve` exited", "what to do"}}
 	for _, code := range codes {
 		if causes[code] == "" || remedies[code] == "" {
 			t.Errorf("%s: write the cause of exit code %s, and what to do", operationsPage, code)

@@ -7,9 +7,9 @@ import (
 
 func TestDeadLettersPage(t *testing.T) {
 	p := open(t, "dead-letters.md")
-	useAWS(t, p)
 	serve(p, "other")
-	p.Run("RedrivePolicy")
+	p.Run("--dead-letter-queue")
+	contains(t, p.Run("order-17"), "1 of 1 moved", "Received and deleted 1 message.")
 	send := func(queue, body string) (id string) {
 		return submatch(t, "<MessageId>(.+)</MessageId>", call(p, "SendMessage&QueueUrl="+queue+"&MessageBody="+body))
 	}

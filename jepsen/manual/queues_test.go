@@ -4,9 +4,12 @@ import "testing"
 
 func TestQueuesPage(t *testing.T) {
 	p := open(t, "queues.md")
-	serve(p, "jobs.fifo")
-	call(p, "SendMessage&QueueUrl=jobs.fifo&MessageBody=job&MessageGroupId=ann&MessageDeduplicationId=1")
-	for _, timeout := range []string{"0", "0", "600"} {
+	serve(p)
+	contains(t, p.Run("queue create hello"), "/000000000000/hello\n", "world\n", "Received and deleted 1 message.")
+	p.Run("queue set")
+	p.Run("queue send")
+	contains(t, p.Run("queue receive"), `"body":"{\"job\": 1}"`, `"name":"priority","type":"Number"`)
+	for _, timeout := range []string{"0", "600"} {
 		call(p, "ReceiveMessage&QueueUrl=jobs.fifo&WaitTimeSeconds=20&VisibilityTimeout="+timeout)
 	}
 	contains(t, p.Run("queue show"), "1 received at least three times", "ann since")

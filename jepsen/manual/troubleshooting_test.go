@@ -1,0 +1,13 @@
+package manual_test
+
+import "testing"
+
+func TestTroubleshootingPage(t *testing.T) {
+	p := open(t, "troubleshooting.md")
+	contains(t, p.RunExit("holdfast doctor", 1), "advice: queue 000000000000/orders: no-dead-letter-queue", "0 critical, 0 warning, 1 advice")
+	call(p, "SendMessage&QueueUrl=orders&MessageBody=hello")
+	contains(t, p.Run("status"), "leader", "1 visible")
+	contains(t, p.Run("/trouble"), `"subject":{"type":"queue","account":"000000000000","name":"orders"}`)
+	p.Server("n1").Stop()
+	contains(t, p.Run("wal verify"), "CreateQueue")
+}
