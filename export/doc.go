@@ -3,6 +3,6 @@
 // them. Package importer sends them to a broker.
 //
 // Unlike a snapshot, an export has only what the public API can make again, under the
-// names of that API, so it does not depend on the version of the state. docs/export.md
+// names of that API, so it does not depend on the version of the state. docs/migrating.md
 // describes the format.
 package export

@@ -6,7 +6,7 @@ import "fmt"
 const Format = 1
 
 // ImportHeader marks a request of an import. The broker then accepts what its state can hold,
-// where the API would accept less. docs/export.md lists the differences.
+// where the API would accept less. docs/migrating.md lists the differences.
 const ImportHeader = "X-Holdfast-Import"
 
 // Record is one line: a *Header, *Queue, *Message, *Topic, *Subscription, *Gap or *End.

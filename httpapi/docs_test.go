@@ -14,12 +14,12 @@ func TestDocsListActions(t *testing.T) {
 	refusals := []uintptr{reflect.ValueOf(refusePush).Pointer(), reflect.ValueOf(refuseSandbox).Pointer()}
 	for service, actions := range map[string]map[string]*action{"sqs": sqsActions, "sns": snsActions} {
 		differences := doctable.Column(t, page, service, 2)
-		rows := [][]string{{"action", "here", "how"}}
+		rows := [][]string{{"Action", "Support", "Difference"}}
 		for _, name := range slices.Sorted(maps.Keys(actions)) {
-			here := "as at AWS"
+			here := "same as AWS"
 			switch {
 			case slices.Contains(refusals, reflect.ValueOf(actions[name].run).Pointer()):
-				here = "refused"
+				here = "not supported"
 			case differences[name] != "":
 				here = "differs"
 			}

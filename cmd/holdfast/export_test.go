@@ -33,7 +33,7 @@ func exported(t *testing.T, code int, args ...string) string {
 	return string(data)
 }
 
-// notCarried matches what docs/export.md says that an import does not keep.
+// notCarried matches what docs/migrating.md says that an import does not keep.
 var notCarried = regexp.MustCompile(`(?m)^\{"type":"(export|omitted|end)".*\n|^.*"protocol":"(http|email).*\n|` +
 	`"(message_id|state|sent_ms|available_ms|receive_count|moved_from|sender_id|deduplication_id)":[^,]*,`)
 

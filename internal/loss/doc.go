@@ -4,5 +4,5 @@
 // A [Ledger] is part of the replicated state. raftfsm feeds it the events of sqs and sns. It keeps
 // cluster-wide [Totals], which never decrease, and a [Record] for each queue or topic and [Cause]
 // until [Window] has passed without another drop. Package trouble turns the records into findings.
-// docs/message-loss.md lists every path.
+// docs/guarantees.md lists every path.
 package loss

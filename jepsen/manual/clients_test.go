@@ -14,19 +14,12 @@ import (
 func TestClientsPage(t *testing.T) {
 	p := open(t, "clients.md")
 	aws, checkout := tool.Path(t, "aws"), tool.Checkout(t)
-	markdown, err := os.ReadFile(filepath.Join(checkout, "docs", "clients.md"))
-	must(t, err)
-	program := func(language string) string {
-		_, rest, _ := strings.Cut(string(markdown), "```"+language+"\n")
-		source, _, _ := strings.Cut(rest, "```")
-		return source
-	}
 
 	p.UseAWS(aws)
 	p.Run("holdfast serve")
 	contains(t, p.Run("create-queue"), "/hello")
 	p.StandIn("python", fmt.Sprintf("exec %q", filepath.Join(filepath.Dir(aws), "python"))) // which has boto3
-	contains(t, p.Shell("python <<'END'\n"+program("python")+"END"), "world")
+	contains(t, p.Shell("python <<'END'\n"+sampleProgram(t, "clients.md", "python")+"END"), "world")
 
 	p.Server("n1").Stop() // the environment gives the next one the same ports
 	host, _, _ := strings.Cut(p.Address("127.0.0.1:4566"), ":")
@@ -40,9 +33,22 @@ cd shop; cat > shop_test.go; cp ../holdfast/go.{mod,sum} .; go mod edit -module 
 go() { [[ $* == "mod tidy" ]] || command go "$@"; }
 `
 	user := exec.CommandContext(t.Context(), "bash", "-ec", prepare+p.Take("go test"), "bash", checkout, broker(t))
-	user.Dir, user.Stdin = t.TempDir(), strings.NewReader(program("go"))
+	user.Dir, user.Stdin = t.TempDir(), strings.NewReader(sampleProgram(t, "clients.md", "go"))
 	user.Env = append(os.Environ(), "HOLDFAST_BIN=", "GOPROXY=off", "GOWORK=off")
 	if output, err := user.CombinedOutput(); err != nil || !strings.Contains(string(output), "PASS") {
 		t.Errorf("the user's test: %v\n%s", err, output)
 	}
+
+	p.Run("--cors-origin")
+	p.Server("n1").AwaitReady()
+	contains(t, p.Run("curl"), "Access-Control-Allow-Origin: http://", "ListQueuesResponse")
+	contains(t, p.Shell("curl -sS http://127.0.0.1:4566 -H 'Origin: null' -d Action=ListQueues"), "AccessDenied")
+}
+
+// sampleProgram returns the first block of a page that is fenced as the language.
+func sampleProgram(t *testing.T, page, language string) string {
+	t.Helper()
+	markdown, err := os.ReadFile(filepath.Join(tool.Checkout(t), "docs", page))
+	must(t, err)
+	return submatch(t, "(?s)```"+language+"\n(.*?)```", string(markdown))
 }

@@ -1,22 +1,21 @@
 package manual_test
 
 import (
-	"net/http"
-	"net/http/httptest"
+	"strings"
 	"testing"
 )
 
 func TestTopicsPage(t *testing.T) {
 	p := open(t, "topics.md")
 	useAWS(t, p)
-	serve(p, "hello")
-	contains(t, p.Run("publish"), "news", "goal", `no: the message has "weather"`)
+	serve(p)
+	shown := p.Run("topic publish")
+	contains(t, shown, "news", "goal")
+	if strings.Contains(shown, "rain") {
+		t.Errorf("the filtered message arrived:\n%s", shown)
+	}
+	contains(t, p.Run("topic match"), "filtered", `no match: the message has "weather"`)
 
-	endpoint := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	defer endpoint.Close()
-	p.Replace("WEBHOOK", endpoint.URL)
-	const topic = "arn:aws:sns:us-east-1:000000000000:news"
-	call(p, "Subscribe&TopicArn="+topic+"&Protocol=http&Endpoint=WEBHOOK")
-	p.Replace("2336412f37…", submatch(t, "([0-9a-f]{40,})", p.Shell("holdfast topic subscriptions news")))
-	contains(t, p.Run("confirm-subscription"), topic+":")
+	contains(t, p.Run("ReplayPolicy"), "orders.fifo")
+	contains(t, call(p, "ReceiveMessage&QueueUrl=audit.fifo&WaitTimeSeconds=20"), "first", "Replayed")
 }

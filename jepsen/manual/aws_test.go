@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-func TestLimitsPage(t *testing.T) {
-	p := open(t, "limits.md")
+func TestAWSPage(t *testing.T) {
+	p := open(t, "aws.md")
 	if !testenv.Long() {
 		p.Replace("1000000", "2000")
 	}

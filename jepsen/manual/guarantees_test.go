@@ -2,8 +2,8 @@ package manual_test
 
 import "testing"
 
-func TestRetriesPage(t *testing.T) {
-	p := open(t, "retries.md")
+func TestGuaranteesPage(t *testing.T) {
+	p := open(t, "guarantees.md")
 	serve(p)
 	contains(t, p.Run("settings set"), "send-retry-window is 30s")
 	checkGoTest(t, p)
