@@ -12,9 +12,9 @@ func IAM(e *iam.Error) string {
 }
 
 var iamTexts = map[iam.Reason]string{
-	iam.ReasonOtherRevision:        "The identities were changed meanwhile. Try again.",
+	iam.ReasonOtherRevision:        "The identities were modified concurrently. Try again.",
 	iam.ReasonPanicked:             "The request failed because of an internal error, and nothing was changed.",
-	iam.ReasonOtherMasterKey:       "The secrets were sealed under another master key meanwhile. Try again.",
+	iam.ReasonOtherMasterKey:       "The master key was rotated during the request. Try again.",
 	iam.ReasonQuota:                "Cannot exceed quota for {0}: {1}",
 	iam.ReasonNoSuchAccount:        "The account {0} cannot be found.",
 	iam.ReasonNoSuchUser:           "The user with name {0} cannot be found.",
@@ -28,7 +28,7 @@ var iamTexts = map[iam.Reason]string{
 	iam.ReasonKeyExists:            "The Access Key with id {0} already exists.",
 	iam.ReasonPolicyExists:         "A policy called {0} already exists. Duplicate names are not allowed.",
 	iam.ReasonTokenExists:          "The token {0} already exists.",
-	iam.ReasonDefaultAccount:       "Cannot delete the account {0}, it is the cluster's own.",
+	iam.ReasonDefaultAccount:       "Cannot delete the account {0}, it is the cluster's default account.",
 	iam.ReasonAccountHasIdentities: "Cannot delete the account {0}, must delete its users and policies first.",
 	iam.ReasonAccountHasResources:  "Cannot delete the account {0}, must delete its queues and topics first.",
 	iam.ReasonUserHasKeys:          "Cannot delete entity, must delete access keys first.",

@@ -126,14 +126,14 @@ var snsTexts = map[sns.Reason]string{
 
 	// Functions, jobs and redrives.
 	sns.ReasonBadFunctionARN:    invalid + "Lambda endpoint ARN",
-	sns.ReasonUnknownFunction:   invalid + "Endpoint Reason: Holdfast has no URL for the function {0}; its setting lambda takes NAME=URL",
-	sns.ReasonNoSuchJob:         "Job does not exist",
-	sns.ReasonProtocolHasNoJobs: invalid + "a subscription of {0} has no jobs",
+	sns.ReasonUnknownFunction:   invalid + "Endpoint Reason: Holdfast has no URL for the function {0}; add NAME=URL to the lambda setting",
+	sns.ReasonNoSuchJob:         "Pending delivery does not exist",
+	sns.ReasonProtocolHasNoJobs: invalid + "{0} subscriptions have no pending deliveries",
 	sns.ReasonNoRedrive:         invalid + "no redrive is running",
-	sns.ReasonRedriveFromLive:   invalid + "the subscription whose dead letters are asked for still exists",
+	sns.ReasonRedriveFromLive:   invalid + "the former subscription still exists; unsubscribe it first",
 	sns.ReasonRedrivePending:    invalid + "the subscription is pending confirmation",
 	sns.ReasonNoDeadLetterQueue: invalid + "the subscription has no dead-letter queue, or the queue does not exist",
-	sns.ReasonTooManyRedrives:   invalid + "{0} redrives are running already",
+	sns.ReasonTooManyRedrives:   invalid + "{0} redrives are already running",
 
 	// Endpoints.
 	sns.ReasonUnknownProtocol:     invalid + "Amazon SNS does not support this protocol string: {0}",

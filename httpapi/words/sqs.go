@@ -122,7 +122,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonTooManyActions:       "{0} Actions were found, maximum allowed is {1}.",
 	sqs.ReasonTooManyPrincipals:    "{0} Principals were found, maximum allowed is {1}.",
 	sqs.ReasonPolicyTooLong:        "{0} bytes of policy were found, maximum allowed is {1}.",
-	sqs.ReasonPolicyContended:      "The policy of the queue is being changed by others. Try again.",
+	sqs.ReasonPolicyContended:      "The policy of the queue is being modified concurrently. Try again.",
 
 	// Batches.
 	sqs.ReasonEmptyBatch:      "There should be at least one {0} in the request.",
@@ -197,14 +197,14 @@ var sqsTexts = map[sqs.Reason]string{
 
 	// Changes on a condition, which AWS does not offer.
 	sqs.ReasonQueueDeletedSince:    "The queue was deleted meanwhile. If there is one of this name now, it was made anew.",
-	sqs.ReasonMessageLeftSince:     "Message number {0} has left the queue meanwhile.",
+	sqs.ReasonMessageLeftSince:     "Message number {0} has left the queue since it was listed.",
 	sqs.ReasonMessageReceivedSince: "Message number {0} was received meanwhile.",
 
 	// Moving one message, which AWS does not offer.
 	sqs.ReasonNoSuchMessage:    "The message is not in the queue any more.",
 	sqs.ReasonMessageInFlight:  "The message is in flight: only a visible one can be moved.",
 	sqs.ReasonMessageDelayed:   "The message is delayed: only a visible one can be moved.",
-	sqs.ReasonMessageFarBehind: "Many messages that were never received lie before this one. Some are out of the way now: try again.",
+	sqs.ReasonMessageFarBehind: "Too many unreceived messages precede this one to reach it in one step. Each attempt makes progress, so try again.",
 	sqs.ReasonNoOrigin:         "The message did not come here as a dead letter of another queue: name a destination.",
 	sqs.ReasonOriginGone:       "The queue that the message came from does not exist any more: name a destination.",
 }
