@@ -137,7 +137,7 @@ func TestRules(t *testing.T) {
 		{"full policy", func(w *world) {
 			w.q.Policy = `{"Statement":[` + strings.Repeat(statement+",", 19) + statement + `]}`
 		}, "topic-kept-out q", "21 statements"},
-		{"other region", func(w *world) { w.route.Queue.Region = "us-east-2" }, "subscribed-queue-gone t", "another region"},
+		{"other region", func(w *world) { w.route.Queue.Region = "us-east-2" }, "subscribed-queue-gone t", `"us-east-2", but this cluster's region (--region) is "eu-west-1"`},
 		{"subscription's target gone", func(w *world) { w.route.DeadLetters.Name = "x" }, "dead-letter-queue-gone t", " x MessageRetentionPeriod="},
 		{"too many", func(w *world) { w.topic.Confirmed = 7 }, "not-examined t", "1 of the topic's 7"},
 	} {

@@ -102,7 +102,8 @@ func (r *Report) examineTarget(t *sns.Checkup, route *sns.Route, to sns.QueueARN
 	}
 	switch q := r.queues[queueKey(to)]; {
 	case to.Region != r.facts.Region:
-		note(gone, "is in another region, so messages cannot be delivered to it", false)
+		note(gone, fmt.Sprintf("is in region %q, but this cluster's region (--region) is %q. Use an ARN in the cluster's region",
+			to.Region, r.facts.Region), false)
 	case to.Account != t.Topic.Account || to.Account != route.Owner:
 		// Whether it exists is not for another account to learn.
 		if q == nil || !r.admits(q, r.policyOf(q), t.Topic) {
