@@ -38,8 +38,8 @@ type topicSubscribe struct {
 	topicFlags
 	Topic string `arg:"" complete:"topics" help:"Name or ARN of the topic."`
 	subscriptionChange
-	Queue    string `env:"-" xor:"endpoint" required:"" placeholder:"NAME" help:"Deliver to this existing queue. Its policy is extended to allow the topic if necessary."`
-	Endpoint string `env:"-" xor:"endpoint" required:"" placeholder:"URL" help:"Deliver to this HTTP(S) URL, email address, function ARN or queue ARN. No policy is changed."`
+	Queue    string `env:"-" placeholder:"NAME" help:"Deliver to this existing queue. Its policy is extended to allow the topic if necessary."`
+	Endpoint string `env:"-" placeholder:"URL" help:"Deliver to this HTTP(S) URL, email address, function ARN or queue ARN. No policy is changed."`
 	Protocol string `env:"-" placeholder:"NAME" help:"SNS protocol, such as email-json (default: inferred from the endpoint)."`
 }
 
@@ -84,6 +84,8 @@ func (c *topicSubscribe) Run(out *console) error {
 func (c *topicSubscribe) protocol() (string, error) {
 	scheme, _, isURL := strings.Cut(c.Endpoint, "://")
 	switch arn, isARN := sns.ParseARN(c.Endpoint); {
+	case (c.Queue == "") == (c.Endpoint == ""):
+		return "", usageError("specify either --queue NAME or --endpoint URL")
 	case c.Protocol != "":
 		return c.Protocol, nil
 	case c.Queue != "":
