@@ -12,7 +12,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
@@ -371,14 +370,12 @@ func silences(nodes []nodeStatus) (lines []string) {
 }
 
 func writeStatusRows(w io.Writer, nodes []nodeStatus) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	headings := []string{"node"}
+	rows := []tableRow{{label: "node"}}
 	for _, node := range nodes {
-		headings = append(headings, node.heading())
+		rows[0].cells = append(rows[0].cells, node.heading())
 	}
-	_, _ = fmt.Fprintln(table, strings.Join(headings, "\t"))
 	for _, row := range statusRows {
-		cells, blank := []string{row.name}, true
+		cells, blank := []string{}, true
 		for _, node := range nodes {
 			if node.Status == nil {
 				cells = append(cells, "-")
@@ -388,10 +385,11 @@ func writeStatusRows(w io.Writer, nodes []nodeStatus) error {
 			cells, blank = append(cells, cell), blank && cell == ""
 		}
 		if !blank {
-			_, _ = fmt.Fprintln(table, strings.Join(cells, "\t"))
+			rows = append(rows, tableRow{row.name, cells})
 		}
 	}
-	return flush(table)
+	_, err := io.WriteString(w, fitTable(rows, outputWidth(w)))
+	return err
 }
 
 // sizeText is n bytes in the largest binary unit that it reaches.
