@@ -343,13 +343,13 @@ func (s standing) isLeftOut(a standing) bool { return a.Stage == member && a.Clu
 // leftOutAdvice is what the operator of such a node must know.
 func leftOutAdvice(t peer.Target) string {
 	return "this node has no data from that cluster: if its data directory was moved or is not mounted, stop the node and put the original directory back, " +
-		"never a copy; if the directory is lost, run " + memberCommand(ReplaceMember, t) + ", or see `holdfast recover --help` if a majority of the members have lost their data"
+		"never a copy; if the directory is lost, run " + memberCommandElsewhere(ReplaceMember, t) + ", or see `holdfast recover --help` if a majority of the members have lost their data"
 }
 
 // noMemberAdvice is what the operator of a node must know whose name the cluster does not
 // have.
 func noMemberAdvice(t peer.Target) string {
-	return "to add this node to the cluster, run " + memberCommand(AddMember, t) + "; if it should not join, check its --node and --cluster"
+	return "to add this node to the cluster, run " + memberCommandElsewhere(AddMember, t) + "; if it should not join, check its --node and --cluster"
 }
 
 // names reports whether a node was told of a member of that name.

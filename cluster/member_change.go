@@ -87,9 +87,14 @@ func memberCommand(action MemberAction, t peer.Target) string {
 	return fmt.Sprintf("`holdfast member %s %s`", action, t)
 }
 
+// memberCommandElsewhere is memberCommand for a message of a node that cannot serve the command itself.
+func memberCommandElsewhere(action MemberAction, t peer.Target) string {
+	return memberCommand(action, t) + " with --admin set to another member"
+}
+
 // replaceAdvice is the way back for a member whose data is of no use any more.
 func replaceAdvice(t peer.Target) string {
-	return "start it with an empty data directory and run " + memberCommand(ReplaceMember, t)
+	return "start it with an empty data directory and run " + memberCommandElsewhere(ReplaceMember, t)
 }
 
 func (c MemberChange) target() peer.Target { return peer.Target{Name: c.Name, Address: c.Address} }

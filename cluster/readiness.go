@@ -150,7 +150,7 @@ func (n *Node) unready() []string {
 		reasons = append(reasons, fmt.Sprintf("the leader cannot reach this node at %s, its address in --cluster", n.members.self.Address))
 	}
 	if s, _ := n.members.roster().named(n.config.NodeName); s.id == n.group.id && s.Address != "" && s.Target != n.members.self {
-		reasons = append(reasons, fmt.Sprintf("this node is registered at %s: if it has moved, run %s", s.Address, memberCommand(MoveMember, n.members.self)))
+		reasons = append(reasons, fmt.Sprintf("this node is registered at %s: if it has moved, run %s", s.Address, memberCommandElsewhere(MoveMember, n.members.self)))
 	}
 	return reasons
 }

@@ -83,7 +83,7 @@ func (g *group) noticeRemoval(m membership) {
 
 // removedReason is what a node says that was removed.
 func (n *Node) removedReason() string {
-	return fmt.Sprintf("%s: stop it; to add it again, start it with an empty data directory and run %s", errRemoved, memberCommand(AddMember, n.members.self))
+	return fmt.Sprintf("%s: stop it; to add it again, start it with an empty data directory and run %s", errRemoved, memberCommandElsewhere(AddMember, n.members.self))
 }
 
 // takePart runs the loops of a member until ctx is done or the node is removed. It hangs up on

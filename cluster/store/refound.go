@@ -34,6 +34,7 @@ type Refounded struct {
 	Index    uint64   // of the last entry of the old cluster
 	Time     sqs.Time // of that entry
 	Paused   int      // subscriptions
+	Needs    StartNeeds
 }
 
 // Refound turns the data directory of a node that does not run into that of a single node
@@ -113,7 +114,9 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 		}
 	}
 	result := Refounded{Identity: id, Index: last}
-	machine.View(func(v raftfsm.View) { result.Time, result.Paused = v.Now(), len(v.Topics().Paused()) })
+	machine.View(func(v raftfsm.View) {
+		result.Time, result.Paused, result.Needs = v.Now(), len(v.Topics().Paused()), StartNeedsOf(v)
+	})
 	return result, nil
 }
 

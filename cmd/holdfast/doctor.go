@@ -69,12 +69,18 @@ func (c *doctorQueues) Run(out *console) error {
 }
 
 func (c *doctorQueues) ask(ctx context.Context) (found trouble.Selection, err error) {
-	address := adminURL(c.Admin)
+	address := currentAdmin(ctx, c.Admin)
 	query := url.Values{
 		"account": {c.Account}, "prefix": {c.Prefix}, "only": {c.Only}, "limit": {strconv.Itoa(c.Limit)},
 		"nodes": {strconv.FormatBool(c.nodes)}, "fresh": {"true"}, "admin": {withoutUser(address)},
 	}
 	err = callAdmin(ctx, http.MethodGet, address+"/trouble"+c.query(query), nil, lookTimeout, &found)
+	if responded := currentAdmin(ctx, c.Admin); err == nil && responded != address {
+		// The suggested commands must name an address that works.
+		query.Set("admin", withoutUser(responded))
+		found = trouble.Selection{}
+		err = callAdmin(ctx, http.MethodGet, responded+"/trouble"+c.query(query), nil, lookTimeout, &found)
+	}
 	if isRefusal(err, http.StatusNotFound) {
 		err = errNoFindings
 	}

@@ -41,7 +41,7 @@ func (b *broker) applyIdentities(ctx context.Context, file *identityfile.File, r
 		case err == nil:
 			b.tellApplied(report)
 		case refused:
-			b.log.Error("the --identities file was rejected and nothing was applied: fix the file, then run holdfast identities apply", "err", err)
+			b.log.Error("the --identities file was rejected and nothing was applied: fix the file, then run holdfast identities apply FILE", "err", err)
 		case ctx.Err() == nil && err.Error() != told:
 			told = err.Error()
 			b.log.Warn("--identities not applied yet", "err", err)

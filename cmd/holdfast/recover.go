@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/cluster/recovery"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
 
@@ -30,6 +31,9 @@ func (c *recoverCommand) Run(out *console) error {
 		refusal = fmt.Errorf("%w; nothing was changed", refusal)
 	case !recovery.Needed(chosen):
 		report.Outcome = recoverNeedless
+		if report.needs, err = readStartNeeds(out.ctx, chosen.Dir); err != nil {
+			return fmt.Errorf("%w; nothing was changed", err)
+		}
 	case !chosen.Unfinished:
 		report.Loss = new(recovery.Assess(chosen, others))
 	}
@@ -48,13 +52,21 @@ func (c *recoverCommand) Run(out *console) error {
 		if err != nil {
 			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
 		}
-		report.Outcome, report.ClusterID = recoverDone, made.Identity.ClusterID
+		report.Outcome, report.ClusterID, report.needs = recoverDone, made.Identity.ClusterID, made.Needs
 	}
 	if c.JSON {
 		return errors.Join(refusal, writeJSON(out.stdout, report))
 	}
 	_, err = fmt.Fprint(out.stdout, report.conclusion())
 	return errors.Join(refusal, err)
+}
+
+func readStartNeeds(ctx context.Context, dir string) (needs store.StartNeeds, err error) {
+	err = store.ReadState(ctx, dir, func(v raftfsm.View, _ error) error {
+		needs = store.StartNeedsOf(v)
+		return nil
+	})
+	return needs, err
 }
 
 func (c *recoverCommand) survey(out *console) (folders []store.Folder, err error) {

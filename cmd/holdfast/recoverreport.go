@@ -25,6 +25,8 @@ type recoverReport struct {
 	Folders   []shownFolder  `json:"folders"` // the chosen one first
 	Loss      *recovery.Loss `json:"loss,omitempty"`
 	ClusterID string         `json:"cluster_id,omitempty"` // the new one
+
+	needs store.StartNeeds // of the chosen directory
 }
 
 // shownFolder is a store.Folder as it was found.
@@ -101,7 +103,7 @@ func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 // conclusion says what has become of the chosen folder, and what to do next.
 func (r *recoverReport) conclusion() string {
 	f := r.Folders[0]
-	serve := fmt.Sprintf("  holdfast serve --node %s --data %s --expect-data\n", shellQuote(f.Node), shellQuote(f.Dir))
+	serve := startCommand(f.Node, f.Dir, r.needs)
 	switch r.Outcome {
 	case recoverPossible:
 		return fmt.Sprintf("%q can be recovered. Nothing was changed.\n", f.Dir)

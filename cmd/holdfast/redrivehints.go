@@ -33,7 +33,7 @@ func topicRedriveHint(out *console, address, queue string) string {
 		subscriptions, _ := readSubscriptions(out, topicURL(address, t.Account, t.Name), staleFlag{})
 		for _, s := range subscriptions {
 			if strings.HasSuffix(s.DeadLetterQueue, ":"+q.Account+":"+q.Name) {
-				commands = append(commands, trouble.CommandLine("holdfast", "topic", "redrive", s.ARN, "--admin", withoutUser(adminURL(address))))
+				commands = append(commands, trouble.CommandLine("holdfast", "topic", "redrive", s.ARN, "--admin", withoutUser(currentAdmin(out.ctx, address))))
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"holdfast.internal/cluster/backup"
@@ -114,11 +115,12 @@ func (c *snapshotRestore) Run(out *console) error {
 			Paused    int           `json:"paused"` // subscriptions
 			Backup    backup.Header `json:"backup"`
 		}{made.Identity.ClusterID, c.Node, made.Paused, r.Header}
-		text := fmt.Sprintf("restored %s\nstart the new cluster %s with: holdfast serve --node %s --data %s",
-			backupOrigin(r.Header), answer.ClusterID, c.Node, shellQuote(c.Data))
+		text := fmt.Sprintf("Restored %s.\nStart the new cluster %s with:\n%s",
+			backupOrigin(r.Header), answer.ClusterID, startCommand(c.Node, c.Data, made.Needs))
 		if made.Paused > 0 {
-			text += fmt.Sprintf("\nthe endpoints of %d subscriptions are not called until: holdfast topic resume --all", made.Paused)
+			text += fmt.Sprintf("Deliveries of %d subscriptions are paused. Once the old cluster has stopped, resume them with:\n"+
+				"  holdfast topic resume --all%s\n", made.Paused, localAdminFlag())
 		}
-		return c.tell(out, answer, text)
+		return c.tell(out, answer, strings.TrimSuffix(text, "\n"))
 	})
 }

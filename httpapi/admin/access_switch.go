@@ -48,7 +48,7 @@ func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
 		Deliveries: []StoppedDelivery{}, Accounts: append([]string{}, found.Accounts...), Policies: []string{},
 	}
 	if !effects.Enforced && !found.HasUsers && s.RootKey.ID == "" {
-		effects.Obstacles = append(effects.Obstacles, "there is no root key and no user, so every request would be rejected: start the nodes with --root-access-key, or run holdfast user add")
+		effects.Obstacles = append(effects.Obstacles, "there is no root key and no user, so every request would be rejected: start the nodes with --root-access-key, or run holdfast user add NAME")
 	}
 	for _, t := range found.Targets {
 		arn := sns.TopicARN(settings.Region, t.Subscription.Topic) + ":" + t.Subscription.ID.String()

@@ -1,0 +1,20 @@
+package store
+
+import "holdfast.internal/raftfsm"
+
+// StartNeeds lists the keys that a node needs in addition to its data directory.
+type StartNeeds struct {
+	MasterKey string // fingerprint of the key that encrypts the secrets; empty if none does
+	// RootKey is set if authentication is enforced and either no user exists or an operator has
+	// subscriptions to resume.
+	RootKey bool
+}
+
+// StartNeedsOf returns what a node with that state needs.
+func StartNeedsOf(v raftfsm.View) StartNeeds {
+	enforced := v.Settings().Access == raftfsm.PoliciesEnforce
+	return StartNeeds{
+		MasterKey: v.Identities().MasterKey(),
+		RootKey:   enforced && (!v.Identities().HasUsers() || len(v.Topics().Paused()) > 0),
+	}
+}
