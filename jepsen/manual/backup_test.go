@@ -16,8 +16,13 @@ func TestBackupPage(t *testing.T) {
 
 	p.Shell("holdfast settings set purge-wait 17s")
 	contains(t, p.Run("snapshot save"), "saved today.backup", "\nok")
-	contains(t, p.Run("snapshot restore"), "start the new cluster")
+	contains(t, p.Run("snapshot restore"), "Start the new cluster")
 	p.Server("n1").AwaitReady()
 	contains(t, p.Run("topic resume"), "0 resumed")
 	contains(t, p.Shell("holdfast settings get --admin 127.0.0.1:5567"), "17s", p.Address("127.0.0.1:5566"))
+	old.Kill()
+	p.Server("n1").Kill()
+
+	recoverFromQuorumLoss(t, p)
+	contains(t, p.RunExit("--expect-data", 7), p.Path("/mnt/not-mounted"))
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -11,6 +12,8 @@ func TestClusterPage(t *testing.T) {
 	p := open(t, "cluster.md")
 	p.UseAWS(tool.Path(t, "aws"))
 	checkOut(t, p)
+	runSecureCluster(t, p)
+
 	p.Replace("-base 9100", fmt.Sprint("-base ", freeTrialBase(t)))
 	trial := p.Start("make cluster")
 	defer trial.Stop()
@@ -18,6 +21,10 @@ func TestClusterPage(t *testing.T) {
 	awaitOutput(p, "holdfast queue list --admin 127.0.0.1:9010", "hello")
 	trial.Stop()
 
+	changeMembership(t, p)
+}
+
+func runSecureCluster(t *testing.T, p *manual.Page) {
 	p.Run("cert ca")
 	p.Run("--config cluster.yaml")
 	awaitOutput(p, "holdfast status --admin 127.0.0.1:4567,127.0.0.2:4567,127.0.0.3:4567", "leader")
@@ -27,10 +34,14 @@ func TestClusterPage(t *testing.T) {
 	p.Shell("rm -r n3-data")
 	p.Server("n3").Start()
 	awaitOutput(p, "holdfast status --admin 127.0.0.1:4567,127.0.0.2:4567", "n3 down") // it may have led
-	p.Run("member replace")
+	p.Shell("holdfast member replace n3=127.0.0.3:4568")
 	p.Server("n1").Kill()
 	awaitOutput(p, "holdfast queue list --admin 127.0.0.3:4567", "orders")
+	p.Server("n2").Kill()
+	p.Server("n3").Kill()
 
 	contains(t, p.Run("--listen 10.0.0.1"), p.Address("10.0.0.1:4566"))
 	awaitOutput(p, "curl -sS http://10.0.0.1:4567/status", "no cluster yet")
+	p.Server("n1").Kill()
+	p.Shell("unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY; export HOLDFAST_ADMIN=127.0.0.1:4567")
 }

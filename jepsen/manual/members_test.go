@@ -4,17 +4,19 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"holdfast.internal/jepsen/manual"
 )
 
-func TestMembers(t *testing.T) {
-	p := open(t, "members.md")
+// changeMembership runs the membership sections of cluster.md.
+func changeMembership(t *testing.T, p *manual.Page) {
 	expectRefusal := func(command, reason string) {
 		t.Helper()
 		if said, code := p.Try(command); code != 1 || !strings.Contains(said, reason) {
 			t.Fatalf("%s: got exit code %d, want a refusal with %q:\n%s", command, code, reason, said)
 		}
 	}
-	p.Run("cert ca")
+	p.Run("--data /srv/n1")
 	p.Server("n1").AwaitReady()
 	p.Shell("holdfast settings set inflight-limit 777")
 	expectRefusal("holdfast member add n2=10.0.0.2:4568", "--cluster")

@@ -31,10 +31,9 @@ func recoveryGet(t *testing.T, target string) string {
 	return string(answer)
 }
 
-// Two of three disks are lost.
-func TestRecoveryPage(t *testing.T) {
-	p := open(t, "recovery.md")
-	p.Shell("mkdir /mnt; holdfast cert ca; for n in n1 n2 n3; do holdfast cert node $n; done")
+// recoverFromQuorumLoss runs that section of backup.md after the loss of two of three disks.
+func recoverFromQuorumLoss(t *testing.T, p *manual.Page) {
+	p.Shell("rm -r /var/lib/holdfast; holdfast cert ca; for n in n1 n2 n3; do holdfast cert node $n; done")
 	var sent []string
 	send := func(node, body string) {
 		p.Server(node).AwaitReady()
@@ -79,6 +78,4 @@ func TestRecoveryPage(t *testing.T) {
 	p.Server("n1").Kill()
 	send("n2", "without the survivor")
 	contains(t, recoveryGet(t, p.Server("n2").API+"/000000000000/q?Action=ReceiveMessage&MaxNumberOfMessages=10"), sent...)
-
-	contains(t, p.RunExit("--expect-data", 7), p.Path("/mnt/not-mounted"))
 }
