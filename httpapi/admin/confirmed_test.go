@@ -99,6 +99,7 @@ func TestKeyIsOfOneCallerAndQueue(t *testing.T) {
 func TestTopicsOfOtherAccountsAreWithheld(t *testing.T) {
 	got := decode[admin.QueueTopics](t, sharedPort{port: newPort(t)}.serve("boss", "GET /queues/"+own+"/q/topics"))
 	want := admin.QueueTopics{Topics: []admin.QueueTopic{{Account: own, Name: "ours", DeadLetters: true}}, Withheld: 1}
+	want.DeadLetterSubscriptions = []string{"arn:aws:sns:us-east-1:" + own + ":ours:00000000-0000-0000-0000-000000000000"}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -13,6 +13,9 @@ type QueueTopics struct {
 	Topics     []QueueTopic `json:"topics"`
 	Withheld   int          `json:"withheld"`   // topics that the caller may not read
 	Incomplete bool         `json:"incomplete"` // a topic has more subscriptions than were looked at
+
+	// DeadLetterSubscriptions are the ARNs of the subscriptions to Topics that use the queue as their dead-letter queue.
+	DeadLetterSubscriptions []string `json:"dead_letter_subscriptions,omitempty"`
 }
 
 // QueueTopic is one of QueueTopics.
@@ -41,6 +44,12 @@ func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 			answer.Withheld++
 		default:
 			answer.Topics = append(answer.Topics, topic)
+			for _, route := range t.Routes {
+				if route.DeadLetters == arn {
+					subscription := subscriptionARN(arn.Region, sns.SubscriptionKey{Topic: t.Topic, ID: route.Subscription})
+					answer.DeadLetterSubscriptions = append(answer.DeadLetterSubscriptions, subscription)
+				}
+			}
 		}
 	}
 	s.answer(w, answer)

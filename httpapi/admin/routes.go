@@ -27,6 +27,7 @@ func (s *server) nodeRoutes() []route {
 		{"GET /cluster", "GetCluster", monitors, s.getCluster},
 		{"GET /digest", "GetDigest", monitors, s.getDigest},
 		{"GET /trouble", "ListFindings", readers(queryAccount), s.getTrouble},
+		{"GET /history", "GetTotalHistory", readers(queryAccount), s.whenReady(s.getTotalHistory)},
 		{"GET /tasks", "ListRunningTasks", readers(ownAccount), s.whenReady(s.getRunningTasks)},
 		{"GET /caller", "GetCaller", anyCaller, s.whenReady(s.getCaller)},
 		{"POST /sign-in-codes", "CreateSignInCode", visitors, s.wantJSON(s.postSignInCode)},

@@ -11,6 +11,7 @@ import (
 // clusterData is the dot of cluster.html.
 type clusterData struct {
 	admin.Cluster
+	Findings   []findingRow
 	Settings   map[string]string
 	Overrides  map[string]string // by setting: its effective value, where that differs
 	NoSettings string            // why they are not shown
@@ -25,6 +26,7 @@ func clusterPage(v *visit) error {
 	if err := v.get("/cluster", &c.Cluster); err != nil {
 		return err
 	}
+	c.Findings = v.findingRows(c.Cluster.Findings)
 	err := v.may(http.MethodGet, "/settings") // a denial would go to the audit log
 	if err == nil {
 		err = v.get("/settings", &c.Settings)

@@ -52,16 +52,16 @@ func (n oneOfThree) Status() cluster.Status {
 
 func TestMayIRestartOne(t *testing.T) {
 	s := newSite(t)
-	s.get("/cluster").want(200, "Not without a pause", "purge-wait", "holdfast settings set")
+	s.get("/cluster").want(200, "A restart causes downtime", "purge-wait", "holdfast settings set")
 	n2 := cluster.Report{Name: "n2", Ready: true} // of an older program
 	s.serve(s.newPort(withReports(n2, cluster.Report{Name: "n3", Ready: true})))
-	s.get("/cluster").want(200, "Yes, one at a time")
+	s.get("/cluster").want(200, "can be restarted one at a time")
 	s.serve(s.newPort(withReports(n2, cluster.Report{Name: "n3"})))
-	s.get("/cluster").want(200, "restart none now", "n3 is not ready")
-	s.get("/").want(200, "Trouble with 1 node", "not-ready")
+	s.get("/cluster").want(200, "Do not restart any node now", "n3 is not ready")
+	s.get("/").want(200, "Problems with 1 node", "not-ready")
 	s.serve(s.newPort(withReports(n2)))
-	s.get("/cluster").want(200, "restart none now", "n3 is down")
-	s.get("/").want(200, "Trouble with 1 node", "member-down", "Restart it with its data", "n1, which shows this page", "2 / 3").lacks("No majority")
+	s.get("/cluster").want(200, "Do not restart any node now", "n3 is down")
+	s.get("/").want(200, "Problems with 1 node", "member-down", "Restart it with its data", "This node (n1) is ready", "2 / 3").lacks("No quorum")
 }
 
 func TestTroubleOfAnotherMemberShows(t *testing.T) {
@@ -70,8 +70,8 @@ func TestTroubleOfAnotherMemberShows(t *testing.T) {
 		Certificates: []admin.Certificate{{Name: "peer", NotAfter: time.Now().Add(250 * time.Hour), State: admin.CertificateExpiring}},
 	})
 	s := newSite(t, withReports(cluster.Report{Name: "n2", Ready: true, Body: body}, cluster.Report{Name: "n3", Ready: true}))
-	s.get("/").want(200, "Trouble with 1 node", "sends-held", "holdfast cert renew n2")
-	s.get("/cluster").want(200, "sends held: disk", "10 days left", "no space left")
+	s.get("/").want(200, "Problems with 1 node", "sends-held", "holdfast cert renew n2")
+	s.get("/cluster").want(200, "backpressure: disk", "10 days left", "no space left")
 	s.wantPollToFit("/cluster")
 }
 
@@ -84,8 +84,8 @@ func TestWithoutALeader(t *testing.T) {
 	s.get("/").want(503, "the root key works without a leader", "Sign in with another key")
 
 	const band = `<p id="not-ready"><strong>`
-	s.get(s.signInLink()).want(200, band, "It is the broker", "were not examined").lacks("orders")
-	s.post("/sign-in", rootForm("")).want(200, band, "Trouble with 3 nodes", "orders", "No majority", `"outage">1 min<`, "Bring back 1 of")
+	s.get(s.signInLink()).want(200, band, "not serving requests", "were not checked").lacks("orders")
+	s.post("/sign-in", rootForm("")).want(200, band, "Problems with 3 nodes", "orders", "No quorum", `"outage">1 min<`, "Restore 1 of")
 	s.get("/cluster").want(200, `href="http://n2.example:4567/console/"`)
 	s.poll("/").want(200, `"not_ready":"no leader"`)
 }

@@ -9,6 +9,8 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
+var errNoPage = refusef(http.StatusNotFound, "this page does not exist")
+
 func refusef(status int, format string, args ...any) error {
 	return &admin.RouteError{Status: status, Text: fmt.Sprintf(format, args...)}
 }
@@ -29,7 +31,7 @@ func noSuchPage(v *visit) error {
 	if path, ok := strings.CutSuffix(v.path(), "/"); ok && v.request.Method == http.MethodGet {
 		return v.redirect(path)
 	}
-	return refusef(http.StatusNotFound, "there is no such page")
+	return errNoPage
 }
 
 // failure is the dot of error.html.
@@ -55,7 +57,7 @@ func (v *visit) fail(err error) {
 	refusal, ok := errors.AsType[*admin.RouteError](err)
 	if !ok {
 		v.server.Logger.Error("console page failed", "page", v.request.Pattern, "err", err)
-		refusal = &admin.RouteError{Status: http.StatusInternalServerError, Text: "the page could not be made; the log of the node has the cause"}
+		refusal = &admin.RouteError{Status: http.StatusInternalServerError, Text: "the page could not be rendered; see the node's log for the cause"}
 	}
 	shown := *refusal
 	shown.OutcomeUnknown = shown.OutcomeUnknown && v.request.Method == http.MethodPost

@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"net/http"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/trouble"
@@ -11,15 +12,17 @@ import (
 func findingsPage(v *visit) error {
 	only, title, limit := "trouble", "Findings", admin.MaxFindings
 	if v.request.FormValue("only") == "advice" {
-		only, title, limit = "advice", "Advice", 100 // nearly every queue may have some
+		only, title, limit = "advice", "Recommendations", 100 // nearly every queue may have some
 	}
-	data := struct {
-		Title string
-		trouble.Selection
-	}{Title: title}
-	if err := v.get(fmt.Sprintf("/trouble?nodes=false&only=%s&limit=%d", only, limit), &data.Selection); err != nil {
+	var found trouble.Selection
+	if err := v.get(fmt.Sprintf("/trouble?nodes=false&only=%s&limit=%d", only, limit), &found); err != nil {
 		return err
 	}
+	data := struct {
+		Title    string
+		Findings []findingRow
+		More     int
+	}{title, v.findingRows(found.Findings), found.More}
 	return v.render(view{Template: "findings.html", Title: title, Section: "overview", Crumbs: []crumb{{"Overview", "/"}}, Data: data})
 }
 
@@ -32,4 +35,49 @@ func subjectPath(s trouble.Subject) string {
 		return pathOf("topics", s.Account, s.Name)
 	}
 	return "/cluster"
+}
+
+// findingRow is a finding as the template "findings" shows it.
+type findingRow struct {
+	trouble.Finding
+	Age string
+	Key string  // identifies the row in polls; empty if it is not updated
+	Fix *action // nil unless the console can fix the problem for this visitor
+}
+
+func (v *visit) findingRows(findings []trouble.Finding) []findingRow {
+	rows := make([]findingRow, len(findings))
+	for i, f := range findings {
+		rows[i] = findingRow{Finding: f, Age: age(v.session.NowMS - f.SinceMS)}
+		if fix := v.fixFor(f); fix.Path != "" && fix.Denied == nil {
+			rows[i].Fix = &fix
+		}
+	}
+	return rows
+}
+
+// fixFor returns the form that fixes a finding, or the zero action.
+func (v *visit) fixFor(f trouble.Finding) action {
+	account, name := f.Subject.Account, f.Subject.Name
+	switch q := (queueRef{account, name}); string(f.Subject.Type) + " " + f.Kind {
+	case "queue dead-letters", "queue move-task-failed":
+		return action{Label: "Start DLQ redrive", Path: q.Path("redrive"), Denied: v.may(http.MethodPost, q.Path("redrive"))}
+	case "queue expiring", "queue topic-kept-out", "queue dead-letter-queue-gone", "queue short-visibility",
+		"queue few-receives", "queue size-limit", "queue not-encrypted", "queue no-dead-letter-queue":
+		fix := v.editQueueButton(q)
+		fix.Label = "Edit queue"
+		return fix
+	case "topic not-encrypted":
+		fix := v.editTopicButton(account, name)
+		fix.Label = "Edit topic"
+		return fix
+	case "topic subscribed-queue-gone":
+		fix := queueCreation.button(v)
+		fix.Path, fix.Primary = "/queues/create"+viewQuery{"account": account}.With(), false
+		return fix
+	case "topic dead-letter-queue-gone", "topic no-subscription-dead-letter-queue":
+		denied := v.mayCall("sns:SetSubscriptionAttributes", account, name)
+		return action{Label: "Edit subscriptions", Path: subjectPath(f.Subject) + "#subscriptions", Denied: denied}
+	}
+	return action{}
 }

@@ -33,7 +33,7 @@ type plotRow struct {
 	Cells []string
 }
 
-// history reads the last hours of the queue or topic at a path.
+// history reads the last hours of the queue or topic at a path, or of all queues for an empty path.
 func (v *visit) history(path string) (*charts, error) {
 	var c charts
 	if err := v.get(path+"/history", &c.History); err != nil {
@@ -43,6 +43,15 @@ func (v *visit) history(path string) (*charts, error) {
 	c.Axis = chart.NewAxis(slices.Min(times), slices.Max(times))
 	c.Marks = slices.DeleteFunc(c.Marks, func(m admin.Mark) bool { return m.AtMS < c.Axis.From })
 	return &c, nil
+}
+
+// latest is the most recent value of a metric that counts things.
+func (c *charts) latest(metric string) string {
+	values := c.Metrics[metric]
+	if len(values) == 0 || values[len(values)-1] == nil {
+		return noFigure
+	}
+	return number(int64(*values[len(values)-1]))
 }
 
 // Counts plots metrics, each followed by its label, that are numbers of things.

@@ -17,7 +17,7 @@ func TestPageOfTopicsIsSmall(t *testing.T) {
 		t.Errorf("the page has %d bytes", len(page.HTML))
 	}
 	s.wantPollToFit("/topics")
-	s.get("/search?q=EVENTS").want(200, "101 topics, the first 100")
+	s.get("/search?q=EVENTS").want(200, "101 topics (showing the first 100)")
 }
 
 func TestRouteOfTopicsComesInPages(t *testing.T) {

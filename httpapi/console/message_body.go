@@ -165,7 +165,7 @@ func decodedFile(v *visit) error {
 	b := v.body(m)
 	last := b.Layers[b.Last()]
 	if b.Damage != "" || last.Stopped != "" {
-		return refusef(http.StatusUnprocessableEntity, "this body cannot be decoded here: download it as it is")
+		return refusef(http.StatusUnprocessableEntity, "the console cannot decode this body; download the raw body instead")
 	}
 	v.w.Header().Set("Content-Disposition", `attachment; filename="`+m.MessageID+`.decoded"`)
 	v.send(http.StatusOK, "application/octet-stream", last.Content)

@@ -56,9 +56,9 @@ func TestSignatureOfAnEnvelope(t *testing.T) {
 	s.await("both copies", func() bool { return len(q.peek()) == 2 })
 	for _, m := range q.peek() {
 		c, id := q.content(m)
-		s.get(q.path+"/messages/"+id).want(200, ">holds<", "topics/"+ownAccount+"/events", "<code>pay 1</code>")
-		q.show(strings.Replace(string(c.Body), "pay 1", "pay 9", 1)).want(200, "does not hold")
-		q.show(strings.Replace(string(c.Body), ".pem", "0.pem", 1)).want(200, "not one of this cluster")
+		s.get(q.path+"/messages/"+id).want(200, ">valid<", "topics/"+ownAccount+"/events", "<code>pay 1</code>")
+		q.show(strings.Replace(string(c.Body), "pay 1", "pay 9", 1)).want(200, ">invalid<")
+		q.show(strings.Replace(string(c.Body), ".pem", "0.pem", 1)).want(200, "does not belong to this cluster")
 	}
 }
 

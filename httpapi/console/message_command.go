@@ -33,7 +33,7 @@ func messageCommand(v *visit) error {
 		return err
 	}
 	if m.Error != "" || m.BodyBase64 {
-		return refusef(http.StatusConflict, "the body is no text that could be sent")
+		return refusef(http.StatusConflict, "the body is binary or corrupt, so it cannot be sent from a command line")
 	}
 	input, err := json.Marshal(newSendInput(v.queueURL(parseQueueRef(cmp.Or(m.MovedFrom, q.String()))), &m))
 	if err != nil {
@@ -41,7 +41,7 @@ func messageCommand(v *visit) error {
 	}
 	argument := trouble.PrintableJSON(input)
 	if len(argument) > maxArgument {
-		return refusef(http.StatusConflict, "the message is too large for a command line: download its body")
+		return refusef(http.StatusConflict, "the message is too large for a command line; download the body instead")
 	}
 	line := trouble.CommandLine("aws", "--endpoint-url", v.session.APIURL, "--region", v.session.Region, "sqs", "send-message", "--cli-input-json", argument)
 	v.send(http.StatusOK, "text/plain; charset=utf-8", []byte(line))

@@ -14,10 +14,10 @@ func TestMessageIsFollowedWhereverItMoves(t *testing.T) {
 	dead := s.queue("dead")
 	orders := dead.source("orders")
 	id := orders.send("an apple", "MessageAttributes", secretAttribute)
-	s.click(s.get(orders.page), id[:8]).want(200, "an apple", "secret⟨U+202E⟩", `"receives">0<`).lacks("Move back")
+	s.click(s.get(orders.page), id[:8]).want(200, "an apple", "secret⟨U+202E⟩", `"receives">0<`).lacks("Redrive")
 
 	orders.fail(2)
-	letter := s.click(s.get(orders.page+"/messages/"+id).want(404, "has moved"), "Open the dead letter")
+	letter := s.click(s.get(orders.page+"/messages/"+id).want(404, "has moved"), "View message")
 	letter.want(200, "an apple", "/move?incarnation=1&message=1:"+id)
 
 	s.do("POST", s.admin+dead.page+"/redrive", `{"message_id":"`+id+`"}`, "Content-Type", "application/json").want(200)
@@ -25,7 +25,7 @@ func TestMessageIsFollowedWhereverItMoves(t *testing.T) {
 	s.click(timeline, "visible in orders").want(200, "an apple")
 
 	orders.call("DeleteQueue")
-	s.click(s.get(orders.page+"/messages/"+id).want(404, "no such queue"), "Timeline").want(200, "in no queue now")
+	s.click(s.get(orders.page+"/messages/"+id).want(404, "no such queue"), "Timeline").want(200, "no longer in any queue")
 }
 
 func TestMessageInFlightCannotBeDeleted(t *testing.T) {
@@ -44,7 +44,7 @@ func TestContentsTakeTheRightToReceive(t *testing.T) {
 
 	s.signInAs(ownAccount, "holdfast:Read")
 	for _, path := range []string{q.page, message} {
-		s.get(path).want(200, id, "you lack sqs:ReceiveMessage", "<button disabled>", "holdfast:Admin").lacks("secret")
+		s.get(path).want(200, id, "requires the sqs:ReceiveMessage permission", "<button disabled>", "holdfast:Admin").lacks("secret")
 	}
 	s.get(q.page+"?text=secr").want(200, "cannot be listed").lacks(id)
 	s.get(message + "/body").want(403)

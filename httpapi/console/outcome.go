@@ -1,7 +1,6 @@
 package console
 
 import (
-	"net/http"
 	"net/url"
 	"strconv"
 
@@ -12,8 +11,8 @@ import (
 
 // outcomeTitles has the kinds of outcome.
 var outcomeTitles = map[string]string{
-	"sent": "Sent", "duplicate": "Not stored again", "moved": "Moved", "discarded": "Deleted",
-	"started": "Move started", "purged": "Purged", "deleted": "Queue deleted",
+	"sent": "Message sent", "duplicate": "Duplicate message", "moved": "Messages redriven", "discarded": "Messages deleted",
+	"started": "Redrive started", "purged": "Queue purged", "deleted": "Queue deleted",
 }
 
 // outcome is what a change has done. All of it travels in the URL, so any node can show it.
@@ -42,7 +41,7 @@ func outcomePage(v *visit) error {
 	q, title := v.queueRef(), outcomeTitles[o.Kind]
 	_, isID := admin.ParseMessageID(o.MessageID)
 	if title == "" || !isDigits(o.Index) || !isDigits(q.Account) || !sqs.ValidQueueName(q.Name) || o.MessageID != "" && !isID {
-		return refusef(http.StatusNotFound, "there is no such page")
+		return errNoPage
 	}
 	page := q.subview("outcome.html", title, struct {
 		outcome

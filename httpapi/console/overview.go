@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -22,7 +23,7 @@ type overview struct {
 	Ready      bool
 	Unexamined string // why nothing is known of queues and topics
 
-	Findings []keyedFinding
+	Findings []findingRow
 	Unlisted int
 	Severity trouble.Severity            // the worst; empty without findings
 	troubled map[trouble.SubjectType]int // how many subjects are listed
@@ -32,14 +33,12 @@ type overview struct {
 	Tasks      []admin.RunningTask
 	NoQueues   bool
 	FirstQueue string // the command that makes one
+	Create     action
+
+	History        *charts
+	queues, topics int // counted only for a user
 
 	cells map[string]string
-}
-
-// keyedFinding is one that polls can tell from the others.
-type keyedFinding struct {
-	trouble.Finding
-	Key string
 }
 
 // overviewPage has the findings that `holdfast status` ends with: those on all nodes, and those
@@ -49,6 +48,7 @@ func overviewPage(v *visit) error {
 		Ready:      len(v.session.NotReady) == 0,
 		FirstQueue: trouble.CommandLine("aws", "--endpoint-url", v.session.APIURL, "--region", v.session.Region, "sqs", "create-queue", "--queue-name", "hello"),
 	}
+	o.Create = queueCreation.button(v)
 	var findings []trouble.Finding
 	if v.seesCluster() {
 		if err := v.get("/cluster", &o.Cluster); err != nil {
@@ -63,9 +63,11 @@ func overviewPage(v *visit) error {
 		return err
 	}
 	o.Unlisted, o.Advice = found.More, found.Counts[trouble.Advice]
-	o.list(append(findings, found.Findings...))
+	findings = append(findings, found.Findings...)
+	trouble.Sort(findings)
+	o.list(v.findingRows(findings))
 
-	values := o.live(v.session.NowMS)
+	values := o.live()
 	o.cells = values.Cells
 	title := "Overview"
 	if n := len(o.Findings) + o.Unlisted; n > 0 {
@@ -90,18 +92,33 @@ func (o *overview) readQueues(v *visit) (found trouble.Selection, err error) {
 		}
 		o.NoQueues = total == 0
 	}
-	return found, v.get("/tasks", &o.Tasks)
+	return found, cmp.Or(o.readTotals(v), v.get("/tasks", &o.Tasks))
 }
 
-func (o *overview) list(findings []trouble.Finding) {
-	trouble.Sort(findings)
+// readTotals reads the charts and, for a user, what the cluster's status would provide.
+func (o *overview) readTotals(v *visit) (err error) {
+	if o.Cluster != nil && v.polled() {
+		return nil
+	}
+	if o.History, err = v.history(""); err != nil || o.Cluster != nil {
+		return err
+	}
+	if o.queues, _, err = v.getPage("/queues?limit=1", nil); err != nil {
+		return err
+	}
+	o.topics, _, err = v.getPage("/topics?limit=1", nil)
+	return err
+}
+
+func (o *overview) list(findings []findingRow) {
 	o.troubled = map[trouble.SubjectType]int{}
 	seen := map[trouble.Subject]int{}
 	for _, f := range findings {
 		if seen[f.Subject]++; seen[f.Subject] == 1 {
 			o.troubled[f.Subject.Type]++
 		}
-		o.Findings = append(o.Findings, keyedFinding{f, fmt.Sprintf("%s %s %d", f.Subject, f.Kind, seen[f.Subject])})
+		f.Key = fmt.Sprintf("%s %s %d", f.Subject, f.Kind, seen[f.Subject])
+		o.Findings = append(o.Findings, f)
 	}
 	if len(findings) > 0 {
 		o.Severity = findings[0].Severity
@@ -116,13 +133,13 @@ func (o *overview) VerdictKey() string {
 	return fmt.Sprint("verdict ", o.Ready, o.Unexamined != "", o.Unlisted > 0, o.Advice > 0, o.NoQueues)
 }
 
-func (o *overview) live(nowMS int64) live {
+func (o *overview) live() live {
 	l := live{
 		Rows:  []string{o.VerdictKey()},
-		Cells: map[string]string{"unlisted": number(o.Unlisted), "advice": plural(o.Advice, "piece")},
+		Cells: map[string]string{"unlisted": number(o.Unlisted), "advice": plural(o.Advice, "recommendation")},
 	}
 	for _, f := range o.Findings {
-		l.add(f.Key, map[string]string{"text": f.Text, "age": age(nowMS - f.SinceMS)})
+		l.add(f.Key, map[string]string{"text": f.Text, "age": f.Age})
 	}
 	for _, t := range o.Tasks {
 		l.add(t.TaskID, map[string]string{"moved": number(t.Moved), "status": t.Status})
@@ -143,6 +160,9 @@ func (o *overview) live(nowMS int64) live {
 		for key, n := range map[string]int{"queues": t.Queues, "visible": t.Visible, "in-flight": t.InFlight, "topics": t.Topics, "jobs": t.JobsWaiting} {
 			l.Cells[key] = number(n)
 		}
+	} else {
+		l.Cells["queues"], l.Cells["topics"] = number(o.queues), number(o.topics)
+		l.Cells["visible"], l.Cells["in-flight"] = o.History.latest("visible"), o.History.latest("in_flight")
 	}
 	return l
 }

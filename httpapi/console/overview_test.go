@@ -33,7 +33,7 @@ func (s *site) wantPollToFit(path string) {
 
 func TestOverviewOfAFreshNode(t *testing.T) {
 	s := newSite(t)
-	s.get("/").want(200, "All is well", "this port asks nobody", "--endpoint-url "+s.api).lacks(`class="findings"`)
+	s.get("/").want(200, "No problems found", "Authentication disabled", "--endpoint-url "+s.api).lacks(`class="findings"`)
 	s.wantPollToFit("/")
 }
 
@@ -51,20 +51,20 @@ func TestOverviewOfDeadLetters(t *testing.T) {
 	for range 10 {
 		s.sqs("SendMessageBatch", map[string]any{"QueueUrl": dead, "Entries": entries})
 	}
-	s.get("/").want(200, "Trouble with 1 queue", "nodes of the broker are well", `href="./queues/`+ownAccount+`/orders-dead"`, "since <time", "holdfast queue").
-		lacks("move tasks")
+	s.get("/").want(200, "Problems with 1 queue", "All nodes are healthy", `href="./queues/`+ownAccount+`/orders-dead"`, "since <time", "holdfast queue").
+		lacks("redrive tasks")
 	s.wantPollToFit("/")
 	s.get("/findings?only=advice").want(200, "few-receives")
 
 	s.sqs("StartMessageMoveTask", map[string]any{"SourceArn": arn + "-dead", "DestinationArn": arn, "MaxNumberOfMessagesPerSecond": 1})
 	s.skip(3 * time.Second)
-	s.get("/").want(200, "Running move tasks", " of 100")
+	s.get("/").want(200, "Running redrive tasks", " of 100")
 
 	s.signInAs(ownAccount, "holdfast:Read")
-	s.get("/").want(200, "Running move tasks").lacks("Members ready", "./cluster")
+	s.get("/").want(200, "Running redrive tasks").lacks("Nodes ready", "./cluster")
 	s.get("/cluster").want(403)
 	s.signInAs("222222222222", "*")
-	s.get("/").want(200, "All is well", "of your account").lacks("orders")
+	s.get("/").want(200, "No problems found", "in your account").lacks("orders")
 	s.signInAs(ownAccount, "sqs:*")
 	s.get("/").want(403, "holdfast:Read").lacks("orders")
 }
@@ -76,6 +76,25 @@ func TestOverviewOfMuchTrouble(t *testing.T) {
 		s.sqs("SendMessage", map[string]any{"QueueUrl": queue, "MessageBody": "x"})
 	}
 	s.skip(time.Hour)
-	s.get("/").want(200, "<title>27 findings", "Trouble with at least 25 queues", ">2</span> more")
+	s.get("/").want(200, "<title>27 findings", "Problems with at least 25 queues", ">2</span> more")
 	s.get("/findings").want(200, "q00", "q26")
+}
+
+func TestOverviewTotalsAndFixesDependOnTheVisitor(t *testing.T) {
+	s := newSite(t)
+	orders := s.queue("dead").source("orders")
+	orders.send("x")
+	orders.fail(2)
+	s.submit(s.get("/queues/create"), "Name", "other", "Account", "222222222222").want(200)
+	s.confirm(s.get("/queues/222222222222/other/send"), "body", "x").want(200)
+	s.skip(time.Minute)
+	s.get("/").want(200, "Throughput (messages/s), on a scale", ">Start DLQ redrive</a>")
+	s.get("/findings?only=advice").want(200, `/orders/edit">Edit queue</a>`)
+	s.state("/history").want(200, `"visible":[2]`)
+	s.state("/history?account=222222222222").want(200, `"visible":[1]`)
+
+	s.signInAs(ownAccount, "holdfast:Read")
+	s.get("/").want(200, "Throughput (messages/s), on a scale", `"queues">2<`, `"visible">1<`, "dead-letters").lacks("Start DLQ redrive")
+	s.get("/findings?only=advice").want(200, "few-receives").lacks("Edit queue")
+	s.wantPollToFit("/")
 }

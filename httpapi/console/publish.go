@@ -62,12 +62,12 @@ func publishOne(v *visit) error {
 
 // renderPublish shows a problem of the message above the form, which keeps what was typed.
 func (v *visit) renderPublish(p publishView) error {
-	status, title := statusOf(p.Problem), "Publish a message"
+	status, title := statusOf(p.Problem), "Publish message"
 	if status >= http.StatusInternalServerError {
 		return p.Problem
 	}
 	if p.Trial {
-		title = "Try a message"
+		title = "Dry run"
 	}
 	p.Form, p.Key = v.request.PostForm, rand.Text()
 	page := p.subview("publish.html", title, p)

@@ -43,7 +43,7 @@ func (w wipe) show(v *visit, problem error) error {
 
 func (w wipe) submit(v *visit) error {
 	if strings.TrimSpace(v.request.PostFormValue("name")) != v.request.PathValue("name") {
-		return w.show(v, refusef(http.StatusBadRequest, "That is not the name of this queue"))
+		return w.show(v, refusef(http.StatusBadRequest, "the name you entered does not match the queue name"))
 	}
 	index, err := v.write(http.MethodDelete, v.queueRef().Path(w.below...), nil, nil)
 	if err != nil {

@@ -18,11 +18,17 @@ type queueView struct {
 
 	// Polls do without the rest.
 	URL, ARN        string
-	Trouble, Advice []trouble.Finding
+	Trouble, Advice []findingRow
 	Unexamined      error // why there are no findings
 	Topics          admin.QueueTopics
 	Denied          denials
+	Edit            action
 	History         *charts
+}
+
+// IsDeadLetterQueue reports whether a queue or a subscription sends its dead letters here.
+func (d *queueView) IsDeadLetterQueue() bool {
+	return len(d.Queue.Sources) > 0 || len(d.Topics.DeadLetterSubscriptions) > 0
 }
 
 func queuePage(v *visit) error {
@@ -36,7 +42,7 @@ func queuePage(v *visit) error {
 	if !v.polled() {
 		data.URL, data.ARN = v.queueURL(q), "arn:aws:sqs:"+v.session.Region+":"+q.Account+":"+q.Name
 		data.Trouble, data.Advice, data.Unexamined = v.queueFindings(q)
-		data.Denied = v.denials(q)
+		data.Denied, data.Edit = v.denials(q), v.editQueueButton(q)
 		if err := v.get(q.Path("topics"), &data.Topics); err != nil {
 			return err
 		}
@@ -51,14 +57,14 @@ func queuePage(v *visit) error {
 	})
 }
 
-func (v *visit) queueFindings(q queueRef) (urgent, advice []trouble.Finding, err error) {
+func (v *visit) queueFindings(q queueRef) (urgent, advice []findingRow, err error) {
 	var found trouble.Selection
 	err = v.get("/trouble"+viewQuery{"account": q.Account, "queue": q.Name}.With("fresh", true), &found)
-	urgent, advice = splitAdvice(found.Findings)
+	urgent, advice = splitAdvice(v.findingRows(found.Findings))
 	return urgent, advice, err
 }
 
-func splitAdvice(findings []trouble.Finding) (urgent, advice []trouble.Finding) {
+func splitAdvice(findings []findingRow) (urgent, advice []findingRow) {
 	for _, f := range findings {
 		if f.Severity == trouble.Advice {
 			advice = append(advice, f)

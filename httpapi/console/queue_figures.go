@@ -36,7 +36,8 @@ func (d *queueView) cells(nowMS int64) map[string]string {
 	}
 	for _, t := range d.Tasks {
 		cells["status "+t.TaskID] = strings.TrimSuffix(t.Status+": "+t.FailureReason, ": ")
-		cells["moved "+t.TaskID], cells["left "+t.TaskID], cells["returned "+t.TaskID] = number(t.Moved), number(t.Skipped+t.Busy), number(t.Returned)
+		cells["moved "+t.TaskID], cells["remaining "+t.TaskID] = number(t.Moved), number(t.ToMove-min(t.Moved, t.ToMove))
+		cells["skipped "+t.TaskID], cells["returned "+t.TaskID] = number(t.Skipped+t.Busy), number(t.Returned)
 	}
 	for _, m := range d.Messages.Messages {
 		key := strconv.FormatUint(m.Sequence, 10)

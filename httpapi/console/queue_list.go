@@ -17,6 +17,8 @@ type queueList struct {
 	Total int
 	Next  string
 	Own   string // the account that goes without saying
+
+	Create action
 }
 
 type queueRow struct {
@@ -36,6 +38,7 @@ func queuesPage(v *visit) error {
 	if err != nil {
 		return err
 	}
+	list.Create = queueCreation.button(v)
 	return v.render(view{Template: "queues.html", Title: "Queues", Section: "queues", Data: list, Every: 5 * time.Second, Live: list.live})
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"holdfast.internal/raftfsm"
 )
 
 // testQueue is a queue of a site, as a client uses it.
@@ -96,7 +98,7 @@ func TestQueuePageTellsOfPoisonAndLocks(t *testing.T) {
 	s.skip(time.Hour)
 	p := s.get(q.page).want(200, `"poison">1<`, `"locked">1<`, `"drain">never<`, `"oldest">1 h`, `"kind">poison<`, "no-dead-letter-queue", "<dd>4 d<")
 	p.lacks("<ann>", ">jobs<")
-	s.click(p, "&lt;ann&gt;&amp;").want(200, ">stuck<", ">behind<", "3 of 3 looked at").lacks("unrelated")
+	s.click(p, "&lt;ann&gt;&amp;").want(200, ">stuck<", ">behind<", "3 of 3 searched").lacks("unrelated")
 	s.poll(q.page).want(200, `"poison":"1"`, `"tries 1":"3"`, `"rows":["1","2","3"]`).lacks("stuck")
 	s.poll(q.page+"?text=stuck").want(200, `"rows":null`)
 	s.get(q.page+"?after=x").want(200, "Messages cannot be listed", `"visible">3<`)
@@ -112,9 +114,9 @@ func TestQueuePagePagesMessages(t *testing.T) {
 	}
 	p := s.get(q.page).want(200, ">"+strings.Repeat("ä", 200)+"…<", "600 B", "order 20.").lacks("order 21.")
 	s.click(p, "Next page").want(200, "order 21.", "order 40.").lacks("order 20.")
-	s.click(p, "Last arrivals").want(200, "order 26.", "order 45.").lacks("Next page")
-	found := s.get(q.page+"?text=order").want(200, "21 of 45 looked at").lacks("data-continue")
-	s.click(found, "Look further").want(200, "41 of 45 looked at")
+	s.click(p, "Newest messages").want(200, "order 26.", "order 45.").lacks("Next page")
+	found := s.get(q.page+"?text=order").want(200, "21 of 45 searched").lacks("data-continue")
+	s.click(found, "Continue search").want(200, "41 of 45 searched")
 }
 
 func TestQueuePageFollowsMoveTasks(t *testing.T) {
@@ -125,7 +127,7 @@ func TestQueuePageFollowsMoveTasks(t *testing.T) {
 	orders.fail(2)
 	s.sqs("StartMessageMoveTask", fieldsOf("SourceArn", dead.arn))
 	s.await("the end of the task", func() bool { return strings.Contains(s.poll(dead.page).HTML, "completed") })
-	s.click(s.get(orders.page), "dead").want(200, ">1</span> of 1", "their sources", "The queue is empty")
+	s.click(s.get(orders.page), "dead").want(200, ">1</span> of 1", "source queues", "The queue is empty")
 }
 
 func TestQueuePageNamesItsTopics(t *testing.T) {
@@ -135,7 +137,7 @@ func TestQueuePageNamesItsTopics(t *testing.T) {
 	s.sns("Subscribe", "TopicArn", "arn:aws:sns:us-east-1:"+ownAccount+":events", "Protocol", "sqs", "Endpoint", orders.arn,
 		"Attributes.entry.1.key", "RedrivePolicy", "Attributes.entry.1.value", `{"deadLetterTargetArn":"`+dead.arn+`"}`)
 	s.get(orders.page).want(200, ">events</a></dd>")
-	s.get(dead.page).want(200, ">events</a> with dead letters")
+	s.get(dead.page).want(200, ">events</a> (as dead-letter queue)")
 }
 
 func TestPolicyInWords(t *testing.T) {
@@ -143,7 +145,7 @@ func TestPolicyInWords(t *testing.T) {
 	q := s.queue("orders", "Policy", `{"Statement":{"Effect":"Deny","Principal":"*","NotAction":"sqs:GetQueueUrl","Resource":"*",
 		"Condition":{"StringNotEqualsIfExists":{"aws:SourceAccount":["ann","bob"]}}}}`)
 	text := strings.Join(strings.Fields(regexp.MustCompile("<[^>]*>").ReplaceAllString(s.get(q.page).content(), "")), " ")
-	if want := "Denies everybody to call anything but sqs:GetQueueUrl on *, if aws:SourceAccount StringNotEqualsIfExists ann, bob."; !strings.Contains(text, want) {
+	if want := "Denies everyone the actions other than sqs:GetQueueUrl on *, if aws:SourceAccount StringNotEqualsIfExists ann, bob."; !strings.Contains(text, want) {
 		t.Errorf("want %q in %s", want, text)
 	}
 }
@@ -160,4 +162,32 @@ func TestTailStreams(t *testing.T) {
 	if line, err := bufio.NewReader(stream.Body).ReadString('\n'); !strings.Contains(line, id) {
 		t.Errorf("got %q, %v", line, err)
 	}
+}
+
+func TestStoppedRedriveShowsWhatRemains(t *testing.T) {
+	s := newSite(t)
+	dead := s.newQueue("dead", nil)
+	orders := dead.newSource("orders")
+	gone := dead.newSource("gone")
+	orders.fail("a", "b")
+	gone.fail("c")
+	orders.fail("d", "e")
+	gone.call("DeleteQueue", map[string]any{})
+	s.confirm(s.get(dead.path + "/redrive")).want(200)
+	s.await("the end of the task", func() bool { return strings.Contains(s.poll(dead.path).HTML, "failed") })
+	dead.holds("c", "d", "e")
+	if p := s.get(dead.path).want(200, ">2</span> of 5"); !regexp.MustCompile(`"remaining [^"]*">3<`).MatchString(p.HTML) {
+		t.Errorf("want 3 remaining in:\n%s", p.content())
+	}
+}
+
+func TestEffectiveValuesAreShown(t *testing.T) {
+	s := newSite(t)
+	s.get(s.queue("default").page).want(200, `<dd>true <span class="muted">(effective value: false`)
+	s.get(s.queue("kms", "KmsMasterKeyId", "key").page).want(200, `<dd>key <span class="muted">(no effect`).lacks("effective value")
+	s.sns("CreateTopic", "Name", "news", "Attributes.entry.1.key", "KmsMasterKeyId", "Attributes.entry.1.value", "key")
+	s.get(newsPath).want(200, `<dd>key <span class="muted">(no effect`)
+	s.get("/cluster").lacks("effective value")
+	s.apply(raftfsm.SetSetting{Name: "access", Value: "enforce"})
+	s.get("/cluster").want(200, `<code>open</code> <span class="muted">(effective value: enforce`)
 }

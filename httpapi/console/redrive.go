@@ -19,6 +19,7 @@ type redriveForm struct {
 	Movable       int
 	Rate, MaxRate int
 	Elsewhere     string // the command for messages that have no way back
+	Subscriptions []subscriptionRef
 }
 
 func redrivePage(v *visit) error {
@@ -30,10 +31,13 @@ func redrivePage(v *visit) error {
 	if err := v.get(v.queueRef().Path("origins"), &form.Origins); err != nil {
 		return err
 	}
+	if form.Subscriptions, err = v.deadLetterSubscriptions(v.queueRef()); err != nil {
+		return err
+	}
 	for _, origin := range form.Origins.Queues {
 		form.Movable += origin.Messages
 	}
-	return v.renderWrite("redrive.html", "Move all back", form, nil)
+	return v.renderWrite("redrive.html", "DLQ redrive", form, nil)
 }
 
 func submitRedrive(v *visit) error {
@@ -57,7 +61,7 @@ func (v *visit) positiveField(name string) (int, error) {
 	text := v.request.PostFormValue(name)
 	n, err := strconv.Atoi(strings.TrimSpace(text))
 	if err != nil || n < 1 {
-		return 0, refusef(http.StatusBadRequest, "%s %.40q: want a whole number from 1 on", name, text)
+		return 0, refusef(http.StatusBadRequest, "%s must be a whole number of at least 1, not %.40q", name, text)
 	}
 	return n, nil
 }

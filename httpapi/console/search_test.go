@@ -28,5 +28,5 @@ func TestSearch(t *testing.T) {
 	s.get("/search?q=order").want(200, "1 queue", "1 topic")
 	s.get("/search?q=%3Cb%3E").want(200, "No queue or topic").lacks("<b>")
 	s.get("/search?in="+ownAccount+"/orders&q="+id).want(200, "an apple")
-	s.click(s.get("/search?q="+id).lacks("orders"), "Look in the whole log").want(200, "visible in orders")
+	s.click(s.get("/search?q="+id).lacks("orders"), "Search the log").want(200, "visible in orders")
 }

@@ -23,7 +23,7 @@ func (v *visit) showSend(problem error) error {
 		return err
 	}
 	c.Problem = problem
-	return v.renderWrite("send.html", "Send a message", sendForm{c, sqs.IsFIFO(c.Queue.Name), v.request.PostForm}, problem)
+	return v.renderWrite("send.html", "Send message", sendForm{c, sqs.IsFIFO(c.Queue.Name), v.request.PostForm}, problem)
 }
 
 func submitSend(v *visit) error {

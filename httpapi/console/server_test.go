@@ -27,7 +27,7 @@ func (s *site) stopAtRedirects() {
 
 func TestOnlyBrowsersAreLedToTheConsole(t *testing.T) {
 	s := newSite(t)
-	s.do("GET", s.admin, "", "Accept", "text/html,*/*").want(200, "All is well")
+	s.do("GET", s.admin, "", "Accept", "text/html,*/*").want(200, "No problems found")
 	s.do("GET", s.admin, "", "Accept", "*/*").want(404, `{"error":"not found"}`)
 
 	s.serve(s.newPort(func(a *admin.Config, c *console.Config) { a.NoConsole, c.Mode = true, console.Off }))
@@ -64,7 +64,7 @@ func TestUnderAPrefix(t *testing.T) {
 	s := newSite(t)
 	s.serve(http.StripPrefix("/mq", s.newPort()))
 	s.admin += "/mq"
-	s.get("").want(200, "All is well").lacks(`href="/`, `src="/`, `action="/`)
+	s.get("").want(200, "No problems found").lacks(`href="/`, `src="/`, `action="/`)
 	s.get("/cluster/").want(200, "Members")
 	s.get("/no/such%2Fpage/here").want(404, `href="../../queues"`)
 

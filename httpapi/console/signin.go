@@ -58,7 +58,7 @@ func (v *visit) here() (path string, reloaded bool) {
 // SameSite=Strict cookie, and so does every redirect that follows from it.
 func (v *visit) reload(path string) error {
 	v.w.Header().Set("Refresh", "0; url="+relative(v.depth(), path))
-	return v.render(view{Template: "reload.html", Title: "One moment", Data: path})
+	return v.render(view{Template: "reload.html", Title: "Loading", Data: path})
 }
 
 // cookie is named after the cluster, since cookies know no ports.

@@ -45,7 +45,7 @@ func TestSignInLeadsBackToTheLink(t *testing.T) {
 	s := newSite(t, asksEverybody)
 	s.get("/cluster?a=b").want(200).wantHeader("Refresh", "0; url=./cluster?a=b&reloaded=1").lacks("us-east-1")
 	s.get("/cluster?a=b&reloaded=1").want(200, `name="next" value="/cluster?a=b"`)
-	s.post("/sign-in", rootForm("/cluster?a=b")).want(200, "Members", "Sign out").lacks("asks nobody")
+	s.post("/sign-in", rootForm("/cluster?a=b")).want(200, "Members", "Sign out").lacks("Authentication disabled")
 	if got := s.get("/cluster?a=b&reloaded=1").want(200, "Members").URL.RawQuery; got != "a=b" {
 		t.Errorf("got the query %q, want it without the mark", got)
 	}
@@ -139,9 +139,9 @@ func TestLinkWorksOnceWithinAMinute(t *testing.T) {
 	s := newSite(t, asksEverybody)
 	s.addReadToken()
 	link := s.signInLink()
-	s.get(link).want(200, "All is well", "read token")
+	s.get(link).want(200, "No problems found", "read token")
 	s.get(link).want(401, "already used")
-	s.get("/cluster").want(200, "Not shown").lacks("purge-wait")
+	s.get("/cluster").want(200, "Settings are not shown").lacks("purge-wait")
 
 	for range 20 {
 		link = s.signInLink()
@@ -170,7 +170,7 @@ func TestLinkThroughABalancer(t *testing.T) {
 	var turn atomic.Int32
 	s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { ports[turn.Add(1)%3].ServeHTTP(w, r) }))
 	link := s.signInLink()
-	s.get(link).want(200, "All is well")
+	s.get(link).want(200, "No problems found")
 	s.get(link).want(401, "already used")
 	s.get("/sign-in?code=unknown&hop=10").want(401, "another node") // this client follows fewer redirects than a browser
 }

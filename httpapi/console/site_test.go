@@ -37,6 +37,7 @@ type site struct {
 	node       *cluster.Node
 	api, admin string // URLs
 	browser    *http.Client
+	apiServer  *httpapi.Server
 	skipped    atomic.Int64 // nanoseconds
 }
 
@@ -67,7 +68,7 @@ func newSite(t *testing.T, options ...option) *site {
 	s.must(err)
 	go api.Serve(port)
 	t.Cleanup(api.Abort)
-	s.api = "http://" + port.Addr().String()
+	s.api, s.apiServer = "http://"+port.Addr().String(), api
 	s.serve(s.newPort(options...))
 	s.await("readiness", func() bool { ready, _ := s.node.Ready(); return ready })
 	return s
@@ -77,7 +78,7 @@ func newSite(t *testing.T, options ...option) *site {
 func (s *site) newPort(options ...option) http.Handler {
 	log := slog.New(slog.NewTextHandler(s.t.Output(), nil))
 	routes := admin.Config{
-		Node: s.node, Metrics: admin.NewMetrics(), Logger: log, Access: admin.Access{TrustLoopback: true}, RootKey: rootKey,
+		Node: s.node, API: s.apiServer, Metrics: admin.NewMetrics(), Logger: log, Access: admin.Access{TrustLoopback: true}, RootKey: rootKey,
 		APIURL: func(string) string { return s.api },
 	}
 	pages := console.Config{Mode: console.Full, Node: "n1", Logger: log}

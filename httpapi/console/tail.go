@@ -7,7 +7,7 @@ func tailPage(v *visit) error {
 	if err := v.get(q.Path(), new(admin.QueueDetails)); err != nil {
 		return err
 	}
-	return v.render(q.subview("tail.html", "Tail", q))
+	return v.render(q.subview("tail.html", "Live tail", q))
 }
 
 func tailEvents(v *visit) error { return v.pass(v.queueRef().Path("tail")) }

@@ -46,11 +46,12 @@ func templateFuncs(depth int) template.FuncMap {
 		"utc":      utc,
 		"visible":  bodies.Visible,
 
-		"isFIFO":       sqs.IsFIFO,
-		"messageState": messageState,
-		"preview":      bodies.Preview,
-		"queueRef":     parseQueueRef,
-		"statementsOf": statementsOf,
-		"subjectPath":  subjectPath,
+		"attributeEffect": attributeEffect,
+		"isFIFO":          sqs.IsFIFO,
+		"messageState":    messageState,
+		"preview":         bodies.Preview,
+		"queueRef":        parseQueueRef,
+		"statementsOf":    statementsOf,
+		"subjectPath":     subjectPath,
 	}
 }

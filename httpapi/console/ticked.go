@@ -22,7 +22,7 @@ type tickedChange struct {
 }
 
 var (
-	movingBack = tickedChange{title: "Move back", outcome: "moved", Moves: true}
+	movingBack = tickedChange{title: "Redrive messages", outcome: "moved", Moves: true}
 	discarding = tickedChange{title: "Delete messages", outcome: "discarded"}
 )
 
@@ -35,13 +35,13 @@ type tick struct {
 // parseTicks returns them in the order of the queue, which a move must keep.
 func parseTicks(fields []string) (ticks []tick, err error) {
 	if len(fields) == 0 || len(fields) > sqs.MaxSeenMessages {
-		return nil, refusef(http.StatusBadRequest, "tick 1 to %d messages, not %d", sqs.MaxSeenMessages, len(fields))
+		return nil, refusef(http.StatusBadRequest, "select between 1 and %d messages (%d selected)", sqs.MaxSeenMessages, len(fields))
 	}
 	for _, field := range fields {
 		before, id, _ := strings.Cut(field, ":")
 		sequence, err := strconv.ParseUint(before, 10, 63)
 		if _, ok := admin.ParseMessageID(id); !ok || err != nil || sequence == 0 {
-			return nil, refusef(http.StatusBadRequest, "message %.80q: want SEQUENCE:ID", field)
+			return nil, refusef(http.StatusBadRequest, "message %.80q must have the form SEQUENCE:ID", field)
 		}
 		ticks = append(ticks, tick{sequence, strings.ToLower(id)})
 	}

@@ -26,12 +26,15 @@ type topicView struct {
 	shownTopic
 	Subscriptions   admin.TopicSubscriptions
 	Deliveries      admin.JobPage
-	Trouble, Advice []trouble.Finding
+	Trouble, Advice []findingRow
 	Unexamined      error
 	History         *charts
 	Outcome         *admin.Published
+	Edit, Subscribe action
 	cells           map[string]string
 	admin           string // the argument of --admin
+
+	editSubscriptionDenied error
 }
 
 // topic reads the topic that the URL names.
@@ -75,7 +78,9 @@ func (v *visit) readTopicBackground(t *topicView) (err error) {
 	var found trouble.Selection
 	t.Unexamined = v.get("/trouble"+viewQuery{"account": t.Account, "prefix": t.Name}.With("limit", admin.MaxFindings), &found)
 	subject := trouble.Subject{Type: trouble.TopicSubject, Account: t.Account, Name: t.Name}
-	t.Trouble, t.Advice = splitAdvice(slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return f.Subject != subject }))
+	t.Trouble, t.Advice = splitAdvice(v.findingRows(slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return f.Subject != subject })))
+	t.Edit, t.Subscribe = v.editTopicButton(t.Account, t.Name), v.subscribeButton(t.shownTopic)
+	t.editSubscriptionDenied = v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name)
 	if t.History, err = v.history(t.Path); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/sns"
@@ -81,10 +82,10 @@ func TestTopicsAndSubscriptionsComeInPages(t *testing.T) {
 func TestTrialPageNamesTheLine(t *testing.T) {
 	s := newNews(t, readsOnly)
 	form := url.Values{"message": {"</textarea><i>"}, "attributes": {"\r\n kind = <u> \r\n"}}
-	s.post(newsPath+"/match", form).want(200, "0 of 1 subscription", `<mark>  "kind": ["sport","<i>"] <b>No: the message has "<u>"`).lacks("<i>", "<u>")
+	s.post(newsPath+"/match", form).want(200, "0 of 1 subscription", `<mark>  "kind": ["sport","<i>"] <b>No match: the message has "<u>"`).lacks("<i>", "<u>")
 	form.Set("attributes", "kind=sport")
 	s.post(newsPath+"/match", form).want(200, "1 of 1 subscription", "disabled>Publish").lacks("<mark>")
-	s.post(newsPath+"/publish", form).want(403, "only reads")
+	s.post(newsPath+"/publish", form).want(403, "read-only")
 	s.wantPublished(0)
 }
 
@@ -114,7 +115,7 @@ func TestTrialKnowsWhatQueuesWouldDo(t *testing.T) {
 func TestPublishOne(t *testing.T) {
 	s := newNews(t)
 	form := url.Values{"key": {"k"}, "message": {"one\r\ntwo"}, "attributes": {"kind=sport\r\nb:Binary=AAE="}}
-	first := s.post(newsPath+"/publish", form).want(200, "at raft index")
+	first := s.post(newsPath+"/publish", form).want(200, "(Raft index")
 	s.post(newsPath+"/publish", form).want(200, first.URL.Query().Get("published"))
 	s.wantPublished(1)
 	got := fmt.Sprint(s.sqs("ReceiveMessage", map[string]any{"QueueUrl": "sport", "MessageAttributeNames": []string{"All"}}))
@@ -172,6 +173,7 @@ func TestPasswordOfAnEndpointNeverShows(t *testing.T) {
 	for _, p := range []*page{
 		s.get(newsPath).want(200, "503 <i>down", "Pending deliveries", "topic resume "+newsARN+":"+key.ID.String()+" --admin "+s.admin),
 		s.get(newsPath + "/deliveries"),
+		s.get(newsPath + "/subscriptions/" + key.ID.String() + "/edit"),
 		s.post(newsPath+"/match", url.Values{"message": {"m"}}).want(200, "not confirmed"),
 		s.do("GET", s.admin+newsPath+"/subscriptions?limit=1", "").want(200, `"next":"http`),
 		s.do("POST", s.admin+newsPath+"/match?limit=1", `{"message":"m"}`, "Content-Type", "application/json").want(200, `"next":"http`),
@@ -179,4 +181,26 @@ func TestPasswordOfAnEndpointNeverShows(t *testing.T) {
 		p.want(200, "ann:****@").lacks("hunter2", `href="http://ann`)
 	}
 	s.get(newsPath).lacks("<i>")
+}
+
+func TestDeadLettersOfASubscriptionAreRedriven(t *testing.T) {
+	s := newSite(t)
+	s.sns("CreateTopic", "Name", "news")
+	dead := s.newQueue("dead", nil)
+	s.subscribeToNews("sqs", queuesAt+"orders", "RawMessageDelivery", "true", "RedrivePolicy", `{"deadLetterTargetArn":"`+dead.arn()+`"}`)
+	s.sns("Publish", "TopicArn", newsARN, "Message", "early")
+	orders := s.newQueue("orders", nil)
+	dead.holds("early")
+
+	s.get(dead.path).want(200, ">Start DLQ redrive</a>")
+	s.skip(time.Minute) // until the findings are recomputed
+	form := s.click(s.click(s.get("/"), "Start DLQ redrive").lacks("source queue"), "Redrive subscription…").want(200, "not started")
+	s.confirm(form, "rate", "10001").want(400, `value="10001"`)
+	s.confirm(form).want(200)
+	s.await("the redrive", func() bool { return strings.Contains(s.do("GET", form.URL.String(), "").HTML, "completed") })
+	orders.holds("early")
+	dead.holds()
+
+	s.serve(s.newPort(readsOnly))
+	s.confirm(form).want(403, "read-only")
 }

@@ -18,6 +18,7 @@ type topicList struct {
 	Total      int
 	Next       string
 	OwnAccount string
+	Create     action
 }
 
 type topicRow struct {
@@ -27,7 +28,7 @@ type topicRow struct {
 }
 
 func topicsPage(v *visit) error {
-	l := &topicList{Query: v.viewQuery("match", "after"), OwnAccount: v.session.Caller.Account}
+	l := &topicList{Query: v.viewQuery("match", "after"), OwnAccount: v.session.Caller.Account, Create: topicCreation.button(v)}
 	var topics []admin.Topic
 	var err error
 	if l.Total, l.Next, err = v.getPage("/topics"+l.Query.With("limit", topicRows), &topics); err != nil {

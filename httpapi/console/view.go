@@ -119,7 +119,7 @@ func (v *visit) notReady() string { return strings.Join(v.session.NotReady, "; "
 func (v *visit) sendJSON(status int, value any) error {
 	body, err := json.Marshal(value)
 	if err != nil {
-		return fmt.Errorf("encode answer: %w", err)
+		return fmt.Errorf("encode response: %w", err)
 	}
 	v.send(status, "application/json", body)
 	return nil
@@ -128,6 +128,6 @@ func (v *visit) sendJSON(status int, value any) error {
 func (v *visit) send(status int, contentType string, body []byte) {
 	v.w.Header().Set("Content-Type", contentType)
 	if err := gzipped.Write(v.w, v.request, status, body); err != nil {
-		v.server.Logger.Debug("browser left", "err", err)
+		v.server.Logger.Debug("browser disconnected", "err", err)
 	}
 }

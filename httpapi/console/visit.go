@@ -23,7 +23,7 @@ type visit struct {
 	session *admin.Session // nil before the gate
 }
 
-var errReadOnly = refusef(http.StatusForbidden, "this console only reads (--console read)")
+var errReadOnly = refusef(http.StatusForbidden, "the console is read-only (--console read)")
 
 // get reads a route, also on a node that is not ready: the page says so then.
 func (v *visit) get(path string, out any) error {
@@ -52,7 +52,7 @@ func (v *visit) call(method, path string, in, out any) (http.Header, error) {
 	case v.server.Mode != Full:
 		return nil, errReadOnly
 	case v.request.Method != http.MethodPost:
-		return nil, refusef(http.StatusMethodNotAllowed, "a change takes a form")
+		return nil, refusef(http.StatusMethodNotAllowed, "changes require a POST request")
 	}
 	return v.session.Call(method, path, in, out)
 }
@@ -101,7 +101,7 @@ func (v *visit) parseForm(limit int64) error {
 	const form = "application/x-www-form-urlencoded"
 	r := v.request
 	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind != form {
-		return refusef(http.StatusUnsupportedMediaType, "want Content-Type: %s", form)
+		return refusef(http.StatusUnsupportedMediaType, "the Content-Type must be %s", form)
 	}
 	r.Body = http.MaxBytesReader(v.w, r.Body, limit)
 	err := r.ParseForm()
@@ -109,7 +109,7 @@ func (v *visit) parseForm(limit int64) error {
 		return refusef(http.StatusRequestEntityTooLarge, "the form is larger than %s", size(limit))
 	}
 	if err != nil {
-		return refusef(http.StatusBadRequest, "read form: %v", err)
+		return refusef(http.StatusBadRequest, "the form is malformed: %v", err)
 	}
 	return nil
 }

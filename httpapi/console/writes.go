@@ -30,7 +30,7 @@ func (v *visit) prepare(method, route string) (confirmation, error) {
 		return c, err
 	}
 	if seen := v.request.FormValue("incarnation"); seen != "" && seen != strconv.FormatUint(c.Queue.Incarnation, 10) {
-		return c, refusef(http.StatusConflict, "the queue was deleted and made anew meanwhile")
+		return c, refusef(http.StatusConflict, "the queue was deleted and recreated after this page was loaded")
 	}
 	return c, nil
 }

@@ -113,7 +113,7 @@ func (s *site) confirm(p *page, typed ...string) *page {
 // confirmTwice is a double click whose requests reach two ports.
 func (s *site) confirmTwice(p *page, typed ...string) *page {
 	s.t.Helper()
-	first := s.confirm(p, typed...).want(200, "at raft index")
+	first := s.confirm(p, typed...).want(200, "(Raft index")
 	s.serve(s.newPort())
 	return s.confirm(p, typed...).want(200).sameQuery(first)
 }
@@ -133,8 +133,8 @@ func TestPurgeAndDeleteWantTheName(t *testing.T) {
 	q.receive(600)
 	s.sns("CreateTopic", "Name", "events")
 	s.sns("Subscribe", "TopicArn", "arn:aws:sns:us-east-1:"+ownAccount+":events", "Protocol", "sqs", "Endpoint", q.arn())
-	form := s.get(q.path+"/purge").want(200, "Purge 2 messages", "cannot be undone", "/orders</a> puts its dead letters", "/events</a>")
-	form = s.confirm(form, "name", "Dead").want(400, "not the name")
+	form := s.get(q.path+"/purge").want(200, "Purge 2 messages", "cannot be undone", "/orders</a> uses it as a dead-letter queue", "/events</a>")
+	form = s.confirm(form, "name", "Dead").want(400, "does not match the queue name")
 	q.holds("a", "b")
 	s.confirmTwice(form, "name", " dead ").want(200, "Purged dead")
 	q.holds()
@@ -159,7 +159,7 @@ func TestQueueMadeAnewIsLeftAlone(t *testing.T) {
 	for _, form := range forms {
 		s.confirm(form, "name", "dead", "body", "b").want(409, "made anew")
 	}
-	s.confirm(forms[0], "name", "mistyped").want(409, "made anew")
+	s.confirm(forms[0], "name", "mistyped").want(409, "recreated")
 	s.post(q.path+"/purge", url.Values{"name": {"dead"}}).want(400, "incarnation")
 	q.holds("new")
 }
@@ -175,7 +175,7 @@ func TestMoveAllLeavesWhatCameLater(t *testing.T) {
 		o, err := s.node.Do(t.Context(), sqs.ListMessageMoveTasks{Source: q.key, Limit: 1})
 		return err == nil && o.Result.(sqs.ListMessageMoveTasksResult).Tasks[0].Status != sqs.TaskRunning
 	}
-	form := s.get(q.path+"/redrive").want(200, "Move 4<", ">bills<", `"num">3<`, `name="rate" value="50"`, "1 message that came from no queue")
+	form := s.get(q.path+"/redrive").want(200, "Redrive 4 messages<", ">bills<", `"num">3<`, `name="rate" value="50"`, "1 message without a source queue")
 	s.confirm(form, "limit", "0").want(400, "limit")
 	s.confirmTwice(form, "one", "true")
 	s.await("the trial", ended)
@@ -197,11 +197,11 @@ func TestTickedMessages(t *testing.T) {
 	q.receive(600)
 	q.send("stray")
 	all := q.ticked()
-	s.get(q.path+"/move").want(400, "tick 1 to 100")
-	form := s.get(q.path+"/move"+all).want(200, "Move 2<", "<b>a", "in flight", "came from no queue").lacks("<b>a")
-	s.confirmTwice(form).want(200, "Moved 2 messages")
+	s.get(q.path+"/move").want(400, "select between 1 and 100")
+	form := s.get(q.path+"/move"+all).want(200, "Redrive 2<", "<b>a", "in flight", "no source queue").lacks("<b>a")
+	s.confirmTwice(form).want(200, "Redrove 2 messages")
 	orders.holds("<b>a", "b")
-	s.confirmTwice(s.get(q.path+"/discard"+all).want(200, "Delete 1<", "not here any more"))
+	s.confirmTwice(s.get(q.path+"/discard"+all).want(200, "Delete 1<", "no longer in the queue"))
 	q.holds("busy")
 }
 
@@ -217,11 +217,11 @@ func TestRefusalLeadsBackToTheQueue(t *testing.T) {
 	s := newSite(t)
 	q := s.newQueue("orders", nil)
 	q.send("an apple")
-	s.click(s.get(q.path+"/discard").want(400), "To the queue").want(200, "an apple")
+	s.click(s.get(q.path+"/discard").want(400), "View queue").want(200, "an apple")
 	form := s.get(q.path + "/discard" + q.ticked())
 	q.receive(0)
-	s.click(s.confirm(form).want(409), "To the queue").want(200, "an apple")
-	s.get(q.path + "x/purge").want(404).lacks("To the queue")
+	s.click(s.confirm(form).want(409), "View queue").want(200, "an apple")
+	s.get(q.path + "x/purge").want(404).lacks("View queue")
 }
 
 func TestNameInACommandIsNoFlag(t *testing.T) {
@@ -297,8 +297,8 @@ func TestMajorityLostHalfway(t *testing.T) {
 	q.send("a")
 	second, third := q.send("b"), q.send("c")
 	form := s.get(q.path + "/discard" + q.ticked())
-	s.confirm(form).want(503, "Deleted 1 message", "stopped at <code>"+second, "look before you repeat", third)
-	s.confirm(s.get(q.path+"/purge"), "name", "orders").want(503, "look before you repeat")
+	s.confirm(form).want(503, "Deleted 1 message", "stopped at <code>"+second, "Check the result before you retry", third)
+	s.confirm(s.get(q.path+"/purge"), "name", "orders").want(503, "Check the result before you retry")
 	q.holds("b", "c")
 	s.serve(s.newPort())
 	s.confirm(form).want(200, "Deleted 3 messages")
@@ -325,7 +325,7 @@ func TestSendForm(t *testing.T) {
 	}
 
 	fifo := s.newQueue("orders.fifo", map[string]string{"FifoQueue": "true"})
-	for _, send := range [][2]string{{"", "Sent 1"}, {"", "Sent 1"}, {"d", "Sent 1"}, {"d", "dropped yours"}} {
+	for _, send := range [][2]string{{"", "Sent 1"}, {"", "Sent 1"}, {"d", "Sent 1"}, {"d", "discarded the duplicate"}} {
 		s.confirm(s.get(fifo.path+"/send"), "body", "a", "group", "g", "deduplication", send[0]).want(200, send[1])
 	}
 	fifo.holds("a", "a", "a")
@@ -348,7 +348,7 @@ func TestWritesWithoutTheRight(t *testing.T) {
 	s.signInAs(ownAccount, "holdfast:*")
 	refused("sqs:SendMessage", "/send")
 	refused("sqs:DeleteQueue", "/delete")
-	s.confirm(s.get(q.path+"/move"+q.ticked()).want(200, "sqs:ReceiveMessage", `name="seen"`).lacks("confidential")).want(200, "Moved 1")
+	s.confirm(s.get(q.path+"/move"+q.ticked()).want(200, "sqs:ReceiveMessage", `name="seen"`).lacks("confidential")).want(200, "Redrove 1")
 }
 
 func TestOutcomeTakesNoFreeText(t *testing.T) {

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -61,11 +62,12 @@ type Recorder struct {
 	// mu is held while the node is read: counters from before the latest round would seem to have wrapped.
 	mu             sync.Mutex
 	queues, topics *ring
+	totals         *totals
 }
 
 // NewRecorder returns one that has recorded nothing yet.
 func NewRecorder(node Node) *Recorder {
-	return &Recorder{node: node, queues: newRing(MaxQueues), topics: newRing(MaxTopics)}
+	return &Recorder{node: node, queues: newRing(MaxQueues), topics: newRing(MaxTopics), totals: &totals{ring: newRing(maxAccounts)}}
 }
 
 // Run samples until stop is closed.
@@ -90,9 +92,11 @@ func (r *Recorder) Sample() bool {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	now := r.node.Now()
+	now, queues := r.node.Now(), r.node.Queues()
+	r.totals.last = r.sum(queues)
+	r.totals.add(now, maps.Values(r.totals.last))
 	r.queues.add(now, func(yield func(reading) bool) {
-		for _, q := range r.node.Queues() {
+		for _, q := range queues {
 			if !yield(queueReading(now, &q)) {
 				return
 			}

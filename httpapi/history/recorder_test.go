@@ -214,3 +214,32 @@ func BenchmarkIdleMinute(b *testing.B) {
 		r.Sample()
 	}
 }
+
+func TestTotalsSurviveTheDeletionOfAQueue(t *testing.T) {
+	n, r := newNode(3, 0)
+	for i, account := range []string{"a", "a", "b"} {
+		n.queues[i].Queue.Account = account
+	}
+	n.minute(r)
+	for range 2 {
+		for i := range n.queues {
+			n.queues[i].Sent += 60
+			n.queues[i].Visible = 5
+		}
+		n.minute(r)
+		n.queues = n.queues[1:]
+	}
+	n.queues[0].Sent += 120
+	n.now = n.now.Add(Every)
+	for account, want := range map[string]string{
+		"": "0@NaN 15@3 10@2 5@2 ", "a": "0@NaN 10@2 5@1 0@0 ", "b": "0@NaN 5@1 5@1 5@2 ", "c": "0@NaN 0@0 0@0 0@0 ",
+	} {
+		got := ""
+		for _, p := range r.Total(account).Points {
+			got += fmt.Sprintf("%v@%v ", p.Values[0], p.Values[gauges])
+		}
+		if got != want {
+			t.Errorf("account %q: got visible@sent %q, want %q", account, got, want)
+		}
+	}
+}

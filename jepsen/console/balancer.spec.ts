@@ -31,9 +31,9 @@ test("the console works through the balancer of make cluster, down to the last n
     await loadUntil(page, home, /queue orders-dead/);
     await page.getByRole("list", { name: "Findings" }).getByRole("link", { name: "orders-dead" }).click();
     await page.getByRole("link", { name: id }).click();
-    await page.getByRole("link", { name: "Move back" }).click();
-    await page.getByRole("button", { name: "Move 1" }).click();
-    await expect(page.getByRole("status")).toContainText("Moved 1 message");
+    await page.getByRole("link", { name: "Redrive…" }).click();
+    await page.getByRole("button", { name: "Redrive 1" }).click();
+    await expect(page.getByRole("status")).toContainText("Redrove 1 message");
     expect(await trial.receive("orders")).toMatchObject([{ Body: "poison" }]);
   });
 
@@ -44,7 +44,8 @@ test("the console works through the balancer of make cluster, down to the last n
       await trial.program.printed(new RegExp(`${name} ended`));
     };
     await kill("n3");
-    await loadUntil(page, home, /node n3\s+member-down.*queue orders-dead/s);
+    await loadUntil(page, home, /node n3.*queue orders-dead/s);
+    await expect(page.getByRole("listitem").filter({ hasText: "node n3" })).toContainText("member-down");
     await picture(page, "balancer-one-down");
     await kill("n2");
     await trial.program.printed(/n1 is not ready/);

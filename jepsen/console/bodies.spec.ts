@@ -25,7 +25,7 @@ test("a packed body is unpacked and folded, up to 8 MiB", async ({ page, node })
   await expect(page.getByText(/base64 → gzip → JSON, .* → 3.1 KiB/)).toBeVisible();
   expect(await text.textContent()).toBe(JSON.stringify(order, null, 2));
   await expect(text.getByText("item 299")).toBeHidden();
-  await page.getByLabel("The rest").click();
+  await page.getByLabel("Show the rest").click();
   await expect(text.getByText("item 299")).toBeVisible();
 
   const gigabyte = Buffer.concat(Array(1024).fill(gzipSync(Buffer.alloc(1_000_000))));
@@ -47,14 +47,14 @@ test("an envelope, a pointer to S3 and a task of Celery are explained", async ({
   await page.goto(node.queuePage("orders", `/messages/${copy?.MessageId}`));
   await expect(page.locator(".body-text")).toHaveText('{ "order": 7 }');
   await expect(page.getByRole("link", { name: topicARN("events") })).toBeVisible();
-  await expect(main).toContainText(/Subject\s*Order placed.*Signature\s*holds/s);
+  await expect(main).toContainText(/Subject\s*Order placed.*Signature\s*valid/s);
   await picture(page, "body-envelope");
 
   const pointer = ["software.amazon.payloadoffloading.PayloadS3Pointer", { s3BucketName: "large", s3Key: "7" }];
   await show(page, node, JSON.stringify(pointer), {
     MessageAttributes: { ExtendedPayloadSize: { DataType: "Number", StringValue: "3145728" } },
   });
-  await expect(main).toContainText(/The content is in S3.*3 MiB.*aws s3 cp s3:\/\/large\/7 -/s);
+  await expect(main).toContainText(/The payload is stored in S3.*3 MiB.*aws s3 cp s3:\/\/large\/7 -/s);
 
   const task = { body: btoa("[[2, 3], {}]"), headers: { task: "tasks.add" }, properties: { body_encoding: "base64" } };
   await show(page, node, btoa(JSON.stringify(task)));

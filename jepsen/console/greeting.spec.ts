@@ -6,7 +6,7 @@ test("the API port leads a browser to the console", async ({ page, node }) => {
   await expectAccessible(page);
   await picture(page, "wide/greeting");
   await page.getByRole("link").click();
-  await expect(page.getByRole("heading", { name: "All is well" })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "No problems found" })).toBeVisible();
 
   await node.command("settings", "set", "console-url", "https://ops.test/mq/console");
   await page.goto(node.apiURL);

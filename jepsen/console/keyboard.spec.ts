@@ -27,12 +27,12 @@ test("the keyboard alone finds a queue, opens a message and moves it back", asyn
   await leaveBy(page, "\n");
   await reach(page.getByRole("link", { name: "Skip to content" }), "Tab");
   await page.keyboard.press("Enter");
-  await reach(page.getByRole("link", { name: "Move back" }), "Tab");
+  await reach(page.getByRole("link", { name: "Redrive…" }), "Tab");
   await leaveBy(page, "\n");
-  await reach(page.getByRole("button", { name: "Move 1" }), "Tab");
+  await reach(page.getByRole("button", { name: "Redrive 1" }), "Tab");
   await leaveBy(page, "\n");
 
-  await expect(page.getByRole("status")).toContainText("Moved 1 message");
+  await expect(page.getByRole("status")).toContainText("Redrove 1 message");
   expect(await node.receive("orders")).toMatchObject([{ Body: "mended" }]);
   expect(await node.count("orders-dead")).toBe(1);
 });
@@ -49,7 +49,7 @@ test("keys lead to the sections, rest in fields, and can be switched off", async
 
   await page.keyboard.press("Tab");
   await page.keyboard.press("?");
-  await reach(page.getByRole("button", { name: "Switch keys off" }), "Tab");
+  await reach(page.getByRole("button", { name: "Disable shortcuts" }), "Tab");
   await page.keyboard.press("Enter");
   await page.reload();
   await page.keyboard.press("/");

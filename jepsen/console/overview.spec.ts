@@ -15,8 +15,8 @@ test("a fresh node is well, and a dead letter shows without a click", async ({ p
     if (response.headers()["content-type"]?.startsWith("text/html")) documents.push(response.url());
   });
   await page.goto(node.adminURL);
-  await expect(page.locator("h1")).toHaveText("All is well");
-  await expect(page.getByText("this port asks nobody")).toBeVisible();
+  await expect(page.locator("h1")).toHaveText("No problems found");
+  await expect(page.getByText("Authentication disabled")).toBeVisible();
   const findings = page.getByRole("list", { name: "Findings" });
   await expect(findings).toHaveCount(0);
   expect(documents).toEqual([node.url()]);
@@ -34,27 +34,27 @@ test("members that fail are named, down to the last", async ({ page, start, watc
   await n1.deadLetter("orders", "poison");
   const shows = (text: string | RegExp) => pollUntil(page, () => page.getByText(text).first().isVisible());
   await page.goto(n1.url("/cluster"));
-  await shows("Yes, one at a time");
+  await shows("can be restarted one at a time");
   await pollUntil(page, async () => (await page.getByRole("cell", { name: /iB free/ }).count()) === 3);
   await picture(page, "cluster-well");
 
   await n3.kill();
   await shows("n3 is down");
-  await expect(page.getByText("restart none now")).toBeVisible();
-  await expect(page.locator(`a[href="${n3.url()}"]`)).toHaveText("its console");
+  await expect(page.getByText("Do not restart any node now")).toBeVisible();
+  await expect(page.locator(`a[href="${n3.url()}"]`)).toHaveText("Open console");
   await picture(page, "cluster-one-down");
   await page.goto(n1.url());
   await expect(page.getByRole("listitem").filter({ hasText: "node n3" })).toContainText("member-down");
 
   await n2.kill();
-  await shows("what it shows may be old");
-  await shows("It is the broker");
-  await shows("Bring back 1 of");
+  await shows("its data may be stale");
+  await shows("not serving requests");
+  await shows("Restore 1 of");
   await picture(page, "overview-no-leader");
 
   watch.allow(/net::ERR_/);
   await n1.kill();
-  await shows("the node does not answer");
+  await shows("the node is not responding");
   await expect(page.locator(".outdated [data-live=queues]")).toHaveText("2");
 });
 
@@ -70,7 +70,7 @@ test("a row that is in use stays, and a paused page asks nothing", async ({ page
   expect(await focused?.evaluate((link) => link === document.activeElement)).toBe(true);
 
   await page.keyboard.press(".");
-  await expect(page.getByText("Paused.")).toBeVisible();
+  await expect(page.getByText("Updates are paused.")).toBeVisible();
   const asked = await page.evaluate(() => {
     let requests = 0;
     window.fetch = () => new Promise(() => requests++);

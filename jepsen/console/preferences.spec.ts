@@ -39,7 +39,7 @@ test("the theme and the switch of the keys are remembered", async ({ page, node 
   await page.waitForURL(node.url("/cluster"));
   await page.getByRole("button", { name: "Dark" }).click();
   await page.keyboard.press("?");
-  await page.getByRole("button", { name: "Switch keys off" }).click();
+  await page.getByRole("button", { name: "Disable shortcuts" }).click();
   await page.reload();
   await expect(page.locator("html")).toHaveCSS("color-scheme", "dark");
   await page.keyboard.press("/");

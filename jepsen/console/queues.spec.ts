@@ -48,10 +48,10 @@ test("ten thousand queues are ordered, filtered, shared and watched", async ({ p
     await expect(names(page)).toHaveCount(100);
     await expect(page.getByText("10,000 queues")).toBeVisible();
     await expectSmall(page);
-    await page.getByRole("link", { name: "Visible" }).click();
+    await page.getByRole("link", { name: "Messages available" }).click();
     await expect(names(page).first()).toHaveText("team49-orders-9999");
     await expectSmall(page);
-    await page.getByLabel("Part of a name").fill("team07");
+    await page.getByLabel("Filter by name").fill("team07");
     await page.keyboard.press("Enter");
     await expect(page.getByText("200 queues")).toBeVisible();
     await expect(names(page)).toHaveCount(100);
@@ -63,8 +63,8 @@ test("ten thousand queues are ordered, filtered, shared and watched", async ({ p
     const other = await newBrowser();
     await other.goto(page.url());
     await expect(names(other)).toHaveText(await names(page).allTextContents());
-    await expect(other.getByLabel("Part of a name")).toHaveValue("team07");
-    await expect(other.locator("[aria-sort=descending]")).toHaveText("Visible");
+    await expect(other.getByLabel("Filter by name")).toHaveValue("team07");
+    await expect(other.locator("[aria-sort=descending]")).toHaveText("Messages available");
     await other.close();
   });
 
@@ -132,7 +132,7 @@ test("updates leave ticks, focus, selected text and rows as they are", async ({ 
   const bodies = page.locator(".excerpt code");
   await expect(bodies).toHaveText(["apple", "berry", "cherry"]);
   await expect(page.getByRole("checkbox", { checked: true })).toHaveCount(2);
-  await expect(page.getByRole("button", { name: "Move 2 back" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Redrive 2" })).toBeVisible();
   await expect(ticks.nth(2)).toBeFocused();
   expect(await ticks.nth(2).boundingBox()).toEqual(place);
   expect(await page.evaluate(() => String(getSelection()))).toBe("berry");
@@ -150,7 +150,7 @@ test("a long search goes on by itself, unless it is stopped", async ({ page, nod
   await page.goto(node.queuePage("orders", "?text=needle"));
   await page.getByRole("button", { name: "Stop" }).click();
   await page.clock.runFor(1000);
-  await expect(page.getByText("10,000 of 10,001 looked at")).toBeVisible();
+  await expect(page.getByText("10,000 of 10,001 searched")).toBeVisible();
   await page.clock.resume();
   await page.reload({ waitUntil: "commit" });
   await expect(page.locator(".excerpt")).toHaveText("a needle");

@@ -15,9 +15,9 @@ test("a trial names the line that says no, and the mended message is published o
   }
   await page.goto(node.url("/topics"));
   await page.getByRole("link", { name: "orders" }).click();
-  await page.getByRole("link", { name: "Try a message" }).click();
-  const message = page.getByRole("textbox", { name: /^Message/ });
-  const attributes = page.getByRole("textbox", { name: /^Attributes/ });
+  await page.getByRole("link", { name: "Dry run" }).click();
+  const message = page.getByRole("textbox", { name: /^Message body/ });
+  const attributes = page.getByRole("textbox", { name: /^Message attributes/ });
   await message.fill("\nhello");
   await attributes.fill("kind=order\nprice=12");
   await page.getByLabel("Subject").press("Enter");
@@ -27,7 +27,7 @@ test("a trial names the line that says no, and the mended message is published o
   await picture(page, "topic-trial");
 
   await attributes.fill("kind=order\nprice:Number=12");
-  await page.getByRole("button", { name: "Publish 1 message" }).dblclick();
-  await expect(page.getByText("at raft index")).toBeVisible();
+  await page.getByRole("button", { name: "Publish message" }).dblclick();
+  await expect(page.getByText("Raft index")).toBeVisible();
   expect(await node.count("billing")).toBe(1);
 });

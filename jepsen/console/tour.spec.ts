@@ -9,7 +9,7 @@ test.slow();
 test.beforeEach(async ({ page, watch }) => {
   // A hidden tab does not poll, so no page changes while it is judged.
   await page.addInitScript(() => Object.defineProperty(document, "hidden", { value: true }));
-  watch.allow(/status of 404 .*\/queues\//, /status of 4\d\d .*\/purge/);
+  watch.allow(/status of 404 .*\/queues\//, /status of 4\d\d .*\/(purge|create)/);
 });
 
 /** The patterns of the pages that the console has. */

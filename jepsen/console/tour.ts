@@ -24,10 +24,16 @@ export function tour(shop: Shop): Stop[] {
   const deadLetter = queue(`orders-dead/messages/${shop.deadLetter}`);
 
   /** Types the text into the page's first field, and presses a button. */
-  const submit = (name: RegExp) => async (page: Page) => {
-    await page.getByRole("main").getByRole("textbox").first().fill(shop.text);
-    await leaveBy("button", name)(page);
-  };
+  const submit =
+    (name: RegExp, suffix = "") =>
+    async (page: Page) => {
+      await page
+        .getByRole("main")
+        .getByRole("textbox")
+        .first()
+        .fill(shop.text + suffix);
+      await leaveBy("button", name)(page);
+    };
   const tail = async (page: Page) => {
     await page.getByRole("button", { name: "Start" }).click();
     await expect(page.getByRole("button", { name: "Stop" })).toBeVisible();
@@ -55,17 +61,26 @@ export function tour(shop: Shop): Stop[] {
     { name: "tail", path: queue("shipping/tail"), act: tail },
     { name: "search", path: "/search?q=order" },
     { name: "search-none", path: `/search?q=${text}`, quotes: true },
-    { name: "move", path: deadLetter, act: leaveBy("link", /^Move back/), quotes: true },
+    { name: "move", path: deadLetter, act: leaveBy("link", /^Redrive/), quotes: true },
     { name: "discard", path: deadLetter, act: leaveBy("link", /^Delete/), quotes: true },
     { name: "redrive", path: queue("orders-dead/redrive") },
     { name: "purge-refused", path: queue("orders/purge"), act: submit(/^Purge/) },
     { name: "delete", path: queue("orders-dead/delete") },
     { name: "send", path: queue("payments.fifo/send") },
     { name: "sent", path: queue("shipping/send"), act: submit(/^Send/) },
+    { name: "queue-create", path: "/queues/create", act: submit(/^Create/, "!") },
+    { name: "queue-edit", path: queue("orders/edit") },
+    { name: "queue-saved", path: queue("payments.fifo/edit"), act: leaveBy("button", /^Save/) },
+    { name: "topic-create", path: "/topics/create" },
+    { name: "topic-edit", path: `${topic}/edit` },
+    { name: "topic-saved", path: `${topic}/saved?what=topic-created` },
+    { name: "subscribe", path: `${topic}/subscribe` },
+    { name: "subscription-edit", path: `${shop.subscription}/edit` },
+    { name: "subscription-redrive", path: `${shop.subscription}/redrive` },
     { name: "topics", path: "/topics" },
     { name: "topic", path: topic, quotes: true },
     { name: "deliveries", path: `${topic}/deliveries` },
-    { name: "match", path: `${topic}/match`, act: submit(/^Try$/), quotes: true },
+    { name: "match", path: `${topic}/match`, act: submit(/^Dry run$/), quotes: true },
     { name: "publish", path: `${topic}/publish` },
   ];
 }

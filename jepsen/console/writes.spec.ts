@@ -4,7 +4,7 @@ import { account, expect, picture, test } from "./fixtures/index.ts";
 const outcome = (page: Page) => page.getByRole("main").getByRole("status");
 
 async function purge(page: Page, name: string) {
-  await page.getByLabel("Type the name").fill(name);
+  await page.getByLabel("type the queue name").fill(name);
   await page.getByRole("button", { name: "Purge 1 message" }).click();
 }
 
@@ -19,7 +19,7 @@ for (const javaScriptEnabled of [true, false]) {
     expect(await node.count("orders-dead")).toBe(1);
     if (javaScriptEnabled) await picture(page, "purge-refused");
     await purge(page, "orders-dead");
-    await expect(outcome(page)).toHaveText(/Purged orders-dead, at raft index \d+/);
+    await expect(outcome(page)).toHaveText(/Purged orders-dead \(Raft index \d+\)/);
     expect(await node.count("orders-dead")).toBe(0);
   });
 }
@@ -42,11 +42,11 @@ test("ticked messages are moved after one confirmation", async ({ page, node }) 
   for (const body of ["first", "second", "third"]) await node.deadLetter("orders", body);
   await page.goto(node.queuePage("orders-dead"));
   for (const hasText of ["first", "third"]) await page.getByRole("row").filter({ hasText }).getByRole("checkbox").check();
-  await page.getByRole("button", { name: "Move 2" }).click();
-  await expect(page.getByRole("heading", { name: "Move 2 messages back?" })).toBeVisible();
+  await page.getByRole("button", { name: "Redrive 2" }).click();
+  await expect(page.getByRole("heading", { name: "Redrive 2 messages?" })).toBeVisible();
   await picture(page, "move-ticked");
-  await page.getByRole("button", { name: "Move 2" }).click();
-  await expect(outcome(page)).toContainText("Moved 2 messages");
+  await page.getByRole("button", { name: "Redrive 2" }).click();
+  await expect(outcome(page)).toContainText("Redrove 2 messages");
   expect(await node.receive("orders-dead")).toMatchObject([{ Body: "second" }]);
 });
 
@@ -55,7 +55,7 @@ test("move all leaves the dead letter that came after the page", async ({ page, 
   await page.goto(node.queuePage("orders-dead", "/redrive"));
   await picture(page, "move-all");
   await node.deadLetter("orders", "four");
-  await page.getByRole("button", { name: "Move 3" }).click();
+  await page.getByRole("button", { name: "Redrive 3" }).click();
   await expect(outcome(page)).toContainText("3 messages");
   await picture(page, "move-started");
   await expect.poll(() => node.admin("GET", `/queues/${account}/orders-dead/tasks`)).toMatchObject([{ status: "completed", moved: 3 }]);

@@ -9,12 +9,12 @@ func TestConsolePage(t *testing.T) {
 	p := open(t, "console.md")
 	serve(p)
 	address := submatch(t, `(http://\S+/console/)`, p.Run("holdfast console"))
-	contains(t, p.Shell("curl -fsS "+address), "this port asks nobody")
+	contains(t, p.Shell("curl -fsS "+address), "Authentication disabled")
 
 	p.Server("n1").Stop()
 	p.Run("--console read")
 	p.Server("n1").AwaitReady()
-	contains(t, p.Shell("curl -fsS "+address), "read only")
+	contains(t, p.Shell("curl -fsS "+address), "Read-only")
 
 	p.Replace("https://ops.example.com", strings.TrimSuffix(address, "/console/"))
 	p.Run("console-url")

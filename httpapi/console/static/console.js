@@ -19,6 +19,7 @@
   const MINUTE = 60_000;
   const POLL_PATIENCE = 15_000;
   const TAIL_ROWS = 500;
+  const BUSY = ":is(a, button, li, tr[data-row]):hover, :focus-visible, details[open]"; // a part that is in use
   const root = document.documentElement;
 
   /** @type {(selector: string, within?: ParentNode) => HTMLElement[]} */
@@ -181,11 +182,17 @@
     timer = window.setTimeout(poll, every);
   }
 
+  /** The cluster time at which the followed part was last replaced. Its charts gain a sample every minute. */
+  let followedAt = 0;
+
   /** @param {Poll} poll */
   async function showPoll(poll) {
+    followedAt ||= poll.at_ms;
     let changes = poll.rows ? countChanges(poll.rows) : 0;
-    if (changes > 0 && (await follow())) changes = 0;
-    else showCells(poll.cells ?? {});
+    if ((changes > 0 || poll.at_ms - followedAt >= MINUTE) && (await follow())) {
+      changes = 0;
+      followedAt = poll.at_ms;
+    } else showCells(poll.cells ?? {});
     const offer = one("#changes");
     offer.hidden = changes === 0;
     setText(offer, `${changes} ${changes === 1 ? offer.dataset.one : offer.dataset.many}`);
@@ -215,7 +222,7 @@
   async function follow() {
     const [part] = all("[data-follow]");
     if (!part) return false;
-    const inUse = () => part.querySelector(":is(a, button, li, tr[data-row]):hover, :focus-visible") !== null || isSelected(part);
+    const inUse = () => part.querySelector(BUSY) !== null || isSelected(part);
     if (inUse()) return false;
     const page = await loadPage();
     const fresh = page?.querySelector("[data-follow]");
@@ -265,7 +272,7 @@
     const copied = document.execCommand("copy");
     document.removeEventListener("copy", fill);
     getSelection()?.removeAllRanges();
-    if (!copied) throw new Error("the browser refuses to copy");
+    if (!copied) throw new Error("the browser blocked clipboard access");
   }
 
   /** @param {HTMLElement} button */

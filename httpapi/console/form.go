@@ -1,0 +1,186 @@
+package console
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"holdfast.internal/httpapi/admin"
+)
+
+// The kinds of fields.
+const (
+	textField     = ""
+	numberField   = "number"
+	checkboxField = "checkbox"
+	choiceField   = "choice"
+	documentField = "document" // JSON
+	queueField    = "queue"    // text, with the account's queues as suggestions
+)
+
+// field is an input of a resourceForm.
+type field struct {
+	Name, Label, Help string
+	Kind              string
+	Default           string
+	Choices           []choice
+	Min, Max          int
+	Required          bool
+	ReadOnly          bool
+	Parameter         bool // the name is not that of an AWS attribute
+}
+
+type choice struct{ Value, Label string }
+
+type fieldGroup struct {
+	Legend string
+	Fields []field
+	FIFO   bool // it applies only to FIFO queues or topics
+	Folded bool // it is collapsed unless a field has a value
+}
+
+// resourceForm creates or edits a queue, topic or subscription. It is the dot of form.html.
+//
+// The page carries each field's original value beside it. A submission sends only the fields that differ,
+// so it does not undo what someone else changed while the page was open.
+type resourceForm struct {
+	Title, Submit, Cancel string // Cancel is a path
+	Account               string
+	Groups                []fieldGroup
+	Values, Original      map[string]string
+	Hidden                map[string]string
+	Queues                []admin.Queue
+
+	Denied  error
+	Problem *admin.RouteError
+	Applied []string // the changes that were made before the problem
+
+	frame view
+}
+
+// load fills the form with the current values, and then with what was submitted.
+func (f *resourceForm) load(v *visit, current map[string]string) {
+	f.Values, f.Original = map[string]string{}, map[string]string{}
+	posted := v.request.PostForm
+	for _, group := range f.Groups {
+		for _, field := range group.Fields {
+			value := field.shown(cmp.Or(current[field.Name], field.Default))
+			f.Values[field.Name], f.Original[field.Name] = value, value
+			if original := "original." + field.Name; posted.Has(original) {
+				f.Values[field.Name], f.Original[field.Name] = typedText(posted.Get(field.Name)), typedText(posted.Get(original))
+			}
+		}
+	}
+	for name, value := range f.Hidden {
+		f.Hidden[name] = cmp.Or(posted.Get(name), value)
+	}
+}
+
+// shown is a stored value as the form displays it.
+func (f *field) shown(value string) string {
+	var indented bytes.Buffer
+	if f.Kind == documentField && json.Indent(&indented, []byte(value), "", "  ") == nil {
+		return indented.String()
+	}
+	return value
+}
+
+// stored is the inverse of shown. It also hides what browsers change by themselves: they drop line breaks from
+// single-line inputs and omit unchecked boxes.
+func (f *field) stored(value string) string {
+	switch f.Kind {
+	case checkboxField:
+		return strconv.FormatBool(value == "true")
+	case documentField:
+		var compact bytes.Buffer
+		if json.Compact(&compact, []byte(value)) == nil {
+			return compact.String()
+		}
+		return strings.TrimSpace(value)
+	}
+	return strings.TrimSpace(strings.NewReplacer("\r", "", "\n", "").Replace(value))
+}
+
+func (f *resourceForm) value(name string) string { return strings.TrimSpace(f.Values[name]) }
+
+func (f *resourceForm) changed(name string) bool {
+	return f.value(name) != strings.TrimSpace(f.Original[name])
+}
+
+// changedAttributes returns the AWS attributes that differ from their original values.
+func (f *resourceForm) changedAttributes(fifo bool) map[string]string {
+	attributes := map[string]string{}
+	for _, group := range f.Groups {
+		for _, field := range group.Fields {
+			value := field.stored(f.Values[field.Name])
+			if !field.Parameter && (fifo || !group.FIFO) && value != field.stored(f.Original[field.Name]) {
+				attributes[field.Name] = value
+			}
+		}
+	}
+	return attributes
+}
+
+// applied records an attribute that SNS has accepted. SNS sets one per request, so a later one may still be rejected.
+func (f *resourceForm) applied(name string) {
+	f.Original[name] = f.Values[name]
+	f.Applied = append(f.Applied, name)
+}
+
+// Open reports whether a folded group starts expanded.
+func (f *resourceForm) Open(group fieldGroup) bool {
+	return slices.ContainsFunc(group.Fields, func(field field) bool {
+		return field.stored(f.Values[field.Name]) != field.stored(field.Default) || f.changed(field.Name)
+	})
+}
+
+// formInput is the dot of the template "field".
+type formInput struct {
+	field
+	Value, Original string
+}
+
+// Input pairs a field with its values.
+func (f *resourceForm) Input(of field) formInput {
+	return formInput{of, f.Values[of.Name], f.Original[of.Name]}
+}
+
+// serve shows the form, or submits it. Save returns the path to redirect to.
+func (f *resourceForm) serve(v *visit, save func(*api) (string, error)) error {
+	if v.request.Method == http.MethodPost { // only a POST has had its origin checked
+		next, problem := f.submit(v, save)
+		if problem == nil {
+			return v.redirect(next)
+		}
+		f.Problem, f.frame.Status = problem, problem.Status
+	}
+	f.suggestQueues(v)
+	f.frame.Template, f.frame.Data = "form.html", f
+	return v.render(f.frame)
+}
+
+func (f *resourceForm) submit(v *visit, save func(*api) (string, error)) (string, *admin.RouteError) {
+	a := v.api(f.Account)
+	if v.server.Mode != Full {
+		return "", a.routeError(errReadOnly)
+	}
+	next, err := save(a)
+	if err != nil {
+		return "", a.routeError(err)
+	}
+	return next, nil
+}
+
+func (f *resourceForm) suggestQueues(v *visit) {
+	wanted := slices.ContainsFunc(f.Groups, func(group fieldGroup) bool {
+		return slices.ContainsFunc(group.Fields, func(field field) bool { return field.Kind == queueField })
+	})
+	route := "/queues" + viewQuery{"account": f.Account}.With("limit", queuesPerPage)
+	if wanted && v.may(http.MethodGet, route) == nil {
+		_ = v.get(route, &f.Queues) // the form works without suggestions
+	}
+}

@@ -1,0 +1,77 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/sqs"
+)
+
+// creation is what the forms that create a queue and a topic have in common.
+type creation struct {
+	noun, section, action string // "queue", "queues", "sqs:CreateQueue"
+	maxName               int
+}
+
+var (
+	queueCreation = creation{"queue", "queues", "sqs:CreateQueue", sqs.MaxQueueName}
+	topicCreation = creation{"topic", "topics", "sns:CreateTopic", 256}
+)
+
+// button leads to the form. It passes on the account that a list is filtered by.
+func (c creation) button(v *visit) action {
+	query := v.viewQuery("account")
+	denied := v.mayCall(c.action, cmp.Or(query["account"], v.session.Caller.Account), "")
+	return action{Label: "Create " + c.noun, Path: pathOf(c.section, "create") + query.With(), Primary: true, Denied: denied}
+}
+
+func (c creation) form(v *visit, groups []fieldGroup) *resourceForm {
+	details := fieldGroup{Legend: "Details", Fields: []field{
+		{
+			Name: "Name", Label: "Name", Parameter: true, Required: true,
+			Help: "Up to " + strconv.Itoa(c.maxName) + " letters, digits, hyphens and underscores. A FIFO name must end in .fifo.",
+		},
+		{
+			Name: "Type", Label: "Type", Parameter: true, Kind: choiceField, Default: "standard",
+			Choices: []choice{{"standard", "Standard"}, {"fifo", "FIFO"}}, Help: "The type cannot be changed later.",
+		},
+	}}
+	if v.session.Caller.Operator {
+		details.Fields = append(details.Fields, field{Name: "Account", Label: "Account", Parameter: true, Required: true, Help: "The 12-digit ID of the owner."})
+	}
+	button := c.button(v)
+	f := &resourceForm{
+		Title: button.Label, Submit: button.Label, Cancel: pathOf(c.section), Denied: button.Denied,
+		Groups: append([]fieldGroup{details}, groups...), Hidden: map[string]string{"opened": strconv.FormatInt(v.session.NowMS, 10)},
+		frame: view{Title: button.Label, Section: c.section, Crumbs: []crumb{{strings.ToUpper(c.section[:1]) + c.section[1:], pathOf(c.section)}}},
+	}
+	f.load(v, map[string]string{"Account": cmp.Or(v.request.URL.Query().Get("account"), v.session.Caller.Account)})
+	f.Account = cmp.Or(f.value("Account"), v.session.Caller.Account)
+	return f
+}
+
+// check returns the name and type from a submitted form. The API accepts the name of a queue or topic that exists, so
+// that is rejected here, unless it was created after the form was opened: then this is the second half of a double click.
+func (c creation) check(v *visit, f *resourceForm) (name string, fifo bool, err error) {
+	name, fifo = f.value("Name"), f.value("Type") == "fifo"
+	switch {
+	case !iam.IsAccountID(f.Account):
+		return "", false, refusef(http.StatusBadRequest, "the account ID must have 12 digits")
+	case fifo && !sqs.IsFIFO(name):
+		return "", false, refusef(http.StatusBadRequest, "the name of a FIFO %s must end in .fifo", c.noun)
+	case !fifo && sqs.IsFIFO(name):
+		return "", false, refusef(http.StatusBadRequest, "a name that ends in .fifo requires the type FIFO")
+	}
+	var existing struct {
+		CreatedMS int64 `json:"created_ms"`
+	}
+	opened, _ := strconv.ParseInt(f.Hidden["opened"], 10, 64) // with 0, the API alone decides
+	route := pathOf(c.section, f.Account, name)
+	if v.may(http.MethodGet, route) == nil && v.get(route, &existing) == nil && existing.CreatedMS <= opened {
+		return "", false, refusef(http.StatusConflict, "a %s named %s already exists", c.noun, name)
+	}
+	return name, fifo, nil
+}

@@ -1,0 +1,156 @@
+package console
+
+import (
+	"encoding/json"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+var queueGroups = []fieldGroup{
+	{Legend: "Configuration", Fields: []field{
+		{Name: "VisibilityTimeout", Label: "Visibility timeout (seconds)", Kind: numberField, Default: "30", Max: 43_200, Help: "0 to 43,200 (12 hours)."},
+		{
+			Name: "MessageRetentionPeriod", Label: "Message retention period (seconds)", Kind: numberField, Default: "345600", Min: 60, Max: 1_209_600,
+			Help: "60 to 1,209,600 (14 days). Older messages are deleted.",
+		},
+		{Name: "DelaySeconds", Label: "Delivery delay (seconds)", Kind: numberField, Default: "0", Max: 900, Help: "0 to 900 (15 minutes)."},
+		{
+			Name: "MaximumMessageSize", Label: "Maximum message size (bytes)", Kind: numberField, Default: strconv.Itoa(sqs.MaxMessageSize),
+			Min: 1024, Max: sqs.MaxMessageSize, Help: "1,024 to 1,048,576 (1 MiB).",
+		},
+		{
+			Name: "ReceiveMessageWaitTimeSeconds", Label: "Receive message wait time (seconds)", Kind: numberField, Default: "0", Max: 20,
+			Help: "0 to 20. More than 0 enables long polling.",
+		},
+		{Name: "InFlightLimit", Label: "In-flight message limit", Kind: numberField, Default: "0", Max: 1_000_000, Help: "0 uses the cluster's limit."},
+	}},
+	{Legend: "FIFO queue settings", FIFO: true, Fields: []field{
+		{Name: "DeduplicationScope", Label: "Deduplication scope", Kind: choiceField, Default: "queue", Choices: []choice{
+			{"queue", "Queue"}, {"messageGroup", "Message group"},
+		}},
+		{Name: "FifoThroughputLimit", Label: "FIFO throughput limit", Kind: choiceField, Default: "perQueue", Choices: []choice{
+			{"perQueue", "Per queue"}, {"perMessageGroupId", "Per message group ID"},
+		}},
+		contentBasedField,
+	}},
+	{Legend: "Dead-letter queue", Fields: []field{
+		{Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Help: "An existing queue of the same type, or empty for none."},
+		{
+			Name: "MaxReceiveCount", Label: "Maximum receives", Kind: numberField, Parameter: true, Default: "10", Min: 1, Max: sqs.MaxRedriveCount,
+			Help: "Receives before a message is dead-lettered.",
+		},
+	}},
+	{Legend: "Policies", Folded: true, Fields: []field{
+		{Name: "Policy", Label: "Access policy", Kind: documentField, Help: "JSON that defines who can access the queue."},
+		{Name: "RedriveAllowPolicy", Label: "Redrive allow policy", Kind: documentField, Help: "JSON that defines which queues can use this one as their dead-letter queue."},
+	}},
+}
+
+var contentBasedField = field{
+	Name: "ContentBasedDeduplication", Label: "Content-based deduplication", Kind: checkboxField, Help: "Uses a hash of the body as the deduplication ID.",
+}
+
+// editGroups leaves out the groups that do not apply, and offers to remove a KMS key if there is one.
+func editGroups(groups []fieldGroup, fifo bool, attributes map[string]string) []fieldGroup {
+	groups = slices.DeleteFunc(slices.Clone(groups), func(g fieldGroup) bool { return g.FIFO && !fifo })
+	if attributes["KmsMasterKeyId"] != "" {
+		groups = append(groups, fieldGroup{Legend: "Encryption", Fields: []field{
+			{Name: "KmsMasterKeyId", Label: "KMS key", Help: "Holdfast does not encrypt messages. Clear this field to remove the key."},
+		}})
+	}
+	return groups
+}
+
+func createQueue(v *visit) error {
+	f := queueCreation.form(v, queueGroups)
+	return f.serve(v, func(a *api) (string, error) {
+		name, fifo, err := queueCreation.check(v, f)
+		if err != nil {
+			return "", err
+		}
+		attributes := changedQueueAttributes(a, f, fifo)
+		if fifo {
+			attributes["FifoQueue"] = "true"
+		}
+		_, err = a.SQS.CreateQueue(v.request.Context(), &awssqs.CreateQueueInput{QueueName: &name, Attributes: attributes})
+		return savedPath(queueRef{f.Account, name}.Path(), "queue-created"), err
+	})
+}
+
+func (v *visit) editQueueButton(q queueRef) action {
+	return action{Label: "Edit", Path: q.Path("edit"), Denied: v.mayCall("sqs:SetQueueAttributes", q.Account, q.Name)}
+}
+
+func editQueue(v *visit) error {
+	q := v.queueRef()
+	var queue admin.QueueDetails
+	if err := v.get(q.Path(), &queue); err != nil {
+		return err
+	}
+	fifo, incarnation := sqs.IsFIFO(q.Name), strconv.FormatUint(queue.Incarnation, 10)
+	f := &resourceForm{
+		Title: "Edit queue " + q.Name, Submit: "Save", Cancel: q.Path(), Account: q.Account, Denied: v.editQueueButton(q).Denied,
+		Groups: editGroups(queueGroups, fifo, queue.Attributes), Hidden: map[string]string{"incarnation": incarnation}, frame: q.subview("", "Edit", nil),
+	}
+	current := maps.Clone(queue.Attributes)
+	var redrive struct{ MaxReceiveCount json.Number }
+	if json.Unmarshal([]byte(current["RedrivePolicy"]), &redrive) == nil {
+		current["DeadLetterQueue"], current["MaxReceiveCount"] = parseQueueRef(queue.DeadLetterQueue).Name, redrive.MaxReceiveCount.String()
+	}
+	f.load(v, current)
+	return f.serve(v, func(a *api) (string, error) {
+		if f.Hidden["incarnation"] != incarnation {
+			return "", refusef(http.StatusConflict, "the queue was deleted and recreated after this page was loaded")
+		}
+		attributes := changedQueueAttributes(a, f, fifo)
+		if len(attributes) == 0 {
+			return savedPath(q.Path(), "unchanged"), nil
+		}
+		_, err := a.SQS.SetQueueAttributes(v.request.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: &q.Name, Attributes: attributes})
+		return savedPath(q.Path(), "queue-updated"), err
+	})
+}
+
+func changedQueueAttributes(a *api, f *resourceForm, fifo bool) map[string]string {
+	attributes := f.changedAttributes(fifo)
+	switch target := f.value("DeadLetterQueue"); {
+	case target != "" && (f.changed("DeadLetterQueue") || f.changed("MaxReceiveCount")):
+		attributes["RedrivePolicy"] = jsonObject("deadLetterTargetArn", a.queueARN(target), "maxReceiveCount", f.value("MaxReceiveCount"))
+	case f.changed("DeadLetterQueue"):
+		attributes["RedrivePolicy"] = ""
+	}
+	return attributes
+}
+
+// queueARN accepts the name of a queue or its ARN.
+func (a *api) queueARN(queue string) string {
+	if strings.HasPrefix(queue, "arn:") {
+		return queue
+	}
+	return a.QueueARN(queue)
+}
+
+// queueName returns the name in an ARN if the queue is in this account and region.
+func (a *api) queueName(queueARN string) (string, bool) {
+	arn, _ := sns.ParseARN(queueARN)
+	return arn.Resource, queueARN == a.QueueARN(arn.Resource)
+}
+
+// jsonObject encodes names and values, given in turn.
+func jsonObject(members ...string) string {
+	object := map[string]string{}
+	for pair := range slices.Chunk(members, 2) {
+		object[pair[0]] = pair[1]
+	}
+	text, _ := json.Marshal(object) // strings always encode
+	return string(text)
+}

@@ -1,0 +1,186 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+
+	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
+	sqstypes "github.com/aws/aws-sdk-go-v2/service/sqs/types"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/awsclient"
+)
+
+var (
+	newEndpointFields = []field{
+		{Name: "Protocol", Label: "Protocol", Kind: choiceField, Parameter: true, Default: "sqs", Choices: []choice{
+			{"sqs", "SQS"}, {"https", "HTTPS"}, {"http", "HTTP"}, {"email", "Email"}, {"email-json", "Email-JSON"}, {"lambda", "Lambda"}, {"sms", "SMS"},
+		}},
+		{
+			Name: "Endpoint", Label: "Endpoint", Kind: queueField, Parameter: true, Required: true,
+			Help: "A queue name or ARN, URL, email address, function ARN or phone number.",
+		},
+	}
+	fixedEndpointFields = []field{
+		{Name: "Protocol", Label: "Protocol", Parameter: true, ReadOnly: true}, {Name: "Endpoint", Label: "Endpoint", Parameter: true, ReadOnly: true},
+	}
+)
+
+func subscriptionGroups(endpoint []field) []fieldGroup {
+	return []fieldGroup{
+		{Legend: "Details", Fields: endpoint},
+		{Legend: "Delivery", Fields: []field{
+			{Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Help: "Optional. Receives messages that cannot be delivered."},
+			{Name: "RawMessageDelivery", Label: "Enable raw message delivery", Kind: checkboxField, Help: "Omits the JSON envelope (SQS and HTTP/S only)."},
+			{
+				Name: "AllowTopic", Label: "Allow the topic in queue policies", Kind: checkboxField, Parameter: true, Default: "true",
+				Help: "Where needed, lets the topic send to the queues that you enter here.",
+			},
+		}},
+		{Legend: "Subscription filter policy", Fields: []field{
+			{Name: "FilterPolicyScope", Label: "Filter policy scope", Kind: choiceField, Default: "MessageAttributes", Choices: []choice{
+				{"MessageAttributes", "Message attributes"}, {"MessageBody", "Message body"},
+			}},
+			{Name: "FilterPolicy", Label: "Filter policy", Kind: documentField, Help: `Optional JSON, for example {"kind": ["order"]}.`},
+		}},
+		{Legend: "Retries", Folded: true, Fields: []field{deliveryPolicyField}},
+	}
+}
+
+func (v *visit) subscribeButton(t shownTopic) action {
+	return action{Label: "Create subscription", Path: t.Path + "/subscribe", Denied: v.mayCall("sns:Subscribe", t.Account, t.Name)}
+}
+
+func createSubscription(v *visit) error {
+	t, err := v.topic()
+	if err != nil {
+		return err
+	}
+	button := v.subscribeButton(t)
+	f := &resourceForm{
+		Title: "Create subscription to " + t.Name, Submit: button.Label, Cancel: t.Path, Account: t.Account, Denied: button.Denied,
+		Groups: subscriptionGroups(newEndpointFields), frame: t.subview("", button.Label, nil),
+	}
+	f.load(v, nil)
+	return f.serve(v, func(a *api) (string, error) {
+		protocol, endpoint := f.value("Protocol"), f.value("Endpoint")
+		if protocol == "sqs" {
+			endpoint = a.queueARN(endpoint)
+			if err := v.prepareQueue(a, f, endpoint, t.ARN); err != nil {
+				return "", err
+			}
+		}
+		attributes, err := v.changedSubscriptionAttributes(a, f, t.ARN)
+		if err != nil {
+			return "", err
+		}
+		done, err := a.SNS.Subscribe(v.request.Context(), &awssns.SubscribeInput{TopicArn: &t.ARN, Protocol: &protocol, Endpoint: &endpoint, Attributes: attributes})
+		switch {
+		case err != nil:
+			return "", err
+		case done.SubscriptionArn == nil || !admin.IsSubscriptionARN(*done.SubscriptionArn):
+			return savedPath(t.Path, "subscription-pending"), nil
+		}
+		return savedPath(t.Path, "subscription-created"), nil
+	})
+}
+
+func editSubscription(v *visit) error {
+	t, sub, err := v.subscription()
+	if err != nil {
+		return err
+	}
+	arn := t.ARN + ":" + sub.ID
+	f := &resourceForm{
+		Title: "Edit subscription to " + t.Name, Submit: "Save", Cancel: t.Path, Account: t.Account,
+		Denied: v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name),
+		Groups: subscriptionGroups(fixedEndpointFields), frame: t.subview("", "Edit subscription", nil),
+	}
+	var current map[string]string // a submitted form has all values, and must not be lost to a failed read
+	if v.request.Method != http.MethodPost {
+		if current, err = v.subscriptionValues(t.Account, arn); err != nil {
+			return err
+		}
+	}
+	f.load(v, current)
+	return f.serve(v, func(a *api) (string, error) {
+		attributes, err := v.changedSubscriptionAttributes(a, f, t.ARN)
+		if err != nil || len(attributes) == 0 {
+			return savedPath(t.Path, "unchanged"), err
+		}
+		// SNS validates the filter policy against the scope, and only the body scope allows nested keys.
+		order := []string{"FilterPolicy", "FilterPolicyScope"}
+		if attributes["FilterPolicyScope"] == "MessageBody" {
+			order = []string{"FilterPolicyScope", "FilterPolicy"}
+		}
+		for _, name := range append(order, "RawMessageDelivery", "DeliveryPolicy", "RedrivePolicy") {
+			value, changed := attributes[name]
+			if !changed {
+				continue
+			}
+			input := &awssns.SetSubscriptionAttributesInput{SubscriptionArn: &arn, AttributeName: &name}
+			if value != "" { // no value resets the attribute
+				input.AttributeValue = &value
+			}
+			if _, err := a.SNS.SetSubscriptionAttributes(v.request.Context(), input); err != nil {
+				return "", err
+			}
+			f.applied(name)
+		}
+		return savedPath(t.Path, "subscription-updated"), nil
+	})
+}
+
+// subscriptionValues reads the values of the form's fields.
+func (v *visit) subscriptionValues(account, arn string) (map[string]string, error) {
+	a := v.api(account)
+	got, err := a.SNS.GetSubscriptionAttributes(v.request.Context(), &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn})
+	if err != nil {
+		return nil, a.routeError(err)
+	}
+	var redrive struct{ DeadLetterTargetARN string }
+	if json.Unmarshal([]byte(got.Attributes["RedrivePolicy"]), &redrive) == nil {
+		got.Attributes["DeadLetterQueue"] = strings.TrimPrefix(redrive.DeadLetterTargetARN, a.QueueARN(""))
+	}
+	return got.Attributes, nil
+}
+
+// changedSubscriptionAttributes also prepares a newly chosen dead-letter queue.
+func (v *visit) changedSubscriptionAttributes(a *api, f *resourceForm, topicARN string) (map[string]string, error) {
+	attributes := f.changedAttributes(false)
+	if !f.changed("DeadLetterQueue") {
+		return attributes, nil
+	}
+	attributes["RedrivePolicy"] = ""
+	if f.value("DeadLetterQueue") == "" {
+		return attributes, nil
+	}
+	target := a.queueARN(f.value("DeadLetterQueue"))
+	attributes["RedrivePolicy"] = jsonObject("deadLetterTargetArn", target)
+	return attributes, v.prepareQueue(a, f, target, topicARN)
+}
+
+// prepareQueue checks that a queue exists, which SNS does not, and lets the topic send to it. It runs before the
+// subscription changes, so that no message is rejected in between.
+func (v *visit) prepareQueue(a *api, f *resourceForm, queueARN, topicARN string) error {
+	name, own := a.queueName(queueARN)
+	if !own || f.value("AllowTopic") != "true" {
+		return nil
+	}
+	policy, err := a.QueueAttribute(v.request.Context(), name, sqstypes.QueueAttributeNamePolicy)
+	// Unless policies are enforced, a queue without one accepts all topics of its account. A first policy would lock the others out.
+	if err == nil && (policy != "" || v.session.Caller.QueuePoliciesEnforced) {
+		var changed bool
+		if changed, err = a.AllowTopics(v.request.Context(), name, topicARN); changed {
+			f.Applied = append(f.Applied, "the access policy of queue "+name)
+		}
+	}
+	if err != nil {
+		problem := a.routeError(err)
+		problem.Text = fmt.Sprintf("queue %s: %v", name, awsclient.Cause(err))
+		return problem
+	}
+	return nil
+}

@@ -1,0 +1,53 @@
+package console
+
+import (
+	"strings"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/sns"
+)
+
+// subscriptionRef names a subscription, which need not exist.
+type subscriptionRef struct{ Account, Topic, ID string }
+
+func parseSubscriptionRef(text string) subscriptionRef {
+	arn, _ := sns.ParseARN(text)
+	topic, id, _ := strings.Cut(arn.Resource, ":")
+	return subscriptionRef{arn.Account, topic, id}
+}
+
+// Path is that of one of the subscription's pages.
+func (s subscriptionRef) Path(page string) string {
+	return pathOf("topics", s.Account, s.Topic, "subscriptions", s.ID, page)
+}
+
+// subscription reads the topic of the subscription that the URL names.
+func (v *visit) subscription() (shownTopic, subscriptionRef, error) {
+	t, err := v.topic()
+	if _, ok := sns.ParseSubscriptionID(v.request.PathValue("id")); !ok && err == nil {
+		err = errNoPage
+	}
+	return t, subscriptionRef{t.Account, t.Name, v.request.PathValue("id")}, err
+}
+
+// ActionsOf returns the buttons in a subscription's row.
+func (t *topicView) ActionsOf(s admin.Subscription) []action {
+	ref := parseSubscriptionRef(s.ARN)
+	actions := []action{{Label: "Edit", Path: ref.Path("edit"), Denied: t.editSubscriptionDenied}}
+	if s.DeadLetterQueue != "" {
+		actions = append(actions, action{Label: "Redrive…", Path: ref.Path("redrive")})
+	}
+	return actions
+}
+
+// deadLetterSubscriptions lists the subscriptions whose dead-letter queue is q, as far as the visitor may see them.
+func (v *visit) deadLetterSubscriptions(q queueRef) (found []subscriptionRef, err error) {
+	var topics admin.QueueTopics
+	if err := v.get(q.Path("topics"), &topics); err != nil {
+		return nil, err
+	}
+	for _, arn := range topics.DeadLetterSubscriptions {
+		found = append(found, parseSubscriptionRef(arn))
+	}
+	return found, nil
+}

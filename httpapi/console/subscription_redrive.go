@@ -1,0 +1,78 @@
+package console
+
+import (
+	"net/http"
+	"strconv"
+	"time"
+
+	"holdfast.internal/httpapi/admin"
+)
+
+// subscriptionRedrive is the dot of subscription_redrive.html.
+type subscriptionRedrive struct {
+	ARN, TopicPath, Cancel string
+	Progress               admin.RedriveProgress
+	Rate                   string
+	MaxRate                int
+	Denied, Problem        error
+	cells                  map[string]string
+}
+
+// Cell is a live value of the page.
+func (r *subscriptionRedrive) Cell(key string) liveCell { return cellOf(r.cells, key) }
+
+// subscriptionRedrivePage shows the latest redrive of a subscription's dead letters, and starts another.
+func subscriptionRedrivePage(v *visit) error {
+	t, sub, err := v.subscription()
+	if err != nil {
+		return err
+	}
+	r := &subscriptionRedrive{ARN: t.ARN + ":" + sub.ID, TopicPath: t.Path, Rate: strconv.Itoa(redriveRate), MaxRate: admin.MaxRedriveRate}
+	route := pathOf("subscriptions", r.ARN, "redrive")
+	if v.request.Method == http.MethodPost {
+		if r.Problem = v.startSubscriptionRedrive(route); r.Problem == nil {
+			return v.redirect(sub.Path("redrive"))
+		}
+		if statusOf(r.Problem) >= http.StatusInternalServerError {
+			return r.Problem
+		}
+		r.Rate = v.request.PostFormValue("rate")
+	}
+	if err := v.get(route, &r.Progress); err != nil {
+		return err
+	}
+	r.Denied = v.may(http.MethodPost, route)
+	r.Cancel = "holdfast topic redrive --cancel " + r.ARN + " --admin " + v.adminArgument()
+	r.cells = map[string]string{
+		"status": redriveStatus(&r.Progress), "moved": number(r.Progress.Moved), "skipped": number(r.Progress.Skipped), "foreign": number(r.Progress.Foreign),
+	}
+	page := t.subview("subscription_redrive.html", "Redrive subscription", r)
+	if page.Status = statusOf(r.Problem); r.Problem == nil {
+		page.Every, page.Live = 2*time.Second, func() live { return live{Cells: r.cells} }
+	}
+	return v.render(page)
+}
+
+func (v *visit) startSubscriptionRedrive(route string) error {
+	perSecond, err := v.positiveField("rate")
+	if err == nil {
+		_, err = v.call(http.MethodPost, route, admin.SubscriptionRedrive{Rate: perSecond}, nil)
+	}
+	return err
+}
+
+func redriveStatus(p *admin.RedriveProgress) string {
+	switch {
+	case p.StartedMS == 0:
+		return "not started"
+	case p.Paused:
+		return "waiting until the subscription is resumed"
+	case p.Running:
+		return "running"
+	case p.Cancelled:
+		return "canceled"
+	case p.Failure != "":
+		return "failed: " + p.Failure
+	}
+	return "completed"
+}
