@@ -9,6 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/internal/awsclient"
 )
 
 // Principal is a caller that another part of the process has already authenticated.
@@ -33,7 +34,7 @@ type call struct {
 
 // callHeaders are the only headers that Call passes on. All others are about the connection, the
 // signature or the format of the response.
-var callHeaders = []string{"Content-Type", "User-Agent", "X-Amz-Target", "Amz-Sdk-Invocation-Id", "Amz-Sdk-Request"}
+var callHeaders = []string{"Content-Type", "User-Agent", "X-Amz-Target", "Amz-Sdk-Invocation-Id", "Amz-Sdk-Request", awsclient.IfPolicyHeader}
 
 var errCallService = &sqsWireError{Code: codeUnknownOperation, Message: "Only SQS and SNS actions are available on this endpoint."}
 

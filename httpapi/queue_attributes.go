@@ -45,7 +45,7 @@ func (r *request) parseAttribute(queue sqs.QueueKey, name sqs.AttributeName, tex
 	}
 	switch name {
 	case sqs.RedrivePolicyAttribute:
-		return r.parseRedrivePolicy(text, queue)
+		return parseRedrivePolicy(text, queue, r.isOwnRegion)
 	case sqs.RedriveAllowPolicyAttribute:
 		return parseRedriveAllowPolicy(text, r.settings.Region)
 	}
@@ -72,6 +72,9 @@ func setQueueAttributes(r *request) error {
 	}
 	if err := r.checkNewQueuePolicy(queue, attributes, false); err != nil {
 		return err
+	}
+	if r.swapsPolicy(attributes) {
+		return r.swapPolicy(queue, attributes[0].Value)
 	}
 	if r.importsRedrivePolicy(attributes) {
 		return r.importRedrivePolicy(queue, attributes[0])

@@ -48,7 +48,7 @@ func (d document) text(name string) (string, bool) {
 }
 
 // parseRedrivePolicy reads the RedrivePolicy of a queue.
-func (r *request) parseRedrivePolicy(text string, queue sqs.QueueKey) (sqs.Attribute, *sqs.Error) {
+func parseRedrivePolicy(text string, queue sqs.QueueKey, isOwnRegion func(string) bool) (sqs.Attribute, *sqs.Error) {
 	d, ok := parseDocument(text)
 	if !ok {
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveMalformed)
@@ -72,7 +72,7 @@ func (r *request) parseRedrivePolicy(text string, queue sqs.QueueKey) (sqs.Attri
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveBadARN, text)
 	case target.service != "sqs":
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNotAQueue, text)
-	case !r.isOwnRegion(target.region) || target.account != queue.Account:
+	case !isOwnRegion(target.region) || target.account != queue.Account:
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveOtherOwner, text)
 	case !sqs.ValidQueueName(target.resource):
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNoTarget, text)

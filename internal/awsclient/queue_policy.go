@@ -2,6 +2,7 @@ package awsclient
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"math"
 	"slices"
@@ -10,11 +11,21 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws/arn"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"holdfast.internal/policy"
 )
 
-const policyAttribute = string(types.QueueAttributeNamePolicy)
+const (
+	policyAttribute = string(types.QueueAttributeNamePolicy)
+
+	// IfPolicyHeader makes a SetQueueAttributes that sets only the Policy conditional. Its value is the
+	// PolicyDigest of the policy that the caller has read. The API port ignores it.
+	IfPolicyHeader = "X-Holdfast-If-Policy"
+
+	// policyAttempts bounds the retries of ChangePolicy. Each failed attempt means that another writer has succeeded.
+	policyAttempts = 20
+)
 
 // QueueAttribute returns one attribute of a queue, or "" if it is not set.
 func (c *Clients) QueueAttribute(ctx context.Context, queue string, name types.QueueAttributeName) (string, error) {
@@ -25,29 +36,57 @@ func (c *Clients) QueueAttribute(ctx context.Context, queue string, name types.Q
 	return got.Attributes[string(name)], nil
 }
 
-// AllowTopics extends a queue's policy so that the topics may send to the queue, and reports whether
-// it had to. SQS has no conditional write, so a concurrent change of the same policy can be lost.
+// AllowTopics extends a queue's policy so that the topics may send to the queue, and reports whether it had to.
 func (c *Clients) AllowTopics(ctx context.Context, queue string, topicARNs ...string) (changed bool, err error) {
-	current, err := c.QueueAttribute(ctx, queue, types.QueueAttributeNamePolicy)
-	if err != nil {
-		return false, err
-	}
-	wanted, err := PolicyAllowingTopics(current, c.QueueARN(queue), topicARNs)
-	if err != nil || wanted == current {
-		return false, err
-	}
-	_, err = c.SQS.SetQueueAttributes(ctx, &sqs.SetQueueAttributesInput{QueueUrl: &queue, Attributes: map[string]string{policyAttribute: wanted}})
-	return err == nil, Cause(err)
+	changed, err = c.ChangePolicy(ctx, queue, func(current string) (string, error) {
+		return PolicyAllowingTopics(current, c.QueueARN(queue), topicARNs)
+	})
+	return changed, Cause(err)
 }
 
-// PolicyAllowingTopics returns a queue policy, which may be empty, with one more statement for the
+// ChangePolicy replaces a queue's policy with what change makes of it, and reports whether that differs.
+// The write is a compare-and-swap: if somebody else changes the policy in between, change runs again.
+func (c *Clients) ChangePolicy(ctx context.Context, queue string, change func(current string) (string, error)) (changed bool, err error) {
+	var (
+		replaced string
+		failure  error
+	)
+	for range policyAttempts {
+		got, err := c.SQS.GetQueueAttributes(ctx, &sqs.GetQueueAttributesInput{
+			QueueUrl: &queue, AttributeNames: []types.QueueAttributeName{types.QueueAttributeNamePolicy},
+		})
+		if err != nil {
+			return false, err
+		}
+		current := got.Attributes[policyAttribute]
+		if failure != nil && current == replaced { // the write has failed for another reason
+			break
+		}
+		wanted, err := change(current)
+		if err != nil || wanted == current {
+			return false, err
+		}
+		input := &sqs.SetQueueAttributesInput{QueueUrl: &queue, Attributes: map[string]string{policyAttribute: wanted}}
+		condition := sqs.WithAPIOptions(smithyhttp.SetHeaderValue(IfPolicyHeader, PolicyDigest(current)))
+		if _, failure = c.SQS.SetQueueAttributes(ctx, input, condition); failure == nil {
+			return true, nil
+		}
+		replaced = current
+	}
+	return false, failure
+}
+
+// PolicyDigest identifies the text of a queue policy, which is empty if the queue has none.
+func PolicyDigest(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+
+// PolicyAllowingTopics returns a queue policy, which may be empty, extended to allow the
 // topics that it does not allow yet. If it allows all of them, it is returned unchanged.
 func PolicyAllowingTopics(current, queueARN string, topicARNs []string) (string, error) {
 	missing := deniedTopics(current, queueARN, topicARNs)
 	if len(missing) == 0 {
 		return current, nil
 	}
-	extended := policy.AdmitTopics(current, queueARN, missing)
+	extended := admit(current, queueARN, missing)
 	if _, err := policy.Parse(extended); err != nil {
 		return "", fmt.Errorf("cannot add a statement to the queue policy: %w", err)
 	}

@@ -21,8 +21,8 @@ func TestPolicyNamesEachTopicOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if strings.Count(text, topicA) != 1 || strings.Count(text, topicB) != 1 || strings.Count(text, "Allow") != 2 {
-		t.Errorf("got %s, want one statement for each topic", text)
+	if strings.Count(text, topicA) != 1 || strings.Count(text, topicB) != 1 || strings.Count(text, "Allow") != 1 {
+		t.Errorf("got %s, want one statement that names each topic once", text)
 	}
 }
 
