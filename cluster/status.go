@@ -40,6 +40,9 @@ type Status struct {
 	Drops     loss.Totals
 	Memory    MemoryStatus
 	Secrets   SecretsStatus
+
+	// ResourceErrors is left for the process to fill in: it lists what could not be applied of its resources file.
+	ResourceErrors []string
 }
 
 // FormatStatus is about the versions of the state.

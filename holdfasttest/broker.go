@@ -11,35 +11,35 @@ import (
 type Broker struct {
 	// URL is the endpoint of SQS and SNS.
 	URL string
-	// AdminURL is that of the admin port.
+	// AdminURL is the URL of the admin port.
 	AdminURL string
-	// Config points clients of the AWS SDK to the broker. It has the broker's region, a
-	// made-up key, and nothing of the user's configuration for AWS.
+	// Config points AWS SDK clients at the broker. It has the broker's region and dummy
+	// credentials, and ignores the user's AWS configuration.
 	Config aws.Config
 }
 
-// Start starts an empty broker on free ports of loopback, and returns when it answers. The
-// flags are those of holdfast serve; their twins in the environment are not passed on.
+// Start starts a broker on free loopback ports and returns when it accepts requests. The flags are
+// those of holdfast serve. The test's HOLDFAST_* environment variables are not passed on.
 //
-// The broker and its data end with the test, which fails if the broker has failed. The
-// broker's log is shown if the test fails.
+// When the test ends, the broker is stopped and its data is removed. The test fails if the broker
+// has failed, and a failed test prints the broker's log.
 func Start(t testing.TB, flags ...string) *Broker {
 	t.Helper()
 	p, err := startProcess(t.TempDir(), flags)
 	if err != nil {
-		t.Fatalf("holdfasttest: %v; put holdfast into PATH, or its path into %s", err, programVariable)
+		t.Fatalf("holdfasttest: %v; add the holdfast binary to PATH, or set %s to its path", err, programVariable)
 	}
 	t.Cleanup(func() {
 		if err := p.stop(); err != nil {
-			t.Errorf("holdfasttest: the broker has failed: %v", err)
+			t.Errorf("holdfasttest: the broker failed: %v", err)
 		}
 		if t.Failed() {
-			t.Logf("holdfasttest: log of the broker:\n%s", &p.log)
+			t.Logf("holdfasttest: broker log:\n%s", &p.log)
 		}
 	})
 	told, err := p.awaitStart()
 	if err != nil {
-		t.Fatalf("holdfasttest: the broker has not started: %v", err)
+		t.Fatalf("holdfasttest: the broker did not start: %v", err)
 	}
 	return &Broker{URL: told.API, AdminURL: told.Admin, Config: aws.Config{
 		Region:       told.Region,

@@ -1,8 +1,8 @@
-// Package holdfasttest gives a Go test a broker of its own:
+// Package holdfasttest starts a private broker for a Go test:
 //
 //	broker := holdfasttest.Start(t)
 //	client := sqs.NewFromConfig(broker.Config)
 //
-// It runs holdfast serve --ephemeral, and imports nothing of the broker, so that its users
-// compile none of it. The program is the one that HOLDFAST_BIN names, or else holdfast in PATH.
+// It runs holdfast serve --ephemeral as a separate process, so tests do not compile the broker.
+// It uses the binary that HOLDFAST_BIN names, or else holdfast in PATH.
 package holdfasttest

@@ -19,22 +19,38 @@ func (s *Server) serveHealth(ctx *fasthttp.RequestCtx) bool {
 		// A process that answers can serve, or say that there is no leader.
 		s.respondHealth(ctx, fasthttp.StatusOK, []byte(`{"ok":true}`))
 	case "/health/ready":
-		ready, reasons := s.broker.Ready()
-		if ready && s.config.NeverOpen && s.broker.Settings().Access != raftfsm.PoliciesEnforce {
-			ready, reasons = false, []string{errOpenToNetwork.Error()}
-		}
+		ready, reasons := s.ready()
 		if ready && ctx.QueryArgs().Has("voter") && s.config.IsVoter != nil && !s.config.IsVoter() {
 			ready, reasons = false, []string{"not a voter yet"}
 		}
-		status := fasthttp.StatusOK
-		if !ready {
-			status = fasthttp.StatusServiceUnavailable
-		}
-		s.respondHealth(ctx, status, readiness(ready, reasons))
+		s.respondHealth(ctx, healthStatus(ready), readiness(ready, reasons))
 	default:
-		return false
+		return s.serveLocalStack(ctx)
 	}
 	return true
+}
+
+// ready reports whether clients should be sent to this node, and if not, why.
+func (s *Server) ready() (bool, []string) {
+	if ready, reasons := s.broker.Ready(); !ready {
+		return false, reasons
+	}
+	if s.config.NeverOpen && s.broker.Settings().Access != raftfsm.PoliciesEnforce {
+		return false, []string{errOpenToNetwork.Error()}
+	}
+	if s.config.Resources != nil {
+		if obstacle := s.config.Resources().Obstacle; obstacle != "" {
+			return false, []string{obstacle}
+		}
+	}
+	return true, nil
+}
+
+func healthStatus(ready bool) int {
+	if ready {
+		return fasthttp.StatusOK
+	}
+	return fasthttp.StatusServiceUnavailable
 }
 
 func readiness(ready bool, reasons []string) []byte {

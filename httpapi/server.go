@@ -81,6 +81,8 @@ type Config struct {
 	ConsoleURL func(host string) string
 	// IsVoter tells /health/ready?voter whether a node that is ready has its vote. Default: it has.
 	IsVoter func() bool
+	// Resources reports the progress of the resources file to the health checks. Default: there is no file.
+	Resources func() ResourcesState
 	// Now is the clock for Observe, MaxBodies and the rates of accounts. Default time.Now.
 	Now func() time.Time
 	// NewID makes the ids of messages and requests. Default: random ones.

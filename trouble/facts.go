@@ -37,6 +37,7 @@ type Node struct {
 	Down                  []DownMember
 	Certificates          []Certificate // those that have expired, or will soon
 	Backups               *Backups      // nil without a schedule
+	ResourceErrors        []string      // what could not be applied of its resources file
 	LastUnsentSMS         sqs.Time      // of the last publish to a phone number through this node; 0: none
 }
 

@@ -68,6 +68,7 @@ const (
 	diskLow
 	certificateExpiring
 	backupFailing
+	resourceRejected
 	breakerOpen
 	subscriptionPaused
 	deliveriesDiscarded
@@ -112,6 +113,7 @@ var kinds = [...]struct {
 	diskLow:                {"disk-low", Warning},
 	certificateExpiring:    {"certificate-expiring", Warning},
 	backupFailing:          {"backup-failing", Warning},
+	resourceRejected:       {"resource-rejected", Warning},
 	breakerOpen:            {"circuit-breaker-open", Warning},
 	subscriptionPaused:     {"subscription-paused", Warning},
 	deliveriesDiscarded:    {"deliveries-discarded", Warning},

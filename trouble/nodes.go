@@ -14,6 +14,7 @@ func (r *Report) examineNodes() {
 	for _, n := range r.facts.Nodes {
 		r.examineNode(n)
 		r.examineUnsentSMS(n)
+		r.examineResources(n)
 		if n.Backups != nil {
 			r.examineBackups(n.Name, n.Backups)
 		}

@@ -95,6 +95,7 @@ func TestRules(t *testing.T) {
 		{"lost", func(w *world) { w.q.Lost = 2 }, "lost q", "2 messages"},
 		{"lost long ago", func(w *world) { w.q.Lost, w.StateVersion = 2, 5 }, "", ""},
 		{"backup failed", func(w *world) { w.node.Backups = &trouble.Backups{Error: "disk full"} }, "backup-failing n1", "disk full"},
+		{"resource rejected", func(w *world) { w.node.ResourceErrors = []string{"line 3: queue q: over quota"} }, "resource-rejected n1", "line 3"},
 		{"backup is slow", func(w *world) { w.node.Backups = &trouble.Backups{Every: time.Hour, Waited: 2 * time.Hour} }, "", ""},
 		{"backup hangs", func(w *world) { w.node.Backups = &trouble.Backups{Every: time.Hour, Waited: 3 * time.Hour} }, "backup-failing n1", "3 hours"},
 		{"endpoint failed once", func(w *world) { w.topic.Stalled = []sns.Stalled{{Jobs: 1}} }, "", ""},

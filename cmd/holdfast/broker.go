@@ -72,6 +72,9 @@ type broker struct {
 	drained   chan struct{}             // the admin port asks for the stop
 	stopped   chan struct{}             // closed when wait returns
 
+	resources     *declaredResources // nil without --resources
+	stopResources func()             // nil unless the file is applied in the background
+
 	stopBackups func() // nil without a schedule
 	leftovers   *leftovers
 }
@@ -89,10 +92,14 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 	if err != nil {
 		return nil, err
 	}
+	declared, err := f.readResources()
+	if err != nil {
+		return nil, err
+	}
 	b := &broker{
 		log: logger, exit: os.Exit, https: f.TLSCert != "", ended: make(chan error, 3), hangup: make(chan os.Signal, 1),
 		terminal: tiedToTerminal(), drained: make(chan struct{}, 1), stopped: make(chan struct{}),
-		systemd: findSystemd(logger), leftovers: f.leftovers,
+		systemd: findSystemd(logger), leftovers: f.leftovers, resources: declared,
 	}
 	signal.Notify(b.hangup, syscall.SIGHUP) // one that comes while the node starts must not end the process
 	err = b.listen(f)
@@ -108,6 +115,10 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 		return nil, errors.Join(err, closePorts(b.apiPort, b.adminPort, b.peerPort))
 	}
 	b.applyIdentities(ctx, identities, f.rootKey.ID)
+	if err := b.applyResources(ctx, f.Ephemeral); err != nil {
+		signal.Stop(b.hangup)
+		return nil, b.end(err)
+	}
 	go b.history.Run(b.stopped)
 	go func() { b.ended <- b.api.Serve(b.apiPort) }()
 	go func() { b.ended <- b.admin.Serve(b.adminPort) }()
@@ -141,6 +152,9 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	metrics := admin.NewMetrics()
 	api := f.apiConfig(b.log, metrics, b.audit)
 	api.IsVoter = b.node.IsVoter
+	if b.resources != nil {
+		api.Resources = b.resources.health
+	}
 	if f.Console != webconsole.Off {
 		api.ConsoleURL = b.consoleURLAt
 	}
@@ -149,7 +163,8 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	}
 	b.history = history.NewRecorder(b.node)
 	port := admin.New(admin.Config{
-		Node: b.node, API: b.api, Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
+		Node: reportedNode{b.node, b.resources}, API: b.api,
+		Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
 		Audit:   b.audit,
 		History: b.history,
 		Backups: b.startBackups(f),
@@ -282,6 +297,9 @@ func (b *broker) stop() {
 	b.systemd.stopping()
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
+	if b.stopResources != nil {
+		b.stopResources()
+	}
 	b.api.Drain()
 	b.node.Drain()
 	if b.stopBackups != nil {

@@ -29,15 +29,16 @@ func awsCABundle() *caBundle {
 	if cached, ok := caBundles.Load(path); ok {
 		return cached.(*caBundle)
 	}
-	bundle := &caBundle{path: path, client: http.DefaultClient}
+	bundle := &caBundle{path: path}
 	if path != "" {
 		bundle.roots, bundle.problem = systemRootsWith(path)
 	}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.MaxIdleConnsPerHost = transport.MaxIdleConns // apply sends thousands of requests, many at a time
 	if bundle.roots != nil {
-		transport := http.DefaultTransport.(*http.Transport).Clone()
 		transport.TLSClientConfig = &tls.Config{RootCAs: bundle.roots}
-		bundle.client = &http.Client{Transport: transport}
 	}
+	bundle.client = &http.Client{Transport: transport}
 	caBundles.Store(path, bundle)
 	return bundle
 }

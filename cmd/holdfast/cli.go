@@ -28,6 +28,7 @@ type grammar struct {
 	Doctor     doctorCommand     `cmd:"" help:"Diagnose problems and suggest commands that fix them."`
 	Queue      queueCommand      `cmd:"" help:"Manage queues, send and inspect messages, and redrive dead letters."`
 	Topic      topicCommand      `cmd:"" help:"Manage topics, subscriptions and pending deliveries, and publish messages."`
+	Apply      applyCommand      `cmd:"" help:"Create and update the queues, topics and subscriptions that a YAML file declares."`
 	Account    accountCommand    `cmd:"" help:"Manage accounts and their quotas."`
 	User       userCommand       `cmd:"" help:"Manage the users of an account."`
 	Key        keyCommand        `cmd:"" help:"Manage access keys."`

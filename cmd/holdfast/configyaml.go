@@ -112,6 +112,7 @@ var slips = []struct {
 	what string
 }{
 	{regexp.MustCompile(`(?m)^[\w" -]*:?\x{a0}`), "a no-break space instead of a regular space"},
+	{regexp.MustCompile(`(?m)^ *\t[ \t]*[\w-]`), "a tab in its indentation, where YAML allows only spaces"},
 	{regexp.MustCompile(`(?m)^[ \t]*//`), "a comment that starts with // instead of #"},
 	{regexp.MustCompile(`(?m)^[\w-]+: +\[[[:xdigit:]:]+\]:`), "an IPv6 address, which needs quotes"},
 	{regexp.MustCompile("(?m)^```"), "a Markdown code fence"},

@@ -42,6 +42,7 @@ type serveFlags struct {
 	rootKeyFlags
 	adminFlags
 	Identities string `type:"path" placeholder:"FILE" help:"Create or update the accounts, users, keys and policies in this file at every start (see holdfast identities)."`
+	Resources  string `type:"path" placeholder:"FILE" help:"Create or update the queues, topics and subscriptions in this file at every start (see holdfast apply)."`
 
 	MasterKeyFile string `type:"path" placeholder:"FILE" help:"Master keys that encrypt stored secret access keys: one base64-encoded 32-byte key per line, newest first, identical on all nodes. Without this flag, secrets are stored unencrypted."`
 

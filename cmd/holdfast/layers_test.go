@@ -56,6 +56,7 @@ var layers = map[string]room{
 	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
 	"internal/awsclient": {rooms: []string{"policy"}, external: []string{"github.com/aws"}},
+	"internal/resources": {rooms: []string{"httpapi", "internal/awsclient", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/unicode15": {std: pureStd},
 
 	"internal/testenv":        {},
@@ -63,8 +64,8 @@ var layers = map[string]room{
 	"internal/orphan":         {},
 
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/awsclient"},
-		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "gopkg.in/ini.v1"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/awsclient", "internal/resources"},
+		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "golang.org/x/text", "gopkg.in/ini.v1"},
 	},
 }
 

@@ -71,7 +71,7 @@ func (c *serveCommand) Run(out *console, parsed *kong.Context) error {
 	if err := c.announce(out, b); err != nil {
 		logger.Warn("failed to print the listen addresses", "err", err)
 	}
-	go b.systemd.report(b.stopped, b.node.Status)
+	go b.systemd.report(b.stopped, reportedNode{b.node, b.resources}.Status)
 	go recountHeap(out.ctx, c.Memory)
 	return b.wait(out.ctx)
 }

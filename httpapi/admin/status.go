@@ -42,6 +42,8 @@ type Status struct {
 	Audit        *audit.Status `json:"audit,omitempty"`  // only with an audit log
 
 	ConsoleURL string `json:"console_url,omitempty"` // only with the setting
+
+	ResourceErrors []string `json:"resource_errors,omitempty"` // what could not be applied of --resources
 }
 
 // Certificate is one that connections to this node depend on.
@@ -208,7 +210,8 @@ func newStatus(s cluster.Status) Status {
 		Memory:  Memory(s.Memory),
 		Dropped: newDropped(s.Drops),
 
-		Certificates: []Certificate{},
+		Certificates:   []Certificate{},
+		ResourceErrors: s.ResourceErrors,
 	}
 }
 

@@ -70,6 +70,7 @@ func stateFacts(node Node, now sqs.Time) trouble.Facts {
 func (s *Status) Facts() trouble.Node {
 	n := trouble.Node{
 		Name: s.Node, Ready: s.Ready, Reasons: s.Reasons, SendsHeld: s.SendsHeld, DiskFree: s.Disk.FreeBytes, DiskReserve: s.Disk.ReserveBytes,
+		ResourceErrors: s.ResourceErrors,
 	}
 	if b := s.Backup; b != nil {
 		waited := s.UptimeMS

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"holdfast.internal/internal/resources"
+)
+
+// shownProblems bounds a list of errors. One mistake in a generated file can repeat for every queue.
+const shownProblems = 20
+
+// parseResources decodes and validates a resources file. It returns the file, or one message for each error.
+func parseResources(data []byte) (*resources.File, []string) {
+	root, err := decodeDocument(data)
+	if err != nil {
+		return nil, []string{err.Error()}
+	}
+	file, problems := resources.Parse(root)
+	return file, problemTexts(problems)
+}
+
+// decodeDocument reads the only YAML document of a file. An empty file has a null document.
+func decodeDocument(data []byte) (*yaml.Node, error) {
+	// The YAML library reads UTF-16 itself, but syntaxError needs UTF-8 to find the line of a mistake.
+	data, _, err := transform.Bytes(unicode.BOMOverride(encoding.Nop.NewDecoder()), data)
+	if err != nil {
+		return nil, fmt.Errorf("%w; save the file as UTF-8", err)
+	}
+	root := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"}
+	for decoder := yaml.NewDecoder(bytes.NewReader(data)); ; {
+		var document yaml.Node
+		switch err := decoder.Decode(&document); {
+		case errors.Is(err, io.EOF):
+			return root, nil
+		case err != nil:
+			return nil, syntaxError(data, err)
+		case document.Content[0].Tag == "!!null":
+		case root.Tag != "!!null":
+			return nil, fmt.Errorf("line %d: a second YAML document starts here; merge it into the first", document.Line)
+		default:
+			root = document.Content[0]
+		}
+	}
+}
+
+func problemTexts(problems []resources.Problem) (texts []string) {
+	for _, problem := range problems[:min(len(problems), shownProblems)] {
+		texts = append(texts, problem.String())
+	}
+	if more := len(problems) - shownProblems; more > 0 {
+		texts = append(texts, fmt.Sprintf("and %d more", more))
+	}
+	return texts
+}
+
+// resourcesError lists the errors of a file, one on each line.
+func resourcesError(code int, summary string, texts []string) error {
+	return &exitError{code, errors.New(summary + ":\n  " + strings.Join(texts, "\n  "))}
+}

@@ -1,0 +1,56 @@
+package httpapi
+
+import (
+	"fmt"
+
+	"github.com/valyala/fasthttp"
+)
+
+// ResourcesState is how far a node is with its resources file.
+type ResourcesState struct {
+	// Obstacle is why the node is not ready yet; empty if the file does not hold it up.
+	Obstacle string
+	// Failed says that a part of the file is not applied, although the node has tried.
+	Failed bool
+}
+
+// serveLocalStack serves the two paths that scripts written for LocalStack poll, and reports whether
+// the request was for one of them. Those scripts check the status code, or search the body for text
+// such as `"completed": true`, so the spaces are part of the format.
+func (s *Server) serveLocalStack(ctx *fasthttp.RequestCtx) bool {
+	var body func(ready bool) string
+	switch string(ctx.Path()) {
+	case "/_localstack/health":
+		body = localStackHealth
+	case "/_localstack/init/ready":
+		body = s.localStackInit
+	default:
+		return false
+	}
+	ready, _ := s.ready()
+	s.respondHealth(ctx, healthStatus(ready), []byte(body(ready)))
+	return true
+}
+
+func localStackHealth(ready bool) string {
+	state := "starting"
+	if ready {
+		state = "available"
+	}
+	return fmt.Sprintf(`{"services": {"sns": %[1]q, "sqs": %[1]q}, "edition": "holdfast"}`, state)
+}
+
+// localStackInit shows the resources file as the only init script.
+func (s *Server) localStackInit(ready bool) string {
+	scripts := ""
+	if s.config.Resources != nil {
+		state := "SUCCESSFUL"
+		if resources := s.config.Resources(); resources.Failed {
+			state = "ERROR"
+		} else if resources.Obstacle != "" {
+			state = "RUNNING"
+		}
+		scripts = fmt.Sprintf(`{"stage": "READY", "name": "resources", "state": %q}`, state)
+	}
+	return fmt.Sprintf(`{"completed": %t, "scripts": [%s]}`, ready, scripts)
+}

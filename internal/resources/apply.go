@@ -1,0 +1,236 @@
+package resources
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/aws/smithy-go"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
+
+	"holdfast.internal/internal/awsclient"
+)
+
+const (
+	// concurrency is the number of requests in flight. Writes that arrive together share an fsync.
+	concurrency = 32
+
+	// A throttled step is tried throttleAttempts times, throttlePause apart, on top of the SDK's retries.
+	throttleAttempts = 5
+	throttlePause    = time.Second
+)
+
+// Options configure Apply.
+type Options struct {
+	// DryRun reads the cluster and reports the changes without making them.
+	DryRun bool
+	// OpenQueues says that a queue without a policy accepts messages from every topic of its account.
+	OpenQueues bool
+	// Progress, if set, is called after each step, by one goroutine at a time.
+	Progress func(stage string, done, total int)
+}
+
+// applier is one run of Apply.
+type applier struct {
+	*awsclient.Clients
+	Options
+
+	// These maps are complete before the first step starts.
+	outcomes map[*resource]*outcome
+	queues   map[string]*outcome
+	topics   map[string]*outcome
+
+	existingSenders func() (map[string][]string, error)
+	subscribed      map[string]func() (map[endpoint]string, error) // by topic name
+}
+
+// Apply creates and updates the resources of a file. A resource that the cluster rejects is listed in the
+// report and does not stop the others. Any other failure, such as a lost connection or the loss of quorum,
+// ends the run with an error, and the report covers what was done until then.
+func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options Options) (Report, error) {
+	a := newApplier(ctx, clients, file, options)
+	// A RedrivePolicy needs its target, and queues may refer to each other in a cycle, so it has its own stage.
+	redriven := slices.DeleteFunc(slices.Clone(file.queues), func(q *queue) bool { return !q.hasRedrivePolicy() })
+	err := runStage(ctx, a, "queues", file.queues, a.applyQueue)
+	if err == nil {
+		err = runStage(ctx, a, "redrive policies", redriven, a.applyRedrivePolicy)
+	}
+	if err == nil {
+		err = runStage(ctx, a, "topics", file.topics, a.applyTopic)
+	}
+	if err == nil {
+		err = runStage(ctx, a, "subscriptions", file.subscriptions, a.applySubscription)
+	}
+	report := Report{Changes: []Change{}, Rejected: []Problem{}, Warnings: []Problem{}}
+	report.Remaining = &File{
+		queues:        remaining(a, &report, file.queues),
+		topics:        remaining(a, &report, file.topics),
+		subscriptions: remaining(a, &report, file.subscriptions),
+	}
+	return report, err
+}
+
+func newApplier(ctx context.Context, clients *awsclient.Clients, file *File, options Options) *applier {
+	a := &applier{
+		Clients: clients, Options: options, outcomes: map[*resource]*outcome{}, queues: map[string]*outcome{},
+		topics: map[string]*outcome{}, subscribed: map[string]func() (map[endpoint]string, error){},
+	}
+	a.existingSenders = untilSuccess(func() (map[string][]string, error) { return a.listSenders(ctx) })
+	for _, q := range file.queues {
+		a.queues[q.name] = &outcome{}
+		a.outcomes[&q.resource] = a.queues[q.name]
+	}
+	for _, t := range file.topics {
+		a.topics[t.name] = &outcome{}
+		a.outcomes[&t.resource] = a.topics[t.name]
+	}
+	for _, s := range file.subscriptions {
+		a.outcomes[&s.resource] = &outcome{}
+		if a.subscribed[s.topic] == nil {
+			a.subscribed[s.topic] = untilSuccess(func() (map[endpoint]string, error) { return a.listSubscriptions(ctx, s.topic) })
+		}
+	}
+	return a
+}
+
+// untilSuccess is sync.OnceValues, except that it does not remember an error.
+func untilSuccess[T any](f func() (T, error)) func() (T, error) {
+	var (
+		mu    sync.Mutex
+		value T
+		known bool
+	)
+	return func() (_ T, err error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if !known {
+			value, err = f()
+			known = err == nil
+		}
+		return value, err
+	}
+}
+
+// declared is a queue, a topic or a subscription.
+type declared interface{ common() *resource }
+
+func (r *resource) common() *resource { return r }
+
+func remaining[R declared](a *applier, report *Report, all []R) (left []R) {
+	for _, r := range all {
+		if !report.add(r.common(), a.outcomes[r.common()]) {
+			left = append(left, r)
+		}
+	}
+	return left
+}
+
+// runStage runs a step for each resource that has not been rejected. It stops at the first error that is not a rejection.
+func runStage[R declared](ctx context.Context, a *applier, stage string, all []R, step func(context.Context, R, *outcome) error) error {
+	var (
+		mu         sync.Mutex
+		next, done int
+		failure    error
+		workers    sync.WaitGroup
+	)
+	work := func() {
+		mu.Lock()
+		defer mu.Unlock()
+		for failure == nil && next < len(all) {
+			r := all[next]
+			next++
+			mu.Unlock()
+			o := a.outcomes[r.common()]
+			err := runStep(ctx, o, func() error { return step(ctx, r, o) })
+			mu.Lock()
+			if done++; err != nil && failure == nil {
+				failure = fmt.Errorf("%s: %w", r.common().label, awsclient.Cause(err))
+			} else if a.Progress != nil {
+				a.Progress(stage, done, len(all))
+			}
+		}
+	}
+	for range min(concurrency, len(all)) {
+		workers.Go(work)
+	}
+	workers.Wait()
+	return failure
+}
+
+// runStep records a rejection in the outcome, and returns any other error.
+func runStep(ctx context.Context, o *outcome, step func() error) error {
+	if o.rejection != "" {
+		return nil
+	}
+	err := step()
+	for attempt := 1; isThrottled(err) && attempt < throttleAttempts; attempt++ {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(throttlePause):
+			err = step()
+		}
+	}
+	if isRejection(err) {
+		o.rejection = awsclient.Cause(err).Error()
+		return nil
+	}
+	return err
+}
+
+// rejectionError is a rejection that does not come from the API.
+type rejectionError string
+
+func (e rejectionError) Error() string { return string(e) }
+
+// isRejection reports whether an error is about one resource, so that repeating the request would not help.
+func isRejection(err error) bool {
+	if _, ok := errors.AsType[rejectionError](err); ok {
+		return true
+	}
+	response, ok := errors.AsType[*smithyhttp.ResponseError](err)
+	return ok && errorCode(err) != "" && response.HTTPStatusCode() < http.StatusInternalServerError && !isThrottled(err)
+}
+
+func isThrottled(err error) bool {
+	return slices.Contains([]string{"RequestThrottled", "Throttled", "Throttling"}, errorCode(err))
+}
+
+// errorCode is empty for an error that is not from the API.
+func errorCode(err error) string {
+	if api, ok := errors.AsType[smithy.APIError](err); ok {
+		return api.ErrorCode()
+	}
+	return ""
+}
+
+func is[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}
+
+// write records differences once the change that removes them has been made. A dry run only records them.
+func (a *applier) write(o *outcome, found []Difference, change func() error) error {
+	if len(found) == 0 {
+		return nil
+	}
+	if !a.DryRun {
+		if err := change(); err != nil {
+			return err
+		}
+	}
+	o.differences = append(o.differences, found...)
+	return nil
+}
+
+// requireApplied rejects a resource that depends on a rejected one. The outcome is nil if an earlier run has applied it.
+func requireApplied(o *outcome, kind, name string) error {
+	if o != nil && o.rejection != "" {
+		return rejectionError(fmt.Sprintf("skipped because %s %s was rejected", kind, name))
+	}
+	return nil
+}

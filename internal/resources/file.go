@@ -1,0 +1,62 @@
+package resources
+
+import (
+	"fmt"
+
+	"holdfast.internal/sns"
+)
+
+// File is a validated resources file.
+type File struct {
+	queues        []*queue
+	topics        []*topic
+	subscriptions []*subscription
+}
+
+// Len is the number of declared queues, topics and subscriptions.
+func (f *File) Len() int { return len(f.queues) + len(f.topics) + len(f.subscriptions) }
+
+// resource is what queues, topics and subscriptions have in common.
+type resource struct {
+	label      string            // for people, such as "queue orders"; it contains no password
+	line       int               // of its declaration
+	attributes map[string]string // canonical values by AWS's names; an empty value removes the attribute
+}
+
+type queue struct {
+	resource
+	name       string
+	tags       map[string]string
+	deadLetter *deadLetter
+	senders    []string // names of the declared topics that deliver to it
+}
+
+// deadLetter is a RedrivePolicy that refers to its queue by name.
+type deadLetter struct {
+	queue           string
+	line            int
+	maxReceiveCount string // empty for a subscription
+}
+
+type topic struct {
+	resource
+	name string
+	tags map[string]string
+}
+
+type subscription struct {
+	resource
+	topic      string
+	protocol   sns.Protocol
+	queue      string // the name of a declared queue, or else
+	endpoint   string // any other endpoint
+	deadLetter *deadLetter
+}
+
+// Problem is something that is wrong with one line of the file.
+type Problem struct {
+	Line    int    `json:"line"`
+	Message string `json:"message"`
+}
+
+func (p Problem) String() string { return fmt.Sprintf("line %d: %s", p.Line, p.Message) }

@@ -1,0 +1,195 @@
+package resources
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"holdfast.internal/httpapi/words"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+// Validation needs no cluster, so the ARNs that it builds from names are in a made-up place.
+const (
+	anyRegion  = "us-east-1"
+	anyAccount = "000000000000"
+)
+
+// parser collects all problems of a file instead of stopping at the first.
+type parser struct {
+	file     File
+	queues   map[string]*queue
+	problems []Problem
+	mappings map[*yaml.Node][]entry // each is read once, however many aliases refer to it
+}
+
+// Parse validates the root node of a resources file. It returns either the file or its problems, sorted by line.
+func Parse(root *yaml.Node) (*File, []Problem) {
+	p := &parser{queues: map[string]*queue{}, mappings: map[*yaml.Node][]entry{}}
+	for _, section := range p.entries(root, "the file", "queues: {orders: {}}") {
+		switch {
+		case section.key == "queues":
+			for _, e := range p.entries(section.value, "queues", "orders: {}") {
+				p.parseQueue(e)
+			}
+		case section.key == "topics":
+			for _, e := range p.entries(section.value, "topics", "events: {}") {
+				p.parseTopic(e)
+			}
+		case !strings.HasPrefix(section.key, "x-"): // a place for anchors, as in Compose
+			p.unknownKey(section, "the file", []string{"queues", "topics"})
+		}
+	}
+	p.linkQueues()
+	if len(p.problems) > 0 {
+		slices.SortStableFunc(p.problems, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
+		return nil, slices.Compact(p.problems)
+	}
+	return &p.file, nil
+}
+
+func (p *parser) failf(line int, format string, args ...any) {
+	p.problems = append(p.problems, Problem{line, fmt.Sprintf(format, args...)})
+}
+
+// unknownKey suggests the key that was probably meant, or else lists the valid ones.
+func (p *parser) unknownKey(e entry, what string, valid []string) {
+	plain := strings.NewReplacer("_", "", "-", "", " ", "", "\u00a0", "", "\u200b", "").Replace(e.key)
+	hint := "valid keys are " + strings.Join(valid, ", ")
+	if i := slices.IndexFunc(valid, func(key string) bool { return strings.EqualFold(key, plain) }); i >= 0 {
+		hint = "did you mean " + valid[i] + "?"
+	} else if strings.Contains(e.key, ":") {
+		hint = "put a space after the colon"
+	}
+	p.failf(e.line, "%s: unknown key %s; %s", what, quote(e.key), hint)
+}
+
+// linkQueues resolves the references to queues, which may come before their declarations.
+func (p *parser) linkQueues() {
+	for _, q := range p.file.queues {
+		if d := q.deadLetter; d != nil && p.declared(d.queue, d.line, q.label) != nil && sqs.IsFIFO(d.queue) != sqs.IsFIFO(q.name) {
+			p.failf(d.line, "%s: the dead-letter queue %s has another type; both queues must be FIFO, or both standard", q.label, d.queue)
+		}
+	}
+	for _, s := range p.file.subscriptions {
+		if s.queue != "" {
+			p.declared(s.queue, s.line, s.label).addSender(s.topic)
+		}
+		if d := s.deadLetter; d != nil {
+			p.declared(d.queue, d.line, s.label).addSender(s.topic)
+		}
+	}
+	for _, q := range p.file.queues {
+		slices.Sort(q.senders)
+		q.senders = slices.Compact(q.senders)
+	}
+}
+
+// declared returns nil for a queue that the file does not declare.
+func (p *parser) declared(name string, line int, what string) *queue {
+	q := p.queues[name]
+	if q == nil {
+		p.failf(line, "%s: queue %s is not declared; check the name, or add it under queues", what, quote(name))
+	}
+	return q
+}
+
+func (q *queue) addSender(topic string) {
+	if q != nil {
+		q.senders = append(q.senders, topic)
+	}
+}
+
+// parseDeadLetter reads the deadLetter key of a queue or a subscription, which allows the given keys and needs them all.
+func (p *parser) parseDeadLetter(e entry, what, example string, keys ...string) *deadLetter {
+	what += ": deadLetter"
+	values, before := map[string]string{}, len(p.problems)
+	for _, field := range p.entries(e.value, what, example) {
+		if slices.Contains(keys, field.key) {
+			values[field.key], _ = p.text(field, what)
+		} else {
+			p.unknownKey(field, what, keys)
+		}
+	}
+	if len(p.problems) == before && len(values) < len(keys) {
+		p.failf(e.line, "%s needs %s, as in %s", what, strings.Join(keys, " and "), example)
+	}
+	if len(p.problems) > before {
+		return nil
+	}
+	return &deadLetter{queue: values["queue"], line: e.line, maxReceiveCount: values["maxReceiveCount"]}
+}
+
+// policy is the RedrivePolicy that the key stands for.
+func (d *deadLetter) policy(queueARN string) string {
+	if d.maxReceiveCount == "" {
+		return fmt.Sprintf(`{"deadLetterTargetArn":%q}`, queueARN)
+	}
+	return fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%s}`, queueARN, d.maxReceiveCount)
+}
+
+// checkOneRedrivePolicy rejects both spellings together.
+func (p *parser) checkOneRedrivePolicy(r *resource, d *deadLetter) {
+	if _, both := r.attributes["RedrivePolicy"]; both && d != nil {
+		p.failf(d.line, "%s: deadLetter and RedrivePolicy set the same attribute; remove one of them", r.label)
+	}
+}
+
+// parseTags reads a mapping of tags. The check validates one tag.
+func (p *parser) parseTags(e entry, what string, limit int, check func(key, value string) error) map[string]string {
+	tags := map[string]string{}
+	for _, tag := range p.entries(e.value, what+": tags", "{team: payments}") {
+		value, ok := p.text(tag, what+": tags")
+		if err := check(tag.key, value); ok && err != nil {
+			p.failf(tag.line, "%s: invalid tag %s: %s", what, quote(tag.key), explain(err))
+		}
+		tags[tag.key] = value
+	}
+	if len(tags) > limit {
+		p.failf(e.line, "%s has %d tags; at most %d are allowed", what, len(tags), limit)
+	}
+	return tags
+}
+
+// checkFIFOFlag checks FifoQueue or FifoTopic. The suffix of the name implies it, so the type never has to change.
+func (p *parser) checkFIFOFlag(e entry, what string, fifo bool) {
+	if text, ok := p.text(e, what); ok && !strings.EqualFold(text, fmt.Sprint(fifo)) {
+		p.failf(e.line, "%s: %s is %s, but it is true exactly when the name ends in .fifo; rename the resource or remove the key",
+			what, e.key, quote(text))
+	}
+}
+
+// explain returns the text that the API has for a validation error.
+func explain(err error) string {
+	if e, ok := errors.AsType[*sqs.Error](err); ok {
+		return words.SQS(e)
+	}
+	if e, ok := errors.AsType[*sns.Error](err); ok {
+		return strings.TrimPrefix(strings.TrimPrefix(words.SNS(e), "Invalid parameter: "), "Attributes Reason: ")
+	}
+	return err.Error()
+}
+
+// asError keeps a nil pointer from becoming an error that is not nil.
+func asError[E interface {
+	comparable
+	error
+}](e E) error {
+	var none E
+	if e == none {
+		return nil
+	}
+	return e
+}
+
+// quote shows a value from the file, including invisible characters.
+func quote(text string) string { return fmt.Sprintf("%+.100q", text) }
+
+func anyQueueARN(name string) string {
+	return "arn:aws:sqs:" + anyRegion + ":" + anyAccount + ":" + name
+}

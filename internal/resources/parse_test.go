@@ -1,0 +1,129 @@
+package resources
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+)
+
+func parseText(t *testing.T, text string) (*File, []Problem) {
+	t.Helper()
+	var document yaml.Node
+	if err := yaml.Unmarshal([]byte(text), &document); err != nil {
+		t.Fatal(err)
+	}
+	return Parse(document.Content[0])
+}
+
+func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
+	const (
+		q = "queues:\n  q:\n    "
+		s = "queues: {q: {}, f.fifo: {}}\ntopics:\n  t:\n    subscriptions:\n      - "
+	)
+	for _, tt := range [][2]string{
+		{"Queues: {}", `line 1: the file: unknown key "Queues"; did you mean queues?`},
+		{"- a", "line 1: the file: expected a mapping"},
+		{"queues:\n  - orders", "line 2: queues: expected a mapping such as orders: {}, found a list"},
+		{"queues:\n  a: {}\n  a: {}", `line 3: queues: "a" is already defined on line 2`},
+		{"queues:\n  a b: {}", `line 2: invalid queue name "a b"`},
+		{"queues:\n  a\u200b: {}", `line 2: invalid queue name "a\u200b"`},
+		{"queues:\n  a:\n  VisibilityTimeout: 5", `line 3: queue VisibilityTimeout: expected a mapping`},
+		{"queues:\n  a: {VisibilityTimeout:5}", "line 2: queue a: unknown key \"VisibilityTimeout:5\"; put a space after the colon"},
+		{q + "visibility_timeout: 5", "line 3: queue q: unknown key \"visibility_timeout\"; did you mean VisibilityTimeout?"},
+		{q + "QueueArn: x", "line 3: queue q: unknown key \"QueueArn\"; valid keys are ContentBasedDeduplication, "},
+		{q + "VisibilityTimeout: 60s", `line 3: queue q: invalid VisibilityTimeout "60s": expected an integer from 0 to 43200`},
+		{q + "SqsManagedSseEnabled: yes", `line 3: queue q: invalid SqsManagedSseEnabled "yes": expected true or false`},
+		{q + "VisibilityTimeout:", "line 3: queue q: VisibilityTimeout has no value"},
+		{q + "Policy:", "line 3: queue q: Policy has no value"},
+		{q + "DelaySeconds: [1]", "line 3: queue q: DelaySeconds must be a single value"},
+		{q + "KmsMasterKeyId: !Ref Key", "line 3: queue q: KmsMasterKeyId has the YAML tag !Ref"},
+		{q + "FifoQueue: true", "line 3: queue q: FifoQueue is \"true\", but it is true exactly when the name ends in .fifo"},
+		{q + "ContentBasedDeduplication: true", "line 3: queue q: ContentBasedDeduplication is only valid for a FIFO queue"},
+		{q + "{KmsMasterKeyId: k, SqsManagedSseEnabled: true}", "line 2: queue q: "},
+		{q + "deadLetter: other", "line 3: queue q: deadLetter: expected a mapping such as {queue: orders-dlq, maxReceiveCount: 5}"},
+		{q + "deadLetter: {queue: q}", "line 3: queue q: deadLetter needs queue and maxReceiveCount"},
+		{q + "deadLetter: {queue: q, maxReceiveCount: 0}", `line 3: queue q: invalid maxReceiveCount "0"`},
+		{q + "deadLetter: {queue: typo, maxReceiveCount: 1}", `line 3: queue q: queue "typo" is not declared`},
+		{q + "deadLetter: {queue: d.fifo, maxReceiveCount: 1}\n  d.fifo:", "line 3: queue q: the dead-letter queue d.fifo has another type"},
+		{q + "{RedrivePolicy: '', deadLetter: {queue: q, maxReceiveCount: 1}}", "line 3: queue q: deadLetter and RedrivePolicy set the same"},
+		{q + "RedrivePolicy: {maxReceiveCount: 1}", "line 3: queue q: invalid RedrivePolicy: "},
+		{q + "RedriveAllowPolicy: {redrivePermission: byQueue}", "line 3: queue q: invalid RedriveAllowPolicy: "},
+		{q + "Policy: {Statement: [{Effect: Allow, Principal: '*', Action: 'sqs:Fly', Resource: '*'}]}", "line 3: queue q: invalid Policy: "},
+		{q + "Policy: &p {Statement: *p}", "line 3: queue q: Policy is too large or too deeply nested"},
+		{q + "tags: {'aws:x': y}", `line 3: queue q: invalid tag "aws:x"`},
+		{"topics:\n  a.b:", `line 2: invalid topic name "a.b"`},
+		{"topics:\n  t: {SignatureVersion: 3}", "line 2: topic t: invalid SignatureVersion: "},
+		{"topics:\n  t: {ArchivePolicy: {}}", "line 2: topic t: ArchivePolicy is only valid for a FIFO topic"},
+		{"topics:\n  t: {Subscriptions: []}", `line 2: topic t: unknown key "Subscriptions"; did you mean subscriptions?`},
+		{"topics:\n  t: {subscriptions: {queue: q}}", "line 2: topic t: subscriptions: expected a list"},
+		{"topics:\n  t: {tags: {a: 'b!'}}", `line 2: topic t: invalid tag "a"`},
+		{s + "q", "line 5: subscription of t: expected a mapping such as {queue: orders}"},
+		{s + "{queue: typo}", `line 5: subscription t -> typo: queue "typo" is not declared`},
+		{s + "{queue: q.}", `line 5: subscription of t: invalid queue name "q."`},
+		{s + "{queue: f.fifo}", "line 5: subscription t -> f.fifo: invalid endpoint: "},
+		{s + "{queue: q, protocol: sqs}", "line 5: subscription of t: set either queue, or protocol and endpoint"},
+		{s + "{protocol: ftp, endpoint: x}", `line 5: subscription of t: unknown protocol "ftp"`},
+		{s + "{protocol: https, endpoint: 'http://u:secret@h/'}", "line 5: subscription t -> http://u:****@h/: invalid endpoint"},
+		{s + "{queue: q}\n      - {queue: q}", "line 6: subscription t -> q is already declared on line 5"},
+		{s + "queue: q\n        FilterPolicy: {a: {b: [c]}}", "line 6: subscription t -> q: invalid FilterPolicy: "},
+		{s + "{queue: q, deadLetter: {queue: f.fifo}}", "line 5: subscription t -> q: invalid deadLetter: "},
+		{s + "{queue: q, ReplayPolicy: {}}", "line 5: subscription of t: ReplayPolicy starts a one-time replay"},
+	} {
+		if file, problems := parseText(t, tt[0]); file != nil || len(problems) != 1 || !strings.HasPrefix(problems[0].String(), tt[1]) {
+			t.Errorf("%q:\ngot  %q\nwant %s", tt[0], problems, tt[1])
+		}
+	}
+}
+
+func TestAllMistakesAreReportedInOrder(t *testing.T) {
+	_, problems := parseText(t, "topics:\n  t: {subscriptions: [{queue: typo}]}\nqueues:\n  q: {DelaySeconds: -1}\nother: 1")
+	if len(problems) != 3 || problems[0].Line != 2 || problems[1].Line != 4 || problems[2].Line != 5 {
+		t.Errorf("got %q, want problems on lines 2, 4 and 5", problems)
+	}
+}
+
+func TestValuesKeepTheirSpelling(t *testing.T) {
+	file, problems := parseText(t, `
+x-first: &first {VisibilityTimeout: 060, DelaySeconds: 1}
+x-second: &second {DelaySeconds: 2, SqsManagedSseEnabled: False}
+queues:
+  007: {<<: [*first, *second]}
+  true: {<<: *first, VisibilityTimeout: 5, deadLetter: {queue: 007, maxReceiveCount: "3"}}
+  1e3:
+    Policy: {Version: 2012-10-17, Statement: {Effect: Allow, Principal: {AWS: 123456789012}, Action: "sqs:DeleteQueue", Resource: "*"}}
+  null:
+topics:
+  t:
+    subscriptions:
+      - {queue: null, FilterPolicy: {a: {z: [{numeric: [">", 1.50]}], zip: [01234, null, True, no]}}, FilterPolicyScope: MessageBody}
+`)
+	if problems != nil {
+		t.Fatal(problems)
+	}
+	var got []string
+	for _, q := range file.queues {
+		got = append(got, fmt.Sprint(q.name, " ", q.attributes, q.senders))
+	}
+	got = append(got, file.subscriptions[0].attributes["FilterPolicy"])
+	const want = `007 map[DelaySeconds:1 SqsManagedSseEnabled:false VisibilityTimeout:60] []
+true map[DelaySeconds:1 VisibilityTimeout:5] []
+1e3 map[Policy:{"Version":"2012-10-17","Statement":{"Effect":"Allow","Principal":{"AWS":"123456789012"},"Action":"sqs:DeleteQueue","Resource":"*"}}] []
+null map[] [t]
+{"a":{"z":[{"numeric":[">",1.50]}],"zip":["01234",null,true,"no"]}}`
+	if text := strings.Join(got, "\n"); text != want {
+		t.Errorf("got\n%s\nwant\n%s", text, want)
+	}
+}
+
+func TestAliasesCannotExpandWithoutBound(t *testing.T) {
+	text := "x-0: &l0 [a]\nx-m0: &m0 {DelaySeconds: 1}\n"
+	for i := 1; i < 50; i++ {
+		text += fmt.Sprintf("x-%[1]d: &l%[1]d [*l%[2]d, *l%[2]d]\nx-m%[1]d: &m%[1]d {<<: [*m%[2]d, *m%[2]d]}\n", i, i-1)
+	}
+	_, problems := parseText(t, text+"queues: {q: {<<: *m49, Policy: *l49}}")
+	if len(problems) != 1 || !strings.Contains(problems[0].Message, "too large") {
+		t.Errorf("got %q, want one error about the size", problems)
+	}
+}

@@ -1,0 +1,189 @@
+package resources
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// Limits on a policy document. Aliases can make a short file expand without end.
+const (
+	maxDocumentBytes = 1 << 20
+	maxDocumentDepth = 64
+)
+
+// entry is one key of a YAML mapping. The key is its text in the file, so 007 and true are names like any other.
+type entry struct {
+	key   string
+	line  int
+	value *yaml.Node // never an alias
+}
+
+func resolve(node *yaml.Node) *yaml.Node {
+	if node.Kind == yaml.AliasNode {
+		return node.Alias
+	}
+	return node
+}
+
+func isNull(node *yaml.Node) bool { return node.ShortTag() == "!!null" }
+
+// entries lists a mapping with its merge keys expanded. No value counts as an empty mapping.
+// The example shows what was expected if the node is something else.
+func (p *parser) entries(node *yaml.Node, what, example string) []entry {
+	if node.Kind != yaml.MappingNode {
+		if !isNull(node) {
+			p.failf(node.Line, "%s: expected a mapping such as %s, found %s", what, example, describe(node))
+		}
+		return nil
+	}
+	if known, ok := p.mappings[node]; ok {
+		return known
+	}
+	p.mappings[node] = nil // ends the recursion of a mapping that merges itself
+	var own, merged []entry
+	lines := map[string]int{}
+	for pair := range slices.Chunk(node.Content, 2) {
+		key, value, line := resolve(pair[0]), resolve(pair[1]), pair[0].Line
+		switch first, repeated := lines[key.Value]; {
+		case key.Kind != yaml.ScalarNode:
+			p.failf(line, "%s: expected a name as the key, found %s", what, describe(key))
+		case key.ShortTag() == "!!merge":
+			merged = append(merged, p.merge(value, what, example)...)
+		case repeated:
+			p.failf(line, "%s: %q is already defined on line %d", what, key.Value, first)
+		default:
+			lines[key.Value] = line
+			own = append(own, entry{key.Value, line, value})
+		}
+	}
+	for _, e := range merged {
+		if _, overridden := lines[e.key]; !overridden {
+			lines[e.key] = e.line
+			own = append(own, e)
+		}
+	}
+	p.mappings[node] = own
+	return own
+}
+
+// merge lists what a << key refers to: one mapping, or a list of mappings.
+func (p *parser) merge(node *yaml.Node, what, example string) (merged []entry) {
+	if node.Kind != yaml.SequenceNode {
+		return p.entries(node, what, example)
+	}
+	for _, item := range node.Content {
+		merged = append(merged, p.entries(resolve(item), what, example)...)
+	}
+	return merged
+}
+
+func describe(node *yaml.Node) string {
+	switch node.Kind {
+	case yaml.MappingNode:
+		return "a mapping"
+	case yaml.SequenceNode:
+		return "a list"
+	}
+	return quote(node.Value)
+}
+
+// text returns a scalar as it is written.
+func (p *parser) text(e entry, what string) (text string, ok bool) {
+	switch {
+	case e.value.Kind != yaml.ScalarNode:
+		p.failf(e.line, "%s: %s must be a single value, found %s", what, e.key, describe(e.value))
+	case isNull(e.value) && e.value.Value == "":
+		p.failf(e.line, "%s: %s has no value", what, e.key)
+	case strings.HasPrefix(e.value.Tag, "!") && !strings.HasPrefix(e.value.Tag, "!!"):
+		p.failf(e.line, "%s: %s has the YAML tag %s, which is not supported; write the value itself", what, e.key, e.value.Tag)
+	default:
+		return e.value.Value, true
+	}
+	return "", false
+}
+
+// value returns the text of an attribute. A policy may be nested YAML, which becomes JSON, or a string of JSON.
+func (p *parser) value(e entry, what string) (text string, ok bool) {
+	if !strings.HasSuffix(e.key, "Policy") || e.value.Kind == yaml.ScalarNode {
+		return p.text(e, what)
+	}
+	// In an access policy, a number such as an account ID means the same as a string, and only a string is valid everywhere.
+	w := jsonWriter{parser: p, what: what + ": " + e.key, numbersAsStrings: e.key == "Policy"}
+	before := len(p.problems)
+	if !w.write(e.value, 0) {
+		p.failf(e.line, "%s is too large or too deeply nested; check its aliases", w.what)
+	}
+	return w.out.String(), len(p.problems) == before
+}
+
+// jsonWriter converts YAML to JSON. It keeps the order of keys and the spelling of numbers and dates.
+type jsonWriter struct {
+	*parser
+	what             string
+	numbersAsStrings bool
+	out              bytes.Buffer
+}
+
+// write returns false when the document exceeds a limit.
+func (w *jsonWriter) write(node *yaml.Node, depth int) bool {
+	if depth > maxDocumentDepth || w.out.Len() > maxDocumentBytes {
+		return false
+	}
+	switch node.Kind {
+	case yaml.MappingNode:
+		w.out.WriteByte('{')
+		for i, e := range w.entries(node, w.what, "{key: value}") {
+			w.separate(i)
+			w.writeString(e.key)
+			w.out.WriteByte(':')
+			if !w.write(e.value, depth+1) {
+				return false
+			}
+		}
+		w.out.WriteByte('}')
+	case yaml.SequenceNode:
+		w.out.WriteByte('[')
+		for i, item := range node.Content {
+			w.separate(i)
+			if !w.write(resolve(item), depth+1) {
+				return false
+			}
+		}
+		w.out.WriteByte(']')
+	default:
+		w.writeScalar(node)
+	}
+	return true
+}
+
+func (w *jsonWriter) separate(index int) {
+	if index > 0 {
+		w.out.WriteByte(',')
+	}
+}
+
+func (w *jsonWriter) writeScalar(node *yaml.Node) {
+	switch tag := node.ShortTag(); {
+	case !strings.HasPrefix(tag, "!!"):
+		w.failf(node.Line, "%s has the YAML tag %s, which is not supported; write the value itself", w.what, tag)
+	case tag == "!!null":
+		w.out.WriteString("null")
+	case tag == "!!bool":
+		w.out.WriteString(strings.ToLower(node.Value))
+	case (tag == "!!int" || tag == "!!float") && !w.numbersAsStrings && json.Valid([]byte(node.Value)):
+		w.out.WriteString(node.Value)
+	default:
+		w.writeString(node.Value)
+	}
+}
+
+func (w *jsonWriter) writeString(text string) {
+	encoder := json.NewEncoder(&w.out)
+	encoder.SetEscapeHTML(false) // filter policies have the operators < and >
+	_ = encoder.Encode(text)     // a string always encodes
+	w.out.Truncate(w.out.Len() - len("\n"))
+}

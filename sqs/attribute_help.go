@@ -1,0 +1,35 @@
+package sqs
+
+import (
+	"fmt"
+	"slices"
+)
+
+// SettableAttributes returns the names of all attributes that can be set, sorted.
+func SettableAttributes() []string {
+	names := make([]string, len(attributeRules))
+	for i := range attributeRules {
+		names[i] = string(attributeRules[i].name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+// ExpectedValue describes the valid values of a settable attribute, for error messages.
+func ExpectedValue(name AttributeName) string {
+	rule, ok := ruleOf(name)
+	if !ok {
+		return ""
+	}
+	switch v := rule.value.(type) {
+	case number:
+		return fmt.Sprintf("an integer from %d to %d", v.least, v.most)
+	case boolean:
+		return "true or false"
+	case choice:
+		return v.off + " or " + v.on
+	case freeText:
+		return fmt.Sprintf("a text of at most %d bytes", maxTextValue)
+	}
+	return "a JSON document"
+}
