@@ -1,5 +1,6 @@
-# Three nodes on one machine, for trials and tests (docs/compose.md). Nobody has to sign in and
-# members talk in the clear, so the ports are published on loopback only.
+# Three nodes on one machine, for evaluation and tests (docs/containers.md). Authentication is disabled
+# and peer traffic is not encrypted, so the ports are published on loopback only.
+# To declare queues and topics, set HOLDFAST_RESOURCES to the path of a resources file (docs/resources.md).
 name: holdfast
 
 x-node: &node
@@ -11,6 +12,8 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
   mem_limit: 1g
   stop_grace_period: 30s
+  configs:
+    - {source: resources, target: /etc/holdfast/resources.yaml}
   healthcheck:
     test: [CMD, holdfast, status, --ready]
     interval: 5s
@@ -21,6 +24,7 @@ x-environment: &environment
   HOLDFAST_DATA: /var/lib/holdfast
   HOLDFAST_LISTEN: 0.0.0.0:4566
   HOLDFAST_PEER: 0.0.0.0:4568
+  HOLDFAST_RESOURCES: /etc/holdfast/resources.yaml
   HOLDFAST_INSECURE: "true"
   HOLDFAST_INSECURE_PEERS: "true"
 
@@ -46,6 +50,10 @@ services:
       HOLDFAST_NODE: n3
     ports: ["127.0.0.1:4586:4566"]
     volumes: ["n3:/var/lib/holdfast"]
+
+configs:
+  resources:
+    file: ${HOLDFAST_RESOURCES:-/dev/null} # an empty file declares nothing
 
 volumes:
   n1:

@@ -9,7 +9,7 @@ import (
 )
 
 const noLicense = `No license is given for Holdfast: its owner has not chosen one, and keeps all rights.
-The software of others that it contains has the licenses in THIRD_PARTY_NOTICES.
+The licenses of the third-party software that it contains are in THIRD_PARTY_NOTICES.
 `
 
 // license is that of Holdfast itself.

@@ -101,7 +101,7 @@ func build(ctx context.Context, s selection, progress io.Writer) error {
 	}
 	dist := tree{}
 	for _, format := range s.formats {
-		r.report("Packing the %s.", format)
+		r.report("Packaging the %s.", format)
 		if err := packers[format](ctx, dist); err != nil {
 			return fmt.Errorf("%s: %w", format, err)
 		}

@@ -163,7 +163,7 @@ func (r *release) run(ctx context.Context, environment []string, name string, ar
 func (r *release) tool(ctx context.Context, name string) (string, error) {
 	path, err := r.run(ctx, nil, "packaging/tools", name)
 	if err != nil {
-		return "", fmt.Errorf("no %s (ARGS='-only archive,image,chart' needs none): %w", name, err)
+		return "", fmt.Errorf("%s is not available; install it, or build with ARGS='-only archive,image,chart': %w", name, err)
 	}
 	return path, nil
 }

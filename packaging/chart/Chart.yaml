@@ -1,6 +1,6 @@
 apiVersion: v2
 name: holdfast
-description: A replicated message broker that speaks SQS and SNS
+description: A replicated message broker compatible with Amazon SQS and SNS
 type: application
 version: 0.0.0
 appVersion: latest

@@ -1,80 +1,82 @@
-# Nodes: 1, 3 or 5. Change it by `helm upgrade`, never by `kubectl scale`.
+# Number of nodes: 1, 3 or 5. Change it with `helm upgrade`, never with `kubectl scale`.
 replicas: 3
 
 image:
-  # Where you have pushed the image.
+  # The repository to which you pushed the image.
   repository: holdfast
-  # Empty: the version of the chart.
+  # If empty, the chart's version.
   tag: ""
-  # As in a container.
+  # The containers' `imagePullPolicy`.
   pullPolicy: IfNotPresent
-  # As `imagePullSecrets` of a pod.
+  # The pods' `imagePullSecrets`.
   pullSecrets: []
 
-# Request and limit of each node, in `Mi` or `Gi`; its state may take 45 %.
+# Memory request and limit of each node, in `Mi` or `Gi`. The broker's state may use 45% of it.
 memory: 2Gi
 
 resources:
-  # Beside memory. There is no CPU limit: a throttled leader misses heartbeats.
+  # Requests other than memory. There is no CPU limit, because a throttled leader misses heartbeats.
   requests:
     cpu: 500m
 
 storage:
-  # Of each volume; at least `5Gi`, of which one is the reserve.
+  # Size of each volume, at least `5Gi`. The node keeps 1 GiB free as its disk reserve.
   size: 20Gi
-  # Block storage that honours fsync. Empty: the default class.
+  # A storage class of block storage that honors fsync. If empty, the default class.
   className: ""
-  # `ReadWriteOnce` for volumes without a CSI driver.
+  # Use `ReadWriteOnce` for volumes without a CSI driver.
   accessMode: ReadWriteOncePod
 
-# Secret with the root key, as `id` and `secret`.
+# Name of a Secret that holds the root key in `id` and `secret`.
 rootKeySecret: ""
-# Secret with the master keys, as `keys`. Empty: the secrets of users are stored plain.
+# Name of a Secret that holds the master keys in `keys`. If empty, users' secret keys are stored unencrypted.
 masterKeySecret: ""
-# For trials: needs no root key and no certificates, and lets everybody do everything.
+# For evaluation only: needs no root key and no certificates, and disables authentication.
 insecure: false
 
 peerTLS:
-  # Secret with `ca.crt`, `tls.crt` and `tls.key`; the certificate names all pods.
+  # Name of a Secret with `ca.crt`, `tls.crt` and `tls.key` for mTLS between nodes. The certificate must name all pods.
   secretName: ""
-  # Or have cert-manager make it, with an authority for this release alone.
+  # Let cert-manager issue that certificate instead, from a CA that only this release uses.
   certManager: false
 
 apiTLS:
-  # Secret with `tls.crt` and `tls.key`, which makes the API port https.
+  # Name of a Secret with `tls.crt` and `tls.key`. It enables HTTPS on the API port.
   secretName: ""
 
+# Queues, topics and subscriptions to create: a resources file as nested values, or its text from `--set-file`.
+declaredResources: null
 # Flags of `holdfast serve`, as in `holdfast.yaml`, except those that the chart sets.
 config: {}
-# Further volumes of the pods, for the files and folders that `config` names.
+# Additional pod volumes, for files and directories that `config` refers to.
 extraVolumes: []
-# Where those are mounted.
+# The mounts of those volumes.
 extraVolumeMounts: []
 
-# No two nodes on one machine. Turn it off for trials only.
+# Schedule each node on a different machine. Disable it for evaluation only.
 antiAffinity: true
-# As in a pod.
+# The pods' `nodeSelector`.
 nodeSelector: {}
-# As in a pod.
+# The pods' `tolerations`.
 tolerations: []
 
 ingress:
-  # Makes an Ingress to the API port under this name.
+  # If set, creates an Ingress for the API port with this host name.
   host: ""
-  # Empty: the default class.
+  # If empty, the default Ingress class.
   className: ""
-  # Secret with the certificate of the host.
+  # Name of a Secret with the host's certificate.
   tlsSecretName: ""
-  # Of the Ingress. It has to pass bodies of 7 MiB, and to wait 30 s for answers.
+  # Annotations of the Ingress. It must accept request bodies of 7 MiB and wait 30 s for a response.
   annotations: {}
 
 podMonitor:
-  # Makes a PodMonitor for the Prometheus Operator.
+  # Creates a PodMonitor for the Prometheus Operator.
   enabled: false
-  # Secret with a token of scope `metrics`, as `token`.
+  # Name of a Secret that holds a token of scope `metrics` in `token`.
   tokenSecret: ""
-  # By which your Prometheus selects it, and the rules.
+  # Labels by which your Prometheus selects the PodMonitor and the PrometheusRule.
   labels: {}
 
-# Text of a rule file, which makes a PrometheusRule: `--set-file rules=prometheus/rules.yaml`.
+# Text of an alert rule file, which creates a PrometheusRule: `--set-file rules=prometheus/rules.yaml`.
 rules: ""

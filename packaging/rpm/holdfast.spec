@@ -12,7 +12,7 @@
 Name: holdfast
 Version: %{holdfast_version}
 Release: 1
-Summary: Message broker that speaks Amazon SQS and SNS
+Summary: Message broker compatible with Amazon SQS and SNS
 License: %{holdfast_license}
 AutoReqProv: no
 Requires(post): coreutils
@@ -20,8 +20,8 @@ Requires(post): (systemd or shadow-utils)
 Recommends: ca-certificates
 
 %description
-Unmodified AWS SDKs are its clients. Queues, topics and messages in flight
-live in a durable Raft log, on one node or replicated across a cluster.
+Holdfast works with unmodified AWS SDKs. It stores queues, topics and
+in-flight messages in a durable Raft log, on one node or across a cluster.
 
 %install
 cp -Rp "%{holdfast_files}/." "%{buildroot}"
@@ -39,9 +39,9 @@ fi
 
 # Never a restart: unattended upgrades reach all members of a cluster at once.
 if [ "$1" -gt 1 ]; then
-	echo 'holdfast: not restarted. To use this version, on one member at a time: systemctl restart holdfast'
+	echo 'holdfast: not restarted. To use this version, run this on one member at a time: systemctl restart holdfast'
 else
-	echo 'holdfast: not started. Check /etc/holdfast/holdfast.yaml, then: systemctl enable --now holdfast'
+	echo 'holdfast: not started. Check /etc/holdfast/holdfast.yaml, then run: systemctl enable --now holdfast'
 fi
 
 %preun
@@ -55,7 +55,7 @@ if [ -d /run/systemd/system ]; then
 	systemctl --system daemon-reload || true
 fi
 if [ -d /var/lib/holdfast ]; then
-	echo 'holdfast: the data stay in /var/lib/holdfast.'
+	echo 'holdfast: the data directory /var/lib/holdfast was not removed.'
 fi
 
 %files

@@ -1,6 +1,6 @@
 {{- if .Values.peerTLS.certManager }}
 {{- $name := include "holdfast.name" . }}
-# The release has an authority of its own: whoever gets a certificate of it can pose as a member.
+# The release has its own CA, because any certificate from that CA can authenticate as a member.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

@@ -1,21 +1,24 @@
-{{- /* What values.schema.json cannot refuse with a reason. */}}
+{{- /* Checks for which values.schema.json cannot give a helpful message. */}}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,47}$" (include "holdfast.name" .)) }}
-{{- fail (printf "choose another name for the release: %s has to begin with a letter, and have no dot and at most 48 characters" (include "holdfast.name" .)) }}
+{{- fail (printf "choose another release name: %s must begin with a letter, contain no dots and have at most 48 characters" (include "holdfast.name" .)) }}
 {{- end }}
 {{- if not (or .Values.insecure .Values.rootKeySecret) }}
-{{- fail "nobody could sign in: set rootKeySecret, or insecure=true for a trial (docs/kubernetes.md)" }}
+{{- fail "authentication needs a root key: set rootKeySecret, or insecure=true for evaluation (docs/containers.md)" }}
 {{- end }}
 {{- if not (or .Values.insecure (include "holdfast.peerSecret" .)) }}
-{{- fail "the nodes need a certificate: set peerTLS.secretName or peerTLS.certManager=true (docs/kubernetes.md)" }}
+{{- fail "the nodes need a certificate for mTLS: set peerTLS.secretName or peerTLS.certManager=true (docs/containers.md)" }}
 {{- end }}
 {{- if and .Values.peerTLS.secretName .Values.peerTLS.certManager }}
 {{- fail "set only one of peerTLS.secretName and peerTLS.certManager" }}
 {{- end }}
 {{- if and .Values.podMonitor.enabled (not (or .Values.insecure .Values.podMonitor.tokenSecret)) }}
-{{- fail "Prometheus needs a token: set podMonitor.tokenSecret (docs/kubernetes.md)" }}
+{{- fail "Prometheus needs a token: set podMonitor.tokenSecret (docs/containers.md)" }}
 {{- end }}
 {{- range $flag, $_ := .Values.config }}
 {{- if regexMatch "^(node|data|listen|admin|cluster|founder|memory|ephemeral|(peer|insecure|root|master|tls)(-.*)?)$" $flag }}
-{{- fail (printf "config.%s: that flag is the chart's to set; see its other values" $flag) }}
+{{- fail (printf "config.%s is set by the chart: remove it, and use the chart's own values instead" $flag) }}
 {{- end }}
+{{- end }}
+{{- if and .Values.declaredResources (hasKey .Values.config "resources") }}
+{{- fail "set only one of declaredResources and config.resources" }}
 {{- end }}

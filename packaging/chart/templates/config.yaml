@@ -5,3 +5,6 @@ metadata:
 data:
   holdfast.yaml: |
     {{- toYaml (merge (omit .Values.config "admin-host") (dict "log-format" "json")) | nindent 4 }}
+  {{- with .Values.declaredResources }}
+  resources.yaml: {{ kindIs "string" . | ternary . (toYaml .) | toJson }}
+  {{- end }}

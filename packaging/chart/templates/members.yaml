@@ -7,7 +7,7 @@
 {{- if and $installed $shrinks }}
 {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
 {{- if and (hasPrefix (print $name "-add-") .metadata.name) (not (dig "status" "conditions" list .)) }}
-{{- fail (printf "Job %s may still add a member whose pod is to go: wait for it, or delete it" .metadata.name) }}
+{{- fail (printf "Job %s may still add a member whose pod this upgrade removes: wait for the Job to finish, or delete it" .metadata.name) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -39,7 +39,7 @@ spec:
 {{- if lt $replicas 5 }}
 ---
 # Members leave before their pods go. An upgrade that takes none away does without, so that it can
-# mend a cluster that is down. A rollback uses this text as it is, from whatever number of replicas.
+# repair a cluster that is down. A rollback uses this text as it is, from whatever number of replicas.
 apiVersion: batch/v1
 kind: Job
 metadata:

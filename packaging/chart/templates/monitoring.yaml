@@ -31,5 +31,5 @@ metadata:
     {{- end }}
 spec:
   groups:
-    {{- (fromYaml .Values.rules).groups | required "rules: want the text of a rule file; use --set-file" | toYaml | nindent 4 }}
+    {{- (fromYaml .Values.rules).groups | required "rules must be the text of a rule file; use --set-file" | toYaml | nindent 4 }}
 {{- end }}

@@ -14,7 +14,7 @@ metadata:
   {{- include "holdfast.metadata" (list . "-peers") | nindent 2 }}
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # nodes get ready by finding each other
+  publishNotReadyAddresses: true # nodes must find each other to become ready
   selector:
     {{- include "holdfast.selector" . | nindent 4 }}
   ports:

@@ -5,7 +5,7 @@
 {{- $adminHosts := list (print "$(HOLDFAST_NODE)." (include "holdfast.domain" .)) (get .Values.config "admin-host" | join ",") }}
 {{- $mebibytes := mul (regexFind "[0-9]+" .Values.memory) (hasSuffix "Gi" .Values.memory | ternary 1024 1) }}
 {{- if lt $mebibytes 256 }}
-{{- fail "memory: want at least 256Mi" }}
+{{- fail (printf "memory is %s, but it must be at least 256Mi" .Values.memory) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -16,7 +16,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
-  podManagementPolicy: Parallel # no founder is ready before all run
+  podManagementPolicy: Parallel # a new cluster bootstraps only when all pods run
   minReadySeconds: 10 # only a pause: older controllers ignore it under Parallel
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
@@ -28,6 +28,9 @@ spec:
         {{- include "holdfast.selector" . | nindent 8 }}
       annotations:
         checksum/config: {{ toYaml .Values.config | sha256sum | quote }}
+        {{- with .Values.declaredResources }}
+        checksum/resources: {{ toYaml . | sha256sum | quote }}
+        {{- end }}
     spec:
       {{- include "holdfast.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: 30
@@ -58,12 +61,15 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
             - {name: HOLDFAST_CONFIG, value: /etc/holdfast/config/holdfast.yaml}
-            - {name: HOLDFAST_DATA, value: /var/lib/holdfast/data} # the volume's top folder is root's
+            - {name: HOLDFAST_DATA, value: /var/lib/holdfast/data} # the volume's top directory belongs to root
             - {name: HOLDFAST_LISTEN, value: "0.0.0.0:4566"}
             - {name: HOLDFAST_ADMIN, value: "0.0.0.0:4567"}
             - {name: HOLDFAST_PEER, value: "0.0.0.0:4568"}
             - {name: HOLDFAST_ADMIN_HOST, value: {{ compact $adminHosts | join "," | quote }}}
             - {name: HOLDFAST_MEMORY, value: {{ div (mul $mebibytes 45) 100 }}MiB}
+            {{- if .Values.declaredResources }}
+            - {name: HOLDFAST_RESOURCES, value: /etc/holdfast/config/resources.yaml}
+            {{- end }}
             {{- if .Values.insecure }}
             - {name: HOLDFAST_INSECURE, value: "true"}
             {{- end }}
@@ -91,22 +97,22 @@ spec:
           resources:
             requests: {{ merge (dict "memory" .Values.memory) (.Values.resources.requests | default dict) | toJson }}
             limits: {memory: {{ .Values.memory }}}
-          startupProbe: # a node does not answer while it reads its log
+          startupProbe: # a node does not respond while it replays its log
             httpGet: {path: /health/live, port: api, scheme: {{ $scheme }}}
             periodSeconds: 2
             failureThreshold: 900
-          livenessProbe: # by /health/ready, a lost majority would restart all pods
+          livenessProbe: # with /health/ready, quorum loss would restart all pods
             httpGet: {path: /health/live, port: api, scheme: {{ $scheme }}}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          readinessProbe: # a new member has its vote before the next pod restarts
+          readinessProbe: # a new member becomes a voter before the next pod restarts
             httpGet: {path: "/health/ready?voter", port: api, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
           lifecycle:
-            preStop: # until the Service has let go of the pod
+            preStop: # until the Service has stopped routing to the pod
               sleep: {seconds: 5}
           volumeMounts:
             - {name: data, mountPath: /var/lib/holdfast}

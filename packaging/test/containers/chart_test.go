@@ -16,7 +16,7 @@ import (
 const options = "masterKeySecret=master,apiTLS.secretName=api,storage.className=fast,nodeSelector.disk=ssd,tolerations[0].operator=Exists," +
 	"ingress.host=sqs.example.org,ingress.className=edge,ingress.tlsSecretName=edge,image.pullSecrets[0].name=pull," +
 	"extraVolumes[0].name=more,extraVolumes[0].secret.secretName=more,extraVolumeMounts[0].name=more,extraVolumeMounts[0].mountPath=/more," +
-	"config.admin-host={a,b},config.inflight-limit=2000000"
+	"declaredResources.queues.orders.VisibilityTimeout=60,config.admin-host={a,b},config.inflight-limit=2000000"
 
 func TestLint(t *testing.T) {
 	for _, values := range []string{"insecure=true,replicas=1", secure, secure + ",replicas=5," + options} {
@@ -32,12 +32,14 @@ func TestRefusedValues(t *testing.T) {
 		"replica=5":                "'replica' not allowed",
 		"storage.size=4Gi":         "/storage/size",
 		"memory=100Mi":             "at least 256Mi",
-		"rootKeySecret=":           "nobody could sign in",
+		"rootKeySecret=":           "needs a root key",
 		"peerTLS.secretName=":      "need a certificate",
 		"peerTLS.certManager=true": "only one of",
 		"podMonitor.enabled=true":  "needs a token",
-		"config.founder=x":         "the chart's to set",
+		"config.founder=x":         "is set by the chart",
 		"rules=rules.yaml":         "--set-file",
+
+		"declaredResources=x,config.resources=y": "only one of declaredResources",
 	} {
 		if output, err := helm(t, "template", chart, "--set", secure, "--set", values); err == nil || !strings.Contains(output, want) {
 			t.Errorf("%s: got %v, want a refusal with %q:\n%s", values, err, want, output)
@@ -82,13 +84,39 @@ func TestObjects(t *testing.T) {
 	contains(t, all["StatefulSet/holdfast"].text(""), "HOLDFAST_MEMORY value:921MiB", domain+",a,b]", "secretName:holdfast-peer-tls")
 }
 
+func TestDeclaredResources(t *testing.T) {
+	const text = "queues:\n  007: {MessageRetentionPeriod: 1209600}\n"
+	dir := t.TempDir()
+	must(t, os.WriteFile(dir+"/resources.yaml", []byte(text), 0o600))
+	must(t, os.WriteFile(dir+"/values.yaml", []byte("declaredResources: {queues: {a: {MessageRetentionPeriod: 1209600}, b: {}}}"), 0o600))
+	checksums := map[string]bool{}
+	for flag, want := range map[string]string{
+		"--set-file=declaredResources=" + dir + "/resources.yaml": text,
+		"--values=" + dir + "/values.yaml":                        "queues:\n  a:\n    MessageRetentionPeriod: 1209600\n  b: {}",
+		"--set=replicas=3":                                        "",
+	} {
+		all := render(t, secure, flag)
+		pod := all["StatefulSet/holdfast"].at("spec template")
+		if got := all["ConfigMap/holdfast-config"].text("data resources.yaml"); got != want {
+			t.Errorf("%s: got the file %q, want %q", flag, got, want)
+		}
+		if got := strings.Contains(pod.text(""), "HOLDFAST_RESOURCES value:/etc/holdfast/config/resources.yaml"); got != (want != "") {
+			t.Errorf("%s: HOLDFAST_RESOURCES is set: %t", flag, got)
+		}
+		checksums[pod.text("metadata annotations")] = true
+	}
+	if len(checksums) != 3 {
+		t.Errorf("got the annotations %v, want each change to restart the pods", checksums)
+	}
+}
+
 func TestDocsValues(t *testing.T) {
 	text, err := os.ReadFile(chart + "/values.yaml")
 	must(t, err)
 	var document yaml.Node
 	must(t, yaml.Unmarshal(text, &document))
 	rows := append([][]string{{"value", "default", "meaning"}}, valueRows(t, "", document.Content[0])...)
-	table.Check(t, "../../../docs/kubernetes.md", "values", rows)
+	table.Check(t, "../../../docs/containers.md", "values", rows)
 }
 
 // valueRows has a row for each key with a comment, and looks into the others.

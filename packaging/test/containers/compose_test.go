@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -17,7 +16,7 @@ func TestCompose(t *testing.T) {
 	if h == nil {
 		return
 	}
-	p := manual.Open(t, "../../../docs/compose.md", h.binary)
+	p := h.openPage(composePart)
 	// What needs an engine only has its flags checked.
 	p.StandIn("docker", fmt.Sprintf(`[[ $1 == compose ]]
 case $2 in
@@ -27,7 +26,8 @@ esac
 DOCKER_HOST=unix://$HOME/no-engine exec %q --file %q "${@:2}"`,
 		h.execScript(), tool.Path(t, "docker-compose"), filepath.Join(tool.Checkout(t), "packaging", "compose.yaml")))
 	var project object
-	must(t, json.Unmarshal([]byte(p.Shell("docker compose config --format json")), &project.value))
+	contains(t, p.Shell("docker compose config"), "file: /dev/null")
+	must(t, json.Unmarshal([]byte(p.Shell("HOLDFAST_RESOURCES=$PWD/resources.yaml docker compose config --format json")), &project.value))
 
 	names := []string{"n1", "n2", "n3"}
 	h.assign(0, "", names...)
@@ -38,7 +38,10 @@ DOCKER_HOST=unix://$HOME/no-engine exec %q --file %q "${@:2}"`,
 		}
 		env := service.at("environment").fields()
 		env["HOLDFAST_ADMIN"] = h.addresses[name] + ":4567" // here they share 127.0.0.1
-		h.run(name, []string{"serve"}, env, map[string]string{service.text("volumes 0 target"): filepath.Join(h.dir, service.text("volumes 0 source"))})
+		h.run(name, []string{"serve"}, env, map[string]string{
+			service.text("volumes 0 target"): filepath.Join(h.dir, service.text("volumes 0 source")),
+			service.text("configs 0 target"): project.text("configs " + service.text("configs 0 source") + " file"),
+		})
 	}
 	h.awaitVoters(names)
 	await(t, "the health check", func() bool {
@@ -46,5 +49,6 @@ DOCKER_HOST=unix://$HOME/no-engine exec %q --file %q "${@:2}"`,
 		return err == nil
 	})
 	contains(t, p.Run("compose up"), "n3:4568")
+	contains(t, p.Shell("docker compose exec n3 holdfast queue list"), "declared")
 	p.Run("compose down")
 }

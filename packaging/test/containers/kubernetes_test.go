@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/testenv"
-	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -19,7 +18,7 @@ func TestKubernetesPage(t *testing.T) {
 		return
 	}
 	h.assign(0, domain, podNames...)
-	p := manual.Open(t, "../../../docs/kubernetes.md", h.binary)
+	p := h.openPage(kubernetesPart)
 	plane := startControlPlane(h, p)
 	defer plane.startKubelet()()
 	p.StandIn("helm", fmt.Sprintf(`exec %q --kubeconfig %q "$@"`, tool.Path(t, "helm"), plane.kubeconfig))
@@ -35,6 +34,7 @@ kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restri
 
 	p.Run("create secret")
 	contains(t, p.Run("helm install"), "http://holdfast.default.svc:4566", "AWS_SECRET_ACCESS_KEY")
+	contains(t, p.Shell("kubectl exec holdfast-1 -- holdfast queue list"), "declared")
 	const identity = `kubectl exec holdfast-0 -- holdfast settings get cluster-id; kubectl get pod holdfast-0 -o 'jsonpath={.metadata.uid}'`
 	first := p.Shell(identity)
 	p.Run("replicas=5")

@@ -84,7 +84,7 @@ func (m *machine) upgrade(command string) {
 // remove checks that a command stops the node and leaves its data.
 func (m *machine) remove(command string) {
 	m.t.Helper()
-	contains(m.t, m.run(command), "the data stay in /var/lib/holdfast")
+	contains(m.t, m.run(command), "the data directory /var/lib/holdfast was not removed")
 	m.run("test ! -e /usr/bin/holdfast; ! curl -s http://127.0.0.1:4566/health/live")
 	equal(m.t, m.run("stat -c '%a %U:%G' /var/lib/holdfast"), "700 holdfast:holdfast")
 }
