@@ -157,7 +157,7 @@ func TestQueueMadeAnewIsLeftAlone(t *testing.T) {
 	s.newQueue("dead", nil)
 	source.fail("new")
 	for _, form := range forms {
-		s.confirm(form, "name", "dead", "body", "b").want(409, "made anew")
+		s.confirm(form, "name", "dead", "body", "b").want(409, "recreated")
 	}
 	s.confirm(forms[0], "name", "mistyped").want(409, "recreated")
 	s.post(q.path+"/purge", url.Values{"name": {"dead"}}).want(400, "incarnation")

@@ -196,7 +196,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonTaskMaxResultsRange: "Value for parameter MaxResults is invalid. Reason: You must enter a number that's between 1 and 10.",
 
 	// Changes on a condition, which AWS does not offer.
-	sqs.ReasonQueueDeletedSince:    "The queue was deleted meanwhile. If there is one of this name now, it was made anew.",
+	sqs.ReasonQueueDeletedSince:    "The queue was deleted, and possibly recreated, after it was last read.",
 	sqs.ReasonMessageLeftSince:     "Message number {0} has left the queue since it was listed.",
 	sqs.ReasonMessageReceivedSince: "Message number {0} was received meanwhile.",
 

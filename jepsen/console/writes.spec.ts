@@ -34,7 +34,7 @@ test("a purge spares a queue that was made anew meanwhile", async ({ page, node,
   await node.createQueue("orders");
   await node.send("orders", "new");
   await Promise.all([page.waitForResponse((r) => r.status() === 409), purge(page, "orders")]);
-  await expect(page.getByRole("main")).toContainText("made anew");
+  await expect(page.getByRole("main")).toContainText("recreated");
   expect(await node.receive("orders")).toMatchObject([{ Body: "new" }]);
 });
 
