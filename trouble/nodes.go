@@ -36,7 +36,7 @@ func (r *Report) examineNode(n Node) {
 	subject := nodeSubject(n.Name)
 	if !n.Ready {
 		r.seen(notReady, subject, "", func(sh shell) (string, string) {
-			return "The node is not ready: " + strings.Join(n.Reasons, "; ") + ".", sh.holdfast("member", "list")
+			return "The node is not ready: " + strings.Join(n.Reasons, "; ") + ".", sh.holdfast("status")
 		})
 	}
 	if len(n.SendsHeld) > 0 {

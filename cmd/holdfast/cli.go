@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -83,7 +84,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		return 0
 	}
 	if err == nil {
-		err = parsed.Run(&console{ctx, stdin, stdout, stderr})
+		err = parsed.Run(&console{withAdminList(ctx, parsed.Selected()), stdin, stdout, stderr})
 	}
 	if err == nil {
 		return 0
@@ -113,7 +114,7 @@ func parse(args []string, stdout, stderr io.Writer) (parsed *kong.Context, done 
 	}
 	parsed, err = parser.Parse(args)
 	if err != nil && !done {
-		err = &exitError{exitUsage, g.Serve.file.locate(err)}
+		err = &exitError{exitUsage, cmp.Or(explainUnknownCommand(parser.Model, args), g.Serve.file.locate(err))}
 	}
 	return parsed, done, err
 }

@@ -65,7 +65,7 @@ var layers = map[string]room{
 
 	"cmd/holdfast": {
 		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/awsclient", "internal/resources"},
-		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "golang.org/x/text", "gopkg.in/ini.v1"},
+		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "golang.org/x/sys", "golang.org/x/text", "gopkg.in/ini.v1"},
 	},
 }
 

@@ -34,9 +34,10 @@ func runSecureCluster(t *testing.T, p *manual.Page) {
 	p.Shell("rm -r n3-data")
 	p.Server("n3").Start()
 	awaitOutput(p, "holdfast status --admin 127.0.0.1:4567,127.0.0.2:4567", "n3 down") // it may have led
-	p.Shell("holdfast member replace n3=127.0.0.3:4568")
+	p.Shell("holdfast member replace n3=127.0.0.3:4568 --admin 127.0.0.3:4567,127.0.0.1:4567") // n3 is skipped
 	p.Server("n1").Kill()
 	awaitOutput(p, "holdfast queue list --admin 127.0.0.3:4567", "orders")
+	awaitOutput(p, "holdfast queue list", "orders") // the first address in HOLDFAST_ADMIN is down
 	p.Server("n2").Kill()
 	p.Server("n3").Kill()
 
