@@ -41,7 +41,7 @@ test("the console works through the balancer of make cluster, down to the last n
     watch.allow(502, 503); // of requests that meet the death or the election
     const kill = async (name: string) => {
       process.kill(Number(await trial.program.printed(new RegExp(`(?<=${name} +process )\\d+`))), "SIGKILL");
-      await trial.program.printed(new RegExp(`${name} ended`));
+      await trial.program.printed(new RegExp(`${name} exited`));
     };
     await kill("n3");
     await loadUntil(page, home, /node n3.*queue orders-dead/s);
