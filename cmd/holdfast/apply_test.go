@@ -199,6 +199,24 @@ func TestApplyLosesNoPolicyStatement(t *testing.T) {
 	}
 }
 
+func TestPolicyChangeStartsOverAfterAConcurrentWrite(t *testing.T) {
+	s := serve(t, t.TempDir())
+	createQueue(t, s, "q", nil)
+	c, attempts := s.operatorClients(), 0
+	_, err := c.ChangePolicy(t.Context(), "q", func(current string) (string, error) {
+		if attempts++; attempts == 1 {
+			if _, err := c.AllowTopics(t.Context(), "q", c.TopicARN("concurrent")); err != nil {
+				return "", err
+			}
+		}
+		return awsclient.PolicyAllowingTopics(current, c.QueueARN("q"), []string{c.TopicARN("own")})
+	})
+	if err != nil || attempts != 2 {
+		t.Errorf("got %v after %d attempts, want success after 2", err, attempts)
+	}
+	checkSaid(t, s.queuePolicy("q"), ":concurrent", ":own")
+}
+
 func TestFirstPolicyKeepsExistingSubscriptionsWorking(t *testing.T) {
 	for mode, admitted := range map[string]bool{"open": true, "enforce": false} {
 		s := serve(t, t.TempDir(), "--queue-policies", mode)

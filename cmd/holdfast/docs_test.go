@@ -76,7 +76,7 @@ func TestDocsListExitCodes(t *testing.T) {
 
 // Reasons are sentences and have no list, so this finds only those that are gone or reworded.
 func TestDocsQuoteReasons(t *testing.T) {
-	source := sourceOf(t, "cluster") + sourceOf(t, "cluster/keyring")
+	source := sourceOf(t, "cluster") + sourceOf(t, "cluster/keyring") + sourceOf(t, "cmd/holdfast")
 	for reason := range doctable.Column(t, operationsPage, "reasons", 0) {
 		if !regexp.MustCompile(`".*` + regexp.QuoteMeta(strings.Trim(reason, "`")) + `.*"`).MatchString(source) {
 			t.Errorf("%s: no node gives the reason %s", operationsPage, reason)

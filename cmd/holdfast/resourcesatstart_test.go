@@ -93,15 +93,7 @@ func TestNodesThatStartTogetherApplyTheSameFile(t *testing.T) {
 		subscriptions += fmt.Sprintf("      - {queue: q%d, RawMessageDelivery: true}\n", i)
 	}
 	text += subscriptions
-	var members []string
-	for i := range 3 {
-		port, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		members = append(members, fmt.Sprintf("n%d=%s", i, port.Addr()))
-		port.Close()
-	}
+	members := freeMembers(t, 3)
 	var nodes []*served
 	for i := range members {
 		nodes = append(nodes, serve(t, t.TempDir(), "--node", fmt.Sprint("n", i), "--cluster", strings.Join(members, ","), "--insecure-peers",
@@ -115,4 +107,29 @@ func TestNodesThatStartTogetherApplyTheSameFile(t *testing.T) {
 		}
 	}
 	nodes[0].expectDelivery("events", "q99")
+}
+
+func TestNodeThatJoinsServesDespiteARejectedResource(t *testing.T) {
+	testenv.RequireAll(t)
+	members := freeMembers(t, 2)
+	flags := []string{"--cluster", strings.Join(members, ","), "--founder", "n0", "--insecure-peers"}
+	first := serve(t, t.TempDir(), append(flags, "--node", "n0")...)
+	second := serve(t, t.TempDir(), append(flags, "--node", "n1", "--resources", resourcesFile(t, rejectedFile))...)
+	awaitPage(t, first.API+"/health/ready", `"ready":true`)
+	command(t, 0, "member", "add", members[1], "--admin", first.Admin)
+	awaitPage(t, second.API+"/health/ready", `"ready":true`)
+	checkSaid(t, get(t, http.DefaultClient, second.Admin+"/status", http.StatusOK), `"resource_errors":["line 8: `)
+}
+
+// freeMembers lists the nodes n0, n1 and so on, with peer ports that were free a moment ago.
+func freeMembers(t *testing.T, count int) (members []string) {
+	for i := range count {
+		port, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		members = append(members, fmt.Sprintf("n%d=%s", i, port.Addr()))
+		defer port.Close()
+	}
+	return members
 }
