@@ -112,14 +112,14 @@ func profileCredentials(name string) (adminCredentials, error) {
 func (c adminCredentials) present(request *http.Request, now time.Time) error {
 	switch {
 	case request.URL.User != nil: // for a proxy, and in the same header
-		return errors.New("a URL with a password leaves no room for a key or token")
+		return errors.New("an access key or token cannot be used with a URL that contains a password: both need the Authorization header")
 	case strings.ContainsFunc(c.token+c.key.ID, isUnprintable):
-		return fmt.Errorf("%s has an unprintable character", c.source)
+		return fmt.Errorf("%s contains an unprintable character", c.source)
 	case c.token != "":
 		request.Header.Set("Authorization", "Bearer "+c.token)
 		return nil
 	case c.key.Secret == "":
-		return fmt.Errorf("%s comes without its secret access key", c.source)
+		return fmt.Errorf("%s has no matching secret access key", c.source)
 	}
 	body, err := copyOfBody(request)
 	if err == nil {

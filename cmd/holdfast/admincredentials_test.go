@@ -69,7 +69,7 @@ func TestAdminCredentials(t *testing.T) {
 		{"none", "", "set HOLDFAST_TOKEN"},
 		{"key for AWS", "AWS_ACCESS_KEY_ID=ASIAOTHER AWS_SECRET_ACCESS_KEY=x AWS_SESSION_TOKEN=y", "AWS_ACCESS_KEY_ID: the access key is unknown"},
 		{"wrong secret", key + "AWS_SECRET_ACCESS_KEY=x", "does not match"},
-		{"half a key", "AWS_ACCESS_KEY_ID=other", "without its secret"},
+		{"half a key", "AWS_ACCESS_KEY_ID=other", "has no matching secret"},
 		{"no header value", "AWS_ACCESS_KEY_ID=a\x01b AWS_SECRET_ACCESS_KEY=x", "unprintable"},
 		{"profile without key", "AWS_PROFILE=sso", `no profile "sso"`},
 		{"broken file", "AWS_PROFILE=ann AWS_SHARED_CREDENTIALS_FILE=broken", "read broken"},

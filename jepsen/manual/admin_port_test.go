@@ -11,7 +11,5 @@ func TestAdminPortPage(t *testing.T) {
 	})
 	contains(t, p.Run("token add"), "removed token")
 	contains(t, p.Shell("! HOLDFAST_TOKEN_FILE=monitor.token holdfast status"), "was removed")
-	contains(t, p.Run("account add"), "allowed by statement 1 of policy send-orders")
-	contains(t, p.Shell("! env $(cat checkout.env) holdfast queue list"), "user/checkout is not authorized to perform: holdfast:Read")
-	contains(t, p.Run("identities apply"), "changes made: 4", "remove user 111111111111/checkout", `"name": "checkout"`)
+	contains(t, p.Run("/aws/"), "/000000000000/orders")
 }

@@ -9,23 +9,24 @@ import (
 
 // block is the commands between two fences.
 type block struct {
-	line   int // of the opening fence
-	script string
+	line    int // of the opening fence
+	script  string
+	section string // the level-two heading above it
 }
 
 // commandBlocks finds the blocks of a page, those indented in lists too.
 func commandBlocks(markdown string) ([]block, error) {
 	var (
-		blocks           []block
-		open             *block
-		indent, language string
+		blocks                    []block
+		open                      *block
+		indent, language, section string
 	)
 	for i, line := range strings.Split(markdown, "\n") {
 		before, after, found := strings.Cut(line, "```")
 		fence := found && strings.TrimSpace(before) == ""
 		switch {
 		case fence && open == nil:
-			open, indent, language = &block{line: i + 1}, before, strings.TrimSpace(after)
+			open, indent, language = &block{line: i + 1, section: section}, before, strings.TrimSpace(after)
 		case fence:
 			if slices.Contains([]string{"", "sh", "bash", "shell", "console"}, language) {
 				blocks = append(blocks, *open)
@@ -33,6 +34,8 @@ func commandBlocks(markdown string) ([]block, error) {
 			open = nil
 		case open != nil:
 			open.script += strings.TrimPrefix(line, indent) + "\n"
+		case strings.HasPrefix(line, "## "):
+			section = strings.TrimPrefix(line, "## ")
 		}
 	}
 	if open != nil {

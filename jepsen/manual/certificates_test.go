@@ -18,8 +18,7 @@ import (
 
 // Under load all certificates are renewed, the leader's expires, every node restarts, and
 // key and authority change. No send fails, and every node has every message.
-func TestCertificates(t *testing.T) {
-	p := open(t, "certificates.md")
+func testCertificates(t *testing.T, p *manual.Page) {
 	c := &certifiedCluster{t: t, page: p, nodes: []string{"n1", "n2", "n3"}}
 	c.start()
 

@@ -5,7 +5,7 @@
 //
 // A block is fenced as a shell's, or without a language; output belongs into a
 // fence of another language, such as text. The first command that fails ends its
-// block. Variables and the working directory last from block to block.
+// block. Variables, functions and the working directory last from block to block.
 //
 // A line that begins with "holdfast serve" starts a [Server] in the background, and
 // the block goes on once that listens. Nothing else outlives its block, unless it is

@@ -15,6 +15,49 @@ import (
 	"holdfast.internal/jepsen/manual"
 )
 
+func TestIdentitiesPage(t *testing.T) {
+	p := open(t, "identities.md")
+	p.Section(t, "Users and access keys", testUsers)
+	p.Section(t, "Policies", testPolicies)
+	p.Section(t, "Accounts", testAccounts)
+	p.Section(t, "The IAM API", testIAMAPI)
+	p.Section(t, "The master key", testMasterKey)
+}
+
+// serveWithRootKey starts a node that authenticates all requests, and exports its root key.
+func serveWithRootKey(p *manual.Page) {
+	p.Shell(`AWS_ACCESS_KEY_ID=$(holdfast key generate --secret-file root.secret) AWS_SECRET_ACCESS_KEY=$(cat root.secret)
+holdfast serve --admin-auth always --root-access-key $AWS_ACCESS_KEY_ID --root-secret-key-file root.secret`)
+	awaitOutput(p, "holdfast status", "leader")
+}
+
+func testUsers(t *testing.T, p *manual.Page) {
+	serveWithRootKey(p)
+	contains(t, p.Run("user add"), "allowed by statement 1 of policy send-orders")
+	contains(t, p.Shell("! env $(cat checkout.env) holdfast queue list"), "user/checkout is not authorized to perform: holdfast:Read")
+	contains(t, p.Run("identities apply"), "changes made: 5", "remove user 000000000000/checkout", `"name": "checkout"`)
+}
+
+func testPolicies(t *testing.T, p *manual.Page) {
+	p.Shell("holdfast serve")
+	contains(t, p.Run("policy check"), "allowed by statement 1", "SendToOwn")
+	contains(t, p.Shell("holdfast policy check shop sqs:SendMessage shop-orders || echo ended with $?"), "no identity-based policy", "ended with 1")
+}
+
+func testAccounts(t *testing.T, p *manual.Page) {
+	serve(p)
+	p.Run("account set")
+	const create = "curl -sS http://127.0.0.1:4566 -d AWSAccessKeyId=111111111111 -d Action=CreateQueue -d QueueName="
+	contains(t, p.Shell(create+"a; "+create+"b; "+create+"c"), "/111111111111/b", "OverLimit")
+	contains(t, p.Shell("curl -fsS http://127.0.0.1:4567/metrics"), `holdfast_quota_refusals_total{account="111111111111",quota="queues"} 1`)
+}
+
+func testIAMAPI(t *testing.T, p *manual.Page) {
+	serveWithRootKey(p)
+	id, secret := madeKey(t, p.Run("CreateAccessKey"))
+	contains(t, signedCall(p, id+":"+secret, "sqs", "CreateQueue&QueueName=q"), "<QueueUrl>")
+}
+
 // signedCall sends a Query request with a key, given as ID:SECRET, and returns the answer.
 func signedCall(p *manual.Page, key, service, action string) string {
 	return p.Shell(fmt.Sprintf(`curl -s -i --user "%s" --aws-sigv4 aws:amz:us-east-1:%s http://127.0.0.1:4566 -d 'Action=%s'`, key, service, action))
@@ -71,13 +114,14 @@ holdfast export --output /var/export`), "tokens are not exported")
 	must(t, os.WriteFile(p.Path("/var/told"), []byte(answers+dump+server.Output()), 0o600))
 }
 
-func TestIdentitiesPage(t *testing.T) {
-	p := open(t, "identities.md")
+func testMasterKey(t *testing.T, p *manual.Page) {
 	p.Shell("mkdir -p /etc/holdfast /var; export HOLDFAST_LOG_LEVEL=debug HOLDFAST_AUDIT_LOG=/var/audit.log")
 	p.Run("holdfast serve")
 	server := p.Server("n1")
 	server.AwaitReady()
-	id, secret := madeKey(t, p.Run("CreateAccessKey"))
+	signedCall(p, rootKey, "iam", "CreateUser&UserName=app")
+	signedCall(p, rootKey, "iam", "AttachUserPolicy&UserName=app&PolicyArn=arn:aws:iam::aws:policy/AmazonSQSFullAccess")
+	id, secret := madeKey(t, signedCall(p, rootKey, "iam", "CreateAccessKey&UserName=app"))
 	key := id + ":" + secret
 
 	keepTraces(t, p, key)
@@ -93,8 +137,8 @@ func TestIdentitiesPage(t *testing.T) {
 	p.Run("master.next")
 	server.Start()
 	server.AwaitReady()
-	contains(t, p.Shell("holdfast status"), "not resealed under")
-	contains(t, p.Run("settings reseal"), "moved: 1")
+	contains(t, p.Shell("holdfast status"), "not yet re-encrypted with")
+	contains(t, p.Run("settings reseal"), "re-encrypted: 1")
 	p.Run("sed -i")
 	server.Stop()
 	server.Start()

@@ -25,6 +25,6 @@ func (p *Page) StandIn(program, script string) {
 // --endpoint-url of the test fails before the CLI starts, since it might go to Amazon.
 func (p *Page) UseAWS(path string) {
 	p.t.Helper()
-	p.StandIn("aws", fmt.Sprintf(`[[ " $*" == *" --endpoint-url http://%s"* ]] || { echo "aws $*: no --endpoint-url of the test" >&2; exit 2; }
+	p.StandIn("aws", fmt.Sprintf(`[[ " $*" =~ " --endpoint-url "https?"://%s" ]] || { echo "aws $*: no --endpoint-url of the test" >&2; exit 2; }
 exec %q "$@"`, p.network, path))
 }

@@ -10,10 +10,10 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// Variables and the working directory pass from shell to shell through a file.
+// Variables, functions and the working directory pass from shell to shell through a file.
 const (
 	loadState = `set -aeuo pipefail; if [ -e "$MANUAL_STATE" ]; then . "$MANUAL_STATE"; cd "$PWD"; fi` + "\n"
-	saveState = `trap 'unset SHLVL; export -p > "$MANUAL_STATE"' EXIT` + "\n"
+	saveState = `trap 'unset SHLVL; { export -p; declare -f; } > "$MANUAL_STATE"' EXIT` + "\n"
 )
 
 // shell is a bash in a process group of its own, which ends with it.

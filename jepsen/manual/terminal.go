@@ -8,7 +8,13 @@ type Terminal struct{ shell *shell }
 // Start starts the next block, which must contain the words, and does not wait for its end.
 func (p *Page) Start(words string) *Terminal {
 	p.t.Helper()
-	shell := p.start("exec " + p.localize(p.Take(words)))
+	return p.Background(p.Take(words))
+}
+
+// Background is Start for a command of the test's own.
+func (p *Page) Background(command string) *Terminal {
+	p.t.Helper()
+	shell := p.start("exec " + p.localize(command))
 	p.t.Cleanup(func() {
 		if p.t.Failed() {
 			p.t.Logf("%s\n%s", shell.script, shell.output())

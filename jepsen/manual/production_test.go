@@ -1,0 +1,69 @@
+package manual_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestProductionPage follows the guide with real nodes, HAProxy, Prometheus and the AWS CLI.
+func TestProductionPage(t *testing.T) {
+	s := newSite(t, open(t, "production.md"))
+	s.on("admin").Run("make packages")
+	s.Run("cert ca")
+	s.Run("key generate")
+	s.startNodes()
+	contains(t, s.on("admin").Run("status --ready"), "leader", "follower", "encrypted with")
+
+	s.Run("lb-bundle.pem")
+	s.on("lb").Run("haproxy.cfg")
+	balancer := s.startHAProxy()
+	s.on("admin").Run("holdfast apply")
+	s.Run("send-message")
+	contains(t, s.Shell("holdfast queue show orders --json"), `"visible":0,"in_flight":0`)
+	s.checkAccessControl()
+
+	s.Run("promtool")
+	s.startPrometheus()
+	contains(t, s.on("n1").Run("snapshot verify"), "\nok")
+	contains(t, s.on("admin").Run("snapshot save"), "\nok")
+	s.awaitSeries(`count(up{job="holdfast"} == 1) == 3`)
+
+	contains(t, s.Run("before-failover"), "MessageId")
+	leader := submatch(t, `"leader":"(n\d)"`, s.Shell("holdfast status --json"))
+	s.Take("systemctl kill")
+	s.Server(leader).Kill()
+	contains(t, s.Run("after-failover"), "before-failover\tafter-failover")
+	s.Await("the health check to fail", func() bool { return strings.Contains(balancer.Output(), "nodes/"+leader+" is DOWN") })
+	s.awaitSeries(fmt.Sprintf(`ALERTS{alertname="HoldfastMemberDown",member=%q}`, leader))
+
+	s.on(leader).Run("systemctl start")
+	contains(t, s.on("admin").Run("queue purge"), "leader", "follower")
+	s.Await("the health check to pass", func() bool { return strings.Contains(balancer.Output(), "nodes/"+leader+" is UP") })
+}
+
+// startNodes runs the page's block on each node, and checks that the service could use the files that it names.
+func (s *site) startNodes() {
+	block := s.Take("holdfast.yaml")
+	for i := 1; i <= 3; i++ {
+		node := fmt.Sprint("n", i)
+		s.on(node).Shell(strings.Replace(block, "node=n1 address=10.0.0.1", fmt.Sprintf("node=%s address=10.0.0.%d", node, i), 1))
+		s.checkPermissions(node)
+	}
+}
+
+// checkAccessControl checks least privilege, TLS verification and the forwarded client address.
+func (s *site) checkAccessControl() {
+	const curl = "curl -sS --cacert tls/ca.pem "
+	const signed = `set -a; . ./producer.env; ` + curl + `--aws-sigv4 aws:amz:us-east-1:sqs --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" `
+	denied := s.Shell("(" + signed + "$queue -d Action=ReceiveMessage)")
+	contains(s.t, denied, "user/producer is not authorized to perform: sqs:receivemessage")
+	contains(s.t, s.Shell("("+signed+"$queue -d Action=GetQueueUrl -d QueueName=orders)"), s.Shell("printf '<QueueUrl>%s<' $queue"))
+	contains(s.t, s.Shell(curl+"-w '%{http_code}' -H 'X-Forwarded-For: 192.0.2.1' $queue -d Action=PurgeQueue"), "</ErrorResponse>", "403")
+	contains(s.t, s.Shell("! curl -sS --cacert peer/ca.pem $queue"), "(60)")
+	contains(s.t, s.Shell("curl -sS -w '%{http_code}' http://10.0.0.1:4567/status"), "401")
+
+	// Clients connect from 127.0.0.1, and the load balancer from its own address. The client's header must not count.
+	audit := "cat " + s.Path("hosts") + "/*/var/log/*/audit.log | grep PurgeQueue"
+	awaitOutput(s.Page, audit, `"sourceIPAddress":"127.0.0.1"`)
+}
