@@ -12,9 +12,9 @@ import (
 
 // backupFlags are those of serve that make a schedule of backups.
 type backupFlags struct {
-	BackupEvery time.Duration `default:"0s" placeholder:"D" help:"Interval between scheduled backups, such as 1h (no scheduled backups)."`
+	BackupEvery time.Duration `default:"0s" placeholder:"DURATION" help:"Interval between scheduled backups, such as 1h (default: no scheduled backups)."`
 	BackupDir   string        `type:"path" placeholder:"DIR" help:"Directory for scheduled backups, preferably on another disk."`
-	BackupKeep  int           `default:"48" placeholder:"N" help:"Number of scheduled backups to keep (${default})."`
+	BackupKeep  int           `default:"48" placeholder:"N" help:"Number of scheduled backups to keep (default: ${default})."`
 }
 
 func (f *backupFlags) checkBackups() error {

@@ -13,14 +13,14 @@ import (
 
 type benchCommand struct {
 	Endpoint    []string      `placeholder:"URL" help:"API endpoints to benchmark, one for each node. By default, bench starts a temporary node."`
-	Protocol    string        `default:"json" enum:"json,query" placeholder:"json|query" help:"AWS protocol to use (${default})."`
-	Client      string        `default:"standard" enum:"standard,raw" placeholder:"standard|raw" help:"HTTP client that generates the load: standard is Go's net/http, and raw writes precomputed requests (${default})."`
-	Connections int           `short:"c" default:"64" placeholder:"N" help:"Number of concurrent connections (${default})."`
-	Duration    time.Duration `default:"5s" placeholder:"D" help:"Duration of each measurement (${default})."`
-	Body        int           `default:"1024" placeholder:"BYTES" help:"Size of a message body (${default})."`
-	Batch       int           `default:"1" placeholder:"N" help:"Number of messages in each send request (${default})."`
-	Queues      int           `default:"1" placeholder:"N" help:"Number of queues (${default})."`
-	Groups      int           `default:"0" placeholder:"N" help:"Number of FIFO message groups, or 0 for standard queues (${default})."`
+	Protocol    string        `default:"json" enum:"json,query" placeholder:"json|query" help:"AWS protocol to use (default: ${default})."`
+	Client      string        `default:"standard" enum:"standard,raw" placeholder:"standard|raw" help:"HTTP client that generates the load: standard is Go's net/http, and raw writes precomputed requests (default: ${default})."`
+	Connections int           `short:"c" default:"64" placeholder:"N" help:"Number of concurrent connections (default: ${default})."`
+	Duration    time.Duration `default:"5s" placeholder:"DURATION" help:"Duration of each measurement (default: ${default})."`
+	Body        int           `default:"1024" placeholder:"BYTES" help:"Size of a message body (default: ${default})."`
+	Batch       int           `default:"1" placeholder:"N" help:"Number of messages in each send request (default: ${default})."`
+	Queues      int           `default:"1" placeholder:"N" help:"Number of queues (default: ${default})."`
+	Groups      int           `default:"0" placeholder:"N" help:"Number of FIFO message groups, or 0 for standard queues (default: ${default})."`
 	Phases      []string      `placeholder:"NAME" help:"Phases to run. The default is send, batch, drain, cycle, trip and wake. attributes and list measure reads. publish and deliver measure fan-out from a topic to all queues: publish counts the copies, and deliver also receives them. post measures delivery to local HTTP subscriptions, whose number is set by --queues. With --backlog, the phases are all, half and expiring."`
 	Backlog     int           `placeholder:"N" help:"Instead of the phases, measure restarting a node with a backlog of N messages and receiving from it."`
 	Capacity    int           `placeholder:"N" help:"Instead of the phases, measure how many messages fit in a GiB of memory and of disk, using twice N messages. 1000000 gives stable results."`

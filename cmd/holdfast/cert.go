@@ -37,7 +37,7 @@ type certCommand struct {
 type certFlags struct {
 	jsonFlag
 	Dir      string   `default:"." type:"path" placeholder:"DIR" help:"Directory for certificates and keys, including the CA's ca.pem and ca-key.pem (default: ${default})."`
-	ValidFor validity `placeholder:"D" help:"Validity period from now, such as 90d (default: 5y for a node, 10y for the CA)."`
+	ValidFor validity `placeholder:"DURATION" help:"Validity period from now, such as 90d (default: 5y for a node, 10y for the CA)."`
 }
 
 // validity is a duration that must have a unit: who types 365 means no seconds.

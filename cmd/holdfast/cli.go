@@ -101,10 +101,13 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 // parse turns a command line into a command that is ready to Run. done says
 // that the line asked for help only, which is written.
 func parse(args []string, stdout, stderr io.Writer) (parsed *kong.Context, done bool, err error) {
-	if len(args) > 0 && args[0] == "--version" { // no flag of the grammar, where every command would inherit it
+	if len(args) == 0 {
+		return nil, false, usageError("no command given: run holdfast --help to list the commands, or holdfast serve to start a node")
+	}
+	if args[0] == "--version" { // no flag of the grammar, where every command would inherit it
 		args = append([]string{"version"}, args[1:]...)
 	}
-	if len(args) > 0 && args[0] == "help" {
+	if args[0] == "help" {
 		args = append([]string{"--help"}, args[1:]...)
 	}
 	g := &grammar{}

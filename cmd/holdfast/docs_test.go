@@ -31,7 +31,7 @@ func TestDocsListFlagsAndSettings(t *testing.T) {
 	variableOf := func(f *kong.Flag) string { return doctable.Code(strings.Join(f.Envs, ", ")) }
 
 	meanings := doctable.Column(t, configurationPage, "settings", 3)
-	rows := [][]string{{"setting", "variable", "can be set", "meaning"}}
+	rows := [][]string{{"setting", "variable", "changeable", "meaning"}}
 	for _, setting := range raftfsm.DefaultSettings().List() {
 		name := doctable.Code(setting.Name)
 		variable, changeable, meaning := "", "no", meanings[name]

@@ -48,7 +48,7 @@ type serveFlags struct {
 
 	RequestTimeout time.Duration `default:"10s" placeholder:"DURATION" help:"Maximum time that a request waits for a leader (default: ${default})."`
 	Memory         byteSize      `placeholder:"SIZE" help:"Memory limit for the broker's state; sends are throttled above it (default: half of the RAM or container limit)."`
-	DiskReserve    byteSize      `default:"1GiB" placeholder:"SIZE" help:"Reject new messages when free disk space falls below this size (default: ${default})."`
+	DiskReserve    byteSize      `default:"1GiB" placeholder:"SIZE" help:"Throttle sends when free disk space falls below this size (default: ${default})."`
 	LogFormat      string        `enum:",text,json" default:"" placeholder:"text|json" help:"Format of the log on stderr (default: text on a terminal, otherwise json)."`
 	LogLevel       string        `enum:"debug,info,warn,error" default:"info" placeholder:"LEVEL" help:"Minimum log level: debug, info, warn or error (default: ${default})."`
 	MetricsQueues  int           `default:"1000" placeholder:"N" help:"Maximum number of queues with individual metrics; the rest are aggregated (default: ${default})."`
@@ -61,9 +61,9 @@ type serveFlags struct {
 	PublicURL      string        `group:"settings" name:"public-url" placeholder:"URL" help:"Base URL for queue URLs and for links in SNS messages. By default, queue URLs use the host of each request."`
 	QueuePolicies  string        `group:"settings" enum:"open,enforce" default:"open" placeholder:"open|enforce" help:"Whether topics can deliver to a queue that has no policy: open allows it; enforce denies it, as AWS does (default: ${default})."`
 	SNSCertURL     string        `group:"settings" name:"sns-cert-url" placeholder:"URL" help:"Base URL for the SigningCertURL of SNS messages (default: the base URL of their other links)."`
-	SNSFilterLimit int           `group:"settings" name:"sns-filter-limit" default:"0" placeholder:"N" help:"Maximum number of filter policies per topic, or 0 for no limit. AWS allows 200 (default: ${default})."`
+	SNSFilterLimit int           `group:"settings" name:"sns-filter-limit" default:"0" placeholder:"N" help:"Maximum number of filter policies per topic, or 0 for no limit (default: ${default}). AWS allows 200."`
 	PurgeWait      time.Duration `group:"settings" default:"60s" placeholder:"DURATION" help:"Minimum time between two purges of a queue (default: ${default})."`
-	DeleteWait     time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Time before the name of a deleted queue can be reused. AWS uses 60s (default: ${default})."`
+	DeleteWait     time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Time before the name of a deleted queue can be reused (default: ${default}). AWS uses 60s."`
 	InflightLimit  int           `group:"settings" default:"120000" placeholder:"N" help:"Maximum number of in-flight messages per queue (default: ${default})."`
 
 	SendRetryWindow time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Deduplicate SDK retries of a send within this window, such as 30s. 0s disables it, which matches AWS (default: ${default})."`
@@ -74,7 +74,7 @@ type serveFlags struct {
 	PortFile  string `group:"test" type:"path" placeholder:"FILE" help:"Write the API port number to this file once the node accepts requests, and delete the file on exit."`
 
 	TestMode            bool          `group:"test" help:"Enable the other --test-* flags. Do not use in production."`
-	TestDedupWindow     time.Duration `group:"test" default:"5m" placeholder:"DURATION" help:"FIFO deduplication interval of a new cluster. AWS uses 5m (default: ${default})."`
+	TestDedupWindow     time.Duration `group:"test" default:"5m" placeholder:"DURATION" help:"FIFO deduplication interval of a new cluster (default: ${default}, as in AWS)."`
 	TestSnapshotEntries uint64        `group:"test" default:"0" placeholder:"N" help:"Take a snapshot every N log entries."`
 	TestRetainLog       byteSize      `group:"test" placeholder:"SIZE" help:"Amount of Raft log to retain for lagging members."`
 

@@ -79,7 +79,7 @@ func (f verdictFlags) print(out *console, result *jepsen.Result, err error) (*re
 // runFlags are embedded in the commands that make runs.
 type runFlags struct {
 	targetFlags
-	Out    string `type:"path" placeholder:"DIR" help:"Directory for histories and reports (a new directory in ./holdfast-runs)."`
+	Out    string `type:"path" placeholder:"DIR" help:"Directory for histories and reports (default: a new directory in ./holdfast-runs)."`
 	Ledger string `type:"path" placeholder:"FILE" help:"Append a line for each run to this ledger file."`
 	verdictFlags
 }

@@ -7,7 +7,7 @@ import (
 )
 
 type jepsenLedger struct {
-	File  string `arg:"" optional:"" type:"path" default:"jepsen/ledger.jsonl" help:"Ledger file written by --ledger (${default})."`
+	File  string `arg:"" optional:"" type:"path" default:"jepsen/ledger.jsonl" help:"Ledger file written by --ledger (default: ${default})."`
 	Write string `type:"path" placeholder:"PAGE" help:"Also replace the summary in this Markdown page."`
 	jsonFlag
 }

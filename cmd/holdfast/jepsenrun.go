@@ -12,17 +12,17 @@ import (
 )
 
 type modeFlag struct {
-	Mode string `enum:",netns,loopback" default:"" placeholder:"netns|loopback" help:"How nodes are isolated: netns uses network namespaces and requires root, and loopback uses proxies (netns if available)."`
+	Mode string `enum:",netns,loopback" default:"" placeholder:"netns|loopback" help:"How nodes are isolated: netns uses network namespaces and requires root, and loopback uses proxies (default: netns if available)."`
 }
 
 // planFlags say what a new run does.
 type planFlags struct {
-	Seed *uint64 `placeholder:"N" help:"Seed for the fault plan and the clients' choices (random)."`
+	Seed *uint64 `placeholder:"N" help:"Seed for the fault plan and the clients' choices (default: random)."`
 	modeFlag
-	Workloads []string       `placeholder:"NAME" help:"Workloads to run, as listed by jepsen doctor, or one of the sets sqs, sns and mixed (mixed)."`
-	Faults    []string       `placeholder:"NAME" help:"Faults or fault families to inject, as listed by jepsen doctor (set by the profile)."`
+	Workloads []string       `placeholder:"NAME" help:"Workloads to run, as listed by jepsen doctor, or one of the sets sqs, sns and mixed (default: mixed)."`
+	Faults    []string       `placeholder:"NAME" help:"Faults or fault families to inject, as listed by jepsen doctor (default: set by the profile)."`
 	NoFaults  bool           `help:"Do not inject faults."`
-	Time      *time.Duration `placeholder:"D" help:"Duration of the load. A run takes up to twice as long if it needs more coverage (set by the profile)."`
+	Time      *time.Duration `placeholder:"DURATION" help:"Duration of the load. A run takes up to twice as long if it needs more coverage (default: set by the profile)."`
 	Rate      *int           `placeholder:"N" help:"Total requests per second across all clients (200)."`
 	runFlags
 }
@@ -57,7 +57,7 @@ func (f *runFlags) dir() string {
 }
 
 type jepsenRun struct {
-	Profile string `enum:"quick,ci,full" default:"quick" placeholder:"quick|ci|full" help:"Duration and faults: quick injects a few faults in 1 minute, ci more in 2 minutes, and full draws from all in 10 minutes (${default})."`
+	Profile string `enum:"quick,ci,full" default:"quick" placeholder:"quick|ci|full" help:"Duration and faults: quick injects a few faults in 1 minute, ci more in 2 minutes, and full draws from all in 10 minutes (default: ${default})."`
 	planFlags
 }
 

@@ -11,8 +11,8 @@ import (
 )
 
 type jepsenSoak struct {
-	Hours   float64 `default:"1" placeholder:"N" help:"Stop starting new runs after this many hours (${default})."`
-	Profile string  `enum:"quick,ci,full" default:"full" placeholder:"quick|ci|full" help:"Profile of each run (${default})."`
+	Hours   float64 `default:"1" placeholder:"N" help:"Stop starting new runs after this many hours (default: ${default})."`
+	Profile string  `enum:"quick,ci,full" default:"full" placeholder:"quick|ci|full" help:"Profile of each run (default: ${default})."`
 	planFlags
 }
 
@@ -49,7 +49,7 @@ func (c *jepsenSoak) Run(out *console) error {
 
 type jepsenReplay struct {
 	Dir   string `arg:"" type:"path" help:"Output directory of the run."`
-	Times int    `default:"1" placeholder:"N" help:"Number of replays. Each uses the same plan, but process timing varies (${default})."`
+	Times int    `default:"1" placeholder:"N" help:"Number of replays. Each uses the same plan, but process timing varies (default: ${default})."`
 	runFlags
 }
 

@@ -11,7 +11,7 @@ import (
 
 // programFlags say which programs the nodes of the harness run.
 type programFlags struct {
-	Binary      string `type:"existingfile" placeholder:"FILE" help:"The holdfast binary to test (the running binary)."`
+	Binary      string `type:"existingfile" placeholder:"FILE" help:"The holdfast binary to test (default: the running binary)."`
 	UpgradeFrom string `type:"existingfile" placeholder:"FILE" help:"An older holdfast binary, for the rolling-upgrade fault."`
 }
 
@@ -19,8 +19,8 @@ type programFlags struct {
 type targetFlags struct {
 	programFlags
 	Endpoint  []string `placeholder:"URL" help:"API endpoints or load balancer of an existing cluster. The harness then starts no nodes."`
-	Region    string   `placeholder:"NAME" help:"Region for request signing (AWS_REGION, or us-east-1)."`
-	AccessKey string   `placeholder:"ID" help:"Access key ID for request signing (AWS_ACCESS_KEY_ID)."`
+	Region    string   `placeholder:"NAME" help:"Region for request signing (default: AWS_REGION, or us-east-1)."`
+	AccessKey string   `placeholder:"ID" help:"Access key ID for request signing (default: AWS_ACCESS_KEY_ID)."`
 	SecretKey string   `placeholder:"SECRET" help:"Secret access key. Prefer AWS_SECRET_ACCESS_KEY, because other users of the machine can see flags."`
 }
 

@@ -21,7 +21,7 @@ var errUnfinished = errors.New("run the same command again to continue")
 type memberChange struct {
 	oneNode
 	jsonFlag
-	Wait time.Duration `default:"10m" placeholder:"D" help:"How long to wait without progress before failing (${default})."`
+	Wait time.Duration `default:"10m" placeholder:"DURATION" help:"How long to wait without progress before failing (default: ${default})."`
 }
 
 // pursue repeats a request until the change is done, and tells on stderr how it goes.

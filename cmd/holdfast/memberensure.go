@@ -16,10 +16,10 @@ import (
 
 type memberEnsure struct {
 	jsonFlag
-	Admin   []string      `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes. The command uses the first ready member that is not being removed (${default})."`
+	Admin   []string      `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes. The command uses the first ready member that is not being removed (default: ${default})."`
 	Present []string      `placeholder:"NAME=HOST:PORT" help:"Nodes to add, unless they are already voters."`
 	Absent  []string      `placeholder:"NAME" help:"Nodes to remove, if they are members."`
-	Wait    time.Duration `default:"10m" placeholder:"D" help:"How long to wait without progress before failing (${default})."`
+	Wait    time.Duration `default:"10m" placeholder:"DURATION" help:"How long to wait without progress before failing (default: ${default})."`
 
 	present []peer.Target
 }

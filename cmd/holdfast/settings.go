@@ -22,7 +22,7 @@ import (
 const settingTimeout = 30 * time.Second
 
 type settingsCommand struct {
-	Get settingsGet `cmd:"" help:"Show all settings, or the value of one."`
+	Get settingsGet `cmd:"" help:"Show all settings or one setting, with the effective value of any that is overridden."`
 	Set settingsSet `cmd:"" help:"Change a setting on all nodes. The change persists across restarts."`
 
 	Reseal settingsReseal `cmd:"" help:"Re-encrypt all secret access keys with the first key in the nodes' --master-key-file."`
@@ -112,7 +112,7 @@ type settingsSet struct {
 	oneNode
 	jsonFlag
 	Name  string `arg:"" help:"Name of the setting, as listed by holdfast settings get."`
-	Value string `arg:"" help:"New value. Separate list items with commas, give a file path for sns-ca, or pass '' to clear the setting."`
+	Value string `arg:"" help:"New value. Separate list items with commas, give a file path for sns-ca, or pass an empty string to clear the setting."`
 
 	DryRun bool `env:"-" help:"With access enforce, list what would stop working without changing anything."`
 }

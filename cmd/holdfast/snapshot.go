@@ -97,7 +97,7 @@ func (c *snapshotVerify) Run(out *console) error {
 type snapshotRestore struct {
 	backupFile
 	Data string `required:"" type:"path" placeholder:"DIR" help:"Data directory to create. It must not contain the data of a node."`
-	Node string `default:"n1" placeholder:"NAME" help:"Name of the new node (${default})."`
+	Node string `default:"n1" placeholder:"NAME" help:"Name of the new node (default: ${default})."`
 }
 
 // Validate is called by kong.

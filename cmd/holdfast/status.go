@@ -21,7 +21,7 @@ const statusTimeout = 5 * time.Second
 
 type statusCommand struct {
 	jsonFlag
-	Admin []string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes to show (${default})."`
+	Admin []string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes to show (default: ${default})."`
 	Ready bool     `help:"Health check: print nothing, and exit with 0 only if all listed nodes are ready."`
 }
 

@@ -30,7 +30,7 @@ func (c *tokenList) Run(out *console) error {
 type tokenAdd struct {
 	identityClient
 	Scope string   `required:"" enum:"metrics,read,admin" placeholder:"metrics|read|admin" help:"What the token allows. metrics: only /metrics; read: also status, queues and topics, but not message contents; admin: everything."`
-	TTL   validity `name:"ttl" placeholder:"D" help:"Lifetime of the token, such as 90d (default: never expires)."`
+	TTL   validity `name:"ttl" placeholder:"DURATION" help:"Lifetime of the token, such as 90d (default: never expires)."`
 }
 
 func (c *tokenAdd) Run(out *console) error {

@@ -21,8 +21,8 @@ import (
 
 type walDump struct {
 	Dir  string `arg:"" type:"path" help:"Data directory of a node. It is not modified."`
-	From uint64 `placeholder:"N" help:"Index of the first entry to print (the start of the log)."`
-	To   uint64 `placeholder:"N" help:"Index of the last entry to print (the end of the log)."`
+	From uint64 `placeholder:"N" help:"Index of the first entry to print (default: the start of the log)."`
+	To   uint64 `placeholder:"N" help:"Index of the last entry to print (default: the end of the log)."`
 }
 
 // dumpLine is one command of an entry, or an entry of raft's own. Result is
