@@ -12,7 +12,7 @@ import (
 )
 
 type importCommand struct {
-	Endpoint     string `default:"http://127.0.0.1:4566" placeholder:"URL" help:"URL of the target broker's API port (${default}). Credentials, region and CA come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_CA_BUNDLE or AWS_PROFILE."`
+	Endpoint     string `default:"http://127.0.0.1:4566" placeholder:"URL" help:"URL of the target broker's API port (${default}). Credentials, region and CA come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_CA_BUNDLE."`
 	OnlyAccount  string `placeholder:"ID" help:"Import only this account from the file, into the account that the credentials belong to."`
 	Partial      bool   `help:"Import the complete lines of a truncated file."`
 	ProgressFile string `type:"path" placeholder:"FILE" help:"File that records progress, so that an interrupted import can resume (<file>.progress)."`
@@ -35,10 +35,11 @@ func (c *importCommand) Run(out *console) error {
 	defer file.Close() //nolint:errcheck // only read
 	journal := cmp.Or(c.ProgressFile, c.File+".progress")
 	warnOfIgnoredEndpoint(out, endpoint)
+	warnOfIgnoredProfile(out)
 	bundle := awsCABundle()
 	result, err := importer.Run(out.ctx, file, importer.Config{
 		Endpoint: endpoint, Journal: journal, OnlyAccount: c.OnlyAccount, Partial: c.Partial, RootCAs: bundle.roots,
-		Getenv: importEnvironment(out), Now: time.Now, Tell: func(text string) { remark(out, text) }, Progress: countProgress(out),
+		Getenv: os.Getenv, Now: time.Now, Tell: func(text string) { remark(out, text) }, Progress: countProgress(out),
 	})
 	if result.Earlier > 0 {
 		remark(out, fmt.Sprintf("messages already sent by earlier runs, according to %s: %d", journal, result.Earlier))
@@ -60,7 +61,7 @@ func importAdvice(err error, result importer.Result) string {
 	case errors.Is(err, importer.ErrJournal):
 		return "To send all messages again from the start, pass a new --progress-file."
 	case errors.Is(err, importer.ErrUnknownKey):
-		return fmt.Sprintf("Messages sent so far: %d. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, to a key of that account. "+
+		return fmt.Sprintf("Messages sent so far: %d. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to a key of that account. "+
 			"Import multiple accounts one at a time with --only-account.", result.Earlier+result.Messages)
 	case errors.Is(err, importer.ErrBadSignature):
 		return fmt.Sprintf("Messages sent so far: %d. Check the secret access key, and set AWS_REGION to the region of the target cluster.",

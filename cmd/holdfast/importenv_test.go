@@ -66,31 +66,25 @@ func TestImportAndExportTrustTheCABundle(t *testing.T) {
 	}
 }
 
-func TestImportUsesTheSelectedProfile(t *testing.T) {
+// A profile is usually meant for AWS. Its key or region would change where the import goes.
+func TestImportIgnoresTheKeyAndRegionOfAProfile(t *testing.T) {
 	dir := withoutCredentials(t)
+	s := serve(t, t.TempDir())
+	writeFile(t, filepath.Join(dir, "credentials"), "[site]\naws_access_key_id = 111111111111\naws_secret_access_key = secret\n")
+	t.Setenv("AWS_PROFILE", "site")
+	said := command(t, 0, "import", saveExport(t, exportHead+queueLines("q", "one")+exportEnd), "--endpoint", s.API)
+	command(t, 0, "queue", "show", "q", "--account", "000000000000", "--admin", s.Admin)
+	expectMentions(t, said, "ignoring the key and region of AWS_PROFILE")
+}
+
+func TestImportExplainsAnotherRegion(t *testing.T) {
+	withoutCredentials(t)
 	s := serve(t, t.TempDir(), append(rootKeyArgs(t, "root", testRootSecret), "--region", "eu-west-2")...)
-	key := "aws_access_key_id = root\naws_secret_access_key = " + testRootSecret + "\n"
-	writeFile(t, filepath.Join(dir, "credentials"), "[default]\n"+key+"[site]\n"+key+"[half]\naws_access_key_id = root\n")
-	writeFile(t, filepath.Join(dir, "config"), "[profile site]\nregion = eu-west-2\n")
-	file := saveExport(t, exportHead+queueLines("q", "one")+exportEnd)
-	for _, c := range []struct {
-		variables string
-		code      int
-		want      []string
-	}{
-		{"AWS_PROFILE=", exitNo, []string{"InvalidClientTokenId"}},
-		{"AWS_PROFILE=sso", exitNo, []string{"ignoring AWS_PROFILE", `"sso"`, "InvalidClientTokenId"}},
-		{"AWS_PROFILE=half", exitNo, []string{"no aws_secret_access_key", "InvalidClientTokenId"}},
-		{"AWS_PROFILE=site AWS_ACCESS_KEY_ID=other AWS_SECRET_ACCESS_KEY=other", exitNo, []string{"InvalidClientTokenId"}},
-		{"AWS_PROFILE=site AWS_REGION=us-west-1", exitNo, []string{"us-west-1", "eu-west-2", "AWS_REGION"}},
-		{"AWS_PROFILE=site AWS_DEFAULT_REGION=us-west-1", exitNo, []string{"us-west-1"}},
-		{"AWS_PROFILE=site", 0, []string{"messages: 1,"}},
-	} {
-		t.Run(c.variables, func(t *testing.T) {
-			setVariables(t, c.variables)
-			expectMentions(t, command(t, c.code, "import", file, "--endpoint", s.API), c.want...)
-		})
-	}
+	t.Setenv("AWS_ACCESS_KEY_ID", "root")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", testRootSecret)
+	t.Setenv("AWS_REGION", "us-west-1")
+	said := command(t, exitNo, "import", saveExport(t, exportHead+queueLines("q", "one")+exportEnd), "--endpoint", s.API)
+	expectMentions(t, said, "us-west-1", "eu-west-2", "AWS_REGION")
 }
 
 func TestImportWarnsOfIgnoredEndpointVariables(t *testing.T) {
