@@ -21,21 +21,11 @@ const maxRedriveHints = 10
 
 // topicRedriveHint lists the commands that redrive the subscriptions whose dead letters go to the queue.
 func topicRedriveHint(out *console, address, queue string) string {
-	var q admin.Queue
-	if callAdmin(out.ctx, http.MethodGet, queue, nil, lookTimeout, &q) != nil {
-		return ""
-	}
+	var found admin.QueueTopics
+	_ = callAdmin(out.ctx, http.MethodGet, queue+"/topics", nil, lookTimeout, &found)
 	var commands []string
-	for _, t := range readQueueTopics(out, queue) {
-		if !t.DeadLetters {
-			continue
-		}
-		subscriptions, _ := readSubscriptions(out, topicURL(address, t.Account, t.Name), staleFlag{})
-		for _, s := range subscriptions {
-			if strings.HasSuffix(s.DeadLetterQueue, ":"+q.Account+":"+q.Name) {
-				commands = append(commands, trouble.CommandLine("holdfast", "topic", "redrive", s.ARN, "--admin", withoutUser(currentAdmin(out.ctx, address))))
-			}
-		}
+	for _, arn := range found.DeadLetterSubscriptions {
+		commands = append(commands, trouble.CommandLine("holdfast", "topic", "redrive", arn, "--admin", withoutUser(currentAdmin(out.ctx, address))))
 	}
 	if more := len(commands) - maxRedriveHints; more > 0 {
 		commands = append(commands[:maxRedriveHints], fmt.Sprintf("# and %d more subscriptions", more))
@@ -44,12 +34,6 @@ func topicRedriveHint(out *console, address, queue string) string {
 		return ""
 	}
 	return "\nTopic subscriptions use this dead-letter queue. To redeliver their messages, run:\n  " + strings.Join(commands, "\n  ")
-}
-
-func readQueueTopics(out *console, queue string) []admin.QueueTopic {
-	var found admin.QueueTopics
-	_ = callAdmin(out.ctx, http.MethodGet, queue+"/topics", nil, lookTimeout, &found)
-	return found.Topics
 }
 
 func topicURL(address, account, name string) string {
