@@ -80,7 +80,11 @@ func (c *queueChange) finish(out *console, clients *awsclient.Clients, url, text
 		for i, topic := range c.AllowTopic {
 			topics[i] = topicARN(clients, topic)
 		}
-		if _, err := clients.AllowTopics(out.ctx, c.Name, topics...); err != nil {
+		open, err := acceptsOwnTopics(out, c.Admin, clients, c.Name)
+		if err == nil {
+			err = allowTopics(out, c.Admin, clients, c.Name, open, topics)
+		}
+		if err != nil {
 			return queueError(c.Name, fmt.Errorf("--allow-topic: %w", err))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
@@ -110,49 +111,46 @@ func prepareQueue(out *console, address string, clients *awsclient.Clients, queu
 	if err := checkQueueName(queue); err != nil {
 		return err
 	}
-	topics, err := topicsToAllow(out, address, clients, queue, topic)
+	open, err := acceptsOwnTopics(out, address, clients, queue)
+	if arn, _ := sns.ParseARN(topic); err == nil && (!open || arn.Account != clients.Account) {
+		err = allowTopics(out, address, clients, queue, open, []string{topic})
+	}
 	if err != nil {
 		return queueError(queue, err)
-	}
-	if len(topics) == 0 {
-		return nil
-	}
-	changed, err := clients.AllowTopics(out.ctx, queue, topics...)
-	if err != nil {
-		return queueError(queue, err)
-	}
-	if changed {
-		remark(out, fmt.Sprintf("Updated the policy of queue %s to allow messages from %s.", queue, strings.Join(topics, ", ")))
 	}
 	return nil
 }
 
-// topicsToAllow lists the topics that the queue's policy must name. Unless policies are enforced, a queue without
-// a policy accepts all topics of its account, and its first policy must not lock those out.
-func topicsToAllow(out *console, address string, clients *awsclient.Clients, queue, topic string) ([]string, error) {
+// acceptsOwnTopics reports whether a queue accepts all topics of its account, because it has no policy and needs none.
+func acceptsOwnTopics(out *console, address string, clients *awsclient.Clients, queue string) (bool, error) {
 	policy, err := clients.QueueAttribute(out.ctx, queue, sqstypes.QueueAttributeNamePolicy)
-	if err != nil {
-		return nil, err
+	if err != nil || policy != "" {
+		return false, err
 	}
 	var caller admin.Caller
 	if err := callAdmin(out.ctx, http.MethodGet, adminURL(address)+"/caller", nil, lookTimeout, &caller); err != nil {
-		return nil, err
+		return false, err
 	}
-	topics := []string{topic}
-	if policy != "" || caller.QueuePoliciesEnforced {
-		return topics, nil
-	}
-	if arn, _ := sns.ParseARN(topic); arn.Account == clients.Account {
-		return nil, nil
-	}
-	var senders admin.QueueTopics
-	if err := callAdmin(out.ctx, http.MethodGet, queueURL(address, clients.Account, queue)+"/topics", nil, lookTimeout, &senders); err != nil {
-		return nil, err
-	}
-	for _, t := range senders.Topics {
-		if t.Account == clients.Account {
-			topics = append(topics, clients.TopicARN(t.Name))
+	return !caller.QueuePoliciesEnforced, nil
+}
+
+// allowTopics extends a queue's policy. If the queue is open (see acceptsOwnTopics), its first policy
+// also names the topics that already send to it, or their messages would be dropped from then on.
+func allowTopics(out *console, address string, clients *awsclient.Clients, queue string, open bool, topics []string) error {
+	if open {
+		var senders admin.QueueTopics
+		if err := callAdmin(out.ctx, http.MethodGet, queueURL(address, clients.Account, queue)+"/topics", nil, lookTimeout, &senders); err != nil {
+			return err
+		}
+		for _, t := range senders.Topics {
+			if arn := clients.TopicARN(t.Name); t.Account == clients.Account && !slices.Contains(topics, arn) {
+				topics = append(topics, arn)
+			}
 		}
 	}
-	return topics, nil
+	changed, err := clients.AllowTopics(out.ctx, queue, topics...)
+	if changed {
+		remark(out, fmt.Sprintf("Updated the policy of queue %s to allow messages from %s.", queue, strings.Join(topics, ", ")))
+	}
+	return err
 }

@@ -55,6 +55,16 @@ func TestSubscribeLocksOutNoOtherTopic(t *testing.T) {
 	p.wantMessages(q, 3)
 }
 
+func TestAllowTopicLocksOutNoOtherTopic(t *testing.T) {
+	t.Parallel()
+	p := newPatient(t)
+	q := p.queue("q", nil)
+	publish := p.topicInto("first", "q")
+	p.contains(p.cli(0, "queue set q --allow-topic second")+p.cli(0, "queue show q"), ":second")
+	publish()
+	p.wantMessages(q, 1)
+}
+
 func TestProtocolFollowsFromTheEndpoint(t *testing.T) {
 	for endpoint, want := range map[string]string{
 		"http://u:p@hooks.test/a": "http", "https://hooks.test": "https", "ops@example.test": "email",
