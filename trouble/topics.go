@@ -134,7 +134,7 @@ func (r *Report) noteUnguarded(t *sns.Checkup, routes []*sns.Route) {
 			commands = append(commands, sh.create(key.Name))
 		}
 		for _, route := range routes[:min(len(routes), maxMended)] {
-			commands = append(commands, sh.holdfast("topic", "set", r.subscriptionARN(t, route), deadLetterFlag(key)))
+			commands = append(commands, sh.on("topic", "set", r.subscriptionARN(t, route), deadLetterFlag(key)))
 		}
 		return text, inTurn(commands...)
 	})

@@ -193,3 +193,12 @@ func TestStatusOfOtherNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestSuggestedCommandsOverrideTheAccountVariable(t *testing.T) {
+	p := newPatient(t)
+	p.queue("q", nil)
+	p.topicInto("t", "q")
+	line := p.prescription("no-subscription-dead-letter-queue")
+	t.Setenv("HOLDFAST_ACCOUNT", "111111111111")
+	p.shell(line)
+}
