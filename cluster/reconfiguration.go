@@ -134,7 +134,9 @@ func (r reconfiguration) done(format string, args ...any) MemberProgress {
 	return atStage(StageDone, format, args...)
 }
 
-func spreading() MemberProgress { return atStage(StageWaiting, "the change is being replicated to the members") }
+func spreading() MemberProgress {
+	return atStage(StageWaiting, "the change is being replicated to the members")
+}
 
 // move records the address of a member that answers there. The member does that itself, as the
 // leader: raft v1.8.0 reads the address of a follower without its lock while it replicates.

@@ -20,8 +20,8 @@ const (
 
 type drainCommand struct {
 	jsonFlag
-	Admin string `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin port of the node to stop. Only the first address of a list is used (default: ${default})."`
-	Wait time.Duration `placeholder:"DURATION" help:"How long to retry while stopping the node would cost the cluster its quorum (default: no retries)."`
+	Admin string        `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin port of the node to stop. Only the first address of a list is used (default: ${default})."`
+	Wait  time.Duration `placeholder:"DURATION" help:"How long to retry while stopping the node would cost the cluster its quorum (default: no retries)."`
 }
 
 // Run returns when the node has stopped.
