@@ -36,8 +36,10 @@ test("screenshot for the manual", async ({ page, start }) => {
   for (const queue of [...Object.keys(rates), "shipping", "analytics"]) await node.createQueue(queue, { RedrivePolicy });
   await node.sns("CreateTopic", { Name: "order-events" });
   for (const queue of ["shipping", "analytics"]) {
-    await node.sns("Subscribe", { TopicArn: topicARN("order-events"), Protocol: "sqs", Endpoint: queueARN(queue) });
+    await node.command("topic", "subscribe", "order-events", "--queue", queue);
   }
+  await node.sns("Publish", { TopicArn: topicARN("order-events"), Message: '{"event":"paid"}' });
+  await expect.poll(() => node.count("analytics")).toBe(1);
 
   let deletions: (() => Promise<unknown>)[] = [];
   for (let progress = 0; progress < 1; progress = (Date.now() - began) / duration) {
