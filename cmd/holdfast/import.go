@@ -12,10 +12,10 @@ import (
 )
 
 type importCommand struct {
-	Endpoint     string `default:"http://127.0.0.1:4566" placeholder:"URL" help:"URL of the target broker's API port (${default}). Credentials, region and CA come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_CA_BUNDLE."`
+	Endpoint     string `default:"http://127.0.0.1:4566" placeholder:"URL" help:"URL of the target broker's API port (default: ${default}). Credentials, region and CA come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_CA_BUNDLE."`
 	OnlyAccount  string `placeholder:"ID" help:"Import only this account from the file, into the account that the credentials belong to."`
 	Partial      bool   `help:"Import the complete lines of a truncated file."`
-	ProgressFile string `type:"path" placeholder:"FILE" help:"File that records progress, so that an interrupted import can resume (<file>.progress)."`
+	ProgressFile string `type:"path" placeholder:"FILE" help:"File that records progress, so that an interrupted import can resume (default: <file>.progress)."`
 	File         string `arg:"" type:"path" help:"File written by holdfast export."`
 }
 

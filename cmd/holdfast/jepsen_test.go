@@ -32,7 +32,7 @@ func TestJepsenWithoutARun(t *testing.T) {
 		{"run --endpoint 127.0.0.1:0 --no-faults --mode netns", 64, "starts no nodes"},
 		{"run --endpoint 127.0.0.1:0 --no-faults --access-key a", 64, "or neither"},
 		{"run --endpoint http://a:b@127.0.0.1:0", 64, "must not contain a password"},
-		{"run --endpoint ftp://127.0.0.1:0", 64, "want a URL"},
+		{"run --endpoint ftp://127.0.0.1:0", 64, "expected a URL"},
 		{"run --ledger missing/ledger", 64, "--ledger"},
 		{"run --endpoint 127.0.0.1:0 --no-faults --ledger notes", 64, "notes, line 1"},
 		{"run --endpoint 127.0.0.1:0 --no-faults --out notes", 64, "choose a new directory"},

@@ -49,7 +49,7 @@ func TestContainerStories(t *testing.T) {
 		},
 		"mail without a relay": func(s *story) {
 			s.subscribe("email", "me@example.com")
-			s.contains(s.run(0, "subscriptions", s.name), "pending: no SMTP relay is configured: set smtp, and the next attempt")
+			s.contains(s.run(0, "subscriptions", s.name), "pending confirmation: no SMTP relay is configured: set smtp, and the next attempt")
 		},
 	})
 }
