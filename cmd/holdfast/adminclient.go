@@ -48,7 +48,7 @@ func callAdmin(ctx context.Context, method, url string, body io.Reader, timeout 
 // sendAdmin is callAdmin for a caller that reads the response itself.
 func sendAdmin(request *http.Request) (response *http.Response, err error) {
 	err = withFailover(request, func(request *http.Request) error {
-		if response, err = sendToNode(request); err != nil {
+		if response, err = sendToNode(request); err != nil { //nolint:bodyclose // returned to the caller
 			return err
 		}
 		if request.Method != http.MethodGet || response.StatusCode != http.StatusServiceUnavailable {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -29,7 +30,7 @@ func (n oneNode) adminAddresses() string { return n.Admin }
 
 // withAdminList lets the requests of a cluster-wide command fail over between the addresses in --admin.
 func withAdminList(ctx context.Context, selected *kong.Node) context.Context {
-	command, ok := selected.Target.Interface().(clusterCommand)
+	command, ok := reflect.TypeAssert[clusterCommand](selected.Target)
 	if !ok {
 		return ctx
 	}

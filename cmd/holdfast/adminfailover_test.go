@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -61,7 +62,7 @@ func TestEveryClusterWideCommandFailsOver(t *testing.T) {
 	ownHandling := map[string]bool{"serve": true, "status": true, "drain": true, "member ensure": true}
 	for _, leaf := range parser.Model.Leaves(false) {
 		name := strings.TrimPrefix(leaf.FullPath(), "holdfast ")
-		_, failsOver := leaf.Target.Interface().(clusterCommand)
+		_, failsOver := reflect.TypeAssert[clusterCommand](leaf.Target)
 		for _, flag := range leaf.Flags {
 			if flag.Name == "admin" && failsOver == ownHandling[name] && !strings.HasPrefix(name, "jepsen") && name != "bench" {
 				t.Errorf("%s: fails over: got %t", name, failsOver)

@@ -77,15 +77,15 @@ func layOutTable(rows []tableRow, labelWidth, available int) string {
 			height = max(height, len(wrapped[i]))
 		}
 		for y, label := 0, row.label; y < height; y, label = y+1, "" {
-			line := fmt.Sprintf("%-*s", labelWidth+columnGap, label)
+			line := fmt.Appendf(nil, "%-*s", labelWidth+columnGap, label)
 			for _, lines := range wrapped {
 				text := ""
 				if y < len(lines) {
 					text = lines[y]
 				}
-				line += fmt.Sprintf("%-*s", cellWidth+columnGap, text)
+				line = fmt.Appendf(line, "%-*s", cellWidth+columnGap, text)
 			}
-			table.WriteString(strings.TrimRight(line, " ") + "\n")
+			table.WriteString(strings.TrimRight(string(line), " ") + "\n")
 		}
 	}
 	return table.String()

@@ -99,9 +99,10 @@ func PolicyAllowingTopics(current, queueARN string, topicARNs []string) (string,
 // deniedTopics lists the topics that a policy does not allow, by the rules of the latest state version.
 func deniedTopics(text, queueARN string, topicARNs []string) (denied []string) {
 	document, _ := policy.Parse(text) // nil allows nothing
+	now := time.Now().UnixMilli()     //nolint:forbidigo // a client has no cluster time
 	for _, topic := range topicARNs {
 		parsed, _ := arn.Parse(topic) // an invalid ARN has no account for a condition to match
-		allowed, _ := document.AllowsSend(queueARN, topic, parsed.AccountID, time.Now().UnixMilli(), math.MaxUint32)
+		allowed, _ := document.AllowsSend(queueARN, topic, parsed.AccountID, now, math.MaxUint32)
 		if !allowed && !slices.Contains(denied, topic) {
 			denied = append(denied, topic)
 		}
