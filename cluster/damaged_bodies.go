@@ -89,7 +89,7 @@ func (d *damage) recover(number uint64, damaged error) ([]byte, error) {
 		return nil, damaged
 	}
 	kept, err := d.repair(number, body)
-	d.log.Warn("damaged message body was repaired from another member", "number", number, "damage", damaged, "kept", kept, "err", err)
+	d.log.Warn("fetched a copy of a damaged message body from another member", "number", number, "damage", damaged, "kept", kept, "err", err)
 	if errors.Is(err, wal.ErrDamagedBody) { // it cannot be that body
 		return nil, damaged
 	}

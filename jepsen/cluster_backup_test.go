@@ -52,7 +52,7 @@ func TestClusterBackupThroughEveryMember(t *testing.T) {
 	must(t, fault.FlipBit(segment, int64(bytes.Index(stored, []byte(body))), 0))
 	runSnapshot(t, "save", file, "--admin", n.Admin())
 	runSnapshot(t, "verify", file)
-	awaitSaid(t, n, "damaged message body was repaired from another member")
+	awaitSaid(t, n, "fetched a copy of a damaged message body from another member")
 }
 
 // The leader saves a backlog to its own disk under load, by turns with as long a time without.

@@ -49,7 +49,7 @@ func ParseBody(body string) (Name, error) {
 		return Name{}, fmt.Errorf("parse body of %d bytes: %w", len(body), err)
 	}
 	if got := crc32.ChecksumIEEE([]byte(body[:end])); uint64(got) != sum {
-		return Name{}, fmt.Errorf("parse body of %d bytes: checksum %08x, but its content has %08x", len(body), got, sum)
+		return Name{}, fmt.Errorf("parse body of %d bytes: checksum %08x, but its content has %08x", len(body), sum, got)
 	}
 	parts := strings.SplitN(body, ".", 4)
 	if len(parts) < 4 {

@@ -105,6 +105,13 @@ func TestBodyNamesItsSend(t *testing.T) {
 	}
 }
 
+func TestParseBodyReportsBothChecksums(t *testing.T) {
+	const want = "checksum 00000001, but its content has cbf43926" // the CRC-32 check value
+	if _, err := history.ParseBody("123456789.00000001"); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}
+
 func TestParseBodyFindsEveryFlippedBit(t *testing.T) {
 	body := []byte(history.Body(history.Name{Run: "r", Process: 1, Counter: 2}, 200))
 	for i := range body {
