@@ -107,6 +107,12 @@ func editQueue(v *visit) error {
 		current["DeadLetterQueue"], current["MaxReceiveCount"] = parseQueueRef(queue.DeadLetterQueue).Name, redrive.MaxReceiveCount.String()
 	}
 	f.load(v, current)
+	// These two fields are saved as one attribute, so an untouched one must not restore its value from when the page was loaded.
+	for _, name := range []string{"DeadLetterQueue", "MaxReceiveCount"} {
+		if !f.changed(name) && (name == "DeadLetterQueue" || current[name] != "") {
+			f.Values[name], f.Original[name] = current[name], current[name]
+		}
+	}
 	return f.serve(v, func(a *api) (string, error) {
 		if f.Hidden["incarnation"] != incarnation {
 			return "", refusef(http.StatusConflict, "the queue was deleted and recreated after this page was loaded")

@@ -2,6 +2,7 @@ package console
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -10,7 +11,9 @@ import (
 	sqstypes "github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/httpapi/words"
 	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/sns"
 )
 
 var (
@@ -110,10 +113,9 @@ func editSubscription(v *visit) error {
 		if err != nil || len(attributes) == 0 {
 			return savedPath(t.Path, "unchanged"), err
 		}
-		// SNS validates the filter policy against the scope, and only the body scope allows nested keys.
-		order := []string{"FilterPolicy", "FilterPolicyScope"}
-		if attributes["FilterPolicyScope"] == "MessageBody" {
-			order = []string{"FilterPolicyScope", "FilterPolicy"}
+		order, err := planFilterChange(f, attributes)
+		if err != nil {
+			return "", err
 		}
 		for _, name := range append(order, "RawMessageDelivery", "DeliveryPolicy", "RedrivePolicy") {
 			value, changed := attributes[name]
@@ -131,6 +133,29 @@ func editSubscription(v *visit) error {
 		}
 		return savedPath(t.Path, "subscription-updated"), nil
 	})
+}
+
+// planFilterChange returns the order in which to set the filter policy and its scope, and adds the scope to the
+// attributes if needed. A policy in the wrong scope filters out messages that the subscription should receive.
+func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, error) {
+	const policy, scope = "FilterPolicy", "FilterPolicyScope"
+	// The scope comes first for nested keys, which only the body scope allows, and for a first policy: SNS keeps the
+	// scope of a removed policy, but does not report it.
+	scopeFirst := attributes[scope] == "MessageBody" || f.Original[policy] == ""
+	if !scopeFirst || sns.EmptyFilterPolicy(attributes[policy]) {
+		return []string{policy, scope}, nil
+	}
+	attributes[scope] = f.value(scope)
+	wanted := sns.MessageAttributesScope
+	if attributes[scope] == "MessageBody" {
+		wanted = sns.MessageBodyScope
+	}
+	// An invalid policy must not leave the old one in the new scope.
+	_, err := sns.ParseFilterPolicy(attributes[policy], wanted)
+	if invalid, ok := errors.AsType[*sns.Error](err); ok {
+		return nil, refusef(http.StatusBadRequest, "%s", words.SNS(invalid))
+	}
+	return []string{scope, policy}, nil
 }
 
 // subscriptionValues reads the values of the form's fields.

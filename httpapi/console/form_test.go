@@ -202,3 +202,39 @@ type unavailableAPI struct{}
 func (unavailableAPI) Call(*http.Request, httpapi.Principal) (*http.Response, error) {
 	return nil, cluster.ErrOutcomeUnknown
 }
+
+func TestEditQueueKeepsTheOtherHalfOfTheRedrivePolicy(t *testing.T) {
+	s := newSite(t)
+	q, other := s.queue("dead").source("orders"), s.queue("other")
+	form := s.get(q.page + "/edit")
+	concurrent := fieldsOf("RedrivePolicy", `{"deadLetterTargetArn":"`+other.arn+`","maxReceiveCount":7}`)
+
+	q.call("SetQueueAttributes", "Attributes", concurrent)
+	s.submit(form, "MaxReceiveCount", "3").want(200, "Saved")
+	s.state(q.page).want(200, other.arn, `maxReceiveCount\":3`)
+
+	q.call("SetQueueAttributes", "Attributes", concurrent)
+	s.submit(form, "DeadLetterQueue", s.queue("third").name).want(200, "Saved")
+	s.state(q.page).want(200, queuesAt+"third", `maxReceiveCount\":7`)
+
+	q.call("SetQueueAttributes", "Attributes", fieldsOf("RedrivePolicy", ""))
+	s.submit(form, "MaxReceiveCount", "3").want(200, "nothing was saved")
+	s.state(q.page).lacks("RedrivePolicy")
+}
+
+func TestFilterPolicyIsSavedWithItsScope(t *testing.T) {
+	open := func(s *site) *page { return s.followLast(s.get(newsPath), "/edit") }
+	t.Run("an invalid policy does not change the scope", func(t *testing.T) {
+		s := newNews(t)
+		rejected := s.submit(open(s), "FilterPolicy", `{"a":{"b":"c"}}`, "FilterPolicyScope", "MessageBody")
+		s.state(newsPath+"/subscriptions").want(200, `"filter_scope":"MessageAttributes"`)
+		rejected.want(400, "must be an object or an array", "Nothing was changed")
+	})
+	t.Run("a new policy does not inherit the scope of a removed one", func(t *testing.T) {
+		s := newNews(t)
+		s.submit(open(s), "FilterPolicyScope", "MessageBody").want(200, "Saved")
+		s.submit(open(s), "FilterPolicy", "").want(200, "Saved")
+		s.submit(open(s).want(200, `"MessageAttributes" selected`), "FilterPolicy", `{"kind":["sport"]}`).want(200, "Saved")
+		s.state(newsPath+"/subscriptions").want(200, `"filter_scope":"MessageAttributes"`)
+	})
+}
