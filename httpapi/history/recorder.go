@@ -93,7 +93,7 @@ func (r *Recorder) Sample() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now, queues := r.node.Now(), r.node.Queues()
-	r.totals.last = r.sum(queues)
+	r.totals.last, r.totals.current = r.sum(queues), nil
 	r.totals.add(now, maps.Values(r.totals.last))
 	r.queues.add(now, func(yield func(reading) bool) {
 		for _, q := range queues {
@@ -121,7 +121,8 @@ func (r *Recorder) Queue(key sqs.QueueKey) (Record, bool) {
 	if !ok {
 		return Record{}, false
 	}
-	return r.record(r.queues, queueMetrics, queueReading(r.node.Now(), &q.QueueCensus), q.CreatedAt), true
+	now := r.node.Now()
+	return r.record(r.queues, queueMetrics, now, queueReading(now, &q.QueueCensus), q.CreatedAt), true
 }
 
 // Topic returns the history of a topic; false if there is no such topic.
@@ -132,11 +133,10 @@ func (r *Recorder) Topic(key sns.TopicKey) (Record, bool) {
 	if !ok {
 		return Record{}, false
 	}
-	return r.record(r.topics, topicMetrics, topicReading(&t, r.jobsByTopic()[key]), t.CreatedAt), true
+	return r.record(r.topics, topicMetrics, r.node.Now(), topicReading(&t, r.jobsByTopic()[key]), t.CreatedAt), true
 }
 
-func (r *Recorder) record(ring *ring, metrics Metrics, present reading, created clustertime.Time) Record {
-	now := r.node.Now()
+func (r *Recorder) record(ring *ring, metrics Metrics, now clustertime.Time, present reading, created clustertime.Time) Record {
 	points, partial := ring.past(present.subject)
 	if ready, _ := r.node.Ready(); ready {
 		points = append(points, ring.present(now, present))

@@ -243,3 +243,30 @@ func TestTotalsSurviveTheDeletionOfAQueue(t *testing.T) {
 		}
 	}
 }
+
+func TestTotalsOfManyQueuesShareACensus(t *testing.T) {
+	n, r := newNode(20_000, 0)
+	n.minute(r)
+	n.now, n.queues[0].Sent = n.now.Add(20*time.Second), 20
+	want := func(censuses int64, age time.Duration, sentPerSecond float64) {
+		t.Helper()
+		before, points := n.censuses.Load(), r.Total("").Points
+		last := points[len(points)-1]
+		if got := n.censuses.Load() - before; got != censuses || n.now.Sub(last.At) != age || last.Values[gauges] != sentPerSecond {
+			t.Errorf("got %d censuses and %v at %v, want %d and a rate of %v from %v ago", got, last, n.now, censuses, sentPerSecond, age)
+		}
+	}
+	want(1, 0, 1)
+	n.now = n.now.Add(500 * time.Millisecond)
+	want(0, 500*time.Millisecond, 1)
+
+	// Counters from before a round would seem to have wrapped.
+	n.queues[0].Sent = 80
+	r.Sample()
+	before := n.censuses.Load()
+	if r.Total(""); n.censuses.Load() == before {
+		t.Error("the totals from before a round were reused")
+	}
+	n.now, n.queues[0].Sent = n.now.Add(10*time.Second), 100
+	want(1, 0, 2)
+}
