@@ -5,6 +5,7 @@ package containers
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"holdfast.internal/internal/testenv"
@@ -42,7 +43,11 @@ kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restri
 	contains(t, p.Run("replicas=3"), "data-holdfast-4 is kept")
 	h.awaitVoters(podNames[:3])
 	p.Run("delete pvc")
-	await(t, "the empty node", func() bool { return !h.isReady("holdfast-2") })
+	// Without a real kubelet, kubectl returns while the old node is still draining, and replacing that one does nothing.
+	await(t, "the empty node", func() bool {
+		status, _ := h.exec("holdfast-2", "holdfast", "status", "--json")
+		return strings.Contains(status, "holdfast member replace")
+	})
 	p.Run("member replace")
 	h.awaitVoters(podNames[:3])
 	p.Run("token add")
