@@ -228,6 +228,23 @@ func TestFirstPolicyKeepsExistingSubscriptionsWorking(t *testing.T) {
 	}
 }
 
+func TestQueuePolicyAllowsTopicsThatReferToTheQueueByARN(t *testing.T) {
+	s := serve(t, t.TempDir())
+	s.apply(0, `
+queues: {q: {}, other: {}}
+topics:
+  by-name: {subscriptions: [{queue: q}]}
+  by-arn: {subscriptions: [{protocol: sqs, endpoint: "arn:aws:sqs:us-east-1:000000000000:q", RawMessageDelivery: true}]}
+  dead-letters: {subscriptions: [{queue: other, RedrivePolicy: {deadLetterTargetArn: "arn:aws:sqs:us-east-1:000000000000:q"}}]}
+  foreign: {subscriptions: [{protocol: sqs, endpoint: "arn:aws:sqs:us-east-1:111122223333:q"}]}
+`)
+	got := s.queuePolicy("q")
+	if !strings.Contains(got, ":dead-letters") || strings.Contains(got, ":foreign") {
+		t.Fatalf("got %s, want the topics that send to this queue, and not to its namesake in another account", got)
+	}
+	s.expectDelivery("by-arn", "q")
+}
+
 func TestApplyLeavesAWebhookSubscriptionAlone(t *testing.T) {
 	confirmations := make(chan string, 10)
 	endpoint := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -67,7 +67,7 @@ func (f *serveFlags) readResources() (*declaredResources, error) {
 
 // load reads the file, and starts over if it has changed. It returns what is wrong with the file.
 func (d *declaredResources) load() (problems []string) {
-	data, err := os.ReadFile(d.path)
+	data, err := d.read()
 	if err != nil {
 		return []string{err.Error()}
 	}
@@ -76,6 +76,14 @@ func (d *declaredResources) load() (problems []string) {
 		d.remaining, problems = parseResources(data)
 	}
 	return problems
+}
+
+// read returns the content of the file. A pipe can be read only once, so it keeps its first content.
+func (d *declaredResources) read() ([]byte, error) {
+	if info, err := os.Stat(d.path); err == nil && !info.Mode().IsRegular() && d.data != nil {
+		return d.data, nil
+	}
+	return os.ReadFile(d.path)
 }
 
 // applyResources applies the file until all of it has succeeded. A node without peers makes its first

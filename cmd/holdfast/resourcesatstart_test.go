@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -38,6 +39,19 @@ func TestNodeServesItsResourcesFromTheFirstRequest(t *testing.T) {
 	checkSaid(t, get(t, http.DefaultClient, s.API+"/_localstack/init/ready", http.StatusOK), `"completed": true`, `"state": "SUCCESSFUL"`)
 	checkSaid(t, get(t, http.DefaultClient, s.API+"/_localstack/health", http.StatusOK), `"sqs": "available"`, `"sns": "available"`)
 	s.expectDelivery("events", "orders")
+}
+
+// A pipe, as in --resources <(envsubst < FILE), is empty when it is read again.
+func TestResourcesFromAPipe(t *testing.T) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	io.WriteString(w, ordersFile)
+	w.Close()
+	s := serve(t, t.TempDir(), "--resources", fmt.Sprint("/dev/fd/", r.Fd()))
+	s.expectApply(ordersFile, "0 created, 0 updated, 4 unchanged\n")
 }
 
 func TestLocalStackChecksWithoutAResourcesFile(t *testing.T) {

@@ -55,7 +55,7 @@ func (a *applier) createQueue(ctx context.Context, q *queue, want map[string]str
 	if sqs.IsFIFO(q.name) {
 		attributes[string(sqs.FifoQueue)] = "true"
 	}
-	if q.needsStatement() {
+	if len(a.topicsToAllow(q)) > 0 {
 		var err error
 		if attributes[policyAttribute], err = a.policyFor(q, ""); err != nil {
 			return err

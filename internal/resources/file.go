@@ -28,7 +28,15 @@ type queue struct {
 	name       string
 	tags       map[string]string
 	deadLetter *deadLetter
-	senders    []string // names of the declared topics that deliver to it
+	senders    []sender
+}
+
+// sender is a declared topic that delivers messages or dead letters to a queue.
+type sender struct {
+	topic string
+	// queueARN is set if the subscription refers to the queue by ARN. Only the cluster's
+	// account and region show whether that is the declared queue or another of its name.
+	queueARN string
 }
 
 // deadLetter is a RedrivePolicy that refers to its queue by name.

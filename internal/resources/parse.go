@@ -2,8 +2,10 @@ package resources
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -30,6 +32,9 @@ type parser struct {
 
 // Parse validates the root node of a resources file. It returns either the file or its problems, sorted by line.
 func Parse(root *yaml.Node) (*File, []Problem) {
+	if alias := new(expansion).excessiveAlias(root); alias != nil {
+		return nil, []Problem{{alias.Line, "alias *" + alias.Value + " makes the file too large or too deeply nested; check what it refers to"}}
+	}
 	p := &parser{queues: map[string]*queue{}, mappings: map[*yaml.Node][]entry{}}
 	for _, section := range p.entries(root, "the file", "queues: {orders: {}}") {
 		switch {
@@ -54,8 +59,14 @@ func Parse(root *yaml.Node) (*File, []Problem) {
 }
 
 func (p *parser) failf(line int, format string, args ...any) {
-	p.problems = append(p.problems, Problem{line, fmt.Sprintf(format, args...)})
+	p.problems = append(p.problems, Problem{line, maskPasswords(fmt.Sprintf(format, args...))})
 }
+
+// password also matches in a URL that is malformed or misplaced, where sns.MaskedEndpoint finds none.
+var password = regexp.MustCompile(`:/?[^/\s]\S*@`)
+
+// maskPasswords makes text from the file fit for logs and findings.
+func maskPasswords(text string) string { return password.ReplaceAllString(text, ":****@") }
 
 // unknownKey suggests the key that was probably meant, or else lists the valid ones.
 func (p *parser) unknownKey(e entry, what string, valid []string) {
@@ -78,15 +89,16 @@ func (p *parser) linkQueues() {
 	}
 	for _, s := range p.file.subscriptions {
 		if s.queue != "" {
-			p.declared(s.queue, s.line, s.label).addSender(s.topic)
+			p.declared(s.queue, s.line, s.label).addSender(sender{topic: s.topic})
 		}
 		if d := s.deadLetter; d != nil {
-			p.declared(d.queue, d.line, s.label).addSender(s.topic)
+			p.declared(d.queue, d.line, s.label).addSender(sender{topic: s.topic})
 		}
-	}
-	for _, q := range p.file.queues {
-		slices.Sort(q.senders)
-		q.senders = slices.Compact(q.senders)
+		for _, target := range []string{s.endpoint, deadLetterTarget(s.attributes[redriveAttribute])} {
+			if arn, ok := sns.ParseARN(target); ok {
+				p.queues[arn.Resource].addSender(sender{s.topic, target})
+			}
+		}
 	}
 }
 
@@ -99,9 +111,9 @@ func (p *parser) declared(name string, line int, what string) *queue {
 	return q
 }
 
-func (q *queue) addSender(topic string) {
+func (q *queue) addSender(s sender) {
 	if q != nil {
-		q.senders = append(q.senders, topic)
+		q.senders = append(q.senders, s)
 	}
 }
 
@@ -131,6 +143,13 @@ func (d *deadLetter) policy(queueARN string) string {
 		return fmt.Sprintf(`{"deadLetterTargetArn":%q}`, queueARN)
 	}
 	return fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%s}`, queueARN, d.maxReceiveCount)
+}
+
+// deadLetterTarget returns the ARN in a RedrivePolicy, or "" if the policy is empty or malformed.
+func deadLetterTarget(redrivePolicy string) string {
+	var redrive struct{ DeadLetterTargetArn string }
+	_ = json.Unmarshal([]byte(redrivePolicy), &redrive)
+	return redrive.DeadLetterTargetArn
 }
 
 // checkOneRedrivePolicy rejects both spellings together.
@@ -188,7 +207,7 @@ func asError[E interface {
 }
 
 // quote shows a value from the file, including invisible characters.
-func quote(text string) string { return fmt.Sprintf("%+.100q", text) }
+func quote(text string) string { return fmt.Sprintf("%+.100q", maskPasswords(text)) }
 
 func anyQueueARN(name string) string {
 	return "arn:aws:sqs:" + anyRegion + ":" + anyAccount + ":" + name

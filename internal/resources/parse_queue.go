@@ -2,7 +2,6 @@ package resources
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strconv"
@@ -93,9 +92,7 @@ func canonicalQueueDocument(name sqs.AttributeName, text string) (string, error)
 	case name == sqs.Policy:
 		return canonicalQueuePolicy(text)
 	}
-	var redrive struct{ DeadLetterTargetArn string }
-	_ = json.Unmarshal([]byte(text), &redrive) // the check below reports what is malformed
-	target, _ := sns.ParseARN(redrive.DeadLetterTargetArn)
+	target, _ := sns.ParseARN(deadLetterTarget(text)) // the check below reports what is malformed
 	value, invalid := httpapi.CanonicalRedriveAttribute(name, text, target.Account)
 	return value, asError(invalid)
 }

@@ -51,7 +51,8 @@ func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
 		{q + "RedrivePolicy: {maxReceiveCount: 1}", "line 3: queue q: invalid RedrivePolicy: "},
 		{q + "RedriveAllowPolicy: {redrivePermission: byQueue}", "line 3: queue q: invalid RedriveAllowPolicy: "},
 		{q + "Policy: {Statement: [{Effect: Allow, Principal: '*', Action: 'sqs:Fly', Resource: '*'}]}", "line 3: queue q: invalid Policy: "},
-		{q + "Policy: &p {Statement: *p}", "line 3: queue q: Policy is too large or too deeply nested"},
+		{q + "Policy: &p {Statement: *p}", "line 3: alias *p makes the file too large or too deeply nested"},
+		{q + "&m {<<: *m}", "line 3: alias *m makes the file too large or too deeply nested"},
 		{q + "tags: {'aws:x': y}", `line 3: queue q: invalid tag "aws:x"`},
 		{"topics:\n  a.b:", `line 2: invalid topic name "a.b"`},
 		{"topics:\n  t: {SignatureVersion: 3}", "line 2: topic t: invalid SignatureVersion: "},
@@ -110,20 +111,53 @@ topics:
 	const want = `007 map[DelaySeconds:1 SqsManagedSseEnabled:false VisibilityTimeout:60] []
 true map[DelaySeconds:1 VisibilityTimeout:5] []
 1e3 map[Policy:{"Version":"2012-10-17","Statement":{"Effect":"Allow","Principal":{"AWS":"123456789012"},"Action":"sqs:DeleteQueue","Resource":"*"}}] []
-null map[] [t]
+null map[] [{t }]
 {"a":{"z":[{"numeric":[">",1.50]}],"zip":["01234",null,true,"no"]}}`
 	if text := strings.Join(got, "\n"); text != want {
 		t.Errorf("got\n%s\nwant\n%s", text, want)
 	}
 }
 
-func TestAliasesCannotExpandWithoutBound(t *testing.T) {
-	text := "x-0: &l0 [a]\nx-m0: &m0 {DelaySeconds: 1}\n"
-	for i := 1; i < 50; i++ {
-		text += fmt.Sprintf("x-%[1]d: &l%[1]d [*l%[2]d, *l%[2]d]\nx-m%[1]d: &m%[1]d {<<: [*m%[2]d, *m%[2]d]}\n", i, i-1)
+func TestErrorsShowNoPassword(t *testing.T) {
+	for _, subscription := range []string{
+		`"https://u:secret@h/"`,
+		`"https://u:` + strings.Repeat("secret", 20) + `@h/"`,
+		`{queue: "https://u:secret@h/"}`,
+		`{protocol: https, endpoint:https://u:secret@h/}`,
+		`{protocol: https, endpoint: "https://u:secret/secret@h/"}`,
+		`{protocol: https, endpoint: "u:secret@h/"}`,
+		`{protocol: sms, endpoint: "https://u:secret@h/"}`,
+	} {
+		_, problems := parseText(t, "topics: {t: {subscriptions: ["+subscription+"]}}")
+		if got := fmt.Sprint(problems); strings.Contains(got, "secret") || !strings.Contains(got, ":****@h/") {
+			t.Errorf("%s: got %s, want the password masked", subscription, got)
+		}
 	}
-	_, problems := parseText(t, text+"queues: {q: {<<: *m49, Policy: *l49}}")
-	if len(problems) != 1 || !strings.Contains(problems[0].Message, "too large") {
-		t.Errorf("got %q, want one error about the size", problems)
+}
+
+func TestAliasesCannotExpandWithoutBound(t *testing.T) {
+	doubling := "x-0: &l0 [a]\n"
+	for i := 1; i < 100; i++ {
+		doubling += fmt.Sprintf("x-%[1]d: &l%[1]d [*l%[2]d, *l%[2]d]\n", i, i-1)
+	}
+	numbered := func(format string, count int) (text string) {
+		for i := range count {
+			text += fmt.Sprintf(format, i)
+		}
+		return text
+	}
+	for name, text := range map[string]string{
+		"doubling": doubling + "queues: {q: {Policy: *l99}}",
+		"a list in every topic": "queues: {" + numbered("q%d: {},", 1000) + "}\nx-s: &s [" + numbered("{queue: q%d},", 1000) +
+			"]\ntopics: {" + numbered("t%d: {subscriptions: *s},", 1000) + "}",
+		"a long text in every queue": "x-t: &t " + strings.Repeat("a", 1<<18) + "\nqueues: {" + numbered("q%d: {Policy: *t},", 1000) + "}",
+	} {
+		if _, problems := parseText(t, text); len(problems) != 1 || !strings.Contains(problems[0].Message, "too large") {
+			t.Errorf("%s: got %d errors, want one about the size", name, len(problems))
+		}
+	}
+	const shared = "x-p: &p {Policy: {Statement: [{Effect: Allow, Principal: '*', Action: 'sqs:SendMessage', Resource: '*'}]}}\n"
+	if _, problems := parseText(t, shared+"queues: {"+numbered("q%d: *p,", 10000)+"}"); problems != nil {
+		t.Errorf("10,000 queues with one policy: got %q", problems[0])
 	}
 }

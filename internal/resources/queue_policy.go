@@ -2,7 +2,6 @@ package resources
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -13,15 +12,22 @@ import (
 	"holdfast.internal/policy"
 )
 
-// needsStatement reports whether the queue's policy must be extended to allow its topics.
-func (q *queue) needsStatement() bool {
-	_, given := q.attributes[policyAttribute]
-	return !given && len(q.senders) > 0
+// topicsToAllow returns the ARNs of the declared topics that send to the queue, unless the file gives it a policy.
+func (a *applier) topicsToAllow(q *queue) (topicARNs []string) {
+	if _, given := q.attributes[policyAttribute]; given {
+		return nil
+	}
+	for _, s := range q.senders {
+		if s.queueARN == "" || s.queueARN == a.QueueARN(q.name) {
+			topicARNs = append(topicARNs, a.TopicARN(s.topic))
+		}
+	}
+	return topicARNs
 }
 
 // admitSenders adds the declared topics to the policy of an existing queue.
 func (a *applier) admitSenders(ctx context.Context, q *queue, o *outcome, have string) error {
-	if !q.needsStatement() {
+	if len(a.topicsToAllow(q)) == 0 {
 		return nil
 	}
 	want, err := a.policyFor(q, have)
@@ -36,10 +42,7 @@ func (a *applier) admitSenders(ctx context.Context, q *queue, o *outcome, have s
 
 // policyFor returns the queue's current policy, which may be empty, extended to allow the declared topics.
 func (a *applier) policyFor(q *queue, current string) (string, error) {
-	var topicARNs []string
-	for _, name := range q.senders {
-		topicARNs = append(topicARNs, a.TopicARN(name))
-	}
+	topicARNs := a.topicsToAllow(q)
 	if current == "" && a.OpenQueues { // the first policy would lock out the topics that have needed none
 		senders, err := a.existingSenders()
 		if err != nil {
@@ -74,9 +77,7 @@ func (a *applier) listSenders(ctx context.Context) (map[string][]string, error) 
 			if err != nil {
 				return nil, err
 			}
-			var redrive struct{ DeadLetterTargetArn string }
-			_ = json.Unmarshal([]byte(attributes[redriveAttribute]), &redrive) // most have none
-			for _, target := range []string{aws.ToString(s.Endpoint), redrive.DeadLetterTargetArn} {
+			for _, target := range []string{aws.ToString(s.Endpoint), deadLetterTarget(attributes[redriveAttribute])} {
 				senders[target] = append(senders[target], topicARN)
 			}
 		}

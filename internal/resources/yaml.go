@@ -9,12 +9,6 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Limits on a policy document. Aliases can make a short file expand without end.
-const (
-	maxDocumentBytes = 1 << 20
-	maxDocumentDepth = 64
-)
-
 // entry is one key of a YAML mapping. The key is its text in the file, so 007 and true are names like any other.
 type entry struct {
 	key   string
@@ -43,7 +37,6 @@ func (p *parser) entries(node *yaml.Node, what, example string) []entry {
 	if known, ok := p.mappings[node]; ok {
 		return known
 	}
-	p.mappings[node] = nil // ends the recursion of a mapping that merges itself
 	var own, merged []entry
 	lines := map[string]int{}
 	for pair := range slices.Chunk(node.Content, 2) {
@@ -114,9 +107,7 @@ func (p *parser) value(e entry, what string) (text string, ok bool) {
 	// In an access policy, a number such as an account ID means the same as a string, and only a string is valid everywhere.
 	w := jsonWriter{parser: p, what: what + ": " + e.key, numbersAsStrings: e.key == "Policy"}
 	before := len(p.problems)
-	if !w.write(e.value, 0) {
-		p.failf(e.line, "%s is too large or too deeply nested; check its aliases", w.what)
-	}
+	w.write(e.value)
 	return w.out.String(), len(p.problems) == before
 }
 
@@ -128,11 +119,7 @@ type jsonWriter struct {
 	out              bytes.Buffer
 }
 
-// write returns false when the document exceeds a limit.
-func (w *jsonWriter) write(node *yaml.Node, depth int) bool {
-	if depth > maxDocumentDepth || w.out.Len() > maxDocumentBytes {
-		return false
-	}
+func (w *jsonWriter) write(node *yaml.Node) {
 	switch node.Kind {
 	case yaml.MappingNode:
 		w.out.WriteByte('{')
@@ -140,24 +127,19 @@ func (w *jsonWriter) write(node *yaml.Node, depth int) bool {
 			w.separate(i)
 			w.writeString(e.key)
 			w.out.WriteByte(':')
-			if !w.write(e.value, depth+1) {
-				return false
-			}
+			w.write(e.value)
 		}
 		w.out.WriteByte('}')
 	case yaml.SequenceNode:
 		w.out.WriteByte('[')
 		for i, item := range node.Content {
 			w.separate(i)
-			if !w.write(resolve(item), depth+1) {
-				return false
-			}
+			w.write(resolve(item))
 		}
 		w.out.WriteByte(']')
 	default:
 		w.writeScalar(node)
 	}
-	return true
 }
 
 func (w *jsonWriter) separate(index int) {
