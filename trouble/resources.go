@@ -8,7 +8,7 @@ func (r *Report) examineResources(n Node) {
 		return
 	}
 	r.seen(resourceRejected, nodeSubject(n.Name), "", func(shell) (string, string) {
-		text := fmt.Sprintf("The node could not apply all of its resources file (%s).", n.ResourceErrors[0])
+		text := fmt.Sprintf("The node could not apply its resources file (%s).", n.ResourceErrors[0])
 		if len(n.ResourceErrors) > 1 {
 			text += " The node's log lists further errors."
 		}

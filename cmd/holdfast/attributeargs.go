@@ -9,6 +9,7 @@ import (
 )
 
 // attributeArgs are NAME=VALUE arguments with AWS's attribute names, in command line order. The API validates them.
+// The field's hint tag is appended to the error for an argument of another form.
 type attributeArgs []attributeArg
 
 type attributeArg struct{ name, value string }
@@ -20,7 +21,7 @@ func (a *attributeArgs) Decode(ctx *kong.DecodeContext) error {
 		name, value, ok := strings.Cut(text, "=")
 		switch {
 		case !ok || name == "":
-			return fmt.Errorf("%q: expected NAME=VALUE", text)
+			return fmt.Errorf("%q: expected NAME=VALUE%s", text, ctx.Value.Tag.Get("hint"))
 		case a.has(name):
 			return fmt.Errorf("attribute %s is given twice", name)
 		}

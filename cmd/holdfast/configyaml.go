@@ -8,11 +8,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -35,18 +32,18 @@ func parseConfig(data []byte) (entries []configEntry, ignored []string, err erro
 	if entries, err = documentEntries(&document); err != nil {
 		return nil, nil, err
 	}
-	return entries, remainingPlaces(decoder), nil
+	return entries, remainingPlaces(data, decoder), nil
 }
 
 // remainingPlaces names the keys of the documents that are left, up to their first mistake.
-func remainingPlaces(decoder *yaml.Decoder) (places []string) {
+func remainingPlaces(data []byte, decoder *yaml.Decoder) (places []string) {
 	for {
 		var document yaml.Node
 		switch err := decoder.Decode(&document); {
 		case errors.Is(err, io.EOF):
 			return places
 		case err != nil:
-			return append(places, err.Error())
+			return append(places, syntaxError(data, err).Error())
 		}
 		entries, err := documentEntries(&document)
 		if err != nil {
@@ -104,49 +101,4 @@ func nodeText(node *yaml.Node) (string, error) {
 	default:
 		return "", fmt.Errorf("line %d: expected a value or a list of values", node.Line)
 	}
-}
-
-// slips come with pasted text. The YAML library stumbles only over what follows from them.
-var slips = []struct {
-	form *regexp.Regexp
-	what string
-}{
-	{regexp.MustCompile(`(?m)^[\w" -]*:?\x{a0}`), "a no-break space instead of a regular space"},
-	{regexp.MustCompile(`(?m)^ *\t[ \t]*[\w-]`), "a tab in its indentation, where YAML allows only spaces"},
-	{regexp.MustCompile(`(?m)^[ \t]*//`), "a comment that starts with // instead of #"},
-	{regexp.MustCompile(`(?m)^[\w-]+: +\[[[:xdigit:]:]+\]:`), "an IPv6 address, which needs quotes"},
-	{regexp.MustCompile("(?m)^```"), "a Markdown code fence"},
-}
-
-// syntaxError adds likely causes, and the line where the YAML library names none: for a
-// character that it cannot read, and for a mistake in the first line.
-func syntaxError(data []byte, err error) error {
-	reasons := []string{strings.TrimPrefix(err.Error(), "yaml: ")}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data))
-	lineAt := func(offset int) int { return 1 + strings.Count(text[:offset], "\n") }
-	for _, slip := range slips {
-		if at := slip.form.FindStringIndex(text); at != nil {
-			reasons = append(reasons, fmt.Sprintf("line %d has %s", lineAt(at[0]), slip.what))
-		}
-	}
-	reason := strings.Join(reasons, "; ")
-	isUTF16 := bytes.HasPrefix(data, []byte{0xff, 0xfe}) || bytes.HasPrefix(data, []byte{0xfe, 0xff})
-	if strings.HasPrefix(reason, "line ") {
-		return errors.New(reason)
-	}
-	if isUTF16 {
-		return fmt.Errorf("%s; save the file as UTF-8 to see the line number", reason)
-	}
-	if offset := strings.IndexFunc(text, isUnreadable); offset >= 0 {
-		return fmt.Errorf("line %d: byte %#02x is not text: save the file as UTF-8", lineAt(offset), text[offset])
-	}
-	if rest, ok := strings.CutPrefix(reason, "unknown anchor '"); ok {
-		anchor, _, _ := strings.Cut(rest, "'")
-		return fmt.Errorf("line %d: %s", lineAt(max(strings.Index(text, "*"+anchor), 0)), reason)
-	}
-	return fmt.Errorf("line 1: %s", reason)
-}
-
-func isUnreadable(r rune) bool {
-	return r == utf8.RuneError || unicode.IsControl(r) && r != '\n' && r != '\t'
 }

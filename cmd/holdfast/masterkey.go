@@ -49,7 +49,7 @@ func secretsText(status *admin.Status) string {
 	}
 	text := "unencrypted"
 	if s.SealedUnder != "" {
-		text = "encrypted with " + s.SealedUnder
+		text = "encrypted with master key " + s.SealedUnder
 	}
 	switch {
 	case len(s.MasterKeys) == 0:

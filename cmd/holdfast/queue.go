@@ -207,7 +207,9 @@ func writeQueue(w io.Writer, q *admin.QueueDetails) error {
 		{"received", fmt.Sprintf("%d, empty receives %d", q.Received, q.EmptyReceives)},
 		{"deleted", fmt.Sprint(q.Deleted)},
 		{"dead-lettered", fmt.Sprint(q.Moved)},
-		{"not dead-lettered", fmt.Sprintf("%d redeliveries while the dead-letter queue was missing", q.Stranded)},
+	}
+	if q.Stranded > 0 {
+		rows = append(rows, [2]string{"not dead-lettered", fmt.Sprintf("%d (redelivered because the dead-letter queue was missing)", q.Stranded)})
 	}
 	if q.ConsoleURL != "" {
 		rows = slices.Insert(rows, 2, [2]string{"console", q.ConsoleURL})
@@ -251,7 +253,7 @@ func (c *queuePurge) Run(out *console) error {
 	if c.JSON {
 		return writeJSON(out.stdout, answer)
 	}
-	_, err = fmt.Fprintf(out.stdout, "%s is empty\n", c.Name)
+	_, err = fmt.Fprintf(out.stdout, "purged queue %s\n", c.Name)
 	return err
 }
 

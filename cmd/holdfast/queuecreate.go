@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
+	"holdfast.internal/httpapi/words"
 	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/sqs"
 )
@@ -73,6 +75,17 @@ func (c *queueChange) addRedrivePolicy(clients *awsclient.Clients, current strin
 	return nil
 }
 
+// attributeError adds the valid values to AWS's text for an invalid attribute value.
+func (c *queueChange) attributeError(err error) error {
+	err = queueError(c.Name, err)
+	for _, a := range c.Attributes {
+		if name := sqs.AttributeName(a.name); !sqs.IsDocument(name) && strings.HasSuffix(err.Error(), words.SQS(sqs.InvalidValue(name))) {
+			return fmt.Errorf("%w Expected %s", err, sqs.ExpectedValue(name))
+		}
+	}
+	return err
+}
+
 // finish applies --allow-topic and prints the result.
 func (c *queueChange) finish(out *console, clients *awsclient.Clients, url, text string) error {
 	if len(c.AllowTopic) > 0 {
@@ -116,7 +129,7 @@ func (c *queueCreate) Run(out *console) error {
 		return fmt.Errorf("%w; use holdfast queue set to change it", queueError(c.Name, err))
 	}
 	if err != nil {
-		return queueError(c.Name, err)
+		return c.attributeError(err)
 	}
 	return c.finish(out, clients, *created.QueueUrl, *created.QueueUrl)
 }
@@ -148,7 +161,7 @@ func (c *queueSet) Run(out *console) error {
 	if len(c.Attributes) > 0 {
 		input := &awssqs.SetQueueAttributesInput{QueueUrl: &c.Name, Attributes: c.Attributes.asMap()}
 		if _, err := clients.SQS.SetQueueAttributes(out.ctx, input); err != nil {
-			return queueError(c.Name, err)
+			return c.attributeError(err)
 		}
 	}
 	return c.finish(out, clients, "", "updated queue "+c.Name)

@@ -162,6 +162,9 @@ func TestInvalidQueueAndTopicCommands(t *testing.T) {
 		{exitUsage, "queue create x DelaySeconds", "expected NAME=VALUE"},
 		{exitUsage, "queue create x DelaySeconds=1 DelaySeconds=2", "twice"},
 		{exitUsage, "queue create x RedrivePolicy= --dead-letter-queue q", "cannot be combined"},
+		{exitNo, "queue create x DelaySeconds=1 VisibilityTimeout=60s", "Expected an integer from 0 to 43200"},
+		{exitNo, "queue set q VisibilityTimeout=60s", "Expected an integer from 0 to 43200"},
+		{exitUsage, "topic subscribe t q", "--queue NAME"},
 		{exitUsage, "queue set q", "nothing to change"},
 		{exitUsage, "queue set q --max-receive-count 3", "requires --dead-letter-queue"},
 		{exitNo, "queue send gone m", "queue gone: "},
@@ -184,5 +187,9 @@ func TestInvalidQueueAndTopicCommands(t *testing.T) {
 		{exitNo, "topic publish gone m", "topic gone: "},
 	} {
 		p.contains(p.cli(tt.code, tt.line), tt.want)
+	}
+	got := p.cli(exitNo, `topic subscribe t --queue q FilterPolicy={"kind":"sport"}`)
+	if !strings.Contains(got, "must be an object or an array") || strings.Contains(got, "[Source") {
+		t.Errorf("got %q, want the reason without the position that AWS appends", got)
 	}
 }

@@ -135,7 +135,8 @@ func (b *broker) awaitCluster(ctx context.Context) bool {
 func (b *broker) attemptResources(ctx context.Context) bool {
 	d := b.resources
 	problems := d.load()
-	if problems == nil {
+	valid := problems == nil
+	if valid {
 		problems = b.applyRemaining(ctx)
 	}
 	if ctx.Err() != nil {
@@ -147,7 +148,11 @@ func (b *broker) attemptResources(ctx context.Context) bool {
 	}
 	if !slices.Equal(d.state.Swap(state).errors, problems) {
 		for _, problem := range problems {
-			b.log.Error("cannot apply part of the resources file; will retry", "file", d.path, "err", problem)
+			if valid {
+				b.log.Error("cannot apply part of the resources file; will retry", "file", d.path, "err", problem)
+			} else {
+				b.log.Error("cannot use the resources file, so none of it is applied; will retry", "file", d.path, "err", problem)
+			}
 		}
 	}
 	return problems == nil

@@ -89,6 +89,7 @@ func TestLaterStartServesDespiteItsResourcesFile(t *testing.T) {
 			get(t, http.DefaultClient, s.API+"/health/ready", http.StatusOK)
 			s.expectDelivery("events", "orders")
 			checkSaid(t, command(t, exitNo, "doctor", "--admin", s.Admin), "warning: node n1: resource-rejected", "line 8")
+			checkSaid(t, s.log.String(), map[string]string{"rejected": "cannot apply part of", "invalid": "none of it is applied"}[name])
 
 			writeFile(t, path, strings.Replace(ordersFile, "60", "61", 1))
 			awaitPage(t, s.API+"/_localstack/init/ready", "SUCCESSFUL")

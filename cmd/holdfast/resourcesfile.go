@@ -8,9 +8,6 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"holdfast.internal/internal/resources"
 )
@@ -30,11 +27,6 @@ func parseResources(data []byte) (*resources.File, []string) {
 
 // decodeDocument reads the only YAML document of a file. An empty file has a null document.
 func decodeDocument(data []byte) (*yaml.Node, error) {
-	// The YAML library reads UTF-16 itself, but syntaxError needs UTF-8 to find the line of a mistake.
-	data, _, err := transform.Bytes(unicode.BOMOverride(encoding.Nop.NewDecoder()), data)
-	if err != nil {
-		return nil, fmt.Errorf("%w; save the file as UTF-8", err)
-	}
 	root := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"}
 	for decoder := yaml.NewDecoder(bytes.NewReader(data)); ; {
 		var document yaml.Node

@@ -196,7 +196,7 @@ var statusRows = []struct {
 		}
 		return fmt.Sprintf("%d, oldest overdue by %v", s.Totals.JobsWaiting, time.Duration(s.Totals.JobsOldestDueMS)*time.Millisecond)
 	}},
-	{"damaged", func(s *admin.Status) string {
+	{"disabled by errors", func(s *admin.Status) string {
 		return fmt.Sprintf("%d queues, %d topics", s.Totals.Damaged, s.Totals.DamagedTopics)
 	}},
 	{"lost messages", func(s *admin.Status) string { return fmt.Sprint(s.Totals.Lost) }},
@@ -215,7 +215,7 @@ var statusRows = []struct {
 		if s.Memory.RSSBytes > 0 {
 			resident = sizeText(s.Memory.RSSBytes)
 		}
-		return fmt.Sprintf("%s, live %s, limit %s", resident, sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
+		return fmt.Sprintf("RSS %s, heap %s, limit %s", resident, sizeText(s.Memory.HeapBytes), sizeText(s.Memory.LimitBytes))
 	}},
 	{"near limit", func(s *admin.Status) string { return strings.Join(s.NearLimit, ", ") }},
 	{"secrets", secretsText},
@@ -239,7 +239,7 @@ var statusRows = []struct {
 // holdTexts are what the reasons of sends_held mean.
 var holdTexts = map[string]string{
 	"disk":   "free disk space is below the reserve",
-	"memory": "live memory is above the limit",
+	"memory": "the heap is above the memory limit",
 	"bodies": "too many message bodies are waiting for a snapshot",
 }
 

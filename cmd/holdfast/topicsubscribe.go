@@ -18,7 +18,7 @@ import (
 
 // subscriptionChange holds the arguments that topic subscribe and topic set share.
 type subscriptionChange struct {
-	Attributes      attributeArgs `arg:"" optional:"" name:"name=value" help:"SNS attributes, such as RawMessageDelivery=true for a subscription."`
+	Attributes      attributeArgs `arg:"" optional:"" name:"name=value" help:"SNS attributes, such as RawMessageDelivery=true for a subscription." hint:"; to subscribe, use --queue NAME or --endpoint URL"`
 	DeadLetterQueue string        `env:"-" placeholder:"NAME" help:"Keep the subscription's failed deliveries in this existing queue (sets RedrivePolicy)."`
 }
 

@@ -45,7 +45,7 @@ var queueGroups = []fieldGroup{
 	{Legend: "Dead-letter queue", Fields: []field{
 		{Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Help: "An existing queue of the same type, or empty for none."},
 		{
-			Name: "MaxReceiveCount", Label: "Maximum receives", Kind: numberField, Parameter: true, Default: "10", Min: 1, Max: sqs.MaxRedriveCount,
+			Name: "MaxReceiveCount", Label: "Maximum receives", Kind: numberField, Parameter: true, Default: "5", Min: 1, Max: sqs.MaxRedriveCount,
 			Help: "Receives before a message is dead-lettered.",
 		},
 	}},

@@ -14,16 +14,17 @@ import (
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
 )
 
 var (
 	newEndpointFields = []field{
 		{Name: "Protocol", Label: "Protocol", Kind: choiceField, Parameter: true, Default: "sqs", Choices: []choice{
-			{"sqs", "SQS"}, {"https", "HTTPS"}, {"http", "HTTP"}, {"email", "Email"}, {"email-json", "Email-JSON"}, {"lambda", "Lambda"}, {"sms", "SMS"},
+			{"sqs", "SQS"}, {"https", "HTTPS"}, {"http", "HTTP"}, {"email", "Email"}, {"email-json", "Email-JSON"}, {"lambda", "Lambda"},
 		}},
 		{
 			Name: "Endpoint", Label: "Endpoint", Kind: queueField, Parameter: true, Required: true,
-			Help: "A queue name or ARN, URL, email address, function ARN or phone number.",
+			Help: "A queue name or ARN, URL, email address or function ARN, depending on the protocol.",
 		},
 	}
 	fixedEndpointFields = []field{
@@ -70,6 +71,10 @@ func createSubscription(v *visit) error {
 	return f.serve(v, func(a *api) (string, error) {
 		protocol, endpoint := f.value("Protocol"), f.value("Endpoint")
 		if protocol == "sqs" {
+			if arn, _ := sns.ParseARN(endpoint); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) {
+				return "", refusef(http.StatusBadRequest,
+					"the protocol SQS needs a queue name or ARN as the endpoint; for a webhook URL, email address or function, choose the matching protocol")
+			}
 			endpoint = a.queueARN(endpoint)
 			if err := v.prepareQueue(a, f, endpoint, t.ARN); err != nil {
 				return "", err
@@ -153,7 +158,7 @@ func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, 
 	// An invalid policy must not leave the old one in the new scope.
 	_, err := sns.ParseFilterPolicy(attributes[policy], wanted)
 	if invalid, ok := errors.AsType[*sns.Error](err); ok {
-		return nil, refusef(http.StatusBadRequest, "%s", words.SNS(invalid))
+		return nil, refusef(http.StatusBadRequest, "%s", awsclient.WithoutPosition(words.SNS(invalid)))
 	}
 	return []string{scope, policy}, nil
 }

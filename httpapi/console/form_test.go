@@ -63,7 +63,7 @@ func TestCreateQueueForm(t *testing.T) {
 	for range 2 { // a double click
 		s.submit(rejected, "VisibilityTimeout", "60").want(200, "Created the queue orders.fifo")
 	}
-	s.state("/queues/"+ownAccount+"/orders.fifo").want(200, `"VisibilityTimeout":"60"`, `"ContentBasedDeduplication":"true"`, dead.arn, `maxReceiveCount\":10`)
+	s.state("/queues/"+ownAccount+"/orders.fifo").want(200, `"VisibilityTimeout":"60"`, `"ContentBasedDeduplication":"true"`, dead.arn, `maxReceiveCount\":5`)
 
 	s.submit(form, "Name", "plain", "Account", "222222222222", "ContentBasedDeduplication", "true").want(200, "queues/222222222222/plain")
 	s.state("/queues/222222222222/plain").lacks("ContentBased")
@@ -133,6 +133,18 @@ func TestSubscribedQueueReceivesMessages(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestSubscriptionFormExplainsMistakes(t *testing.T) {
+	s := newNews(t)
+	form := s.get(newsPath + "/subscribe").want(200).lacks("SMS")
+	for _, endpoint := range []string{"http://127.0.0.1:8080/hook", "ann@example.com", "arn:aws:lambda:us-east-1:" + ownAccount + ":function:f"} {
+		s.submit(form, "Endpoint", endpoint).want(400, "choose the matching protocol")
+	}
+	for _, form := range []*page{form, s.followLast(s.get(newsPath), "/edit")} {
+		s.submit(form, "Endpoint", "sport", "FilterPolicy", `{"kind":"sport"}`, "FilterPolicyScope", "MessageBody").
+			want(400, "must be an object or an array").lacks("[Source")
 	}
 }
 

@@ -115,7 +115,7 @@ func TestTrialKnowsWhatQueuesWouldDo(t *testing.T) {
 func TestPublishOne(t *testing.T) {
 	s := newNews(t)
 	form := url.Values{"key": {"k"}, "message": {"one\r\ntwo"}, "attributes": {"kind=sport\r\nb:Binary=AAE="}}
-	first := s.post(newsPath+"/publish", form).want(200, "(Raft index")
+	first := s.post(newsPath+"/publish", form).want(200, `role="status">Published`).lacks("Raft index")
 	s.post(newsPath+"/publish", form).want(200, first.URL.Query().Get("published"))
 	s.wantPublished(1)
 	got := fmt.Sprint(s.sqs("ReceiveMessage", map[string]any{"QueueUrl": "sport", "MessageAttributeNames": []string{"All"}}))

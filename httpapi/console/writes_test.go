@@ -113,7 +113,7 @@ func (s *site) confirm(p *page, typed ...string) *page {
 // confirmTwice is a double click whose requests reach two ports.
 func (s *site) confirmTwice(p *page, typed ...string) *page {
 	s.t.Helper()
-	first := s.confirm(p, typed...).want(200, "(Raft index")
+	first := s.confirm(p, typed...).want(200, `role="status"`, "View queue").lacks("Raft index")
 	s.serve(s.newPort())
 	return s.confirm(p, typed...).want(200).sameQuery(first)
 }

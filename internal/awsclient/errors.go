@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 
 	"github.com/aws/smithy-go"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
@@ -63,8 +64,16 @@ func Cause(err error) error {
 	return err
 }
 
+var jsonPosition = regexp.MustCompile(`\n at \[Source: [^\]]*\]`)
+
+// WithoutPosition removes the position that AWS's JSON parser appends to an error text. It is noise for people,
+// and often refers to JSON that Holdfast has generated.
+func WithoutPosition(text string) string { return jsonPosition.ReplaceAllString(text, "") }
+
 type apiError struct{ api smithy.APIError }
 
-func (e *apiError) Error() string { return cmp.Or(e.api.ErrorMessage(), e.api.ErrorCode()) }
+func (e *apiError) Error() string {
+	return cmp.Or(WithoutPosition(e.api.ErrorMessage()), e.api.ErrorCode())
+}
 
 func (e *apiError) Unwrap() error { return e.api }

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -178,9 +179,22 @@ func (p *parser) parseTags(e entry, what string, limit int, check func(key, valu
 // checkFIFOFlag checks FifoQueue or FifoTopic. The suffix of the name implies it, so the type never has to change.
 func (p *parser) checkFIFOFlag(e entry, what string, fifo bool) {
 	if text, ok := p.text(e, what); ok && !strings.EqualFold(text, fmt.Sprint(fifo)) {
-		p.failf(e.line, "%s: %s is %s, but it is true exactly when the name ends in .fifo; rename the resource or remove the key",
-			what, e.key, quote(text))
+		ends := "does not end"
+		if fifo {
+			ends = "ends"
+		}
+		p.failf(e.line, "%s: %s is %s, but the name %s in .fifo; rename the resource, or remove %s, because the name determines the type",
+			what, e.key, quote(text), ends, e.key)
 	}
+}
+
+// isUnderIndented reports a key of a queue or topic that has become a declaration, with a value that no declaration has.
+func (p *parser) isUnderIndented(declaration entry, kind string, keys []string) bool {
+	if !slices.Contains(keys, declaration.key) || declaration.value.Kind == yaml.MappingNode || isNull(declaration.value) {
+		return false
+	}
+	p.failf(declaration.line, "%s is at the level of the %s names; indent it further than the name of its %s", declaration.key, kind, kind)
+	return true
 }
 
 // explain returns the text that the API has for a validation error.
@@ -189,7 +203,7 @@ func explain(err error) string {
 		return words.SQS(e)
 	}
 	if e, ok := errors.AsType[*sns.Error](err); ok {
-		return strings.TrimPrefix(strings.TrimPrefix(words.SNS(e), "Invalid parameter: "), "Attributes Reason: ")
+		return strings.TrimPrefix(strings.TrimPrefix(awsclient.WithoutPosition(words.SNS(e)), "Invalid parameter: "), "Attributes Reason: ")
 	}
 	return err.Error()
 }

@@ -15,6 +15,9 @@ import (
 var queueKeys = append(sqs.SettableAttributes(), "deadLetter", "tags")
 
 func (p *parser) parseQueue(declaration entry) {
+	if p.isUnderIndented(declaration, "queue", queueKeys) {
+		return
+	}
 	name := declaration.key
 	q := &queue{name: name, resource: resource{"queue " + name, declaration.line, map[string]string{}}}
 	p.queues[name] = q

@@ -29,7 +29,9 @@ func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
 		{"queues:\n  a: {}\n  a: {}", `line 3: queues: "a" is already defined on line 2`},
 		{"queues:\n  a b: {}", `line 2: invalid queue name "a b"`},
 		{"queues:\n  a\u200b: {}", `line 2: invalid queue name "a\u200b"`},
-		{"queues:\n  a:\n  VisibilityTimeout: 5", `line 3: queue VisibilityTimeout: expected a mapping`},
+		{"queues:\n  a:\n  VisibilityTimeout: 5", `line 3: VisibilityTimeout is at the level of the queue names; indent it`},
+		{"topics:\n  t:\n  subscriptions: [{queue: q}]", `line 3: subscriptions is at the level of the topic names; indent it`},
+		{s + "{queue: q, FilterPolicy: {kind: sport}}", `line 5: subscription t -> q: invalid FilterPolicy: `},
 		{"queues:\n  a: {VisibilityTimeout:5}", "line 2: queue a: unknown key \"VisibilityTimeout:5\"; put a space after the colon"},
 		{q + "visibility_timeout: 5", "line 3: queue q: unknown key \"visibility_timeout\"; did you mean VisibilityTimeout?"},
 		{q + "QueueArn: x", "line 3: queue q: unknown key \"QueueArn\"; valid keys are ContentBasedDeduplication, "},
@@ -39,7 +41,8 @@ func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
 		{q + "Policy:", "line 3: queue q: Policy has no value"},
 		{q + "DelaySeconds: [1]", "line 3: queue q: DelaySeconds must be a single value"},
 		{q + "KmsMasterKeyId: !Ref Key", "line 3: queue q: KmsMasterKeyId has the YAML tag !Ref"},
-		{q + "FifoQueue: true", "line 3: queue q: FifoQueue is \"true\", but it is true exactly when the name ends in .fifo"},
+		{q + "FifoQueue: true", "line 3: queue q: FifoQueue is \"true\", but the name does not end in .fifo"},
+		{"queues:\n  q.fifo: {FifoQueue: false}", "line 2: queue q.fifo: FifoQueue is \"false\", but the name ends in .fifo"},
 		{q + "ContentBasedDeduplication: true", "line 3: queue q: ContentBasedDeduplication is only valid for a FIFO queue"},
 		{q + "{KmsMasterKeyId: k, SqsManagedSseEnabled: true}", "line 2: queue q: "},
 		{q + "deadLetter: other", "line 3: queue q: deadLetter: expected a mapping such as {queue: orders-dlq, maxReceiveCount: 5}"},
@@ -74,6 +77,8 @@ func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
 	} {
 		if file, problems := parseText(t, tt[0]); file != nil || len(problems) != 1 || !strings.HasPrefix(problems[0].String(), tt[1]) {
 			t.Errorf("%q:\ngot  %q\nwant %s", tt[0], problems, tt[1])
+		} else if strings.Contains(problems[0].String(), "[Source") {
+			t.Errorf("%q: got %q, want no position in the generated JSON", tt[0], problems)
 		}
 	}
 }

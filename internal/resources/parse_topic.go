@@ -30,6 +30,9 @@ var (
 )
 
 func (p *parser) parseTopic(declaration entry) {
+	if p.isUnderIndented(declaration, "topic", topicKeys) {
+		return
+	}
 	name := declaration.key
 	t := &topic{name: name, resource: resource{"topic " + name, declaration.line, map[string]string{}}}
 	if sns.ValidateTopicName(name, sns.IsFIFO(name)) != nil {

@@ -28,6 +28,6 @@ test("a trial names the line that says no, and the mended message is published o
 
   await attributes.fill("kind=order\nprice:Number=12");
   await page.getByRole("button", { name: "Publish message" }).dblclick();
-  await expect(page.getByText("Raft index")).toBeVisible();
+  await expect(page.getByRole("status").filter({ hasText: /^Published / })).toBeVisible();
   expect(await node.count("billing")).toBe(1);
 });

@@ -19,7 +19,7 @@ for (const javaScriptEnabled of [true, false]) {
     expect(await node.count("orders-dead")).toBe(1);
     if (javaScriptEnabled) await picture(page, "purge-refused");
     await purge(page, "orders-dead");
-    await expect(outcome(page)).toHaveText(/Purged orders-dead \(Raft index \d+\)/);
+    await expect(outcome(page)).toHaveText("Purged orders-dead.");
     expect(await node.count("orders-dead")).toBe(0);
   });
 }

@@ -1,6 +1,7 @@
 package manual_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -8,6 +9,9 @@ import (
 func TestDeadLettersPage(t *testing.T) {
 	p := open(t, "dead-letters.md")
 	serve(p, "other")
+	readme, err := os.ReadFile("../../README.md")
+	must(t, err)
+	p.Shell(submatch(t, "bin/(holdfast queue create .+)", string(readme))) // readers have run the quick start
 	p.Run("--dead-letter-queue")
 	contains(t, p.Run("order-17"), "1 of 1 moved", "Received and deleted 1 message.")
 	send := func(queue, body string) (id string) {
@@ -37,5 +41,5 @@ func TestDeadLettersPage(t *testing.T) {
 	send("dead", "stray")
 	p.Run("--to")
 	contains(t, p.Shell("holdfast queue peek other"), "stray")
-	contains(t, p.Run("purge"), "dead is empty")
+	contains(t, p.Run("purge"), "purged queue dead")
 }

@@ -66,6 +66,8 @@ holdfast topic publish orders 'größer' --subject size`)
 			t.Errorf("%s envelope: got status %s, want %d", name, got, c.want)
 		}
 	}
+	await("rejected: the signature is invalid")
+	await("is not under BROKER_URL")
 }
 
 func confirmByToken(t *testing.T, p *manual.Page) {

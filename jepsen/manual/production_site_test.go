@@ -111,9 +111,9 @@ func (s *site) checkPermissions(node string) {
 	}
 }
 
-// startHAProxy runs the page's configuration. The lower connection limit fits any limit on open files.
+// startHAProxy runs the page's configuration under a common limit on open files.
 func (s *site) startHAProxy() *manual.Terminal {
-	balancer := s.Background("haproxy -db -n 100 -f /etc/haproxy/haproxy.cfg")
+	balancer := s.Background("prlimit --nofile=4096 haproxy -db -f /etc/haproxy/haproxy.cfg")
 	awaitOutput(s.Page, "curl -sS -w '%{http_code}' --cacert tls/ca.pem https://queues.example.com/health/ready", "200")
 	return balancer
 }

@@ -14,7 +14,7 @@ func TestReadme(t *testing.T) {
 
 	node := p.Start("make run")
 	awaitOutput(p, "holdfast status", "n1")
-	contains(t, p.Run("queue receive"), "my first order")
+	contains(t, p.Run("queue receive"), "my first message")
 	contains(t, p.Run("send-message"), `"Body": "world"`)
 	node.Stop()
 	p.Shell("test -d holdfast-data")
