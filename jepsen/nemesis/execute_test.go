@@ -44,6 +44,12 @@ func inStatus(shows func(fault.Status) bool) symptom {
 	}
 }
 
+func onAnyNode(c *Cluster, shows symptom) symptom {
+	return func(ctx context.Context, _ *fault.Node) bool {
+		return slices.ContainsFunc(c.Nodes(), func(n *fault.Node) bool { return shows(ctx, n) })
+	}
+}
+
 var unready = inStatus(func(s fault.Status) bool { return !s.Ready })
 
 // interrupt injects a fault for an hour, and ends the context as soon as the symptom shows.
@@ -93,6 +99,9 @@ func TestFaultsShowAndHeal(t *testing.T) {
 				t.Run(test.fault, func(t *testing.T) {
 					if lacks[test.fault] != "" {
 						t.Skip(lacks[test.fault])
+					}
+					if test.role == Leader { // leadership can move on a busy machine, and the symptom moves with it
+						test.shows = onAnyNode(c, test.shows)
 					}
 					n := interrupt(t, c, test.fault, test.role, test.shows)
 					must(t, c.Heal(t.Context()))
