@@ -27,6 +27,8 @@ type simPlan struct {
 	faults   []simFault         // each as often as its weight
 	gap      time.Duration      // the mean time between faults that no event triggers
 	triggers map[string]float64 // for each event, the probability that it triggers faults
+
+	rarePathPauses float64 // the probability of a pause when a code path is first taken
 }
 
 // simEvents are the moments around which faults cluster.
@@ -44,6 +46,7 @@ func newSimPlan(r *rand.Rand) simPlan {
 		syncLatency:     oneOf(r, 500*time.Microsecond, 5*time.Millisecond, 30*time.Millisecond),
 		gap:             oneOf(r, 300*time.Millisecond, time.Second, 2*time.Second),
 		triggers:        map[string]float64{},
+		rarePathPauses:  oneOf(r, 0, 0, 0.2, 1),
 	}
 	for len(plan.faults) == 0 {
 		for _, f := range simFaults {
@@ -61,8 +64,9 @@ func (p simPlan) String() string {
 	for _, f := range p.faults {
 		faults = append(faults, f.name)
 	}
-	return fmt.Sprintf("%d nodes, version %d, snapshots every %d entries, %d retained, latency %v, sync %v; every %v and on %v: %s",
-		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.latency, p.syncLatency, p.gap, p.triggers, strings.Join(faults, ", "))
+	return fmt.Sprintf("%d nodes, version %d, snapshots every %d entries, %d retained, latency %v, sync %v, rare path pauses %v; every %v and on %v: %s",
+		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.latency, p.syncLatency, p.rarePathPauses,
+		p.gap, p.triggers, strings.Join(faults, ", "))
 }
 
 // simDelay returns a duration on one of the scales that matter: that of a message, of the election

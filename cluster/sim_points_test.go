@@ -27,27 +27,6 @@ type simTrap struct {
 	err    error
 }
 
-// simPauses makes goroutines pause when they call a store or have written to a connection.
-type simPauses struct {
-	probability float64
-	length      time.Duration
-}
-
-// pause holds up the calling goroutine, as a scheduler might.
-func (p *simProcess) pause() {
-	w := p.w
-	w.mu.Lock()
-	if p.pauses.probability == 0 || w.storm == nil || w.dice.Float64() >= p.pauses.probability {
-		w.mu.Unlock()
-		return
-	}
-	storm, d := w.storm, between(w.dice, 0, p.pauses.length)
-	p.stalled = true
-	w.mu.Unlock()
-	w.reach("goroutine paused")
-	sleep(storm.ctx, d)
-}
-
 // sync takes the time of an fsync, and springs the trap of its point.
 func (p *simProcess) sync(point simPoint) error {
 	w := p.w

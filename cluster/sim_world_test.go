@@ -32,10 +32,11 @@ type simWorld struct {
 	changing     bool      // a membership change is in progress
 	majorityOnly bool      // the liveness of a majority is being checked
 	intervals    []simInterval
+	visits       map[simCallStack]int // of simProcess.pause
 }
 
 func newSimWorld(t *testing.T, seed uint64) *simWorld {
-	w := &simWorld{t: t, seed: seed, began: time.Now(), stats: newSimStats()}
+	w := &simWorld{t: t, seed: seed, began: time.Now(), stats: newSimStats(), visits: map[simCallStack]int{}}
 	w.dice = w.random("world")
 	w.plan = newSimPlan(w.random("plan"))
 	w.net = newSimNetwork(w)

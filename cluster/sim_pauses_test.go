@@ -1,0 +1,45 @@
+package cluster
+
+import (
+	"runtime"
+	"time"
+)
+
+// simPauses is a fault that pauses many goroutines of one process.
+type simPauses struct {
+	probability float64
+	length      time.Duration
+}
+
+// simCallStack identifies the code path that leads to a pause.
+type simCallStack [5]uintptr
+
+// pause may hold up the calling goroutine during a storm, as a scheduler might.
+//
+// Pauses at random calls nearly always hit the few busiest code paths. So, apart from simPauses,
+// the probability of a pause is inversely proportional to how often the run has taken the path.
+func (p *simProcess) pause() {
+	w := p.w
+	var stack simCallStack
+	if w.plan.rarePathPauses > 0 {
+		runtime.Callers(2, stack[:])
+	}
+	var storm *simStorm
+	var d time.Duration
+	w.locked(func() {
+		w.visits[stack]++
+		switch storm = w.storm; {
+		case storm == nil || p.node == nil: // Start holds mutexes
+		case w.dice.Float64() < p.pauses.probability:
+			w.reach("goroutine paused")
+			d = between(w.dice, 0, p.pauses.length)
+		case w.dice.Float64() < w.plan.rarePathPauses/float64(w.visits[stack]):
+			w.reach("goroutine paused on a rare path")
+			d = simDelay(w.dice)
+		}
+		p.stalled = p.stalled || d > 0
+	})
+	if d > 0 {
+		sleep(storm.ctx, d)
+	}
+}
