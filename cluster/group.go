@@ -187,6 +187,8 @@ func (g *group) guard(transport guardedTransport) *guard {
 		installed:  func(err error) { g.installed.Store(&err) },
 		fatal:      func(err error) { g.fatal(ExitCode(err), err) },
 		logger:     g.log,
+
+		staleLeader: func() bool { return hasStaleLeader(g.raft.Load()) },
 	})
 }
 

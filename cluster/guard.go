@@ -39,6 +39,8 @@ type guardConfig struct {
 	term func() uint64
 	// leads reports whether raft runs and is the leader.
 	leads func() bool
+	// staleLeader reports whether raft is a candidate and yet has a leader recorded.
+	staleLeader func() bool
 	// servers is raft's latest configuration.
 	servers func() []raft.Server
 	// durable lowers an index to what is durable here.

@@ -60,11 +60,7 @@ func (g *guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 	default:
 		if err := g.passSnapshot(rpc); err != nil {
 			refuse(err)
-			return
 		}
-		// Raft may have become a candidate since the first fence. It then records the sender as its
-		// leader but stays a candidate, which never forgets a leader and so denies every vote.
-		g.fence(request)
 	}
 }
 

@@ -121,6 +121,8 @@ func (f *guarded) open() {
 	f.guard = newGuard(keptOpen{f.inner}, guardConfig{
 		log: f.log, snapshots: f.snapshots, applied: f.fsm.reached,
 		term: func() uint64 { return f.raft.CurrentTerm() }, snapshotting: make(chan struct{}, 1),
+		servers:     func() []raft.Server { return f.members.Servers },
+		staleLeader: func() bool { return hasStaleLeader(f.raft) },
 		reopen: func(repair func() error) error {
 			f.reopened++
 			err := f.raft.Shutdown().Error()
@@ -493,4 +495,26 @@ func TestCandidateForgetsTheSenderOfASnapshot(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The target of a leadership transfer stays a candidate even when it hears from a leader.
+func TestTransferTargetForgetsALeaderThatIsGone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newGuarded(t)
+		if err := f.leader.TimeoutNow("f", "f", &raft.TimeoutNowRequest{RPCHeader: header()}, &raft.TimeoutNowResponse{}); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		term := f.raft.CurrentTerm()
+		if !f.append(term, 1, 1, 2, 1) { // another node has won the election, and then fails
+			t.Fatal("the append was rejected")
+		}
+		time.Sleep(10 * f.config().ElectionTimeout)
+		request := &raft.RequestPreVoteRequest{RPCHeader: header(), Term: term + 1, LastLogIndex: 3, LastLogTerm: term}
+		request.ID, request.Addr = []byte("z"), []byte("z")
+		var response raft.RequestPreVoteResponse
+		if err := f.leader.RequestPreVote("f", "f", request, &response); err != nil || !response.Granted {
+			t.Errorf("got %+v, %v; want the pre-vote granted", response, err)
+		}
+	})
 }

@@ -23,3 +23,26 @@ func (g *guard) knownVoter(candidate []byte) []byte {
 	}
 	return known
 }
+
+// RequestPreVote implements raft.WithPreVote, and makes a candidate forget its leader.
+//
+// Raft v1.8.0 records a leader but stays a candidate if it gets a snapshot of its own term, or an
+// append after TimeoutNow. Only followers forget a leader, so it would deny every vote from then on,
+// even if that leader is gone. A heartbeat without a sender clears the leader. Its term is the one
+// in which this node is a candidate and can no longer win, so it is harmless however late it comes.
+func (g *guard) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	if g.staleLeader() {
+		heartbeat := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: args.ProtocolVersion}, Term: args.Term - 1}
+		go g.call(raft.RPC{Command: heartbeat}) // raft's shutdown waits for this method before it closes the guard
+	}
+	return g.WithPreVote.RequestPreVote(id, target, args, resp)
+}
+
+// hasStaleLeader reports whether r is a candidate that has a leader recorded. r is nil while it is opened.
+func hasStaleLeader(r *raft.Raft) bool {
+	if r == nil || r.State() != raft.Candidate {
+		return false
+	}
+	leader, _ := r.LeaderWithID()
+	return leader != ""
+}
