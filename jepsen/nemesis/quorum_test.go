@@ -81,3 +81,18 @@ func TestQuorumCheckFailsIfTheMajorityIsPartitioned(t *testing.T) {
 		t.Errorf("got %v, want %v", err, ErrNoCommit)
 	}
 }
+
+// The ci profile has none of these faults, and TestEveryFault is in the long tier.
+func TestQuorumAndRestoreFaultsPass(t *testing.T) {
+	testenv.RequireAll(t)
+	o := options(t, Loopback)
+	var last Event
+	o.OnFault = func(e Event) { last = e }
+	c := start(t, o)
+	for _, s := range []Step{{Fault: "quorum-kill", Role: Majority}, {Fault: "quorum-members", Role: Leader}, {Fault: "restore", Role: Follower}} {
+		must(t, c.Execute(t.Context(), s))
+		if last.Missed {
+			t.Errorf("%s had no effect: %s", s.Fault, last.Detail)
+		}
+	}
+}

@@ -38,8 +38,14 @@ func (r *restoreCheck) prepare(ctx context.Context, c restoreClient, save func()
 	if err := save(); err != nil {
 		return err
 	}
-	r.lost, r.visible, err = c.sendAndReceive(ctx, "after the backup")
-	return err
+	if r.lost, r.visible, err = c.sendAndReceive(ctx, "after the backup"); err != nil {
+		return err
+	}
+	// A receive that is executed again after a leader change hides messages from this client.
+	if got := len(r.inFlight) + len(r.visible) + len(r.lost); got != 3*messagesPerSend {
+		return fmt.Errorf("received %d of %d messages from the cluster", got, 3*messagesPerSend)
+	}
+	return nil
 }
 
 // verify checks a node that was just restored. label must differ between calls.
@@ -50,6 +56,9 @@ func (r *restoreCheck) verify(ctx context.Context, c restoreClient, label string
 	}
 	if err != nil {
 		return err
+	}
+	if len(fresh) != messagesPerSend {
+		return fmt.Errorf("%w: %s, received %d of %d new messages", ErrBadRestore, label, len(fresh), messagesPerSend)
 	}
 	if err := expectMessages(label, visible, r.visible); err != nil {
 		return err

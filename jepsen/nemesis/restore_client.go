@@ -65,6 +65,9 @@ func (c restoreClient) remove(ctx context.Context) error {
 	return err
 }
 
+// messagesPerSend is how many messages one call of send adds to the queues.
+const messagesPerSend = 3
+
 // send sends a message to each queue and publishes one. Each label has its own FIFO message group.
 func (c restoreClient) send(ctx context.Context, label string) error {
 	_, standard := c.sqs.SendMessage(ctx, &sqs.SendMessageInput{QueueUrl: c.url(restoreName), MessageBody: new(label + ": standard")})

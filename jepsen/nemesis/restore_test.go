@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/aws/aws-sdk-go-v2/service/sns"
+
 	"holdfast.internal/internal/testenv"
 	"holdfast.internal/jepsen/fault"
 )
@@ -49,7 +51,7 @@ func TestExpectNoReuse(t *testing.T) {
 
 // A copy of a data directory is a faulty backup: its counters continue without a gap.
 func TestRestoreCheckFindsFaultyRestores(t *testing.T) {
-	testenv.RequireLong(t)
+	testenv.RequireAll(t)
 	binary, err := build()
 	must(t, err)
 	startNode := func(dir string) (*fault.Node, restoreClient) {
@@ -69,6 +71,11 @@ func TestRestoreCheckFindsFaultyRestores(t *testing.T) {
 	expectBadRestore(t, check.verify(t.Context(), client, "empty"), "a queue or topic of the backup is missing")
 	must(t, client.create(t.Context()))
 	expectBadRestore(t, check.verify(t.Context(), client, "empty"), `("visible in the backup: standard") is missing`)
+	_, err = client.sns.DeleteTopic(t.Context(), &sns.DeleteTopicInput{TopicArn: new(restoreTopic)})
+	must(t, err)
+	_, err = client.sns.CreateTopic(t.Context(), &sns.CreateTopicInput{Name: new(restoreName)})
+	must(t, err)
+	expectBadRestore(t, new(restoreCheck).verify(t.Context(), client, "unsubscribed"), "received 2 of 3")
 
 	_, client = startNode(copied)
 	expectBadRestore(t, check.verify(t.Context(), client, "copied"), `("copied: standard") is missing`)
