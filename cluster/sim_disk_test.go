@@ -62,8 +62,8 @@ func (d *simDisk) flush(n int) {
 // mount gives a new process the member's disk. It requires mu.
 func (p *simProcess) mount() *store.InMemory {
 	d := p.disk
-	if len(d.log) > 0 {
-		d.first = d.log[0].Index // as in wal.Log, retained entries are visible again
+	if len(d.log) > 0 { // store.Open compacts the log up to the snapshot
+		d.first = max(d.log[0].Index, min(d.snapshot.Index, d.last()))
 	}
 	p.storage = newSimStorage(p)
 	memory := &store.InMemory{Log: simLog{p.storage}, Stable: simStable{p.storage}, Snapshots: simSnapshots{p.storage}}

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/wal"
 )
 
 // simStorage is a process's view of its disk. The stores on it behave as those of package wal do,
@@ -95,21 +96,27 @@ func (l simLog) GetLog(index uint64, out *raft.Log) error {
 func (l simLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
 func (l simLog) StoreLogs(entries []*raft.Log) error {
-	l.write(entries, false)
+	if err := l.write(entries, false); err != nil {
+		return err
+	}
 	return l.sync(func(d *simDisk) { d.flush(len(d.unsynced)) })
 }
 
 func (l simLog) StartStore(entries []*raft.Log, synced func(error)) error {
-	l.write(entries, true)
+	if err := l.write(entries, true); err != nil {
+		return err
+	}
 	go func() { synced(l.sync(func(d *simDisk) { d.flush(len(d.unsynced)) })) }()
 	return nil
 }
 
-func (l simLog) write(entries []*raft.Log, visible bool) {
+// write holds logWriter for the sync that must follow, unless it fails.
+func (l simLog) write(entries []*raft.Log, visible bool) error {
 	l.p.pause()
 	l.logWriter <- struct{}{}
-	if l.failed != nil {
-		return
+	if err := l.failed; err != nil {
+		<-l.logWriter
+		return err
 	}
 	l.update(func(r *simRaft) { r.checkAppend(l.p, entries) }, func(d *simDisk) {
 		if entries[0].Index != d.last()+1 { // a gap drops all that is before it
@@ -120,6 +127,7 @@ func (l simLog) write(entries []*raft.Log, visible bool) {
 			d.unsynced = append(d.unsynced, *e)
 		}
 	})
+	return nil
 }
 
 // sync makes a change durable, and releases logWriter. A failure ends the process, as the watchdog
@@ -239,6 +247,7 @@ type simSink struct {
 	meta raft.SnapshotMeta
 	data []byte
 	done bool
+	err  error // of the first Close
 }
 
 func (s *simSink) ID() string { return s.meta.ID }
@@ -255,17 +264,19 @@ func (s *simSink) Cancel() error {
 
 func (s *simSink) Close() error {
 	if s.done {
-		return nil
+		return s.err
 	}
 	s.done, s.meta.Size = true, int64(len(s.data))
-	if err := s.p.sync(pointSnapshot); err != nil {
-		return err
+	if s.err = s.p.sync(pointSnapshot); s.err != nil {
+		return s.err
 	}
 	s.update(func(r *simRaft) { r.checkSnapshot(s.p, s.meta) }, func(d *simDisk) {
-		if s.meta.Index >= d.snapshot.Index {
-			d.snapshot, d.snapshotData = s.meta, slices.Clip(s.data)
+		if s.meta.Index < d.snapshot.Index {
+			s.err = wal.ErrStaleSnapshot
+			return
 		}
+		d.snapshot, d.snapshotData = s.meta, slices.Clip(s.data)
 	})
 	s.p.pause()
-	return nil
+	return s.err
 }
