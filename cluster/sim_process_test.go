@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/delivery"
 	"holdfast.internal/raftfsm"
 )
 
@@ -108,13 +109,21 @@ func (m *simMember) newProcess() (*simProcess, Config) {
 	c.Now = func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) }
 	c.Fatal = func(code int, err error) { go p.exit(code, err) }
 	c.freeDisk = func() (int64, error) { return 1 << 40, nil }
-	c.callEndpoint = w.clients.callEndpoint
+	c.callEndpoint = p.callEndpoint
 	c.SnapshotEntries = w.plan.snapshotEntries
 	c.Seed = raftfsm.DefaultSettings()
 	if w.plan.version < raftfsm.StateVersion {
 		c.Seed.Version, c.Seed.VersionLimit = w.plan.version, w.plan.version
 	}
 	return p, c
+}
+
+// callEndpoint keeps a crashed process from making deliveries.
+func (p *simProcess) callEndpoint(ctx context.Context, r delivery.Request) delivery.Result {
+	if p.crashed() {
+		return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
+	}
+	return p.w.clients.callEndpoint(ctx, r)
 }
 
 func (p *simProcess) run(config Config) {
