@@ -16,21 +16,24 @@ const (
 	// backoff for a member that was down (10 s), and that for a repeated snapshot (16 s).
 	simLivenessLimit = 40 * time.Second
 
-	// simTrafficLimit is how many bytes the nodes may exchange until a majority commits, in addition
-	// to simTrafficCopies times the size of a data directory. The retries of forwarded client requests
-	// alone can take 1 MiB a second.
-	simTrafficLimit  = 64 << 20
+	// simTrafficLimit is how many bytes raft may send until a majority commits, in addition to
+	// simTrafficCopies times the size of a data directory. It is usually under 1 MiB, but raft sends a
+	// whole batch again for each conflicting entry of a follower. Client requests do not count.
+	simTrafficLimit  = 16 << 20
 	simTrafficCopies = 10
 )
 
 // checkMajorityCommits stops all members but a random majority, which must commit again.
 func (w *simWorld) checkMajorityCommits(r *rand.Rand) {
+	for _, p := range w.running() {
+		p.recordDigest()
+	}
 	began := w.now()
 	var up []*simMember
 	var before, traffic, budget int64
 	var interval int
 	w.locked(func() {
-		w.majorityOnly, before = true, w.net.bytes
+		w.majorityOnly, before = true, w.net.raftBytes
 		interval = len(w.intervals)
 		w.intervals = append(w.intervals, simInterval{fault: "majority only", from: began})
 		up = w.keepOnlyMajority(r, r.IntN(3) > 0)
@@ -47,11 +50,14 @@ func (w *simWorld) checkMajorityCommits(r *rand.Rand) {
 				break
 			}
 		}
-		if w.locked(func() { traffic = w.net.bytes - before }); traffic > budget {
-			w.failf("liveness: a majority exchanged %d bytes before it committed, want at most %d", traffic, budget)
+		if w.locked(func() { traffic = w.net.raftBytes - before }); traffic > budget {
+			w.failf("liveness: raft sent %d bytes before a majority committed, want at most %d", traffic, budget)
 		}
 		return err
 	})
+	if before == 0 {
+		w.failf("no Raft traffic was counted: isRaftHello is out of date")
+	}
 	w.locked(func() {
 		w.majorityOnly, w.intervals[interval].to = false, w.now()
 		for _, m := range w.members {
@@ -60,7 +66,7 @@ func (w *simWorld) checkMajorityCommits(r *rand.Rand) {
 	})
 	w.reach("majority committed")
 	w.measure("milliseconds until a majority commits", (w.now() - began).Milliseconds())
-	w.measure("bytes until a majority commits", traffic)
+	w.measure("bytes of Raft traffic until a majority commits", traffic)
 }
 
 // keepOnlyMajority starts a random majority and stops the other members, until the next liveness
@@ -110,9 +116,14 @@ func (m *simMember) commit() error {
 	if err := p.node.CatchUp(ctx); err != nil {
 		return fmt.Errorf("%s: %w", m.name, err)
 	}
-	digest := p.node.FullDigest()
-	m.w.locked(func() { m.w.raft.checkDigest(p, digest) })
 	return nil
+}
+
+// recordDigest records the node's state for checkDigests, and returns its index.
+func (p *simProcess) recordDigest() uint64 {
+	d, r := p.node.FullDigest(), p.w.raft
+	p.w.locked(func() { r.digests[d.Index] = append(r.digests[d.Index], simDigest{p.name, d.Sum}) })
+	return d.Index
 }
 
 // checkAllConverge starts all members. They must complete the operator's changes, become ready, and
@@ -135,6 +146,7 @@ func (w *simWorld) checkAllConverge() {
 		}
 		return w.compareReplicas(members)
 	})
+	w.locked(w.raft.checkDigests)
 }
 
 func (w *simWorld) compareReplicas(members []*simMember) error {
@@ -147,9 +159,7 @@ func (w *simWorld) compareReplicas(members []*simMember) error {
 		if ready, reasons := p.node.Ready(); !ready {
 			return fmt.Errorf("%s is not ready: %q", m.name, reasons)
 		}
-		digest := p.node.FullDigest()
-		w.locked(func() { w.raft.checkDigest(p, digest) })
-		applied[digest.Index] = true
+		applied[p.recordDigest()] = true
 	}
 	if len(applied) > 1 {
 		return fmt.Errorf("the members have applied different entries: %v", applied)

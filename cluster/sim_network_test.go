@@ -16,7 +16,8 @@ type simNetwork struct {
 	lan   *lan // for its listeners
 	links map[lanLink]*simLink
 	conns []*simConn // the open ones
-	bytes int64      // written so far
+
+	raftBytes int64 // written so far to raft's connections
 }
 
 // simLink is one direction between two members.
@@ -113,6 +114,7 @@ type simConn struct {
 	inbox                       []simSegment
 	broken                      bool // the inbox ends with an error, and takes no more
 	closed                      bool
+	hello                       []byte // the first write to either end
 	readDeadline, writeDeadline time.Time
 }
 
@@ -173,10 +175,19 @@ func (c *simConn) send(b []byte) error {
 		c.breakAfter(stall)
 		c.peer.breakAfter(stall)
 	}
-	w.net.bytes += int64(len(b))
-	c.peer.deliver(between(w.dice, w.plan.latency/4, w.plan.latency+c.out.delay), append([]byte{}, b...))
+	b = append([]byte{}, b...)
+	if c.hello == nil {
+		c.hello, c.peer.hello = b, b
+	}
+	if isRaftHello(c.hello) {
+		w.net.raftBytes += int64(len(b))
+	}
+	c.peer.deliver(between(w.dice, w.plan.latency/4, w.plan.latency+c.out.delay), b)
 	return nil
 }
+
+// isRaftHello reads the kind of a connection, which follows the magic and the format (package peer).
+func isRaftHello(hello []byte) bool { return len(hello) > 5 && hello[5] == 1 }
 
 func isPast(t time.Time) bool { return !t.IsZero() && !time.Now().Before(t) }
 

@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/wal"
 )
 
 // simRaft checks Raft's invariants before each write to a disk. It knows every entry that a leader
@@ -22,7 +23,14 @@ type simRaft struct {
 	configs   []*simEntry                         // the configuration entries, in the order of their creation
 	leaders   map[uint64]*simDisk                 // by term
 	votes     map[uint64]map[raft.ServerID]string // by term and voter
-	digests   map[uint64]raftfsm.IndexedDigest
+	digests   map[uint64][]simDigest              // by index
+	reference *raftfsm.Machine                    // applies the committed entries, and never restores a snapshot
+}
+
+// simDigest is the state that a member had at an index.
+type simDigest struct {
+	member string
+	sum    uint64
 }
 
 type simPosition struct{ index, term uint64 }
@@ -38,7 +46,8 @@ type simEntry struct {
 func newSimRaft(w *simWorld) *simRaft {
 	return &simRaft{
 		w: w, entries: map[simPosition]*simEntry{}, leaders: map[uint64]*simDisk{},
-		votes: map[uint64]map[raft.ServerID]string{}, digests: map[uint64]raftfsm.IndexedDigest{},
+		votes: map[uint64]map[raft.ServerID]string{}, digests: map[uint64][]simDigest{},
+		reference: raftfsm.New(wal.NewBodies(), nil),
 	}
 }
 
@@ -250,12 +259,26 @@ func (r *simRaft) commit(p *simProcess, at simPosition) *simEntry {
 	return e
 }
 
-// checkDigest checks that all replicas have the same state at one index.
-func (r *simRaft) checkDigest(p *simProcess, digest raftfsm.IndexedDigest) {
-	if other, ok := r.digests[digest.Index]; ok && other != digest {
-		r.w.failf("the state of %s at entry %d differs from that of another member", p.name, digest.Index)
+// checkDigests checks that each recorded state is the result of the committed entries up to its
+// index. Comparing only the members would miss a wrong state that a snapshot has replaced or spread.
+func (r *simRaft) checkDigests() {
+	r.observe()
+	for _, e := range r.committed {
+		if e.Index <= r.reference.AppliedIndex() || e.Type != raft.LogCommand && e.Type != raft.LogConfiguration {
+			continue
+		}
+		r.reference.Apply(&e.Log)
+		if len(r.digests[e.Index]) == 0 {
+			continue
+		}
+		want := r.reference.FullDigest().Sum
+		for _, d := range r.digests[e.Index] {
+			if d.sum != want {
+				r.w.failf("the state of %s at entry %d differs from the result of the committed entries", d.member, e.Index)
+			}
+			r.w.reach("state compared")
+		}
 	}
-	r.digests[digest.Index] = digest
 }
 
 // latestTerm is the highest term that has had a leader.
