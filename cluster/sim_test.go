@@ -51,8 +51,10 @@ func TestSimulation(t *testing.T) {
 	}
 	count := *simSeeds
 	if count == 0 {
-		testenv.RequireLong(t)
-		count = 200
+		count = testenv.Size(t, 32, 32, 500)
+		if raceEnabled {
+			count /= 16
+		}
 	}
 	summary := &simSummary{t: t, began: time.Now(), reached: map[string]int{}, seedsOf: map[string]int{}, maxima: map[string]int64{}}
 	seeds := make(chan uint64)
