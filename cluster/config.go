@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/host"
 	"holdfast.internal/cluster/keyring"
@@ -105,6 +107,8 @@ type Config struct {
 	peerDial func(ctx context.Context, address string) (net.Conn, error)
 	// callEndpoint, for tests, replaces the network towards endpoints.
 	callEndpoint func(context.Context, delivery.Request) delivery.Result
+	// wrapFSM, for tests, intercepts the calls from raft to the state machine.
+	wrapFSM func(raft.BatchingFSM) raft.BatchingFSM
 }
 
 var nodeName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)

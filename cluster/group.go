@@ -84,8 +84,9 @@ type groupConfig struct {
 	failed  func(error)   // ends the process; does not block
 	timeout time.Duration // of a command
 	log     *slog.Logger
-	// ephemeral is as in Config.
+	// ephemeral and wrapFSM are as in Config.
 	ephemeral bool
+	wrapFSM   func(raft.BatchingFSM) raft.BatchingFSM
 	// transport makes what raft talks to the other members with. Raft closes it.
 	transport func() guardedTransport
 	// breakLinks closes the connections to a member; nil if there is none.
@@ -152,8 +153,12 @@ func (g *group) openRaft() error {
 	log := &haltingLog{LogStore: g.overlap}
 	g.guarded.running.Store(false)
 	g.stable.running.Store(false)
+	var fsm raft.BatchingFSM = g.guarded
+	if g.wrapFSM != nil {
+		fsm = g.wrapFSM(fsm)
+	}
 	r, err := newRaft(log, g.stable, func() (*raft.Raft, error) {
-		return raft.NewRaft(g.raftConfig(), g.guarded, log, g.stable, g.stores.Snapshots, transport)
+		return raft.NewRaft(g.raftConfig(), fsm, log, g.stable, g.stores.Snapshots, transport)
 	})
 	if err != nil {
 		err = errors.Join(err, transport.Close())

@@ -27,6 +27,11 @@ func (w *simWorld) memberOf(id raft.ServerID) *simMember {
 	return nil
 }
 
+// target is the member's own entry in its --cluster. It requires mu, except for the operator.
+func (m *simMember) target() peer.Target {
+	return m.peers[slices.IndexFunc(m.peers, func(t peer.Target) bool { return t.Name == m.name })]
+}
+
 // injectMemberChange starts an operator, unless one is at work. The operator makes a few changes,
 // one after the other, and continues them in later storms.
 func injectMemberChange(_ context.Context, r *rand.Rand, m *simMember) {
@@ -38,9 +43,17 @@ func injectMemberChange(_ context.Context, r *rand.Rand, m *simMember) {
 	go func() {
 		defer w.locked(func() { w.changing = false })
 		for range 1 + r.IntN(3) {
+			for w.isMajorityOnly() { // a change may stop a member
+				time.Sleep(100 * time.Millisecond)
+			}
 			w.changeMembers(r)
 		}
 	}()
+}
+
+func (w *simWorld) isMajorityOnly() (is bool) {
+	w.locked(func() { is = w.majorityOnly })
+	return is
 }
 
 // changeMembers makes one change. There are two to five voters after it.
@@ -53,10 +66,17 @@ func (w *simWorld) changeMembers(r *rand.Rand) {
 		name = fmt.Sprint("n", len(w.members)+1)
 	})
 	for _, m := range voters {
-		peers = append(peers, simTarget(m.name))
+		peers = append(peers, m.target())
 	}
 	m := oneOf(r, voters...)
 	switch n := len(voters); {
+	case r.IntN(5) == 0:
+		peers[slices.Index(voters, m)].Address = fmt.Sprint(m.name, ":", 2+r.IntN(60000))
+		w.locked(func() {
+			m.stop(0, false)
+			m.peers = peers
+		})
+		w.completeChange(r, MoveMember, m)
 	case n >= 3 && r.IntN(4) == 0:
 		w.locked(func() {
 			m.stop(0, true)
@@ -77,14 +97,14 @@ func (w *simWorld) changeMembers(r *rand.Rand) {
 	}
 }
 
-// completeChange repeats a change through any node until it is done.
+// completeChange repeats a change through any node until it is done. It waits while the liveness of
+// a majority is checked, except with a move: that majority may need the new address.
 func (w *simWorld) completeChange(r *rand.Rand, action MemberAction, m *simMember) {
-	change := MemberChange{Action: action, Name: m.name, Address: simTarget(m.name).Address}
+	change := MemberChange{Action: action, Name: m.name, Address: m.target().Address}
 	w.tracef("%s: member %s begins", m.name, action)
 	for ; ; time.Sleep(100 * time.Millisecond) {
-		p, waiting := w.pick(r), false
-		w.locked(func() { waiting = w.majorityOnly })
-		if p == nil || waiting {
+		p := w.pick(r)
+		if p == nil || w.isMajorityOnly() && action != MoveMember {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(p.ctx, 2*time.Second)

@@ -75,7 +75,7 @@ func (p *simProcess) dial(ctx context.Context, address string) (net.Conn, error)
 		var near, far *simConn
 		cut := false
 		p.w.locked(func() {
-			i := slices.IndexFunc(p.w.members, func(m *simMember) bool { return simTarget(m.name).Address == address })
+			i := slices.IndexFunc(p.w.members, func(m *simMember) bool { return m.target().Address == address })
 			if i < 0 || p.crashed() {
 				return
 			}
@@ -267,5 +267,5 @@ func (c *simConn) SetWriteDeadline(t time.Time) error {
 	return nil
 }
 
-func (c *simConn) LocalAddr() net.Addr  { return lanAddr(simTarget(c.owner.name).Address) }
+func (c *simConn) LocalAddr() net.Addr  { return c.owner.listener.Addr() }
 func (c *simConn) RemoteAddr() net.Addr { return c.peer.LocalAddr() }

@@ -3,6 +3,8 @@ package cluster
 import (
 	"runtime"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 // simPauses is a fault that pauses many goroutines of one process.
@@ -42,4 +44,19 @@ func (p *simProcess) pause() {
 	if d > 0 {
 		sleep(storm.ctx, d)
 	}
+}
+
+// simFSM pauses at the failpoints before-apply and after-apply.
+type simFSM struct {
+	raft.BatchingFSM
+	p *simProcess
+}
+
+func (p *simProcess) wrapFSM(fsm raft.BatchingFSM) raft.BatchingFSM { return simFSM{fsm, p} }
+
+func (f simFSM) ApplyBatch(entries []*raft.Log) []any {
+	f.p.pause()
+	results := f.BatchingFSM.ApplyBatch(entries)
+	f.p.pause()
+	return results
 }

@@ -97,7 +97,7 @@ func (m *simMember) supervise() {
 
 // newProcess requires mu.
 func (m *simMember) newProcess() (*simProcess, Config) {
-	w, address := m.w, simTarget(m.name).Address
+	w, address := m.w, m.target().Address
 	p := &simProcess{simMember: m, listener: w.net.lan.listen(address), traps: map[simPoint]simTrap{}}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	m.process = p
@@ -110,6 +110,7 @@ func (m *simMember) newProcess() (*simProcess, Config) {
 	c.Fatal = func(code int, err error) { go p.exit(code, err) }
 	c.freeDisk = func() (int64, error) { return 1 << 40, nil }
 	c.callEndpoint = p.callEndpoint
+	c.wrapFSM = p.wrapFSM
 	c.SnapshotEntries = w.plan.snapshotEntries
 	c.Seed = raftfsm.DefaultSettings()
 	if w.plan.version < raftfsm.StateVersion {

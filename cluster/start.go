@@ -201,7 +201,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 			seed.ClusterID, seed.Version = n.clusterID(), seedVersion(seed, n.members.supported())
 			return seed
 		},
-		setCommand: c.SetCommand, ephemeral: c.Ephemeral,
+		setCommand: c.SetCommand, ephemeral: c.Ephemeral, wrapFSM: c.wrapFSM,
 	}
 	if n.members.alone() {
 		n.aloneID = id.ClusterID
