@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -30,15 +31,15 @@ func TestSimulatedStoresBehaveLikeADataDirectory(t *testing.T) {
 
 	w := newSimWorld(t, seed)
 	w.plan.retainedEntries = math.MaxInt // a log this small is retained whole
-	m := &simMember{w: w, name: "n1", disk: w.raft.newDisk("n1")}
+	p := &simProcess{simMember: &simMember{w: w, name: "n1", disk: w.raft.newDisk("n1")}, traps: map[simPoint]simTrap{}}
+	p.ctx, p.cancel = context.WithCancel(t.Context())
+	p.cancel() // the stores of a crashed process have no delays, and do not check Raft's invariants
 	simulated := storesDriver{random: rand.New(rand.NewPCG(seed, 0))}
 	simulated.restart = func() error {
-		if m.process != nil {
-			m.process.unmount(false)
-			m.process.listener.Close()
+		if p.stores != nil {
+			p.unmount(false)
 		}
-		p, _ := m.newProcess()
-		p.cancel() // the stores of a crashed process have no delays, and do not check Raft's invariants
+		p.mount()
 		simulated.Stores = p.stores
 		return nil
 	}
