@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/md5"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -19,13 +20,15 @@ import (
 )
 
 // simClient is one process of a history. It calls Node as httpapi does, and records every
-// request and response. It never retries.
+// request and response. Only roles retry, with a new operation.
 type simClient struct {
 	load    *simLoad
 	process int
 	phase   string
 	random  *rand.Rand
 	bodies  int // made so far
+
+	losesResponse bool // of its next request
 }
 
 const (
@@ -38,74 +41,94 @@ const (
 func simQueueKey(name string) sqs.QueueKey { return sqs.QueueKey{Account: simAccount, Name: name} }
 func simTopicKey(name string) sns.TopicKey { return sns.TopicKey{Account: simAccount, Name: name} }
 
-// simRequest makes one request to a node, and puts the results into o.
-type simRequest func(ctx context.Context, n *Node, o *history.Operation) error
+// simRequest makes one request to a node, and puts the results into its entries: one, unless it
+// is a batch. An entry has succeeded unless the request returns an error, or gives it to simFail.
+type simRequest func(ctx context.Context, n *Node, entries []history.Operation) error
 
 // record makes a request to a random running node, and adds it to the history.
-func (c *simClient) record(o history.Operation, request simRequest) history.Operation {
-	o.Process, o.Phase = c.process, c.phase
-	o = c.load.recorder.Invoke(o)[0]
-	o = c.call(o, request)
-	c.load.recorder.Complete(o)
-	return o
+func (c *simClient) record(request simRequest, entries ...history.Operation) []history.Operation {
+	for i := range entries {
+		if entries[i].Process, entries[i].Phase = c.process, c.phase; len(entries) > 1 {
+			entries[i].Batch = len(entries)
+		}
+	}
+	entries = c.call(request, c.load.recorder.Invoke(entries...))
+	c.load.recorder.Complete(entries...)
+	return entries
 }
 
 // call is record without the history.
-func (c *simClient) call(o history.Operation, request simRequest) history.Operation {
+func (c *simClient) call(request simRequest, entries []history.Operation) []history.Operation {
 	// The checkers order operations by time, so neither direction may take none.
 	c.travel()
 	defer c.travel()
+	lost := c.losesResponse
+	c.losesResponse = false
 	nodes := c.load.nodes()
 	if len(nodes) == 0 {
-		o.Outcome, o.Error = history.Fail, "no node is running"
-		return o
+		return simFailAll(entries, fmt.Errorf("%w: no node is running", ErrNoLeader))
 	}
-	n := nodes[c.random.IntN(len(nodes))]
-	ctx, cancel := context.WithTimeout(context.Background(), simCallTimeout+o.Wait)
+	n := oneOf(c.random, nodes...)
+	ctx, cancel := context.WithTimeout(context.Background(), simCallTimeout+entries[0].Wait)
 	defer cancel()
-	o.Node = n.config.NodeName
-	response := o
-	err := request(ctx, n, &response)
-	if ctx.Err() != nil || !slices.Contains(c.load.nodes(), n) {
-		o.Outcome, o.Error = history.Info, "no response"
-		return o
+	for i := range entries {
+		entries[i].Node, entries[i].Outcome, entries[i].Status = n.config.NodeName, history.OK, http.StatusOK
 	}
-	if err == nil {
-		response.Outcome, response.Status = history.OK, http.StatusOK
-		return response
+	response := slices.Clone(entries)
+	err := request(ctx, n, response)
+	if lost || ctx.Err() != nil || !slices.Contains(c.load.nodes(), n) {
+		err = errors.New("no response")
 	}
-	o.Outcome, o.Status, o.Error = simClassify(err)
+	if err != nil {
+		return simFailAll(entries, err)
+	}
+	return response
+}
+
+// retry repeats a request outside the history until it succeeds, and returns the last result.
+func (c *simClient) retry(request simRequest) (o history.Operation) {
+	simRetry(func() bool {
+		o = c.call(request, make([]history.Operation, 1))[0]
+		return o.Outcome == history.OK
+	})
 	return o
 }
 
 func (c *simClient) travel() { time.Sleep(time.Duration(100+c.random.IntN(900)) * time.Microsecond) }
 
-// simClassify returns what an error tells a client.
-func simClassify(err error) (outcome history.Outcome, status int, code string) {
+// simFail notes in o what an error tells a client.
+func simFail(o *history.Operation, err error) {
+	o.Outcome, o.Status, o.Error = history.Info, http.StatusInternalServerError, err.Error()
 	if e, ok := errors.AsType[*sqs.Error](err); ok {
-		return history.Fail, http.StatusBadRequest, string(e.Code)
+		o.Outcome, o.Status, o.Error = history.Fail, http.StatusBadRequest, string(e.Code)
+	} else if e, ok := errors.AsType[*sns.Error](err); ok {
+		o.Outcome, o.Status, o.Error = history.Fail, http.StatusBadRequest, string(e.Code)
+	} else if errors.Is(err, ErrNoLeader) || errors.Is(err, ErrOverloaded) {
+		o.Outcome, o.Status = history.Fail, http.StatusServiceUnavailable
 	}
-	if e, ok := errors.AsType[*sns.Error](err); ok {
-		return history.Fail, http.StatusBadRequest, string(e.Code)
-	}
-	if errors.Is(err, ErrNoLeader) || errors.Is(err, ErrOverloaded) {
-		return history.Fail, http.StatusServiceUnavailable, err.Error()
-	}
-	return history.Info, http.StatusInternalServerError, err.Error()
 }
 
-// simDo runs a command, notes its log index in o, and returns its result.
-func simDo[R any](ctx context.Context, n *Node, o *history.Operation, c raftfsm.Command, bodies ...[]byte) (R, error) {
+func simFailAll(entries []history.Operation, err error) []history.Operation {
+	for i := range entries {
+		simFail(&entries[i], err)
+	}
+	return entries
+}
+
+// simDo runs a command, notes its log index in the entries, and returns its result.
+func simDo[R any](ctx context.Context, n *Node, entries []history.Operation, c raftfsm.Command, bodies ...[]byte) (R, error) {
 	outcome, err := n.Do(ctx, c, bodies...)
-	o.Index = outcome.Index
+	for i := range entries {
+		entries[i].Index = outcome.Index
+	}
 	result, _ := outcome.Result.(R)
 	return result, cmp.Or(err, outcome.Err)
 }
 
 // simCommand is the request of a command whose result is not needed.
 func simCommand(c raftfsm.Command) simRequest {
-	return func(ctx context.Context, n *Node, o *history.Operation) error {
-		_, err := simDo[any](ctx, n, o, c)
+	return func(ctx context.Context, n *Node, entries []history.Operation) error {
+		_, err := simDo[any](ctx, n, entries, c)
 		return err
 	}
 }
@@ -129,50 +152,92 @@ func (c *simClient) newMessageID() (id [16]byte) {
 
 func simUUID(id [16]byte) string { return sns.MessageID(id).String() }
 
-// simSequence is the SequenceNumber that clients see: standard queues have none.
-func simSequence(queue string, number uint64) history.Sequence {
-	if !sqs.IsFIFO(queue) {
+// simSequence is a SequenceNumber in the format of a topic. Standard queues and topics have none.
+func simSequence(name string, number uint64) history.Sequence {
+	if !sqs.IsFIFO(name) {
 		return ""
 	}
-	return history.Sequence(fmt.Sprint(number))
+	return history.Sequence(sns.SequenceText(number))
 }
 
-// send sends a new body. Only FIFO queues take a group and a deduplication ID.
-func (c *simClient) send(queue, group, dedupID string, delay time.Duration) history.Operation {
-	body := c.newBody()
-	content := sqs.Content{MessageID: c.newMessageID(), GroupID: group, DeduplicationID: dedupID, Body: []byte(body), BodyMD5: md5.Sum([]byte(body))}
-	command := sqs.SendMessageBatch{Queue: simQueueKey(queue), Entries: []sqs.SendEntry{
-		{MessageID: content.MessageID, Size: len(body), Delay: delay, GroupID: group, DeduplicationID: dedupID},
-	}}
-	o := history.Operation{Kind: history.Send, Queue: queue, Body: body, Delay: delay, Group: group, DedupID: dedupID}
-	o = c.record(o, func(ctx context.Context, n *Node, o *history.Operation) error {
-		result, err := simDo[sqs.SendMessageBatchResult](ctx, n, o, command, sqs.AppendContent(nil, &content))
-		if err != nil {
-			return err
+// simDraft is a message without its body.
+type simDraft struct {
+	group, dedupID string        // FIFO queues and topics only
+	delay          time.Duration // queues only
+	level          int           // topics only
+}
+
+// send sends the drafts with new bodies, and reports whether it knows that they are stored.
+func (c *simClient) send(queue string, drafts ...simDraft) bool {
+	command := sqs.SendMessageBatch{Queue: simQueueKey(queue)}
+	var entries []history.Operation
+	var contents [][]byte
+	for _, d := range drafts {
+		id, body := c.newMessageID(), c.newBody()
+		content := sqs.Content{MessageID: id, GroupID: d.group, DeduplicationID: d.dedupID, Body: []byte(body), BodyMD5: md5.Sum([]byte(body))}
+		contents = append(contents, sqs.AppendContent(nil, &content))
+		command.Entries = append(command.Entries, sqs.SendEntry{MessageID: id, Size: len(body), Delay: d.delay, GroupID: d.group, DeduplicationID: d.dedupID})
+		entries = append(entries, history.Operation{
+			Kind: history.Send, Queue: queue, Body: body, MD5: fmt.Sprintf("%x", content.BodyMD5), Delay: d.delay, Group: d.group, DedupID: d.dedupID,
+		})
+	}
+	return c.produce(entries, func(ctx context.Context, n *Node, entries []history.Operation) error {
+		result, err := simDo[sqs.SendMessageBatchResult](ctx, n, entries, command, contents...)
+		for i, sent := range result.Entries {
+			if sent.Err != nil {
+				simFail(&entries[i], sent.Err)
+			} else {
+				entries[i].MessageID, entries[i].Sequence = simUUID(sent.MessageID), simSequence(queue, sent.SequenceNumber)
+			}
 		}
-		sent := result.Entries[0]
-		if sent.Err != nil {
-			return sent.Err
-		}
-		o.MessageID, o.MD5, o.Sequence = simUUID(sent.MessageID), fmt.Sprintf("%x", content.BodyMD5), simSequence(queue, sent.SequenceNumber)
-		return nil
+		return err
 	})
-	c.load.identifiers.noteSend(o)
-	return o
+}
+
+// publish is send for a topic.
+func (c *simClient) publish(topic string, drafts ...simDraft) bool {
+	command := sns.PublishBatch{Topic: simTopicKey(topic), Single: len(drafts) == 1}
+	var entries []history.Operation
+	var contents [][]byte
+	for _, d := range drafts {
+		id, body := c.newMessageID(), c.newBody()
+		m := sns.Message{
+			ID: id, TopicARN: simARN("sns", topic), Text: []byte(body), GroupID: d.group, DeduplicationID: d.dedupID,
+			Attributes: []sns.MessageAttribute{{Name: "level", DataType: "Number", Value: fmt.Append(nil, d.level)}},
+		}
+		contents = append(contents, sns.AppendMessage(nil, &m))
+		command.Entries = append(command.Entries, sns.PublishEntry{MessageID: id, Size: sns.Size(m.Text, m.Attributes), GroupID: d.group, DeduplicationID: d.dedupID})
+		entries = append(entries, history.Operation{Kind: history.Publish, Topic: topic, Body: body, Level: d.level, Group: d.group, DedupID: d.dedupID})
+	}
+	return c.produce(entries, func(ctx context.Context, n *Node, entries []history.Operation) error {
+		result, err := simDo[sns.PublishBatchResult](ctx, n, entries, command, contents...)
+		for i, published := range result.Entries {
+			entries[i].MessageID, entries[i].Sequence = published.MessageID.String(), simSequence(topic, published.SequenceNumber)
+		}
+		return err
+	})
+}
+
+func (c *simClient) produce(entries []history.Operation, request simRequest) bool {
+	entries = c.record(request, entries...)
+	for _, o := range entries {
+		c.load.identifiers.noteSequence(cmp.Or(o.Queue, o.Topic), o.Sequence, o.MessageID)
+	}
+	return entries[0].Outcome == history.OK
 }
 
 // receive makes the Receive or Collect that o describes. The client keeps every handle for good.
 func (c *simClient) receive(o history.Operation) history.Operation {
-	command := sqs.ReceiveMessage{Queue: simQueueKey(o.Queue), MaxMessages: o.Max, VisibilityTimeout: o.Visibility, Short: o.Wait == 0}
+	command := sqs.ReceiveMessage{Queue: simQueueKey(o.Queue), MaxMessages: o.Max, VisibilityTimeout: o.Visibility, Short: o.Wait == 0, AttemptID: o.Attempt}
 	var received Delivery
-	o = c.record(o, func(ctx context.Context, n *Node, o *history.Operation) (err error) {
+	o = c.record(func(ctx context.Context, n *Node, entries []history.Operation) (err error) {
 		received, err = n.Receive(ctx, command, o.Wait, nil)
-		o.Index = received.Index
+		entries[0].Index = received.Index
 		for _, m := range received.Messages {
-			o.Messages = append(o.Messages, simDelivery(o.Queue, m))
+			entries[0].Messages = append(entries[0].Messages, simDelivery(o, m))
 		}
 		return err
-	})
+	}, o)[0]
 	for i, d := range o.Messages {
 		c.load.identifiers.noteDelivery(c.load, o, d, received.Messages[i].Receipt)
 		c.load.handles.add(simHandle{o.Queue, d.Handle})
@@ -181,64 +246,74 @@ func (c *simClient) receive(o history.Operation) history.Operation {
 }
 
 // simDelivery leaves the body of unreadable content empty, which the checkers report.
-func simDelivery(queue string, m Message) history.Delivery {
+func simDelivery(o history.Operation, m Message) history.Delivery {
 	content, _ := sqs.ParseContent(m.Content)
-	return history.Delivery{
+	d := history.Delivery{
 		MessageID: simUUID(content.MessageID), Handle: m.Handle, Count: m.ReceiveCount,
 		Body: string(content.Body), MD5: fmt.Sprintf("%x", content.BodyMD5), SentAt: int64(m.SentAt), FirstAt: int64(m.FirstReceivedAt),
-		Group: content.GroupID, DedupID: content.DeduplicationID, Sequence: simSequence(queue, m.SequenceNumber),
+		Group: content.GroupID, DedupID: content.DeduplicationID, Sequence: simSequence(o.Queue, m.SequenceNumber),
 	}
+	if sns.IsFIFO(o.Topic) {
+		var envelope struct{ MessageID, Message, SequenceNumber string }
+		_ = json.Unmarshal(content.Body, &envelope)
+		d.PublishID, d.Body, d.Sequence = envelope.MessageID, envelope.Message, history.Sequence(envelope.SequenceNumber)
+	}
+	return d
 }
 
-func (c *simClient) delete(queue, handle string) history.Operation {
-	return c.useHandle(history.Operation{Kind: history.Delete, Queue: queue, Handle: handle}, func(r sqs.Receipt) raftfsm.Command {
-		return sqs.DeleteMessageBatch{Queue: simQueueKey(queue), Receipts: []sqs.Receipt{r}}
+func (c *simClient) delete(queue string, handles ...string) {
+	c.useHandles(history.Operation{Kind: history.Delete, Queue: queue}, handles, func(receipts []sqs.Receipt) raftfsm.Command {
+		return sqs.DeleteMessageBatch{Queue: simQueueKey(queue), Receipts: receipts}
 	})
 }
 
-func (c *simClient) changeVisibility(queue, handle string, timeout time.Duration) history.Operation {
-	o := history.Operation{Kind: history.Change, Queue: queue, Handle: handle, Visibility: timeout}
-	return c.useHandle(o, func(r sqs.Receipt) raftfsm.Command {
-		return sqs.ChangeMessageVisibilityBatch{Queue: simQueueKey(queue), Entries: []sqs.VisibilityEntry{{Receipt: r, Timeout: timeout}}}
+func (c *simClient) changeVisibility(queue string, timeout time.Duration, handles ...string) {
+	c.useHandles(history.Operation{Kind: history.Change, Queue: queue, Visibility: timeout}, handles, func(receipts []sqs.Receipt) raftfsm.Command {
+		command := sqs.ChangeMessageVisibilityBatch{Queue: simQueueKey(queue)}
+		for _, r := range receipts {
+			command.Entries = append(command.Entries, sqs.VisibilityEntry{Receipt: r, Timeout: timeout})
+		}
+		return command
 	})
 }
 
-func (c *simClient) useHandle(o history.Operation, command func(sqs.Receipt) raftfsm.Command) history.Operation {
-	return c.record(o, func(ctx context.Context, n *Node, o *history.Operation) error {
+// useHandles does o with each handle, in batches of the size that the load allows.
+func (c *simClient) useHandles(o history.Operation, handles []string, command func([]sqs.Receipt) raftfsm.Command) {
+	request := func(ctx context.Context, n *Node, entries []history.Operation) error {
 		if err := n.AwaitFormed(ctx); err != nil {
 			return err
 		}
-		receipt, ok := n.ParseHandle(o.Handle)
-		if !ok {
-			return &sqs.Error{Code: sqs.ReceiptHandleIsInvalid}
+		var receipts []sqs.Receipt
+		for _, e := range entries {
+			receipt, ok := n.ParseHandle(e.Handle)
+			if !ok {
+				return &sqs.Error{Code: sqs.ReceiptHandleIsInvalid}
+			}
+			receipts = append(receipts, receipt)
 		}
-		result, err := simDo[sqs.BatchResult](ctx, n, o, command(receipt))
-		if err == nil && result.Errors[0] != nil {
-			return result.Errors[0]
+		result, err := simDo[sqs.BatchResult](ctx, n, entries, command(receipts))
+		for i, rejected := range result.Errors {
+			if rejected != nil {
+				simFail(&entries[i], rejected)
+			}
 		}
 		return err
-	})
+	}
+	for batch := range slices.Chunk(handles, c.load.batchSize) {
+		var entries []history.Operation
+		for _, o.Handle = range batch {
+			entries = append(entries, o)
+		}
+		c.record(request, entries...)
+	}
 }
 
 func (c *simClient) count(queue string) history.Operation {
-	return c.record(history.Operation{Kind: history.Count, Queue: queue}, func(ctx context.Context, n *Node, o *history.Operation) error {
-		result, err := simDo[sqs.GetQueueAttributesResult](ctx, n, o, sqs.GetQueueAttributes{Queue: simQueueKey(queue)})
-		o.Visible, o.InFlight, o.Delayed = result.Visible, result.InFlight, result.Delayed
+	return c.record(func(ctx context.Context, n *Node, entries []history.Operation) error {
+		result, err := simDo[sqs.GetQueueAttributesResult](ctx, n, entries, sqs.GetQueueAttributes{Queue: simQueueKey(queue)})
+		entries[0].Visible, entries[0].InFlight, entries[0].Delayed = result.Visible, result.InFlight, result.Delayed
 		return err
-	})
-}
-
-func (c *simClient) publish(topic string) {
-	body, key := c.newBody(), simTopicKey(topic)
-	m := sns.Message{ID: c.newMessageID(), TopicARN: simARN("sns", topic), Text: []byte(body)}
-	command := sns.PublishBatch{Topic: key, Entries: []sns.PublishEntry{{MessageID: m.ID, Size: len(body)}}, Single: true}
-	c.record(history.Operation{Kind: history.Publish, Topic: topic, Body: body}, func(ctx context.Context, n *Node, o *history.Operation) error {
-		result, err := simDo[sns.PublishBatchResult](ctx, n, o, command, sns.AppendMessage(nil, &m))
-		if err == nil {
-			o.MessageID = result.Entries[0].MessageID.String()
-		}
-		return err
-	})
+	}, history.Operation{Kind: history.Count, Queue: queue})[0]
 }
 
 func simARN(service, name string) string {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 
@@ -33,13 +34,9 @@ func (s *simIdentifiers) err() error {
 	return s.reused
 }
 
-func (s *simIdentifiers) noteSend(o history.Operation) {
-	s.noteSequence(o.Queue, o.Sequence, o.MessageID)
-}
-
-func (s *simIdentifiers) noteSequence(queue string, sequence history.Sequence, messageID string) {
+func (s *simIdentifiers) noteSequence(queueOrTopic string, sequence history.Sequence, messageID string) {
 	if sequence != "" {
-		s.note(fmt.Sprintf("SequenceNumber %s of queue %s", sequence, queue), "message "+messageID)
+		s.note(fmt.Sprintf("SequenceNumber %s of %s", sequence, queueOrTopic), "message "+messageID)
 	}
 }
 
@@ -48,10 +45,11 @@ func (s *simIdentifiers) noteDelivery(l *simLoad, o history.Operation, d history
 	name, _ := history.ParseBody(d.Body) // the checkers report a corrupt body
 	body := fmt.Sprintf("body %s.%d.%d", name.Run, name.Process, name.Counter)
 	s.note(fmt.Sprintf("receipt %d/%d of queue %s", r.Incarnation, r.Sequence, o.Queue), body)
-	s.noteSequence(o.Queue, d.Sequence, d.MessageID)
 	// The exception in docs/backup.md: a topic's copy that a recovery found in an uncommitted
-	// entry may have the MessageId of a lost message.
-	if inheritedCopy := o.Kind == history.Collect && name.Run != l.name; !l.recovered || !inheritedCopy {
-		s.note("MessageId "+d.MessageID, body)
+	// entry may have the MessageId, and the topic's SequenceNumber, of a lost message.
+	if l.recovered && o.Kind == history.Collect && name.Run != l.name {
+		return
 	}
+	s.note("MessageId "+d.MessageID, body)
+	s.noteSequence(cmp.Or(o.Topic, o.Queue), d.Sequence, cmp.Or(d.PublishID, d.MessageID))
 }

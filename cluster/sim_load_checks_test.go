@@ -24,7 +24,7 @@ func startSimLoad(t *testing.T, name string, identifiers *simIdentifiers) *simLo
 	config := bubbleConfig()
 	config.callEndpoint = l.callEndpoint
 	n = start(t, config)
-	if err := l.setUp(); err != nil {
+	if _, err := l.setUp(); err != nil {
 		t.Fatal(err)
 	}
 	return l
@@ -50,6 +50,7 @@ func TestSimWorkloadsCoverEveryFeature(t *testing.T) {
 		l := startSimLoad(t, "origin", newSimIdentifiers())
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 		defer cancel()
+		l.batchSize, l.attemptIDs = 3, true
 		l.play(ctx, slices.Concat(simRoleSets...), 25*time.Millisecond)
 		l.drain()
 		report := l.check(l.recorder.Operations())
@@ -59,6 +60,7 @@ func TestSimWorkloadsCoverEveryFeature(t *testing.T) {
 		for _, counter := range []string{
 			checker.Redeliveries, checker.VisibilityChanges, checker.DelayedMessages, checker.InOrder, checker.Duplicates,
 			checker.DeadLetters, checker.CopiesInQueues, checker.PostsRetried, checker.RetriesUsedUp,
+			checker.FilteredOut, checker.TopicInOrder, checker.TopicDuplicates,
 		} {
 			if report.Counters[counter] == 0 {
 				t.Errorf("got no %s", counter)
@@ -70,11 +72,21 @@ func TestSimWorkloadsCoverEveryFeature(t *testing.T) {
 func TestSimReportsLostMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := startSimLoad(t, "origin", newSimIdentifiers())
-		l.newClient().send("standard", "", "", 0)
+		l.newClient().send("standard", simDraft{})
 		do(t, l.nodes()[0], sqs.PurgeQueue{Queue: simQueueKey("standard")}) // not in the history
 		l.drain()
 		if got := l.check(l.recorder.Operations()).Broken(); !slices.Equal(got, []string{"P1-loss"}) {
 			t.Errorf("got violations of %q, want P1-loss", got)
+		}
+	})
+}
+
+func TestSimReportsRejectedSend(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := startSimLoad(t, "origin", newSimIdentifiers())
+		l.newClient().send("ordered.fifo", simDraft{}) // without a group
+		if got := l.check(l.recorder.Operations()).Broken(); !slices.Equal(got, []string{"rejection"}) {
+			t.Errorf("got violations of %q, want a rejection", got)
 		}
 	})
 }
@@ -96,7 +108,7 @@ func TestSimReportsIncompleteBackup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := startSimLoad(t, "origin", newSimIdentifiers())
 		stale := backUpSimLoad(t, l)
-		l.newClient().send("standard", "", "", 0)
+		l.newClient().send("standard", simDraft{})
 		stale.inherited = backUpSimLoad(t, l).inherited
 		if err := newSimRestores(l).restore(t.Context(), stale); err == nil || !strings.Contains(err.Error(), "P1-loss") {
 			t.Errorf("got %v, want a violation of P1-loss", err)
@@ -110,7 +122,7 @@ func TestSimReportsReusedIdentifiers(t *testing.T) {
 		identifiers := newSimIdentifiers()
 		for _, name := range []string{"first", "second"} {
 			l := startSimLoad(t, name, identifiers)
-			l.newClient().send("standard", "", "", 0)
+			l.newClient().send("standard", simDraft{})
 			l.drain()
 		}
 		if err := identifiers.err(); err == nil || !strings.Contains(err.Error(), "receipt") {

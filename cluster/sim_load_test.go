@@ -3,9 +3,11 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"hash/crc32"
 	"io"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -14,6 +16,7 @@ import (
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 )
 
 // simLoad is the clients of one simulated cluster, and their history. Call setUp, run, drain and
@@ -26,13 +29,19 @@ type simLoad struct {
 	recorder    *history.Recorder
 	handles     simHandles
 	processes   atomic.Int64
-	setUpIndex  uint64 // the log index from which all queues and topics exist
-	recovered   bool   // its cluster was recovered from the disk of one member
-	skewed      bool   // wall clocks have been wrong
+	collecting  atomic.Bool // a client is receiving the copies of the FIFO topic
+	batchSize   int         // the most entries of a request
+	attemptIDs  bool        // receives from FIFO queues have a ReceiveRequestAttemptId
+	recovered   bool        // its cluster was recovered from the disk of one member
+	skewed      bool        // wall clocks have been wrong
 }
 
 func newSimLoad(name string, seed uint64, nodes func() []*Node, identifiers *simIdentifiers) *simLoad {
-	return &simLoad{name: name, seed: seed, nodes: nodes, identifiers: identifiers, recorder: history.NewRecorder(io.Discard)}
+	r := simLoadRandom(seed, "options", 0)
+	return &simLoad{
+		name: name, seed: seed, nodes: nodes, identifiers: identifiers, recorder: history.NewRecorder(io.Discard),
+		batchSize: oneOf(r, 1, 3), attemptIDs: oneOf(r, false, true),
+	}
 }
 
 // simLoadRandom returns the random numbers that a seed has for one purpose.
@@ -56,10 +65,10 @@ func simRetry(step func() bool) bool {
 	return false
 }
 
-func (l *simLoad) setUp() (err error) {
-	l.setUpIndex, err = l.newClient().createResources()
-	l.recordSubscriptions()
-	return err
+// setUp returns the log index from which all queues and topics exist.
+func (l *simLoad) setUp() (index uint64, err error) {
+	defer l.recordSubscriptions()
+	return l.newClient().createResources()
 }
 
 // run runs the workloads that the seed picks until ctx is done, and waits for their last requests.
@@ -71,7 +80,8 @@ func (l *simLoad) run(ctx context.Context) {
 	for _, i := range picked {
 		roles = append(roles, simRoleSets[i]...)
 	}
-	l.play(ctx, roles, oneOf(random, 50*time.Millisecond, 100*time.Millisecond))
+	interval := oneOf(random, 50*time.Millisecond, 100*time.Millisecond)
+	l.play(ctx, roles, interval*time.Duration(1+l.batchSize)/2) // as many messages with batches as without
 }
 
 // play starts a new client in a random role, at the given mean interval. Clients that hang on an
@@ -90,7 +100,7 @@ func (l *simLoad) play(ctx context.Context, roles []simRole, interval time.Durat
 func (l *simLoad) drain() {
 	c := l.newClient()
 	c.phase = history.Drain
-	simRetry(func() bool { return c.call(history.Operation{}, simNoPendingDeliveries).Outcome == history.OK })
+	c.retry(simNoPendingDeliveries)
 	for _, s := range simSubscribers {
 		c.empty(s.collect())
 	}
@@ -99,7 +109,7 @@ func (l *simLoad) drain() {
 	}
 }
 
-func simNoPendingDeliveries(ctx context.Context, n *Node, _ *history.Operation) (err error) {
+func simNoPendingDeliveries(ctx context.Context, n *Node, _ []history.Operation) (err error) {
 	if err := n.CatchUp(ctx); err != nil {
 		return err
 	}
@@ -122,15 +132,35 @@ func (c *simClient) empty(receive history.Operation) {
 	})
 }
 
-// simTimedProperties assume that no timeout expires early. Wrong wall clocks can cause that, at a
-// cold start or on a majority of the nodes (docs/guarantees.md).
-var simTimedProperties = []string{"P4-lease", "P5-handle", "P8-order", "P9-dedup", "P10-delay", "P11-delete", "P13-move", "P14-retry"}
+// simAssumesTimeouts reports whether a violation may be explained by a timeout that expired early.
+// Wrong wall clocks can cause that, at a cold start or on a majority of the nodes (docs/guarantees.md).
+func simAssumesTimeouts(v checker.Violation) bool {
+	movesOn := simCheckerOptions().Queues[v.Queue].MovesTo != ""
+	switch v.Property {
+	case "P4-lease", "P8-order", "P9-dedup", "P10-delay", "P13-move", "P14-retry", "P15-dedup":
+		return true
+	case "P5-handle":
+		return movesOn || sqs.IsFIFO(v.Queue)
+	case "P11-delete":
+		return movesOn
+	}
+	return false
+}
 
+// check runs the harness's checkers. They get no samples or logs of nodes, and so do not judge
+// recovery time, agreement, cluster time or the schedule of retries.
 func (l *simLoad) check(operations []history.Operation) checker.Report {
 	report := checker.Check(operations, simCheckerOptions())
-	report.Violations = slices.DeleteFunc(report.Violations, func(v checker.Violation) bool {
-		return l.skewed && slices.Contains(simTimedProperties, v.Property)
-	})
+	if l.skewed {
+		report.Violations = slices.DeleteFunc(report.Violations, simAssumesTimeouts)
+	}
+	// The checkers accept any rejection, but here only a receipt handle can be invalid.
+	for _, o := range operations {
+		if o.Status == http.StatusBadRequest && (o.Handle == "" || o.Error == string(sqs.InternalFailure)) {
+			text := fmt.Sprintf("a valid %s for %s%s was rejected with %s at %v", o.Kind, o.Queue, o.Topic, o.Error, o.Call)
+			report.Violations = append(report.Violations, checker.Violation{Property: "rejection", Text: text})
+		}
+	}
 	return report
 }
 

@@ -126,6 +126,9 @@ func (w *simWorld) injectFaults(r *rand.Rand) {
 func (w *simWorld) event(p *simProcess, name string) {
 	w.reach(name)
 	w.tracef("%s: %s", p.name, name)
+	if name == "log truncated" {
+		w.clients.copyDisk(p.simMember, true)
+	}
 	if w.storm == nil {
 		return
 	}

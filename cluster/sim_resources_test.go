@@ -32,15 +32,21 @@ var simQueues = []simQueue{
 }
 
 var simTopics = map[string]checker.Topic{
-	"fanout": {},
-	"posts":  {Endpoints: true, Retries: 3, RetryDelay: time.Second},
+	"fanout":      {},
+	"events.fifo": {DedupWindow: 5 * time.Minute},
+	"posts":       {Endpoints: true, Retries: 3, RetryDelay: time.Second},
 }
 
 // simSubscriber is a subscription, and the queue of the same name that gets its messages or, for
 // an endpoint, its dead letters.
-type simSubscriber struct{ topic, name string }
+type simSubscriber struct {
+	topic, name string
+	fromLevel   int // of its filter policy; 0: it has none
+}
 
-var simSubscribers = []simSubscriber{{"fanout", "copies-1"}, {"fanout", "copies-2"}, {"posts", "endpoint"}}
+var simSubscribers = []simSubscriber{
+	{"fanout", "copies", 0}, {"fanout", "filtered", 5}, {"posts", "endpoint", 0}, {"events.fifo", "copies.fifo", 0},
+}
 
 const simEndpointURL = "http://127.0.0.1/"
 
@@ -69,8 +75,8 @@ func (c *simClient) createResources() (index uint64, err error) {
 		commands = append(commands, s.create(byte(i+1))...)
 	}
 	for _, command := range commands {
-		var o history.Operation
-		if !simRetry(func() bool { o = c.call(history.Operation{}, simCommand(command)); return o.Outcome == history.OK }) {
+		o := c.retry(simCommand(command))
+		if o.Outcome != history.OK {
 			return 0, fmt.Errorf("%T: %s", command, o.Error)
 		}
 		index = o.Index
@@ -81,7 +87,7 @@ func (c *simClient) createResources() (index uint64, err error) {
 // recordSubscriptions begins a history with the subscriptions that exist.
 func (l *simLoad) recordSubscriptions() {
 	for _, s := range simSubscribers {
-		o := history.Operation{Kind: history.Subscribe, Topic: s.topic, Subscription: s.name, Filter: history.Filter{To: history.TopLevel}}
+		o := history.Operation{Kind: history.Subscribe, Topic: s.topic, Subscription: s.name, Filter: history.Filter{From: s.fromLevel, To: history.TopLevel}}
 		o = l.recorder.Invoke(o)[0]
 		o.Outcome = history.OK
 		l.recorder.Complete(o)
@@ -103,13 +109,21 @@ func (q simQueue) create() raftfsm.Command {
 	return c
 }
 
-// create uses raw delivery, which needs no signature for each message.
+// create uses raw delivery, which needs no signature for each message. A FIFO topic signs nothing,
+// and shows its sequence numbers only in the envelope.
 func (s simSubscriber) create(number byte) []raftfsm.Command {
-	topic, settings := simTopicKey(s.topic), simTopics[s.topic]
-	commands := []raftfsm.Command{sqs.CreateQueue{Queue: simQueueKey(s.name)}, sns.CreateTopic{Topic: topic}}
+	topic, settings, fifo := simTopicKey(s.topic), simTopics[s.topic], sns.IsFIFO(s.topic)
+	createTopic := sns.CreateTopic{Topic: topic}
+	if fifo {
+		createTopic.Attributes = []sns.Attribute{{Name: sns.FifoTopic, Value: "true"}}
+	}
+	commands := []raftfsm.Command{simQueue{s.name, checker.Queue{FIFO: fifo}}.create(), createTopic}
 	c := sns.Subscribe{
 		Topic: topic, Subscription: sns.SubscriptionID{number}, Token: sns.Token{number}, Owner: simAccount,
-		Protocol: sns.SQS, Endpoint: simARN("sqs", s.name), Attributes: []sns.Attribute{{Name: sns.RawMessageDelivery, Value: "true"}},
+		Protocol: sns.SQS, Endpoint: simARN("sqs", s.name), Attributes: []sns.Attribute{{Name: sns.RawMessageDelivery, Value: fmt.Sprint(!fifo)}},
+	}
+	if s.fromLevel > 0 {
+		c.Attributes = append(c.Attributes, sns.Attribute{Name: sns.FilterPolicyAttribute, Value: fmt.Sprintf(`{"level":[{"numeric":[">=",%d]}]}`, s.fromLevel)})
 	}
 	if !settings.Endpoints {
 		return append(commands, c)

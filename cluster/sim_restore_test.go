@@ -8,11 +8,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/delivery"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
@@ -42,12 +45,21 @@ func (l *simLoad) backUp(ctx context.Context, n *Node) (simBackup, error) {
 
 // simSurvivor is the disk of the one member that is left, and what the clients know of its contents.
 type simSurvivor struct {
-	disk      *simDisk
-	inherited []history.Operation
+	disk        *simDisk
+	overwritten bool // the majority has replaced the end of its log
+	inherited   []history.Operation
 }
 
 // unconfirmed is the number of entries that the member does not know to be committed.
 func (s simSurvivor) unconfirmed() int { return max(0, int(s.disk.last())-int(s.disk.mark.Index)) }
+
+// harderThan reports whether a recovery from s has more to get wrong than one from other.
+func (s simSurvivor) harderThan(other simSurvivor) bool {
+	if s.overwritten != other.overwritten {
+		return s.overwritten
+	}
+	return s.unconfirmed() > other.unconfirmed()
+}
 
 // simRestores restores and recovers a simulated cluster with the real code, in temporary
 // directories. Each result runs as a single node next to the original cluster, so all that the
@@ -104,25 +116,78 @@ func (r *simRestores) runNewCluster(
 		return err
 	}
 	defer os.RemoveAll(temporary)
+	single := &simSingleNode{load: l, dir: filepath.Join(temporary, "data")}
+	made, err := fill(single.dir, filepath.Join(temporary, "scratch"))
+	if err != nil {
+		return err
+	}
+	single.name, l.nodes = made.Identity.Name, single.nodes
+	if err := single.start(ctx); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, single.close()) }()
+	if _, err := single.node.Load().ResumeAll(ctx); err != nil {
+		return err
+	}
+	if simLoadRandom(l.seed, l.name+" crash", 0).IntN(2) == 0 {
+		if err := single.crashAndRestart(ctx); err != nil {
+			return err
+		}
+	}
+	return errors.Join(l.checkInherited(inherited, offset), r.checkNewMessages(ctx, single), l.identifiers.err())
+}
+
+// simSingleNode is a cluster of one node with a real data directory.
+type simSingleNode struct {
+	load      *simLoad
+	name, dir string
+	node      atomic.Pointer[Node] // nil while it is down
+}
+
+func (s *simSingleNode) nodes() []*Node {
+	if n := s.node.Load(); n != nil {
+		return []*Node{n}
+	}
+	return nil
+}
+
+func (s *simSingleNode) start(ctx context.Context) error {
 	config := bubbleConfig()
-	config.InMemory, config.DataDir, config.DiskReserve, config.callEndpoint = nil, filepath.Join(temporary, "data"), 1, l.callEndpoint
-	made, err := fill(config.DataDir, filepath.Join(temporary, "scratch"))
-	if err != nil {
-		return err
+	config.NodeName, config.InMemory, config.DataDir, config.DiskReserve = s.name, nil, s.dir, 1
+	config.callEndpoint = func(ctx context.Context, r delivery.Request) delivery.Result {
+		if s.node.Load() == nil { // after a crash, it may deliver what the copy of its directory lacks
+			return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
+		}
+		return s.load.callEndpoint(ctx, r)
 	}
-	config.NodeName = made.Identity.Name
 	n, err := Start(ctx, config)
-	if err != nil {
+	s.node.Store(n)
+	return err
+}
+
+func (s *simSingleNode) close() error {
+	if n := s.node.Swap(nil); n != nil {
+		return n.Close()
+	}
+	return nil
+}
+
+// crashAndRestart continues on a copy of the directory, which has nothing that a shutdown writes.
+func (s *simSingleNode) crashAndRestart(ctx context.Context) error {
+	defer s.load.recorder.StartFault("kill", []string{s.name}, "crash and restart")()
+	synctest.Wait() // no write is in progress, and time stands still until the copy is complete
+	from := s.dir
+	s.dir += "+"
+	if err := errors.Join(os.CopyFS(s.dir, os.DirFS(from)), s.close()); err != nil {
 		return err
 	}
-	l.nodes = func() []*Node { return []*Node{n} }
-	_, err = n.ResumeAll(ctx)
-	return errors.Join(err, l.checkInherited(inherited, offset), r.checkNewMessages(ctx, l), l.identifiers.err(), n.Close())
+	return s.start(ctx)
 }
 
 // inherited returns what the history says about the queues of a new cluster that has its log up
 // to index, and perhaps further. The outcome of every later operation becomes unknown. So does the
-// send of a message that one of them received, since its handle may have deleted it.
+// send of a message that one of them received, since its handle may have deleted it, and every
+// failure, since an earlier try of the request may succeed in an entry that was never committed.
 func (l *simLoad) inherited(index uint64) []history.Operation {
 	operations := l.recorder.Operations()
 	receivedLater := map[string]bool{}
@@ -134,17 +199,16 @@ func (l *simLoad) inherited(index uint64) []history.Operation {
 		}
 	}
 	for i := range operations {
-		if o := &operations[i]; o.Index > index || o.Kind == history.Send && receivedLater[o.MessageID] {
-			o.Outcome, o.Return, o.Messages = history.Info, history.Never, nil
+		o := &operations[i]
+		if o.Index > index || o.Outcome == history.Fail || o.Kind == history.Send && receivedLater[o.MessageID] {
+			o.Outcome, o.Return, o.Status, o.Messages = history.Info, history.Never, 0, nil
 		}
 	}
-	return slices.DeleteFunc(operations, func(o history.Operation) bool {
-		return o.Outcome == history.Fail && o.Kind != history.Send
-	})
+	return operations
 }
 
 // simInheritedProperties hold across a restore. The others depend on the operations that it lost.
-var simInheritedProperties = []string{"P1-loss", "P2-phantom", "P3-copies", "P5-handle", "P11-delete"}
+var simInheritedProperties = []string{"P1-loss", "P2-phantom", "P3-copies", "P5-handle", "P11-delete", "rejection"}
 
 // checkInherited uses the newest receipt handles of the inherited history, and drains the queues.
 // It checks both as the continuation of that history, in which l began at offset.
@@ -157,10 +221,7 @@ func (l *simLoad) checkInherited(inherited []history.Operation, offset time.Dura
 			}
 		}
 	}
-	c := l.newClient()
-	for _, handle := range handles[max(0, len(handles)-3):] {
-		c.delete("standard", handle)
-	}
+	l.newClient().delete("standard", handles[max(0, len(handles)-3):]...)
 	l.drain()
 	operations := slices.Clone(inherited)
 	for _, o := range l.recorder.Operations() {
@@ -177,14 +238,22 @@ func (l *simLoad) checkInherited(inherited []history.Operation, offset time.Dura
 }
 
 // checkNewMessages runs the workloads on the drained cluster, with clients that still have the
-// handles of all other clusters. A handle that deletes a new message shows as a lost message.
-func (r *simRestores) checkNewMessages(ctx context.Context, l *simLoad) error {
+// handles of all other clusters. A handle that deletes a new message shows as a lost message. The
+// node crashes once meanwhile.
+func (r *simRestores) checkNewMessages(ctx context.Context, single *simSingleNode) error {
+	l := single.load
 	first := len(l.recorder.Operations())
 	l.handles.add(r.handles...)
 	l.recordSubscriptions()
-	ctx, cancel := context.WithTimeout(ctx, simRestoredFor)
+	restarted := make(chan error, 1)
+	crashAfter := between(simLoadRandom(l.seed, l.name+" crash", 1), 0, simRestoredFor)
+	time.AfterFunc(crashAfter, func() { restarted <- single.crashAndRestart(ctx) })
+	running, cancel := context.WithTimeout(ctx, simRestoredFor)
 	defer cancel()
-	l.run(ctx)
+	l.run(running)
+	if err := <-restarted; err != nil {
+		return err
+	}
 	l.drain()
 	r.handles = l.handles.all()
 	return simVerdict(l.check(l.recorder.Operations()[first:]))

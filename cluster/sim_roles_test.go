@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"holdfast.internal/jepsen/history"
+	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -16,11 +17,12 @@ type simRole func(*simClient)
 // simRoleSets are the workloads from which a seed picks.
 var simRoleSets = [][]simRole{
 	{simProducer("standard"), simProducer("standard"), simConsumer("standard", 7), simConsumer("standard", 7)},
-	{simFIFOProducer("ordered.fifo"), simConsumer("ordered.fifo", 7), simConsumer("ordered.fifo", 7)},
+	{simFIFOProducer((*simClient).send, "ordered.fifo"), simConsumer("ordered.fifo", 7), simConsumer("ordered.fifo", 7)},
 	{simProducer("failing"), simConsumer("failing", 2), simConsumer("dead", 9)},
-	{simFIFOProducer("failing.fifo"), simConsumer("failing.fifo", 2), simConsumer("dead.fifo", 9)},
+	{simFIFOProducer((*simClient).send, "failing.fifo"), simConsumer("failing.fifo", 2), simConsumer("dead.fifo", 9)},
 	{simPublisher("fanout"), simCollector("fanout")},
 	{simPublisher("posts"), simCollector("posts")},
+	{simFIFOProducer((*simClient).publish, "events.fifo"), simCollector("events.fifo")},
 }
 
 // seconds returns a random number of whole seconds, both bounds included.
@@ -28,22 +30,30 @@ func (c *simClient) seconds(least, most int) time.Duration {
 	return time.Duration(least+c.random.IntN(most-least+1)) * time.Second
 }
 
+// newDrafts returns the entries of one request.
+func (c *simClient) newDrafts() []simDraft {
+	return slices.Repeat([]simDraft{{delay: sqs.QueueDefault}}, 1+c.random.IntN(c.load.batchSize))
+}
+
 func simProducer(queue string) simRole {
 	return func(c *simClient) {
-		delay := sqs.QueueDefault
+		drafts := c.newDrafts()
 		if c.random.IntN(8) == 0 {
-			delay = c.seconds(1, 5)
+			drafts[0].delay = c.seconds(1, 5)
 		}
-		c.send(queue, "", "", delay)
+		c.send(queue, drafts...)
 	}
 }
 
-// simFIFOProducer repeats the deduplication ID after every failure, and after some successes.
-func simFIFOProducer(queue string) simRole {
+// simFIFOProducer repeats the deduplication IDs after every failure, and after some successes.
+func simFIFOProducer(send func(*simClient, string, ...simDraft) bool, queueOrTopic string) simRole {
 	return func(c *simClient) {
-		group, dedupID := fmt.Sprint("g", c.random.IntN(4)), fmt.Sprint(c.load.name, "-", c.process)
-		if c.send(queue, group, dedupID, sqs.QueueDefault).Outcome != history.OK || c.random.IntN(5) == 0 {
-			c.send(queue, group, dedupID, sqs.QueueDefault)
+		drafts := c.newDrafts()
+		for i := range drafts {
+			drafts[i].group, drafts[i].dedupID = fmt.Sprint("g", c.random.IntN(4)), fmt.Sprint(c.load.name, "-", c.process, "-", i)
+		}
+		if !send(c, queueOrTopic, drafts...) || c.random.IntN(5) == 0 {
+			send(c, queueOrTopic, drafts...)
 		}
 	}
 }
@@ -53,21 +63,45 @@ func simFIFOProducer(queue string) simRole {
 func simConsumer(queue string, deletes int) simRole {
 	return func(c *simClient) {
 		o := history.Operation{Kind: history.Receive, Queue: queue, Max: 1 + c.random.IntN(5), Visibility: c.seconds(1, 6), Wait: c.seconds(0, 3)}
-		for _, m := range c.receive(o).Messages {
+		if c.load.attemptIDs && sqs.IsFIFO(queue) {
+			o.Attempt, c.losesResponse = fmt.Sprint(c.load.name, "-", c.process), c.random.IntN(10) == 0
+		}
+		received := c.receive(o)
+		if received.Outcome != history.OK && o.Attempt != "" {
+			received = c.receive(o)
+		}
+		var done, postponed []string
+		for _, m := range received.Messages {
 			switch {
 			case c.random.IntN(10) < deletes:
-				c.delete(queue, m.Handle)
+				done = append(done, m.Handle)
 			case c.random.IntN(2) == 0:
-				c.changeVisibility(queue, m.Handle, c.seconds(0, 6))
+				postponed = append(postponed, m.Handle)
 			}
 		}
+		c.delete(queue, done...)
+		c.changeVisibility(queue, c.seconds(0, 6), postponed...)
 	}
 }
 
-func simPublisher(topic string) simRole { return func(c *simClient) { c.publish(topic) } }
+func simPublisher(topic string) simRole {
+	return func(c *simClient) {
+		drafts := c.newDrafts()
+		for i := range drafts {
+			drafts[i].level = c.random.IntN(10)
+		}
+		c.publish(topic, drafts...)
+	}
+}
 
 func simCollector(topic string) simRole {
 	return func(c *simClient) {
+		if sns.IsFIFO(topic) { // the check of its order needs one collector at a time
+			if c.load.collecting.Swap(true) {
+				return
+			}
+			defer c.load.collecting.Store(false)
+		}
 		for _, s := range simSubscribers {
 			if s.topic == topic {
 				c.consumeAll(s.collect())
@@ -84,9 +118,11 @@ func (s simSubscriber) collect() history.Operation {
 // consumeAll receives once, and deletes all that it gets.
 func (c *simClient) consumeAll(o history.Operation) {
 	o.Max, o.Visibility, o.Wait = 10, 3*time.Second, time.Second
+	var handles []string
 	for _, m := range c.receive(o).Messages {
-		c.delete(o.Queue, m.Handle)
+		handles = append(handles, m.Handle)
 	}
+	c.delete(o.Queue, handles...)
 }
 
 // useOldHandle is the role of a consumer that comes back late.
@@ -97,7 +133,7 @@ func (c *simClient) useOldHandle() {
 	}
 	h := handles[c.random.IntN(len(handles))]
 	if c.random.IntN(4) == 0 {
-		c.changeVisibility(h.queue, h.text, c.seconds(0, 3))
+		c.changeVisibility(h.queue, c.seconds(0, 3), h.text)
 	} else {
 		c.delete(h.queue, h.text)
 	}

@@ -16,8 +16,10 @@ type simClients struct {
 	*simLoad
 	w *simWorld
 
-	backups   []simBackup   // guarded by simWorld.mu
-	survivors []simSurvivor // likewise
+	// guarded by simWorld.mu
+	setUpIndex uint64 // the log index from which all queues and topics exist; 0 until then
+	backups    []simBackup
+	survivor   *simSurvivor // the hardest to recover from so far
 }
 
 func init() {
@@ -37,9 +39,11 @@ func newSimClients(w *simWorld) *simClients {
 // start starts the clients on a cluster that has just formed. They run until ctx is done. The
 // returned function is called after that, when all faults have ended; it checks the results.
 func (c *simClients) start(ctx context.Context) (check func()) {
-	if err := c.setUp(); err != nil {
+	index, err := c.setUp()
+	if err != nil {
 		c.w.failf("create queues and topics: %v", err)
 	}
+	c.w.locked(func() { c.setUpIndex = index })
 	endFaults := c.recorder.StartFault("simulated", nil, "all faults of the seed")
 	stopped := make(chan struct{})
 	go func() {
@@ -61,7 +65,10 @@ func (c *simClients) checkHistory() {
 	if err := errors.Join(simVerdict(report), c.identifiers.err()); err != nil {
 		c.w.failf("%v", err)
 	}
-	for _, counter := range []string{checker.UnknownOutcomes, checker.DeadLetters, checker.Duplicates, checker.CopiesInQueues, checker.RetriesUsedUp} {
+	for _, counter := range []string{
+		checker.UnknownOutcomes, checker.DeadLetters, checker.Duplicates, checker.CopiesInQueues, checker.RetriesUsedUp,
+		checker.FilteredOut, checker.TopicInOrder,
+	} {
 		if report.Counters[counter] > 0 {
 			c.w.reach("history with " + counter)
 		}
@@ -85,20 +92,25 @@ func (c *simClients) checkRestores() {
 		}
 		c.w.reach(state)
 	}
-	if len(c.backups) > 0 {
-		b := oneOf(r, c.backups...)
+	var backups []simBackup
+	var s *simSurvivor
+	c.w.locked(func() { backups, s = c.backups, c.survivor })
+	if len(backups) > 0 {
+		b := oneOf(r, backups...)
 		check("backup restored", restores.restore(ctx, b))
 		if r.IntN(3) == 0 {
 			check("backup restored again", restores.restore(ctx, b))
 		}
 	}
-	if len(c.survivors) > 0 {
-		s := slices.MaxFunc(c.survivors, func(a, b simSurvivor) int { return a.unconfirmed() - b.unconfirmed() })
+	if s != nil {
 		state := "recovered from one disk"
-		if s.unconfirmed() > 0 {
+		switch {
+		case s.overwritten:
+			state += " with entries that the majority has overwritten"
+		case s.unconfirmed() > 0:
 			state += " with entries not known to be committed"
 		}
-		check(state, restores.recoverFrom(ctx, s))
+		check(state, restores.recoverFrom(ctx, *s))
 	}
 }
 
@@ -112,16 +124,25 @@ func injectBackup(ctx context.Context, _ *rand.Rand, m *simMember) {
 	}
 }
 
-// injectSurvivor copies the member's disk as it would be if the process were killed now.
 func injectSurvivor(_ context.Context, _ *rand.Rand, m *simMember) {
-	m.w.locked(func() {
-		c, disk := m.w.clients, *m.disk
-		disk.log = slices.Concat(disk.log, disk.unsynced)
-		if m.process != nil {
-			disk.mark = m.process.stores.Committed.Mark()
-		}
-		if disk.mark.Index >= c.setUpIndex {
-			c.survivors = append(c.survivors, simSurvivor{&disk, c.inherited(disk.mark.Index)})
-		}
-	})
+	m.w.locked(func() { m.w.clients.copyDisk(m, false) })
+}
+
+// copyDisk copies the member's disk as it would be if the process were killed now. It is also called
+// before a leader overwrites entries: only those can give an identifier to another message than the
+// majority did, and a copy at a random time almost never has any. It requires mu.
+func (c *simClients) copyDisk(m *simMember, overwritten bool) {
+	disk := *m.disk
+	disk.log = slices.Concat(disk.log, disk.unsynced)
+	if m.process != nil {
+		disk.mark = m.process.stores.Committed.Mark()
+	}
+	if c.setUpIndex == 0 || disk.mark.Index < c.setUpIndex {
+		return
+	}
+	s := simSurvivor{disk: &disk, overwritten: overwritten}
+	if c.survivor == nil || s.harderThan(*c.survivor) {
+		s.inherited = c.inherited(disk.mark.Index)
+		c.survivor = &s
+	}
 }
