@@ -76,6 +76,7 @@ func (c *simClient) call(request simRequest, entries []history.Operation) []hist
 	}
 	response := slices.Clone(entries)
 	err := request(ctx, n, response)
+	c.load.pause(n)
 	if lost || ctx.Err() != nil || !slices.Contains(c.load.nodes(), n) {
 		err = errors.New("no response")
 	}

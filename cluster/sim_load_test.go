@@ -25,6 +25,7 @@ type simLoad struct {
 	name        string // in its bodies; letters and digits
 	seed        uint64
 	nodes       func() []*Node // those that are running; a crashed node leaves at once
+	pause       func(*Node)    // between the result of a request and its response
 	identifiers *simIdentifiers
 	recorder    *history.Recorder
 	handles     simHandles
@@ -39,7 +40,8 @@ type simLoad struct {
 func newSimLoad(name string, seed uint64, nodes func() []*Node, identifiers *simIdentifiers) *simLoad {
 	r := simLoadRandom(seed, "options", 0)
 	return &simLoad{
-		name: name, seed: seed, nodes: nodes, identifiers: identifiers, recorder: history.NewRecorder(io.Discard),
+		pause: func(*Node) {},
+		name:  name, seed: seed, nodes: nodes, identifiers: identifiers, recorder: history.NewRecorder(io.Discard),
 		batchSize: oneOf(r, 1, 3), attemptIDs: oneOf(r, false, true),
 	}
 }

@@ -60,3 +60,12 @@ func (f simFSM) ApplyBatch(entries []*raft.Log) []any {
 	f.p.pause()
 	return results
 }
+
+// pauseBeforeAnswer stands for the failpoint before-answer.
+func (w *simWorld) pauseBeforeAnswer(n *Node) {
+	for _, p := range w.running() {
+		if p.node == n {
+			p.pause()
+		}
+	}
+}

@@ -33,7 +33,9 @@ func newSimClients(w *simWorld) *simClients {
 		}
 		return list
 	}
-	return &simClients{w: w, simLoad: newSimLoad("origin", w.seed, nodes, newSimIdentifiers())}
+	load := newSimLoad("origin", w.seed, nodes, newSimIdentifiers())
+	load.pause = w.pauseBeforeAnswer
+	return &simClients{w: w, simLoad: load}
 }
 
 // start starts the clients on a cluster that has just formed. They run until ctx is done. The
