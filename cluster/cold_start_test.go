@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"holdfast.internal/raftfsm"
 )
 
 // A leader takes over behind the wall clocks. A restart of all nodes does not make that up.
@@ -49,4 +51,27 @@ func TestColdStartKeepsTheLag(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A single node inherits a lag from the cluster that it was restored from or was a member of.
+func TestSingleNodeKeepsAnInheritedLag(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		config := bubbleConfig()
+		n := start(t, config)
+		restart := func() {
+			stop(t, n)
+			time.Sleep(time.Second)
+			n = start(t, config)
+		}
+		if _, err := n.group.proposeOnce(t.Context(), raftfsm.NoteLag{Milliseconds: 300}, raftfsm.Origin{}, time.Second); err != nil {
+			t.Fatal(err)
+		}
+		restart()
+
+		before, began := n.Now(), time.Now()
+		restart()
+		if passed, want := n.Now().Sub(before), time.Since(began); (passed - want).Abs() > 10*time.Millisecond {
+			t.Errorf("%v of cluster time have passed in %v", passed, want)
+		}
+	})
 }

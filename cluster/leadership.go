@@ -29,11 +29,11 @@ func (g *group) lead(ctx context.Context) error {
 }
 
 // noteLag commits the lag of this leader's clock, unless it is the one that was noted. A
-// node that is alone takes over from nobody, and gathers none.
+// node that is alone takes over from nobody and gathers none, but may have inherited one.
 func (g *group) noteLag(ctx context.Context) error {
 	var lag, noted time.Duration
 	g.machine.View(func(v raftfsm.View) { noted = v.Lag() })
-	if g.ask != nil {
+	if g.ask != nil || noted > 0 {
 		lag = g.clock.Lag()
 	}
 	note := raftfsm.NoteLag{Milliseconds: uint32(lag.Milliseconds())}
