@@ -23,19 +23,18 @@ func thenQuorum(inject injector) injector {
 		if err := inject(in, ctx); err != nil {
 			return err
 		}
-		partner, err := in.healQuorum()
-		if err != nil {
+		partner, down := in.shuffledPeers()
+		if err := in.healAllBut(down); err != nil {
 			return err
 		}
 		return in.expectCommit(ctx, partner)
 	}
 }
 
-// healQuorum kills one of the target's peers, undoes the fault, and returns the other peer.
-func (in *injection) healQuorum() (partner *fault.Node, err error) {
-	partner, down := in.shuffledPeers()
+// healAllBut kills a node, and undoes the fault.
+func (in *injection) healAllBut(down *fault.Node) error {
 	in.note("%s stays down", in.Name(down))
-	return partner, errors.Join(down.Kill(), in.undo.unwind())
+	return errors.Join(down.Kill(), in.undo.unwind())
 }
 
 func (in *injection) shuffledPeers() (first, second *fault.Node) {
@@ -80,14 +79,12 @@ func awaitCommit(ctx context.Context, write func(context.Context) error) (err er
 }
 
 // stallAfterSnapshot has the target install a snapshot, and then store the next entries so slowly
-// that the leader's request times out. The third node is already down: with it the leader would
-// commit, and take a newer snapshot that hides a follower's failure to continue from this one.
+// that the leader's request times out. The other follower is killed as the stall ends. Any earlier,
+// the leader could lose its quorum, and a new one would not repeat the request.
 func (in *injection) stallAfterSnapshot(ctx context.Context) error {
 	const (
-		// latency gives time to freeze the disk before the next entries arrive. Much more would
-		// cost the leader its lease.
-		latency = 120 * time.Millisecond
-		stall   = 3500 * time.Millisecond
+		latency = 200 * time.Millisecond // time to freeze the disk before the next entries arrive
+		stall   = 4 * time.Second
 	)
 	if err := in.snapshotInstall(ctx); err != nil {
 		return err
@@ -96,32 +93,35 @@ func (in *injection) stallAfterSnapshot(ctx context.Context) error {
 	if !ok {
 		return fmt.Errorf("%w: %s did not report its status", errMissed, in.Name(in.target))
 	}
-	partner, err := in.healQuorum()
-	if err != nil {
-		return err
-	}
 	in.setPeerLinks(fault.Link{}, fault.Link{Delay: latency})
 	limited, cancel := context.WithTimeout(ctx, commitBound)
 	defer cancel()
-	installed := await(limited, func() bool {
+	err := await(limited, func() bool {
 		p, _ := positionOf(limited, in.target)
 		return p.snapshot > before.applied && p.applied >= p.snapshot
-	}) == nil
-	if installed {
-		if err := in.freezeDisk(); err != nil {
-			return err
-		}
-		if err := sleep(ctx, stall); err != nil {
-			return err
-		}
+	})
+	if err != nil {
+		return fmt.Errorf("%w: no snapshot was installed within %v", errMissed, commitBound)
 	}
-	if err := in.undo.unwind(); err != nil {
+	if err := in.freezeDisk(); err != nil {
 		return err
 	}
-	if err := in.expectCommit(ctx, partner); err != nil || installed {
+	in.setPeerLinks(fault.Link{}, fault.Link{})
+	if err := sleep(ctx, stall); err != nil {
 		return err
 	}
-	return fmt.Errorf("%w: no snapshot was installed within %v", errMissed, commitBound)
+	leader, err := in.leader(ctx, in.Others(in.target)...)
+	if err != nil {
+		return err
+	}
+	partner, down := in.shuffledPeers()
+	if down == leader {
+		partner, down = down, partner
+	}
+	if err := in.healAllBut(down); err != nil {
+		return err
+	}
+	return in.expectCommit(ctx, partner)
 }
 
 // changeMembersWhileDown replaces one of the target's peers by a spare node while the target is
