@@ -29,7 +29,8 @@ func (g *guard) knownVoter(candidate []byte) []byte {
 // Raft v1.8.0 records a leader but stays a candidate if it gets a snapshot of its own term, or an
 // append after TimeoutNow. Only followers forget a leader, so it would deny every vote from then on,
 // even if that leader is gone. A heartbeat without a sender clears the leader. Its term is the one
-// in which this node is a candidate and can no longer win, so it is harmless however late it comes.
+// in which this node is a candidate and can no longer win, so it never deposes a leader or raises a
+// term. If it comes late, a follower forgets a live leader until its next heartbeat, on which no lease depends.
 func (g *guard) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	if g.staleLeader() {
 		heartbeat := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: args.ProtocolVersion}, Term: args.Term - 1}
