@@ -243,6 +243,7 @@ SEEDS ?= 200
 REPEAT ?= 1
 .PHONY: sim
 sim: need-go
+	@[[ '$(SEED) $(SEEDS) $(REPEAT)' =~ ^(0|[1-9][0-9]*)(\ [1-9][0-9]*){2}$$ ]] || { echo 'SEED must be a whole number, and SEEDS and REPEAT at least 1.' >&2; exit 2; }
 	$(GO) test ./cluster -count=1 -timeout 0 -v -run '^TestSimulation$$' -sim.seed $(SEED) -sim.seeds $(SEEDS) -sim.repeat $(REPEAT) $(ARGS)
 
 ## harness: run the ci profile of holdfast jepsen with the faults that this user can inject (flags in ARGS)

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/hashicorp/raft"
@@ -32,6 +33,20 @@ type simVote struct {
 }
 
 func (d *simDisk) id() raft.ServerID { return raft.ServerID(d.identity.RaftID) }
+
+// String describes what is durable, with the log as ranges of entries that have the same term.
+func (d *simDisk) String() string {
+	text := fmt.Sprintf("term %d, vote for %q in term %d, snapshot at entry %d of term %d",
+		d.term, d.vote.candidate, d.vote.term, d.snapshot.Index, d.snapshot.Term)
+	first := 0
+	for i, e := range d.log {
+		if i == len(d.log)-1 || d.log[i+1].Term != e.Term {
+			text += fmt.Sprintf(", entries %d to %d of term %d", d.log[first].Index, e.Index, e.Term)
+			first = i + 1
+		}
+	}
+	return fmt.Sprintf("%s, %d unsynced entries", text, len(d.unsynced))
+}
 
 // entry returns a durable entry, or nil.
 func (d *simDisk) entry(index uint64) *raft.Log { return entryAt(d.log, index) }

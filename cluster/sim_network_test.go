@@ -170,7 +170,7 @@ func (c *simConn) send(b []byte) error {
 	case c.broken && c.in.cuts == 0 && isPast(c.inbox[len(c.inbox)-1].due):
 		return syscall.EPIPE
 	case c.out.loss > 0 && w.dice.Float64() < c.out.loss:
-		w.reach("write lost")
+		w.reach("connection broken by a lost packet")
 		stall := oneOf(w.dice, 0, simDelay(w.dice))
 		c.breakAfter(stall)
 		c.peer.breakAfter(stall)

@@ -33,7 +33,7 @@ type simPlan struct {
 
 // simEvents are the moments around which faults cluster.
 var simEvents = []string{
-	"term raised", "term skipped", "vote", "leader elected", "log truncated", "snapshot installed", "configuration created",
+	"term raised by 1", "term raised by more than 1", "vote", "leader elected", "log truncated", "snapshot installed", "configuration created",
 }
 
 func newSimPlan(r *rand.Rand) simPlan {
@@ -64,9 +64,14 @@ func (p simPlan) String() string {
 	for _, f := range p.faults {
 		faults = append(faults, f.name)
 	}
-	return fmt.Sprintf("%d nodes, version %d, snapshots every %d entries, %d retained, latency %v, sync %v, rare path pauses %v; every %v and on %v: %s",
-		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.latency, p.syncLatency, p.rarePathPauses,
-		p.gap, p.triggers, strings.Join(faults, ", "))
+	when := fmt.Sprint("every ", p.gap)
+	for _, event := range simEvents {
+		if probability := p.triggers[event]; probability > 0 {
+			when += fmt.Sprintf(", after %.0f%% of %q", 100*probability, event)
+		}
+	}
+	return fmt.Sprintf("%d nodes, state version %d, snapshots every %d entries, %d retained, latency %v, sync %v, rare path pauses %v\nfaults: %s\nwhen: %s",
+		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.latency, p.syncLatency, p.rarePathPauses, strings.Join(faults, ", "), when)
 }
 
 // simDelay returns a duration on one of the scales that matter: that of a message, of the election
@@ -122,10 +127,10 @@ func (w *simWorld) injectFaults(r *rand.Rand) {
 	w.tracef("faults end")
 }
 
-// event counts an event of simEvents, and may trigger faults. It requires mu.
-func (w *simWorld) event(p *simProcess, name string) {
+// event counts an event of simEvents, traces it with details, and may trigger faults. It requires mu.
+func (w *simWorld) event(p *simProcess, name, details string, args ...any) {
 	w.reach(name)
-	w.tracef("%s: %s", p.name, name)
+	w.tracef("%s: %s, %s", p.name, name, fmt.Sprintf(details, args...))
 	if name == "log truncated" {
 		w.clients.copyDisk(p.simMember, true)
 	}

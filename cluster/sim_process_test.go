@@ -154,7 +154,7 @@ func (p *simProcess) exit(code int, err error) {
 	switch {
 	case p.crashed():
 	case errors.Is(err, errSimDisk), code == ExitStall && p.stalled:
-		p.w.reach(fmt.Sprint("exit with code ", code))
+		p.w.reach(fmt.Sprintf("node exited after a disk fault (code %d)", code))
 		p.crash(false)
 	default:
 		p.w.failf("%s exits with code %d: %v", p.name, code, err)

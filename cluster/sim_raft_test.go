@@ -51,6 +51,14 @@ func newSimRaft(w *simWorld) *simRaft {
 	}
 }
 
+// failf adds the durable state of every disk to the trace, and reports a violation.
+func (r *simRaft) failf(format string, args ...any) {
+	for _, d := range r.disks {
+		r.w.tracef("disk of %s: %v", d.id(), d)
+	}
+	r.w.failf(format, args...)
+}
+
 func (r *simRaft) newDisk(name string) *simDisk {
 	_, id, _ := store.NewInMemory().Open(name, true)
 	d := &simDisk{identity: id}
@@ -90,11 +98,11 @@ func (r *simRaft) entryOn(d *simDisk, index uint64) *simEntry {
 func (r *simRaft) checkTerm(p *simProcess, term uint64) {
 	switch stored := p.disk.term; {
 	case term < stored:
-		r.w.failf("%s stores term %d after term %d", p.name, term, stored)
+		r.failf("%s stores term %d after term %d", p.name, term, stored)
 	case term > stored+1:
-		r.w.event(p, "term skipped")
+		r.w.event(p, "term raised by more than 1", "from %d to %d", stored, term)
 	case term > stored:
-		r.w.event(p, "term raised")
+		r.w.event(p, "term raised by 1", "to %d", term)
 	}
 }
 
@@ -103,13 +111,13 @@ func (r *simRaft) checkVote(p *simProcess, vote simVote) {
 		r.votes[vote.term] = map[raft.ServerID]string{}
 	}
 	if earlier, ok := r.votes[vote.term][p.disk.id()]; ok && earlier != vote.candidate {
-		r.w.failf("%s votes for %s and for %s in term %d", p.name, earlier, vote.candidate, vote.term)
+		r.failf("%s votes for %s and for %s in term %d", p.name, earlier, vote.candidate, vote.term)
 	}
 	if vote.term != p.disk.term {
-		r.w.failf("%s votes in term %d while it is in term %d", p.name, vote.term, p.disk.term)
+		r.failf("%s votes in term %d while it is in term %d", p.name, vote.term, p.disk.term)
 	}
 	r.votes[vote.term][p.disk.id()] = vote.candidate
-	r.w.event(p, "vote")
+	r.w.event(p, "vote", "for %s in term %d", vote.candidate, vote.term)
 }
 
 // checkAppend checks the Log Matching Property.
@@ -117,19 +125,19 @@ func (r *simRaft) checkAppend(p *simProcess, entries []*raft.Log) {
 	d, first := p.disk, entries[0].Index
 	previous := r.entryOn(d, first-1)
 	if first <= d.last() || previous == nil && first > max(1, d.snapshot.Index) {
-		r.w.failf("%s stores entry %d, but its log ends at %d and its snapshot at %d", p.name, first, d.last(), d.snapshot.Index)
+		r.failf("%s stores entry %d, but its log ends at %d and its snapshot at %d", p.name, first, d.last(), d.snapshot.Index)
 	}
 	for _, stored := range entries {
 		e := r.entries[simPosition{stored.Index, stored.Term}]
 		switch {
 		case stored.Term > d.term:
-			r.w.failf("%s stores an entry of term %d while it is in term %d", p.name, stored.Term, d.term)
+			r.failf("%s stores an entry of term %d while it is in term %d", p.name, stored.Term, d.term)
 		case e == nil:
 			e = r.create(p, stored, previous)
 		case e.Type != stored.Type || !bytes.Equal(e.Data, stored.Data) || !e.AppendedAt.Equal(stored.AppendedAt):
-			r.w.failf("%s stores a second entry with index %d and term %d", p.name, e.Index, e.Term)
+			r.failf("%s stores a second entry with index %d and term %d", p.name, e.Index, e.Term)
 		case e.previous != previous && e.Index > d.snapshot.Index:
-			r.w.failf("%s stores entry %d of term %d after a different entry than its leader did", p.name, e.Index, e.Term)
+			r.failf("%s stores entry %d of term %d after a different entry than its leader did", p.name, e.Index, e.Term)
 		}
 		previous = e
 	}
@@ -146,8 +154,7 @@ func (r *simRaft) create(p *simProcess, stored *raft.Log, previous *simEntry) *s
 	if e.Type == raft.LogConfiguration {
 		e.config, e.servers = e, raft.DecodeConfiguration(e.Data)
 		r.configs = append(r.configs, e)
-		r.w.tracef("%s: entry %d has the voters %v", p.name, e.Index, e.voters())
-		r.w.event(p, "configuration created")
+		r.w.event(p, "configuration created", "at entry %d with the voters %v", e.Index, e.voters())
 	}
 	return e
 }
@@ -157,13 +164,13 @@ func (r *simRaft) checkLeader(p *simProcess, e *simEntry) {
 	if leader := r.leaders[e.Term]; leader == p.disk {
 		return
 	} else if leader != nil {
-		r.w.failf("%s and %s both lead in term %d", leader.id(), p.disk.id(), e.Term)
+		r.failf("%s and %s both lead in term %d", leader.id(), p.disk.id(), e.Term)
 	}
 	r.leaders[e.Term] = p.disk
 	votes := r.votes[e.Term]
 	own, voted := votes[p.disk.id()]
 	if !voted || !e.hasMajority(func(id raft.ServerID) bool { return votes[id] == own }) {
-		r.w.failf("%s leads %v in term %d, but the stored votes are %v", p.name, e.voters(), e.Term, votes)
+		r.failf("%s leads %v in term %d, but the stored votes are %v", p.name, e.voters(), e.Term, votes)
 	}
 	base := e.previous
 	for base != nil && base.committedBy == 0 {
@@ -171,10 +178,10 @@ func (r *simRaft) checkLeader(p *simProcess, e *simEntry) {
 	}
 	for _, c := range r.committed {
 		if c.committedBy < e.Term && (base == nil || c.Index > base.Index) {
-			r.w.failf("%s leads in term %d without the committed entry %d", p.name, e.Term, c.Index)
+			r.failf("%s leads in term %d without the committed entry %d", p.name, e.Term, c.Index)
 		}
 	}
-	r.w.event(p, "leader elected")
+	r.w.event(p, "leader elected", "in term %d, at entry %d", e.Term, e.Index)
 }
 
 // checkDelete checks that a committed entry is deleted only if a snapshot covers it. A leader of an
@@ -182,28 +189,28 @@ func (r *simRaft) checkLeader(p *simProcess, e *simEntry) {
 func (r *simRaft) checkDelete(p *simProcess, from, to uint64) {
 	d := p.disk
 	if from > d.first && to < d.last() {
-		r.w.failf("%s deletes entries %d to %d from the middle of its log", p.name, from, to)
+		r.failf("%s deletes entries %d to %d from the middle of its log", p.name, from, to)
 	}
 	from, to = max(from, d.snapshot.Index+1, d.first), min(to, d.last())
 	for index := from; index <= to; index++ {
 		if e := r.entryOn(d, index); e.committedBy != 0 && e.committedBy <= d.term {
-			r.w.failf("%s deletes the committed entry %d", p.name, index)
+			r.failf("%s deletes the committed entry %d", p.name, index)
 		}
 	}
 	if from <= to {
-		r.w.event(p, "log truncated")
+		r.w.event(p, "log truncated", "from entry %d to %d", from, to)
 	}
 }
 
 func (r *simRaft) checkSnapshot(p *simProcess, meta raft.SnapshotMeta) {
 	e := r.commit(p, simPosition{meta.Index, meta.Term})
 	if !slices.Equal(meta.Configuration.Servers, e.config.servers.Servers) {
-		r.w.failf("%s has the members %v in its snapshot at %d, want %v", p.name, meta.Configuration, meta.Index, e.config.servers)
+		r.failf("%s has the members %v in its snapshot at %d, want %v", p.name, meta.Configuration, meta.Index, e.config.servers)
 	}
 	if r.entryOn(p.disk, e.Index) == e {
 		r.w.reach("snapshot taken")
 	} else {
-		r.w.event(p, "snapshot installed")
+		r.w.event(p, "snapshot installed", "at entry %d of term %d", meta.Index, meta.Term)
 	}
 }
 
@@ -215,7 +222,7 @@ func (r *simRaft) observe() {
 			if mark := p.stores.Committed.Mark(); mark.Index > 0 {
 				e := r.commit(p, simPosition{mark.Index, mark.Start.Term})
 				if !r.holds(m.disk, e) {
-					r.w.failf("%s has applied entry %d, which is not on its disk", p.name, e.Index)
+					r.failf("%s has applied entry %d, which is not on its disk", p.name, e.Index)
 				}
 			}
 		}
@@ -230,7 +237,7 @@ func (r *simRaft) holds(d *simDisk, e *simEntry) bool {
 func (r *simRaft) commit(p *simProcess, at simPosition) *simEntry {
 	e := r.entries[at]
 	if e == nil {
-		r.w.failf("%s commits entry %d of term %d, which no leader has created", p.name, at.index, at.term)
+		r.failf("%s commits entry %d of term %d, which no leader has created", p.name, at.index, at.term)
 	}
 	if e.committedBy != 0 {
 		return e
@@ -243,7 +250,7 @@ func (r *simRaft) commit(p *simProcess, at simPosition) *simEntry {
 	}
 	if len(r.committed) > 0 && base != r.lastCommitted() {
 		last := r.lastCommitted()
-		r.w.failf("%s commits entry %d of term %d, which conflicts with the committed entry %d of term %d",
+		r.failf("%s commits entry %d of term %d, which conflicts with the committed entry %d of term %d",
 			p.name, e.Index, e.Term, last.Index, last.Term)
 	}
 	slices.Reverse(path)
@@ -254,7 +261,7 @@ func (r *simRaft) commit(p *simProcess, at simPosition) *simEntry {
 	}
 	// The leader counts by its latest configuration, which may come after the entry.
 	if !slices.ContainsFunc(r.configs, func(c *simEntry) bool { return (c == e.config || c.Index > e.Index) && c.hasMajority(durable) }) {
-		r.w.failf("%s commits entry %d, which is not durable on a majority of %v", p.name, e.Index, e.voters())
+		r.failf("%s commits entry %d, which is not durable on a majority of %v", p.name, e.Index, e.voters())
 	}
 	return e
 }
@@ -274,7 +281,7 @@ func (r *simRaft) checkDigests() {
 		want := r.reference.FullDigest().Sum
 		for _, d := range r.digests[e.Index] {
 			if d.sum != want {
-				r.w.failf("the state of %s at entry %d differs from the result of the committed entries", d.member, e.Index)
+				r.failf("the state of %s at entry %d differs from the result of the committed entries", d.member, e.Index)
 			}
 			r.w.reach("state compared")
 		}

@@ -11,6 +11,7 @@ import (
 	legacyrand "math/rand"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -50,13 +51,18 @@ func TestSimulation(t *testing.T) {
 		return
 	}
 	count := *simSeeds
+	if count < 0 || *simRepeat < 1 {
+		t.Fatal("-sim.seeds must not be negative, and -sim.repeat must be at least 1")
+	}
 	if count == 0 {
 		count = testenv.Size(t, 32, 32, 500)
 		if raceEnabled {
 			count /= 16
 		}
 	}
-	summary := &simSummary{t: t, began: time.Now(), reached: map[string]int{}, seedsOf: map[string]int{}, maxima: map[string]int64{}}
+	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt)
+	defer stop()
+	summary := &simSummary{t: t, began: time.Now(), total: count, reached: map[string]int{}, seedsOf: map[string]int{}, maxima: map[string]int64{}}
 	seeds := make(chan uint64)
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
@@ -64,18 +70,23 @@ func TestSimulation(t *testing.T) {
 			for seed := range seeds {
 				var runs []simRun
 				for range *simRepeat {
-					runs = append(runs, runSeed(t.Context(), seed))
+					runs = append(runs, runSeed(ctx, seed))
 				}
-				summary.add(seed, runs)
+				if ctx.Err() == nil {
+					summary.add(seed, runs)
+				}
 			}
 		})
 	}
-	for i := 0; i < count && (*simFor == 0 || time.Since(summary.began) < *simFor && !t.Failed()); i++ {
+	for i := 0; i < count && ctx.Err() == nil && (*simFor == 0 || time.Since(summary.began) < *simFor && !t.Failed()); i++ {
 		seeds <- *simFirst + uint64(i)
 	}
 	close(seeds)
 	workers.Wait()
 	summary.print()
+	if ctx.Err() != nil {
+		t.Error("interrupted")
+	}
 }
 
 // simulate runs a seed in this process, and exits.
@@ -105,6 +116,7 @@ func runSeed(ctx context.Context, seed uint64) (run simRun) {
 	cmd.Env = append(os.Environ(), fmt.Sprint(simSeedVariable, "=", seed), "GOMAXPROCS=1", "GODEBUG=randseednop=0,asyncpreemptoff=1")
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) } // prints all stacks
 	cmd.WaitDelay = 10 * time.Second
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // an interrupt from the terminal is not a failure of the seed
 	var err error
 	run.trace, err = cmd.CombinedOutput()
 	_, result, _ := bytes.Cut(run.trace, []byte("\n"+simResultPrefix))
@@ -121,6 +133,7 @@ func runSeed(ctx context.Context, seed uint64) (run simRun) {
 type simSummary struct {
 	t     *testing.T
 	began time.Time
+	total int // seeds
 
 	mu                  sync.Mutex
 	reported            time.Duration // when progress was last shown
@@ -164,7 +177,8 @@ func (s *simSummary) add(seed uint64, runs []simRun) {
 
 func (s *simSummary) fail(seed uint64, failures []simRun, runs int) {
 	s.failed++
-	path, err := filepath.Abs(filepath.Join(*simTraces, fmt.Sprintf("seed-%d.log", seed)))
+	// A replay must not overwrite the trace, since it may fail in another way.
+	path, err := filepath.Abs(filepath.Join(*simTraces, fmt.Sprintf("seed-%d-%s.log", seed, time.Now().Format("20060102-150405"))))
 	if err = errors.Join(err, os.MkdirAll(*simTraces, 0o755), os.WriteFile(path, failures[0].trace, 0o644)); err != nil {
 		s.t.Errorf("keep the trace: %v", err)
 	}
@@ -173,11 +187,11 @@ func (s *simSummary) fail(seed uint64, failures []simRun, runs int) {
 }
 
 func (s *simSummary) printProgress() {
-	s.t.Logf("%d seeds, %d failed, %.2f virtual hours in %v", s.seeds, s.failed, s.virtual.Hours(), time.Since(s.began).Round(time.Second))
+	s.t.Logf("%d of %d seeds, %d failed, %.2f virtual hours in %v", s.seeds, s.total, s.failed, s.virtual.Hours(), time.Since(s.began).Round(time.Second))
 }
 
 func (s *simSummary) print() {
-	table := fmt.Sprintf("\n%9s %7s  state\n", "times", "runs")
+	table := fmt.Sprintf("states that were reached:\n%9s %7s  state\n", "in total", "in runs")
 	for _, state := range slices.Sorted(maps.Keys(s.reached)) {
 		table += fmt.Sprintf("%9d %7d  %s\n", s.reached[state], s.seedsOf[state], state)
 	}
