@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/ctxtime"
 )
 
 // confirmations finds out, for a leader that was asked something, whether it still led when the
@@ -137,7 +138,7 @@ func (g *gateway) askTerm(ctx context.Context, name string) uint64 {
 	}
 	term, _ := binary.Uvarint(answer)
 	if term != g.group.term.Load() {
-		sleep(ctx, retryEvery)
+		ctxtime.Sleep(ctx, retryEvery)
 	}
 	return term
 }

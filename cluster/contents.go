@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -88,7 +89,7 @@ func (n *Node) reload(ctx context.Context, queue sqs.QueueKey, o raftfsm.Outcome
 				return reloaded, nil
 			}
 		}
-		if !sleep(ctx, retryEvery) {
+		if !ctxtime.Sleep(ctx, retryEvery) {
 			return raftfsm.Outcome{}, ErrOutcomeUnknown
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/failpoint"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -130,7 +131,7 @@ func (g *gateway) keepSession(ctx context.Context) {
 			continue
 		}
 		g.log.Debug("cannot open session", "err", errors.Join(err, outcome.Err))
-		sleep(ctx, retryEvery)
+		ctxtime.Sleep(ctx, retryEvery)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -53,7 +54,7 @@ func (n *Node) finishJoining(ctx context.Context) {
 		return
 	}
 	for n.machine.AppliedIndex() < id.JoinedAt {
-		if !sleep(ctx, retryEvery) {
+		if !ctxtime.Sleep(ctx, retryEvery) {
 			return
 		}
 	}

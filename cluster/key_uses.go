@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -49,7 +50,7 @@ func (n *Node) NoteKeyUse(key *iam.Key, service string) { n.keyUses.note(key, se
 
 // reportKeyUses proposes what NoteKeyUse has recorded, until ctx is done.
 func (n *Node) reportKeyUses(ctx context.Context) {
-	for sleep(ctx, keyUseReportEvery) {
+	for ctxtime.Sleep(ctx, keyUseReportEvery) {
 		if changes := n.keyUses.news(n.Identities()); len(changes) > 0 {
 			_, _ = n.Do(ctx, iam.Update{Changes: changes}) // what has failed is still news next time
 		}

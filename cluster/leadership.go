@@ -12,6 +12,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -175,7 +176,7 @@ func (g *group) serve(ctx context.Context) {
 			return
 		}
 		g.log.Warn("cannot take over as leader", "err", err)
-		sleep(ctx, retryEvery)
+		ctxtime.Sleep(ctx, retryEvery)
 	}
 }
 

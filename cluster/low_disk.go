@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -26,10 +28,10 @@ type lowDiskHandOver struct {
 }
 
 func (h lowDiskHandOver) run(ctx context.Context) {
-	for wasLow := false; ctx.Err() == nil; sleep(ctx, lowDiskLook) {
+	for wasLow := false; ctx.Err() == nil; ctxtime.Sleep(ctx, lowDiskLook) {
 		low := h.group.leading.Load() && h.gauges.read().lowDisk
 		if low && wasLow && h.attempt() {
-			sleep(ctx, lowDiskPause)
+			ctxtime.Sleep(ctx, lowDiskPause)
 			low = false
 		}
 		wasLow = low

@@ -1,6 +1,10 @@
 package cluster
 
-import "context"
+import (
+	"context"
+
+	"holdfast.internal/internal/ctxtime"
+)
 
 // removeOldMasterKeys completes a rotation: master keys that have left the key file stop opening
 // the data directory. It waits until the node is ready and can decrypt the secrets. Otherwise a key
@@ -11,7 +15,7 @@ func (n *Node) removeOldMasterKeys(ctx context.Context) {
 		return
 	}
 	for len(n.unready()) > 0 || n.Keyring().Check(n.Identities()) != nil {
-		if !sleep(ctx, secretsCheckEvery) {
+		if !ctxtime.Sleep(ctx, secretsCheckEvery) {
 			return
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"regexp"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/ctxtime"
 )
 
 // MemberAction is what is to be done with a member.
@@ -153,7 +154,7 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 				return answer.Progress, nil
 			}
 		}
-		if !sleep(ctx, pingEvery) {
+		if !ctxtime.Sleep(ctx, pingEvery) {
 			return MemberProgress{}, fmt.Errorf("%w: a membership change needs a majority of %s", ErrNoLeader, n.members.roster().voters())
 		}
 	}

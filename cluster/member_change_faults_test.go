@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/internal/testenv"
 )
 
@@ -101,7 +102,7 @@ func (s *churn) disturbedStep(through int, change MemberChange) {
 	n, asked := s.list[through], make(chan struct{})
 	go func() {
 		defer close(asked)
-		for ; ctx.Err() == nil; sleep(ctx, 200*time.Millisecond) {
+		for ; ctx.Err() == nil; ctxtime.Sleep(ctx, 200*time.Millisecond) {
 			_, _ = n.ChangeMembers(ctx, change)
 		}
 	}()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -31,7 +32,7 @@ func (n *Node) read(ctx context.Context, c raftfsm.Command, timeout time.Duratio
 				return outcome, err
 			}
 		}
-		if g.coalescer.isClosed() || !sleep(ctx, retryEvery) {
+		if g.coalescer.isClosed() || !ctxtime.Sleep(ctx, retryEvery) {
 			break
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -244,7 +245,7 @@ func (r reconfiguration) rollCall(ctx context.Context, of roster, enough func(do
 			heard, _ := r.members.newest(s.Name)
 			return !answered.has(s) || !heard.Ready || heard.Draining
 		})
-		if enough(down) || !sleep(ctx, pingEvery) {
+		if enough(down) || !ctxtime.Sleep(ctx, pingEvery) {
 			break
 		}
 	}
@@ -322,7 +323,7 @@ func (n *Node) dueChange(members roster) (s seat, event string) {
 
 // completeChanges makes the changes that are due while this node leads, until ctx is done.
 func (n *Node) completeChanges(ctx context.Context) {
-	for ticks := time.Tick(pingEvery); awaitTick(ctx, ticks); {
+	for ticks := time.Tick(pingEvery); ctxtime.AwaitTick(ctx, ticks); {
 		if _, event := n.dueChange(n.members.roster()); event == "" || !n.group.leading.Load() {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -97,7 +98,7 @@ func (n *Node) takePart(ctx context.Context) {
 		loops.Go(func() { loop(ctx) })
 	}
 	for before := n.group.membership(); !n.group.isRemoved(); {
-		if !sleep(ctx, pingEvery) {
+		if !ctxtime.Sleep(ctx, pingEvery) {
 			return
 		}
 		now := n.group.membership()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -44,7 +45,7 @@ func (r *replayer) run(ctx context.Context) {
 	ticks := time.Tick(replayLook)
 	for ctx.Err() == nil {
 		if !r.round(ctx) {
-			awaitTick(ctx, ticks)
+			ctxtime.AwaitTick(ctx, ticks)
 		}
 	}
 }

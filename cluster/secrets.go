@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -99,7 +100,7 @@ func (n *Node) warnOfSecrets(ctx context.Context) {
 			}
 			said = problem
 		}
-		if !sleep(ctx, secretsCheckEvery) {
+		if !ctxtime.Sleep(ctx, secretsCheckEvery) {
 			return
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -55,7 +56,7 @@ func (m *simMember) started() (p *simProcess) {
 func injectCrash(ctx context.Context, r *rand.Rand, m *simMember) {
 	d := simOutage(r)
 	m.w.locked(func() { m.stop(d, r.IntN(2) == 0) })
-	sleep(ctx, d)
+	ctxtime.Sleep(ctx, d)
 }
 
 func injectCrashOfAll(ctx context.Context, r *rand.Rand, m *simMember) {
@@ -65,7 +66,7 @@ func injectCrashOfAll(ctx context.Context, r *rand.Rand, m *simMember) {
 			m.stop(between(r, 0, d), true)
 		}
 	})
-	sleep(ctx, d)
+	ctxtime.Sleep(ctx, d)
 }
 
 // injectCrashOfMinority leaves a bare majority, whose members may have been down until now.
@@ -114,7 +115,7 @@ func setTrap(ctx context.Context, r *rand.Rand, m *simMember, trap simTrap) {
 func injectPauses(ctx context.Context, r *rand.Rand, m *simMember) {
 	if p := m.started(); p != nil {
 		m.w.locked(func() { p.pauses = simPauses{oneOf(r, 0.02, 0.1, 0.5), simDelay(r)} })
-		sleep(ctx, simDelay(r))
+		ctxtime.Sleep(ctx, simDelay(r))
 		m.w.locked(func() { p.pauses = simPauses{} })
 	}
 }
@@ -135,7 +136,7 @@ func disturb(ctx context.Context, r *rand.Rand, m *simMember, probability float6
 			}
 		}
 	})
-	sleep(ctx, simOutage(r))
+	ctxtime.Sleep(ctx, simOutage(r))
 	w.locked(func() {
 		for _, link := range links {
 			end(link)
@@ -170,7 +171,7 @@ func injectClockSkew(ctx context.Context, r *rand.Rand, m *simMember) {
 	skew := between(r, -limit, limit)
 	m.w.tracef("%s: the clock steps by %v", m.name, skew)
 	m.skew.Add(int64(skew))
-	sleep(ctx, simOutage(r))
+	ctxtime.Sleep(ctx, simOutage(r))
 	m.skew.Add(-int64(skew))
 }
 

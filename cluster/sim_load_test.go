@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/raftfsm"
@@ -90,7 +91,7 @@ func (l *simLoad) run(ctx context.Context) {
 // isolated node therefore do not reduce the load on the others.
 func (l *simLoad) play(ctx context.Context, roles []simRole, interval time.Duration) {
 	var clients sync.WaitGroup
-	for r := simLoadRandom(l.seed, l.name, 0); sleep(ctx, time.Duration(r.ExpFloat64()*float64(interval))); {
+	for r := simLoadRandom(l.seed, l.name, 0); ctxtime.Sleep(ctx, time.Duration(r.ExpFloat64()*float64(interval))); {
 		role, c := oneOf(r, roles...), l.newClient()
 		clients.Go(func() { role(c) })
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 // simNetwork connects the peer ports with buffered streams, as TCP does: data arrives late, or the
@@ -86,7 +88,7 @@ func (p *simProcess) dial(ctx context.Context, address string) (net.Conn, error)
 			}
 		})
 		switch {
-		case cut && sleep(ctx, 200*time.Millisecond):
+		case cut && ctxtime.Sleep(ctx, 200*time.Millisecond):
 			continue
 		case cut:
 			return nil, os.ErrDeadlineExceeded

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 // simPauses is a fault that pauses many goroutines of one process.
@@ -42,7 +44,7 @@ func (p *simProcess) pause() {
 		p.stalled = p.stalled || d > 0
 	})
 	if d > 0 {
-		sleep(storm.ctx, d)
+		ctxtime.Sleep(storm.ctx, d)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -112,7 +113,7 @@ func (w *simWorld) injectFaults(r *rand.Rand) {
 	}
 	w.tracef("faults begin")
 	w.locked(func() { w.storm = storm })
-	for sleep(ctx, time.Duration(r.ExpFloat64()*float64(w.plan.gap))) {
+	for ctxtime.Sleep(ctx, time.Duration(r.ExpFloat64()*float64(w.plan.gap))) {
 		w.locked(func() { w.strike(fork(r), nil, 0) })
 	}
 	w.locked(func() { w.storm = nil })

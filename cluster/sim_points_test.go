@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"syscall"
 	"time"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 // simPoint is a kind of call from a node into the simulation, at which a fault can strike.
@@ -55,7 +57,7 @@ func (p *simProcess) sync(point simPoint) error {
 	}
 	w.tracef("%s: %s: %s, delay %v", p.name, point, trap.name, trap.delay)
 	w.reach(fmt.Sprint(point, ": ", trap.name))
-	if sleep(p.ctx, trap.delay) && trap.action != nil {
+	if ctxtime.Sleep(p.ctx, trap.delay) && trap.action != nil {
 		w.locked(trap.action)
 	}
 	return trap.err

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 // commitGrace is how long an entry may wait for its commit before all nodes report unready.
@@ -64,7 +66,7 @@ func (n *Node) stallCause() string {
 // logStalls logs when commits stall on this node as the leader, and when that ends, until ctx is done.
 func (n *Node) logStalls(ctx context.Context) {
 	stalled := false
-	for ticks := time.Tick(time.Second); awaitTick(ctx, ticks); {
+	for ticks := time.Tick(time.Second); ctxtime.AwaitTick(ctx, ticks); {
 		switch stall := n.ownStall(); {
 		case stall != "" && !stalled:
 			stalled = true

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -37,7 +38,7 @@ func (n *Node) confirmVersion(ctx context.Context) error {
 // awaitApplied waits for an entry that is committed, which mostly is about to arrive.
 func (n *Node) awaitApplied(ctx context.Context, index uint64) error {
 	for pause := time.Millisecond; n.machine.AppliedIndex() < index; pause = min(2*pause, retryEvery) {
-		if !sleep(ctx, pause) {
+		if !ctxtime.Sleep(ctx, pause) {
 			return fmt.Errorf("%w: this node has entry %d of %d", ErrNoLeader, n.machine.AppliedIndex(), index)
 		}
 	}

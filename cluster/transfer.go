@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 // stuckAfter is how long raft may refuse entries for one transfer of the leadership. It
@@ -53,7 +55,7 @@ func (g *group) transfer(to pong) error {
 // success too, and then shows only when this node is elected again.
 func (g *group) watchTransfers(ctx context.Context) {
 	var cleared uint64 // transfers after which raft has taken an entry
-	for ; ctx.Err() == nil; sleep(ctx, raftTimeout) {
+	for ; ctx.Err() == nil; ctxtime.Sleep(ctx, raftTimeout) {
 		transfers := g.transfers.Load()
 		if transfers == cleared || !g.isRaftLeader() {
 			continue
@@ -80,7 +82,7 @@ func (g *group) awaitTransferEnd(ctx context.Context) error {
 		if tries == 0 || !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			return err
 		}
-		sleep(ctx, retryEvery)
+		ctxtime.Sleep(ctx, retryEvery)
 	}
 	return ctx.Err()
 }

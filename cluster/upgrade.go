@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
@@ -31,7 +32,7 @@ func (u upgrades) run(ctx context.Context) {
 		g.failed(err)
 		return
 	}
-	for awaitTick(ctx, ticks) {
+	for ctxtime.AwaitTick(ctx, ticks) {
 		if !g.leading.Load() {
 			continue
 		}
@@ -49,11 +50,11 @@ func (u upgrades) raiseFormat(ctx context.Context) error {
 		return nil
 	}
 	met := func() bool { return u.members.hasMajority(u.members.isUp) }
-	if !met() && sleep(ctx, pingEvery) && !met() && g.outdated() == nil {
+	if !met() && ctxtime.Sleep(ctx, pingEvery) && !met() && g.outdated() == nil {
 		g.log.Info("waiting to upgrade", "reason", format1Advice)
 	}
 	for !met() {
-		if !sleep(ctx, retryEvery) {
+		if !ctxtime.Sleep(ctx, retryEvery) {
 			return nil
 		}
 	}

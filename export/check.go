@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -50,7 +50,7 @@ func required(member, value string) error {
 }
 
 func checkAccount(member, id string) error {
-	if len(id) != 12 || strings.Trim(id, "0123456789") != "" {
+	if !arns.IsAccountID(id) {
 		return fmt.Errorf("%q is %q; expected 12 digits", member, id)
 	}
 	return nil

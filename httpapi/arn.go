@@ -1,9 +1,9 @@
 package httpapi
 
 import (
-	"slices"
 	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -14,19 +14,17 @@ func (r *request) queueARN(queue sqs.QueueKey) string { return r.settings.ARNs()
 // topicARN is the Amazon Resource Name of a topic.
 func (r *request) topicARN(topic sns.TopicKey) string { return r.settings.ARNs().Topic(topic) }
 
-// arn is an Amazon Resource Name in parts.
-type arn struct{ service, region, account, resource string }
-
-func parseARN(text string) (arn, bool) {
-	parts := strings.SplitN(text, ":", 6)
-	if len(parts) != 6 || parts[0] != "arn" || slices.Contains(parts, "") || !isLabel(parts[1]) || !isLabel(parts[3]) {
-		return arn{}, false
+// parseARN is arns.Parse for the parameters of SQS, in which no part may be empty.
+func parseARN(text string) (arns.ARN, bool) {
+	a, ok := arns.Parse(text)
+	if !ok || !isLabel(a.Partition) || a.Service == "" || !isLabel(a.Region) || a.Account == "" || a.Resource == "" {
+		return arns.ARN{}, false
 	}
-	return arn{parts[2], parts[3], parts[4], parts[5]}, true
+	return a, true
 }
 
 // isLabel reports whether s may name a partition or a region. It bounds them,
 // since an ARN is kept as it was given.
 func isLabel(s string) bool {
-	return len(s) <= 32 && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
+	return s != "" && len(s) <= 32 && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -107,12 +108,12 @@ func (r *request) auditResources(account string) (resources []audit.Resource) {
 		return value
 	}
 	queue := func(key sqs.QueueKey) {
-		if key.Account = cmp.Or(key.Account, account); isAccount(key.Account) && sqs.ValidQueueName(key.Name) {
+		if key.Account = cmp.Or(key.Account, account); arns.IsAccountID(key.Account) && sqs.ValidQueueName(key.Name) {
 			resources = append(resources, audit.Resource{ARN: r.queueARN(key), Account: key.Account, Type: "AWS::SQS::Queue"})
 		}
 	}
 	topic := func(key sns.TopicKey) {
-		if isAccount(key.Account) && sns.ValidateTopicName(key.Name, sns.IsFIFO(key.Name)) == nil {
+		if arns.IsAccountID(key.Account) && sns.ValidateTopicName(key.Name, sns.IsFIFO(key.Name)) == nil {
 			resources = append(resources, audit.Resource{ARN: r.topicARN(key), Account: key.Account, Type: "AWS::SNS::Topic"})
 		}
 	}
@@ -126,14 +127,14 @@ func (r *request) auditResources(account string) (resources []audit.Resource) {
 	case strings.Contains(r.name, "MessageMoveTask"):
 		for _, parameter := range []string{"SourceArn", "DestinationArn"} {
 			a, _ := parseARN(text(parameter))
-			queue(sqs.QueueKey{Account: a.account, Name: a.resource})
+			queue(sqs.QueueKey{Account: a.Account, Name: a.Resource})
 		}
 	case service == serviceSQS:
 		key, _ := parseQueueURL(text("QueueUrl"))
 		queue(cmp.Or(key, r.path))
 	case service == serviceSNS:
 		for _, parameter := range []string{"TopicArn", "TargetArn", "ResourceArn", "SubscriptionArn"} {
-			a, _ := sns.ParseARN(text(parameter))
+			a, _ := arns.Parse(text(parameter))
 			name, _, _ := strings.Cut(a.Resource, ":")
 			topic(sns.TopicKey{Account: a.Account, Name: name})
 		}

@@ -6,7 +6,7 @@ import (
 
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/wire"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 )
 
 // The audit log has only the parameters that are listed here, so one that an action gains stays
@@ -90,7 +90,7 @@ func (p parameters) addMap(name string, in wire.Input, m wire.Map) {
 // query. Mail addresses and phone numbers are hidden, and so is a URL with an @ behind its host,
 // which may then be the beginning of a password.
 func auditedEndpoint(endpoint string) string {
-	if _, ok := sns.ParseARN(endpoint); ok {
+	if _, ok := arns.Parse(endpoint); ok {
 		return endpoint
 	}
 	u, err := url.Parse(endpoint)

@@ -43,18 +43,8 @@ func (r *request) claimedCaller() caller {
 	if r.credential == nil {
 		key = r.version2Key()
 	}
-	if isAccount(key) {
+	if arns.IsAccountID(key) {
 		return caller{account: string(key), signed: true}
 	}
 	return caller{account: r.settings.Account, signed: len(key) > 0}
-}
-
-// isAccount reports whether s is an account id: 12 digits.
-func isAccount[T string | []byte](s T) bool {
-	for i := 0; i < len(s); i++ {
-		if s[i] < '0' || s[i] > '9' {
-			return false
-		}
-	}
-	return len(s) == 12
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sqs"
 )
 
@@ -144,7 +145,7 @@ func (r *request) taskQueue(parameter, text string) (sqs.QueueKey, *sqs.Error) {
 	if text == "" && parameter == "SourceArn" {
 		return sqs.QueueKey{}, sqs.MissingParameterError(parameter)
 	}
-	if a, ok := parseARN(text); !ok || a.service != "sqs" {
+	if a, ok := parseARN(text); !ok || a.Service != "sqs" {
 		return sqs.QueueKey{}, sqs.Invalid(sqs.ReasonBadTaskARN, parameter)
 	}
 	return r.ownQueue(text), nil
@@ -157,8 +158,8 @@ func (r *request) ownQueue(text string) sqs.QueueKey { return r.own(r.queueOf(te
 // queueOf reads the ARN of a queue of this region; the key is zero if it is none.
 func (r *request) queueOf(text string) sqs.QueueKey {
 	a, ok := parseARN(text)
-	key := sqs.QueueKey{Account: a.account, Name: a.resource}
-	if !ok || a.service != "sqs" || !r.isOwnRegion(a.region) || !isAccount(key.Account) || !sqs.ValidQueueName(key.Name) {
+	key := sqs.QueueKey{Account: a.Account, Name: a.Resource}
+	if !ok || a.Service != "sqs" || !r.isOwnRegion(a.Region) || !arns.IsAccountID(key.Account) || !sqs.ValidQueueName(key.Name) {
 		return sqs.QueueKey{}
 	}
 	return key

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 )
@@ -51,7 +52,7 @@ func onQueueName(r *request, action string) error {
 	if !given {
 		owner = r.caller.account
 	}
-	if !isAccount(owner) || !sqs.ValidQueueName(name) {
+	if !arns.IsAccountID(owner) || !sqs.ValidQueueName(name) {
 		return onNothing(r, action)
 	}
 	return r.useQueue(action, sqs.QueueKey{Account: owner, Name: name})

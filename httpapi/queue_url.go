@@ -7,6 +7,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/httpapi/proxies"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sqs"
 )
 
@@ -72,7 +73,7 @@ func parseQueuePath(path string) (sqs.QueueKey, bool) {
 	}
 	name, account := path[slash+1:], path[:slash]
 	account = account[strings.LastIndexByte(account, '/')+1:]
-	if !isAccount(account) || !sqs.ValidQueueName(name) {
+	if !arns.IsAccountID(account) || !sqs.ValidQueueName(name) {
 		return sqs.QueueKey{}, false
 	}
 	return sqs.QueueKey{Account: account, Name: name}, true

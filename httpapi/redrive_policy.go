@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"holdfast.internal/httpapi/awsjson"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sqs"
 )
 
@@ -73,11 +74,11 @@ func parseRedrivePolicy(text string, queue sqs.QueueKey, isOwnRegion func(string
 	switch {
 	case !ok:
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveBadARN, text)
-	case target.service != "sqs":
+	case target.Service != "sqs":
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNotAQueue, text)
-	case !isOwnRegion(target.region) || target.account != queue.Account:
+	case !isOwnRegion(target.Region) || target.Account != queue.Account:
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveOtherOwner, text)
-	case !sqs.ValidQueueName(target.resource):
+	case !sqs.ValidQueueName(target.Resource):
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNoTarget, text)
 	}
 	value := awsjson.AppendString([]byte(`{"deadLetterTargetArn":`), targetText)
@@ -86,7 +87,7 @@ func parseRedrivePolicy(text string, queue sqs.QueueKey, isOwnRegion func(string
 		Name:  sqs.RedrivePolicyAttribute,
 		Value: string(append(value, '}')),
 		Redrive: &sqs.RedrivePolicy{
-			Target:          sqs.QueueKey{Account: target.account, Name: target.resource},
+			Target:          sqs.QueueKey{Account: target.Account, Name: target.Resource},
 			MaxReceiveCount: count,
 		},
 	}, nil
@@ -116,38 +117,38 @@ func parseRedriveAllowPolicy(text, region string) (sqs.Attribute, *sqs.Error) {
 	permissions := map[string]sqs.RedrivePermission{"allowAll": sqs.AllowAll, "denyAll": sqs.DenyAll, "byQueue": sqs.ByQueue}
 	name, _ := d.text("redrivePermission")
 	policy := &sqs.RedriveAllowPolicy{Permission: permissions[name]}
-	var arns []string
-	if d.has("sourceQueueArns") && json.Unmarshal(d["sourceQueueArns"], &arns) != nil || policy.Permission == 0 {
+	var sourceARNs []string
+	if d.has("sourceQueueArns") && json.Unmarshal(d["sourceQueueArns"], &sourceARNs) != nil || policy.Permission == 0 {
 		return sqs.Attribute{}, malformed
 	}
 	switch {
-	case policy.Permission == sqs.ByQueue && len(arns) == 0:
+	case policy.Permission == sqs.ByQueue && len(sourceARNs) == 0:
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonAllowNeedsSources, text)
-	case policy.Permission != sqs.ByQueue && len(arns) > 0:
+	case policy.Permission != sqs.ByQueue && len(sourceARNs) > 0:
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonAllowNeedsByQueue, text)
-	case len(arns) > sqs.MaxRedriveSources:
+	case len(sourceARNs) > sqs.MaxRedriveSources:
 		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonAllowTooManySources, text)
 	}
-	if policy.Sources, ok = sourceQueues(arns, region); !ok {
+	if policy.Sources, ok = sourceQueues(sourceARNs, region); !ok {
 		return sqs.Attribute{}, malformed
 	}
 	value := `{"redrivePermission":"` + name + `"`
 	if d.has("sourceQueueArns") {
-		value += `,"sourceQueueArns":` + listOf(arns)
+		value += `,"sourceQueueArns":` + listOf(sourceARNs)
 	}
 	return sqs.Attribute{Name: sqs.RedriveAllowPolicyAttribute, Value: value + "}", RedriveAllow: policy}, nil
 }
 
 // sourceQueues returns the queues of the ARNs that can be ours, those of the region.
 // ok is false when one of the ARNs names no queue.
-func sourceQueues(arns []string, region string) (sources []sqs.QueueKey, ok bool) {
-	for _, text := range arns {
+func sourceQueues(sourceARNs []string, region string) (sources []sqs.QueueKey, ok bool) {
+	for _, text := range sourceARNs {
 		source, ok := parseARN(text)
-		if !ok || source.service != "sqs" || !isAccount(source.account) || !sqs.ValidQueueName(source.resource) {
+		if !ok || source.Service != "sqs" || !arns.IsAccountID(source.Account) || !sqs.ValidQueueName(source.Resource) {
 			return nil, false
 		}
-		if source.region == region {
-			sources = append(sources, sqs.QueueKey{Account: source.account, Name: source.resource})
+		if source.Region == region {
+			sources = append(sources, sqs.QueueKey{Account: source.Account, Name: source.Resource})
 		}
 	}
 	return sources, true

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sns"
 )
 
@@ -40,8 +41,8 @@ func (r *request) topicParameter(name string) (sns.TopicKey, error) {
 
 // topicOf reads the ARN of a topic of this region.
 func (r *request) topicOf(text string) (sns.TopicKey, bool) {
-	a, ok := sns.ParseARN(text)
-	if !ok || a.Service != "sns" || !r.isOwnRegion(a.Region) || !isAccount(a.Account) || a.Resource == "" || strings.Contains(a.Resource, ":") {
+	a, ok := arns.Parse(text)
+	if !ok || a.Service != "sns" || !r.isOwnRegion(a.Region) || !arns.IsAccountID(a.Account) || a.Resource == "" || strings.Contains(a.Resource, ":") {
 		return sns.TopicKey{}, false
 	}
 	return sns.TopicKey{Account: a.Account, Name: a.Resource}, true

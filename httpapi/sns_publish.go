@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/httpapi/draft"
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sns"
 )
 
@@ -37,7 +38,7 @@ func (r *request) publishTarget() (topic sns.TopicKey, toTopic bool, err error) 
 	if err != nil {
 		return topic, false, err
 	}
-	if a, _ := sns.ParseARN(text); given[0] == "TargetArn" && strings.HasPrefix(a.Resource, "endpoint/") {
+	if a, _ := arns.Parse(text); given[0] == "TargetArn" && strings.HasPrefix(a.Resource, "endpoint/") {
 		return topic, false, sns.Invalid(sns.ReasonNoSuchTarget)
 	}
 	topic, err = r.topicParameter(given[0])

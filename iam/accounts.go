@@ -44,7 +44,7 @@ type CreateAccount struct{ ID, Name string }
 
 func (c CreateAccount) apply(d *draft) *Error {
 	switch {
-	case !IsAccountID(c.ID):
+	case !arns.IsAccountID(c.ID):
 		return refuse(ValidationError, ReasonBadAccountID, c.ID)
 	case d.Account(c.ID) != nil:
 		return refuse(EntityAlreadyExists, ReasonAccountExists, c.ID)

@@ -3,6 +3,8 @@ package iam
 import (
 	"strings"
 	"unicode/utf8"
+
+	"holdfast.internal/internal/arns"
 )
 
 // The limits of AWS (IAM user guide, "IAM and AWS STS quotas").
@@ -33,17 +35,15 @@ const (
 	maxSecret      = 1_024 // as it is stored
 )
 
-const digits = "0123456789"
-
 func overQuota(name string, limit int) *Error { return refuse(LimitExceeded, ReasonQuota, name, limit) }
 
 // IsAccountID reports whether text is 12 digits.
-func IsAccountID(text string) bool { return len(text) == 12 && strings.Trim(text, digits) == "" }
+func IsAccountID(text string) bool { return arns.IsAccountID(text) }
 
 // IsKeyID reports whether an access key can have that id: it fits into an Authorization
 // header, and does not name an account.
 func IsKeyID(id string) bool {
-	return len(id) >= minKeyID && len(id) <= maxKeyID && isPrintable(id) && !strings.ContainsAny(id, "/,=") && !IsAccountID(id)
+	return len(id) >= minKeyID && len(id) <= maxKeyID && isPrintable(id) && !strings.ContainsAny(id, "/,=") && !arns.IsAccountID(id)
 }
 
 func isPrintable(text string) bool {
@@ -51,7 +51,7 @@ func isPrintable(text string) bool {
 }
 
 func checkName(parameter, name string, most int) *Error {
-	const allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz" + digits + "+=,.@_-"
+	const allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+=,.@_-"
 	if name == "" || len(name) > most || strings.Trim(name, allowed) != "" {
 		return refuse(ValidationError, ReasonBadName, parameter, name, most)
 	}

@@ -74,18 +74,12 @@ func userFields(f *fields.Walk, u User) User {
 	u.Path = f.Text(u.Path)
 	u.ID = f.Text(u.ID)
 	u.Created = fields.Time(f, u.Created)
-	u.Tags = fields.Ascending(f, u.Tags, compareRows, tagFields)
+	u.Tags = fields.Ascending(f, u.Tags, compareRows, fields.Tag)
 	u.Keys = fields.List(f, u.Keys, maxKeys, keyFields)
 	u.Inline = fields.Ascending(f, u.Inline, compareRows, shared(policyFields))
 	u.Attached = fields.Ascending(f, u.Attached, CompareNames, (*fields.Walk).Text)
 	u.Revision = f.U64(u.Revision)
 	return u
-}
-
-func tagFields(f *fields.Walk, t Tag) Tag {
-	t.Key = f.Text(t.Key)
-	t.Value = f.Text(t.Value)
-	return t
 }
 
 func keyFields(f *fields.Walk, k Key) Key {
@@ -114,7 +108,7 @@ func policyFields(f *fields.Walk, p Policy) Policy {
 	p.Version = f.Int(p.Version)
 	p.Created = fields.Time(f, p.Created)
 	p.Updated = fields.Time(f, p.Updated)
-	p.Tags = fields.Ascending(f, p.Tags, compareRows, tagFields)
+	p.Tags = fields.Ascending(f, p.Tags, compareRows, fields.Tag)
 	p.Legacy = semantics.Walk(f, p.Document, p.Legacy)
 	return p
 }

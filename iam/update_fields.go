@@ -122,7 +122,7 @@ func (c CreateUser) walk(f *fields.Walk) Change {
 	c.Account = f.Text(c.Account)
 	c.User = f.Text(c.User)
 	c.Path = f.Text(c.Path)
-	c.Tags = fields.Slice(f, c.Tags, tagFields)
+	c.Tags = fields.Slice(f, c.Tags, fields.Tag)
 	return c
 }
 
@@ -137,7 +137,7 @@ func (c UpdateUser) walk(f *fields.Walk) Change {
 func (c TagUser) walk(f *fields.Walk) Change {
 	c.Account = f.Text(c.Account)
 	c.User = f.Text(c.User)
-	c.Set = fields.Slice(f, c.Set, tagFields)
+	c.Set = fields.Slice(f, c.Set, fields.Tag)
 	c.Remove = fields.Slice(f, c.Remove, (*fields.Walk).Text)
 	return c
 }
@@ -190,7 +190,7 @@ func (c CreatePolicy) walk(f *fields.Walk) Change {
 	c.Path = f.Text(c.Path)
 	c.Description = f.Text(c.Description)
 	c.Document = f.Text(c.Document)
-	c.Tags = fields.Slice(f, c.Tags, tagFields)
+	c.Tags = fields.Slice(f, c.Tags, fields.Tag)
 	return c
 }
 
@@ -204,7 +204,7 @@ func (c UpdatePolicy) walk(f *fields.Walk) Change {
 func (c TagPolicy) walk(f *fields.Walk) Change {
 	c.Account = f.Text(c.Account)
 	c.Policy = f.Text(c.Policy)
-	c.Set = fields.Slice(f, c.Set, tagFields)
+	c.Set = fields.Slice(f, c.Set, fields.Tag)
 	c.Remove = fields.Slice(f, c.Remove, (*fields.Walk).Text)
 	return c
 }
@@ -261,7 +261,7 @@ func (c RequireUser) walk(f *fields.Walk) Change {
 	c.Account = f.Text(c.Account)
 	c.User = f.Text(c.User)
 	c.ARN = f.Text(c.ARN)
-	c.Tags = fields.Slice(f, c.Tags, tagFields)
+	c.Tags = fields.Slice(f, c.Tags, fields.Tag)
 	return c
 }
 
@@ -269,7 +269,7 @@ func (c RequirePolicy) walk(f *fields.Walk) Change {
 	c.Account = f.Text(c.Account)
 	c.Policy = f.Text(c.Policy)
 	c.ARN = f.Text(c.ARN)
-	c.Tags = fields.Slice(f, c.Tags, tagFields)
+	c.Tags = fields.Slice(f, c.Tags, fields.Tag)
 	return c
 }
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/history"
 )
 
@@ -17,7 +18,7 @@ const (
 // watchStates samples the nodes' states until ctx ends. Under load only some are at the same
 // entry; but a node that has diverged may be replaced, or get a snapshot, before the end.
 func (r *run) watchStates(ctx context.Context) {
-	for sleep(ctx, statesEvery) {
+	for ctxtime.Sleep(ctx, statesEvery) {
 		r.sampleStates(ctx)
 	}
 }
@@ -26,7 +27,7 @@ func (r *run) watchStates(ctx context.Context) {
 func (r *run) settleStates(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, settleTime)
 	defer cancel()
-	for sleep(ctx, sampleEvery) {
+	for ctxtime.Sleep(ctx, sampleEvery) {
 		if r.sampleStates(ctx) {
 			return
 		}

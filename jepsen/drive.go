@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/nemesis"
 	"holdfast.internal/jepsen/report"
@@ -35,7 +36,7 @@ func (r *run) drive(ctx context.Context, load workload.Load) error {
 	defer background(ctx, func(ctx context.Context) { stop(r.watch(ctx, start, &covered)) })()
 
 	steps := r.plan.Steps
-	for calm := min(warmUp, r.Config.Time/2); sleep(ctx, calm); {
+	for calm := min(warmUp, r.Config.Time/2); ctxtime.Sleep(ctx, calm); {
 		if elapsed := time.Since(start); elapsed >= 2*r.Config.Time || elapsed >= r.Config.Time && covered.Load() {
 			return nil
 		}
@@ -75,7 +76,7 @@ func (r *run) witness(err error) error {
 // ends, or with the reason why the run must.
 func (r *run) watch(ctx context.Context, start time.Time, covered *atomic.Bool) error {
 	var cost time.Duration
-	for sleep(ctx, min(max(lookEvery, lookShare*cost), r.Config.Time/fewestLooks)) {
+	for ctxtime.Sleep(ctx, min(max(lookEvery, lookShare*cost), r.Config.Time/fewestLooks)) {
 		if err := r.recorder.Err(); err != nil {
 			return err
 		}

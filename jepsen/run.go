@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/nemesis"
 	"holdfast.internal/jepsen/workload"
@@ -109,7 +110,7 @@ func (r *run) exercise(ctx context.Context, load workload.Load) error {
 
 func (r *run) drain(ctx context.Context, load workload.Load) error {
 	defer background(ctx, func(ctx context.Context) {
-		for r.tell("draining"); sleep(ctx, 2*lookEvery); {
+		for r.tell("draining"); ctxtime.Sleep(ctx, 2*lookEvery); {
 			r.tell("still draining")
 		}
 	})()
@@ -179,13 +180,4 @@ func background(ctx context.Context, f func(context.Context)) (stop func()) {
 		cancel()
 		running.Wait()
 	}
-}
-
-// sleep reports whether d has passed before ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }

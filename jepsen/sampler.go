@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/nemesis"
@@ -43,7 +44,7 @@ func (r *run) sampleNodes(ctx context.Context) {
 		nodes.Go(func() {
 			var digests []fault.Digest
 			for more := true; more; {
-				more = sleep(ctx, sampleEvery)
+				more = ctxtime.Sleep(ctx, sampleEvery)
 				digests = r.sample(context.WithoutCancel(ctx), node, digests)
 			}
 		})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/history"
 )
 
@@ -13,7 +14,7 @@ const stallTick = 50 * time.Millisecond
 // watchStalls records when the harness oversleeps, until ctx ends: no node is blamed for
 // being late on a machine that stands still.
 func watchStalls(ctx context.Context, recorder *history.Recorder) {
-	for last := recorder.Now(); sleep(ctx, stallTick); {
+	for last := recorder.Now(); ctxtime.Sleep(ctx, stallTick); {
 		now := recorder.Now()
 		if late := now - last - stallTick; late > 2*stallTick {
 			recorder.Stall(late)

@@ -100,7 +100,7 @@ func deliveryRequest(queueARN string) Request {
 // appendDeliveryKeys adds the condition keys that legacy policies do not see (IAM user guide, "AWS global
 // condition context keys"). There are no organizations, so their keys are absent.
 func appendDeliveryKeys(c Context, queueARN string, tags []sqs.Tag) Context {
-	queue, _ := sns.ParseARN(queueARN)
+	queue, _ := arns.Parse(queueARN)
 	c = append(c, Context{
 		{"aws:ResourceAccount", queue.Account},
 		{"aws:RequestedRegion", queue.Region},

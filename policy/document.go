@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/arns"
 )
 
 // ErrMalformed says that a text is no access policy, ErrPrincipal that a statement
@@ -203,16 +205,11 @@ func parsePrincipals(raw json.RawMessage) ([]Principal, error) {
 // isPrincipal reports whether a name may be that of an AWS principal: anybody, an
 // account, or the ARN of somebody in one.
 func isPrincipal(name string) bool {
-	if name == "*" || isAccount(name) {
+	if name == "*" || arns.IsAccountID(name) {
 		return true
 	}
-	parts := strings.SplitN(name, ":", 6)
-	return len(parts) == 6 && parts[0] == "arn" && (parts[2] == "iam" || parts[2] == "sts") && parts[4] != "" && parts[5] != ""
-}
-
-// isAccount reports whether a text is an account id: 12 digits.
-func isAccount(text string) bool {
-	return len(text) == 12 && strings.Trim(text, "0123456789") == ""
+	a, ok := arns.Parse(name)
+	return ok && (a.Service == "iam" || a.Service == "sts") && a.Account != "" && a.Resource != ""
 }
 
 // Account returns the account of an AWS principal; empty if it is of no account.
@@ -220,7 +217,7 @@ func (p Principal) Account() string {
 	if p.Kind != AWS {
 		return ""
 	}
-	if isAccount(p.Name) {
+	if arns.IsAccountID(p.Name) {
 		return p.Name
 	}
 	if parts := strings.SplitN(p.Name, ":", 6); len(parts) == 6 {

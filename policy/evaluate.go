@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/unicode15"
 )
 
@@ -152,7 +153,7 @@ func (p Principal) is(b *budget, named Principal) bool {
 	if p.Kind != AWS {
 		return unicode15.EqualFold(named.Name, p.Name)
 	}
-	if account := named.Account(); isAccount(named.Name) || strings.HasSuffix(named.Name, ":root") {
+	if account := named.Account(); arns.IsAccountID(named.Name) || strings.HasSuffix(named.Name, ":root") {
 		return account == p.Account()
 	}
 	return like(b, p.Name, named.Name) || like(b, p.role(), named.Name)

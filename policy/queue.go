@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/unicode15"
 	"holdfast.internal/sqs"
 )
@@ -172,7 +173,7 @@ func (p *Permission) CheckForQueue(actionsName string) *sqs.Error {
 		return sqs.MissingParameterError("Label")
 	case len(p.Actions) == 0:
 		return sqs.MissingParameterError(actionsName)
-	case len(p.Accounts) == 0 || slices.ContainsFunc(p.Accounts, func(id string) bool { return !isAccount(id) }):
+	case len(p.Accounts) == 0 || slices.ContainsFunc(p.Accounts, func(id string) bool { return !arns.IsAccountID(id) }):
 		return sqs.Invalid(sqs.ReasonBadPrincipal, strings.Join(p.Accounts, ", "))
 	case len(p.Actions) > maxActions:
 		return sqs.Refuse(sqs.OverLimit, sqs.ReasonTooManyActions, len(p.Actions), maxActions)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/unicode15"
 	"holdfast.internal/sns"
 )
@@ -64,7 +65,7 @@ func (p *Permission) CheckForTopic() *sns.Error {
 		return sns.Invalid(sns.ReasonMissingParameter, "Label")
 	case len(p.Actions) == 0 || slices.ContainsFunc(p.Actions, func(name string) bool { return name != "*" && !isTopicAction(name) }):
 		return sns.Invalid(sns.ReasonActionOutOfScope)
-	case len(p.Accounts) == 0 || slices.ContainsFunc(p.Accounts, func(id string) bool { return id != "*" && !isAccount(id) }):
+	case len(p.Accounts) == 0 || slices.ContainsFunc(p.Accounts, func(id string) bool { return id != "*" && !arns.IsAccountID(id) }):
 		return sns.Invalid(sns.ReasonBadAccount)
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/unicode15"
 )
 
@@ -76,7 +77,7 @@ func (*Document) unknownNames(s *Statement) (unknown []string) {
 		}
 	}
 	for _, resource := range s.Resources {
-		isARN := strings.HasPrefix(resource, "arn:") && strings.Count(resource, ":") >= arnParts-1
+		_, isARN := arns.Parse(resource)
 		if resource != unicode15.TrimSpace(resource) || !isARN && !strings.ContainsAny(resource, "*?$") {
 			unknown = append(unknown, "the resource "+quote(resource)+" is not an ARN")
 		}

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"holdfast.internal/internal/arns"
 )
 
 // NamedSetting is a setting as operators see it.
@@ -272,7 +274,7 @@ func setVersionLimit(s *Settings, v string) *SettingError {
 }
 
 func setAccount(s *Settings, v string) *SettingError {
-	if len(v) != 12 || strings.Trim(v, "0123456789") != "" {
+	if !arns.IsAccountID(v) {
 		return badValue(badAccount)
 	}
 	s.Account = v

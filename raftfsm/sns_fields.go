@@ -29,12 +29,6 @@ func topicAttributesFields(f *fields.Walk, a []sns.Attribute) []sns.Attribute {
 	return fields.List(f, a, maxTopicAttributes, topicAttributeFields)
 }
 
-func topicTagFields(f *fields.Walk, t sns.Tag) sns.Tag {
-	t.Key = f.Text(t.Key)
-	t.Value = f.Text(t.Value)
-	return t
-}
-
 func subscriptionPlaceFields(f *fields.Walk, p sns.SubscriptionPlace) sns.SubscriptionPlace {
 	p.Topic = topicKeyFields(f, p.Topic)
 	p.Protocol = sns.Protocol(f.Byte(byte(p.Protocol)))
@@ -61,7 +55,7 @@ func topicErrorFields(f *fields.Walk, e sns.Error) sns.Error {
 func createTopicFields(f *fields.Walk, c sns.CreateTopic) sns.CreateTopic {
 	c.Topic = topicKeyFields(f, c.Topic)
 	c.Attributes = topicAttributesFields(f, c.Attributes)
-	c.Tags = fields.List(f, c.Tags, maxTags, topicTagFields)
+	c.Tags = fields.List(f, c.Tags, maxTags, fields.Tag)
 	c.DataProtectionPolicy = f.Text(c.DataProtectionPolicy)
 	return c
 }
@@ -98,7 +92,7 @@ func replaceTopicPolicyFields(f *fields.Walk, c sns.ReplaceTopicPolicy) sns.Repl
 
 func tagResourceFields(f *fields.Walk, c sns.TagResource) sns.TagResource {
 	c.Topic = topicKeyFields(f, c.Topic)
-	c.Tags = fields.List(f, c.Tags, maxTags, topicTagFields)
+	c.Tags = fields.List(f, c.Tags, maxTags, fields.Tag)
 	return c
 }
 
@@ -237,7 +231,7 @@ func replaceTopicPolicyResultFields(f *fields.Walk, r sns.ReplaceTopicPolicyResu
 }
 
 func listTagsForResourceResultFields(f *fields.Walk, r sns.ListTagsForResourceResult) sns.ListTagsForResourceResult {
-	r.Tags = fields.List(f, r.Tags, maxTags, topicTagFields)
+	r.Tags = fields.List(f, r.Tags, maxTags, fields.Tag)
 	return r
 }
 

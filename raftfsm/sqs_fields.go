@@ -48,12 +48,6 @@ func redriveAllowPolicyFields(f *fields.Walk, p sqs.RedriveAllowPolicy) sqs.Redr
 	return p
 }
 
-func tagFields(f *fields.Walk, t sqs.Tag) sqs.Tag {
-	t.Key = f.Text(t.Key)
-	t.Value = f.Text(t.Value)
-	return t
-}
-
 func receiptFields(f *fields.Walk, r sqs.Receipt) sqs.Receipt {
 	r.Incarnation = f.U64(r.Incarnation)
 	r.Sequence = f.U64(r.Sequence)
@@ -77,7 +71,7 @@ func optionalErrorFields(f *fields.Walk, e *sqs.Error) *sqs.Error {
 func createQueueFields(f *fields.Walk, c sqs.CreateQueue) sqs.CreateQueue {
 	c.Queue = queueKeyFields(f, c.Queue)
 	c.Attributes = fields.List(f, c.Attributes, maxAttributes, attributeFields)
-	c.Tags = fields.List(f, c.Tags, maxTags, tagFields)
+	c.Tags = fields.List(f, c.Tags, maxTags, fields.Tag)
 	return c
 }
 
@@ -118,7 +112,7 @@ func setQueueAttributesFields(f *fields.Walk, c sqs.SetQueueAttributes) sqs.SetQ
 
 func tagQueueFields(f *fields.Walk, c sqs.TagQueue) sqs.TagQueue {
 	c.Queue = queueKeyFields(f, c.Queue)
-	c.Tags = fields.List(f, c.Tags, maxTags, tagFields)
+	c.Tags = fields.List(f, c.Tags, maxTags, fields.Tag)
 	return c
 }
 
@@ -279,7 +273,7 @@ func getQueueAttributesResultFields(f *fields.Walk, r sqs.GetQueueAttributesResu
 }
 
 func listQueueTagsResultFields(f *fields.Walk, r sqs.ListQueueTagsResult) sqs.ListQueueTagsResult {
-	r.Tags = fields.List(f, r.Tags, maxTags, tagFields)
+	r.Tags = fields.List(f, r.Tags, maxTags, fields.Tag)
 	return r
 }
 

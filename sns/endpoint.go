@@ -1,6 +1,10 @@
 package sns
 
-import "strings"
+import (
+	"strings"
+
+	"holdfast.internal/internal/arns"
+)
 
 // ValidateEndpoint checks where a subscription of a topic is to be delivered. What
 // Holdfast cannot deliver to is refused here: nothing is accepted and then
@@ -95,7 +99,7 @@ func validEmail(address string) bool {
 }
 
 func validateApplication(endpoint string) *Error {
-	a, ok := ParseARN(endpoint)
+	a, ok := arns.Parse(endpoint)
 	if !ok || a.Service != "sns" || !strings.HasPrefix(a.Resource, "endpoint/") {
 		return Invalid(ReasonBadApplicationARN, endpoint)
 	}

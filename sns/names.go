@@ -1,6 +1,10 @@
 package sns
 
-import "strings"
+import (
+	"strings"
+
+	"holdfast.internal/internal/arns"
+)
 
 // IsFIFO reports whether a topic or a queue of that name is a FIFO one.
 func IsFIFO(name string) bool { return strings.HasSuffix(name, FIFOSuffix) }
@@ -37,25 +41,18 @@ type ARN struct{ Partition, Service, Region, Account, Resource string }
 // ParseARN cuts a text into the parts of an ARN. Colons behind the fifth belong to
 // the resource.
 func ParseARN(text string) (ARN, bool) {
-	parts := strings.SplitN(text, ":", 6)
-	if len(parts) != 6 || parts[0] != "arn" {
-		return ARN{}, false
-	}
-	return ARN{Partition: parts[1], Service: parts[2], Region: parts[3], Account: parts[4], Resource: parts[5]}, true
+	a, ok := arns.Parse(text)
+	return ARN(a), ok
 }
 
 // parseQueueARN reads the ARN of a queue, wherever that is. It allocates nothing:
 // every copy of a publish asks it.
-func parseQueueARN(text string) (q QueueARN, ok bool) {
-	rest, isARN := strings.CutPrefix(text, "arn:")
-	_, rest, _ = strings.Cut(rest, ":") // the partition
-	rest, isSQS := strings.CutPrefix(rest, "sqs:")
-	q.Region, rest, _ = strings.Cut(rest, ":")
-	q.Account, q.Name, ok = strings.Cut(rest, ":")
-	if !isARN || !isSQS || !ok || q.Region == "" || len(q.Account) != 12 || q.Name == "" || strings.Contains(q.Name, ":") {
+func parseQueueARN(text string) (QueueARN, bool) {
+	a, ok := arns.Parse(text)
+	if !ok || a.Service != "sqs" || a.Region == "" || len(a.Account) != 12 || a.Resource == "" || strings.Contains(a.Resource, ":") {
 		return QueueARN{}, false
 	}
-	return q, true
+	return QueueARN{Region: a.Region, Account: a.Account, Name: a.Resource}, true
 }
 
 // queueOf reads the ARN of a queue that a client names. No queue's is longer than
@@ -120,7 +117,7 @@ func ParseSubscriptionID(text string) (id SubscriptionID, ok bool) {
 
 // FunctionName is the name in the ARN of a function, with its version or alias if it has one.
 func FunctionName(arn string) (string, bool) {
-	a, ok := ParseARN(arn)
+	a, ok := arns.Parse(arn)
 	name, isFunction := strings.CutPrefix(a.Resource, "function:")
 	bare, qualifier, _ := strings.Cut(name, ":")
 	return name, ok && isFunction && a.Service == "lambda" && len(arn) <= maxReference && bare != "" &&

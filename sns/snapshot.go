@@ -128,7 +128,7 @@ func headerFields(f *fields.Walk, h header) header {
 	h.lastSequence = fields.UpTo(f, h.lastSequence, maxNumber)
 	h.lastNumber = fields.UpTo(f, h.lastNumber, maxNumber)
 	h.attributes = attributesFields(f, h.attributes)
-	h.tags = fields.Ascending(f, h.tags, func(a, b Tag) int { return cmp.Compare(a.Key, b.Key) }, tagFields)
+	h.tags = fields.Ascending(f, h.tags, func(a, b Tag) int { return cmp.Compare(a.Key, b.Key) }, fields.Tag)
 	h.dataProtection = f.Text(h.dataProtection)
 	for _, n := range h.counters.all() {
 		*n = f.U64(*n)
@@ -232,5 +232,3 @@ func attributesFields(f *fields.Walk, all attributes) attributes {
 func keyFields(f *fields.Walk, k TopicKey) TopicKey {
 	return TopicKey{Account: f.Text(k.Account), Name: f.Text(k.Name)}
 }
-
-func tagFields(f *fields.Walk, t Tag) Tag { return Tag{Key: f.Text(t.Key), Value: f.Text(t.Value)} }

@@ -1,6 +1,9 @@
 package sqs
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // describedGroups is how many groups a QueueDescription names.
 const describedGroups = 10
@@ -36,6 +39,11 @@ type QueueCensus struct {
 	DeadLetterTarget QueueKey
 	Dangling         bool
 	Counters
+}
+
+// EarliestSentAt is like OldestSentAt, but includes messages that were received three times.
+func (c QueueCensus) EarliestSentAt() Time {
+	return cmp.Or(min(c.OldestSentAt, c.Poison.OldestSentAt), c.OldestSentAt, c.Poison.OldestSentAt)
 }
 
 // QuietCensus is what there is to know about the messages of quiet groups, and

@@ -120,7 +120,7 @@ func (w *queueWalk) queue(frozen frozenQueue) frozenQueue {
 		z.counters.Purged = f.U64(z.counters.Purged)
 	}
 	z.damaged = f.Bool(z.damaged)
-	z.tags = fields.Ascending(f, z.tags, func(a, b Tag) int { return cmp.Compare(a.Key, b.Key) }, tagFields)
+	z.tags = fields.Ascending(f, z.tags, func(a, b Tag) int { return cmp.Compare(a.Key, b.Key) }, fields.Tag)
 	z.settings.walk(f)
 	z.tasks = w.tasks(z.tasks)
 	if f.Since(activityVersion) {
@@ -237,5 +237,3 @@ func originFields(f *fields.Walk, o origin) origin {
 func keyFields(f *fields.Walk, k QueueKey) QueueKey {
 	return QueueKey{Account: f.Text(k.Account), Name: f.Text(k.Name)}
 }
-
-func tagFields(f *fields.Walk, t Tag) Tag { return Tag{Key: f.Text(t.Key), Value: f.Text(t.Value)} }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -64,7 +66,7 @@ func (s *Schedule) Status() Status {
 // Run makes a backup whenever the last one in the folder is Every old, until ctx is done.
 func (s *Schedule) Run(ctx context.Context) {
 	for s.ClusterID() == "" {
-		if !sleep(ctx, lookEvery) {
+		if !ctxtime.Sleep(ctx, lookEvery) {
 			return
 		}
 	}
@@ -72,7 +74,7 @@ func (s *Schedule) Run(ctx context.Context) {
 	if made, _, _ := f.list(s.Now()); len(made) > 0 { // else an attempt follows, and tells what is wrong
 		s.succeeded(f, made[len(made)-1])
 	}
-	for pause := time.Duration(0); sleep(ctx, pause); {
+	for pause := time.Duration(0); ctxtime.Sleep(ctx, pause); {
 		pause = lookEvery
 		if last := s.Status(); last.File != "" && last.Age.Abs() < s.Every {
 			continue
@@ -146,13 +148,4 @@ func (s *Schedule) failed(err error) {
 	defer s.mu.Unlock()
 	s.status.Failures++
 	s.status.Err = err
-}
-
-// sleep reports false as soon as ctx is done.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }

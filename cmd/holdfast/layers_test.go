@@ -41,7 +41,7 @@ var layers = map[string]room{
 	"raftfsm":       {rooms: []string{"internal/arns", "internal/loss", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "internal/encryption", "internal/loss", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
+		rooms:    []string{"delivery", "failpoint", "internal/ctxtime", "internal/encryption", "internal/loss", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
@@ -52,13 +52,13 @@ var layers = map[string]room{
 		rooms:    []string{"cluster", "delivery", "export", "internal/adminhttp", "internal/awsclient", "internal/budget", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
 		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
-	"jepsen":       {rooms: []string{"internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
+	"jepsen":       {rooms: []string{"internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
 	"internal/adminhttp": {rooms: []string{"internal/budget"}},
 	"internal/arns":      {std: pureStd},
 	"internal/awsclient": {rooms: []string{"internal/arns", "policy"}, external: []string{"github.com/aws"}},
-	"internal/resources": {rooms: []string{"httpapi", "internal/awsclient", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
+	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/unicode15": {std: pureStd},
 
@@ -67,6 +67,7 @@ var layers = map[string]room{
 	"internal/servercert":     {},
 	"internal/orphan":         {},
 	"internal/budget":         {},
+	"internal/ctxtime":        {},
 	"internal/encryption":     {},
 
 	"cmd/holdfast": {

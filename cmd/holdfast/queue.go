@@ -133,7 +133,7 @@ func (c *queueList) Run(out *console) error {
 	_, _ = fmt.Fprintln(table, "account\tname\tvisible\tin flight\tdelayed\toldest\tdead-letter queue")
 	for _, q := range queues {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%d\t%d\t%d\t%s\t%s%s\n",
-			q.Account, q.Name, q.Visible, q.InFlight, q.Delayed, oldestText(&q), deadLetterText(&q), poisonRemark(&q)+damageText(&q))
+			q.Account, q.Name, q.Visible, q.InFlight, q.Delayed, ageText(q.MaxAgeMS()), deadLetterText(&q), poisonRemark(&q)+damageText(&q))
 	}
 	return flush(table)
 }
@@ -209,7 +209,7 @@ func writeQueue(w io.Writer, q *admin.QueueDetails) error {
 		{"messages", fmt.Sprintf("%d visible, %d in flight, %d delayed", q.Visible, q.InFlight, q.Delayed)},
 		{"queue quota", usageText(q.Visible+q.InFlight+q.Delayed, q.Quotas.MaxMessages)},
 		{"account quota", usageText(q.Quotas.AccountMessages, q.Quotas.AccountMaxMessages)},
-		{"oldest", oldestText(&q.Queue)},
+		{"oldest", ageText(q.MaxAgeMS())},
 		{"poison", poisonText(&q.Queue)},
 		{"dead-letter queue", deadLetterText(&q.Queue)},
 		{"source queues", strings.Join(q.Sources, ", ")},

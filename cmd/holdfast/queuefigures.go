@@ -7,9 +7,6 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// oldestText is the age of the oldest message, with the poison that CloudWatch leaves out.
-func oldestText(q *admin.Queue) string { return ageText(max(q.OldestMS, q.PoisonOldestMS)) }
-
 func poisonText(q *admin.Queue) string {
 	if q.Poison == 0 {
 		return ""

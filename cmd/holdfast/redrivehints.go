@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/trouble"
 )
 
@@ -61,11 +61,11 @@ func remainingAfterTask(out *console, queue string, task *admin.MoveTask) string
 
 // remainingForSubscription is remainingText for a subscription's dead-letter queue.
 func remainingForSubscription(out *console, address, subscription string) string {
-	arn, _ := sns.ParseARN(subscription)
+	arn, _ := arns.Parse(subscription)
 	topic, _, _ := strings.Cut(arn.Resource, ":")
 	subscriptions, _ := readSubscriptions(out, topicURL(address, arn.Account, topic), staleFlag{})
 	for _, s := range subscriptions {
-		if queue, ok := sns.ParseARN(s.DeadLetterQueue); ok && s.ARN == subscription {
+		if queue, ok := arns.Parse(s.DeadLetterQueue); ok && s.ARN == subscription {
 			return remainingText(out, queueURL(address, queue.Account, queue.Resource))
 		}
 	}

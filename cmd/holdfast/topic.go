@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 )
 
 type topicCommand struct {
@@ -72,7 +72,7 @@ type oneTopic struct {
 // url is that of the topic on the admin port.
 func (c *oneTopic) url(out *console) (string, error) {
 	account, name := c.Account, c.Name
-	if arn, ok := sns.ParseARN(c.Name); ok && arn.Service == "sns" {
+	if arn, ok := arns.Parse(c.Name); ok && arn.Service == "sns" {
 		account, name = arn.Account, arn.Resource
 	}
 	if name == "" {

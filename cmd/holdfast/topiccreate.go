@@ -8,6 +8,7 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/sns"
 )
@@ -21,7 +22,7 @@ type topicFlags struct {
 
 // clients returns the SDK clients for a topic name, or for the ARN of a topic or subscription.
 func (c *topicFlags) clients(out *console, topic string) (*awsclient.Clients, error) {
-	arn, _ := sns.ParseARN(topic)
+	arn, _ := arns.Parse(topic)
 	return awsClients(out, c.Admin, cmp.Or(c.Account, arn.Account))
 }
 

@@ -27,7 +27,7 @@ type topicJobs struct {
 
 // Validate is called by kong when all flags have their values.
 func (c *topicJobs) Validate() error {
-	switch arn, _ := sns.ParseARN(c.Name); {
+	switch arn, _ := arns.Parse(c.Name); {
 	case strings.Contains(c.Name, ":") && arn.Service != "sns":
 		return fmt.Errorf("%q: expected a topic name, topic ARN or subscription ARN", c.Name)
 	case !slices.Contains([]string{"", "waiting", "due", "running"}, c.State):

@@ -8,8 +8,8 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 	snstypes "github.com/aws/aws-sdk-go-v2/service/sns/types"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsclient"
-	"holdfast.internal/sns"
 )
 
 // subscriptionChange holds the arguments that topic subscribe and topic set share.
@@ -80,7 +80,7 @@ func (c *topicSubscribe) Run(out *console) error {
 
 func (c *topicSubscribe) protocol() (string, error) {
 	scheme, _, isURL := strings.Cut(c.Endpoint, "://")
-	switch arn, isARN := sns.ParseARN(c.Endpoint); {
+	switch arn, isARN := arns.Parse(c.Endpoint); {
 	case (c.Queue == "") == (c.Endpoint == ""):
 		return "", usageError("specify either --queue NAME or --endpoint URL")
 	case c.Protocol != "":

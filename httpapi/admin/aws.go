@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/httpapi"
-	"holdfast.internal/iam"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/raftfsm"
 )
 
@@ -65,7 +65,7 @@ func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
 			visitOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), actionAdmin)
 			return p, visitOf(r).denial
 		}
-	case !iam.IsAccountID(p.Account):
+	case !arns.IsAccountID(p.Account):
 		return p, refusef(http.StatusBadRequest, "invalid account ID %.64q: expected 12 digits", p.Account)
 	case enforced && p.Account != settings.Account:
 		identities, err := s.Node.CurrentIdentities(r.Context())

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sns"
 )
 
 // Check is the body of POST /accounts/{account}/check.
@@ -66,7 +66,7 @@ func (s *server) postCheck(r *http.Request, state *iam.State) (any, error) {
 
 func (s *server) checkedResource(check Check, account string) (*policy.Resource, error) {
 	service, name, _ := strings.Cut(strings.ToLower(check.Action), ":")
-	arn, isARN := sns.ParseARN(check.Resource)
+	arn, isARN := arns.Parse(check.Resource)
 	switch region := s.Node.Settings().Region; {
 	case service == "" || name == "" || strings.ContainsAny(check.Action, "*?"):
 		return nil, refusef(http.StatusBadRequest, "invalid action %q: expected an action such as sqs:SendMessage", check.Action)

@@ -37,7 +37,7 @@ var queueSorts = map[string]func(q *trouble.Standing) float64{
 // while time passes, so that a cursor keeps its place.
 func seniority(q *trouble.Standing) float64 {
 	const never = 1 << 53
-	return -float64(min(cmp.Or(q.OldestSentAt, never), cmp.Or(q.Poison.OldestSentAt, never)))
+	return -float64(cmp.Or(q.EarliestSentAt(), never))
 }
 
 // queueFilters are the values of ?only=.

@@ -33,6 +33,9 @@ type Queue struct {
 	QueueFigures
 }
 
+// MaxAgeMS is like OldestMS, but includes the poison messages that CloudWatch leaves out.
+func (q Queue) MaxAgeMS() int64 { return max(q.OldestMS, q.PoisonOldestMS) }
+
 // QueueDetails is the answer of GET /queues/{account}/{name}.
 type QueueDetails struct {
 	Queue

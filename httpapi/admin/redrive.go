@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -171,14 +171,14 @@ func (s *server) checkRedrive(wanted *Redrive) (*sqs.QueueKey, error) {
 	case wanted.To == "":
 		return nil, nil
 	}
-	parts := strings.SplitN(wanted.To, ":", 6)
-	if len(parts) != 6 || parts[0] != "arn" || parts[2] != "sqs" || !sqs.ValidQueueName(parts[5]) {
+	to, ok := arns.Parse(wanted.To)
+	if !ok || to.Service != "sqs" || !sqs.ValidQueueName(to.Resource) {
 		return nil, fmt.Errorf("invalid destination %q: expected a queue ARN (arn:aws:sqs:REGION:ACCOUNT:NAME)", wanted.To)
 	}
-	if region := s.Node.Settings().Region; parts[3] != region {
+	if region := s.Node.Settings().Region; to.Region != region {
 		return nil, fmt.Errorf("invalid destination %q: the region of this cluster is %s", wanted.To, region)
 	}
-	return &sqs.QueueKey{Account: parts[4], Name: parts[5]}, nil
+	return &sqs.QueueKey{Account: to.Account, Name: to.Resource}, nil
 }
 
 // redriveMessage finds the message and moves exactly that one; what may happen

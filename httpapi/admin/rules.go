@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sqs"
 )
 
@@ -95,7 +95,7 @@ func queueTarget(key sqs.QueueKey) target { return target{"sqs", key.Account, ke
 
 // arnTarget takes a subscription for its topic. What is no ARN is of no account.
 func arnTarget(text string) target {
-	arn, _ := sns.ParseARN(text)
+	arn, _ := arns.Parse(text)
 	name, _, _ := strings.Cut(arn.Resource, ":")
 	return target{arn.Service, arn.Account, name}
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -86,7 +87,7 @@ func pendingReason(settings *raftfsm.Settings, p sns.Protocol, d *sns.Deliveries
 // IsSubscriptionARN reports whether a text has the form of a subscription's ARN, or of the alias
 // that a caller without access to it sees.
 func IsSubscriptionARN(text string) bool {
-	arn, ok := sns.ParseARN(text)
+	arn, ok := arns.Parse(text)
 	_, id, _ := strings.Cut(arn.Resource, ":")
 	_, isID := sns.ParseSubscriptionID(strings.TrimPrefix(id, aliasPrefix))
 	return ok && arn.Service == "sns" && isID
@@ -94,7 +95,7 @@ func IsSubscriptionARN(text string) bool {
 
 // keyOf reads the ARN of a subscription, or of a topic, which leaves the ID zero.
 func (s *server) keyOf(text string) (sns.SubscriptionKey, error) {
-	arn, ok := sns.ParseARN(text)
+	arn, ok := arns.Parse(text)
 	name, suffix, hasID := strings.Cut(arn.Resource, ":")
 	id, isID := s.parseSubscriptionID(suffix)
 	if !ok || arn.Service != "sns" || name == "" || hasID && !isID {

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"strings"
 
-	"holdfast.internal/iam"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/trouble"
 )
@@ -53,7 +52,7 @@ func (s *server) troubleQuery(r *http.Request) (q trouble.Query, err error) {
 		return q, fmt.Errorf("invalid only=%q: expected trouble or advice", r.FormValue("only"))
 	}
 	c, account, prefix := callerOf(r), r.FormValue("account"), r.FormValue("prefix")
-	if account != "" && !iam.IsAccountID(account) { // it would have no findings, which reads as good news
+	if account != "" && !arns.IsAccountID(account) { // it would have no findings, which reads as good news
 		return q, fmt.Errorf("invalid account %q: expected a 12-digit account ID", account)
 	}
 	queue := r.FormValue("queue")

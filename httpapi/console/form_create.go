@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/iam"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sqs"
 )
 
@@ -58,7 +58,7 @@ func (c creation) form(v *visit, groups []fieldGroup) *resourceForm {
 func (c creation) check(v *visit, f *resourceForm) (name string, fifo bool, err error) {
 	name, fifo = f.value("Name"), f.value("Type") == "fifo"
 	switch {
-	case !iam.IsAccountID(f.Account):
+	case !arns.IsAccountID(f.Account):
 		return "", false, refusef(http.StatusBadRequest, "the account ID must have 12 digits")
 	case fifo && !sqs.IsFIFO(name):
 		return "", false, refusef(http.StatusBadRequest, "the name of a FIFO %s must end in .fifo", c.noun)

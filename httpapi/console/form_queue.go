@@ -11,7 +11,7 @@ import (
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sqs"
 )
 
@@ -147,7 +147,7 @@ func (a *api) queueARN(queue string) string {
 
 // queueName returns the name in an ARN if the queue is in this account and region.
 func (a *api) queueName(queueARN string) (string, bool) {
-	arn, _ := sns.ParseARN(queueARN)
+	arn, _ := arns.Parse(queueARN)
 	return arn.Resource, a.IsQueue(queueARN, arn.Resource)
 }
 

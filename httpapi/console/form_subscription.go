@@ -11,6 +11,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -70,7 +71,7 @@ func createSubscription(v *visit) error {
 	return f.serve(v, func(a *api) (string, error) {
 		protocol, endpoint := f.value("Protocol"), f.value("Endpoint")
 		if protocol == "sqs" {
-			if arn, _ := sns.ParseARN(endpoint); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) {
+			if arn, _ := arns.Parse(endpoint); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) {
 				return "", refusef(http.StatusBadRequest,
 					"the protocol SQS needs a queue name or ARN as the endpoint; for a webhook URL, email address or function, choose the matching protocol")
 			}

@@ -11,7 +11,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/trouble"
 )
 
@@ -102,7 +102,7 @@ func (v *visit) notification(e *bodies.Envelope) *notification {
 		return nil
 	}
 	n := &notification{Signature: v.checkSignature(e)}
-	if arn, ok := sns.ParseARN(e.TopicARN); ok && arn.Region == v.session.Region && isDigits(arn.Account) {
+	if arn, ok := arns.Parse(e.TopicARN); ok && arn.Region == v.session.Region && isDigits(arn.Account) {
 		n.TopicPath = pathOf("topics", arn.Account, arn.Resource)
 	}
 	if published, err := time.Parse(time.RFC3339, e.Timestamp); err == nil {

@@ -61,10 +61,7 @@ func figureIf(known bool, text string) string {
 
 func backlog(q *admin.Queue) int { return q.Visible + q.InFlight + q.Delayed }
 
-// oldestAge includes the poison that CloudWatch leaves out.
-func oldestAge(q *admin.Queue) string {
-	return figureIf(backlog(q) > 0, age(max(q.OldestMS, q.PoisonOldestMS)))
-}
+func oldestAge(q *admin.Queue) string { return figureIf(backlog(q) > 0, age(q.MaxAgeMS())) }
 
 func timeToDrain(q *admin.Queue) string {
 	switch {

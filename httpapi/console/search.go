@@ -5,8 +5,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/iam"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 )
 
 // searchResult is the dot of search.html.
@@ -44,7 +43,7 @@ func searchPage(v *visit) error {
 
 // pageOfAddress knows the URL of a queue, and the ARN of a queue, topic or subscription.
 func pageOfAddress(text string) (path string, ok bool) {
-	if arn, ok := sns.ParseARN(text); ok {
+	if arn, ok := arns.Parse(text); ok {
 		section := map[string]string{"sqs": "queues", "sns": "topics"}[arn.Service]
 		name, _, _ := strings.Cut(arn.Resource, ":")
 		return pathOf(section, arn.Account, name), section != "" && arn.Account != "" && name != ""
@@ -55,7 +54,7 @@ func pageOfAddress(text string) (path string, ok bool) {
 	}
 	segments := strings.Split(strings.Trim(address.Path, "/"), "/")
 	n := len(segments)
-	if n < 2 || !iam.IsAccountID(segments[n-2]) {
+	if n < 2 || !arns.IsAccountID(segments[n-2]) {
 		return "", false
 	}
 	return pathOf("queues", segments[n-2], segments[n-1]), true

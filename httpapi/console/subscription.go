@@ -4,14 +4,14 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/arns"
 )
 
 // subscriptionRef names a subscription, which need not exist.
 type subscriptionRef struct{ Account, Topic, ID string }
 
 func parseSubscriptionRef(text string) subscriptionRef {
-	arn, _ := sns.ParseARN(text)
+	arn, _ := arns.Parse(text)
 	topic, id, _ := strings.Cut(arn.Resource, ":")
 	return subscriptionRef{arn.Account, topic, id}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
 )
@@ -109,8 +110,8 @@ type endpointLink struct{ Text, Path string }
 
 // Endpoint has a path for a queue of this region. Nothing else is ever a link.
 func (t shownTopic) Endpoint(text string) endpointLink {
-	own, _ := sns.ParseARN(t.ARN)
-	arn, ok := sns.ParseARN(text)
+	own, _ := arns.Parse(t.ARN)
+	arn, ok := arns.Parse(text)
 	if !ok || arn.Service != "sqs" || arn.Region != own.Region {
 		return endpointLink{Text: text}
 	}

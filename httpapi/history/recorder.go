@@ -155,10 +155,8 @@ func (r *Recorder) jobsByTopic() map[sns.TopicKey][]sns.JobCensus {
 
 func queueReading(now clustertime.Time, q *sqs.QueueCensus) reading {
 	var age time.Duration
-	for _, sent := range []sqs.Time{q.OldestSentAt, q.Poison.OldestSentAt} {
-		if sent != 0 {
-			age = max(age, now.Sub(sent))
-		}
+	if sent := q.EarliestSentAt(); sent != 0 {
+		age = max(0, now.Sub(sent))
 	}
 	return reading{
 		subject:  subject{q.Queue.Account, q.Queue.Name, q.Incarnation},

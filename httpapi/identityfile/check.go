@@ -29,7 +29,7 @@ func (f *File) check(scope arns.Scope) (warnings []string, err error) {
 	for _, a := range f.Accounts {
 		where := fmt.Sprintf("account %q", a.ID)
 		c.once(where)
-		if !iam.IsAccountID(a.ID) {
+		if !arns.IsAccountID(a.ID) {
 			c.fail(where, "expected a 12-digit account ID")
 		}
 		c.policies(where, a.Policies, iam.CheckPolicySize)

@@ -1,5 +1,5 @@
-// Package arns builds the Amazon Resource Names of a cluster's queues, topics and identities, and
-// knows AWS's partitions. It is pure, so the state machines can use it.
+// Package arns builds and parses the Amazon Resource Names of a cluster's queues, topics and identities,
+// and knows AWS's partitions. It is pure, so the state machines can use it.
 package arns
 
 import (

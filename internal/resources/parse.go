@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -101,7 +102,7 @@ func (p *parser) linkQueues() {
 			p.declared(d.queue, d.line, s.label).addSender(sender{topic: s.topic})
 		}
 		for _, target := range []string{s.endpoint, awsclient.DeadLetterTarget(s.attributes[redriveAttribute])} {
-			if arn, ok := sns.ParseARN(target); ok {
+			if arn, ok := arns.Parse(target); ok {
 				p.queues[arn.Resource].addSender(sender{s.topic, target})
 			}
 		}

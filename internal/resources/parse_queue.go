@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"holdfast.internal/httpapi"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/policy"
-	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -96,7 +96,7 @@ func canonicalQueueDocument(name sqs.AttributeName, text string) (string, error)
 	case name == sqs.Policy:
 		return canonicalQueuePolicy(text)
 	}
-	target, _ := sns.ParseARN(awsclient.DeadLetterTarget(text)) // the check below reports what is malformed
+	target, _ := arns.Parse(awsclient.DeadLetterTarget(text)) // the check below reports what is malformed
 	value, invalid := httpapi.CanonicalRedriveAttribute(name, text, target.Account)
 	return value, asError(invalid)
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -141,8 +142,8 @@ func (r *BacklogRun) fill(ctx context.Context, t *target, o Options, messages in
 			return err
 		}
 		r.HalveRate = float64(messages/2) / time.Since(start).Seconds()
-		if err := pause(ctx, hiddenFor*time.Second); err != nil {
-			return err
+		if !ctxtime.Sleep(ctx, hiddenFor*time.Second) {
+			return ctx.Err()
 		}
 	}
 	r.FillMemory = peakMemory(t.pid)

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -183,8 +184,8 @@ func settledBytes(ctx context.Context, node *fault.Node) (int64, error) {
 		return 0, err
 	}
 	for goal := status.Groups[0].Applied; status.Groups[0].Snapshot < goal; {
-		if err := pause(ctx, settleLook); err != nil {
-			return 0, fmt.Errorf("wait for a snapshot: %w", err)
+		if !ctxtime.Sleep(ctx, settleLook) {
+			return 0, fmt.Errorf("wait for a snapshot: %w", ctx.Err())
 		}
 		if status, err = node.Status(ctx); err != nil {
 			return 0, err

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -33,7 +34,10 @@ func (r *BacklogRun) empty(ctx context.Context, t *target, node *fault.Node, o O
 		return err
 	}
 	defer cleanup()
-	calm, _, err := probe(ctx, other, o, func() error { return pause(ctx, o.Duration) })
+	calm, _, err := probe(ctx, other, o, func() error {
+		ctxtime.Sleep(ctx, o.Duration)
+		return ctx.Err()
+	})
 	if err != nil {
 		return err
 	}
@@ -87,17 +91,6 @@ func probe(ctx context.Context, t *target, o Options, f func() error) (*histogra
 	return &w.latency, took, errors.Join(err, w.first)
 }
 
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
 // call does one call on the target's first queue, and returns how long it took.
 func (t *target) call(ctx context.Context, o Options, c call) (time.Duration, error) {
 	conn := newConnection(t.endpoints[0])
@@ -127,8 +120,8 @@ func awaitSpace(ctx context.Context, dir string, limit int64) (int64, error) {
 		if time.Now().After(end) {
 			return size, fmt.Errorf("after %v the segments still have %d bytes", spacePatience, size)
 		}
-		if err := pause(ctx, spaceLook); err != nil {
-			return size, err
+		if !ctxtime.Sleep(ctx, spaceLook) {
+			return size, ctx.Err()
 		}
 	}
 }

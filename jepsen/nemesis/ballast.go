@@ -12,6 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -63,7 +64,7 @@ func (b ballast) send(ctx context.Context, count, size int) int {
 	}
 	output, err := b.SendMessageBatch(ctx, input)
 	if err != nil {
-		_ = sleep(ctx, poll)
+		ctxtime.Sleep(ctx, poll)
 		return 0
 	}
 	return len(output.Successful)

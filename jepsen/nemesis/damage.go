@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -188,5 +189,6 @@ func (in *injection) outdateCopy(ctx context.Context) error {
 	if err := in.awaitHeard(ctx, entriesUnderWay); err != nil {
 		return err
 	}
-	return sleep(ctx, noted)
+	ctxtime.Sleep(ctx, noted)
+	return ctx.Err()
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -119,8 +120,8 @@ func (in *injection) note(format string, arguments ...any) {
 
 // hold lets the fault last, and notes which of its nodes ended meanwhile.
 func (in *injection) hold(ctx context.Context) error {
-	if err := sleep(ctx, in.step.Hold); err != nil {
-		return err
+	if !ctxtime.Sleep(ctx, in.step.Hold) {
+		return ctx.Err()
 	}
 	for _, n := range in.targets {
 		if !n.Running() {
@@ -138,8 +139,8 @@ func (in *injection) alternate(ctx context.Context, shortest, longest time.Durat
 		if err := set(on); err != nil {
 			return err
 		}
-		if err := sleep(ctx, min(between(in.random, shortest, longest), time.Until(end))); err != nil {
-			return err
+		if !ctxtime.Sleep(ctx, min(between(in.random, shortest, longest), time.Until(end))) {
+			return ctx.Err()
 		}
 	}
 	return nil
@@ -156,19 +157,11 @@ func each[T any](items []T, f func(T) error) error {
 	return errors.Join(errs...)
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err()
-}
-
 // await waits until a condition holds.
 func await(ctx context.Context, holds func() bool) error {
 	for !holds() {
-		if err := sleep(ctx, poll); err != nil {
-			return err
+		if !ctxtime.Sleep(ctx, poll) {
+			return ctx.Err()
 		}
 	}
 	return nil

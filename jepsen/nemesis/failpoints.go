@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -32,8 +33,8 @@ func (in *injection) at(ctx context.Context, point, action string, then func(con
 	if err != nil {
 		return err
 	}
-	if err := sleep(ctx, poll); err != nil { // better that a recorded request comes there first
-		return err
+	if !ctxtime.Sleep(ctx, poll) { // better that a recorded request comes there first
+		return ctx.Err()
 	}
 	if err := in.pushLog(ctx, in.target, 0, reached); err != nil {
 		return err

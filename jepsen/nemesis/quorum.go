@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -56,7 +57,8 @@ func (in *injection) expectCommit(ctx context.Context, partner *fault.Node) erro
 		return fmt.Errorf("through %s: %w", in.Name(in.target), err)
 	}
 	in.note("committed after %v", time.Since(began).Round(100*time.Millisecond))
-	return sleep(ctx, in.step.Hold/2)
+	ctxtime.Sleep(ctx, in.step.Hold/2)
+	return ctx.Err()
 }
 
 // awaitCommit repeats a write until it succeeds. No attempt counts toward commitBound for longer
@@ -70,8 +72,8 @@ func awaitCommit(ctx context.Context, write func(context.Context) error) (err er
 		if err == nil {
 			return nil
 		}
-		if err := sleep(ctx, poll); err != nil {
-			return err
+		if !ctxtime.Sleep(ctx, poll) {
+			return ctx.Err()
 		}
 		spent += min(time.Since(began), attemptTimeout)
 	}
@@ -107,8 +109,8 @@ func (in *injection) stallAfterSnapshot(ctx context.Context) error {
 		return err
 	}
 	in.setPeerLinks(fault.Link{}, fault.Link{})
-	if err := sleep(ctx, stall); err != nil {
-		return err
+	if !ctxtime.Sleep(ctx, stall) {
+		return ctx.Err()
 	}
 	leader, err := in.leader(ctx, in.Others(in.target)...)
 	if err != nil {

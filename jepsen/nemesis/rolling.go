@@ -2,6 +2,8 @@ package nemesis
 
 import (
 	"context"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 func (in *injection) rollingRestart(ctx context.Context) error {
@@ -24,8 +26,8 @@ func (in *injection) roll(ctx context.Context, binary string) error {
 		if err := in.patiently(ctx, in.awaitServing); err != nil {
 			return err
 		}
-		if err := sleep(ctx, in.step.Hold/(2*size)); err != nil {
-			return err
+		if !ctxtime.Sleep(ctx, in.step.Hold/(2*size)) {
+			return ctx.Err()
 		}
 	}
 	return nil

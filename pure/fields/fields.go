@@ -195,6 +195,12 @@ func (f *Walk) Name(v string) string {
 	return f.Names.Intern(f.Bytes(nil))
 }
 
+// Tag is a resource tag of any service.
+func Tag[T ~struct{ Key, Value string }](f *Walk, v T) T {
+	t := struct{ Key, Value string }(v)
+	return T{Key: f.Text(t.Key), Value: f.Text(t.Value)}
+}
+
 // Count is the number of items in a list: at most limit, and never more than
 // there are bytes left, so that a lie cannot ask for much memory.
 func (f *Walk) Count(n, limit int) int {
