@@ -12,10 +12,3 @@ func (g *group) overlaps() bool {
 // commitIndex is the newest entry that is known as committed, and is durable here. Raft's own
 // figure may be ahead of that, and must not leave the node (package overlap).
 func (g *group) commitIndex() uint64 { return g.overlap.Durable(g.raft.Load().CommitIndex()) }
-
-// limitCommit lowers the commit index of a request to what is durable here, and to the end of the
-// request. Raft v1.8.0 has a follower apply its own log up to that index, although behind the
-// request it may hold other entries, such as those that a leader replicated and then lost.
-func (g *guard) limitCommit(args *raft.AppendEntriesRequest) {
-	args.LeaderCommitIndex = min(g.durable(args.LeaderCommitIndex), lastIndexOf(args))
-}

@@ -73,8 +73,8 @@ func (g *group) tailContradicts(other raftfsm.History) bool {
 }
 
 // vet looks at what a leader sends before raft does, and ends the node rather than let raft
-// replace an entry that was committed. It reports whether raft may have the request.
-func (g *group) vet(rpc *raft.RPC) bool {
+// replace an entry that was committed. It returns wal.ErrCommitted if raft must not have the request.
+func (g *group) vet(rpc *raft.RPC) error {
 	known := g.history()
 	// Only leaders from the present term on must have all that is committed; raft refuses others.
 	term := g.raft.Load().CurrentTerm()
@@ -83,15 +83,15 @@ func (g *group) vet(rpc *raft.RPC) bool {
 		replaces := func(e *raft.Log) bool { return g.replaces(known.Mark(), e.Index, e.Term) }
 		if r.Term >= term && (g.replaces(known.Mark(), r.PrevLogEntry, r.PrevLogTerm) || slices.ContainsFunc(r.Entries, replaces)) {
 			g.abandoned(nameOf(raft.ServerID(r.ID)))
-			return false
+			return wal.ErrCommitted
 		}
 	case *raft.InstallSnapshotRequest:
 		if r.Term >= term && (g.replaces(known.Mark(), r.LastLogIndex, r.LastLogTerm) || known.Contradicts(peekHistory(rpc))) {
 			g.abandoned(nameOf(raft.ServerID(r.ID)))
-			return false
+			return wal.ErrCommitted
 		}
 	}
-	return true
+	return nil
 }
 
 // replaces reports whether a log that has an entry of this index and term lacks what this node

@@ -184,7 +184,7 @@ func TestCommittedEntriesAreNeverReplaced(t *testing.T) {
 		} {
 			code = 0
 			rpc := raft.RPC{Command: test.request, Reader: bytes.NewReader(test.stream)}
-			passed := g.vet(&rpc)
+			passed := g.vet(&rpc) == nil
 			if left, _ := io.ReadAll(rpc.Reader); code != test.want || passed != (code == 0) || !bytes.Equal(left, test.stream) {
 				t.Errorf("%s: passed %v with %d of %d bytes, exit code %d; want %d", name, passed, len(left), len(test.stream), code, test.want)
 			}

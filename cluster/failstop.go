@@ -13,6 +13,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/failpoint"
+	"holdfast.internal/internal/raftguard"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -182,7 +183,7 @@ func (m *raftMachine) Restore(source io.ReadCloser) error {
 	err := m.Machine.Restore(source)
 	if err == nil {
 		var newest raft.SnapshotMeta
-		newest, err = newestSnapshot(m.snapshots)
+		newest, err = raftguard.NewestSnapshot(m.snapshots)
 		m.membership.note(newest.ConfigurationIndex, newest.Configuration)
 	}
 	if !m.running.Load() {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/internal/raftguard"
 	"holdfast.internal/raftfsm"
 )
 
@@ -43,7 +44,7 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 	}
 	snapshots := n.stores.Unpinned()
 	for {
-		newest, err := newestSnapshot(snapshots)
+		newest, err := raftguard.NewestSnapshot(snapshots)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, nil, err
 		}

@@ -14,6 +14,7 @@ import (
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/overlap"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/raftguard"
 	"holdfast.internal/raftfsm"
 )
 
@@ -48,14 +49,14 @@ type group struct {
 
 	openedWith raft.SnapshotMeta // the newest snapshot at the start
 
-	snapshotting chan struct{} // see guardConfig
-	resends      *snapshotBackoff
+	snapshotting chan struct{} // see raftguard.Config
+	resends      *raftguard.SnapshotBackoff
 
 	admission *admission
 	coalescer *coalescer
 
 	raft     atomic.Pointer[raft.Raft] // replaced by reopen
-	asked    outstanding               // of raft, but for snapshots, which it always answers
+	asked    raftguard.Outstanding     // of raft, but for snapshots, which it always answers
 	reopened chan struct{}             // capacity 1: follow looks at the new raft
 	reopens  chan struct{}             // capacity 1: held by reopen and close, which wait for raft meanwhile
 
@@ -88,7 +89,7 @@ type groupConfig struct {
 	ephemeral bool
 	wrapFSM   func(raft.BatchingFSM) raft.BatchingFSM
 	// transport makes what raft talks to the other members with. Raft closes it.
-	transport func() guardedTransport
+	transport func() raftguard.Transport
 	// breakLinks closes the connections to a member; nil if there is none.
 	breakLinks func(raft.ServerAddress)
 	// lease, nil if the node is alone, tells how fresh its leadership is.
@@ -110,7 +111,7 @@ type groupConfig struct {
 // openGroup starts raft on the stores. A group without members does nothing until
 // bootstrap names them.
 func openGroup(c groupConfig) (*group, error) {
-	newest, err := newestSnapshot(c.stores.Snapshots)
+	newest, err := raftguard.NewestSnapshot(c.stores.Snapshots)
 	if err != nil {
 		return nil, err
 	}
@@ -126,9 +127,9 @@ func openGroup(c groupConfig) (*group, error) {
 		reopens:   make(chan struct{}, 1),
 		turnover:  make(chan struct{}),
 
-		asked:        outstanding{elapsed: c.elapsed},
+		asked:        raftguard.Outstanding{Elapsed: c.elapsed},
 		snapshotting: make(chan struct{}, 1),
-		resends:      newSnapshotBackoff(c.elapsed, c.log),
+		resends:      raftguard.NewSnapshotBackoff(c.elapsed, nameOf, c.log),
 	}
 	g.overlap = overlap.New(c.stores.Log, g.overlaps)
 	g.guarded.awaitDurable = g.overlap.Await
@@ -146,7 +147,7 @@ func openGroup(c groupConfig) (*group, error) {
 
 // openRaft starts a raft on the stores, with a transport of its own.
 func (g *group) openRaft() error {
-	if err := mendLog(g.stores.Log, g.stores.Snapshots); err != nil {
+	if err := raftguard.RepairLog(g.stores.Log, g.stores.Snapshots); err != nil {
 		return err
 	}
 	transport := g.guard(g.transport())
@@ -177,24 +178,30 @@ func (g *group) openRaft() error {
 }
 
 // guard puts a guard around a transport.
-func (g *group) guard(transport guardedTransport) *guard {
-	return newGuard(transport, guardConfig{
-		log: g.stores.Log, snapshots: g.stores.Snapshots,
-		snapshotting: g.snapshotting, resends: g.resends,
-		applied:    g.machine.AppliedIndex,
-		term:       g.stable.term.Load,
-		leads:      g.isRaftLeader,
-		servers:    g.servers,
-		durable:    g.overlap.Durable,
-		vet:        g.vet,
-		reopen:     g.reopen,
-		breakLinks: g.breakLinks,
-		installed:  func(err error) { g.installed.Store(&err) },
-		fatal:      func(err error) { g.fatal(ExitCode(err), err) },
-		logger:     g.log,
+func (g *group) guard(transport raftguard.Transport) *raftguard.Guard {
+	return raftguard.New(transport, raftguard.Config{
+		Log: g.stores.Log, Snapshots: g.stores.Snapshots,
+		Snapshotting: g.snapshotting, Resends: g.resends,
+		Applied:    g.machine.AppliedIndex,
+		Term:       g.stable.term.Load,
+		Leads:      g.isRaftLeader,
+		Servers:    g.servers,
+		Durable:    g.overlap.Durable,
+		Vet:        g.vet,
+		Reopen:     g.reopenOrExit,
+		BreakLinks: g.breakLinks,
+		Installed:  func(err error) { g.installed.Store(&err) },
+		Logger:     g.log,
 
-		staleLeader: func() bool { return hasStaleLeader(g.raft.Load()) },
+		StaleLeader: func() bool { return raftguard.HasStaleLeader(g.raft.Load()) },
 	})
+}
+
+// takeSnapshot has raft take a snapshot, after any installation that is in progress.
+func (g *group) takeSnapshot() error {
+	g.snapshotting <- struct{}{}
+	defer func() { <-g.snapshotting }()
+	return g.raft.Load().Snapshot().Error()
 }
 
 // reopen ends raft and starts it anew on the same stores, which repair may change
@@ -206,7 +213,7 @@ func (g *group) reopen(repair func() error) error {
 		return ErrNoLeader
 	}
 	g.lower()
-	g.asked.end()
+	g.asked.End()
 	if err := g.raft.Load().Shutdown().Error(); err != nil {
 		return fmt.Errorf("shut down raft: %w", err)
 	}
@@ -219,7 +226,7 @@ func (g *group) reopen(repair func() error) error {
 	if err := g.openRaft(); err != nil {
 		return err
 	}
-	g.asked.begin()
+	g.asked.Begin()
 	select {
 	case g.reopened <- struct{}{}:
 	default:
@@ -227,11 +234,19 @@ func (g *group) reopen(repair func() error) error {
 	return nil
 }
 
+// reopenOrExit is reopen, and makes the process exit if that fails.
+func (g *group) reopenOrExit(repair func() error) {
+	if err := g.reopen(repair); err != nil && !errors.Is(err, ErrNoLeader) { // it says that the node ends
+		err = fmt.Errorf("reopen raft: %w", err)
+		g.fatal(ExitCode(err), err)
+	}
+}
+
 // rewindable makes sure that there is a snapshot: a raft that is opened begins
 // with the newest one, and without one it would apply the log to a state that has
 // it. Raft cannot be asked for it: stuck in a transfer, it refuses snapshots too.
 func (g *group) rewindable() error {
-	newest, err := newestSnapshot(g.stores.Snapshots)
+	newest, err := raftguard.NewestSnapshot(g.stores.Snapshots)
 	if err != nil || newest.Index > 0 || g.machine.AppliedIndex() == 0 {
 		return err
 	}
@@ -290,6 +305,6 @@ func (g *group) close(cutOff func()) error {
 	cutOff()
 	g.reopens <- struct{}{}
 	defer func() { <-g.reopens }()
-	g.asked.end()
+	g.asked.End()
 	return g.raft.Load().Shutdown().Error()
 }

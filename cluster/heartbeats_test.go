@@ -6,11 +6,13 @@ import (
 	"testing/synctest"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/raftguard"
 )
 
 // heartbeatTap is a transport that gives away the handler of heartbeats.
 type heartbeatTap struct {
-	guardedTransport
+	raftguard.Transport
 	handle func(raft.RPC)
 }
 
@@ -19,8 +21,8 @@ func (h *heartbeatTap) SetHeartbeatHandler(handle func(raft.RPC)) { h.handle = h
 func TestDeposedLeaderStoresNothingInItsSuccessorsTerm(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		g := n.group
-		tap := &heartbeatTap{guardedTransport: g.transport()}
-		g.transport = func() guardedTransport { return tap }
+		tap := &heartbeatTap{Transport: g.transport()}
+		g.transport = func() raftguard.Transport { return tap }
 		if err := g.reopen(func() error { return nil }); err != nil {
 			t.Fatal(err)
 		}
@@ -28,7 +30,8 @@ func TestDeposedLeaderStoresNothingInItsSuccessorsTerm(t *testing.T) {
 		synctest.Wait()
 		r, answer := g.raft.Load(), make(chan raft.RPCResponse, 1)
 		last := r.LastIndex()
-		tap.handle(raft.RPC{Command: &raft.AppendEntriesRequest{RPCHeader: header(), Term: r.CurrentTerm() + 1}, RespChan: answer})
+		header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("l"), Addr: []byte("l")}
+		tap.handle(raft.RPC{Command: &raft.AppendEntriesRequest{RPCHeader: header, Term: r.CurrentTerm() + 1}, RespChan: answer})
 		<-answer
 		if err := r.Apply(fixedTime(nil), 0).Error(); !errors.Is(err, raft.ErrNotLeader) || r.LastIndex() != last {
 			t.Errorf("got %v and %d new entries, want ErrNotLeader and none", err, r.LastIndex()-last)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/internal/raftguard"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"
 )
@@ -213,7 +214,7 @@ func TestFollowerCatchesUpUnderLoad(t *testing.T) {
 		time.Sleep(50 * time.Millisecond)
 		c.heal()
 		c.await("the snapshot is there", time.Minute, func() bool {
-			newest, err := newestSnapshot(c.list[follower].stores.Snapshots)
+			newest, err := raftguard.NewestSnapshot(c.list[follower].stores.Snapshots)
 			return err == nil && newest.Index > has
 		})
 		time.Sleep(200 * time.Millisecond)
@@ -244,8 +245,8 @@ func TestSenderPausedWithinSnapshot(t *testing.T) {
 			}
 		}
 		c.cut(leader, follower)
-		c.await("it is given up", snapshotStall+time.Second, func() bool { return !staged() })
-		newest, err := newestSnapshot(c.list[follower].stores.Snapshots)
+		c.await("it is given up", raftguard.SnapshotStall+time.Second, func() bool { return !staged() })
+		newest, err := raftguard.NewestSnapshot(c.list[follower].stores.Snapshots)
 		if err != nil || newest.Index > has {
 			t.Fatalf("newest snapshot during the pause: got %d, %v, want none behind %d", newest.Index, err, has)
 		}

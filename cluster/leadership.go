@@ -54,7 +54,7 @@ func (g *group) takeOver(ctx context.Context) error {
 		g.clock.Consult(ctx, g.ask)
 	}
 	g.lease.begin()
-	if err := g.asked.await(func() raft.Future { return g.raft.Load().Barrier(g.timeout) }); err != nil {
+	if err := g.asked.Await(func() raft.Future { return g.raft.Load().Barrier(g.timeout) }); err != nil {
 		return fmt.Errorf("apply the log: %w", err)
 	}
 	var applied sqs.Time

@@ -264,7 +264,7 @@ func TestCrashWhileRaftWaitsForTheLeadersSync(t *testing.T) {
 			r.isolate(r.order[2])
 			g, answer := r.list[r.order[0]].group, make(chan error, 1)
 			future := ask(r, g.raft.Load())
-			go func() { answer <- g.asked.await(func() raft.Future { return future }) }()
+			go func() { answer <- g.asked.Await(func() raft.Future { return future }) }()
 			letNewsSpread()
 			if len(answer) > 0 {
 				t.Errorf("answered before the sync, with error %v", <-answer)

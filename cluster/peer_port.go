@@ -8,6 +8,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/raftguard"
 )
 
 const (
@@ -55,12 +56,12 @@ func (n *Node) call(ctx context.Context, to peer.Target, method byte, request []
 }
 
 // transport is what a raft talks to the other members with.
-func (n *Node) transport() guardedTransport {
+func (n *Node) transport() raftguard.Transport {
 	network := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: n.port.Raft(0), MaxPool: raftPool, MaxRPCsInFlight: raftInFlight, Timeout: raftIOTimeout,
+		Stream: n.port.Raft(0), MaxPool: raftPool, MaxRPCsInFlight: raftguard.MaxRPCsInFlight, Timeout: raftIOTimeout,
 		ServerAddressProvider: addressBook{n.members}, Logger: newRaftLogger(n.config.Logger),
 	})
-	return &quietTransport{closingTransport: abortingTransport{network}}
+	return raftguard.WrapNetwork(network)
 }
 
 // breakLinks closes the connections to the member at a raft address.

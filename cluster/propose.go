@@ -90,12 +90,12 @@ func (g *group) apply(entry []byte) raft.ApplyFuture {
 	if !g.proposing.Load() {
 		return refused{}
 	}
-	began, ok := g.asked.ask()
+	began, ok := g.asked.Ask()
 	if !ok {
 		return refused{}
 	}
 	ticket := g.confirmations.tickets.Load()
-	future := &entryFuture{g.raft.Load().Apply(entry, g.timeout), &g.asked, began}
+	future := g.asked.Track(g.raft.Load().Apply(entry, g.timeout), began)
 	if g.lease == nil {
 		return future
 	}

@@ -62,7 +62,7 @@ func TestRaftThatEndsHasAnsweredAll(t *testing.T) {
 					t.Fatalf("entry %d is not applied", i+1)
 				}
 			}
-			asked.Go(func() { _ = n.group.asked.await(func() raft.Future { return before.Barrier(0) }) })
+			asked.Go(func() { _ = n.group.asked.Await(func() raft.Future { return before.Barrier(0) }) })
 			until(1<<20, func() bool { return before.AppliedIndex() == first+3 })
 			reopened := make(chan error, 1)
 			go func() { reopened <- n.group.reopen(func() error { return nil }) }()

@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/raftguard"
 )
 
 // newRaftLogger is a logger for raft that writes to l: warnings and errors at the level
@@ -46,7 +48,7 @@ func (s raftSink) Accept(name string, level hclog.Level, text string, args ...an
 func levelOf(level hclog.Level, text string, args []any) slog.Level {
 	ordinary, known := ordinaryLevels[text]
 	switch {
-	case isFirstElection(text, args), hasError(args, raft.ErrLogNotFound), hasError(args, errDeposed):
+	case isFirstElection(text, args), hasError(args, raft.ErrLogNotFound), hasError(args, raftguard.ErrDeposed):
 		return slog.LevelDebug
 	case known:
 		return ordinary

@@ -298,7 +298,7 @@ func (r reconfiguration) put(s seat, event string) error {
 
 // commit waits until a change of a seat is applied.
 func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) raft.Future) error {
-	if err := r.group.asked.await(func() raft.Future { return change(r.group.raft.Load()) }); err != nil {
+	if err := r.group.asked.Await(func() raft.Future { return change(r.group.raft.Load()) }); err != nil {
 		return fmt.Errorf("change member %s: %w", s.Name, err)
 	}
 	r.config.Logger.Info("membership changed", "change", event, "member", s.Name, "address", s.Address, "raft_id", s.id)

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/raftguard"
 )
 
 func TestSimulatedStoresBehaveLikeADataDirectory(t *testing.T) {
@@ -71,7 +72,7 @@ type storesDriver struct {
 func (d *storesDriver) step() (operation string, err error) {
 	first, _ := d.Log.FirstIndex()
 	last, _ := d.Log.LastIndex()
-	newest, _ := newestSnapshot(d.Snapshots)
+	newest, _ := raftguard.NewestSnapshot(d.Snapshots)
 	switch n := d.random.IntN(16); {
 	case n == 0:
 		return "restart", d.restart()
@@ -122,7 +123,7 @@ func (d *storesDriver) snapshot(index uint64) error {
 		return err
 	}
 	_, err = fmt.Fprint(sink, d.random.Int())
-	if newest, _ := newestSnapshot(d.Snapshots); index <= newest.Index && d.random.IntN(4) == 0 {
+	if newest, _ := raftguard.NewestSnapshot(d.Snapshots); index <= newest.Index && d.random.IntN(4) == 0 {
 		return errors.Join(err, sink.Cancel())
 	}
 	_ = sink.Close() // as Persist does; raft then closes it again
@@ -142,7 +143,7 @@ func (d *storesDriver) contents() string {
 			text += fmt.Sprintf(" %d/%d/%s", e.Index, e.Term, e.Data)
 		}
 	}
-	if newest, _ := newestSnapshot(d.Snapshots); newest.Index > 0 {
+	if newest, _ := raftguard.NewestSnapshot(d.Snapshots); newest.Index > 0 {
 		if _, r, err := d.Snapshots.Open(newest.ID); err == nil {
 			data, _ := io.ReadAll(r)
 			r.Close()

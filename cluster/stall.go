@@ -30,7 +30,7 @@ func (n *Node) commitStall() string {
 
 // ownStall is commitStall of the leader, and empty on other nodes.
 func (n *Node) ownStall() string {
-	waited := n.group.asked.longestWait()
+	waited := n.group.asked.LongestWait()
 	if waited <= commitGrace || !n.group.isRaftLeader() {
 		return ""
 	}
@@ -49,7 +49,7 @@ func (n *Node) stallCause() string {
 	var causes []string
 	for _, s := range n.members.roster().voters().without(n.config.NodeName) {
 		heard, _ := n.members.newest(s.Name)
-		switch snapshots := n.group.resends.get(s.id, r.CurrentTerm()).count; {
+		switch snapshots := n.group.resends.Count(s.id, r.CurrentTerm()); {
 		case !n.members.isUp(s.Name):
 			causes = append(causes, s.Name+" does not respond")
 		case snapshots > 1:

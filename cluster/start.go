@@ -13,6 +13,7 @@ import (
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/raftguard"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -205,7 +206,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 	}
 	if n.members.alone() {
 		n.aloneID = id.ClusterID
-		group.transport = func() guardedTransport {
+		group.transport = func() raftguard.Transport {
 			_, transport := raft.NewInmemTransport(raft.ServerAddress(id.RaftID))
 			return transport
 		}

@@ -41,7 +41,7 @@ func (g *group) handOver(successor func() (pong, bool)) {
 // transfer makes one attempt to give the leadership to a member. Without an error this
 // node leads no longer, whoever does.
 func (g *group) transfer(to pong) error {
-	err := g.asked.await(func() raft.Future {
+	err := g.asked.Await(func() raft.Future {
 		return g.raft.Load().LeadershipTransferToServer(raft.ServerID(to.RaftID), g.addressOf(to.RaftID))
 	})
 	if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
@@ -78,7 +78,7 @@ func (g *group) watchTransfers(ctx context.Context) {
 // stuckAfter at most, and returns the last answer.
 func (g *group) awaitTransferEnd(ctx context.Context) error {
 	for tries := stuckAfter / retryEvery; ctx.Err() == nil; tries-- { // not by the clock: the process may stand still
-		err := g.asked.await(func() raft.Future { return g.raft.Load().Barrier(g.timeout) })
+		err := g.asked.Await(func() raft.Future { return g.raft.Load().Barrier(g.timeout) })
 		if tries == 0 || !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			return err
 		}

@@ -41,7 +41,7 @@ var layers = map[string]room{
 	"raftfsm":       {rooms: []string{"internal/arns", "internal/loss", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "internal/ctxtime", "internal/encryption", "internal/loss", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
+		rooms:    []string{"delivery", "failpoint", "internal/ctxtime", "internal/encryption", "internal/loss", "internal/raftguard", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
@@ -58,6 +58,7 @@ var layers = map[string]room{
 	"internal/adminhttp": {rooms: []string{"internal/budget"}},
 	"internal/arns":      {std: pureStd},
 	"internal/awsclient": {rooms: []string{"internal/arns", "policy"}, external: []string{"github.com/aws"}},
+	"internal/raftguard": {external: []string{raftModule}},
 	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/unicode15": {std: pureStd},

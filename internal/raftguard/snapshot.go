@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"errors"
@@ -9,10 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// snapshotStall is how long the sender of a snapshot may send nothing. Raft reads
+// SnapshotStall is how long the sender of a snapshot may send nothing. Raft reads
 // a snapshot in the goroutine that also votes and appends, without a deadline: a
 // sender that is paused would take this node out of the cluster.
-const snapshotStall = 5 * time.Second
+const SnapshotStall = 5 * time.Second
 
 var (
 	errConflictingLog = errors.New("the log conflicts with the snapshot and is being truncated")
@@ -30,13 +30,13 @@ var (
 //   - The log reaches S, with another term: the log from S on is dropped and raft
 //     opened anew. The leader sends the snapshot again, and raft takes it.
 //   - Else it goes to raft.
-func (g *guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
+func (g *Guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 	term, ok := g.fence(request)
 	if !ok {
 		return
 	}
 	leader := raft.ServerAddress(request.Addr)
-	rpc.Reader = newStallReader(rpc.Reader, func() { g.breakLinks(leader) })
+	rpc.Reader = newStallReader(rpc.Reader, func() { g.BreakLinks(leader) })
 	if term > request.Term {
 		go discardSnapshot(rpc, term, false)
 		return
@@ -46,7 +46,7 @@ func (g *guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 	}
 	refuse := func(err error) {
 		rpc.Respond(&raft.InstallSnapshotResponse{Term: term}, err)
-		g.breakLinks(leader) // it would go on sending
+		g.BreakLinks(leader) // it would go on sending
 	}
 	switch verdict, err := g.judge(request.LastLogIndex, request.LastLogTerm); {
 	case err != nil:
@@ -54,7 +54,7 @@ func (g *guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 	case verdict == snapshotKnown:
 		go discardSnapshot(rpc, term, true)
 	case verdict == snapshotConflicts:
-		g.logger.Warn("log conflicts with the leader's snapshot", "index", request.LastLogIndex, "term", request.LastLogTerm)
+		g.Logger.Warn("log conflicts with the leader's snapshot", "index", request.LastLogIndex, "term", request.LastLogTerm)
 		refuse(errConflictingLog)
 		go g.restartWithoutConflict(request.LastLogIndex, request.LastLogTerm)
 	default:
@@ -67,7 +67,7 @@ func (g *guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 // fence gives raft a heartbeat of the snapshot's sender, and returns raft's term after it; false if
 // the guard was closed. Raft has then finished all earlier requests and stepped down. So the log
 // stays as it is until raft gets the snapshot, unless a later term begins, in which raft ignores it.
-func (g *guard) fence(request *raft.InstallSnapshotRequest) (term uint64, ok bool) {
+func (g *Guard) fence(request *raft.InstallSnapshotRequest) (term uint64, ok bool) {
 	heartbeat := &raft.AppendEntriesRequest{RPCHeader: request.RPCHeader, Term: request.Term}
 	response, ok := g.call(raft.RPC{Command: heartbeat})
 	if r, isResponse := response.Response.(*raft.AppendEntriesResponse); isResponse {
@@ -77,7 +77,7 @@ func (g *guard) fence(request *raft.InstallSnapshotRequest) (term uint64, ok boo
 }
 
 // call passes a request to raft and waits for the response; false if the guard was closed.
-func (g *guard) call(rpc raft.RPC) (raft.RPCResponse, bool) {
+func (g *Guard) call(rpc raft.RPC) (raft.RPCResponse, bool) {
 	responses := make(chan raft.RPCResponse, 1)
 	rpc.RespChan = responses
 	if !g.pass(rpc) {
@@ -93,25 +93,18 @@ func (g *guard) call(rpc raft.RPC) (raft.RPCResponse, bool) {
 
 // passSnapshot has raft install a snapshot, but not while it takes one: raft would record whichever
 // finishes last as its newest.
-func (g *guard) passSnapshot(rpc raft.RPC) error {
+func (g *Guard) passSnapshot(rpc raft.RPC) error {
 	select {
-	case g.snapshotting <- struct{}{}:
-		defer func() { <-g.snapshotting }()
+	case g.Snapshotting <- struct{}{}:
+		defer func() { <-g.Snapshotting }()
 	default:
 		return errSnapshotting
 	}
 	if response, ok := g.call(rpc); ok {
-		g.installed(response.Error)
+		g.Installed(response.Error)
 		rpc.RespChan <- response
 	}
 	return nil
-}
-
-// takeSnapshot has raft take a snapshot, after any installation that is in progress.
-func (g *group) takeSnapshot() error {
-	g.snapshotting <- struct{}{}
-	defer func() { <-g.snapshotting }()
-	return g.raft.Load().Snapshot().Error()
 }
 
 type snapshotVerdict int
@@ -123,15 +116,15 @@ const (
 )
 
 // judge compares a snapshot with what is here.
-func (g *guard) judge(index, term uint64) (snapshotVerdict, error) {
-	newest, err := newestSnapshot(g.snapshots)
+func (g *Guard) judge(index, term uint64) (snapshotVerdict, error) {
+	newest, err := NewestSnapshot(g.Snapshots)
 	if err != nil {
 		return 0, err
 	}
-	if index <= max(g.applied(), newest.Index) {
+	if index <= max(g.Applied(), newest.Index) {
 		return snapshotKnown, nil
 	}
-	switch own, found, err := termOf(g.log, index); {
+	switch own, found, err := termOf(g.Log, index); {
 	case err != nil || !found:
 		return snapshotNew, err
 	case own == term:
@@ -140,8 +133,8 @@ func (g *guard) judge(index, term uint64) (snapshotVerdict, error) {
 	return snapshotConflicts, nil
 }
 
-// newestSnapshot describes the newest one; the zero value if there is none.
-func newestSnapshot(snapshots raft.SnapshotStore) (raft.SnapshotMeta, error) {
+// NewestSnapshot describes the newest one; the zero value if there is none.
+func NewestSnapshot(snapshots raft.SnapshotStore) (raft.SnapshotMeta, error) {
 	list, err := snapshots.List()
 	if err != nil {
 		return raft.SnapshotMeta{}, fmt.Errorf("list snapshots: %w", err)
@@ -173,17 +166,14 @@ func discardSnapshot(rpc raft.RPC, term uint64, success bool) {
 // restartWithoutConflict restarts raft without the entries that conflict with a snapshot. It
 // compares again while raft is stopped: an entry that differs from a committed one is not committed,
 // nor is any after it, however late this runs.
-func (g *guard) restartWithoutConflict(index, term uint64) {
-	err := g.reopen(func() error {
-		own, found, err := termOf(g.log, index)
+func (g *Guard) restartWithoutConflict(index, term uint64) {
+	g.Reopen(func() error {
+		own, found, err := termOf(g.Log, index)
 		if !found || own == term {
 			return err
 		}
-		return cutLog(g.log, index)
+		return cutLog(g.Log, index)
 	})
-	if err != nil && !errors.Is(err, ErrNoLeader) { // it says that the node ends
-		g.fatal(fmt.Errorf("reopen raft: %w", err))
-	}
 }
 
 // cutLog drops the entries from an index on.
@@ -198,10 +188,10 @@ func cutLog(log raft.LogStore, from uint64) error {
 	return nil
 }
 
-// mendLog finishes what a crash cut off: a snapshot was installed, and the log
+// RepairLog finishes what a crash cut off: a snapshot was installed, and the log
 // that conflicts with it not yet dropped. It must run before raft is opened.
-func mendLog(log raft.LogStore, snapshots raft.SnapshotStore) error {
-	newest, err := newestSnapshot(snapshots)
+func RepairLog(log raft.LogStore, snapshots raft.SnapshotStore) error {
+	newest, err := NewestSnapshot(snapshots)
 	if err != nil || newest.Index == 0 {
 		return err
 	}
@@ -222,13 +212,13 @@ type stallReader struct {
 }
 
 func newStallReader(r io.Reader, stalled func()) *stallReader {
-	timer := time.AfterFunc(snapshotStall, stalled)
+	timer := time.AfterFunc(SnapshotStall, stalled)
 	timer.Stop()
 	return &stallReader{r, timer}
 }
 
 func (r *stallReader) Read(p []byte) (int, error) {
-	r.timer.Reset(snapshotStall)
+	r.timer.Reset(SnapshotStall)
 	defer r.timer.Stop()
 	return r.Reader.Read(p)
 }

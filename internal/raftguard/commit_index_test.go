@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"testing"
@@ -30,8 +30,8 @@ func TestCommitIndexOfARequest(t *testing.T) {
 		"behind what fits":   {raft.AppendEntriesRequest{PrevLogEntry: 3, Entries: []*raft.Log{large, large}, LeaderCommitIndex: 8}, 4},
 	} {
 		sent := &commitRecorder{}
-		g := &guard{Transport: sent, guardConfig: guardConfig{
-			durable: func(index uint64) uint64 { return min(index, 9) }, term: func() uint64 { return 0 },
+		g := &Guard{Transport: sent, Config: Config{
+			Durable: func(index uint64) uint64 { return min(index, 9) }, Term: func() uint64 { return 0 },
 		}}
 		if err := g.AppendEntries("", "", &c.request, &raft.AppendEntriesResponse{}); err != nil || sent.commit != c.want {
 			t.Errorf("%s: got %d, %v, want %d", name, sent.commit, err, c.want)

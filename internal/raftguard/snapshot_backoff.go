@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"io"
@@ -17,10 +17,11 @@ const (
 	resendPoll     = 50 * time.Millisecond
 )
 
-// snapshotBackoff slows down and reports snapshots that do not help a follower. Raft v1.8.0 backs
+// SnapshotBackoff slows down and reports snapshots that do not help a follower. Raft v1.8.0 backs
 // off only after a failed one. It is safe for concurrent use.
-type snapshotBackoff struct {
+type SnapshotBackoff struct {
 	elapsed func() time.Duration
+	nameOf  func(raft.ServerID) string
 	log     *slog.Logger
 
 	mu   sync.Mutex
@@ -35,17 +36,21 @@ type snapshotsSent struct {
 	until time.Duration // by elapsed
 }
 
-func newSnapshotBackoff(elapsed func() time.Duration, log *slog.Logger) *snapshotBackoff {
-	return &snapshotBackoff{elapsed: elapsed, log: log, sent: map[raft.ServerID]snapshotsSent{}}
+// NewSnapshotBackoff returns a backoff for all guards of one node. nameOf names a follower in the log.
+func NewSnapshotBackoff(elapsed func() time.Duration, nameOf func(raft.ServerID) string, log *slog.Logger) *SnapshotBackoff {
+	return &SnapshotBackoff{elapsed: elapsed, nameOf: nameOf, log: log, sent: map[raft.ServerID]snapshotsSent{}}
 }
 
+// Count returns how many snapshots a follower was sent in a term since it last accepted an entry.
+func (b *SnapshotBackoff) Count(to raft.ServerID, term uint64) int { return b.get(to, term).count }
+
 // isPaused reports whether it is too soon for another snapshot.
-func (b *snapshotBackoff) isPaused(to raft.ServerID, term uint64) bool {
+func (b *SnapshotBackoff) isPaused(to raft.ServerID, term uint64) bool {
 	return b.elapsed() < b.get(to, term).until
 }
 
 // send calls transfer and counts it, unless it reads no data: then the follower is down.
-func (b *snapshotBackoff) send(to raft.ServerID, args *raft.InstallSnapshotRequest, data io.Reader, transfer func(io.Reader) error) error {
+func (b *SnapshotBackoff) send(to raft.ServerID, args *raft.InstallSnapshotRequest, data io.Reader, transfer func(io.Reader) error) error {
 	s := b.get(to, args.Term)
 	reader := &noticingReader{Reader: data}
 	err := transfer(reader)
@@ -58,7 +63,7 @@ func (b *snapshotBackoff) send(to raft.ServerID, args *raft.InstallSnapshotReque
 	}
 	if s.count > 2 { // a second one is normal after a conflict in the follower's log
 		b.log.Warn("member is sent snapshots repeatedly and does not catch up",
-			"member", nameOf(to), "snapshots", s.count, "index", args.LastLogIndex, "bytes", args.Size, "pause", s.pause, "err", err)
+			"member", b.nameOf(to), "snapshots", s.count, "index", args.LastLogIndex, "bytes", args.Size, "pause", s.pause, "err", err)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -66,7 +71,7 @@ func (b *snapshotBackoff) send(to raft.ServerID, args *raft.InstallSnapshotReque
 	return err
 }
 
-func (b *snapshotBackoff) get(to raft.ServerID, term uint64) snapshotsSent {
+func (b *SnapshotBackoff) get(to raft.ServerID, term uint64) snapshotsSent {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if s := b.sent[to]; s.term == term {
@@ -76,7 +81,7 @@ func (b *snapshotBackoff) get(to raft.ServerID, term uint64) snapshotsSent {
 }
 
 // reset notes that a follower has accepted a request to append.
-func (b *snapshotBackoff) reset(to raft.ServerID) {
+func (b *SnapshotBackoff) reset(to raft.ServerID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.sent, to)

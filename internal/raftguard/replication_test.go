@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"errors"
@@ -44,18 +44,19 @@ func (f *acceptingFollower) InstallSnapshot(
 
 // sender is the guard of a node in term 3.
 type sender struct {
-	*guard
+	*Guard
 	follower acceptingFollower
 	deposed  atomic.Bool
-	logged   logBuffer
+	logged   strings.Builder
 }
 
 func newSender() *sender {
 	s, began := &sender{}, time.Now()
-	s.guard = &guard{Transport: &s.follower, guardConfig: guardConfig{
-		term: func() uint64 { return 3 }, durable: func(index uint64) uint64 { return index },
-		leads:   func() bool { return !s.deposed.Load() },
-		resends: newSnapshotBackoff(func() time.Duration { return time.Since(began) }, slog.New(slog.NewTextHandler(&s.logged, nil))),
+	nameOf := func(id raft.ServerID) string { return strings.TrimSuffix(string(id), "/1") }
+	s.Guard = &Guard{Transport: &s.follower, Config: Config{
+		Term: func() uint64 { return 3 }, Durable: func(index uint64) uint64 { return index },
+		Leads:   func() bool { return !s.deposed.Load() },
+		Resends: NewSnapshotBackoff(func() time.Duration { return time.Since(began) }, nameOf, slog.New(slog.NewTextHandler(&s.logged, nil))),
 	}}
 	return s
 }
@@ -69,7 +70,7 @@ func (s *sender) sendAppend(request raft.AppendEntriesRequest) error {
 }
 
 func TestRequestsOfAnEndedTermAreNotSent(t *testing.T) {
-	for term, want := range map[uint64]error{2: errDeposed, 3: nil} {
+	for term, want := range map[uint64]error{2: ErrDeposed, 3: nil} {
 		s := newSender()
 		p, _ := s.AppendEntriesPipeline("n2/1", "")
 		_, pipelined := p.AppendEntries(&raft.AppendEntriesRequest{Term: term}, &raft.AppendEntriesResponse{})
@@ -107,8 +108,8 @@ func TestRepeatedSnapshotsBackOffAndAreLogged(t *testing.T) {
 		}
 
 		s.deposed.Store(true)
-		if waited, err := timed(); waited > 0 || !errors.Is(err, errDeposed) || s.follower.snapshots != len(pauses) {
-			t.Errorf("after the leadership: got %v after %v, want %v at once", err, waited, errDeposed)
+		if waited, err := timed(); waited > 0 || !errors.Is(err, ErrDeposed) || s.follower.snapshots != len(pauses) {
+			t.Errorf("after the leadership: got %v after %v, want %v at once", err, waited, ErrDeposed)
 		}
 		if err := s.sendAppend(raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 7}); err != nil {
 			t.Fatal(err)

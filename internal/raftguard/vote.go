@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import "github.com/hashicorp/raft"
 
@@ -10,9 +10,9 @@ import "github.com/hashicorp/raft"
 // The algorithm has no such rule (Ongaro's dissertation, section 4.1). Raft uses the ID for that
 // check only, and records the vote under the candidate's address. Removed members are kept from
 // disrupting the cluster by pre-vote, by the comparison of logs, and by the gate.
-func (g *guard) knownVoter(candidate []byte) []byte {
+func (g *Guard) knownVoter(candidate []byte) []byte {
 	known := candidate
-	for _, s := range g.servers() {
+	for _, s := range g.Servers() {
 		switch {
 		case s.Suffrage != raft.Voter:
 		case string(s.ID) == string(candidate):
@@ -31,16 +31,16 @@ func (g *guard) knownVoter(candidate []byte) []byte {
 // even if that leader is gone. A heartbeat without a sender clears the leader. Its term is the one
 // in which this node is a candidate and can no longer win, so it never deposes a leader or raises a
 // term. If it comes late, a follower forgets a live leader until its next heartbeat, on which no lease depends.
-func (g *guard) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if g.staleLeader() {
+func (g *Guard) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	if g.StaleLeader() {
 		heartbeat := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: args.ProtocolVersion}, Term: args.Term - 1}
 		go g.call(raft.RPC{Command: heartbeat}) // raft's shutdown waits for this method before it closes the guard
 	}
 	return g.WithPreVote.RequestPreVote(id, target, args, resp)
 }
 
-// hasStaleLeader reports whether r is a candidate that has a leader recorded. r is nil while it is opened.
-func hasStaleLeader(r *raft.Raft) bool {
+// HasStaleLeader reports whether r is a candidate that has a leader recorded. r is nil while it is opened.
+func HasStaleLeader(r *raft.Raft) bool {
 	if r == nil || r.State() != raft.Candidate {
 		return false
 	}

@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"bytes"
@@ -65,7 +65,7 @@ type guarded struct {
 	inner     *raft.InmemTransport
 	leader    *raft.InmemTransport
 	members   raft.Configuration
-	guard     *guard
+	guard     *Guard
 	raft      *raft.Raft
 	reopened  int
 	broken    int
@@ -73,7 +73,7 @@ type guarded struct {
 }
 
 // keptOpen is a transport that raft does not close.
-type keptOpen struct{ guardedTransport }
+type keptOpen struct{ Transport }
 
 func newGuarded(t *testing.T) *guarded {
 	t.Helper()
@@ -115,15 +115,15 @@ func (f *guarded) config() *raft.Config {
 
 func (f *guarded) open() {
 	f.t.Helper()
-	if err := mendLog(f.log, f.snapshots); err != nil {
+	if err := RepairLog(f.log, f.snapshots); err != nil {
 		f.t.Fatal(err)
 	}
-	f.guard = newGuard(keptOpen{f.inner}, guardConfig{
-		log: f.log, snapshots: f.snapshots, applied: f.fsm.reached,
-		term: func() uint64 { return f.raft.CurrentTerm() }, snapshotting: make(chan struct{}, 1),
-		servers:     func() []raft.Server { return f.members.Servers },
-		staleLeader: func() bool { return hasStaleLeader(f.raft) },
-		reopen: func(repair func() error) error {
+	f.guard = New(keptOpen{f.inner}, Config{
+		Log: f.log, Snapshots: f.snapshots, Applied: f.fsm.reached,
+		Term: func() uint64 { return f.raft.CurrentTerm() }, Snapshotting: make(chan struct{}, 1),
+		Servers:     func() []raft.Server { return f.members.Servers },
+		StaleLeader: func() bool { return HasStaleLeader(f.raft) },
+		Reopen: func(repair func() error) {
 			f.reopened++
 			err := f.raft.Shutdown().Error()
 			if err == nil {
@@ -131,14 +131,15 @@ func (f *guarded) open() {
 			}
 			f.fsm.applied = 0
 			f.open()
-			return err
+			if err != nil {
+				f.t.Errorf("reopen: got %v", err)
+			}
 		},
-		durable:    func(index uint64) uint64 { return index },
-		vet:        func(*raft.RPC) bool { return true },
-		breakLinks: func(raft.ServerAddress) { f.broken++ },
-		installed:  func(err error) { f.installed = append(f.installed, err) },
-		fatal:      func(err error) { f.t.Errorf("fatal: got %v", err) },
-		logger:     slog.New(slog.DiscardHandler),
+		Durable:    func(index uint64) uint64 { return index },
+		Vet:        func(*raft.RPC) error { return nil },
+		BreakLinks: func(raft.ServerAddress) { f.broken++ },
+		Installed:  func(err error) { f.installed = append(f.installed, err) },
+		Logger:     slog.New(slog.DiscardHandler),
 	})
 	var err error
 	if f.raft, err = raft.NewRaft(f.config(), f.fsm, f.log, f.stable, f.snapshots, f.guard); err != nil {
@@ -285,19 +286,19 @@ func TestGuardAfterCrash(t *testing.T) {
 }
 
 // The log behind what is in the newest snapshot, and before it, stays at a start.
-func TestMendLogKeepsWhatFits(t *testing.T) {
+func TestRepairLogKeepsWhatFits(t *testing.T) {
 	log := raft.NewInmemStore()
 	snapshots := raft.NewInmemSnapshotStore()
 	for i := uint64(1); i <= 10; i++ {
 		log.StoreLog(&raft.Log{Index: i, Term: 2})
 	}
-	if err := mendLog(log, snapshots); err != nil {
+	if err := RepairLog(log, snapshots); err != nil {
 		t.Errorf("without a snapshot: got %v, want nil", err)
 	}
 	for _, index := range []uint64{6, 10, 20} {
 		sink, _ := snapshots.Create(raft.SnapshotVersionMax, index, 2, raft.Configuration{}, 1, nil)
 		sink.Close()
-		if err := mendLog(log, snapshots); err != nil {
+		if err := RepairLog(log, snapshots); err != nil {
 			t.Errorf("snapshot %d: got %v, want nil", index, err)
 		}
 		if last, _ := log.LastIndex(); last != 10 {
@@ -370,7 +371,7 @@ func TestGuardAgainstPausedSender(t *testing.T) {
 				f.append(2, 1, 1, 10, 3)
 				synctest.Wait()
 				reader := &pausedReader{100_000, make(chan struct{})}
-				f.guard.breakLinks = func(leader raft.ServerAddress) {
+				f.guard.BreakLinks = func(leader raft.ServerAddress) {
 					if leader != "l" {
 						t.Errorf("links that are broken: got those to %q, want l", leader)
 					}
@@ -382,12 +383,12 @@ func TestGuardAgainstPausedSender(t *testing.T) {
 					_, err := f.install(index, 2, reader, 200_000)
 					result <- err
 				}()
-				time.Sleep(snapshotStall + time.Millisecond)
+				time.Sleep(SnapshotStall + time.Millisecond)
 				if !f.append(3, 10, 2, 11, 11) {
 					t.Error("append after the pause: got refused")
 				}
-				if got := time.Since(began); got > snapshotStall+time.Second {
-					t.Errorf("append: got an answer after %v, want about %v", got, snapshotStall)
+				if got := time.Since(began); got > SnapshotStall+time.Second {
+					t.Errorf("append: got an answer after %v, want about %v", got, SnapshotStall)
 				}
 				if err := <-result; err == nil {
 					t.Error("install: got nil, want an error")
@@ -429,10 +430,10 @@ func TestDelayedTruncationSparesNewEntries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newGuarded(t)
 		f.append(2, 1, 1, 10, 3)
-		resumed, reopen := make(chan struct{}), f.guard.reopen
-		f.guard.reopen = func(repair func() error) error {
+		resumed, reopen := make(chan struct{}), f.guard.Reopen
+		f.guard.Reopen = func(repair func() error) {
 			<-resumed
-			return reopen(repair)
+			reopen(repair)
 		}
 		if ok, _ := f.install(6, 3, strings.NewReader("6"), 1); ok {
 			t.Fatal("a conflicting snapshot: got installed")
@@ -462,11 +463,11 @@ func TestSnapshotOfADeposedLeaderIsRefused(t *testing.T) {
 func TestSnapshotIsNotInstalledWhileOneIsTaken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newGuarded(t)
-		f.guard.snapshotting <- struct{}{}
+		f.guard.Snapshotting <- struct{}{}
 		if ok, err := f.install(20, 3, strings.NewReader("20"), 2); ok || !errors.Is(err, errSnapshotting) {
 			t.Errorf("meanwhile: got %v, %v, want %v", ok, err, errSnapshotting)
 		}
-		<-f.guard.snapshotting
+		<-f.guard.Snapshotting
 		if ok, err := f.install(20, 3, strings.NewReader("20"), 2); !ok || f.fsm.restored != 1 {
 			t.Errorf("afterwards: got %v, %v", ok, err)
 		}
@@ -480,11 +481,11 @@ func TestCandidateForgetsTheSenderOfASnapshot(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				f := newGuarded(t)
 				timeout := f.config().HeartbeatTimeout
-				f.guard.vet = func(*raft.RPC) bool { // it reads the beginning of the stream, which may stall
+				f.guard.Vet = func(*raft.RPC) error { // it reads the beginning of the stream, which may stall
 					for f.raft.State() != raft.Candidate {
 						time.Sleep(timeout)
 					}
-					return true
+					return nil
 				}
 				f.install(20, 3, strings.NewReader("20"), size) // the sender gives up
 				time.Sleep(10 * timeout)

@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"slices"
@@ -8,12 +8,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// outstanding counts what raft was asked and has not answered. Raft v1.8.0 that is
+// Outstanding counts what raft was asked and has not answered. Raft v1.8.0 that is
 // shut down drops what it has queued for the machine and never answers it, and who
 // waits for that would wait for ever. So nobody asks a raft that is about to end,
 // and it ends when it has answered all.
-type outstanding struct {
-	elapsed func() time.Duration
+type Outstanding struct {
+	// Elapsed is a monotonic clock.
+	Elapsed func() time.Duration
 
 	mu     sync.Mutex
 	ending bool
@@ -21,20 +22,20 @@ type outstanding struct {
 	since  []time.Duration // when each was asked, oldest first
 }
 
-// ask reports whether raft may be asked; then answered has to follow, with the time returned.
-func (o *outstanding) ask() (began time.Duration, ok bool) {
+// Ask reports whether raft may be asked; then Track has to follow, with the time returned.
+func (o *Outstanding) Ask() (began time.Duration, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.ending {
 		return 0, false
 	}
 	o.asked.Add(1)
-	began = o.elapsed()
+	began = o.Elapsed()
 	o.since = append(o.since, began)
 	return began, true
 }
 
-func (o *outstanding) answered(began time.Duration) {
+func (o *Outstanding) answered(began time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	i := slices.Index(o.since, began)
@@ -42,36 +43,36 @@ func (o *outstanding) answered(began time.Duration) {
 	o.asked.Done()
 }
 
-// longestWait is for how long the oldest request has been unanswered.
-func (o *outstanding) longestWait() time.Duration {
+// LongestWait is for how long the oldest request has been unanswered.
+func (o *Outstanding) LongestWait() time.Duration {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if len(o.since) == 0 {
 		return 0
 	}
-	return o.elapsed() - o.since[0]
+	return o.Elapsed() - o.since[0]
 }
 
-// end refuses what is asked from now on, and waits for the answers to the rest.
+// End refuses what is asked from now on, and waits for the answers to the rest.
 // Raft gives them in the time of an election at most, since a leader that reaches
 // nobody steps down.
-func (o *outstanding) end() {
+func (o *Outstanding) End() {
 	o.mu.Lock()
 	o.ending = true
 	o.mu.Unlock()
 	o.asked.Wait()
 }
 
-// begin is for a raft that was opened anew.
-func (o *outstanding) begin() {
+// Begin is for a raft that was opened anew.
+func (o *Outstanding) Begin() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.ending = false
 }
 
-// await asks raft, and waits for the answer.
-func (o *outstanding) await(ask func() raft.Future) error {
-	began, ok := o.ask()
+// Await asks raft, and waits for the answer.
+func (o *Outstanding) Await(ask func() raft.Future) error {
+	began, ok := o.Ask()
 	if !ok {
 		return raft.ErrRaftShutdown
 	}
@@ -79,10 +80,15 @@ func (o *outstanding) await(ask func() raft.Future) error {
 	return ask().Error()
 }
 
+// Track wraps the future of an entry for which Ask returned began. Its Error must be called exactly once.
+func (o *Outstanding) Track(future raft.ApplyFuture, began time.Duration) raft.ApplyFuture {
+	return &entryFuture{future, o, began}
+}
+
 // entryFuture is the answer to an entry, of which Error is called once.
 type entryFuture struct {
 	raft.ApplyFuture
-	outstanding *outstanding
+	outstanding *Outstanding
 	began       time.Duration
 }
 

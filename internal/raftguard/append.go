@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import "github.com/hashicorp/raft"
 
@@ -9,12 +9,12 @@ import "github.com/hashicorp/raft"
 // response was lost may, and the leader falls back to sending snapshots for ever. A snapshot holds
 // committed entries, which every current leader has: the consistency check can be left out, and raft
 // leaves it out for a previous index of 0.
-func (g *guard) skipSnapshotted(request *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
+func (g *Guard) skipSnapshotted(request *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
 	previous := request.PrevLogEntry
-	if last, err := g.log.LastIndex(); err != nil || previous > 0 && previous == last {
+	if last, err := g.Log.LastIndex(); err != nil || previous > 0 && previous == last {
 		return request // the usual case, which must not wait for the snapshot store
 	}
-	snapshot, err := newestSnapshot(g.snapshots)
+	snapshot, err := NewestSnapshot(g.Snapshots)
 	if err != nil || snapshot.Index == 0 || previous > snapshot.Index {
 		return request
 	}

@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"errors"
@@ -14,7 +14,7 @@ func TestPipelineDoesNotBlockAfterARejection(t *testing.T) {
 	var ends [2]*raft.NetworkTransport
 	for i := range ends {
 		var err error
-		if ends[i], err = raft.NewTCPTransport("127.0.0.1:0", nil, raftPool, time.Minute, io.Discard); err != nil {
+		if ends[i], err = raft.NewTCPTransport("127.0.0.1:0", nil, 3, time.Minute, io.Discard); err != nil {
 			t.Fatal(err)
 		}
 		defer ends[i].Close()
@@ -46,7 +46,7 @@ func TestPipelineDoesNotBlockAfterARejection(t *testing.T) {
 		index++
 		_, err = p.AppendEntries(&raft.AppendEntriesRequest{PrevLogEntry: index}, &raft.AppendEntriesResponse{})
 	}
-	if !errors.Is(err, errPipelineAborted) || index != rejected+raftInFlight {
-		t.Errorf("got %v for request %d, want %v for request %d", err, index, errPipelineAborted, rejected+raftInFlight)
+	if !errors.Is(err, errPipelineAborted) || index != rejected+MaxRPCsInFlight {
+		t.Errorf("got %v for request %d, want %v for request %d", err, index, errPipelineAborted, rejected+MaxRPCsInFlight)
 	}
 }

@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"errors"
@@ -10,12 +10,14 @@ import (
 )
 
 var (
-	errDeposed            = errors.New("the request belongs to an earlier term")
+	// ErrDeposed is returned for a request that is not sent because its term has ended.
+	ErrDeposed = errors.New("the request belongs to an earlier term")
+
 	errUncommittedRemoval = errors.New("the recipient's removal is not committed yet")
 )
 
 // AppendEntries implements raft.Transport.
-func (g *guard) AppendEntries(
+func (g *Guard) AppendEntries(
 	id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) error {
 	if err := g.prepare(id, args); err != nil {
@@ -23,13 +25,13 @@ func (g *guard) AppendEntries(
 	}
 	err := g.Transport.AppendEntries(id, target, args, resp)
 	if err == nil && resp.Success && lastIndexOf(args) > 0 { // not a heartbeat
-		g.resends.reset(id)
+		g.Resends.reset(id)
 	}
 	return err
 }
 
 // AppendEntriesPipeline implements raft.Transport.
-func (g *guard) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
+func (g *Guard) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
 	p, err := g.Transport.AppendEntriesPipeline(id, target)
 	if err != nil {
 		return nil, err
@@ -40,7 +42,7 @@ func (g *guard) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddres
 // pipeline is a raft.AppendPipeline whose requests are prepared as the guard's own are.
 type pipeline struct {
 	raft.AppendPipeline
-	guard *guard
+	guard *Guard
 	to    raft.ServerID
 }
 
@@ -53,26 +55,26 @@ func (p pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.Appe
 }
 
 // InstallSnapshot implements raft.Transport.
-func (g *guard) InstallSnapshot(
+func (g *Guard) InstallSnapshot(
 	id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
 	// After an error raft would open and verify the snapshot again at once, so the pause is spent
 	// here. It polls, since raft closes the guard only after this has returned.
-	for ; g.resends.isPaused(id, args.Term); time.Sleep(resendPoll) {
-		if !g.leads() {
-			return errDeposed
+	for ; g.Resends.isPaused(id, args.Term); time.Sleep(resendPoll) {
+		if !g.Leads() {
+			return ErrDeposed
 		}
 	}
 	if err := g.checkTerm(args.Term); err != nil {
 		return err
 	}
-	return g.resends.send(id, args, data, func(data io.Reader) error {
+	return g.Resends.send(id, args, data, func(data io.Reader) error {
 		return g.Transport.InstallSnapshot(id, target, args, resp, data)
 	})
 }
 
 // prepare limits an outgoing request, or refuses to send it.
-func (g *guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error {
+func (g *Guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error {
 	if err := g.checkTerm(args.Term); err != nil {
 		return err
 	}
@@ -87,9 +89,9 @@ func (g *guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error
 // checkTerm refuses a request of an earlier term than this node's. Raft's replication goroutines
 // outlive their term by up to ten seconds, and go on reading a log that the next leader rewrites.
 // Their requests could mix both logs, or carry entries of a later term than their own.
-func (g *guard) checkTerm(term uint64) error {
-	if term < g.term() {
-		return errDeposed
+func (g *Guard) checkTerm(term uint64) error {
+	if term < g.Term() {
+		return ErrDeposed
 	}
 	return nil
 }
@@ -102,4 +104,11 @@ func removesUncommitted(args *raft.AppendEntriesRequest, to raft.ServerID) bool 
 		return e.Type == raft.LogConfiguration && e.Index > args.LeaderCommitIndex &&
 			!slices.ContainsFunc(raft.DecodeConfiguration(e.Data).Servers, func(s raft.Server) bool { return s.ID == to })
 	})
+}
+
+// limitCommit lowers the commit index of a request to what is durable here, and to the end of the
+// request. Raft v1.8.0 has a follower apply its own log up to that index, although behind the
+// request it may hold other entries, such as those that a leader replicated and then lost.
+func (g *Guard) limitCommit(args *raft.AppendEntriesRequest) {
+	args.LeaderCommitIndex = min(g.Durable(args.LeaderCommitIndex), lastIndexOf(args))
 }

@@ -1,4 +1,4 @@
-package cluster
+package raftguard
 
 import (
 	"errors"
@@ -6,8 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// raftInFlight is how many requests a pipeline has in flight. abortingPipeline relies on the number.
-const raftInFlight = 2
+// MaxRPCsInFlight is how many requests a pipeline has in flight. abortingPipeline relies on the number.
+const MaxRPCsInFlight = 2
 
 var errPipelineAborted = errors.New("the follower rejected an earlier request")
 
