@@ -195,6 +195,10 @@ func (n *Node) AwaitFormed(ctx context.Context) error {
 	}
 }
 
+// View calls f with the state that this node has applied, however old that is; call Sync first for a
+// linearizable read. No entry is applied until f returns, so f must be quick and keep nothing of the state.
+func (n *Node) View(f func(raftfsm.View)) { n.machine.View(f) }
+
 // Settings are the replicated settings as of now; before AwaitFormed returns, defaults.
 func (n *Node) Settings() raftfsm.Settings { return n.machine.Settings() }
 
