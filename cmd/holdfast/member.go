@@ -43,7 +43,7 @@ func (c *memberList) Run(out *console) error {
 	_, _ = fmt.Fprintln(table, "NAME\tID\tPEER\tROLE\tBEHIND\tVERSION\tENCRYPTED\tSTATE")
 	for _, m := range status.Members {
 		role, state, encrypted := m.Suffrage, "up", yesNo(m.Encrypted)
-		if !m.Up && m.LastContactMS == 0 {
+		if !m.HasResponded() {
 			encrypted = "-"
 		}
 		if m.Name == status.Leader {

@@ -7,7 +7,7 @@ func encryptionOf(members []Member) (e trouble.Encryption) {
 		switch {
 		case m.Encrypted:
 			e.Encrypted = append(e.Encrypted, m.Name)
-		case m.Up || m.LastContactMS > 0:
+		case m.HasResponded():
 			e.Unencrypted = append(e.Unencrypted, m.Name)
 		}
 	}

@@ -126,6 +126,9 @@ type Member struct {
 	Encrypted     bool   `json:"encrypted"`             // its data directory; false if it has never answered
 }
 
+// HasResponded reports whether the member has ever responded to this node. If not, Encrypted is unknown.
+func (m Member) HasResponded() bool { return m.Up || m.LastContactMS > 0 }
+
 // Disk is the file system under the data folder and the raft log on it.
 type Disk struct {
 	FreeBytes    int64  `json:"free_bytes"`
