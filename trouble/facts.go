@@ -22,6 +22,7 @@ type Facts struct {
 	Storage map[string]Storage
 	// Identities may be nil.
 	Identities *iam.State
+	Problems   []Problem
 
 	ClusterID, PublicURL string
 	Members              int

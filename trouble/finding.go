@@ -1,5 +1,7 @@
 package trouble
 
+import "slices"
+
 // Finding is one thing that is wrong.
 type Finding struct {
 	Kind     string   `json:"kind"`
@@ -23,6 +25,11 @@ const (
 	Advice   Severity = "advice"   // the configuration invites trouble
 )
 
+func (s Severity) compare(other Severity) int {
+	order := []Severity{Critical, Warning, Advice}
+	return slices.Index(order, s) - slices.Index(order, other)
+}
+
 // Subject is what a finding is about.
 type Subject struct {
 	Type    SubjectType `json:"type"`
@@ -30,7 +37,7 @@ type Subject struct {
 	Name    string      `json:"name"`
 }
 
-// SubjectType is cluster, node, account, queue, topic or policy.
+// SubjectType is one of the types below, or that of a Problem.
 type SubjectType string
 
 // The types of subjects.
@@ -50,7 +57,7 @@ func (s Subject) String() string {
 	return string(s.Type) + " " + s.Account + "/" + s.Name
 }
 
-// kind is a rule. They are listed worst first.
+// kind is the index of a rule. They are listed worst first.
 type kind int
 
 const (
@@ -104,10 +111,12 @@ const (
 	noSubscriptionDeadLetterQueue
 )
 
-var kinds = [...]struct {
+type rule struct {
 	name     string
 	severity Severity
-}{
+}
+
+var kinds = [...]rule{
 	masterKeyFileUnusable: {"master-key-file-unusable", Critical},
 	notReady:              {"not-ready", Critical},
 	sendsHeld:             {"sends-held", Critical},

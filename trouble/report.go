@@ -18,8 +18,8 @@ type Report struct {
 	facts     Facts
 	queues    map[sqs.QueueKey]*queue
 	senders   map[sqs.QueueKey][]sns.TopicKey // by the queue, which may not exist
-	notes     [len(kinds)][]note
-	firstSeen map[noteKey]sqs.Time // of the notes whose beginning the facts do not tell
+	groups    []group                         // indexed by kind during Examine, and then sorted worst first
+	firstSeen map[noteKey]sqs.Time            // of the notes whose beginning the facts do not tell
 	policies  map[storedPolicy]*review
 	previous  *Report // only during Examine
 	standings []Standing
@@ -37,6 +37,12 @@ type queue struct {
 
 func (q *queue) subject() Subject { return Subject{QueueSubject, q.Queue.Account, q.Queue.Name} }
 
+// group is the findings of one rule.
+type group struct {
+	rule
+	notes []note
+}
+
 // note is a finding that is not put into words yet.
 type note struct {
 	subject   Subject
@@ -48,7 +54,7 @@ type note struct {
 type words func(sh shell) (text, command string)
 
 type noteKey struct {
-	kind    kind
+	kind    string
 	subject Subject
 	part    string // tells those of one subject apart
 }
@@ -59,6 +65,9 @@ func Examine(facts Facts, previous *Report) *Report {
 	r := &Report{
 		facts: facts, previous: cmp.Or(previous, &Report{}), queues: make(map[sqs.QueueKey]*queue, len(facts.Queues)),
 		senders: map[sqs.QueueKey][]sns.TopicKey{}, firstSeen: map[noteKey]sqs.Time{}, policies: map[storedPolicy]*review{},
+	}
+	for _, of := range kinds {
+		r.groups = append(r.groups, group{rule: of})
 	}
 	queues := make([]queue, len(facts.Queues))
 	for i, c := range facts.Queues {
@@ -84,8 +93,12 @@ func Examine(facts Facts, previous *Report) *Report {
 	for i := range queues {
 		r.examineQueue(&queues[i])
 	}
-	for _, notes := range r.notes {
-		slices.SortStableFunc(notes, func(a, b note) int { return cmp.Compare(a.since, b.since) })
+	for _, p := range facts.Problems {
+		r.addProblem(p)
+	}
+	slices.SortStableFunc(r.groups, func(a, b group) int { return a.severity.compare(b.severity) })
+	for _, g := range r.groups {
+		slices.SortStableFunc(g.notes, func(a, b note) int { return cmp.Compare(a.since, b.since) })
 	}
 	r.previous = nil
 	r.standings = r.standingsOf(queues)
@@ -112,23 +125,23 @@ func (r *Report) examineQueue(q *queue) {
 
 // began notes a finding whose beginning is known.
 func (r *Report) began(k kind, subject Subject, since sqs.Time, w words) {
-	r.notes[k] = append(r.notes[k], note{subject, since, false, w})
+	r.groups[k].notes = append(r.groups[k].notes, note{subject, since, false, w})
 }
 
 // configured notes a finding that follows from the attributes of one queue.
 func (r *Report) configured(k kind, q *queue, w words) {
-	r.notes[k] = append(r.notes[k], note{q.subject(), q.ModifiedAt, true, w})
+	r.groups[k].notes = append(r.groups[k].notes, note{q.subject(), q.ModifiedAt, true, w})
 }
 
 // seen notes a finding of which it is only known when it was first seen.
 func (r *Report) seen(k kind, subject Subject, part string, w words) {
-	key := noteKey{k, subject, part}
+	key := noteKey{r.groups[k].name, subject, part}
 	since, ok := r.previous.firstSeen[key]
 	if !ok || r.facts.Now.Sub(r.previous.facts.Now) > maxGap {
 		since = r.facts.Now
 	}
 	r.firstSeen[key] = since
-	r.notes[k] = append(r.notes[k], note{subject, since, true, w})
+	r.groups[k].notes = append(r.groups[k].notes, note{subject, since, true, w})
 }
 
 // Moving lists the queues that move tasks were taking from.
@@ -165,9 +178,9 @@ func (r *Report) Select(q Query) Selection {
 		q.SubscriptionARN = r.realARN
 	}
 	s := Selection{AtMS: int64(r.facts.Now), Findings: []Finding{}, Counts: map[Severity]int{}}
-	for k, kind := range kinds {
+	for _, kind := range r.groups {
 		listed, count := slices.Contains(q.Severities, kind.severity), 0
-		for _, n := range r.notes[k] {
+		for _, n := range kind.notes {
 			if !q.About(n.subject) {
 				continue
 			}
@@ -187,8 +200,5 @@ func (r *Report) Select(q Query) Selection {
 
 // Sort puts the findings of several reports worst first, and otherwise keeps their order.
 func Sort(findings []Finding) {
-	order := []Severity{Critical, Warning, Advice}
-	slices.SortStableFunc(findings, func(a, b Finding) int {
-		return cmp.Compare(slices.Index(order, a.Severity), slices.Index(order, b.Severity))
-	})
+	slices.SortStableFunc(findings, func(a, b Finding) int { return a.Severity.compare(b.Severity) })
 }

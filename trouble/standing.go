@@ -16,11 +16,11 @@ func (r *Report) Standings() ([]Standing, sqs.Time) { return r.standings, r.fact
 
 func (r *Report) standingsOf(queues []queue) []Standing {
 	worst := map[Subject]Severity{}
-	for k, kind := range kinds {
+	for _, kind := range r.groups {
 		if kind.severity == Advice {
 			continue
 		}
-		for _, n := range r.notes[k] {
+		for _, n := range kind.notes {
 			if worst[n.subject] == "" {
 				worst[n.subject] = kind.severity
 			}

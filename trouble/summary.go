@@ -6,11 +6,11 @@ import "iter"
 // Select and without the cost of its words. A topic may have several of one kind.
 func (r *Report) Trouble() iter.Seq2[string, Subject] {
 	return func(yield func(string, Subject) bool) {
-		for k, kind := range kinds {
+		for _, kind := range r.groups {
 			if kind.severity == Advice {
 				continue
 			}
-			for _, n := range r.notes[k] {
+			for _, n := range kind.notes {
 				if !yield(kind.name, n.subject) {
 					return
 				}

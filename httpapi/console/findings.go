@@ -28,13 +28,13 @@ func findingsPage(v *visit) error {
 
 // subjectPath is the page of what a finding is about.
 func subjectPath(s trouble.Subject) string {
-	switch s.Type {
-	case trouble.QueueSubject:
+	switch {
+	case s.Type == trouble.QueueSubject:
 		return pathOf("queues", s.Account, s.Name)
-	case trouble.AccountSubject, trouble.PolicySubject:
-		return "/queues?account=" + s.Account
-	case trouble.TopicSubject:
+	case s.Type == trouble.TopicSubject:
 		return pathOf("topics", s.Account, s.Name)
+	case s.Account != "":
+		return "/queues?account=" + s.Account
 	}
 	return "/cluster"
 }

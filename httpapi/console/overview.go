@@ -115,7 +115,7 @@ func (o *overview) list(findings []findingRow) {
 	seen := map[trouble.Subject]int{}
 	for _, f := range findings {
 		subject := f.Subject
-		if subject.Type == trouble.PolicySubject { // the heading counts its account
+		if subject.Account != "" && subject.Type != trouble.QueueSubject && subject.Type != trouble.TopicSubject { // the heading counts its account
 			subject.Type, subject.Name = trouble.AccountSubject, subject.Account
 		}
 		if seen[subject]++; seen[subject] == 1 {
