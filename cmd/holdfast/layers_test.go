@@ -49,12 +49,13 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "internal/adminhttp", "internal/awsclient", "internal/budget", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
+		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsclient", "internal/budget", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
 		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen":       {rooms: []string{"internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
+	"internal/adminapi":  {rooms: []string{"cluster", "iam", "internal/adminhttp", "policy", "trouble"}, external: []string{"github.com/prometheus/client_golang"}},
 	"internal/adminhttp": {rooms: []string{"internal/budget"}},
 	"internal/arns":      {std: pureStd},
 	"internal/awsclient": {rooms: []string{"internal/arns", "policy"}, external: []string{"github.com/aws"}},

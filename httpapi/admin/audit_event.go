@@ -22,19 +22,19 @@ func (v *visit) record(status int) {
 	v.recorded = true
 	r := v.request
 	readOnly := r.Method == http.MethodGet || r.Method == http.MethodHead
-	if v.server.Audit == nil || readOnly && !v.route.rule.sensitive && v.denial == nil {
+	if v.server.Audit == nil || readOnly && !v.route.Rule.Sensitive && v.denial == nil {
 		return
 	}
-	for segment := range strings.SplitSeq(v.route.pattern, "/") {
+	for segment := range strings.SplitSeq(v.route.Pattern, "/") {
 		if name := strings.Trim(segment, "{}"); name != segment {
 			v.parameters[name] = r.PathValue(name)
 		}
 	}
 	settings := v.server.Node.Settings()
 	event := &audit.Event{
-		Time: v.server.now(), Source: Service, Name: v.route.name, Region: settings.Region, RequestID: uuidText(wire.RandomUUID()),
-		Account:  cmp.Or(r.PathValue("account"), arnTarget(r.PathValue("arn")).account, settings.Account),
-		ReadOnly: readOnly || v.route.rule.sensitive, Identity: v.caller.auditIdentity(settings.Partition, settings.Account),
+		Time: v.server.now(), Source: Service, Name: v.route.Name, Region: settings.Region, RequestID: uuidText(wire.RandomUUID()),
+		Account:  cmp.Or(r.PathValue("account"), arnTarget(r.PathValue("arn")).Account, settings.Account),
+		ReadOnly: readOnly || v.route.Rule.Sensitive, Identity: v.caller.auditIdentity(settings.Partition, settings.Account),
 		Address: v.server.clientAddress(r), UserAgent: r.UserAgent(), Request: v.parameters,
 	}
 	if status >= http.StatusBadRequest {

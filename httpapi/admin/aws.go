@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/httpapi"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/raftfsm"
 )
@@ -20,7 +21,7 @@ const maxAWSBody = 7 << 20
 
 // awsCallers leaves authorization to the API. As a stream, a long poll returns no messages to a
 // token that was revoked while it waited.
-var awsCallers = rule{target: pathAccount, stream: true, maxBody: maxAWSBody}
+var awsCallers = adminapi.Rule{Target: pathAccount, Stream: true, MaxBody: maxAWSBody}
 
 // postAWS passes an SQS or SNS request to the API as this port's caller.
 func (s *server) postAWS(w http.ResponseWriter, r *http.Request) {
@@ -62,7 +63,7 @@ func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
 	case c.user != nil:
 		p.KeyID, p.UserID = c.keyID, c.user.ID
 		if !enforced { // the API checks no policy then, but this port always does
-			visitOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), actionAdmin)
+			visitOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), adminapi.ActionAdmin)
 			return p, visitOf(r).denial
 		}
 	case !arns.IsAccountID(p.Account):

@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/raftfsm"
 )
 
@@ -21,11 +22,11 @@ func (s *Session) MayCall(action, account, name string) error {
 // permitCall is MayCall for a user.
 func (s *server) permitCall(r *http.Request, c caller, action, account, name string) error {
 	if s.Node.Settings().Access != raftfsm.PoliciesEnforce {
-		return s.permitUser(r, c, target{account: account}, actionAdmin)
+		return s.permitUser(r, c, adminapi.Account(account), adminapi.ActionAdmin)
 	}
 	if name == "" {
 		return nil
 	}
 	service, _, _ := strings.Cut(action, ":")
-	return s.permitUser(r, c, target{service, account, name}, action)
+	return s.permitUser(r, c, serviceTarget(service, account, name), action)
 }

@@ -6,14 +6,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/adminapi"
 )
 
 // collector reads a node, once, when it is scraped. Nothing is counted twice: all
 // numbers are the node's own.
-type collector struct {
-	node  Node
-	limit int // of queues, and of topics, with series of their own
-}
+type collector struct{ server *server }
 
 func description(name, help string) *prometheus.Desc {
 	return prometheus.NewDesc("holdfast_"+name, help, nil, nil)
@@ -115,14 +113,6 @@ var nodeMetrics = []metric{
 		description("clock_offset_seconds", "Offset of this node's wall clock from cluster time; positive if the wall clock is ahead."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return s.Time.WallOffset.Seconds() },
 	},
-	{
-		description("sqs_queues", "Number of queues."), prometheus.GaugeValue,
-		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Totals.Queues) },
-	},
-	{
-		description("sqs_deleted_queue_messages_total", "Messages discarded because their queue was deleted."), prometheus.CounterValue,
-		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Totals.DeletedWithQueues) },
-	},
 }
 
 func ofGroup(f func(*cluster.GroupStatus) float64) func(*cluster.Status, *cluster.Metrics) float64 {
@@ -181,7 +171,7 @@ func (c *collector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
 func (c *collector) Collect(out chan<- prometheus.Metric) {
-	status, metrics := c.node.Status(), c.node.Metrics()
+	status, metrics := c.server.Node.Status(), c.server.Node.Metrics()
 	for _, m := range nodeMetrics {
 		out <- prometheus.MustNewConstMetric(m.desc, m.kind, m.of(&status, &metrics))
 	}
@@ -191,15 +181,14 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 		out <- prometheus.MustNewConstMetric(droppedDescription, prometheus.CounterValue, float64(n), cause.String())
 	}
 	out <- newHistogram(fsyncDescription, metrics.Fsyncs)
-	leads := status.Role == "leader"
-	collectQueues(out, capQueues(readQueues(c.node, &metrics), c.limit), leads)
-	topics := capTopics(c.node.Topics(), c.limit)
-	collectTopics(out, topics, leads)
-	collectJobs(out, capJobs(c.node.JobCensus(), topics), c.node.Now(), leads)
-	collectCourier(out, c.node.CourierStats())
-	if leads {
-		collectFindings(out, c.node, c.limit)
-		collectStorage(out, c.node)
+	scrape := adminapi.Scrape{Status: &status, Metrics: &metrics, Leader: status.Role == "leader", Limit: c.server.MetricsQueues}
+	for _, part := range c.server.parts {
+		if part.Collect != nil {
+			part.Collect(out, scrape)
+		}
+	}
+	if scrape.Leader {
+		c.server.collectFindings(out, scrape.Limit)
 	}
 }
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/policy"
-	"holdfast.internal/raftfsm"
 )
 
 // decide asks as the API port does. The policy of a queue or topic has no say in the actions
@@ -34,11 +34,17 @@ func (s *server) explain(user *iam.User, action string, resource *policy.Resourc
 
 func (s *server) partition() arns.Partition { return s.Node.Settings().Partition }
 
-func (s *server) resource(t target) *policy.Resource {
-	if t.service == "" {
-		return &policy.Resource{ARN: s.partition().Root(t.account), Account: t.account}
+var errUnknownResourceType = refusef(http.StatusForbidden, "no service declares this type of resource, so it requires the root key or a token with scope admin")
+
+func (s *server) resource(t adminapi.Target) (*policy.Resource, error) {
+	if declared, ok := s.resourceTypes[t.Type]; ok {
+		return declared.Lookup(t.Account, t.Name), nil
 	}
-	return s.Node.Resource(raftfsm.ResourceKey{Account: t.account, Name: t.name, Topic: t.service == "sns"}).Parsed()
+	return nil, errUnknownResourceType
+}
+
+func (s *server) accountResource(account, _ string) *policy.Resource {
+	return &policy.Resource{ARN: s.partition().Root(account), Account: account}
 }
 
 // requestFacts are the condition keys of a request. As on the API port, one without a value is absent.

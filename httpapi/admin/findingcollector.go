@@ -6,34 +6,32 @@ import (
 	"holdfast.internal/trouble"
 )
 
-var findingDescriptions = map[trouble.SubjectType]*prometheus.Desc{
-	trouble.QueueSubject: prometheus.NewDesc("holdfast_sqs_findings",
-		"Active problems found on a queue. Only the leader reports this metric, and only while a problem exists.", []string{"account", "queue", "kind"}, nil),
-	trouble.TopicSubject: prometheus.NewDesc("holdfast_sns_findings",
-		"Active problems found on a topic. Only the leader reports this metric, and only while a problem exists.", []string{"account", "topic", "kind"}, nil),
-}
-
 // collectFindings lets alerts go by the same rules as `holdfast doctor queues`. Of each kind, the
 // first limit subjects have series of their own, however quiet they are: dead-letter queues mostly are.
-func collectFindings(out chan<- prometheus.Metric, node Node, limit int) {
+func (s *server) collectFindings(out chan<- prometheus.Metric, limit int) {
 	type series struct {
 		kind string
 		trouble.Subject
 	}
+	facts := s.stateFacts(s.Node.Now())
+	facts.Identities = nil // a scrape does not parse identity policies
 	counts, subjects := map[series]int{}, map[string]int{}
-	for kind, subject := range trouble.Examine(stateFacts(node, node.Now()), nil).Trouble() {
-		if subject.Type == trouble.AccountSubject { // collectStorage reports its usage and quota
+	for kind, subject := range trouble.Examine(facts, nil).Trouble() {
+		if s.resourceTypes[subject.Type].Metric == "" {
 			continue
 		}
-		s := series{kind, subject}
-		if counts[s] == 0 {
+		key := series{kind, subject}
+		if counts[key] == 0 {
 			if subjects[kind]++; subjects[kind] > limit {
-				s.Account, s.Name = "", otherQueues
+				key.Account, key.Name = "", otherQueues
 			}
 		}
-		counts[s]++
+		counts[key]++
 	}
-	for s, count := range counts {
-		out <- prometheus.MustNewConstMetric(findingDescriptions[s.Type], prometheus.GaugeValue, float64(count), s.Account, s.Name, s.kind)
+	for key, count := range counts {
+		t := s.resourceTypes[key.Type]
+		desc := prometheus.NewDesc(t.Metric, t.MetricHelp+" Only the leader reports this metric, and only while a problem exists.",
+			[]string{"account", string(t.Type), "kind"}, nil)
+		out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(count), key.Account, key.Name, key.kind)
 	}
 }

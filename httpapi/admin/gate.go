@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/proxies"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/raftfsm"
 )
 
@@ -44,7 +45,7 @@ func (a Access) dependsOnSetting(r *http.Request) bool {
 }
 
 // guard serves a route to those whom its rule lets in.
-func (s *server) guard(route route) http.HandlerFunc {
+func (s *server) guard(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		v := &visit{ResponseWriter: w, server: s, route: route, parameters: map[string]any{}}
 		v.request = r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
@@ -52,7 +53,7 @@ func (s *server) guard(route route) http.HandlerFunc {
 			v.refuse(err)
 			return
 		}
-		route.serve(v, v.request)
+		route.Handler(v, v.request)
 		v.record(http.StatusOK) // if it has written nothing
 	}
 }
@@ -63,17 +64,17 @@ func (s *server) admit(v *visit) (err error) {
 		v.caller = session.caller
 		return session.admit(r, v.route)
 	}
-	if v.caller.trusted, err = s.screen(r, v.route.rule); err != nil || v.caller.trusted {
+	if v.caller.trusted, err = s.screen(r, v.route.Rule); err != nil || v.caller.trusted {
 		return err
 	}
-	if v.caller, err = s.authenticate(r, v.route.rule.leaderless); err != nil {
+	if v.caller, err = s.authenticate(r, v.route.Rule.Leaderless); err != nil {
 		return err
 	}
 	return s.permit(r, v.caller, v.route)
 }
 
 // screen turns away what a foreign web page has caused, and tells whether the caller is spared credentials.
-func (s *server) screen(r *http.Request, by rule) (trusted bool, err error) {
+func (s *server) screen(r *http.Request, by adminapi.Rule) (trusted bool, err error) {
 	stale := false
 	if s.Node.Settings().Access != raftfsm.PoliciesEnforce && s.Access.dependsOnSetting(r) {
 		if stale, err = s.mayHaveMissedTheSwitch(r.Context(), by); err != nil {

@@ -20,6 +20,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"
@@ -60,6 +61,7 @@ type port struct {
 	access     admin.Access
 	audit      *audit.Log
 	listedJobs []sns.ListedJob
+	services   []adminapi.Service
 }
 
 func newPort(t *testing.T) *port {
@@ -115,7 +117,7 @@ func (p *port) config() admin.Config {
 	return admin.Config{
 		Node: p, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), Access: p.access, Audit: p.audit,
 		APIURL:  func(host string) string { return "http://" + host + ":4566" },
-		RootKey: sigv4.Credentials{ID: "root", Secret: "secret of root"},
+		RootKey: sigv4.Credentials{ID: "root", Secret: "secret of root"}, Services: p.services,
 	}
 }
 

@@ -50,7 +50,7 @@ func (s *server) update(r *http.Request, update iam.Update) (Committed, error) {
 	if outcome.Err != nil {
 		return Committed{}, outcome.Err
 	}
-	s.Logger.Info("identities changed", "action", visitOf(r).route.name, "path", r.URL.Path, "index", outcome.Index)
+	s.Logger.Info("identities changed", "action", visitOf(r).route.Name, "path", r.URL.Path, "index", outcome.Index)
 	return Committed{Index: outcome.Index}, nil
 }
 

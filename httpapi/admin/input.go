@@ -19,7 +19,7 @@ const maxBody = 1 << 20
 func readBody(r *http.Request) (body []byte, err error) {
 	v := visitOf(r)
 	if v.body == nil {
-		if v.body, err = readLimited(r, max(maxBody, v.route.rule.maxBody)); err != nil {
+		if v.body, err = readLimited(r, max(maxBody, v.route.Rule.MaxBody)); err != nil {
 			return nil, err
 		}
 	}
@@ -46,16 +46,21 @@ func readLimited(r *http.Request, limit int) (body []byte, err error) {
 
 // decodeBody takes an empty body for the zero value.
 func decodeBody[T any](r *http.Request) (value T, err error) {
+	err = decodeInto(r, &value)
+	return value, err
+}
+
+func decodeInto(r *http.Request, v any) error {
 	body, err := readBody(r)
 	if err != nil || len(body) == 0 {
-		return value, err
+		return err
 	}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&value); err != nil {
-		return value, refusef(http.StatusBadRequest, "invalid request body: %v", err)
+	if err := decoder.Decode(v); err != nil {
+		return refusef(http.StatusBadRequest, "invalid request body: %v", err)
 	}
-	return value, nil
+	return nil
 }
 
 // readSwitches reads a query that has nothing but these: a misspelt dry run must not be a real one.

@@ -10,9 +10,10 @@ import (
 // A route that loses its class would buffer a whole backup, or wait behind other requests.
 func TestClassesOfRoutes(t *testing.T) {
 	s := &server{Config: Config{Metrics: NewMetrics()}}
+	s.addServices()
 	got := map[adminhttp.Class][]string{}
-	for _, route := range s.routes() {
-		got[classOf(route)] = append(got[classOf(route)], route.pattern)
+	for _, route := range s.routes {
+		got[route.Class] = append(got[route.Class], route.Pattern)
 	}
 	const queue = "GET /queues/{account}/{name}"
 	for class, patterns := range map[adminhttp.Class][]string{

@@ -79,9 +79,9 @@ func (s *server) checkedResource(check Check, account string) (*policy.Resource,
 	case isARN && arn.Region != region:
 		return nil, refusef(http.StatusBadRequest, "invalid resource %q: the region of this cluster is %s", check.Resource, region)
 	case isARN:
-		return s.resource(arnTarget(check.Resource)), nil
+		return s.resource(arnTarget(check.Resource))
 	case (service == "sqs" || service == "sns") && check.Resource != "" && !strings.ContainsAny(check.Resource, ":/"):
-		return s.resource(target{service, account, check.Resource}), nil
+		return s.resource(serviceTarget(service, account, check.Resource))
 	}
 	return nil, refusef(http.StatusBadRequest, "invalid resource %q: expected an ARN, *, or (for SQS and SNS actions) a queue or topic name", check.Resource)
 }

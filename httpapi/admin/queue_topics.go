@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/sns"
 )
 
@@ -49,7 +50,7 @@ func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case !topic.Delivers && !topic.DeadLetters:
 			answer.Incomplete = answer.Incomplete || c.sees(topic.Account) && len(t.Routes) < t.Confirmed
-		case c.user != nil && s.permitUser(r, c, target{"sns", topic.Account, topic.Name}, actionRead) != nil:
+		case c.user != nil && s.permitUser(r, c, serviceTarget("sns", topic.Account, topic.Name), adminapi.ActionRead) != nil:
 			answer.Withheld++
 		default:
 			answer.Topics = append(answer.Topics, topic)

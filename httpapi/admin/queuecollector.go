@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/sqs"
 )
 
@@ -141,7 +142,16 @@ func newQueueDescriptions(fixed prometheus.Labels) (d queueDescriptions) {
 var (
 	leaderDescriptions   = newQueueDescriptions(nil)
 	followerDescriptions = newQueueDescriptions(prometheus.Labels{"role": "follower"})
+
+	queueCount        = description("sqs_queues", "Number of queues.")
+	deletedWithQueues = description("sqs_deleted_queue_messages_total", "Messages discarded because their queue was deleted.")
 )
+
+func (s *server) collectSQS(out chan<- prometheus.Metric, scrape adminapi.Scrape) {
+	out <- prometheus.MustNewConstMetric(queueCount, prometheus.GaugeValue, float64(scrape.Status.Totals.Queues))
+	out <- prometheus.MustNewConstMetric(deletedWithQueues, prometheus.CounterValue, float64(scrape.Status.Totals.DeletedWithQueues))
+	collectQueues(out, capQueues(readQueues(s.Node, scrape.Metrics), scrape.Limit), scrape.Leader)
+}
 
 func collectQueues(out chan<- prometheus.Metric, readings []queueReading, leads bool) {
 	descriptions := &followerDescriptions

@@ -8,116 +8,97 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
 )
 
-// The actions that this port asks the policies of a user for.
+// The actions of other services that this port asks the policies of a user for.
 const (
-	actionRead    = Service + ":Read"
-	actionAdmin   = Service + ":Admin"
 	actionPublish = "sns:Publish"
 	actionReceive = "sqs:ReceiveMessage"
 )
 
-// rule says who may use a route beside the operator. The zero rule lets nobody else in.
-type rule struct {
-	scopes []iam.Scope // of tokens
-	// target is what a user's request is about. It must be of the user's account, and all
-	// actions must be allowed on it. Nil: the route is not for users.
-	target  targetFunc
-	actions []string
-
-	leaderless bool // without a leader, tokens count as this node knows them
-	sensitive  bool // a read that the audit log records
-	stream     bool // the answer ends when the caller loses the right to it
-	maxBody    int  // in bytes; 0 for the default
-}
-
 var (
-	operatorOnly  = rule{}
-	operatorReads = rule{sensitive: true, stream: true}
-	anyCaller     = rule{scopes: []iam.Scope{iam.ScopeMetrics, iam.ScopeRead}, target: ownAccount}
-	scrapers      = rule{scopes: []iam.Scope{iam.ScopeMetrics, iam.ScopeRead}, leaderless: true}
-	monitors      = rule{scopes: []iam.Scope{iam.ScopeRead}, leaderless: true}
-	visitors      = rule{scopes: []iam.Scope{iam.ScopeRead}, target: ownAccount, leaderless: true}
-	trialReaders  = rule{scopes: []iam.Scope{iam.ScopeRead}, target: pathTopic, actions: []string{actionRead}, sensitive: true}
-	publishers    = rule{target: pathTopic, actions: []string{actionAdmin, actionPublish}}
-	tailReaders   = rule{scopes: []iam.Scope{iam.ScopeRead}, target: pathQueue, actions: []string{actionRead}, stream: true}
-	bodyReaders   = rule{target: pathQueue, actions: []string{actionRead, actionReceive}, sensitive: true}
+	operatorOnly  = adminapi.Rule{}
+	operatorReads = adminapi.Rule{Sensitive: true, Stream: true}
+	anyCaller     = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeMetrics, iam.ScopeRead}, Target: ownAccount}
+	scrapers      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeMetrics, iam.ScopeRead}, Leaderless: true}
+	monitors      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Leaderless: true}
+	visitors      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: ownAccount, Leaderless: true}
+	trialReaders  = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: pathTopic, Actions: []string{adminapi.ActionRead}, Sensitive: true}
+	publishers    = adminapi.Admins(pathTopic, actionPublish)
+	tailReaders   = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: pathQueue, Actions: []string{adminapi.ActionRead}, Stream: true}
+	bodyReaders   = adminapi.Rule{Target: pathQueue, Actions: []string{adminapi.ActionRead, actionReceive}, Sensitive: true}
 )
 
-func readers(of targetFunc) rule {
-	return rule{scopes: []iam.Scope{iam.ScopeRead}, target: of, actions: []string{actionRead}}
+func identityReaders(of adminapi.TargetFunc) adminapi.Rule {
+	return adminapi.Rule{Target: of, Actions: []string{adminapi.ActionRead}, Sensitive: true}
 }
 
-func identityReaders(of targetFunc) rule {
-	return rule{target: of, actions: []string{actionRead}, sensitive: true}
+func ownAccount(_ *http.Request, own string) adminapi.Target { return adminapi.Account(own) }
+
+func pathAccount(r *http.Request, _ string) adminapi.Target {
+	return adminapi.Account(r.PathValue("account"))
 }
 
-func admins(of targetFunc) rule { return rule{target: of, actions: []string{actionAdmin}} }
+var pathQueue, pathTopic = adminapi.PathResource(trouble.QueueSubject), adminapi.PathResource(trouble.TopicSubject)
 
-// queueAdmins is for what would else be a way around the policies for an action of SQS.
-func queueAdmins(action string) rule {
-	return rule{target: pathQueue, actions: []string{actionAdmin, action}}
+func pathSubscription(r *http.Request, _ string) adminapi.Target {
+	return arnTarget(r.PathValue("arn"))
 }
 
-// target is a queue, a topic or, without a service, an account as a whole.
-type target struct{ service, account, name string }
-
-// targetFunc finds the target of a request by a user of the account own.
-type targetFunc func(r *http.Request, own string) target
-
-func ownAccount(_ *http.Request, own string) target { return target{account: own} }
-
-func pathAccount(r *http.Request, _ string) target { return target{account: r.PathValue("account")} }
-
-func queryAccount(r *http.Request, own string) target {
-	return target{account: cmp.Or(r.FormValue("account"), own)}
-}
-
-func pathQueue(r *http.Request, _ string) target { return queueTarget(pathKey(r)) }
-
-func pathTopic(r *http.Request, _ string) target {
-	return target{"sns", r.PathValue("account"), r.PathValue("name")}
-}
-
-func pathSubscription(r *http.Request, _ string) target { return arnTarget(r.PathValue("arn")) }
-
-func queryARN(r *http.Request, own string) target {
+func queryARN(r *http.Request, own string) adminapi.Target {
 	if arn := r.FormValue("arn"); arn != "" {
 		return arnTarget(arn)
 	}
-	return target{account: own}
+	return adminapi.Account(own)
 }
 
-func queueTarget(key sqs.QueueKey) target { return target{"sqs", key.Account, key.Name} }
+func queueTarget(key sqs.QueueKey) adminapi.Target {
+	return serviceTarget("sqs", key.Account, key.Name)
+}
+
+// serviceTarget is a topic, an account as a whole if there is no service, or else a queue.
+func serviceTarget(service, account, name string) adminapi.Target {
+	switch service {
+	case "":
+		return adminapi.Account(account)
+	case "sns":
+		return adminapi.Target{Type: trouble.TopicSubject, Account: account, Name: name}
+	}
+	return adminapi.Target{Type: trouble.QueueSubject, Account: account, Name: name}
+}
 
 // arnTarget takes a subscription for its topic. What is no ARN is of no account.
-func arnTarget(text string) target {
+func arnTarget(text string) adminapi.Target {
 	arn, _ := arns.Parse(text)
 	name, _, _ := strings.Cut(arn.Resource, ":")
-	return target{arn.Service, arn.Account, name}
+	return serviceTarget(arn.Service, arn.Account, name)
 }
 
 // permit holds a caller against the rule of a route.
-func (s *server) permit(r *http.Request, c caller, route route) error {
-	switch rule := route.rule; {
-	case c.isOperator(), c.token != nil && slices.Contains(rule.scopes, c.token.Scope):
+func (s *server) permit(r *http.Request, c caller, route adminapi.Route) error {
+	switch rule := route.Rule; {
+	case c.isOperator(), c.token != nil && slices.Contains(rule.Scopes, c.token.Scope):
 		return nil
-	case c.user != nil && rule.target != nil:
-		return s.permitUser(r, c, rule.target(r, c.user.Account), rule.actions...)
-	case len(rule.scopes) > 0:
-		return refusef(http.StatusForbidden, "%s requires the root key or a token with scope %s", operationName(r, route), rule.scopes[0])
+	case c.user != nil && rule.Target != nil:
+		if account := r.PathValue("account"); account != "" && !c.sees(account) { // whatever the rule's target is
+			return errOtherAccount
+		}
+		return s.permitUser(r, c, rule.Target(r, c.user.Account), rule.Actions...)
+	case len(rule.Scopes) > 0:
+		return refusef(http.StatusForbidden, "%s requires the root key or a token with scope %s", operationName(r, route), rule.Scopes[0])
 	}
 	return refusef(http.StatusForbidden, "%s requires the root key or a token with scope admin", operationName(r, route))
 }
 
 // operationName names what a request does. One route carries all SQS and SNS actions, and the
 // action of SNS is in the body, which is not read before the caller is authorized.
-func operationName(r *http.Request, route route) string {
-	if route.name != "CallAPI" {
-		return route.name
+func operationName(r *http.Request, route adminapi.Route) string {
+	if route.Name != "CallAPI" {
+		return route.Name
 	}
 	if action, ok := strings.CutPrefix(r.Header.Get("X-Amz-Target"), "AmazonSQS."); ok {
 		return fmt.Sprintf("sqs:%.64s", action)
@@ -125,11 +106,14 @@ func operationName(r *http.Request, route route) string {
 	return "calling the SQS or SNS API"
 }
 
-func (s *server) permitUser(r *http.Request, c caller, t target, actions ...string) error {
-	if !c.sees(t.account) {
+func (s *server) permitUser(r *http.Request, c caller, t adminapi.Target, actions ...string) error {
+	if !c.sees(t.Account) {
 		return errOtherAccount
 	}
-	resource := s.resource(t)
+	resource, err := s.resource(t)
+	if err != nil {
+		return err
+	}
 	for _, action := range actions {
 		if verdict := s.decide(c.state, c.user, action, resource, s.requestFacts(r)); !verdict.Allowed() {
 			return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, resource, verdict))
@@ -147,5 +131,5 @@ func (s *server) permitRedrive(r *http.Request, destination *sqs.QueueKey) error
 	if c.isOperator() || destination == nil {
 		return nil
 	}
-	return cmp.Or(s.permitUser(r, c, queueTarget(*destination), actionAdmin), s.permitUser(r, c, queueTarget(pathKey(r)), actionReceive))
+	return cmp.Or(s.permitUser(r, c, queueTarget(*destination), adminapi.ActionAdmin), s.permitUser(r, c, queueTarget(pathKey(r)), actionReceive))
 }

@@ -1,6 +1,10 @@
 package admin
 
-import "net/http"
+import (
+	"net/http"
+
+	"holdfast.internal/internal/adminapi"
+)
 
 // RunningTask is an element of GET /tasks.
 type RunningTask struct {
@@ -14,7 +18,7 @@ type RunningTask struct {
 func (s *server) getRunningTasks(w http.ResponseWriter, r *http.Request) {
 	c, tasks := callerOf(r), []RunningTask{}
 	for _, key := range s.examine(false).Moving() {
-		if c.user != nil && s.permitUser(r, c, queueTarget(key), actionRead) != nil {
+		if c.user != nil && s.permitUser(r, c, queueTarget(key), adminapi.ActionRead) != nil {
 			continue
 		}
 		queue, _ := s.Node.Queue(key) // one that is gone has no tasks

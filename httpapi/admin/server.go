@@ -21,10 +21,12 @@ import (
 	"holdfast.internal/httpapi/gzipped"
 	"holdfast.internal/httpapi/history"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
 )
 
 // Node is what the admin port needs of a *cluster.Node.
@@ -101,11 +103,17 @@ type Config struct {
 	APIURL func(host string) string
 	// Stop begins to stop the process. The channel is closed when the node is.
 	Stop func() <-chan struct{}
+	// Services add their routes, metrics and findings. None means SQS, SNS and IAM.
+	Services []adminapi.Service
 }
 
 type server struct {
 	Config
 	origins http.CrossOriginProtection
+
+	parts         []adminapi.Part
+	routes        []adminapi.Route
+	resourceTypes map[trouble.SubjectType]adminapi.ResourceType
 
 	survey survey
 
@@ -133,15 +141,19 @@ func New(config Config) *Port {
 		config.History = history.NewRecorder(config.Node)
 	}
 	s := &server{Config: config, codePrefix: rand.Text()[:8]}
-	config.Metrics.registry.MustRegister(&collector{config.Node, config.MetricsQueues}, &certificateCollector{config.Certificates})
+	s.addServices()
+	config.Metrics.registry.MustRegister(&collector{s}, &certificateCollector{config.Certificates})
 	config.Metrics.registry.MustRegister(auditMetrics(config.Audit)...)
 	config.Metrics.registry.MustRegister(backupMetrics(config.Backups)...)
 	config.Node.SetReporter(s.report)
 	mux, trials := http.NewServeMux(), http.NewServeMux()
-	for _, route := range s.routes() {
-		route.serve = s.limit(route)
-		mux.Handle(route.pattern, s.guard(route))
-		trials.Handle(route.pattern, s.trial(route))
+	for _, route := range s.routes {
+		if route.Name != "CallAPI" { // callAPI has its own guard
+			route.Handler = s.wantJSON(route.Handler)
+		}
+		route.Handler = s.limit(route)
+		mux.Handle(route.Pattern, s.guard(route))
+		trials.Handle(route.Pattern, s.trial(route))
 	}
 	return &Port{s.orRefuse(mux), s.orRefuse(trials), s}
 }
@@ -197,13 +209,14 @@ func (s *server) whenReady(look http.HandlerFunc) http.HandlerFunc {
 
 // wantJSON guards a POST: a page in a browser can send one to loopback without being
 // asked, but none of this content type.
-func (s *server) wantJSON(post http.HandlerFunc) http.HandlerFunc {
+func (s *server) wantJSON(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
+		kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+		if r.Method == http.MethodPost && (err != nil || kind != "application/json") {
 			s.refuse(w, http.StatusUnsupportedMediaType, "the request must have Content-Type: application/json")
 			return
 		}
-		post(w, r)
+		next(w, r)
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net/http"
 	"strings"
+
+	"holdfast.internal/internal/adminapi"
 )
 
 // Session lets the console run routes within the process, for one request of a browser. They
@@ -32,7 +34,7 @@ type sessionKey struct{}
 // is a *RouteError, with status 401 for whoever has to sign in.
 func (p *Port) Enter(r *http.Request, ticket string) (*Session, error) {
 	s, session := p.server, &Session{port: p, request: r}
-	trusted, err := s.screen(r, rule{})
+	trusted, err := s.screen(r, adminapi.Rule{})
 	switch {
 	case err != nil:
 	case trusted:
@@ -56,8 +58,8 @@ func (p *Port) Enter(r *http.Request, ticket string) (*Session, error) {
 }
 
 // admit stands for the gate, which the request of the browser has passed.
-func (s *Session) admit(r *http.Request, route route) error {
-	if s.doubt != nil && !route.rule.leaderless {
+func (s *Session) admit(r *http.Request, route adminapi.Route) error {
+	if s.doubt != nil && !route.Rule.Leaderless {
 		return s.doubt
 	}
 	return s.port.server.permit(r, s.caller, route)
@@ -95,7 +97,7 @@ func (s *Session) May(method, path string) error {
 }
 
 // trial stands for a route in May.
-func (s *server) trial(route route) http.HandlerFunc {
+func (s *server) trial(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if err := r.Context().Value(sessionKey{}).(*Session).admit(r, route); err != nil {
 			s.fail(w, err)
@@ -140,7 +142,7 @@ func isForwarding(header string) bool {
 // conclude audits a step of the console that is no route, and makes a *RouteError of its denial.
 func (s *server) conclude(r *http.Request, name string, c caller, denial error) error {
 	answer := newReply()
-	v := &visit{ResponseWriter: answer, server: s, route: route{name: name, rule: rule{sensitive: true}}, request: r, caller: c}
+	v := &visit{ResponseWriter: answer, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, request: r, caller: c}
 	if denial != nil {
 		v.refuse(denial)
 	}

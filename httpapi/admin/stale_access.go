@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/adminapi"
 )
 
 // clusterMember is optional for a Node, so that existing implementations of that interface still compile.
@@ -17,7 +18,7 @@ var _ clusterMember = (*cluster.Node)(nil)
 
 // mayHaveMissedTheSwitch reports whether a local state that says open is too old to let a caller in
 // without credentials. Read the settings after the call, because it may bring them up to date.
-func (s *server) mayHaveMissedTheSwitch(ctx context.Context, of rule) (bool, error) {
+func (s *server) mayHaveMissedTheSwitch(ctx context.Context, of adminapi.Rule) (bool, error) {
 	member, isMember := s.Node.(clusterMember)
 	ready, _ := s.Node.Ready()
 	switch {
@@ -25,7 +26,7 @@ func (s *server) mayHaveMissedTheSwitch(ctx context.Context, of rule) (bool, err
 		return true, nil
 	case ready:
 		return false, nil
-	case of.leaderless: // an outage must not hide the routes that diagnose it
+	case of.Leaderless: // an outage must not hide the routes that diagnose it
 		return false, nil
 	case s.RootKey.ID != "": // the operator has another way in
 		return true, nil

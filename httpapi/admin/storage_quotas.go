@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/trouble"
 )
 
@@ -63,10 +64,13 @@ var (
 		[]string{"account", "scope"}, nil)
 )
 
-func collectStorage(out chan<- prometheus.Metric, node Node) {
-	for account, s := range limitedStorage(node) {
-		out <- prometheus.MustNewConstMetric(storedDescription, prometheus.GaugeValue, float64(s.Messages), account)
-		for scope, quota := range map[string]int{"account": s.MaxMessages, "queue": s.MaxQueueMessages} {
+func (s *server) collectStorage(out chan<- prometheus.Metric, scrape adminapi.Scrape) {
+	if !scrape.Leader {
+		return
+	}
+	for account, usage := range limitedStorage(s.Node) {
+		out <- prometheus.MustNewConstMetric(storedDescription, prometheus.GaugeValue, float64(usage.Messages), account)
+		for scope, quota := range map[string]int{"account": usage.MaxMessages, "queue": usage.MaxQueueMessages} {
 			if quota > 0 {
 				out <- prometheus.MustNewConstMetric(storageQuotaDescription, prometheus.GaugeValue, float64(quota), account, scope)
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/sns"
 )
 
@@ -65,6 +66,13 @@ var (
 	leaderTopics   = newTopicDescriptions(nil)
 	followerTopics = newTopicDescriptions(prometheus.Labels{"role": "follower"})
 )
+
+func (s *server) collectSNS(out chan<- prometheus.Metric, scrape adminapi.Scrape) {
+	topics := capTopics(s.Node.Topics(), scrape.Limit)
+	collectTopics(out, topics, scrape.Leader)
+	collectJobs(out, capJobs(s.Node.JobCensus(), topics), s.Node.Now(), scrape.Leader)
+	collectCourier(out, s.Node.CourierStats())
+}
 
 func collectTopics(out chan<- prometheus.Metric, topics []sns.TopicCensus, leads bool) {
 	descriptions := &followerTopics

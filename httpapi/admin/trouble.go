@@ -2,11 +2,13 @@ package admin
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/trouble"
 )
@@ -77,30 +79,28 @@ func (s *server) troubleQuery(r *http.Request) (q trouble.Query, err error) {
 	return q, nil
 }
 
-// withholdDetails blanks what a user may list but not read: texts and commands hold attributes and policies.
+// withholdDetails blanks what a caller may list but not read: texts and commands hold attributes and policies.
 func (s *server) withholdDetails(r *http.Request, findings []trouble.Finding) {
-	c := callerOf(r)
-	if c.isOperator() {
-		return
-	}
-	for i := range findings {
-		f := &findings[i]
-		t := target{"sqs", f.Subject.Account, f.Subject.Name}
-		switch {
-		case f.Subject.Type == trouble.PolicySubject && c.user == nil:
-			f.Text, f.Command = "This token cannot read identity policies. Use the root key to see the details.", ""
-			continue
-		case c.user == nil, f.Subject.Type == trouble.AccountSubject: // a user sees only its own account
-			continue
-		case f.Subject.Type == trouble.PolicySubject:
-			t = target{account: f.Subject.Account}
-		case f.Subject.Type == trouble.TopicSubject:
-			t.service = "sns"
-		}
-		if err := s.permitUser(r, c, t, actionRead); err != nil {
-			f.Text, f.Command = err.Error(), ""
+	for i, f := range findings {
+		if err := s.permitDetails(r, f.Subject); err != nil {
+			findings[i].Text, findings[i].Command = err.Error(), ""
 		}
 	}
+}
+
+func (s *server) permitDetails(r *http.Request, subject trouble.Subject) error {
+	declared, ok := s.resourceTypes[subject.Type]
+	switch c := callerOf(r); {
+	case c.isOperator(), subject.Type == trouble.NodeSubject, subject.Type == trouble.ClusterSubject: // never listed for users
+		return nil
+	case c.user != nil:
+		return s.permitUser(r, c, subject, adminapi.ActionRead)
+	case !ok:
+		return errUnknownResourceType
+	case declared.TokenDenial != "":
+		return errors.New(declared.TokenDenial)
+	}
+	return nil
 }
 
 // site is where the caller reaches this node. ?admin= tells it for one behind a proxy.

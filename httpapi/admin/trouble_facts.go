@@ -41,12 +41,11 @@ func (s *server) examine(fresh bool) *trouble.Report {
 }
 
 func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
-	facts, status := stateFacts(s.Node, now), s.status()
-	facts.Nodes, facts.Members = []trouble.Node{status.Facts()}, len(status.Members)
-	facts.Encryption, facts.Identities = encryptionOf(status.Members), s.Node.Identities()
+	status := s.status()
+	facts := s.stateFacts(now, status.Facts())
+	facts.Members, facts.Encryption = len(status.Members), encryptionOf(status.Members)
 	facts.MasterKeys = each(status.MemberKeys, func(m MemberKeys) trouble.MemberKeys { return trouble.MemberKeys(m) })
 	facts.Nodes[0].PlainAdminPort = s.isUnencrypted()
-	facts.Nodes[0].LastUnsentSMS = sqs.Time(s.Metrics.lastUnsentSMS.Load())
 	return facts
 }
 
@@ -55,16 +54,19 @@ type dropReporter interface{ RecentDrops() []loss.Record }
 
 var _ dropReporter = (*cluster.Node)(nil)
 
-// stateFacts is what the rules on queues and topics go by.
-func stateFacts(node Node, now sqs.Time) trouble.Facts {
-	settings := node.Settings()
+// stateFacts is what the rules on the resources of the services go by.
+func (s *server) stateFacts(now sqs.Time, nodes ...trouble.Node) trouble.Facts {
+	settings := s.Node.Settings()
 	facts := trouble.Facts{
-		Now: now, ClusterID: settings.ClusterID, PublicURL: settings.PublicURL, Region: settings.Region, Partition: settings.Partition, StateVersion: settings.Version,
+		Now: now, Nodes: nodes, ClusterID: settings.ClusterID, PublicURL: settings.PublicURL, Region: settings.Region, Partition: settings.Partition, StateVersion: settings.Version,
 		AccessEnforced: settings.Access == raftfsm.PoliciesEnforce, PoliciesEnforced: settings.QueuePolicies == raftfsm.PoliciesEnforce,
 	}
-	facts.Queues, facts.Topics = node.Checkups()
-	facts.Storage = limitedStorage(node)
-	if reporter, ok := node.(dropReporter); ok {
+	for _, part := range s.parts {
+		if part.Facts != nil {
+			part.Facts(&facts)
+		}
+	}
+	if reporter, ok := s.Node.(dropReporter); ok {
 		facts.Drops = reporter.RecentDrops()
 	}
 	return facts

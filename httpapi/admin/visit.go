@@ -6,14 +6,15 @@ import (
 	"net"
 	"net/http"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/raftfsm"
 )
 
-// visit is one request with its answer, which it watches for the audit log and for rule.stream.
+// visit is one request with its answer, which it watches for the audit log and for Rule.Stream.
 type visit struct {
 	http.ResponseWriter
 	server  *server
-	route   route
+	route   adminapi.Route
 	request *http.Request
 	caller  caller
 	body    []byte // nil until readBody
@@ -44,7 +45,7 @@ var errRevoked = errors.New("the caller is no longer authorized to receive this 
 
 func (v *visit) Write(p []byte) (int, error) {
 	v.record(http.StatusOK)
-	if v.route.rule.stream && v.denial == nil && !v.isStillPermitted() {
+	if v.route.Rule.Stream && v.denial == nil && !v.isStillPermitted() {
 		return 0, errRevoked
 	}
 	return v.ResponseWriter.Write(p)
