@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"holdfast.internal/internal/atomicfile"
 	"holdfast.internal/jepsen/history"
 )
 
@@ -58,11 +59,12 @@ func (f folder) write(name string, content func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
+	defer atomicfile.Discard(file)
 	w := bufio.NewWriter(file)
-	if err := errors.Join(content(w), w.Flush(), file.Close()); err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
+	if err := errors.Join(content(w), w.Flush()); err != nil {
+		return err
 	}
-	return os.Rename(file.Name(), f.path(name))
+	return atomicfile.Commit(file, f.path(name))
 }
 
 func (f folder) read(name string, parse func(io.Reader) error) error {

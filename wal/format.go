@@ -109,15 +109,7 @@ func markFormat(f files, dir string, format int) error {
 			return fmt.Errorf("mark format of log: %w", err)
 		}
 	}
-	out, err := f.create(path + tmpSuffix)
-	if err != nil {
-		return fmt.Errorf("mark format of log: %w", err)
-	}
-	_, err = fmt.Fprintf(out, formatText, format)
-	if err := errors.Join(err, out.Sync(), out.Close()); err != nil {
-		return fmt.Errorf("mark format of log: %w", err)
-	}
-	if err := f.rename(path+tmpSuffix, path); err != nil {
+	if err := writeAndRename(f, path+tmpSuffix, path, fmt.Appendf(nil, formatText, format)); err != nil {
 		return fmt.Errorf("mark format of log: %w", err)
 	}
 	return f.syncDir(dir)

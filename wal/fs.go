@@ -101,6 +101,19 @@ func createEmpty(f files, path string) error {
 	return errors.Join(empty.Sync(), empty.Close())
 }
 
+// writeAndRename makes a file appear atomically. The caller syncs the directory, and recovery removes a stray temp.
+func writeAndRename(f files, temp, path string, data []byte) error {
+	out, err := f.create(temp)
+	if err != nil {
+		return err
+	}
+	_, err = out.Write(data)
+	if err := errors.Join(err, out.Sync(), out.Close()); err != nil {
+		return err
+	}
+	return f.rename(temp, path)
+}
+
 // makeDir makes dir if it is missing, and its name durable.
 func makeDir(f files, dir string) error {
 	switch info, err := os.Stat(dir); {

@@ -285,16 +285,7 @@ func (t *tidwall) endAt(s segment, last uint64) (int64, error) {
 	if next != last+1 {
 		return 0, corrupt(path, int64(end), "entry %d is damaged or missing", next)
 	}
-	temp := path + endSuffix + tempSuffix
-	out, err := t.files.create(temp)
-	if err != nil {
-		return 0, err
-	}
-	_, err = out.Write(data[:end])
-	if err := errors.Join(err, out.Sync(), out.Close()); err != nil {
-		return 0, err
-	}
-	if err := t.files.rename(temp, path+endSuffix); err != nil {
+	if err := writeAndRename(t.files, path+endSuffix+tempSuffix, path+endSuffix, data[:end]); err != nil {
 		return 0, err
 	}
 	layout, err := readLayout(t.dir)

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/atomicfile"
 )
 
 // partial stands between the name of a file that is being written and a random number.
@@ -74,30 +75,11 @@ func (f *File) Save(r *Reader, reserve int64) (damaged uint64, err error) {
 		return 0, err
 	}
 	_, _ = w.Write(r.tail) // the same
-	if err := errors.Join(w.Flush(), f.temp.Close()); err != nil {
+	if err := w.Flush(); err != nil {
 		return 0, err
 	}
-	if err := os.Rename(f.temp.Name(), f.path); err != nil {
-		return 0, err
-	}
-	return damaged, syncDir(dir)
+	return damaged, atomicfile.Commit(f.temp, f.path)
 }
 
 // Close removes a file that was not saved.
-func (f *File) Close() {
-	_ = f.temp.Close()
-	_ = os.Remove(f.temp.Name())
-}
-
-// syncDir does without where folders cannot be synced, as on some network file systems:
-// unlike a node's data, backups belong there.
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	if err = d.Sync(); errors.Is(err, unix.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
-		err = nil
-	}
-	return errors.Join(err, d.Close())
-}
+func (f *File) Close() { atomicfile.Discard(f.temp) }

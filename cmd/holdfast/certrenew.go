@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/atomicfile"
 )
 
 type certRenew struct {
@@ -63,14 +64,12 @@ func rewriteFile(path string, data []byte) error {
 	if err != nil {
 		return err
 	}
+	defer atomicfile.Discard(f)
 	_, err = f.Write(data)
-	if err = errors.Join(err, copyAccess(f, old), f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
+	if err := errors.Join(err, copyAccess(f, old)); err != nil {
+		return err
 	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return nil
+	return atomicfile.Commit(f, path)
 }
 
 func copyAccess(to *os.File, from fs.FileInfo) error {

@@ -41,7 +41,7 @@ var layers = map[string]room{
 	"raftfsm":       {rooms: []string{"internal/arns", "internal/loss", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "internal/ctxtime", "internal/encryption", "internal/loss", "internal/raftguard", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
+		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/loss", "internal/raftguard", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
@@ -52,7 +52,7 @@ var layers = map[string]room{
 		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsclient", "internal/budget", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
 		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
-	"jepsen":       {rooms: []string{"internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
+	"jepsen":       {rooms: []string{"internal/atomicfile", "internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
 	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
 	"internal/adminapi":  {rooms: []string{"cluster", "iam", "internal/adminhttp", "policy", "trouble"}, external: []string{"github.com/prometheus/client_golang"}},
@@ -68,12 +68,13 @@ var layers = map[string]room{
 	"internal/testenv/report": {rooms: []string{"internal/testenv"}},
 	"internal/servercert":     {},
 	"internal/orphan":         {},
+	"internal/atomicfile":     {},
 	"internal/budget":         {},
 	"internal/ctxtime":        {},
 	"internal/encryption":     {},
 
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/adminhttp", "internal/awsclient", "internal/encryption", "internal/budget", "internal/resources", "internal/arns", "internal/servercert"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/adminhttp", "internal/atomicfile", "internal/awsclient", "internal/encryption", "internal/budget", "internal/resources", "internal/arns", "internal/servercert"},
 		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "golang.org/x/sys", "golang.org/x/text", "gopkg.in/ini.v1"},
 	},
 }

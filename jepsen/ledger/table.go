@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"holdfast.internal/internal/atomicfile"
 	"holdfast.internal/jepsen/report"
 )
 
@@ -153,13 +154,8 @@ func Rewrite(path string, entries []Entry) error {
 	if !found {
 		return fmt.Errorf("rewrite table: %s must contain the marker lines %s and %s", path, beginMark, endMark)
 	}
-	// By a rename, so that a full disk does not cost the rest of the page.
-	next := path + ".new"
-	defer func() { _ = os.Remove(next) }()
-	if err = os.WriteFile(next, []byte(before+beginMark+"\n\n"+Table(entries)+"\n"+endMark+after), 0o666); err == nil {
-		err = os.Rename(next, path)
-	}
-	if err != nil {
+	page = []byte(before + beginMark + "\n\n" + Table(entries) + "\n" + endMark + after)
+	if err := atomicfile.Write(path, page, 0o666); err != nil { // a full disk must not cost the rest of the page
 		return fmt.Errorf("rewrite table: %w", err)
 	}
 	return nil
