@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -52,10 +53,8 @@ func (c *drainCommand) drain(out *console) (drained admin.Drained, err error) {
 		if err.Error() != said {
 			_, _ = fmt.Fprintln(out.stderr, "waiting:", err)
 		}
-		select {
-		case <-out.ctx.Done():
+		if !ctxtime.Sleep(out.ctx, drainPause+rand.N(drainPause)) {
 			return drained, err
-		case <-time.After(drainPause + rand.N(drainPause)):
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -79,10 +80,8 @@ func (f *serveFlags) checkMemberAccess(ctx context.Context, node *cluster.Node) 
 				return f.checkAccess(node)
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, time.Second) {
 			return nil
-		case <-time.After(time.Second):
 		}
 	}
 }

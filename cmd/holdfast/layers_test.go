@@ -60,7 +60,7 @@ var layers = map[string]room{
 	"internal/arns":      {std: pureStd},
 	"internal/awsclient": {rooms: []string{"internal/arns", "policy"}, external: []string{"github.com/aws"}},
 	"internal/raftguard": {external: []string{raftModule}},
-	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
+	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "internal/ctxtime", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/unicode15": {std: pureStd},
 
@@ -74,7 +74,7 @@ var layers = map[string]room{
 	"internal/encryption":     {},
 
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/adminhttp", "internal/atomicfile", "internal/awsclient", "internal/encryption", "internal/budget", "internal/resources", "internal/arns", "internal/servercert"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/adminhttp", "internal/atomicfile", "internal/awsclient", "internal/ctxtime", "internal/encryption", "internal/budget", "internal/resources", "internal/arns", "internal/servercert"},
 		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "golang.org/x/sys", "golang.org/x/text", "gopkg.in/ini.v1"},
 	},
 }

@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/ctxtime"
 )
 
 // memberPoll is the pause between two steps of a change of members.
@@ -47,10 +48,7 @@ func (c *memberChange) pursue(out *console, method, path string, body []byte) er
 			return fmt.Errorf("no progress for %v: %s; %w", c.Wait, p.Detail, errUnfinished)
 		}
 		last = p
-		select {
-		case <-out.ctx.Done(): // the next step says so
-		case <-time.After(memberPoll):
-		}
+		ctxtime.Sleep(out.ctx, memberPoll) // the next step reports an interruption
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/ctxtime"
 )
 
 type memberEnsure struct {
@@ -94,10 +95,8 @@ func (c *memberEnsure) awaitMember(out *console) (address string, members []admi
 			_, _ = fmt.Fprintln(out.stderr, "waiting for a ready member:", why)
 			told = why
 		}
-		select {
-		case <-out.ctx.Done():
+		if !ctxtime.Sleep(out.ctx, memberPoll) {
 			return "", nil, fmt.Errorf("interrupted; %w", errUnfinished)
-		case <-time.After(memberPoll):
 		}
 	}
 }

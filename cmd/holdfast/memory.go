@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/host"
+	"holdfast.internal/internal/ctxtime"
 )
 
 // limitMemory returns the limit of the state: what --memory gave, or else half of
@@ -96,10 +97,8 @@ func recountHeap(ctx context.Context, limit byteSize) {
 		if size > uint64(limit) {
 			runtime.GC()
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, max(garbageLook, recountPause*time.Since(began))) {
 			return
-		case <-time.After(max(garbageLook, recountPause*time.Since(began))):
 		}
 	}
 }

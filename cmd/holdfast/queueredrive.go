@@ -12,6 +12,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/sqs"
 )
 
@@ -153,10 +154,8 @@ func (c *queueRedrive) follow(out *console, target, id string) (*admin.MoveTask,
 			told = time.Now()
 			_, _ = fmt.Fprintln(out.stderr, moveTaskText(task))
 		}
-		select {
-		case <-out.ctx.Done():
+		if !ctxtime.Sleep(out.ctx, taskPoll) {
 			return nil, out.ctx.Err()
-		case <-time.After(taskPoll):
 		}
 	}
 }

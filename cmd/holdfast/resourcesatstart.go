@@ -14,6 +14,7 @@ import (
 	"holdfast.internal/httpapi"
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/internal/resources"
 	"holdfast.internal/raftfsm"
 )
@@ -105,10 +106,7 @@ func (b *broker) applyResources(ctx context.Context, ephemeral bool) error {
 	b.stopResources = cancel
 	go func() {
 		for pause := resourcesFirstRetry; b.awaitCluster(ctx) && !b.attemptResources(ctx); pause = min(2*pause, resourcesLastRetry) {
-			select {
-			case <-ctx.Done():
-			case <-time.After(pause):
-			}
+			ctxtime.Sleep(ctx, pause)
 		}
 	}()
 	return nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/ctxtime"
 )
 
 type topicRedrive struct {
@@ -93,10 +94,8 @@ func followRedrive(out *console, target string, index uint64) (*admin.RedrivePro
 			told = time.Now()
 			_, _ = fmt.Fprintln(out.stderr, progressText(&progress))
 		}
-		select {
-		case <-out.ctx.Done():
+		if !ctxtime.Sleep(out.ctx, taskPoll) {
 			return nil, out.ctx.Err()
-		case <-time.After(taskPoll):
 		}
 	}
 }

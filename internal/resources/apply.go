@@ -13,6 +13,7 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/ctxtime"
 )
 
 const (
@@ -170,12 +171,10 @@ func runStep(ctx context.Context, o *outcome, step func() error) error {
 	}
 	err := step()
 	for attempt := 1; isThrottled(err) && attempt < throttleAttempts; attempt++ {
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, throttlePause) {
 			return ctx.Err()
-		case <-time.After(throttlePause):
-			err = step()
 		}
+		err = step()
 	}
 	if isRejection(err) {
 		o.rejection = awsclient.Cause(err).Error()

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"sync"
 	"time"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 // ErrNoLeader says that no node led in time.
@@ -249,10 +251,8 @@ func (c *Cluster) Leader(ctx context.Context, among ...*Node) (*Node, error) {
 		if n := c.leader(ctx, among); n != nil {
 			return n, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, statusPoll) {
 			return nil, fmt.Errorf("find the leader: %w", ErrNoLeader)
-		case <-time.After(statusPoll):
 		}
 	}
 }
@@ -300,10 +300,8 @@ func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 			if s, err := n.Status(ctx); err == nil && s.Ready && s.applied() >= goal {
 				return nil
 			}
-			select {
-			case <-ctx.Done():
+			if !ctxtime.Sleep(ctx, statusPoll) {
 				return fmt.Errorf("wait until %s has caught up: %w", n.DataDir(), ctx.Err())
-			case <-time.After(statusPoll):
 			}
 		}
 	})

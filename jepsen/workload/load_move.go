@@ -5,6 +5,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
@@ -44,7 +45,7 @@ func (a *actor) move(ctx context.Context, from, to *ownQueue) {
 	if task == nil || a.random.IntN(3) > 0 {
 		return
 	}
-	idle(ctx, a.seconds(0, 3)/10)
+	ctxtime.Sleep(ctx, a.seconds(0, 3)/10)
 	cancel := history.Operation{Kind: history.CancelMove, Queue: from.Name}
 	a.client.recordSQS(ctx, cancel, func(ctx context.Context, api *sqs.Client, _ *history.Operation) error {
 		_, err := api.CancelMessageMoveTask(ctx, &sqs.CancelMessageMoveTaskInput{TaskHandle: task})

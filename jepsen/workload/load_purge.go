@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
@@ -21,13 +22,13 @@ func newPurgeLoad(env *Env) Load {
 }
 
 func purge(ctx context.Context, a *actor) {
-	idle(ctx, time.Second) // messages gather, whatever the rate
+	ctxtime.Sleep(ctx, time.Second) // messages gather, whatever the rate
 	a.client.manage(ctx, history.Purge, a.queue(), "")
 }
 
 // renew makes a queue, if it is not there, and now and then deletes it first.
 func renew(ctx context.Context, a *actor) {
-	idle(ctx, time.Second)
+	ctxtime.Sleep(ctx, time.Second)
 	q := a.queue()
 	if a.random.IntN(3) == 0 {
 		a.client.manage(ctx, history.DeleteQueue, q, "")

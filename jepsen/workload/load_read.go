@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
@@ -28,7 +29,7 @@ func (l *readLoad) Run(ctx context.Context, rate float64) {
 	q, uncut := l.queues[0].Queue, context.WithoutCancel(ctx)
 	pause := time.Duration(float64(time.Second) / min(rate, maxReadRate))
 	free := make(chan *Client, maxReadRate) // the others are dropped
-	for i := 0; idle(ctx, pause); i++ {
+	for i := 0; ctxtime.Sleep(ctx, pause); i++ {
 		var c *Client
 		select {
 		case c = <-free:

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
@@ -114,19 +115,10 @@ func untilAnswered(ctx context.Context, call func() error) error {
 	for try := 1; ; try++ {
 		err := call()
 		refusal, ok := errors.AsType[*RefusedError](err)
-		if !ok || refusal.Status/100 == 4 || try == tries || !idle(ctx, 250*time.Millisecond) {
+		if !ok || refusal.Status/100 == 4 || try == tries || !ctxtime.Sleep(ctx, 250*time.Millisecond) {
 			return err
 		}
 	}
-}
-
-// idle waits, and reports whether ctx has lasted so long.
-func idle(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }
 
 func (l *queueLoad) Run(ctx context.Context, rate float64) {
@@ -187,7 +179,7 @@ func (c *Client) emptyQueue(ctx context.Context, q Queue) error {
 			return nil
 		case o.Outcome != history.OK:
 			inVain = 0
-			idle(ctx, drainWait/4)
+			ctxtime.Sleep(ctx, drainWait/4)
 		case o.Visible+o.InFlight+o.Delayed == 0, inVain >= drainPatience:
 			return nil
 		}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/history"
 )
 
@@ -111,10 +112,7 @@ func (a *actor) seconds(low, high int) time.Duration {
 
 // rest waits for the pause, or until ctx ends.
 func (a *actor) rest(ctx context.Context) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(time.Duration(a.random.ExpFloat64() * float64(a.load.Pause))):
-	}
+	ctxtime.Sleep(ctx, time.Duration(a.random.ExpFloat64()*float64(a.load.Pause)))
 }
 
 func (a *actor) body() string {

@@ -10,6 +10,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )
@@ -135,7 +136,7 @@ func (l *topicLoad) Drain(ctx context.Context) error {
 		if !served || left != owed {
 			owed, inVain = left, 0
 		}
-		if !idle(ctx, deliveryPause) {
+		if !ctxtime.Sleep(ctx, deliveryPause) {
 			return fmt.Errorf("wait for %d deliveries of topic %s: %w", left, l.name, context.Cause(ctx))
 		}
 	}

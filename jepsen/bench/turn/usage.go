@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"holdfast.internal/internal/ctxtime"
 )
 
 // Saturated is how busy the cores must be for a rate to tell of the processor, not of waiting.
@@ -22,10 +24,7 @@ type Usage struct {
 // Idle watches processes for a time without load.
 func Idle(ctx context.Context, pids []int, d time.Duration) (Usage, error) {
 	return watch(pids, func() error {
-		select {
-		case <-ctx.Done():
-		case <-time.After(d):
-		}
+		ctxtime.Sleep(ctx, d)
 		return context.Cause(ctx)
 	})
 }
