@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -54,15 +55,8 @@ type reading struct {
 }
 
 func (g *gauges) run(ctx context.Context) {
-	ticker := time.NewTicker(gaugeEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-			g.look()
-		}
+	for ticks := time.Tick(gaugeEvery); ctxtime.AwaitTick(ctx, ticks); {
+		g.look()
 	}
 }
 

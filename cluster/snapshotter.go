@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -146,16 +147,9 @@ func newSnapshotter(c Config, g *group, s *store.Stores, disk *gauges) *snapshot
 
 // run looks at the triggers until ctx is done.
 func (s *snapshotter) run(ctx context.Context) {
-	ticker := time.NewTicker(snapshotLook)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-			if s.due() {
-				s.snapshot(ctx)
-			}
+	for ticks := time.Tick(snapshotLook); ctxtime.AwaitTick(ctx, ticks); {
+		if s.due() {
+			s.snapshot(ctx)
 		}
 	}
 }

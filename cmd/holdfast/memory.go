@@ -133,15 +133,8 @@ func limitGarbage(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
-	ticker := time.NewTicker(garbageLook)
-	defer ticker.Stop()
 	percent := 100
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for ticks := time.Tick(garbageLook); ctxtime.AwaitTick(ctx, ticks); {
 		if p := gcPercent(readMetric(liveHeap)); p != percent {
 			debug.SetGCPercent(p)
 			percent = p
