@@ -7,6 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"holdfast.internal/internal/inspect"
 	"holdfast.internal/sqs"
 )
 
@@ -14,7 +15,7 @@ func TestQueuesListsEachOnceOverPages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, bubbleConfig())
 		var want, got []string
-		for i := range censusPage + 1 {
+		for i := range inspect.CensusPage + 1 {
 			want = append(want, fmt.Sprintf("q%05d", i))
 			outcome, err := n.Do(t.Context(), sqs.CreateQueue{Queue: sqs.QueueKey{Account: "000000000000", Name: want[i]}})
 			if err := cmp.Or(err, outcome.Err); err != nil {

@@ -17,6 +17,8 @@ import (
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/snsworker"
+	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -52,6 +54,8 @@ type Config struct {
 	Seed raftfsm.Settings
 	// SetCommand tells the operator how to put a value of Seed in force later; it may be nil.
 	SetCommand func(raftfsm.NamedSetting) string
+	// Workers run while this node leads. Nil: those of SNS, which an explicit list must include.
+	Workers []worker.Factory
 	// Keyring seals and opens the secrets of access keys. Nil: they are stored plain.
 	Keyring *keyring.Ring
 	// ReadKeyring reads the file of Keyring again, to detect changes. It may be nil.
@@ -119,6 +123,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	if c.Seed.Account == "" {
 		c.Seed = raftfsm.DefaultSettings()
+	}
+	if c.Workers == nil {
+		c.Workers = snsworker.All()
 	}
 	if c.RequestTimeout == 0 {
 		c.RequestTimeout = 10 * time.Second

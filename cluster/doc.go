@@ -4,7 +4,8 @@
 //
 // The face is Node: Start opens the data directory, the raft group and its
 // stores; Do has one command executed, or a question answered; Poll is the long
-// poll; Close drains and stops. A Node only delegates to its parts:
+// poll; View reads the applied state; Close drains and stops. A service needs nothing
+// more than these and Config.Workers. A Node only delegates to its parts:
 //
 //	group        the raft group: set-up, leadership, proposals and their retries
 //	coalescer    packs the commands that wait into few log entries
@@ -12,7 +13,7 @@
 //	line         receivers who wait for messages, first come, first served
 //	clock        cluster time, which every entry is stamped with
 //	pulse        proposes work that is due without anybody asking
-//	courier      calls the endpoints of subscriptions while this node leads
+//	workers      of services (package worker), run while this node leads
 //	snapshotter  decides when a snapshot is due
 //	watchdog     ends the process when its disk fails or stalls
 //	gauges       disk space and memory, looked at ten times a second

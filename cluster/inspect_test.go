@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/inspect"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -146,11 +147,11 @@ func TestTailDrops(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer tail.Close()
-		for range tailBuffer + 3 {
+		for range inspect.TailBuffer + 3 {
 			send(t, n, "x", 0)
 		}
 		dropped := uint64(0)
-		for range tailBuffer {
+		for range inspect.TailBuffer {
 			event, err := tail.Next(t.Context())
 			if err != nil {
 				t.Fatal(err)
@@ -166,7 +167,7 @@ func TestTailDrops(t *testing.T) {
 func TestTailsAreBounded(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		var open []*Tail
-		for range maxTails {
+		for range inspect.MaxTails {
 			tail, err := n.Tail(queue)
 			if err != nil {
 				t.Fatal(err)

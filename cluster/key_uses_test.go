@@ -20,8 +20,8 @@ func TestKeyUseIsProposedOnceAnHour(t *testing.T) {
 			t.Errorf("got last use %d, want %d", key.LastUsed, want)
 		}
 		for want, later := range []time.Duration{time.Hour - time.Millisecond, time.Hour} {
-			user.keyUses.note(key, "sqs", key.LastUsed.Add(later))
-			if got := user.keyUses.news(user.Identities()); len(got) != want {
+			user.keyUses.Note(key, "sqs", key.LastUsed.Add(later))
+			if got := user.keyUses.Pending(user.Identities()); len(got) != want {
 				t.Errorf("after %v: got %v, want %d changes", later, got, want)
 			}
 		}

@@ -13,45 +13,49 @@ import (
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/eventlog"
+	"holdfast.internal/internal/inspect"
+	"holdfast.internal/internal/keyusage"
+	"holdfast.internal/internal/signingkey"
+	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
 // Node is one broker process: its data directory, its member of the raft group,
 // and its receivers in waiting. It is safe for concurrent use.
 type Node struct {
-	config         Config
-	stores         *store.Stores
-	members        *members
-	port           *peer.Port // nil if the node is alone
-	formation      *formation // nil if the node is alone
-	pings          *pings     // nil if the node is alone
-	readiness      readiness
-	peerAccess     peerAccess
-	departure      departure
-	reconfiguring  chan struct{} // capacity 1: full while the members are being changed
-	machine        *raftfsm.Machine
-	damage         *damage
-	group          *group
-	gateway        *gateway // nil if the node is alone
-	line           *line.Line
-	sizer          sizer
-	clock          *clock.Clock
-	gauges         *gauges
-	snapshotter    *snapshotter
-	fsyncs         *histogram
-	tails          *tails
-	missingTargets *missingTargets
-	removalLog     *removalLog
-	undelivered    *undelivered
-	keyUses        keyUses
-	firstKey       firstSigningKey
-	statusLog      *statusLog
-	courier        *courier.Courier
-	endpoints      delivery.Client
-	tracing        sync.Mutex // held by the one trace that runs
-	startedAt      time.Duration
+	config        Config
+	stores        *store.Stores
+	members       *members
+	port          *peer.Port // nil if the node is alone
+	formation     *formation // nil if the node is alone
+	pings         *pings     // nil if the node is alone
+	readiness     readiness
+	peerAccess    peerAccess
+	departure     departure
+	reconfiguring chan struct{} // capacity 1: full while the members are being changed
+	machine       *raftfsm.Machine
+	damage        *damage
+	group         *group
+	gateway       *gateway // nil if the node is alone
+	line          *line.Line
+	sizer         sizer
+	clock         *clock.Clock
+	gauges        *gauges
+	snapshotter   *snapshotter
+	fsyncs        *histogram
+	workers       []worker.Worker
+	endpoints     delivery.Client // shared by the workers
+	startedAt     time.Duration
+
+	// The parts of SQS, SNS and IAM that run on every node, or that compat.go needs.
+	events   *eventlog.Log
+	tails    inspect.Tails
+	tracing  sync.Mutex // held by the one trace that runs
+	keyUses  keyusage.Recorder
+	firstKey signingkey.First
+	courier  *courier.Courier
 
 	aloneID   string // the cluster's, if the node is alone
 	draining  atomic.Bool
@@ -103,10 +107,8 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 	if raftfsm.IsQuestion(bare) {
 		return n.read(ctx, c, n.config.RequestTimeout)
 	}
-	if _, ok := bare.(sns.CreateTopic); ok {
-		if err := n.ensureSigningKey(ctx); err != nil {
-			return raftfsm.Outcome{}, err
-		}
+	if err := n.firstKey.Ensure(ctx, n, bare); err != nil {
+		return raftfsm.Outcome{}, err
 	}
 	began := n.config.Elapsed()
 	if outcome, err := n.readMissing(ctx, c, n.config.RequestTimeout); !errors.Is(err, raftfsm.ErrNeedsLog) {

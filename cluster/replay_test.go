@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/snsworker"
 	"holdfast.internal/internal/testenv"
 	"holdfast.internal/sns"
 )
@@ -79,14 +80,14 @@ func TestReplayOverADamagedBody(t *testing.T) {
 					c.stop(last)
 				}
 				replayArchive(t, n)
-				time.Sleep(2 * replayRetry)
+				time.Sleep(2 * snsworker.ReplayRetry)
 				if left := archiveOf(n).Replays[0].Left; test.away && left != 7 || !test.away && left != 0 {
 					t.Errorf("got %d messages left", left)
 				}
 				if test.returns {
 					c.start(last)
 				}
-				c.await("the end of the replay", 2*replayPatience, func() bool { return archiveOf(n).Replays[0].Phase == sns.ReplayCompleted })
+				c.await("the end of the replay", 2*snsworker.ReplayPatience, func() bool { return archiveOf(n).Replays[0].Phase == sns.ReplayCompleted })
 				receiveAll(t, n, test.skipped...)
 				if got := archiveOf(n).Unreadable; got != uint64(len(test.skipped)) {
 					t.Errorf("got %d unreadable messages, want %d", got, len(test.skipped))

@@ -13,9 +13,9 @@ import (
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/eventlog"
 	"holdfast.internal/internal/raftguard"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"
 )
@@ -58,10 +58,11 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		n.join(background)
 	}
 	n.gauges.look()
+	n.workers = n.newWorkers()
 	pulse := &pulse{group: n.group, log: c.Logger}
 	loops := []func(context.Context){
-		n.group.follow, n.gauges.run, n.missingTargets.run, n.undelivered.run, pulse.run, n.snapshotter.run, newReplayer(n).run,
-		n.statusLog.run, n.removalLog.run, n.runCourier, n.reportKeyUses, n.warnOfSecrets, n.removeOldMasterKeys, n.logStalls,
+		n.group.follow, n.gauges.run, pulse.run, n.snapshotter.run, n.runWorkers, n.events.Run,
+		func(ctx context.Context) { n.keyUses.Run(ctx, n) }, n.warnOfSecrets, n.removeOldMasterKeys, n.logStalls,
 	}
 	if n.gateway != nil {
 		loops = append(append(loops, n.group.keepNotes), n.gateway.loops()...)
@@ -123,9 +124,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 	n.readiness.elapsed = c.Elapsed
 	var opened atomic.Bool // entries are applied before there is n.group
 	leads := func() bool { return opened.Load() && n.group.leading.Load() }
-	n.missingTargets = newMissingTargets(c.Elapsed, leads, c.Logger)
-	n.removalLog = newRemovalLog(c.Elapsed, leads, c.Logger)
-	n.undelivered = newUndelivered(c.Elapsed, leads, c.Logger)
+	n.events = eventlog.New(c.Elapsed, leads, c.Logger)
 	n.damage = &damage{
 		bodies: n.stores.Bodies, repair: n.stores.Repair, log: c.Logger, call: n.call,
 		next:   func() uint64 { return n.machine.NextBody() },
@@ -133,18 +132,13 @@ func (n *Node) open(dog *watchdog) (err error) {
 		do:     func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return n.Do(ctx, c) },
 	}
 	n.machine = raftfsm.New(n.damage.shared(), func(events []sqs.Event) {
-		n.missingTargets.notify(events)
-		n.removalLog.notify(events)
+		n.events.NotifyQueues(events)
 		n.line.Notify(events)
 	})
 	n.machine.SetAPIURL(c.APIURL)
-	n.statusLog = newStatusLog(leads, c.Logger)
-	n.machine.NotifyTopics(func(events []sns.Event) {
-		n.undelivered.notify(events)
-		n.statusLog.notify(events)
-	})
+	n.machine.NotifyTopics(n.events.NotifyTopics)
 	n.stores.Retention.Lowest = func() uint64 { return n.members.lowestApplied(n.machine.AppliedIndex()) }
-	n.tails = &tails{machine: n.machine}
+	n.tails.Machine = n.machine
 	receive := func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 		return n.group.propose(ctx, n.machine.Sendable(c), nil)
 	}
@@ -153,7 +147,6 @@ func (n *Node) open(dog *watchdog) (err error) {
 	if err := n.openGroup(id, dog); err != nil {
 		return err
 	}
-	n.courier = n.newCourier()
 	opened.Store(true)
 	n.gauges = &gauges{
 		state: stateMemory{buffers: n.bufferedBytes},

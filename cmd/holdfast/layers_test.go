@@ -41,7 +41,7 @@ var layers = map[string]room{
 	"raftfsm":       {rooms: []string{"internal/arns", "internal/loss", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/loss", "internal/raftguard", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
+		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/eventlog", "internal/inspect", "internal/keyusage", "internal/loss", "internal/raftguard", "internal/signingkey", "internal/snsworker", "internal/worker", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
@@ -63,6 +63,13 @@ var layers = map[string]room{
 	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "internal/ctxtime", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/unicode15": {std: pureStd},
+
+	"internal/eventlog":   {rooms: []string{"internal/ctxtime", "sqs", "sns"}},
+	"internal/inspect":    {rooms: []string{"raftfsm", "sqs", "sns"}},
+	"internal/keyusage":   {rooms: []string{"internal/ctxtime", "raftfsm", "iam"}},
+	"internal/signingkey": {rooms: []string{"raftfsm", "sqs", "sns"}},
+	"internal/snsworker":  {rooms: []string{"cluster", "internal/ctxtime", "internal/eventlog", "internal/worker", "raftfsm", "sqs", "sns"}}, // of cluster, only courier
+	"internal/worker":     {rooms: []string{"delivery", "raftfsm", "sqs"}},
 
 	"internal/testenv":        {},
 	"internal/testenv/report": {rooms: []string{"internal/testenv"}},

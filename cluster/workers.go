@@ -5,34 +5,46 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"time"
 
-	"holdfast.internal/cluster/courier"
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/snsworker"
+	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 )
 
-// newCourier makes the node's courier. A node that drains begins no attempt, so that few are
-// left for the next leader to repeat.
-func (n *Node) newCourier() *courier.Courier {
-	g, send := n.group, n.config.callEndpoint
-	if send == nil {
-		send = n.callEndpoint
-	}
-	return courier.New(courier.Config{
-		Machine: n.machine, Now: n.clock.Now, Send: send, LogStatus: n.statusLog.write, Logger: n.config.Logger,
-		MayCall: func() bool { return g.leading.Load() && g.lease.holds() && !n.draining.Load() },
+// newWorkers creates the workers of Config.Workers.
+func (n *Node) newWorkers() (workers []worker.Worker) {
+	g := n.group
+	node := worker.Node{
+		Machine: n.machine, Receive: n.receiveForWorker, CallEndpoint: n.callEndpoint, IsBodyLost: n.damage.isLost,
+		Now: n.clock.Now, Elapsed: n.config.Elapsed, Logger: n.config.Logger,
 		Propose: func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return g.propose(ctx, c, nil) },
-	})
+		// A node that drains begins nothing, so that little is left for the next leader to repeat.
+		MayAct: func() bool { return g.leading.Load() && g.lease.holds() && !n.draining.Load() },
+	}
+	if n.config.callEndpoint != nil {
+		node.CallEndpoint = n.config.callEndpoint
+	}
+	for _, create := range n.config.Workers {
+		workers = append(workers, create(node))
+	}
+	n.courier = snsworker.FindDeliveryWorker(workers, node)
+	return workers
 }
 
-// runCourier has the courier serve in each term that this node leads, until ctx is done.
-func (n *Node) runCourier(ctx context.Context) {
+// runWorkers runs the workers in each term that this node leads, until ctx is done. All of them
+// have returned before any is started for the next term.
+func (n *Node) runWorkers(ctx context.Context) {
 	g := n.group
 	for g.awaitLeadership(ctx, g.leading.Load) {
 		term := g.term.Load()
 		leadership, end := context.WithCancel(ctx)
 		var serving sync.WaitGroup
-		serving.Go(func() { n.courier.Serve(leadership) })
+		for _, w := range n.workers {
+			serving.Go(func() { w.Serve(leadership) })
+		}
 		g.awaitLeadership(ctx, func() bool { return !g.leading.Load() || g.term.Load() != term })
 		end()
 		serving.Wait()
@@ -53,6 +65,14 @@ func (g *group) awaitLeadership(ctx context.Context, holds func() bool) bool {
 		}
 	}
 	return false
+}
+
+func (n *Node) receiveForWorker(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration) (messages []worker.Message, _ error) {
+	d, err := n.Receive(ctx, c, wait, nil)
+	for _, m := range d.Messages {
+		messages = append(messages, worker.Message{Received: m.Received, Content: m.Content})
+	}
+	return messages, err
 }
 
 // callEndpoint makes one attempt, under the rules that hold now.

@@ -1,14 +1,14 @@
-package cluster
+package snsworker
 
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"maps"
 	"slices"
 	"time"
 
 	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -17,35 +17,36 @@ import (
 const (
 	// replayLook is how often an idle leader looks for replays.
 	replayLook = 100 * time.Millisecond
-	// replayRetry is the pause of a replay before a record that could not be read.
-	replayRetry = 10 * time.Second
-	// replayPatience is how long it waits for a member that may still have that record. The
+	// ReplayRetry is the pause of a replay before a record that could not be read.
+	ReplayRetry = 10 * time.Second
+	// ReplayPatience is how long it waits for a member that may still have that record. The
 	// subscription gets nothing meanwhile, and a later replay can bring what is skipped.
-	replayPatience = 5 * time.Minute
+	ReplayPatience = 5 * time.Minute
 )
 
 // replayer advances the replays of archives while this node leads: it reads the records
 // that apply must not wait for, and proposes a step for each replay in turn. Only one step
 // is on its way at a time, and it passes admission as a publish does.
 type replayer struct {
-	group   *group
-	isLost  func(ctx context.Context, body uint64) bool
-	log     *slog.Logger
+	node    worker.Node
+	ticks   <-chan time.Time
 	stalled map[sns.ReplayKey]replayStall
 }
 
 // replayStall is a replay that has read no record since one failed; times are by elapsed.
 type replayStall struct{ since, retryAt time.Duration }
 
-func newReplayer(n *Node) *replayer {
-	return &replayer{group: n.group, isLost: n.damage.isLost, log: n.config.Logger, stalled: map[sns.ReplayKey]replayStall{}}
+func newReplayer(node worker.Node) worker.Worker {
+	// The ticker starts with the node's others, so that they wake an idle leader together.
+	return &replayer{node: node, ticks: time.Tick(replayLook)}
 }
 
-func (r *replayer) run(ctx context.Context) {
-	ticks := time.Tick(replayLook)
+// Serve implements worker.Worker.
+func (r *replayer) Serve(ctx context.Context) {
+	r.stalled = map[sns.ReplayKey]replayStall{}
 	for ctx.Err() == nil {
 		if !r.round(ctx) {
-			ctxtime.AwaitTick(ctx, ticks)
+			ctxtime.AwaitTick(ctx, r.ticks)
 		}
 	}
 }
@@ -53,21 +54,19 @@ func (r *replayer) run(ctx context.Context) {
 // round gives each replay a turn, and reports whether any step was applied.
 func (r *replayer) round(ctx context.Context) (applied bool) {
 	var keys []sns.ReplayKey
-	if r.group.leading.Load() {
-		r.group.machine.View(func(v raftfsm.View) { keys = v.Topics().Replays() })
-	}
+	r.node.Machine.View(func(v raftfsm.View) { keys = v.Topics().Replays() })
 	maps.DeleteFunc(r.stalled, func(key sns.ReplayKey, _ replayStall) bool { return !slices.Contains(keys, key) })
 	for _, key := range keys {
-		if r.group.elapsed() < r.stalled[key].retryAt {
+		if r.node.Elapsed() < r.stalled[key].retryAt {
 			continue
 		}
 		step := r.read(ctx, key)
 		if len(step.Messages) == 0 {
 			continue
 		}
-		outcome, err := r.group.propose(ctx, step, nil)
+		outcome, err := r.node.Propose(ctx, step)
 		if err := errors.Join(err, outcome.Err); err != nil {
-			r.log.Debug("replay step was not applied", "err", err)
+			r.node.Logger.Debug("replay step was not applied", "err", err)
 			return false
 		}
 		applied = true
@@ -97,7 +96,7 @@ func (r *replayer) read(ctx context.Context, key sns.ReplayKey) sns.ReplayStep {
 
 // plan takes hold of the records that a replay needs next; nil if it has ended.
 func (r *replayer) plan(key sns.ReplayKey) (plan *sns.ReplayPlan, fetches []raftfsm.Fetch) {
-	r.group.machine.View(func(v raftfsm.View) {
+	r.node.Machine.View(func(v raftfsm.View) {
 		if plan = v.Topics().PlanReplay(key); plan == nil {
 			return
 		}
@@ -117,18 +116,18 @@ func (r *replayer) plan(key sns.ReplayKey) (plan *sns.ReplayPlan, fetches []raft
 func (r *replayer) unreadable(ctx context.Context, plan *sns.ReplayPlan, body uint64, damage error) {
 	key := plan.Step.ReplayKey
 	subscription := string(sns.AppendSubscriptionARN(nil, key.Topic.Name, key.Subscription))
-	log := r.log.With("account", key.Topic.Account, "subscription", subscription, "damage", damage)
+	log := r.node.Logger.With("account", key.Topic.Account, "subscription", subscription, "damage", damage)
 	stall, known := r.stalled[key]
 	if !known {
-		stall.since = r.group.elapsed()
+		stall.since = r.node.Elapsed()
 	}
-	if r.group.elapsed()-stall.since >= replayPatience || r.isLost(ctx, body) {
+	if r.node.Elapsed()-stall.since >= ReplayPatience || r.node.IsBodyLost(ctx, body) {
 		log.Error("replay skipped a message because no member can read its body", "sequence", sns.SequenceText(plan.Skip()))
 		return
 	}
 	if !known {
 		log.Warn("replay is waiting: a message body is damaged on this node, and a member that has not responded may have an intact copy")
 	}
-	stall.retryAt = r.group.elapsed() + replayRetry
+	stall.retryAt = r.node.Elapsed() + ReplayRetry
 	r.stalled[key] = stall
 }

@@ -1,4 +1,4 @@
-package cluster
+package eventlog
 
 import (
 	"log/slog"
@@ -48,7 +48,7 @@ func logUndelivered(log *slog.Logger, e sns.Event) {
 		}
 		log.Error("messages for a subscription were lost: it has no dead-letter queue that accepts them",
 			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterQueue)
-	case sns.StatusLogged, sns.ReplaySkipped: // statusLog and replayer log these
+	case sns.StatusLogged, sns.ReplaySkipped: // statusLog and the replay worker log these
 	}
 }
 

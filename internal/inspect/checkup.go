@@ -1,7 +1,6 @@
-package cluster
+package inspect
 
 import (
-	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -19,30 +18,23 @@ const (
 
 // Checkups describes all queues and topics while commands go on. Topics are read first, so
 // that a queue which is made and subscribed meanwhile does not seem to be missing.
-func (n *Node) Checkups() ([]*sqs.Checkup, []*sns.Checkup) {
-	topics := n.topicCheckups()
+func Checkups(n Node, w DeliveryWorker) ([]*sqs.Checkup, []*sns.Checkup) {
+	topics := topicCheckups(n)
 	for _, t := range topics {
 		for i := range t.Stalled {
 			s := &t.Stalled[i]
-			s.BreakerOpen = n.courier.BreakerOpen(sns.SubscriptionKey{Topic: t.Topic, ID: s.Subscription}, s.Health)
+			s.BreakerOpen = w.BreakerOpen(sns.SubscriptionKey{Topic: t.Topic, ID: s.Subscription}, s.Health)
 		}
 	}
-	return n.queueCheckups(), topics
+	return queueCheckups(n), topics
 }
 
-// RecentDrops lists the queues and topics that dropped messages in the last loss.Window.
-func (n *Node) RecentDrops() []loss.Record {
-	var ledger loss.Ledger
-	n.machine.View(func(v raftfsm.View) { ledger = v.Losses() })
-	return ledger.Recent(n.clock.Now()) // sorts, so apply must not wait for it
-}
-
-func (n *Node) queueCheckups() (all []*sqs.Checkup) {
+func queueCheckups(n Node) (all []*sqs.Checkup) {
 	var after sqs.QueueKey
 	for {
 		var page []*sqs.Checkup
-		now := n.clock.Now()
-		n.machine.View(func(v raftfsm.View) { page = v.Queues().Checkups(after, checkupPage, now, v.Settings().Rules) })
+		now := n.Now()
+		n.View(func(v raftfsm.View) { page = v.Queues().Checkups(after, checkupPage, now, v.Settings().Rules) })
 		if len(page) == 0 {
 			return all
 		}
@@ -50,9 +42,9 @@ func (n *Node) queueCheckups() (all []*sqs.Checkup) {
 	}
 }
 
-func (n *Node) topicCheckups() (all []*sns.Checkup) {
+func topicCheckups(n Node) (all []*sns.Checkup) {
 	routes := maxTopicRoutes
-	n.machine.View(func(v raftfsm.View) {
+	n.View(func(v raftfsm.View) {
 		if totals := v.Topics().Totals(); totals.Confirmed > maxRoutes {
 			routes = min(routes, max(1, maxRoutes/totals.Topics))
 		}
@@ -60,7 +52,7 @@ func (n *Node) topicCheckups() (all []*sns.Checkup) {
 	var after sns.TopicKey
 	for {
 		var page []*sns.Checkup
-		n.machine.View(func(v raftfsm.View) { page = v.Topics().Checkups(after, checkupPage, routes) })
+		n.View(func(v raftfsm.View) { page = v.Topics().Checkups(after, checkupPage, routes) })
 		if len(page) == 0 {
 			return all
 		}

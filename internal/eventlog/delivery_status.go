@@ -1,4 +1,4 @@
-package cluster
+package eventlog
 
 import (
 	"context"
@@ -43,7 +43,7 @@ func (l *statusLog) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case s := <-l.waiting:
-			l.write(s)
+			WriteDeliveryStatus(l.log, s)
 		}
 		if skipped := l.skipped.Swap(0); skipped > 0 {
 			l.log.Warn("delivery status records were dropped because the log output is too slow", "lines", skipped)
@@ -51,12 +51,13 @@ func (l *statusLog) run(ctx context.Context) {
 	}
 }
 
-func (l *statusLog) write(s *sns.DeliveryStatus) {
+// WriteDeliveryStatus logs the status of one delivery.
+func WriteDeliveryStatus(log *slog.Logger, s *sns.DeliveryStatus) {
 	topic, status := s.Subscription.Topic, "FAILURE"
 	if s.Succeeded {
 		status = "SUCCESS"
 	}
-	l.log.Info("delivery status", "status", status, "account", topic.Account,
+	log.Info("delivery status", "status", status, "account", topic.Account,
 		"subscription", string(sns.AppendSubscriptionARN(nil, topic.Name, s.Subscription.ID)), "message_id", s.Message.String(),
 		"destination", s.Destination, "status_code", s.Status, "provider_response", s.Response, "attempts", s.Attempts,
 		"dwell_time_ms", s.EndedAt.Sub(s.PublishedAt).Milliseconds())

@@ -1,4 +1,4 @@
-package cluster
+package inspect
 
 import (
 	"holdfast.internal/raftfsm"
@@ -8,14 +8,12 @@ import (
 // originsPage is how many messages CountOrigins takes under one lock.
 const originsPage = 1000
 
-// CountOrigins counts the oldest visible messages of a queue, up to limit, by the queue whose
-// dead letters they are; under the zero key those that name none. It reads no contents, and
-// reports false if there is no such queue.
-func (n *Node) CountOrigins(queue sqs.QueueKey, limit int) (counts map[sqs.QueueKey]int, ok bool) {
+// CountOrigins counts the oldest visible messages of a queue, up to limit, by their dead-letter source.
+func CountOrigins(n Node, queue sqs.QueueKey, limit int) (counts map[sqs.QueueKey]int, ok bool) {
 	counts = map[sqs.QueueKey]int{}
-	now := n.clock.Now()
+	now := n.Now()
 	for page := (sqs.PeekResult{More: true}); page.More && limit > 0; limit -= len(page.Messages) {
-		n.machine.View(func(v raftfsm.View) {
+		n.View(func(v raftfsm.View) {
 			page, ok = v.Queues().Peek(queue, now, sqs.Visible, page.Next, min(limit, originsPage))
 		})
 		for i := range page.Messages {

@@ -1,4 +1,5 @@
-package cluster
+// Package signingkey generates and proposes the keys that SNS messages are signed with.
+package signingkey
 
 import (
 	"cmp"
@@ -9,17 +10,28 @@ import (
 	"sync"
 
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
-// ensureSigningKey makes the key that SNS messages are signed with, unless there is
-// one. It is done with the first topic: not every cluster has any.
-func (n *Node) ensureSigningKey(ctx context.Context) error {
-	settings := n.machine.Settings()
+// Node is what the package needs of a node, which need not be the leader.
+type Node interface {
+	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
+	Settings() raftfsm.Settings
+	Now() sqs.Time
+}
+
+// Ensure makes the key that SNS messages are signed with, unless there is
+// one. It does so only if c creates a topic: not every cluster has any.
+func (f *First) Ensure(ctx context.Context, n Node, c raftfsm.Command) error {
+	if _, ok := c.(sns.CreateTopic); !ok {
+		return nil
+	}
+	settings := n.Settings()
 	if len(settings.SigningKeys) > 0 {
 		return nil
 	}
-	key, err := n.firstKey.get(n.clock.Now(), signingHosts(&settings))
+	key, err := f.get(n.Now(), signingHosts(&settings))
 	if err != nil {
 		return err
 	}
@@ -27,14 +39,14 @@ func (n *Node) ensureSigningKey(ctx context.Context) error {
 	return cmp.Or(err, outcome.Err)
 }
 
-// firstSigningKey lets concurrent CreateTopic requests propose the same key, which is slow to generate.
-type firstSigningKey struct {
+// First lets concurrent CreateTopic requests propose the same key, which is slow to generate.
+type First struct {
 	mu    sync.Mutex
 	key   raftfsm.SigningKey
 	hosts []string // of its certificate; nil before the first key
 }
 
-func (f *firstSigningKey) get(now sqs.Time, hosts []string) (raftfsm.SigningKey, error) {
+func (f *First) get(now sqs.Time, hosts []string) (raftfsm.SigningKey, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !slices.Equal(f.hosts, hosts) {
@@ -47,12 +59,10 @@ func (f *firstSigningKey) get(now sqs.Time, hosts []string) (raftfsm.SigningKey,
 	return f.key, nil
 }
 
-// RotateSigningKey makes a new key, which signs what is published from then on, and
-// returns the name of its certificate. Those of older keys are still served. The
-// error is that of Do.
-func (n *Node) RotateSigningKey(ctx context.Context) (certificate string, err error) {
-	settings := n.machine.Settings()
-	key, err := raftfsm.NewSigningKey(n.clock.Now(), signingHosts(&settings))
+// Rotate adds a new key, which signs from then on, and returns the name of its certificate.
+func Rotate(ctx context.Context, n Node) (certificate string, err error) {
+	settings := n.Settings()
+	key, err := raftfsm.NewSigningKey(n.Now(), signingHosts(&settings))
 	if err != nil {
 		return "", err
 	}

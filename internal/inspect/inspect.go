@@ -1,0 +1,32 @@
+// Package inspect shows operators the queues and topics of one node's state. It changes nothing, and
+// holds the state machine's lock for one page at a time, so that commands are not delayed.
+package inspect
+
+import (
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+// Node is the source of the state and of cluster time.
+type Node interface {
+	View(func(raftfsm.View))
+	Now() sqs.Time
+}
+
+// DeliveryWorker reports what the state does not record about pending deliveries.
+type DeliveryWorker interface {
+	Running() map[sns.JobPlace]bool
+	BreakerOpen(sns.SubscriptionKey, sns.Health) bool
+}
+
+// PendingDeliveries lists pending deliveries. Only the leader's worker knows which are running.
+func PendingDeliveries(n Node, w DeliveryWorker, q sns.JobQuery) (page sns.JobPage) {
+	running, now := w.Running(), n.Now()
+	n.View(func(v raftfsm.View) { page = v.Topics().Jobs(now, q, running) })
+	for i := range page.Jobs {
+		j := &page.Jobs[i]
+		j.BreakerOpen = w.BreakerOpen(j.Subscription, j.Health)
+	}
+	return page
+}

@@ -1,0 +1,31 @@
+// Package snsworker has the leader workers of SNS, which attempt pending deliveries and advance
+// archive replays, and the operations with which an operator manages deliveries.
+package snsworker
+
+import (
+	"holdfast.internal/cluster/courier"
+	"holdfast.internal/internal/eventlog"
+	"holdfast.internal/internal/worker"
+	"holdfast.internal/sns"
+)
+
+// All returns the workers of SNS.
+func All() []worker.Factory { return []worker.Factory{newDeliveryWorker, newReplayer} }
+
+func newDeliveryWorker(node worker.Node) worker.Worker {
+	return courier.New(courier.Config{
+		Machine: node.Machine, Now: node.Now, MayCall: node.MayAct, Send: node.CallEndpoint, Propose: node.Propose, Logger: node.Logger,
+		LogStatus: func(s *sns.DeliveryStatus) { eventlog.WriteDeliveryStatus(node.Logger, s) },
+	})
+}
+
+// FindDeliveryWorker returns the delivery worker among workers, for its statistics. If there is
+// none, it returns one that never runs.
+func FindDeliveryWorker(workers []worker.Worker, node worker.Node) *courier.Courier {
+	for _, w := range workers {
+		if c, ok := w.(*courier.Courier); ok {
+			return c
+		}
+	}
+	return newDeliveryWorker(node).(*courier.Courier)
+}

@@ -1,0 +1,57 @@
+// Package worker defines leader workers: the work of a service that must not happen in the state
+// machine, such as calling endpoints or reading from disk. A service lists a Factory for each of its
+// workers, and package cluster runs them in every term in which the node leads (cluster.Config.Workers).
+//
+// A worker keeps nothing that a later leader needs. It finds its work in the replicated state, and
+// records its progress by proposing commands, so a failover repeats only what was not yet committed.
+package worker
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"holdfast.internal/delivery"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
+)
+
+// Worker is the part of a service that runs on the leader.
+type Worker interface {
+	// Serve works for one term of leadership. All entries of earlier terms have been applied when it
+	// is called, and ctx is canceled when the term ends or the node closes. Serve must then return
+	// promptly, and leave no goroutine behind: the node's next term waits for it.
+	Serve(ctx context.Context)
+}
+
+// Factory creates a worker. A node calls it once at startup, whether or not it ever leads.
+type Factory func(Node) Worker
+
+// Node is what a worker may use of its node. Everything in it is safe for concurrent use.
+type Node struct {
+	// Machine is for viewing the state. Workers change the state only through Propose.
+	Machine *raftfsm.Machine
+	// Propose returns when this node has applied the command, which is never forwarded to another
+	// leader. After an error the command may still be applied, so it must be idempotent.
+	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
+	// Receive long-polls a queue, without authorization.
+	Receive func(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration) ([]Message, error)
+	// MayAct reports whether an external side effect may begin now: the leader lease is valid, and
+	// the node is not draining. A deposed leader can learn this before the context is canceled.
+	MayAct func() bool
+	// CallEndpoint makes one delivery attempt, under the cluster's rules for destinations.
+	CallEndpoint func(context.Context, delivery.Request) delivery.Result
+	// IsBodyLost reports whether all members confirm that they cannot read a stored body.
+	IsBodyLost func(ctx context.Context, body uint64) bool
+	// Now is cluster time.
+	Now func() sqs.Time
+	// Elapsed is a monotonic clock.
+	Elapsed func() time.Duration
+	Logger  *slog.Logger
+}
+
+// Message is a received message. sqs.ParseContent reads its Content, which must not be modified.
+type Message struct {
+	sqs.Received
+	Content []byte
+}
