@@ -7,7 +7,6 @@ import (
 	"holdfast.internal/cluster/courier"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/inspect"
-	"holdfast.internal/internal/loss"
 	"holdfast.internal/internal/signingkey"
 	"holdfast.internal/internal/snsworker"
 	"holdfast.internal/raftfsm"
@@ -23,12 +22,6 @@ func (n *Node) Queue(key sqs.QueueKey) (d sqs.QueueDescription, ok bool) {
 	now := n.clock.Now()
 	n.machine.View(func(v raftfsm.View) { d, ok = v.Queues().Describe(key, now) })
 	return d, ok
-}
-
-// StoredMessages is what an account has stored against its storage quota.
-func (n *Node) StoredMessages(account string) (messages int) {
-	n.machine.View(func(v raftfsm.View) { messages = v.StoredMessages(account) })
-	return messages
 }
 
 // Queues describes all queues, in the order of their keys. Commands go on between its pages.
@@ -118,13 +111,6 @@ func (t *Tail) Close() { t.tail.Close() }
 
 // Checkups describes all queues and topics while commands go on.
 func (n *Node) Checkups() ([]*sqs.Checkup, []*sns.Checkup) { return inspect.Checkups(n, n.courier) }
-
-// RecentDrops lists the queues and topics that dropped messages in the last loss.Window.
-func (n *Node) RecentDrops() []loss.Record {
-	var ledger loss.Ledger
-	n.machine.View(func(v raftfsm.View) { ledger = v.Losses() })
-	return ledger.Recent(n.clock.Now()) // sorts, so apply must not wait for it
-}
 
 // Topics describes all topics as of now, in the order of their keys.
 func (n *Node) Topics() (topics []sns.TopicCensus) {

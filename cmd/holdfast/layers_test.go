@@ -64,7 +64,7 @@ var layers = map[string]room{
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/unicode15": {std: pureStd},
 
-	"internal/eventlog":   {rooms: []string{"internal/ctxtime", "sqs", "sns"}},
+	"internal/eventlog":   {rooms: []string{"sqs", "sns"}},
 	"internal/inspect":    {rooms: []string{"raftfsm", "sqs", "sns"}},
 	"internal/keyusage":   {rooms: []string{"internal/ctxtime", "raftfsm", "iam"}},
 	"internal/signingkey": {rooms: []string{"raftfsm", "sqs", "sns"}},

@@ -8,19 +8,21 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/trouble"
 )
 
-// usageReporter is optional for a Node, so that existing implementations of that interface still compile.
-type usageReporter interface{ StoredMessages(account string) int }
+// stateViewer is optional for a Node, so that existing implementations of that interface still compile.
+type stateViewer interface{ View(func(raftfsm.View)) }
 
-var _ usageReporter = (*cluster.Node)(nil)
+var _ stateViewer = (*cluster.Node)(nil)
 
-func storedMessages(node Node, account string) int {
-	if reporter, ok := node.(usageReporter); ok {
-		return reporter.StoredMessages(account)
+// storedMessages is what an account has stored against its storage quota.
+func storedMessages(node Node, account string) (messages int) {
+	if viewer, ok := node.(stateViewer); ok {
+		viewer.View(func(v raftfsm.View) { messages = v.StoredMessages(account) })
 	}
-	return 0
+	return messages
 }
 
 // limitedStorage returns the usage and quotas of every account that has a storage quota.

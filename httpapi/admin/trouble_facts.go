@@ -4,7 +4,6 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/cluster"
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
@@ -49,11 +48,6 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	return facts
 }
 
-// dropReporter is optional for a Node, so that existing implementations of that interface still compile.
-type dropReporter interface{ RecentDrops() []loss.Record }
-
-var _ dropReporter = (*cluster.Node)(nil)
-
 // stateFacts is what the rules on the resources of the services go by.
 func (s *server) stateFacts(now sqs.Time, nodes ...trouble.Node) trouble.Facts {
 	settings := s.Node.Settings()
@@ -66,8 +60,10 @@ func (s *server) stateFacts(now sqs.Time, nodes ...trouble.Node) trouble.Facts {
 			part.Facts(&facts)
 		}
 	}
-	if reporter, ok := s.Node.(dropReporter); ok {
-		facts.Drops = reporter.RecentDrops()
+	if viewer, ok := s.Node.(stateViewer); ok {
+		var ledger loss.Ledger
+		viewer.View(func(v raftfsm.View) { ledger = v.Losses() })
+		facts.Drops = ledger.Recent(s.Node.Now()) // sorts, so apply must not wait for it
 	}
 	return facts
 }

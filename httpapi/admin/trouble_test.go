@@ -7,10 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/raft" //nolint:depguard // the fake node applies entries itself
+
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/loss"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
@@ -23,13 +26,33 @@ func (n *fakeNode) Checkups() (queues []*sqs.Checkup, _ []*sns.Checkup) {
 	return queues, nil
 }
 
-func (n *fakeNode) RecentDrops() (drops []loss.Record) {
+// View shows a state in which the queues have just lost as many messages as their counters say.
+func (n *fakeNode) View(f func(raftfsm.View)) {
+	m := raftfsm.NewShadow()
+	apply := func(c raftfsm.Command, bodies ...[]byte) raftfsm.Result {
+		command, err := raftfsm.AppendCommand(nil, c, bodies)
+		if err != nil {
+			panic(err)
+		}
+		entry := raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, raftfsm.StateVersion, n.Now()), raftfsm.Origin{}, command)
+		applied := m.Apply(&raft.Log{Index: m.AppliedIndex() + 1, Term: 1, Data: entry}).(*raftfsm.Applied)
+		if err := applied.Outcomes[0].Err; err != nil {
+			panic(err)
+		}
+		return applied.Outcomes[0].Result
+	}
+	settings := raftfsm.DefaultSettings()
+	settings.Version, settings.HandleKeys = loss.Version, []raftfsm.HandleKey{{ID: 1}}
+	apply(raftfsm.Form{ClusterID: "c", Settings: settings})
 	for _, q := range n.queues {
-		if q.Lost > 0 {
-			drops = append(drops, loss.Record{Key: loss.Key{Cause: loss.DamagedBody, Account: q.Queue.Account, Name: q.Queue.Name}, Count: q.Lost})
+		for range q.Lost {
+			apply(sqs.CreateQueue{Queue: q.Queue})
+			apply(sqs.SendMessageBatch{Queue: q.Queue, Entries: []sqs.SendEntry{{Size: 1}}}, sqs.AppendContent(nil, &sqs.Content{Body: []byte("x")}))
+			got := apply(sqs.ReceiveMessage{Queue: q.Queue, MaxMessages: 1}).(sqs.ReceiveMessageResult).Messages[0]
+			apply(sqs.MarkMessageDamaged{Queue: q.Queue, Sequence: got.Receipt.Sequence, Body: got.Body})
 		}
 	}
-	return drops
+	m.View(f)
 }
 
 // newTroubledPort holds back sends, and has advice on a queue of each account.
