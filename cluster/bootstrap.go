@@ -47,7 +47,7 @@ const (
 // when it has seen that all others have promised, or that one is a member. Each
 // step is on disk before anybody hears of it, so a node may stop at any time and
 // goes on where it was. A blank node that a cluster has added enters it without a
-// promise (joining.go). A sole founder needs only its own (founder.go).
+// promise (joining.go). A sole founder needs only its own (bootstrap_node.go).
 type formation struct {
 	self      peer.Target
 	others    []peer.Target // of --cluster, by name
