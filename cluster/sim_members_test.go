@@ -107,10 +107,16 @@ func (w *simWorld) completeChange(r *rand.Rand, action MemberAction, m *simMembe
 		if p == nil || w.isMajorityOnly() && action != MoveMember {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(p.ctx, 2*time.Second)
-		progress, err := p.node.ChangeMembers(ctx, change)
-		cancel()
-		if err == nil && progress.Stage == StageDone && !p.crashed() {
+		var progress MemberProgress
+		var err error
+		if !p.call(func() {
+			ctx, cancel := context.WithTimeout(p.ctx, 2*time.Second)
+			defer cancel()
+			progress, err = p.node.ChangeMembers(ctx, change)
+		}) {
+			continue
+		}
+		if err == nil && progress.Stage == StageDone {
 			break
 		}
 		if *simDebug {

@@ -163,6 +163,21 @@ func (p *simProcess) exit(code int, err error) {
 
 func (p *simProcess) crashed() bool { return p.ctx.Err() != nil }
 
+// call runs f, which calls the node, and reports whether it returned before the process crashed. A
+// real caller loses its connection then, but here a node whose disk has failed would block it forever.
+func (p *simProcess) call(f func()) bool {
+	returned := make(chan struct{})
+	go func() {
+		defer close(returned)
+		f()
+	}()
+	select {
+	case <-returned:
+	case <-p.ctx.Done():
+	}
+	return !p.crashed()
+}
+
 // crash ends the process at this instant. A power loss also drops unsynced writes, and data that is
 // on its way to other nodes. It requires mu.
 func (p *simProcess) crash(powerLoss bool) {

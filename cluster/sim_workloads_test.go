@@ -121,9 +121,11 @@ func injectBackup(ctx context.Context, _ *rand.Rand, m *simMember) {
 	if p == nil {
 		return
 	}
-	if b, err := c.backUp(ctx, p.node); err == nil && !p.crashed() {
-		m.w.locked(func() { c.backups = append(c.backups, b) })
-	}
+	p.call(func() {
+		if b, err := c.backUp(ctx, p.node); err == nil && !p.crashed() {
+			m.w.locked(func() { c.backups = append(c.backups, b) })
+		}
+	})
 }
 
 func injectSurvivor(_ context.Context, _ *rand.Rand, m *simMember) {
