@@ -12,6 +12,7 @@ import (
 var (
 	errDeposed            = errors.New("the request belongs to an earlier term")
 	errUncommittedRemoval = errors.New("the recipient's removal is not committed yet")
+	errUncommittedTerm    = errors.New("the recipient is a non-voter, and no entry of this term is committed yet")
 )
 
 // AppendEntries implements raft.Transport.
@@ -81,6 +82,9 @@ func (g *guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error
 	if removesUncommitted(args, to) {
 		return errUncommittedRemoval
 	}
+	if precedesFirstCommit(args) && !g.isVoter(to) {
+		return errUncommittedTerm
+	}
 	return nil
 }
 
@@ -102,4 +106,23 @@ func removesUncommitted(args *raft.AppendEntriesRequest, to raft.ServerID) bool 
 		return e.Type == raft.LogConfiguration && e.Index > args.LeaderCommitIndex &&
 			!slices.ContainsFunc(raft.DecodeConfiguration(e.Data).Servers, func(s raft.Server) bool { return s.ID == to })
 	})
+}
+
+// precedesFirstCommit reports whether a request has an uncommitted entry up to the first one of its
+// term. A non-voter must not store one: it does not campaign, yet denies its vote to older logs, and
+// a voter that holds its uncommitted promotion from an earlier term might need that vote for ever.
+// Once the term has a committed entry, a majority of the voters is ahead of that voter.
+func precedesFirstCommit(args *raft.AppendEntriesRequest) bool {
+	previousTerm := args.PrevLogTerm
+	for _, e := range args.Entries {
+		if e.Index > args.LeaderCommitIndex && previousTerm != args.Term {
+			return true
+		}
+		previousTerm = e.Term
+	}
+	return false
+}
+
+func (g *guard) isVoter(id raft.ServerID) bool {
+	return slices.ContainsFunc(g.servers(), func(s raft.Server) bool { return s.ID == id && s.Suffrage == raft.Voter })
 }

@@ -3,6 +3,8 @@ package cluster
 import (
 	"testing"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 // expectService has the nodes that run elect a leader, and each of them take a message.
@@ -92,6 +94,43 @@ func TestLeaderFailsWhileItRemovesAMember(t *testing.T) {
 		c.list[leader].group.raft.Load().RemoveServer(c.list[leaving].group.id, 0, 0)
 		time.Sleep(raftTimeout / 3)
 		c.kill(leader)
+		c.heal()
+		c.expectService()
+	})
+}
+
+// A leader fails with a promotion that only it has stored, and its successor reaches only the
+// non-voter. Had that stored the successor's entries, it would deny the vote that the first leader
+// needs, who in turn denies its vote to the remaining voter.
+func TestTwoLeadersFailWhileAMemberIsPromoted(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		first, added := c.awaitLeader(), c.newcomer()
+		c.start(added)
+		c.change(first, AddMember, added)
+		c.list[first].reconfiguring <- struct{}{} // no automatic promotion
+		r, id := c.list[first].group.raft.Load(), c.list[added].group.id
+		if err := r.DemoteVoter(id, 0, 0).Error(); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+
+		elected := make(chan int, 2)
+		a, b := (first+1)%3, (first+2)%3
+		for _, i := range []int{a, b} {
+			c.list[i].group.raft.Load().RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
+				if o.Data == raft.Leader && len(elected) == 0 {
+					c.cut(i, a+b-i)
+					elected <- i
+				}
+				return false
+			}))
+		}
+		c.isolate(first)
+		r.AddVoter(id, c.list[first].group.addressOf(string(id)), 0, 0)
+		second := <-elected
+		time.Sleep(raftTimeout / 3)
+		c.kill(second)
+		<-c.list[first].reconfiguring
 		c.heal()
 		c.expectService()
 	})
