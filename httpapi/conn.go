@@ -13,6 +13,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/internal/budget"
 )
 
@@ -165,13 +166,13 @@ func (c *conn) limitUnsent() {
 // responseSent gives up what holdUntilSent took over.
 func (c *conn) responseSent() {
 	c.releaseResponse()
-	putBuffer(c.responseBody)
+	awsapi.PutBuffer(c.responseBody)
 	c.responseBody = nil
 }
 
 func (c *conn) releaseResponse() { c.response.Swap(nil).Release() }
 
-func (c *conn) abortRead() { c.reads.expire(c.Conn.SetReadDeadline) }
+func (c *conn) AbortRead() { c.reads.expire(c.Conn.SetReadDeadline) }
 
 func (c *conn) abortWrite() {
 	if tcp, ok := c.Conn.(*net.TCPConn); ok {

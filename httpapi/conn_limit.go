@@ -113,6 +113,6 @@ func (l *limitedListener) answer(start []byte) *fasthttp.Response {
 		return &r
 	}
 	l.server.respondUnparsed(&r, fasthttp.StatusServiceUnavailable, "ServiceUnavailable", "There are too many connections. Try again.")
-	r.Header.Set("x-holdfast-outcome", string(outcomeNotApplied))
+	r.Header.Set("x-holdfast-outcome", "not-applied")
 	return &r
 }

@@ -3,22 +3,26 @@ package httpapi
 import (
 	"maps"
 	"reflect"
+	"runtime"
 	"slices"
+	"strings"
 	"testing"
 
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/snsapi"
+	"holdfast.internal/internal/sqsapi"
 	doctable "holdfast.internal/jepsen/manual/table"
 )
 
 func TestDocsListActions(t *testing.T) {
 	const page = "../docs/aws.md"
-	refusals := []uintptr{reflect.ValueOf(refusePush).Pointer(), reflect.ValueOf(refuseSandbox).Pointer()}
-	for service, actions := range map[string]map[string]*action{"sqs": sqsActions, "sns": snsActions} {
+	for service, actions := range map[string]map[string]*awsapi.Action{"sqs": sqsapi.Service().Actions, "sns": snsapi.Service().Actions} {
 		differences := doctable.Column(t, page, service, 2)
 		rows := [][]string{{"Action", "Support", "Difference"}}
 		for _, name := range slices.Sorted(maps.Keys(actions)) {
 			here := "same as AWS"
 			switch {
-			case slices.Contains(refusals, reflect.ValueOf(actions[name].run).Pointer()):
+			case strings.Contains(runtime.FuncForPC(reflect.ValueOf(actions[name].Run).Pointer()).Name(), "snsapi.refuse"):
 				here = "not supported"
 			case differences[name] != "":
 				here = "differs"

@@ -1,25 +1,23 @@
 package httpapi
 
-import "github.com/valyala/fasthttp"
+import (
+	"maps"
+	"slices"
+
+	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/internal/awsapi"
+)
 
 // Handle serves one request without a connection.
 func (s *Server) Handle(ctx *fasthttp.RequestCtx) { s.handle(ctx).Release() }
 
-// AccessCheck reads a request in JSON, and returns a function that verifies and decides it anew.
-func (s *Server) AccessCheck(ctx *fasthttp.RequestCtx) (func() error, error) {
-	r := &request{server: s}
-	r.begin(ctx)
-	return func() error {
-		defer r.verifier.release()
-		if err := r.authenticate(); err != nil {
-			return err
-		}
-		r.beginDecision()
-		return r.applyRule()
-	}, r.readJSON()
-}
-
 // Leased is the total size of the leases of requests and responses.
-func (s *Server) Leased() int {
-	return s.budgets.smallRequests.Used() + s.budgets.largeRequests.Used() + s.budgets.responses.Used()
+func (s *Server) Leased() int { return s.api.Leased() }
+
+// ActionsOf are the names of all actions of a built-in service.
+func ActionsOf(name string) []string {
+	services := Config{}.withDefaults().Services
+	i := slices.IndexFunc(services, func(s *awsapi.Service) bool { return s.Name == name })
+	return slices.Sorted(maps.Keys(services[i].Actions))
 }

@@ -1,12 +1,13 @@
 package httpapi
 
 import (
-	"bytes"
 	_ "embed"
 	"html/template"
 	"net/url"
 
 	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/internal/awsapi"
 )
 
 //go:embed greeting.html
@@ -25,7 +26,7 @@ func (s *Server) serveGreeting(ctx *fasthttp.RequestCtx) bool {
 		console = s.config.ConsoleURL((&url.URL{Host: string(ctx.Host())}).Hostname())
 	}
 	h := &ctx.Response.Header
-	s.setCommonHeaders(h)
+	s.api.SetCommonHeaders(h)
 	h.SetContentType("text/html; charset=utf-8")
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'")
@@ -39,5 +40,5 @@ func (s *Server) serveGreeting(ctx *fasthttp.RequestCtx) bool {
 func isBareVisit(r *fasthttp.Request) bool {
 	h := &r.Header
 	return h.IsGet() && string(h.RequestURI()) == "/" && len(r.Body()) == 0 &&
-		bytes.HasPrefix(h.Peek("Accept"), browserAccept) && !needsPreflight(h)
+		awsapi.AcceptsHTML(h) && !awsapi.NeedsPreflight(h)
 }

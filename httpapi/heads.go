@@ -6,12 +6,13 @@ import (
 	"weak"
 
 	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/internal/awsapi"
 )
 
 // head is what has to be known of a request to refuse it without its body.
 type head struct {
-	dialect
-	sns      bool
+	route    awsapi.Route
 	tooLarge bool // by its Content-Length
 }
 
@@ -31,11 +32,7 @@ func (k *heads) of(h *fasthttp.RequestHeader) *head {
 	return fresh
 }
 
-func (k *heads) note(h *fasthttp.RequestHeader, tooLarge bool) {
-	*k.of(h) = head{dialectOf(h), isScopedTo(headerCredential(h), serviceSNS), tooLarge}
-}
-
-// take forgets a head and returns it; zero, which is SQS in XML, if none was read.
+// take forgets a head and returns it; zero if none was read.
 func (k *heads) take(h *fasthttp.RequestHeader) (taken head) {
 	known := k.of(h)
 	taken, *known = *known, head{}
@@ -45,7 +42,7 @@ func (k *heads) take(h *fasthttp.RequestHeader) (taken head) {
 // headReceived is called before the body of a request is read.
 func (s *Server) headReceived(h *fasthttp.RequestHeader) fasthttp.RequestConfig {
 	tooLarge := h.ContentLength() > s.maxBody(h)
-	s.heads.note(h, tooLarge)
+	*s.heads.of(h) = head{s.api.RouteUnparsed(h), tooLarge}
 	if tooLarge {
 		h.SetContentLength(0) // so that it is rejected without waiting for the body
 	}

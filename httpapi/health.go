@@ -5,6 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/raftfsm"
 )
 
@@ -36,7 +37,7 @@ func (s *Server) ready() (bool, []string) {
 		return false, reasons
 	}
 	if s.config.NeverOpen && s.broker.Settings().Access != raftfsm.PoliciesEnforce {
-		return false, []string{errOpenToNetwork.Error()}
+		return false, []string{awsapi.ErrOpenToNetwork.Error()}
 	}
 	if s.config.Resources != nil {
 		if obstacle := s.config.Resources().Obstacle; obstacle != "" {
@@ -65,7 +66,7 @@ func readiness(ready bool, reasons []string) []byte {
 }
 
 func (s *Server) respondHealth(ctx *fasthttp.RequestCtx, status int, body []byte) {
-	s.setCommonHeaders(&ctx.Response.Header)
+	s.api.SetCommonHeaders(&ctx.Response.Header)
 	ctx.SetStatusCode(status)
 	ctx.SetContentType("application/json")
 	ctx.SetBody(body)

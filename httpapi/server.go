@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"bufio"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -10,26 +9,28 @@ import (
 	"math"
 	"net"
 	"net/http"
-	"runtime/debug"
-	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/proxies"
-	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/internal/budget"
+	"holdfast.internal/internal/identityapi"
 	"holdfast.internal/internal/servercert"
+	"holdfast.internal/internal/snsapi"
+	"holdfast.internal/internal/sqsapi"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
 )
 
 // Config configures a Server. Zero values are replaced by defaults in New.
 type Config struct {
+	// Services are the AWS APIs to serve. The first one responds to requests that no service
+	// recognizes. Default: SQS, SNS, IAM and STS.
+	Services []*awsapi.Service
 	// Logger gets faults as errors and requests as debug records. Default:
 	// discarded.
 	Logger *slog.Logger
@@ -90,6 +91,9 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
+	if len(c.Services) == 0 {
+		c.Services = []*awsapi.Service{sqsapi.Service(), snsapi.Service(), identityapi.IAM(), identityapi.STS()}
+	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -120,54 +124,47 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// Broker carries out commands. *cluster.Node is one.
+type Broker interface {
+	awsapi.Broker
+	// Ready reports whether the node can serve, and if not, why.
+	Ready() (bool, []string)
+}
+
+// Principal is a caller that another part of the process has already authenticated.
+type Principal = awsapi.Principal
+
 // Server is the API port. Its methods may be called concurrently.
 type Server struct {
 	broker  Broker
 	config  Config
+	api     *awsapi.Server
 	http    *fasthttp.Server
 	context context.Context // of all requests; ends when Shutdown gives up waiting
 	cancel  context.CancelFunc
 
-	requests    sync.Pool // of *request
-	large       sync.Pool // of *request with large buffers, which long polls must not hold
 	connections connections
-	budgets     budgets
-	receivers   waitingReceivers
 	heads       heads
-	callers     verdicts.Callers
-	verdicts    verdicts.Cache
-	regions     otherRegions
-	rootKey     *sigv4.Key // nil if there is none
-	keys        openedKeys
-	draining    atomic.Bool
 	certificate *servercert.Certificate // nil without TLS
-	common      atomic.Pointer[commonHeaders]
-
-	rates         rates // of signed requests, by account
-	unsignedRates rates // by the resource's account
-	denials       rates // by client address
-	warnedOfPages atomic.Pointer[time.Time]
 }
 
 // New returns a server in front of broker. It fails only if the certificate
 // cannot be read.
 func New(broker Broker, c Config) (*Server, error) {
-	s := &Server{broker: broker, config: c.withDefaults()}
-	s.budgets, s.receivers.queues = newBudgets(s.config.MaxBodies), map[sqs.QueueKey]*queueTurn{}
-	s.denials.burst = deniedBurst
+	c = c.withDefaults()
+	s := &Server{broker: broker, config: c}
 	if s.config.CertFile != "" {
 		var err error
 		if s.certificate, err = servercert.Load(c.CertFile, c.KeyFile); err != nil {
 			return nil, err
 		}
 	}
-	s.keys.byID = map[string]openedKey{}
-	if c.RootKey.ID != "" {
-		s.rootKey = sigv4.NewKey(c.RootKey.Secret)
-	}
 	s.context, s.cancel = context.WithCancel(context.Background())
-	s.requests.New = func() any { return &request{server: s} }
-	s.large.New = s.requests.New
+	s.api = awsapi.New(s.context, broker, awsapi.Config{
+		Services: c.Services, Logger: c.Logger, TrustedProxies: c.TrustedProxies, RootKey: c.RootKey, NeverOpen: c.NeverOpen,
+		NodeName: c.NodeName, MaxBodies: c.MaxBodies, Observe: c.Observe, OverQuota: c.OverQuota, UnsentSMS: c.UnsentSMS,
+		Audit: c.Audit, CORSOrigins: c.CORSOrigins, Now: c.Now, NewID: c.NewID, Alive: aliveFunc,
+	})
 	s.http = &fasthttp.Server{
 		Handler:                      s.exchange,
 		ErrorHandler:                 s.handleUnreadable,
@@ -228,7 +225,7 @@ func (s *Server) Certificate() *x509.Certificate {
 
 // Drain has every response from now on ask its client to connect anew, which
 // leads it to another node once the port is out of the load balancer.
-func (s *Server) Drain() { s.draining.Store(true) }
+func (s *Server) Drain() { s.api.Drain() }
 
 // Shutdown stops listening, lets the requests that are being carried out end,
 // and closes the connections. When ctx ends before that, all that is left is
@@ -250,41 +247,41 @@ func (s *Server) Abort() {
 	s.cancel() // afterwards: who is woken by it has nobody left to answer
 }
 
+// Call serves an SQS or SNS request in-process, with the validation, authorization and audit of the
+// API port. It fails only if it cannot read the request body; an API error is a response.
+// The caller must close the response's body, which is charged to the response budget until then.
+func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
+	return s.api.Call(in, as)
+}
+
+// connectionMemory is about what a connection uses of the heap without a lease, in bytes.
+const connectionMemory = 20 << 10
+
+// BufferedBytes estimates the heap that connections, requests and responses are using.
+func (s *Server) BufferedBytes() int { return s.api.Leased() + s.connections.count()*connectionMemory }
+
 // handle serves a request whose body has been read. It returns the lease of the response, if it
 // has one, which the caller must release.
 func (s *Server) handle(ctx *fasthttp.RequestCtx) *budget.Lease {
-	if s.serveHealth(ctx) || s.serveCertificate(ctx) || s.servePreflight(ctx) || s.serveGreeting(ctx) {
+	if s.serveHealth(ctx) || s.serveCertificate(ctx) || s.api.ServePreflight(ctx) || s.serveGreeting(ctx) {
 		return nil
 	}
-	return s.serveAction(ctx, nil)
+	return s.api.Serve(ctx)
 }
 
-// serveAction is handle for an action. The call is nil for a request from the network.
-func (s *Server) serveAction(ctx *fasthttp.RequestCtx, c *call) *budget.Lease {
-	large := len(ctx.PostBody()) >= freeBody
-	r := s.pool(large).Get().(*request)
-	r.call, r.large = c, large
-	r.begin(ctx)
-	s.run(r)
-	r.finish()
-	r.chargeResponse()
-	response := r.response
-	r.release()
-	s.pool(r.large).Put(r)
-	return response
-}
-
-func (s *Server) pool(large bool) *sync.Pool {
-	if large {
-		return &s.large
+// maxBody is the largest body of the request of that head. The control characters of an imported
+// envelope are escaped twice, which fills the usual limit by itself.
+func (s *Server) maxBody(h *fasthttp.RequestHeader) int {
+	if awsapi.IsImport(h) {
+		return s.config.MaxBody + sqsapi.EnvelopeMargin
 	}
-	return &s.requests
+	return s.config.MaxBody
 }
 
 // exchange serves a request on a connection.
 func (s *Server) exchange(ctx *fasthttp.RequestCtx) {
 	c, head := connOf(ctx.Conn()), s.heads.take(&ctx.Request.Header)
-	body, lease, err := s.readBody(ctx, c)
+	body, lease, err := s.api.ReadBody(ctx, c, s.maxBody(&ctx.Request.Header))
 	if head.tooLarge {
 		err = fasthttp.ErrBodyTooLarge
 	}
@@ -296,7 +293,7 @@ func (s *Server) exchange(ctx *fasthttp.RequestCtx) {
 		s.rejectUnreadable(ctx, head, err)
 	}
 	ctx.Request.ResetBody()
-	putBuffer(body)
+	awsapi.PutBuffer(body)
 	lease.Release()
 	// The HTTP server holds a response back for that of a pipelined request, which may be a long
 	// poll, unless the response has a deadline of its own.
@@ -311,60 +308,6 @@ func (s *Server) connectionChanged(nc net.Conn, state fasthttp.ConnState) {
 	case fasthttp.StateIdle:
 		connOf(nc).responseSent()
 	}
-}
-
-// run carries out a request. A panic is the request's own failure: the
-// connection and all others go on.
-func (s *Server) run(r *request) {
-	defer func() {
-		if p := recover(); p != nil {
-			s.config.Logger.Error("request panicked", "action", r.name, "panic", p, "stack", string(debug.Stack()))
-			r.fail(errPanicked)
-		}
-	}()
-	if err := r.serve(); err != nil {
-		r.fail(err)
-	}
-}
-
-// commonHeaders are those that every answer of a second has.
-type commonHeaders struct {
-	second sqs.Time
-	header fasthttp.ResponseHeader
-}
-
-// setCommonHeaders begins the head of a response. Its Date is cluster time,
-// since clients correct their clocks by it when they sign.
-func (s *Server) setCommonHeaders(h *fasthttp.ResponseHeader) {
-	second := s.broker.Now() / 1000
-	common := s.common.Load()
-	if common == nil || common.second != second {
-		common = s.newCommonHeaders(second, h)
-		s.common.Store(common)
-	}
-	common.header.CopyTo(h)
-	if s.draining.Load() {
-		h.SetConnectionClose()
-	}
-}
-
-// newCommonHeaders makes the headers of a second, with the options of h. The
-// library sets a Date of its own and refuses any other, but for one in a head
-// that it has read.
-func (s *Server) newCommonHeaders(second sqs.Time, h *fasthttp.ResponseHeader) *commonHeaders {
-	c := &commonHeaders{second: second}
-	h.CopyTo(&c.header)
-	c.header.DisableNormalizing()
-	text := "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nDate: " + time.Unix(int64(second), 0).UTC().Format(http.TimeFormat) + "\r\n\r\n"
-	if err := c.header.Read(bufio.NewReader(strings.NewReader(text))); err != nil {
-		panic("httpapi: read common headers: " + err.Error())
-	}
-	c.header.SetProtocol(nil) // or every status line would say "OK"
-	c.header.SetStatusMessage(nil)
-	if s.config.NodeName != "" {
-		c.header.Set("x-holdfast-node", s.config.NodeName)
-	}
-	return c
 }
 
 // serverLog passes on what the HTTP server has to say: connections that broke.

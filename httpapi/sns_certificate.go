@@ -23,7 +23,7 @@ func (s *Server) serveCertificate(ctx *fasthttp.RequestCtx) bool {
 	if !ok {
 		return false
 	}
-	s.setCommonHeaders(&ctx.Response.Header)
+	s.api.SetCommonHeaders(&ctx.Response.Header)
 	ctx.SetContentType("application/x-pem-file")
 	ctx.SetBody(certificate)
 	return true

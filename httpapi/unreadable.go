@@ -8,7 +8,7 @@ import (
 
 	"holdfast.internal/httpapi/awsquery"
 	"holdfast.internal/httpapi/wire"
-	"holdfast.internal/sqs"
+	"holdfast.internal/internal/awsapi"
 )
 
 // handleUnreadable is the ErrorHandler of the HTTP server.
@@ -29,34 +29,19 @@ func (s *Server) rejectUnreadable(ctx *fasthttp.RequestCtx, head head, err error
 	switch {
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
 		text := fmt.Sprintf("The request body exceeds the size limit of %d bytes.", s.maxBody(&ctx.Request.Header))
-		s.refuseUnread(ctx, head, &sqsWireError{Code: codeTooLarge, Message: text}, outcomeDecided)
-	case errors.Is(err, errRequestMemory):
-		s.refuseUnread(ctx, head, &sqsWireError{Code: sqs.RequestThrottled, Message: err.Error()}, outcomeNotApplied)
+		s.api.Reject(ctx, head.route, awsapi.TooLarge.With(text))
+	case errors.Is(err, awsapi.ErrRequestMemory):
+		s.api.Reject(ctx, head.route, err)
 	case errors.As(err, &small):
-		s.setCommonHeaders(&ctx.Response.Header)
+		s.api.SetCommonHeaders(&ctx.Response.Header)
 		s.respondUnparsed(&ctx.Response, fasthttp.StatusRequestHeaderFieldsTooLarge, "RequestHeaderSectionTooLarge", "The request line and headers exceed the size limit of 8192 bytes.")
 	case slow:
-		s.refuseUnread(ctx, head, &sqsWireError{Code: codeRequestTimeout, Message: "The server timed out waiting for the request."}, outcomeNotApplied)
+		s.api.Reject(ctx, head.route, awsapi.Timeout.With(""))
 		ctx.Response.Header.Set("x-amzn-query-error", "RequestTimeout;Sender") // also if not even the head came
 	default:
-		s.setCommonHeaders(&ctx.Response.Header)
+		s.api.SetCommonHeaders(&ctx.Response.Header)
 		s.respondUnparsed(&ctx.Response, fasthttp.StatusBadRequest, "MalformedInput", "The request is not valid HTTP.")
 	}
-}
-
-// refuseUnread answers a request of which only the head was read.
-func (s *Server) refuseUnread(ctx *fasthttp.RequestCtx, head head, answer *sqsWireError, done outcome) {
-	r := s.requests.Get().(*request)
-	r.begin(ctx)
-	if r.dialect, r.sns = head.dialect, head.sns; r.sns {
-		told, _, _ := snsAnswerTo(answer)
-		r.refuseSNS(told, done)
-	} else {
-		r.refuse(answer, done)
-	}
-	r.finish()
-	r.release()
-	s.requests.Put(r)
 }
 
 // respondUnparsed answers bytes of which nobody knows what they ask for. It does so in
@@ -69,7 +54,7 @@ func (s *Server) respondUnparsed(response *fasthttp.Response, status int, code, 
 	response.Header.SetBytesV("x-amzn-RequestId", id[:])
 	response.SetStatusCode(status)
 	response.Header.SetContentType(awsquery.ContentType)
-	response.SetBody(awsquery.AppendFault(nil, sqsNamespace, awsquery.Fault{
+	response.SetBody(awsquery.AppendFault(nil, s.config.Services[0].Namespace, awsquery.Fault{
 		Code: code, Message: text, Sender: status < 500, RequestID: string(id[:]), Detail: true,
 	}))
 }

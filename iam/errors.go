@@ -30,6 +30,9 @@ type Error struct {
 // Error shows the facts, for logs. Package httpapi/words has what clients read.
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s %q", e.Code, e.Reason, e.Args) }
 
+// ErrorCode returns the Code.
+func (e *Error) ErrorCode() string { return string(e.Code) }
+
 // maxArg bounds each argument of a refusal, in bytes: sessions keep it.
 const maxArg = 256
 

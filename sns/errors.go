@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Code names an error as it stands on the wire. httpapi knows its HTTP status.
+// Code names an error as it stands on the wire. snsapi knows its HTTP status.
 type Code string
 
 // The errors of the SNS API that State and the validators answer with (SNS API
@@ -47,6 +47,9 @@ type Error struct {
 
 // Error shows the facts, for logs. Package httpapi/words has what clients read.
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s %q", e.Code, e.Reason, e.Args) }
+
+// ErrorCode returns the Code.
+func (e *Error) ErrorCode() string { return string(e.Code) }
 
 // Refuse makes a refusal. Arguments are strings and integers.
 func Refuse(code Code, reason Reason, args ...any) *Error {

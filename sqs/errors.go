@@ -54,6 +54,9 @@ type Error struct {
 // Error shows the facts, for logs. Package httpapi/words has what clients read.
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s %q", e.Code, e.Reason, e.Args) }
 
+// ErrorCode returns the Code.
+func (e *Error) ErrorCode() string { return string(e.Code) }
+
 // Refuse makes a refusal. Arguments are strings and integers.
 func Refuse(code Code, reason Reason, args ...any) *Error {
 	e := &Error{Code: code, Reason: reason}

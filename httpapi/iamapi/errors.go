@@ -16,6 +16,9 @@ type Error struct {
 
 func (e *Error) Error() string { return string(e.Code) + ": " + e.Message }
 
+// ErrorCode returns the Code.
+func (e *Error) ErrorCode() string { return string(e.Code) }
+
 // Status is the HTTP status of an error (IAM API reference, the errors of each action).
 func Status(code iam.Code) int {
 	switch code {

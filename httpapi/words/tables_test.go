@@ -106,7 +106,7 @@ func qualified(file *ast.File, e ast.Expr) (owner, name string) {
 	return "", ""
 }
 
-// parseSource reads the top-level packages of the module, without their tests.
+// parseSource reads the top-level packages of the module and the AWS APIs, without their tests.
 func parseSource(t *testing.T) (files []*ast.File) {
 	t.Helper()
 	paths, err := filepath.Glob("../../*/*.go")
@@ -117,7 +117,11 @@ func parseSource(t *testing.T) (files []*ast.File) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range append(paths, drafts...) {
+	apis, err := filepath.Glob("../../internal/*api/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range slices.Concat(paths, drafts, apis) {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}

@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 // arena is memory for what a request encodes and nobody keeps: the records of its
 // messages, which the broker copies. The zero value is ready to use.

@@ -1,127 +1,119 @@
-package httpapi
+package awsapi
 
 import (
-	"net/url"
+	"slices"
 	"strings"
 
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/wire"
-	"holdfast.internal/internal/arns"
 )
 
-// The audit log has only the parameters that are listed here, so one that an action gains stays
-// out of it until somebody has judged it.
-var (
-	auditedTexts = []string{
-		"QueueUrl", "QueueName", "QueueNamePrefix", "QueueOwnerAWSAccountId", "Label", "SourceArn", "DestinationArn", "TaskHandle",
-		"Name", "TopicArn", "TargetArn", "ResourceArn", "SubscriptionArn", "Protocol", "AttributeName", "AttributeValue",
-		"AuthenticateOnUnsubscribe", "DataProtectionPolicy",
-		"UserName", "NewUserName", "Path", "NewPath", "Status", "PolicyName", "PolicyArn", "PolicyDocument", "VersionId",
-	}
-	auditedNumbers = []string{"DelaySeconds", "VisibilityTimeout", "MaxNumberOfMessages", "WaitTimeSeconds", "MaxNumberOfMessagesPerSecond"}
-	hiddenTexts    = []string{"MessageBody", "Message", "Subject", "PhoneNumber", "ReceiptHandle", "Token"}
-)
-
-// parameters are those of a request, by their names in the audit log.
-type parameters map[string]any
-
-func (r *request) auditParameters() parameters {
-	p, in := parameters{}, r.in
-	for _, name := range auditedTexts {
-		if text, ok := in.Text(name); ok {
-			p[lowerFirst(name)] = text
-		}
-	}
-	for _, name := range auditedNumbers {
-		if n, ok := in.Int(name); ok {
-			p[lowerFirst(name)] = n
-		}
-	}
-	for _, name := range hiddenTexts {
-		if _, ok := in.Bytes(name); ok {
-			p[lowerFirst(name)] = audit.Hidden
-		}
-	}
-	if endpoint, ok := in.Text("Endpoint"); ok {
-		p["endpoint"] = auditedEndpoint(endpoint)
-	}
-	if id, ok := in.Text("AccessKeyId"); ok && (r.trail.code == "" || awsKeyID.MatchString(id)) {
-		p["accessKeyId"] = id
-	}
-	switch {
-	case isDataAction(r.name):
-	case r.service() == serviceSQS:
-		p.addMap("attributes", in, attributesMap)
-		if r.name == "CreateQueue" {
-			p.addMap("tags", in, createTagsMap)
-		} else {
-			p.addMap("tags", in, tagsMap)
-		}
-		p.addList("tagKeys", in, tagKeys)
-		p.addList("aWSAccountIds", in, accountIDs)
-		p.addList("actions", in, permittedAction)
-	default:
-		p.addMap("attributes", in, topicAttributes)
-		p.addMap("tags", in, wire.Map{Query: topicTags.Query, Entry: topicTags.Member, Key: "Key", Value: "Value"})
-		p.addList("tagKeys", in, topicTagKeys)
-		p.addList("aWSAccountId", in, topicAccounts)
-		p.addList("actionName", in, topicActions)
-	}
-	return p
+// Parameters copies parameters of a request to its audit event. The event has only those that a
+// service names, so one that an action gains stays out until somebody has judged it.
+type Parameters struct {
+	r      *Request
+	values map[string]any
 }
 
-func (p parameters) addList(name string, in wire.Input, l wire.List) {
-	if texts, _ := in.Texts(l); len(texts) > 0 {
-		p[name] = texts
+func (r *Request) auditRequest(account string) (values map[string]any, resources []audit.Resource) {
+	p := Parameters{r, map[string]any{}}
+	for _, service := range r.Config.Services {
+		if service.AuditParameters != nil {
+			service.AuditParameters(p)
+		}
+	}
+	if r.Service.AuditResources != nil {
+		resources = r.Service.AuditResources(r, p, account)
+	}
+	return p.values, resources
+}
+
+// Text returns a parameter without logging it; empty if it is absent.
+func (p Parameters) Text(name string) string {
+	text, _ := p.r.In.Text(name)
+	return text
+}
+
+// Texts logs parameters as they are.
+func (p Parameters) Texts(names ...string) {
+	for _, name := range names {
+		p.Filtered(name, func(text string) string { return text })
 	}
 }
 
-func (p parameters) addMap(name string, in wire.Input, m wire.Map) {
-	if pairs, _ := in.TextMap(m); len(pairs) > 0 {
+// Filtered logs what filter leaves of a parameter.
+func (p Parameters) Filtered(name string, filter func(string) string) {
+	if text, ok := p.r.In.Text(name); ok {
+		p.values[lowerFirst(name)] = filter(text)
+	}
+}
+
+// Numbers logs whole numbers.
+func (p Parameters) Numbers(names ...string) {
+	for _, name := range names {
+		if n, ok := p.r.In.Int(name); ok {
+			p.values[lowerFirst(name)] = n
+		}
+	}
+}
+
+// Hidden logs only that the parameters were given.
+func (p Parameters) Hidden(names ...string) {
+	for _, name := range names {
+		if _, ok := p.r.In.Bytes(name); ok {
+			p.values[lowerFirst(name)] = audit.Hidden
+		}
+	}
+}
+
+// KeyID logs an access key ID, unless it may be a secret in the wrong place.
+func (p Parameters) KeyID(name string) {
+	if p.r.trail.code == "" || awsKeyID.MatchString(p.Text(name)) {
+		p.Texts(name)
+	}
+}
+
+// List logs a list of texts under a name, but not in a data event.
+func (p Parameters) List(name string, l wire.List) {
+	if texts, _ := p.r.In.Texts(l); len(texts) > 0 && !p.r.Action.Data {
+		p.values[name] = texts
+	}
+}
+
+// Map is List for a map of texts.
+func (p Parameters) Map(name string, m wire.Map) {
+	if pairs, _ := p.r.In.TextMap(m); len(pairs) > 0 && !p.r.Action.Data {
 		values := make(map[string]any, len(pairs))
 		for _, pair := range pairs {
 			values[pair.Key] = pair.Value
 		}
-		p[name] = values
+		p.values[name] = values
 	}
-}
-
-// auditedEndpoint is an ARN, or scheme and host of a URL: webhooks keep their secret in path or
-// query. Mail addresses and phone numbers are hidden, and so is a URL with an @ behind its host,
-// which may then be the beginning of a password.
-func auditedEndpoint(endpoint string) string {
-	if _, ok := arns.Parse(endpoint); ok {
-		return endpoint
-	}
-	u, err := url.Parse(endpoint)
-	if err != nil || u.Host == "" || strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
-		return audit.Hidden
-	}
-	return u.Scheme + "://" + u.Host
 }
 
 func lowerFirst(name string) string { return strings.ToLower(name[:1]) + name[1:] }
 
 // auditResponse has the audit log learn from the response what the action has made.
-func (r *request) auditResponse() {
-	if log := r.server.config.Audit; log != nil && log.Takes(isDataAction(r.name), false) && !isReadOnly(r.name) {
+func (r *Request) auditResponse() {
+	if log := r.Config.Audit; log != nil && log.Takes(r.Action.Data, false) && !r.Action.ReadOnly {
 		r.trail.response = map[string]any{}
-		r.out = auditedOutput{r.out, r.trail.response}
+		r.Out = auditedOutput{r.Out, r.Service.AuditResults, r.trail.response}
 	}
 }
 
 // auditedOutput notes names and ids on their way into a response.
 type auditedOutput struct {
 	wire.Output
+	results  []string
 	elements map[string]any
 }
 
 func (o auditedOutput) Text(name, value string) {
 	o.Output.Text(name, value)
-	switch name {
-	case "QueueUrl", "TaskHandle", "TopicArn", "SubscriptionArn", "Arn", "AccessKeyId", "VersionId":
+	switch {
+	case slices.Contains(o.results, name):
 		o.elements[lowerFirst(name)] = value
-	case "Code":
+	case name == "Code":
 		o.add("failed", value)
 	}
 }

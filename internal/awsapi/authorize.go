@@ -1,19 +1,14 @@
-package httpapi
+package awsapi
 
 import (
 	"slices"
-	"strings"
 
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
 // decision is how far an attempt at a request has come with its permissions.
 type decision struct {
-	action  string       // as policies call it
-	queue   sqs.QueueKey // that the request names, and may use
 	tags    []policy.Tag // that it sets
 	tagKeys []string     // that it sets or removes
 
@@ -24,32 +19,42 @@ type decision struct {
 }
 
 // beginDecision makes the caller the first premise.
-func (r *request) beginDecision() {
+func (r *Request) beginDecision() {
 	r.decision = decision{}
 	p := &r.guard.Premises
-	*p = raftfsm.Premises{Enforced: r.enforced(), Resources: p.Resources[:0]}
-	if user := r.caller.user; user != nil {
-		p.KeyID, p.Revision = r.caller.keyID, user.Revision
+	*p = raftfsm.Premises{Enforced: r.Enforced(), Resources: p.Resources[:0]}
+	if user := r.Caller.User; user != nil {
+		p.KeyID, p.Revision = r.Caller.keyID, user.Revision
 	}
 }
 
-// authorize refuses a caller who may not do the action to a resource of its own account that
-// has no policy.
-func (r *request) authorize(action string, resource *policy.Resource) error {
-	return r.conclude(policy.Decide(r.query(action, resource)), action, resource.ARN)
+// Authorize denies a caller who may not do the action to a resource of its own account that
+// has no policy. Facts, which may be nil, adds condition keys to those of the request.
+func (r *Request) Authorize(action string, resource *policy.Resource, facts func(policy.Facts) policy.Facts) error {
+	q := r.query(action, resource)
+	if facts != nil {
+		q.Facts = facts(q.Facts)
+	}
+	return r.conclude(policy.Decide(q), action, resource.ARN)
 }
 
-func (r *request) authorizeQueue(action string, queue sqs.QueueKey) error {
-	return r.authorizeResource(action, raftfsm.QueueResource(queue), false)
+// AllowByToken lets the request send commands without a policy's decision, because a secret in it is its proof.
+func (r *Request) AllowByToken() { r.decision.byToken = true }
+
+// Allowed reports whether a policy has allowed the request something.
+func (r *Request) Allowed() bool { return r.decision.allowed }
+
+// Resource is the first one that was given to AuthorizeResource; zero if there is none.
+func (r *Request) Resource() raftfsm.ResourceKey {
+	if resources := r.guard.Premises.Resources; len(resources) > 0 {
+		return resources[0].Key
+	}
+	return raftfsm.ResourceKey{}
 }
 
-func (r *request) authorizeTopic(action string, topic sns.TopicKey) error {
-	return r.authorizeResource(action, raftfsm.TopicResource(topic), false)
-}
-
-// authorizeResource decides about a queue or topic, and makes it a premise. Entitled is that of
+// AuthorizeResource decides about a resource that may have a policy, and makes it a premise. Entitled is that of
 // policy.Query.
-func (r *request) authorizeResource(action string, key raftfsm.ResourceKey, entitled bool) error {
+func (r *Request) AuthorizeResource(action string, key raftfsm.ResourceKey, entitled bool) error {
 	resource := r.server.broker.Resource(key)
 	q := r.query(action, resource.Parsed())
 	q.Entitled = entitled
@@ -68,38 +73,45 @@ func (r *request) authorizeResource(action string, key raftfsm.ResourceKey, enti
 // anonymous is the identity of who has not signed.
 var anonymous = new(policy.Identity)
 
-func (r *request) query(action string, resource *policy.Resource) policy.Query {
+func (r *Request) query(action string, resource *policy.Resource) policy.Query {
 	q := policy.Query{Caller: anonymous, Action: action, Resource: resource, Facts: requestFacts{r}}
-	switch c := &r.caller; {
-	case c.user != nil:
-		q.Caller = r.server.callers.UserIn(r.settings.Partition, c.identities, c.user)
-	case c.signed:
-		q.Caller = r.server.callers.RootIn(r.settings.Partition, c.account)
+	switch c := &r.Caller; {
+	case c.User != nil:
+		q.Caller = r.server.callers.UserIn(r.Settings.Partition, c.identities, c.User)
+	case c.Signed:
+		q.Caller = r.server.callers.RootIn(r.Settings.Partition, c.Account)
 	}
 	return q
 }
 
 // conclude notes a verdict, and words a denial as the service does at AWS.
-func (r *request) conclude(v policy.Verdict, action, resource string) error {
+func (r *Request) conclude(v policy.Verdict, action, resource string) error {
 	d := &r.decision
 	if v.Allowed() {
 		d.allowed, d.timed = true, d.timed || v.ReadClock
 		return nil
 	}
 	d.denied = true
-	service, name, _ := strings.Cut(action, ":")
-	sentence := func(action string) string {
-		return "User: " + r.caller.arn(r.settings.Partition) + " is not authorized to perform: " + action + " on resource: " + resource + v.Why(action)
-	}
+	denial := Denial{action, resource, r, v}
 	switch {
-	case !r.caller.signed && service == serviceSQS:
-		return r.accessDenied()
-	case !r.caller.signed:
-		return errUnsigned
-	case service == serviceSQS:
-		return &sqsWireError{Code: codeAccessDenied, Message: sentence(strings.ToLower(action))}
-	case service == serviceSNS:
-		return &snsWireError{Code: sns.AuthorizationError, Message: sentence("SNS:" + name)}
+	case r.Service.Deny != nil:
+		return r.Service.Deny(r, denial)
+	case !r.Caller.Signed:
+		return Unsigned.With("")
 	}
-	return &snsWireError{Code: snsAccessDenied, Message: sentence(action)} // IAM has the document of SNS
+	return AccessDenied.With(denial.Message(action))
+}
+
+// Denial is an action that the policies do not allow.
+type Denial struct {
+	Action string // as policies call it
+
+	resource string
+	request  *Request
+	verdict  policy.Verdict
+}
+
+// Message is AWS's message for a caller who has signed, with the action as the service spells it.
+func (d Denial) Message(action string) string {
+	return "User: " + d.request.Caller.ARN(d.request.Settings.Partition) + " is not authorized to perform: " + action + " on resource: " + d.resource + d.verdict.Why(action)
 }

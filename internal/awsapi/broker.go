@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"cmp"
@@ -14,20 +14,27 @@ import (
 
 // Broker carries out commands. *cluster.Node is one.
 type Broker interface {
+	State
 	// Do carries out a command; bodies, one for each message that it sends, are
 	// copied. The error is one of cluster's sentinels, or a fault.
 	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
 	// Poll is a receive, which may wait.
 	Poll(ctx context.Context, p line.Poll) (cluster.Delivery, error)
+	// AwaitFormed waits until Settings and ParseHandle know the cluster. The error
+	// is that of Do.
+	AwaitFormed(ctx context.Context) error
+	// NoteKeyUse is told of each good signature of a user.
+	NoteKeyUse(key *iam.Key, service string)
+}
+
+// State is the part of Broker that a service may use directly. Its commands go through Do.
+type State interface {
 	// Sync waits until the node has applied all that was acknowledged before the call.
 	Sync(ctx context.Context) error
 	// Resource is what decisions need of a queue or topic, as far as this node knows it.
 	Resource(key raftfsm.ResourceKey) *raftfsm.Resource
 	// Origins are the queues to which a move task without a destination may take messages.
 	Origins(source sqs.QueueKey) []sqs.QueueKey
-	// AwaitFormed waits until Settings and ParseHandle know the cluster. The error
-	// is that of Do.
-	AwaitFormed(ctx context.Context) error
 	ParseHandle(text string) (sqs.Receipt, bool)
 	Settings() raftfsm.Settings
 	// Identities are the users and their keys, as far as this node knows them.
@@ -36,17 +43,13 @@ type Broker interface {
 	CurrentIdentities(ctx context.Context) (*iam.State, error)
 	// Keyring opens the secrets of keys.
 	Keyring() *keyring.Ring
-	// NoteKeyUse is told of each good signature of a user.
-	NoteKeyUse(key *iam.Key, service string)
 	Now() sqs.Time
-	// Ready reports whether the node can serve, and if not, why.
-	Ready() (bool, []string)
 }
 
-// do has the broker carry out a command or answer a question, of either service. R is
+// Do has the broker carry out a command or answer a question. R is
 // the type of the result; any where the caller has no use for it. The error may be a refusal.
 // It may also start the request over (carryOut), so an action makes one change, as its last call.
-func do[R any](r *request, c raftfsm.Command, bodies ...[]byte) (result R, err error) {
+func Do[R any](r *Request, c raftfsm.Command, bodies ...[]byte) (result R, err error) {
 	if err := r.checkAuthorized(c); err != nil {
 		return result, err
 	}

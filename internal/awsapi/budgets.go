@@ -1,10 +1,9 @@
-package httpapi
+package awsapi
 
 import (
 	"context"
 	"time"
 
-	"holdfast.internal/cluster"
 	"holdfast.internal/internal/budget"
 )
 
@@ -17,24 +16,15 @@ const (
 
 	// smallBody is the largest body that uses the budget for small requests, which large ones cannot fill.
 	smallBody = 64 << 10
-
-	// connectionMemory is about what a connection uses of the heap without a lease.
-	connectionMemory = 20 << 10
 )
 
 // memoryWait is how long a request that has had no effect yet waits for a budget.
 const memoryWait = 5 * time.Second
 
-// throttledError is a limit of this node that rejects a request for now. Its text is for the client.
-type throttledError string
+// ErrRequestMemory is an error of ReadBody, for Reject.
+var ErrRequestMemory = Throttled.With("Too many large requests are in progress. Try again.")
 
-func (e throttledError) Error() string { return string(e) }
-func (e throttledError) Unwrap() error { return cluster.ErrOverloaded }
-
-const (
-	errRequestMemory  throttledError = "Too many large requests are in progress. Try again."
-	errResponseMemory throttledError = "Too many large responses are in progress. Try again."
-)
+var errResponseMemory = Throttled.With("Too many large responses are in progress. Try again.")
 
 // budgets bound the memory of the requests and responses in progress. Each stage has its own, so
 // that a request never waits for memory that is held by requests waiting for it.
@@ -53,10 +43,9 @@ func (b *budgets) forRequest(size int) *budget.Budget {
 	return b.largeRequests
 }
 
-// BufferedBytes estimates the heap that connections, requests and responses are using.
-func (s *Server) BufferedBytes() int {
-	b := &s.budgets
-	return b.smallRequests.Used() + b.largeRequests.Used() + b.responses.Used() + s.connections.count()*connectionMemory
+// Leased is the total size of the leases of requests and responses.
+func (s *Server) Leased() int {
+	return s.budgets.smallRequests.Used() + s.budgets.largeRequests.Used() + s.budgets.responses.Used()
 }
 
 // resize is Lease.Resize with a timeout. It reports whether it succeeded.

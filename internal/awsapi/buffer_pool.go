@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"math/bits"
@@ -31,8 +31,8 @@ func getBuffer(size int) []byte {
 	return make([]byte, 0, size)
 }
 
-// putBuffer recycles a buffer to which nothing refers any more. It may be nil.
-func putBuffer(buf []byte) {
+// PutBuffer recycles a buffer to which nothing refers any more. It may be nil.
+func PutBuffer(buf []byte) {
 	if pool := poolOf(cap(buf)); pool != nil {
 		pool.Put(new(buf[:0]))
 	}

@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"bytes"
@@ -37,11 +37,9 @@ type call struct {
 // signature or the format of the response.
 var callHeaders = []string{"Content-Type", "User-Agent", "X-Amz-Target", "Amz-Sdk-Invocation-Id", "Amz-Sdk-Request", awsclient.IfPolicyHeader}
 
-var errCallService = &sqsWireError{Code: codeUnknownOperation, Message: "Only SQS and SNS actions are available on this endpoint."}
+var errCallService = MalformedRequest.With("Only SQS and SNS actions are available on this endpoint.")
 
-// Call serves an SQS or SNS request in-process, with the validation, authorization and audit of the
-// API port. It fails only if it cannot read the request body; an API error is a response.
-// The caller must close the response's body, which is charged to the response budget until then.
+// Call serves a request in-process; see httpapi.Server.Call.
 func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
 	body, err := io.ReadAll(in.Body)
 	if err != nil {
@@ -81,12 +79,12 @@ func (b leasedBody) Close() error {
 
 // adoptPrincipal replaces authentication for a call. It looks a user up again on each attempt,
 // because the user's key may have been revoked in between.
-func (r *request) adoptPrincipal() error {
-	if r.identityAPI != nil {
+func (r *Request) adoptPrincipal() error {
+	if r.Service.NetworkOnly {
 		return errCallService
 	}
-	r.caller = caller{account: r.call.Account, signed: true}
-	if r.call.UserID == "" || !r.enforced() {
+	r.Caller = Caller{Account: r.call.Account, Signed: true}
+	if r.call.UserID == "" || !r.Enforced() {
 		return nil
 	}
 	identities := r.server.broker.Identities()
@@ -94,12 +92,15 @@ func (r *request) adoptPrincipal() error {
 	if key == nil || !key.Active || user.ID != r.call.UserID {
 		return errUnknownKey
 	}
-	r.caller = caller{account: user.Account, signed: true, keyID: key.ID, user: user, identities: identities}
+	r.Caller = Caller{Account: user.Account, Signed: true, keyID: key.ID, User: user, identities: identities}
 	return nil
 }
 
-// secure reports whether the client used TLS.
-func (r *request) secure() bool {
+// InProcess reports whether the request came through Server.Call.
+func (r *Request) InProcess() bool { return r.call != nil }
+
+// Secure reports whether the client used TLS.
+func (r *Request) Secure() bool {
 	if r.call != nil {
 		return r.call.Secure
 	}
@@ -108,9 +109,9 @@ func (r *request) secure() bool {
 }
 
 // alive returns a function that reports whether the client still waits for the response.
-func (r *request) alive() func() bool {
+func (r *Request) alive() func() bool {
 	if r.call != nil {
 		return r.call.alive
 	}
-	return aliveFunc(r.http.Conn())
+	return r.Config.Alive(r.HTTP.Conn())
 }

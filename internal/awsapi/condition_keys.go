@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"strconv"
@@ -6,11 +6,10 @@ import (
 	"time"
 
 	"holdfast.internal/policy"
-	"holdfast.internal/sns"
 )
 
 // requestFacts works out a condition key when a policy asks for it, which most never do.
-type requestFacts struct{ *request }
+type requestFacts struct{ *Request }
 
 // Values implements policy.Facts.
 func (r requestFacts) Values(key string) []string {
@@ -29,37 +28,29 @@ func (r requestFacts) Values(key string) []string {
 func (r requestFacts) value(key string) string {
 	switch key {
 	case "aws:sourceip":
-		return r.sourceIP()
+		return r.SourceIP()
 	case "aws:securetransport":
-		return strconv.FormatBool(r.secure())
+		return strconv.FormatBool(r.Secure())
 	case "aws:useragent":
-		return string(r.http.UserAgent())
+		return string(r.HTTP.UserAgent())
 	case "aws:currenttime":
 		return time.UnixMilli(int64(r.server.broker.Now())).UTC().Format(time.RFC3339)
 	case "aws:epochtime":
 		return strconv.FormatInt(int64(r.server.broker.Now())/1000, 10)
 	case "aws:requestedregion":
-		return r.settings.Region
-	case "sns:protocol":
-		if protocol := sns.ParseProtocol(r.ofSubscribe("Protocol")); protocol != 0 {
-			return protocol.String()
-		}
-	case "sns:endpoint":
-		return r.ofSubscribe("Endpoint")
+		return r.Settings.Region
 	}
-	return ""
+	if r.Service.ConditionKey == nil {
+		return ""
+	}
+	return r.Service.ConditionKey(r.Request, key)
 }
 
-// ofSubscribe is a parameter of Subscribe. Other actions ignore it, so there it proves nothing.
-func (r requestFacts) ofSubscribe(parameter string) (text string) {
-	if r.name == "Subscribe" {
-		text, _ = r.in.Text(parameter)
-	}
-	return text
-}
+// NoteTagKeys makes the keys of the tags that a request removes known to policies.
+func (r *Request) NoteTagKeys(keys []string) { r.decision.tagKeys = keys }
 
-// noteTags makes the tags that a request sets known to policies.
-func (r *request) noteTags(tags []policy.Tag) {
+// NoteTags makes the tags that a request sets known to policies.
+func (r *Request) NoteTags(tags []policy.Tag) {
 	r.decision.tags = tags
 	for _, t := range tags {
 		r.decision.tagKeys = append(r.decision.tagKeys, t.Key)

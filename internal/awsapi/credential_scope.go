@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"slices"
@@ -10,51 +10,30 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// The services that requests are signed for.
-const (
-	serviceSQS = "sqs"
-	serviceSNS = "sns"
-	serviceSTS = "sts"
-	serviceIAM = "iam"
-)
-
 // headerCredential is what a request says in its head that it was signed with.
 func headerCredential(h *fasthttp.RequestHeader) sigv4.Credential {
 	return sigv4.HeaderCredential(h.PeekCanonical(headerAuthorization))
 }
 
-func isScopedTo(c sigv4.Credential, service string) bool { return string(c.Scope().Service) == service }
-
 // version2Key is the key of a signature of version 2; nil if there is none.
-func (r *request) version2Key() []byte {
-	if r.protocol != queryProtocol {
+func (r *Request) version2Key() []byte {
+	if !r.IsQuery() {
 		return nil
 	}
-	key, _ := r.in.Bytes("AWSAccessKeyId")
+	key, _ := r.In.Bytes("AWSAccessKeyId")
 	return key
 }
 
-// service is the one that a request has to be signed for: that of its action.
-func (r *request) service() string {
-	switch {
-	case r.sns:
-		return serviceSNS
-	case r.identityAPI != nil:
-		return r.identityAPI.service
-	}
-	return serviceSQS
-}
-
-// signingRegion is the region that a request to that service has to be signed for. Clients may sign
-// IAM and STS requests for the global endpoint, of the default partition or of the region's.
-func (r *request) signingRegion(service string) string {
-	if service == serviceIAM || service == serviceSTS {
+// signingRegion is the region that a request has to be signed for. Clients may sign
+// those of a global service for the global endpoint, of the default partition or of the region's.
+func (r *Request) signingRegion() string {
+	if r.Service.Global {
 		signed := r.signedRegion()
-		if signed == arns.Default.GlobalRegion() || signed == arns.PartitionOfRegion(r.settings.Region).GlobalRegion() {
+		if signed == arns.Default.GlobalRegion() || signed == arns.PartitionOfRegion(r.Settings.Region).GlobalRegion() {
 			return signed
 		}
 	}
-	return r.settings.Region
+	return r.Settings.Region
 }
 
 // Bounds of what otherRegions keeps, since clients may make regions up.
@@ -81,11 +60,11 @@ func (o *otherRegions) isNew(region []byte) bool {
 }
 
 // noticeRegion tells, once a region, of clients that may expect queues of their own there.
-func (r *request) noticeRegion() {
+func (r *Request) noticeRegion() {
 	region := r.credential.Scope().Region
 	region = region[:min(len(region), maxRegionLength)]
-	if len(region) > 0 && string(region) != r.settings.Region && r.server.regions.isNew(region) {
-		r.server.config.Logger.Warn("a client signs for another region; it is served this cluster's queues and topics, whose ARNs use the region set by --region",
-			"client_region", string(region), "region", r.settings.Region)
+	if len(region) > 0 && string(region) != r.Settings.Region && r.server.regions.isNew(region) {
+		r.Config.Logger.Warn("a client signs for another region; it is served this cluster's queues and topics, whose ARNs use the region set by --region",
+			"client_region", string(region), "region", r.Settings.Region)
 	}
 }

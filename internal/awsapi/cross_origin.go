@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"bytes"
@@ -47,14 +47,14 @@ func (s *Server) shareAnswer(ctx *fasthttp.RequestCtx) {
 	}
 }
 
-// servePreflight answers a browser that asks for a page of an allowed origin, and reports
+// ServePreflight answers a browser that asks for a page of an allowed origin, and reports
 // whether it was one. Other preflights end in checkOrigin.
-func (s *Server) servePreflight(ctx *fasthttp.RequestCtx) bool {
+func (s *Server) ServePreflight(ctx *fasthttp.RequestCtx) bool {
 	if !ctx.IsOptions() || s.allowedOrigin(&ctx.Request.Header) == nil {
 		return false
 	}
 	h := &ctx.Response.Header
-	s.setCommonHeaders(h)
+	s.SetCommonHeaders(h)
 	s.shareAnswer(ctx)
 	h.Set("Access-Control-Allow-Methods", "GET, POST")
 	h.SetBytesV("Access-Control-Allow-Headers", ctx.Request.Header.Peek("Access-Control-Request-Headers"))
@@ -65,9 +65,9 @@ func (s *Server) servePreflight(ctx *fasthttp.RequestCtx) bool {
 
 // checkOrigin refuses what any web page can make a browser send, as by a form, to a port that
 // the page's author cannot reach.
-func (r *request) checkOrigin() error {
-	s, h := r.server, &r.http.Request.Header
-	if needsPreflight(h) || r.enforced() && r.caller.signed {
+func (r *Request) checkOrigin() error {
+	s, h := r.server, &r.HTTP.Request.Header
+	if NeedsPreflight(h) || r.Enforced() && r.Caller.Signed {
 		return nil
 	}
 	origin, foreign := r.pageOrigin()
@@ -76,25 +76,22 @@ func (r *request) checkOrigin() error {
 	}
 	now, last := s.config.Now(), s.warnedOfPages.Load()
 	if (last == nil || now.Sub(*last) >= warnOfPagesEvery) && s.warnedOfPages.CompareAndSwap(last, &now) {
-		s.config.Logger.Warn("rejected a cross-origin browser request; use --cors-origin to allow its origin", "origin", origin, "action", r.name)
+		s.config.Logger.Warn("rejected a cross-origin browser request; use --cors-origin to allow its origin", "origin", origin, "action", r.Action.Name)
 	}
-	if r.sns || r.identityAPI != nil {
-		return &snsWireError{Code: snsAccessDenied, Message: foreignPageText}
-	}
-	return &sqsWireError{Code: codeAccessDenied, Message: foreignPageText}
+	return AccessDenied.With(foreignPageText)
 }
 
-// needsPreflight reports whether a request has a header that a page may send only with the consent
+// NeedsPreflight reports whether a request has a header that a page may send only with the consent
 // of this port, or of a proxy in front of it. Other schemes of Authorization a browser adds by itself.
-func needsPreflight(h *fasthttp.RequestHeader) bool {
+func NeedsPreflight(h *fasthttp.RequestHeader) bool {
 	return len(h.PeekCanonical(headerTarget)) > 0 || bytes.HasPrefix(h.PeekCanonical(headerAuthorization), []byte("AWS4-"))
 }
 
 // pageOrigin tells whether a page of another origin has caused the request, and which if the
 // browser says so. It sends Sec-Fetch-Site only to https and loopback, and no Origin for an image
 // or a link (Fetch standard).
-func (r *request) pageOrigin() (origin string, foreign bool) {
-	h := &r.http.Request.Header
+func (r *Request) pageOrigin() (origin string, foreign bool) {
+	h := &r.HTTP.Request.Header
 	origin = string(h.PeekCanonical(headerOrigin))
 	if referer := h.PeekCanonical(headerReferer); origin == "" && len(referer) > 0 {
 		origin = originOf(string(referer))
@@ -106,7 +103,7 @@ func (r *request) pageOrigin() (origin string, foreign bool) {
 		return "", false
 	}
 	scheme, host := r.sentTo()
-	own := strings.EqualFold(origin, scheme+"://"+host) || r.settings.PublicURL != "" && strings.EqualFold(origin, originOf(r.settings.PublicURL))
+	own := strings.EqualFold(origin, scheme+"://"+host) || r.Settings.PublicURL != "" && strings.EqualFold(origin, originOf(r.Settings.PublicURL))
 	return origin, !own
 }
 
@@ -121,14 +118,14 @@ func originOf(text string) string {
 
 // opensLink reports whether a person may have followed a link in a message, or pressed the button
 // on its page. The secret in the link protects it.
-func (r *request) opensLink() bool {
-	mode := string(r.http.Request.Header.Peek("Sec-Fetch-Mode"))
-	return r.action != nil && r.action.open && !r.caller.signed && !r.isOpenCall() && !r.http.IsOptions() && (mode == "navigate" || mode == "")
+func (r *Request) opensLink() bool {
+	mode := string(r.HTTP.Request.Header.Peek("Sec-Fetch-Mode"))
+	return r.Action.Open && !r.Caller.Signed && !r.IsOpenCall() && !r.HTTP.IsOptions() && (mode == "navigate" || mode == "")
 }
 
-// isOpenCall reports whether a request is an API call while access is open, and so acts for its
+// IsOpenCall reports whether a request is an API call while access is open, and so acts for its
 // account even without a signature. The links in messages have no Version, and never do.
-func (r *request) isOpenCall() bool {
-	_, versioned := r.in.Text("Version")
-	return versioned && !r.enforced()
+func (r *Request) IsOpenCall() bool {
+	_, versioned := r.In.Text("Version")
+	return versioned && !r.Enforced()
 }

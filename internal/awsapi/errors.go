@@ -1,155 +1,196 @@
-package httpapi
+package awsapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
 
 	"holdfast.internal/cluster"
-	"holdfast.internal/httpapi/words"
+	"holdfast.internal/httpapi/awsquery"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sqs"
 )
 
-// The errors of the protocols themselves, beside those of sqs.
-const (
-	codeAccessDenied       sqs.Code = "AccessDeniedException"
-	codeSerialization      sqs.Code = "SerializationException"
-	codeUnknownOperation   sqs.Code = "UnknownOperationException"
-	codeServiceUnavailable sqs.Code = "ServiceUnavailableException"
-	codeRequestTimeout     sqs.Code = "RequestTimeout"
-	codeTooLarge           sqs.Code = "RequestEntityTooLargeException"
-	codeUnsupportedMedia   sqs.Code = "UnsupportedMediaTypeException"
-
-	codeIncompleteSignature sqs.Code = "IncompleteSignatureException"
-	codeInvalidSignature    sqs.Code = "InvalidSignatureException"
-	codeUnrecognizedClient  sqs.Code = "UnrecognizedClientException"
-	codeInvalidSecurity     sqs.Code = "InvalidSecurity"
-)
-
-const (
-	modeledShapes = "com.amazonaws.sqs#"
-	genericShapes = "com.amazon.coral.service#"
-)
-
-// errorShape is how a code is said in both protocols.
-type errorShape struct {
-	kind   string // the JSON protocol's __type
-	query  string // the Query protocol's Code, also in x-amzn-query-error
-	status int
+// ServiceError is a rejection in a service's own terms: an *sqs.Error, *sns.Error or *iam.Error, for example.
+type ServiceError interface {
+	error
+	ErrorCode() string
 }
 
-// errorShapes has every code that is answered (Smithy model of SQS; status codes
-// also from recordings: the SQS API reference says 400 for some that are not).
-var errorShapes = map[sqs.Code]errorShape{
-	sqs.QueueDoesNotExist:            modeled("QueueDoesNotExist", "AWS.SimpleQueueService.NonExistentQueue", 400),
-	sqs.QueueDeletedRecently:         modeled("QueueDeletedRecently", "AWS.SimpleQueueService.QueueDeletedRecently", 400),
-	sqs.QueueNameExists:              modeled("QueueNameExists", "QueueAlreadyExists", 400),
-	sqs.InvalidAttributeName:         modeled("InvalidAttributeName", "InvalidAttributeName", 400),
-	sqs.InvalidAttributeValue:        modeled("InvalidAttributeValue", "InvalidAttributeValue", 400),
-	sqs.InvalidMessageContents:       modeled("InvalidMessageContents", "InvalidMessageContents", 400),
-	sqs.ReceiptHandleIsInvalid:       modeled("ReceiptHandleIsInvalid", "ReceiptHandleIsInvalid", 404),
-	sqs.PurgeQueueInProgress:         modeled("PurgeQueueInProgress", "AWS.SimpleQueueService.PurgeQueueInProgress", 403),
-	sqs.OverLimit:                    modeled("OverLimit", "OverLimit", 403),
-	sqs.EmptyBatchRequest:            modeled("EmptyBatchRequest", "AWS.SimpleQueueService.EmptyBatchRequest", 400),
-	sqs.TooManyEntriesInBatchRequest: modeled("TooManyEntriesInBatchRequest", "AWS.SimpleQueueService.TooManyEntriesInBatchRequest", 400),
-	sqs.BatchEntryIdsNotDistinct:     modeled("BatchEntryIdsNotDistinct", "AWS.SimpleQueueService.BatchEntryIdsNotDistinct", 400),
-	sqs.InvalidBatchEntryId:          modeled("InvalidBatchEntryId", "AWS.SimpleQueueService.InvalidBatchEntryId", 400),
-	sqs.BatchRequestTooLong:          modeled("BatchRequestTooLong", "AWS.SimpleQueueService.BatchRequestTooLong", 400),
-	sqs.UnsupportedOperation:         modeled("UnsupportedOperation", "AWS.SimpleQueueService.UnsupportedOperation", 400),
-	sqs.ResourceNotFoundException:    modeled("ResourceNotFoundException", "ResourceNotFoundException", 404),
-	sqs.RequestThrottled:             modeled("RequestThrottled", "RequestThrottled", 403),
-	sqs.MissingParameter:             generic("MissingRequiredParameterException", "MissingParameter", 400),
-	sqs.InvalidParameterValue:        generic("InvalidParameterValueException", "InvalidParameterValue", 400),
-	sqs.InternalFailure:              generic("InternalFailure", "InternalFailure", 500),
-	codeAccessDenied:                 generic("AccessDeniedException", "AccessDenied", 403),
-	codeSerialization:                generic("SerializationException", "MalformedInput", 400),
-	codeUnknownOperation:             generic("UnknownOperationException", "InvalidAction", 400),
-	codeServiceUnavailable:           generic("ServiceUnavailableException", "ServiceUnavailable", 503),
-	codeRequestTimeout:               generic("RequestTimeout", "RequestTimeout", 408),
-	codeTooLarge:                     generic("RequestEntityTooLargeException", "RequestEntityTooLarge", 413),
-	codeUnsupportedMedia:             generic("UnsupportedMediaTypeException", "UnsupportedMediaType", 415),
-	codeIncompleteSignature:          generic("IncompleteSignatureException", "IncompleteSignature", 400),
-	codeInvalidSignature:             generic("InvalidSignatureException", "SignatureDoesNotMatch", 403),
-	codeUnrecognizedClient:           generic("UnrecognizedClientException", "InvalidClientTokenId", 403),
-	codeInvalidSecurity:              modeled("InvalidSecurity", "InvalidSecurity", 403),
-}
-
-func modeled(local, query string, status int) errorShape {
-	return errorShape{modeledShapes + local, query, status}
-}
-
-func generic(local, query string, status int) errorShape {
-	return errorShape{genericShapes + local, query, status}
-}
-
-// shapeOf returns the shape of a code; of one that is not in the table, that
-// of InternalFailure.
-func shapeOf(code sqs.Code) errorShape {
-	if shape, ok := errorShapes[code]; ok {
-		return shape
-	}
-	return errorShapes[sqs.InternalFailure]
-}
-
-// outcome says in a header whether a request that did not succeed was carried
-// out.
-type outcome string
-
-const (
-	outcomeDecided    outcome = "" // a 4xx: the answer says it
-	outcomeNotApplied outcome = "not-applied"
-	outcomeUnknown    outcome = "unknown"
-)
-
-// sqsWireError is an error as the client of SQS reads it. The refusals of the service
-// get their text from package words; those of HTTP and of the protocols, which SNS
-// shares, are made with theirs.
-type sqsWireError struct {
-	Code    sqs.Code
+// Error is an error as the client reads it.
+type Error struct {
+	Code    string // in the Query protocol, the x-amzn-query-error header and the audit log
+	Type    string // the __type of the JSON protocol
+	Status  int
 	Message string
+	Atomic  bool // nothing was changed, even though the Status may be 500
 }
 
-func (e *sqsWireError) Error() string { return string(e.Code) + ": " + e.Message }
+func (e *Error) Error() string { return e.Code + ": " + e.Message }
 
-// answerTo returns what the client is told about err, and whether err is a
-// fault that the log must have.
-func answerTo(err error, call words.Call) (answer *sqsWireError, done outcome, fault bool) {
-	if refusal, ok := errors.AsType[*sqs.Error](err); ok {
-		code, message := call.Answer(refusal)
-		err = &sqsWireError{Code: code, Message: message}
-	}
-	if why, ok := errors.AsType[notServedError](err); ok {
-		return unavailable(string(why)), outcomeNotApplied, false
-	}
-	if why, ok := errors.AsType[throttledError](err); ok {
-		return &sqsWireError{Code: sqs.RequestThrottled, Message: string(why)}, outcomeNotApplied, false
+// With returns the error with a message.
+func (e Error) With(message string) *Error {
+	e.Message = message
+	return &e
+}
+
+// Condition is an error that the requests of every service can meet. Each service may have its own code for it.
+type Condition uint8
+
+// The conditions.
+const (
+	AccessDenied Condition = iota
+	Unsigned
+	IncompleteSignature
+	InvalidSignature
+	UnknownKey
+	OldSignature
+	MalformedRequest
+	UnknownOperation
+	UnsupportedMedia
+	TooLarge
+	Timeout
+	Throttled  // by a limit of this node
+	OverRate   // of the account
+	Overloaded // the cluster is
+	Unavailable
+	OutcomeUnknown
+	Internal
+)
+
+// GenericTypes begins the Type of errors that are not in a service's model.
+const GenericTypes = "com.amazon.coral.service#"
+
+// Values of the x-holdfast-outcome header, which says whether a request that failed was applied.
+// Without the header, the error itself says so.
+const (
+	notApplied = "not-applied"
+	unknown    = "unknown"
+)
+
+// conditions has the common errors of AWS's APIs.
+var conditions = [...]struct {
+	code, localType  string
+	status           int
+	outcome, message string
+}{
+	AccessDenied:        {"AccessDenied", "AccessDeniedException", 403, "", ""},
+	Unsigned:            {"MissingAuthenticationToken", "MissingAuthenticationTokenException", 403, "", "Request is missing Authentication Token"},
+	IncompleteSignature: {"IncompleteSignature", "IncompleteSignatureException", 400, "", ""},
+	InvalidSignature:    {"SignatureDoesNotMatch", "InvalidSignatureException", 403, "", ""},
+	UnknownKey:          {"InvalidClientTokenId", "UnrecognizedClientException", 403, "", "The security token included in the request is invalid."},
+	OldSignature:        {"InvalidSecurity", "InvalidSecurity", 403, "", "Requests must be signed with SigV4."},
+	MalformedRequest:    {"MalformedQueryString", "SerializationException", 400, "", ""},
+	UnknownOperation:    {"InvalidAction", "UnknownOperationException", 400, "", ""},
+	UnsupportedMedia:    {"UnsupportedMediaType", "UnsupportedMediaTypeException", 415, "", "Content-Encoding is not supported."},
+	TooLarge:            {"RequestEntityTooLarge", "RequestEntityTooLargeException", 413, "", ""},
+	Timeout:             {"RequestTimeout", "RequestTimeout", 408, notApplied, "The server timed out waiting for the request."},
+	Throttled:           {"Throttling", "ThrottlingException", 400, notApplied, ""},
+	OverRate:            {"Throttling", "ThrottlingException", 400, notApplied, "Rate exceeded"},
+	Overloaded:          {"Throttling", "ThrottlingException", 400, notApplied, "Rate exceeded"},
+	Unavailable:         {"ServiceUnavailable", "ServiceUnavailableException", 503, notApplied, "No leader is available, so the request was not applied. Try again."},
+	OutcomeUnknown:      {"ServiceUnavailable", "ServiceUnavailableException", 503, unknown, "The outcome of the request is unknown. It may or may not have been applied."},
+	Internal:            {"InternalError", "InternalFailure", 500, unknown, "The request failed because of an unknown error."},
+}
+
+// With returns the condition as an error. An empty message stands for the service's own.
+func (c Condition) With(message string) error { return conditionError{c, message} }
+
+// Malformed is the error of a request that cannot be read; err's text is for the client.
+func Malformed(err error) error { return MalformedRequest.With(err.Error()) }
+
+type conditionError struct {
+	condition Condition
+	message   string
+}
+
+func (e conditionError) Error() string { return cmp.Or(e.message, conditions[e.condition].code) }
+
+// Is lets the cluster recognize throttling in an error that passes through it.
+func (e conditionError) Is(target error) bool {
+	return e.condition == Throttled && target == cluster.ErrOverloaded
+}
+
+// conditionOf maps the errors of the cluster to conditions. It reports false for an unexpected error.
+func conditionOf(err error) (conditionError, bool) {
+	if e, ok := errors.AsType[conditionError](err); ok {
+		return e, true
 	}
 	switch {
-	case errors.As(err, &answer):
-		if shapeOf(answer.Code).status >= 500 { // a command that has panicked may be half done
-			return answer, outcomeUnknown, false
-		}
-		return answer, outcomeDecided, false
+	case errors.Is(err, cluster.ErrNoLeader) && errors.Is(err, raftfsm.ErrNotInForce):
+		return conditionError{Unavailable, "The request needs a newer state version, so it was not applied. Try again once all nodes are upgraded."}, true
 	case errors.Is(err, cluster.ErrNoLeader):
-		return unavailable(notAppliedText(err)), outcomeNotApplied, false
-	case errors.Is(err, errOverRate):
-		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The account has exceeded its request rate quota. Try again."}, outcomeNotApplied, false
+		return conditionError{condition: Unavailable}, true
 	case errors.Is(err, cluster.ErrOverloaded):
-		return &sqsWireError{Code: sqs.RequestThrottled, Message: "The request was throttled because the cluster is overloaded or low on memory or disk space. Try again."}, outcomeNotApplied, false
+		return conditionError{condition: Overloaded}, true
 	case errors.Is(err, cluster.ErrOutcomeUnknown), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		return unavailable(outcomeUnknownText), outcomeUnknown, false
+		return conditionError{condition: OutcomeUnknown}, true
 	}
-	return &sqsWireError{Code: sqs.InternalFailure, Message: unknownError}, outcomeUnknown, !errors.Is(err, errPanicked)
+	return conditionError{condition: Internal}, false
+}
+
+// errorOf returns the service's error for a condition.
+func (s *Service) errorOf(c Condition) Error {
+	common := &conditions[c]
+	e := cmp.Or(s.Conditions[c], Error{Code: common.code, Type: GenericTypes + common.localType, Status: common.status})
+	e.Message = cmp.Or(e.Message, common.message)
+	return e
+}
+
+// wireError returns what the client is told about err. It logs unexpected errors.
+func (r *Request) wireError(err error) (e Error, outcome string) {
+	if rejection, ok := errors.AsType[ServiceError](err); ok && r.Service.Message != nil {
+		if message, ok := r.Service.Message(r, rejection); ok {
+			err = r.Service.Code(rejection.ErrorCode()).With(message)
+		}
+	}
+	if e, ok := errors.AsType[*Error](err); ok {
+		if e.Status >= 500 && !e.Atomic { // a command that has panicked may be half done
+			outcome = unknown
+		}
+		return *e, outcome
+	}
+	c, expected := conditionOf(err)
+	e = r.Service.errorOf(c.condition)
+	e.Message = cmp.Or(c.message, e.Message)
+	switch {
+	case !expected:
+		r.Config.Logger.Error("request failed", "action", r.Action.Name, "err", err)
+	case c.condition == OverRate:
+		r.ObserveQuota(r.Caller.Account, "rate")
+	case c.condition == InvalidSignature:
+		e.Message = r.ExplainRegion(e.Message)
+	}
+	return e, conditions[c.condition].outcome
+}
+
+// fail makes the response an error. What was written of a success is dropped.
+func (r *Request) fail(err error) {
+	e, outcome := r.wireError(err)
+	r.trail = trail{code: e.Code, message: e.Message}
+	e.Message = Bounded(e.Message)
+	response, buf := &r.HTTP.Response, r.dropResponse()
+	response.SetStatusCode(e.Status)
+	if r.Service.QueryCompatible && !r.IsQuery() {
+		response.Header.Set("x-amzn-query-error", e.Code+";"+awsquery.Party(e.Status < 500))
+	}
+	if outcome != "" {
+		response.Header.Set("x-holdfast-outcome", outcome)
+	}
+	if r.Service.AppendError == nil {
+		setBody(response, r.AppendQueryError(buf, e, false))
+	} else {
+		setBody(response, r.Service.AppendError(r, buf, e))
+	}
 }
 
 // maxErrorText is the longest text of an error, in bytes. Many repeat what was
 // wrong in the request, however long that is.
 const maxErrorText = 4096
 
-// bounded cuts the middle out of a text that is too long: what is wrong with a
+// Bounded cuts the middle out of a text that is too long: what is wrong with a
 // value is said before or behind it.
-func bounded(text string) string {
+func Bounded(text string) string {
 	const behind = maxErrorText / 4
 	if len(text) <= maxErrorText {
 		return text
@@ -157,44 +198,4 @@ func bounded(text string) string {
 	const ellipsis = "…"
 	head, tail := text[:maxErrorText-behind-len(ellipsis)], text[len(text)-behind:]
 	return strings.ToValidUTF8(head, "") + ellipsis + strings.ToValidUTF8(tail, "")
-}
-
-// unknownError is what clients are told of faults.
-const unknownError = "The request failed because of an unknown error."
-
-// Messages that SQS and SNS share.
-const (
-	noLeaderText       = "No leader is available, so the request was not applied. Try again."
-	outcomeUnknownText = "The outcome of the request is unknown. It may or may not have been applied."
-)
-
-// notAppliedText is the message for an error that matches cluster.ErrNoLeader.
-func notAppliedText(err error) string {
-	if errors.Is(err, raftfsm.ErrNotInForce) {
-		return "The request needs a newer state version, so it was not applied. Try again once all nodes are upgraded."
-	}
-	return noLeaderText
-}
-
-// errPanicked stands for a panic, which the log has already.
-var errPanicked = errors.New("request panicked")
-
-// notServedError tells a client why this node has not begun its request, which another one may serve.
-type notServedError string
-
-func (e notServedError) Error() string { return string(e) }
-
-func unavailable(message string) *sqsWireError {
-	return &sqsWireError{Code: codeServiceUnavailable, Message: message}
-}
-
-// malformed is the answer to a request that cannot be read; err's text is for
-// the client.
-func malformed(err error) *sqsWireError {
-	return &sqsWireError{Code: codeSerialization, Message: err.Error()}
-}
-
-// accessDenied refuses to tell an account about the queues of another.
-func (r *request) accessDenied() *sqs.Error {
-	return sqs.Refuse(codeAccessDenied, sqs.ReasonAccessDenied, r.baseURL())
 }

@@ -1,70 +1,125 @@
-package httpapi
+package awsapi
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/httpapi/awsjson"
 	"holdfast.internal/httpapi/awsquery"
+	"holdfast.internal/httpapi/wire"
 )
 
-// protocol is the one that a request is in and that it is answered in.
-type protocol uint8
-
-const (
-	queryProtocol protocol = iota
-	jsonProtocol
-)
-
-// dialect is what the head of a request says about how to answer it.
-type dialect struct {
-	protocol    protocol
-	queryInJSON bool // a Query request that wants its answer in JSON
+// Format reads the body of a request and writes that of a success. One that Service.Claim
+// returns serves one request, so it may have state.
+type Format interface {
+	// Read parses the request. Size is the memory that this took, in bytes. The error's text is for the client.
+	Read(r *Request) (in wire.Input, size int, err error)
+	// Begin starts a response in buf, and End returns it. A request may begin again after End.
+	Begin(r *Request, buf []byte) wire.Output
+	End(r *Request) []byte
+	ContentType() string
 }
 
-// dialectOf tells the protocols apart as AWS does, but that a form is Query even with a target:
-// a Perl client sends both.
-func dialectOf(h *fasthttp.RequestHeader) dialect {
-	media := h.PeekCanonical(headerContentType)
-	if isMedia(media, jsonMediaPrefix) || hasTarget(h) && !isMedia(media, formMedia) {
-		return dialect{protocol: jsonProtocol}
+// The built-in formats keep their state in the pooled Request.
+type (
+	// JSON is the JSON 1.0 protocol.
+	JSON      struct{}
+	queryXML  struct{}
+	queryJSON struct{ queryXML } // a Query request that wants its response in JSON
+)
+
+// Read implements Format.
+func (JSON) Read(r *Request) (wire.Input, int, error) {
+	in, err := r.document.Parse(r.HTTP.PostBody())
+	return in, r.document.Size(), err
+}
+
+// Begin implements Format.
+func (JSON) Begin(r *Request, buf []byte) wire.Output {
+	r.json.Begin(buf)
+	return &r.json
+}
+
+// End implements Format.
+func (JSON) End(r *Request) []byte {
+	buf := r.json.End()
+	if !r.Action.Output {
+		return buf[:0]
 	}
-	return dialect{queryInJSON: bytes.EqualFold(h.Peek("Accept"), []byte(awsjson.QueryContentType))}
+	return buf
+}
+
+// ContentType implements Format.
+func (JSON) ContentType() string { return awsjson.ContentType }
+
+// Read reads the parameters of the URL first. It returns those before an error too.
+func (queryXML) Read(r *Request) (wire.Input, int, error) {
+	r.form.Reset()
+	err := r.form.Add(r.HTTP.URI().QueryString())
+	if media := r.HTTP.Request.Header.PeekCanonical(headerContentType); r.HTTP.IsPost() && (len(media) == 0 || isMedia(media, formMedia)) {
+		err = cmp.Or(err, r.form.Add(r.HTTP.PostBody()))
+	}
+	return r.form.Root(), r.form.Size(), err
+}
+
+func (queryXML) Begin(r *Request, buf []byte) wire.Output {
+	r.xml.Begin(buf, r.Action.Name, r.Service.Namespace, r.Action.Output)
+	return &r.xml
+}
+
+func (queryJSON) Begin(r *Request, buf []byte) wire.Output {
+	r.queryJSON.Begin(buf, r.Action.Name, r.Action.Output)
+	return &r.queryJSON
+}
+
+func (queryXML) End(r *Request) []byte {
+	return r.xml.End(r.Action.Name, string(r.id[:]), r.Action.Output)
+}
+func (queryJSON) End(r *Request) []byte {
+	return r.queryJSON.End(r.Action.Name, string(r.id[:]), r.Action.Output)
+}
+
+func (queryXML) ContentType() string  { return awsquery.ContentType }
+func (queryJSON) ContentType() string { return awsjson.QueryContentType }
+
+// IsQuery reports whether the request is in the Query protocol.
+func (r *Request) IsQuery() bool { return r.Format == queryXML{} || r.Format == queryJSON{} }
+
+// AppendQueryError appends the error document of the Query protocol, with or without a Detail element.
+func (r *Request) AppendQueryError(buf []byte, e Error, detail bool) []byte {
+	if r.Format == (queryJSON{}) {
+		return awsjson.AppendQueryFault(buf, e.Code, e.Message, awsquery.Party(e.Status < 500), string(r.id[:]))
+	}
+	return awsquery.AppendFault(buf, r.Service.Namespace, awsquery.Fault{
+		Code: e.Code, Message: e.Message, Sender: e.Status < 500, RequestID: string(r.id[:]), Detail: detail,
+	})
+}
+
+// formatOf tells the protocols apart as AWS does, but that a form is Query even with a target:
+// a Perl client sends both.
+func formatOf(h *fasthttp.RequestHeader) Format {
+	switch media := h.PeekCanonical(headerContentType); {
+	case isMedia(media, jsonMediaPrefix), hasTarget(h) && !isMedia(media, formMedia):
+		return JSON{}
+	case bytes.EqualFold(h.Peek("Accept"), []byte(awsjson.QueryContentType)):
+		return queryJSON{}
+	}
+	return queryXML{}
+}
+
+// isJSONAsForm reports whether a form with a target is JSON after all: curl -d calls JSON a form.
+func isJSONAsForm(r *fasthttp.Request) bool {
+	if !hasTarget(&r.Header) {
+		return false
+	}
+	body := bytes.TrimSpace(r.Body())
+	return len(body) > 0 && body[0] == '{' || len(body) == 0 && len(r.URI().QueryString()) == 0
 }
 
 func hasTarget(h *fasthttp.RequestHeader) bool {
 	return h.IsPost() && len(h.PeekCanonical(headerTarget)) > 0
-}
-
-// dialectOfWhole is dialectOf for a request with its body: curl -d calls JSON a form.
-func dialectOfWhole(r *fasthttp.Request) dialect {
-	d := dialectOf(&r.Header)
-	if d.protocol == queryProtocol && hasTarget(&r.Header) {
-		body := bytes.TrimSpace(r.Body())
-		if len(body) > 0 && body[0] == '{' || len(body) == 0 && len(r.URI().QueryString()) == 0 {
-			return dialect{protocol: jsonProtocol}
-		}
-	}
-	return d
-}
-
-func (d dialect) contentType() string {
-	switch {
-	case d.protocol == jsonProtocol:
-		return awsjson.ContentType
-	case d.queryInJSON:
-		return awsjson.QueryContentType
-	}
-	return awsquery.ContentType
-}
-
-// appendFault appends the error document of a Query request.
-func (d dialect) appendFault(buf []byte, namespace string, f awsquery.Fault) []byte {
-	if d.queryInJSON {
-		return awsjson.AppendQueryFault(buf, f.Code, f.Message, awsquery.Party(f.Sender), f.RequestID)
-	}
-	return awsquery.AppendFault(buf, namespace, f)
 }
 
 // isMedia reports whether a Content-Type begins with that media type, in any

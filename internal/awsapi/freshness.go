@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ var errUndecided = errors.New("action was not authorized")
 // carryOut decides from this node's state, which may be behind. What it allows is guarded by its
 // premises, and what it refuses is decided again when the state is newer than the request.
 // Unreadable is what was wrong with reading the request.
-func (r *request) carryOut(unreadable error) error {
+func (r *Request) carryOut(unreadable error) error {
 	for n := range maxAttempts {
 		refused, err := r.attempt(unreadable)
 		if refused && n == 0 {
@@ -32,7 +32,7 @@ func (r *request) carryOut(unreadable error) error {
 		if errors.Is(err, errOverRate) || errors.Is(err, errDeniedRate) {
 			return err // at no cost to the leader; the client tries again
 		}
-		if n == 0 && !refused && r.enforced() && !r.decision.sent {
+		if n == 0 && !refused && r.Enforced() && !r.decision.sent {
 			_, outdated := r.send(raftfsm.Probe()) // an answer of this node alone needs the leader's word too
 			err = cmp.Or(outdated, err)
 		}
@@ -44,13 +44,13 @@ func (r *request) carryOut(unreadable error) error {
 		if err := r.server.broker.Sync(r.server.context); err != nil {
 			return err
 		}
-		r.settings = r.server.broker.Settings()
+		r.Settings = r.server.broker.Settings()
 	}
 	return cluster.ErrOverloaded
 }
 
 // attempt runs the request once. Refused says that the error is of authentication or of a policy.
-func (r *request) attempt(unreadable error) (refused bool, err error) {
+func (r *Request) attempt(unreadable error) (refused bool, err error) {
 	if err := r.authenticate(); err != nil { // AWS looks at the signature first
 		return true, err
 	}
@@ -77,49 +77,77 @@ func (r *request) attempt(unreadable error) (refused bool, err error) {
 }
 
 // startOver drops what an attempt has made of the response.
-func (r *request) startOver() {
-	response := &r.http.Response
+func (r *Request) startOver() {
+	response := &r.HTTP.Response
 	response.SwapBody(r.dropResponse())
 	response.Header.Del(headerSignedHost)
 	r.index = 0
 }
 
 // checkAuthorized keeps a command from the broker unless what it names was decided about.
-func (r *request) checkAuthorized(c raftfsm.Command) error {
-	if !r.enforced() || r.decision.byToken {
-		return nil
-	}
-	key := raftfsm.ResourceOf(c)
-	decided := func(p raftfsm.ResourcePremise) bool { return p.Key == key }
-	if !r.decision.allowed || r.decision.denied || key.Name != "" && !slices.ContainsFunc(r.guard.Premises.Resources, decided) {
+func (r *Request) checkAuthorized(c raftfsm.Command) error {
+	if r.Enforced() && !r.isAuthorized(raftfsm.ResourceOf(c)) {
 		return fmt.Errorf("%w: %s", errUndecided, raftfsm.CommandName(c))
 	}
 	return nil
 }
 
+func (r *Request) isAuthorized(key raftfsm.ResourceKey) bool {
+	d, decided := &r.decision, func(p raftfsm.ResourcePremise) bool { return p.Key == key }
+	return d.byToken || d.allowed && !d.denied && (key.Name == "" || slices.ContainsFunc(r.guard.Premises.Resources, decided))
+}
+
 // send gives the broker a command under the premises of the request. The error may be a refusal.
-func (r *request) send(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
+func (r *Request) send(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
 	r.guard.Command, r.decision.sent = c, true
 	done, err := r.server.broker.Do(r.server.context, &r.guard, bodies...)
 	r.guard.Command = nil
 	return done, cmp.Or(err, done.Err)
 }
 
-// poll is do for a receive. Its wait goes on over all attempts.
-func (r *request) poll(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delivery, error) {
-	p := line.Poll{Command: c, Premises: r.guard.Premises, Wait: wait, Waited: r.waited, Alive: r.alive(), Memory: r}
-	if connected := p.Alive; r.decision.timed { // no premise tells that a permission has run out
-		p.Alive = func() bool { return connected() && r.authorizeQueue(r.decision.action, c.Queue) == nil }
+// Inspect sends a read that a Rule needs for its decision, and that is therefore not authorized.
+func (r *Request) Inspect(read raftfsm.Command) (raftfsm.Outcome, error) { return r.send(read) }
+
+// Receive is Do for a receive, which may wait. It reserves the memory for the messages and for a
+// response with them, so nothing may have been written to Out.
+func (r *Request) Receive(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delivery, error) {
+	if r.Enforced() && !r.isAuthorized(raftfsm.QueueResource(c.Queue)) {
+		return cluster.Delivery{}, errUndecided
 	}
-	began := r.server.config.Now()
+	if r.large {
+		wait = 0 // or it would hold its lease for as long as it waits
+	}
+	if err := r.awaitEarlierReceives(c.Queue); err != nil {
+		return cluster.Delivery{}, err
+	}
+	delivery, err := r.poll(c, wait)
+	if r.index = delivery.Index; err == nil {
+		r.growResponse(delivery.Messages)
+	}
+	return delivery, err
+}
+
+// poll waits for messages. Its wait goes on over all attempts.
+func (r *Request) poll(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delivery, error) {
+	p := line.Poll{Command: c, Premises: r.guard.Premises, Wait: wait, Waited: r.waited, Alive: r.alive(), Memory: receiveMemory{r}}
+	if connected := p.Alive; r.decision.timed { // no premise tells that a permission has run out
+		p.Alive = func() bool {
+			return connected() && r.AuthorizeResource(r.Action.permission, raftfsm.QueueResource(c.Queue), false) == nil
+		}
+	}
+	began := r.Config.Now()
 	r.decision.sent = true
 	delivery, err := r.server.broker.Poll(r.server.context, p)
 	if err == nil && len(delivery.Messages) == 0 && r.decision.denied {
 		err = raftfsm.ErrOutdated
 	}
 	if err != nil {
-		r.waited += r.server.config.Now().Sub(began)
+		r.waited += r.Config.Now().Sub(began)
 	}
 	r.decision.denied = false // it is the next attempt that refuses
 	return delivery, err
 }
+
+// PolicyTries is how often a policy is changed anew because somebody else has
+// changed it meanwhile.
+const PolicyTries = 8

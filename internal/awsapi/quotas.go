@@ -1,32 +1,22 @@
-package httpapi
+package awsapi
 
 import (
-	"errors"
-	"fmt"
 	"sync"
 	"time"
-
-	"holdfast.internal/cluster"
-	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
 // errOverRate is answered as throttling, which SDKs try again after a pause.
-var errOverRate = fmt.Errorf("account is over its rate: %w", cluster.ErrOverloaded)
+var errOverRate = OverRate.With("")
 
 // checkRate counts a request against the rate of its caller's account, once however often it is
-// decided. Nobody can use up the rate of an account without a key of it, and IAM stays free, so
-// that the key that does can be revoked.
-func (r *request) checkRate() error {
-	if r.counted || r.enforced() && !r.caller.signed {
+// decided. Nobody can use up the rate of an account without a key of it.
+func (r *Request) checkRate() error {
+	if r.counted || r.Service.RateExempt || r.Enforced() && !r.Caller.Signed {
 		return nil
 	}
 	s := r.server
-	account := s.broker.Identities().Account(r.caller.account)
+	account := s.broker.Identities().Account(r.Caller.Account)
 	if account == nil || account.Quotas.Rate == 0 {
-		return nil
-	}
-	if service := r.service(); service != serviceSQS && service != serviceSNS {
 		return nil
 	}
 	if r.counted = s.rates.take(account.ID, account.Quotas.Rate, s.config.Now()); !r.counted {
@@ -65,38 +55,9 @@ func (b *rates) isEmpty(account string, perSecond int, now time.Time) bool {
 	return b.fullAt[account].Sub(now)+time.Second/time.Duration(perSecond) > time.Second+b.burst
 }
 
-// observeQuota tells Config.OverQuota if a quota is why the request fails.
-func (r *request) observeQuota(err error) {
-	observe := r.server.config.OverQuota
-	if observe == nil {
-		return
+// ObserveQuota reports that a quota of an account is why the request fails.
+func (r *Request) ObserveQuota(account, quota string) {
+	if observe := r.Config.OverQuota; observe != nil {
+		observe(account, quota)
 	}
-	if e, ok := errors.AsType[*sqs.Error](err); ok && e.Reason == sqs.ReasonTooManyQueues {
-		observe(r.caller.account, "queues")
-	} else if e, ok := errors.AsType[*sns.Error](err); ok && e.Reason == sns.ReasonTooManyTopics {
-		observe(r.caller.account, "topics")
-	} else if errors.Is(err, errOverRate) {
-		observe(r.caller.account, "rate")
-	} else if account, ok := overStorageQuota(err); ok {
-		observe(account, "storage")
-	}
-}
-
-// overStorageQuota returns the account of the queue or topic that rejected a message because of a storage quota.
-func overStorageQuota(err error) (account string, ok bool) {
-	if e, ok := errors.AsType[*sqs.Error](err); ok && (e.Reason == sqs.ReasonQueueFull || e.Reason == sqs.ReasonAccountFull) {
-		return e.Args[0], true
-	}
-	if e, ok := errors.AsType[*sns.Error](err); ok && e.Code == sns.OverLimit {
-		return e.Args[0], true
-	}
-	return "", false
-}
-
-// hideFullQueue keeps the name of a subscribed queue from a publisher in another account.
-func (r *request) hideFullQueue(err error) error {
-	if e, ok := errors.AsType[*sns.Error](err); ok && e.Reason == sns.ReasonQueueFull && e.Args[0] != r.caller.account {
-		return sns.Refuse(sns.OverLimit, sns.ReasonForeignQueueFull, r.caller.account)
-	}
-	return err
 }

@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"errors"
@@ -9,20 +9,17 @@ import (
 	"holdfast.internal/internal/budget"
 )
 
-// maxBody is the largest body of the request of that head. The control characters of an imported
-// envelope are escaped twice, which fills the usual limit by itself.
-func (s *Server) maxBody(h *fasthttp.RequestHeader) int {
-	if isImport(h) {
-		return s.config.MaxBody + envelopeMargin
-	}
-	return s.config.MaxBody
+// Conn is the connection that a body is read from.
+type Conn interface {
+	// AbortRead makes a blocked read fail.
+	AbortRead()
 }
 
 // bodyReader reads a request body into a buffer that grows as the bytes arrive, so that a client
 // cannot reserve memory by announcing a body.
 type bodyReader struct {
 	server *Server
-	conn   *conn
+	conn   Conn
 	length int // from Content-Length; negative if the body is chunked
 	limit  int
 
@@ -30,14 +27,14 @@ type bodyReader struct {
 	lease *budget.Lease // nil while buf is at most freeBody
 }
 
-// readBody replaces the body stream of a request with its content. The caller must recycle the
+// ReadBody replaces the body stream of a request with its content. The caller must recycle the
 // buffer and release the lease, also after an error. The lease is nil for a body of at most freeBody.
-func (s *Server) readBody(ctx *fasthttp.RequestCtx, c *conn) ([]byte, *budget.Lease, error) {
+func (s *Server) ReadBody(ctx *fasthttp.RequestCtx, c Conn, limit int) ([]byte, *budget.Lease, error) {
 	stream, h := ctx.RequestBodyStream(), &ctx.Request.Header
 	if stream == nil {
 		return nil, nil, nil
 	}
-	b := bodyReader{server: s, conn: c, length: h.ContentLength(), limit: s.maxBody(h)}
+	b := bodyReader{server: s, conn: c, length: h.ContentLength(), limit: limit}
 	err := b.readFrom(stream)
 	if b.lease != nil {
 		b.lease.Unwatch()
@@ -80,11 +77,11 @@ func (b *bodyReader) grow() error {
 	}
 	size := bufferSize(min(max(2*cap(b.buf), freeBody), most))
 	if size > freeBody && !b.charge(size) {
-		return errRequestMemory
+		return ErrRequestMemory
 	}
 	old := b.buf
 	b.buf = append(getBuffer(size), old...)
-	putBuffer(old)
+	PutBuffer(old)
 	return nil
 }
 
@@ -93,26 +90,26 @@ func (b *bodyReader) charge(size int) bool {
 	from := b.server.budgets.forRequest(max(size, b.length))
 	if b.lease == nil {
 		b.lease = from.Lease()
-		b.lease.Watch(b.conn.abortRead)
+		b.lease.Watch(b.conn.AbortRead)
 	} else if b.length < 0 && cap(b.buf) == smallBody {
 		// A chunked body turns out to be large. It must not wait, because it would hold memory
 		// that is reserved for small requests.
 		b.lease.Release()
 		b.lease = from.Lease()
-		b.lease.Watch(b.conn.abortRead)
+		b.lease.Watch(b.conn.AbortRead)
 		return b.lease.TryResize(size)
 	}
 	return b.server.resize(b.lease, size, memoryWait)
 }
 
 // chargeParsed charges for the parsed request, which many short values make far larger than its body.
-func (r *request) chargeParsed(size int) error {
+func (r *Request) chargeParsed(size int) error {
 	if size <= freeBuffer {
 		return nil
 	}
 	r.large, r.parsed = true, r.server.budgets.forRequest(size).Lease()
 	if !r.parsed.TryResize(size) {
-		return errRequestMemory
+		return ErrRequestMemory
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ import (
 const receivedWait = 20 * time.Second
 
 // responseLease returns the lease of the response, and creates it on first use.
-func (r *request) responseLease() *budget.Lease {
+func (r *Request) responseLease() *budget.Lease {
 	if r.response == nil {
 		r.response = r.server.budgets.responses.Lease()
 	}
@@ -25,14 +25,14 @@ func (r *request) responseLease() *budget.Lease {
 
 // carryOutRead is carryOut for an action that changes nothing. If its response does not fit the
 // budget, it drops the response, waits for that much memory and runs the action again.
-func (r *request) carryOutRead() error {
-	if err := r.carryOut(nil); err != nil || r.out == nil {
+func (r *Request) carryOutRead() error {
+	if err := r.carryOut(nil); err != nil || r.Out == nil {
 		return err
 	}
 	buf := r.endResponse()
 	size := cap(buf)
 	if size <= freeBuffer || r.responseLease().TryResize(size) {
-		setBody(&r.http.Response, buf)
+		setBody(&r.HTTP.Response, buf)
 		return nil
 	}
 	r.startOver()
@@ -44,8 +44,8 @@ func (r *request) carryOutRead() error {
 
 // chargeResponse makes the lease match the complete response. The action may have had its effect,
 // so the response is sent even if it does not fit.
-func (r *request) chargeResponse() {
-	size := cap(r.http.Response.Body())
+func (r *Request) chargeResponse() {
+	size := cap(r.HTTP.Response.Body())
 	if size <= freeBuffer {
 		r.response.Release()
 		r.response = nil
@@ -54,8 +54,10 @@ func (r *request) chargeResponse() {
 	}
 }
 
+type receiveMemory struct{ *Request }
+
 // Reserve implements line.Memory. It reserves the contents of a receive, and a response with them.
-func (r *request) Reserve(queue sqs.QueueKey, contents int) error {
+func (r receiveMemory) Reserve(queue sqs.QueueKey, contents int) error {
 	size := 2 * contents
 	if r.responseLease().TryResize(size) {
 		return nil
@@ -69,7 +71,7 @@ func (r *request) Reserve(queue sqs.QueueKey, contents int) error {
 }
 
 // growResponse restarts the empty response of a receive in a buffer that is large enough.
-func (r *request) growResponse(messages []cluster.Message) {
+func (r *Request) growResponse(messages []cluster.Message) {
 	const perMessage = 1 << 10 // bytes beside its content
 	contents := 0
 	for i := range messages {
@@ -87,14 +89,13 @@ func (r *request) growResponse(messages []cluster.Message) {
 		r.server.resize(r.response, contents+size, memoryWait)
 	}
 	r.dropResponse()
-	r.beginResponseIn(getBuffer(size))
-	r.auditResponse()
+	r.beginResponse(getBuffer(size))
 }
 
 // escapeOverhead estimates how much longer a text becomes in a response.
-func (d dialect) escapeOverhead(text []byte) (overhead int) {
+func (r *Request) escapeOverhead(text []byte) (overhead int) {
 	escaped, each := "\"\\\n\r\t", len(`\"`)-1
-	if d.protocol == queryProtocol && !d.queryInJSON {
+	if r.Format == (queryXML{}) {
 		escaped, each = "\"&<>\r", len("&quot;")-1
 	}
 	for i := range len(escaped) {
@@ -105,7 +106,7 @@ func (d dialect) escapeOverhead(text []byte) (overhead int) {
 
 // awaitEarlierReceives holds a receive back while others of its queue are waiting for memory, so
 // that it does not hide messages that it cannot return yet.
-func (r *request) awaitEarlierReceives(queue sqs.QueueKey) error {
+func (r *Request) awaitEarlierReceives(queue sqs.QueueKey) error {
 	s := r.server
 	if !s.receivers.isWaiting(queue) {
 		return nil

@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"net/url"
@@ -12,16 +12,16 @@ const headerSignedHost = "x-holdfast-signed-host"
 
 // aliases are the hosts, and the prefix of the path, that a client may have signed before a proxy
 // changed them. None weakens a signature: each names this service.
-func (r *request) aliases() (hosts []string, prefix string) {
+func (r *Request) aliases() (hosts []string, prefix string) {
 	add := func(scheme, host string) {
 		if isHost(host) {
 			hosts = append(hosts, host, toggleDefaultPort(scheme, host))
 		}
 	}
-	h := &r.http.Request.Header
+	h := &r.HTTP.Request.Header
 	add("http", string(h.Host()))
 	add("https", string(h.Host())) // which may have ended at a proxy
-	if public, err := url.Parse(r.settings.PublicURL); err == nil {
+	if public, err := url.Parse(r.Settings.PublicURL); err == nil {
 		add(public.Scheme, public.Host)
 		prefix = strings.TrimRight(public.EscapedPath(), "/")
 	}

@@ -1,22 +1,22 @@
-package httpapi
+package awsapi
 
 import (
 	"bytes"
 	"net/netip"
 )
 
-// sourceIP is what policies and the audit log take for the source of a request.
-func (r *request) sourceIP() string {
+// SourceIP is what policies and the audit log take for the source of a request.
+func (r *Request) SourceIP() string {
 	if r.call != nil {
 		return r.call.SourceIP
 	}
-	forwardedFor := bytes.Join(r.http.Request.Header.PeekAll("X-Forwarded-For"), []byte(","))
-	return r.server.config.TrustedProxies.Client(r.peer(), string(forwardedFor))
+	forwardedFor := bytes.Join(r.HTTP.Request.Header.PeekAll("X-Forwarded-For"), []byte(","))
+	return r.Config.TrustedProxies.Client(r.peer(), string(forwardedFor))
 }
 
-func (r *request) fromTrustedProxy() bool { return r.server.config.TrustedProxies.Contains(r.peer()) }
+func (r *Request) fromTrustedProxy() bool { return r.Config.TrustedProxies.Contains(r.peer()) }
 
-func (r *request) peer() netip.Addr {
-	address, _ := netip.AddrFromSlice(r.http.RemoteIP())
+func (r *Request) peer() netip.Addr {
+	address, _ := netip.AddrFromSlice(r.HTTP.RemoteIP())
 	return address.Unmap()
 }

@@ -1,4 +1,4 @@
-package httpapi
+package awsapi
 
 import (
 	"hash/maphash"
@@ -18,13 +18,13 @@ const (
 	addressBuckets = 1 << 14
 )
 
-const errDeniedRate throttledError = "Too many requests from this address were denied. Try again."
+var errDeniedRate = Throttled.With("Too many requests from this address were denied. Try again.")
 
 var addressSeed = maphash.MakeSeed()
 
 // addressBucket is the key of the client's address in Server.denials. An IPv6 client has a whole /64.
-func (r *request) addressBucket() string {
-	address, _ := netip.ParseAddr(r.sourceIP())
+func (r *Request) addressBucket() string {
+	address, _ := netip.ParseAddr(r.SourceIP())
 	if address.Is6() {
 		address = netip.PrefixFrom(address, 64).Masked().Addr()
 	}
@@ -32,10 +32,10 @@ func (r *request) addressBucket() string {
 }
 
 // unauthenticated reports whether authentication is enabled and the request has no valid signature.
-func (r *request) unauthenticated() bool { return r.enforced() && !r.caller.signed }
+func (r *Request) unauthenticated() bool { return r.Enforced() && !r.Caller.Signed }
 
 // countDenial counts a denied request without a valid signature against its client's address.
-func (r *request) countDenial() error {
+func (r *Request) countDenial() error {
 	if s := r.server; r.unauthenticated() && !s.denials.take(r.addressBucket(), deniedRate, s.config.Now()) {
 		return errDeniedRate
 	}
@@ -44,7 +44,7 @@ func (r *request) countDenial() error {
 
 // checkDenials throttles an unsigned request, before any policy is evaluated for it, if its
 // client's address has used up its denials.
-func (r *request) checkDenials() error {
+func (r *Request) checkDenials() error {
 	if s := r.server; r.unauthenticated() && s.denials.isEmpty(r.addressBucket(), deniedRate, s.config.Now()) {
 		return errDeniedRate
 	}
@@ -53,7 +53,7 @@ func (r *request) checkDenials() error {
 
 // checkUnsignedRate applies the rate quota of the resource's owner to an unsigned request that a
 // policy allows. Such requests have their own bucket, so that they cannot throttle the owner.
-func (r *request) checkUnsignedRate() error {
+func (r *Request) checkUnsignedRate() error {
 	resources := r.guard.Premises.Resources
 	if r.counted || !r.unauthenticated() || len(resources) == 0 {
 		return nil
@@ -64,7 +64,7 @@ func (r *request) checkUnsignedRate() error {
 		return nil
 	}
 	if r.counted = s.unsignedRates.take(owner.ID, owner.Quotas.Rate, s.config.Now()); !r.counted {
-		r.caller.account = owner.ID // for observeQuota
+		r.Caller.Account = owner.ID // for ObserveQuota
 		return errOverRate
 	}
 	return nil

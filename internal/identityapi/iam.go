@@ -1,91 +1,64 @@
-package httpapi
+package identityapi
 
 import (
-	"cmp"
 	"errors"
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/httpapi/iamapi"
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sns"
 )
 
-// identityAPI is IAM or STS. Both are in the Query protocol only, and have the error document of SNS.
-type identityAPI struct {
-	service, version, namespace string
-	actions                     map[string]*action
-}
-
-var identityAPIs = []*identityAPI{
-	{serviceIAM, iamapi.Version, iamapi.Namespace, iamActions()},
-	{serviceSTS, stsVersion, stsNamespace, stsActions},
-}
-
-func iamActions() map[string]*action {
-	var actions []action
+// IAM returns IAM for the list of services. Its actions ask for their permissions themselves.
+func IAM() *awsapi.Service {
+	var actions []awsapi.Action
 	for _, a := range iamapi.Actions {
-		actions = append(actions, action{name: a.Name, output: a.Output, run: func(r *request) error { return runIAM(r, a) }})
+		run := func(r *request) error { return runIAM(r, a) }
+		actions = append(actions, awsapi.Action{Name: a.Name, Run: run, Rule: awsapi.OnNothing, Output: a.Output})
 	}
-	return table(iamapi.Namespace, actions...)
+	s := newService("iam", iamapi.Version, iamapi.Namespace, actions)
+	s.Code, s.Message = shapeOf, errorMessage
+	s.AuditParameters, s.AuditResults = auditParameters, []string{"Arn", "AccessKeyId", "VersionId"}
+	return s
 }
 
-// identityAPIOf tells by the action, else by the version or by what the request was signed
-// for; nil if it is of neither.
-func (r *request) identityAPIOf(name string) *identityAPI {
-	if sqsActions[name] != nil || snsActions[name] != nil {
-		return nil
-	}
-	var likely *identityAPI
-	version, _ := r.in.Text("Version")
-	for _, api := range identityAPIs {
-		switch {
-		case api.actions[name] != nil:
-			return api
-		case version == api.version, version == "" && isScopedTo(r.credential, api.service):
-			likely = api
-		}
-	}
-	return likely
+func auditParameters(p awsapi.Parameters) {
+	p.Texts("UserName", "NewUserName", "Path", "NewPath", "Status", "PolicyName", "PolicyArn", "PolicyDocument", "VersionId")
+	p.KeyID("AccessKeyId")
 }
 
-const (
-	errCannotSeal      notServedError = "This node lacks the master key needed to encrypt the secret access key. Try another node, or check --master-key-file."
-	errNoIdentitiesYet notServedError = "IAM actions require state version 3. Upgrade every member of the cluster."
+var (
+	errCannotSeal      = awsapi.Unavailable.With("This node lacks the master key needed to encrypt the secret access key. Try another node, or check --master-key-file.")
+	errNoIdentitiesYet = awsapi.Unavailable.With("IAM actions require state version 3. Upgrade every member of the cluster.")
 )
 
 func runIAM(r *request, a iamapi.Action) error {
-	if !r.caller.signed {
-		return r.conclude(policy.Verdict{}, serviceIAM+":"+a.Name, "")
+	if err := awsapi.OnNothing(r, "iam:"+a.Name); err != nil { // a signature is required while access is open, too
+		return err
 	}
-	broker := r.server.broker
-	identities, err := broker.CurrentIdentities(r.server.context)
+	broker := r.State
+	identities, err := broker.CurrentIdentities(r.Context())
 	if err != nil {
 		return err
 	}
-	if broker.Settings().Access != r.settings.Access {
+	if broker.Settings().Access != r.Settings.Access {
 		return raftfsm.ErrOutdated
 	}
 	call := iamapi.Request{
-		In: r.in, Out: r.out, Region: r.settings.Region, Partition: r.settings.Partition, Account: r.caller.account,
+		In: r.In, Out: r.Out, Region: r.Settings.Region, Partition: r.Settings.Partition, Account: r.Caller.Account,
 		Identities: identities, Keyring: broker.Keyring(), Gateway: iamGateway{r},
 	}
-	if r.caller.user != nil {
-		call.Caller = r.caller.user.Name
+	if r.Caller.User != nil {
+		call.Caller = r.Caller.User.Name
 	}
-	return iamAnswer(a.Run(call))
+	return iamError(a.Run(call))
 }
 
-// iamAnswer words the refusals of an action, and passes other errors on.
-func iamAnswer(err error) error {
-	if refusal, ok := errors.AsType[*iam.Error](err); ok {
-		return &snsWireError{Code: sns.Code(refusal.Code), Message: words.IAM(refusal)}
-	}
-	if refusal, ok := errors.AsType[*iamapi.Error](err); ok {
-		return &snsWireError{Code: sns.Code(refusal.Code), Message: refusal.Message}
-	}
+// iamError gives the errors of an action the wording of IAM.
+func iamError(err error) error {
 	if _, ok := errors.AsType[*keyring.MissingError](err); ok {
 		return errCannotSeal // readiness has the details
 	}
@@ -95,26 +68,30 @@ func iamAnswer(err error) error {
 	return err
 }
 
-// faultForm is the HTTP status and the XML namespace of an error in the document of SNS.
-func (r *request) faultForm(code sns.Code) (status int, namespace string) {
-	if r.identityAPI == nil {
-		return snsStatus(code), snsNamespace
+func shapeOf(code string) awsapi.Error {
+	return awsapi.Error{Code: code, Status: iamapi.Status(iam.Code(code)), Atomic: true}
+}
+
+func errorMessage(_ *request, err awsapi.ServiceError) (string, bool) {
+	if e, ok := errors.AsType[*iam.Error](err); ok {
+		return words.IAM(e), true
 	}
-	return cmp.Or(snsStatuses[code], iamapi.Status(iam.Code(code))), r.identityAPI.namespace
+	if e, ok := errors.AsType[*iamapi.Error](err); ok {
+		return e.Message, true
+	}
+	return "", false
 }
 
 // iamGateway is the iamapi.Gateway of a request.
 type iamGateway struct{ r *request }
 
 func (g iamGateway) Authorize(p iamapi.Permission) error {
-	if !g.r.enforced() {
+	if !g.r.Enforced() {
 		return nil
 	}
-	q := g.r.query(p.Action, &policy.Resource{ARN: p.Resource, Account: g.r.caller.account, Tags: policy.Tags(p.ResourceTags)})
-	q.Facts = p.Facts(q.Facts)
-	return g.r.conclude(policy.Decide(q), p.Action, p.Resource)
+	return g.r.Authorize(p.Action, &policy.Resource{ARN: p.Resource, Account: g.r.Caller.Account, Tags: policy.Tags(p.ResourceTags)}, p.Facts)
 }
 
 func (g iamGateway) Update(u iam.Update) (iam.Updated, error) {
-	return do[iam.Updated](g.r, u)
+	return awsapi.Do[iam.Updated](g.r, u)
 }

@@ -1,26 +1,23 @@
-package httpapi
+package identityapi
 
-import "holdfast.internal/policy"
+import "holdfast.internal/internal/awsapi"
 
-const stsVersion = "2011-06-15"
-
-// stsActions are the actions of STS that clients ask of any endpoint.
-var stsActions = table(stsNamespace,
-	action{name: "GetCallerIdentity", run: getCallerIdentity, output: true},
-)
+// STS returns the actions of STS that clients ask of any endpoint, for the list of services.
+func STS() *awsapi.Service {
+	return newService("sts", "2011-06-15", "https://sts.amazonaws.com/doc/2011-06-15/", []awsapi.Action{
+		{Name: "GetCallerIdentity", Run: getCallerIdentity, Rule: awsapi.OnNothing, Output: true},
+	})
+}
 
 // getCallerIdentity tells clients who they are. It needs no permission, and no policy can deny
 // it (STS API reference).
 func getCallerIdentity(r *request) error {
-	if r.enforced() && !r.caller.signed {
-		return r.conclude(policy.Verdict{}, serviceSTS+":"+r.name, "")
+	id := r.Caller.Account
+	if r.Caller.User != nil {
+		id = r.Caller.User.ID
 	}
-	id := r.caller.account
-	if r.caller.user != nil {
-		id = r.caller.user.ID
-	}
-	r.out.Text("Arn", r.caller.arn(r.settings.Partition))
-	r.out.Text("UserId", id)
-	r.out.Text("Account", r.caller.account)
+	r.Out.Text("Arn", r.Caller.ARN(r.Settings.Partition))
+	r.Out.Text("UserId", id)
+	r.Out.Text("Account", r.Caller.Account)
 	return nil
 }

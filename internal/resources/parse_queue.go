@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
-	"holdfast.internal/httpapi"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/sqsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 )
@@ -97,7 +97,7 @@ func canonicalQueueDocument(name sqs.AttributeName, text string) (string, error)
 		return canonicalQueuePolicy(text)
 	}
 	target, _ := arns.Parse(awsclient.DeadLetterTarget(text)) // the check below reports what is malformed
-	value, invalid := httpapi.CanonicalRedriveAttribute(name, text, target.Account)
+	value, invalid := sqsapi.CanonicalRedriveAttribute(name, text, target.Account)
 	return value, asError(invalid)
 }
 

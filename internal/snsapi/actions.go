@@ -1,82 +1,87 @@
-package httpapi
+// Package snsapi is the AWS API of SNS, in the Query protocol. People who open a link in a message
+// get a page in place of XML (pages.go).
+package snsapi
 
-// The versions of the two APIs of the Query protocol.
-const (
-	snsVersion = "2010-03-31"
-	sqsVersion = "2012-11-05"
+import (
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/sqsapi"
+	"holdfast.internal/sns"
 )
 
-// snsActions are all actions of SNS.
-var snsActions = table(snsNamespace,
-	action{name: "AddPermission", run: addTopicPermission},
-	action{name: "CheckIfPhoneNumberIsOptedOut", run: checkIfPhoneNumberIsOptedOut, output: true},
-	action{name: "ConfirmSubscription", run: confirmSubscription, output: true, open: true},
-	action{name: "CreatePlatformApplication", run: refusePush, output: true},
-	action{name: "CreatePlatformEndpoint", run: refusePush, output: true},
-	action{name: "CreateSMSSandboxPhoneNumber", run: refuseSandbox, output: true},
-	action{name: "CreateTopic", run: createTopic, output: true},
-	action{name: "DeleteEndpoint", run: refusePush},
-	action{name: "DeletePlatformApplication", run: refusePush},
-	action{name: "DeleteSMSSandboxPhoneNumber", run: refuseSandbox, output: true},
-	action{name: "DeleteTopic", run: deleteTopic},
-	action{name: "GetDataProtectionPolicy", run: getDataProtectionPolicy, output: true},
-	action{name: "GetEndpointAttributes", run: refusePush, output: true},
-	action{name: "GetPlatformApplicationAttributes", run: refusePush, output: true},
-	action{name: "GetSMSAttributes", run: getSMSAttributes, output: true},
-	action{name: "GetSMSSandboxAccountStatus", run: getSMSSandboxAccountStatus, output: true},
-	action{name: "GetSubscriptionAttributes", run: getSubscriptionAttributes, output: true},
-	action{name: "GetTopicAttributes", run: getTopicAttributes, output: true},
-	action{name: "ListEndpointsByPlatformApplication", run: refusePush, output: true},
-	action{name: "ListOriginationNumbers", run: listNothing("PhoneNumbers"), output: true},
-	action{name: "ListPhoneNumbersOptedOut", run: listNothing("phoneNumbers"), output: true}, // AWS spells it so
-	action{name: "ListPlatformApplications", run: listNothing("PlatformApplications"), output: true},
-	action{name: "ListSMSSandboxPhoneNumbers", run: listNothing("PhoneNumbers"), output: true},
-	action{name: "ListSubscriptions", run: listSubscriptions, output: true},
-	action{name: "ListSubscriptionsByTopic", run: listSubscriptionsByTopic, output: true},
-	action{name: "ListTagsForResource", run: listTagsForResource, output: true},
-	action{name: "ListTopics", run: listTopics, output: true},
-	action{name: "OptInPhoneNumber", run: optInPhoneNumber, output: true},
-	action{name: "Publish", run: publish, output: true},
-	action{name: "PublishBatch", run: publishBatch, output: true},
-	action{name: "PutDataProtectionPolicy", run: putDataProtectionPolicy},
-	action{name: "RemovePermission", run: removeTopicPermission},
-	action{name: "SetEndpointAttributes", run: refusePush},
-	action{name: "SetPlatformApplicationAttributes", run: refusePush},
-	action{name: "SetSMSAttributes", run: setSMSAttributes, output: true},
-	action{name: "SetSubscriptionAttributes", run: setSubscriptionAttributes},
-	action{name: "SetTopicAttributes", run: setTopicAttributes},
-	action{name: "Subscribe", run: subscribe, output: true},
-	action{name: "TagResource", run: tagResource, output: true},
-	action{name: "Unsubscribe", run: unsubscribe, open: true},
-	action{name: "UntagResource", run: untagResource, output: true},
-	action{name: "VerifySMSSandboxPhoneNumber", run: refuseSandbox, output: true},
-)
+type request = awsapi.Request
 
-// isSNS tells the requests of SNS from those of SQS: by their version, else by the
-// action, and for an action that both or neither of them has by what the request
-// was signed for. The links in SNS messages have no version.
-func (r *request) isSNS(name string) bool {
-	switch version, _ := r.in.Text("Version"); version {
-	case snsVersion:
-		return true
-	case sqsVersion:
-		return false
+// Service returns SNS for the list of services.
+func Service() *awsapi.Service {
+	return &awsapi.Service{
+		Name: "sns", Actions: actions,
+		Version: "2010-03-31", Namespace: "http://sns.amazonaws.com/doc/2010-03-31/", MatchQuery: matchQuery, QueryAction: queryAction,
+		ClaimsUnparsed: true, ConditionKey: conditionKey,
+		Code: func(code string) awsapi.Error { return shapeOf(sns.Code(code)) }, Message: errorMessage, Deny: deny, AppendError: appendError,
+		AuditParameters: auditParameters, AuditResources: auditResources, AuditResults: []string{"TopicArn", "SubscriptionArn"},
 	}
-	if one, other := snsActions[name] != nil, sqsActions[name] != nil; one != other {
-		return one
-	}
-	return r.path.Name == "" && isScopedTo(r.credential, serviceSNS)
 }
 
-// findAction finds an action of SNS, IAM or STS.
-func (r *request) findAction(name string, actions map[string]*action, version string) error {
-	if name == "" {
-		return &snsWireError{Code: snsMissingAction, Message: "The request must contain the parameter Action."}
+// actions are all actions of SNS.
+var actions = awsapi.Actions("sns", []awsapi.Action{
+	{Name: "AddPermission", Run: addTopicPermission, Rule: onTopic},
+	{Name: "CheckIfPhoneNumberIsOptedOut", Run: checkIfPhoneNumberIsOptedOut, Rule: awsapi.OnAccount, Output: true},
+	{Name: "ConfirmSubscription", Run: orPage(confirmSubscription), Rule: unlessLink(onConfirmation), Output: true, Open: true},
+	{Name: "CreatePlatformApplication", Run: refusePush, Rule: awsapi.OnAccount, Output: true},
+	{Name: "CreatePlatformEndpoint", Run: refusePush, Rule: awsapi.OnAccount, Output: true},
+	{Name: "CreateSMSSandboxPhoneNumber", Run: refuseSandbox, Rule: awsapi.OnAccount, Output: true},
+	{Name: "CreateTopic", Run: createTopic, Rule: onNewTopic, Output: true},
+	{Name: "DeleteEndpoint", Run: refusePush, Rule: awsapi.OnAccount},
+	{Name: "DeletePlatformApplication", Run: refusePush, Rule: awsapi.OnAccount},
+	{Name: "DeleteSMSSandboxPhoneNumber", Run: refuseSandbox, Rule: awsapi.OnAccount, Output: true},
+	{Name: "DeleteTopic", Run: deleteTopic, Rule: onTopic},
+	{Name: "GetDataProtectionPolicy", Run: getDataProtectionPolicy, Rule: onResource, Output: true},
+	{Name: "GetEndpointAttributes", Run: refusePush, Rule: awsapi.OnAccount, Output: true},
+	{Name: "GetPlatformApplicationAttributes", Run: refusePush, Rule: awsapi.OnAccount, Output: true},
+	{Name: "GetSMSAttributes", Run: getSMSAttributes, Rule: awsapi.OnAccount, Output: true},
+	{Name: "GetSMSSandboxAccountStatus", Run: getSMSSandboxAccountStatus, Rule: awsapi.OnAccount, Output: true},
+	{Name: "GetSubscriptionAttributes", Run: getSubscriptionAttributes, Rule: onSubscription, Output: true},
+	{Name: "GetTopicAttributes", Run: getTopicAttributes, Rule: onTopic, Output: true},
+	{Name: "ListEndpointsByPlatformApplication", Run: refusePush, Rule: awsapi.OnAccount, Output: true},
+	{Name: "ListOriginationNumbers", Run: listNothing("PhoneNumbers"), Rule: awsapi.OnAccount, Output: true},
+	{Name: "ListPhoneNumbersOptedOut", Run: listNothing("phoneNumbers"), Rule: awsapi.OnAccount, Output: true}, // AWS spells it so
+	{Name: "ListPlatformApplications", Run: listNothing("PlatformApplications"), Rule: awsapi.OnAccount, Output: true},
+	{Name: "ListSMSSandboxPhoneNumbers", Run: listNothing("PhoneNumbers"), Rule: awsapi.OnAccount, Output: true},
+	{Name: "ListSubscriptions", Run: listSubscriptions, Rule: awsapi.OnAccount, Output: true},
+	{Name: "ListSubscriptionsByTopic", Run: listSubscriptionsByTopic, Rule: onTopic, Output: true},
+	{Name: "ListTagsForResource", Run: listTagsForResource, Rule: onResource, Output: true},
+	{Name: "ListTopics", Run: listTopics, Rule: awsapi.OnAccount, Output: true},
+	{Name: "OptInPhoneNumber", Run: optInPhoneNumber, Rule: awsapi.OnAccount, Output: true},
+	{Name: "Publish", Run: publish, Rule: onTarget, Output: true, Data: true},
+	{Name: "PublishBatch", Run: publishBatch, Rule: onTopic, Output: true, Data: true},
+	{Name: "PutDataProtectionPolicy", Run: putDataProtectionPolicy, Rule: onResource},
+	{Name: "RemovePermission", Run: removeTopicPermission, Rule: onTopic},
+	{Name: "SetEndpointAttributes", Run: refusePush, Rule: awsapi.OnAccount},
+	{Name: "SetPlatformApplicationAttributes", Run: refusePush, Rule: awsapi.OnAccount},
+	{Name: "SetSMSAttributes", Run: setSMSAttributes, Rule: awsapi.OnAccount, Output: true},
+	{Name: "SetSubscriptionAttributes", Run: setSubscriptionAttributes, Rule: onSubscription},
+	{Name: "SetTopicAttributes", Run: setTopicAttributes, Rule: onTopic},
+	{Name: "Subscribe", Run: subscribe, Rule: onTopic, Output: true},
+	{Name: "TagResource", Run: tagResource, Rule: onTopicTags, Output: true},
+	{Name: "Unsubscribe", Run: orPage(unsubscribe), Rule: unlessLink(onSubscription), Open: true},
+	{Name: "UntagResource", Run: untagResource, Rule: onTopicTagKeys, Output: true},
+	{Name: "VerifySMSSandboxPhoneNumber", Run: refuseSandbox, Rule: awsapi.OnAccount, Output: true},
+})
+
+// matchQuery recognizes the links in mails, which name neither action nor version. At a queue's
+// URL, the credential scope does not count.
+func matchQuery(r *request, m awsapi.Match) awsapi.Match {
+	if m&awsapi.ByScope != 0 && sqsapi.AtQueueURL(r) {
+		m &^= awsapi.ByScope
 	}
-	a := actions[name]
-	if a == nil {
-		return &snsWireError{Code: snsInvalidAction, Message: "Could not find operation " + name + " for version " + version}
+	if linkOf(r) != nil {
+		m |= awsapi.ByAction
 	}
-	r.name, r.action = a.name, a
-	return nil
+	return m
+}
+
+func queryAction(r *request) (*awsapi.Action, error) {
+	if link := linkOf(r); link != nil {
+		return actions[link.action], nil
+	}
+	return awsapi.QueryAction(r)
 }

@@ -1,4 +1,4 @@
-package httpapi
+package snsapi
 
 import (
 	"bytes"
@@ -8,10 +8,12 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/sqsapi"
 	"holdfast.internal/sns"
 )
 
-//go:embed sns_page.html
+//go:embed page.html
 var pageSource string
 
 var pageTemplate = template.Must(template.New("page").Parse(pageSource))
@@ -52,26 +54,16 @@ var links = []link{
 	},
 }
 
-// mailLink returns the link in a mail that a request without an Action came by, or
-// nil. The public URL may have a path of its own in front.
-func (r *request) mailLink() *link {
-	for i := range links {
-		if r.path.Account == "" && strings.HasSuffix(string(r.http.Path()), links[i].mailPath) {
-			return &links[i]
-		}
+// linkOf returns the link that a person has opened, or nil: a SubscribeURL or UnsubscribeURL in a browser,
+// or the link in a mail, which has no Action. The public URL may have a path of its own in front.
+func linkOf(r *request) *link {
+	if r.In == nil {
+		return nil
 	}
-	return nil
-}
-
-// browserAccept is how the Accept header of a browser's navigation begins (Fetch
-// standard). Java's HTTP client asks for text/html, too, and expects XML.
-var browserAccept = []byte("text/html,application/xhtml+xml")
-
-// browsedLink returns the link whose SubscribeURL or UnsubscribeURL was opened in a
-// browser, or nil.
-func (r *request) browsedLink(action string) *link {
+	action, inEnvelope := r.In.Bytes("Action")
 	for i := range links {
-		if links[i].action == action && r.http.IsGet() && bytes.HasPrefix(r.http.Request.Header.Peek("Accept"), browserAccept) {
+		if inEnvelope && string(action) == links[i].action && r.HTTP.IsGet() && awsapi.AcceptsHTML(&r.HTTP.Request.Header) ||
+			!inEnvelope && strings.HasSuffix(string(r.HTTP.Path()), links[i].mailPath) && !sqsapi.AtQueueURL(r) {
 			return &links[i]
 		}
 	}
@@ -80,36 +72,42 @@ func (r *request) browsedLink(action string) *link {
 
 // linkActs reports whether the action is taken. A link in a mail acts only by the POST of its
 // button, since scanners open every link; one in an envelope acts at once, as at AWS.
-func (r *request) linkActs() bool {
-	_, inEnvelope := r.in.Text("Action")
-	return inEnvelope || r.http.IsPost()
+func linkActs(r *request) bool {
+	_, inEnvelope := r.In.Text("Action")
+	return inEnvelope || r.HTTP.IsPost()
 }
 
-// serveLink answers with a page.
-func (r *request) serveLink() error {
-	arn, err := r.arnParameter(r.link.parameter)
-	if err != nil {
-		return err
-	}
-	shown := r.link.ask
-	if r.linkActs() {
-		if err := r.action.run(r); err != nil {
+// orPage makes an action respond to a link with a page.
+func orPage(run func(*request) error) func(*request) error {
+	return func(r *request) error {
+		link := linkOf(r)
+		if link == nil {
+			return run(r)
+		}
+		arn, err := arnParameter(r, link.parameter)
+		if err != nil {
 			return err
 		}
-		shown = r.link.done
+		shown := link.done
+		if !linkActs(r) {
+			shown = link.ask
+			r.OmitFromAudit()
+		} else if err := run(r); err != nil {
+			return err
+		}
+		shown.Topic = strings.Split(arn, ":")[arnElements-1]
+		r.ReplaceResponse(appendPage(r, nil, shown))
+		return nil
 	}
-	shown.Topic = strings.Split(arn, ":")[arnElements-1]
-	r.showPage(fasthttp.StatusOK, shown)
-	return nil
 }
 
 // refusalPage tells a person what to do about a refusal.
-func refusalPage(answer *snsWireError) webPage {
-	p := webPage{Detail: bounded(answer.Message)}
+func refusalPage(e awsapi.Error) webPage {
+	p := webPage{Detail: e.Message}
 	switch {
-	case answer.Code == sns.AuthorizationError:
+	case e.Code == string(sns.AuthorizationError):
 		p.Title, p.Text = "Nothing was changed", "This subscription cannot be changed through a link. Contact the owner of the topic."
-	case answer.Code == sns.Throttling, snsStatus(answer.Code) >= fasthttp.StatusInternalServerError:
+	case e.Code == string(sns.Throttling), e.Status >= fasthttp.StatusInternalServerError:
 		p.Title, p.Text = "Please try again", "The service is temporarily unavailable. Reload this page in a moment."
 	default:
 		p.Title, p.Text = "This link does not work", "The link is incomplete or has expired. The owner of the topic can send you a new one."
@@ -117,18 +115,17 @@ func refusalPage(answer *snsWireError) webPage {
 	return p
 }
 
-// showPage makes a page the response. Its URL may hold a token, which neither a
+// appendPage appends a page and sets its headers. Its URL may hold a token, which neither a
 // cache nor another site gets to see.
-func (r *request) showPage(status int, p webPage) {
-	body := bytes.NewBuffer(r.dropResponse())
+func appendPage(r *request, buf []byte, p webPage) []byte {
+	body := bytes.NewBuffer(buf)
 	if err := pageTemplate.Execute(body, p); err != nil {
-		panic("httpapi: render page: " + err.Error()) // strings into a buffer
+		panic("snsapi: render page: " + err.Error()) // strings into a buffer
 	}
-	response := &r.http.Response
-	setBody(response, body.Bytes())
-	response.SetStatusCode(status)
+	response := &r.HTTP.Response
 	response.Header.SetContentType("text/html; charset=utf-8")
 	response.Header.Set("Cache-Control", "no-store")
 	response.Header.Set("Referrer-Policy", "no-referrer")
 	response.Header.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'")
+	return body.Bytes()
 }

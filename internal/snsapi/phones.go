@@ -1,9 +1,10 @@
-package httpapi
+package snsapi
 
 import (
 	"slices"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sns"
 )
 
@@ -14,12 +15,12 @@ var (
 
 // refusePush answers the actions of mobile push, which Holdfast does not have.
 func refusePush(r *request) error {
-	return sns.Refuse(snsInvalidAction, sns.ReasonPushUnsupported, r.name)
+	return sns.Refuse(snsInvalidAction, sns.ReasonPushUnsupported, r.Action.Name)
 }
 
 // refuseSandbox answers the actions that would change an SMS sandbox.
 func refuseSandbox(r *request) error {
-	return sns.Refuse(snsInvalidAction, sns.ReasonSMSUnsupported, r.name)
+	return sns.Refuse(snsInvalidAction, sns.ReasonSMSUnsupported, r.Action.Name)
 }
 
 // listNothing answers a list of what Holdfast never has any of: inventories ask
@@ -27,21 +28,21 @@ func refuseSandbox(r *request) error {
 func listNothing(name string) func(r *request) error {
 	list := wire.List{Query: name, Member: "member"}
 	return func(r *request) error {
-		r.out.OpenList(list)
-		r.out.CloseList(list)
+		r.Out.OpenList(list)
+		r.Out.CloseList(list)
 		return nil
 	}
 }
 
 func getSMSSandboxAccountStatus(r *request) error {
-	r.out.Bool("IsInSandbox", true)
+	r.Out.Bool("IsInSandbox", true)
 	return nil
 }
 
 func setSMSAttributes(r *request) error {
-	pairs, _ := r.in.TextMap(givenSMSAttributes)
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	pairs, _ := r.In.TextMap(givenSMSAttributes)
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
 	attributes := asAttributes(pairs)
 	for _, a := range attributes {
@@ -50,18 +51,18 @@ func setSMSAttributes(r *request) error {
 		}
 	}
 	sns.SortAttributes(attributes)
-	_, err := do[any](r, sns.SetSMSAttributes{Account: r.caller.account, Attributes: attributes})
+	_, err := awsapi.Do[any](r, sns.SetSMSAttributes{Account: r.Caller.Account, Attributes: attributes})
 	return err
 }
 
 // getSMSAttributes answers what was set, and the one default that AWS shows (AWS
 // recording test_get_sms_attributes_from_unmodified_region).
 func getSMSAttributes(r *request) error {
-	asked, _ := r.in.Texts(askedSMSAttributes)
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	asked, _ := r.In.Texts(askedSMSAttributes)
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
-	found, err := do[sns.GetSMSAttributesResult](r, sns.GetSMSAttributes{Account: r.caller.account})
+	found, err := awsapi.Do[sns.GetSMSAttributesResult](r, sns.GetSMSAttributes{Account: r.Caller.Account})
 	if err != nil {
 		return err
 	}
@@ -70,34 +71,34 @@ func getSMSAttributes(r *request) error {
 	for _, a := range found.Attributes {
 		shown[string(a.Name)] = a.Value
 	}
-	r.out.OpenMap(givenSMSAttributes)
+	r.Out.OpenMap(givenSMSAttributes)
 	for _, name := range []string{
 		"DefaultSMSType", "DefaultSenderID", "DeliveryStatusIAMRole", "DeliveryStatusSuccessSamplingRate", limit, "UsageReportS3Bucket",
 	} {
 		if value, ok := shown[name]; ok && (len(asked) == 0 || slices.Contains(asked, name)) {
-			r.out.Pair(givenSMSAttributes, name, value)
+			r.Out.Pair(givenSMSAttributes, name, value)
 		}
 	}
-	r.out.CloseMap(givenSMSAttributes)
+	r.Out.CloseMap(givenSMSAttributes)
 	return nil
 }
 
 // checkIfPhoneNumberIsOptedOut: nobody is, for no message is sent.
 func checkIfPhoneNumberIsOptedOut(r *request) error {
-	if err := r.phoneParameter(); err != nil {
+	if err := phoneParameter(r); err != nil {
 		return err
 	}
-	r.out.Bool("isOptedOut", false)
+	r.Out.Bool("isOptedOut", false)
 	return nil
 }
 
-func optInPhoneNumber(r *request) error { return r.phoneParameter() }
+func optInPhoneNumber(r *request) error { return phoneParameter(r) }
 
 // phoneParameter checks the phone number of a request.
-func (r *request) phoneParameter() error {
-	text, _ := r.in.Text("phoneNumber")
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+func phoneParameter(r *request) error {
+	text, _ := r.In.Text("phoneNumber")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
 	if _, ok := sns.PhoneNumber(text); !ok {
 		return sns.Invalid(sns.ReasonBadPhoneNumber)

@@ -1,4 +1,4 @@
-package httpapi
+package snsapi
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"holdfast.internal/httpapi/draft"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sns"
 )
 
@@ -19,11 +20,11 @@ var (
 )
 
 func publishBatch(r *request) error {
-	topic, err := r.topicParameter("TopicArn")
+	topic, err := topicParameter(r, "TopicArn")
 	if err != nil {
 		return err
 	}
-	entries, _ := r.in.Structs(publishEntries)
+	entries, _ := r.In.Structs(publishEntries)
 	ids := make([]string, len(entries))
 	drafts := make([]*draft.Draft, len(entries))
 	var found violations
@@ -34,10 +35,10 @@ func publishBatch(r *request) error {
 			found.missing(path + "id")
 		}
 		ids[i] = id
-		drafts[i] = r.readDraft(in, topic, path, &found)
+		drafts[i] = readDraft(r, in, topic, path, &found)
 	}
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
 	if err := found.err(); err != nil {
 		return err
@@ -47,10 +48,10 @@ func publishBatch(r *request) error {
 	}
 	for _, d := range drafts {
 		if d.Refusal != nil {
-			return r.refuseTo(topic, d.Refusal)
+			return refuseTo(r, topic, d.Refusal)
 		}
 	}
-	return r.publishDrafts(topic, ids, drafts)
+	return publishDrafts(r, topic, ids, drafts)
 }
 
 // validateEntryIDs checks what fails a batch before the topic is looked at (AWS
@@ -76,7 +77,7 @@ func validateEntryIDs(ids []string) *sns.Error {
 }
 
 // publishDrafts publishes those that have not failed, in one command.
-func (r *request) publishDrafts(topic sns.TopicKey, ids []string, drafts []*draft.Draft) error {
+func publishDrafts(r *request, topic sns.TopicKey, ids []string, drafts []*draft.Draft) error {
 	c := sns.PublishBatch{Topic: topic}
 	var contents [][]byte
 	var failed []*draft.Draft
@@ -85,31 +86,31 @@ func (r *request) publishDrafts(topic sns.TopicKey, ids []string, drafts []*draf
 			failed = append(failed, d)
 			continue
 		}
-		entry, content := d.Finish(topic, r.records.take)
+		entry, content := d.Finish(topic, r.Buffer)
 		c.Entries, contents = append(c.Entries, entry), append(contents, content)
 	}
-	if err := r.checkFailed(topic, failed); err != nil {
+	if err := checkFailed(r, topic, failed); err != nil {
 		return err
 	}
 	var done sns.PublishBatchResult
 	if len(c.Entries) > 0 {
 		var err error
-		if done, err = do[sns.PublishBatchResult](r, c, contents...); err != nil {
+		if done, err = awsapi.Do[sns.PublishBatchResult](r, c, contents...); err != nil {
 			return err
 		}
 	}
-	r.writeSuccessful(topic, ids, drafts, done.Entries)
-	r.writeRefused(ids, drafts)
+	writeSuccessful(r, topic, ids, drafts, done.Entries)
+	writeRefused(r, ids, drafts)
 	return nil
 }
 
 // checkFailed checks, in those that have failed and that the state does not see, what
 // fails the batch as a whole.
-func (r *request) checkFailed(topic sns.TopicKey, failed []*draft.Draft) error {
+func checkFailed(r *request, topic sns.TopicKey, failed []*draft.Draft) error {
 	if len(failed) == 0 {
 		return nil
 	}
-	found, err := do[sns.GetTopicAttributesResult](r, sns.GetTopicAttributes{Topic: topic})
+	found, err := awsapi.Do[sns.GetTopicAttributesResult](r, sns.GetTopicAttributes{Topic: topic})
 	if err != nil {
 		return err
 	}
@@ -122,33 +123,33 @@ func (r *request) checkFailed(topic sns.TopicKey, failed []*draft.Draft) error {
 	return nil
 }
 
-func (r *request) writeSuccessful(topic sns.TopicKey, ids []string, drafts []*draft.Draft, done []sns.PublishResult) {
-	r.out.OpenList(successfulEntries)
+func writeSuccessful(r *request, topic sns.TopicKey, ids []string, drafts []*draft.Draft, done []sns.PublishResult) {
+	r.Out.OpenList(successfulEntries)
 	for i, d := range drafts {
 		if d.Failure != nil {
 			continue
 		}
-		r.out.OpenStruct(successfulEntries)
-		r.out.Text("Id", ids[i])
-		r.writePublished(topic, &done[0])
-		r.out.CloseStruct(successfulEntries)
+		r.Out.OpenStruct(successfulEntries)
+		r.Out.Text("Id", ids[i])
+		writePublished(r, topic, &done[0])
+		r.Out.CloseStruct(successfulEntries)
 		done = done[1:]
 	}
-	r.out.CloseList(successfulEntries)
+	r.Out.CloseList(successfulEntries)
 }
 
-func (r *request) writeRefused(ids []string, drafts []*draft.Draft) {
-	r.out.OpenList(refusedEntries)
+func writeRefused(r *request, ids []string, drafts []*draft.Draft) {
+	r.Out.OpenList(refusedEntries)
 	for i, d := range drafts {
 		if d.Failure == nil {
 			continue
 		}
-		r.out.OpenStruct(refusedEntries)
-		r.out.Text("Id", ids[i])
-		r.out.Text("Code", string(d.Failure.Code))
-		r.out.Text("Message", bounded(words.SNS(d.Failure)))
-		r.out.Bool("SenderFault", snsStatus(d.Failure.Code) < 500)
-		r.out.CloseStruct(refusedEntries)
+		r.Out.OpenStruct(refusedEntries)
+		r.Out.Text("Id", ids[i])
+		r.Out.Text("Code", string(d.Failure.Code))
+		r.Out.Text("Message", awsapi.Bounded(words.SNS(d.Failure)))
+		r.Out.Bool("SenderFault", shapeOf(d.Failure.Code).Status < 500)
+		r.Out.CloseStruct(refusedEntries)
 	}
-	r.out.CloseList(refusedEntries)
+	r.Out.CloseList(refusedEntries)
 }

@@ -1,152 +1,128 @@
-package httpapi
+package snsapi
 
 import (
 	"errors"
 	"strings"
 
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
 
-var snsRules = map[string]rule{
-	"AddPermission":                      onTopic,
-	"CheckIfPhoneNumberIsOptedOut":       onAccount,
-	"ConfirmSubscription":                unlessLink(onConfirmation),
-	"CreatePlatformApplication":          onAccount,
-	"CreatePlatformEndpoint":             onAccount,
-	"CreateSMSSandboxPhoneNumber":        onAccount,
-	"CreateTopic":                        onNewTopic,
-	"DeleteEndpoint":                     onAccount,
-	"DeletePlatformApplication":          onAccount,
-	"DeleteSMSSandboxPhoneNumber":        onAccount,
-	"DeleteTopic":                        onTopic,
-	"GetDataProtectionPolicy":            onResource,
-	"GetEndpointAttributes":              onAccount,
-	"GetPlatformApplicationAttributes":   onAccount,
-	"GetSMSAttributes":                   onAccount,
-	"GetSMSSandboxAccountStatus":         onAccount,
-	"GetSubscriptionAttributes":          onSubscription,
-	"GetTopicAttributes":                 onTopic,
-	"ListEndpointsByPlatformApplication": onAccount,
-	"ListOriginationNumbers":             onAccount,
-	"ListPhoneNumbersOptedOut":           onAccount,
-	"ListPlatformApplications":           onAccount,
-	"ListSMSSandboxPhoneNumbers":         onAccount,
-	"ListSubscriptions":                  onAccount,
-	"ListSubscriptionsByTopic":           onTopic,
-	"ListTagsForResource":                onResource,
-	"ListTopics":                         onAccount,
-	"OptInPhoneNumber":                   onAccount,
-	"Publish":                            onTarget,
-	"PublishBatch":                       onTopic,
-	"PutDataProtectionPolicy":            onResource,
-	"RemovePermission":                   onTopic,
-	"SetEndpointAttributes":              onAccount,
-	"SetPlatformApplicationAttributes":   onAccount,
-	"SetSMSAttributes":                   onAccount,
-	"SetSubscriptionAttributes":          onSubscription,
-	"SetTopicAttributes":                 onTopic,
-	"Subscribe":                          onTopic,
-	"TagResource":                        onTopicTags,
-	"Unsubscribe":                        unlessLink(onSubscription),
-	"UntagResource":                      onTopicTagKeys,
-	"VerifySMSSandboxPhoneNumber":        onAccount,
-}
-
 // namedTopic is the topic of a parameter, if that is the ARN of one.
-func (r *request) namedTopic(parameter string) (sns.TopicKey, bool) {
-	text, _ := r.in.Text(parameter)
-	return r.topicOf(text)
+func namedTopic(r *request, parameter string) (sns.TopicKey, bool) {
+	text, _ := r.In.Text(parameter)
+	return topicOf(r, text)
 }
 
 // useTopic authorizes the topic of a parameter.
-func (r *request) useTopic(action, parameter string) error {
-	topic, ok := r.namedTopic(parameter)
+func useTopic(r *request, action, parameter string) error {
+	topic, ok := namedTopic(r, parameter)
 	if !ok {
-		return onNothing(r, action)
+		return awsapi.OnNothing(r, action)
 	}
-	return r.authorizeTopic(action, topic)
+	return authorizeTopic(r, action, topic)
 }
 
-func onTopic(r *request, action string) error    { return r.useTopic(action, "TopicArn") }
-func onResource(r *request, action string) error { return r.useTopic(action, "ResourceArn") }
+func onTopic(r *request, action string) error    { return useTopic(r, action, "TopicArn") }
+func onResource(r *request, action string) error { return useTopic(r, action, "ResourceArn") }
 
 // onTarget authorizes one target of a Publish, which refuses to have several.
 func onTarget(r *request, action string) error {
-	if phone, ok := r.in.Text("PhoneNumber"); ok {
-		return r.authorize(action, &policy.Resource{ARN: phone, Account: r.caller.account})
+	if phone, ok := r.In.Text("PhoneNumber"); ok {
+		return r.Authorize(action, &policy.Resource{ARN: phone, Account: r.Caller.Account}, nil)
 	}
-	if _, ok := r.in.Bytes("TargetArn"); ok {
-		return r.useTopic(action, "TargetArn")
+	if _, ok := r.In.Bytes("TargetArn"); ok {
+		return useTopic(r, action, "TargetArn")
 	}
 	return onTopic(r, action)
 }
 
 func onNewTopic(r *request, action string) error {
-	name, _ := r.in.Text("Name")
-	tags, err := r.readTags()
+	name, _ := r.In.Text("Name")
+	tags, err := readTags(r)
 	if err != nil {
-		return onNothing(r, action)
+		return awsapi.OnNothing(r, action)
 	}
-	r.noteTags(policy.Tags(tags))
-	topic := sns.TopicKey{Account: r.caller.account, Name: name}
-	if err := r.authorizeTopic(action, topic); err != nil || len(tags) == 0 {
+	r.NoteTags(policy.Tags(tags))
+	topic := sns.TopicKey{Account: r.Caller.Account, Name: name}
+	if err := authorizeTopic(r, action, topic); err != nil || len(tags) == 0 {
 		return err
 	}
-	return r.authorizeTopic("sns:TagResource", topic)
+	return authorizeTopic(r, "sns:TagResource", topic)
 }
 
 func onTopicTags(r *request, action string) error {
-	tags, err := r.readTags()
+	tags, err := readTags(r)
 	if err != nil {
-		return onNothing(r, action)
+		return awsapi.OnNothing(r, action)
 	}
-	r.noteTags(policy.Tags(tags))
+	r.NoteTags(policy.Tags(tags))
 	return onResource(r, action)
 }
 
 func onTopicTagKeys(r *request, action string) error {
-	r.decision.tagKeys, _ = r.in.Texts(topicTagKeys)
+	keys, _ := r.In.Texts(topicTagKeys)
+	r.NoteTagKeys(keys)
 	return onResource(r, action)
 }
 
 // unlessLink lets an unsigned request pass: the token or subscription id in it is its proof.
-func unlessLink(signed rule) rule {
+func unlessLink(signed awsapi.Rule) awsapi.Rule {
 	return func(r *request, action string) error {
-		if r.caller.signed {
+		if r.Caller.Signed {
 			return signed(r, action)
 		}
-		r.decision.byToken = true
+		r.AllowByToken()
 		return nil
 	}
 }
 
 // onConfirmation takes the token for the consent of another account's topic.
 func onConfirmation(r *request, action string) error {
-	topic, ok := r.namedTopic("TopicArn")
+	topic, ok := namedTopic(r, "TopicArn")
 	if !ok {
-		return onNothing(r, action)
+		return awsapi.OnNothing(r, action)
 	}
-	return r.authorizeResource(action, raftfsm.TopicResource(topic), topic.Account != r.caller.account)
+	return r.AuthorizeResource(action, raftfsm.TopicResource(topic), topic.Account != r.Caller.Account)
 }
 
 // onSubscription authorizes the topic. Of other accounts, only the subscription's owner gets in.
 func onSubscription(r *request, action string) error {
-	text, _ := r.in.Text("SubscriptionArn")
+	text, _ := r.In.Text("SubscriptionArn")
 	i := strings.LastIndexByte(text, ':')
-	topic, isTopic := r.topicOf(text[:max(i, 0)])
+	topic, isTopic := topicOf(r, text[:max(i, 0)])
 	id, isID := sns.ParseSubscriptionID(text[i+1:])
 	switch {
-	case !isTopic || !isID || !r.caller.signed:
-		return onNothing(r, action)
-	case topic.Account == r.caller.account:
-		return r.authorizeTopic(action, topic)
+	case !isTopic || !isID || !r.Caller.Signed:
+		return awsapi.OnNothing(r, action)
+	case topic.Account == r.Caller.Account:
+		return authorizeTopic(r, action, topic)
 	}
-	done, err := r.send(sns.GetSubscriptionAttributes{Topic: topic, Subscription: id})
+	done, err := r.Inspect(sns.GetSubscriptionAttributes{Topic: topic, Subscription: id})
 	if _, missing := errors.AsType[*sns.Error](err); err != nil && !missing {
 		return err
 	}
 	found, _ := done.Result.(sns.GetSubscriptionAttributesResult)
-	return r.authorizeResource(action, raftfsm.TopicResource(topic), found.Owner == r.caller.account)
+	return r.AuthorizeResource(action, raftfsm.TopicResource(topic), found.Owner == r.Caller.Account)
+}
+
+func authorizeTopic(r *request, action string, topic sns.TopicKey) error {
+	return r.AuthorizeResource(action, raftfsm.TopicResource(topic), false)
+}
+
+// conditionKey has the keys of Subscribe. Other actions ignore these parameters, so there they prove nothing.
+func conditionKey(r *request, key string) (value string) {
+	switch {
+	case r.Action.Name != "Subscribe":
+	case key == "sns:protocol":
+		text, _ := r.In.Text("Protocol")
+		if protocol := sns.ParseProtocol(text); protocol != 0 {
+			value = protocol.String()
+		}
+	case key == "sns:endpoint":
+		value, _ = r.In.Text("Endpoint")
+	}
+	return value
 }

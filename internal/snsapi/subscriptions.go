@@ -1,4 +1,4 @@
-package httpapi
+package snsapi
 
 import (
 	"crypto/rand"
@@ -6,65 +6,66 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sns"
 )
 
 var subscriptionList = wire.List{Query: "Subscriptions", Member: "member"}
 
 func subscribe(r *request) error {
-	topic, err := r.topicParameter("TopicArn")
+	topic, err := topicParameter(r, "TopicArn")
 	if err != nil {
 		return err
 	}
-	name, _ := r.in.Text("Protocol")
-	endpoint, _ := r.in.Text("Endpoint")
-	pairs, _ := r.in.TextMap(topicAttributes)
-	returned, _ := r.in.Text("ReturnSubscriptionArn")
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	name, _ := r.In.Text("Protocol")
+	endpoint, _ := r.In.Text("Endpoint")
+	pairs, _ := r.In.TextMap(topicAttributes)
+	returned, _ := r.In.Text("ReturnSubscriptionArn")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
 	protocol := sns.ParseProtocol(name)
 	if protocol == 0 {
-		return r.refuseTo(topic, sns.UnknownProtocol(name))
+		return refuseTo(r, topic, sns.UnknownProtocol(name))
 	}
 	validateEndpoint, check := sns.ValidateEndpoint, sns.Subscribe.Check
-	if r.importing() {
+	if r.Importing() {
 		validateEndpoint, check = sns.ValidateImportedEndpoint, sns.Subscribe.CheckImported
 	}
 	if refusal := validateEndpoint(topic, protocol, endpoint); refusal != nil {
-		return r.refuseTo(topic, refusal)
+		return refuseTo(r, topic, refusal)
 	}
-	if protocol == sns.Lambda && !hasFunction(r.functions(), endpoint) {
+	if protocol == sns.Lambda && !hasFunction(usableFunctions(r), endpoint) {
 		function, _ := sns.FunctionName(endpoint)
-		return r.refuseTo(topic, sns.Invalid(sns.ReasonUnknownFunction, function))
+		return refuseTo(r, topic, sns.Invalid(sns.ReasonUnknownFunction, function))
 	}
 	c := sns.Subscribe{
-		Topic: topic, Subscription: r.server.config.NewID(), Protocol: protocol, Endpoint: endpoint,
-		Attributes: asAttributes(pairs), Principal: r.caller.arn(r.settings.Partition), Owner: r.caller.account,
+		Topic: topic, Subscription: r.Config.NewID(), Protocol: protocol, Endpoint: endpoint,
+		Attributes: asAttributes(pairs), Principal: r.Caller.ARN(r.Settings.Partition), Owner: r.Caller.Account,
 		Token: newToken(),
 	}
 	if refusal := check(c); refusal != nil {
-		return r.refuseTo(topic, refusal)
+		return refuseTo(r, topic, refusal)
 	}
-	done, err := do[sns.SubscribeResult](r, c)
+	done, err := awsapi.Do[sns.SubscribeResult](r, c)
 	if err != nil {
 		return err
 	}
 	if done.Pending && !strings.EqualFold(returned, "true") {
-		r.out.Text("SubscriptionArn", "pending confirmation")
+		r.Out.Text("SubscriptionArn", "pending confirmation")
 		return nil
 	}
-	r.out.Text("SubscriptionArn", r.subscriptionARN(topic, done.Subscription))
+	r.Out.Text("SubscriptionArn", subscriptionARN(r, topic, done.Subscription))
 	return nil
 }
 
-// functions is the setting lambda as far as the caller may use it. A function has no policy
+// usableFunctions is the setting lambda as far as the caller may use it. A function has no policy
 // and confirms nothing, so while access is enforced it serves the cluster's own account alone.
-func (r *request) functions() string {
-	if r.enforced() && (!r.caller.signed || r.caller.account != r.settings.Account) {
+func usableFunctions(r *request) string {
+	if r.Enforced() && (!r.Caller.Signed || r.Caller.Account != r.Settings.Account) {
 		return ""
 	}
-	return r.settings.Delivery.Functions
+	return r.Settings.Delivery.Functions
 }
 
 // hasFunction reports whether the setting lambda has a URL for the function of an ARN,
@@ -79,8 +80,8 @@ func hasFunction(setting, arn string) bool {
 	return false
 }
 
-func (r *request) subscriptionARN(topic sns.TopicKey, id sns.SubscriptionID) string {
-	return string(sns.AppendSubscriptionARN(nil, r.topicARN(topic), id))
+func subscriptionARN(r *request, topic sns.TopicKey, id sns.SubscriptionID) string {
+	return string(sns.AppendSubscriptionARN(nil, topicARN(r, topic), id))
 }
 
 // leastToken is how many hexadecimal digits every token has.
@@ -100,30 +101,30 @@ func isToken(text string) bool {
 // one of another region is (AWS recordings test_sns_confirm_subscription_wrong_token,
 // test_subscribe_external_http_endpoint).
 func confirmSubscription(r *request) error {
-	token, _ := r.in.Text("Token")
-	asked, _ := r.in.Text("AuthenticateOnUnsubscribe")
-	text, given := r.in.Text("TopicArn")
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	token, _ := r.In.Text("Token")
+	asked, _ := r.In.Text("AuthenticateOnUnsubscribe")
+	text, given := r.In.Text("TopicArn")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
-	topic, ok := r.topicOf(text)
+	topic, ok := topicOf(r, text)
 	switch {
 	case !given:
 		return sns.Invalid(sns.ReasonMissingParameter, "TopicArn")
 	case !ok:
 		return sns.Invalid(sns.ReasonBadParameter, "Topic")
-	case !isToken(token) && r.caller.signed:
+	case !isToken(token) && r.Caller.Signed:
 		return sns.Invalid(sns.ReasonMalformedToken)
 	case !isToken(token):
 		return sns.Invalid(sns.ReasonBadParameter, "Token")
 	}
-	done, err := do[sns.ConfirmSubscriptionResult](r, sns.ConfirmSubscription{
-		Topic: topic, Token: sns.ParseToken(token), Signed: r.caller.signed, AuthenticateOnUnsubscribe: strings.EqualFold(asked, "true"),
+	done, err := awsapi.Do[sns.ConfirmSubscriptionResult](r, sns.ConfirmSubscription{
+		Topic: topic, Token: sns.ParseToken(token), Signed: r.Caller.Signed, AuthenticateOnUnsubscribe: strings.EqualFold(asked, "true"),
 	})
 	if err != nil {
 		return err
 	}
-	r.out.Text("SubscriptionArn", r.subscriptionARN(done.Topic, done.Subscription))
+	r.Out.Text("SubscriptionArn", subscriptionARN(r, done.Topic, done.Subscription))
 	return nil
 }
 
@@ -131,59 +132,59 @@ func confirmSubscription(r *request) error {
 // endpoint is told, and can restore the subscription. If the subscription disallows links,
 // an unsigned API call can still remove it while access is open.
 func unsubscribe(r *request) error {
-	topic, id, err := r.subscriptionParameter()
+	topic, id, err := subscriptionParameter(r)
 	if err != nil {
 		return err
 	}
-	var c sns.Command = sns.Unsubscribe{Topic: topic, Subscription: id, Signed: r.caller.signed}
-	if !r.caller.signed && r.settings.Version >= 2 {
+	var c sns.Command = sns.Unsubscribe{Topic: topic, Subscription: id, Signed: r.Caller.Signed}
+	if !r.Caller.Signed && r.Settings.Version >= 2 {
 		c = sns.UnsubscribeByLink{Topic: topic, Subscription: id, Token: newToken()}
 	}
-	_, err = do[any](r, c)
-	if rejected, ok := errors.AsType[*sns.Error](err); !ok || rejected.Reason != sns.ReasonUnsubscribeUnsigned || !r.isOpenCall() {
+	_, err = awsapi.Do[any](r, c)
+	if rejected, ok := errors.AsType[*sns.Error](err); !ok || rejected.Reason != sns.ReasonUnsubscribeUnsigned || !r.IsOpenCall() {
 		return err
 	}
-	if err := r.mayManage(topic, id, r.subscriptionARN(topic, id)); err != nil {
+	if err := mayManage(r, topic, id, subscriptionARN(r, topic, id)); err != nil {
 		return err
 	}
-	_, err = do[any](r, sns.Unsubscribe{Topic: topic, Subscription: id, Signed: true})
+	_, err = awsapi.Do[any](r, sns.Unsubscribe{Topic: topic, Subscription: id, Signed: true})
 	return err
 }
 
 func listSubscriptions(r *request) error {
-	after, err := r.readPlace(subscriptionsScope)
+	after, err := readPlace(r, subscriptionsScope)
 	if err != nil {
 		return err
 	}
-	listed, err := do[sns.ListSubscriptionsResult](r, sns.ListSubscriptions{Account: r.caller.account, After: after, Limit: sns.MaxPage})
+	listed, err := awsapi.Do[sns.ListSubscriptionsResult](r, sns.ListSubscriptions{Account: r.Caller.Account, After: after, Limit: sns.MaxPage})
 	if err != nil {
 		return err
 	}
-	r.writeSubscriptions(&listed, subscriptionsScope)
+	writeSubscriptions(r, &listed, subscriptionsScope)
 	return nil
 }
 
 func listSubscriptionsByTopic(r *request) error {
-	topic, err := r.topicParameter("TopicArn")
+	topic, err := topicParameter(r, "TopicArn")
 	if err != nil {
 		return err
 	}
 	scope := subscriptionsScope + "\x00" + topic.Account + "\x00" + topic.Name
-	after, err := r.readPlace(scope)
+	after, err := readPlace(r, scope)
 	if err != nil {
 		return err
 	}
-	listed, err := do[sns.ListSubscriptionsResult](r, sns.ListSubscriptionsByTopic{Topic: topic, After: after, Limit: sns.MaxPage})
+	listed, err := awsapi.Do[sns.ListSubscriptionsResult](r, sns.ListSubscriptionsByTopic{Topic: topic, After: after, Limit: sns.MaxPage})
 	if err != nil {
 		return err
 	}
-	r.writeSubscriptions(&listed, scope)
+	writeSubscriptions(r, &listed, scope)
 	return nil
 }
 
 // readPlace reads what a list of subscriptions goes on behind.
-func (r *request) readPlace(scope string) (sns.SubscriptionPlace, error) {
-	text, err := r.readToken(scope)
+func readPlace(r *request, scope string) (sns.SubscriptionPlace, error) {
+	text, err := readToken(r, scope)
 	if err != nil || text == "" {
 		return sns.SubscriptionPlace{}, err
 	}
@@ -205,63 +206,63 @@ func placeText(p sns.SubscriptionPlace) string {
 	return strings.Join([]string{p.Topic.Account, p.Topic.Name, p.Protocol.String(), p.Subscription.String(), p.Endpoint}, "\x00")
 }
 
-func (r *request) writeSubscriptions(listed *sns.ListSubscriptionsResult, scope string) {
-	r.out.OpenList(subscriptionList)
+func writeSubscriptions(r *request, listed *sns.ListSubscriptionsResult, scope string) {
+	r.Out.OpenList(subscriptionList)
 	for _, s := range listed.Subscriptions {
 		arn := "PendingConfirmation"
 		if !s.Pending {
-			arn = r.subscriptionARN(s.Topic, s.Subscription)
+			arn = subscriptionARN(r, s.Topic, s.Subscription)
 		}
-		r.out.OpenStruct(subscriptionList)
-		r.out.Text("SubscriptionArn", arn)
-		r.out.Text("Owner", s.Owner)
-		r.out.Text("Protocol", s.Protocol.String())
-		r.out.Text("Endpoint", sns.MaskedEndpoint(s.Protocol, s.Endpoint))
-		r.out.Text("TopicArn", r.topicARN(s.Topic))
-		r.out.CloseStruct(subscriptionList)
+		r.Out.OpenStruct(subscriptionList)
+		r.Out.Text("SubscriptionArn", arn)
+		r.Out.Text("Owner", s.Owner)
+		r.Out.Text("Protocol", s.Protocol.String())
+		r.Out.Text("Endpoint", sns.MaskedEndpoint(s.Protocol, s.Endpoint))
+		r.Out.Text("TopicArn", topicARN(r, s.Topic))
+		r.Out.CloseStruct(subscriptionList)
 	}
-	r.out.CloseList(subscriptionList)
+	r.Out.CloseList(subscriptionList)
 	if listed.More {
 		last := listed.Subscriptions[len(listed.Subscriptions)-1]
-		r.out.Text("NextToken", pageToken(scope, placeText(sns.PlaceOf(last))))
+		r.Out.Text("NextToken", awsapi.PageToken(scope, placeText(sns.PlaceOf(last))))
 	}
 }
 
 // ownSubscription reads a subscription for its owner. The topic's owner may list and remove the
 // subscriptions of other accounts, but not read or set their attributes (SNS API reference,
 // SetSubscriptionAttributes). An operator on the admin port may, since it can act as any account.
-func (r *request) ownSubscription(topic sns.TopicKey, id sns.SubscriptionID) (sns.GetSubscriptionAttributesResult, error) {
-	found, err := do[sns.GetSubscriptionAttributesResult](r, sns.GetSubscriptionAttributes{Topic: topic, Subscription: id})
-	operator := r.call != nil && r.caller.user == nil
-	if err == nil && found.Owner != r.caller.account && !operator {
-		err = &snsWireError{Code: sns.AuthorizationError, Message: "Not authorized to access this subscription"}
+func ownSubscription(r *request, topic sns.TopicKey, id sns.SubscriptionID) (sns.GetSubscriptionAttributesResult, error) {
+	found, err := awsapi.Do[sns.GetSubscriptionAttributesResult](r, sns.GetSubscriptionAttributes{Topic: topic, Subscription: id})
+	operator := r.InProcess() && r.Caller.User == nil
+	if err == nil && found.Owner != r.Caller.Account && !operator {
+		err = shapeOf(sns.AuthorizationError).With("Not authorized to access this subscription")
 	}
 	return found, err
 }
 
 func getSubscriptionAttributes(r *request) error {
-	topic, id, err := r.subscriptionParameter()
+	topic, id, err := subscriptionParameter(r)
 	if err != nil {
 		return err
 	}
-	found, err := r.ownSubscription(topic, id)
+	found, err := ownSubscription(r, topic, id)
 	if err != nil {
 		return err
 	}
-	r.writeSNSAttributes(sns.SubscriptionAttributesIn(r.settings.ARNs(), r.settings.HTTPPolicy, found))
+	writeSNSAttributes(r, sns.SubscriptionAttributesIn(r.Settings.ARNs(), r.Settings.HTTPPolicy, found))
 	return nil
 }
 
 func setSubscriptionAttributes(r *request) error {
-	topic, id, err := r.subscriptionParameter()
+	topic, id, err := subscriptionParameter(r)
 	if err != nil {
 		return err
 	}
-	a, given, err := r.readAttribute()
+	a, given, err := readAttribute(r)
 	if err != nil {
 		return err
 	}
-	found, err := r.ownSubscription(topic, id)
+	found, err := ownSubscription(r, topic, id)
 	if err != nil {
 		return err
 	}
@@ -269,6 +270,6 @@ func setSubscriptionAttributes(r *request) error {
 	if refusal := c.Check(found); refusal != nil {
 		return refusal
 	}
-	_, err = do[any](r, c)
+	_, err = awsapi.Do[any](r, c)
 	return err
 }

@@ -1,4 +1,4 @@
-package httpapi
+package snsapi
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sns"
 )
 
@@ -21,8 +22,8 @@ const (
 )
 
 // readTags reads tags, sorted by key, or what is wrong with them.
-func (r *request) readTags() ([]sns.Tag, error) {
-	entries, _ := r.in.Structs(topicTags)
+func readTags(r *request) ([]sns.Tag, error) {
+	entries, _ := r.In.Structs(topicTags)
 	if len(entries) > sns.MaxTags {
 		return nil, sns.Refuse(sns.TagLimitExceeded, sns.ReasonTooManyTags)
 	}
@@ -36,8 +37,8 @@ func (r *request) readTags() ([]sns.Tag, error) {
 		found.length(fmt.Sprintf("tags.%d.member.value", i+1), value, maxTagValue)
 		tags = append(tags, sns.Tag{Key: key, Value: value})
 	}
-	if err := r.in.Err(); err != nil {
-		return nil, malformed(err)
+	if err := r.In.Err(); err != nil {
+		return nil, awsapi.Malformed(err)
 	}
 	if err := found.err(); err != nil {
 		return nil, err
@@ -50,12 +51,12 @@ func (r *request) readTags() ([]sns.Tag, error) {
 
 // checkTagCharacters refuses tags with characters that AWS does not allow, unless the topic
 // has them already: programs declare their topics again at every start.
-func (r *request) checkTagCharacters(topic sns.TopicKey, tags []sns.Tag) error {
+func checkTagCharacters(r *request, topic sns.TopicKey, tags []sns.Tag) error {
 	invalid := slices.DeleteFunc(slices.Clone(tags), sns.Tag.Valid)
-	if len(invalid) == 0 || r.importing() {
+	if len(invalid) == 0 || r.Importing() {
 		return nil
 	}
-	stored, err := do[sns.ListTagsForResourceResult](r, sns.ListTagsForResource{Topic: topic})
+	stored, err := awsapi.Do[sns.ListTagsForResourceResult](r, sns.ListTagsForResource{Topic: topic})
 	if refusal, ok := errors.AsType[*sns.Error](err); err != nil && (!ok || refusal.Code != sns.ResourceNotFound) {
 		return err
 	}
@@ -67,64 +68,64 @@ func (r *request) checkTagCharacters(topic sns.TopicKey, tags []sns.Tag) error {
 	return nil
 }
 
-// resource reads the topic that a request about tags or data protection is about.
-func (r *request) resource() (sns.TopicKey, error) {
-	text, err := r.arnParameter("ResourceArn")
+// resourceParameter reads the topic that a request about tags or data protection is about.
+func resourceParameter(r *request) (sns.TopicKey, error) {
+	text, err := arnParameter(r, "ResourceArn")
 	if err != nil {
 		return sns.TopicKey{}, err
 	}
-	topic, ok := r.topicOf(text)
+	topic, ok := topicOf(r, text)
 	if !ok {
 		return topic, sns.Invalid(sns.ReasonBadParameter, "ResourceArn")
 	}
-	if !r.enforced() && topic.Account != r.caller.account {
-		return topic, r.notAuthorized(text)
+	if !r.Enforced() && topic.Account != r.Caller.Account {
+		return topic, notAuthorized(r, text)
 	}
 	return topic, nil
 }
 
 func tagResource(r *request) error {
-	tags, err := r.readTags()
+	tags, err := readTags(r)
 	if err != nil {
 		return err
 	}
-	topic, err := r.resource()
+	topic, err := resourceParameter(r)
 	if err != nil {
 		return err
 	}
-	if err := r.checkTagCharacters(topic, tags); err != nil {
+	if err := checkTagCharacters(r, topic, tags); err != nil {
 		return err
 	}
-	_, err = do[any](r, sns.TagResource{Topic: topic, Tags: tags})
+	_, err = awsapi.Do[any](r, sns.TagResource{Topic: topic, Tags: tags})
 	return err
 }
 
 func untagResource(r *request) error {
-	keys, _ := r.in.Texts(topicTagKeys)
-	topic, err := r.resource()
+	keys, _ := r.In.Texts(topicTagKeys)
+	topic, err := resourceParameter(r)
 	if err != nil {
 		return err
 	}
-	_, err = do[any](r, sns.UntagResource{Topic: topic, Keys: keys})
+	_, err = awsapi.Do[any](r, sns.UntagResource{Topic: topic, Keys: keys})
 	return err
 }
 
 func listTagsForResource(r *request) error {
-	topic, err := r.resource()
+	topic, err := resourceParameter(r)
 	if err != nil {
 		return err
 	}
-	listed, err := do[sns.ListTagsForResourceResult](r, sns.ListTagsForResource{Topic: topic})
+	listed, err := awsapi.Do[sns.ListTagsForResourceResult](r, sns.ListTagsForResource{Topic: topic})
 	if err != nil {
 		return err
 	}
-	r.out.OpenList(topicTags)
+	r.Out.OpenList(topicTags)
 	for _, tag := range listed.Tags {
-		r.out.OpenStruct(topicTags)
-		r.out.Text("Key", tag.Key)
-		r.out.Text("Value", tag.Value)
-		r.out.CloseStruct(topicTags)
+		r.Out.OpenStruct(topicTags)
+		r.Out.Text("Key", tag.Key)
+		r.Out.Text("Value", tag.Value)
+		r.Out.CloseStruct(topicTags)
 	}
-	r.out.CloseList(topicTags)
+	r.Out.CloseList(topicTags)
 	return nil
 }

@@ -1,9 +1,10 @@
-package httpapi
+package snsapi
 
 import (
 	"errors"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 )
@@ -14,14 +15,14 @@ var (
 )
 
 func createTopic(r *request) error {
-	name, _ := r.in.Text("Name")
-	pairs, _ := r.in.TextMap(topicAttributes)
-	protection, _ := r.in.Text("DataProtectionPolicy")
-	tags, err := r.readTags()
+	name, _ := r.In.Text("Name")
+	pairs, _ := r.In.TextMap(topicAttributes)
+	protection, _ := r.In.Text("DataProtectionPolicy")
+	tags, err := readTags(r)
 	if err != nil {
 		return err
 	}
-	c := sns.CreateTopic{Topic: sns.TopicKey{Account: r.caller.account, Name: name}, Tags: tags}
+	c := sns.CreateTopic{Topic: sns.TopicKey{Account: r.Caller.Account, Name: name}, Tags: tags}
 	given := asAttributes(pairs)
 	if err := sns.ValidateTopicName(name, sns.WantsFIFO(given)); err != nil {
 		return err
@@ -34,7 +35,7 @@ func createTopic(r *request) error {
 		if refusal := policy.CheckTopic(text); refusal != nil {
 			return refusal.InAttributes()
 		}
-		if err := r.checkNewTopicPolicy(c.Topic, text, true); err != nil {
+		if err := checkNewTopicPolicy(r, c.Topic, text, true); err != nil {
 			return err
 		}
 	}
@@ -42,14 +43,14 @@ func createTopic(r *request) error {
 	if c.DataProtectionPolicy, refusal = sns.CanonicalDataProtectionPolicy(c.Topic, protection); refusal != nil {
 		return refusal
 	}
-	if err := r.checkTagCharacters(c.Topic, tags); err != nil {
+	if err := checkTagCharacters(r, c.Topic, tags); err != nil {
 		return err
 	}
-	if _, err := do[any](r, c); err != nil {
+	if _, err := awsapi.Do[any](r, c); err != nil {
 		return err
 	}
-	r.logProtection(c.Topic, c.DataProtectionPolicy)
-	r.out.Text("TopicArn", r.topicARN(c.Topic))
+	logProtection(r, c.Topic, c.DataProtectionPolicy)
+	r.Out.Text("TopicArn", topicARN(r, c.Topic))
 	return nil
 }
 
@@ -62,35 +63,35 @@ func asAttributes(pairs []wire.Pair) []sns.Attribute {
 }
 
 func deleteTopic(r *request) error {
-	topic, err := r.topicParameter("TopicArn")
+	topic, err := topicParameter(r, "TopicArn")
 	if answer, ok := errors.AsType[*sns.Error](err); ok && answer.Code == sns.NotFound {
-		return r.notAuthorized(r.topicARN(topic)) // of somebody else, and without a policy that permits it
+		return notAuthorized(r, topicARN(r, topic)) // of somebody else, and without a policy that permits it
 	}
 	if err != nil {
 		return err
 	}
-	_, err = do[any](r, sns.DeleteTopic{Topic: topic})
+	_, err = awsapi.Do[any](r, sns.DeleteTopic{Topic: topic})
 	return err
 }
 
 func listTopics(r *request) error {
-	after, err := r.readToken(topicsScope)
+	after, err := readToken(r, topicsScope)
 	if err != nil {
 		return err
 	}
-	listed, err := do[sns.ListTopicsResult](r, sns.ListTopics{Account: r.caller.account, After: after, Limit: sns.MaxPage})
+	listed, err := awsapi.Do[sns.ListTopicsResult](r, sns.ListTopics{Account: r.Caller.Account, After: after, Limit: sns.MaxPage})
 	if err != nil {
 		return err
 	}
-	r.out.OpenList(topicList)
+	r.Out.OpenList(topicList)
 	for _, name := range listed.Names {
-		r.out.OpenStruct(topicList)
-		r.out.Text("TopicArn", r.topicARN(sns.TopicKey{Account: r.caller.account, Name: name}))
-		r.out.CloseStruct(topicList)
+		r.Out.OpenStruct(topicList)
+		r.Out.Text("TopicArn", topicARN(r, sns.TopicKey{Account: r.Caller.Account, Name: name}))
+		r.Out.CloseStruct(topicList)
 	}
-	r.out.CloseList(topicList)
+	r.Out.CloseList(topicList)
 	if listed.More {
-		r.out.Text("NextToken", pageToken(topicsScope, listed.Names[len(listed.Names)-1]))
+		r.Out.Text("NextToken", awsapi.PageToken(topicsScope, listed.Names[len(listed.Names)-1]))
 	}
 	return nil
 }
@@ -103,15 +104,15 @@ const (
 
 // readToken reads what a list goes on behind; empty for the start. Some clients
 // send an empty token for the first page.
-func (r *request) readToken(scope string) (string, error) {
-	token, _ := r.in.Text("NextToken")
-	if err := r.in.Err(); err != nil {
-		return "", malformed(err)
+func readToken(r *request, scope string) (string, error) {
+	token, _ := r.In.Text("NextToken")
+	if err := r.In.Err(); err != nil {
+		return "", awsapi.Malformed(err)
 	}
 	if token == "" {
 		return "", nil
 	}
-	last, ok := readPageToken(token, scope)
+	last, ok := awsapi.ReadPageToken(token, scope)
 	if !ok {
 		return "", sns.Invalid(sns.ReasonBadParameter, "NextToken")
 	}
@@ -119,58 +120,58 @@ func (r *request) readToken(scope string) (string, error) {
 }
 
 func getTopicAttributes(r *request) error {
-	topic, err := r.topicParameter("TopicArn")
+	topic, err := topicParameter(r, "TopicArn")
 	if err != nil {
 		return err
 	}
-	found, err := do[sns.GetTopicAttributesResult](r, sns.GetTopicAttributes{Topic: topic})
+	found, err := awsapi.Do[sns.GetTopicAttributesResult](r, sns.GetTopicAttributes{Topic: topic})
 	if err != nil {
 		return err
 	}
-	r.writeSNSAttributes(sns.TopicAttributesIn(r.settings.ARNs(), r.settings.HTTPPolicy, topic, found))
+	writeSNSAttributes(r, sns.TopicAttributesIn(r.Settings.ARNs(), r.Settings.HTTPPolicy, topic, found))
 	return nil
 }
 
-func (r *request) writeSNSAttributes(attributes []sns.Attribute) {
-	r.out.OpenMap(topicAttributes)
+func writeSNSAttributes(r *request, attributes []sns.Attribute) {
+	r.Out.OpenMap(topicAttributes)
 	for _, a := range attributes {
-		r.out.Pair(topicAttributes, string(a.Name), a.Value)
+		r.Out.Pair(topicAttributes, string(a.Name), a.Value)
 	}
-	r.out.CloseMap(topicAttributes)
+	r.Out.CloseMap(topicAttributes)
 }
 
 func setTopicAttributes(r *request) error {
-	topic, err := r.topicParameter("TopicArn")
+	topic, err := topicParameter(r, "TopicArn")
 	if err != nil {
 		return err
 	}
-	a, _, err := r.readAttribute() // without a value it is reset, as with an empty one
+	a, _, err := readAttribute(r) // without a value it is reset, as with an empty one
 	if err != nil {
 		return err
 	}
 	canonical, refusal := sns.CanonicalTopicAttribute(topic, a)
 	if refusal != nil {
-		return r.refuseTo(topic, refusal)
+		return refuseTo(r, topic, refusal)
 	}
 	if canonical.Name == sns.Policy {
-		if refusal := policy.CheckTopic(canonical.Value); refusal != nil && !r.importsEmptyPolicy(canonical.Value) {
-			return r.refuseTo(topic, refusal)
+		if refusal := policy.CheckTopic(canonical.Value); refusal != nil && !importsEmptyPolicy(r, canonical.Value) {
+			return refuseTo(r, topic, refusal)
 		}
-		if err := r.checkNewTopicPolicy(topic, canonical.Value, false); err != nil {
+		if err := checkNewTopicPolicy(r, topic, canonical.Value, false); err != nil {
 			return err
 		}
 	}
-	_, err = do[any](r, sns.SetTopicAttributes{Topic: topic, Attribute: canonical})
+	_, err = awsapi.Do[any](r, sns.SetTopicAttributes{Topic: topic, Attribute: canonical})
 	return err
 }
 
 // readAttribute reads the attribute that a Set action is about, and whether a value
 // was given.
-func (r *request) readAttribute() (a sns.Attribute, given bool, err error) {
-	name, _ := r.in.Text("AttributeName")
-	value, given := r.in.Text("AttributeValue")
-	if err := r.in.Err(); err != nil {
-		return a, false, malformed(err)
+func readAttribute(r *request) (a sns.Attribute, given bool, err error) {
+	name, _ := r.In.Text("AttributeName")
+	value, given := r.In.Text("AttributeValue")
+	if err := r.In.Err(); err != nil {
+		return a, false, awsapi.Malformed(err)
 	}
 	return sns.Attribute{Name: sns.AttributeName(name), Value: value}, given, nil
 }

@@ -1,4 +1,4 @@
-package httpapi
+package snsapi
 
 import (
 	"unicode/utf8"
@@ -32,5 +32,5 @@ func (v violations) err() error {
 	if len(v) == 0 {
 		return nil
 	}
-	return &snsWireError{Code: sns.ValidationError, Message: words.Violations(v)}
+	return shapeOf(sns.ValidationError).With(words.Violations(v))
 }

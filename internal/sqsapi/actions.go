@@ -1,62 +1,65 @@
-package httpapi
+// Package sqsapi is the AWS API of SQS, in the JSON and Query protocols: queue URLs, the validation
+// that needs no state, and the documents in attributes.
+//
+// An action reads all its parameters before it validates any: AWS reports a value of the wrong
+// type first, then a missing queue, then the first rule that was broken.
+package sqsapi
 
-const (
-	sqsNamespace = "http://queue.amazonaws.com/doc/2012-11-05/"
-	snsNamespace = "http://sns.amazonaws.com/doc/2010-03-31/"
-	stsNamespace = "https://sts.amazonaws.com/doc/2011-06-15/"
+import (
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/sqs"
 )
 
-// action is one action of the API.
-type action struct {
-	name      string
-	run       func(r *request) error
-	output    bool   // its response has a document, even if there is nothing to say
-	open      bool   // who has not signed may call it
-	service   bool   // it is not about a queue, and is refused at a queue's URL
-	namespace string // of its responses in the Query protocol
+type request = awsapi.Request
+
+// Service returns SQS for the list of services.
+func Service() *awsapi.Service {
+	return &awsapi.Service{
+		Name: "sqs", Actions: actions,
+		Version: "2012-11-05", Namespace: "http://queue.amazonaws.com/doc/2012-11-05/", QueryAction: queryAction,
+		TargetPrefix: "AmazonSQS.", QueryCompatible: true,
+		Conditions: conditions, Code: func(code string) awsapi.Error { return shapeOf(sqs.Code(code)) },
+		Message: errorMessage, Deny: deny, AppendError: appendError,
+		AuditParameters: auditParameters, AuditResources: auditResources, AuditResults: []string{"QueueUrl", "TaskHandle"},
+	}
 }
 
-// sqsActions are all actions of SQS.
-var sqsActions = table(sqsNamespace,
-	action{name: "AddPermission", run: addPermission},
-	action{name: "CancelMessageMoveTask", run: cancelMessageMoveTask, output: true},
-	action{name: "ChangeMessageVisibility", run: changeMessageVisibility},
-	action{name: "ChangeMessageVisibilityBatch", run: changeMessageVisibilityBatch, output: true},
-	action{name: "CreateQueue", run: createQueue, output: true, service: true},
-	action{name: "DeleteMessage", run: deleteMessage},
-	action{name: "DeleteMessageBatch", run: deleteMessageBatch, output: true},
-	action{name: "DeleteQueue", run: deleteQueue},
-	action{name: "GetQueueAttributes", run: getQueueAttributes, output: true},
-	action{name: "GetQueueUrl", run: getQueueURL, output: true},
-	action{name: "ListDeadLetterSourceQueues", run: listDeadLetterSourceQueues, output: true},
-	action{name: "ListMessageMoveTasks", run: listMessageMoveTasks, output: true},
-	action{name: "ListQueueTags", run: listQueueTags, output: true},
-	action{name: "ListQueues", run: listQueues, output: true, service: true},
-	action{name: "PurgeQueue", run: purgeQueue},
-	action{name: "ReceiveMessage", run: receiveMessage, output: true},
-	action{name: "RemovePermission", run: removePermission},
-	action{name: "SendMessage", run: sendMessage, output: true},
-	action{name: "SendMessageBatch", run: sendMessageBatch, output: true},
-	action{name: "SetQueueAttributes", run: setQueueAttributes},
-	action{name: "StartMessageMoveTask", run: startMessageMoveTask, output: true},
-	action{name: "TagQueue", run: tagQueue},
-	action{name: "UntagQueue", run: untagQueue},
-)
+// actions are all actions of SQS.
+var actions = awsapi.Actions("sqs", []awsapi.Action{
+	{Name: "AddPermission", Run: addPermission, Rule: onQueue},
+	{Name: "CancelMessageMoveTask", Run: cancelMessageMoveTask, Rule: onTaskHandle, Output: true},
+	{Name: "ChangeMessageVisibility", Run: changeMessageVisibility, Rule: onQueue, Data: true},
+	{Name: "ChangeMessageVisibilityBatch", Run: changeMessageVisibilityBatch, Rule: onQueue, Output: true, Data: true},
+	{Name: "CreateQueue", Run: createQueue, Rule: onNewQueue, Output: true},
+	{Name: "DeleteMessage", Run: deleteMessage, Rule: onQueue, Data: true},
+	{Name: "DeleteMessageBatch", Run: deleteMessageBatch, Rule: onQueue, Output: true, Data: true},
+	{Name: "DeleteQueue", Run: deleteQueue, Rule: onQueue},
+	{Name: "GetQueueAttributes", Run: getQueueAttributes, Rule: onQueue, Output: true},
+	{Name: "GetQueueUrl", Run: getQueueURL, Rule: onQueueName, Output: true},
+	{Name: "ListDeadLetterSourceQueues", Run: listDeadLetterSourceQueues, Rule: onQueue, Output: true},
+	{Name: "ListMessageMoveTasks", Run: listMessageMoveTasks, Rule: onTaskSource, Output: true},
+	{Name: "ListQueueTags", Run: listQueueTags, Rule: onQueue, Output: true},
+	{Name: "ListQueues", Run: listQueues, Rule: awsapi.OnAccount, Output: true},
+	{Name: "PurgeQueue", Run: purgeQueue, Rule: onQueue},
+	{Name: "ReceiveMessage", Run: receiveMessage, Rule: onQueue, Output: true, Data: true},
+	{Name: "RemovePermission", Run: removePermission, Rule: onQueue},
+	{Name: "SendMessage", Run: sendMessage, Rule: onQueue, Output: true, Data: true},
+	{Name: "SendMessageBatch", Run: sendMessageBatch, Rule: onSendBatch, Output: true, Data: true},
+	{Name: "SetQueueAttributes", Run: setQueueAttributes, Rule: onQueue},
+	{Name: "StartMessageMoveTask", Run: startMessageMoveTask, Rule: onNewTask, Output: true},
+	{Name: "TagQueue", Run: tagQueue, Rule: onQueueTags},
+	{Name: "UntagQueue", Run: untagQueue, Rule: onQueueTagKeys},
+})
 
-func table(namespace string, actions ...action) map[string]*action {
-	byName := make(map[string]*action, len(actions))
-	for _, a := range actions {
-		a.namespace = namespace
-		byName[a.name] = &a
+// queryAction does not serve the actions that are about no queue at a queue's URL.
+func queryAction(r *request) (*awsapi.Action, error) {
+	name, ok := r.In.Text("Action")
+	if !ok {
+		return nil, &errNoAction
 	}
-	return byName
-}
-
-// namespaceOf returns the XML namespace of an error of the action; nil stands
-// for none in particular.
-func namespaceOf(a *action) string {
-	if a == nil {
-		return sqsNamespace
+	a := actions[name]
+	if a == nil || (name == "CreateQueue" || name == "ListQueues") && AtQueueURL(r) {
+		return nil, awsapi.UnknownOperation.With("The action " + name + " is not valid for this endpoint.")
 	}
-	return a.namespace
+	return a, nil
 }

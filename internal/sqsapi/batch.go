@@ -1,10 +1,11 @@
-package httpapi
+package sqsapi
 
 import (
 	"fmt"
 
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/httpapi/words"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
@@ -23,9 +24,9 @@ type batch struct {
 }
 
 // readBatch reads the entries and their ids.
-func (r *request) readBatch(list wire.List) batch {
+func readBatch(r *request, list wire.List) batch {
 	b := batch{list: list, noID: -1}
-	b.entries, b.given = r.in.Structs(list)
+	b.entries, b.given = r.In.Structs(list)
 	b.ids = make([]string, len(b.entries))
 	b.errors = make([]*sqs.Error, len(b.entries))
 	for i, in := range b.entries {
@@ -39,18 +40,18 @@ func (r *request) readBatch(list wire.List) batch {
 }
 
 // validateBatch checks what fails a batch as a whole, in the order of AWS.
-func (r *request) validateBatch(queue sqs.QueueKey, b *batch) error {
-	err := b.validate(r.protocol)
+func validateBatch(r *request, queue sqs.QueueKey, b *batch) error {
+	err := b.validate(r.IsQuery())
 	if err == nil {
 		return nil
 	}
-	return r.invalid(queue, err)
+	return invalidFor(r, queue, err)
 }
 
 // validate knows no missing list in Query, where no entries are an empty list (so
 // AWS answered SDKs that spoke Query, aws-sdk-php issue 630).
-func (b *batch) validate(p protocol) *sqs.Error {
-	if !b.given && p == jsonProtocol {
+func (b *batch) validate(query bool) *sqs.Error {
+	if !b.given && !query {
 		return sqs.MissingParameterError(b.list.JSON)
 	}
 	if err := sqs.ValidateBatchCount(b.list.Query, len(b.entries)); err != nil {
@@ -82,25 +83,25 @@ func (b *batch) spread(results int, each func(i, n int)) []int {
 		n++
 	}
 	if n != results {
-		panic(fmt.Sprintf("httpapi: %d results for %d entries", results, n))
+		panic(fmt.Sprintf("sqsapi: %d results for %d entries", results, n))
 	}
 	return numbers
 }
 
 // answerFailed answers a batch of which no entry came as far as the state,
 // which must then be asked whether there is such a queue.
-func (r *request) answerFailed(queue sqs.QueueKey, b *batch) error {
-	if _, err := do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
+func answerFailed(r *request, queue sqs.QueueKey, b *batch) error {
+	if _, err := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
 		return err
 	}
-	r.writeBatch(b, wire.List{}, nil)
+	writeBatch(r, b, wire.List{}, nil)
 	return nil
 }
 
 // writeBatch answers a batch: the entries that succeeded and those that failed,
 // each in the order of the request. more, if there is one, adds to the entry at
 // an index.
-func (r *request) writeBatch(b *batch, successful wire.List, more func(i int)) {
+func writeBatch(r *request, b *batch, successful wire.List, more func(i int)) {
 	failures := 0
 	for _, err := range b.errors {
 		if err != nil {
@@ -108,27 +109,27 @@ func (r *request) writeBatch(b *batch, successful wire.List, more func(i int)) {
 		}
 	}
 	if failures < len(b.entries) {
-		r.out.OpenList(successful)
+		r.Out.OpenList(successful)
 		for i, id := range b.ids {
 			if b.errors[i] != nil {
 				continue
 			}
-			r.out.OpenStruct(successful)
-			r.out.Text("Id", id)
+			r.Out.OpenStruct(successful)
+			r.Out.Text("Id", id)
 			if more != nil {
 				more(i)
 			}
-			r.out.CloseStruct(successful)
+			r.Out.CloseStruct(successful)
 		}
-		r.out.CloseList(successful)
+		r.Out.CloseList(successful)
 	}
 	if failures > 0 {
-		r.writeFailures(b)
+		writeFailures(r, b)
 	}
 }
 
-func (r *request) writeFailures(b *batch) {
-	r.out.OpenList(failedEntries)
+func writeFailures(r *request, b *batch) {
+	r.Out.OpenList(failedEntries)
 	for i, err := range b.errors {
 		if err == nil {
 			continue
@@ -139,12 +140,12 @@ func (r *request) writeFailures(b *batch) {
 		}
 		code, message := call.Answer(err)
 		shape := shapeOf(code)
-		r.out.OpenStruct(failedEntries)
-		r.out.Text("Id", b.ids[i])
-		r.out.Text("Code", shape.query)
-		r.out.Text("Message", bounded(message))
-		r.out.Bool("SenderFault", shape.status < 500)
-		r.out.CloseStruct(failedEntries)
+		r.Out.OpenStruct(failedEntries)
+		r.Out.Text("Id", b.ids[i])
+		r.Out.Text("Code", shape.Code)
+		r.Out.Text("Message", awsapi.Bounded(message))
+		r.Out.Bool("SenderFault", shape.Status < 500)
+		r.Out.CloseStruct(failedEntries)
 	}
-	r.out.CloseList(failedEntries)
+	r.Out.CloseList(failedEntries)
 }

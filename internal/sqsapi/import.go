@@ -1,36 +1,24 @@
-package httpapi
+package sqsapi
 
 import (
-	"encoding/json"
-
-	"github.com/valyala/fasthttp"
-
-	"holdfast.internal/export"
 	"holdfast.internal/httpapi/draft"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
 const (
-	// envelopeMargin is more than an SNS envelope has beside its message and attributes, in bytes.
-	envelopeMargin = 128 << 10
+	// EnvelopeMargin is more than an SNS envelope has beside its message and attributes, in bytes.
+	EnvelopeMargin = 128 << 10
 	// maxImportedSize bounds an imported batch. An envelope escapes a control character in six bytes.
-	maxImportedSize = 6*sns.MaxLargeMessageSize + envelopeMargin
+	maxImportedSize = 6*sns.MaxLargeMessageSize + EnvelopeMargin
 )
-
-var headerImport = []byte(export.ImportHeader)
-
-func isImport(h *fasthttp.RequestHeader) bool { return len(h.PeekCanonical(headerImport)) > 0 }
-
-// importing reports whether the request may carry what only topics, deleted queues or older releases
-// can leave in the state.
-func (r *request) importing() bool { return isImport(&r.http.Request.Header) }
 
 // onSendBatch is the rule of SendMessageBatch. An import is not bound by the queue's
 // MaximumMessageSize, so it needs the permission to change that.
 func onSendBatch(r *request, action string) error {
-	if err := onQueue(r, action); err != nil || !r.importing() {
+	if err := onQueue(r, action); err != nil || !r.Importing() {
 		return err
 	}
 	return onQueue(r, "sqs:SetQueueAttributes")
@@ -54,8 +42,8 @@ func validateImportedAttributes(attributes []sqs.MessageAttribute) *sqs.Error {
 
 // exemptFromSizeLimit has no entry count more than the queue takes. Topic deliveries and dead letters
 // are not bound by that limit either.
-func (r *request) exemptFromSizeLimit(c sqs.SendMessageBatch) error {
-	limit, err := r.sizeLimit(c.Queue)
+func exemptFromSizeLimit(r *request, c sqs.SendMessageBatch) error {
+	limit, err := sizeLimit(r, c.Queue)
 	for i := range c.Entries {
 		c.Entries[i].Size = min(c.Entries[i].Size, limit)
 	}
@@ -63,37 +51,18 @@ func (r *request) exemptFromSizeLimit(c sqs.SendMessageBatch) error {
 }
 
 // importsRedrivePolicy reports whether a SetQueueAttributes is for importRedrivePolicy.
-func (r *request) importsRedrivePolicy(attributes []sqs.Attribute) bool {
-	return r.importing() && r.settings.Version >= raftfsm.ImportVersion && len(attributes) == 1 && attributes[0].Redrive != nil
+func importsRedrivePolicy(r *request, attributes []sqs.Attribute) bool {
+	return r.Importing() && r.Settings.Version >= raftfsm.ImportVersion && len(attributes) == 1 && attributes[0].Redrive != nil
 }
 
 // importRedrivePolicy sets a policy whose dead-letter queue need not exist. That queue has no
 // RedriveAllowPolicy to ask, so the caller must be allowed to create it.
-func (r *request) importRedrivePolicy(queue sqs.QueueKey, policy sqs.Attribute) error {
-	if r.enforced() {
-		if err := r.authorizeQueue("sqs:CreateQueue", policy.Redrive.Target); err != nil {
+func importRedrivePolicy(r *request, queue sqs.QueueKey, policy sqs.Attribute) error {
+	if r.Enforced() {
+		if err := authorizeQueue(r, "sqs:CreateQueue", policy.Redrive.Target); err != nil {
 			return err
 		}
 	}
-	_, err := do[any](r, sqs.ImportRedrivePolicy{Queue: queue, Policy: policy})
+	_, err := awsapi.Do[any](r, sqs.ImportRedrivePolicy{Queue: queue, Policy: policy})
 	return err
-}
-
-// importsAnyPolicy reports whether the request may bring a policy that is refused today. While
-// access is enforced that takes the root key, since such a policy can grant more than a new one.
-func (r *request) importsAnyPolicy() bool {
-	return r.importing() && (!r.enforced() || r.caller.signed && r.caller.user == nil)
-}
-
-// importsEmptyPolicy reports whether an import brings a topic policy whose last statement was removed.
-func (r *request) importsEmptyPolicy(text string) bool {
-	var document struct{ Statement []json.RawMessage }
-	return r.importing() && json.Unmarshal([]byte(text), &document) == nil && document.Statement != nil && len(document.Statement) == 0
-}
-
-// importsSubscription reports whether the request brings a subscription, which outlives the
-// permission under which it was made. It counts only while access is open, where the caller
-// could as well sign as the topic's owner.
-func (r *request) importsSubscription() bool {
-	return r.importing() && r.caller.signed && r.name == "Subscribe"
 }

@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import (
 	"encoding/base64"
@@ -6,25 +6,26 @@ import (
 
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
 var moveTasks = wire.List{JSON: "Results", Query: "ListMessageMoveTasksResultEntry"}
 
 func startMessageMoveTask(r *request) error {
-	source, _ := r.in.Text("SourceArn")
-	destination, directed := r.in.Text("DestinationArn")
-	rate, limited := r.in.Int("MaxNumberOfMessagesPerSecond")
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	source, _ := r.In.Text("SourceArn")
+	destination, directed := r.In.Text("DestinationArn")
+	rate, limited := r.In.Int("MaxNumberOfMessagesPerSecond")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
-	c := sqs.StartMessageMoveTask{Task: r.server.config.NewID()}
+	c := sqs.StartMessageMoveTask{Task: r.Config.NewID()}
 	var invalid *sqs.Error
-	if c.Source, invalid = r.taskQueue("SourceArn", source); invalid != nil {
+	if c.Source, invalid = taskQueue(r, "SourceArn", source); invalid != nil {
 		return invalid
 	}
 	if directed {
-		key, invalid := r.taskQueue("DestinationArn", destination)
+		key, invalid := taskQueue(r, "DestinationArn", destination)
 		if invalid != nil {
 			return invalid
 		}
@@ -39,14 +40,14 @@ func startMessageMoveTask(r *request) error {
 	if _, err := doTask[any](r, c.Source, c); err != nil {
 		return err
 	}
-	r.out.Text("TaskHandle", taskHandle(c.Task, source))
+	r.Out.Text("TaskHandle", taskHandle(c.Task, source))
 	return nil
 }
 
 func cancelMessageMoveTask(r *request) error {
-	handle, _ := r.in.Text("TaskHandle")
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	handle, _ := r.In.Text("TaskHandle")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
 	if handle == "" {
 		return sqs.Refuse(sqs.MissingParameter, sqs.ReasonNoTaskHandle)
@@ -55,22 +56,22 @@ func cancelMessageMoveTask(r *request) error {
 	if !ok {
 		return sqs.Invalid(sqs.ReasonBadTaskHandle)
 	}
-	c := sqs.CancelMessageMoveTask{Source: r.ownQueue(source), Task: task}
+	c := sqs.CancelMessageMoveTask{Source: ownQueue(r, source), Task: task}
 	done, err := doTask[sqs.CancelMessageMoveTaskResult](r, c.Source, c)
 	if err != nil {
 		return err
 	}
-	r.out.Int("ApproximateNumberOfMessagesMoved", int64(done.Moved))
+	r.Out.Int("ApproximateNumberOfMessagesMoved", int64(done.Moved))
 	return nil
 }
 
 func listMessageMoveTasks(r *request) error {
-	source, _ := r.in.Text("SourceArn")
-	most, limited := r.in.Int("MaxResults")
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	source, _ := r.In.Text("SourceArn")
+	most, limited := r.In.Int("MaxResults")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
-	key, invalid := r.taskQueue("SourceArn", source)
+	key, invalid := taskQueue(r, "SourceArn", source)
 	if invalid != nil {
 		return invalid
 	}
@@ -89,11 +90,11 @@ func listMessageMoveTasks(r *request) error {
 	if len(tasks) == 0 {
 		return nil
 	}
-	r.out.OpenList(moveTasks)
+	r.Out.OpenList(moveTasks)
 	for i := range tasks {
-		r.writeTask(&tasks[i], source)
+		writeTask(r, &tasks[i], source)
 	}
-	r.out.CloseList(moveTasks)
+	r.Out.CloseList(moveTasks)
 	return nil
 }
 
@@ -108,69 +109,69 @@ var taskStatuses = map[sqs.MoveTaskStatus]string{
 
 // writeTask answers one task. It has a handle only while it can be cancelled (AWS
 // recordings test_basic_move_task_workflow, test_move_task_cancel).
-func (r *request) writeTask(t *sqs.MoveTask, source string) {
-	r.out.OpenStruct(moveTasks)
+func writeTask(r *request, t *sqs.MoveTask, source string) {
+	r.Out.OpenStruct(moveTasks)
 	if t.Status == sqs.TaskRunning {
-		r.out.Text("TaskHandle", taskHandle(t.ID, source))
+		r.Out.Text("TaskHandle", taskHandle(t.ID, source))
 	}
-	r.out.Text("Status", taskStatuses[t.Status])
-	r.out.Text("SourceArn", source)
+	r.Out.Text("Status", taskStatuses[t.Status])
+	r.Out.Text("SourceArn", source)
 	if t.Destination != nil {
-		r.out.Text("DestinationArn", r.queueARN(*t.Destination))
+		r.Out.Text("DestinationArn", queueARN(r, *t.Destination))
 	}
 	if t.MaxPerSecond != 0 {
-		r.out.Int("MaxNumberOfMessagesPerSecond", int64(t.MaxPerSecond))
+		r.Out.Int("MaxNumberOfMessagesPerSecond", int64(t.MaxPerSecond))
 	}
-	r.out.Int("ApproximateNumberOfMessagesMoved", int64(t.Moved))
-	r.out.Int("ApproximateNumberOfMessagesToMove", int64(t.ToMove))
+	r.Out.Int("ApproximateNumberOfMessagesMoved", int64(t.Moved))
+	r.Out.Int("ApproximateNumberOfMessagesToMove", int64(t.ToMove))
 	if t.Status == sqs.TaskFailed {
-		r.out.Text("FailureReason", failureReason(t.FailureReason))
+		r.Out.Text("FailureReason", failureReason(t.FailureReason))
 	}
-	r.out.Int("StartedTimestamp", int64(t.StartedAt))
-	r.out.CloseStruct(moveTasks)
+	r.Out.Int("StartedTimestamp", int64(t.StartedAt))
+	r.Out.CloseStruct(moveTasks)
 }
 
 // failureReason is the code that the failing step would have been answered with
 // (AWS recording test_move_task_delete_destination_queue_while_running).
 func failureReason(code sqs.Code) string {
 	if shape, ok := errorShapes[code]; ok {
-		return shape.query
+		return shape.Code
 	}
 	return string(code)
 }
 
 // taskQueue returns the queue that an ARN of a move task names; the key is zero
 // if it can be no queue of the caller.
-func (r *request) taskQueue(parameter, text string) (sqs.QueueKey, *sqs.Error) {
+func taskQueue(r *request, parameter, text string) (sqs.QueueKey, *sqs.Error) {
 	if text == "" && parameter == "SourceArn" {
 		return sqs.QueueKey{}, sqs.MissingParameterError(parameter)
 	}
 	if a, ok := parseARN(text); !ok || a.Service != "sqs" {
 		return sqs.QueueKey{}, sqs.Invalid(sqs.ReasonBadTaskARN, parameter)
 	}
-	return r.ownQueue(text), nil
+	return ownQueue(r, text), nil
 }
 
 // ownQueue returns the queue that an ARN names; the key is zero if it can be no
-// queue of the caller.
-func (r *request) ownQueue(text string) sqs.QueueKey { return r.own(r.queueOf(text)) }
+// requestQueue of the caller.
+func ownQueue(r *request, text string) sqs.QueueKey { return own(r, queueOf(r, text)) }
 
 // queueOf reads the ARN of a queue of this region; the key is zero if it is none.
-func (r *request) queueOf(text string) sqs.QueueKey {
+func queueOf(r *request, text string) sqs.QueueKey {
 	a, ok := parseARN(text)
 	key := sqs.QueueKey{Account: a.Account, Name: a.Resource}
-	if !ok || a.Service != "sqs" || !r.isOwnRegion(a.Region) || !arns.IsAccountID(key.Account) || !sqs.ValidQueueName(key.Name) {
+	if !ok || a.Service != "sqs" || !r.IsOwnRegion(a.Region) || !arns.IsAccountID(key.Account) || !sqs.ValidQueueName(key.Name) {
 		return sqs.QueueKey{}
 	}
 	return key
 }
 
-// doTask is do for a command about the move tasks of a queue, if it can be one.
+// doTask is Do for a command about the move tasks of a queue, if it can be one.
 func doTask[R any](r *request, source sqs.QueueKey, c sqs.Command) (result R, err error) {
 	if source.Name == "" {
 		return result, sqs.NoTaskSource()
 	}
-	return do[R](r, c)
+	return awsapi.Do[R](r, c)
 }
 
 // taskHandle is what a client knows a move task by (AWS recording

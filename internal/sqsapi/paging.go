@@ -1,9 +1,7 @@
-package httpapi
+package sqsapi
 
 import (
-	"encoding/base64"
-	"strings"
-
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
@@ -14,9 +12,9 @@ type page struct {
 	token   string // empty: the first page; clients that go round a loop begin so
 }
 
-func (r *request) readPage() (p page) {
-	p.size, p.limited = r.in.Int("MaxResults")
-	p.token, _ = r.in.Text("NextToken")
+func readPage(r *request) (p page) {
+	p.size, p.limited = r.In.Int("MaxResults")
+	p.token, _ = r.In.Text("NextToken")
 	return p
 }
 
@@ -40,28 +38,8 @@ func (p page) after(scope string) (string, *sqs.Error) {
 	if !p.limited {
 		return "", sqs.Invalid(sqs.ReasonTokenNeedsMaxResults)
 	}
-	if last, ok := readPageToken(p.token, scope); ok {
+	if last, ok := awsapi.ReadPageToken(p.token, scope); ok {
 		return last, nil
 	}
 	return "", sqs.Invalid(sqs.ReasonBadNextToken)
 }
-
-// pageToken makes the token for the page after last, of a list of SQS or SNS.
-func pageToken(scope, last string) string {
-	return base64.StdEncoding.EncodeToString([]byte(tokenHead(scope) + last))
-}
-
-// readPageToken reads what the page with the token comes after; false if it is no
-// token of this list.
-func readPageToken(token, scope string) (last string, ok bool) {
-	text, err := base64.StdEncoding.DecodeString(token)
-	if err != nil {
-		text, err = base64.RawURLEncoding.DecodeString(token) // as programs of format 1 write it
-	}
-	if err != nil {
-		return "", false
-	}
-	return strings.CutPrefix(string(text), tokenHead(scope))
-}
-
-func tokenHead(scope string) string { return "1\x00" + scope + "\x00" }

@@ -1,12 +1,15 @@
-package httpapi
+package sqsapi
 
-import "holdfast.internal/sqs"
+import (
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/sqs"
+)
 
 func purgeQueue(r *request) error {
-	queue := r.queue()
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
-	_, err := do[any](r, sqs.PurgeQueue{Queue: queue})
+	_, err := awsapi.Do[any](r, sqs.PurgeQueue{Queue: queue})
 	return err
 }

@@ -1,10 +1,11 @@
-package httpapi
+package sqsapi
 
 import (
 	"errors"
 	"slices"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 )
@@ -13,7 +14,7 @@ var attributeNames = wire.List{JSON: "AttributeNames", Query: "AttributeName"}
 
 // parseAttributes checks the attributes of a CreateQueue or SetQueueAttributes
 // and makes them canonical, sorted by name.
-func (r *request) parseAttributes(queue sqs.QueueKey, pairs []wire.Pair) ([]sqs.Attribute, *sqs.Error) {
+func parseAttributes(r *request, queue sqs.QueueKey, pairs []wire.Pair) ([]sqs.Attribute, *sqs.Error) {
 	fifo := sqs.IsFIFO(queue.Name)
 	for _, p := range pairs {
 		if err := sqs.ValidateAttributeName(sqs.AttributeName(p.Key), fifo); err != nil {
@@ -22,7 +23,7 @@ func (r *request) parseAttributes(queue sqs.QueueKey, pairs []wire.Pair) ([]sqs.
 	}
 	var attributes []sqs.Attribute
 	for _, p := range pairs {
-		a, err := r.parseAttribute(queue, sqs.AttributeName(p.Key), p.Value)
+		a, err := parseAttribute(r, queue, sqs.AttributeName(p.Key), p.Value)
 		if err != nil {
 			return nil, err
 		}
@@ -36,7 +37,7 @@ func (r *request) parseAttributes(queue sqs.QueueKey, pairs []wire.Pair) ([]sqs.
 }
 
 // parseAttribute makes one attribute of a name that the queue may have.
-func (r *request) parseAttribute(queue sqs.QueueKey, name sqs.AttributeName, text string) (sqs.Attribute, *sqs.Error) {
+func parseAttribute(r *request, queue sqs.QueueKey, name sqs.AttributeName, text string) (sqs.Attribute, *sqs.Error) {
 	if !sqs.IsDocument(name) {
 		value, err := sqs.CanonicalValue(name, text)
 		return sqs.Attribute{Name: name, Value: value}, err
@@ -49,9 +50,9 @@ func (r *request) parseAttribute(queue sqs.QueueKey, name sqs.AttributeName, tex
 	}
 	switch name {
 	case sqs.RedrivePolicyAttribute:
-		return parseRedrivePolicy(text, queue, r.isOwnRegion)
+		return parseRedrivePolicy(text, queue, r.IsOwnRegion)
 	case sqs.RedriveAllowPolicyAttribute:
-		return parseRedriveAllowPolicy(text, r.settings.Region)
+		return parseRedriveAllowPolicy(text, r.Settings.Region)
 	}
 	a, err := policy.QueueAttribute(text, queue.Account)
 	if err != nil {
@@ -64,67 +65,67 @@ func (r *request) parseAttribute(queue sqs.QueueKey, name sqs.AttributeName, tex
 }
 
 func setQueueAttributes(r *request) error {
-	queue := r.queue()
-	pairs, given := r.in.TextMap(attributesMap)
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	pairs, given := r.In.TextMap(attributesMap)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	if !given {
-		return r.invalid(queue, sqs.MissingParameterError("Attributes"))
+		return invalidFor(r, queue, sqs.MissingParameterError("Attributes"))
 	}
-	attributes, invalid := r.parseAttributes(queue, pairs)
+	attributes, invalid := parseAttributes(r, queue, pairs)
 	if invalid != nil {
-		return r.invalid(queue, invalid)
+		return invalidFor(r, queue, invalid)
 	}
-	if err := r.checkNewQueuePolicy(queue, attributes, false); err != nil {
+	if err := checkNewQueuePolicy(r, queue, attributes, false); err != nil {
 		return err
 	}
-	if r.swapsPolicy(attributes) {
-		return r.swapPolicy(queue, attributes[0].Value)
+	if swapsPolicy(r, attributes) {
+		return swapPolicy(r, queue, attributes[0].Value)
 	}
-	if r.importsRedrivePolicy(attributes) {
-		return r.importRedrivePolicy(queue, attributes[0])
+	if importsRedrivePolicy(r, attributes) {
+		return importRedrivePolicy(r, queue, attributes[0])
 	}
-	_, err := do[any](r, sqs.SetQueueAttributes{Queue: queue, Attributes: attributes})
+	_, err := awsapi.Do[any](r, sqs.SetQueueAttributes{Queue: queue, Attributes: attributes})
 	return err
 }
 
 func getQueueAttributes(r *request) error {
-	queue := r.queue()
-	names, _ := r.in.Texts(attributeNames)
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	names, _ := r.In.Texts(attributeNames)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	for _, name := range names {
 		if !sqs.KnownAttribute(name) {
-			return r.invalid(queue, sqs.UnknownAttribute(name))
+			return invalidFor(r, queue, sqs.UnknownAttribute(name))
 		}
 	}
-	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
+	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if err != nil {
 		return err
 	}
-	r.writeAttributes(queue, names, &found)
+	writeAttributes(r, queue, names, &found)
 	return nil
 }
 
 // writeAttributes answers those attributes that were asked for and have a
 // value; without any, there is no member for them.
-func (r *request) writeAttributes(queue sqs.QueueKey, names []string, found *sqs.GetQueueAttributesResult) {
+func writeAttributes(r *request, queue sqs.QueueKey, names []string, found *sqs.GetQueueAttributesResult) {
 	all, open := slices.Contains(names, "All"), false
 	wants := func(name sqs.AttributeName) bool {
 		if !all && !slices.Contains(names, string(name)) {
 			return false
 		}
 		if !open {
-			r.out.OpenMap(attributesMap)
+			r.Out.OpenMap(attributesMap)
 			open = true
 		}
 		return true
 	}
 	for _, a := range found.Attributes {
 		if wants(a.Name) {
-			r.out.Pair(attributesMap, string(a.Name), a.Value)
+			r.Out.Pair(attributesMap, string(a.Name), a.Value)
 		}
 	}
 	for _, n := range [...]struct {
@@ -138,13 +139,13 @@ func (r *request) writeAttributes(queue sqs.QueueKey, names []string, found *sqs
 		{sqs.LastModifiedTimestamp, int64(found.ModifiedAt / 1000)},
 	} {
 		if wants(n.name) {
-			r.out.PairInt(attributesMap, string(n.name), n.value)
+			r.Out.PairInt(attributesMap, string(n.name), n.value)
 		}
 	}
 	if wants(sqs.QueueArn) {
-		r.out.Pair(attributesMap, string(sqs.QueueArn), r.queueARN(queue))
+		r.Out.Pair(attributesMap, string(sqs.QueueArn), queueARN(r, queue))
 	}
 	if open {
-		r.out.CloseMap(attributesMap)
+		r.Out.CloseMap(attributesMap)
 	}
 }

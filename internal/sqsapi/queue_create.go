@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 )
@@ -16,20 +17,20 @@ var (
 )
 
 func createQueue(r *request) error {
-	name, named := r.in.Text("QueueName")
-	pairs, _ := r.in.TextMap(attributesMap)
-	tags, _ := r.in.TextMap(createTagsMap)
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	name, named := r.In.Text("QueueName")
+	pairs, _ := r.In.TextMap(attributesMap)
+	tags, _ := r.In.TextMap(createTagsMap)
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
 	if !named {
 		return noQueueName()
 	}
-	queue := sqs.QueueKey{Account: r.caller.account, Name: name}
+	queue := sqs.QueueKey{Account: r.Caller.Account, Name: name}
 	if err := sqs.ValidateQueueName(name, wantsFIFO(pairs)); err != nil {
 		return err
 	}
-	attributes, invalid := r.parseAttributes(queue, pairs)
+	attributes, invalid := parseAttributes(r, queue, pairs)
 	if invalid != nil {
 		return invalid
 	}
@@ -37,28 +38,28 @@ func createQueue(r *request) error {
 	if err := sqs.ValidateTags(name, c.Tags); err != nil {
 		return err
 	}
-	if err := r.checkNewQueuePolicy(queue, attributes, true); err != nil {
+	if err := checkNewQueuePolicy(r, queue, attributes, true); err != nil {
 		return err
 	}
-	if err := r.takeEqualPolicy(queue, attributes); err != nil {
+	if err := takeEqualPolicy(r, queue, attributes); err != nil {
 		return err
 	}
-	if _, err := do[any](r, c); err != nil {
+	if _, err := awsapi.Do[any](r, c); err != nil {
 		return err
 	}
-	r.out.Text("QueueUrl", r.queueURL(queue))
+	r.Out.Text("QueueUrl", queueURL(r, queue))
 	return nil
 }
 
 // takeEqualPolicy replaces the Policy among the attributes of a CreateQueue by that
 // of the queue, if there is one and the two are equal as JSON: the state compares
 // texts, and members may be in another order.
-func (r *request) takeEqualPolicy(queue sqs.QueueKey, attributes []sqs.Attribute) error {
+func takeEqualPolicy(r *request, queue sqs.QueueKey, attributes []sqs.Attribute) error {
 	i := slices.IndexFunc(attributes, func(a sqs.Attribute) bool { return a.Name == sqs.Policy && a.Value != "" })
 	if i < 0 {
 		return nil
 	}
-	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
+	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if refused, ok := errors.AsType[*sqs.Error](err); ok && refused.Code == sqs.QueueDoesNotExist {
 		return nil
 	}

@@ -1,9 +1,10 @@
-package httpapi
+package sqsapi
 
 import (
 	"strings"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
@@ -13,56 +14,56 @@ var (
 )
 
 func listQueues(r *request) error {
-	prefix, _ := r.in.Text("QueueNamePrefix")
-	page := r.readPage()
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	prefix, _ := r.In.Text("QueueNamePrefix")
+	page := readPage(r)
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
 	after, invalid := page.after(prefix)
 	if invalid != nil {
 		return invalid
 	}
-	listed, err := do[sqs.ListQueuesResult](r, sqs.ListQueues{
-		Account: r.caller.account, Prefix: prefix, After: after, Limit: page.limit(),
+	listed, err := awsapi.Do[sqs.ListQueuesResult](r, sqs.ListQueues{
+		Account: r.Caller.Account, Prefix: prefix, After: after, Limit: page.limit(),
 	})
 	if err != nil || len(listed.Names) == 0 {
 		return err
 	}
-	base := r.baseURL() + "/" + r.caller.account + "/"
-	r.out.OpenList(queueURLs)
+	base := r.BaseURL() + "/" + r.Caller.Account + "/"
+	r.Out.OpenList(queueURLs)
 	for _, name := range listed.Names {
-		r.out.Item(queueURLs, base+name)
+		r.Out.Item(queueURLs, base+name)
 	}
-	r.out.CloseList(queueURLs)
+	r.Out.CloseList(queueURLs)
 	if listed.More && page.limited {
-		r.out.Text("NextToken", pageToken(prefix, listed.Names[len(listed.Names)-1]))
+		r.Out.Text("NextToken", awsapi.PageToken(prefix, listed.Names[len(listed.Names)-1]))
 	}
 	return nil
 }
 
 func listDeadLetterSourceQueues(r *request) error {
-	queue := r.queue()
-	page := r.readPage()
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	page := readPage(r)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	token, invalid := page.after(queue.Name)
 	if invalid != nil {
-		return r.invalid(queue, invalid)
+		return invalidFor(r, queue, invalid)
 	}
 	c := sqs.ListDeadLetterSourceQueues{Queue: queue, Limit: page.limit()}
 	c.After.Account, c.After.Name, _ = strings.Cut(token, "/")
-	listed, err := do[sqs.ListDeadLetterSourceQueuesResult](r, c)
+	listed, err := awsapi.Do[sqs.ListDeadLetterSourceQueuesResult](r, c)
 	if err != nil || len(listed.Queues) == 0 {
 		return err
 	}
-	r.out.OpenList(sourceQueueURLs)
+	r.Out.OpenList(sourceQueueURLs)
 	for _, source := range listed.Queues {
-		r.out.Item(sourceQueueURLs, r.queueURL(source))
+		r.Out.Item(sourceQueueURLs, queueURL(r, source))
 	}
-	r.out.CloseList(sourceQueueURLs)
+	r.Out.CloseList(sourceQueueURLs)
 	if last := listed.Queues[len(listed.Queues)-1]; listed.More && page.limited {
-		r.out.Text("NextToken", pageToken(queue.Name, last.Account+"/"+last.Name))
+		r.Out.Text("NextToken", awsapi.PageToken(queue.Name, last.Account+"/"+last.Name))
 	}
 	return nil
 }

@@ -1,7 +1,8 @@
-package httpapi
+package sqsapi
 
 import (
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 )
@@ -12,46 +13,42 @@ var (
 )
 
 func addPermission(r *request) error {
-	queue := r.queue()
+	queue := requestQueue(r)
 	var p policy.Permission
-	p.Label, _ = r.in.Text("Label")
-	p.Accounts, _ = r.in.Texts(accountIDs)
-	p.Actions, _ = r.in.Texts(permittedAction)
-	if err := r.check(queue); err != nil {
+	p.Label, _ = r.In.Text("Label")
+	p.Accounts, _ = r.In.Texts(accountIDs)
+	p.Actions, _ = r.In.Texts(permittedAction)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	actionsName := permittedAction.JSON
-	if r.protocol == queryProtocol {
+	if r.IsQuery() {
 		actionsName = permittedAction.Query
 	}
 	if invalid := p.CheckForQueue(actionsName); invalid != nil {
-		return r.invalid(queue, invalid)
+		return invalidFor(r, queue, invalid)
 	}
-	arn := r.queueARN(queue)
-	return r.changePolicy(queue, func(old string) (string, *sqs.Error) { return policy.AddToQueue(old, arn, p) })
+	arn := queueARN(r, queue)
+	return changePolicy(r, queue, func(old string) (string, *sqs.Error) { return policy.AddToQueue(old, arn, p) })
 }
 
 func removePermission(r *request) error {
-	queue := r.queue()
-	label, _ := r.in.Text("Label")
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	label, _ := r.In.Text("Label")
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	if label == "" {
-		return r.invalid(queue, sqs.MissingParameterError("Label"))
+		return invalidFor(r, queue, sqs.MissingParameterError("Label"))
 	}
-	return r.changePolicy(queue, func(old string) (string, *sqs.Error) { return policy.RemoveFromQueue(old, label) })
+	return changePolicy(r, queue, func(old string) (string, *sqs.Error) { return policy.RemoveFromQueue(old, label) })
 }
-
-// policyTries is how often a policy is changed anew because somebody else has
-// changed it meanwhile.
-const policyTries = 8
 
 // changePolicy replaces the queue's policy by what change makes of it. The new
 // one counts only if nobody has changed the old one meanwhile; else it is made
 // again.
-func (r *request) changePolicy(queue sqs.QueueKey, change func(string) (string, *sqs.Error)) error {
-	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
+func changePolicy(r *request, queue sqs.QueueKey, change func(string) (string, *sqs.Error)) error {
+	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if err != nil {
 		return err
 	}
@@ -61,12 +58,12 @@ func (r *request) changePolicy(queue sqs.QueueKey, change func(string) (string, 
 			c.Old = a.Value
 		}
 	}
-	for range policyTries {
+	for range awsapi.PolicyTries {
 		var invalid *sqs.Error
 		if c.New, invalid = change(c.Old); invalid != nil {
 			return invalid
 		}
-		done, err := do[sqs.ReplacePolicyResult](r, c)
+		done, err := awsapi.Do[sqs.ReplacePolicyResult](r, c)
 		if err != nil || done.Replaced {
 			return err
 		}

@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import (
 	"holdfast.internal/internal/awsclient"
@@ -6,15 +6,15 @@ import (
 )
 
 // swapsPolicy reports whether a SetQueueAttributes is the conditional write of awsclient.Clients.ChangePolicy.
-func (r *request) swapsPolicy(attributes []sqs.Attribute) bool {
-	return r.call != nil && len(attributes) == 1 && attributes[0].Name == sqs.Policy &&
-		len(r.http.Request.Header.Peek(awsclient.IfPolicyHeader)) > 0
+func swapsPolicy(r *request, attributes []sqs.Attribute) bool {
+	return r.InProcess() && len(attributes) == 1 && attributes[0].Name == sqs.Policy &&
+		len(r.HTTP.Request.Header.Peek(awsclient.IfPolicyHeader)) > 0
 }
 
 // swapPolicy sets the policy only if the queue still has the one that the caller has read.
-func (r *request) swapPolicy(queue sqs.QueueKey, text string) error {
-	expected := string(r.http.Request.Header.Peek(awsclient.IfPolicyHeader))
-	return r.changePolicy(queue, func(old string) (string, *sqs.Error) {
+func swapPolicy(r *request, queue sqs.QueueKey, text string) error {
+	expected := string(r.HTTP.Request.Header.Peek(awsclient.IfPolicyHeader))
+	return changePolicy(r, queue, func(old string) (string, *sqs.Error) {
 		if awsclient.PolicyDigest(old) != expected {
 			return "", sqs.Invalid(sqs.ReasonPolicyContended)
 		}

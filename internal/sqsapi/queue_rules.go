@@ -1,140 +1,120 @@
-package httpapi
+package sqsapi
 
 import (
 	"cmp"
 
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
 
-var sqsRules = map[string]rule{
-	"AddPermission":                onQueue,
-	"CancelMessageMoveTask":        onTaskHandle,
-	"ChangeMessageVisibility":      onQueue,
-	"ChangeMessageVisibilityBatch": onQueue,
-	"CreateQueue":                  onNewQueue,
-	"DeleteMessage":                onQueue,
-	"DeleteMessageBatch":           onQueue,
-	"DeleteQueue":                  onQueue,
-	"GetQueueAttributes":           onQueue,
-	"GetQueueUrl":                  onQueueName,
-	"ListDeadLetterSourceQueues":   onQueue,
-	"ListMessageMoveTasks":         onTaskSource,
-	"ListQueueTags":                onQueue,
-	"ListQueues":                   onAccount,
-	"PurgeQueue":                   onQueue,
-	"ReceiveMessage":               onQueue,
-	"RemovePermission":             onQueue,
-	"SendMessage":                  onQueue,
-	"SendMessageBatch":             onSendBatch,
-	"SetQueueAttributes":           onQueue,
-	"StartMessageMoveTask":         onNewTask,
-	"TagQueue":                     onQueueTags,
-	"UntagQueue":                   onQueueTagKeys,
-}
-
 // useQueue authorizes the queue that a request is about; the zero key if it names none.
-func (r *request) useQueue(action string, queue sqs.QueueKey) error {
+func useQueue(r *request, action string, queue sqs.QueueKey) error {
 	if queue.Name == "" {
-		return onNothing(r, action)
+		return awsapi.OnNothing(r, action)
 	}
-	r.decision.queue = queue
-	return r.authorizeQueue(action, queue)
+	return authorizeQueue(r, action, queue)
 }
 
-func onQueue(r *request, action string) error { return r.useQueue(action, r.namedQueue()) }
+func onQueue(r *request, action string) error { return useQueue(r, action, namedQueue(r)) }
 
 func onQueueName(r *request, action string) error {
-	name, _ := r.in.Text("QueueName")
-	owner, given := r.in.Text("QueueOwnerAWSAccountId")
+	name, _ := r.In.Text("QueueName")
+	owner, given := r.In.Text("QueueOwnerAWSAccountId")
 	if !given {
-		owner = r.caller.account
+		owner = r.Caller.Account
 	}
 	if !arns.IsAccountID(owner) || !sqs.ValidQueueName(name) {
-		return onNothing(r, action)
+		return awsapi.OnNothing(r, action)
 	}
-	return r.useQueue(action, sqs.QueueKey{Account: owner, Name: name})
+	return useQueue(r, action, sqs.QueueKey{Account: owner, Name: name})
 }
 
 func onNewQueue(r *request, action string) error {
-	name, _ := r.in.Text("QueueName")
+	name, _ := r.In.Text("QueueName")
 	if !sqs.ValidQueueName(name) {
-		return onNothing(r, action)
+		return awsapi.OnNothing(r, action)
 	}
-	tags, _ := r.in.TextMap(createTagsMap)
-	queue := sqs.QueueKey{Account: r.caller.account, Name: name}
-	if err := r.noteQueueTags(action, queue, tags); err != nil {
+	tags, _ := r.In.TextMap(createTagsMap)
+	queue := sqs.QueueKey{Account: r.Caller.Account, Name: name}
+	if err := noteQueueTags(r, action, queue, tags); err != nil {
 		return err
 	}
-	if err := r.useQueue(action, queue); err != nil || len(tags) == 0 {
+	if err := useQueue(r, action, queue); err != nil || len(tags) == 0 {
 		return err
 	}
-	return r.authorizeQueue("sqs:TagQueue", queue)
+	return authorizeQueue(r, "sqs:TagQueue", queue)
 }
 
 func onQueueTags(r *request, action string) error {
-	tags, _ := r.in.TextMap(tagsMap)
-	if err := r.noteQueueTags(action, r.namedQueue(), tags); err != nil {
+	tags, _ := r.In.TextMap(tagsMap)
+	if err := noteQueueTags(r, action, namedQueue(r), tags); err != nil {
 		return err
 	}
 	return onQueue(r, action)
 }
 
 // noteQueueTags rejects invalid tags before any policy sees them.
-func (r *request) noteQueueTags(action string, queue sqs.QueueKey, tags []wire.Pair) error {
+func noteQueueTags(r *request, action string, queue sqs.QueueKey, tags []wire.Pair) error {
 	if invalid := sqs.ValidateTags(queue.Name, asTags(tags)); invalid != nil {
-		return cmp.Or(onNothing(r, action), error(invalid))
+		return cmp.Or(awsapi.OnNothing(r, action), error(invalid))
 	}
-	r.noteTags(policy.Tags(tags))
+	r.NoteTags(policy.Tags(tags))
 	return nil
 }
 
 func onQueueTagKeys(r *request, action string) error {
-	r.decision.tagKeys, _ = r.in.Texts(tagKeys)
+	keys, _ := r.In.Texts(tagKeys)
+	r.NoteTagKeys(keys)
 	return onQueue(r, action)
 }
 
 func onTaskSource(r *request, action string) error {
-	source, _ := r.in.Text("SourceArn")
-	return r.useQueue(action, r.queueOf(source))
+	source, _ := r.In.Text("SourceArn")
+	return useQueue(r, action, queueOf(r, source))
 }
 
 func onTaskHandle(r *request, action string) error {
-	handle, _ := r.in.Text("TaskHandle")
+	handle, _ := r.In.Text("TaskHandle")
 	_, source, _ := parseTaskHandle(handle)
-	return r.useQueue(action, r.queueOf(source))
+	return useQueue(r, action, queueOf(r, source))
 }
 
 // onNewTask asks for all that the caller would need to move the messages itself.
 func onNewTask(r *request, action string) error {
 	for _, needed := range []string{action, "sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"} {
-		if err := onTaskSource(r, needed); err != nil || !r.decision.allowed {
+		if err := onTaskSource(r, needed); err != nil || !r.Allowed() {
 			return err
 		}
 	}
-	destinations, err := r.taskDestinations()
+	destinations, err := taskDestinations(r)
 	if err != nil {
 		return err
 	}
 	for _, queue := range destinations {
-		if err := r.authorizeQueue("sqs:SendMessage", queue); err != nil {
+		if err := authorizeQueue(r, "sqs:SendMessage", queue); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *request) taskDestinations() ([]sqs.QueueKey, error) {
-	if text, directed := r.in.Text("DestinationArn"); directed {
-		if queue := r.queueOf(text); queue.Name != "" {
+func taskDestinations(r *request) ([]sqs.QueueKey, error) {
+	if text, directed := r.In.Text("DestinationArn"); directed {
+		if queue := queueOf(r, text); queue.Name != "" {
 			return []sqs.QueueKey{queue}, nil
 		}
 		return nil, nil // no task will start
 	}
-	if err := r.server.broker.Sync(r.server.context); err != nil { // no premise covers the origins
+	if err := r.State.Sync(r.Context()); err != nil { // no premise covers the origins
 		return nil, err
 	}
-	return r.server.broker.Origins(r.decision.queue), nil
+	return r.State.Origins(requestQueue(r)), nil
+}
+
+func authorizeQueue(r *request, action string, queue sqs.QueueKey) error {
+	return r.AuthorizeResource(action, raftfsm.QueueResource(queue), false)
 }

@@ -1,7 +1,8 @@
-package httpapi
+package sqsapi
 
 import (
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
@@ -11,9 +12,9 @@ var (
 )
 
 func tagQueue(r *request) error {
-	queue := r.queue()
-	pairs, given := r.in.TextMap(tagsMap)
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	pairs, given := r.In.TextMap(tagsMap)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	if len(pairs) == 0 {
@@ -21,51 +22,51 @@ func tagQueue(r *request) error {
 		if given {
 			missing.Code = sqs.InvalidParameterValue
 		}
-		return r.invalid(queue, missing)
+		return invalidFor(r, queue, missing)
 	}
 	c := sqs.TagQueue{Queue: queue, Tags: asTags(pairs)}
 	if err := sqs.ValidateTags(queue.Name, c.Tags); err != nil {
-		return r.invalid(queue, err)
+		return invalidFor(r, queue, err)
 	}
-	_, err := do[any](r, c)
+	_, err := awsapi.Do[any](r, c)
 	return err
 }
 
 func untagQueue(r *request) error {
-	queue := r.queue()
-	keys, given := r.in.Texts(tagKeys)
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	keys, given := r.In.Texts(tagKeys)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	if !given {
-		return r.invalid(queue, sqs.MissingParameterError("TagKeys"))
+		return invalidFor(r, queue, sqs.MissingParameterError("TagKeys"))
 	}
 	if len(keys) == 0 {
-		return r.invalid(queue, sqs.ValidateTagKey(""))
+		return invalidFor(r, queue, sqs.ValidateTagKey(""))
 	}
 	for _, key := range keys {
 		if err := sqs.ValidateTagKey(key); err != nil {
-			return r.invalid(queue, err)
+			return invalidFor(r, queue, err)
 		}
 	}
-	_, err := do[any](r, sqs.UntagQueue{Queue: queue, Keys: keys})
+	_, err := awsapi.Do[any](r, sqs.UntagQueue{Queue: queue, Keys: keys})
 	return err
 }
 
 func listQueueTags(r *request) error {
-	queue := r.queue()
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
-	listed, err := do[sqs.ListQueueTagsResult](r, sqs.ListQueueTags{Queue: queue})
+	listed, err := awsapi.Do[sqs.ListQueueTagsResult](r, sqs.ListQueueTags{Queue: queue})
 	if err != nil || len(listed.Tags) == 0 {
 		return err
 	}
-	r.out.OpenMap(tagsMap)
+	r.Out.OpenMap(tagsMap)
 	for _, tag := range listed.Tags {
-		r.out.Pair(tagsMap, tag.Key, tag.Value)
+		r.Out.Pair(tagsMap, tag.Key, tag.Value)
 	}
-	r.out.CloseMap(tagsMap)
+	r.Out.CloseMap(tagsMap)
 	return nil
 }
 

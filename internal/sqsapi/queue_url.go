@@ -1,50 +1,55 @@
-package httpapi
+package sqsapi
 
 import (
-	"net"
 	"strings"
 
-	"github.com/valyala/fasthttp"
-
-	"holdfast.internal/httpapi/proxies"
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
-// queue returns the queue that a request is about. The name is empty if none can be meant
+// requestQueue returns the queue that a request is about. The name is empty if none can be meant
 // that the caller may use.
-func (r *request) queue() sqs.QueueKey {
-	if r.enforced() {
-		return r.decision.queue
+func requestQueue(r *request) sqs.QueueKey {
+	if r.Enforced() {
+		key := r.Resource()
+		return sqs.QueueKey{Account: key.Account, Name: key.Name}
 	}
-	return r.own(r.namedQueue())
+	return own(r, namedQueue(r))
 }
 
 // namedQueue returns the queue that a request names by its QueueUrl or, in the Query
 // protocol, by the path that it was sent to.
-func (r *request) namedQueue() sqs.QueueKey {
-	text, ok := r.in.Text("QueueUrl")
-	switch {
-	case ok:
-	case r.protocol == queryProtocol && r.path.Name != "":
-		return r.path
-	default:
-		return sqs.QueueKey{}
+func namedQueue(r *request) sqs.QueueKey {
+	text, ok := r.In.Text("QueueUrl")
+	if !ok {
+		return pathQueue(r)
 	}
 	key, ok := parseQueueURL(text)
 	if !ok {
 		return sqs.QueueKey{}
 	}
 	if key.Account == "" {
-		key.Account = r.caller.account
+		key.Account = r.Caller.Account
 	}
 	return key
 }
 
+// pathQueue returns the queue whose URL a Query request was sent to; the zero key if there is none.
+func pathQueue(r *request) (key sqs.QueueKey) {
+	if r.IsQuery() {
+		key, _ = parseQueuePath(string(r.HTTP.URI().PathOriginal()))
+	}
+	return key
+}
+
+// AtQueueURL reports whether a Query request was sent to the URL of a queue.
+func AtQueueURL(r *request) bool { return pathQueue(r).Name != "" }
+
 // own returns key if it is one of the caller's, and the zero key otherwise: the
 // queues of others do not exist for him.
-func (r *request) own(key sqs.QueueKey) sqs.QueueKey {
-	if key.Account != r.caller.account {
+func own(r *request, key sqs.QueueKey) sqs.QueueKey {
+	if key.Account != r.Caller.Account {
 		return sqs.QueueKey{}
 	}
 	return key
@@ -80,102 +85,53 @@ func parseQueuePath(path string) (sqs.QueueKey, bool) {
 }
 
 // queueURL is the URL of a queue, as the client that asks can reach it.
-func (r *request) queueURL(key sqs.QueueKey) string {
-	return r.baseURL() + "/" + key.Account + "/" + key.Name
-}
-
-// baseURL is where the client that asks can reach the service: what the
-// operator said, else where the request was sent to.
-func (r *request) baseURL() string {
-	if r.settings.PublicURL != "" {
-		return strings.TrimRight(r.settings.PublicURL, "/")
-	}
-	if r.call != nil {
-		return r.call.APIURL
-	}
-	scheme, host := r.sentTo()
-	return scheme + "://" + host
-}
-
-// sentTo is how and where the client sent the request: what a trusted proxy says, else
-// what the client did.
-func (r *request) sentTo() (scheme, host string) {
-	scheme, host = "http", string(r.http.Request.Header.Host())
-	if !isHost(host) { // HTTP/1.0 may send none
-		host = r.http.LocalAddr().String()
-	}
-	if r.http.IsTLS() {
-		scheme = "https"
-	}
-	if r.fromTrustedProxy() {
-		return forwarded(&r.http.Request.Header, scheme, host)
-	}
-	return scheme, host
-}
-
-// forwarded returns scheme and host as a proxy's headers change them. Of several
-// proxies the first one saw the client.
-func forwarded(h *fasthttp.RequestHeader, scheme, host string) (string, string) {
-	first := func(name string) string { return proxies.First(string(h.Peek(name))) }
-	if proto := strings.ToLower(first("X-Forwarded-Proto")); proto == "http" || proto == "https" {
-		scheme = proto
-	}
-	if value := first("X-Forwarded-Host"); isHost(value) {
-		host = value
-	}
-	port := first("X-Forwarded-Port")
-	if !isPort(port) {
-		return scheme, host
-	}
-	if bare, _, err := net.SplitHostPort(host); err == nil {
-		host = bare
-		if strings.Contains(bare, ":") {
-			host = "[" + bare + "]"
-		}
-	}
-	if scheme == "http" && port == "80" || scheme == "https" && port == "443" {
-		return scheme, host
-	}
-	return scheme, host + ":" + port
-}
-
-// isHost reports whether s may be the host of a URL, with or without a port.
-func isHost(s string) bool {
-	for i := 0; i < len(s); i++ {
-		c := s[i]
-		if c <= ' ' || c > '~' || strings.IndexByte(`/\?#@"<>`, c) >= 0 {
-			return false
-		}
-	}
-	return s != ""
-}
-
-func isPort(s string) bool {
-	return s != "" && len(s) <= 5 && strings.Trim(s, "0123456789") == ""
+func queueURL(r *request, key sqs.QueueKey) string {
+	return r.BaseURL() + "/" + key.Account + "/" + key.Name
 }
 
 func getQueueURL(r *request) error {
-	name, named := r.in.Text("QueueName")
-	owner, owned := r.in.Text("QueueOwnerAWSAccountId")
-	if err := r.in.Err(); err != nil {
-		return malformed(err)
+	name, named := r.In.Text("QueueName")
+	owner, owned := r.In.Text("QueueOwnerAWSAccountId")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
 	}
-	queue := sqs.QueueKey{Account: r.caller.account, Name: name}
+	queue := sqs.QueueKey{Account: r.Caller.Account, Name: name}
 	switch {
-	case r.decision.allowed:
-		queue = r.queue()
+	case r.Allowed():
+		queue = requestQueue(r)
 	case !named:
 		return noQueueName()
 	case name == "":
 		return sqs.ValidateQueueName(name, false)
-	case owned && owner != r.caller.account:
-		return r.accessDenied()
+	case owned && owner != r.Caller.Account:
+		return accessDenied(r)
 	case !sqs.ValidQueueName(name):
 		return sqs.NoSuchQueue()
 	}
-	if _, err := do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
+	if _, err := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
 		return err
 	}
-	r.out.Text("QueueUrl", r.queueURL(queue))
+	r.Out.Text("QueueUrl", queueURL(r, queue))
 	return nil
+}
+
+// checkRead ends the reading of a request: it returns the first type error, or, for
+// a queue that cannot exist, that it does not.
+func checkRead(r *request, queue sqs.QueueKey) error {
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
+	}
+	if queue.Name == "" {
+		return sqs.NoSuchQueue()
+	}
+	return nil
+}
+
+// invalidFor answers err, which is about a parameter, unless the queue does not
+// exist, which AWS reports first.
+func invalidFor(r *request, queue sqs.QueueKey, err *sqs.Error) error {
+	if _, missing := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); missing != nil {
+		return missing
+	}
+	return err
 }

@@ -1,9 +1,10 @@
-package httpapi
+package sqsapi
 
 import (
 	"time"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
@@ -17,11 +18,11 @@ var (
 const maxVisibility = int64(sqs.MaxVisibilityTimeout / time.Second)
 
 // parseHandle checks a receipt handle.
-func (r *request) parseHandle(handle string) (sqs.Receipt, *sqs.Error) {
+func parseHandle(r *request, handle string) (sqs.Receipt, *sqs.Error) {
 	if handle == "" {
 		return sqs.Receipt{}, sqs.MissingParameterError("ReceiptHandle")
 	}
-	receipt, ok := r.server.broker.ParseHandle(handle)
+	receipt, ok := r.State.ParseHandle(handle)
 	if !ok {
 		return receipt, sqs.Refuse(sqs.ReceiptHandleIsInvalid, sqs.ReasonBadHandle)
 	}
@@ -29,43 +30,43 @@ func (r *request) parseHandle(handle string) (sqs.Receipt, *sqs.Error) {
 }
 
 func deleteMessage(r *request) error {
-	queue := r.queue()
-	r.handle, _ = r.in.Text("ReceiptHandle")
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	handle, _ := r.In.Text("ReceiptHandle")
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
-	receipt, invalid := r.parseHandle(r.handle)
+	receipt, invalid := parseHandle(r, handle)
 	if invalid != nil {
-		return r.invalid(queue, invalid)
+		return invalidFor(r, queue, invalid)
 	}
-	return r.settle(sqs.DeleteMessageBatch{Queue: queue, Receipts: []sqs.Receipt{receipt}})
+	return settle(r, sqs.DeleteMessageBatch{Queue: queue, Receipts: []sqs.Receipt{receipt}})
 }
 
 func changeMessageVisibility(r *request) error {
-	queue := r.queue()
-	r.handle, _ = r.in.Text("ReceiptHandle")
-	timeout, given := r.in.Int("VisibilityTimeout")
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	handle, _ := r.In.Text("ReceiptHandle")
+	timeout, given := r.In.Int("VisibilityTimeout")
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
-	receipt, invalid := r.parseHandle(r.handle)
+	receipt, invalid := parseHandle(r, handle)
 	switch {
-	case r.handle == "":
+	case handle == "":
 	case !given:
 		invalid = sqs.MissingParameterError("VisibilityTimeout")
 	case timeout < 0 || timeout > maxVisibility:
 		invalid = sqs.Invalid(sqs.ReasonVisibilityRange, timeout)
 	}
 	if invalid != nil {
-		return r.invalid(queue, invalid)
+		return invalidFor(r, queue, invalid)
 	}
 	entry := sqs.VisibilityEntry{Receipt: receipt, Timeout: time.Duration(timeout) * time.Second}
-	return r.settle(sqs.ChangeMessageVisibilityBatch{Queue: queue, Entries: []sqs.VisibilityEntry{entry}})
+	return settle(r, sqs.ChangeMessageVisibilityBatch{Queue: queue, Entries: []sqs.VisibilityEntry{entry}})
 }
 
 // settle carries out a command about one handle.
-func (r *request) settle(c sqs.Command) error {
-	result, err := do[sqs.BatchResult](r, c)
+func settle(r *request, c sqs.Command) error {
+	result, err := awsapi.Do[sqs.BatchResult](r, c)
 	if err != nil {
 		return err
 	}
@@ -76,23 +77,23 @@ func (r *request) settle(c sqs.Command) error {
 }
 
 func deleteMessageBatch(r *request) error {
-	queue := r.queue()
-	b := r.readBatch(deleteEntries)
+	queue := requestQueue(r)
+	b := readBatch(r, deleteEntries)
 	b.readHandles()
-	if err := r.check(queue); err != nil {
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
-	if err := r.validateBatch(queue, &b); err != nil {
+	if err := validateBatch(r, queue, &b); err != nil {
 		return err
 	}
 	c := sqs.DeleteMessageBatch{Queue: queue}
 	for i, handle := range b.handles {
-		receipt, err := r.parseHandle(handle)
+		receipt, err := parseHandle(r, handle)
 		if b.errors[i] = err; err == nil {
 			c.Receipts = append(c.Receipts, receipt)
 		}
 	}
-	return r.settleBatch(&b, c, len(c.Receipts), deletedEntries)
+	return settleBatch(r, &b, c, len(c.Receipts), deletedEntries)
 }
 
 func (b *batch) readHandles() {
@@ -103,23 +104,23 @@ func (b *batch) readHandles() {
 }
 
 func changeMessageVisibilityBatch(r *request) error {
-	queue := r.queue()
-	b := r.readBatch(visibilityEntries)
+	queue := requestQueue(r)
+	b := readBatch(r, visibilityEntries)
 	b.readHandles()
 	timeouts := make([]int64, len(b.entries))
 	given := make([]bool, len(b.entries))
 	for i, in := range b.entries {
 		timeouts[i], given[i] = in.Int("VisibilityTimeout")
 	}
-	if err := r.check(queue); err != nil {
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
-	if err := r.validateBatch(queue, &b); err != nil {
+	if err := validateBatch(r, queue, &b); err != nil {
 		return err
 	}
 	c := sqs.ChangeMessageVisibilityBatch{Queue: queue}
 	for i, handle := range b.handles {
-		receipt, err := r.parseHandle(handle)
+		receipt, err := parseHandle(r, handle)
 		switch {
 		case handle == "":
 		case !given[i]:
@@ -131,20 +132,20 @@ func changeMessageVisibilityBatch(r *request) error {
 			c.Entries = append(c.Entries, sqs.VisibilityEntry{Receipt: receipt, Timeout: time.Duration(timeouts[i]) * time.Second})
 		}
 	}
-	return r.settleBatch(&b, c, len(c.Entries), changedEntries)
+	return settleBatch(r, &b, c, len(c.Entries), changedEntries)
 }
 
 // settleBatch carries out a command about the handles that were right, count of
 // them, and answers for all.
-func (r *request) settleBatch(b *batch, c sqs.Command, count int, successful wire.List) error {
+func settleBatch(r *request, b *batch, c sqs.Command, count int, successful wire.List) error {
 	if count == 0 {
-		return r.answerFailed(c.Target(), b)
+		return answerFailed(r, c.Target(), b)
 	}
-	result, err := do[sqs.BatchResult](r, c)
+	result, err := awsapi.Do[sqs.BatchResult](r, c)
 	if err != nil {
 		return err
 	}
 	b.spread(len(result.Errors), func(i, n int) { b.errors[i] = result.Errors[n] })
-	r.writeBatch(b, successful, nil)
+	writeBatch(r, b, successful, nil)
 	return nil
 }

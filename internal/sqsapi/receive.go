@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import (
 	"fmt"
@@ -59,20 +59,20 @@ type receive struct {
 	filter                      []string
 }
 
-func (r *request) readReceive() (c receive) {
-	c.most, c.hasMost = r.in.Int("MaxNumberOfMessages")
-	c.timeout, c.hasTimeout = r.in.Int("VisibilityTimeout")
-	c.wait, c.waited = r.in.Int("WaitTimeSeconds")
-	c.attempt, c.tried = r.in.Text("ReceiveRequestAttemptId")
-	c.otherNames, _ = r.in.Texts(attributeNames)
-	c.systemNames, _ = r.in.Texts(systemAttributeNames)
-	if r.protocol == queryProtocol && len(c.otherNames) > 0 {
+func readReceive(r *request) (c receive) {
+	c.most, c.hasMost = r.In.Int("MaxNumberOfMessages")
+	c.timeout, c.hasTimeout = r.In.Int("VisibilityTimeout")
+	c.wait, c.waited = r.In.Int("WaitTimeSeconds")
+	c.attempt, c.tried = r.In.Text("ReceiveRequestAttemptId")
+	c.otherNames, _ = r.In.Texts(attributeNames)
+	c.systemNames, _ = r.In.Texts(systemAttributeNames)
+	if r.IsQuery() && len(c.otherNames) > 0 {
 		// The newer list is no part of this protocol; it counts only where the
 		// older one is not there (AWS recording
 		// test_message_system_attribute_names_with_attribute_names).
 		c.systemNames = nil
 	}
-	c.filter, _ = r.in.Texts(messageAttributeNames)
+	c.filter, _ = r.In.Texts(messageAttributeNames)
 	return c
 }
 
@@ -125,62 +125,53 @@ func (c *receive) command(queue sqs.QueueKey) (sqs.ReceiveMessage, time.Duration
 }
 
 func receiveMessage(r *request) error {
-	queue := r.queue()
-	c := r.readReceive()
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	c := readReceive(r)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	asked, invalid := c.validate(sqs.IsFIFO(queue.Name))
 	if invalid != nil {
-		return r.invalid(queue, invalid)
+		return invalidFor(r, queue, invalid)
 	}
-	command, wait := c.command(queue)
-	if r.large {
-		wait = 0 // or it would hold its lease for as long as it waits
-	}
-	if err := r.awaitEarlierReceives(queue); err != nil {
-		return err
-	}
-	delivery, err := r.poll(command, wait)
-	r.index = delivery.Index
+	delivery, err := r.Receive(c.command(queue))
 	if err != nil || len(delivery.Messages) == 0 {
 		return err
 	}
-	r.growResponse(delivery.Messages)
-	r.out.OpenList(receivedMessages)
+	r.Out.OpenList(receivedMessages)
 	for i := range delivery.Messages {
-		if err := r.writeMessage(&delivery.Messages[i], queue, asked, c.filter); err != nil {
+		if err := writeMessage(r, &delivery.Messages[i], queue, asked, c.filter); err != nil {
 			return err
 		}
 	}
-	r.out.CloseList(receivedMessages)
+	r.Out.CloseList(receivedMessages)
 	return nil
 }
 
 // writeMessage answers one message.
-func (r *request) writeMessage(m *cluster.Message, queue sqs.QueueKey, asked systemAttribute, filter []string) error {
+func writeMessage(r *request, m *cluster.Message, queue sqs.QueueKey, asked systemAttribute, filter []string) error {
 	c, err := sqs.ParseContent(m.Content)
 	if err != nil {
 		return fmt.Errorf("read content of body %d: %w", m.Body, err)
 	}
-	r.out.OpenStruct(receivedMessages)
-	r.out.UUID("MessageId", c.IDNow(m.Redriven))
-	r.out.Text("ReceiptHandle", m.Handle)
-	r.out.Hex("MD5OfBody", c.BodyMD5)
-	r.out.Bytes("Body", c.Body)
+	r.Out.OpenStruct(receivedMessages)
+	r.Out.UUID("MessageId", c.IDNow(m.Redriven))
+	r.Out.Text("ReceiptHandle", m.Handle)
+	r.Out.Hex("MD5OfBody", c.BodyMD5)
+	r.Out.Bytes("Body", c.Body)
 	if asked != 0 {
-		r.writeSystemAttributes(m, &c, queue, asked)
+		writeSystemAttributes(r, m, &c, queue, asked)
 	}
 	if len(filter) > 0 && len(c.Attributes) > 0 {
-		r.writeMessageAttributes(&c, filter)
+		writeMessageAttributes(r, &c, filter)
 	}
-	r.out.CloseStruct(receivedMessages)
+	r.Out.CloseStruct(receivedMessages)
 	return nil
 }
 
 // writeSystemAttributes answers those attributes that were asked for and that
 // the message has.
-func (r *request) writeSystemAttributes(m *cluster.Message, c *sqs.Content, queue sqs.QueueKey, asked systemAttribute) {
+func writeSystemAttributes(r *request, m *cluster.Message, c *sqs.Content, queue sqs.QueueKey, asked systemAttribute) {
 	fifo := sqs.IsFIFO(queue.Name)
 	moved := m.DeadLetterSource.Name != ""
 	if !fifo {
@@ -200,15 +191,15 @@ func (r *request) writeSystemAttributes(m *cluster.Message, c *sqs.Content, queu
 	}
 	text := func(bit systemAttribute, name, value string) {
 		if asked&bit != 0 {
-			r.out.Pair(attributesMap, name, value)
+			r.Out.Pair(attributesMap, name, value)
 		}
 	}
 	number := func(bit systemAttribute, name string, value int64) {
 		if asked&bit != 0 {
-			r.out.PairInt(attributesMap, name, value)
+			r.Out.PairInt(attributesMap, name, value)
 		}
 	}
-	r.out.OpenMap(attributesMap)
+	r.Out.OpenMap(attributesMap)
 	text(senderID, "SenderId", c.SenderID)
 	number(sentTimestamp, "SentTimestamp", int64(m.SentAt))
 	number(receiveCountShown, "ApproximateReceiveCount", int64(m.ReceiveCount))
@@ -222,9 +213,9 @@ func (r *request) writeSystemAttributes(m *cluster.Message, c *sqs.Content, queu
 		text(deduplicationID, "MessageDeduplicationId", deduplicationText(m, c))
 	}
 	if moved {
-		text(deadLetterSource, "DeadLetterQueueSourceArn", r.queueARN(m.DeadLetterSource))
+		text(deadLetterSource, "DeadLetterQueueSourceArn", queueARN(r, m.DeadLetterSource))
 	}
-	r.out.CloseMap(attributesMap)
+	r.Out.CloseMap(attributesMap)
 }
 
 func deduplicationText(m *cluster.Message, c *sqs.Content) string {
@@ -236,7 +227,7 @@ func deduplicationText(m *cluster.Message, c *sqs.Content) string {
 
 // writeMessageAttributes answers the attributes that the filter lets through,
 // and the digest of just those.
-func (r *request) writeMessageAttributes(c *sqs.Content, filter []string) {
+func writeMessageAttributes(r *request, c *sqs.Content, filter []string) {
 	attributes, digest := c.Attributes, c.AttributesMD5
 	matched := slices.DeleteFunc(slices.Clone(attributes), func(a sqs.MessageAttribute) bool { return !matchesAny(filter, a.Name) })
 	if len(matched) == 0 {
@@ -245,20 +236,20 @@ func (r *request) writeMessageAttributes(c *sqs.Content, filter []string) {
 	if len(matched) < len(attributes) {
 		attributes, digest = matched, sqs.AttributesDigest(matched)
 	}
-	r.out.Hex("MD5OfMessageAttributes", digest)
-	r.out.OpenMap(messageAttributes)
+	r.Out.Hex("MD5OfMessageAttributes", digest)
+	r.Out.OpenMap(messageAttributes)
 	for i := range attributes {
 		a := &attributes[i]
-		r.out.OpenEntry(messageAttributes, a.Name)
+		r.Out.OpenEntry(messageAttributes, a.Name)
 		if a.Binary {
-			r.out.Blob("BinaryValue", a.Value)
+			r.Out.Blob("BinaryValue", a.Value)
 		} else {
-			r.out.Bytes("StringValue", a.Value)
+			r.Out.Bytes("StringValue", a.Value)
 		}
-		r.out.Text("DataType", a.DataType)
-		r.out.CloseEntry(messageAttributes)
+		r.Out.Text("DataType", a.DataType)
+		r.Out.CloseEntry(messageAttributes)
 	}
-	r.out.CloseMap(messageAttributes)
+	r.Out.CloseMap(messageAttributes)
 }
 
 // matchesAny reports whether a filter of ReceiveMessage lets an attribute

@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import "holdfast.internal/sqs"
 

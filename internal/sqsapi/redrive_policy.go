@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import (
 	"encoding/json"

@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import (
 	"crypto/md5"
@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/sqs"
 )
 
 const (
 	sendEntryName = "SendMessageBatchRequestEntry"
 	traceHeader   = "AWSTraceHeader"
-	maxTrace      = 1024 // bytes of a trace header; AWS names no limit
 )
 
 var (
@@ -38,7 +38,7 @@ type message struct {
 	named     bool   // a deduplication id was given
 	lists     bool   // an attribute was given a list
 	ambiguous string // an attribute that was given both a text and bytes
-	imported  bool   // see request.importing
+	imported  bool   // see Request.Importing
 	system    []sqs.MessageAttribute
 	systemMD5 [16]byte
 }
@@ -125,8 +125,8 @@ func (m *message) validateSystem() *sqs.Error {
 			return sqs.Invalid(sqs.ReasonSystemAttributeType, a.Name)
 		case len(a.Value) == 0 || !sqs.ValidText(a.Value):
 			return sqs.Invalid(sqs.ReasonSystemAttributeEmpty, a.Name)
-		case len(a.Value) > maxTrace: // they are kept, and no part of the message's size
-			return sqs.Invalid(sqs.ReasonSystemAttributeTooLong, a.Name, maxTrace)
+		case len(a.Value) > awsapi.MaxTrace: // they are kept, and no part of the message's size
+			return sqs.Invalid(sqs.ReasonSystemAttributeTooLong, a.Name, awsapi.MaxTrace)
 		}
 	}
 	return nil
@@ -189,11 +189,29 @@ func (m *message) validateEntry(fifo bool) *sqs.Error {
 	return nil
 }
 
+// Prepare validates a message as SendMessage does, for the admin port, and returns the entry of the
+// command and its record. The content needs its MessageID and SenderID, but no digests.
+func Prepare(queue sqs.QueueKey, c sqs.Content) (sqs.SendEntry, []byte, *sqs.Error) {
+	sqs.SortMessageAttributes(c.Attributes)
+	m, fifo := message{content: c, grouped: c.GroupID != "", named: c.DeduplicationID != ""}, sqs.IsFIFO(queue.Name)
+	if err := m.validate(fifo); err != nil {
+		return sqs.SendEntry{}, nil, err
+	}
+	entry := m.complete(fifo)
+	return entry, sqs.AppendContent(nil, &m.content), nil
+}
+
 // seal completes a valid message: its id, its digests, its sender.
-func (r *request) seal(m *message, fifo bool) (entry sqs.SendEntry, record []byte) {
+func seal(r *request, m *message, fifo bool) (entry sqs.SendEntry, record []byte) {
 	c := &m.content
-	c.MessageID = r.server.config.NewID()
-	c.SenderID = r.caller.senderID()
+	c.MessageID, c.SenderID = r.Config.NewID(), senderOf(r.Caller)
+	entry = m.complete(fifo)
+	return entry, sqs.AppendContent(r.Buffer(sqs.ContentSize(c)), c)
+}
+
+// complete computes the digests of a valid message, and returns its entry.
+func (m *message) complete(fifo bool) (entry sqs.SendEntry) {
+	c := &m.content
 	c.BodyMD5 = md5.Sum(c.Body)
 	if len(c.Attributes) > 0 {
 		c.AttributesMD5 = sqs.AttributesDigest(c.Attributes)
@@ -212,52 +230,42 @@ func (r *request) seal(m *message, fifo bool) (entry sqs.SendEntry, record []byt
 		entry.BodySHA256 = sha256.Sum256(c.Body)
 		c.DeduplicationID = hex.EncodeToString(entry.BodySHA256[:])
 	}
-	return entry, sqs.AppendContent(r.records.take(sqs.ContentSize(c)), c)
+	return entry
 }
 
 func sendMessage(r *request) error {
-	queue := r.queue()
-	m := readMessage(r.in)
-	if err := r.check(queue); err != nil {
+	queue := requestQueue(r)
+	m := readMessage(r.In)
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
 	fifo := sqs.IsFIFO(queue.Name)
 	if err := m.validate(fifo); err != nil {
-		return r.invalid(queue, err)
+		return invalidFor(r, queue, err)
 	}
 	if m.size() > sqs.MaxMessageSize {
-		return r.tooLong(queue)
+		return tooLong(r, queue)
 	}
 	if len(m.system) == 0 {
-		m.content.TraceHeader = r.traceHeader()
+		m.content.TraceHeader = r.TraceHeader()
 	}
-	entry, record := r.seal(&m, fifo)
+	entry, record := seal(r, &m, fifo)
 	c := sqs.SendMessageBatch{Queue: queue, Entries: []sqs.SendEntry{entry}}
-	sent, err := do[sqs.SendMessageBatchResult](r, r.sendCommand(c, m), record)
+	sent, err := awsapi.Do[sqs.SendMessageBatchResult](r, sendCommand(r, c, m), record)
 	if err != nil {
 		return err
 	}
 	if refused := sent.Entries[0].Err; refused != nil {
 		return refused
 	}
-	r.writeSent(&m, sent.Entries[0])
+	writeSent(r, &m, sent.Entries[0])
 	return nil
-}
-
-// traceHeader is the request's trace header; empty if it could not be an
-// AWSTraceHeader of a message.
-func (r *request) traceHeader() string {
-	trace := r.http.Request.Header.PeekCanonical(headerTrace)
-	if len(trace) > maxTrace || !sqs.ValidText(trace) {
-		return ""
-	}
-	return string(trace)
 }
 
 // tooLong answers a message larger than any queue takes, with the limit of
 // this one.
-func (r *request) tooLong(queue sqs.QueueKey) error {
-	limit, err := r.sizeLimit(queue)
+func tooLong(r *request, queue sqs.QueueKey) error {
+	limit, err := sizeLimit(r, queue)
 	if err != nil {
 		return err
 	}
@@ -265,8 +273,8 @@ func (r *request) tooLong(queue sqs.QueueKey) error {
 }
 
 // sizeLimit is the MaximumMessageSize of a queue.
-func (r *request) sizeLimit(queue sqs.QueueKey) (int, error) {
-	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
+func sizeLimit(r *request, queue sqs.QueueKey) (int, error) {
+	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if err != nil {
 		return 0, err
 	}
@@ -284,17 +292,17 @@ func (r *request) sizeLimit(queue sqs.QueueKey) (int, error) {
 
 // writeSent answers for one message that was sent. The digests are those of
 // what was submitted, also if it was a duplicate: clients compare them.
-func (r *request) writeSent(m *message, sent sqs.SendResult) {
-	r.out.UUID("MessageId", sent.MessageID)
-	r.out.Hex("MD5OfMessageBody", m.content.BodyMD5)
+func writeSent(r *request, m *message, sent sqs.SendResult) {
+	r.Out.UUID("MessageId", sent.MessageID)
+	r.Out.Hex("MD5OfMessageBody", m.content.BodyMD5)
 	if len(m.content.Attributes) > 0 {
-		r.out.Hex("MD5OfMessageAttributes", m.content.AttributesMD5)
+		r.Out.Hex("MD5OfMessageAttributes", m.content.AttributesMD5)
 	}
 	if len(m.system) > 0 {
-		r.out.Hex("MD5OfMessageSystemAttributes", m.systemMD5)
+		r.Out.Hex("MD5OfMessageSystemAttributes", m.systemMD5)
 	}
 	if sent.SequenceNumber != 0 {
-		r.out.Text("SequenceNumber", sequenceText(sent.SequenceNumber))
+		r.Out.Text("SequenceNumber", sequenceText(sent.SequenceNumber))
 	}
 }
 
@@ -307,22 +315,22 @@ const firstSequence = 10_000_000_000_000_000_000
 func sequenceText(n uint64) string { return strconv.FormatUint(firstSequence+n, 10) }
 
 func sendMessageBatch(r *request) error {
-	queue := r.queue()
-	b, imported := r.readBatch(sendEntries), r.importing()
+	queue := requestQueue(r)
+	b, imported := readBatch(r, sendEntries), r.Importing()
 	messages := make([]message, len(b.entries))
 	for i, in := range b.entries {
 		messages[i] = readMessage(in)
 		messages[i].imported = imported
 	}
-	if err := r.check(queue); err != nil {
+	if err := checkRead(r, queue); err != nil {
 		return err
 	}
-	if err := r.validateBatch(queue, &b); err != nil {
+	if err := validateBatch(r, queue, &b); err != nil {
 		return err
 	}
 	fifo := sqs.IsFIFO(queue.Name)
 	if err := validateMessages(messages, fifo, imported); err != nil {
-		return r.invalid(queue, err)
+		return invalidFor(r, queue, err)
 	}
 	c := sqs.SendMessageBatch{Queue: queue, Entries: make([]sqs.SendEntry, 0, len(messages))}
 	records := make([][]byte, 0, len(messages))
@@ -332,35 +340,35 @@ func sendMessageBatch(r *request) error {
 			unnamed = unnamed || fifo && !messages[i].named
 			continue
 		}
-		entry, record := r.seal(&messages[i], fifo)
+		entry, record := seal(r, &messages[i], fifo)
 		c.Entries, records = append(c.Entries, entry), append(records, record)
 	}
 	if unnamed {
-		if err := r.checkContentBased(queue); err != nil {
+		if err := checkContentBased(r, queue); err != nil {
 			return err
 		}
 	}
 	if len(c.Entries) == 0 {
-		return r.answerFailed(queue, &b)
+		return answerFailed(r, queue, &b)
 	}
 	if imported {
-		if err := r.exemptFromSizeLimit(c); err != nil {
+		if err := exemptFromSizeLimit(r, c); err != nil {
 			return err
 		}
 	}
-	sent, err := do[sqs.SendMessageBatchResult](r, r.sendCommand(c, messages...), records...)
+	sent, err := awsapi.Do[sqs.SendMessageBatchResult](r, sendCommand(r, c, messages...), records...)
 	if err != nil {
 		return err
 	}
 	results := b.spread(len(sent.Entries), func(i, n int) { b.errors[i] = sent.Entries[n].Err })
-	r.writeBatch(&b, sentEntries, func(i int) { r.writeSent(&messages[i], sent.Entries[results[i]]) })
+	writeBatch(r, &b, sentEntries, func(i int) { writeSent(r, &messages[i], sent.Entries[results[i]]) })
 	return nil
 }
 
 // checkContentBased refuses a batch to a FIFO queue that needs deduplication ids. It
 // is for entries that have failed already: those that have not, the state checks.
-func (r *request) checkContentBased(queue sqs.QueueKey) error {
-	found, err := do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
+func checkContentBased(r *request, queue sqs.QueueKey) error {
+	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if err != nil {
 		return err
 	}
@@ -387,4 +395,16 @@ func validateMessages(messages []message, fifo, imported bool) *sqs.Error {
 		}
 	}
 	return nil
+}
+
+// senderOf is what a message says about its sender: the account id stands for
+// the root of an account (SQS developer guide, SenderId).
+func senderOf(c awsapi.Caller) string {
+	switch {
+	case !c.Signed:
+		return "anonymous"
+	case c.User != nil:
+		return c.User.ID
+	}
+	return c.Account
 }

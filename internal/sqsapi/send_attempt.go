@@ -1,4 +1,4 @@
-package httpapi
+package sqsapi
 
 import (
 	"bytes"
@@ -17,12 +17,12 @@ var (
 
 // sendCommand is the command for a batch of sealed messages: one that is stored once over
 // its retries, if the cluster and the client allow that. FIFO queues deduplicate by themselves.
-func (r *request) sendCommand(batch sqs.SendMessageBatch, messages ...message) raftfsm.Command {
+func sendCommand(r *request, batch sqs.SendMessageBatch, messages ...message) raftfsm.Command {
 	// There is no window before the state version that has SendAttempt.
-	if r.settings.Rules.SendRetryWindow == 0 || sqs.IsFIFO(batch.Queue.Name) {
+	if r.Settings.Rules.SendRetryWindow == 0 || sqs.IsFIFO(batch.Queue.Name) {
 		return batch
 	}
-	header := &r.http.Request.Header
+	header := &r.HTTP.Request.Header
 	invocation, attempt := header.PeekCanonical(headerInvocationID), attemptNumber(header.PeekCanonical(headerSDKRequest))
 	if len(invocation) == 0 || attempt < 1 {
 		return batch
