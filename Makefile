@@ -284,7 +284,7 @@ fuzz:
 
 ## bench: benchmark one node against disk and network baselines (text and bench.json), and measure access control overhead
 bench: build
-	$(GO) test ./httpapi -run '^$$' -bench VerifyAndDecide
+	$(GO) test ./internal/awsapi -run '^$$' -bench VerifyAndDecide
 	bin/holdfast bench --floor --json bench.json
 
 ## bench-bars: check this build against the performance targets (compare with another build: ARGS='-older BINARY')

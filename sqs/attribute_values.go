@@ -17,7 +17,7 @@ type attributeValue interface {
 	walk(f *fields.Walk, s *settings)
 }
 
-// scalar is an attributeValue that is no JSON document: those are parsed by httpapi.
+// scalar is an attributeValue that is no JSON document: those are parsed by sqsapi.
 type scalar interface {
 	canonical(text string) (string, bool)
 }

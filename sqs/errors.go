@@ -3,7 +3,7 @@ package sqs
 import "fmt"
 
 // Code names an error as the AWS model of SQS does: the local name of the JSON
-// protocol's __type. httpapi knows its Query code and HTTP status.
+// protocol's __type. sqsapi knows its Query code and HTTP status.
 type Code string
 
 // The errors of the SQS API (SQS API reference, "Common errors" and the errors of each action).

@@ -12,7 +12,7 @@ const module = "holdfast.internal"
 // room says what a top-level folder may import. The picture of it is in
 // docs/architecture.md.
 type room struct {
-	rooms    []string // of this module
+	rooms    []string // of this module, or single packages of them
 	external []string // prefixes of modules beside the standard library
 	std      []string // if not nil, the only packages of the standard library
 }
@@ -49,7 +49,7 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsclient", "internal/budget", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
+		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/budget", "internal/identityapi", "internal/snsapi", "internal/sqsapi", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
 		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen":       {rooms: []string{"internal/atomicfile", "internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
@@ -60,9 +60,21 @@ var layers = map[string]room{
 	"internal/arns":      {std: pureStd},
 	"internal/awsclient": {rooms: []string{"internal/arns", "policy"}, external: []string{"github.com/aws"}},
 	"internal/raftguard": {external: []string{raftModule}},
-	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "internal/ctxtime", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
+	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "internal/ctxtime", "internal/sqsapi", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/unicode15": {std: pureStd},
+
+	// The AWS APIs are below the package httpapi, and above its protocol packages.
+	"internal/awsapi": {
+		rooms:    []string{"cluster", "export", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/proxies", "httpapi/verdicts", "httpapi/wire", "iam", "internal/arns", "internal/awsclient", "internal/budget", "policy", "raftfsm", "sigv4", "sqs"},
+		external: []string{"github.com/valyala"},
+	},
+	"internal/sqsapi": {rooms: []string{"cluster", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsclient", "policy", "pure", "raftfsm", "sns", "sqs"}},
+	"internal/snsapi": {
+		rooms:    []string{"httpapi/audit", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/sqsapi", "policy", "raftfsm", "sns"},
+		external: []string{"github.com/valyala"},
+	},
+	"internal/identityapi": {rooms: []string{"cluster/keyring", "httpapi/audit", "httpapi/iamapi", "httpapi/wire", "httpapi/words", "iam", "internal/awsapi", "policy", "raftfsm"}},
 
 	"internal/eventlog":   {rooms: []string{"sqs", "sns"}},
 	"internal/inspect":    {rooms: []string{"raftfsm", "sqs", "sns"}},
@@ -115,7 +127,7 @@ func TestLayers(t *testing.T) {
 
 func (r room) allow(importer, imported string) bool {
 	if imported == module || strings.HasPrefix(imported, module+"/") {
-		return roomOf(imported) == importer || slices.Contains(r.rooms, roomOf(imported))
+		return roomOf(imported) == importer || slices.Contains(r.rooms, roomOf(imported)) || slices.Contains(r.rooms, strings.TrimPrefix(imported, module+"/"))
 	}
 	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {
 		return r.std == nil || slices.Contains(r.std, imported)

@@ -19,7 +19,7 @@ var printedCommand = regexp.MustCompile("(?:[rR]un:? |with: |\"  |\"`)`?holdfast
 func TestPrintedCommandsAreComplete(t *testing.T) {
 	parser, _ := newTestParser(t)
 	root, checked := os.DirFS("../.."), 0
-	for _, dir := range []string{"cluster", "cmd", "export", "httpapi", "trouble"} {
+	for _, dir := range []string{"cluster", "cmd", "export", "httpapi", "internal", "trouble"} {
 		err := fs.WalkDir(root, dir, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
 				return err
