@@ -77,6 +77,7 @@ func (queryJSON) Begin(r *Request, buf []byte) wire.Output {
 func (queryXML) End(r *Request) []byte {
 	return r.xml.End(r.Action.Name, string(r.id[:]), r.Action.Output)
 }
+
 func (queryJSON) End(r *Request) []byte {
 	return r.queryJSON.End(r.Action.Name, string(r.id[:]), r.Action.Output)
 }
