@@ -13,10 +13,8 @@ func (s *server) collectFindings(out chan<- prometheus.Metric, limit int) {
 		kind string
 		trouble.Subject
 	}
-	facts := s.stateFacts(s.Node.Now())
-	facts.Identities = nil // a scrape does not parse identity policies
 	counts, subjects := map[series]int{}, map[string]int{}
-	for kind, subject := range trouble.Examine(facts, nil).Trouble() {
+	for kind, subject := range trouble.Examine(s.stateFacts(s.Node.Now()), nil).Trouble() {
 		if s.resourceTypes[subject.Type].Metric == "" {
 			continue
 		}

@@ -64,7 +64,7 @@ func (s *server) admit(v *visit) (err error) {
 		v.caller = session.caller
 		return session.admit(r, v.route)
 	}
-	if v.caller.trusted, err = s.screen(r, v.route.Rule); err != nil || v.caller.trusted {
+	if v.caller.trusted, err = s.screen(r, v.route.Rule.Leaderless); err != nil || v.caller.trusted {
 		return err
 	}
 	if v.caller, err = s.authenticate(r, v.route.Rule.Leaderless); err != nil {
@@ -74,10 +74,10 @@ func (s *server) admit(v *visit) (err error) {
 }
 
 // screen turns away what a foreign web page has caused, and tells whether the caller is spared credentials.
-func (s *server) screen(r *http.Request, by adminapi.Rule) (trusted bool, err error) {
+func (s *server) screen(r *http.Request, leaderless bool) (trusted bool, err error) {
 	stale := false
 	if s.Node.Settings().Access != raftfsm.PoliciesEnforce && s.Access.dependsOnSetting(r) {
-		if stale, err = s.mayHaveMissedTheSwitch(r.Context(), by); err != nil {
+		if stale, err = s.mayHaveMissedTheSwitch(r.Context(), leaderless); err != nil {
 			return false, err
 		}
 	}

@@ -14,11 +14,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// The actions of other services that this port asks the policies of a user for.
-const (
-	actionPublish = "sns:Publish"
-	actionReceive = "sqs:ReceiveMessage"
-)
+const actionReceive = "sqs:ReceiveMessage"
 
 var (
 	operatorOnly  = adminapi.Rule{}
@@ -28,7 +24,7 @@ var (
 	monitors      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Leaderless: true}
 	visitors      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: ownAccount, Leaderless: true}
 	trialReaders  = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: pathTopic, Actions: []string{adminapi.ActionRead}, Sensitive: true}
-	publishers    = adminapi.Admins(pathTopic, actionPublish)
+	publishers    = adminapi.Admins(pathTopic, "sns:Publish")
 	tailReaders   = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: pathQueue, Actions: []string{adminapi.ActionRead}, Stream: true}
 	bodyReaders   = adminapi.Rule{Target: pathQueue, Actions: []string{adminapi.ActionRead, actionReceive}, Sensitive: true}
 )

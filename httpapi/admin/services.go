@@ -39,11 +39,6 @@ func SNS(port adminapi.Port) adminapi.Part {
 				return s.Node.Resource(raftfsm.TopicResource(sns.TopicKey{Account: account, Name: name})).Parsed()
 			},
 		}},
-		Facts: func(facts *trouble.Facts) {
-			if len(facts.Nodes) > 0 {
-				facts.Nodes[0].LastUnsentSMS = sqs.Time(s.Metrics.lastUnsentSMS.Load())
-			}
-		},
 	}
 }
 
@@ -56,9 +51,7 @@ func IAM(port adminapi.Port) adminapi.Part {
 			Type: trouble.PolicySubject, Lookup: s.accountResource,
 			TokenDenial: "This token cannot read identity policies. Use the root key to see the details.",
 		}},
-		Facts: func(facts *trouble.Facts) {
-			facts.Identities, facts.Storage = s.Node.Identities(), limitedStorage(s.Node)
-		},
+		Facts: func(facts *trouble.Facts) { facts.Storage = limitedStorage(s.Node) },
 	}
 }
 

@@ -34,7 +34,7 @@ type sessionKey struct{}
 // is a *RouteError, with status 401 for whoever has to sign in.
 func (p *Port) Enter(r *http.Request, ticket string) (*Session, error) {
 	s, session := p.server, &Session{port: p, request: r}
-	trusted, err := s.screen(r, adminapi.Rule{})
+	trusted, err := s.screen(r, false)
 	switch {
 	case err != nil:
 	case trusted:

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/proxies"
-	"holdfast.internal/internal/adminapi"
 )
 
 // Approach is what may be told about a request before anybody has signed in.
@@ -64,7 +63,7 @@ func (p *Port) Redeem(r *http.Request, code string) (ticket string, err error) {
 
 func (s *server) signIn(r *http.Request, prove func() (credential, error)) (string, error) {
 	const event = "ConsoleLogin" // as CloudTrail has it
-	if _, err := s.screen(r, adminapi.Rule{}); err != nil {
+	if _, err := s.screen(r, false); err != nil {
 		return "", s.conclude(r, event, caller{}, err)
 	}
 	address := s.clientAddress(r)

@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"holdfast.internal/cluster"
-	"holdfast.internal/internal/adminapi"
 )
 
 // clusterMember is optional for a Node, so that existing implementations of that interface still compile.
@@ -18,7 +17,7 @@ var _ clusterMember = (*cluster.Node)(nil)
 
 // mayHaveMissedTheSwitch reports whether a local state that says open is too old to let a caller in
 // without credentials. Read the settings after the call, because it may bring them up to date.
-func (s *server) mayHaveMissedTheSwitch(ctx context.Context, of adminapi.Rule) (bool, error) {
+func (s *server) mayHaveMissedTheSwitch(ctx context.Context, leaderless bool) (bool, error) {
 	member, isMember := s.Node.(clusterMember)
 	ready, _ := s.Node.Ready()
 	switch {
@@ -26,7 +25,7 @@ func (s *server) mayHaveMissedTheSwitch(ctx context.Context, of adminapi.Rule) (
 		return true, nil
 	case ready:
 		return false, nil
-	case of.Leaderless: // an outage must not hide the routes that diagnose it
+	case leaderless: // an outage must not hide the routes that diagnose it
 		return false, nil
 	case s.RootKey.ID != "": // the operator has another way in
 		return true, nil

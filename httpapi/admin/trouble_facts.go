@@ -40,19 +40,20 @@ func (s *server) examine(fresh bool) *trouble.Report {
 }
 
 func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
-	status := s.status()
-	facts := s.stateFacts(now, status.Facts())
-	facts.Members, facts.Encryption = len(status.Members), encryptionOf(status.Members)
+	facts, status := s.stateFacts(now), s.status()
+	facts.Nodes, facts.Members = []trouble.Node{status.Facts()}, len(status.Members)
+	facts.Encryption, facts.Identities = encryptionOf(status.Members), s.Node.Identities()
 	facts.MasterKeys = each(status.MemberKeys, func(m MemberKeys) trouble.MemberKeys { return trouble.MemberKeys(m) })
 	facts.Nodes[0].PlainAdminPort = s.isUnencrypted()
+	facts.Nodes[0].LastUnsentSMS = sqs.Time(s.Metrics.lastUnsentSMS.Load())
 	return facts
 }
 
 // stateFacts is what the rules on the resources of the services go by.
-func (s *server) stateFacts(now sqs.Time, nodes ...trouble.Node) trouble.Facts {
+func (s *server) stateFacts(now sqs.Time) trouble.Facts {
 	settings := s.Node.Settings()
 	facts := trouble.Facts{
-		Now: now, Nodes: nodes, ClusterID: settings.ClusterID, PublicURL: settings.PublicURL, Region: settings.Region, Partition: settings.Partition, StateVersion: settings.Version,
+		Now: now, ClusterID: settings.ClusterID, PublicURL: settings.PublicURL, Region: settings.Region, Partition: settings.Partition, StateVersion: settings.Version,
 		AccessEnforced: settings.Access == raftfsm.PoliciesEnforce, PoliciesEnforced: settings.QueuePolicies == raftfsm.PoliciesEnforce,
 	}
 	for _, part := range s.parts {
