@@ -40,7 +40,7 @@ func TestSlowSyncAfterASnapshotInstall(t *testing.T) {
 
 // snapshotCounter is a transport that counts the snapshots that it receives.
 type snapshotCounter struct {
-	raftguard.ClosingTransport
+	raftguard.Transport
 	requests chan raft.RPC
 }
 
@@ -55,11 +55,11 @@ func (c *nodes) countSnapshotsTo(i int, limit int32) *atomic.Int32 {
 	inner := g.transport
 	err := g.reopen(func() error {
 		g.transport = func() raftguard.Transport {
-			counter := snapshotCounter{inner().(raftguard.ClosingTransport), make(chan raft.RPC)}
+			counter := snapshotCounter{inner(), make(chan raft.RPC)}
 			go func() {
 				for count.Load() < limit {
 					select {
-					case rpc := <-counter.ClosingTransport.Consumer():
+					case rpc := <-counter.Transport.Consumer():
 						if _, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
 							count.Add(1)
 						}

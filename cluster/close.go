@@ -13,7 +13,7 @@ func (n *Node) Drain() {
 	if n.gateway != nil {
 		n.gateway.drain()
 	}
-	n.tails.Drain()
+	n.tails.Drain(ErrNoLeader)
 }
 
 // closeTimeout bounds Close, which would else wait for a snapshot that is being

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 
 	"holdfast.internal/cluster/courier"
 	"holdfast.internal/iam"
@@ -90,10 +89,7 @@ type Tail struct{ tail *inspect.Tail }
 // Close must be called.
 func (n *Node) Tail(queue sqs.QueueKey) (*Tail, error) {
 	t, err := n.tails.Open(queue)
-	switch {
-	case errors.Is(err, inspect.ErrDraining):
-		return nil, ErrNoLeader
-	case err != nil:
+	if err != nil {
 		return nil, err
 	}
 	return &Tail{t}, nil

@@ -15,12 +15,12 @@ import (
 
 // faultyTransfers is a transport that lets a test decide on the last step of a transfer.
 type faultyTransfers struct {
-	raftguard.ClosingTransport
+	raftguard.Transport
 	step func(send func() error) error
 }
 
 func (f faultyTransfers) TimeoutNow(id raft.ServerID, to raft.ServerAddress, q *raft.TimeoutNowRequest, a *raft.TimeoutNowResponse) error {
-	return f.step(func() error { return f.ClosingTransport.TimeoutNow(id, to, q, a) })
+	return f.step(func() error { return f.Transport.TimeoutNow(id, to, q, a) })
 }
 
 // spoilFirstTransfer has the next transfer in the cluster end with step. Raft refuses entries
@@ -37,7 +37,7 @@ func (c *nodes) spoilFirstTransfer(step func(send func() error) error) {
 	for _, n := range c.list {
 		sound := n.group.transport
 		err := n.group.reopen(func() error {
-			n.group.transport = func() raftguard.Transport { return faultyTransfers{sound().(raftguard.ClosingTransport), once} }
+			n.group.transport = func() raftguard.Transport { return faultyTransfers{sound(), once} }
 			return nil
 		})
 		if err != nil {

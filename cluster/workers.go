@@ -5,20 +5,18 @@ import (
 	"math"
 	"slices"
 	"sync"
-	"time"
 
+	"holdfast.internal/cluster/courier"
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/snsworker"
 	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sqs"
 )
 
 // newWorkers creates the workers of Config.Workers.
 func (n *Node) newWorkers() (workers []worker.Worker) {
 	g := n.group
 	node := worker.Node{
-		Machine: n.machine, Receive: n.receiveForWorker, CallEndpoint: n.callEndpoint, IsBodyLost: n.damage.isLost,
+		Machine: n.machine, CallEndpoint: n.callEndpoint, IsBodyLost: n.damage.isLost,
 		Now: n.clock.Now, Elapsed: n.config.Elapsed, Logger: n.config.Logger,
 		Propose: func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return g.propose(ctx, c, nil) },
 		// A node that drains begins nothing, so that little is left for the next leader to repeat.
@@ -27,10 +25,14 @@ func (n *Node) newWorkers() (workers []worker.Worker) {
 	if n.config.callEndpoint != nil {
 		node.CallEndpoint = n.config.callEndpoint
 	}
+	n.courier = courier.New(courier.Config{Now: node.Now}) // reports no activity if the list has no delivery worker
 	for _, create := range n.config.Workers {
-		workers = append(workers, create(node))
+		w := create(node)
+		if c, ok := w.(*courier.Courier); ok {
+			n.courier = c
+		}
+		workers = append(workers, w)
 	}
-	n.courier = snsworker.FindDeliveryWorker(workers, node)
 	return workers
 }
 
@@ -65,14 +67,6 @@ func (g *group) awaitLeadership(ctx context.Context, holds func() bool) bool {
 		}
 	}
 	return false
-}
-
-func (n *Node) receiveForWorker(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration) (messages []worker.Message, _ error) {
-	d, err := n.Receive(ctx, c, wait, nil)
-	for _, m := range d.Messages {
-		messages = append(messages, worker.Message{Received: m.Received, Content: m.Content})
-	}
-	return messages, err
 }
 
 // callEndpoint makes one attempt, under the rules that hold now.

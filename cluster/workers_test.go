@@ -2,67 +2,56 @@ package cluster
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"holdfast.internal/cluster/courier"
-	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sqs"
 )
 
-// echoWorker long-polls queue and records what it gets. It is slow to stop.
-type echoWorker struct {
+// slowWorker counts its terms, and is slow to stop.
+type slowWorker struct {
 	node worker.Node
 
 	mu               sync.Mutex
 	started, running int
 	overlapped       bool
-	bodies           []string
 }
 
-const echoStopTime = time.Second
+const workerStopTime = time.Second
 
-func (w *echoWorker) Serve(ctx context.Context) {
+func (w *slowWorker) Serve(ctx context.Context) {
 	w.update(func() {
 		w.overlapped = w.overlapped || w.running > 0
 		w.started++
 		w.running++
 	})
 	defer w.update(func() { w.running-- })
-	for ctxtime.Sleep(ctx, time.Millisecond) {
-		messages, _ := w.node.Receive(ctx, receiveOne(time.Hour), 20*time.Second)
-		for _, m := range messages {
-			content, _ := sqs.ParseContent(m.Content)
-			w.update(func() { w.bodies = append(w.bodies, string(content.Body)) })
-		}
-	}
-	time.Sleep(echoStopTime)
+	<-ctx.Done()
+	time.Sleep(workerStopTime)
 }
 
-func (w *echoWorker) update(f func()) {
+func (w *slowWorker) update(f func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	f()
 }
 
-func (w *echoWorker) expect(t *testing.T, started, running int, bodies ...string) {
+func (w *slowWorker) expect(t *testing.T, started, running int) {
 	t.Helper()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.started != started || w.running != running || w.overlapped || !slices.Equal(w.bodies, bodies) {
-		t.Errorf("got %d started, %d running, overlap %v, bodies %q; want %d, %d, no overlap, %q",
-			w.started, w.running, w.overlapped, w.bodies, started, running, bodies)
+	if w.started != started || w.running != running || w.overlapped {
+		t.Errorf("got %d started, %d running, overlap %v; want %d, %d, no overlap", w.started, w.running, w.overlapped, started, running)
 	}
 }
 
-func startWithEchoWorkers(t *testing.T) (*nodes, *[3]echoWorker) {
+func startWithSlowWorkers(t *testing.T) (*nodes, *[3]slowWorker) {
 	t.Helper()
-	c, workers := newNodes(t, 3), new([3]echoWorker)
+	c, workers := newNodes(t, 3), new([3]slowWorker)
 	for i := range workers {
 		c.configs[i].Workers = []worker.Factory{func(node worker.Node) worker.Worker {
 			workers[i].node = node
@@ -71,18 +60,17 @@ func startWithEchoWorkers(t *testing.T) (*nodes, *[3]echoWorker) {
 		c.start(i)
 	}
 	c.awaitReady()
-	createQueue(t, c.list[c.awaitLeader()])
+	c.awaitLeader()
 	return c, workers
 }
 
 func TestWorkersRunOncePerTermOfLeadership(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, workers := startWithEchoWorkers(t)
+		c, workers := startWithSlowWorkers(t)
 		first := c.leader()
-		second, third := c.others(first)
-		send(t, c.list[third], "a", 0)
+		second, _ := c.others(first)
 		letNewsSpread()
-		workers[first].expect(t, 1, 1, "a")
+		workers[first].expect(t, 1, 1)
 		workers[second].expect(t, 0, 0)
 
 		// The leadership returns before the worker of the first term has stopped.
@@ -90,23 +78,21 @@ func TestWorkersRunOncePerTermOfLeadership(t *testing.T) {
 			if err := c.transfer(move[0], move[1]); err != nil {
 				t.Fatal(err)
 			}
-			c.await("the transfer", echoStopTime/2, func() bool { return c.leader() == move[1] })
+			c.await("the transfer", workerStopTime/2, func() bool { return c.leader() == move[1] })
 			synctest.Wait()
 		}
-		time.Sleep(2 * echoStopTime)
-		send(t, c.list[third], "b", 0)
-		letNewsSpread()
-		workers[first].expect(t, 2, 1, "a", "b")
+		time.Sleep(2 * workerStopTime)
+		workers[first].expect(t, 2, 1)
 		workers[second].expect(t, 1, 0)
 
 		c.stop(first)
-		workers[first].expect(t, 2, 0, "a", "b")
+		workers[first].expect(t, 2, 0)
 	})
 }
 
 func TestWorkersActOnlyOnTheLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, workers := startWithEchoWorkers(t)
+		c, workers := startWithSlowWorkers(t)
 		letNewsSpread()
 		for i := range workers {
 			node, leads := workers[i].node, i == c.leader()

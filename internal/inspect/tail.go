@@ -20,11 +20,8 @@ const (
 	MaxTails = 64
 )
 
-// The errors of Tails.Open.
-var (
-	ErrTooManyTails = errors.New("too many tails are open")
-	ErrDraining     = errors.New("the node is draining")
-)
+// ErrTooManyTails says that MaxTails tails are open already.
+var ErrTooManyTails = errors.New("too many tails are open")
 
 // Tail listens to the steps of one queue.
 type Tail struct {
@@ -57,15 +54,15 @@ type Tails struct {
 
 	mu     sync.Mutex // taken inside of the machine's lock, never around it
 	all    []*Tail
-	closed bool
+	closed error // what Open returns after Drain
 }
 
 // Open begins to listen to a queue, which need not exist yet. The tail must be closed.
 func (h *Tails) Open(queue sqs.QueueKey) (*Tail, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.closed {
-		return nil, ErrDraining
+	if h.closed != nil {
+		return nil, h.closed
 	}
 	if len(h.all) == MaxTails {
 		return nil, ErrTooManyTails
@@ -87,11 +84,11 @@ func (h *Tails) close(t *Tail) {
 	}
 }
 
-// Drain ends all tails, and lets nobody begin one.
-func (h *Tails) Drain() {
+// Drain ends all tails, and makes Open return err.
+func (h *Tails) Drain(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.closed = true
+	h.closed = err
 	h.Machine.Watch(nil)
 	for _, t := range h.all {
 		close(t.steps)

@@ -8,7 +8,7 @@ import (
 
 // commitRecorder is a transport that notes the commit index of the request that it is given.
 type commitRecorder struct {
-	raft.Transport
+	Transport
 	commit uint64
 }
 

@@ -10,8 +10,7 @@ import (
 // Guard is the transport that raft is given. It inspects requests in both directions, to keep
 // raft v1.8.0 away from the faults that are listed in DESIGN.md.
 type Guard struct {
-	raft.Transport
-	raft.WithPreVote
+	Transport
 	Config
 
 	out     chan raft.RPC // unbuffered: a send succeeds only when raft's main goroutine is free
@@ -25,6 +24,7 @@ type Guard struct {
 type Transport interface {
 	raft.Transport
 	raft.WithPreVote
+	raft.WithClose
 }
 
 // Config is what a guard needs of its node.
@@ -62,18 +62,15 @@ type Config struct {
 // New puts a guard around a transport, which it closes in the end. Raft calls
 // Close.
 func New(inner Transport, c Config) *Guard {
-	g := &Guard{
-		Transport: inner, WithPreVote: inner, Config: c,
-		out: make(chan raft.RPC), stop: make(chan struct{}), ended: make(chan struct{}),
-	}
+	g := &Guard{Transport: inner, Config: c, out: make(chan raft.RPC), stop: make(chan struct{}), ended: make(chan struct{})}
 	go g.run()
 	return g
 }
 
 // WrapNetwork adds the guards that must see requests as they go on the wire. The transport must be
 // configured with MaxRPCsInFlight, and the result is meant for New.
-func WrapNetwork(network *raft.NetworkTransport) ClosingTransport {
-	return &quietTransport{ClosingTransport: abortingTransport{network}}
+func WrapNetwork(network *raft.NetworkTransport) Transport {
+	return &quietTransport{Transport: abortingTransport{network}}
 }
 
 // Consumer implements raft.Transport.
@@ -83,10 +80,7 @@ func (g *Guard) Consumer() <-chan raft.RPC { return g.out }
 func (g *Guard) Close() error {
 	g.stopped.Do(func() { close(g.stop) })
 	<-g.ended
-	if inner, ok := g.Transport.(raft.WithClose); ok {
-		return inner.Close()
-	}
-	return nil
+	return g.Transport.Close()
 }
 
 // run handles incoming requests other than heartbeats, one at a time.

@@ -18,14 +18,8 @@ const maxRepeatsLeftOut = 12
 //
 // It must see requests as they go on the wire, so wrappers that change them go around it.
 type quietTransport struct {
-	ClosingTransport
-	answered sync.Map // raft.ServerID to *atomic.Bool: since the pipeline last looked
-}
-
-// ClosingTransport is a Transport that has connections to close.
-type ClosingTransport interface {
 	Transport
-	raft.WithClose
+	answered sync.Map // raft.ServerID to *atomic.Bool: since the pipeline last looked
 }
 
 func (t *quietTransport) answeredBy(id raft.ServerID) *atomic.Bool {
@@ -37,7 +31,7 @@ func (t *quietTransport) answeredBy(id raft.ServerID) *atomic.Bool {
 func (t *quietTransport) AppendEntries(
 	id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) error {
-	err := t.ClosingTransport.AppendEntries(id, target, args, resp)
+	err := t.Transport.AppendEntries(id, target, args, resp)
 	// Raft ignores the newer term in the refusal of a heartbeat, and learns of it by a repeat.
 	t.answeredBy(id).Store(err == nil && resp.Success)
 	return err
@@ -45,7 +39,7 @@ func (t *quietTransport) AppendEntries(
 
 // AppendEntriesPipeline implements raft.Transport.
 func (t *quietTransport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
-	p, err := t.ClosingTransport.AppendEntriesPipeline(id, target)
+	p, err := t.Transport.AppendEntriesPipeline(id, target)
 	if err != nil {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 
 // scriptedFollower answers heartbeats as it is told, and counts what its pipeline gets.
 type scriptedFollower struct {
-	ClosingTransport
+	Transport
 	success  bool
 	err      error
 	pipeline countingPipeline
@@ -57,7 +57,7 @@ func TestOnlyRepeatsAreLeftOut(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			follower := &scriptedFollower{}
-			transport := &quietTransport{ClosingTransport: follower}
+			transport := &quietTransport{Transport: follower}
 			p, err := transport.AppendEntriesPipeline("n2", "")
 			if err != nil {
 				t.Fatal(err)

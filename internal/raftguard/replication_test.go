@@ -15,7 +15,7 @@ import (
 
 // acceptingFollower is a transport to a follower that accepts everything, unless it is down.
 type acceptingFollower struct {
-	raft.Transport
+	Transport
 	down      bool
 	snapshots int
 	pipeline  countingPipeline

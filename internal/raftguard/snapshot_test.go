@@ -75,6 +75,8 @@ type guarded struct {
 // keptOpen is a transport that raft does not close.
 type keptOpen struct{ Transport }
 
+func (keptOpen) Close() error { return nil }
+
 func newGuarded(t *testing.T) *guarded {
 	t.Helper()
 	dir := t.TempDir()

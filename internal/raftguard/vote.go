@@ -36,7 +36,7 @@ func (g *Guard) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args
 		heartbeat := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: args.ProtocolVersion}, Term: args.Term - 1}
 		go g.call(raft.RPC{Command: heartbeat}) // raft's shutdown waits for this method before it closes the guard
 	}
-	return g.WithPreVote.RequestPreVote(id, target, args, resp)
+	return g.Transport.RequestPreVote(id, target, args, resp)
 }
 
 // HasStaleLeader reports whether r is a candidate that has a leader recorded. r is nil while it is opened.

@@ -18,14 +18,3 @@ func newDeliveryWorker(node worker.Node) worker.Worker {
 		LogStatus: func(s *sns.DeliveryStatus) { eventlog.WriteDeliveryStatus(node.Logger, s) },
 	})
 }
-
-// FindDeliveryWorker returns the delivery worker among workers, for its statistics. If there is
-// none, it returns one that never runs.
-func FindDeliveryWorker(workers []worker.Worker, node worker.Node) *courier.Courier {
-	for _, w := range workers {
-		if c, ok := w.(*courier.Courier); ok {
-			return c
-		}
-	}
-	return newDeliveryWorker(node).(*courier.Courier)
-}

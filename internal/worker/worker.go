@@ -34,8 +34,6 @@ type Node struct {
 	// Propose returns when this node has applied the command, which is never forwarded to another
 	// leader. After an error the command may still be applied, so it must be idempotent.
 	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
-	// Receive long-polls a queue, without authorization.
-	Receive func(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration) ([]Message, error)
 	// MayAct reports whether an external side effect may begin now: the leader lease is valid, and
 	// the node is not draining. A deposed leader can learn this before the context is canceled.
 	MayAct func() bool
@@ -48,10 +46,4 @@ type Node struct {
 	// Elapsed is a monotonic clock.
 	Elapsed func() time.Duration
 	Logger  *slog.Logger
-}
-
-// Message is a received message. sqs.ParseContent reads its Content, which must not be modified.
-type Message struct {
-	sqs.Received
-	Content []byte
 }
