@@ -3,13 +3,10 @@ package raftfsm
 import (
 	"errors"
 	"fmt"
-	"runtime/debug"
 	"slices"
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/iam"
-	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -23,7 +20,7 @@ type Applied struct {
 type Outcome struct {
 	Index  uint64  // of the entry that executed it, also if this was a repetition
 	Result Result  // nil for this package's own commands and on error
-	Err    error   // nil, ErrOutdated, a *sqs.Error, *sns.Error, *iam.Error, *SettingError or *SessionError: an answer, not a fault
+	Err    error   // nil, ErrOutdated, *SettingError, *SessionError or an error of a service, such as *sqs.Error: an answer, not a fault
 	Bodies []Fetch // of a ReceiveMessageResult: one for each message, in order
 
 	// Omitted is the size in bytes of the contents, if a node has left Bodies out. The machine never sets it.
@@ -37,9 +34,6 @@ type Fetch func() ([]byte, error)
 // ErrNoBody says that the node has no body of that number. The state is right,
 // and other nodes may have it.
 var ErrNoBody = errors.New("no such body")
-
-// errPanicked answers a command that panicked.
-var errPanicked = sqs.Error{Code: sqs.InternalFailure, Reason: sqs.ReasonPanicked}
 
 // Apply implements raft.FSM. It returns an *Applied.
 func (m *Machine) Apply(entry *raft.Log) any {
@@ -90,6 +84,7 @@ func (m *Machine) applyEntry(e *raft.Log) *Applied {
 		panic(fmt.Errorf("raftfsm: entry %d: %w", e.Index, err))
 	}
 	m.state.now = max(m.state.now, t)
+	m.entryIndex = e.Index
 	applied := &Applied{Index: e.Index, Outcomes: make([]Outcome, len(operations))}
 	out := m.state.digest.begin(m.encoded[:0], e.Index, t)
 	out.Version = m.state.settings.Version
@@ -97,7 +92,7 @@ func (m *Machine) applyEntry(e *raft.Log) *Applied {
 		o := &applied.Outcomes[i]
 		o.Index = e.Index
 		m.applyOperation(o, &operations[i])
-		outcomeFields(&out, o)
+		m.services.outcomeFields(&out, o)
 	}
 	m.state.digest.finish(&out)
 	if m.state.isRolling() {
@@ -112,41 +107,33 @@ func (m *Machine) applyEntry(e *raft.Log) *Applied {
 }
 
 func (m *Machine) applyOperation(o *Outcome, op *Operation) {
-	c, premises, contents, err := decodeCommand(m.contents[:0], op.Command, &m.names, &m.premises)
+	c, premises, err := m.services.decodeCommand(m.contents[:0], op.Command, &m.names, &m.premises)
 	if err != nil {
 		panic(fmt.Sprintf("raftfsm: entry %d: %v", o.Index, err))
 	}
 	if op.Origin.Session == 0 {
-		m.applyGuarded(o, premises, c, contents)
+		m.applyGuarded(o, premises, &c)
 	} else {
-		m.applyInSession(o, op.Origin, premises, c, contents)
+		m.applyInSession(o, op.Origin, premises, &c)
 	}
-	clear(contents)
-	m.contents = contents
+	clear(c.bodies)
+	m.contents = c.bodies
 }
 
-func (m *Machine) applyCommand(o *Outcome, c Command, contents [][]byte) {
-	m.resources.forget(c)
-	switch c := c.(type) {
-	case sqs.Command:
-		m.applyToQueues(o, c, contents)
-	case sns.Command:
-		m.applyToTopics(o, c, contents)
-	case iam.Update:
-		m.updateIdentities(o, c)
+func (m *Machine) applyCommand(o *Outcome, command *command) {
+	switch c := command.value.(type) {
 	case Confirmed:
-		m.applyConfirmed(o, c, contents)
+		m.applyConfirmed(o, c, command.bodies)
 	case Pulse:
-		m.pulse(o)
-		m.pulseTopics(o)
+		m.tick(o)
 	case OpenSession:
 		o.Err = m.state.sessions.open(c, m.state.now)
 	case SetSetting:
-		m.failOnPanic(o, c, func() error { return m.setSetting(o.Index, c) })
+		m.failOnPanic(o, command.kind.Name, func() error { return m.setSetting(o.Index, c) })
 	case SetVersion:
 		o.Err = m.setVersion(c)
 	case AddSigningKey:
-		m.failOnPanic(o, c, func() error { return m.addSigningKey(c) })
+		m.failOnPanic(o, command.kind.Name, func() error { return m.addSigningKey(c) })
 	case NoteLag:
 		m.state.lag = c
 	case Refound:
@@ -154,95 +141,11 @@ func (m *Machine) applyCommand(o *Outcome, c Command, contents [][]byte) {
 	case Form:
 		o.Err = m.form(c)
 	default:
-		panic(fmt.Sprintf("raftfsm: entry %d: %T has a kind but no handler", o.Index, c))
+		m.applyToService(o, command)
 	}
-	if IsQuestion(c) { // of a log of version 1: it has moved time and its session, and nobody waits for it
+	if command.Read { // of a log of version 1: it has moved time and its session, and nobody waits for it
 		*o = Outcome{Index: o.Index}
 	}
-}
-
-// applyToQueues applies a command of sqs, and moves the bodies that it stored
-// or hands out.
-func (m *Machine) applyToQueues(o *Outcome, c sqs.Command, contents [][]byte) {
-	watch := m.watched(o.Index, c)
-	result, refusal, panicked := m.applyIsolated(o.Index, c)
-	if panicked {
-		// What the command has done is unknown: it may have stored messages
-		// under any of these numbers, which must not be given to others then.
-		for _, content := range contents {
-			m.store(m.state.nextBody, content)
-		}
-		m.state.queues.Damage(c.Target())
-	}
-	if refusal != nil {
-		o.Err = refusal
-		return
-	}
-	o.Result = result
-	m.known.follow(c)
-	m.followPolicy(o.Index, c)
-	if sent, ok := result.(sqs.SendMessageBatchResult); ok {
-		m.storeSent(sent, contents)
-	}
-	if received, ok := result.(sqs.ReceiveMessageResult); ok {
-		o.Bodies = m.pin(received.Messages)
-	}
-	if watch != nil {
-		watch.result(c, o)
-	}
-}
-
-func (m *Machine) storeSent(sent sqs.SendMessageBatchResult, contents [][]byte) {
-	for i := range sent.Entries {
-		if number := sent.Entries[i].Body; number != 0 {
-			m.store(number, contents[i])
-		}
-	}
-}
-
-// applyIsolated is State.Apply, with a panic turned into a refusal. Apply is
-// pure, so all replicas see the same panic.
-func (m *Machine) applyIsolated(index uint64, c sqs.Command) (result sqs.Result, refusal *sqs.Error, panicked bool) {
-	defer func() {
-		if m.letPanic {
-			return
-		}
-		if p := recover(); p != nil {
-			m.report(PanicReport{Index: index, Command: CommandName(c), Queue: c.Target(), Value: fmt.Sprint(p)})
-			result, refusal, panicked = nil, &errPanicked, true
-		}
-	}()
-	if m.planted != nil {
-		m.planted(c)
-	}
-	result, events, refusal := m.state.queues.Apply(m.momentFor(c), c)
-	m.addEvents(index, events)
-	return result, refusal, false
-}
-
-// pulse is State.Pulse, isolated in the same way: what panics is the queue that it
-// was at.
-func (m *Machine) pulse(o *Outcome) {
-	defer func() {
-		if m.letPanic {
-			return
-		}
-		if p := recover(); p != nil {
-			queue, at := m.state.queues.Working()
-			m.report(PanicReport{Index: o.Index, Command: CommandName(Pulse{}), Queue: queue, Value: fmt.Sprint(p)})
-			if at {
-				m.state.queues.Damage(queue)
-			}
-			o.Err = &errPanicked
-		}
-	}()
-	m.addEvents(o.Index, m.state.queues.Pulse(m.moment()))
-}
-
-func (m *Machine) report(r PanicReport) {
-	r.Stack = string(debug.Stack())
-	m.lastPanic.Store(&r)
-	m.panics.Add(1)
 }
 
 func (m *Machine) moment() sqs.Moment {

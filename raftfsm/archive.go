@@ -8,9 +8,6 @@ import (
 	"holdfast.internal/sns"
 )
 
-// kindReplayStep is a number of commandKinds that others ask for.
-const kindReplayStep = 80
-
 func replayStepFields(f *fields.Walk, c sns.ReplayStep) sns.ReplayStep {
 	c.Topic = topicKeyFields(f, c.Topic)
 	f.Fixed(c.Subscription[:])

@@ -12,15 +12,16 @@ func (m *Machine) Clone(hold func() ReadBody) (*Machine, error) {
 	m.mu.Lock()
 	frozen, read := m.copyState(), hold()
 	m.mu.Unlock()
-	var data [3][]byte
-	for i, encode := range frozen.sections() {
-		encode(func(part []byte) { data[i] = append(data[i], part...) })
-	}
-	s, err := decodeState(data[0], data[1], data[2])
+	sections := frozen.sections()
+	s, err := m.services.decodeState(func() (data []byte, _ error) {
+		sections[0](func(part []byte) { data = append(data, part...) })
+		sections = sections[1:]
+		return data, nil
+	})
 	if err != nil {
 		return nil, fmt.Errorf("clone state: %w", err)
 	}
-	clone := New(heldBodies{read: read}, nil)
+	clone := m.services.NewMachine(heldBodies{read: read}, nil)
 	clone.install(s)
 	return clone, nil
 }

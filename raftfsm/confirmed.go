@@ -2,10 +2,13 @@ package raftfsm
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/pure/fields"
+	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -38,17 +41,15 @@ func Unconfirm(c Command) Command {
 	return c
 }
 
-// confirmableKinds are the rows of commandKinds that may stand in a Confirmed.
-var confirmableKinds = [...]kind[Command]{
-	kindOf[Command](1, "SendMessageBatch", sendMessageBatchFields),
-	kindOf[Command](10, "DeleteQueue", deleteQueueFields),
-	kindOf[Command](11, "PurgeQueue", purgeQueueFields),
-	kindOf[Command](17, "StartMessageMoveTask", startMessageMoveTaskFields),
-	kindOf[Command](21, "RedriveMessage", redriveMessageFields),
-	kindOf[Command](24, "DiscardMessage", discardMessageFields),
-	kindOf[Command](kindPublishBatch, "PublishBatch", publishBatchFields),
-	kindOf[Command](131, "StartCarefulMoveTask", startCarefulMoveTaskFields),
-}
+// confirmableKinds are the commands that may stand in a Confirmed.
+var confirmableKinds = slices.DeleteFunc(slices.Concat(SQS.Commands, SNS.Commands), func(k fsm.Kind) bool {
+	switch k.Zero.(type) {
+	case sqs.SendMessageBatch, sqs.DeleteQueue, sqs.PurgeQueue, sqs.StartMessageMoveTask, sqs.StartCarefulMoveTask,
+		sqs.RedriveMessage, sqs.DiscardMessage, sns.PublishBatch:
+		return false
+	}
+	return true
+})
 
 // confirmation is what is kept of a Confirmed that has succeeded.
 type confirmation struct {
@@ -65,12 +66,15 @@ func (m *Machine) applyConfirmed(o *Outcome, c Confirmed, contents [][]byte) {
 		return
 	}
 	if command, ok := c.Command.(sqs.Command); ok {
-		if refusal := m.checkSeen(o.Index, command.Target(), c.Seen); refusal != nil {
+		check := func() *sqs.Error { return s.queues.CheckSeen(command.Target(), c.Seen, s.now) }
+		if refusal := m.isolateQueue("Confirmed", command.Target(), check); refusal != nil {
 			o.Err = refusal
 			return
 		}
 	}
-	m.applyCommand(o, c.Command, contents)
+	inner := m.services.describe(c.Command)
+	inner.bodies = contents
+	m.applyToService(o, &inner)
 	if o.Err != nil || c.Key == [16]byte{} {
 		return
 	}
@@ -80,35 +84,24 @@ func (m *Machine) applyConfirmed(o *Outcome, c Confirmed, contents [][]byte) {
 	s.confirmations = append(s.confirmations, confirmation{c.Key, s.now.WindowEnd(confirmationWindow), *o})
 }
 
-// checkSeen is State.CheckSeen, isolated as a command is.
-func (m *Machine) checkSeen(index uint64, queue sqs.QueueKey, seen sqs.Seen) (refusal *sqs.Error) {
-	defer func() {
-		if m.letPanic {
-			return
-		}
-		if p := recover(); p != nil {
-			m.report(PanicReport{Index: index, Command: CommandName(Confirmed{}), Queue: queue, Value: fmt.Sprint(p)})
-			m.state.queues.Damage(queue)
-			refusal = &errPanicked
-		}
-	}()
-	return m.state.queues.CheckSeen(queue, seen, m.state.now)
-}
-
 func confirmedFields(f *fields.Walk, c Confirmed) Confirmed {
 	c = conditionFields(f, c)
 	var number byte
-	if k := findKind(confirmableKinds[:], c.Command); k != nil {
-		number = k.number
+	if f.Reading {
+		number = f.Byte(0)
 	}
-	switch k := findNumber(confirmableKinds[:], f.Byte(number)); {
-	case k == nil:
-		f.Fail(fmt.Errorf("%w of command to confirm", errKind))
-	case f.Reading:
-		c.Command = k.read(f)
-	default:
-		k.write(f, c.Command)
+	for _, k := range confirmableKinds {
+		switch {
+		case f.Reading && k.Number == number:
+			c.Command = k.Read(f)
+			return c
+		case !f.Reading && reflect.TypeOf(k.Zero) == reflect.TypeOf(c.Command):
+			f.Byte(k.Number)
+			k.Write(f, c.Command)
+			return c
+		}
 	}
+	f.Fail(fmt.Errorf("%w of command to confirm", errKind))
 	return c
 }
 
@@ -133,10 +126,10 @@ func skipConditions(encoded []byte) []byte {
 	return f.Data
 }
 
-func confirmationFields(f *fields.Walk, k confirmation) confirmation {
+func (r *Registry) confirmationFields(f *fields.Walk, k confirmation) confirmation {
 	f.Fixed(k.key[:])
 	k.until = fields.Time(f, k.until)
 	k.outcome.Index = f.U64(k.outcome.Index)
-	outcomeFields(f, &k.outcome)
+	r.outcomeFields(f, &k.outcome)
 	return k
 }

@@ -121,10 +121,12 @@ func TestConfirmationsOverARestore(t *testing.T) {
 }
 
 func TestConfirmableKinds(t *testing.T) {
-	for _, row := range rows(confirmableKinds[:]) {
-		if !slices.Contains(rows(commandKinds[:]), row) {
-			t.Errorf("%s is no command", row)
-		}
+	want := []string{
+		"1 SendMessageBatch", "10 DeleteQueue", "11 PurgeQueue", "131 StartCarefulMoveTask",
+		"17 StartMessageMoveTask", "21 RedriveMessage", "24 DiscardMessage", "30 PublishBatch",
+	}
+	if got := rows(confirmableKinds); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 	if _, err := AppendCommand(nil, Confirmed{Command: Confirmed{Command: sqs.PurgeQueue{}}}, nil); !errors.Is(err, errKind) {
 		t.Errorf("one in another: got %v, want %v", err, errKind)

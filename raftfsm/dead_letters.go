@@ -29,9 +29,8 @@ func (o outlet) List(queue sns.QueueARN, after uint64, limit int) (letters []sns
 
 // Take implements sns.DeadLetters.
 func (o outlet) Take(queue sns.QueueARN, l sns.DeadLetter) bool {
-	outcome := Outcome{Index: o.index}
-	o.applyToQueues(&outcome, sqs.DiscardMessage{Queue: queueKeyOf(queue), Sequence: l.Sequence, Body: l.Body}, nil)
-	return outcome.Err == nil
+	_, err := applying{o.Machine}.Apply(sqs.DiscardMessage{Queue: queueKeyOf(queue), Sequence: l.Sequence, Body: l.Body})
+	return err == nil
 }
 
 // Admits implements sns.DeadLetters.

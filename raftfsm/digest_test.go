@@ -78,7 +78,7 @@ func TestDigestTellsResultsApart(t *testing.T) {
 		for at := range sqs.Time(2) {
 			d := runningDigest{}
 			out := d.begin(nil, 1, at)
-			outcomeFields(&out, &outcomes[i])
+			builtin.outcomeFields(&out, &outcomes[i])
 			d.finish(&out)
 			if other, ok := seen[d.sum]; ok {
 				t.Errorf("outcomes %d and %d have the same digest", i, other)

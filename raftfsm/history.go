@@ -83,16 +83,16 @@ func (h *History) add(index, term uint64, at sqs.Time) {
 func (m *Machine) History() History { return *m.history.Load() }
 
 // SnapshotHistory reads a snapshot as far as its History.
-func SnapshotHistory(r io.Reader) (History, error) {
-	if err := readMagic(r); err != nil {
+func (r *Registry) SnapshotHistory(from io.Reader) (History, error) {
+	if err := readMagic(from); err != nil {
 		return History{}, err
 	}
-	data, err := readSection(r, xxhash.New())
+	data, err := readSection(from, xxhash.New())
 	if err != nil {
 		return History{}, err
 	}
 	f := fields.Walk{Data: data, Reading: true}
-	s := readMachine(&f)
+	s := r.readMachine(&f)
 	return s.history, f.End()
 }
 

@@ -1,26 +1,59 @@
 package raftfsm
 
-import "fmt"
+import (
+	"fmt"
+	"runtime/debug"
 
-// isolate runs f, and reports a panic in it under that name instead of ending the process. It is
-// for work that leaves no queue or topic half changed.
-func (m *Machine) isolate(index uint64, name string, f func()) (panicked bool) {
+	"holdfast.internal/internal/fsm"
+	"holdfast.internal/sqs"
+)
+
+// catch runs f, and returns the value and stack of its panic, or nil.
+func (m *Machine) catch(f func()) (report *PanicReport) {
 	defer func() {
 		if m.letPanic {
 			return
 		}
 		if p := recover(); p != nil {
-			m.report(PanicReport{Index: index, Command: name, Value: fmt.Sprint(p)})
-			panicked = true
+			report = &PanicReport{Value: fmt.Sprint(p), Stack: string(debug.Stack())}
 		}
 	}()
 	f()
-	return false
+	return nil
+}
+
+// isolateResource runs f, and reports a panic in it under that name instead of ending the process.
+// It then calls damage, which takes the affected resource out of service. Apply is deterministic,
+// so all replicas do the same.
+func (m *Machine) isolateResource(index uint64, name string, f func(), damage func() fsm.ResourceID) (panicked bool) {
+	report := m.catch(f)
+	if report == nil {
+		return false
+	}
+	id := damage()
+	m.resources.Delete(KeyOf(id))
+	report.Index, report.Command, report.Queue = index, name, sqs.QueueKey{Account: id.Account, Name: id.Name}
+	m.lastPanic.Store(report)
+	m.panics.Add(1)
+	return true
+}
+
+// isolate is isolateResource for work that leaves no resource half changed.
+func (m *Machine) isolate(index uint64, name string, f func()) (panicked bool) {
+	return m.isolateResource(index, name, f, func() fsm.ResourceID { return fsm.ResourceID{} })
+}
+
+// isolateQueue is isolateResource for a call into a queue that is not a command.
+func (m *Machine) isolateQueue(name string, queue sqs.QueueKey, f func() *sqs.Error) (err *sqs.Error) {
+	if m.isolateResource(m.entryIndex, name, func() { err = f() }, func() fsm.ResourceID { return queueState{m.state.queues}.damage(queue) }) {
+		return &errPanicked
+	}
+	return err
 }
 
 // failOnPanic applies a command with apply, and turns a panic into InternalFailure.
-func (m *Machine) failOnPanic(o *Outcome, c Command, apply func() error) {
-	if m.isolate(o.Index, CommandName(c), func() { o.Err = apply() }) {
+func (m *Machine) failOnPanic(o *Outcome, name string, apply func() error) {
+	if m.isolate(o.Index, name, func() { o.Err = apply() }) {
 		o.Err = &errPanicked
 	}
 }

@@ -37,7 +37,7 @@ func TestPanicInIAMUpdateFailsOnlyThatUpdate(t *testing.T) {
 	m := isolatingMachine(t)
 	before, create := m.Identities(), updateOf(iam.CreateUser{Account: m.Settings().Account, User: "app"})
 	var o Outcome
-	withNil(&m.state.identities, func() { o = m.as(Origin{Session: 7, Number: 1}, create) })
+	withNil(&m.state.identities.State, func() { o = m.as(Origin{Session: 7, Number: 1}, create) })
 	if e, ok := errors.AsType[*iam.Error](o.Err); !ok || e.Code != iam.ServiceFailure || m.Identities() != before {
 		t.Errorf("got %v, want %s and unchanged identities", o.Err, iam.ServiceFailure)
 	}

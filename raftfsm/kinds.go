@@ -4,17 +4,15 @@ import (
 	"errors"
 	"fmt"
 
-	"holdfast.internal/iam"
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/pure/fields"
-	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
-// Command is what an operation asks for: a sqs.Command, a sns.Command, an iam.Update, or one of
+// Command is what an operation asks for: a command of a service, such as a sqs.Command, or one of
 // this package's own: Confirmed, Form, Refound, NoteLag, OpenSession, Pulse, SetSetting, SetVersion, AddSigningKey.
 type Command any
 
-// Result is what a command gives back: a sqs.Result, a sns.Result or an iam.Updated.
+// Result is what a command of a service gives back, such as a sqs.Result.
 type Result any
 
 type (
@@ -25,176 +23,37 @@ type (
 		ClusterID string
 		Settings  Settings
 	}
-	// Pulse does a bounded amount of the work that is due by now: expired
-	// messages, reserved names (sqs.State.Pulse), publishes to many subscriptions
-	// (sns.State.Pulse).
+	// Pulse is a tick: each service does a bounded amount of the work that is due by now,
+	// such as expiring messages or publishing to many subscriptions.
 	Pulse struct{}
 	// SetSetting changes one replicated setting (Settings.List has the names),
 	// or is refused with a *SettingError.
 	SetSetting struct{ Name, Value string }
 )
 
-// The numbers of commandKinds that others ask for.
 const (
-	kindPublishBatch = 30
-	kindConfirmed    = 144
+	kindGuard     = 120 // not a command: Premises and a command follow it
+	kindConfirmed = 144
 )
 
-// ImportVersion is the state version that brings sqs.ImportRedrivePolicy.
-const ImportVersion = 5
-
-// kindGuard is the number of no command: Premises and a command follow it.
-const kindGuard = 120
-
-// commandKinds numbers the commands in the log, and the questions between nodes.
-// A number is never used again
-// for another command, and the fields of a command never change: old logs and
-// older replicas still read them. The busiest come first, for the search.
-var commandKinds = [...]kind[Command]{
-	kindOf[Command](1, "SendMessageBatch", sendMessageBatchFields),
-	kindOf[Command](2, "ReceiveMessage", receiveMessageFields),
-	kindOf[Command](3, "DeleteMessageBatch", deleteMessageBatchFields),
-	kindOf[Command](4, "ChangeMessageVisibilityBatch", changeMessageVisibilityBatchFields),
-	kindOf[Command](138, "SendAttempt", sendAttemptFields).since(4),
-	kindOf[Command](5, "Pulse", pulseFields),
-	kindOf[Command](kindPublishBatch, "PublishBatch", publishBatchFields),
-	kindOf[Command](6, "GetQueueUrl", getQueueURLFields),
-	kindOf[Command](7, "GetQueueAttributes", getQueueAttributesFields),
-	kindOf[Command](8, "SetQueueAttributes", setQueueAttributesFields),
-	kindOf[Command](9, "CreateQueue", createQueueFields),
-	kindOf[Command](10, "DeleteQueue", deleteQueueFields),
-	kindOf[Command](11, "PurgeQueue", purgeQueueFields),
-	kindOf[Command](12, "ListQueues", listQueuesFields),
-	kindOf[Command](13, "ListDeadLetterSourceQueues", listDeadLetterSourceQueuesFields),
-	kindOf[Command](14, "ListQueueTags", listQueueTagsFields),
-	kindOf[Command](15, "TagQueue", tagQueueFields),
-	kindOf[Command](16, "UntagQueue", untagQueueFields),
-	kindOf[Command](17, "StartMessageMoveTask", startMessageMoveTaskFields),
-	kindOf[Command](18, "CancelMessageMoveTask", cancelMessageMoveTaskFields),
-	kindOf[Command](19, "ListMessageMoveTasks", listMessageMoveTasksFields),
-	kindOf[Command](20, "ReplacePolicy", replacePolicyFields),
-	kindOf[Command](21, "RedriveMessage", redriveMessageFields),
-	kindOf[Command](22, "OpenSession", openSessionFields),
-	kindOf[Command](23, "MarkMessageDamaged", markMessageDamagedFields),
-	kindOf[Command](24, "DiscardMessage", discardMessageFields).since(2),
-	kindOf[Command](29, "ImportRedrivePolicy", importRedrivePolicyFields).since(ImportVersion),
-	kindOf[Command](31, "CreateTopic", createTopicFields),
-	kindOf[Command](32, "DeleteTopic", deleteTopicFields),
-	kindOf[Command](33, "ListTopics", listTopicsFields),
-	kindOf[Command](34, "GetTopicAttributes", getTopicAttributesFields),
-	kindOf[Command](35, "SetTopicAttributes", setTopicAttributesFields),
-	kindOf[Command](36, "ReplaceTopicPolicy", replaceTopicPolicyFields),
-	kindOf[Command](37, "TagResource", tagResourceFields),
-	kindOf[Command](38, "UntagResource", untagResourceFields),
-	kindOf[Command](39, "ListTagsForResource", listTagsForResourceFields),
-	kindOf[Command](40, "PutDataProtectionPolicy", putDataProtectionPolicyFields),
-	kindOf[Command](41, "GetDataProtectionPolicy", getDataProtectionPolicyFields),
-	kindOf[Command](42, "Subscribe", subscribeFields),
-	kindOf[Command](43, "ConfirmSubscription", confirmSubscriptionFields),
-	kindOf[Command](44, "Unsubscribe", unsubscribeFields),
-	kindOf[Command](45, "ListSubscriptions", listSubscriptionsFields),
-	kindOf[Command](46, "ListSubscriptionsByTopic", listSubscriptionsByTopicFields),
-	kindOf[Command](47, "GetSubscriptionAttributes", getSubscriptionAttributesFields),
-	kindOf[Command](48, "SetSubscriptionAttributes", setSubscriptionAttributesFields),
-	kindOf[Command](49, "SetSMSAttributes", setSMSAttributesFields),
-	kindOf[Command](50, "GetSMSAttributes", getSMSAttributesFields),
-	kindOf[Command](60, "AddSigningKey", addSigningKeyFields),
-	kindOf[Command](61, "ReportAttempts", reportAttemptsFields).since(2),
-	kindOf[Command](62, "UnsubscribeByLink", unsubscribeByLinkFields).since(2),
-	kindOf[Command](63, "RetryJob", retryJobFields).since(2),
-	kindOf[Command](64, "RetryJobs", retryJobsFields).since(2),
-	kindOf[Command](65, "DropJob", dropJobFields).since(2),
-	kindOf[Command](66, "PauseSubscription", pauseSubscriptionFields).since(2),
-	kindOf[Command](67, "StartRedrive", startRedriveFields).since(2),
-	kindOf[Command](68, "StopRedrive", stopRedriveFields).since(2),
-	kindOf[Command](kindReplayStep, "ReplayStep", replayStepFields).since(2),
-	kindOf[Command](95, "Refound", refoundFields).since(3),
-	kindOf[Command](96, "NoteLag", noteLagFields).since(3),
-	kindOf[Command](100, "UpdateIdentities", iam.UpdateFields).since(3),
-	kindOf[Command](128, "Form", formFields),
-	kindOf[Command](129, "SetSetting", setSettingFields),
-	kindOf[Command](130, "SetVersion", setVersionFields).since(2),
-	kindOf[Command](131, "StartCarefulMoveTask", startCarefulMoveTaskFields).since(4),
-	kindOf[Command](kindConfirmed, "Confirmed", confirmedFields).since(ConfirmedVersion),
-}
-
-// resultKinds numbers the results, in digests and wherever a result is kept.
-// The same rules hold as for commands. Zero is "no result".
-var resultKinds = [...]kind[Result]{
-	kindOf[Result](1, "SendMessageBatchResult", sendMessageBatchResultFields),
-	kindOf[Result](2, "ReceiveMessageResult", receiveMessageResultFields),
-	kindOf[Result](3, "BatchResult", batchResultFields),
-	kindOf[Result](4, "Done", doneFields),
-	kindOf[Result](5, "GetQueueAttributesResult", getQueueAttributesResultFields),
-	kindOf[Result](6, "ListQueuesResult", listQueuesResultFields),
-	kindOf[Result](7, "ListDeadLetterSourceQueuesResult", listDeadLetterSourceQueuesResultFields),
-	kindOf[Result](8, "ListQueueTagsResult", listQueueTagsResultFields),
-	kindOf[Result](9, "CancelMessageMoveTaskResult", cancelMessageMoveTaskResultFields),
-	kindOf[Result](10, "ListMessageMoveTasksResult", listMessageMoveTasksResultFields),
-	kindOf[Result](11, "ReplacePolicyResult", replacePolicyResultFields),
-	kindOf[Result](12, "RedriveMessageResult", redriveMessageResultFields),
-	kindOf[Result](20, "PublishBatchResult", publishBatchResultFields),
-	kindOf[Result](21, "TopicDone", topicDoneFields),
-	kindOf[Result](22, "ListTopicsResult", listTopicsResultFields),
-	kindOf[Result](23, "GetTopicAttributesResult", getTopicAttributesResultFields),
-	kindOf[Result](24, "ReplaceTopicPolicyResult", replaceTopicPolicyResultFields),
-	kindOf[Result](25, "ListTagsForResourceResult", listTagsForResourceResultFields),
-	kindOf[Result](26, "GetDataProtectionPolicyResult", getDataProtectionPolicyResultFields),
-	kindOf[Result](27, "SubscribeResult", subscribeResultFields),
-	kindOf[Result](28, "ConfirmSubscriptionResult", confirmSubscriptionResultFields),
-	kindOf[Result](29, "ListSubscriptionsResult", listSubscriptionsResultFields),
-	kindOf[Result](30, "GetSubscriptionAttributesResult", getSubscriptionAttributesResultFields),
-	kindOf[Result](31, "GetSMSAttributesResult", getSMSAttributesResultFields),
-	kindOf[Result](32, "ReportAttemptsResult", reportAttemptsResultFields).since(2),
-	kindOf[Result](33, "RetryJobsResult", retryJobsResultFields).since(2),
-	kindOf[Result](100, "IdentitiesUpdated", iam.UpdatedFields).since(3),
-}
-
-// kind is a row of the tables: one type that implements I.
-type kind[I any] struct {
-	number  byte
-	name    string
-	version uint32 // of the state that brought it; 0: the first
-	is      func(I) bool
-	write   func(*fields.Walk, I)
-	read    func(*fields.Walk) I
-}
-
-func kindOf[I, T any](number byte, name string, walk func(*fields.Walk, T) T) kind[I] {
-	return kind[I]{
-		number: number,
-		name:   name,
-		is:     func(v I) bool { _, ok := any(v).(T); return ok },
-		write:  func(f *fields.Walk, v I) { walk(f, any(v).(T)) },
-		read: func(f *fields.Walk) I {
-			var v T
-			return any(walk(f, v)).(I)
-		},
-	}
-}
-
-// since marks a kind that a version of the state has brought.
-func (k kind[I]) since(version uint32) kind[I] {
-	k.version = version
-	return k
-}
-
-func findKind[I any](kinds []kind[I], v I) *kind[I] {
-	for i := range kinds {
-		if kinds[i].is(v) {
-			return &kinds[i]
-		}
-	}
-	return nil
-}
-
-func findNumber[I any](kinds []kind[I], number byte) *kind[I] {
-	for i := range kinds {
-		if kinds[i].number == number {
-			return &kinds[i]
-		}
-	}
-	return nil
+// machineKinds are the commands and errors of the machine itself.
+var machineKinds = &fsm.Service{
+	Name: "machine",
+	Commands: []fsm.Kind{
+		fsm.KindOf(5, "Pulse", pulseFields),
+		fsm.KindOf(22, "OpenSession", openSessionFields),
+		fsm.KindOf(60, "AddSigningKey", addSigningKeyFields),
+		fsm.KindOf(95, "Refound", refoundFields).Since(3),
+		fsm.KindOf(96, "NoteLag", noteLagFields).Since(3),
+		fsm.KindOf(128, "Form", formFields),
+		fsm.KindOf(129, "SetSetting", setSettingFields),
+		fsm.KindOf(130, "SetVersion", setVersionFields).Since(2),
+		fsm.KindOf(kindConfirmed, "Confirmed", confirmedFields).Since(ConfirmedVersion),
+	},
+	Errors: []fsm.Kind{
+		fsm.ErrorKindOf(253, "SessionError", sessionErrorFields),
+		fsm.ErrorKindOf(254, "SettingError", settingErrorFields),
+	},
 }
 
 var (
@@ -203,84 +62,99 @@ var (
 	errBodies     = errors.New("the number of bodies differs from the number of entries to send")
 )
 
+// command is a Command without a guard, and what the registry knows about it.
+type command struct {
+	fsm.CommandInfo
+	value  Command
+	kind   *kind // nil if value is not a command
+	bodies [][]byte
+}
+
+// describe looks c up.
+func (r *Registry) describe(c Command) command { return r.describeAs(r.orBuiltin().commands.of(c), c) }
+
+func (r *Registry) describeAs(k *kind, c Command) command {
+	d := command{value: c, kind: k}
+	if confirmed, ok := c.(Confirmed); ok {
+		inner := r.describe(confirmed.Command)
+		d.Bodies, d.Grows = inner.Bodies, inner.Grows
+	} else if k != nil && k.service != machineKinds {
+		d.CommandInfo = k.service.Describe(c)
+	}
+	return d
+}
+
 // AppendCommand encodes a command. A SendMessageBatch needs one body for each
-// entry (sqs.AppendContent), and so does a PublishBatch (sns.AppendMessage); other
-// commands have none. It fails for what is
+// entry (sqs.AppendContent), and so does a PublishBatch (sns.AppendMessage); the other
+// built-in commands have none. It fails for what is
 // not a command and for lists that are longer than any valid request's.
-func AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte, error) {
+func (r *Registry) AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte, error) {
 	c, premises := Unguard(c)
-	k := findKind(commandKinds[:], c)
+	d := r.describe(c)
+	k := d.kind
 	if k == nil {
 		return dst, fmt.Errorf("encode %T: %w", c, errNotCommand)
 	}
-	if len(bodies) != bodiesOf(c) {
-		return dst, fmt.Errorf("encode %s: %w: %d bodies", k.name, errBodies, len(bodies))
+	if len(bodies) != d.Bodies {
+		return dst, fmt.Errorf("encode %s: %w: %d bodies", k.Name, errBodies, len(bodies))
 	}
 	f := fields.Walk{Data: dst}
 	if premises != nil {
 		f.Byte(kindGuard)
-		premisesFields(&f, premises)
+		r.premisesFields(&f, premises)
 	}
-	f.Byte(k.number)
-	k.write(&f, c)
+	f.Byte(k.Number)
+	k.Write(&f, c)
 	for _, b := range bodies {
 		f.Bytes(b)
 	}
 	if err := f.End(); err != nil {
-		return dst, fmt.Errorf("encode %s: %w", k.name, err)
+		return dst, fmt.Errorf("encode %s: %w", k.Name, err)
 	}
 	return f.Data, nil
 }
 
-// bodiesOf is the number of bodies that travel beside c.
-func bodiesOf(c Command) int {
-	switch c := c.(type) {
-	case *Guarded:
-		return bodiesOf(c.Command)
-	case Confirmed:
-		return bodiesOf(c.Command)
-	case sqs.SendMessageBatch:
-		return len(c.Entries)
-	case sqs.SendAttempt:
-		return len(c.Batch.Entries)
-	case sns.PublishBatch:
-		return len(c.Entries)
-	}
-	return 0
-}
-
 // DecodeCommand is the inverse of AppendCommand. The bodies alias b, which must
 // not change afterwards. A guard is dropped.
-func DecodeCommand(b []byte) (Command, [][]byte, error) {
-	c, _, bodies, err := decodeCommand(nil, b, nil, new(Premises))
-	return c, bodies, err
+func (r *Registry) DecodeCommand(b []byte) (Command, [][]byte, error) {
+	c, _, err := r.decodeCommand(nil, b, nil, new(Premises))
+	return c.value, c.bodies, err
 }
 
 // decodeCommand is DecodeCommand with the bodies in the spare room of dst, names out of
 // an interner, and the premises, if there are any, in room.
-func decodeCommand(dst [][]byte, b []byte, names *interner, room *Premises) (Command, *Premises, [][]byte, error) {
+func (r *Registry) decodeCommand(dst [][]byte, b []byte, names *interner, room *Premises) (command, *Premises, error) {
 	f := fields.Walk{Data: b, Reading: true, Names: names}
-	premises := readGuard(&f, room)
+	premises := r.readGuard(&f, room)
 	number := f.Byte(0)
-	k := findNumber(commandKinds[:], number)
+	k := r.orBuiltin().commands.byNumber[number]
 	if k == nil { // an empty command has number 0, which no kind has
-		return nil, nil, nil, fmt.Errorf("decode command: %w %d", errKind, number)
+		return command{}, nil, fmt.Errorf("decode command: %w %d", errKind, number)
 	}
-	c := k.read(&f)
-	for range bodiesOf(c) {
+	c := r.describeAs(k, k.Read(&f))
+	for range c.Bodies {
 		dst = append(dst, f.Bytes(nil))
 	}
 	if err := f.End(); err != nil {
-		return nil, nil, nil, fmt.Errorf("decode %s: %w", k.name, err)
+		return command{}, nil, fmt.Errorf("decode %s: %w", k.Name, err)
 	}
-	return c, premises, dst, nil
+	c.bodies = dst
+	return c, premises, nil
 }
 
 // CommandName is the name of a command as the log's readers print it: the AWS
 // action for those of sqs and sns. It is empty for what is not a command.
-func CommandName(c Command) string {
-	if k := findKind(commandKinds[:], c); k != nil {
-		return k.name
+func (r *Registry) CommandName(c Command) string {
+	if k := r.orBuiltin().commands.of(c); k != nil {
+		return k.Name
 	}
 	return ""
+}
+
+// Grows reports whether a command makes the state larger, so that backpressure applies to it.
+// Creating a resource that exists does not, because many consumers begin with that.
+func (m *Machine) Grows(c Command) bool {
+	c, _ = Unguard(c)
+	d := m.services.describe(c)
+	return d.Grows || d.Creates && !m.Resource(KeyOf(d.Resource)).Exists
 }

@@ -14,10 +14,21 @@ import (
 	"testing"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
+
+var (
+	commandKinds = slices.Concat(machineKinds.Commands, SQS.Commands, SNS.Commands, IAM.Commands)
+	resultKinds  = slices.Concat(SQS.Results, SNS.Results, IAM.Results)
+)
+
+func bodiesOf(c Command) int {
+	c, _ = Unguard(c)
+	return builtin.describe(c).Bodies
+}
 
 // TestKindNumbers holds the numbers that are on disks. Lines may be added to
 // it, never changed.
@@ -59,19 +70,26 @@ func TestKindNumbers(t *testing.T) {
 		"32 ReportAttemptsResult", "33 RetryJobsResult",
 		"100 IdentitiesUpdated",
 	}
-	if got := rows(commandKinds[:]); !slices.Equal(got, wantCommands) {
+	slices.Sort(wantCommands)
+	slices.Sort(wantResults)
+	if got := rows(commandKinds); !slices.Equal(got, wantCommands) {
 		t.Errorf("commands: got %q, want %q", got, wantCommands)
 	}
-	if got := rows(resultKinds[:]); !slices.Equal(got, wantResults) {
+	if got := rows(resultKinds); !slices.Equal(got, wantResults) {
 		t.Errorf("results: got %q, want %q", got, wantResults)
+	}
+	wantErrors := []string{"250 IdentityError", "252 TopicError", "253 SessionError", "254 SettingError", "255 QueueError"}
+	if got := rows(slices.Concat(machineKinds.Errors, SQS.Errors, SNS.Errors, IAM.Errors)); !slices.Equal(got, wantErrors) {
+		t.Errorf("errors: got %q, want %q", got, wantErrors)
 	}
 }
 
-func rows[I any](kinds []kind[I]) []string {
+func rows(kinds []fsm.Kind) []string {
 	var list []string
 	for _, k := range kinds {
-		list = append(list, fmt.Sprint(k.number, " ", k.name))
+		list = append(list, fmt.Sprint(k.Number, " ", k.Name))
 	}
+	slices.Sort(list)
 	return list
 }
 
@@ -87,7 +105,7 @@ func TestEveryCommandHasAKind(t *testing.T) {
 				marked[f.Name.Name] = append(marked[f.Name.Name], receiver)
 			}
 		}
-		for marker, names := range map[string][]string{"Target": nameList(commandKinds[:]), core + "Result": nameList(resultKinds[:])} {
+		for marker, names := range map[string][]string{"Target": nameList(commandKinds), core + "Result": nameList(resultKinds)} {
 			if len(marked[marker]) == 0 {
 				t.Errorf("no type has the method %s", marker)
 			}
@@ -103,10 +121,10 @@ func TestEveryCommandHasAKind(t *testing.T) {
 	}
 }
 
-func nameList[I any](kinds []kind[I]) []string {
+func nameList(kinds []fsm.Kind) []string {
 	var list []string
 	for _, k := range kinds {
-		list = append(list, k.name)
+		list = append(list, k.Name)
 	}
 	return list
 }
@@ -301,11 +319,11 @@ func TestResultRoundTrip(t *testing.T) {
 		t.Errorf("%d results are tried, %d have a kind", len(results), len(resultKinds))
 	}
 	for _, want := range append(results, Result(sqs.BatchResult{Errors: []*sqs.Error{nil, {Code: sqs.OverLimit}}})) {
-		k := findKind(resultKinds[:], want)
+		k := builtin.outcomes.of(want)
 		f := fields.Walk{}
-		k.write(&f, want)
+		k.Write(&f, want)
 		f.Reading = true
-		got := k.read(&f)
+		got := k.Read(&f)
 		if err := f.End(); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("got %#v %v, want %#v", got, err, want)
 		}

@@ -15,12 +15,6 @@ func (m *Machine) addTopicEvents(events []sns.Event) {
 	}
 }
 
-// damageTopic closes a topic after a panic, and counts the deliveries that go with it.
-func (m *Machine) damageTopic(key sns.TopicKey) {
-	m.addTopicEvents(m.state.topics.DamageEvents(key))
-	m.state.topics.Damage(key)
-}
-
 // DropTotals counts the messages and deliveries that were dropped. Before loss.Version it
 // covers only the queues and topics that still exist.
 func (v View) DropTotals() loss.Totals { return v.state.dropTotals() }

@@ -123,7 +123,7 @@ func TestEveryDropIsCounted(t *testing.T) {
 		}, loss.Unsubscribed, "t", 2, loss.Delivery{}},
 		"topic damaged": {func(m *testMachine) {
 			key := failingHook(m)
-			m.letPanic, m.plantedTopic = false, func(sns.Command) { panic("planted") }
+			m.letPanic, m.planted = false, func(Command) { panic("planted") }
 			m.do(sns.UntagResource{Topic: key.Topic})
 		}, loss.DamagedTopic, "hooks", 2, loss.Delivery{}},
 		"replay skips": {func(m *testMachine) {

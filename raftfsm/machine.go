@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -18,8 +19,9 @@ var _ raft.BatchingFSM = (*Machine)(nil)
 // Apply, Snapshot and Restore from one goroutine; everything else may be called
 // from anywhere.
 type Machine struct {
-	bodies Bodies
-	notify func([]sqs.Event)
+	services *Registry
+	bodies   Bodies
+	notify   func([]sqs.Event)
 
 	apiURL       string            // see SetAPIURL
 	notifyTopics func([]sns.Event) // may be nil
@@ -35,13 +37,11 @@ type Machine struct {
 
 	identities atomic.Pointer[iam.State] // == state.identities
 
-	letPanic     bool              // do not recover the panics of commands
-	planted      func(sqs.Command) // for tests of the recovery; called where a command is applied
-	plantedTopic func(sns.Command) // the same
+	letPanic bool          // do not recover the panics of commands
+	planted  func(Command) // for tests of the recovery; called where a command is applied
 
 	receivers   receivers
-	known       knownTargets
-	resources   resources
+	resources   sync.Map // of ResourceKey, *Resource: those that exist and were asked for; written only under mu
 	signatures  signatures
 	permissions permissions // only while an entry is applied
 
@@ -50,6 +50,7 @@ type Machine struct {
 
 	// Room that is used again with every entry. Only the goroutine of raft's
 	// calls touches it.
+	entryIndex  uint64
 	names       interner
 	entry       entryRoom
 	premises    Premises
@@ -70,27 +71,26 @@ type state struct {
 	digest   runningDigest
 	sessions sessions
 	history  History
-	queues   *sqs.State
-	topics   *sns.State
 
-	identities    *iam.State
+	services []fsm.State // in the order of the registry
+	// The built-in ones among them, set by install.
+	queues     *sqs.State
+	topics     *sns.State
+	identities *identityState
+
 	confirmations []confirmation // the oldest first
 	losses        loss.Ledger
 }
 
-// New returns a Machine without queues, and with DefaultSettings until Form
+// New is Registry.NewMachine for SQS, SNS and IAM.
+func New(bodies Bodies, notify func([]sqs.Event)) *Machine { return builtin.NewMachine(bodies, notify) }
+
+// NewMachine returns a Machine without queues, and with DefaultSettings until Form
 // comes. It calls notify, if there is one, without its lock after every batch
 // that had events; notify must not keep the slice.
-func New(bodies Bodies, notify func([]sqs.Event)) *Machine {
-	m := &Machine{bodies: bodies, notify: notify, formed: make(chan struct{}), jobsChanged: make(chan struct{}, 1)}
-	m.install(state{
-		nextBody: 1,
-		settings: DefaultSettings().published(),
-		queues:   sqs.New(),
-		topics:   sns.New(),
-
-		identities: iam.New(),
-	})
+func (r *Registry) NewMachine(bodies Bodies, notify func([]sqs.Event)) *Machine {
+	m := &Machine{services: r.orBuiltin(), bodies: bodies, notify: notify, formed: make(chan struct{}), jobsChanged: make(chan struct{}, 1)}
+	m.install(state{nextBody: 1, settings: DefaultSettings().published(), services: m.services.emptyStates()})
 	return m
 }
 
@@ -107,20 +107,21 @@ func (m *Machine) WithoutRecovery() *Machine {
 
 // install makes s the state. The caller holds the lock or is alone.
 func (m *Machine) install(s state) {
+	s.queues, s.topics = s.services[sqsIndex].(queueState).State, s.services[snsIndex].(topicState).State
+	s.identities = s.services[iamIndex].(*identityState)
 	m.state = s
-	m.identities.Store(s.identities)
+	m.identities.Store(s.identities.State)
 	m.announce()
 	m.applied.Store(s.applied)
 	m.history.Store(new(s.history))
 	m.receivers.restart(s.topics)
-	m.known.clear()
 	m.cachePolicies()
 }
 
 // announce makes the settings of the state those that Settings returns. The caller
 // holds the lock or is alone.
 func (m *Machine) announce() {
-	m.resources.known.Clear() // of another state, or with another region in their ARNs
+	m.resources.Clear() // of another state, or with another region in their ARNs
 	m.published.Store(m.state.settings)
 	select {
 	case <-m.formed:
@@ -197,14 +198,15 @@ func (m *Machine) NextBody() uint64 {
 
 // NextPulse is the cluster time from which a Pulse has something to do; false
 // means never, as things are.
-func (m *Machine) NextPulse() (sqs.Time, bool) {
+func (m *Machine) NextPulse() (next sqs.Time, ever bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	at, ever := m.state.queues.NextPulse()
-	if topic, due := m.state.topics.NextPulse(); due && (!ever || topic < at) {
-		return topic, true
+	for _, s := range m.active {
+		if at, due := s.NextTick(); due && (!ever || at < next) {
+			next, ever = at, true
+		}
 	}
-	return at, ever
+	return next, ever
 }
 
 // Digests are the running digests at the last 16 multiples of 4,096 entries,
@@ -224,10 +226,10 @@ func (m *Machine) Panics() uint64 { return m.panics.Load() }
 
 // PanicReport tells where a command panicked.
 type PanicReport struct {
-	Index   uint64 // of the entry
-	Command string // its name
-	Queue   sqs.QueueKey
-	Value   string // of the panic
+	Index   uint64       // of the entry
+	Command string       // its name
+	Queue   sqs.QueueKey // or the account and name of another type of resource
+	Value   string       // of the panic
 	Stack   string
 }
 

@@ -285,7 +285,7 @@ func TestPulse(t *testing.T) {
 func TestPanicIsIsolated(t *testing.T) {
 	m, q, other := newTestMachine(t), testQueue("q"), testQueue("other")
 	m.letPanic = false
-	m.planted = func(c sqs.Command) {
+	m.planted = func(c Command) {
 		if send, ok := c.(sqs.SendMessageBatch); ok && send.Entries[0].GroupID == "boom" {
 			panic("planted")
 		}

@@ -4,42 +4,34 @@ import (
 	"errors"
 	"fmt"
 
-	"holdfast.internal/iam"
 	"holdfast.internal/pure/fields"
-	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
-// The first byte of an encoded outcome that is not the number of a result.
+// The first byte of an encoded outcome that is not the number of a result or error.
 const (
-	outcomeNothing      = 0
-	outcomeIAMError     = 250
-	outcomeOutdated     = 251
-	outcomeTopicError   = 252
-	outcomeSessionError = 253
-	outcomeSettingError = 254
-	outcomeError        = 255
+	outcomeNothing  = 0
+	outcomeOutdated = 251
 )
 
 var errOutcome = errors.New("not an outcome")
 
 // AppendOutcome encodes an outcome, without its Bodies, for another node, in a version
 // (Machine.Version).
-func AppendOutcome(dst []byte, version uint32, o *Outcome) []byte {
+func (r *Registry) AppendOutcome(dst []byte, version uint32, o *Outcome) []byte {
 	f := fields.Walk{Data: dst}
 	versionFields(&f, version)
 	f.U64(o.Index)
-	outcomeFields(&f, o)
+	r.outcomeFields(&f, o)
 	return f.Data
 }
 
 // DecodeOutcome is the inverse of AppendOutcome. It also returns what follows
 // the outcome in b.
-func DecodeOutcome(b []byte) (Outcome, []byte, error) {
+func (r *Registry) DecodeOutcome(b []byte) (Outcome, []byte, error) {
 	f := fields.Walk{Data: b, Reading: true}
 	versionFields(&f, 0)
 	o := Outcome{Index: f.U64(0)}
-	outcomeFields(&f, &o)
+	r.outcomeFields(&f, &o)
 	if f.Err != nil {
 		return Outcome{}, nil, fmt.Errorf("decode outcome: %w", f.Err)
 	}
@@ -48,84 +40,45 @@ func DecodeOutcome(b []byte) (Outcome, []byte, error) {
 
 // outcomeFields are those of o's Result or Err: the one description of a result
 // that digests, snapshots and other nodes see.
-func outcomeFields(f *fields.Walk, o *Outcome) {
-	if f.Reading {
-		readOutcome(f, o)
-		return
-	}
-	if o.Err != nil {
-		writeOutcomeError(f, o.Err)
-		return
-	}
-	if o.Result == nil {
+func (r *Registry) outcomeFields(f *fields.Walk, o *Outcome) {
+	kinds := &r.orBuiltin().outcomes
+	switch {
+	case f.Reading:
+		readOutcome(f, kinds, o)
+	case o.Err == nil && o.Result == nil:
 		f.Byte(outcomeNothing)
-		return
-	}
-	k := findKind(resultKinds[:], o.Result)
-	f.Byte(k.number)
-	k.write(f, o.Result)
-}
-
-func writeOutcomeError(f *fields.Walk, err error) {
-	if errors.Is(err, ErrOutdated) {
+	case o.Err == nil:
+		writeOutcome(f, kinds, o.Result)
+	case errors.Is(o.Err, ErrOutdated):
 		f.Byte(outcomeOutdated)
-		return
+	default:
+		writeOutcome(f, kinds, o.Err)
 	}
-	if e, ok := errors.AsType[*sqs.Error](err); ok {
-		f.Byte(outcomeError)
-		errorFields(f, *e)
-		return
-	}
-	if e, ok := errors.AsType[*sns.Error](err); ok {
-		f.Byte(outcomeTopicError)
-		topicErrorFields(f, *e)
-		return
-	}
-	if e, ok := errors.AsType[*iam.Error](err); ok {
-		f.Byte(outcomeIAMError)
-		iamErrorFields(f, *e)
-		return
-	}
-	if e, ok := errors.AsType[*SessionError](err); ok {
-		f.Byte(outcomeSessionError)
-		sessionErrorFields(f, *e)
-		return
-	}
-	e, ok := errors.AsType[*SettingError](err)
-	if !ok {
-		panic(fmt.Sprintf("raftfsm: %T is not a response type", err)) // Outcome.Err lists all there are
-	}
-	f.Byte(outcomeSettingError)
-	settingErrorFields(f, *e)
 }
 
-func readOutcome(f *fields.Walk, o *Outcome) {
-	switch number := f.Byte(0); number {
-	case outcomeNothing:
-	case outcomeOutdated:
+func writeOutcome(f *fields.Walk, kinds *kindTable, v any) {
+	if k := kinds.of(v); k != nil {
+		f.Byte(k.Number)
+		k.Write(f, v)
+	} else if wrapper, ok := v.(interface{ Unwrap() error }); ok {
+		writeOutcome(f, kinds, wrapper.Unwrap())
+	} else {
+		panic(fmt.Sprintf("raftfsm: %T is not a response type", v))
+	}
+}
+
+func readOutcome(f *fields.Walk, kinds *kindTable, o *Outcome) {
+	switch number := f.Byte(0); {
+	case number == outcomeNothing:
+	case number == outcomeOutdated:
 		o.Err = ErrOutdated
-	case outcomeError:
-		e := errorFields(f, sqs.Error{})
-		o.Err = &e
-	case outcomeTopicError:
-		e := topicErrorFields(f, sns.Error{})
-		o.Err = &e
-	case outcomeIAMError:
-		e := iamErrorFields(f, iam.Error{})
-		o.Err = &e
-	case outcomeSessionError:
-		e := sessionErrorFields(f, SessionError{})
-		o.Err = &e
-	case outcomeSettingError:
-		e := settingErrorFields(f, SettingError{})
-		o.Err = &e
+	case kinds.byNumber[number] == nil:
+		f.Fail(fmt.Errorf("%w: %w %d", errOutcome, errKind, number))
 	default:
-		k := findNumber(resultKinds[:], number)
-		if k == nil {
-			f.Fail(fmt.Errorf("%w: %w %d", errOutcome, errKind, number))
-			return
+		v := kinds.byNumber[number].Read(f)
+		if o.Err, _ = v.(error); o.Err == nil {
+			o.Result = v
 		}
-		o.Result = k.read(f)
 	}
 }
 

@@ -2,7 +2,9 @@ package raftfsm
 
 import (
 	"errors"
+	"fmt"
 
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/pure/fields"
 )
 
@@ -19,7 +21,7 @@ type Premises struct {
 	Resources []ResourcePremise
 }
 
-// ResourcePremise has the fingerprints of a queue or topic (Resource.Premise).
+// ResourcePremise has the fingerprints of a resource (Resource.Premise).
 type ResourcePremise struct {
 	Key      ResourceKey
 	Policy   uint64
@@ -77,25 +79,25 @@ func (m *Machine) holds(p *Premises, resource func(ResourceKey) *Resource) bool 
 }
 
 // applyGuarded applies a command if its premises hold.
-func (m *Machine) applyGuarded(o *Outcome, p *Premises, c Command, contents [][]byte) {
+func (m *Machine) applyGuarded(o *Outcome, p *Premises, c *command) {
 	if !m.holdsLocked(p) {
 		o.Err = ErrOutdated
 		return
 	}
-	m.applyCommand(o, c, contents)
+	m.applyCommand(o, c)
 }
 
 // maxPremises is more resources than a request has: the most are the origins of a move task.
 const maxPremises = 1 << 20
 
 // readGuard reads into room the premises that may stand before a command; nil if there are none.
-func readGuard(f *fields.Walk, room *Premises) *Premises {
+func (r *Registry) readGuard(f *fields.Walk, room *Premises) *Premises {
 	if len(f.Data) == 0 || f.Data[0] != kindGuard {
 		return nil
 	}
 	f.Byte(0)
 	*room = Premises{Resources: room.Resources[:0]}
-	premisesFields(f, room)
+	r.premisesFields(f, room)
 	return room
 }
 
@@ -122,7 +124,7 @@ type noNames struct{}
 
 func (noNames) Intern([]byte) string { return "" }
 
-func premisesFields(f *fields.Walk, p *Premises) {
+func (r *Registry) premisesFields(f *fields.Walk, p *Premises) {
 	if p.Enforced = f.Bool(p.Enforced); !p.Enforced {
 		return
 	}
@@ -134,13 +136,18 @@ func premisesFields(f *fields.Walk, p *Premises) {
 		} else {
 			resourcePremiseFields(f, p.Resources[i])
 		}
+		if t := p.Resources[i].Key.ID().Type; r.orBuiltin().owners[t] == nil {
+			f.Fail(fmt.Errorf("%w of resource: %d", errKind, t))
+		}
 	}
 }
 
 func resourcePremiseFields(f *fields.Walk, r ResourcePremise) ResourcePremise {
-	r.Key.Account = f.Name(r.Key.Account)
-	r.Key.Name = f.Name(r.Key.Name)
-	r.Key.Topic = f.Bool(r.Key.Topic)
+	id := r.Key.ID()
+	id.Account = f.Name(id.Account)
+	id.Name = f.Name(id.Name)
+	id.Type = fsm.ResourceType(f.Byte(byte(id.Type)))
+	r.Key = KeyOf(id)
 	r.Policy = f.U64(r.Policy)
 	r.WithTags = f.Bool(r.WithTags)
 	r.Tags = f.U64(r.Tags)
@@ -148,12 +155,12 @@ func resourcePremiseFields(f *fields.Walk, r ResourcePremise) ResourcePremise {
 }
 
 // DecodeGuarded is DecodeCommand that keeps the guard, if there is one, and drops the bodies.
-func DecodeGuarded(b []byte) (Command, error) {
+func (r *Registry) DecodeGuarded(b []byte) (Command, error) {
 	g := new(Guarded)
-	c, premises, _, err := decodeCommand(nil, b, nil, &g.Premises)
+	c, premises, err := r.decodeCommand(nil, b, nil, &g.Premises)
 	if premises == nil {
-		return c, err
+		return c.value, err
 	}
-	g.Command = c
+	g.Command = c.value
 	return g, nil
 }

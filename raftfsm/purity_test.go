@@ -30,7 +30,7 @@ var pureImports = []string{
 	"encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math",
 	"math/bits", "slices", "sort", "strconv", "strings", "time", "unicode/utf8",
 	"holdfast.internal/iam", "holdfast.internal/sns", "holdfast.internal/sqs", "holdfast.internal/internal/unicode15",
-	"holdfast.internal/internal/arns",
+	"holdfast.internal/internal/arns", "holdfast.internal/internal/fsm", "holdfast.internal/policy",
 	"holdfast.internal/internal/semantics",
 }
 
@@ -53,7 +53,7 @@ var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.Sorted
 // goroutine, channel or lock; no calculation with floats; no walk over a map in its random order; no
 // use of the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
-	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/arns", "../internal/loss", "../internal/semantics", "../internal/unicode15"}
+	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/arns", "../internal/fsm", "../internal/loss", "../internal/semantics", "../internal/unicode15"}
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
 			dirs = append(dirs, path)

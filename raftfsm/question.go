@@ -3,86 +3,57 @@ package raftfsm
 import (
 	"errors"
 	"fmt"
-	"runtime/debug"
 
-	"holdfast.internal/sns"
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/sqs"
 )
 
 // ErrNeedsLog says that a command may change something, so that only an entry can answer it.
-var ErrNeedsLog = errors.New("command needs the log")
+var ErrNeedsLog = fsm.ErrNeedsLog
 
-// IsQuestion reports whether c never changes anything.
-func IsQuestion(c Command) bool {
-	switch c.(type) {
-	case sqs.Question, sns.Question:
-		return true
-	}
-	return false
-}
+// IsRead reports whether c never changes anything.
+func (r *Registry) IsRead(c Command) bool { return r.describe(c).Read }
 
 // Probe is a question that costs nothing and is never refused. It tells the leader's applied index
 // and, under a guard, whether the premises hold.
 func Probe() Command { return sqs.ListQueues{Limit: 1} } // of no account
 
-// AppendQuestion encodes a command for Read at another node, which needs no bodies.
-func AppendQuestion(dst []byte, c Command) ([]byte, error) {
-	return AppendCommand(dst, c, make([][]byte, bodiesOf(c)))
+// AppendRead encodes a command for Machine.Read at another node, which needs no bodies.
+func (r *Registry) AppendRead(dst []byte, c Command) ([]byte, error) {
+	bare, _ := Unguard(c)
+	return r.AppendCommand(dst, c, make([][]byte, r.describe(bare).Bodies))
 }
 
 // Read answers, from the state as it is and at a time, a question, or a command about a
-// queue or topic that does not exist. Outcome.Index is the applied index. The error is
+// resource that does not exist. Outcome.Index is the applied index. The error is
 // ErrNeedsLog for all other commands, or tells of a panic, which has changed nothing.
-func (m *Machine) Read(now sqs.Time, c Command) (o Outcome, err error) {
+func (m *Machine) Read(now sqs.Time, c Command) (Outcome, error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	defer func() {
-		if m.letPanic {
-			return
-		}
-		if p := recover(); p != nil {
-			o, err = Outcome{}, fmt.Errorf("%s panicked: %v\n%s", CommandName(c), p, debug.Stack())
-		}
-	}()
 	c, premises := Unguard(c)
-	if !m.holdsLocked(premises) {
-		return Outcome{Index: m.state.applied, Err: ErrOutdated}, nil
-	}
-	now = max(now, m.state.now)
-	switch c := c.(type) {
-	case sqs.Question:
-		o = outcomeOf(m.state.queues.Answer(now, c))
-	case sns.Question:
-		o = outcomeOf(m.state.topics.Answer(now, c))
-	default:
-		var missing bool
-		if o, missing = m.state.missing(c); !missing {
-			return Outcome{}, ErrNeedsLog
+	o := Outcome{Index: m.state.applied, Err: ErrNeedsLog}
+	report := m.catch(func() {
+		if !m.holdsLocked(premises) {
+			o.Err = ErrOutdated
+		} else if k := m.services.commands.of(c); k != nil && k.service != machineKinds {
+			o.Result, o.Err = m.state.services[k.index].Read(max(now, m.state.now), c)
 		}
+	})
+	switch {
+	case report != nil:
+		return Outcome{}, fmt.Errorf("%s panicked: %s\n%s", m.services.CommandName(c), report.Value, report.Stack)
+	case errors.Is(o.Err, ErrNeedsLog):
+		return Outcome{}, ErrNeedsLog
 	}
-	o.Index = m.state.applied
 	return o, nil
 }
 
-// missing is the outcome of a command about a queue or topic that does not exist.
-func (s *state) missing(c Command) (Outcome, bool) {
-	switch c := c.(type) {
-	case sqs.Command:
-		result, refusal, missing := s.queues.Missing(c)
-		return outcomeOf(result, refusal), missing
-	case sns.Command:
-		result, refusal, missing := s.topics.Missing(c)
-		return outcomeOf(result, refusal), missing
+// Lacks reports whether this replica would answer c without a change, for want of the resource
+// that it names. Only the leader knows whether that is still so. It usually takes no lock.
+func (m *Machine) Lacks(c Command) bool {
+	if key := m.services.ResourceOf(c); key.Name == "" || m.Resource(key).Exists {
+		return false
 	}
-	return Outcome{}, false
-}
-
-func outcomeOf[E interface {
-	*sqs.Error | *sns.Error
-	error
-}](result Result, refusal E) Outcome {
-	if refusal != nil {
-		return Outcome{Err: refusal}
-	}
-	return Outcome{Result: result}
+	_, err := m.Read(0, c)
+	return err == nil
 }

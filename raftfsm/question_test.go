@@ -53,7 +53,7 @@ func TestLacksFollowsTheState(t *testing.T) {
 
 func TestQuestionThatPanics(t *testing.T) {
 	m := newTestMachine(t)
-	m.letPanic, m.state.queues = false, nil
+	m.letPanic, m.state.services[sqsIndex] = false, queueState{}
 	if _, err := m.Read(m.now, sqs.ListQueues{}); err == nil || !strings.Contains(err.Error(), "ListQueues panicked") {
 		t.Errorf("got %v", err)
 	}

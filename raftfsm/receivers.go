@@ -12,7 +12,7 @@ import (
 type receivers struct{ counts sync.Map } // of sns.TopicKey, int
 
 // follow notes what a command has changed.
-func (r *receivers) follow(topics *sns.State, c sns.Command, result sns.Result) {
+func (r *receivers) follow(topics *sns.State, c sns.Command, result Result) {
 	switch c.(type) { //nolint:gochecksumtype // the others leave the numbers as they are
 	case sns.Subscribe, sns.Unsubscribe, sns.UnsubscribeByLink, sns.DeleteTopic:
 		r.note(topics, c.Target())

@@ -21,12 +21,12 @@ func TestRefusalsOfFormat1(t *testing.T) {
 	} {
 		var got Outcome
 		in := fields.Walk{Data: []byte(c.head + "\x03No."), Reading: true, Version: 1}
-		outcomeFields(&in, &got)
+		builtin.outcomeFields(&in, &got)
 		if err := in.End(); err != nil || !reflect.DeepEqual(got.Err, c.read) {
 			t.Errorf("read %#v, %v, want %#v", got.Err, err, c.read)
 		}
 		out := fields.Walk{Version: 1}
-		outcomeFields(&out, &Outcome{Err: c.full})
+		builtin.outcomeFields(&out, &Outcome{Err: c.full})
 		if want := c.head + "\x00"; string(out.Data) != want {
 			t.Errorf("wrote %q, want %q", out.Data, want)
 		}

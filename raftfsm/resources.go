@@ -6,31 +6,47 @@ import (
 	"strings"
 	"sync"
 
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
-// ResourceKey names a queue or a topic.
+// ResourceKey names a queue, a topic or, if it comes from KeyOf, a resource of any type.
 type ResourceKey struct {
 	Account, Name string
-	Topic         bool
+	Topic         bool // use ID to tell all types apart
+
+	other fsm.ResourceType // zero for queues and topics, so that each resource has one key
+}
+
+// KeyOf returns the key of a resource.
+func KeyOf(id fsm.ResourceID) ResourceKey {
+	if id.Type == fsm.Topic {
+		return ResourceKey{Account: id.Account, Name: id.Name, Topic: true}
+	}
+	return ResourceKey{Account: id.Account, Name: id.Name, other: id.Type}
+}
+
+// ID is the inverse of KeyOf.
+func (k ResourceKey) ID() fsm.ResourceID {
+	if k.Topic {
+		k.other = fsm.Topic
+	}
+	return fsm.ResourceID{Type: k.other, Account: k.Account, Name: k.Name}
 }
 
 // QueueResource is the key of a queue.
-func QueueResource(k sqs.QueueKey) ResourceKey { return ResourceKey{k.Account, k.Name, false} }
+func QueueResource(k sqs.QueueKey) ResourceKey { return KeyOf(queueID(k)) }
 
 // TopicResource is the key of a topic.
-func TopicResource(k sns.TopicKey) ResourceKey { return ResourceKey{k.Account, k.Name, true} }
+func TopicResource(k sns.TopicKey) ResourceKey { return KeyOf(topicID(k)) }
 
-// ResourceOf is what a command names. Name is empty if that is no queue or topic.
-func ResourceOf(c Command) ResourceKey {
-	t, _ := targetOf(c)
-	return ResourceKey{t.key.Account, t.key.Name, t.topic}
-}
+// ResourceOf is what a command names. Name is empty if that is no resource.
+func (r *Registry) ResourceOf(c Command) ResourceKey { return KeyOf(r.describe(c).Resource) }
 
-// Resource is what decisions know of a queue or topic. It never changes: another one takes its
+// Resource is what decisions know of a resource. It never changes: another one takes its
 // place. One that does not exist has neither policy nor tags.
 type Resource struct {
 	Exists       bool
@@ -61,22 +77,9 @@ func (r *Resource) Premise(withTags bool) ResourcePremise {
 	return p
 }
 
-// resources keeps each Resource that exists and was asked for. It is written only under the
-// machine's lock, and changes no answer.
-type resources struct{ known sync.Map } // of ResourceKey, *Resource
-
-// forget comes before a command is applied, which may panic halfway.
-func (r *resources) forget(c Command) {
-	switch c.(type) {
-	case sqs.CreateQueue, sqs.DeleteQueue, sqs.SetQueueAttributes, sqs.ReplacePolicy, sqs.TagQueue, sqs.UntagQueue,
-		sns.CreateTopic, sns.DeleteTopic, sns.SetTopicAttributes, sns.ReplaceTopicPolicy, sns.TagResource, sns.UntagResource:
-		r.known.Delete(ResourceOf(c))
-	}
-}
-
-// Resource is a queue or topic as this replica has it. It takes the lock only the first time.
+// Resource is a resource as this replica has it. It takes the lock only the first time.
 func (m *Machine) Resource(key ResourceKey) *Resource {
-	if r, ok := m.resources.known.Load(key); ok {
+	if r, ok := m.resources.Load(key); ok {
 		return r.(*Resource)
 	}
 	m.mu.RLock()
@@ -85,28 +88,25 @@ func (m *Machine) Resource(key ResourceKey) *Resource {
 }
 
 func (m *Machine) resourceLocked(key ResourceKey) *Resource {
-	if r, ok := m.resources.known.Load(key); ok {
+	if r, ok := m.resources.Load(key); ok {
 		return r.(*Resource)
 	}
 	key.Account, key.Name = strings.Clone(key.Account), strings.Clone(key.Name) // they may be parts of a request
-	r := m.state.resource(key)
+	r := m.lookUpResource(key)
 	if r.Exists {
-		m.resources.known.Store(key, r)
+		m.resources.Store(key, r)
 	}
 	return r
 }
 
-func (s *state) resource(key ResourceKey) *Resource {
-	r := &Resource{parsed: policy.Resource{Account: key.Account}}
-	if queue := (sqs.QueueKey{Account: key.Account, Name: key.Name}); key.Topic {
-		topic := sns.TopicKey(queue)
-		r.text, r.Exists = s.topics.Policy(topic)
-		r.LegacyPolicy = s.topics.HasLegacyPolicy(topic)
-		r.parsed.ARN, r.parsed.Tags = s.settings.ARNs().Topic(topic), policy.Tags(s.topics.Tags(topic))
-	} else {
-		r.text, r.Exists = s.queues.Policy(queue)
-		r.LegacyPolicy = s.queues.HasLegacyPolicy(queue)
-		r.parsed.ARN, r.parsed.Tags = s.settings.ARNs().Queue(queue), policy.Tags(s.queues.Tags(queue))
+func (m *Machine) lookUpResource(key ResourceKey) *Resource {
+	var found fsm.Resource
+	if owner := m.services.owners[key.ID().Type]; owner != nil {
+		found = m.state.services[m.services.index(owner.Name)].Resource(m.state.settings.ARNs(), key.ID())
+	}
+	r := &Resource{
+		Exists: found.Exists, LegacyPolicy: found.LegacyPolicy, text: found.Policy,
+		parsed: policy.Resource{ARN: found.ARN, Account: key.Account, Tags: found.Tags},
 	}
 	var tags fields.Walk
 	for _, t := range r.parsed.Tags {

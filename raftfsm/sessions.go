@@ -197,13 +197,13 @@ func (s *session) forget(r NumberRange) {
 // again: it was a question, or a receive that found nothing. Of such commands
 // nothing is kept, so a receive that waits may be proposed many times under one
 // number.
-func isRepeatable(c Command, o *Outcome) bool {
+func isRepeatable(c *command, o *Outcome) bool {
 	received, ok := o.Result.(sqs.ReceiveMessageResult)
-	return ok && len(received.Messages) == 0 || IsQuestion(c)
+	return ok && len(received.Messages) == 0 || c.Read
 }
 
 // applyInSession applies a command that names a session.
-func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, c Command, contents [][]byte) {
+func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, c *command) {
 	s, _ := m.state.sessions.find(origin.Session, m.state.now)
 	if s == nil {
 		o.Err = &SessionError{origin.Session, origin.Number, SessionUnknown}
@@ -214,11 +214,11 @@ func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, 
 	case err != nil:
 		o.Err = err
 		return
-	case known && m.answerAgain(o, c, answer):
+	case known && m.answerAgain(o, c.value, answer):
 		return
 	}
 	delete(s.kept, origin.Number)
-	m.applyGuarded(o, premises, c, contents)
+	m.applyGuarded(o, premises, c)
 	if !isRepeatable(c, o) {
 		s.kept[origin.Number] = kept{o.Index, o.Result, o.Err}
 	}
@@ -277,8 +277,8 @@ func openSessionFields(f *fields.Walk, c OpenSession) OpenSession {
 	return c
 }
 
-func sessionsFields(f *fields.Walk, s sessions) sessions {
-	s.list = fields.List(f, s.list, maxSessions, sessionFields)
+func (r *Registry) sessionsFields(f *fields.Walk, s sessions) sessions {
+	s.list = fields.List(f, s.list, maxSessions, r.sessionFields)
 	s.due = fields.Time(f, s.due)
 	return s
 }
@@ -298,7 +298,7 @@ func (s *session) results() []numberedResult {
 	return list
 }
 
-func sessionFields(f *fields.Walk, s *session) *session {
+func (r *Registry) sessionFields(f *fields.Walk, s *session) *session {
 	if s == nil {
 		s = &session{}
 	}
@@ -306,21 +306,21 @@ func sessionFields(f *fields.Walk, s *session) *session {
 	s.node = f.Text(s.node)
 	s.usedAt = fields.Time(f, s.usedAt)
 	s.finished = fields.List(f, s.finished, maxOpenNumbers, numberRangeFields)
-	results := fields.List(f, s.results(), maxOpenNumbers, numberedResultFields)
+	results := fields.List(f, s.results(), maxOpenNumbers, r.numberedResultFields)
 	if f.Reading {
 		s.kept = make(map[uint64]kept, len(results))
-		for _, r := range results {
-			s.kept[r.number] = r.kept
+		for _, n := range results {
+			s.kept[n.number] = n.kept
 		}
 	}
 	return s
 }
 
-func numberedResultFields(f *fields.Walk, r numberedResult) numberedResult {
-	r.number = f.U64(r.number)
-	r.index = f.U64(r.index)
-	o := Outcome{Result: r.result, Err: r.err}
-	outcomeFields(f, &o)
-	r.result, r.err = o.Result, o.Err
-	return r
+func (r *Registry) numberedResultFields(f *fields.Walk, n numberedResult) numberedResult {
+	n.number = f.U64(n.number)
+	n.index = f.U64(n.index)
+	o := Outcome{Result: n.result, Err: n.err}
+	r.outcomeFields(f, &o)
+	n.result, n.err = o.Result, o.Err
+	return n
 }

@@ -10,10 +10,10 @@ func (m *Machine) SkipIdentifiers(gap uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.state.nextBody += gap
-	m.state.queues.SkipIdentifiers(gap)
-	m.state.topics.SkipIdentifiers(gap)
-	m.state.identities = m.state.identities.SkipIdentifiers(gap)
-	m.identities.Store(m.state.identities)
+	for _, s := range m.state.services {
+		s.SkipIdentifiers(gap)
+	}
+	m.identities.Store(m.state.identities.State)
 }
 
 // SkipReceipts advances only the counters by which receipt handles name messages. Entries may be

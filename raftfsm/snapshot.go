@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
@@ -43,10 +44,10 @@ var (
 
 // snapshot is the state of one moment, on its way to a sink.
 type snapshot struct {
-	bodies Bodies
-	state  state // without queues and topics
-	queues *sqs.Frozen
-	topics *sns.Frozen
+	registry *Registry
+	bodies   Bodies
+	state    state          // without the states of services
+	services []fsm.Snapshot // in the order of the registry
 }
 
 // Snapshot implements raft.FSM. It copies what Persist needs, and nothing
@@ -63,8 +64,12 @@ func (m *Machine) freeze() *snapshot {
 
 // copyState copies the state. The caller holds the lock.
 func (m *Machine) copyState() *snapshot {
-	s := &snapshot{bodies: m.bodies, state: m.state, queues: m.state.queues.Freeze(), topics: m.state.topics.Freeze()}
-	s.state.queues, s.state.topics = nil, nil
+	s := &snapshot{registry: m.services, bodies: m.bodies, state: m.state}
+	for _, service := range m.state.services {
+		s.services = append(s.services, service.Snapshot())
+	}
+	s.state.services, s.state.queues, s.state.topics = nil, nil, nil
+	s.state.identities = &identityState{m.state.identities.State}
 	s.state.digest.kept = m.state.digest.list()
 	s.state.sessions = m.state.sessions.freeze()
 	s.state.confirmations = slices.Clone(m.state.confirmations)
@@ -101,17 +106,32 @@ type section func(write func(part []byte))
 
 func (s *snapshot) sections() []section {
 	f := fields.Walk{}
-	machineFields(&f, s.state)
-	return []section{
-		func(write func(part []byte)) { write(f.Data) },
-		func(write func(part []byte)) { s.queues.Encode(f.Version, write) },
-		func(write func(part []byte)) { s.topics.Encode(f.Version, write) },
+	s.registry.machineFields(&f, s.state)
+	sections := []section{func(write func(part []byte)) { write(f.Data) }}
+	for _, tag := range s.registry.tags(f.Version) {
+		service := s.services[s.registry.index(tag)]
+		sections = append(sections, func(write func(part []byte)) { service.Encode(f.Version, write) })
 	}
+	return sections
+}
+
+// tags returns the names of the services that have a section in a state version.
+func (r *Registry) tags(version uint32) (tags []string) {
+	for _, s := range r.services {
+		if s != IAM && s.Since <= version {
+			tags = append(tags, s.Name)
+		}
+	}
+	return tags
 }
 
 // live yields the numbers of the bodies that the state refers to.
 func (s *snapshot) live() iter.Seq2[uint64, uint64] {
-	return union(s.queues.Bodies(), unionOf(append(s.topics.ArchivedBodies(), s.topics.Bodies())))
+	var others []iter.Seq2[uint64, uint64]
+	for _, service := range s.services[sqsIndex+1:] {
+		others = append(others, service.Bodies())
+	}
+	return union(s.services[sqsIndex].Bodies(), unionOf(others)) // the first argument is the cheaper one to iterate
 }
 
 // Persist implements raft.FSMSnapshot. It leaves Close and Cancel to raft, which
@@ -143,7 +163,7 @@ func (s *snapshot) Release() { *s = snapshot{} }
 // another version, the machine is as it was.
 func (m *Machine) Restore(source io.ReadCloser) error {
 	r := ownReader(source)
-	s, err := readState(r)
+	s, err := m.services.readState(r)
 	if err != nil {
 		return fmt.Errorf("restore snapshot: %w", err)
 	}
@@ -172,36 +192,33 @@ func ownReader(source io.ReadCloser) io.Reader {
 }
 
 // readState reads all of a snapshot but the bodies. It reads no byte too many.
-func readState(r io.Reader) (state, error) {
-	if err := readMagic(r); err != nil {
+func (r *Registry) readState(from io.Reader) (state, error) {
+	if err := readMagic(from); err != nil {
 		return state{}, err
 	}
 	full := xxhash.New()
-	machine, err := readSection(r, full)
+	s, err := r.decodeState(func() ([]byte, error) { return readSection(from, full) })
 	if err != nil {
-		return state{}, fmt.Errorf("machine: %w", err)
+		return state{}, err
 	}
-	queues, err := readSection(r, full)
-	if err != nil {
-		return state{}, fmt.Errorf("queues: %w", err)
+	sum, err := readUint64(from)
+	if err == nil && sum != full.Sum64() {
+		err = errChecksum
 	}
-	topics, err := readSection(r, full)
-	if err != nil {
-		return state{}, fmt.Errorf("topics: %w", err)
-	}
-	sum, err := readUint64(r)
 	if err != nil {
 		return state{}, fmt.Errorf("digest: %w", err)
 	}
-	if sum != full.Sum64() {
-		return state{}, fmt.Errorf("digest: %w", errChecksum)
-	}
-	return decodeState(machine, queues, topics)
+	return s, nil
 }
 
-func decodeState(machine, queues, topics []byte) (state, error) {
-	f := fields.Walk{Data: machine, Reading: true}
-	s := readMachine(&f)
+// decodeState builds a state from the sections that next returns.
+func (r *Registry) decodeState(next func() ([]byte, error)) (state, error) {
+	data, err := next()
+	if err != nil {
+		return state{}, fmt.Errorf("machine: %w", err)
+	}
+	f := fields.Walk{Data: data, Reading: true}
+	s := r.readMachine(&f)
 	if v := s.settings.Version; v > StateVersion { // which may be why the rest cannot be read
 		return state{}, fmt.Errorf("%w: behavior version %d, but this release supports 1 to %d", ErrFormat, v, StateVersion)
 	}
@@ -211,12 +228,16 @@ func decodeState(machine, queues, topics []byte) (state, error) {
 	if err := s.check(); err != nil {
 		return state{}, err
 	}
-	var err error
-	if s.queues, err = sqs.Thaw(queues, f.Version); err != nil {
-		return state{}, coreError("queues", err)
-	}
-	if s.topics, err = sns.Thaw(topics, f.Version); err != nil {
-		return state{}, coreError("topics", err)
+	s.services = r.emptyStates()
+	s.services[iamIndex] = s.identities
+	for _, tag := range r.tags(f.Version) {
+		i := r.index(tag)
+		if data, err = next(); err == nil {
+			s.services[i], err = r.services[i].Restore(data, f.Version)
+		}
+		if err != nil {
+			return state{}, coreError(tag, err)
+		}
 	}
 	s.settings = s.settings.published()
 	return s, nil
@@ -248,12 +269,12 @@ func (s *state) check() error {
 }
 
 // readMachine decodes the first section.
-func readMachine(f *fields.Walk) state {
-	return machineFields(f, state{settings: &Settings{}, identities: iam.New()})
+func (r *Registry) readMachine(f *fields.Walk) state {
+	return r.machineFields(f, state{settings: &Settings{}, identities: &identityState{iam.New()}})
 }
 
 // machineFields are those of the state that are in no other section.
-func machineFields(f *fields.Walk, s state) state {
+func (r *Registry) machineFields(f *fields.Walk, s state) state {
 	versionFields(f, s.settings.Version)
 	s.applied = f.U64(s.applied)
 	s.now = fields.Time(f, s.now)
@@ -264,15 +285,15 @@ func machineFields(f *fields.Walk, s state) state {
 	settings := settingsFields(f, *s.settings)
 	s.settings = &settings
 	s.digest = runningDigestFields(f, s.digest)
-	s.sessions = sessionsFields(f, s.sessions)
+	s.sessions = r.sessionsFields(f, s.sessions)
 	if f.Since(2) {
 		s.history = historyFields(f, s.history)
 	}
 	if f.Since(3) {
-		s.identities = iam.StateFields(f, s.identities)
+		s.identities = &identityState{iam.StateFields(f, s.identities.State)}
 	}
 	if f.Since(ConfirmedVersion) {
-		s.confirmations = fields.List(f, s.confirmations, maxConfirmations, confirmationFields)
+		s.confirmations = fields.List(f, s.confirmations, maxConfirmations, r.confirmationFields)
 	}
 	if f.Since(loss.Version) {
 		s.losses = loss.LedgerFields(f, s.losses)

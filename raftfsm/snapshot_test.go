@@ -168,7 +168,7 @@ func told(t testing.TB, applied any) string {
 	t.Helper()
 	f := fields.Walk{}
 	for _, o := range applied.(*Applied).Outcomes {
-		outcomeFields(&f, &o)
+		builtin.outcomeFields(&f, &o)
 		for _, fetch := range o.Bodies {
 			b, err := fetch()
 			if err != nil {

@@ -77,7 +77,7 @@ func (m *Machine) watching(index uint64) *watch {
 	return &watch{Machine: m, tell: *f, index: index}
 }
 
-// watched is watching, before a command of queues is applied.
+// watched is watching, before a command of a service is applied.
 func (m *Machine) watched(index uint64, c Command) *watch {
 	w := m.watching(index)
 	if w == nil {
@@ -127,6 +127,8 @@ func (w *watch) result(c Command, o *Outcome) {
 		w.sent(c, o.Result.(sqs.SendMessageBatchResult))
 	case sqs.SendAttempt:
 		w.result(c.Batch, o)
+	case sns.PublishBatch:
+		w.published(c, o.Result.(sns.PublishBatchResult))
 	case sqs.ReceiveMessage:
 		w.received(c, o)
 	case sqs.DeleteMessageBatch:
@@ -221,14 +223,9 @@ func (m *Machine) removed(index uint64, e sqs.Event) {
 	}
 }
 
-// tellPublished tells of the entries of a batch, after the copies that they have made at once.
-func (m *Machine) tellPublished(index uint64, c sns.Command, result sns.Result) {
-	w := m.watching(index)
-	batch, ok := c.(sns.PublishBatch)
-	if w == nil || !ok {
-		return
-	}
-	for i, e := range result.(sns.PublishBatchResult).Entries {
+// published tells of the entries of a batch, after the copies that they have made at once.
+func (w *watch) published(batch sns.PublishBatch, result sns.PublishBatchResult) {
+	for i, e := range result.Entries {
 		s := Step{Kind: StepPublished, Topic: batch.Topic, Body: e.Body, MessageID: sqs.MessageID(e.MessageID)}
 		if e.MessageID != batch.Entries[i].MessageID {
 			s.Kind = StepDuplicate

@@ -321,7 +321,7 @@ func TestAccountedUsageEqualsARecount(t *testing.T) {
 			case n == 0:
 				m.state.queues.Damage(testQueue(randomQueue(r, r.IntN(2) == 0)))
 			case n == 1:
-				m.damageTopic(testTopic([]string{"t0", "t.fifo"}[r.IntN(2)]))
+				topicState{m.state.topics}.Recover(applying{m.Machine}, sns.DeleteTopic{Topic: testTopic([]string{"t0", "t.fifo"}[r.IntN(2)])}, nil)
 			case n == 2:
 				m.continueAfterGap(1000)
 			case n < 6:

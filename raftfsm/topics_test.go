@@ -414,8 +414,8 @@ func TestTopicPanic(t *testing.T) {
 	m.letPanic = false
 	m.must(sns.CreateTopic{Topic: testTopic("bad")})
 	m.must(sns.CreateTopic{Topic: testTopic("good")})
-	m.plantedTopic = func(c sns.Command) {
-		if c.Target().Name == "bad" {
+	m.planted = func(c Command) {
+		if c.(sns.Command).Target().Name == "bad" {
 			panic("planted")
 		}
 	}
@@ -423,7 +423,7 @@ func TestTopicPanic(t *testing.T) {
 	if e, ok := errors.AsType[*sns.Error](refused.Err); !ok || e.Code != sns.InternalError {
 		t.Errorf("got %v", refused.Err)
 	}
-	m.plantedTopic = nil
+	m.planted = nil
 	census := m.state.topics.Census()
 	if !census[0].Damaged || census[1].Damaged {
 		t.Errorf("got %+v", census)
@@ -448,7 +448,7 @@ func TestConfirmationPanic(t *testing.T) {
 		Topic: testTopic("bad"), Subscription: sns.SubscriptionID{1}, Protocol: sns.HTTP, Endpoint: "http://example.com/", Token: hash,
 		Principal: "arn:aws:iam::000000000000:root", Owner: "000000000000",
 	})
-	m.plantedTopic = func(sns.Command) { panic("planted") }
+	m.planted = func(Command) { panic("planted") }
 	for _, token := range []sns.Token{{2}, hash} { // nobody has the first one
 		m.do(sns.ConfirmSubscription{Topic: testTopic("named"), Token: token})
 	}

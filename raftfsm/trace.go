@@ -49,9 +49,12 @@ type TraceSources struct {
 	Last uint64 // the last entry that may be read
 }
 
+// NewShadow is Registry.NewShadow for SQS, SNS and IAM.
+func NewShadow() *Machine { return builtin.NewShadow() }
+
 // NewShadow returns a Machine that keeps no contents: a copy of a state to look
 // into, and no replica.
-func NewShadow() *Machine { return New(shadowBodies{}, nil) }
+func (r *Registry) NewShadow() *Machine { return r.NewMachine(shadowBodies{}, nil) }
 
 // TraceMessage follows a message through the log and the state. It costs a
 // second copy of the state's index, and one or two readings of the log. When
@@ -99,7 +102,7 @@ func (t *tracer) run() error {
 	if machine.AppliedIndex() == 0 && t.trace.First > 1 {
 		t.trace.Exact = t.trace.Last + 1 // there is nothing to go on from
 	}
-	if t.send, err = t.findSend(); err != nil {
+	if t.send, err = t.findSend(machine.services); err != nil {
 		return err
 	}
 	if t.send == nil {

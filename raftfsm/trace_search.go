@@ -14,7 +14,7 @@ import (
 const tracePage = 1000
 
 // findSend looks for the send or the publish where results are not known.
-func (t *tracer) findSend() (found *Step, err error) {
+func (t *tracer) findSend(services *Registry) (found *Step, err error) {
 	if t.trace.Exact <= t.trace.First {
 		return nil, nil
 	}
@@ -28,7 +28,7 @@ func (t *tracer) findSend() (found *Step, err error) {
 			return fmt.Errorf("entry %d: %w", entry.Index, err)
 		}
 		for _, o := range operations {
-			c, _, err := DecodeCommand(o.Command)
+			c, _, err := services.DecodeCommand(o.Command)
 			if err != nil {
 				return fmt.Errorf("entry %d: %w", entry.Index, err)
 			}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"holdfast.internal/iam"
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/pure/fields"
 )
@@ -65,13 +64,23 @@ func (m *Machine) Version() uint32 {
 	return max(s.Version, RollingVersion)
 }
 
-// InForce returns ErrNotInForce for a command that not every member may know yet.
+// InForce returns ErrNotInForce for a command, or a guard, that not every member may know yet.
 func (m *Machine) InForce(c Command) error {
-	if k := findKind(commandKinds[:], c); k != nil && k.version > m.Version() {
-		return fmt.Errorf("%s %w: it needs version %d, and the cluster is at version %d", k.name, ErrNotInForce, k.version, m.Version())
+	c, premises := Unguard(c)
+	d, version := m.services.describe(c), m.Version()
+	tooNew := func(what string, needs uint32) error {
+		return fmt.Errorf("%s %w: it needs version %d, and the cluster is at version %d", what, ErrNotInForce, needs, version)
 	}
-	if u, ok := c.(iam.Update); ok && u.Version() > m.Version() {
-		return fmt.Errorf("this change %w: it needs version %d, and the cluster is at version %d", ErrNotInForce, u.Version(), m.Version())
+	if k := d.kind; k != nil && max(k.Version, k.service.Since) > version {
+		return tooNew(k.Name, max(k.Version, k.service.Since))
+	}
+	if d.Since > version {
+		return tooNew("this change", d.Since)
+	}
+	for i := 0; premises != nil && i < len(premises.Resources); i++ {
+		if s := m.services.owners[premises.Resources[i].Key.ID().Type]; s != nil && s.Since > version {
+			return tooNew("service "+s.Name, s.Since)
+		}
 	}
 	return nil
 }

@@ -74,10 +74,10 @@ func TestVersionLimit(t *testing.T) {
 }
 
 func TestKindOfVersionToCome(t *testing.T) {
-	m, k := newTestMachine(t), findKind(commandKinds[:], Command(Pulse{}))
-	defer func(before kind[Command]) { *k = before }(*k)
+	m, k := newTestMachine(t), builtin.commands.of(Pulse{})
+	defer func(before kind) { *k = before }(*k)
 	for version, want := range map[uint32]error{StateVersion: nil, StateVersion + 1: ErrNotInForce} {
-		*k = k.since(version)
+		k.Version = version
 		if err := m.InForce(Pulse{}); !errors.Is(err, want) {
 			t.Errorf("since %d: got %v, want %v", version, err, want)
 		}

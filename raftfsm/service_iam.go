@@ -1,0 +1,79 @@
+package raftfsm
+
+import (
+	"iter"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/fsm"
+	"holdfast.internal/pure/fields"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+// IAM is the service of identities, for NewRegistry.
+var IAM = &fsm.Service{
+	Name:       "iam",
+	Since:      3,
+	Commands:   []fsm.Kind{fsm.KindOf(100, "UpdateIdentities", iam.UpdateFields)},
+	Results:    []fsm.Kind{fsm.KindOf(100, "IdentitiesUpdated", iam.UpdatedFields)},
+	Errors:     []fsm.Kind{fsm.ErrorKindOf(250, "IdentityError", iamErrorFields)},
+	PanicError: &iam.Error{Code: iam.ServiceFailure, Reason: iam.ReasonPanicked},
+	Describe: func(c any) fsm.CommandInfo {
+		return fsm.CommandInfo{Since: c.(iam.Update).Version(), Grows: c.(iam.Update).Grows()}
+	},
+	New: func() fsm.State { return &identityState{iam.New()} },
+	Restore: func(section []byte, version uint32) (fsm.State, error) {
+		f := fields.Walk{Data: section, Reading: true, Version: version}
+		s := iam.StateFields(&f, iam.New())
+		return &identityState{s}, f.End()
+	},
+}
+
+// Identities are the accounts, users, policies and tokens as of now. It takes no lock.
+func (m *Machine) Identities() *iam.State { return m.identities.Load() }
+
+// Identities may be kept beyond the view.
+func (v View) Identities() *iam.State { return v.state.identities.State }
+
+// identityState adapts iam.State to fsm.State. An iam.State is immutable, so an update that
+// panics has changed nothing, and a copy of the pointer is a snapshot.
+type identityState struct{ *iam.State }
+
+func (s *identityState) Apply(e fsm.Entry, c any, _ [][]byte) (any, error) {
+	m := machineOf(e)
+	at := iam.Moment{Now: e.Now(), Version: e.Version(), DefaultAccount: m.state.settings.Account, HasResources: m.state.hasResources}
+	next, result, err := s.State.Apply(at, c.(iam.Update))
+	if err != nil {
+		return nil, err
+	}
+	s.State = next
+	m.identities.Store(next)
+	return result, nil
+}
+
+func (*identityState) Read(iam.Time, any) (any, error)                  { return nil, ErrNeedsLog }
+func (*identityState) Tick(fsm.Entry)                                   {}
+func (*identityState) NextTick() (iam.Time, bool)                       { return 0, false }
+func (*identityState) Recover(fsm.Entry, any, [][]byte) fsm.ResourceID  { return fsm.ResourceID{} }
+func (*identityState) Resource(arns.Scope, fsm.ResourceID) fsm.Resource { return fsm.Resource{} }
+func (s *identityState) SkipIdentifiers(gap uint64)                     { s.State = s.State.SkipIdentifiers(gap) }
+func (s *identityState) Snapshot() fsm.Snapshot                         { return &identityState{s.State} }
+func (*identityState) Bodies() iter.Seq2[uint64, uint64]                { return fsm.NoBodies }
+
+func (s *identityState) Encode(version uint32, write func(part []byte)) {
+	fields.Encode(version, write, func(f *fields.Walk) { iam.StateFields(f, s.State) })
+}
+
+// hasResources reports whether an account owns a queue or a topic.
+func (s *state) hasResources(account string) bool {
+	queues, _ := s.queues.Answer(s.now, sqs.ListQueues{Account: account, Limit: 1}) // never refused
+	topics, _ := s.topics.Answer(s.now, sns.ListTopics{Account: account, Limit: 1}) // the same
+	return len(queues.(sqs.ListQueuesResult).Names)+len(topics.(sns.ListTopicsResult).Names) > 0
+}
+
+func iamErrorFields(f *fields.Walk, e iam.Error) iam.Error {
+	e.Code = iam.Code(f.Text(string(e.Code)))
+	e.Reason, e.Args = reasonFields(f, e.Reason, e.Args)
+	return e
+}

@@ -1,0 +1,161 @@
+package raftfsm
+
+import (
+	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/fsm"
+	"holdfast.internal/policy"
+	"holdfast.internal/sqs"
+)
+
+// ImportVersion is the state version that brings sqs.ImportRedrivePolicy.
+const ImportVersion = 5
+
+// errPanicked is the outcome of a command of SQS, or of the machine itself, that panicked.
+var errPanicked = sqs.Error{Code: sqs.InternalFailure, Reason: sqs.ReasonPanicked}
+
+// SQS is the service of queues, for NewRegistry.
+var SQS = &fsm.Service{
+	Name: "sqs",
+	Commands: []fsm.Kind{
+		fsm.KindOf(1, "SendMessageBatch", sendMessageBatchFields),
+		fsm.KindOf(2, "ReceiveMessage", receiveMessageFields),
+		fsm.KindOf(3, "DeleteMessageBatch", deleteMessageBatchFields),
+		fsm.KindOf(4, "ChangeMessageVisibilityBatch", changeMessageVisibilityBatchFields),
+		fsm.KindOf(6, "GetQueueUrl", getQueueURLFields),
+		fsm.KindOf(7, "GetQueueAttributes", getQueueAttributesFields),
+		fsm.KindOf(8, "SetQueueAttributes", setQueueAttributesFields),
+		fsm.KindOf(9, "CreateQueue", createQueueFields),
+		fsm.KindOf(10, "DeleteQueue", deleteQueueFields),
+		fsm.KindOf(11, "PurgeQueue", purgeQueueFields),
+		fsm.KindOf(12, "ListQueues", listQueuesFields),
+		fsm.KindOf(13, "ListDeadLetterSourceQueues", listDeadLetterSourceQueuesFields),
+		fsm.KindOf(14, "ListQueueTags", listQueueTagsFields),
+		fsm.KindOf(15, "TagQueue", tagQueueFields),
+		fsm.KindOf(16, "UntagQueue", untagQueueFields),
+		fsm.KindOf(17, "StartMessageMoveTask", startMessageMoveTaskFields),
+		fsm.KindOf(18, "CancelMessageMoveTask", cancelMessageMoveTaskFields),
+		fsm.KindOf(19, "ListMessageMoveTasks", listMessageMoveTasksFields),
+		fsm.KindOf(20, "ReplacePolicy", replacePolicyFields),
+		fsm.KindOf(21, "RedriveMessage", redriveMessageFields),
+		fsm.KindOf(23, "MarkMessageDamaged", markMessageDamagedFields),
+		fsm.KindOf(24, "DiscardMessage", discardMessageFields).Since(2),
+		fsm.KindOf(29, "ImportRedrivePolicy", importRedrivePolicyFields).Since(ImportVersion),
+		fsm.KindOf(131, "StartCarefulMoveTask", startCarefulMoveTaskFields).Since(4),
+		fsm.KindOf(138, "SendAttempt", sendAttemptFields).Since(4),
+	},
+	Results: []fsm.Kind{
+		fsm.KindOf(1, "SendMessageBatchResult", sendMessageBatchResultFields),
+		fsm.KindOf(2, "ReceiveMessageResult", receiveMessageResultFields),
+		fsm.KindOf(3, "BatchResult", batchResultFields),
+		fsm.KindOf(4, "Done", doneFields),
+		fsm.KindOf(5, "GetQueueAttributesResult", getQueueAttributesResultFields),
+		fsm.KindOf(6, "ListQueuesResult", listQueuesResultFields),
+		fsm.KindOf(7, "ListDeadLetterSourceQueuesResult", listDeadLetterSourceQueuesResultFields),
+		fsm.KindOf(8, "ListQueueTagsResult", listQueueTagsResultFields),
+		fsm.KindOf(9, "CancelMessageMoveTaskResult", cancelMessageMoveTaskResultFields),
+		fsm.KindOf(10, "ListMessageMoveTasksResult", listMessageMoveTasksResultFields),
+		fsm.KindOf(11, "ReplacePolicyResult", replacePolicyResultFields),
+		fsm.KindOf(12, "RedriveMessageResult", redriveMessageResultFields),
+	},
+	Errors:        []fsm.Kind{fsm.ErrorKindOf(255, "QueueError", errorFields)},
+	ResourceTypes: []fsm.ResourceType{fsm.Queue},
+	PanicError:    &errPanicked,
+	Describe:      describeQueueCommand,
+	New:           func() fsm.State { return queueState{sqs.New()} },
+	Restore: func(section []byte, version uint32) (fsm.State, error) {
+		s, err := sqs.Thaw(section, version)
+		return queueState{s}, err
+	},
+}
+
+func describeQueueCommand(c any) fsm.CommandInfo {
+	info := fsm.CommandInfo{Resource: queueID(c.(sqs.Command).Target())}
+	switch c := c.(type) {
+	case sqs.SendMessageBatch:
+		info.Grows, info.Bodies = true, len(c.Entries)
+	case sqs.SendAttempt:
+		info.Grows, info.Bodies = true, len(c.Batch.Entries)
+	case sqs.TagQueue:
+		info.Grows = true
+	case sqs.CreateQueue:
+		info.Creates = true
+	case sqs.Question:
+		info.Read = true
+	}
+	return info
+}
+
+func queueID(k sqs.QueueKey) fsm.ResourceID {
+	return fsm.ResourceID{Type: fsm.Queue, Account: k.Account, Name: k.Name}
+}
+
+// queueState adapts sqs.State to fsm.State.
+type queueState struct{ *sqs.State }
+
+func (s queueState) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
+	m, c := machineOf(e), command.(sqs.Command)
+	switch command.(type) {
+	case sqs.DeleteQueue, sqs.CreateQueue, sqs.SetQueueAttributes, sqs.ReplacePolicy, sqs.TagQueue, sqs.UntagQueue:
+		e.Invalidate(queueID(c.Target()))
+	}
+	result, events, err := s.State.Apply(m.momentFor(c), c)
+	m.addEvents(e.Index(), events)
+	return resultOrError(result, err)
+}
+
+// afterApply stores the bodies of a send, and pins those of a receive.
+func (queueState) afterApply(m *Machine, c Command, result Result, bodies [][]byte) []Fetch {
+	m.followPolicy(m.entryIndex, c.(sqs.Command))
+	switch result := result.(type) {
+	case sqs.SendMessageBatchResult:
+		for i := range result.Entries {
+			if number := result.Entries[i].Body; number != 0 {
+				m.store(number, bodies[i])
+			}
+		}
+	case sqs.ReceiveMessageResult:
+		return m.pin(result.Messages)
+	}
+	return nil
+}
+
+func (s queueState) Read(now sqs.Time, c any) (any, error) {
+	if q, ok := c.(sqs.Question); ok {
+		return resultOrError(s.Answer(now, q))
+	}
+	if result, err, missing := s.Missing(c.(sqs.Command)); missing {
+		return resultOrError(result, err)
+	}
+	return nil, ErrNeedsLog
+}
+
+func (s queueState) Tick(e fsm.Entry) {
+	m := machineOf(e)
+	m.addEvents(e.Index(), s.Pulse(m.moment()))
+}
+
+func (s queueState) NextTick() (sqs.Time, bool) { return s.NextPulse() }
+
+func (s queueState) Recover(e fsm.Entry, c any, bodies [][]byte) fsm.ResourceID {
+	for _, body := range bodies { // the queue may refer to any of these numbers by now
+		e.Store(body)
+	}
+	queue, _ := s.Working()
+	if c != nil {
+		queue = c.(sqs.Command).Target()
+	}
+	return s.damage(queue)
+}
+
+func (s queueState) damage(queue sqs.QueueKey) fsm.ResourceID {
+	s.Damage(queue)
+	return queueID(queue)
+}
+
+func (s queueState) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
+	k := sqs.QueueKey{Account: id.Account, Name: id.Name}
+	text, exists := s.Policy(k)
+	return fsm.Resource{Exists: exists, ARN: scope.Queue(k), Policy: text, LegacyPolicy: s.HasLegacyPolicy(k), Tags: policy.Tags(s.Tags(k))}
+}
+
+func (s queueState) Snapshot() fsm.Snapshot { return s.Freeze() }
