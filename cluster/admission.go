@@ -5,11 +5,6 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"holdfast.internal/iam"
-	"holdfast.internal/raftfsm"
-	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
 const (
@@ -23,25 +18,6 @@ const (
 	// commandOverhead is counted for a command beside its bodies.
 	commandOverhead = 256
 )
-
-// grows reports whether a command makes the state larger. Such commands wait
-// when the node is short of something; all others pass, since they are what
-// makes the state smaller. To create what is there already passes, too: many a
-// consumer begins with that.
-func grows(c raftfsm.Command, machine *raftfsm.Machine) (grows bool) {
-	c, _ = raftfsm.Unguard(c)
-	switch c := raftfsm.Unconfirm(c).(type) {
-	case sqs.SendMessageBatch, sqs.SendAttempt, sqs.TagQueue, sns.PublishBatch, sns.ReplayStep, sns.Subscribe, sns.TagResource:
-		return true
-	case iam.Update:
-		return c.Grows()
-	case sqs.CreateQueue:
-		machine.View(func(v raftfsm.View) { grows = !v.Queues().Has(c.Queue) })
-	case sns.CreateTopic:
-		machine.View(func(v raftfsm.View) { grows = !v.Topics().Has(c.Topic) })
-	}
-	return grows
-}
 
 // admission decides, before the log, when a growing command may go on. Whoever
 // must wait stands in line, first come, first served.

@@ -25,7 +25,7 @@ func TestGrowingCommands(t *testing.T) {
 			sns.CreateTopic{Topic: sns.TopicKey{Account: queue.Account, Name: "another"}},
 			sns.Subscribe{},
 		} {
-			if !grows(c, n.group.machine) {
+			if !n.machine.Grows(c) {
 				t.Errorf("%T passes although it makes the state larger", c)
 			}
 		}
@@ -40,7 +40,7 @@ func TestGrowingCommands(t *testing.T) {
 			sns.CreateTopic{Topic: topic}, // is there
 			raftfsm.Pulse{},
 		} {
-			if grows(c, n.group.machine) {
+			if n.machine.Grows(c) {
 				t.Errorf("%T is held back although it does not make the state larger", c)
 			}
 		}

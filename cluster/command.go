@@ -146,7 +146,7 @@ func (o *operation) there(ctx context.Context, r *reign, to peer.Target) (raftfs
 	if err != nil {
 		return raftfsm.Outcome{}, callError(err)
 	}
-	outcome, leader, err := readAnswer(answer)
+	outcome, leader, err := o.readAnswer(answer)
 	o.hint = o.hinted(leader, to, r)
 	return outcome, err
 }

@@ -86,7 +86,7 @@ func (g *group) vet(rpc *raft.RPC) error {
 			return wal.ErrCommitted
 		}
 	case *raft.InstallSnapshotRequest:
-		if r.Term >= term && (g.replaces(known.Mark(), r.LastLogIndex, r.LastLogTerm) || known.Contradicts(peekHistory(rpc))) {
+		if r.Term >= term && (g.replaces(known.Mark(), r.LastLogIndex, r.LastLogTerm) || known.Contradicts(g.peekHistory(rpc))) {
 			g.abandoned(nameOf(raft.ServerID(r.ID)))
 			return wal.ErrCommitted
 		}
@@ -115,7 +115,7 @@ func (g *group) replaces(mark raftfsm.Mark, index, term uint64) bool {
 
 // peekHistory reads the history of a snapshot that is coming in, and leaves the stream whole.
 // It is empty if it cannot be read: the installation will say why.
-func peekHistory(rpc *raft.RPC) raftfsm.History {
+func (g *group) peekHistory(rpc *raft.RPC) raftfsm.History {
 	var head bytes.Buffer
 	stream := rpc.Reader
 	rpc.Reader = io.MultiReader(&head, stream)
@@ -123,7 +123,7 @@ func peekHistory(rpc *raft.RPC) raftfsm.History {
 	if err != nil {
 		return raftfsm.History{}
 	}
-	history, err := raftfsm.SnapshotHistory(state)
+	history, err := g.machine.Services().SnapshotHistory(state)
 	if err != nil {
 		return raftfsm.History{}
 	}

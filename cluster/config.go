@@ -52,6 +52,8 @@ type Config struct {
 	// is only compared with them. Its cluster id and keys are not looked at.
 	// Default raftfsm.DefaultSettings.
 	Seed raftfsm.Settings
+	// Services are those of the state machine. Nil: SQS, SNS and IAM.
+	Services *raftfsm.Registry
 	// SetCommand tells the operator how to put a value of Seed in force later; it may be nil.
 	SetCommand func(raftfsm.NamedSetting) string
 	// Workers run while this node leads. Nil: those of SNS, which an explicit list must include.

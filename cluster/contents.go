@@ -127,13 +127,13 @@ func (g *gateway) askContents(ctx context.Context, queue sqs.QueueKey, o *raftfs
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(reign.ctx, cancel)()
-	request := raftfsm.AppendOutcome([]byte{forwardFormat}, g.version(), o)
+	request := g.services.AppendOutcome([]byte{forwardFormat}, g.version(), o)
 	request = append(binary.AppendUvarint(request, uint64(len(queue.Account))), queue.Account+queue.Name...)
 	answer, err := g.port.Call(ctx, reign.to(), peer.MethodContents, request)
 	if err != nil {
 		return raftfsm.Outcome{}, err
 	}
-	reloaded, _, err := readAnswer(answer)
+	reloaded, _, err := g.readAnswer(answer)
 	return reloaded, err
 }
 
@@ -141,7 +141,7 @@ func (g *gateway) askContents(ctx context.Context, queue sqs.QueueKey, o *raftfs
 func (g *gateway) answerContents(_ context.Context, _ string, request []byte) []byte {
 	r := callReader{data: request}
 	format := r.byte()
-	o, rest, err := raftfsm.DecodeOutcome(r.data)
+	o, rest, err := g.services.DecodeOutcome(r.data)
 	r.data = rest
 	account := r.number()
 	if err != nil || r.bad || format != forwardFormat || account > uint64(len(r.data)) {

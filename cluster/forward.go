@@ -211,14 +211,14 @@ func (g *gateway) answer(o *raftfsm.Outcome, err error) []byte {
 		return answerError(err)
 	}
 	if o.Omitted > 0 {
-		return raftfsm.AppendOutcome(binary.AppendUvarint([]byte{byte(statusOmitted)}, uint64(o.Omitted)), g.version(), o)
+		return g.services.AppendOutcome(binary.AppendUvarint([]byte{byte(statusOmitted)}, uint64(o.Omitted)), g.version(), o)
 	}
 	size := 64
 	if len(o.Bodies) > 0 {
 		size = 4 << 10
 	}
 	b := append(make([]byte, 0, size), byte(statusAnswered))
-	b = raftfsm.AppendOutcome(b, g.version(), o)
+	b = g.services.AppendOutcome(b, g.version(), o)
 	for _, fetch := range o.Bodies {
 		content, err := fetch()
 		switch {
@@ -260,19 +260,19 @@ func answerError(err error) []byte {
 // readAnswer is what the leader has answered. The error is nil, ErrNoLeader, with
 // the name of the leader if the other node knows it, ErrOutcomeUnknown,
 // ErrOverloaded, or a fault.
-func readAnswer(b []byte) (o raftfsm.Outcome, leader string, err error) {
+func (g *gateway) readAnswer(b []byte) (o raftfsm.Outcome, leader string, err error) {
 	if len(b) == 0 {
 		return o, "", errForward
 	}
 	rest := b[1:]
 	switch callStatus(b[0]) {
 	case statusAnswered:
-		o, err = readOutcome(rest)
+		o, err = g.readOutcome(rest)
 		return o, "", err
 	case statusOmitted:
 		r := callReader{data: rest}
 		if size := r.number(); !r.bad && size > 0 && size <= peer.MaxFrame {
-			o, _, err = raftfsm.DecodeOutcome(r.data)
+			o, _, err = g.services.DecodeOutcome(r.data)
 			o.Omitted = int(size)
 			return o, "", err
 		}
@@ -291,8 +291,8 @@ func readAnswer(b []byte) (o raftfsm.Outcome, leader string, err error) {
 }
 
 // readOutcome reads an outcome and its contents, which alias b.
-func readOutcome(b []byte) (raftfsm.Outcome, error) {
-	o, rest, err := raftfsm.DecodeOutcome(b)
+func (g *gateway) readOutcome(b []byte) (raftfsm.Outcome, error) {
+	o, rest, err := g.services.DecodeOutcome(b)
 	if err != nil {
 		return raftfsm.Outcome{}, fmt.Errorf("read response: %w", err)
 	}

@@ -55,7 +55,7 @@ func TestAnswerRoundTrip(t *testing.T) {
 		Bodies: []raftfsm.Fetch{content([]byte("one"), nil), content(nil, fmt.Errorf("read: %w", wal.ErrDamagedBody)), content(nil, nil)},
 	}
 	b := g.answer(&outcome, nil)
-	got, _, err := readAnswer(b)
+	got, _, err := g.readAnswer(b)
 	if err != nil || got.Index != 7 || !reflect.DeepEqual(got.Result, outcome.Result) || len(got.Bodies) != 3 {
 		t.Fatalf("got %+v, %v", got, err)
 	}
@@ -66,12 +66,12 @@ func TestAnswerRoundTrip(t *testing.T) {
 		}
 	}
 	for n := range len(b) {
-		if got, _, err := readAnswer(b[:n]); err == nil && len(got.Bodies) == 3 {
+		if got, _, err := g.readAnswer(b[:n]); err == nil && len(got.Bodies) == 3 {
 			t.Errorf("%d of %d bytes were read", n, len(b))
 		}
 	}
 	outcome.Bodies[2] = content(nil, raftfsm.ErrNoBody)
-	if _, _, err := readAnswer(g.answer(&outcome, nil)); err == nil || errors.Is(err, ErrNoLeader) {
+	if _, _, err := g.readAnswer(g.answer(&outcome, nil)); err == nil || errors.Is(err, ErrNoLeader) {
 		t.Errorf("got %v, want a fault", err)
 	}
 }
@@ -95,20 +95,20 @@ func TestAnsweredErrors(t *testing.T) {
 		{ErrOutcomeUnknown, ErrOutcomeUnknown, ""},
 		{ErrOverloaded, ErrOverloaded, ""},
 	} {
-		if _, leader, err := readAnswer(g.answer(nil, test.err)); !errors.Is(err, test.want) || leader != test.leader {
+		if _, leader, err := g.readAnswer(g.answer(nil, test.err)); !errors.Is(err, test.want) || leader != test.leader {
 			t.Errorf("%v: got %v, leader %q", test.err, err, leader)
 		}
 	}
 	for _, leader := range []string{"", "n1"} { // none, or itself, which does not serve yet
-		if _, hint, _ := readAnswer(fakeGateway(leader).answer(nil, ErrNoLeader)); hint != "" {
+		if _, hint, _ := g.readAnswer(fakeGateway(leader).answer(nil, ErrNoLeader)); hint != "" {
 			t.Errorf("raft knows %q as the leader: got hint %q, want none", leader, hint)
 		}
 	}
-	if _, _, err := readAnswer(g.answer(nil, errors.New("disk on fire"))); err == nil || err.Error() != "the leader returned an error: disk on fire" {
+	if _, _, err := g.readAnswer(g.answer(nil, errors.New("disk on fire"))); err == nil || err.Error() != "the leader returned an error: disk on fire" {
 		t.Errorf("got %v", err)
 	}
 	for _, b := range [][]byte{nil, {0}, {99}, {byte(statusAnswered)}} {
-		if _, _, err := readAnswer(b); err == nil {
+		if _, _, err := g.readAnswer(b); err == nil {
 			t.Errorf("%v was read", b)
 		}
 	}

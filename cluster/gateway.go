@@ -28,7 +28,9 @@ type gateway struct {
 	elapsed func() time.Duration
 	leader  func() (leader peer.Target, term uint64, known bool) // by the word of raft
 	version func() uint32                                        // in which outcomes are written
-	log     *slog.Logger
+
+	services *raftfsm.Registry
+	log      *slog.Logger
 
 	reign     atomic.Pointer[reign]
 	waits     waits
@@ -55,7 +57,7 @@ func newGateway(n *Node) *gateway {
 	g := &gateway{
 		node: n.config.NodeName, group: n.group, line: n.line, sizer: n.sizer, members: n.members, port: n.port,
 		elapsed: n.config.Elapsed, leader: n.group.leader, log: n.config.Logger,
-		version: n.machine.Version, questions: make(chan *question, maxQuestions),
+		services: n.machine.Services(), version: n.machine.Version, questions: make(chan *question, maxQuestions),
 		renewed: make(chan struct{}), drained: make(chan struct{}),
 	}
 	g.drain = sync.OnceFunc(func() { close(g.drained) })
@@ -171,12 +173,12 @@ func (g *gateway) run(ctx context.Context, s *session, c raftfsm.Command, bodies
 	ends := began + g.group.timeout
 	p.expired.Reset(ends - g.elapsed())
 	var err error
-	if p.command, err = raftfsm.AppendCommand(p.command[:0], c, bodies); err != nil {
+	if p.command, err = g.services.AppendCommand(p.command[:0], c, bodies); err != nil {
 		g.group.coalescer.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
 	o := operation{
-		gateway: g, numbering: numbering{session: s}, p: p, grows: grows(c, g.group.machine), ends: ends,
+		gateway: g, numbering: numbering{session: s}, p: p, grows: g.group.machine.Grows(c), ends: ends,
 	}
 	outcome, err := o.run(ctx)
 	failpoint.Pass(failpoint.BeforeAnswer)

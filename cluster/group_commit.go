@@ -39,7 +39,7 @@ const (
 // proposal is one command on its way into the log. Its buffers are reused, so
 // nobody may hold it after it was recycled.
 type proposal struct {
-	command []byte // from raftfsm.AppendCommand
+	command []byte // from raftfsm.Registry.AppendCommand
 	steps   int    // that it takes of an entry's (raftfsm.Machine.FanOut)
 	origin  raftfsm.Origin
 	acks    []raftfsm.NumberRange // room for those of origin

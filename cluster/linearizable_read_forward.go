@@ -55,7 +55,7 @@ func (g *gateway) forwardQuestion(ctx context.Context, c raftfsm.Command) (raftf
 	if !r.known || r.here {
 		return raftfsm.Outcome{}, errAskAgain
 	}
-	command, err := raftfsm.AppendQuestion(nil, c)
+	command, err := g.services.AppendRead(nil, c)
 	if err != nil {
 		return raftfsm.Outcome{}, fmt.Errorf("%w: %w", errUnanswered, err)
 	}
@@ -113,7 +113,7 @@ func (g *gateway) settle(batch []*question) {
 			answer = g.askLeader(g.reign.Load(), commands[i:])
 		}
 		if answers = len(answer) > 0; answers {
-			q.outcome, answer, q.err = readQuestionAnswer(answer)
+			q.outcome, answer, q.err = g.readQuestionAnswer(answer)
 		}
 		close(q.done)
 	}
@@ -154,14 +154,14 @@ func (g *gateway) answerQuestions(ctx context.Context, from string, request []by
 }
 
 func (g *gateway) appendQuestionAnswer(dst, command []byte) []byte {
-	c, err := raftfsm.DecodeGuarded(command)
+	c, err := g.services.DecodeGuarded(command)
 	if err != nil {
 		g.log.Error("malformed read request from a member", "err", err)
 		return append(dst, byte(statusFault))
 	}
 	switch outcome, err := g.group.read(c); {
 	case err == nil:
-		return raftfsm.AppendOutcome(append(dst, byte(statusAnswered)), g.version(), &outcome)
+		return g.services.AppendOutcome(append(dst, byte(statusAnswered)), g.version(), &outcome)
 	case errors.Is(err, raftfsm.ErrNeedsLog):
 		return append(dst, byte(statusNeedsLog))
 	}
@@ -169,10 +169,10 @@ func (g *gateway) appendQuestionAnswer(dst, command []byte) []byte {
 }
 
 // readQuestionAnswer reads the first answer in b, which is not empty.
-func readQuestionAnswer(b []byte) (o raftfsm.Outcome, rest []byte, err error) {
+func (g *gateway) readQuestionAnswer(b []byte) (o raftfsm.Outcome, rest []byte, err error) {
 	switch callStatus(b[0]) {
 	case statusAnswered:
-		if o, rest, err = raftfsm.DecodeOutcome(b[1:]); err != nil {
+		if o, rest, err = g.services.DecodeOutcome(b[1:]); err != nil {
 			err = fmt.Errorf("%w: %w", errUnanswered, err)
 		}
 		return o, rest, err

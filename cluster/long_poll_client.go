@@ -216,7 +216,7 @@ func (r *clientReceive) there(ctx context.Context, reign *reign, to peer.Target)
 	}
 	id, wait := r.waits.enter()
 	defer r.waits.leave(id, wait)
-	command, err := raftfsm.AppendCommand(nil, r.group.machine.Sendable(r.Guarded()), nil)
+	command, err := r.services.AppendCommand(nil, r.group.machine.Sendable(r.Guarded()), nil)
 	if err != nil {
 		return raftfsm.Outcome{}, err
 	}
@@ -307,7 +307,7 @@ func (v *remoteReceive) result(answer []byte, err error) (raftfsm.Outcome, error
 		}
 		return raftfsm.Outcome{}, callError(err)
 	}
-	outcome, leader, err := readAnswer(answer)
+	outcome, leader, err := v.readAnswer(answer)
 	v.leader = leader
 	if errors.Is(err, ErrOutcomeUnknown) && v.idle() {
 		err = ErrNoLeader // as the member says that passed the receive on

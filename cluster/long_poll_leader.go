@@ -31,7 +31,7 @@ func (g *gateway) answerReceive(ctx context.Context, from string, request []byte
 	if err != nil {
 		return answerError(fmt.Errorf("read receive: %w", err))
 	}
-	command, err := raftfsm.DecodeGuarded(op.Command)
+	command, err := g.services.DecodeGuarded(op.Command)
 	command, premises := raftfsm.Unguard(command)
 	if premises == nil { // of a member before state version 3, to which access is open
 		premises = new(raftfsm.Premises)

@@ -101,10 +101,10 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 		}
 		c = n.machine.Sendable(c)
 	}
-	if err := n.machine.InForce(bare); err != nil {
+	if err := n.machine.InForce(c); err != nil {
 		return raftfsm.Outcome{}, retryableError{err}
 	}
-	if raftfsm.IsQuestion(bare) {
+	if n.machine.Services().IsRead(bare) {
 		return n.read(ctx, c, n.config.RequestTimeout)
 	}
 	if err := n.firstKey.Ensure(ctx, n, bare); err != nil {

@@ -20,11 +20,11 @@ func (g *group) propose(ctx context.Context, c raftfsm.Command, bodies [][]byte)
 	p := g.coalescer.take()
 	p.expired.Reset(g.timeout)
 	var err error
-	if p.command, err = raftfsm.AppendCommand(p.command[:0], c, bodies); err != nil {
+	if p.command, err = g.machine.Services().AppendCommand(p.command[:0], c, bodies); err != nil {
 		g.coalescer.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
-	if grows(c, g.machine) {
+	if g.machine.Grows(c) {
 		size := int64(len(p.command)) + commandOverhead
 		if err := g.admission.admit(ctx, p.expired.C, size); err != nil {
 			g.coalescer.recycle(p)
@@ -42,7 +42,7 @@ func (g *group) proposeOnce(ctx context.Context, c raftfsm.Command, o raftfsm.Or
 	p.expired.Reset(timeout)
 	p.origin = o
 	var err error
-	if p.command, err = raftfsm.AppendCommand(p.command[:0], g.machine.Sendable(c), nil); err != nil {
+	if p.command, err = g.machine.Services().AppendCommand(p.command[:0], g.machine.Sendable(c), nil); err != nil {
 		g.coalescer.recycle(p)
 		return raftfsm.Outcome{}, err
 	}

@@ -131,7 +131,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 		others: n.members.others,
 		do:     func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return n.Do(ctx, c) },
 	}
-	n.machine = raftfsm.New(n.damage.shared(), func(events []sqs.Event) {
+	n.machine = c.Services.NewMachine(n.damage.shared(), func(events []sqs.Event) {
 		n.events.NotifyQueues(events)
 		n.line.Notify(events)
 	})

@@ -31,7 +31,7 @@ func (n *Node) Trace(ctx context.Context, id sqs.MessageID) (raftfsm.Trace, erro
 // shadow returns a copy of the state of the newest snapshot, if the log, beginning
 // with first, goes on from it and does not have all there ever was; else an empty one.
 func (n *Node) shadow(first uint64) (*raftfsm.Machine, error) {
-	machine := raftfsm.NewShadow()
+	machine := n.machine.Services().NewShadow()
 	snapshots, err := n.stores.Snapshots.List()
 	if err != nil {
 		return nil, fmt.Errorf("list snapshots: %w", err)

@@ -13,6 +13,7 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/internal/encryption"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
 
@@ -107,6 +108,8 @@ type Reader struct {
 	// Progress, which may be nil, hears how many of Header.Bytes are read. Its error ends
 	// the reading.
 	Progress func(done int64) error
+	// Services decode the state for Verify and Restore. Nil: SQS, SNS and IAM.
+	Services *raftfsm.Registry
 
 	r    *bufio.Reader
 	head []byte // magic and header, as they came

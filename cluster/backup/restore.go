@@ -29,6 +29,6 @@ func restore(ctx context.Context, r *Reader, dir, node string, encrypt bool) (st
 		return store.Refounded{}, err
 	}
 	return store.Restore(ctx, dir, h.Index, h.Term, r, store.Refounding{
-		NodeName: node, PauseEndpoints: true, Encrypt: encrypt, MasterKeys: r.masterKeys,
+		NodeName: node, PauseEndpoints: true, Encrypt: encrypt, MasterKeys: r.masterKeys, Services: r.Services,
 	})
 }

@@ -23,7 +23,7 @@ type Contents struct {
 // Verify checks all checksums, decodes the state as a start does, and looks for every body
 // that it refers to.
 func Verify(r *Reader) (Contents, error) {
-	machine := raftfsm.NewShadow()
+	machine := r.Services.NewShadow()
 	lost, err := wal.VerifySnapshot(r, func(state io.Reader) (iter.Seq2[uint64, uint64], error) {
 		if err := machine.Restore(io.NopCloser(state)); err != nil {
 			return nil, err

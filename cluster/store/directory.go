@@ -8,12 +8,14 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/internal/encryption"
+	"holdfast.internal/raftfsm"
 )
 
 // Directory is a data directory for a command that reads it without running a node.
 type Directory struct {
 	Path       string
-	MasterKeys *keyring.Ring // needed if it is encrypted
+	MasterKeys *keyring.Ring     // needed if it is encrypted
+	Services   *raftfsm.Registry // nil: SQS, SNS and IAM
 }
 
 // DataKey returns the key for package wal, or nil if the directory is not encrypted. It fails

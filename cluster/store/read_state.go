@@ -55,7 +55,7 @@ func (d Directory) ReadState(ctx context.Context, f func(v raftfsm.View, loss er
 		return err
 	}
 	defer func() { err = errors.Join(err, segments.Close()) }()
-	machine := raftfsm.New(segments, nil)
+	machine := d.Services.NewMachine(segments, nil)
 	snapshot, err := restoreNewest(snapshots, machine)
 	if err != nil {
 		return err

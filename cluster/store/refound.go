@@ -30,6 +30,7 @@ type Refounding struct {
 
 	Encrypt    bool // as in Config
 	MasterKeys *keyring.Ring
+	Services   *raftfsm.Registry // nil: SQS, SNS and IAM
 }
 
 // Refounded tells what a data directory has become.
@@ -82,7 +83,7 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 	if err := extent.Check(); err != nil {
 		return Refounded{}, openError(dir, err)
 	}
-	machine := raftfsm.New(s.Bodies, nil)
+	machine := r.Services.NewMachine(s.Bodies, nil)
 	committed, skip := s.Committed.Mark().Index, sync.OnceFunc(func() { machine.SkipReceipts(newIdentifierGap()) })
 	last, err := s.replay(ctx, machine, func(index uint64) {
 		if r.Minority && committed > 0 && index > committed { // format 1 has no mark
@@ -135,7 +136,7 @@ func applyRefound(machine *raftfsm.Machine, index, term uint64, refound raftfsm.
 	machine.View(func(v raftfsm.View) { entry = raftfsm.AppendEntryHeader(nil, version, v.Now()) })
 	// Snapshots of versions before RollingVersion have no place for a pause.
 	for _, c := range []raftfsm.Command{raftfsm.SetVersion{Version: raftfsm.RollingVersion}, refound} {
-		command, err := raftfsm.AppendCommand(nil, c, nil)
+		command, err := machine.Services().AppendCommand(nil, c, nil)
 		if err != nil {
 			return err
 		}

@@ -62,12 +62,11 @@ func (d Directory) Survey() (f Folder, err error) {
 	if err != nil {
 		return f, err
 	}
-	err = errors.Join(f.read(key), lock.Close())
+	err = errors.Join(f.read(key, d.Services.NewShadow()), lock.Close())
 	return f, err
 }
 
-func (f *Folder) read(key *encryption.Key) error {
-	machine := raftfsm.NewShadow()
+func (f *Folder) read(key *encryption.Key, machine *raftfsm.Machine) error {
 	report, err := verify(f.Dir, key, machine)
 	if err != nil {
 		return err

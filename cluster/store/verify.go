@@ -31,7 +31,7 @@ func (d Directory) Verify() (wal.Report, error) {
 	case err != nil:
 		return wal.Report{}, err
 	}
-	report, err := verify(d.Path, key, raftfsm.NewShadow())
+	report, err := verify(d.Path, key, d.Services.NewShadow())
 	report.Problems = append(report.Problems, problems...)
 	return report, err
 }

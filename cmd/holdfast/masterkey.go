@@ -67,13 +67,14 @@ func (f masterKeyFlag) directory(path string) (store.Directory, error) {
 	return store.Directory{Path: path, MasterKeys: keys}, err
 }
 
-// dataKey returns nil if the data directory is not encrypted.
-func (f masterKeyFlag) dataKey(path string) (*encryption.Key, error) {
+// unlock returns a data directory and its data key, which is nil if it is not encrypted.
+func (f masterKeyFlag) unlock(path string) (store.Directory, *encryption.Key, error) {
 	dir, err := f.directory(path)
 	if err != nil {
-		return nil, err
+		return dir, nil, err
 	}
-	return dir.DataKey()
+	key, err := dir.DataKey()
+	return dir, key, err
 }
 
 type settingsReseal struct {

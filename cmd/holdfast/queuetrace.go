@@ -57,11 +57,11 @@ func (c *queueTrace) Run(out *console) error {
 
 func (c *queueTrace) trace(ctx context.Context, id sqs.MessageID) (trace admin.Trace, err error) {
 	if c.Data != "" {
-		key, err := c.dataKey(c.Data)
+		dir, key, err := c.unlock(c.Data)
 		if err != nil {
 			return trace, err
 		}
-		return traceFolder(ctx, c.Data, key, id)
+		return traceFolder(ctx, dir.Services, c.Data, key, id)
 	}
 	err = callAdmin(ctx, http.MethodGet, adminURL(c.Admin)+"/messages/"+c.MessageID+"/trace"+c.query(url.Values{}), nil, traceTimeout, &trace)
 	return trace, err
@@ -69,7 +69,7 @@ func (c *queueTrace) trace(ctx context.Context, id sqs.MessageID) (trace admin.T
 
 // traceFolder traces a message in the folder of a stopped node. It builds the
 // state as a start would, to look into it.
-func traceFolder(ctx context.Context, dir string, key *encryption.Key, id sqs.MessageID) (admin.Trace, error) {
+func traceFolder(ctx context.Context, services *raftfsm.Registry, dir string, key *encryption.Key, id sqs.MessageID) (admin.Trace, error) {
 	if err := wal.CheckDataDir(dir); err != nil {
 		return admin.Trace{}, err
 	}
@@ -83,12 +83,12 @@ func traceFolder(ctx context.Context, dir string, key *encryption.Key, id sqs.Me
 	if err != nil {
 		return admin.Trace{}, err
 	}
-	trace, err := traceLocked(ctx, dir, key, id)
+	trace, err := traceLocked(ctx, services, dir, key, id)
 	return trace, errors.Join(err, lock.Close())
 }
 
 // traceLocked traces in a folder of which the caller has the lock.
-func traceLocked(ctx context.Context, dir string, key *encryption.Key, id sqs.MessageID) (trace admin.Trace, err error) {
+func traceLocked(ctx context.Context, services *raftfsm.Registry, dir string, key *encryption.Key, id sqs.MessageID) (trace admin.Trace, err error) {
 	segments, err := wal.OpenSegments(filepath.Join(dir, wal.SegmentDir), wal.SegmentOptions{Key: key})
 	if err != nil {
 		return trace, err
@@ -101,7 +101,7 @@ func traceLocked(ctx context.Context, dir string, key *encryption.Key, id sqs.Me
 	scan := func(from, to uint64, visit func(*raft.Log) error) error {
 		return wal.ScanWithKey(filepath.Join(dir, wal.LogDir), key, from, to, visit)
 	}
-	now := raftfsm.New(segments, nil)
+	now := services.NewMachine(segments, nil)
 	if err := restore(now, snapshots, 0); err != nil {
 		return trace, err
 	}
@@ -117,7 +117,7 @@ func traceLocked(ctx context.Context, dir string, key *encryption.Key, id sqs.Me
 	traced, err := raftfsm.TraceMessage(ctx, id, raftfsm.TraceSources{
 		View: now.View,
 		Replay: func(first uint64) (*raftfsm.Machine, error) {
-			shadow := raftfsm.NewShadow()
+			shadow := services.NewShadow()
 			if first <= 1 { // the log has all there ever was
 				return shadow, nil
 			}

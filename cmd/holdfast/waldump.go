@@ -53,11 +53,11 @@ func (c *walDump) Run(out *console) error {
 	if err := wal.CheckDataDir(c.Dir); err != nil {
 		return err
 	}
-	key, err := c.dataKey(c.Dir)
+	dir, key, err := c.unlock(c.Dir)
 	if err != nil {
 		return err
 	}
-	machine, err := replayFrom(c.Dir, key)
+	machine, err := replayFrom(dir.Services, c.Dir, key)
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (c *walDump) Run(out *console) error {
 		from = min(from, machine.AppliedIndex()+1)
 	}
 	return wal.ScanWithKey(filepath.Join(c.Dir, wal.LogDir), key, from, c.To, func(entry *raft.Log) error {
-		lines, err := linesOf(entry)
+		lines, err := linesOf(dir.Services, entry)
 		if err != nil {
 			return fmt.Errorf("entry %d: %w", entry.Index, err)
 		}
@@ -84,7 +84,7 @@ func (c *walDump) Run(out *console) error {
 
 // replayFrom returns the state of the newest snapshot, or an empty one; nil if
 // a running node may be changing the folder.
-func replayFrom(dir string, key *encryption.Key) (*raftfsm.Machine, error) {
+func replayFrom(services *raftfsm.Registry, dir string, key *encryption.Key) (*raftfsm.Machine, error) {
 	if _, err := os.Stat(filepath.Join(dir, wal.StableFile)); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -95,14 +95,14 @@ func replayFrom(dir string, key *encryption.Key) (*raftfsm.Machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	machine, err := restoreNewest(filepath.Join(dir, wal.SnapshotDir), key)
+	machine, err := restoreNewest(services, filepath.Join(dir, wal.SnapshotDir), key)
 	return machine, errors.Join(err, lock.Close())
 }
 
 // restoreNewest returns a shadow of the newest snapshot: results are shown
 // without the contents of messages.
-func restoreNewest(dir string, key *encryption.Key) (*raftfsm.Machine, error) {
-	machine := raftfsm.NewShadow()
+func restoreNewest(services *raftfsm.Registry, dir string, key *encryption.Key) (*raftfsm.Machine, error) {
+	machine := services.NewShadow()
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return machine, nil
 	}
@@ -185,7 +185,7 @@ func batchText(entries, refused int) string {
 }
 
 // linesOf describes an entry, but for its results.
-func linesOf(entry *raft.Log) ([]dumpLine, error) {
+func linesOf(services *raftfsm.Registry, entry *raft.Log) ([]dumpLine, error) {
 	line := dumpLine{Index: entry.Index, Term: entry.Term, Kind: strings.TrimPrefix(entry.Type.String(), "Log")}
 	if entry.Type != raft.LogCommand {
 		return []dumpLine{line}, nil
@@ -197,13 +197,13 @@ func linesOf(entry *raft.Log) ([]dumpLine, error) {
 	line.T = int64(t)
 	lines := make([]dumpLine, 0, len(operations))
 	for _, operation := range operations {
-		command, _, err := raftfsm.DecodeCommand(operation.Command)
+		command, _, err := services.DecodeCommand(operation.Command)
 		if err != nil {
 			return nil, err
 		}
 		command = raftfsm.Unconfirm(command)
-		line.Kind, line.Account, line.Queue, line.Topic = raftfsm.CommandName(command), "", "", ""
-		line.question, line.Changes = raftfsm.IsQuestion(command), nil
+		line.Kind, line.Account, line.Queue, line.Topic = services.CommandName(command), "", "", ""
+		line.question, line.Changes = services.IsRead(command), nil
 		switch c := command.(type) {
 		case sqs.Command:
 			line.Account, line.Queue = c.Target().Account, c.Target().Name
