@@ -13,7 +13,7 @@ func (m *Machine) Clone(hold func() ReadBody) (*Machine, error) {
 	frozen, read := m.copyState(), hold()
 	m.mu.Unlock()
 	sections := frozen.sections()
-	s, err := m.services.decodeState(func() (data []byte, _ error) {
+	s, err := m.services.decodeState(frozen.layout, func() (data []byte, _ error) {
 		sections[0](func(part []byte) { data = append(data, part...) })
 		sections = sections[1:]
 		return data, nil

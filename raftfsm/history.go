@@ -84,7 +84,8 @@ func (m *Machine) History() History { return *m.history.Load() }
 
 // SnapshotHistory reads a snapshot as far as its History.
 func (r *Registry) SnapshotHistory(from io.Reader) (History, error) {
-	if err := readMagic(from); err != nil {
+	l, err := readMagic(from)
+	if err != nil {
 		return History{}, err
 	}
 	data, err := readSection(from, xxhash.New())
@@ -92,7 +93,7 @@ func (r *Registry) SnapshotHistory(from io.Reader) (History, error) {
 		return History{}, err
 	}
 	f := fields.Walk{Data: data, Reading: true}
-	s := r.readMachine(&f)
+	s := r.readMachine(&f, l)
 	return s.history, f.End()
 }
 

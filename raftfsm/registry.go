@@ -26,9 +26,6 @@ const (
 	builtinCount
 )
 
-// firstExtensibleVersion is the first state version that can have further services.
-const firstExtensibleVersion = 5
-
 var builtin = func() *Registry {
 	r, err := NewRegistry(SQS, SNS, IAM)
 	if err != nil {
@@ -67,8 +64,8 @@ func (r *Registry) add(s *fsm.Service, i int) error {
 	switch {
 	case r.index(s.Name) != i:
 		return errors.New("its name, which tags its snapshot section, is already in use")
-	case i >= builtinCount && s.Since < firstExtensibleVersion:
-		return fmt.Errorf("its state version must be at least %d", firstExtensibleVersion)
+	case i >= builtinCount && s.Since < uint32(tagged): // older snapshots have no place for it
+		return fmt.Errorf("its state version must be at least %d", tagged)
 	case r.outcomes.of(s.PanicError) == nil:
 		return errors.New("its PanicError has no kind")
 	}

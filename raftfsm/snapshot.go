@@ -7,6 +7,7 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/raft"
@@ -21,15 +22,25 @@ import (
 
 // A snapshot:
 //
-//	magic 8 · section machine · section queues · section topics · full digest 8 · bodies, to the end
+//	tagged:     magic 7 · 5 · section machine · section tags · one section per tag · full digest 8 · bodies, to the end
+//	positional: magic 7 · 1 · section machine · section sqs · section sns · full digest 8 · bodies, to the end
 //
 // A section is its size (8 bytes, big endian), its data, and the xxhash64 of
 // the data. The full digest is the xxhash64 over the data of all sections: it is
 // equal on all replicas that hold the same state. The bodies are as Bodies
-// writes them, with checksums of their own. The last byte of the magic is the
-// version of this frame; what the sections hold is in the state's version, with which
-// the first one begins.
-const snapshotMagic = "HFSTATE\x01"
+// writes them, with checksums of their own. The byte after the magic is the
+// layout; what the sections hold is in the state's version, with which the first one begins.
+const snapshotMagic = "HFSTATE"
+
+// layout is the arrangement of a snapshot's sections, numbered by the state version that introduced it.
+type layout byte
+
+const (
+	positional layout = 1 // IAM is part of the machine section
+	tagged     layout = 5 // the tags are the names of services, in ascending order
+)
+
+var positionalTags = []string{SQS.Name, SNS.Name}
 
 // maxSection bounds the size that a section may claim: 1 TiB.
 const maxSection = 1 << 40
@@ -45,6 +56,7 @@ var (
 // snapshot is the state of one moment, on its way to a sink.
 type snapshot struct {
 	registry *Registry
+	layout   layout
 	bodies   Bodies
 	state    state          // without the states of services
 	services []fsm.Snapshot // in the order of the registry
@@ -64,7 +76,10 @@ func (m *Machine) freeze() *snapshot {
 
 // copyState copies the state. The caller holds the lock.
 func (m *Machine) copyState() *snapshot {
-	s := &snapshot{registry: m.services, bodies: m.bodies, state: m.state}
+	s := &snapshot{registry: m.services, layout: positional, bodies: m.bodies, state: m.state}
+	if m.state.settings.Version >= uint32(tagged) {
+		s.layout = tagged
+	}
 	for _, service := range m.state.services {
 		s.services = append(s.services, service.Snapshot())
 	}
@@ -106,22 +121,30 @@ type section func(write func(part []byte))
 
 func (s *snapshot) sections() []section {
 	f := fields.Walk{}
-	s.registry.machineFields(&f, s.state)
-	sections := []section{func(write func(part []byte)) { write(f.Data) }}
-	for _, tag := range s.registry.tags(f.Version) {
+	s.registry.machineFields(&f, s.layout, s.state)
+	sections, tags := []section{func(write func(part []byte)) { write(f.Data) }}, positionalTags
+	if s.layout == tagged {
+		tags = s.registry.activeTags(f.Version)
+		sections = append(sections, func(write func(part []byte)) {
+			fields.Encode(f.Version, write, func(f *fields.Walk) { tagSectionFields(f, tags) })
+		})
+	}
+	for _, tag := range tags {
 		service := s.services[s.registry.index(tag)]
 		sections = append(sections, func(write func(part []byte)) { service.Encode(f.Version, write) })
 	}
 	return sections
 }
 
-// tags returns the names of the services that have a section in a state version.
-func (r *Registry) tags(version uint32) (tags []string) {
+// activeTags returns the tags of the services that exist in a state version. The others have
+// no section, so that releases with and without them agree on the full digest.
+func (r *Registry) activeTags(version uint32) (tags []string) {
 	for _, s := range r.services {
-		if s != IAM && s.Since <= version {
+		if s.Since <= version {
 			tags = append(tags, s.Name)
 		}
 	}
+	slices.Sort(tags)
 	return tags
 }
 
@@ -137,7 +160,7 @@ func (s *snapshot) live() iter.Seq2[uint64, uint64] {
 // Persist implements raft.FSMSnapshot. It leaves Close and Cancel to raft, which
 // calls them after it.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
-	if _, err := io.WriteString(sink, snapshotMagic); err != nil {
+	if _, err := sink.Write(append([]byte(snapshotMagic), byte(s.layout))); err != nil {
 		return fmt.Errorf("write snapshot: %w", err)
 	}
 	full := xxhash.New()
@@ -193,11 +216,12 @@ func ownReader(source io.ReadCloser) io.Reader {
 
 // readState reads all of a snapshot but the bodies. It reads no byte too many.
 func (r *Registry) readState(from io.Reader) (state, error) {
-	if err := readMagic(from); err != nil {
+	l, err := readMagic(from)
+	if err != nil {
 		return state{}, err
 	}
 	full := xxhash.New()
-	s, err := r.decodeState(func() ([]byte, error) { return readSection(from, full) })
+	s, err := r.decodeState(l, func() ([]byte, error) { return readSection(from, full) })
 	if err != nil {
 		return state{}, err
 	}
@@ -212,13 +236,19 @@ func (r *Registry) readState(from io.Reader) (state, error) {
 }
 
 // decodeState builds a state from the sections that next returns.
-func (r *Registry) decodeState(next func() ([]byte, error)) (state, error) {
+func (r *Registry) decodeState(l layout, next func() ([]byte, error)) (state, error) {
 	data, err := next()
 	if err != nil {
 		return state{}, fmt.Errorf("machine: %w", err)
 	}
+	tags := positionalTags
+	if l == tagged { // first, because an unknown service may have results in the machine section
+		if tags, err = r.readTags(next); err != nil {
+			return state{}, fmt.Errorf("tags: %w", err)
+		}
+	}
 	f := fields.Walk{Data: data, Reading: true}
-	s := r.readMachine(&f)
+	s := r.readMachine(&f, l)
 	if v := s.settings.Version; v > StateVersion { // which may be why the rest cannot be read
 		return state{}, fmt.Errorf("%w: behavior version %d, but this release supports 1 to %d", ErrFormat, v, StateVersion)
 	}
@@ -230,8 +260,11 @@ func (r *Registry) decodeState(next func() ([]byte, error)) (state, error) {
 	}
 	s.services = r.emptyStates()
 	s.services[iamIndex] = s.identities
-	for _, tag := range r.tags(f.Version) {
+	for _, tag := range tags {
 		i := r.index(tag)
+		if r.services[i].Since > f.Version { // the next snapshot would drop it
+			return state{}, fmt.Errorf("%w: section %q in state version %d", ErrFormat, tag, f.Version)
+		}
 		if data, err = next(); err == nil {
 			s.services[i], err = r.services[i].Restore(data, f.Version)
 		}
@@ -241,6 +274,29 @@ func (r *Registry) decodeState(next func() ([]byte, error)) (state, error) {
 	}
 	s.settings = s.settings.published()
 	return s, nil
+}
+
+// readTags reads the section of tags, all of which must be known.
+func (r *Registry) readTags(next func() ([]byte, error)) ([]string, error) {
+	data, err := next()
+	if err != nil {
+		return nil, err
+	}
+	f := fields.Walk{Data: data, Reading: true}
+	tags := tagSectionFields(&f, nil)
+	if err := f.End(); err != nil {
+		return nil, err
+	}
+	for _, tag := range tags {
+		if r.index(tag) < 0 {
+			return nil, fmt.Errorf("%w: this release has no service %.64q", ErrFormat, tag)
+		}
+	}
+	return tags, nil
+}
+
+func tagSectionFields(f *fields.Walk, tags []string) []string {
+	return fields.Ascending(f, tags, strings.Compare, (*fields.Walk).Text)
 }
 
 // coreError is the error of a core about its section.
@@ -269,12 +325,12 @@ func (s *state) check() error {
 }
 
 // readMachine decodes the first section.
-func (r *Registry) readMachine(f *fields.Walk) state {
-	return r.machineFields(f, state{settings: &Settings{}, identities: &identityState{iam.New()}})
+func (r *Registry) readMachine(f *fields.Walk, l layout) state {
+	return r.machineFields(f, l, state{settings: &Settings{}, identities: &identityState{iam.New()}})
 }
 
 // machineFields are those of the state that are in no other section.
-func (r *Registry) machineFields(f *fields.Walk, s state) state {
+func (r *Registry) machineFields(f *fields.Walk, l layout, s state) state {
 	versionFields(f, s.settings.Version)
 	s.applied = f.U64(s.applied)
 	s.now = fields.Time(f, s.now)
@@ -289,7 +345,7 @@ func (r *Registry) machineFields(f *fields.Walk, s state) state {
 	if f.Since(2) {
 		s.history = historyFields(f, s.history)
 	}
-	if f.Since(3) {
+	if l == positional && f.Since(IAM.Since) {
 		s.identities = &identityState{iam.StateFields(f, s.identities.State)}
 	}
 	if f.Since(ConfirmedVersion) {
@@ -375,17 +431,17 @@ func readUint64(r io.Reader) (uint64, error) {
 }
 
 // readMagic reads what a snapshot begins with.
-func readMagic(r io.Reader) error {
-	var magic [len(snapshotMagic)]byte
-	if _, err := io.ReadFull(r, magic[:]); err != nil {
-		return fmt.Errorf("header: %w", err)
+func readMagic(r io.Reader) (layout, error) {
+	var header [len(snapshotMagic) + 1]byte
+	if _, err := io.ReadFull(r, header[:]); err != nil {
+		return 0, fmt.Errorf("header: %w", err)
 	}
-	const name = len(magic) - 1 // the version is behind it
+	l := layout(header[len(snapshotMagic)])
 	switch {
-	case string(magic[:name]) != snapshotMagic[:name]:
-		return errMagic
-	case magic[name] != snapshotMagic[name]:
-		return fmt.Errorf("%w: %d", ErrFormat, magic[name])
+	case string(header[:len(snapshotMagic)]) != snapshotMagic:
+		return 0, errMagic
+	case l != positional && l != tagged:
+		return 0, fmt.Errorf("%w: %d", ErrFormat, l)
 	}
-	return nil
+	return l, nil
 }

@@ -347,32 +347,23 @@ func TestRestoreRefusesSettings(t *testing.T) {
 // damaged one, whichever part of it is new.
 func TestRestoreOfAnotherVersion(t *testing.T) {
 	m := newTestMachine(t)
-	sections := m.freeze().sections()
 	spoil := func(section, at int) []byte {
-		snapshot, full := []byte(snapshotMagic), xxhash.New()
-		for i, encode := range sections {
-			var data []byte
-			encode(func(part []byte) { data = append(data, part...) })
-			if i == section {
-				data[at] = 99
-			}
-			_, _ = full.Write(data)
-			snapshot = append(binary.BigEndian.AppendUint64(snapshot, uint64(len(data))), data...)
-			snapshot = binary.BigEndian.AppendUint64(snapshot, xxhash.Sum64(data))
+		sections := sectionsOf(m.Machine)
+		if section >= 0 {
+			sections[section][at] = 99
 		}
-		return binary.BigEndian.AppendUint64(snapshot, full.Sum64())
+		return taggedSnapshot(sections...)
 	}
-	var machine []byte
-	sections[0](func(part []byte) { machine = append(machine, part...) })
+	machine := sectionsOf(m.Machine)[0]
 	settings := bytes.Index(machine, append([]byte{StateVersion, 3}, "c-1"...))
 	last := fields.Walk{}
 	settingsFields(&last, *m.state.settings)
 	version := settings + len(last.Data) - 2 // before its limit
 	newer := spoil(-1, 0)
-	newer[len(snapshotMagic)-1] = 99
+	newer[len(snapshotMagic)] = 99
 	for name, snapshot := range map[string][]byte{
 		"snapshot": newer, "machine": spoil(0, 0), "settings": spoil(0, settings), "behaviour": spoil(0, version),
-		"queues": spoil(1, 0), "topics": spoil(2, 0),
+		"queues": spoil(4, 0), "topics": spoil(3, 0),
 	} {
 		if err := restore(New(newMemoryBodies(), nil), snapshot); !errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), " 99") {
 			t.Errorf("%s: got %v, want %v with 99", name, err, ErrFormat)
@@ -397,7 +388,7 @@ func TestSnapshotDropsDeadBodies(t *testing.T) {
 // TestHugeSection: a claimed size costs no memory.
 func TestHugeSection(t *testing.T) {
 	for size, want := range map[uint64]error{maxSection: io.ErrUnexpectedEOF, maxSection + 1: errSection, 1<<64 - 1: errSection} {
-		snapshot := binary.BigEndian.AppendUint64([]byte(snapshotMagic), size)
+		snapshot := binary.BigEndian.AppendUint64(append([]byte(snapshotMagic), byte(tagged)), size)
 		if err := restore(New(newMemoryBodies(), nil), append(snapshot, "short"...)); !errors.Is(err, want) {
 			t.Errorf("size %d: got %v, want %v", size, err, want)
 		}
@@ -409,8 +400,11 @@ func TestHugeSection(t *testing.T) {
 func repair(snapshot []byte) []byte {
 	b := bytes.Clone(snapshot)
 	full := xxhash.New()
-	rest := b[min(len(b), len(snapshotMagic)):]
-	for range 2 {
+	rest, sections := b[min(len(b), len(snapshotMagic)+1):], 3
+	if l, _ := readMagic(bytes.NewReader(b)); l == tagged {
+		sections = 5
+	}
+	for range sections {
 		if len(rest) < 16 || binary.BigEndian.Uint64(rest) > uint64(len(rest)-16) {
 			return b
 		}
