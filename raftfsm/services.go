@@ -101,8 +101,8 @@ func (e applying) Store(body []byte) uint64 {
 
 func (e applying) Apply(value any, bodies ...[]byte) (any, error) {
 	o, c := Outcome{Index: e.Index()}, e.m.services.describe(value)
-	if c.kind == nil || c.kind.service == machineKinds || len(bodies) != c.Bodies {
-		panic(fmt.Sprintf("raftfsm: a service cannot apply %T with %d bodies", value, len(bodies)))
+	if c.kind == nil || c.kind.service == machineKinds || c.kind.service.Since > e.Version() || len(bodies) != c.Bodies {
+		panic(fmt.Sprintf("raftfsm: a service cannot apply %T with %d bodies in state version %d", value, len(bodies), e.Version()))
 	}
 	c.bodies = bodies
 	e.m.applyToService(&o, &c)
