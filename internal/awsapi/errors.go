@@ -177,10 +177,13 @@ func (r *Request) fail(err error) {
 	if outcome != "" {
 		response.Header.Set("x-holdfast-outcome", outcome)
 	}
-	if r.Service.AppendError == nil {
-		setBody(response, r.AppendQueryError(buf, e, false))
-	} else {
+	switch {
+	case r.Service.AppendError != nil:
 		setBody(response, r.Service.AppendError(r, buf, e))
+	case r.IsQuery():
+		setBody(response, r.AppendQueryError(buf, e, false))
+	default:
+		setBody(response, AppendJSONError(buf, e))
 	}
 }
 

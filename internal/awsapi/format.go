@@ -98,6 +98,20 @@ func (r *Request) AppendQueryError(buf []byte, e Error, detail bool) []byte {
 	})
 }
 
+// AppendJSONError appends the error document of the JSON protocol. An unknown operation has no message
+// (AWS recording of an unknown target), and that of a denial has a name of its own (AWS recording).
+func AppendJSONError(buf []byte, e Error) []byte {
+	buf = append(append(append(buf, `{"__type":"`...), e.Type...), '"')
+	name := `,"message":`
+	if e.Code == "AccessDenied" {
+		name = `,"Message":`
+	}
+	if e.Message != "" {
+		buf = awsjson.AppendString(append(buf, name...), e.Message)
+	}
+	return append(buf, '}')
+}
+
 // formatOf tells the protocols apart as AWS does, but that a form is Query even with a target:
 // a Perl client sends both.
 func formatOf(h *fasthttp.RequestHeader) Format {

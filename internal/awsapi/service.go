@@ -48,7 +48,8 @@ type Service struct {
 	// reports false for an error type that is not the service's, which is then an internal error.
 	Code    func(code string) Error
 	Message func(r *Request, err ServiceError) (string, bool)
-	// AppendError appends the error document, and may set headers. Default: Request.AppendQueryError.
+	// AppendError appends the error document, and may set headers. Default: Request.AppendQueryError in
+	// the Query protocol, else AppendJSONError.
 	AppendError func(r *Request, buf []byte, e Error) []byte
 	// QueryCompatible adds the x-amzn-query-error header to errors in other protocols than Query.
 	QueryCompatible bool

@@ -84,6 +84,20 @@ func TestListedServiceIsRoutedAuthorizedAndAudited(t *testing.T) {
 	}
 }
 
+func TestDefaultErrorDocumentIsInTheProtocolOfTheRequest(t *testing.T) {
+	toy := toyService()
+	toy.AppendError = nil
+	f := newFixture(t, toy)
+	for want, request := range map[string]*fasthttp.RequestCtx{
+		`{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"User: `: f.request(userKey, "toy", "/", "{}", "X-Amz-Target", "Toy.Greet"),
+		"<Code>AccessDenied</Code>": f.request(userKey, "toy", "/", "Action=Greet"),
+	} {
+		if got := f.serve(request); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s in it", got, want)
+		}
+	}
+}
+
 func TestQueryRequestsFindTheirService(t *testing.T) {
 	f := newFixture(t, sqsapi.Service(), snsapi.Service(), identityapi.IAM(), identityapi.STS())
 	const queueURL = "/" + account + "/q"

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 
-	"holdfast.internal/httpapi/awsjson"
 	"holdfast.internal/httpapi/awsquery"
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/internal/awsapi"
@@ -104,8 +103,6 @@ func accessDenied(r *request) *sqs.Error {
 	return sqs.Refuse(codeAccessDenied, sqs.ReasonAccessDenied, r.BaseURL())
 }
 
-// appendError appends an error document. In JSON, an unknown operation has no message (AWS recording
-// of an unknown target), and that of a denial has a name of its own (AWS recording).
 func appendError(r *request, buf []byte, e awsapi.Error) []byte {
 	switch {
 	case e == errNoAction:
@@ -114,13 +111,5 @@ func appendError(r *request, buf []byte, e awsapi.Error) []byte {
 	case r.IsQuery():
 		return r.AppendQueryError(buf, e, true)
 	}
-	buf = append(append(append(buf, `{"__type":"`...), e.Type...), '"')
-	name := `,"message":`
-	if e.Code == "AccessDenied" {
-		name = `,"Message":`
-	}
-	if e.Message != "" {
-		buf = awsjson.AppendString(append(buf, name...), e.Message)
-	}
-	return append(buf, '}')
+	return awsapi.AppendJSONError(buf, e)
 }

@@ -153,7 +153,7 @@ func taskQueue(r *request, parameter, text string) (sqs.QueueKey, *sqs.Error) {
 }
 
 // ownQueue returns the queue that an ARN names; the key is zero if it can be no
-// requestQueue of the caller.
+// queue of the caller.
 func ownQueue(r *request, text string) sqs.QueueKey { return own(r, queueOf(r, text)) }
 
 // queueOf reads the ARN of a queue of this region; the key is zero if it is none.

@@ -9,7 +9,7 @@ import (
 )
 
 // checkNewQueuePolicy refuses a Policy among the attributes that AWS would not take, unless the
-// requestQueue has it already: programs declare their queues again at every start. An import may
+// queue has it already: programs declare their queues again at every start. An import may
 // bring such a policy from an older release.
 func checkNewQueuePolicy(r *request, queue sqs.QueueKey, attributes []sqs.Attribute, creating bool) error {
 	text := queuePolicy(attributes)
