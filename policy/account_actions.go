@@ -19,11 +19,16 @@ var accountActions = []string{
 func IsAccountAction(action string) bool { return containsFold(accountActions, action) }
 
 // AccountResource is the resource of an action that names no queue or topic. Its ARN is the one in
-// AWS's denials: without a name for SQS, and with the name * for SNS.
+// AWS's denials: without a name for SQS, and with the name * for other services.
 func AccountResource(scope arns.Scope, account, action string) *Resource {
-	arn := scope.Topic(arns.Key{Account: account, Name: "*"})
-	if service, _, _ := strings.Cut(action, ":"); unicode15.EqualFold(service, "sqs") {
+	var arn string
+	switch service, _, _ := strings.Cut(action, ":"); {
+	case unicode15.EqualFold(service, "sqs"):
 		arn = scope.Queue(arns.Key{Account: account})
+	case unicode15.EqualFold(service, "sns"):
+		arn = scope.Topic(arns.Key{Account: account, Name: "*"})
+	default:
+		arn = "arn:" + scope.Partition.String() + ":" + service + ":" + scope.Region + ":" + account + ":*"
 	}
 	return &Resource{ARN: arn, LegacyARN: "*", Account: account}
 }

@@ -68,7 +68,7 @@ func TestListedServiceIsRoutedAuthorizedAndAudited(t *testing.T) {
 		"query":          {f.request(rootKey, "toy", "/", "Action=Greet&Who=eve"), "<Hello>eve</Hello>"},
 		"unknown action": {f.request(rootKey, "toy", "/toy/Nope/ann", ""), "404 text/toy [NoSuchToy]"},
 		"no rule":        {f.request(rootKey, "toy", "/toy/Unruled/ann", ""), "500 text/toy [InternalError]"},
-		"denied":         {f.request(userKey, "toy", "/toy/Greet/ann", ""), "[AccessDenied] User: arn:aws:iam::" + account + ":user/u is not authorized to perform: toy:Greet"},
+		"denied":         {f.request(userKey, "toy", "/toy/Greet/ann", ""), "[AccessDenied] User: arn:aws:iam::" + account + ":user/u is not authorized to perform: toy:Greet on resource: arn:aws:toy:us-east-1:" + account + ":* "},
 		"unsigned":       {f.request(sigv4.Credentials{}, "", "/toy/Greet/ann", ""), "403 text/toy [MissingAuthenticationToken]"},
 		"other scope":    {f.request(rootKey, "sqs", "/toy/Greet/ann", ""), "403 text/toy [SignatureDoesNotMatch]"},
 		"not parsed":     {f.request(rootKey, "toy", "/toy/Greet/ann", "", "Content-Encoding", "br"), "415 text/toy [UnsupportedMediaType]"},
