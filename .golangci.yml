@@ -150,7 +150,7 @@ linters:
       - {linters: [revive], text: QueueDefault should be of the form} # a comma after the name
       - {linters: [revive], path: ^sqs/, text: "var-naming: .*Ids"} # AWS spells it so
       - {linters: [unparam], path: "^(s[qn]s|iam)/", text: '\)\.apply - result'} # the signature is that of Command
-      - {linters: [staticcheck], path: _test\.go, text: 'SA1019: raftfsm\.'} # tests of the built-in services also cover the forwarders
+      - {linters: [staticcheck], path: _test\.go, text: 'SA1019: .*raftfsm\.'} # tests of the built-in services also cover the forwarders
       - path: _test\.go
         linters: [bodyclose, errcheck, forbidigo, funlen, gochecksumtype, unparam]
       - path: ^(cmd|jepsen)/

@@ -57,9 +57,12 @@ func (*identityState) Tick(fsm.Entry)                                   {}
 func (*identityState) NextTick() (iam.Time, bool)                       { return 0, false }
 func (*identityState) Recover(fsm.Entry, any, [][]byte) fsm.ResourceID  { return fsm.ResourceID{} }
 func (*identityState) Resource(arns.Scope, fsm.ResourceID) fsm.Resource { return fsm.Resource{} }
-func (s *identityState) SkipIdentifiers(gap uint64)                     { s.State = s.State.SkipIdentifiers(gap) }
-func (s *identityState) Snapshot() fsm.Snapshot                         { return &identityState{s.State} }
-func (*identityState) Bodies() iter.Seq2[uint64, uint64]                { return fsm.NoBodies }
+
+func (s *identityState) SkipIdentifiers(gap uint64) { s.State = s.State.SkipIdentifiers(gap) }
+
+func (s *identityState) Snapshot() fsm.Snapshot { return &identityState{s.State} }
+
+func (*identityState) Bodies() iter.Seq2[uint64, uint64] { return fsm.NoBodies }
 
 func (s *identityState) Encode(version uint32, write func(part []byte)) {
 	fields.Encode(version, write, func(f *fields.Walk) { iam.StateFields(f, s.State) })

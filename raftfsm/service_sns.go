@@ -115,9 +115,8 @@ func (s topicState) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error
 	return resultOrError(result, err)
 }
 
-func (s topicState) afterApply(m *Machine, c Command, result Result, _ [][]byte) []Fetch {
-	m.receivers.follow(s.State, c.(sns.Command), result)
-	return nil
+func (s topicState) afterApply(m *Machine, o *Outcome, c Command, _ [][]byte) {
+	m.receivers.follow(s.State, c.(sns.Command), o.Result)
 }
 
 func (s topicState) Read(now sns.Time, c any) (any, error) {

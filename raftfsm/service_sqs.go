@@ -104,9 +104,9 @@ func (s queueState) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 }
 
 // afterApply stores the bodies of a send, and pins those of a receive.
-func (queueState) afterApply(m *Machine, c Command, result Result, bodies [][]byte) []Fetch {
-	m.followPolicy(m.entryIndex, c.(sqs.Command))
-	switch result := result.(type) {
+func (queueState) afterApply(m *Machine, o *Outcome, c Command, bodies [][]byte) {
+	m.followPolicy(o.Index, c.(sqs.Command))
+	switch result := o.Result.(type) {
 	case sqs.SendMessageBatchResult:
 		for i := range result.Entries {
 			if number := result.Entries[i].Body; number != 0 {
@@ -114,9 +114,8 @@ func (queueState) afterApply(m *Machine, c Command, result Result, bodies [][]by
 			}
 		}
 	case sqs.ReceiveMessageResult:
-		return m.pin(result.Messages)
+		o.Bodies = m.pin(result.Messages)
 	}
-	return nil
 }
 
 func (s queueState) Read(now sqs.Time, c any) (any, error) {

@@ -41,7 +41,7 @@ func (m *Machine) active(yield func(*fsm.Service, fsm.State) bool) {
 // afterApplier is a built-in state with work to do after a successful command. That work is not
 // isolated, because it can fail on a single replica, which must then exit instead of diverging.
 type afterApplier interface {
-	afterApply(m *Machine, c Command, result Result, bodies [][]byte) []Fetch
+	afterApply(m *Machine, o *Outcome, c Command, bodies [][]byte)
 }
 
 // applyToService applies a command of a service.
@@ -61,7 +61,7 @@ func (m *Machine) applyToService(o *Outcome, c *command) {
 		return
 	}
 	if s, ok := s.(afterApplier); ok {
-		o.Bodies = s.afterApply(m, c.value, o.Result, c.bodies)
+		s.afterApply(m, o, c.value, c.bodies)
 	}
 	if watch != nil {
 		watch.result(c.value, o)
