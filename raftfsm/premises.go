@@ -59,7 +59,7 @@ func (m *Machine) Sendable(c Command) Command {
 func (m *Machine) Holds(p *Premises) bool { return m.holds(p, m.Resource) }
 
 // holdsLocked is Holds for who has the lock. Nil premises always hold.
-func (m *Machine) holdsLocked(p *Premises) bool { return p == nil || m.holds(p, m.resourceLocked) }
+func (m *Machine) holdsLocked(p *Premises) bool { return p == nil || m.holds(p, m.currentResource) }
 
 func (m *Machine) holds(p *Premises, resource func(ResourceKey) *Resource) bool {
 	if p.Enforced != (m.published.Load().Access == PoliciesEnforce) {

@@ -36,7 +36,9 @@ func (m *Machine) Read(now sqs.Time, c Command) (Outcome, error) {
 		if !m.holdsLocked(premises) {
 			o.Err = ErrOutdated
 		} else if k := m.services.commands.of(c); k != nil && k.service != machineKinds {
-			o.Result, o.Err = m.state.services[k.index].Read(max(now, m.state.now), c)
+			if o.Result, o.Err = m.state.services[k.index].Read(max(now, m.state.now), c); !errors.Is(o.Err, ErrNeedsLog) {
+				m.checkOutcome(k, &o)
+			}
 		}
 	})
 	switch {

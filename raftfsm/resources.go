@@ -87,6 +87,15 @@ func (m *Machine) Resource(key ResourceKey) *Resource {
 	return m.resourceLocked(key)
 }
 
+// currentResource bypasses the cache for an added service, whose replicas would otherwise diverge
+// if it forgot fsm.Entry.Invalidate. The caller holds the lock.
+func (m *Machine) currentResource(key ResourceKey) *Resource {
+	if key.other != 0 {
+		return m.lookUpResource(key)
+	}
+	return m.resourceLocked(key)
+}
+
 func (m *Machine) resourceLocked(key ResourceKey) *Resource {
 	if r, ok := m.resources.Load(key); ok {
 		return r.(*Resource)

@@ -6,6 +6,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -52,6 +53,7 @@ func (m *Machine) applyToService(o *Outcome, c *command) {
 			m.planted(c.value)
 		}
 		o.Result, o.Err = s.Apply(e, c.value, c.bodies)
+		m.checkOutcome(c.kind, o)
 	}
 	if m.isolateResource(o.Index, c.kind.Name, apply, func() fsm.ResourceID { return s.Recover(e, c.value, c.bodies) }) {
 		o.Err = c.kind.service.PanicError
@@ -65,6 +67,17 @@ func (m *Machine) applyToService(o *Outcome, c *command) {
 	}
 	if watch != nil {
 		watch.result(c.value, o)
+	}
+}
+
+// checkOutcome panics if an added service has returned what cannot be encoded. Its callers isolate
+// that panic, whereas one in the digest would stop every replica at this entry.
+func (m *Machine) checkOutcome(k *kind, o *Outcome) {
+	if k.index >= builtinCount {
+		f := fields.Walk{Version: m.state.settings.Version}
+		if m.services.outcomeFields(&f, o); f.Err != nil {
+			panic(f.Err)
+		}
 	}
 }
 

@@ -343,3 +343,58 @@ func TestNewRegistryRejectsConflicts(t *testing.T) {
 		}
 	}
 }
+
+// changedTimers are timers whose Apply and Read are replaced.
+type changedTimers struct {
+	*timers
+	apply func(*timers) (any, error)
+}
+
+func (s changedTimers) Apply(fsm.Entry, any, [][]byte) (any, error) { return s.apply(s.timers) }
+func (s changedTimers) Read(sqs.Time, any) (any, error)             { return s.apply(s.timers) }
+
+func (m *testMachine) changeTimers(apply func(*timers) (any, error)) {
+	m.state.services[builtinCount] = changedTimers{m.state.services[builtinCount].(*timers), apply}
+}
+
+func TestReplicasAgreeWhenAServiceDoesNotInvalidate(t *testing.T) {
+	key := KeyOf(timerID("q"))
+	for _, cached := range []bool{false, true} {
+		m := timerMachine(t, StateVersion)
+		m.must(SetSetting{Name: "access", Value: "enforce"})
+		m.setTimer(Origin{}, setTimer{Name: "q"})
+		if cached { // by a request to this replica
+			m.Resource(key)
+		}
+		m.changeTimers(func(s *timers) (any, error) {
+			s.list[0].Policy = "new"
+			return s.list[0], nil
+		})
+		m.setTimer(Origin{}, setTimer{Name: "q"})
+		stale := &Guarded{Premises{Enforced: true, Resources: []ResourcePremise{{Key: key}}}, setTimer{Name: "q"}}
+		if err := m.setTimer(Origin{}, stale).Err; !errors.Is(err, ErrOutdated) {
+			t.Errorf("cached %v: got %v, want %v", cached, err, ErrOutdated)
+		}
+	}
+}
+
+func TestOutcomeThatCannotBeEncodedIsAPanicOfItsService(t *testing.T) {
+	for name, bad := range map[string]Outcome{
+		"error without a kind":  {Err: errors.New("plain")},
+		"result without a kind": {Result: 1},
+		"nil pointer as error":  {Err: (*timerError)(nil)},
+		"list that is too long": {Result: sqs.BatchResult{Errors: make([]*sqs.Error, 1<<16)}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := timerMachine(t, StateVersion)
+			m.changeTimers(func(*timers) (any, error) { return bad.Result, bad.Err })
+			if _, err := m.Read(m.now, getTimer{"q"}); err == nil {
+				t.Error("the read succeeded")
+			}
+			if err := m.setTimer(Origin{}, setTimer{Name: "q"}).Err; !reflect.DeepEqual(err, &timerError{"panicked"}) {
+				t.Errorf("got %v, want the service's PanicError", err)
+			}
+			m.expectPanicOf("SetTimer")
+		})
+	}
+}

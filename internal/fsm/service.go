@@ -47,7 +47,8 @@ type CommandInfo struct {
 // State is the replicated state of a service. Read, NextTick and Resource may run concurrently
 // with each other, and must change nothing. The other methods run alone.
 type State interface {
-	// Apply executes a command. The bodies alias the log entry.
+	// Apply executes a command. The bodies alias the log entry. Here and in Read, a result or error
+	// that no Kind can encode counts as a panic.
 	Apply(e Entry, command any, bodies [][]byte) (result any, err error)
 	// Read serves a read. It may also serve a command whose resource does not exist, with the
 	// outcome that Apply would give. For all others it returns ErrNeedsLog.
@@ -96,12 +97,12 @@ type Entry interface {
 	State(service string) State
 
 	// Apply executes another service's command as part of this entry, without authorization.
-	// A panic in it is that service's, and is returned as its PanicError.
+	// A panic in it is that service's, and is returned as its PanicError. The bodies must not change afterward.
 	Apply(command any, bodies ...[]byte) (result any, err error)
 	// Store keeps a body, which must not change afterward, and returns its number.
 	Store(body []byte) uint64
 	// Invalidate must be called before a resource is deleted, or its policy or tags change.
-	// Otherwise replicas disagree about authorization preconditions.
+	// Otherwise requests are authorized against the old resource, and fail their preconditions.
 	Invalidate(id ResourceID)
 }
 
