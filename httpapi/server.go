@@ -22,6 +22,7 @@ import (
 	"holdfast.internal/internal/servercert"
 	"holdfast.internal/internal/snsapi"
 	"holdfast.internal/internal/sqsapi"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
 )
@@ -31,6 +32,8 @@ type Config struct {
 	// Services are the AWS APIs to serve. The first one responds to requests that no service
 	// recognizes. Default: SQS, SNS, IAM and STS.
 	Services []*awsapi.Service
+	// Registry is that of the broker. Default: SQS, SNS and IAM.
+	Registry *raftfsm.Registry
 	// Logger gets faults as errors and requests as debug records. Default:
 	// discarded.
 	Logger *slog.Logger
@@ -161,7 +164,7 @@ func New(broker Broker, c Config) (*Server, error) {
 	}
 	s.context, s.cancel = context.WithCancel(context.Background())
 	s.api = awsapi.New(s.context, broker, awsapi.Config{
-		Services: c.Services, Logger: c.Logger, TrustedProxies: c.TrustedProxies, RootKey: c.RootKey, NeverOpen: c.NeverOpen,
+		Services: c.Services, Registry: c.Registry, Logger: c.Logger, TrustedProxies: c.TrustedProxies, RootKey: c.RootKey, NeverOpen: c.NeverOpen,
 		NodeName: c.NodeName, MaxBodies: c.MaxBodies, Observe: c.Observe, OverQuota: c.OverQuota, UnsentSMS: c.UnsentSMS,
 		Audit: c.Audit, CORSOrigins: c.CORSOrigins, Now: c.Now, NewID: c.NewID, Alive: aliveFunc,
 	})

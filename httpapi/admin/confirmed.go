@@ -46,7 +46,8 @@ func (s *server) withConditions(r *http.Request, c raftfsm.Command) (raftfsm.Com
 	confirmed := raftfsm.Confirmed{Seen: seen, Command: c}
 	if key := query.Get("key"); key != "" {
 		// With all this in it, a key neither shows nor prevents the change of somebody else.
-		scope := []string{callerOf(r).auditIdentity("", "").PrincipalID, r.URL.Path, query.Get("sequence"), raftfsm.CommandName(c)}
+		var builtIn *raftfsm.Registry // Confirmed takes no commands of other services
+		scope := []string{callerOf(r).auditIdentity("", "").PrincipalID, r.URL.Path, query.Get("sequence"), builtIn.CommandName(c)}
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", scope, key))
 		copy(confirmed.Key[:], sum[:])
 	}

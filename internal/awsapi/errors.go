@@ -20,7 +20,7 @@ type ServiceError interface {
 // Error is an error as the client reads it.
 type Error struct {
 	Code    string // in the Query protocol, the x-amzn-query-error header and the audit log
-	Type    string // the __type of the JSON protocol
+	Type    string // the __type of the JSON protocol, if that differs from Code
 	Status  int
 	Message string
 	Atomic  bool // nothing was changed, even though the Status may be 500

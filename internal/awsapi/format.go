@@ -101,7 +101,7 @@ func (r *Request) AppendQueryError(buf []byte, e Error, detail bool) []byte {
 // AppendJSONError appends the error document of the JSON protocol. An unknown operation has no message
 // (AWS recording of an unknown target), and that of a denial has a name of its own (AWS recording).
 func AppendJSONError(buf []byte, e Error) []byte {
-	buf = append(append(append(buf, `{"__type":"`...), e.Type...), '"')
+	buf = append(append(append(buf, `{"__type":"`...), cmp.Or(e.Type, e.Code)...), '"')
 	name := `,"message":`
 	if e.Code == "AccessDenied" {
 		name = `,"Message":`

@@ -86,8 +86,12 @@ func (r *Request) startOver() {
 
 // checkAuthorized keeps a command from the broker unless what it names was decided about.
 func (r *Request) checkAuthorized(c raftfsm.Command) error {
-	if r.Enforced() && !r.isAuthorized(raftfsm.ResourceOf(c)) {
-		return fmt.Errorf("%w: %s", errUndecided, raftfsm.CommandName(c))
+	if !r.Enforced() {
+		return nil
+	}
+	key := r.Config.Registry.ResourceOf(c)
+	if unknown := key.Name == "" && r.Config.Registry.CommandName(c) == ""; unknown || !r.isAuthorized(key) {
+		return fmt.Errorf("%w: %T", errUndecided, c)
 	}
 	return nil
 }
@@ -106,7 +110,12 @@ func (r *Request) send(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, er
 }
 
 // Inspect sends a read that a Rule needs for its decision, and that is therefore not authorized.
-func (r *Request) Inspect(read raftfsm.Command) (raftfsm.Outcome, error) { return r.send(read) }
+func (r *Request) Inspect(read raftfsm.Command) (raftfsm.Outcome, error) {
+	if !r.Config.Registry.IsRead(read) {
+		return raftfsm.Outcome{}, fmt.Errorf("%w: %T is not a read", errUndecided, read)
+	}
+	return r.send(read)
+}
 
 // Receive is Do for a receive, which may wait. It reserves the memory for the messages and for a
 // response with them, so nothing may have been written to Out.

@@ -18,6 +18,7 @@ import (
 	"holdfast.internal/httpapi/proxies"
 	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/internal/budget"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
 )
@@ -25,6 +26,7 @@ import (
 // Config has the fields of httpapi.Config of the same names, with the defaults applied.
 type Config struct {
 	Services       []*Service
+	Registry       *raftfsm.Registry
 	Logger         *slog.Logger
 	TrustedProxies proxies.Trusted
 	RootKey        sigv4.Credentials
