@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -114,22 +115,25 @@ func TestTwoLeadersFailWhileAMemberIsPromoted(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 
-		elected := make(chan int, 2)
+		var second atomic.Int64
+		second.Store(-1)
 		a, b := (first+1)%3, (first+2)%3
 		for _, i := range []int{a, b} {
 			c.list[i].group.raft.Load().RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
-				if o.Data == raft.Leader && len(elected) == 0 {
+				if o.Data == raft.Leader && second.CompareAndSwap(-1, int64(i)) {
 					c.cut(i, a+b-i)
-					elected <- i
 				}
 				return false
 			}))
 		}
 		c.isolate(first)
 		r.AddVoter(id, c.list[first].group.addressOf(string(id)), 0, 0)
-		second := <-elected
+		c.await("the second leader", 10*time.Second, func() bool { return second.Load() >= 0 })
+		if voters := c.list[first].members.roster().voters(); len(voters) != 4 {
+			t.Fatalf("the first leader has the voters %s, want the promotion stored", voters)
+		}
 		time.Sleep(raftTimeout / 3)
-		c.kill(second)
+		c.kill(int(second.Load()))
 		<-c.list[first].reconfiguring
 		c.heal()
 		c.expectService()
