@@ -23,6 +23,7 @@ import (
 	"holdfast.internal/httpapi/audit"
 	webconsole "holdfast.internal/httpapi/console"
 	"holdfast.internal/httpapi/history"
+	"holdfast.internal/internal/services"
 	"holdfast.internal/raftfsm"
 )
 
@@ -142,7 +143,8 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	}
 	config.Seed.SNSURL, config.APIURL = b.apiURL(), b.apiURLAt(peerHost(&config))
 	config.SetCommand = func(given raftfsm.NamedSetting) string { return f.setCommand(b.adminURL(), given) }
-	if b.node, err = cluster.Start(ctx, config); err != nil {
+	all := services.All()
+	if b.node, err = all.StartNode(ctx, config); err != nil {
 		return &exitError{cluster.ExitCode(err), fmt.Errorf("start node: %w", err)}
 	}
 	if err := b.watchAccess(ctx, f); err != nil {
@@ -160,12 +162,12 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	if f.Console != webconsole.Off {
 		api.ConsoleURL = b.consoleURLAt
 	}
-	if b.api, err = httpapi.New(b.node, api); err != nil {
+	if b.api, err = all.NewAPI(b.node, api); err != nil {
 		return errors.Join(err, b.node.Close())
 	}
 	b.buffers.add(b.api.BufferedBytes)
 	b.history = history.NewRecorder(b.node)
-	port := admin.New(admin.Config{
+	port := all.NewAdmin(b.node, admin.Config{
 		Node: reportedNode{b.node, b.resources}, API: b.api,
 		Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
 		Audit:   b.audit,

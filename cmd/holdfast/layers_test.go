@@ -77,6 +77,11 @@ var layers = map[string]room{
 	},
 	"internal/identityapi": {rooms: []string{"cluster/keyring", "httpapi/audit", "httpapi/iamapi", "httpapi/wire", "httpapi/words", "iam", "internal/awsapi", "policy", "raftfsm"}},
 
+	"internal/services": {rooms: []string{
+		"cluster", "httpapi", "internal/adminapi", "internal/awsapi", "internal/fsm", "internal/identityapi", "internal/snsapi", "internal/snsworker",
+		"internal/sqsapi", "internal/worker", "raftfsm",
+	}},
+
 	"internal/eventlog":   {rooms: []string{"sqs", "sns"}},
 	"internal/inspect":    {rooms: []string{"raftfsm", "sqs", "sns"}},
 	"internal/keyusage":   {rooms: []string{"internal/ctxtime", "raftfsm", "iam"}},
@@ -94,7 +99,7 @@ var layers = map[string]room{
 	"internal/encryption":     {},
 
 	"cmd/holdfast": {
-		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/adminhttp", "internal/atomicfile", "internal/awsclient", "internal/ctxtime", "internal/encryption", "internal/budget", "internal/resources", "internal/arns", "internal/servercert"},
+		rooms:    []string{"httpapi", "cluster", "delivery", "export", "raftfsm", "iam", "sqs", "sns", "wal", "failpoint", "jepsen", "sigv4", "trouble", "internal/adminhttp", "internal/atomicfile", "internal/awsclient", "internal/ctxtime", "internal/encryption", "internal/budget", "internal/resources", "internal/arns", "internal/servercert", "internal/services"},
 		external: []string{"github.com/alecthomas/kong", "github.com/aws", "github.com/mattn/go-isatty", raftModule, "go.yaml.in/yaml", "golang.org/x/sys", "golang.org/x/text", "gopkg.in/ini.v1"},
 	},
 }

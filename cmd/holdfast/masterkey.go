@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/services"
 )
 
 // readMasterKeys reads --master-key-file, if there is one.
@@ -64,7 +65,11 @@ type masterKeyFlag struct {
 
 func (f masterKeyFlag) directory(path string) (store.Directory, error) {
 	keys, err := readMasterKeyFile(f.MasterKeyFile)
-	return store.Directory{Path: path, MasterKeys: keys}, err
+	return dataDirectory(path, keys), err
+}
+
+func dataDirectory(path string, keys *keyring.Ring) store.Directory {
+	return store.Directory{Path: path, MasterKeys: keys, Services: services.All().Registry()}
 }
 
 // unlock returns a data directory and its data key, which is nil if it is not encrypted.

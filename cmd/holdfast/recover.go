@@ -8,6 +8,7 @@ import (
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/cluster/recovery"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/services"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -37,7 +38,7 @@ func (c *recoverCommand) Run(out *console) error {
 		refusal = fmt.Errorf("%w; nothing was changed", refusal)
 	case !recovery.Needed(chosen):
 		report.Outcome = recoverNeedless
-		if report.needs, err = readStartNeeds(out.ctx, store.Directory{Path: chosen.Dir, MasterKeys: keys}); err != nil {
+		if report.needs, err = readStartNeeds(out.ctx, dataDirectory(chosen.Dir, keys)); err != nil {
 			return fmt.Errorf("%w; nothing was changed", err)
 		}
 	case !chosen.Unfinished:
@@ -54,7 +55,7 @@ func (c *recoverCommand) Run(out *console) error {
 	if report.Outcome == recoverPossible && !c.DryRun {
 		_, _ = fmt.Fprintf(out.stderr, "recovering %q\n", chosen.Dir)
 		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // an unfinished recovery no longer tells
-		made, err := store.Refound(out.ctx, chosen.Dir, store.Refounding{Minority: minority, MasterKeys: keys})
+		made, err := store.Refound(out.ctx, chosen.Dir, store.Refounding{Minority: minority, MasterKeys: keys, Services: services.All().Registry()})
 		if err != nil {
 			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
 		}
@@ -87,7 +88,7 @@ func (c *recoverCommand) survey(out *console, keys *keyring.Ring) (folders []sto
 		}
 		dir = wholePath(dir)
 		_, _ = fmt.Fprintf(out.stderr, "reading %q (%d of %d)\n", dir, i+1, len(c.Dirs))
-		folder, err := surveyFolder(out.ctx, store.Directory{Path: dir, MasterKeys: keys})
+		folder, err := surveyFolder(out.ctx, dataDirectory(dir, keys))
 		switch {
 		case errors.Is(err, wal.ErrLocked):
 			return nil, fmt.Errorf("a node is running on %q: stop all members first", dir)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/backup"
+	"holdfast.internal/internal/services"
 )
 
 type snapshotCommand struct {
@@ -38,7 +39,7 @@ func (c *backupFile) read(out *console, masterKeyFile string, use func(*backup.R
 		err = r.Unlock(keys)
 	}
 	if err == nil {
-		r.Progress = backupProgress(out, r.Header.Bytes)
+		r.Services, r.Progress = services.All().Registry(), backupProgress(out, r.Header.Bytes)
 		err = use(r)
 	}
 	if err != nil {

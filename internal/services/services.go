@@ -1,0 +1,92 @@
+// Package services has the list of Holdfast's services, which the server and the offline commands
+// share. A new service is a package of its own and one entry in All; see docs/extending.md.
+package services
+
+import (
+	"context"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/httpapi"
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/identityapi"
+	"holdfast.internal/internal/snsapi"
+	"holdfast.internal/internal/snsworker"
+	"holdfast.internal/internal/sqsapi"
+	"holdfast.internal/internal/worker"
+	"holdfast.internal/raftfsm"
+)
+
+// Service has the parts of one service. Each is optional.
+type Service struct {
+	State   *fsm.Service
+	API     *awsapi.Service
+	Admin   func(*cluster.Node, adminapi.Port) adminapi.Part
+	Workers []worker.Factory
+}
+
+// List is an ordered list of services.
+type List []Service
+
+// All returns the services of this release. Replicas tick them in this order, so add one at the end.
+func All() List {
+	return List{
+		{State: raftfsm.SQS, API: sqsapi.Service(), Admin: builtIn(admin.SQS)},
+		{State: raftfsm.SNS, API: snsapi.Service(), Admin: builtIn(admin.SNS), Workers: snsworker.All()},
+		{State: raftfsm.IAM, API: identityapi.IAM(), Admin: builtIn(admin.IAM)},
+		{API: identityapi.STS()},
+	}
+}
+
+// builtIn adapts a part of package admin, which has the node already.
+func builtIn(part adminapi.Service) func(*cluster.Node, adminapi.Port) adminapi.Part {
+	return func(_ *cluster.Node, port adminapi.Port) adminapi.Part { return part(port) }
+}
+
+// Registry returns the state machine parts. It panics if two of them conflict.
+func (l List) Registry() *raftfsm.Registry {
+	var states []*fsm.Service
+	for _, s := range l {
+		if s.State != nil {
+			states = append(states, s.State)
+		}
+	}
+	registry, err := raftfsm.NewRegistry(states...)
+	if err != nil {
+		panic(err)
+	}
+	return registry
+}
+
+// StartNode is cluster.Start with the state machines and workers of the list.
+func (l List) StartNode(ctx context.Context, c cluster.Config) (*cluster.Node, error) {
+	c.Services, c.Workers = l.Registry(), []worker.Factory{}
+	for _, s := range l {
+		c.Workers = append(c.Workers, s.Workers...)
+	}
+	return cluster.Start(ctx, c)
+}
+
+// NewAPI is httpapi.New with the AWS APIs of the list.
+func (l List) NewAPI(node *cluster.Node, c httpapi.Config) (*httpapi.Server, error) {
+	c.Registry, c.Services = l.Registry(), nil
+	for _, s := range l {
+		if s.API != nil {
+			c.Services = append(c.Services, s.API)
+		}
+	}
+	return httpapi.New(node, c)
+}
+
+// NewAdmin is admin.New with the routes, metrics and findings of the list.
+func (l List) NewAdmin(node *cluster.Node, c admin.Config) *admin.Port {
+	c.Services = nil
+	for _, s := range l {
+		if s.Admin != nil {
+			c.Services = append(c.Services, func(port adminapi.Port) adminapi.Part { return s.Admin(node, port) })
+		}
+	}
+	return admin.New(c)
+}
