@@ -18,6 +18,10 @@ func TestDevelopmentPage(t *testing.T) {
 			contains(t, help, "\n"+target+" ")
 		}
 	}
+}
+
+func TestExtendingPage(t *testing.T) {
+	p := open(t, "extending.md")
 	checkGoTest(t, p)
 	contains(t, p.Run("-record-log"), "func TestReplayOldLogs")
 }
