@@ -30,7 +30,7 @@ linters:
     - usetesting
     - wastedassign
   settings:
-    depguard: # the rooms, for the editor; cmd/holdfast/layers_test.go checks the same
+    depguard: # the rooms, for the editor; internal/cli/layers_test.go checks the same
       rules:
         cores: # sqs, sns and iam are pure: a list of the standard library
           list-mode: strict
@@ -153,7 +153,7 @@ linters:
       - {linters: [staticcheck], path: _test\.go, text: 'SA1019: .*raftfsm\.'} # tests of the built-in services also cover the forwarders
       - path: _test\.go
         linters: [bodyclose, errcheck, forbidigo, funlen, gochecksumtype, unparam]
-      - path: ^(cmd|jepsen)/
+      - path: ^(internal/cli|jepsen)/
         text: take the clock from Config.Now
         linters: [forbidigo]
 formatters:

@@ -164,8 +164,8 @@ sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e
 race race-all: test_env = CGO_ENABLED=1
 
 # These packages take minutes under the race detector, mostly for one input after the other.
-# race runs the concurrent tests of wal and cmd/holdfast, and race-all runs all of them.
-mostly_sequential := -e /wal$$ -e /cmd/holdfast$$ -e /cluster/clock$$ -e /httpapi/console$$ -e /holdfasttest$$ \
+# race runs the concurrent tests of wal and internal/cli, and race-all runs all of them.
+mostly_sequential := -e /wal$$ -e /internal/cli -e /cluster/clock$$ -e /httpapi/console$$ -e /holdfasttest$$ \
 	-e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
 concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|During(WriteLive|A?Snapshot)$$|Overlap|RaftOn|Outlive|StopEnds
 concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
@@ -175,7 +175,7 @@ race:
 	$(call go_test,race,-race $(call packages,$(sequential) $(mostly_sequential)))
 	$(call go_test,race-sqs,-race -run '^TestFrozenStays$$' ./sqs)
 	$(call go_test,race-wal,-race -run '$(concurrent_wal)' ./wal)
-	$(call go_test,race-cli,-race -run '$(concurrent_cli)' ./cmd/holdfast)
+	$(call go_test,race-cli,-race -run '$(concurrent_cli)' ./internal/cli/...)
 	$(call go_test,race-kills,-race -run '^Test(Kill|ClusterKill)' ./jepsen)
 
 ## race-all: run race, plus the slow packages that it skips or only partly covers
@@ -212,7 +212,7 @@ lint-console:
 ## docs: regenerate the generated tables in docs/
 .PHONY: docs
 docs:
-	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./cmd/holdfast ./httpapi ./httpapi/admin
+	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin
 
 ## packages: build the archives, deb, rpm, image and chart in dist/ (subset: ARGS='-arch amd64 -only deb')
 .PHONY: packages

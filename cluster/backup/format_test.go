@@ -50,7 +50,7 @@ func verify(t *testing.T, data []byte) (backup.Contents, error) {
 
 // Backups of releases are never recorded again. A new format or state version adds one:
 //
-//	go test ./cmd/holdfast -run TestSnapshotRestore -record-backup $PWD/cluster/backup/testdata/formatF-stateS.backup
+//	go test ./internal/cli -run TestSnapshotRestore -record-backup $PWD/cluster/backup/testdata/formatF-stateS.backup
 func TestRecordedBackups(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.backup")
 	if len(paths) == 0 {

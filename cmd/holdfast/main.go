@@ -6,10 +6,17 @@ import (
 	"context"
 	"os"
 	"os/signal"
+
+	"holdfast.internal/internal/cli"
+	"holdfast.internal/internal/cli/cmdutil"
 )
 
+// version is set by the linker (see the Makefile).
+var version string
+
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), stopSignals()...)
+	cmdutil.Version = version
+	ctx, stop := signal.NotifyContext(context.Background(), cmdutil.StopSignals()...)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
-	os.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	os.Exit(cli.Run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }

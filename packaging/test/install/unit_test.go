@@ -38,10 +38,10 @@ func TestSystemdAcceptsTheUnit(t *testing.T) {
 
 func TestEachExitCodeRestartsOrWaits(t *testing.T) {
 	restarts := map[string]bool{
-		"exitNo": true, "ExitLogError": true, "ExitStall": true, "ExitNoSpace": true,
-		"exitUsage": false, "ExitCorrupt": false, "ExitIdentity": false, "ExitDigest": false, "ExitRestore": false, "ExitCommitted": false,
+		"ExitNo": true, "ExitLogError": true, "ExitStall": true, "ExitNoSpace": true,
+		"ExitUsage": false, "ExitCorrupt": false, "ExitIdentity": false, "ExitDigest": false, "ExitRestore": false, "ExitCommitted": false,
 	}
-	source := read(t, tool.Checkout(t), "cmd/holdfast/cli.go")
+	source := read(t, tool.Checkout(t), "internal/cli/cmdutil/console.go")
 	files, err := filepath.Glob(filepath.Join(tool.Checkout(t), "cluster", "*.go"))
 	must(t, err)
 	for _, file := range files {

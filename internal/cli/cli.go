@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/alecthomas/kong"
+
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/clustercmd"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/cli/datacmd"
+	"holdfast.internal/internal/cli/harnesscmd"
+	"holdfast.internal/internal/cli/iamcmd"
+	"holdfast.internal/internal/cli/queuecmd"
+	"holdfast.internal/internal/cli/servecmd"
+)
+
+// grammar is the command line. Every flag has a twin in the environment,
+// HOLDFAST_ and its name in upper case, but for switches such as --force: left in a
+// shell, they would change what a later command does.
+type grammar struct {
+	Serve      servecmd.ServeCommand      `cmd:"" help:"Run a Holdfast node."`
+	Settings   clustercmd.SettingsCommand `cmd:"" help:"Show or change cluster-wide settings."`
+	Status     clustercmd.StatusCommand   `cmd:"" help:"Show the status of one or more nodes."`
+	Console    clustercmd.ConsoleCommand  `cmd:"" help:"Print a single-use sign-in link for the web console, valid for one minute."`
+	Doctor     clustercmd.DoctorCommand   `cmd:"" help:"Diagnose problems and suggest commands that fix them."`
+	Queue      queuecmd.QueueCommand      `cmd:"" help:"Manage queues, send and inspect messages, and redrive dead letters."`
+	Topic      queuecmd.TopicCommand      `cmd:"" help:"Manage topics, subscriptions and pending deliveries, and publish messages."`
+	Apply      queuecmd.ApplyCommand      `cmd:"" help:"Create and update the queues, topics and subscriptions that a YAML file declares."`
+	Account    iamcmd.AccountCommand      `cmd:"" help:"Manage accounts and their quotas."`
+	User       iamcmd.UserCommand         `cmd:"" help:"Manage the users of an account."`
+	Key        iamcmd.KeyCommand          `cmd:"" help:"Manage access keys."`
+	Policy     iamcmd.PolicyCommand       `cmd:"" help:"Manage and test the policies that authorize users."`
+	Token      iamcmd.TokenCommand        `cmd:"" help:"Manage bearer tokens for the admin port."`
+	Identities iamcmd.IdentitiesCommand   `cmd:"" help:"Apply or export a file of accounts, users, keys and policies."`
+	Member     clustercmd.MemberCommand   `cmd:"" help:"List, add, remove, replace or move cluster members."`
+	Drain      clustercmd.DrainCommand    `cmd:"" help:"Stop a node gracefully, provided that the cluster keeps its quorum."`
+	Snapshot   datacmd.SnapshotCommand    `cmd:"" help:"Save, verify or restore a backup."`
+	Cert       clustercmd.CertCommand     `cmd:"" help:"Create and renew the mTLS certificates that nodes use to authenticate each other."`
+	Recover    datacmd.RecoverCommand     `cmd:"" help:"Force a new single-node cluster from surviving data after permanent quorum loss."`
+	WAL        datacmd.WALCommand         `cmd:"" name:"wal" help:"Verify or print the write-ahead log in a data directory."`
+	Export     datacmd.ExportCommand      `cmd:"" help:"Export queues, messages and topics as JSON lines."`
+	Import     datacmd.ImportCommand      `cmd:"" help:"Import an export file into a broker."`
+	Bench      harnesscmd.BenchCommand    `cmd:"" help:"Measure throughput and latency."`
+	Jepsen     harnesscmd.JepsenCommand   `cmd:"" help:"Inject faults into a test cluster and check its guarantees."`
+	Echo       harnesscmd.EchoCommand     `cmd:"" name:"bench-echo" hidden:"" help:"Run the echo server that bench uses as a baseline."`
+	Completion completionCommand          `cmd:"" help:"Print the completion script for bash, zsh or fish."`
+	Complete   completeCommand            `cmd:"" hidden:"" help:"Print completion candidates (called by the completion scripts)."`
+	Man        manCommand                 `cmd:"" help:"Print or install the man pages."`
+	Version    versionCommand             `cmd:"" help:"Print the version (also: --version)."`
+}
+
+// Run executes one command line and returns the exit code. Cancelling ctx is
+// what SIGTERM is to a process.
+func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	parsed, done, err := parse(args, stdout, stderr)
+	if done {
+		return 0
+	}
+	if err == nil {
+		err = parsed.Run(&cmdutil.Console{Ctx: adminclient.WithAdminList(ctx, parsed.Selected()), Stdin: stdin, Stdout: stdout, Stderr: stderr})
+	}
+	if err == nil {
+		return 0
+	}
+	if text := err.Error(); text != "" {
+		_, _ = fmt.Fprintln(stderr, "holdfast:", text)
+	}
+	if len(args) > 0 && args[0] == "jepsen" {
+		return harnesscmd.JepsenExitCode(err)
+	}
+	return cmdutil.ExitCode(err)
+}
+
+// parse turns a command line into a command that is ready to Run. done says
+// that the line asked for help only, which is written.
+func parse(args []string, stdout, stderr io.Writer) (parsed *kong.Context, done bool, err error) {
+	if len(args) == 0 {
+		return nil, false, cmdutil.UsageError("no command given: run holdfast --help to list the commands, or holdfast serve to start a node")
+	}
+	if args[0] == "--version" { // no flag of the grammar, where every command would inherit it
+		args = append([]string{"version"}, args[1:]...)
+	}
+	if args[0] == "help" {
+		args = append([]string{"--help"}, args[1:]...)
+	}
+	g := &grammar{}
+	parser, err := newParser(g, func(int) { done = true }, stdout, stderr)
+	if err != nil {
+		return nil, false, err
+	}
+	parsed, err = parser.Parse(args)
+	if err != nil && !done {
+		err = &cmdutil.ExitError{Code: cmdutil.ExitUsage, Err: cmp.Or(explainUnknownCommand(parser.Model, args), g.Serve.File().Locate(err))}
+	}
+	return parsed, done, err
+}
+
+func newParser(g *grammar, exit func(int), stdout, stderr io.Writer) (*kong.Kong, error) {
+	options := append(cmdutil.ValueReaders(),
+		kong.Name("holdfast"),
+		kong.Description("A replicated message broker compatible with Amazon SQS and SNS."),
+		kong.DefaultEnvars(cmdutil.EnvPrefix),
+		kong.Bind(g.Serve.File()),
+		kong.Resolvers(kong.ResolverFunc(servecmd.ResolveAdmin)),
+		kong.ExplicitGroups([]kong.Group{
+			{Key: "cluster", Title: "Cluster flags:"},
+			{Key: "settings", Title: "Initial cluster settings (after the first start, use holdfast settings set):"},
+			{Key: "test", Title: "Testing flags:"},
+		}),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, WrapUpperBound: 100}),
+		kong.Writers(stdout, stderr),
+		kong.Exit(exit),
+	)
+	parser, err := kong.New(g, options...)
+	if err != nil {
+		return nil, fmt.Errorf("build the command line: %w", err)
+	}
+	return parser, nil
+}
+
+type versionCommand struct {
+	cmdutil.JSONFlag
+}
+
+func (c *versionCommand) Run(out *cmdutil.Console) error {
+	if c.JSON {
+		return cmdutil.WriteJSON(out.Stdout, map[string]string{"version": cmdutil.BuildVersion()})
+	}
+	_, err := fmt.Fprintln(out.Stdout, "holdfast", cmdutil.BuildVersion())
+	return err
+}

@@ -1,0 +1,40 @@
+package clustercmd
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+// ConsoleCommand is the command holdfast console.
+type ConsoleCommand struct {
+	cmdutil.JSONFlag
+	adminclient.OneNode
+}
+
+// Run prints nothing but the link, so that it can be handed to a browser. The link goes the way
+// that the command went, not by console-url: that may not lead to the node which has the code.
+func (c *ConsoleCommand) Run(out *cmdutil.Console) error {
+	var answer admin.SignInCode
+	err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/sign-in-codes", nil, adminclient.ReadTimeout, &answer)
+	if adminclient.HasStatus(err, http.StatusNotFound) {
+		return errors.New("no console found: check that --admin is an admin port and that the node runs a version with a console")
+	}
+	if err != nil {
+		return err
+	}
+	link := adminclient.WithoutUser(adminclient.CurrentAdmin(out.Ctx, c.Admin)) + "/console/"
+	if answer.Code != "" {
+		link += "sign-in?code=" + url.QueryEscape(answer.Code)
+	}
+	if c.JSON {
+		return cmdutil.WriteJSON(out.Stdout, map[string]string{"url": link})
+	}
+	_, err = fmt.Fprintln(out.Stdout, link)
+	return err
+}

@@ -1,0 +1,63 @@
+package clustercmd
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"time"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/ctxtime"
+)
+
+const (
+	// drainTimeout is how long a node may take to ask the others and to stop.
+	drainTimeout = time.Minute
+
+	// drainPause is the least time between two tries. Up to as much is added by chance,
+	// or two nodes that are drained at once could refuse each other for ever.
+	drainPause = 200 * time.Millisecond
+)
+
+// DrainCommand is the command holdfast drain.
+type DrainCommand struct {
+	cmdutil.JSONFlag
+	Admin string        `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin port of the node to stop. Only the first address of a list is used (default: ${default})."`
+	Wait  time.Duration `placeholder:"DURATION" help:"How long to retry while stopping the node would cost the cluster its quorum (default: no retries)."`
+}
+
+// Run returns when the node has stopped.
+func (c *DrainCommand) Run(out *cmdutil.Console) error {
+	drained, err := c.drain(out)
+	switch {
+	case adminclient.HasStatus(err, http.StatusConflict):
+		return fmt.Errorf("%w; to stop the node anyway, send it SIGTERM", err)
+	case adminclient.HasStatus(err, http.StatusNotFound):
+		return fmt.Errorf("%s is not an admin port, or the node runs a release without drain: stop such a node with SIGTERM", adminclient.URL(c.Admin))
+	case err != nil:
+		return err
+	case c.JSON:
+		return cmdutil.WriteJSON(out.Stdout, drained)
+	}
+	_, err = fmt.Fprintln(out.Stdout, drained.Node, "has stopped")
+	return err
+}
+
+// drain asks until the node can be spared, or the time to wait is over.
+func (c *DrainCommand) drain(out *cmdutil.Console) (drained admin.Drained, err error) {
+	deadline := time.Now().Add(c.Wait)
+	for said := ""; ; said = err.Error() {
+		err = adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/drain", nil, drainTimeout, &drained)
+		if !adminclient.HasStatus(err, http.StatusConflict) || !time.Now().Before(deadline) {
+			return drained, err
+		}
+		if err.Error() != said {
+			_, _ = fmt.Fprintln(out.Stderr, "waiting:", err)
+		}
+		if !ctxtime.Sleep(out.Ctx, drainPause+rand.N(drainPause)) {
+			return drained, err
+		}
+	}
+}

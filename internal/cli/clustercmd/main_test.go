@@ -1,0 +1,12 @@
+package clustercmd
+
+import (
+	"testing"
+
+	"holdfast.internal/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	testenv.ClearEnvironment()
+	m.Run()
+}

@@ -1,0 +1,128 @@
+package clustercmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/cluster/peer"
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/cli/servecmd"
+	"holdfast.internal/internal/ctxtime"
+)
+
+type memberEnsure struct {
+	cmdutil.JSONFlag
+	Admin   []string      `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes. The command uses the first ready member that is not being removed (default: ${default})."`
+	Present []string      `placeholder:"NAME=HOST:PORT" help:"Nodes to add, unless they are already voters."`
+	Absent  []string      `placeholder:"NAME" help:"Nodes to remove, if they are members."`
+	Wait    time.Duration `default:"10m" placeholder:"DURATION" help:"How long to wait without progress before failing (default: ${default})."`
+
+	present []peer.Target
+}
+
+func (c *memberEnsure) Validate() error {
+	if len(c.Present)+len(c.Absent) == 0 {
+		return errors.New("specify nodes with --present or --absent")
+	}
+	for i := range c.Absent {
+		if c.Absent[i] = strings.TrimSpace(c.Absent[i]); !servecmd.NodeForm.MatchString(c.Absent[i]) {
+			return fmt.Errorf("--absent %q: expected a node name", c.Absent[i])
+		}
+	}
+	for _, text := range c.Present {
+		target, err := peer.ParseTarget(strings.TrimSpace(text))
+		if err != nil {
+			return fmt.Errorf("--present %q: expected NAME=HOST:PORT, with the peer port of the node", text)
+		}
+		if slices.Contains(c.Absent, target.Name) {
+			return fmt.Errorf("%q is in both --present and --absent", target.Name)
+		}
+		c.present = append(c.present, target)
+	}
+	return nil
+}
+
+func (c *memberEnsure) Run(out *cmdutil.Console) error {
+	address, members, err := c.awaitMember(out)
+	if err != nil {
+		return err
+	}
+	change := memberChange{adminclient.OneNode{Admin: address}, c.JSONFlag, c.Wait}
+	for _, target := range c.present {
+		if m := memberNamed(members, target.Name); m.Suffrage == "voter" && m.Peer == target.Address {
+			continue // adding it would wait until it is up
+		}
+		add := memberAdd{memberJoin{memberAt: memberAt{change, target.String()}}}
+		if err := add.Run(out); err != nil {
+			return err
+		}
+	}
+	// The leader is asked for each, since the list may be old, and the caller is about to stop them.
+	for _, name := range deadFirst(c.Absent, members) {
+		if err := change.pursue(out, http.MethodDelete, "/members/"+url.PathEscape(name), nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// awaitMember finds a node to ask, and tells the members as that one knows them.
+func (c *memberEnsure) awaitMember(out *cmdutil.Console) (address string, members []admin.Member, err error) {
+	for began, told := time.Now(), ""; ; {
+		var obstacles []string
+		for _, address := range c.Admin {
+			switch status, err := askMember(out, address); {
+			case err != nil:
+				obstacles = append(obstacles, err.Error())
+			case slices.Contains(c.Absent, status.Node):
+				obstacles = append(obstacles, status.Node+" is listed in --absent")
+			case !status.Ready:
+				obstacles = append(obstacles, status.Node+": "+strings.Join(status.Reasons, ", "))
+			default:
+				return address, status.Members, nil
+			}
+		}
+		why := cmp.Or(strings.Join(obstacles, "; "), "--admin lists no address")
+		if time.Since(began) >= c.Wait {
+			return "", nil, fmt.Errorf("no ready member found after %v: %s", c.Wait, why)
+		}
+		if why != told {
+			_, _ = fmt.Fprintln(out.Stderr, "waiting for a ready member:", why)
+			told = why
+		}
+		if !ctxtime.Sleep(out.Ctx, memberPoll) {
+			return "", nil, fmt.Errorf("interrupted; %w", errUnfinished)
+		}
+	}
+}
+
+// deadFirst orders removals so that the living make the majority for as long as they can.
+func deadFirst(names []string, members []admin.Member) []string {
+	var dead, living []string
+	for _, name := range names {
+		if memberNamed(members, name).Up {
+			living = append(living, name)
+		} else {
+			dead = append(dead, name)
+		}
+	}
+	return append(dead, living...)
+}
+
+// memberNamed is zero if there is none of that name.
+func memberNamed(members []admin.Member, name string) admin.Member {
+	for _, m := range members {
+		if m.Name == name {
+			return m
+		}
+	}
+	return admin.Member{}
+}

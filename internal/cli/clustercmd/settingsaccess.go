@@ -1,0 +1,60 @@
+package clustercmd
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/raftfsm"
+)
+
+func (c *settingsSet) enforcesAccess() bool {
+	return c.Name == admin.AccessSetting && c.Value == string(raftfsm.PoliciesEnforce)
+}
+
+// previewAccess lists what stops working under enforce, and answers no if the change would be refused.
+func (c *settingsSet) previewAccess(out *cmdutil.Console) error {
+	var effects admin.AccessEffects
+	err := adminclient.Call(out.Ctx, http.MethodGet, adminclient.URL(c.Admin)+"/settings/access/effects", nil, adminclient.SettingTimeout, &effects)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		err = cmdutil.WriteJSON(out.Stdout, effects)
+	} else {
+		_, err = fmt.Fprint(out.Stdout, describeAccessEffects(effects))
+	}
+	if len(effects.Obstacles) > 0 {
+		return errors.New("access cannot be set to enforce: " + strings.Join(effects.Obstacles, "; "))
+	}
+	return err
+}
+
+func describeAccessEffects(effects admin.AccessEffects) string {
+	if effects.Enforced {
+		return "Access control is already enforced.\n"
+	}
+	var deliveries []string
+	for _, d := range effects.Deliveries {
+		line := d.Subscription + " to " + d.Queue
+		if d.DeadLetters {
+			line += " (dead letters)"
+		}
+		deliveries = append(deliveries, line)
+	}
+	section := func(title string, lines []string) string {
+		if len(lines) == 0 {
+			return ""
+		}
+		return title + ":\n  " + strings.Join(lines, "\n  ") + "\n"
+	}
+	return "With access set to enforce, applications must sign requests with a valid access key and the cluster's region.\n" +
+		"Prometheus and commands on other machines need a token or an access key.\n" +
+		section("Deliveries that will stop because no queue policy allows the topic to send", deliveries) +
+		section("Accounts that have queues or topics, but no user with an active key", effects.Accounts) +
+		section("Queues whose policy will apply to all requests, signed or unsigned", effects.Policies)
+}

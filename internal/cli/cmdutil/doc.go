@@ -1,0 +1,2 @@
+// Package cmdutil is what all commands share: standard streams, exit codes, signals, flag values and output.
+package cmdutil

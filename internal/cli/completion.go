@@ -1,0 +1,127 @@
+package cli
+
+import (
+	"context"
+	"embed"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+// The scripts know nothing of the grammar. They ask the program, so they outlast its upgrades.
+//
+//go:embed completions
+var completionScripts embed.FS
+
+type completionCommand struct {
+	Shell string `arg:"" enum:"bash,zsh,fish" help:"Shell: bash, zsh or fish."`
+}
+
+func (c *completionCommand) Help() string {
+	return `The deb and rpm packages install these scripts. Otherwise, add one of these lines to your shell's startup file:
+
+	source <(holdfast completion bash)
+	source <(holdfast completion zsh)
+	holdfast completion fish | source
+
+Queue and topic names are fetched from the node that the command would connect to.`
+}
+
+func (c *completionCommand) Run(out *cmdutil.Console) error {
+	script, err := completionScripts.ReadFile("completions/holdfast." + c.Shell)
+	if err != nil {
+		return err
+	}
+	_, err = out.Stdout.Write(script)
+	return err
+}
+
+// completeFiles, in place of candidates, has the shell offer names of files.
+const completeFiles = ":files"
+
+// completeCommand is what the scripts call. It reads a command line up to the cursor from
+// stdin, and writes a line for each candidate: the word and, after a tab, its description.
+type completeCommand struct {
+	adminclient.OneNode
+	Account         string        `help:"Account whose queue and topic names are completed."`
+	CompleteTimeout time.Duration `default:"300ms" help:"Timeout for fetching names from the node."`
+}
+
+func (c *completeCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
+	text, err := io.ReadAll(out.Stdin)
+	if err != nil {
+		return fmt.Errorf("read command line: %w", err)
+	}
+	line := readPartialLine(parsed.Model.Node, string(text))
+	if line.wantsPath() {
+		_, err := fmt.Fprintln(out.Stdout, completeFiles)
+		return err
+	}
+	for _, candidate := range c.candidates(out.Ctx, line) {
+		if !strings.HasPrefix(candidate, line.prefix) || candidate == "" {
+			continue
+		}
+		if _, err := fmt.Fprintln(out.Stdout, candidate); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// candidates are what may stand at the cursor, however it begins.
+func (c *completeCommand) candidates(ctx context.Context, line partialLine) (list []string) {
+	switch {
+	case line.command == nil:
+	case line.value != nil && line.value.Tag.Has("complete"):
+		return c.names(ctx, line)
+	case line.value != nil:
+		return line.value.EnumSlice()
+	case line.command.Leaf() || strings.HasPrefix(line.prefix, "-"):
+		for _, flag := range slices.Concat(line.command.AllFlags(true)...) {
+			list = append(list, "--"+flag.Name+"\t"+flag.Help)
+		}
+	default:
+		for _, command := range line.command.Children {
+			if !command.Hidden {
+				list = append(list, command.Name+"\t"+command.Help)
+			}
+		}
+	}
+	return list
+}
+
+// plainName needs no quotes in any shell. The names of all queues and topics are such.
+var plainName = regexp.MustCompile(`^[\w.-]+$`)
+
+// names asks a node for the list that the argument's tag "complete" names. Whatever goes
+// wrong, there are just no names: somebody is typing.
+func (c *completeCommand) names(ctx context.Context, line partialLine) (names []string) {
+	ctx, cancel := context.WithTimeout(ctx, c.CompleteTimeout)
+	defer cancel()
+	address, stale := line.flagOr("admin", c.Admin), adminclient.StaleFlag{Stale: true}
+	account, err := adminclient.AccountOr(&cmdutil.Console{Ctx: ctx}, address, line.flagOr("account", c.Account), stale)
+	if err != nil {
+		return nil
+	}
+	target := adminclient.URL(address) + "/" + line.value.Tag.Get("complete") + stale.Query(url.Values{"account": {account}, "prefix": {line.prefix}})
+	var items []struct{ Name string }
+	if adminclient.Call(ctx, http.MethodGet, target, nil, c.CompleteTimeout, &items) != nil {
+		return nil
+	}
+	for _, item := range items {
+		if plainName.MatchString(item.Name) {
+			names = append(names, item.Name)
+		}
+	}
+	return names
+}

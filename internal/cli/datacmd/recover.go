@@ -1,0 +1,123 @@
+package datacmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/cluster/recovery"
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/cli/servecmd"
+	"holdfast.internal/internal/services"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/wal"
+)
+
+// RecoverCommand is the command holdfast recover.
+type RecoverCommand struct {
+	cmdutil.JSONFlag
+	MasterKeyFlag
+	DryRun bool     `env:"-" help:"Compare the directories and report what may be missing, without changing anything."`
+	Dirs   []string `arg:"" name:"dir" type:"path" help:"Data directories of stopped members. The first is recovered unless another is newer; the others are only read."`
+}
+
+// Run answers yes when the first folder is a cluster of one, or with DryRun could become one.
+func (c *RecoverCommand) Run(out *cmdutil.Console) error {
+	keys, err := servecmd.ReadMasterKeyFile(c.MasterKeyFile)
+	if err != nil {
+		return err
+	}
+	folders, err := c.survey(out, keys)
+	if err != nil {
+		return fmt.Errorf("%w; nothing was changed", err)
+	}
+	chosen, others := folders[0], folders[1:]
+	report, refusal := newRecoverReport(folders), recovery.Check(chosen, others)
+	switch {
+	case refusal != nil:
+		report.Outcome = recoverRefused
+		refusal = fmt.Errorf("%w; nothing was changed", refusal)
+	case !recovery.Needed(chosen):
+		report.Outcome = recoverNeedless
+		if report.needs, err = readStartNeeds(out.Ctx, dataDirectory(chosen.Dir, keys)); err != nil {
+			return fmt.Errorf("%w; nothing was changed", err)
+		}
+	case !chosen.Unfinished:
+		report.Loss = new(recovery.Assess(chosen, others))
+	}
+	// Before the change, which removes the evidence, and may be cut off.
+	findings := out.Stdout
+	if c.JSON {
+		findings = out.Stderr
+	}
+	if err := report.writeFindings(findings); err != nil {
+		return err
+	}
+	if report.Outcome == recoverPossible && !c.DryRun {
+		_, _ = fmt.Fprintf(out.Stderr, "recovering %q\n", chosen.Dir)
+		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // an unfinished recovery no longer tells
+		made, err := store.Refound(out.Ctx, chosen.Dir, store.Refounding{Minority: minority, MasterKeys: keys, Services: services.All().Registry()})
+		if err != nil {
+			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
+		}
+		report.Outcome, report.ClusterID, report.needs = recoverDone, made.Identity.ClusterID, made.Needs
+	}
+	if c.JSON {
+		return errors.Join(refusal, cmdutil.WriteJSON(out.Stdout, report))
+	}
+	_, err = fmt.Fprint(out.Stdout, report.conclusion())
+	return errors.Join(refusal, err)
+}
+
+func readStartNeeds(ctx context.Context, dir store.Directory) (needs store.StartNeeds, err error) {
+	key, err := dir.DataKey()
+	if err != nil {
+		return needs, err
+	}
+	err = dir.ReadState(ctx, func(v raftfsm.View, _ error) error {
+		needs = store.StartNeedsOf(v)
+		return nil
+	})
+	needs.Encrypted = key != nil
+	return needs, err
+}
+
+func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (folders []store.Folder, err error) {
+	for i, dir := range c.Dirs {
+		if dir == "" { // an unset variable, not the working directory
+			return nil, cmdutil.UsageError("directory %d is an empty string", i+1)
+		}
+		dir = cmdutil.WholePath(dir)
+		_, _ = fmt.Fprintf(out.Stderr, "reading %q (%d of %d)\n", dir, i+1, len(c.Dirs))
+		folder, err := surveyFolder(out.Ctx, dataDirectory(dir, keys))
+		switch {
+		case errors.Is(err, wal.ErrLocked):
+			return nil, fmt.Errorf("a node is running on %q: stop all members first", dir)
+		case errors.Is(err, wal.ErrCorrupt):
+			return nil, fmt.Errorf("%q is damaged, so omit it: %w", dir, err)
+		case err != nil:
+			return nil, err
+		}
+		folders = append(folders, folder)
+	}
+	return folders, nil
+}
+
+// surveyFolder leaves the survey behind when ctx is done: it only reads, and may take minutes.
+func surveyFolder(ctx context.Context, dir store.Directory) (store.Folder, error) {
+	var folder store.Folder
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		folder, err = dir.Survey()
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return folder, err
+	case <-ctx.Done():
+		return store.Folder{}, context.Cause(ctx)
+	}
+}

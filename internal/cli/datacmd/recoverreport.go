@@ -1,0 +1,121 @@
+package datacmd
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"holdfast.internal/cluster/recovery"
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+// The outcomes of holdfast recover.
+const (
+	recoverRefused  = "refused"
+	recoverNeedless = "not-needed"
+	recoverPossible = "possible" // of a dry run
+	recoverDone     = "recovered"
+)
+
+// recoverReport is what holdfast recover found and did.
+type recoverReport struct {
+	Outcome   string         `json:"outcome"`
+	Folders   []shownFolder  `json:"folders"` // the chosen one first
+	Loss      *recovery.Loss `json:"loss,omitempty"`
+	ClusterID string         `json:"cluster_id,omitempty"` // the new one
+
+	needs store.StartNeeds // of the chosen directory
+}
+
+// shownFolder is a store.Folder as it was found.
+type shownFolder struct {
+	Dir        string    `json:"dir"`
+	Node       string    `json:"node,omitempty"`
+	ClusterID  string    `json:"cluster_id,omitempty"`
+	Unfinished bool      `json:"unfinished,omitempty"`
+	Term       uint64    `json:"term"`
+	Index      uint64    `json:"index"`
+	Time       time.Time `json:"time,omitzero"`
+}
+
+func newRecoverReport(folders []store.Folder) *recoverReport {
+	r := &recoverReport{Outcome: recoverPossible}
+	for _, f := range folders {
+		shown := shownFolder{
+			Dir: f.Dir, Node: f.Identity.Name, ClusterID: f.Identity.ClusterID, Unfinished: f.Unfinished, Term: f.Term, Index: f.Index,
+		}
+		if f.Time != 0 {
+			shown.Time = time.UnixMilli(int64(f.Time)).UTC()
+		}
+		r.Folders = append(r.Folders, shown)
+	}
+	return r
+}
+
+func (f shownFolder) reach() string {
+	switch {
+	case f.Unfinished:
+		return "its recovery was interrupted"
+	case f.Time.IsZero():
+		return "no data"
+	}
+	return fmt.Sprintf("term %d, entry %d, %s, cluster %s", f.Term, f.Index, f.Time.Format(time.RFC3339), f.ClusterID)
+}
+
+func (r *recoverReport) writeFindings(w io.Writer) error {
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	for _, f := range r.Folders {
+		_, _ = fmt.Fprintf(table, "%q\t%s\t%s\n", f.Dir, f.Node, f.reach())
+	}
+	if r.Loss != nil {
+		_, _ = fmt.Fprintln(table, strings.Join(lossLines(*r.Loss, r.Folders[0].Time), "\n"))
+	}
+	return cmdutil.Flush(table)
+}
+
+// lossLines tells a loss to a person. Last is the time of the last entry that is kept.
+func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
+	if len(loss.Unseen) > 0 {
+		lines = append(lines, fmt.Sprintf("May be missing: writes that %s acknowledged after %s. Those sends are lost, and those deletes are undone.",
+			strings.Join(loss.Unseen, ", "), last.Format(time.RFC3339)))
+	}
+	if loss.Removed {
+		lines = append(lines, "Missing: all writes after this member was removed from the cluster.")
+	}
+	if loss.Entries > 0 {
+		lines = append(lines, fmt.Sprintf("Missing: at least %d later entries, which other members had committed.", loss.Entries))
+	}
+	for _, dir := range loss.Diverged {
+		lines = append(lines, fmt.Sprintf("Missing: entries that only %q has applied. To read its messages, run: holdfast export %s", dir, cmdutil.ShellQuote(dir)))
+	}
+	if len(lines) > 0 {
+		lines = append(lines, revocationWarning("in the missing writes"))
+	}
+	if loss.Bodies > 0 {
+		lines = append(lines, fmt.Sprintf("Damaged bodies: %d. Their messages will be counted as lost.", loss.Bodies))
+	}
+	if len(lines) == 0 {
+		return []string{"No acknowledged write is missing, because the other members were not a majority. " +
+			"This assumes that these directories are not stale copies and that the membership has not changed since."}
+	}
+	return lines
+}
+
+// conclusion says what has become of the chosen folder, and what to do next.
+func (r *recoverReport) conclusion() string {
+	f := r.Folders[0]
+	serve := startCommand(f.Node, f.Dir, r.needs)
+	switch r.Outcome {
+	case recoverPossible:
+		return fmt.Sprintf("%q can be recovered. Nothing was changed.\n", f.Dir)
+	case recoverNeedless:
+		return fmt.Sprintf("%q is already a single-node cluster. Nothing was changed. Start it with:\n%s", f.Dir, serve)
+	case recoverDone:
+		return fmt.Sprintf("Recovered as the new cluster %s. Start it with its usual flags, or as a single node:\n%s"+
+			"Start the other nodes with empty data directories and add them (see holdfast member add --help). Never start them on their old directories.\n", r.ClusterID, serve)
+	}
+	return ""
+}

@@ -1,0 +1,25 @@
+package datacmd
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"holdfast.internal/cluster/recovery"
+)
+
+func TestRecoverWarnsOfRevocationsIfWritesMayBeMissing(t *testing.T) {
+	for _, tt := range []struct {
+		loss recovery.Loss
+		want bool
+	}{
+		{recovery.Loss{Unseen: []string{"n2", "n3"}}, true},
+		{recovery.Loss{Entries: 1}, true},
+		{recovery.Loss{Bodies: 1}, false},
+		{recovery.Loss{}, false},
+	} {
+		if text := strings.Join(lossLines(tt.loss, time.Time{}), "\n"); strings.Contains(text, "are valid again") != tt.want {
+			t.Errorf("%+v: got %q", tt.loss, text)
+		}
+	}
+}

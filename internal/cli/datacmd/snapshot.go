@@ -1,0 +1,160 @@
+package datacmd
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"holdfast.internal/cluster/backup"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/cli/servecmd"
+	"holdfast.internal/internal/services"
+)
+
+// SnapshotCommand is the command holdfast snapshot.
+type SnapshotCommand struct {
+	Save    snapshotSave    `cmd:"" help:"Save a backup of a running cluster from any member."`
+	Verify  snapshotVerify  `cmd:"" help:"Verify a backup file and summarize its contents."`
+	Restore snapshotRestore `cmd:"" help:"Restore a backup into the data directory of a new single-node cluster."`
+}
+
+// backupFile is embedded in the commands that take a backup.
+type backupFile struct {
+	cmdutil.JSONFlag
+	File string `arg:"" type:"path" help:"Path of the backup file."`
+}
+
+// read calls use with the file, which is decrypted if necessary.
+func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*backup.Reader) error) error {
+	keys, err := servecmd.ReadMasterKeyFile(masterKeyFile)
+	if err != nil {
+		return err
+	}
+	f, err := os.Open(c.File)
+	if err != nil {
+		return err
+	}
+	defer f.Close() //nolint:errcheck // only read
+	r, err := backup.NewReader(f)
+	if err == nil {
+		err = r.Unlock(keys)
+	}
+	if err == nil {
+		r.Services, r.Progress = services.All().Registry(), backupProgress(out, r.Header.Bytes)
+		err = use(r)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.File, err)
+	}
+	return nil
+}
+
+// tell writes the answer, or the text for people.
+func (c *backupFile) tell(out *cmdutil.Console, answer any, text string) error {
+	if c.JSON {
+		return cmdutil.WriteJSON(out.Stdout, answer)
+	}
+	_, err := fmt.Fprintln(out.Stdout, text)
+	return err
+}
+
+const backupProgressEvery = 2 * time.Second
+
+// backupProgress tells on stderr how much of a backup is read, and stops at Ctrl-C.
+func backupProgress(out *cmdutil.Console, total int64) func(done int64) error {
+	told := time.Now()
+	return func(done int64) error {
+		if out.Ctx.Err() != nil {
+			return errors.New("interrupted")
+		}
+		if time.Since(told) >= backupProgressEvery {
+			told = time.Now()
+			_, _ = fmt.Fprintf(out.Stderr, "%s of %s\n", cmdutil.SizeText(done), cmdutil.SizeText(total))
+		}
+		return nil
+	}
+}
+
+func backupOrigin(h backup.Header) string {
+	text := fmt.Sprintf("cluster %s as of %s, entry %d, %s", h.ClusterID, h.Time.Format(time.RFC3339), h.Index, cmdutil.SizeText(h.Bytes))
+	if h.Encrypted() {
+		text += ", encrypted"
+	}
+	return text
+}
+
+type snapshotVerify struct {
+	backupFile
+	MasterKeyFlag
+}
+
+// Run answers yes when everything in the backup can be restored.
+func (c *snapshotVerify) Run(out *cmdutil.Console) error {
+	return c.read(out, c.MasterKeyFile, func(r *backup.Reader) error {
+		found, err := backup.Verify(r)
+		if err != nil {
+			return err
+		}
+		answer := struct {
+			OK bool `json:"ok"`
+			backup.Header
+			backup.Contents
+		}{found.Lost == 0, r.Header, found}
+		text := fmt.Sprintf("%s\n%d queues with %d messages; %d topics with %d subscriptions, %d pending deliveries and %d archived messages",
+			backupOrigin(r.Header), found.Queues, found.Messages, found.Topics, found.Subscriptions, found.Jobs, found.Archived)
+		if answer.OK {
+			return c.tell(out, answer, text+"\nok")
+		}
+		return errors.Join(c.tell(out, answer, text),
+			fmt.Errorf("the bodies of %d messages were damaged before the backup was taken; everything else can be restored", found.Lost))
+	})
+}
+
+type snapshotRestore struct {
+	backupFile
+	Data string `required:"" type:"path" placeholder:"DIR" help:"Data directory to create. It must not contain the data of a node."`
+	Node string `default:"n1" placeholder:"NAME" help:"Name of the new node (default: ${default})."`
+	MasterKeyFlag
+	Encrypt bool `help:"Encrypt the new data directory with the keys in --master-key-file. This is implied if the backup is encrypted."`
+}
+
+// Validate is called by kong.
+func (c *snapshotRestore) Validate() error {
+	if c.Encrypt && c.MasterKeyFile == "" {
+		return servecmd.ErrEncryptNeedsKey
+	}
+	return servecmd.CheckNodeFlags(c.Data, c.Node)
+}
+
+func (c *snapshotRestore) Run(out *cmdutil.Console) error {
+	return c.read(out, c.MasterKeyFile, func(r *backup.Reader) error {
+		restore := backup.Restore
+		if c.Encrypt {
+			restore = backup.RestoreEncrypted
+		}
+		made, err := restore(out.Ctx, r, c.Data, c.Node)
+		if err != nil {
+			return fmt.Errorf("not restored: %w", err)
+		}
+		_, _ = fmt.Fprintln(out.Stderr, revocationWarning("after "+r.Header.Time.Format(time.RFC3339)))
+		answer := struct {
+			ClusterID string        `json:"cluster_id"`
+			Node      string        `json:"node"`
+			Paused    int           `json:"paused"`    // subscriptions
+			Encrypted bool          `json:"encrypted"` // the new directory
+			Backup    backup.Header `json:"backup"`
+		}{made.Identity.ClusterID, c.Node, made.Paused, made.Needs.Encrypted, r.Header}
+		text := fmt.Sprintf("Restored %s.\n", backupOrigin(r.Header))
+		if !answer.Encrypted { // otherwise startCommand says that it is
+			text += "The directory is not encrypted. To encrypt it, restore to a new directory with --encrypt.\n"
+		}
+		text += fmt.Sprintf("Start the new cluster %s with:\n%s", answer.ClusterID, startCommand(c.Node, c.Data, made.Needs))
+		if made.Paused > 0 {
+			text += fmt.Sprintf("Deliveries of %d subscriptions are paused. Once the old cluster has stopped, resume them with:\n"+
+				"  holdfast topic resume --all%s\n", made.Paused, localAdminFlag())
+		}
+		return c.tell(out, answer, strings.TrimSuffix(text, "\n"))
+	})
+}

@@ -1,0 +1,197 @@
+package cli
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
+	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
+
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+// exported runs export and returns the lines.
+func exported(t *testing.T, code int, args ...string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "all.jsonl")
+	command(t, code, append([]string{"export", "--output", path}, args...)...)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+// notCarried matches what docs/migrating.md says that an import does not keep.
+var notCarried = regexp.MustCompile(`(?m)^\{"type":"(export|omitted|end)".*\n|^.*"protocol":"(http|email).*\n|` +
+	`"(message_id|state|sent_ms|available_ms|receive_count|moved_from|sender_id|deduplication_id)":[^,]*,`)
+
+func expectSameContent(t *testing.T, got, want string) {
+	t.Helper()
+	gotLines, wantLines := strings.Split(notCarried.ReplaceAllString(got, ""), "\n"), strings.Split(notCarried.ReplaceAllString(want, ""), "\n")
+	for i := range min(len(gotLines), len(wantLines)) { // both end with an empty one
+		if gotLines[i] != wantLines[i] {
+			t.Fatalf("record %d:\n got %.900s\nwant %.900s", i+1, gotLines[i], wantLines[i])
+		}
+	}
+}
+
+func TestExportRoundTrip(t *testing.T) {
+	t.Parallel()
+	source := serve(t, t.TempDir())
+	policy := `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":"*","Action":"sqs:SendMessage","Resource":"` + testQueueARN("a") + `"}]}`
+	dead := createQueue(t, source, "dead", nil)
+	work := createQueue(t, source, "a", map[string]string{
+		"VisibilityTimeout": "600", "Policy": policy, "RedrivePolicy": `{"deadLetterTargetArn":"` + testQueueARN("dead") + `","maxReceiveCount":3}`,
+	})
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(source.SQS.TagQueue(t.Context(), &sqs.TagQueueInput{QueueUrl: &work, Tags: map[string]string{"team": "blue"}}))
+	send(t, source, work, "in flight <é>\r\n")
+	receive(t, source, work, 1)
+	must(source.SQS.SendMessage(t.Context(), &sqs.SendMessageInput{
+		QueueUrl: &work, MessageBody: new("later"), DelaySeconds: 900, MessageGroupId: new("tenant"),
+		MessageAttributes: map[string]types.MessageAttributeValue{
+			"b": {DataType: new("Binary.raw"), BinaryValue: []byte{0, 255}}, "n": {DataType: new("Number"), StringValue: new("7")},
+		},
+		MessageSystemAttributes: map[string]types.MessageSystemAttributeValue{
+			"AWSTraceHeader": {DataType: new("String"), StringValue: new("Root=1-5759e988-bd862e3fe1be46a994272793")},
+		},
+	}))
+	send(t, source, dead, strings.Repeat("x", 2000))
+	must(source.SQS.SetQueueAttributes(t.Context(), &sqs.SetQueueAttributesInput{QueueUrl: &dead, Attributes: map[string]string{
+		"MaximumMessageSize": "1024", "DelaySeconds": "900", "RedriveAllowPolicy": `{"redrivePermission":"denyAll"}`,
+	}}))
+	fifo := createQueue(t, source, "f.fifo", map[string]string{"FifoQueue": "true", "ContentBasedDeduplication": "true"})
+	for i := range 12 {
+		sendFIFO(t, source, fifo, fmt.Sprint("g", i%3), fmt.Sprint(i), fmt.Sprint("body", i/6))
+	}
+	receive(t, source, fifo, 2)
+	snsCall(t, source, "CreateTopic", "Name", "orders", "Tags.member.1.Key", "team", "Tags.member.1.Value", "red")
+	snsCall(t, source, "AddPermission", "TopicArn", testTopicARN, "Label", "guest", "AWSAccountId.member.1", "999999999999", "ActionName.member.1", "Publish")
+	snsCall(t, source, "Subscribe", "TopicArn", testTopicARN, "Protocol", "sqs", "Endpoint", testQueueARN("a"),
+		"Attributes.entry.1.key", "RedrivePolicy", "Attributes.entry.1.value", redrivePolicy("dead"),
+		"Attributes.entry.2.key", "RawMessageDelivery", "Attributes.entry.2.value", "true")
+	snsCall(t, source, "Publish", "TopicArn", testTopicARN, "Message", "published")
+	hook := httptest.NewServer(http.NotFoundHandler())
+	defer hook.Close()
+	snsCall(t, source, "Subscribe", "TopicArn", testTopicARN, "Protocol", "http", "Endpoint", hook.URL)
+
+	lines := exported(t, 0, "--admin", source.Admin)
+	expectMentions(t, lines, `"state":"inflight"`, `"base64":"AP8="`, `"value":"7"`, "Root=1-", `"group_id":"tenant"`, `"team":"blue"`, `"team":"red"`,
+		"guest", "denyAll", `"RawMessageDelivery":"true"`, `"body":"published"`, "unconfirmed subscriptions: 1",
+		`"queues":3,"messages":16,"topics":1,"subscriptions":1`)
+	expectMentions(t, command(t, cmdutil.ExitNo, "export", source.data), "a running node is using", "--admin")
+	source.stop()
+	expectSameContent(t, exported(t, 0, source.data), lines)
+
+	target := serve(t, t.TempDir(), "--region", "eu-west-1", "--account", "123456789012")
+	command(t, 0, "import", saveExport(t, lines), "--endpoint", target.API)
+	got := exported(t, 0, "--admin", target.Admin)
+	expectSameContent(t, got, strings.NewReplacer("us-east-1", "eu-west-1", "000000000000", "123456789012").Replace(lines))
+	if delayed := regexp.MustCompile(`"state":"delayed".*`).FindAllString(got, -1); len(delayed) != 1 || !strings.Contains(delayed[0], "later") {
+		t.Errorf("got delayed %.200q, want the one that was", delayed)
+	}
+}
+
+// releasedFolders unpacks the data folders that a release has written.
+func releasedFolders(t *testing.T, archive string) []string {
+	t.Helper()
+	packed, err := zip.OpenReader("../../jepsen/testdata/releases/" + archive + ".zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer packed.Close()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, packed); err != nil {
+		t.Fatal(err)
+	}
+	folders, _ := filepath.Glob(filepath.Join(dir, "n?"))
+	return folders
+}
+
+// contentsOf has all that is in a folder, by path.
+func contentsOf(dir string) map[string]string {
+	all := map[string]string{}
+	filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
+		data, _ := os.ReadFile(path) // none of a folder
+		all[path] = string(data)
+		return nil
+	})
+	return all
+}
+
+func TestExportOfReleasedFolders(t *testing.T) {
+	t.Parallel()
+	for _, archive := range []string{"c823ed7/nodes-1", "c823ed7/nodes-3", "0683d0b/nodes-1", "0683d0b/nodes-3", "bd3fd29/nodes-1", "0ed1598/nodes-1"} {
+		t.Run(archive, func(t *testing.T) {
+			dir := releasedFolders(t, archive)[0]
+			writeFile(t, filepath.Join(dir, "segments", "00000000000000000009-99.seg"), "a start would remove this")
+			before := contentsOf(dir)
+			lines := exported(t, 0, dir)
+			if !maps.Equal(contentsOf(dir), before) {
+				t.Error("the folder was changed")
+			}
+			expectMentions(t, lines, `"type":"message"`, `"type":"subscription"`)
+			if strings.HasSuffix(archive, "-3") {
+				return
+			}
+			// The endpoints of the recording are not this test's to call.
+			lines = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(lines)), func(line string) bool {
+				return strings.HasPrefix(line, `{"type":"subscription"`) && !strings.Contains(line, `"protocol":"sqs"`)
+			}), "")
+			target := serve(t, t.TempDir())
+			command(t, 0, "import", saveExport(t, lines), "--endpoint", target.API)
+			expectSameContent(t, exported(t, 0, "--admin", target.Admin), lines)
+		})
+	}
+}
+
+func TestExportTellsDamage(t *testing.T) {
+	dir := releasedFolders(t, "c823ed7/nodes-1")[0]
+	count := func(lines string) int { return strings.Count(lines, `{"type":"message"`) }
+	sound := count(exported(t, 0, dir))
+	flip := func(name string, percent int) {
+		data, _ := os.ReadFile(filepath.Join(dir, name))
+		data[len(bytes.TrimRight(data, "\x00"))*percent/100] ^= 1
+		writeFile(t, filepath.Join(dir, name), string(data))
+	}
+	flip("segments/00000000000000000002-1.seg", 50)
+	if got := count(exported(t, cmdutil.ExitNo, dir)); got != sound-1 {
+		t.Errorf("got %d messages, want all %d but one", got, sound)
+	}
+	flip("wal/00000000000000000001", 90)
+	expectMentions(t, command(t, cmdutil.ExitNo, "export", dir), "damaged: queue ", "damaged body", "damaged: all that happened after entry", `"damaged":2}`)
+}
+
+func TestExportThatFailsLeavesNoFile(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, exportHead) }))
+	defer node.Close()
+	path := filepath.Join(t.TempDir(), "all.jsonl")
+	expectMentions(t, command(t, cmdutil.ExitNo, "export", t.TempDir(), "-o", path), "not a Holdfast data directory")
+	expectMentions(t, command(t, cmdutil.ExitNo, "export", "--admin", node.URL, "-o", path), "truncated")
+	expectMentions(t, command(t, cmdutil.ExitUsage, "export", "--admin", node.URL, path), "not both")
+	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("got %v, want no file", err)
+	}
+	writeFile(t, path, "mine")
+	expectMentions(t, command(t, cmdutil.ExitNo, "export", "--admin", node.URL, "-o", path), "file exists")
+	expectMentions(t, contentsOf(path)[path], "mine")
+}

@@ -1,0 +1,2 @@
+// Package harnesscmd has the commands jepsen and bench.
+package harnesscmd

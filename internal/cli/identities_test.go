@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+var (
+	randomText = regexp.MustCompile(`(AKIA|AIDA|SECRET_ACCESS_KEY=|hft_)[\w+/]+`)
+	momentText = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ][\d:.]+Z?`)
+)
+
+// TestIdentityCommands follows the scripts in testdata/identities, each with a node of its own.
+// "write" makes the files that "run" names; "run" takes a command from each line.
+func TestIdentityCommands(t *testing.T) {
+	datadriven.Walk(t, "testdata/identities", func(t *testing.T, script string) {
+		folder := t.TempDir()
+		t.Setenv(cmdutil.AdminVariable, serve(t, t.TempDir()).Admin)
+		for _, name := range []string{"HOLDFAST_FORCE", "HOLDFAST_PRUNE", "HOLDFAST_DRY_RUN", "APP_SECRET"} {
+			t.Setenv(name, "true")
+		}
+		datadriven.RunTest(t, script, func(t *testing.T, d *datadriven.TestData) string {
+			if d.Cmd == "write" { // as Notepad would
+				writeFile(t, filepath.Join(folder, d.CmdArgs[0].Key), "\ufeff"+strings.ReplaceAll(d.Input+"\n", "\n", "\r\n"))
+				return ""
+			}
+			var out, previous bytes.Buffer
+			for line := range strings.SplitSeq(d.Input, "\n") {
+				stdin := strings.NewReader(previous.String()) // as through a pipe
+				previous.Reset()
+				code := Run(t.Context(), strings.Fields(strings.ReplaceAll(line, "./", folder+"/")), stdin, &previous, &previous)
+				fmt.Fprintf(&out, "$ %s: exit %d\n%s", line, code, &previous)
+			}
+			return momentText.ReplaceAllString(randomText.ReplaceAllString(strings.ReplaceAll(out.String(), folder, "."), "$1…"), "TIME")
+		})
+	})
+}
+
+func TestIdentitiesAtStart(t *testing.T) {
+	folder := withoutCredentials(t)
+	file, data := filepath.Join(folder, "identities.json"), filepath.Join(folder, "data")
+	const text = `{"accounts":[{"id":"111111111111","users":[
+{"name":"ann","attach":["AdministratorAccess"],"keys":[{"id":"ann","secret_file":"secret"}]}]}]}`
+	writeFile(t, file, text)
+	checkSaid(t, command(t, cmdutil.ExitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--identities", file), "secret: no such file")
+	if _, err := os.Stat(data); err == nil {
+		t.Error("a start that was refused has made the data folder")
+	}
+
+	writeFile(t, filepath.Join(folder, "secret"), "ann's secret\n")
+	t.Setenv("AWS_ACCESS_KEY_ID", "ann")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "ann's secret")
+	for _, start := range []struct{ text, logged string }{
+		{text, `"changes":4`}, {text, `"changes":0`}, {strings.Replace(text, "Administrator", "No", 1), "NoAccess was not found"},
+	} {
+		writeFile(t, file, start.text)
+		s := serve(t, data, "--identities", file, "--admin-auth", "always")
+		checkSaid(t, command(t, 0, "user", "show", "ann", "--admin", s.Admin), "111111111111:user/ann")
+		s.stop()
+		checkSaid(t, s.log.String(), start.logged)
+	}
+}

@@ -1,0 +1,183 @@
+package cli
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const module = "holdfast.internal"
+
+// room says what a top-level folder may import. The picture of it is in
+// docs/architecture.md.
+type room struct {
+	rooms    []string // of this module, or single packages of them
+	external []string // prefixes of modules beside the standard library
+	std      []string // if not nil, the only packages of the standard library
+}
+
+// pureStd is what a pure state machine may use of the standard library.
+var pureStd = []string{
+	"bytes", "cmp", "container/heap", "crypto/md5", "crypto/sha256", "encoding/base64", "encoding/binary", "encoding/hex",
+	"errors", "fmt", "iter", "maps", "math", "math/bits", "slices", "sort", "strconv", "strings", "time", "unicode",
+	"unicode/utf8",
+}
+
+const (
+	raftModule = "github.com/hashicorp/raft"
+	kongModule = "github.com/alecthomas/kong"
+
+	cliUtil  = "internal/cli/cmdutil"
+	cliAdmin = "internal/cli/adminclient"
+	cliServe = "internal/cli/servecmd"
+)
+
+var layers = map[string]room{
+	"pure":          {std: pureStd},
+	"sqs":           {rooms: []string{"internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
+	"sns":           {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
+	"iam":           {rooms: []string{"internal/arns", "internal/semantics", "pure"}, std: pureStd},
+	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
+	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "policy", "pure", "sqs", "sns"}, std: pureStd},
+	"internal/loss": {rooms: []string{"pure", "sqs", "sns"}, std: pureStd},
+	"trouble":       {rooms: []string{"internal/arns", "iam", "internal/loss", "internal/semantics", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
+	"failpoint":     {},
+	"packaging":     {external: []string{"golang.org/x/crypto/x509roots"}},
+	"sigv4":         {},
+	"wal":           {rooms: []string{"failpoint", "internal/encryption"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
+	"raftfsm":       {rooms: []string{"internal/arns", "internal/fsm", "internal/loss", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
+	"delivery":      {external: []string{"github.com/icholy/digest"}},
+	"cluster": {
+		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/eventlog", "internal/inspect", "internal/keyusage", "internal/loss", "internal/raftguard", "internal/signingkey", "internal/snsworker", "internal/worker", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
+		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
+	},
+	"export": {
+		rooms:    []string{"raftfsm", "sqs", "sns", "internal/arns"},
+		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
+	},
+	"httpapi": {
+		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/budget", "internal/identityapi", "internal/snsapi", "internal/sqsapi", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
+		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
+	},
+	"jepsen":       {rooms: []string{"internal/atomicfile", "internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
+	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
+
+	"internal/adminapi":  {rooms: []string{"cluster", "iam", "internal/adminhttp", "policy", "trouble"}, external: []string{"github.com/prometheus/client_golang"}},
+	"internal/adminhttp": {rooms: []string{"internal/budget"}},
+	"internal/arns":      {std: pureStd},
+	"internal/awsclient": {rooms: []string{"internal/arns", "policy"}, external: []string{"github.com/aws"}},
+	"internal/raftguard": {external: []string{raftModule}},
+	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsclient", "internal/ctxtime", "internal/sqsapi", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
+	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
+	"internal/unicode15": {std: pureStd},
+
+	// The AWS APIs are below the package httpapi, and above its protocol packages.
+	"internal/awsapi": {
+		rooms:    []string{"cluster", "export", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/proxies", "httpapi/verdicts", "httpapi/wire", "iam", "internal/arns", "internal/awsclient", "internal/budget", "policy", "raftfsm", "sigv4", "sqs"},
+		external: []string{"github.com/valyala"},
+	},
+	"internal/sqsapi": {rooms: []string{"cluster", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsclient", "policy", "pure", "raftfsm", "sns", "sqs"}},
+	"internal/snsapi": {
+		rooms:    []string{"httpapi/audit", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/sqsapi", "policy", "raftfsm", "sns"},
+		external: []string{"github.com/valyala"},
+	},
+	"internal/identityapi": {rooms: []string{"cluster/keyring", "httpapi/audit", "httpapi/iamapi", "httpapi/wire", "httpapi/words", "iam", "internal/awsapi", "policy", "raftfsm"}},
+
+	"internal/services": {rooms: []string{
+		"cluster", "httpapi", "internal/adminapi", "internal/awsapi", "internal/fsm", "internal/identityapi", "internal/snsapi", "internal/snsworker",
+		"internal/sqsapi", "internal/worker", "raftfsm",
+	}},
+
+	"internal/eventlog":   {rooms: []string{"sqs", "sns"}},
+	"internal/inspect":    {rooms: []string{"raftfsm", "sqs", "sns"}},
+	"internal/keyusage":   {rooms: []string{"internal/ctxtime", "raftfsm", "iam"}},
+	"internal/signingkey": {rooms: []string{"raftfsm", "sqs", "sns"}},
+	"internal/snsworker":  {rooms: []string{"cluster", "internal/ctxtime", "internal/eventlog", "internal/worker", "raftfsm", "sqs", "sns"}}, // of cluster, only courier
+	"internal/worker":     {rooms: []string{"delivery", "raftfsm", "sqs"}},
+
+	"internal/testenv":        {},
+	"internal/testenv/report": {rooms: []string{"internal/testenv"}},
+	"internal/servercert":     {},
+	"internal/orphan":         {},
+	"internal/atomicfile":     {},
+	"internal/budget":         {},
+	"internal/ctxtime":        {},
+	"internal/encryption":     {},
+
+	"cmd/holdfast": {rooms: []string{"internal/cli", cliUtil}},
+	"internal/cli": {
+		rooms:    []string{cliUtil, cliAdmin, cliServe, "internal/cli/clustercmd", "internal/cli/datacmd", "internal/cli/harnesscmd", "internal/cli/iamcmd", "internal/cli/queuecmd"},
+		external: []string{kongModule},
+	},
+	cliUtil:  {external: []string{kongModule}},
+	cliAdmin: {rooms: []string{cliUtil, "httpapi", "internal/awsclient", "sigv4"}, external: []string{kongModule, "gopkg.in/ini.v1"}},
+	cliServe: {
+		rooms:    []string{cliUtil, cliAdmin, "cluster", "delivery", "failpoint", "httpapi", "iam", "internal/adminhttp", "internal/arns", "internal/awsclient", "internal/ctxtime", "internal/resources", "internal/servercert", "internal/services", "raftfsm", "sigv4"},
+		external: []string{kongModule, "github.com/mattn/go-isatty", "go.yaml.in/yaml", "golang.org/x/text"},
+	},
+	"internal/cli/clustercmd": {
+		rooms:    []string{cliUtil, cliAdmin, cliServe, "cluster", "httpapi", "internal/atomicfile", "internal/ctxtime", "raftfsm", "sqs", "trouble"},
+		external: []string{kongModule, "golang.org/x/sys"},
+	},
+	"internal/cli/datacmd": {
+		rooms:    []string{cliUtil, cliAdmin, cliServe, "cluster", "export", "httpapi", "iam", "internal/encryption", "internal/services", "raftfsm", "sns", "sqs", "wal"},
+		external: []string{kongModule, raftModule},
+	},
+	"internal/cli/harnesscmd": {rooms: []string{cliUtil, "export", "jepsen", "sigv4"}},
+	"internal/cli/iamcmd":     {rooms: []string{cliUtil, cliAdmin, "httpapi"}},
+	"internal/cli/queuecmd": {
+		rooms:    []string{cliUtil, cliAdmin, cliServe, "internal/cli/datacmd", "httpapi", "internal/arns", "internal/awsclient", "internal/ctxtime", "internal/encryption", "internal/resources", "raftfsm", "sns", "sqs", "trouble", "wal"},
+		external: []string{kongModule, raftModule, "github.com/aws"},
+	},
+}
+
+func TestLayers(t *testing.T) {
+	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, module+"/...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	seen := map[string]bool{}
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Fields(line)
+		importer := roomOf(fields[0])
+		rules, known := layers[importer]
+		if !known {
+			t.Errorf("%s: not in the list of layers", fields[0])
+		}
+		seen[importer] = true
+		for _, imported := range fields[1:] {
+			if !rules.allow(importer, imported) {
+				t.Errorf("%s must not import %s", fields[0], imported)
+			}
+		}
+	}
+	for name := range layers {
+		if !seen[name] {
+			t.Errorf("room %s: got no package, want one with at least a doc.go", name)
+		}
+	}
+}
+
+func (r room) allow(importer, imported string) bool {
+	if imported == module || strings.HasPrefix(imported, module+"/") {
+		return roomOf(imported) == importer || slices.Contains(r.rooms, roomOf(imported)) || slices.Contains(r.rooms, strings.TrimPrefix(imported, module+"/"))
+	}
+	if first, _, _ := strings.Cut(imported, "/"); !strings.Contains(first, ".") {
+		return r.std == nil || slices.Contains(r.std, imported)
+	}
+	return slices.ContainsFunc(r.external, func(prefix string) bool {
+		return imported == prefix || strings.HasPrefix(imported, prefix+"/") || strings.HasPrefix(imported, prefix+"-")
+	})
+}
+
+// roomOf is the top-level folder of a package; a folder's own subpackages are
+// its own affair.
+func roomOf(importPath string) string {
+	name := strings.TrimPrefix(importPath, module+"/")
+	if strings.HasPrefix(name, "cmd/") || strings.HasPrefix(name, "internal/") {
+		return name
+	}
+	top, _, _ := strings.Cut(name, "/")
+	return top
+}

@@ -1,0 +1,2 @@
+// Package queuecmd has the commands queue, topic and apply.
+package queuecmd

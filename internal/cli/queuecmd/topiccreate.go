@@ -1,0 +1,114 @@
+package queuecmd
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/sns"
+)
+
+// topicFlags is embedded in the commands that call the SNS API.
+type topicFlags struct {
+	adminclient.OneNode
+	cmdutil.JSONFlag
+	Account string `placeholder:"ID" help:"Account to act in (default: the account in the ARN, your user's account, or the cluster's default account)."`
+}
+
+// clients returns the SDK clients for a topic name, or for the ARN of a topic or subscription.
+func (c *topicFlags) clients(out *cmdutil.Console, topic string) (*awsclient.Clients, error) {
+	arn, _ := arns.Parse(topic)
+	return adminclient.AWSClients(out, c.Admin, cmp.Or(c.Account, arn.Account))
+}
+
+// arnResult is the JSON output of topic create, subscribe and set.
+type arnResult struct {
+	ARN string `json:"arn"`
+}
+
+// topicARN accepts a topic's name or ARN. The result is in the cluster's partition, as a policy requires.
+func topicARN(clients *awsclient.Clients, topic string) string {
+	if strings.HasPrefix(topic, "arn:") {
+		return clients.Scope.Partition.Normalize(topic)
+	}
+	return clients.TopicARN(topic)
+}
+
+// topicError names the topic that an SNS request failed for.
+func topicError(name string, err error) error {
+	return fmt.Errorf("topic %s: %w", name, awsclient.Cause(err))
+}
+
+type topicCreate struct {
+	topicFlags
+	Name       string        `arg:"" help:"Name of the topic. A name that ends in .fifo creates a FIFO topic."`
+	Attributes attributeArgs `arg:"" optional:"" name:"name=value" help:"SNS topic attributes, such as DisplayName=Orders."`
+}
+
+func (c *topicCreate) Run(out *cmdutil.Console) error {
+	clients, err := adminclient.AWSClients(out, c.Admin, c.Account)
+	if err != nil {
+		return err
+	}
+	if sns.IsFIFO(c.Name) {
+		c.Attributes.setDefault("FifoTopic", "true")
+	}
+	created, err := clients.SNS.CreateTopic(out.Ctx, &awssns.CreateTopicInput{Name: &c.Name, Attributes: c.Attributes.asMap()})
+	if err != nil {
+		return topicError(c.Name, err)
+	}
+	return c.WriteResult(out, arnResult{*created.TopicArn}, *created.TopicArn)
+}
+
+type topicSet struct {
+	topicFlags
+	Target string `arg:"" complete:"topics" help:"Topic name, topic ARN or subscription ARN."`
+	subscriptionChange
+}
+
+// Help is shown by kong below the summary.
+func (*topicSet) Help() string {
+	return "SNS sets one attribute per request. The attributes are set in the order given, and the command stops at the first error."
+}
+
+func (c *topicSet) Run(out *cmdutil.Console) error {
+	isSubscription := admin.IsSubscriptionARN(c.Target)
+	switch {
+	case len(c.Attributes) == 0 && c.DeadLetterQueue == "":
+		return cmdutil.UsageError("nothing to change: specify NAME=VALUE or --dead-letter-queue")
+	case c.DeadLetterQueue != "" && !isSubscription:
+		return cmdutil.UsageError("--dead-letter-queue requires a subscription ARN: holdfast topic subscriptions TOPIC lists the ARNs")
+	}
+	clients, err := c.clients(out, c.Target)
+	if err != nil {
+		return err
+	}
+	arn := topicARN(clients, c.Target)
+	if c.DeadLetterQueue != "" {
+		if _, err := clients.SNS.GetSubscriptionAttributes(out.Ctx, &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn}); isNotFound(err) {
+			return fmt.Errorf("subscription %s: %w", arn, awsclient.Cause(err))
+		}
+		if err := c.addDeadLetterQueue(out, clients, arn[:strings.LastIndex(arn, ":")]); err != nil {
+			return err
+		}
+	}
+	for _, a := range c.Attributes {
+		if isSubscription {
+			_, err = clients.SNS.SetSubscriptionAttributes(out.Ctx,
+				&awssns.SetSubscriptionAttributesInput{SubscriptionArn: &arn, AttributeName: &a.name, AttributeValue: &a.value})
+		} else {
+			_, err = clients.SNS.SetTopicAttributes(out.Ctx, &awssns.SetTopicAttributesInput{TopicArn: &arn, AttributeName: &a.name, AttributeValue: &a.value})
+		}
+		if err != nil {
+			return fmt.Errorf("set %s of %s: %w", a.name, c.Target, awsclient.Cause(err))
+		}
+	}
+	return c.WriteResult(out, arnResult{arn}, "updated "+arn)
+}

@@ -1,0 +1,126 @@
+package queuecmd
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+// steering is embedded in the commands that change how a subscription is delivered.
+type steering struct {
+	adminclient.OneNode
+	cmdutil.JSONFlag
+}
+
+func (c *steering) subscriptionURL(arn string) (string, error) {
+	if !admin.IsSubscriptionARN(arn) {
+		return "", cmdutil.UsageError("invalid subscription ARN %q: holdfast topic subscriptions TOPIC lists the ARNs", arn)
+	}
+	return adminclient.URL(c.Admin) + "/subscriptions/" + url.PathEscape(arn), nil
+}
+
+func (c *steering) jobURL(id string) (string, error) {
+	arn, number, ok := admin.ParseJobID(id)
+	if !ok {
+		return "", cmdutil.UsageError("invalid delivery ID %q: expected SUBSCRIPTION-ARN/NUMBER, as listed by holdfast topic jobs", id)
+	}
+	subscription, err := c.subscriptionURL(arn)
+	return fmt.Sprintf("%s/jobs/%d", subscription, number), err
+}
+
+type topicRetry struct {
+	steering
+	Subscription string `placeholder:"ARN" help:"Retry all pending deliveries of this subscription."`
+	Job          string `arg:"" optional:"" help:"Delivery ID, as listed by holdfast topic jobs."`
+}
+
+func (c *topicRetry) Run(out *cmdutil.Console) error {
+	target, err := c.url()
+	if err != nil {
+		return err
+	}
+	var done admin.Steered
+	if err := adminclient.Call(out.Ctx, http.MethodPost, target+"/retry", nil, adminclient.QueueTimeout, &done); err != nil {
+		return err
+	}
+	return c.WriteResult(out, done, fmt.Sprintf("deliveries scheduled for immediate retry: %d", done.Jobs))
+}
+
+func (c *topicRetry) url() (string, error) {
+	switch {
+	case (c.Job == "") == (c.Subscription == ""):
+		return "", cmdutil.UsageError("specify either a delivery ID or --subscription")
+	case c.Job != "":
+		return c.jobURL(c.Job)
+	}
+	return c.subscriptionURL(c.Subscription)
+}
+
+type topicDrop struct {
+	steering
+	Job string `arg:"" help:"Delivery ID, as listed by holdfast topic jobs."`
+}
+
+func (c *topicDrop) Run(out *cmdutil.Console) error {
+	target, err := c.jobURL(c.Job)
+	if err != nil {
+		return err
+	}
+	var done admin.Steered
+	if err := adminclient.Call(out.Ctx, http.MethodDelete, target, nil, adminclient.QueueTimeout, &done); err != nil {
+		return err
+	}
+	return c.WriteResult(out, done, "dropped")
+}
+
+// oneSubscription is embedded in the commands that take a subscription.
+type oneSubscription struct {
+	steering
+	Subscription string `arg:"" help:"ARN of the subscription."`
+}
+
+func (c *oneSubscription) setPaused(out *cmdutil.Console, path, line string) error {
+	target, err := c.subscriptionURL(c.Subscription)
+	if err != nil {
+		return err
+	}
+	var done admin.Paused
+	if err := adminclient.Call(out.Ctx, http.MethodPost, target+path, nil, adminclient.QueueTimeout, &done); err != nil {
+		return err
+	}
+	return c.WriteResult(out, done, line)
+}
+
+type topicPause struct{ oneSubscription }
+
+func (c *topicPause) Run(out *cmdutil.Console) error {
+	return c.setPaused(out, "/pause", "paused; messages stay pending until you run holdfast topic resume")
+}
+
+type topicResume struct {
+	steering
+	All          bool   `help:"Resume all paused subscriptions, for example after a restore."`
+	Subscription string `arg:"" optional:"" help:"ARN of the subscription."`
+}
+
+// resumeAllTimeout allows for a commit for each of very many subscriptions.
+const resumeAllTimeout = 10 * time.Minute
+
+func (c *topicResume) Run(out *cmdutil.Console) error {
+	switch {
+	case c.All == (c.Subscription != ""):
+		return cmdutil.UsageError("specify either a subscription ARN or --all")
+	case !c.All:
+		return (&oneSubscription{c.steering, c.Subscription}).setPaused(out, "/resume", "resumed")
+	}
+	var done admin.Resumed
+	if err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/subscriptions/resume", nil, resumeAllTimeout, &done); err != nil {
+		return err
+	}
+	return c.WriteResult(out, done, fmt.Sprintf("%d resumed", done.Subscriptions))
+}

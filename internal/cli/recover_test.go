@@ -1,0 +1,32 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+func TestRecoverTakesPathsAsTheyAre(t *testing.T) {
+	here := t.TempDir()
+	t.Chdir(here)
+	const data = "Ann's data, old"
+	serve(t, data).stop()
+	expectMentions(t, command(t, 0, "recover", data, "./"+data+"/", "--dry-run"), "already a single-node cluster", "--data '"+here+`/Ann'\''s data, old'`)
+	expectMentions(t, command(t, cmdutil.ExitUsage, "recover", data, ""), "directory 2 is an empty string")
+	expectMentions(t, command(t, cmdutil.ExitNo, "recover", filepath.Join(data, store.IdentityFile)), "not a directory")
+}
+
+// One that was cut off before its last step looks like a cluster of one, but does not start.
+func TestRecoverFinishesWhatWasCutOff(t *testing.T) {
+	t.Parallel()
+	data := t.TempDir()
+	serve(t, data).stop()
+	if err := os.WriteFile(filepath.Join(data, store.UnfinishedFile), []byte("recover\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expectMentions(t, command(t, 0, "recover", data), "was interrupted", "Recovered")
+	serve(t, data, "--expect-data")
+}

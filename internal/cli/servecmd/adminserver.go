@@ -1,0 +1,25 @@
+package servecmd
+
+import (
+	"log/slog"
+	"net/http"
+
+	"holdfast.internal/httpapi/admin"
+	webconsole "holdfast.internal/httpapi/console"
+	"holdfast.internal/internal/adminhttp"
+)
+
+// newAdminServer returns the HTTP server of the admin port and the console.
+func (b *broker) newAdminServer(f *serveFlags, port *admin.Port) *http.Server {
+	handler := webconsole.New(webconsole.Config{Port: port, Mode: f.Console, Node: f.Node, Logger: b.log})
+	server := adminhttp.NewServer(handler, MaxAdminConnections())
+	server.ErrorLog = slog.NewLogLogger(b.log.Handler(), slog.LevelDebug)
+	b.buffers.add(server.BufferedBytes)
+	return &server.Server
+}
+
+// MaxAdminConnections leaves most of the file descriptors that the API port cannot use to the log and the peers.
+func MaxAdminConnections() int { return min(256, maxConnections()/8) }
+
+// serveAdmin serves the admin port until it is closed.
+func (b *broker) serveAdmin() error { return b.admin.Serve(b.adminTLS.listener(b.adminPort)) }

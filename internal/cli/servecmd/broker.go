@@ -1,0 +1,409 @@
+package servecmd
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/peer"
+	"holdfast.internal/delivery"
+	"holdfast.internal/httpapi"
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/httpapi/audit"
+	webconsole "holdfast.internal/httpapi/console"
+	"holdfast.internal/httpapi/history"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/services"
+	"holdfast.internal/raftfsm"
+)
+
+const (
+	// A stop takes at most stopTimeout, of which answers under way get
+	// answerTimeout.
+	stopTimeout   = 4 * time.Second
+	answerTimeout = 2 * time.Second
+
+	// noticeTime is how long a member that stops goes on answering, each time with
+	// Connection: close, so that load balancers notice that it is not ready. Closed
+	// at once, an idle connection may just have been chosen for a request. It is time
+	// in which the process runs: it passes in so many steps, of which a pause takes one.
+	noticeTime  = time.Second
+	noticeSteps = 10
+
+	// lastWordTimeout is how long the log may take over the last line of a
+	// node that ends itself.
+	lastWordTimeout = time.Second
+)
+
+// broker is a node with its two ports.
+type broker struct {
+	log      *slog.Logger
+	exit     func(code int) // does not return
+	https    bool
+	terminal bool // SIGHUP may mean that its terminal was closed
+	systemd  systemd
+
+	apiPort   net.Listener
+	adminPort net.Listener
+	peerPort  net.Listener // nil if the node is alone
+	node      *cluster.Node
+	api       *httpapi.Server
+	admin     *http.Server
+	history   *history.Recorder
+	buffers   buffers
+	audit     *audit.Log        // nil if there is none
+	peers     *peer.Credentials // nil: in the clear, or alone
+	apiFiles  *fileWatch        // of certificate and key; nil without https
+	adminTLS  adminTLS
+	ended     chan error                        // from a port that stopped serving by itself, or from watchAccess
+	failed    atomic.Pointer[cmdutil.ExitError] // why failStop ends the process
+	hangup    chan os.Signal                    // SIGHUP
+	drained   chan struct{}                     // the admin port asks for the stop
+	stopped   chan struct{}                     // closed when wait returns
+
+	resources     *declaredResources // nil without --resources
+	stopResources func()             // nil unless the file is applied in the background
+
+	stopBackups func() // nil without a schedule
+	leftovers   *leftovers
+}
+
+// startBroker looks at the certificate and opens the ports first: what is wrong
+// with them is noticed before the data folder is touched, and early clients wait
+// instead of being refused.
+func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*broker, error) {
+	if f.TLSCert != "" {
+		if _, err := tls.LoadX509KeyPair(f.TLSCert, f.TLSKey); err != nil {
+			return nil, fmt.Errorf("load certificate %s: %w", f.TLSCert, err)
+		}
+	}
+	adminTLS, err := f.loadAdminTLS()
+	if err != nil {
+		return nil, err
+	}
+	identities, err := f.readIdentities()
+	if err != nil {
+		return nil, err
+	}
+	declared, err := f.readResources()
+	if err != nil {
+		return nil, err
+	}
+	b := &broker{
+		log: logger, exit: os.Exit, https: f.TLSCert != "", ended: make(chan error, 3), hangup: make(chan os.Signal, 1),
+		terminal: cmdutil.TiedToTerminal(), drained: make(chan struct{}, 1), stopped: make(chan struct{}),
+		systemd: findSystemd(logger), leftovers: f.leftovers, resources: declared, adminTLS: adminTLS,
+	}
+	signal.Notify(b.hangup, syscall.SIGHUP) // one that comes while the node starts must not end the process
+	err = b.listen(f)
+	if err == nil {
+		err = b.startAudit(&f.auditFlags)
+	}
+	if err == nil {
+		err = b.start(ctx, f)
+	}
+	if err != nil {
+		signal.Stop(b.hangup)
+		b.stopAudit()
+		return nil, errors.Join(err, closePorts(b.apiPort, b.adminPort, b.peerPort))
+	}
+	b.applyIdentities(ctx, identities, f.rootKey.ID)
+	if err := b.applyResources(ctx, f.Ephemeral); err != nil {
+		signal.Stop(b.hangup)
+		return nil, b.end(err)
+	}
+	go b.history.Run(b.stopped)
+	go func() { b.ended <- b.api.Serve(b.apiPort) }()
+	go func() { b.ended <- b.serveAdmin() }()
+	return b, nil
+}
+
+// start starts the node and what serves on the ports.
+func (b *broker) start(ctx context.Context, f *serveFlags) error {
+	config, err := f.clusterConfig(b)
+	if err != nil {
+		return err
+	}
+	if config.Site, err = b.site(); err != nil {
+		return err
+	}
+	b.peers = config.PeerCredentials
+	if f.Console != webconsole.Off {
+		config.Console = b.adminTLS.advertised(b.adminPort.Addr())
+	}
+	config.Seed.SNSURL, config.APIURL = b.apiURL(), b.apiURLAt(peerHost(&config))
+	config.SetCommand = func(given raftfsm.NamedSetting) string { return f.setCommand(b.adminURL(), given) }
+	all := services.All()
+	if b.node, err = all.StartNode(ctx, config); err != nil {
+		return &cmdutil.ExitError{Code: cluster.ExitCode(err), Err: fmt.Errorf("start node: %w", err)}
+	}
+	if err := b.watchAccess(ctx, f); err != nil {
+		return errors.Join(err, b.node.Close())
+	}
+	if b.https {
+		b.apiFiles = watchFiles(f.TLSCert, f.TLSKey)
+	}
+	metrics := admin.NewMetrics()
+	api := f.apiConfig(b.log, metrics, b.audit)
+	api.IsVoter = b.node.IsVoter
+	if b.resources != nil {
+		api.Resources = b.resources.health
+	}
+	if f.Console != webconsole.Off {
+		api.ConsoleURL = b.consoleURLAt
+	}
+	if b.api, err = all.NewAPI(b.node, api); err != nil {
+		return errors.Join(err, b.node.Close())
+	}
+	b.buffers.add(b.api.BufferedBytes)
+	b.history = history.NewRecorder(b.node)
+	port := all.NewAdmin(b.node, admin.Config{
+		Node: reportedNode{b.node, b.resources}, API: b.api,
+		Metrics: metrics, Certificates: b.shownCertificates, Logger: b.log, MetricsQueues: f.MetricsQueues,
+		Audit:   b.audit,
+		History: b.history,
+		Backups: b.startBackups(f),
+		Stop:    b.askToStop,
+		APIURL:  b.apiURLAt,
+		Access:  b.adminAccess(f),
+		RootKey: f.rootKey, NeverOpen: f.neverOpen(),
+		NoConsole: f.Console == webconsole.Off,
+	})
+	b.admin = b.newAdminServer(f, port)
+	return nil
+}
+
+// site is what the address rule for endpoints must know of the broker's ports.
+func (b *broker) site() (delivery.Site, error) {
+	api, isTCP := b.apiPort.Addr().(*net.TCPAddr)
+	site := delivery.Site{Loopback: isTCP && api.IP.IsLoopback()}
+	for _, port := range []net.Listener{b.adminPort, b.peerPort} {
+		if port == nil {
+			continue
+		}
+		addresses, err := delivery.ListenerPorts(port.Addr().String())
+		if err != nil {
+			return site, err
+		}
+		site.Ports = append(site.Ports, addresses...)
+	}
+	return site, nil
+}
+
+func (b *broker) apiURL() string {
+	if b.https {
+		return portURL("https", b.apiPort.Addr())
+	}
+	return portURL("http", b.apiPort.Addr())
+}
+
+// apiURLAt is apiURL for somebody who knows this machine as host.
+func (b *broker) apiURLAt(host string) string {
+	at, ok := b.apiPort.Addr().(*net.TCPAddr)
+	if !ok || !at.IP.IsUnspecified() || host == "" {
+		return b.apiURL()
+	}
+	scheme, _, _ := strings.Cut(b.apiURL(), "://")
+	return scheme + "://" + net.JoinHostPort(host, fmt.Sprint(at.Port))
+}
+
+// peerHost is the name by which the other members know this machine; empty for a node without peers.
+func peerHost(c *cluster.Config) string {
+	for _, m := range c.Members {
+		if host, _, err := net.SplitHostPort(m.Address); err == nil && m.Name == c.NodeName {
+			return host
+		}
+	}
+	return ""
+}
+
+func (b *broker) adminURL() string { return b.adminTLS.url(b.adminPort.Addr()) }
+
+// consoleURLAt is the address of the console for somebody who reaches this machine as host.
+func (b *broker) consoleURLAt(host string) string {
+	if public := admin.ConsoleURL(b.node.Settings()); public != "" {
+		return public
+	}
+	if at, ok := b.adminPort.Addr().(*net.TCPAddr); ok && at.IP.IsUnspecified() && host != "" {
+		return b.adminTLS.scheme() + "://" + net.JoinHostPort(host, fmt.Sprint(at.Port)) + "/console/"
+	}
+	return b.adminURL() + "/console/"
+}
+
+// wait returns when ctx is done and the broker has stopped, or when a port
+// fails. On SIGHUP it rereads the certificates; a node that has none, and is tied to a
+// terminal, stops.
+func (b *broker) wait(ctx context.Context) error {
+	defer close(b.stopped)
+	defer signal.Stop(b.hangup)
+	look := time.NewTicker(certificatesEvery)
+	defer look.Stop()
+	told := reminders{}
+	b.watchCertificates(told, time.Now())
+	for {
+		select {
+		case <-ctx.Done():
+			return b.end(nil)
+		case <-b.drained:
+			return b.end(nil)
+		case err := <-b.ended:
+			return b.end(fmt.Errorf("serve: %w", err))
+		case <-b.hangup:
+			if b.terminal && len(b.certificates()) == 0 {
+				return b.end(nil)
+			}
+			b.reread()
+		case now := <-look.C:
+			b.watchCertificates(told, now)
+		}
+	}
+}
+
+// askToStop makes wait stop the broker, and returns a channel that is closed when it has.
+func (b *broker) askToStop() <-chan struct{} {
+	select {
+	case b.drained <- struct{}{}:
+	default: // it has been asked
+	}
+	return b.stopped
+}
+
+// end stops the broker, and returns why it has ended. A node that ends itself has the
+// last word on that, and time to say it.
+func (b *broker) end(reason error) error {
+	if b.failed.Load() == nil {
+		b.stop()
+	}
+	if failed := b.failed.Load(); failed != nil {
+		time.Sleep(2 * lastWordTimeout) // failStop is faster
+		return failed
+	}
+	return reason
+}
+
+// stop answers what was begun and closes the node, or gives up on either when
+// its time is over: all that was acknowledged is on disk already.
+func (b *broker) stop() {
+	b.log.Info("stopping")
+	b.systemd.stopping()
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	if b.stopResources != nil {
+		b.stopResources()
+	}
+	b.api.Drain()
+	b.node.Drain()
+	if b.stopBackups != nil {
+		b.stopBackups()
+	}
+	if b.peerPort != nil {
+		for range noticeSteps {
+			time.Sleep(noticeTime / noticeSteps)
+		}
+	}
+
+	answers, cancelAnswers := context.WithTimeout(ctx, answerTimeout)
+	defer cancelAnswers()
+	if err := errors.Join(b.api.Shutdown(answers), b.admin.Shutdown(answers)); err != nil {
+		b.log.Warn("shutdown closed connections with requests still in progress", "err", err)
+	}
+	b.breakConnections()
+	b.stopAudit()
+
+	closed := make(chan error, 1)
+	go func() { closed <- b.node.Close() }()
+	select {
+	case err := <-closed:
+		if err != nil {
+			b.log.Error("node did not shut down cleanly", "err", err)
+			return
+		}
+		b.log.Info("stopped")
+	case <-ctx.Done():
+		b.log.Warn("shutdown timed out; exiting without waiting for the node to close")
+	}
+}
+
+// breakConnections ends API and admin port and every connection to them, at once.
+// The peer port is the node's: it hands over the leadership through it.
+func (b *broker) breakConnections() {
+	_ = closePorts(b.apiPort, b.adminPort)
+	if b.api != nil {
+		b.api.Abort()
+	}
+	if b.admin != nil {
+		_ = b.admin.Close()
+	}
+}
+
+// failStop ends the process. Clients see their connections break first: the
+// kernel would keep them open for as long as a thread hangs in fsync. It is
+// called by whoever finds the reason, on any goroutine, and does not return.
+func (b *broker) failStop(code int, reason error) {
+	b.failed.Store(&cmdutil.ExitError{Code: code, Err: reason}) // before the ports end, which wait sees
+	b.breakConnections()
+	time.AfterFunc(lastWordTimeout, func() { b.exit(code) }) // whoever reads the log may hang as well
+	b.log.Error("node is exiting after a fatal error", "exit_code", code, "err", reason)
+	b.leftovers.remove(b.log)
+	b.exit(code)
+}
+
+func (f *serveFlags) clusterConfig(b *broker) (c cluster.Config, err error) {
+	c = cluster.Config{
+		DataDir:         f.Data,
+		Ephemeral:       f.Ephemeral,
+		NodeName:        f.Node,
+		PeerListener:    b.peerPort,
+		RequestTimeout:  f.RequestTimeout,
+		Logger:          b.log,
+		Keyring:         f.masterKeys,
+		ReadKeyring:     f.masterKeyReader(),
+		Encrypt:         f.Encrypt,
+		Fatal:           b.failStop,
+		Memory:          int64(f.Memory),
+		Buffers:         b.buffers.bytes,
+		DiskReserve:     int64(f.DiskReserve),
+		SnapshotEntries: f.TestSnapshotEntries,
+		RetainLog:       int64(f.TestRetainLog),
+		Version:         cmdutil.BuildVersion(),
+	}
+	if c.Seed, err = f.seed(); err != nil {
+		return c, err
+	}
+	c.Founder = f.Founder
+	if c.Members, err = f.members(); err != nil {
+		return c, err
+	}
+	c.PeerCredentials, err = f.peerCredentials(b.log)
+	return c, err
+}
+
+func (f *serveFlags) apiConfig(logger *slog.Logger, metrics *admin.Metrics, auditLog *audit.Log) httpapi.Config {
+	return httpapi.Config{
+		Logger:         logger,
+		TrustedProxies: f.TrustedProxy,
+		RootKey:        f.rootKey,
+		NeverOpen:      f.neverOpen(),
+		NodeName:       f.Node,
+		CertFile:       f.TLSCert,
+		KeyFile:        f.TLSKey,
+		MaxBodies:      requestBudget(f.Memory),
+		MaxConnections: min(maxConnections(), connectionBudget(f.Memory)),
+		Observe:        metrics.ObserveRequest,
+		OverQuota:      metrics.ObserveOverQuota,
+		UnsentSMS:      metrics.ObserveUnsentSMS,
+		Audit:          auditLog,
+		CORSOrigins:    f.CORSOrigin,
+	}
+}

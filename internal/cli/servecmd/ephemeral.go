@@ -1,0 +1,88 @@
+package servecmd
+
+import (
+	"fmt"
+	"log/slog"
+	"os"
+	"slices"
+
+	"github.com/alecthomas/kong"
+
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+// Defaults of an ephemeral node, of which many run side by side, and often on a small tmpfs.
+const (
+	ephemeralAddress = "127.0.0.1:0"
+	ephemeralReserve = 16 << 20
+)
+
+// settleEphemeral refuses what shows that the node's data are meant to last, and puts in the
+// defaults of an ephemeral node. It has no folder until makeEphemeralFolder.
+func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
+	if !f.Ephemeral {
+		return nil
+	}
+	conflict := ""
+	switch data := f.sourceOf(parsed, "data"); {
+	case f.ExpectData:
+		conflict = "expect-data"
+	case len(f.Cluster) > 0:
+		conflict = "cluster"
+	case f.BackupDir != "": // its schedule removes older backups
+		conflict = "backup-dir"
+	case data == fromEnvironment && f.sourceOf(parsed, "ephemeral") == fromCommandLine: // the image has HOLDFAST_DATA
+	case data != fromDefault:
+		conflict = "data"
+	}
+	if conflict != "" {
+		return cmdutil.UsageError("--ephemeral (from %s) cannot be combined with --%s (from %s): an ephemeral node runs alone and deletes its data on exit",
+			f.sourceOf(parsed, "ephemeral"), conflict, f.sourceOf(parsed, conflict))
+	}
+	f.Data = ""
+	if f.sourceOf(parsed, "listen") == fromDefault {
+		f.Listen = ephemeralAddress
+	}
+	if f.sourceOf(parsed, "admin") == fromDefault {
+		f.Admin = ephemeralAddress
+	}
+	if f.sourceOf(parsed, "disk-reserve") == fromDefault {
+		f.DiskReserve = ephemeralReserve
+	}
+	return nil
+}
+
+// makeEphemeralFolder gives the node a new folder. That is the only one that it ever removes.
+func (f *serveFlags) makeEphemeralFolder(log *slog.Logger) error {
+	dir, err := os.MkdirTemp("", "holdfast-ephemeral-")
+	if err != nil {
+		return fmt.Errorf("create temporary directory: %w; set TMPDIR to use another location", err)
+	}
+	f.Data = dir
+	f.leftovers.add(func() error { return os.RemoveAll(dir) })
+	log.Warn("this node is ephemeral: its queues and messages are deleted when it exits", "data", dir)
+	return nil
+}
+
+// flagSource is where the value of a flag is from.
+type flagSource string
+
+const (
+	fromCommandLine flagSource = "the command line"
+	fromEnvironment flagSource = "the environment"
+	fromFile        flagSource = "the config file"
+	fromDefault     flagSource = "the default"
+)
+
+func (f *serveFlags) sourceOf(parsed *kong.Context, name string) flagSource {
+	flag := ServeFlag(parsed.Model, name)
+	switch _, inEnvironment := os.LookupEnv(flag.Envs[0]); {
+	case slices.ContainsFunc(parsed.Path, func(p *kong.Path) bool { return p.Flag == flag && !p.Resolved }):
+		return fromCommandLine
+	case inEnvironment && !isSetForClients(parsed.Model, flag):
+		return fromEnvironment
+	case slices.ContainsFunc(f.file.entries, func(e configEntry) bool { return e.key == name }):
+		return fromFile
+	}
+	return fromDefault
+}

@@ -1,0 +1,21 @@
+package servecmd
+
+import (
+	"path/filepath"
+	"testing"
+)
+
+func TestFileWatchWaitsForTheWriter(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "file")
+	writeFile(t, path, "old")
+	w := watchFiles(path)
+	for i, look := range []struct {
+		text string
+		want bool
+	}{{"old", false}, {"old", false}, {"n", false}, {"new", false}, {"new", true}, {"new", false}} {
+		writeFile(t, path, look.text)
+		if got := w.changed(); got != look.want {
+			t.Errorf("look %d at %q: got %v, want %v", i, look.text, got, look.want)
+		}
+	}
+}

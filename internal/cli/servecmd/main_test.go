@@ -1,0 +1,38 @@
+package servecmd
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	testenv.ClearEnvironment()
+	m.Run()
+}
+
+func writeFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// patience is how long a test waits for what should come at once: a machine that has
+// stood still, or has ten times too much to do, is no fault of the broker.
+const patience = time.Minute
+
+// newServeFlags are the flags of a command line of serve.
+func newServeFlags(t *testing.T, args ...string) *serveFlags {
+	t.Helper()
+	var c ServeCommand
+	if _, err := kong.Must(&c, cmdutil.ValueReaders()...).Parse(args); err != nil {
+		t.Fatal(err)
+	}
+	return &c.serveFlags
+}

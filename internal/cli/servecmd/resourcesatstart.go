@@ -1,0 +1,216 @@
+package servecmd
+
+import (
+	"bytes"
+	"context"
+	"net/http"
+	"os"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/cluster/store"
+	"holdfast.internal/httpapi"
+	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/resources"
+	"holdfast.internal/raftfsm"
+)
+
+const (
+	// resourcesPoll is how often a node checks whether it can apply --resources.
+	resourcesPoll = 50 * time.Millisecond
+
+	// The pause before a failed resource is tried again doubles from the first to the second.
+	resourcesFirstRetry = 500 * time.Millisecond
+	resourcesLastRetry  = 30 * time.Second
+
+	// versionPatience is how long a new cluster's state version may take to rise. Some attributes need a recent one.
+	versionPatience = 5 * time.Second
+
+	obstacleApplying = "applying the resources file"
+	obstacleRejected = "the resources file could not be applied; see the log or holdfast doctor"
+)
+
+// declaredResources applies the file of --resources when a node starts. The node is not ready before the
+// first attempt has ended. In a new cluster, it is not ready before an attempt has succeeded.
+type declaredResources struct {
+	path     string
+	emptyDir bool // the node has started without data
+	state    atomic.Pointer[resourcesState]
+
+	// Only the goroutine that applies the file uses these.
+	data      []byte          // the file as it was last read
+	remaining *resources.File // the part of it that is not applied yet
+}
+
+// resourcesState is immutable.
+type resourcesState struct {
+	obstacle string // why the node is not ready; empty if the file does not hold it up
+	errors   []string
+}
+
+// readResources returns nil without the flag. An invalid file stops only a node that has no data:
+// any other has messages to serve.
+func (f *serveFlags) readResources() (*declaredResources, error) {
+	if f.Resources == "" {
+		return nil, nil
+	}
+	d := &declaredResources{path: f.Resources, emptyDir: store.IsEmpty(f.Data)}
+	d.state.Store(&resourcesState{obstacle: obstacleApplying})
+	if problems := d.load(); problems != nil && d.emptyDir {
+		return nil, ResourcesError(cmdutil.ExitUsage, "cannot use --resources "+d.path, problems)
+	}
+	return d, nil
+}
+
+// load reads the file, and starts over if it has changed. It returns what is wrong with the file.
+func (d *declaredResources) load() (problems []string) {
+	data, err := d.read()
+	if err != nil {
+		return []string{err.Error()}
+	}
+	if d.remaining == nil || !bytes.Equal(data, d.data) {
+		d.data = data
+		d.remaining, problems = ParseResources(data)
+	}
+	return problems
+}
+
+// read returns the content of the file. A pipe can be read only once, so it keeps its first content.
+func (d *declaredResources) read() ([]byte, error) {
+	if info, err := os.Stat(d.path); err == nil && !info.Mode().IsRegular() && d.data != nil {
+		return d.data, nil
+	}
+	return os.ReadFile(d.path)
+}
+
+// applyResources applies the file until all of it has succeeded. A node without peers makes its first
+// attempt before it serves, so that its first client finds its queues.
+func (b *broker) applyResources(ctx context.Context, ephemeral bool) error {
+	d := b.resources
+	if d == nil {
+		return nil
+	}
+	if b.peerPort == nil {
+		if b.attemptResources(ctx) {
+			return nil
+		}
+		if ephemeral && ctx.Err() == nil { // a test must not go on without its queues
+			return ResourcesError(cmdutil.ExitNo, "cannot apply --resources "+d.path, d.state.Load().errors)
+		}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	b.stopResources = cancel
+	go func() {
+		for pause := resourcesFirstRetry; b.awaitCluster(ctx) && !b.attemptResources(ctx); pause = min(2*pause, resourcesLastRetry) {
+			ctxtime.Sleep(ctx, pause)
+		}
+	}()
+	return nil
+}
+
+func (b *broker) isNewCluster() bool { return b.resources.emptyDir && !b.node.Joined() }
+
+// awaitCluster waits until the node can serve requests. It returns false when the node stops.
+func (b *broker) awaitCluster(ctx context.Context) bool {
+	for waited := time.Duration(0); ctx.Err() == nil; time.Sleep(resourcesPoll) {
+		if ready, _ := b.node.Ready(); !ready {
+			continue
+		}
+		s := b.node.Settings()
+		final := s.Version == raftfsm.StateVersion || s.Version == s.VersionLimit
+		if waited += resourcesPoll; final || !b.isNewCluster() || waited > versionPatience {
+			return true
+		}
+	}
+	return false
+}
+
+// attemptResources applies what is left of the file, and reports whether that was all.
+func (b *broker) attemptResources(ctx context.Context) bool {
+	d := b.resources
+	problems := d.load()
+	valid := problems == nil
+	if valid {
+		problems = b.applyRemaining(ctx)
+	}
+	if ctx.Err() != nil {
+		return false
+	}
+	state := &resourcesState{errors: problems}
+	if problems != nil && b.isNewCluster() {
+		state.obstacle = obstacleRejected
+	}
+	if !slices.Equal(d.state.Swap(state).errors, problems) {
+		for _, problem := range problems {
+			if valid {
+				b.log.Error("cannot apply part of the resources file; will retry", "file", d.path, "err", problem)
+			} else {
+				b.log.Error("cannot use the resources file, so none of it is applied; will retry", "file", d.path, "err", problem)
+			}
+		}
+	}
+	return problems == nil
+}
+
+func (b *broker) applyRemaining(ctx context.Context) (problems []string) {
+	d, settings := b.resources, b.node.Settings()
+	node := httpapi.Principal{Account: settings.Account, Identity: audit.Identity{Type: audit.AWSService}, Secure: true, APIURL: b.apiURL()}
+	openQueues := settings.Access != raftfsm.PoliciesEnforce && settings.QueuePolicies != raftfsm.PoliciesEnforce
+	clients := awsclient.New(settings.ARNs(), settings.Account, openQueues, func(r *http.Request) (*http.Response, error) { return b.api.Call(r, node) })
+	logged := time.Now()
+	report, err := resources.Apply(ctx, clients, d.remaining, resources.Options{
+		Progress: func(stage string, done, total int) {
+			if time.Since(logged) >= 2*time.Second {
+				logged = time.Now()
+				b.log.Info("applying the resources file", "stage", stage, "done", done, "total", total)
+			}
+		},
+	})
+	d.remaining = report.Remaining
+	for _, change := range report.Changes {
+		b.log.Info("declared resource changed", "change", change.String())
+	}
+	for _, warning := range report.Warnings {
+		b.log.Warn("declared resource needs attention", "file", d.path, "reason", warning.String())
+	}
+	problems = ProblemTexts(report.Rejected)
+	if err != nil {
+		return append(problems, err.Error())
+	}
+	if problems == nil {
+		b.log.Info("resources file applied", "file", d.path, "changed", len(report.Changes), "unchanged", report.Unchanged)
+	}
+	return problems
+}
+
+// health is what the health checks of the API port need to know.
+func (d *declaredResources) health() httpapi.ResourcesState {
+	state := d.state.Load()
+	return httpapi.ResourcesState{Obstacle: state.obstacle, Failed: state.errors != nil}
+}
+
+// reportedNode is a node whose status includes its resources file. Its Ready method does not: the
+// cluster and the admin port's routes must work, so that the file can be applied and a problem fixed.
+type reportedNode struct {
+	*cluster.Node
+	resources *declaredResources // nil without the flag
+}
+
+// Status overrides that of the node.
+func (n reportedNode) Status() cluster.Status {
+	status := n.Node.Status()
+	if n.resources == nil {
+		return status
+	}
+	state := n.resources.state.Load()
+	status.ResourceErrors = state.errors
+	if status.Ready && state.obstacle != "" {
+		status.Ready, status.Reasons = false, []string{state.obstacle}
+	}
+	return status
+}

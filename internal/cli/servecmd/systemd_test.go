@@ -1,0 +1,63 @@
+//go:build linux
+
+package servecmd
+
+import (
+	"crypto/rand"
+	"log/slog"
+	"net"
+	"os"
+	"strconv"
+	"testing"
+	"time"
+
+	"holdfast.internal/cluster"
+)
+
+func TestWatchdogHearsOnlyOfANodeThatAnswers(t *testing.T) {
+	next := playSystemd(t)
+	t.Setenv("WATCHDOG_USEC", "2000")
+	s, answers := findSystemd(slog.New(slog.DiscardHandler)), make(chan cluster.Status)
+	defer close(answers)
+	go s.report(t.Context().Done(), func() cluster.Status { return <-answers })
+	for _, step := range []struct {
+		status cluster.Status
+		want   string
+	}{
+		{cluster.Status{Reasons: []string{"a", "b\nc"}}, "READY=1\nWATCHDOG=1\nSTATUS=not ready: a; b c"},
+		{cluster.Status{Ready: true, Role: "leader"}, "WATCHDOG=1\nSTATUS=ready, leader"},
+	} {
+		answers <- step.status
+		if got := next(); got != step.want {
+			t.Errorf("got %q, want %q", got, step.want)
+		}
+	}
+	t.Setenv("WATCHDOG_PID", strconv.Itoa(os.Getppid()))
+	if other := findSystemd(s.log); s.watchdog != 2*time.Millisecond || other.watchdog != 0 {
+		t.Errorf("got %v, and %v for another process; want 2ms and 0s", s.watchdog, other.watchdog)
+	}
+}
+
+// playSystemd returns what waits for the next notice.
+func playSystemd(t *testing.T) (next func() string) {
+	t.Helper()
+	name := "@holdfast-test-" + rand.Text()
+	socket, err := net.ListenPacket("unixgram", name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { socket.Close() })
+	t.Setenv("NOTIFY_SOCKET", name)
+	t.Setenv("WATCHDOG_PID", strconv.Itoa(os.Getpid()))
+	t.Setenv("WATCHDOG_USEC", "")
+	return func() string {
+		t.Helper()
+		socket.SetReadDeadline(time.Now().Add(patience))
+		buffer := make([]byte, 4096)
+		n, _, err := socket.ReadFrom(buffer)
+		if err != nil {
+			t.Fatalf("wait for a notice: %v", err)
+		}
+		return string(buffer[:n])
+	}
+}

@@ -1,0 +1,11 @@
+package cli
+
+import "testing"
+
+func TestDeniedTokenIsToldTheAction(t *testing.T) {
+	serveGuarded(t)
+	command(t, 0, "queue", "create", "q")
+	setVariables(t, "HOLDFAST_TOKEN="+command(t, 0, "token", "add", "--scope", "read"))
+	expectMentions(t, command(t, 1, "queue", "receive", "q"), "sqs:ReceiveMessage requires the root key")
+	expectMentions(t, command(t, 1, "topic", "create", "t"), "calling the SQS or SNS API requires the root key")
+}

@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+// commandSynonyms lists, for a command, the words that users try in its place.
+var commandSynonyms = map[string][]string{
+	"serve":           {"start", "run", "server", "up"},
+	"status":          {"health", "info", "stats", "cluster", "node"},
+	"console":         {"ui", "web", "dashboard", "login"},
+	"doctor":          {"check", "diagnose", "findings"},
+	"settings":        {"config", "configure"},
+	"queue":           {"sqs", "message", "messages"},
+	"queue redrive":   {"dlq"},
+	"topic":           {"sns", "subscription"},
+	"user":            {"iam"},
+	"member":          {"cluster", "node", "nodes", "peer", "peers"},
+	"member add":      {"join"},
+	"member remove":   {"leave"},
+	"drain":           {"stop", "shutdown", "restart"},
+	"snapshot":        {"backup", "backups"},
+	"snapshot save":   {"backup", "dump"},
+	"cert":            {"tls", "certificate", "certificates"},
+	"recover":         {"recovery", "repair"},
+	"wal verify":      {"fsck"},
+	"snapshot verify": {"check"},
+}
+
+// explainUnknownCommand returns an error that leads to the right command if args name one that does
+// not exist, and nil otherwise.
+func explainUnknownCommand(app *kong.Application, args []string) error {
+	if len(args) > 0 && args[0] == "--help" {
+		args = args[1:]
+	}
+	node := app.Node
+	for _, word := range args {
+		if strings.HasPrefix(word, "-") || len(node.Children) == 0 {
+			return nil
+		}
+		i := slices.IndexFunc(node.Children, func(child *kong.Node) bool { return child.Name == word })
+		if i >= 0 {
+			node = node.Children[i]
+			continue
+		}
+		if node != app.Node {
+			return fmt.Errorf("unknown command %q: %s has the commands %s", word, node.FullPath(), strings.Join(commandNames(node), ", "))
+		}
+		if matches := commandsFor(node, strings.ToLower(word)); len(matches) > 0 {
+			return fmt.Errorf("unknown command %q; try:\n%s", word, strings.Join(matches, "\n"))
+		}
+		return nil // kong suggests a similar spelling
+	}
+	return nil
+}
+
+func commandNames(node *kong.Node) (names []string) {
+	for _, child := range node.Children {
+		if !child.Hidden {
+			names = append(names, child.Name)
+		}
+	}
+	return names
+}
+
+// commandsFor returns a line for each command below node that has word as its name or as a synonym.
+func commandsFor(node *kong.Node, word string) (lines []string) {
+	for _, child := range node.Children {
+		path := strings.TrimPrefix(child.FullPath(), "holdfast ")
+		if !child.Hidden && (child.Name == word || slices.Contains(commandSynonyms[path], word)) {
+			lines = append(lines, fmt.Sprintf("  %-34s # %s", child.FullPath()+" --help", child.Help))
+		}
+		lines = append(lines, commandsFor(child, word)...)
+	}
+	return lines
+}
