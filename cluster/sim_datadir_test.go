@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"testing"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -37,6 +38,11 @@ func simWriteDataDir(dir string, from *simDisk) (err error) {
 			return err
 		}
 	}
+	if at := from.mark.Index; len(from.log) == 0 && at > 0 { // a real log that was emptied keeps its position
+		if err := errors.Join(to.Log.StoreLog(&raft.Log{Index: at}), to.Log.DeleteRange(at, at)); err != nil {
+			return err
+		}
+	}
 	var entries []*raft.Log
 	for i := range from.log {
 		entries = append(entries, &from.log[i])
@@ -47,6 +53,23 @@ func simWriteDataDir(dir string, from *simDisk) (err error) {
 		to.Log.StoreLogs(entries),
 		to.Committed.SetMark(from.mark),
 	)
+}
+
+// A snapshot install empties the log, and leaves the mark of the last applied entry as it is.
+func TestSimDiskWithAnEmptiedLogOpensAsADataDirectory(t *testing.T) {
+	_, id, _ := store.NewInMemory().Open("n1", true)
+	dir := t.TempDir()
+	if err := simWriteDataDir(dir, &simDisk{identity: id, term: 4, mark: raftfsm.Mark{Index: 58}}); err != nil {
+		t.Fatal(err)
+	}
+	stores, err := simOpenDataDir(dir, "n1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stores.Close()
+	if last, err := stores.Log.LastIndex(); last != 0 || err != nil {
+		t.Errorf("got the last index %d, %v; want an empty log", last, err)
+	}
 }
 
 // simWriteSnapshot passes a snapshot through a machine, which moves its bodies into segment files.
