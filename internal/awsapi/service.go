@@ -45,7 +45,8 @@ type Service struct {
 	// Conditions replaces the common errors. An empty Message keeps the common one.
 	Conditions map[Condition]Error
 	// Code and Message make the response to a ServiceError. Message is called once for a request. It
-	// reports false for an error type that is not the service's, which is then an internal error.
+	// reports false for an error type that is not the service's, which is then an internal error,
+	// as is every ServiceError of a service without them.
 	Code    func(code string) Error
 	Message func(r *Request, err ServiceError) (string, bool)
 	// AppendError appends the error document, and may set headers. Default: Request.AppendQueryError in

@@ -21,7 +21,7 @@ import (
 type Service struct {
 	Name string // also the tag of its snapshot section, so it never changes
 	// Since is the state version that introduces the service. Before it, the service gets no
-	// commands or ticks, and has no snapshot section.
+	// commands or ticks, and has no snapshot section. It never changes, so it must be a literal.
 	Since uint32
 
 	// Commands of all services share one range of numbers. Results and Errors share another.

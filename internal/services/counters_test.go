@@ -22,8 +22,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// counters is a complete service, and a model for real ones. Clients increment named counters, and
-// the leader marks each counter as checked.
+// counters is a complete service. Clients increment named counters, and the leader marks each
+// counter as checked. A real service exports these four parts, and services.All puts them together.
 func counters() services.Service {
 	return services.Service{
 		State: counterMachine(), API: counterAPI(), Admin: counterAdmin,
@@ -68,7 +68,7 @@ func counterFields(f *fields.Walk, c counter) counter {
 
 func counterMachine() *fsm.Service {
 	return &fsm.Service{
-		Name: counterService, Since: raftfsm.StateVersion, ResourceTypes: []fsm.ResourceType{counterType},
+		Name: counterService, Since: 5, ResourceTypes: []fsm.ResourceType{counterType},
 		Commands: []fsm.Kind{
 			fsm.KindOf(200, "Increment", keyFields[increment]),
 			fsm.KindOf(201, "MarkChecked", keyFields[markChecked]),
@@ -168,7 +168,11 @@ func counterAPI() *awsapi.Service {
 	}
 	run := func(command func(counterKey) raftfsm.Command) func(*awsapi.Request) error {
 		return func(r *awsapi.Request) error {
-			c, err := awsapi.Do[counter](r, command(named(r)))
+			key := named(r)
+			if err := r.In.Err(); err != nil {
+				return awsapi.Malformed(err)
+			}
+			c, err := awsapi.Do[counter](r, command(key))
 			r.Out.Text("Value", strconv.FormatUint(c.Value, 10))
 			return err
 		}

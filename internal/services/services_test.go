@@ -190,6 +190,7 @@ func TestAddedServiceIsAuthorizedAndAudited(t *testing.T) {
 	m.expect(sigv4.Credentials{ID: userKey.ID, Secret: "wrong"}, "Increment", "mine", `^403 .*InvalidSignature`)
 	m.expect(rootKey, "GetCounter", "mine", `^200 {"Value":"1"}`)
 	m.expect(rootKey, "GetCounter", "other", `^404 `)
+	m.expect(rootKey, "Increment", `a","Name":5,"Other":"`, `^400 .*Serialization`)
 
 	must(t, m.audit.Close(t.Context()))
 	for _, want := range []string{`"name":"mine"`, `"errorCode":"AccessDenied.*"name":"other"`} {
