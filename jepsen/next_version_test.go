@@ -17,7 +17,7 @@ import (
 const versionDeclaration = "const StateVersion = "
 
 // nextVersion turns this program into one of the next state version, by the rules of
-// docs/development.md. It has a new field, the setting "tally"; a changed apply, by which sends
+// docs/extending.md. It has a new field, the setting "tally"; a changed apply, by which sends
 // count in it; and a new kind, which resets it.
 var nextVersion = []struct{ file, after, insert string }{
 	{"raftfsm/version.go", versionDeclaration, "1 + "},
@@ -26,10 +26,10 @@ var nextVersion = []struct{ file, after, insert string }{
 	{"raftfsm/setting_values.go", "var settingRows = []settingRow{", `
 		{name: "tally", since: StateVersion, get: func(s *Settings) string { return strconv.Itoa(s.Tally) }},`},
 	{"raftfsm/kinds.go", "type Result any\n", "type ResetTally struct{}\n"},
-	{"raftfsm/kinds.go", "var commandKinds = [...]kind[Command]{", `
-		kindOf[Command](250, "ResetTally", func(_ *fields.Walk, c ResetTally) ResetTally { return c }).since(StateVersion),`},
-	{"raftfsm/apply.go", "applyCommand(o *Outcome, c Command, contents [][]byte) {", `
-		switch s := *m.state.settings; c.(type) {
+	{"raftfsm/kinds.go", "Commands: []fsm.Kind{", `
+		fsm.KindOf(250, "ResetTally", func(_ *fields.Walk, c ResetTally) ResetTally { return c }).Since(StateVersion),`},
+	{"raftfsm/apply.go", "applyCommand(o *Outcome, command *command) {", `
+		switch s := *m.state.settings; command.value.(type) {
 		case ResetTally:
 			s.Tally = 0
 			m.publish(s)
