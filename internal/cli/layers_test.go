@@ -138,7 +138,7 @@ var layers = map[string]room{
 	"internal/msgattr":    {rooms: []string{"httpapi/wire", "internal/arns", "sqs"}},
 
 	"internal/scenarios":      {},
-	"internal/testbroker":     {rooms: []string{"cluster", "httpapi", "iam", "internal/awsclient", "internal/metricrecorder", "internal/metricstore", "internal/services", "internal/testmachine", "internal/worker", "raftfsm", "sqs"}},
+	"internal/testbroker":     {rooms: []string{"cluster", "httpapi", "iam", "internal/awsclient", "internal/metricrecorder", "internal/metricstore", "internal/services", "internal/testmachine", "internal/worker", "raftfsm", "sqs"}, external: []string{"github.com/aws"}},
 	"internal/testmachine":    {rooms: []string{"cluster/line", "internal/ctxtime", "raftfsm", "sqs", "wal"}, external: []string{raftModule}},
 	"internal/testenv":        {},
 	"internal/testenv/report": {rooms: []string{"internal/testenv"}},

@@ -8,6 +8,9 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
+	"github.com/aws/aws-sdk-go-v2/service/scheduler"
+
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/httpapi"
@@ -20,10 +23,15 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
+const apiURL = "http://holdfast.invalid"
+
 // Broker is a running broker. Its SDK clients act as the root of the broker's account, and accept
 // a queue's name as its URL. In a synctest bubble, it must be closed before the bubble ends.
 type Broker struct {
 	*awsclient.Clients
+	Events    *eventbridge.Client
+	Scheduler *scheduler.Client
+
 	Node    *cluster.Node        // nil after Start
 	Machine *testmachine.Machine // nil after StartNode
 
@@ -87,9 +95,11 @@ func StartNode(options ...func(*cluster.Config)) (*Broker, error) {
 }
 
 func newBroker(api *httpapi.Server, settings raftfsm.Settings, stop func() error) *Broker {
-	root := httpapi.Principal{Account: settings.Account, APIURL: "http://holdfast.invalid"}
+	root := httpapi.Principal{Account: settings.Account, APIURL: apiURL}
 	call := func(r *http.Request) (*http.Response, error) { return api.Call(r, root) }
-	return &Broker{Clients: awsclient.New(settings.ARNs(), settings.Account, true, call), api: api, stop: stop}
+	b := &Broker{Clients: awsclient.New(settings.ARNs(), settings.Account, true, call), api: api, stop: stop}
+	b.Events, b.Scheduler = eventbridge.NewFromConfig(b.SDKConfig(root)), scheduler.NewFromConfig(b.SDKConfig(root))
+	return b
 }
 
 // Close stops the broker.
