@@ -3,8 +3,8 @@ package cloudwatch
 import (
 	"math"
 
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/metricdata"
-	"holdfast.internal/policy"
 	"holdfast.internal/pure/fields"
 )
 
@@ -12,14 +12,6 @@ func enumFields[T ~string](f *fields.Walk, v T) T { return T(f.Name(string(v))) 
 
 func floatFields(f *fields.Walk, v float64) float64 {
 	return math.Float64frombits(f.U64(math.Float64bits(v)))
-}
-
-func textsFields(f *fields.Walk, texts []string) []string {
-	return fields.Slice(f, texts, (*fields.Walk).Text)
-}
-
-func tagsFields(f *fields.Walk, tags []policy.Tag) []policy.Tag {
-	return fields.Slice(f, tags, fields.Tag)
 }
 
 func keyFields(f *fields.Walk, k Key) Key { return Key{f.Text(k.Account), f.Text(k.Name)} }
@@ -57,9 +49,9 @@ func queryFields(f *fields.Walk, q metricdata.Query) metricdata.Query {
 func configFields(f *fields.Walk, c Config) Config {
 	c.Description = f.Text(c.Description)
 	c.ActionsEnabled = f.Bool(c.ActionsEnabled)
-	c.OKActions = textsFields(f, c.OKActions)
-	c.AlarmActions = textsFields(f, c.AlarmActions)
-	c.InsufficientDataActions = textsFields(f, c.InsufficientDataActions)
+	c.OKActions = fsm.TextsFields(f, c.OKActions)
+	c.AlarmActions = fsm.TextsFields(f, c.AlarmActions)
+	c.InsufficientDataActions = fsm.TextsFields(f, c.InsufficientDataActions)
 	c.Stat = metricStatFields(f, c.Stat)
 	c.Metrics = fields.Slice(f, c.Metrics, queryFields)
 	c.EvaluationPeriods = f.Int(c.EvaluationPeriods)
@@ -77,7 +69,7 @@ func statusFields(f *fields.Walk, s Status) Status {
 func alarmFields(f *fields.Walk, a Alarm) Alarm {
 	a.Key = keyFields(f, a.Key)
 	a.Config = configFields(f, a.Config)
-	a.Tags = tagsFields(f, a.Tags)
+	a.Tags = fsm.TagsFields(f, a.Tags)
 	a.Status = statusFields(f, a.Status)
 	a.Revision = f.U64(a.Revision)
 	a.ConfigUpdated = a.ConfigUpdated.Walk(f)
@@ -108,19 +100,19 @@ func transitionFields(f *fields.Walk, t Transition) Transition {
 }
 
 func putFields(f *fields.Walk, c PutAlarm) PutAlarm {
-	return PutAlarm{keyFields(f, c.Key), configFields(f, c.Config), tagsFields(f, c.Tags), f.Text(c.Reason)}
+	return PutAlarm{keyFields(f, c.Key), configFields(f, c.Config), fsm.TagsFields(f, c.Tags), f.Text(c.Reason)}
 }
 
 func deleteFields(f *fields.Walk, c DeleteAlarms) DeleteAlarms {
-	return DeleteAlarms{f.Text(c.Account), textsFields(f, c.Names)}
+	return DeleteAlarms{f.Text(c.Account), fsm.TextsFields(f, c.Names)}
 }
 
 func setActionsEnabledFields(f *fields.Walk, c SetActionsEnabled) SetActionsEnabled {
-	return SetActionsEnabled{f.Text(c.Account), textsFields(f, c.Names), f.Bool(c.Enabled)}
+	return SetActionsEnabled{f.Text(c.Account), fsm.TextsFields(f, c.Names), f.Bool(c.Enabled)}
 }
 
 func tagFields(f *fields.Walk, c TagAlarm) TagAlarm {
-	return TagAlarm{keyFields(f, c.Key), tagsFields(f, c.Set), textsFields(f, c.Remove)}
+	return TagAlarm{keyFields(f, c.Key), fsm.TagsFields(f, c.Set), fsm.TextsFields(f, c.Remove)}
 }
 
 func setStateFields(f *fields.Walk, c SetAlarmState) SetAlarmState {
@@ -137,7 +129,7 @@ func getFields(f *fields.Walk, c GetAlarm) GetAlarm { return GetAlarm{keyFields(
 
 func listAlarmsFields(f *fields.Walk, c ListAlarms) ListAlarms {
 	c.Account = f.Text(c.Account)
-	c.Names = textsFields(f, c.Names)
+	c.Names = fsm.TextsFields(f, c.Names)
 	c.Prefix = f.Text(c.Prefix)
 	c.State = enumFields(f, c.State)
 	c.ActionPrefix = f.Text(c.ActionPrefix)

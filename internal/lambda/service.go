@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/fsm"
-	"holdfast.internal/policy"
 	"holdfast.internal/pure/fields"
 )
 
@@ -83,14 +82,6 @@ func keyOnlyFields[C ~struct{ Key }](f *fields.Walk, c C) C {
 	return C{keyFields(f, struct{ Key }(c).Key)}
 }
 
-func textsFields(f *fields.Walk, texts []string) []string {
-	return fields.Slice(f, texts, (*fields.Walk).Text)
-}
-
-func tagsFields(f *fields.Walk, tags []policy.Tag) []policy.Tag {
-	return fields.Slice(f, tags, fields.Tag)
-}
-
 func configFields(f *fields.Walk, c Config) Config {
 	c.Function = f.Text(c.Function)
 	c.Enabled = f.Bool(c.Enabled)
@@ -98,9 +89,9 @@ func configFields(f *fields.Walk, c Config) Config {
 	c.BatchingWindow = f.Duration(c.BatchingWindow)
 	c.ReportBatchItemFailures = f.Bool(c.ReportBatchItemFailures)
 	c.MaximumConcurrency = f.Int(c.MaximumConcurrency)
-	c.Filters = textsFields(f, c.Filters)
+	c.Filters = fsm.TextsFields(f, c.Filters)
 	c.KMSKeyARN = f.Text(c.KMSKeyARN)
-	c.Metrics = textsFields(f, c.Metrics)
+	c.Metrics = fsm.TextsFields(f, c.Metrics)
 	c.MinimumPollers = f.Int(c.MinimumPollers)
 	c.MaximumPollers = f.Int(c.MaximumPollers)
 	c.PollerGroupName = f.Text(c.PollerGroupName)
@@ -112,7 +103,7 @@ func mappingFields(f *fields.Walk, m Mapping) Mapping {
 	m.Key = keyFields(f, m.Key)
 	m.QueueName = f.Text(m.QueueName)
 	m.Config = configFields(f, m.Config)
-	m.Tags = tagsFields(f, m.Tags)
+	m.Tags = fsm.TagsFields(f, m.Tags)
 	m.Revision = f.U64(m.Revision)
 	m.Status = Status(f.Text(string(m.Status)))
 	m.Reason = Reason(f.Text(string(m.Reason)))
@@ -122,7 +113,7 @@ func mappingFields(f *fields.Walk, m Mapping) Mapping {
 }
 
 func createFields(f *fields.Walk, c CreateMapping) CreateMapping {
-	return CreateMapping{keyFields(f, c.Key), f.Text(c.QueueName), configFields(f, c.Config), tagsFields(f, c.Tags)}
+	return CreateMapping{keyFields(f, c.Key), f.Text(c.QueueName), configFields(f, c.Config), fsm.TagsFields(f, c.Tags)}
 }
 
 func updateFields(f *fields.Walk, c UpdateMapping) UpdateMapping {
@@ -130,7 +121,7 @@ func updateFields(f *fields.Walk, c UpdateMapping) UpdateMapping {
 }
 
 func tagFields(f *fields.Walk, c TagMapping) TagMapping {
-	return TagMapping{keyFields(f, c.Key), tagsFields(f, c.Set), textsFields(f, c.Remove)}
+	return TagMapping{keyFields(f, c.Key), fsm.TagsFields(f, c.Set), fsm.TextsFields(f, c.Remove)}
 }
 
 func completeFields(f *fields.Walk, c CompleteTransition) CompleteTransition {
