@@ -115,6 +115,9 @@ var layers = map[string]room{
 	"internal/alarmtext":        {rooms: []string{"internal/arns", "internal/cloudwatch", "internal/metricdata", "pure"}},
 	"internal/cloudwatchworker": {rooms: []string{"internal/alarmtext", "internal/cloudwatch", "internal/metricquery", "internal/metricrecorder", "internal/metricstore", "internal/worker", "pure", "raftfsm"}},
 
+	"internal/calendar": {},
+	"internal/timer":    {rooms: []string{"internal/fsm", "pure"}, std: pureStd},
+
 	"internal/services": {rooms: []string{
 		"internal/cloudwatchadmin", "internal/cloudwatch", "internal/cloudwatchworker",
 		"cluster", "httpapi", "internal/adminapi", "internal/awsapi", "internal/cloudwatchapi", "internal/fsm", "internal/identityapi", "internal/metricrecorder", "internal/snsapi", "internal/snsmetrics", "internal/snsworker",

@@ -1,0 +1,136 @@
+// Package calendar evaluates the at, rate and cron expressions of EventBridge Scheduler and of
+// scheduled rules. Its results depend on time zone data, so no state machine may use it.
+//
+// Cron is implemented here because go-quartz, hashicorp/cronexpr and gronx each differ from AWS. None
+// supports a range that wraps, such as FRI-MON, and the last two number Sunday 0. go-quartz v0.15.2
+// fires "0 0 29 2 ? *" on March 1, and does not return for "0 0 ? 2 MON#5 2027".
+package calendar
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"time"
+)
+
+// Dialect is the syntax that a service accepts.
+type Dialect uint8
+
+// The dialects. That of rules has no at(), and its rate() has a singular unit exactly if the value is 1.
+const (
+	Scheduler Dialect = iota
+	Rule
+)
+
+// Every error of Parse wraps one of these.
+var (
+	ErrExpression = errors.New("invalid schedule expression")
+	ErrZone       = errors.New("unknown time zone")
+)
+
+// Schedule is a parsed expression. It is safe for concurrent use.
+type Schedule struct {
+	// One of these describes it.
+	at     time.Time
+	period time.Duration
+	cron   *cron
+}
+
+var (
+	expressionSyntax = regexp.MustCompile(`^(at|rate|cron)\((.*)\)$`)
+	rateSyntax       = regexp.MustCompile(`^([0-9]+) +(minute|hour|day)(s?)$`)
+	rateUnits        = map[string]time.Duration{"minute": time.Minute, "hour": time.Hour, "day": 24 * time.Hour}
+)
+
+// Parse parses an expression whose times are local to an IANA time zone, or to UTC if zone is empty.
+func Parse(d Dialect, expression, zone string) (s Schedule, err error) {
+	location, err := loadZone(zone)
+	if err != nil {
+		return s, err
+	}
+	switch m := expressionSyntax.FindStringSubmatch(expression); {
+	case m == nil:
+		err = errors.New("want at(), rate() or cron()")
+	case m[1] == "cron":
+		s.cron, err = parseCron(m[2], location)
+	case m[1] == "rate":
+		s.period, err = parseRate(d, m[2])
+	case d == Rule:
+		err = errors.New("a rule cannot use at()")
+	default:
+		s.at, err = parseAt(m[2], location)
+	}
+	if err != nil {
+		return Schedule{}, fmt.Errorf("%w: %w", ErrExpression, err)
+	}
+	return s, nil
+}
+
+// parseAt accepts a local time that a clock change skips. Unlike cron, at() has no other
+// occurrence, so it fires as if the clock had not changed yet.
+func parseAt(text string, zone *time.Location) (time.Time, error) {
+	const layout = "2006-01-02T15:04:05"
+	wall, err := time.Parse(layout, text)
+	if err != nil || wall.Format(layout) != text { // time.Parse also accepts fractions of a second
+		return time.Time{}, errors.New("want yyyy-mm-ddThh:mm:ss")
+	}
+	t, _ := instant(wall, zone)
+	return t, nil
+}
+
+func parseRate(d Dialect, text string) (time.Duration, error) {
+	m := rateSyntax.FindStringSubmatch(text)
+	if m == nil {
+		return 0, errors.New("want a number of minutes, hours or days")
+	}
+	unit := rateUnits[m[2]]
+	n, err := strconv.ParseInt(m[1], 10, 64)
+	if limit := int64(math.MaxInt64 / unit); err != nil || n < 1 || n > limit {
+		return 0, fmt.Errorf("the value must be from 1 to %d", limit)
+	}
+	if singular := m[3] == ""; d == Rule && singular != (n == 1) {
+		return 0, errors.New("the unit must be singular for 1, and plural otherwise")
+	}
+	return time.Duration(n) * unit, nil
+}
+
+// OneTime reports whether the expression is at().
+func (s Schedule) OneTime() bool { return s.period == 0 && s.cron == nil }
+
+// Next returns the first occurrence of a schedule that starts at from, or false if there is none.
+// For rate() that is from itself. For at() it is the given time, even if that is earlier.
+func (s Schedule) Next(from time.Time) (time.Time, bool) {
+	switch {
+	case s.cron != nil:
+		return s.cron.next(from)
+	case s.period > 0:
+		return from, true
+	}
+	return s.at, true
+}
+
+// After returns the first occurrence after t of a schedule that started at start, or false if there
+// is none. The time t must not be before start.
+func (s Schedule) After(start, t time.Time) (time.Time, bool) {
+	switch {
+	case s.cron != nil:
+		return s.cron.next(t.Add(time.Nanosecond))
+	case s.period > 0:
+		return time.UnixMilli(start.UnixMilli() + int64(s.Count(start, t)+1)*s.period.Milliseconds()), true
+	}
+	return s.at, s.at.After(t)
+}
+
+// Count returns how many occurrences follow the occurrence first, up to and including the time last,
+// which must not be before it. Its cost grows with the days between them, not with the result.
+func (s Schedule) Count(first, last time.Time) uint64 {
+	switch {
+	case s.cron != nil:
+		return s.cron.count(first.Add(time.Nanosecond), last)
+	case s.period > 0:
+		return uint64((last.UnixMilli() - first.UnixMilli()) / s.period.Milliseconds())
+	}
+	return 0
+}

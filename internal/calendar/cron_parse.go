@@ -1,0 +1,165 @@
+package calendar
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// field describes the values of a cron field.
+type field struct {
+	name     string
+	min, max int
+	names    []string // of the values from min
+	wraps    bool     // a range may pass max, as in FRI-MON
+}
+
+var (
+	minuteField  = field{name: "minute", max: 59, wraps: true}
+	hourField    = field{name: "hour", max: 23, wraps: true}
+	dayField     = field{name: "day of month", min: 1, max: 31, wraps: true}
+	monthField   = field{name: "month", min: 1, max: 12, wraps: true, names: strings.Fields("JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC")}
+	weekdayField = field{name: "day of week", min: 1, max: 7, wraps: true, names: strings.Fields("SUN MON TUE WED THU FRI SAT")}
+	yearField    = field{name: "year", min: 1970, max: 2199}
+
+	beforeLastField = field{name: "number after L-", max: 30}
+	weekField       = field{name: "number after #", min: 1, max: 5}
+)
+
+// cronParser keeps the first error, after which its results have no meaning.
+type cronParser struct{ err error }
+
+func parseCron(text string, zone *time.Location) (*cron, error) {
+	fields := strings.Fields(strings.ToUpper(text))
+	if len(fields) != 6 {
+		return nil, errors.New("want six fields: minute, hour, day of month, month, day of week and year")
+	}
+	var p cronParser
+	c := &cron{
+		minutes: p.list(minuteField, fields[0]), hours: p.list(hourField, fields[1]),
+		months: p.list(monthField, fields[3]), years: p.list(yearField, fields[5]), zone: zone,
+	}
+	switch day, weekday := fields[2], fields[4]; {
+	case (day == "?") == (weekday == "?"):
+		return nil, errors.New("exactly one of day of month and day of week must be ?")
+	case weekday == "?":
+		c.day = p.dayOfMonth(day)
+	default:
+		c.day = p.dayOfWeek(weekday)
+	}
+	return c, p.err
+}
+
+// dayOfMonth parses a list, L (the last day), L-2 (two days before it), or one of these days
+// followed by W (the nearest weekday).
+func (p *cronParser) dayOfMonth(text string) func(time.Time) bool {
+	text, nearest := strings.CutSuffix(text, "W")
+	var dayIn func(monthLength int) int
+	switch offset, beforeLast := strings.CutPrefix(text, "L-"); {
+	case text == "L":
+		dayIn = func(length int) int { return length }
+	case beforeLast:
+		n := p.value(beforeLastField, offset)
+		dayIn = func(length int) int { return length - n }
+	case nearest:
+		n := p.value(dayField, text)
+		dayIn = func(int) int { return n }
+	default:
+		days := p.list(dayField, text)
+		return func(date time.Time) bool { return slices.Contains(days, date.Day()) }
+	}
+	return func(date time.Time) bool {
+		length := monthLength(date)
+		day := dayIn(length)
+		if nearest && day >= 1 && day <= length {
+			day = nearestWeekday(day, date.AddDate(0, 0, day-date.Day()).Weekday(), length)
+		}
+		return date.Day() == day
+	}
+}
+
+// nearestWeekday moves a day off the weekend, but never out of its month.
+func nearestWeekday(day int, weekday time.Weekday, monthLength int) int {
+	switch {
+	case weekday == time.Saturday && day == 1:
+		return day + 2
+	case weekday == time.Saturday:
+		return day - 1
+	case weekday == time.Sunday && day == monthLength:
+		return day - 2
+	case weekday == time.Sunday:
+		return day + 1
+	}
+	return day
+}
+
+// dayOfWeek parses a list, L (Saturday), 6L (the month's last Friday) or 6#3 (its third Friday).
+func (p *cronParser) dayOfWeek(text string) func(time.Time) bool {
+	if text == "L" {
+		text = "SAT"
+	}
+	if name, ok := strings.CutSuffix(text, "L"); ok {
+		day := p.value(weekdayField, name)
+		return func(date time.Time) bool { return weekdayOf(date) == day && date.Day()+7 > monthLength(date) }
+	}
+	if name, number, ok := strings.Cut(text, "#"); ok {
+		day, week := p.value(weekdayField, name), p.value(weekField, number)
+		return func(date time.Time) bool { return weekdayOf(date) == day && (date.Day()+6)/7 == week }
+	}
+	days := p.list(weekdayField, text)
+	return func(date time.Time) bool { return slices.Contains(days, weekdayOf(date)) }
+}
+
+func weekdayOf(date time.Time) int { return int(date.Weekday()) + 1 }
+
+func monthLength(date time.Time) int {
+	return time.Date(date.Year(), date.Month()+1, 0, 0, 0, 0, 0, time.UTC).Day()
+}
+
+// list parses comma-separated items, and returns their values in ascending order. An item is *, a
+// value or a range, with an optional /step. A value with a step is a range up to the field's maximum.
+func (p *cronParser) list(f field, text string) (values []int) {
+	size := f.max - f.min + 1
+	for item := range strings.SplitSeq(text, ",") {
+		span, stepText, hasStep := strings.Cut(item, "/")
+		first, last, step := f.min, f.max, 1
+		if hasStep {
+			step = p.value(field{name: f.name + " step", min: 1, max: f.max + 1}, stepText)
+		}
+		if from, to, isRange := strings.Cut(span, "-"); isRange {
+			first, last = p.value(f, from), p.value(f, to)
+		} else if span != "*" {
+			if first = p.value(f, span); !hasStep {
+				last = first
+			}
+		}
+		if last < first {
+			if last += size; !f.wraps {
+				p.err = cmp.Or(p.err, fmt.Errorf("the %s range %s ends before it starts", f.name, span))
+			}
+		}
+		values = slices.Grow(values, (last-first)/step+1)
+		for v := first; v <= last; v += step {
+			values = append(values, f.min+(v-f.min)%size)
+		}
+	}
+	slices.Sort(values)
+	return slices.Compact(values)
+}
+
+// value parses a number or a name. Its result is in the field's range even after an error.
+func (p *cronParser) value(f field, text string) int {
+	if i := slices.Index(f.names, text); i >= 0 {
+		return f.min + i
+	}
+	n, err := strconv.ParseUint(text, 10, 16)
+	if err != nil || int(n) < f.min || int(n) > f.max {
+		p.err = cmp.Or(p.err, fmt.Errorf("the %s must be from %d to %d, not %q", f.name, f.min, f.max, text))
+		return f.min
+	}
+	return int(n)
+}
