@@ -47,6 +47,7 @@ linters:
             - errors
             - fmt
             - holdfast.internal/internal/arns
+            - holdfast.internal/internal/jsonscan
             - holdfast.internal/internal/semantics
             - holdfast.internal/internal/unicode15
             - holdfast.internal/pure

@@ -54,6 +54,7 @@ var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.Sorted
 // use of the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
 	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/arns", "../internal/cloudwatch", "../internal/fsm", "../internal/lambda", "../internal/loss", "../internal/metricdata", "../internal/semantics", "../internal/unicode15"}
+	dirs = append(dirs, "../internal/eventformat", "../internal/eventrule", "../internal/jsonscan")
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
 			dirs = append(dirs, path)

@@ -3,6 +3,8 @@ package sns
 import (
 	"bytes"
 	"strings"
+
+	"holdfast.internal/internal/jsonscan"
 )
 
 // address is an IP address; one of version 4 is mapped into version 6.
@@ -21,7 +23,7 @@ func (a *address) isV4() bool { return [12]byte(a[:12]) == mapped }
 func looksLikeAddress(text string) bool {
 	if strings.IndexByte(text, ':') >= 0 {
 		for i := range len(text) {
-			if _, ok := hexDigit(text[i]); !ok && text[i] != ':' {
+			if _, ok := jsonscan.HexDigit(text[i]); !ok && text[i] != ':' {
 				return false
 			}
 		}
@@ -102,7 +104,7 @@ func appendGroups(dst []byte, text string) ([]byte, bool) {
 	for group := range strings.SplitSeq(text, ":") {
 		value := 0
 		for i := range len(group) {
-			digit, ok := hexDigit(group[i])
+			digit, ok := jsonscan.HexDigit(group[i])
 			if value = value<<4 + int(digit); !ok || value > 0xffff {
 				return nil, false
 			}

@@ -4,12 +4,14 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"holdfast.internal/internal/jsonscan"
 )
 
 // words is a set of the JSON words true, false and null.
 type words byte
 
-func wordOf(kind tokenKind) words { return 1 << (kind - trueValue) }
+func wordOf(kind jsonscan.Kind) words { return 1 << (kind - jsonscan.True) }
 
 // conditions are those of one key of a policy; one of them must match.
 type conditions struct {
@@ -67,11 +69,11 @@ func (c *conditions) match(d *document, v *value) bool {
 		return true
 	}
 	switch v.kind {
-	case stringValue:
+	case jsonscan.String:
 		if c.matchText(d, v) {
 			return true
 		}
-	case numberValue:
+	case jsonscan.Number:
 		if len(c.numbers) > 0 && v.extra != 0 && containsNumber(c.numbers, d.decimal(v)) {
 			return true
 		}
@@ -153,10 +155,10 @@ func (m *matcher) match(d *document, v *value) bool { return m.found(d, v) != m.
 func (m *matcher) found(d *document, v *value) bool {
 	switch {
 	case m.kind == equalsNumber:
-		return v.kind == numberValue && v.extra != 0 && containsNumber(m.numbers, d.decimal(v))
+		return v.kind == jsonscan.Number && v.extra != 0 && containsNumber(m.numbers, d.decimal(v))
 	case m.kind == between:
-		return v.kind == numberValue && v.extra != 0 && m.spans(d.decimal(v))
-	case v.kind != stringValue:
+		return v.kind == jsonscan.Number && v.extra != 0 && m.spans(d.decimal(v))
+	case v.kind != jsonscan.String:
 		return false
 	case m.kind == inRange:
 		return v.extra != 0 && m.covers(d.address(v))

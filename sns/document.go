@@ -1,6 +1,10 @@
 package sns
 
-import "strings"
+import (
+	"strings"
+
+	"holdfast.internal/internal/jsonscan"
+)
 
 // document is the flattened form of the attributes or of the body of a message:
 // the values of each path. What there is one of for each value has no pointers,
@@ -34,7 +38,7 @@ type value struct {
 	extra    int32 // of a number or an address, its place in numbers or addresses, from 1
 	text     int32 // place in texts, from 1
 	escaped  int32 // place of its escaped form in texts, from 1
-	kind     tokenKind
+	kind     jsonscan.Kind
 }
 
 // number is a decimal whose digits are those from an offset of its text on.
@@ -96,13 +100,13 @@ func (d *document) add(v value, text string, inSource bool) *value {
 		v.text = int32(len(d.texts))
 	}
 	switch v.kind {
-	case numberValue:
+	case jsonscan.Number:
 		if n, ok := parseDecimal(text); ok {
 			from := strings.Index(text, n.digits) // the digits are a part of it
 			d.numbers = append(d.numbers, number{n.exponent, int32(from), int32(from + len(n.digits)), n.negative})
 			v.extra = int32(len(d.numbers))
 		}
-	case stringValue:
+	case jsonscan.String:
 		if a, ok := parseAddress(text); ok {
 			d.addresses = append(d.addresses, a)
 			v.extra = int32(len(d.addresses))
@@ -160,27 +164,27 @@ type level struct {
 // bodyReader flattens a body.
 type bodyReader struct {
 	*document
-	scanner scanner
+	scanner jsonscan.Scanner
 	open    []level
 	arrays  int32
 }
 
 // parseBody flattens a JSON object, and returns false if the text is none.
 func parseBody(text string) (*document, bool) {
-	r := bodyReader{document: newDocument(), scanner: scanner{text: text}}
+	r := bodyReader{document: newDocument(), scanner: jsonscan.New(text)}
 	r.source = text
 	r.values = make([]value, 0, 1+strings.Count(text, ",")) // no more are possible
-	t, err := r.scanner.next()
-	if err != nil || t.kind != objectStart {
+	t, err := r.scanner.Next()
+	if err != nil || t.Kind != jsonscan.ObjectStart {
 		return nil, false
 	}
 	r.open = append(r.open, level{path: rootPath, array: -1})
 	for len(r.open) > 0 {
-		if t, err = r.scanner.next(); err != nil || !r.read(t) {
+		if t, err = r.scanner.Next(); err != nil || !r.read(t) {
 			return nil, false
 		}
 	}
-	if t, err = r.scanner.next(); err != nil || t.kind != endOfText {
+	if t, err = r.scanner.Next(); err != nil || t.Kind != jsonscan.EndOfText {
 		return nil, false
 	}
 	r.group()
@@ -188,15 +192,15 @@ func parseBody(text string) (*document, bool) {
 }
 
 // read takes one token, and with a name its value.
-func (r *bodyReader) read(t token) bool {
+func (r *bodyReader) read(t jsonscan.Token) bool {
 	top := r.open[len(r.open)-1]
-	switch t.kind {
-	case objectEnd, arrayEnd:
+	switch t.Kind {
+	case jsonscan.ObjectEnd, jsonscan.ArrayEnd:
 		r.open = r.open[:len(r.open)-1]
-	case memberName:
-		path := r.paths.to(top.path, unquoted(r.scanner.text[t.from:t.to]))
-		value, err := r.scanner.next()
-		if err != nil || value.kind == endOfText {
+	case jsonscan.Name:
+		path := r.paths.to(top.path, jsonscan.Unquote(r.source[t.From:t.To]))
+		value, err := r.scanner.Next()
+		if err != nil || value.Kind == jsonscan.EndOfText {
 			return false
 		}
 		r.value(value, path, top)
@@ -206,14 +210,14 @@ func (r *bodyReader) read(t token) bool {
 	return true
 }
 
-func (r *bodyReader) value(t token, path int32, in level) {
-	if t.isScalar() {
-		raw := r.source[t.from:t.to]
+func (r *bodyReader) value(t jsonscan.Token, path int32, in level) {
+	if t.IsScalar() {
+		raw := r.source[t.From:t.To]
 		text := raw
-		if t.kind == stringValue {
-			text = unquoted(raw)
+		if t.Kind == jsonscan.String {
+			text = jsonscan.Unquote(raw)
 		}
-		v := value{from: int32(t.from), to: int32(t.to), path: path, element: in.element, kind: t.kind}
+		v := value{from: int32(t.From), to: int32(t.To), path: path, element: in.element, kind: t.Kind}
 		r.add(v, text, len(text) == len(raw))
 		return
 	}
@@ -223,7 +227,7 @@ func (r *bodyReader) value(t token, path int32, in level) {
 		around := r.elements[in.element]
 		r.elements = append(r.elements, element{parent: in.element, array: in.array, depth: around.depth + 1})
 	}
-	if t.kind == arrayStart {
+	if t.Kind == jsonscan.ArrayStart {
 		l.array = r.arrays
 		r.arrays++
 	}

@@ -3,6 +3,8 @@ package sns
 import (
 	"fmt"
 	"strings"
+
+	"holdfast.internal/internal/jsonscan"
 )
 
 // Code names an error as it stands on the wire. snsapi knows its HTTP status.
@@ -81,8 +83,13 @@ func (e *Error) InAttributes() *Error {
 func (e *Error) at(document AttributeName, text string, offset int) *Error {
 	placed := *e
 	placed.Where.Document = document
-	placed.Where.Line, placed.Where.Column = position(text, offset)
+	placed.Where.Line, placed.Where.Column = jsonscan.Position(text, offset)
 	return &placed
+}
+
+// syntaxError is the error of a document that is not JSON.
+func syntaxError(e *jsonscan.Error, document AttributeName, text string) *Error {
+	return Invalid(Reason(e.Reason), e.Args...).at(document, text, e.Offset)
 }
 
 // MaxArg bounds each argument of a refusal of State, in bytes. It may repeat a value of

@@ -3,14 +3,6 @@ package sns
 // Matches reports whether the message is for the subscription with this policy.
 func (p *FilterPolicy) Matches(m *Payload) bool { return p.Evaluate(m) == Matched }
 
-// Match matches the pattern against the body of a Payload, which must be a JSON object.
-func (p *EventPattern) Match(event *Payload) (matched, decided bool) {
-	d, _ := event.document(MessageBodyScope)
-	matched, decided, steps := p.match(d, 0)
-	event.work += steps
-	return matched, decided
-}
-
 // Remains counts what deleted topics have left behind: holdings and subscriptions.
 // tokens are those that are known, of all topics.
 func (s *State) Remains() (left, tokens int) {

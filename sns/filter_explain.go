@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"holdfast.internal/internal/jsonscan"
 )
 
 // FilterLine is a line of a filter policy that is laid out with one key on each. The
@@ -41,10 +43,12 @@ type filterLayout struct {
 	root   *filterObject
 	lines  []FilterLine
 	lineOf map[*conditions]int
+
+	matched map[*conditions]bool // results so far: many ways share their conditions
 }
 
 func layOutFilter(text string) (l filterLayout) {
-	if root, err := parseFilter(text); err == nil {
+	if root, err := parseFilter(text, false); err == nil {
 		l.root, l.lineOf = root, map[*conditions]int{}
 		l.object(root, 0, "", "")
 	}
@@ -94,10 +98,43 @@ type objecting struct {
 // match a document. It decides nothing: that is for Evaluate.
 func (p *FilterPolicy) explain(text string, d *document) []FilterLine {
 	l := layOutFilter(text)
-	ways := newExpander(l.root, maxFilterKeys).expand() // it was within the limits before
+	return l.explain(p.keys, d)
+}
+
+// Explain lays out the text that the pattern was compiled from, and marks the lines that keep an event
+// from matching. It marks none if the event matches, or if finding them would take too many steps.
+func (p *EventPattern) Explain(text string, event *Payload) []FilterLine {
+	l := layOutFilter(text)
+	if matched, decided := p.Match(event); matched || !decided {
+		return l.lines
+	}
+	d, _ := event.document(MessageBodyScope)
+	if p.stepsOfAllConditions(d) > maxPatternSteps {
+		return l.lines
+	}
+	return l.explain(p.keys, d)
+}
+
+// stepsOfAllConditions is the cost of trying each list of conditions once. A match may stop earlier.
+func (p *EventPattern) stepsOfAllConditions(d *document) (steps int) {
+	seen := map[*conditions]bool{}
+	for _, b := range p.branches {
+		for _, t := range b.terms {
+			if !seen[t.conditions] {
+				seen[t.conditions] = true
+				steps += t.conditions.steps(d.find(p.keys[t.key]))
+			}
+		}
+	}
+	return steps
+}
+
+func (l *filterLayout) explain(keys [][]string, d *document) []FilterLine {
+	l.matched = map[*conditions]bool{}
+	ways := newExpander(l.root, len(keys)).expand() // it was within the limits before
 	failures := make([][]objecting, len(ways))
 	for i := range ways {
-		failures[i] = l.objections(ways[i], p.keys, d)
+		failures[i] = l.objections(ways[i], keys, d)
 	}
 	for _, failure := range failures {
 		// An alternative of $or is not to blame while another of them matches.
@@ -105,7 +142,9 @@ func (p *FilterPolicy) explain(text string, d *document) []FilterLine {
 			continue
 		}
 		for _, o := range failure {
-			l.lines[o.line].Objection, l.lines[o.line].Found = o.why, d.excerpt(o.values)
+			if line := &l.lines[o.line]; line.Objection != o.why {
+				line.Objection, line.Found = o.why, d.excerpt(o.values)
+			}
 		}
 	}
 	return l.lines
@@ -120,18 +159,18 @@ func (l *filterLayout) objections(way slots, keys [][]string, d *document) []obj
 		if c == nil {
 			continue
 		}
-		line, values, t := l.lineOf[c], d.find(keys[key]), term{conditions: c}
+		line, values := l.lineOf[c], d.find(keys[key])
 		switch {
 		case values.empty() && c.absent:
 		case values.empty():
 			alone = append(alone, objecting{line, KeyMissing, values})
-		case t.matchesAny(d, values):
+		case l.matchesAny(c, d, values):
 			if values.nested {
 				apart = append(apart, objecting{line, ValuesApart, values})
 			}
 		case c.absent && values.nested: // it may be missing from the element that counts
 			unwanted = append(unwanted, objecting{line, ValueDiffers, values})
-		case values.to-values.from == 1 && d.values[values.from].kind == stringValue && c.onlyNumbers():
+		case values.to-values.from == 1 && d.values[values.from].kind == jsonscan.String && c.onlyNumbers():
 			alone = append(alone, objecting{line, NotANumber, values})
 		default:
 			alone = append(alone, objecting{line, ValueDiffers, values})
@@ -144,6 +183,16 @@ func (l *filterLayout) objections(way slots, keys [][]string, d *document) []obj
 		return unwanted
 	}
 	return apart
+}
+
+func (l *filterLayout) matchesAny(c *conditions, d *document, values span) bool {
+	matched, known := l.matched[c]
+	if !known {
+		t := term{conditions: c}
+		matched = t.matchesAny(d, values)
+		l.matched[c] = matched
+	}
+	return matched
 }
 
 func isProperSubset(part, whole []objecting) bool {
@@ -163,7 +212,7 @@ func (d *document) excerpt(values span) string {
 		if text != whole {
 			text += "…"
 		}
-		if d.values[i].kind == stringValue {
+		if d.values[i].kind == jsonscan.String {
 			text = strconv.Quote(text)
 		}
 		shown = append(shown, text)

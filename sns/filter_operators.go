@@ -5,12 +5,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"holdfast.internal/internal/jsonscan"
 )
 
 // operator reads the object that starts at the current token, and adds what it
 // says to the conditions.
 func (p *filterParser) operator(c *conditions) error {
-	if p.next().kind != memberName {
+	if p.next().Kind != jsonscan.Name {
 		return p.errorHere(ReasonNoOperator)
 	}
 	name := p.take()
@@ -37,7 +39,7 @@ func (p *filterParser) operator(c *conditions) error {
 
 // close ends the operator's object.
 func (p *filterParser) close(reason Reason) error {
-	if p.next().kind != objectEnd {
+	if p.next().Kind != jsonscan.ObjectEnd {
 		return p.errorHere(reason)
 	}
 	return nil
@@ -45,7 +47,7 @@ func (p *filterParser) close(reason Reason) error {
 
 // textOperator reads a string; shown names the operator in errors.
 func (p *filterParser) textOperator(c *conditions, kind matchKind, shown string) error {
-	if p.next().kind != stringValue {
+	if p.next().Kind != jsonscan.String {
 		return p.errorHere(ReasonPatternNotAString, shown)
 	}
 	c.add(matcher{kind: kind, texts: []string{p.take()}})
@@ -58,11 +60,11 @@ func (p *filterParser) affix(c *conditions, name string) error {
 	if name == "suffix" {
 		kind, folded, title = hasSuffix, hasSuffixIgnoreCase, "Suffix"
 	}
-	if p.tokens[p.at+1].kind != objectStart {
+	if p.tokens[p.at+1].Kind != jsonscan.ObjectStart {
 		return p.textOperator(c, kind, name)
 	}
 	p.next()
-	if p.next().kind != memberName {
+	if p.next().Kind != jsonscan.Name {
 		return p.errorHere(ReasonNoNestedOperator, title)
 	}
 	if nested := p.take(); nested != "equals-ignore-case" {
@@ -75,7 +77,7 @@ func (p *filterParser) affix(c *conditions, name string) error {
 }
 
 func (p *filterParser) wildcard(c *conditions) error {
-	if p.next().kind != stringValue {
+	if p.next().Kind != jsonscan.String {
 		return p.errorHere(ReasonPatternNotAString, "wildcard")
 	}
 	w, problem := parseWildcard(p.take())
@@ -87,10 +89,10 @@ func (p *filterParser) wildcard(c *conditions) error {
 }
 
 func (p *filterParser) exists(c *conditions) error {
-	switch p.next().kind {
-	case trueValue:
+	switch p.next().Kind {
+	case jsonscan.True:
 		c.exists = true
-	case falseValue:
+	case jsonscan.False:
 		c.absent = true
 	default:
 		return p.errorHere(ReasonExistsNotABoolean)
@@ -99,7 +101,7 @@ func (p *filterParser) exists(c *conditions) error {
 }
 
 func (p *filterParser) cidr(c *conditions) error {
-	if p.next().kind != stringValue {
+	if p.next().Kind != jsonscan.String {
 		return p.errorHere(ReasonPatternNotAString, "prefix") // so says AWS
 	}
 	low, high, err := parseCIDR(p.take())
@@ -149,10 +151,10 @@ func parseCIDR(text string) (low, high address, err error) {
 
 // numeric reads an equation or a range.
 func (p *filterParser) numeric(c *conditions) error {
-	if p.next().kind != arrayStart {
+	if p.next().Kind != jsonscan.ArrayStart {
 		return p.errorHere(ReasonNumericNotAnArray)
 	}
-	if p.next().kind != stringValue {
+	if p.next().Kind != jsonscan.String {
 		return p.errorHere(ReasonNumericBadMember, p.take())
 	}
 	m := matcher{kind: between}
@@ -169,7 +171,7 @@ func (p *filterParser) numeric(c *conditions) error {
 		m.high = &bound{value: d, open: operator == "<"}
 	default:
 		m.low = &bound{value: d, open: operator == ">"}
-		if p.tokens[p.at+1].kind != arrayEnd {
+		if p.tokens[p.at+1].Kind != jsonscan.ArrayEnd {
 			if err := p.upperBound(&m); err != nil {
 				return err
 			}
@@ -177,7 +179,7 @@ func (p *filterParser) numeric(c *conditions) error {
 			return p.close(ReasonTooManyElements)
 		}
 	}
-	if p.next().kind != arrayEnd {
+	if p.next().Kind != jsonscan.ArrayEnd {
 		return p.errorHere(ReasonTooManyElements)
 	}
 	c.add(m)
@@ -194,7 +196,7 @@ func (p *filterParser) bound(operator string) (decimal, error) {
 	default:
 		return decimal{}, p.errorHere(ReasonNumericOperator, operator)
 	}
-	if p.current().kind != numberValue {
+	if p.current().Kind != jsonscan.Number {
 		return decimal{}, p.errorHere(ReasonNumericNotANumber, shown)
 	}
 	return p.comparable()
@@ -215,7 +217,7 @@ func (p *filterParser) comparable() (decimal, error) {
 
 // upperBound reads the second half of a range, up to the end of its array.
 func (p *filterParser) upperBound(m *matcher) error {
-	if p.next().kind != stringValue {
+	if p.next().Kind != jsonscan.String {
 		return p.errorHere(ReasonRangeBadMember, p.take())
 	}
 	operator := p.take()
@@ -228,7 +230,7 @@ func (p *filterParser) upperBound(m *matcher) error {
 		return err
 	}
 	m.high = &bound{value: d, open: operator == "<"}
-	if p.next().kind != arrayEnd {
+	if p.next().Kind != jsonscan.ArrayEnd {
 		return p.errorHere(ReasonRangeTooManyTerms)
 	}
 	if m.low.value.compare(d) >= 0 {
@@ -239,21 +241,21 @@ func (p *filterParser) upperBound(m *matcher) error {
 
 // anythingBut reads what a value must not be.
 func (p *filterParser) anythingBut(c *conditions) error {
-	switch p.next().kind {
-	case objectStart:
+	switch p.next().Kind {
+	case jsonscan.ObjectStart:
 		if err := p.anythingButNested(c); err != nil {
 			return err
 		}
 		if err := p.close(ReasonTooManyElements); err != nil {
 			return err
 		}
-	case arrayStart:
+	case jsonscan.ArrayStart:
 		if err := p.anythingButList(c); err != nil {
 			return err
 		}
-	case stringValue:
+	case jsonscan.String:
 		c.add(matcher{kind: equals, not: true, texts: []string{p.take()}})
-	case numberValue:
+	case jsonscan.Number:
 		d, err := p.comparable()
 		if err != nil {
 			return err
@@ -268,11 +270,11 @@ func (p *filterParser) anythingBut(c *conditions) error {
 // anythingButList reads a list of strings or of numbers.
 func (p *filterParser) anythingButList(c *conditions) error {
 	m := matcher{kind: equals, not: true}
-	for p.next().kind != arrayEnd {
-		switch p.current().kind {
-		case stringValue:
+	for p.next().Kind != jsonscan.ArrayEnd {
+		switch p.current().Kind {
+		case jsonscan.String:
 			m.texts = append(m.texts, p.take())
-		case numberValue:
+		case jsonscan.Number:
 			d, err := p.comparable()
 			if err != nil {
 				return err
@@ -293,7 +295,7 @@ func (p *filterParser) anythingButList(c *conditions) error {
 
 // anythingButNested reads a pattern, or a list of patterns, that must not match.
 func (p *filterParser) anythingButNested(c *conditions) error {
-	if p.next().kind != memberName {
+	if p.next().Kind != jsonscan.Name {
 		return p.errorHere(ReasonAnythingButNoOperator)
 	}
 	m := matcher{not: true}
@@ -312,13 +314,16 @@ func (p *filterParser) anythingButNested(c *conditions) error {
 	default:
 		return p.errorHere(ReasonUnknownNestedOperator, "anything-but", name)
 	}
-	isList := p.next().kind == arrayStart
+	isList := p.next().Kind == jsonscan.ArrayStart
+	if p.isPattern && p.current().Kind == jsonscan.ObjectStart && (m.kind == hasPrefix || m.kind == hasSuffix) {
+		return p.errorHere(ReasonEventPatternNestedAffix)
+	}
 	first, last := p.at, p.at
 	if isList {
 		first, last = p.at+1, p.closes[p.at]-1
 	}
 	for _, t := range p.tokens[first : last+1] {
-		if t.kind != stringValue {
+		if t.Kind != jsonscan.String {
 			return p.here(notText)
 		}
 	}
@@ -328,7 +333,7 @@ func (p *filterParser) anythingButNested(c *conditions) error {
 			return err
 		}
 	}
-	if isList && p.next().kind == arrayEnd && first > last {
+	if isList && p.next().Kind == jsonscan.ArrayEnd && first > last {
 		return p.errorHere(ReasonFilterEmptyArray)
 	}
 	c.add(m)

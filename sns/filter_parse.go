@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/jsonscan"
 	"holdfast.internal/internal/unicode15"
 )
 
@@ -33,7 +34,7 @@ func ParseFilterPolicy(text string, scope FilterScope) (*FilterPolicy, error) {
 	if len(text) > maxFilterPolicySize {
 		return nil, Invalid(ReasonFilterTooLong)
 	}
-	root, err := parseFilter(text)
+	root, err := parseFilter(text, false)
 	if err != nil {
 		return nil, err
 	}
@@ -48,8 +49,8 @@ func ParseFilterPolicy(text string, scope FilterScope) (*FilterPolicy, error) {
 }
 
 // parseFilter reads the syntax that filter policies and event patterns share.
-func parseFilter(text string) (*filterObject, error) {
-	p := filterParser{text: text}
+func parseFilter(text string, isPattern bool) (*filterObject, error) {
+	p := filterParser{text: text, isPattern: isPattern}
 	if err := p.scan(); err != nil {
 		return nil, err
 	}
@@ -82,41 +83,43 @@ func (o *filterObject) nested() bool {
 // what follows a name.
 type filterParser struct {
 	text   string
-	tokens []token // all of them; endOfText is the last
-	closes []int   // for each token that opens something the index of its end
-	at     int     // index of the current token
-	read   bool    // the current token is a string whose text was taken
+	tokens []jsonscan.Token // all of them; jsonscan.EndOfText is the last
+	closes []int            // for each token that opens something the index of its end
+	at     int              // index of the current token
+	read   bool             // the current token is a string whose text was taken
+
+	isPattern bool // the text is an event pattern
 }
 
 // scan finds the tokens, or what is wrong with the JSON.
 func (p *filterParser) scan() error {
-	s := scanner{text: p.text}
+	s := jsonscan.New(p.text)
 	var open []int
 	for {
-		t, err := s.next()
+		t, err := s.Next()
 		if err != nil {
-			return err.in(FilterPolicyAttribute, p.text)
+			return syntaxError(err, FilterPolicyAttribute, p.text)
 		}
-		switch t.kind {
-		case objectStart, arrayStart:
+		switch t.Kind {
+		case jsonscan.ObjectStart, jsonscan.ArrayStart:
 			open = append(open, len(p.tokens))
-		case objectEnd, arrayEnd:
+		case jsonscan.ObjectEnd, jsonscan.ArrayEnd:
 			p.closes[open[len(open)-1]] = len(p.tokens)
 			open = open[:len(open)-1]
-		case endOfText, memberName, stringValue, numberValue, trueValue, falseValue, nullValue:
+		case jsonscan.EndOfText, jsonscan.Name, jsonscan.String, jsonscan.Number, jsonscan.True, jsonscan.False, jsonscan.Null:
 		}
 		p.tokens = append(p.tokens, t)
 		p.closes = append(p.closes, len(p.closes))
-		if t.kind == endOfText {
+		if t.Kind == jsonscan.EndOfText {
 			return nil
 		}
 	}
 }
 
-func (p *filterParser) current() token { return p.tokens[p.at] }
+func (p *filterParser) current() jsonscan.Token { return p.tokens[p.at] }
 
 // next goes to the next token.
-func (p *filterParser) next() token {
+func (p *filterParser) next() jsonscan.Token {
 	p.at++
 	p.read = false
 	return p.tokens[p.at]
@@ -125,13 +128,13 @@ func (p *filterParser) next() token {
 // take returns the text of the current token, a string's unescaped.
 func (p *filterParser) take() string {
 	t := p.current()
-	if t.kind == stringValue {
+	if t.Kind == jsonscan.String {
 		p.read = true
 	}
-	if t.kind == stringValue || t.kind == memberName {
-		return unquoted(p.text[t.from:t.to])
+	if t.Kind == jsonscan.String || t.Kind == jsonscan.Name {
+		return jsonscan.Unquote(p.text[t.From:t.To])
 	}
-	return p.text[t.from:t.to]
+	return p.text[t.From:t.To]
 }
 
 func (p *filterParser) errorHere(reason Reason, args ...any) *Error {
@@ -141,24 +144,24 @@ func (p *filterParser) errorHere(reason Reason, args ...any) *Error {
 // here gives a refusal the position of the parser.
 func (p *filterParser) here(e *Error) *Error {
 	t := p.current()
-	offset := t.to
+	offset := t.To
 	switch {
-	case t.kind == stringValue && p.read:
-		offset = t.end()
-	case t.kind == stringValue:
-		offset = t.from
-	case t.kind == memberName:
+	case t.Kind == jsonscan.String && p.read:
+		offset = t.End()
+	case t.Kind == jsonscan.String:
+		offset = t.From
+	case t.Kind == jsonscan.Name:
 		value := p.tokens[p.at+1]
-		offset = value.to
-		if value.kind == stringValue {
-			offset = value.from
+		offset = value.To
+		if value.Kind == jsonscan.String {
+			offset = value.From
 		}
 	}
 	return e.at(FilterPolicyAttribute, p.text, offset)
 }
 
 func (p *filterParser) policy() (*filterObject, error) {
-	if p.current().kind != objectStart {
+	if p.current().Kind != jsonscan.ObjectStart {
 		return nil, p.errorHere(ReasonFilterNotAnObject)
 	}
 	return p.object()
@@ -167,7 +170,7 @@ func (p *filterParser) policy() (*filterObject, error) {
 // object reads an object whose start is the current token.
 func (p *filterParser) object() (*filterObject, error) {
 	o := &filterObject{}
-	for p.next().kind != objectEnd {
+	for p.next().Kind != jsonscan.ObjectEnd {
 		m, err := p.member()
 		if err != nil {
 			return nil, err
@@ -182,20 +185,20 @@ func (p *filterParser) object() (*filterObject, error) {
 
 func (p *filterParser) member() (m filterMember, err error) {
 	name, value := p.current(), p.at+1
-	m.rawName, m.rawValue = p.text[name.from:name.to], p.text[p.tokens[value].from:p.tokens[p.closes[value]].to]
+	m.rawName, m.rawValue = p.text[name.From:name.To], p.text[p.tokens[value].From:p.tokens[p.closes[value]].To]
 	m.name = p.take()
-	switch kind := p.next().kind; {
-	case kind == arrayStart && m.name == orKey && p.alternatives(p.at):
-		for p.next().kind != arrayEnd {
+	switch kind := p.next().Kind; {
+	case kind == jsonscan.ArrayStart && m.name == orKey && p.alternatives(p.at):
+		for p.next().Kind != jsonscan.ArrayEnd {
 			o, err := p.object()
 			if err != nil {
 				return m, err
 			}
 			m.alternatives = append(m.alternatives, o)
 		}
-	case kind == arrayStart:
+	case kind == jsonscan.ArrayStart:
 		m.conditions, err = p.conditions()
-	case kind == objectStart:
+	case kind == jsonscan.ObjectStart:
 		m.object, err = p.object()
 	default:
 		err = p.errorHere(ReasonFilterBadMember, m.name)
@@ -208,12 +211,12 @@ func (p *filterParser) member() (m filterMember, err error) {
 func (p *filterParser) alternatives(start int) bool {
 	count := 0
 	for i := start + 1; i < p.closes[start]; i = p.closes[i] + 1 {
-		if p.tokens[i].kind != objectStart || p.closes[i] == i+1 {
+		if p.tokens[i].Kind != jsonscan.ObjectStart || p.closes[i] == i+1 {
 			return false
 		}
 		for name := i + 1; name < p.closes[i]; name = p.closes[name+1] + 1 {
 			t := p.tokens[name]
-			if slices.Contains(reservedKeys, unquoted(p.text[t.from:t.to])) {
+			if slices.Contains(reservedKeys, jsonscan.Unquote(p.text[t.From:t.To])) {
 				return false
 			}
 		}
@@ -225,17 +228,17 @@ func (p *filterParser) alternatives(start int) bool {
 // conditions reads the array that starts at the current token.
 func (p *filterParser) conditions() (*conditions, error) {
 	c := &conditions{}
-	for p.next().kind != arrayEnd {
+	for p.next().Kind != jsonscan.ArrayEnd {
 		c.count++
-		switch t := p.current(); t.kind {
-		case stringValue:
+		switch t := p.current(); t.Kind {
+		case jsonscan.String:
 			c.addText(p.take())
-		case numberValue:
+		case jsonscan.Number:
 			d, _ := parseDecimal(p.take()) // every number of JSON is one
 			c.numbers = append(c.numbers, d)
-		case trueValue, falseValue, nullValue:
-			c.words |= wordOf(t.kind)
-		case objectStart:
+		case jsonscan.True, jsonscan.False, jsonscan.Null:
+			c.words |= wordOf(t.Kind)
+		case jsonscan.ObjectStart:
 			if err := p.operator(c); err != nil {
 				return nil, err
 			}

@@ -3,6 +3,8 @@ package sns
 import (
 	"slices"
 	"strconv"
+
+	"holdfast.internal/internal/jsonscan"
 )
 
 // members are the members of a JSON object, in their order, each with its value as
@@ -12,33 +14,11 @@ type members []member
 type member struct{ name, value string }
 
 // compactJSON is a JSON text without white space.
-func compactJSON(text string) (string, *syntaxError) {
-	for s := (scanner{text: text}); ; {
-		t, err := s.next()
-		if err != nil {
-			return "", err
-		}
-		if t.kind == endOfText {
-			break
-		}
+func compactJSON(text string) (string, *jsonscan.Error) {
+	if _, err := jsonscan.Check(text); err != nil {
+		return "", err
 	}
-	compact := make([]byte, 0, len(text))
-	quoted := false
-	for i := 0; i < len(text); i++ {
-		c := text[i]
-		switch {
-		case quoted && c == '\\':
-			compact = append(compact, c)
-			i++
-			c = text[i]
-		case c == '"':
-			quoted = !quoted
-		case !quoted && (c == ' ' || c == '\t' || c == '\n' || c == '\r'):
-			continue
-		}
-		compact = append(compact, c)
-	}
-	return string(compact), nil
+	return string(jsonscan.AppendCompact(make([]byte, 0, len(text)), text)), nil
 }
 
 // compacted is a JSON text without white space, and any other text as it is.
@@ -74,44 +54,18 @@ func parseMembers(text string) (m members, ok bool) {
 	if err != nil || text == "" || text[0] != '{' {
 		return nil, false
 	}
-	s := scanner{text: text}
-	_, _ = s.next()
+	s := jsonscan.New(text)
+	_, _ = s.Next()
 	for {
-		name, _ := s.next()
-		if name.kind != memberName {
+		name, _ := s.Next()
+		if name.Kind != jsonscan.Name {
 			return slices.DeleteFunc(m, func(v member) bool { return v.value == "null" }), true
 		}
-		v := member{name: unquoted(text[name.from:name.to]), value: s.raw()}
+		v := member{name: jsonscan.Unquote(text[name.From:name.To]), value: s.Value()}
 		m = slices.DeleteFunc(m, func(before member) bool { return before.name == v.name })
 		if m = append(m, v); len(m) > maxMembers {
 			return nil, false
 		}
-	}
-}
-
-// raw reads one value of a text that is known to be JSON, and returns it as it is;
-// empty at the end of an array.
-func (s *scanner) raw() string {
-	t, _ := s.next()
-	from, depth := t.from, 0
-	if t.kind == stringValue {
-		from--
-	}
-	for {
-		switch t.kind {
-		case objectStart, arrayStart:
-			depth++
-		case objectEnd, arrayEnd:
-			depth--
-		case endOfText, memberName, stringValue, numberValue, trueValue, falseValue, nullValue:
-		}
-		if depth < 0 {
-			return ""
-		}
-		if depth == 0 {
-			return s.text[from:t.end()]
-		}
-		t, _ = s.next()
 	}
 }
 
@@ -120,10 +74,10 @@ func elements(value string) (list []string, ok bool) {
 	if value == "" || value[0] != '[' {
 		return nil, false
 	}
-	s := scanner{text: value}
-	_, _ = s.next()
+	s := jsonscan.New(value)
+	_, _ = s.Next()
 	for {
-		v := s.raw()
+		v := s.Value()
 		if v == "" {
 			return list, true
 		}
@@ -136,7 +90,7 @@ func plain(value string) (string, bool) {
 	if len(value) < 2 || value[0] != '"' {
 		return "", false
 	}
-	return unquoted(value[1 : len(value)-1]), true
+	return jsonscan.Unquote(value[1 : len(value)-1]), true
 }
 
 // value is a member's; empty if it is not there.

@@ -13,7 +13,7 @@ const (
 	maxPatternBranches = 1000
 	maxPatternStars    = 5 // of a wildcard
 
-	// These bound the memory of a compiled pattern at about 300 KB.
+	// These bound the memory of a compiled pattern (see Size).
 	maxPatternLevels = 64   // names in the path of a key
 	maxPatternTerms  = 8000 // branches times keys
 
@@ -28,6 +28,7 @@ const (
 type EventPattern struct {
 	keys     [][]string
 	branches []branch
+	size     int
 }
 
 // ParseEventPattern compiles an event pattern. An error is an *Error.
@@ -35,7 +36,7 @@ func ParseEventPattern(text string) (*EventPattern, error) {
 	if utf8.RuneCountInString(text) > maxPatternLength {
 		return nil, Invalid(ReasonEventPatternTooLong, maxPatternLength)
 	}
-	root, err := parseFilter(text)
+	root, err := parseFilter(text, true)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +58,20 @@ func ParseEventPattern(text string) (*EventPattern, error) {
 		}
 		p.branches = s.split(p.branches, 0, branch{})
 	}
+	p.size = p.estimateSize(root)
 	return p, nil
+}
+
+// Match matches the pattern against the body of a Payload, and adds its cost to the Payload's Work.
+// The match is undecided if the body is not a JSON object, or if it would take more than about four million steps.
+func (p *EventPattern) Match(event *Payload) (matched, decided bool) {
+	d, unfit := event.document(MessageBodyScope)
+	if unfit != Matched {
+		return false, false
+	}
+	matched, decided, steps := p.match(d, 0)
+	event.work += steps
+	return matched, decided
 }
 
 // TopLevelKeys returns the members of an event that the pattern tests, sorted.
@@ -104,7 +118,7 @@ func (s slots) branchCount() int {
 // match reports whether a document matches a branch that uses no excluded key. It is undecided,
 // and not matched, past maxPatternSteps. The document holds scratch space, so it must not be used concurrently.
 func (p *EventPattern) match(d *document, excluded keySet) (matched, decided bool, steps int) {
-	if d.matched == nil {
+	if d.matched == nil && len(p.branches) > 1 {
 		d.matched = map[*conditions]bool{}
 	}
 	clear(d.matched)
@@ -169,7 +183,9 @@ func (m *patternMatch) term(t term) bool {
 	matched, known := m.matched[t.conditions]
 	if !known {
 		matched = m.spend(t.conditions.steps(m.found[t.key])) && t.matchesAny(m.document, m.found[t.key])
-		m.matched[t.conditions] = matched
+		if m.matched != nil {
+			m.matched[t.conditions] = matched
+		}
 	}
 	return matched
 }

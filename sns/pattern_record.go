@@ -1,6 +1,10 @@
 package sns
 
-import "strings"
+import (
+	"strings"
+
+	"holdfast.internal/internal/jsonscan"
+)
 
 // recordBody is the member of a record that holds the text of the message.
 const recordBody = "body"
@@ -39,33 +43,33 @@ func MatchRecord(patterns []*EventPattern, record string) bool {
 
 // embedBody replaces the string of the body by the JSON object or array that it holds, if any.
 func embedBody(record string) (embedded string, isJSON bool) {
-	s := scanner{text: record}
+	s := jsonscan.New(record)
 	for isBody := false; ; {
-		t, err := s.next()
-		if err != nil || t.kind == endOfText {
+		t, err := s.Next()
+		if err != nil || t.Kind == jsonscan.EndOfText {
 			return record, false
 		}
-		if isBody && t.kind == stringValue {
+		if isBody && t.Kind == jsonscan.String {
 			// Some .NET writers begin with a byte order mark, which RFC 8259 lets a parser ignore.
-			if body := strings.TrimPrefix(unquoted(record[t.from:t.to]), "\ufeff"); isObjectOrArray(body) {
-				return record[:t.from-1] + body + record[t.end():], true
+			if body := strings.TrimPrefix(jsonscan.Unquote(record[t.From:t.To]), "\ufeff"); isObjectOrArray(body) {
+				return record[:t.From-1] + body + record[t.End():], true
 			}
 			return record, false
 		}
-		isBody = t.kind == memberName && len(s.inside) == 1 && record[t.from:t.to] == recordBody
+		isBody = t.Kind == jsonscan.Name && s.Depth() == 1 && record[t.From:t.To] == recordBody
 	}
 }
 
 // isObjectOrArray reports whether a text is one JSON object or array. It stops checking, and reports
 // true, at a depth where parsing the record will fail.
 func isObjectOrArray(text string) bool {
-	s := scanner{text: text}
-	t, err := s.next()
-	if err != nil || t.kind != objectStart && t.kind != arrayStart {
+	s := jsonscan.New(text)
+	t, err := s.Next()
+	if err != nil || t.Kind != jsonscan.ObjectStart && t.Kind != jsonscan.ArrayStart {
 		return false
 	}
-	for err == nil && t.kind != endOfText && len(s.inside) < maxNesting {
-		t, err = s.next()
+	for err == nil && t.Kind != jsonscan.EndOfText && s.Depth() < jsonscan.MaxDepth {
+		t, err = s.Next()
 	}
 	return err == nil
 }

@@ -1,6 +1,10 @@
 package sns
 
-import "strings"
+import (
+	"strings"
+
+	"holdfast.internal/internal/jsonscan"
+)
 
 // Payload is a message as filter policies see it. Attributes and body are taken
 // apart when the first policy looks at them, and only once.
@@ -80,7 +84,7 @@ func parseAttributes(attributes []PayloadAttribute) (*document, bool) {
 				return nil, false
 			}
 		case base == "Number":
-			d.add(value{path: d.paths.to(rootPath, a.Name), kind: numberValue}, a.Value, false)
+			d.add(value{path: d.paths.to(rootPath, a.Name), kind: jsonscan.Number}, a.Value, false)
 		default:
 			d.addAttributeText(d.paths.to(rootPath, a.Name), a.Value)
 		}
@@ -92,7 +96,7 @@ func parseAttributes(attributes []PayloadAttribute) (*document, bool) {
 // addAttributeText adds a string. AWS compares with its escaped form (SNS
 // developer guide, "String value exact matching"); the plain one matches too.
 func (d *document) addAttributeText(path int32, text string) {
-	v := d.add(value{path: path, kind: stringValue}, text, false)
+	v := d.add(value{path: path, kind: jsonscan.String}, text, false)
 	if escaped, differs := escapeText(text); differs {
 		d.texts = append(d.texts, escaped)
 		v.escaped = int32(len(d.texts))
@@ -100,23 +104,23 @@ func (d *document) addAttributeText(path int32, text string) {
 }
 
 func (d *document) addArray(path int32, text string) bool {
-	s := scanner{text: text}
-	t, err := s.next()
-	if err != nil || t.kind != arrayStart {
+	s := jsonscan.New(text)
+	t, err := s.Next()
+	if err != nil || t.Kind != jsonscan.ArrayStart {
 		return false
 	}
 	for {
-		if t, err = s.next(); err != nil {
+		if t, err = s.Next(); err != nil {
 			return false
 		}
 		switch {
-		case t.kind == arrayEnd:
-			t, err = s.next()
-			return err == nil && t.kind == endOfText
-		case t.kind == stringValue:
-			d.addAttributeText(path, unquoted(text[t.from:t.to]))
-		case t.isScalar():
-			d.add(value{path: path, kind: t.kind}, text[t.from:t.to], false)
+		case t.Kind == jsonscan.ArrayEnd:
+			t, err = s.Next()
+			return err == nil && t.Kind == jsonscan.EndOfText
+		case t.Kind == jsonscan.String:
+			d.addAttributeText(path, jsonscan.Unquote(text[t.From:t.To]))
+		case t.IsScalar():
+			d.add(value{path: path, kind: t.Kind}, text[t.From:t.To], false)
 		default:
 			return false
 		}

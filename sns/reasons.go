@@ -1,5 +1,7 @@
 package sns
 
+import "holdfast.internal/internal/jsonscan"
+
 // Reason names the rule that a request breaks. Its value is stored and replicated, and
 // never changes. Package httpapi/words has the text of each, which shows its arguments.
 type Reason string
@@ -194,26 +196,26 @@ const (
 
 // Reasons about the syntax of JSON.
 const (
-	ReasonJSONNoColon          Reason = "JSONNoColon"
-	ReasonJSONNoName           Reason = "JSONNoName"
-	ReasonJSONNoValue          Reason = "JSONNoValue"
-	ReasonJSONNoCommaInObject  Reason = "JSONNoCommaInObject"
-	ReasonJSONNoCommaInArray   Reason = "JSONNoCommaInArray"
-	ReasonJSONUnknownToken     Reason = "JSONUnknownToken"
-	ReasonJSONTrailing         Reason = "JSONTrailing"
-	ReasonJSONTooDeep          Reason = "JSONTooDeep"
-	ReasonJSONControlCharacter Reason = "JSONControlCharacter"
-	ReasonJSONBadEscape        Reason = "JSONBadEscape"
-	ReasonJSONNoHexDigit       Reason = "JSONNoHexDigit"
-	ReasonJSONNoDigit          Reason = "JSONNoDigit"
-	ReasonJSONLeadingZero      Reason = "JSONLeadingZero"
-	ReasonJSONNoFraction       Reason = "JSONNoFraction"
-	ReasonJSONNoExponent       Reason = "JSONNoExponent"
-	ReasonJSONUnclosed         Reason = "JSONUnclosed"
-	ReasonJSONEndsInName       Reason = "JSONEndsInName"
-	ReasonJSONEndsInString     Reason = "JSONEndsInString"
-	ReasonJSONEndsInEscape     Reason = "JSONEndsInEscape"
-	ReasonJSONEndsInNumber     Reason = "JSONEndsInNumber"
+	ReasonJSONNoColon          Reason = jsonscan.ReasonJSONNoColon
+	ReasonJSONNoName           Reason = jsonscan.ReasonJSONNoName
+	ReasonJSONNoValue          Reason = jsonscan.ReasonJSONNoValue
+	ReasonJSONNoCommaInObject  Reason = jsonscan.ReasonJSONNoCommaInObject
+	ReasonJSONNoCommaInArray   Reason = jsonscan.ReasonJSONNoCommaInArray
+	ReasonJSONUnknownToken     Reason = jsonscan.ReasonJSONUnknownToken
+	ReasonJSONTrailing         Reason = jsonscan.ReasonJSONTrailing
+	ReasonJSONTooDeep          Reason = jsonscan.ReasonJSONTooDeep
+	ReasonJSONControlCharacter Reason = jsonscan.ReasonJSONControlCharacter
+	ReasonJSONBadEscape        Reason = jsonscan.ReasonJSONBadEscape
+	ReasonJSONNoHexDigit       Reason = jsonscan.ReasonJSONNoHexDigit
+	ReasonJSONNoDigit          Reason = jsonscan.ReasonJSONNoDigit
+	ReasonJSONLeadingZero      Reason = jsonscan.ReasonJSONLeadingZero
+	ReasonJSONNoFraction       Reason = jsonscan.ReasonJSONNoFraction
+	ReasonJSONNoExponent       Reason = jsonscan.ReasonJSONNoExponent
+	ReasonJSONUnclosed         Reason = jsonscan.ReasonJSONUnclosed
+	ReasonJSONEndsInName       Reason = jsonscan.ReasonJSONEndsInName
+	ReasonJSONEndsInString     Reason = jsonscan.ReasonJSONEndsInString
+	ReasonJSONEndsInEscape     Reason = jsonscan.ReasonJSONEndsInEscape
+	ReasonJSONEndsInNumber     Reason = jsonscan.ReasonJSONEndsInNumber
 )
 
 // Reasons about publishing.
@@ -274,6 +276,9 @@ const (
 	ReasonEventPatternKeys     Reason = "EventPatternKeys"
 	ReasonEventPatternBranches Reason = "EventPatternBranches"
 	ReasonEventPatternStars    Reason = "EventPatternStars"
+
+	// ReasonEventPatternNestedAffix is ReasonAnythingButAffix for an object, for which EventBridge has another text.
+	ReasonEventPatternNestedAffix Reason = "EventPatternNestedAffix"
 )
 
 // Reasons about phones.

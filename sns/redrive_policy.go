@@ -32,7 +32,7 @@ func parseRedrivePolicy(value string) (text string, queue QueueARN, err *Error) 
 	}
 	text, syntax := compactJSON(value)
 	if syntax != nil {
-		return "", queue, syntax.in(RedrivePolicy, value)
+		return "", queue, syntaxError(syntax, RedrivePolicy, value)
 	}
 	document, ok := parseMembers(text)
 	if !ok {

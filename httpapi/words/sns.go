@@ -15,18 +15,23 @@ func SNS(e *sns.Error) string {
 	if !ok {
 		return unknown(string(e.Reason), e.Args)
 	}
-	named := map[string]string{"document": string(e.Where.Document)}
+	named := map[string]string{"document": string(e.Where.Document), "position": positionOf(e)}
 	if e.Where.Attributes { // AWS recording test_create_subscriptions_with_attributes
 		named["attributes"] = "Attributes Reason: "
-	}
-	if e.Where.Column > 0 {
-		named["position"] = fmt.Sprintf(position, e.Where.Line, e.Where.Column)
 	}
 	text = fill(text+"{position}", e.Args, named)
 	if e.Bounded && len(text) > sns.MaxArg { // nothing follows a value that may have lost its end
 		return strings.ToValidUTF8(text[:sns.MaxArg], "")
 	}
 	return text
+}
+
+// positionOf is the line and the column of an error, if it has them.
+func positionOf(e *sns.Error) string {
+	if e.Where.Column <= 0 {
+		return ""
+	}
+	return fmt.Sprintf(position, e.Where.Line, e.Where.Column)
 }
 
 // Violations is the text of a ValidationError, which tells all that was found.
@@ -233,6 +238,8 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonEventPatternKeys:     "Event pattern is not valid. Reason: Pattern has more than {0} keys or {1} levels",
 	sns.ReasonEventPatternBranches: "Event pattern is not valid. Reason: Pattern has more than {0} combinations of $or and exists: false",
 	sns.ReasonEventPatternStars:    "Event pattern is not valid. Reason: A value has more than {0} wildcard characters",
+
+	sns.ReasonEventPatternNestedAffix: filter + "prefix/suffix match pattern must be a string",
 
 	// The syntax of JSON.
 	sns.ReasonJSONNoColon:          unexpected + ": was expecting a colon to separate field name and value",

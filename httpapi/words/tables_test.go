@@ -73,6 +73,9 @@ func refusalsInSource(t *testing.T) map[string][]int {
 	for _, file := range parseSource(t) {
 		note := func(e ast.Expr, counts ...int) {
 			owner, name := qualified(file, e)
+			if owner == "jsonscan" { // sns exports its reasons
+				owner = "sns"
+			}
 			if (owner == "sqs" || owner == "sns" || owner == "iam") && strings.HasPrefix(name, "Reason") && name != "Reason" {
 				given[owner+"."+name] = append(given[owner+"."+name], counts...)
 			}
@@ -106,7 +109,7 @@ func qualified(file *ast.File, e ast.Expr) (owner, name string) {
 	return "", ""
 }
 
-// parseSource reads the top-level packages of the module and the AWS APIs, without their tests.
+// parseSource reads the top-level packages of the module, the AWS APIs and the JSON scanner, without their tests.
 func parseSource(t *testing.T) (files []*ast.File) {
 	t.Helper()
 	paths, err := filepath.Glob("../../*/*.go")
@@ -121,7 +124,7 @@ func parseSource(t *testing.T) (files []*ast.File) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range slices.Concat(paths, drafts, apis) {
+	for _, path := range slices.Concat(paths, drafts, apis, []string{"../../internal/jsonscan/scanner.go"}) {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}

@@ -36,7 +36,7 @@ const (
 var layers = map[string]room{
 	"pure":          {std: pureStd},
 	"sqs":           {rooms: []string{"internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
-	"sns":           {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
+	"sns":           {rooms: []string{"internal/arns", "internal/jsonscan", "internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
 	"iam":           {rooms: []string{"internal/arns", "internal/semantics", "pure"}, std: pureStd},
 	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "policy", "pure", "sqs", "sns"}, std: pureStd},
@@ -123,6 +123,10 @@ var layers = map[string]room{
 		"cluster", "httpapi", "internal/adminapi", "internal/awsapi", "internal/cloudwatchapi", "internal/fsm", "internal/identityapi", "internal/metricrecorder", "internal/snsapi", "internal/snsmetrics", "internal/snsworker",
 		"internal/lambda", "internal/lambdaadmin", "internal/lambdaapi", "internal/lambdaworker", "internal/sqsapi", "internal/sqsmetrics", "internal/worker", "raftfsm",
 	}},
+
+	"internal/eventformat": {rooms: []string{"internal/arns", "internal/jsonscan"}, std: pureStd},
+	"internal/eventrule":   {rooms: []string{"internal/eventformat", "internal/jsonscan", "pure", "sns"}, std: pureStd},
+	"internal/jsonscan":    {std: pureStd},
 
 	"internal/metricdata": {rooms: []string{"pure"}, std: pureStd},
 

@@ -1,63 +1,70 @@
-package sns
+// Package jsonscan reads JSON token by token. State machines use it instead of encoding/json: what it
+// accepts does not change with the Go version, and its errors are those of the parser that AWS uses.
+package jsonscan
 
 import (
 	"strings"
 	"unicode/utf8"
 )
 
-// maxNesting is how deep objects and arrays may lie in each other, in policies
+// MaxDepth is how deep objects and arrays may lie in each other, in policies
 // and in bodies (the limit of the JSON parser that AWS uses).
-const maxNesting = 1000
+const MaxDepth = 1000
 
-// tokenKind says what a JSON token is.
-type tokenKind byte
+// Kind says what a JSON token is.
+type Kind byte
 
+// The kinds of tokens.
 const (
-	endOfText tokenKind = iota
-	objectStart
-	objectEnd
-	arrayStart
-	arrayEnd
-	memberName
-	stringValue
-	numberValue
-	trueValue
-	falseValue
-	nullValue
+	EndOfText Kind = iota
+	ObjectStart
+	ObjectEnd
+	ArrayStart
+	ArrayEnd
+	Name
+	String
+	Number
+	True
+	False
+	Null
 )
 
-// token is one JSON token: text[from:to], for strings and names without their
+// Token is one JSON token: text[From:To], for strings and names without their
 // quotes and still escaped.
-type token struct {
-	kind     tokenKind
-	from, to int
+type Token struct {
+	Kind     Kind
+	From, To int
 }
 
-// end is the offset behind the token, its closing quote included.
-func (t token) end() int {
-	if t.kind == stringValue || t.kind == memberName {
-		return t.to + 1
+// Start is the offset of the token, its opening quote included.
+func (t Token) Start() int {
+	if t.Kind == String || t.Kind == Name {
+		return t.From - 1
 	}
-	return t.to
+	return t.From
 }
 
-// isScalar reports whether the token is a value that holds no others.
-func (t token) isScalar() bool { return t.kind >= stringValue }
+// End is the offset behind the token, its closing quote included.
+func (t Token) End() int {
+	if t.Kind == String || t.Kind == Name {
+		return t.To + 1
+	}
+	return t.To
+}
 
-// syntaxError says what is wrong with a JSON text, as the parser that AWS uses
+// IsScalar reports whether the token is a value that holds no others.
+func (t Token) IsScalar() bool { return t.Kind >= String }
+
+// Error says what is wrong with a JSON text, as the parser that AWS uses
 // tells faults apart, and at which offset.
-type syntaxError struct {
-	refusal *Error
-	at      int
+type Error struct {
+	Reason string
+	Args   []any
+	Offset int
 }
 
-func badSyntax(at int, reason Reason, args ...any) *syntaxError {
-	return &syntaxError{refusal: Invalid(reason, args...), at: at}
-}
-
-// in is the error of a document, which tells the line and the column.
-func (e *syntaxError) in(document AttributeName, text string) *Error {
-	return e.refusal.at(document, text, e.at)
+func badSyntax(at int, reason string, args ...any) *Error {
+	return &Error{Reason: reason, Args: args, Offset: at}
 }
 
 // expectation is what may come next in a JSON text.
@@ -74,16 +81,22 @@ const (
 	aValueOfList             // behind a comma
 )
 
-// scanner reads the tokens of a JSON text one by one.
-type scanner struct {
+// Scanner reads the tokens of a JSON text one by one.
+type Scanner struct {
 	text    string
 	at      int
 	expects expectation
-	inside  []tokenKind // objectStart or arrayStart for each that is open
+	inside  []Kind // ObjectStart or ArrayStart for each that is open
 }
 
-// next returns the next token; endOfText comes behind the only value.
-func (s *scanner) next() (token, *syntaxError) {
+// New returns a scanner at the beginning of a text.
+func New(text string) Scanner { return Scanner{text: text} }
+
+// Depth is how many objects and arrays are open.
+func (s *Scanner) Depth() int { return len(s.inside) }
+
+// Next returns the next token; EndOfText comes behind the only value.
+func (s *Scanner) Next() (Token, *Error) {
 	s.skipSpace()
 	if s.at >= len(s.text) {
 		return s.end()
@@ -94,16 +107,16 @@ func (s *scanner) next() (token, *syntaxError) {
 		return s.name(c)
 	case aColon:
 		if c != ':' {
-			return token{}, s.unexpected(s.at, ReasonJSONNoColon)
+			return Token{}, s.unexpected(s.at, ReasonJSONNoColon)
 		}
 		s.at++
 		s.expects = aValue
-		return s.next()
+		return s.Next()
 	case aCommaOrEnd:
 		return s.separator(c)
 	case aFirstValue:
 		if c == ']' {
-			return s.close(arrayEnd)
+			return s.close(ArrayEnd)
 		}
 	case nothingElse:
 		return s.trailing(c)
@@ -112,16 +125,31 @@ func (s *scanner) next() (token, *syntaxError) {
 	return s.value(c)
 }
 
-// trailing refuses what follows the value that a text is.
-func (s *scanner) trailing(c byte) (token, *syntaxError) {
-	at := s.at
-	if _, err := s.value(c); err != nil {
-		return token{}, err
+// Value reads one value of a text that is known to be JSON, and returns it as it is;
+// empty at the end of an array.
+func (s *Scanner) Value() string {
+	depth := s.Depth()
+	t, _ := s.Next()
+	if s.Depth() < depth {
+		return ""
 	}
-	return token{}, badSyntax(at, ReasonJSONTrailing)
+	from := t.Start()
+	for s.Depth() > depth {
+		t, _ = s.Next()
+	}
+	return s.text[from:t.End()]
 }
 
-func (s *scanner) skipSpace() {
+// trailing refuses what follows the value that a text is.
+func (s *Scanner) trailing(c byte) (Token, *Error) {
+	at := s.at
+	if _, err := s.value(c); err != nil {
+		return Token{}, err
+	}
+	return Token{}, badSyntax(at, ReasonJSONTrailing)
+}
+
+func (s *Scanner) skipSpace() {
 	for s.at < len(s.text) {
 		switch s.text[s.at] {
 		case ' ', '\t', '\n', '\r':
@@ -133,57 +161,57 @@ func (s *scanner) skipSpace() {
 }
 
 // end is what the end of the text means here.
-func (s *scanner) end() (token, *syntaxError) {
+func (s *Scanner) end() (Token, *Error) {
 	if len(s.inside) == 0 {
-		return token{kind: endOfText, from: s.at, to: s.at}, nil
+		return Token{Kind: EndOfText, From: s.at, To: s.at}, nil
 	}
 	what := "Array"
-	if s.inside[len(s.inside)-1] == objectStart {
+	if s.inside[len(s.inside)-1] == ObjectStart {
 		what = "Object"
 	}
-	return token{}, badSyntax(s.at, ReasonJSONUnclosed, what)
+	return Token{}, badSyntax(s.at, ReasonJSONUnclosed, what)
 }
 
-func (s *scanner) name(c byte) (token, *syntaxError) {
+func (s *Scanner) name(c byte) (Token, *Error) {
 	if c == '}' && s.expects == aFirstName {
-		return s.close(objectEnd)
+		return s.close(ObjectEnd)
 	}
 	if c != '"' {
-		return token{}, s.unexpected(s.at, ReasonJSONNoName)
+		return Token{}, s.unexpected(s.at, ReasonJSONNoName)
 	}
-	t, err := s.quoted(memberName)
+	t, err := s.quoted(Name)
 	s.expects = aColon
 	return t, err
 }
 
-func (s *scanner) separator(c byte) (token, *syntaxError) {
+func (s *Scanner) separator(c byte) (Token, *Error) {
 	open := s.inside[len(s.inside)-1]
 	switch {
-	case c == '}' && open == objectStart:
-		return s.close(objectEnd)
-	case c == ']' && open == arrayStart:
-		return s.close(arrayEnd)
-	case c != ',' && open == objectStart:
-		return token{}, s.unexpected(s.at, ReasonJSONNoCommaInObject)
+	case c == '}' && open == ObjectStart:
+		return s.close(ObjectEnd)
+	case c == ']' && open == ArrayStart:
+		return s.close(ArrayEnd)
+	case c != ',' && open == ObjectStart:
+		return Token{}, s.unexpected(s.at, ReasonJSONNoCommaInObject)
 	case c != ',':
-		return token{}, s.unexpected(s.at, ReasonJSONNoCommaInArray)
+		return Token{}, s.unexpected(s.at, ReasonJSONNoCommaInArray)
 	}
 	s.at++
 	s.expects = aValueOfList
-	if open == objectStart {
+	if open == ObjectStart {
 		s.expects = aNameOnly
 	}
-	return s.next()
+	return s.Next()
 }
 
-func (s *scanner) value(c byte) (token, *syntaxError) {
+func (s *Scanner) value(c byte) (Token, *Error) {
 	switch {
 	case c == '{':
-		return s.open(objectStart, aFirstName)
+		return s.open(ObjectStart, aFirstName)
 	case c == '[':
-		return s.open(arrayStart, aFirstValue)
+		return s.open(ArrayStart, aFirstValue)
 	case c == '"':
-		t, err := s.quoted(stringValue)
+		t, err := s.quoted(String)
 		s.valueDone()
 		return t, err
 	case c == '-' || c >= '0' && c <= '9':
@@ -192,25 +220,25 @@ func (s *scanner) value(c byte) (token, *syntaxError) {
 	return s.word()
 }
 
-func (s *scanner) open(kind tokenKind, expects expectation) (token, *syntaxError) {
-	if len(s.inside) >= maxNesting {
-		return token{}, badSyntax(s.at, ReasonJSONTooDeep, maxNesting+1, maxNesting)
+func (s *Scanner) open(kind Kind, expects expectation) (Token, *Error) {
+	if len(s.inside) >= MaxDepth {
+		return Token{}, badSyntax(s.at, ReasonJSONTooDeep, MaxDepth+1, MaxDepth)
 	}
 	s.inside = append(s.inside, kind)
 	s.expects = expects
 	s.at++
-	return token{kind: kind, from: s.at - 1, to: s.at}, nil
+	return Token{Kind: kind, From: s.at - 1, To: s.at}, nil
 }
 
-func (s *scanner) close(kind tokenKind) (token, *syntaxError) {
+func (s *Scanner) close(kind Kind) (Token, *Error) {
 	s.inside = s.inside[:len(s.inside)-1]
 	s.at++
 	s.valueDone()
-	return token{kind: kind, from: s.at - 1, to: s.at}, nil
+	return Token{Kind: kind, From: s.at - 1, To: s.at}, nil
 }
 
 // valueDone is called behind each value.
-func (s *scanner) valueDone() {
+func (s *Scanner) valueDone() {
 	s.expects = aCommaOrEnd
 	if len(s.inside) == 0 {
 		s.expects = nothingElse
@@ -218,32 +246,32 @@ func (s *scanner) valueDone() {
 }
 
 // quoted reads a string, which starts here, and checks its escapes.
-func (s *scanner) quoted(kind tokenKind) (token, *syntaxError) {
+func (s *Scanner) quoted(kind Kind) (Token, *Error) {
 	from := s.at + 1
 	for i := from; i < len(s.text); i++ {
 		switch c := s.text[i]; {
 		case c == '"':
 			s.at = i + 1
-			return token{kind: kind, from: from, to: i}, nil
+			return Token{Kind: kind, From: from, To: i}, nil
 		case c < ' ':
-			return token{}, badSyntax(i, ReasonJSONControlCharacter, c)
+			return Token{}, badSyntax(i, ReasonJSONControlCharacter, c)
 		case c == '\\':
 			n, err := s.escape(i)
 			if err != nil {
-				return token{}, err
+				return Token{}, err
 			}
 			i += n
 		}
 	}
-	if kind == memberName {
-		return token{}, badSyntax(len(s.text), ReasonJSONEndsInName)
+	if kind == Name {
+		return Token{}, badSyntax(len(s.text), ReasonJSONEndsInName)
 	}
-	return token{}, badSyntax(len(s.text), ReasonJSONEndsInString)
+	return Token{}, badSyntax(len(s.text), ReasonJSONEndsInString)
 }
 
 // escape checks the escape whose backslash is at offset i, and returns how many
 // bytes it has beside the backslash.
-func (s *scanner) escape(i int) (int, *syntaxError) {
+func (s *Scanner) escape(i int) (int, *Error) {
 	if i+1 >= len(s.text) {
 		return 0, badSyntax(len(s.text), ReasonJSONEndsInEscape)
 	}
@@ -258,14 +286,15 @@ func (s *scanner) escape(i int) (int, *syntaxError) {
 		if i+n >= len(s.text) {
 			return 0, badSyntax(len(s.text), ReasonJSONEndsInEscape)
 		}
-		if _, ok := hexDigit(s.text[i+n]); !ok {
+		if _, ok := HexDigit(s.text[i+n]); !ok {
 			return 0, s.unexpected(i+n, ReasonJSONNoHexDigit)
 		}
 	}
 	return 5, nil
 }
 
-func hexDigit(c byte) (digit byte, ok bool) {
+// HexDigit returns the value of a hexadecimal digit.
+func HexDigit(c byte) (digit byte, ok bool) {
 	switch {
 	case c >= '0' && c <= '9':
 		return c - '0', true
@@ -278,22 +307,22 @@ func hexDigit(c byte) (digit byte, ok bool) {
 }
 
 // number reads a number, which starts here.
-func (s *scanner) number() (token, *syntaxError) {
+func (s *Scanner) number() (Token, *Error) {
 	from, i := s.at, s.at
 	if s.text[i] == '-' {
 		i++
 	}
 	digits := s.digits(i)
 	if digits == 0 {
-		return token{}, s.inNumber(i, ReasonJSONNoDigit)
+		return Token{}, s.inNumber(i, ReasonJSONNoDigit)
 	}
 	if digits > 1 && s.text[i] == '0' {
-		return token{}, badSyntax(i+1, ReasonJSONLeadingZero)
+		return Token{}, badSyntax(i+1, ReasonJSONLeadingZero)
 	}
 	i += digits
 	if i < len(s.text) && s.text[i] == '.' {
 		if digits = s.digits(i + 1); digits == 0 {
-			return token{}, s.inNumber(i+1, ReasonJSONNoFraction)
+			return Token{}, s.inNumber(i+1, ReasonJSONNoFraction)
 		}
 		i += 1 + digits
 	}
@@ -303,17 +332,17 @@ func (s *scanner) number() (token, *syntaxError) {
 			i++
 		}
 		if digits = s.digits(i); digits == 0 {
-			return token{}, s.inNumber(i, ReasonJSONNoExponent)
+			return Token{}, s.inNumber(i, ReasonJSONNoExponent)
 		}
 		i += digits
 	}
 	s.at = i
 	s.valueDone()
-	return token{kind: numberValue, from: from, to: i}, nil
+	return Token{Kind: Number, From: from, To: i}, nil
 }
 
 // digits counts the digits from an offset on.
-func (s *scanner) digits(from int) int {
+func (s *Scanner) digits(from int) int {
 	i := from
 	for i < len(s.text) && s.text[i] >= '0' && s.text[i] <= '9' {
 		i++
@@ -321,7 +350,7 @@ func (s *scanner) digits(from int) int {
 	return i - from
 }
 
-func (s *scanner) inNumber(at int, reason Reason) *syntaxError {
+func (s *Scanner) inNumber(at int, reason string) *Error {
 	if at >= len(s.text) {
 		return badSyntax(at, ReasonJSONEndsInNumber)
 	}
@@ -329,29 +358,29 @@ func (s *scanner) inNumber(at int, reason Reason) *syntaxError {
 }
 
 // unexpected refuses the character at an offset: it and its code are the arguments.
-func (s *scanner) unexpected(at int, reason Reason) *syntaxError {
+func (s *Scanner) unexpected(at int, reason string) *Error {
 	c, _ := utf8.DecodeRuneInString(s.text[at:])
 	return badSyntax(at, reason, string(c), c)
 }
 
 // word reads true, false or null.
-func (s *scanner) word() (token, *syntaxError) {
+func (s *Scanner) word() (Token, *Error) {
 	i := s.at
 	for i < len(s.text) && (s.text[i] >= utf8.RuneSelf || isWordByte(s.text[i])) {
 		i++
 	}
-	t := token{from: s.at, to: i}
+	t := Token{From: s.at, To: i}
 	switch word := s.text[s.at:i]; word {
 	case "true":
-		t.kind = trueValue
+		t.Kind = True
 	case "false":
-		t.kind = falseValue
+		t.Kind = False
 	case "null":
-		t.kind = nullValue
+		t.Kind = Null
 	case "":
-		return token{}, s.unexpected(s.at, ReasonJSONNoValue)
+		return Token{}, s.unexpected(s.at, ReasonJSONNoValue)
 	default:
-		return token{}, badSyntax(i, ReasonJSONUnknownToken, word)
+		return Token{}, badSyntax(i, ReasonJSONUnknownToken, word)
 	}
 	s.at = i
 	s.valueDone()
@@ -362,9 +391,9 @@ func isWordByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '$'
 }
 
-// unquoted returns the characters of a string token. It allocates only if there
+// Unquote returns the characters of a string token. It allocates only if there
 // are escapes.
-func unquoted(text string) string {
+func Unquote(text string) string {
 	first := strings.IndexByte(text, '\\')
 	if first < 0 {
 		return text
@@ -417,15 +446,15 @@ func escapedRune(text string) (r rune, n int) {
 
 func hexRune(text string) (r rune) {
 	for i := range 4 {
-		digit, _ := hexDigit(text[i])
+		digit, _ := HexDigit(text[i])
 		r = r<<4 + rune(digit)
 	}
 	return r
 }
 
-// position gives the line and the column, both from one, of an offset in a
+// Position gives the line and the column, both from one, of an offset in a
 // text. Characters outside the basic plane count as two columns.
-func position(text string, offset int) (line, column int) {
+func Position(text string, offset int) (line, column int) {
 	line, column = 1, 1
 	for i, c := range text[:offset] {
 		switch {

@@ -1,0 +1,33 @@
+package words
+
+import (
+	"errors"
+	"strings"
+
+	"holdfast.internal/sns"
+)
+
+const invalidPattern = "Event pattern is not valid. Reason: "
+
+// eventPatternTexts are the texts of EventBridge that differ from those of SNS by more than their
+// beginning (AWS recording test_event_pattern).
+var eventPatternTexts = map[sns.Reason]string{
+	sns.ReasonEventPatternStars:       "Rule is too complex - try using fewer wildcard characters or fewer repeating character sequences after a wildcard character",
+	sns.ReasonEventPatternNestedAffix: snsTexts[sns.ReasonAnythingButValue],
+}
+
+// EventPattern is the text of the InvalidEventPatternException for an error of sns.ParseEventPattern.
+func EventPattern(err error) string {
+	e, ok := errors.AsType[*sns.Error](err)
+	if !ok {
+		return invalidPattern + err.Error()
+	}
+	text, ok := eventPatternTexts[e.Reason]
+	if !ok {
+		text = snsTexts[e.Reason]
+	}
+	for _, prefix := range []string{filter, syntax, invalidPattern} {
+		text = strings.TrimPrefix(text, prefix)
+	}
+	return invalidPattern + fill(text, e.Args, nil) + positionOf(e)
+}

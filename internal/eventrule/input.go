@@ -1,0 +1,123 @@
+package eventrule
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"holdfast.internal/internal/jsonscan"
+)
+
+// maxInputSize is the size of the largest SQS message, in bytes.
+const maxInputSize = 1 << 20
+
+// Input builds what a target receives. It is immutable, and nil passes the whole event on.
+type Input struct {
+	kind         InputKind
+	text         string
+	variables    []string // that the template uses: paths, and names of predefined variables
+	placeholders []placeholder
+	work         int // path segments and placeholders
+	size         int
+}
+
+// Size is an upper estimate of the memory of the Input and its InputConfig, in bytes. It is the same on every platform.
+func (in *Input) Size() int {
+	if in == nil {
+		return 0
+	}
+	return in.size
+}
+
+// Rule holds the predefined variables of a rule. Neither needs escaping in JSON.
+type Rule struct{ ARN, Name string }
+
+// Apply returns the input for an event that was ingested at a time in Unix milliseconds.
+func (in *Input) Apply(e *Event, rule Rule, ingested int64) (body string, steps int, failure *Failure) {
+	switch {
+	case in == nil:
+		return e.json, 0, nil
+	case in.kind == Constant:
+		return in.text, in.steps(len(in.text)), nil
+	case in.kind == Path:
+		if body = cmp.Or(e.lookup(in.text), "null"); len(body) > maxInputSize {
+			return "", in.steps(0), ErrInputTooLarge
+		}
+		return body, in.steps(len(body)), nil
+	}
+	values := make([]string, len(in.variables))
+	for i, variable := range in.variables {
+		values[i] = cmp.Or(e.valueOf(variable, rule, ingested), `""`)
+	}
+	size := in.measure(values)
+	if size > maxInputSize {
+		return "", in.steps(0), ErrInputTooLarge
+	}
+	body, failure = in.render(values, size)
+	return body, in.steps(size), failure
+}
+
+func (in *Input) steps(size int) int { return in.work/valuesPerStep + size/bytesPerStep }
+
+// valueOf returns the JSON of a variable, or "" if the event has no such value.
+func (e *Event) valueOf(variable string, rule Rule, ingested int64) string {
+	switch variable {
+	case ruleARN:
+		return `"` + rule.ARN + `"`
+	case ruleName:
+		return `"` + rule.Name + `"`
+	case ingestionTime:
+		return time.UnixMilli(ingested).UTC().Format(`"2006-01-02T15:04:05.000Z"`)
+	case eventJSON:
+		return e.json
+	case eventSummary:
+		return e.summarize()
+	}
+	return e.lookup(variable)
+}
+
+// summarize returns the event without its detail, with the names and the order of AWS (AWS recording
+// test_input_transformer_predefined_variables).
+func (e *Event) summarize() string {
+	if e.summary == "" {
+		at := func(path string) string { return cmp.Or(e.lookup(path), "null") }
+		e.summary = `{"id":` + at("$.id") + `,"account":` + at("$.account") + `,"detailType":` + at("$.detail-type") +
+			`,"time":` + at("$.time") + `,"source":` + at("$.source") + `,"region":` + at("$.region") +
+			`,"resources":` + at("$.resources") + `,"version":` + at("$.version") + `}`
+	}
+	return e.summary
+}
+
+// measure returns the size of the result without reading the values. It therefore counts the quotes that
+// an object or an array loses in a text.
+func (in *Input) measure(values []string) int {
+	size := len(in.text)
+	for _, p := range in.placeholders {
+		value := values[p.variable]
+		size += len(value) - int(p.to-p.from)
+		if p.context != asValue && value[0] == '"' {
+			size -= len(`""`)
+		}
+	}
+	return size
+}
+
+// render replaces the placeholders. A string keeps its escapes, so that no value can break the result.
+func (in *Input) render(values []string, size int) (string, *Failure) {
+	out := make([]byte, 0, size)
+	var end int32
+	for _, p := range in.placeholders {
+		out, end = append(out, in.text[end:p.from]...), p.to
+		switch value := values[p.variable]; {
+		case p.context == asValue:
+			out = append(out, value...)
+		case value[0] == '"':
+			out = append(out, value[1:len(value)-1]...)
+		case p.context == inString && strings.Contains(value, `"`): // AWS removes quotes only in a text
+			return "", ErrInvalidJSON
+		default:
+			out = jsonscan.AppendWithoutQuotes(out, value)
+		}
+	}
+	return string(append(out, in.text[end:]...)), nil
+}

@@ -1,0 +1,128 @@
+package eventrule
+
+import (
+	"slices"
+	"strings"
+)
+
+// The predefined variables.
+const (
+	ruleARN       = "aws.events.rule-arn"
+	ruleName      = "aws.events.rule-name"
+	ingestionTime = "aws.events.event.ingestion-time"
+	eventSummary  = "aws.events.event"
+	eventJSON     = "aws.events.event.json"
+)
+
+// placeholder is a "<name>" in a template.
+type placeholder struct {
+	from, to int32
+	variable uint8 // index into Input.variables
+	context  context
+}
+
+// context is where a placeholder stands.
+type context byte
+
+const (
+	asValue  context = iota // outside of strings
+	inText                  // in a string that is the template, or one of its lines
+	inString                // in a string inside an object or an array
+)
+
+// compileTemplate finds the placeholders. Like AWS, it requires valid JSON when each is replaced by null.
+// No value that Apply inserts can then change the structure of the result.
+func (in *Input) compileTemplate(paths []NamedPath) *InputError {
+	if err := in.checkText("InputTemplate"); err != nil {
+		return err
+	}
+	declared, err := declare(paths)
+	if err != nil {
+		return err
+	}
+	in.placeholders = findPlaceholders(in.text)
+	var withNulls strings.Builder
+	var end int32
+	for i := range in.placeholders {
+		p := &in.placeholders[i]
+		name := in.text[p.from+1 : p.to-1]
+		variable, ok := declared[name]
+		if !ok {
+			return invalid("InputTemplate", " contains invalid placeholder %s.", name)
+		}
+		p.variable = in.use(variable)
+		withNulls.WriteString(in.text[end:p.from] + "null")
+		end = p.to
+	}
+	if where := findSyntaxError(withNulls.String() + in.text[end:]); where != "" {
+		return invalid("Invalid InputTemplate", " : %s.", where)
+	}
+	in.work += len(in.placeholders)
+	return nil
+}
+
+// declare maps the name of each placeholder to its variable.
+func declare(paths []NamedPath) (map[string]string, *InputError) {
+	if len(paths) > maxPaths {
+		return nil, invalid("InputPathsMap", " must have at most %d entries.", maxPaths)
+	}
+	declared := map[string]string{ruleARN: ruleARN, ruleName: ruleName, ingestionTime: ingestionTime, eventSummary: eventSummary, eventJSON: eventJSON}
+	for _, p := range paths {
+		if p.Name == "" || len(p.Name) > maxNameLength || nameLength(p.Name) < len(p.Name) || strings.Contains(p.Name, ".") {
+			return nil, invalid("InputPathsMap", " must have keys of 1 to %d letters, digits, hyphens and underscores.", maxNameLength)
+		}
+		if _, err := checkPath(p.Path); err != nil {
+			return nil, err
+		}
+		declared[p.Name] = p.Path
+	}
+	return declared, nil
+}
+
+// use returns the index of a variable, which is added on its first use.
+func (in *Input) use(variable string) uint8 {
+	if i := slices.Index(in.variables, variable); i >= 0 {
+		return uint8(i)
+	}
+	segments, _ := countSegments(variable)
+	in.variables, in.work = append(in.variables, variable), in.work+segments
+	return uint8(len(in.variables) - 1)
+}
+
+// findPlaceholders leaves any "<" that does not begin a "<name>" as text.
+func findPlaceholders(template string) (found []placeholder) {
+	where, depth := asValue, 0
+	for i := 0; i < len(template); i++ {
+		switch c := template[i]; {
+		case c == '<':
+			if end := i + 1 + nameLength(template[i+1:]); end > i+1 && strings.HasPrefix(template[end:], ">") {
+				found = append(found, placeholder{from: int32(i), to: int32(end + 1), context: where})
+			}
+		case c == '\\':
+			i++
+		case where != asValue:
+			if c == '"' {
+				where = asValue
+			}
+		case c == '"' && depth == 0:
+			where = inText
+		case c == '"':
+			where = inString
+		case c == '{' || c == '[':
+			depth++
+		case c == '}' || c == ']':
+			depth--
+		}
+	}
+	return found
+}
+
+// nameLength is the length of the variable name that a text begins with.
+func nameLength(text string) int {
+	for i := range len(text) {
+		if c := text[i]; (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-' && c != '.' {
+			return i
+		}
+	}
+	return len(text)
+}

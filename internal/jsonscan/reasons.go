@@ -1,0 +1,25 @@
+package jsonscan
+
+// The reasons of errors. Package sns exports them under the same names, and httpapi/words has their texts.
+const (
+	ReasonJSONNoColon          = "JSONNoColon"
+	ReasonJSONNoName           = "JSONNoName"
+	ReasonJSONNoValue          = "JSONNoValue"
+	ReasonJSONNoCommaInObject  = "JSONNoCommaInObject"
+	ReasonJSONNoCommaInArray   = "JSONNoCommaInArray"
+	ReasonJSONUnknownToken     = "JSONUnknownToken"
+	ReasonJSONTrailing         = "JSONTrailing"
+	ReasonJSONTooDeep          = "JSONTooDeep"
+	ReasonJSONControlCharacter = "JSONControlCharacter"
+	ReasonJSONBadEscape        = "JSONBadEscape"
+	ReasonJSONNoHexDigit       = "JSONNoHexDigit"
+	ReasonJSONNoDigit          = "JSONNoDigit"
+	ReasonJSONLeadingZero      = "JSONLeadingZero"
+	ReasonJSONNoFraction       = "JSONNoFraction"
+	ReasonJSONNoExponent       = "JSONNoExponent"
+	ReasonJSONUnclosed         = "JSONUnclosed"
+	ReasonJSONEndsInName       = "JSONEndsInName"
+	ReasonJSONEndsInString     = "JSONEndsInString"
+	ReasonJSONEndsInEscape     = "JSONEndsInEscape"
+	ReasonJSONEndsInNumber     = "JSONEndsInNumber"
+)

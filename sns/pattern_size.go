@@ -1,0 +1,70 @@
+package sns
+
+// Size is an upper estimate of the memory of the compiled pattern in bytes, without the text that it was
+// compiled from, which it keeps alive. It is the same on every platform, so a replicated limit may use it.
+func (p *EventPattern) Size() int { return p.size }
+
+// The sizes of a pattern's parts on a 64-bit platform. Those of slice elements are doubled for spare capacity.
+const (
+	patternBytes    = 64
+	keyBytes        = 2 * 24
+	branchBytes     = 2 * 32
+	termBytes       = 20 // in a clone, which is only rounded up
+	conditionsBytes = 128
+	matcherBytes    = 2 * 128
+	textBytes       = 2 * 16
+	numberBytes     = 2 * 32
+	addressBytes    = 2 * 16
+	wildcardBytes   = 2 * 24
+	boundsBytes     = 2 * 48
+)
+
+func (p *EventPattern) estimateSize(root *filterObject) int {
+	size := patternBytes + root.size()
+	for _, key := range p.keys {
+		size += keyBytes + sizeOfTexts(key)
+	}
+	for _, b := range p.branches {
+		size += branchBytes + termBytes*len(b.terms)
+	}
+	return size
+}
+
+// size is that of the conditions, which outlive the object.
+func (o *filterObject) size() (size int) {
+	for _, m := range o.members {
+		for _, alternative := range m.alternatives {
+			size += alternative.size()
+		}
+		if m.object != nil {
+			size += m.object.size()
+		}
+		if m.conditions != nil {
+			size += m.conditions.size()
+		}
+	}
+	return size
+}
+
+func (c *conditions) size() int {
+	size := conditionsBytes + sizeOfTexts(c.texts) + numberBytes*len(c.numbers) + addressBytes*len(c.addresses)
+	for i := range c.matchers {
+		m := &c.matchers[i]
+		size += matcherBytes + sizeOfTexts(m.texts) + numberBytes*len(m.numbers)
+		if m.kind == between {
+			size += boundsBytes
+		}
+		for _, w := range m.wildcards {
+			size += wildcardBytes + sizeOfTexts(w.parts)
+		}
+	}
+	return size
+}
+
+// sizeOfTexts assumes that each text is a copy, rounded up by the allocator.
+func sizeOfTexts(texts []string) (size int) {
+	for _, text := range texts {
+		size += textBytes + len(text) + len(text)/4
+	}
+	return size
+}
