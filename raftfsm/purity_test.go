@@ -32,6 +32,7 @@ var pureImports = []string{
 	"holdfast.internal/iam", "holdfast.internal/sns", "holdfast.internal/sqs", "holdfast.internal/internal/unicode15",
 	"holdfast.internal/internal/arns", "holdfast.internal/internal/fsm", "holdfast.internal/policy",
 	"holdfast.internal/internal/metricdata", "holdfast.internal/internal/semantics",
+	"holdfast.internal/internal/eventformat", "holdfast.internal/internal/eventrule", "holdfast.internal/internal/jsonscan",
 }
 
 // policyImports are those that package policy may have besides. TestParsersBehaveAsReleased
