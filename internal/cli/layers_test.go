@@ -72,6 +72,7 @@ var layers = map[string]room{
 	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsapi", "internal/awsclient", "internal/cloudwatch", "internal/cloudwatchapi", "internal/ctxtime", "internal/lambda", "internal/lambdaapi", "internal/sqsapi", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/semaphore": {},
+	"internal/sorted":    {std: pureStd},
 	"internal/unicode15": {std: pureStd},
 
 	// The AWS APIs are below the package httpapi, and above its protocol packages.
@@ -127,6 +128,8 @@ var layers = map[string]room{
 	"internal/eventformat": {rooms: []string{"internal/arns", "internal/jsonscan"}, std: pureStd},
 	"internal/eventrule":   {rooms: []string{"internal/eventformat", "internal/jsonscan", "pure", "sns"}, std: pureStd},
 	"internal/jsonscan":    {std: pureStd},
+
+	"internal/targetapi": {rooms: []string{"delivery", "internal/arns", "internal/awsapi", "internal/events", "internal/fsm", "internal/target", "policy", "raftfsm", "sns", "sqs"}},
 
 	"internal/metricdata": {rooms: []string{"pure"}, std: pureStd},
 

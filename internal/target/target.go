@@ -103,7 +103,7 @@ func SpecFields(f *fields.Walk, s Spec) Spec {
 	s.DeadLetterARN = f.Text(s.DeadLetterARN)
 	s.GroupID = f.Text(s.GroupID)
 	s.MaxAgeSeconds = fields.UpTo(f, s.MaxAgeSeconds, math.MaxInt32)
-	s.MaxRetries = fields.UpTo(f, s.MaxRetries, math.MaxInt16)
+	s.MaxRetries = int16(fields.UpTo(f, int(s.MaxRetries), math.MaxInt16))
 	s.CheckPolicy = f.Bool(s.CheckPolicy)
 	return s
 }

@@ -1,0 +1,173 @@
+// Package sorted has an ordered collection of which a snapshot is cheap. It is pure.
+package sorted
+
+import (
+	"iter"
+	"slices"
+	"sort"
+)
+
+// pageSize is the most items in one page, so a change moves a few KiB.
+const pageSize = 256
+
+// List is a list in the order of compare: a B-tree of two levels. Freezing it
+// copies the directory of its pages; a page that a frozen copy refers to is copied
+// before it changes.
+type List[T any] struct {
+	compare func(a, b T) int
+	pages   [][]T  // none is empty
+	frozen  []bool // of each page: a frozen copy refers to it
+	count   int
+}
+
+// New returns an empty list.
+func New[T any](compare func(a, b T) int) List[T] { return List[T]{compare: compare} }
+
+// Len returns the number of items.
+func (s *List[T]) Len() int { return s.count }
+
+// seek returns the place of the first item that is not less than v, and whether it
+// is equal. The index may be the length of the last page.
+func (s *List[T]) seek(v T) (p, i int, found bool) {
+	if len(s.pages) == 0 {
+		return 0, 0, false
+	}
+	p = sort.Search(len(s.pages)-1, func(p int) bool {
+		page := s.pages[p]
+		return s.compare(page[len(page)-1], v) >= 0
+	})
+	i, found = slices.BinarySearchFunc(s.pages[p], v, s.compare)
+	return p, i, found
+}
+
+// Find returns the item that is equal to v.
+func (s *List[T]) Find(v T) (item T, ok bool) {
+	p, i, ok := s.seek(v)
+	if !ok {
+		return item, false
+	}
+	return s.pages[p][i], true
+}
+
+// First returns the least item.
+func (s *List[T]) First() (item T, ok bool) {
+	if s.count == 0 {
+		return item, false
+	}
+	return s.pages[0][0], true
+}
+
+// Set puts v in, in place of the item that is equal to it if there is one.
+func (s *List[T]) Set(v T) {
+	if len(s.pages) == 0 {
+		s.pages, s.frozen = [][]T{{v}}, []bool{false}
+		s.count = 1
+		return
+	}
+	p, i, found := s.seek(v)
+	s.own(p)
+	if found {
+		s.pages[p][i] = v
+		return
+	}
+	s.count++
+	if len(s.pages[p]) < pageSize {
+		s.pages[p] = slices.Insert(s.pages[p], i, v)
+		return
+	}
+	if i == pageSize && p == len(s.pages)-1 { // what only grows fills its pages
+		s.pages, s.frozen = append(s.pages, []T{v}), append(s.frozen, false)
+		return
+	}
+	left := s.pages[p]
+	right := append(make([]T, 0, pageSize), left[pageSize/2:]...)
+	clear(left[pageSize/2:])
+	s.pages[p] = left[:pageSize/2]
+	s.pages, s.frozen = slices.Insert(s.pages, p+1, right), slices.Insert(s.frozen, p+1, false)
+	if i > pageSize/2 {
+		p, i = p+1, i-pageSize/2
+	}
+	s.pages[p] = slices.Insert(s.pages[p], i, v)
+}
+
+// Remove takes out the item that is equal to v, if there is one.
+func (s *List[T]) Remove(v T) {
+	p, i, found := s.seek(v)
+	if !found {
+		return
+	}
+	s.own(p)
+	s.count--
+	s.pages[p] = slices.Delete(s.pages[p], i, i+1)
+	if len(s.pages[p]) == 0 {
+		s.pages, s.frozen = slices.Delete(s.pages, p, p+1), slices.Delete(s.frozen, p, p+1)
+		return
+	}
+	if page := s.pages[p]; len(page) < cap(page)/2 { // so that an item takes twice its size at most
+		s.pages[p] = append(make([]T, 0, len(page)*3/2), page...)
+	}
+	s.merge(p)
+	s.merge(p - 1) // or a list that is emptied from its front would keep a page for each item that stays
+}
+
+// merge joins page p with the next when both are small.
+func (s *List[T]) merge(p int) {
+	p = min(p, len(s.pages)-2)
+	if p < 0 || len(s.pages[p])+len(s.pages[p+1]) > pageSize/2 {
+		return
+	}
+	s.own(p)
+	s.pages[p] = append(s.pages[p], s.pages[p+1]...)
+	s.pages, s.frozen = slices.Delete(s.pages, p+1, p+2), slices.Delete(s.frozen, p+1, p+2)
+}
+
+// own makes sure that no frozen copy refers to a page that is about to change.
+func (s *List[T]) own(p int) {
+	if s.frozen[p] {
+		s.pages[p] = append(make([]T, 0, cap(s.pages[p])), s.pages[p]...)
+		s.frozen[p] = false
+	}
+}
+
+// From yields the items that are not less than v, in order. The list must not
+// change meanwhile.
+func (s *List[T]) From(v T) iter.Seq[T] {
+	return func(yield func(T) bool) {
+		p, i, _ := s.seek(v)
+		for ; p < len(s.pages); p, i = p+1, 0 {
+			for _, item := range s.pages[p][i:] {
+				if !yield(item) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// All yields all items in order.
+func (s *List[T]) All(yield func(T) bool) {
+	for _, page := range s.pages {
+		for _, item := range page {
+			if !yield(item) {
+				return
+			}
+		}
+	}
+}
+
+// Freeze returns a copy that does not change any more.
+func (s *List[T]) Freeze() List[T] {
+	for p := range s.frozen {
+		s.frozen[p] = true
+	}
+	return List[T]{compare: s.compare, pages: slices.Clone(s.pages), count: s.count}
+}
+
+// Rank counts the items that are less than v.
+func (s *List[T]) Rank(v T) int {
+	p, n, _ := s.seek(v)
+	for _, page := range s.pages[:p] {
+		n += len(page)
+	}
+	return n
+}
