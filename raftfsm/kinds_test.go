@@ -15,6 +15,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -51,6 +52,7 @@ func TestKindNumbers(t *testing.T) {
 		"61 ReportAttempts", "62 UnsubscribeByLink", "63 RetryJob", "64 RetryJobs",
 		"65 DropJob", "66 PauseSubscription", "67 StartRedrive", "68 StopRedrive",
 		"80 ReplayStep",
+		"81 PublishEvents", "82 DeliverToTargets", "83 PutTarget", "84 RemoveTarget", "85 DeleteInternalTopic",
 		"95 Refound", "96 NoteLag",
 		"100 UpdateIdentities",
 		"128 Form", "129 SetSetting", "130 SetVersion",
@@ -168,6 +170,10 @@ func filledCommands() []Command {
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),
 		filled[sns.DropJob](), filled[sns.PauseSubscription](), filled[sns.StartRedrive](), filled[sns.StopRedrive](),
 		filled[sns.ReplayStep](),
+		sns.PublishEvents{Topic: filled[sns.TopicKey](), Events: []sns.EventEntry{{ID: filled[sns.MessageID]()}}},
+		sns.DeliverToTargets{Topic: filled[sns.TopicKey](), Entries: []sns.TargetEntry{{Target: filledTarget(), Invalid: true}}},
+		sns.PutTarget{Topic: filled[sns.TopicKey](), Config: filledTarget(), Transient: true},
+		filled[sns.RemoveTarget](), filled[sns.DeleteInternalTopic](),
 		filledPublish(), filled[sns.CreateTopic](), filled[sns.DeleteTopic](), filled[sns.ListTopics](),
 		filled[sns.GetTopicAttributes](), filled[sns.SetTopicAttributes](), filled[sns.ReplaceTopicPolicy](),
 		filled[sns.TagResource](), filled[sns.UntagResource](), filled[sns.ListTagsForResource](),
@@ -176,6 +182,11 @@ func filledCommands() []Command {
 		filled[sns.ListSubscriptionsByTopic](), filled[sns.GetSubscriptionAttributes](),
 		filled[sns.SetSubscriptionAttributes](), filled[sns.SetSMSAttributes](), filled[AddSigningKey](), filled[sns.GetSMSAttributes](),
 	}
+}
+
+func filledTarget() target.Target {
+	spec := target.Spec{ARN: "a", DeadLetterARN: "b", GroupID: "c", MaxAgeSeconds: 300, MaxRetries: 185, CheckPolicy: true}
+	return target.Target{ID: filled[target.ID](), SourceARN: "d", Spec: spec}
 }
 
 // filledForm is of a version that there is.

@@ -49,6 +49,8 @@ func (s *state) permits(policies *policy.Cache, now sns.Time, topic sns.TopicKey
 		return sns.QueueDenied, 0
 	case !ok:
 		return sns.QueueGone, 0
+	case isInternalTopic(topic): // its targets are authorized when they are set
+		return sns.Delivered, 0
 	}
 	allowed, steps := s.maySend(policies, now, topic, queueKeyOf(queue), text)
 	if !allowed {

@@ -3,6 +3,7 @@ package raftfsm
 import (
 	"sync"
 
+	"holdfast.internal/internal/target"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 )
@@ -14,7 +15,7 @@ type receivers struct{ counts sync.Map } // of sns.TopicKey, int
 // follow notes what a command has changed.
 func (r *receivers) follow(topics *sns.State, c sns.Command, result Result) {
 	switch c.(type) { //nolint:gochecksumtype // the others leave the numbers as they are
-	case sns.Subscribe, sns.Unsubscribe, sns.UnsubscribeByLink, sns.DeleteTopic:
+	case sns.Subscribe, sns.Unsubscribe, sns.UnsubscribeByLink, sns.DeleteTopic, sns.PutTarget, sns.RemoveTarget, sns.DeleteInternalTopic:
 		r.note(topics, c.Target())
 	case sns.ConfirmSubscription:
 		r.note(topics, result.(sns.ConfirmSubscriptionResult).Topic)
@@ -22,7 +23,7 @@ func (r *receivers) follow(topics *sns.State, c sns.Command, result Result) {
 }
 
 func (r *receivers) note(topics *sns.State, topic sns.TopicKey) {
-	if n := topics.Receivers(topic); n > 1 {
+	if n := topics.Receivers(topic) + topics.TargetCount(topic); n > 1 {
 		r.counts.Store(topic, n)
 	} else {
 		r.counts.Delete(topic)
@@ -36,6 +37,9 @@ func (r *receivers) restart(topics *sns.State) {
 		if t.Confirmed > 1 {
 			r.counts.Store(t.Topic, t.Confirmed)
 		}
+	}
+	for _, bus := range topics.InternalTopics(target.Events) {
+		r.note(topics, sns.TopicKey{Account: bus.Account, Name: target.TopicName(bus.Service, bus.Name)})
 	}
 }
 
@@ -53,7 +57,7 @@ func (m *Machine) FanOut(command []byte) int {
 	if number == kindReplayStep {
 		return sns.MaxReplayStep
 	}
-	if number != kindPublishBatch {
+	if number != kindPublishBatch && number != kindPublishEvents {
 		return 0
 	}
 	topic := topicKeyFields(&f, sns.TopicKey{})

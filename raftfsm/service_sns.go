@@ -11,8 +11,9 @@ import (
 
 // The numbers of the commands that FanOut looks for.
 const (
-	kindPublishBatch = 30
-	kindReplayStep   = 80
+	kindPublishBatch  = 30
+	kindReplayStep    = 80
+	kindPublishEvents = 81
 )
 
 // SNS is the service of topics, for NewRegistry.
@@ -49,6 +50,11 @@ var SNS = &fsm.Service{
 		fsm.KindOf(67, "StartRedrive", startRedriveFields).Since(2),
 		fsm.KindOf(68, "StopRedrive", stopRedriveFields).Since(2),
 		fsm.KindOf(kindReplayStep, "ReplayStep", replayStepFields).Since(2),
+		fsm.KindOf(kindPublishEvents, "PublishEvents", publishEventsFields).Since(5),
+		fsm.KindOf(82, "DeliverToTargets", deliverToTargetsFields).Since(5),
+		fsm.KindOf(83, "PutTarget", putTargetFields).Since(5),
+		fsm.KindOf(84, "RemoveTarget", removeTargetFields).Since(5),
+		fsm.KindOf(85, "DeleteInternalTopic", deleteInternalTopicFields).Since(5),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(20, "PublishBatchResult", publishBatchResultFields),
@@ -78,11 +84,18 @@ var SNS = &fsm.Service{
 }
 
 func describeTopicCommand(c any) fsm.CommandInfo {
-	info := fsm.CommandInfo{Resource: topicID(c.(sns.Command).Target())}
+	var info fsm.CommandInfo
+	if topic := c.(sns.Command).Target(); !isInternalTopic(topic) { // which is no resource
+		info.Resource = topicID(topic)
+	}
 	switch c := c.(type) {
 	case sns.PublishBatch:
 		info.Grows, info.Bodies = true, len(c.Entries)
-	case sns.ReplayStep, sns.Subscribe, sns.TagResource:
+	case sns.PublishEvents:
+		info.Grows, info.Bodies = true, len(c.Events)
+	case sns.DeliverToTargets:
+		info.Grows, info.Bodies = true, len(c.Entries)
+	case sns.ReplayStep, sns.Subscribe, sns.TagResource, sns.PutTarget:
 		info.Grows = true
 	case sns.CreateTopic:
 		info.Creates = true
@@ -106,6 +119,14 @@ func (s topicState) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error
 	case sns.PublishBatch:
 		for i := range command.Entries {
 			command.Entries[i].Content = bodies[i]
+		}
+	case sns.PublishEvents:
+		for i := range command.Events {
+			command.Events[i].JSON = bodies[i]
+		}
+	case sns.DeliverToTargets:
+		for i := range command.Entries {
+			command.Entries[i].Body = bodies[i]
 		}
 	case sns.DeleteTopic, sns.CreateTopic, sns.SetTopicAttributes, sns.ReplaceTopicPolicy, sns.TagResource, sns.UntagResource:
 		e.Invalidate(topicID(c.Target()))
@@ -142,8 +163,8 @@ func (s topicState) Recover(e fsm.Entry, c any, _ [][]byte) fsm.ResourceID {
 	if c != nil {
 		topic = s.Concerned(c.(sns.Command))
 	}
-	machineOf(e).addTopicEvents(s.DamageEvents(topic))
-	s.Damage(topic)
+	m := machineOf(e)
+	m.addTopicEvents(s.State.Recover(m.topicMoment(e.Index()), topic))
 	return topicID(topic)
 }
 

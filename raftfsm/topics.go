@@ -14,6 +14,7 @@ func (m *Machine) topicMoment(index uint64) sns.Moment {
 		Outlet:      outlet{m, index},
 		DeadLetters: outlet{m, index},
 		Quotas:      storageQuotas{m},
+		Owner:       topicOwners{m},
 		Version:     m.state.settings.Version,
 	}
 }
@@ -31,6 +32,9 @@ func (o outlet) Store(record []byte) uint64 { return applying{o.Machine}.Store(r
 func (o outlet) Deliver(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	if outcome, steps = o.permits(c.Topic, c.Queue); outcome != sns.Delivered {
 		return outcome, steps
+	}
+	if c.Target != nil && c.DeduplicationID != "" && !o.state.queues.DeduplicatesByContent(queueKeyOf(c.Queue)) {
+		return sns.Unsuitable, steps
 	}
 	return o.send(sqs.CopyEntry{
 		Queue: queueKeyOf(c.Queue), Body: c.Body, Size: c.Size, GroupID: c.GroupID, DeduplicationID: c.DeduplicationID,

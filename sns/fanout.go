@@ -1,6 +1,11 @@
 package sns
 
-import "slices"
+import (
+	"slices"
+	"time"
+
+	"holdfast.internal/internal/target"
+)
 
 // fanOut is a publish on its way to the subscriptions that its topic had when it
 // was published. One that has more than an entry of the log may serve goes on with
@@ -20,6 +25,11 @@ type fanOut struct {
 	generation uint32
 	replayed   bool
 
+	// Of an event of an internal topic:
+	forwarded bool          // it came from another bus
+	matched   bool          // by a target so far
+	event     *target.Event // nil before the first is asked
+
 	parsed   bool // the fields below are set
 	stored   Stored
 	dedupID  string
@@ -30,6 +40,9 @@ type fanOut struct {
 // fan serves subscriptions, as long as there are steps left, and reports whether
 // all are served.
 func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
+	if t.isInternal() {
+		return s.fanEvent(at, t, f, left)
+	}
 	if t.receivers.count == 0 {
 		return true
 	}
@@ -60,6 +73,7 @@ func (s *State) postpone(at *Moment, t *topic, f *fanOut) {
 	}
 	t.fanOuts = append(t.fanOuts, f)
 	s.waiting += len(f.record)
+	s.blockedTurns = 0
 }
 
 // goOn goes on with publishes that wait, topic by topic in turn.
@@ -67,21 +81,56 @@ func (s *State) goOn(at *Moment, left *int) {
 	for *left > 0 && len(s.unfinished) > 0 {
 		t := s.unfinished[0]
 		s.working = t.key
+		before := *left
+		for *left > 0 && len(t.fanOuts) > 0 && s.finishNext(at, t, left) {
+			s.blockedTurns = 0
+		}
 		s.unfinished[0] = nil
 		s.unfinished = s.unfinished[1:]
-		for *left > 0 && len(t.fanOuts) > 0 {
-			f := t.fanOuts[0]
-			if !s.fan(at, t, f, left) {
-				break
-			}
-			s.waiting -= len(f.record)
-			t.fanOuts[0] = nil
-			t.fanOuts = t.fanOuts[1:]
+		if len(t.fanOuts) == 0 {
+			continue
 		}
-		if len(t.fanOuts) > 0 {
-			s.unfinished = append(s.unfinished, t)
+		s.unfinished = append(s.unfinished, t)
+		if *left < before {
+			s.blockedTurns = 0
+		} else {
+			*left--
+			s.blockedTurns, s.blockedAt = s.blockedTurns+1, s.now
 		}
 	}
+}
+
+// finishNext continues the oldest fan-out of a topic, and reports whether one has finished. If that
+// of a bus must wait, the oldest forwarded event overtakes it (see mustWait).
+func (s *State) finishNext(at *Moment, t *topic, left *int) bool {
+	i := 0
+	if !s.fan(at, t, t.fanOuts[0], left) {
+		if *left <= 0 {
+			return false
+		}
+		if i = t.firstForwarded(); i <= 0 || !s.fan(at, t, t.fanOuts[i], left) {
+			return false
+		}
+	}
+	s.waiting -= len(t.fanOuts[i].record)
+	copy(t.fanOuts[1:], t.fanOuts[:i])
+	t.fanOuts[0] = nil
+	t.fanOuts = t.fanOuts[1:]
+	return true
+}
+
+// blockedRetry is how often Pulses try again while all unfinished fan-outs wait for capacity.
+const blockedRetry = time.Second
+
+// nextFanOut is when unfinished fan-outs can continue.
+func (s *State) nextFanOut() Time {
+	switch {
+	case len(s.unfinished) == 0:
+		return never
+	case s.blockedTurns >= len(s.unfinished):
+		return s.blockedAt.Add(blockedRetry)
+	}
+	return s.now
 }
 
 // dropFanOuts gives up what waits in a topic.

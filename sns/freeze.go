@@ -14,6 +14,8 @@ type Frozen struct {
 	topics     []frozenTopic // by key
 	unfinished []TopicKey    // in the order of State.unfinished
 	sms        []smsAttributes
+
+	lastDeletedJob uint64
 }
 
 // frozenTopic shares with its topic what does not change any more.
@@ -31,14 +33,16 @@ type frozenTopic struct {
 // the pages so that they are copied before they change; so it is no reading method,
 // and must have the State for itself.
 func (s *State) Freeze() *Frozen {
-	f := &Frozen{now: s.now, topics: make([]frozenTopic, 0, s.directory.count), sms: slices.Clone(s.sms)}
-	for t := range s.directory.all {
+	f := &Frozen{now: s.now, topics: make([]frozenTopic, 0, s.all.count), sms: slices.Clone(s.sms), lastDeletedJob: s.lastDeletedJob}
+	for t := range s.all.all {
 		frozen := frozenTopic{
 			header: t.header, pulseAt: t.DueAt(), subscriptions: t.directory.freeze(), dedup: t.dedup.Freeze(), jobs: t.jobs.freeze(),
 			archive: t.freezeArchive(),
 		}
 		for _, o := range t.fanOuts {
-			frozen.fanOuts = append(frozen.fanOuts, fanOut{record: o.record, body: o.body, size: o.size, cursor: o.cursor, last: o.last})
+			frozen.fanOuts = append(frozen.fanOuts, fanOut{
+				record: o.record, body: o.body, size: o.size, cursor: o.cursor, last: o.last, forwarded: o.forwarded, matched: o.matched,
+			})
 		}
 		f.topics = append(f.topics, frozen)
 	}

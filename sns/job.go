@@ -89,7 +89,8 @@ func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	f.store(at)
 	o, j := t.openOutbox(sub.id), Job{Kind: Notification, Body: f.body, size: uint32(f.size), Shape: sub.shape(), DueAt: s.now}
 	// Publishes are throttled at the total; those that were accepted before may go beyond it.
-	if o.jobs.count >= s.jobLimits.perSubscription || s.jobs >= 2*s.jobLimits.total {
+	// A target's deliveries are rejected or wait before they get here.
+	if !t.isInternal() && (o.jobs.count >= s.jobLimits.perSubscription || s.jobs >= 2*s.jobLimits.total) {
 		f.extra += s.giveUp(at, o, j, TooManyJobs)
 		return
 	}
@@ -100,6 +101,9 @@ func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 // giveUp sends the message of a job that is in no outbox to the dead-letter queue, or
 // counts it as lost. It returns the steps of Outlet.Deliver.
 func (s *State) giveUp(at *Moment, o *Outbox, j Job, why Outcome) (steps int) {
+	if o.topic.isInternal() {
+		return s.failTarget(at, o.topic, o.subscription(), j, why)
+	}
 	event := Event{Kind: DeliveryFailed, Topic: o.topic.key, Subscription: o.id, Outcome: why}
 	if j.Kind != Notification {
 		event.Kind = ConfirmationFailed

@@ -77,7 +77,7 @@ type Deliveries struct {
 
 // Deliveries describes those of a subscription; false if there is none. It only reads.
 func (s *State) Deliveries(now Time, key SubscriptionKey) (d Deliveries, ok bool) {
-	t := s.topics[key.Topic]
+	t := s.anyTopic(key.Topic)
 	if t == nil || t.ids[key.ID] == nil {
 		return d, false
 	}

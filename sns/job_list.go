@@ -58,7 +58,7 @@ func (s *State) Jobs(now Time, q JobQuery, running map[JobPlace]bool) JobPage {
 		q.After = JobPlace{Subscription: first}
 	}
 	l := jobLister{query: q, now: now, running: running, left: maxListSteps}
-	for t := range s.directory.from(&topic{header: header{key: q.After.Subscription.Topic}}) {
+	for t := range s.all.from(&topic{header: header{key: q.After.Subscription.Topic}}) {
 		if q.Topic != (TopicKey{}) && t.key != q.Topic || t.jobs != nil && !l.topic(t) {
 			break
 		}

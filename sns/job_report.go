@@ -1,6 +1,10 @@
 package sns
 
-import "cmp"
+import (
+	"cmp"
+
+	"holdfast.internal/internal/target"
+)
 
 // ReportAttempts tells what became of jobs of any topics. A report about a job that is
 // gone does nothing, so the command may be repeated.
@@ -69,6 +73,7 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 	switch r.Verdict {
 	case Succeeded:
 		s.removeJob(o, j)
+		s.finishTargetJob(at, o, target.Delivered)
 		return 0
 	case Retryable:
 		o.policy = o.Policy(cmp.Or(o.policy, s.policy), at.Rules.HTTPPolicy)
@@ -85,7 +90,9 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 		why = PermanentFailure
 	}
 	s.removeJob(o, j)
-	return s.giveUp(at, o, j, why)
+	steps = s.giveUp(at, o, j, why)
+	s.drainTarget(at, o.topic, o.id)
+	return steps
 }
 
 // noteAttempt counts an attempt, and keeps what it tells of the endpoint.

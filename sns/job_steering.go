@@ -1,5 +1,7 @@
 package sns
 
+import "holdfast.internal/internal/target"
+
 // RetryJob makes a job due now. Its schedule goes on from that attempt. (Not in AWS.)
 type RetryJob struct {
 	Subscription SubscriptionKey
@@ -69,7 +71,7 @@ type DropJob struct {
 // Target implements Command.
 func (c DropJob) Target() TopicKey { return c.Subscription.Topic }
 
-func (c DropJob) apply(s *State, _ Moment) (Result, *Error) {
+func (c DropJob) apply(s *State, at Moment) (Result, *Error) {
 	o, j, err := s.foundJob(c.Subscription, c.Job)
 	if err != nil {
 		return nil, err
@@ -78,6 +80,7 @@ func (c DropJob) apply(s *State, _ Moment) (Result, *Error) {
 	if j.Kind == Notification {
 		o.counters().Dropped++
 	}
+	s.finishTargetJob(&at, o, target.Dropped)
 	return Done{}, nil
 }
 
@@ -101,12 +104,13 @@ func (c PauseSubscription) apply(s *State, _ Moment) (Result, *Error) {
 		s.touch(o)
 	}
 	o.paused = c.Paused
+	s.releaseTarget(o.topic, o.id)
 	return Done{}, nil
 }
 
 // steered returns the outbox of a subscription whose endpoint is called.
 func (s *State) steered(key SubscriptionKey) (*Outbox, *Error) {
-	t, sub, err := s.found(key.Topic, key.ID)
+	t, sub, err := s.foundAny(key)
 	if err != nil {
 		return nil, err
 	}

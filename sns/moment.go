@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/pure/clustertime"
 )
 
@@ -23,6 +24,7 @@ type Moment struct {
 	DeadLetters DeadLetters   // where redrives take from
 	MaxTopics   int           // the quota of the account of a CreateTopic; 0: none
 	Quotas      StorageQuotas // nil: none
+	Owner       target.Owner  // of internal topics; nil: there are none
 }
 
 // Rules are the replicated settings that change what commands do.
@@ -62,6 +64,8 @@ type Copy struct {
 
 	Generation uint32 // of the replay that brings it; 0: none does
 	Replayed   bool   // it was published before that replay began
+
+	Target *target.Target // whose copy or dead letter it is; nil for a subscription of an SNS topic
 }
 
 // QueueARN is where a copy goes. Region and account may be those of no queue
@@ -126,6 +130,16 @@ func (o Outcome) String() string {
 		return "waited too long behind an open circuit breaker"
 	case TooManyJobs:
 		return "too many pending jobs"
+	case destinationGone:
+		return "topic or event bus does not exist"
+	case destinationDamaged:
+		return "topic is damaged"
+	case invalidInput:
+		return "event could not be matched or transformed"
+	case bodyTooLarge:
+		return "message is too large"
+	case secondHop:
+		return "event already came from another event bus"
 	}
 	return "unknown"
 }

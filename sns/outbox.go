@@ -57,7 +57,7 @@ func byRevision(a, b *Outbox) int { return cmp.Compare(a.revision, b.revision) }
 
 // Outbox returns that of a subscription; nil if it has none. It only reads.
 func (s *State) Outbox(key SubscriptionKey) *Outbox {
-	if t := s.topics[key.Topic]; t != nil {
+	if t := s.anyTopic(key.Topic); t != nil {
 		return t.outbox(key.ID)
 	}
 	return nil

@@ -4,7 +4,7 @@ package sns
 // One that has departed could not be resumed, so the notice of its departure is dropped.
 // The work is not bounded: it is for a state that serves nobody yet.
 func (s *State) PauseEndpoints() {
-	for t := range s.directory.all {
+	for t := range s.all.all {
 		for sub := range t.directory.all {
 			if sub.protocol.called() {
 				t.openOutbox(sub.id).paused = true
@@ -21,7 +21,7 @@ func (s *State) PauseEndpoints() {
 
 // Paused lists the subscriptions that are paused, by topic. It only reads.
 func (s *State) Paused() (paused []SubscriptionKey) {
-	for t := range s.directory.all {
+	for t := range s.all.all {
 		if t.jobs == nil {
 			continue
 		}

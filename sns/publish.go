@@ -63,14 +63,7 @@ func (c PublishBatch) apply(s *State, at Moment) (Result, *Error) {
 		}
 	}
 	r := PublishBatchResult{Entries: make([]PublishResult, len(c.Entries))}
-	left := s.left
-	if len(s.unfinished) > 0 {
-		left = max(0, left-s.steps/2) // so much is for a Pulse, which may be in the same entry
-	}
-	if t.receivers.count > s.steps {
-		left = min(left, PulseSteps)
-	}
-	kept := s.left - left
+	left, kept := s.publishSteps(t)
 	for i := range c.Entries {
 		r.Entries[i] = s.publish(&at, t, &c.Entries[i], &left)
 	}
@@ -79,6 +72,18 @@ func (c PublishBatch) apply(s *State, at Moment) (Result, *Error) {
 		s.schedule.Note(t, at.Now.WindowEnd(at.Rules.DedupWindow))
 	}
 	return r, nil
+}
+
+// publishSteps splits the entry's remaining steps into those that publishes to a topic may take, and the rest.
+func (s *State) publishSteps(t *topic) (left, kept int) {
+	left = s.left
+	if len(s.unfinished) > 0 {
+		left = max(0, left-s.steps/2) // so much is for a Pulse, which may be in the same entry
+	}
+	if t.receivers.count > s.steps {
+		left = min(left, PulseSteps)
+	}
+	return left, s.left - left
 }
 
 const (
@@ -107,11 +112,19 @@ func (s *State) checkPublish(t *topic, c *PublishBatch) *Error {
 			return err
 		}
 	}
-	if len(t.fanOuts)+len(c.Entries) > maxUnfinished || s.waiting+size > maxUnfinishedBytes || !c.Urgent && t.called > 0 && s.jobs >= s.jobLimits.total {
+	if s.isBacklogged(t, len(c.Entries), size) || !c.Urgent && s.hasTooManyJobs(t) {
 		return throttled()
 	}
 	return nil
 }
+
+// isBacklogged reports whether so many more publishes, of that total size, could not wait for Pulses.
+func (s *State) isBacklogged(t *topic, count, size int) bool {
+	return len(t.fanOuts)+count > maxUnfinished || s.waiting+size > maxUnfinishedBytes
+}
+
+// hasTooManyJobs reports whether a publish could add pending deliveries beyond the cluster's limit.
+func (s *State) hasTooManyJobs(t *topic) bool { return t.called > 0 && s.jobs >= s.jobLimits.total }
 
 // CheckIDs checks the ids of a message, empty if there is none, against the type of
 // the topic and its ContentBasedDeduplication (AWS recordings
@@ -148,16 +161,20 @@ func (s *State) publish(at *Moment, t *topic, e *PublishEntry, left *int) Publis
 			t.dedup.Add(key, dedup.Original{At: at.Now, ID: e.MessageID, Sequence: t.lastSequence})
 		}
 	}
+	f := &fanOut{record: appendStored(nil, &stored, e.Content), size: e.Size}
+	s.accept(at, t, f, left)
+	return PublishResult{MessageID: e.MessageID, SequenceNumber: stored.SequenceNumber, Body: f.body, Copies: f.copies}
+}
+
+// accept counts a publish and starts its fan-out.
+func (s *State) accept(at *Moment, t *topic, f *fanOut, left *int) {
 	t.counters.Published++
-	t.counters.PublishBytes += uint64(e.Size)
-	f := &fanOut{record: appendStored(nil, &stored, e.Content), size: e.Size, last: t.lastNumber}
-	r := PublishResult{MessageID: e.MessageID, SequenceNumber: stored.SequenceNumber}
+	t.counters.PublishBytes += uint64(f.size)
+	f.last = t.lastNumber
 	s.archivePublish(at, t, f)
 	if len(t.fanOuts) > 0 || !s.fan(at, t, f, left) {
 		s.postpone(at, t, f)
 	}
-	r.Body, r.Copies = f.body, f.copies
-	return r
 }
 
 // original looks for the publish to a FIFO topic that e repeats. key is what e itself is known by.

@@ -31,11 +31,11 @@ func (s *State) Pulse(at Moment) []Event {
 // NextPulse returns when Pulse next has something to do; false when it has nothing
 // to wait for. It only reads.
 func (s *State) NextPulse() (Time, bool) {
-	if len(s.unfinished) > 0 || len(s.deleted) > 0 {
+	if s.nextFanOut() <= s.now || len(s.deleted) > 0 {
 		return s.now, true
 	}
 	_, redrive := s.nextRedrive()
-	if at := min(s.schedule.Next(), redrive); at != never {
+	if at := min(s.schedule.Next(), redrive, s.nextFanOut()); at != never {
 		return at, true
 	}
 	return 0, false

@@ -26,7 +26,13 @@ func (t *topic) noteIfFull(at *Moment, sub *subscription, queue QueueARN) {
 		return
 	}
 	if at.Quotas.QueueFull(t.key, queue) {
-		t.fullQueues = append(slices.Clip(t.fullQueues), sub.id)
+		t.noteFull(sub.id)
+	}
+}
+
+func (t *topic) noteFull(id SubscriptionID) {
+	if len(t.fullQueues) < maxFullQueues && !slices.Contains(t.fullQueues, id) {
+		t.fullQueues = append(slices.Clip(t.fullQueues), id)
 	}
 }
 

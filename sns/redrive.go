@@ -71,7 +71,7 @@ type StartRedrive struct {
 func (c StartRedrive) Target() TopicKey { return c.Subscription.Topic }
 
 func (c StartRedrive) apply(s *State, at Moment) (Result, *Error) {
-	t, sub, err := s.found(c.Subscription.Topic, c.Subscription.ID)
+	t, sub, err := s.foundAny(c.Subscription)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ type StopRedrive struct{ Subscription SubscriptionKey }
 func (c StopRedrive) Target() TopicKey { return c.Subscription.Topic }
 
 func (c StopRedrive) apply(s *State, _ Moment) (Result, *Error) {
-	t, sub, err := s.found(c.Subscription.Topic, c.Subscription.ID)
+	t, sub, err := s.foundAny(c.Subscription)
 	if err != nil {
 		return nil, err
 	}

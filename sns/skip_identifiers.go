@@ -4,7 +4,10 @@ package sns
 // replay generation by the high bits of gap. The work is not bounded: it is for a state that is
 // being restored.
 func (s *State) SkipIdentifiers(gap uint64) {
-	for t := range s.directory.all {
+	if s.lastDeletedJob > 0 {
+		s.lastDeletedJob += gap
+	}
+	for t := range s.all.all {
 		if IsFIFO(t.key.Name) {
 			t.lastSequence += gap
 		}

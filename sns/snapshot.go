@@ -79,16 +79,20 @@ func stateFields(f *fields.Walk, z Frozen) *State {
 		delete(waiting, key)
 	}
 	f.Check(len(waiting) == 0, "topic that does not go on")
+	if f.Since(targetVersion) {
+		s.lastDeletedJob = fields.UpTo(f, z.lastDeletedJob, maxNumber)
+	}
 	return s
 }
 
 // topicWalk writes or reads one topic after the other. Subscriptions that are read go
 // straight into their lists.
 type topicWalk struct {
-	f      *fields.Walk
-	state  *State       // what is read
-	thawed *topic       // and its topic at hand
-	last   subscription // the one before, in the topic
+	f        *fields.Walk
+	state    *State       // what is read
+	thawed   *topic       // and its topic at hand
+	last     subscription // the one before, in the topic
+	internal bool         // the topic is
 }
 
 func (w *topicWalk) topic(z frozenTopic) frozenTopic {
@@ -100,6 +104,7 @@ func (w *topicWalk) topic(z frozenTopic) frozenTopic {
 		w.thawed = newTopic(z.header)
 	}
 	w.last = subscription{}
+	w.internal = z.key.isInternal()
 	fields.Stream(f, z.subscriptions.count, z.subscriptions.all, w.subscription, w.add)
 	if ids := z.dedup.Walk(f, w.state.now, z.lastSequence); f.Reading {
 		w.thawed.dedup = ids
@@ -110,6 +115,9 @@ func (w *topicWalk) topic(z frozenTopic) frozenTopic {
 		o.cursor = fields.UpTo(f, o.cursor, maxNumber)
 		o.last = fields.UpTo(f, o.last, z.lastNumber)
 		o.record = f.Bytes(o.record)
+		if w.internal {
+			o.forwarded, o.matched = f.Bool(o.forwarded), f.Bool(o.matched)
+		}
 		f.Check(o.body != 0, "publish without a record")
 		return o
 	})
@@ -119,6 +127,7 @@ func (w *topicWalk) topic(z frozenTopic) frozenTopic {
 	if f.Since(archiveVersion) {
 		z.archive = fields.Optional(f, z.archive, archiveFields)
 	}
+	f.Check(!w.internal || f.Since(targetVersion) && !z.damaged && len(z.attributes) == 0 && z.archive == nil, "invalid internal topic")
 	return z
 }
 
@@ -141,10 +150,16 @@ func headerFields(f *fields.Walk, h header) header {
 			return id
 		})
 	}
+	if h.key.isInternal() {
+		h.unmatched = f.U64(h.unmatched)
+	}
 	return h
 }
 
 func (w *topicWalk) subscription(frozen *subscription) *subscription {
+	if w.internal {
+		return w.target(frozen)
+	}
 	f := w.f
 	var sub subscription
 	if !f.Reading {

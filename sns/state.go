@@ -8,9 +8,11 @@ type State struct {
 	now        Time  // of the latest command
 	rules      Rules // of the latest command; zero before the first
 	topics     map[TopicKey]*topic
-	directory  sorted[*topic]   // the same, by key
-	holdings   sorted[*holding] // who has subscribed to what, by account and topic
-	archiving  sorted[*topic]   // those that have an archive, by key
+	directory  sorted[*topic]      // the same, by key
+	internal   map[TopicKey]*topic // event buses and schedule groups
+	all        sorted[*topic]      // topics and internal ones, by key
+	holdings   sorted[*holding]    // who has subscribed to what, by account and topic
+	archiving  sorted[*topic]      // those that have an archive, by key
 	schedule   schedule.Schedule[*topic]
 	unfinished []*topic // with publishes that wait for Pulses; the next one first
 	waiting    int      // bytes of those publishes
@@ -19,7 +21,7 @@ type State struct {
 	sms        []smsAttributes   // by account
 	texts      map[string]string // that many subscriptions have; never walked over
 	events     []Event           // of the command at hand
-	working    TopicKey          // which Pulse or ReportAttempts is at
+	working    TopicKey          // which Pulse, ReportAttempts or a nested publish is at
 	steps      int               // what one entry may do: MaxSteps, but in tests
 	entry      uint64            // index of the one at hand
 	left       int               // of its steps
@@ -31,6 +33,14 @@ type State struct {
 	revision  uint64
 	changed   sorted[*Outbox] // by revision
 
+	// lastDeletedJob is the highest job number of a deleted internal topic. A new one continues from
+	// it, because its targets can have the same IDs, and a late report must not end another job.
+	lastDeletedJob uint64
+	// blockedTurns counts consecutive turns in which a bus could only wait, the latest at blockedAt.
+	// They affect only NextPulse, so they are in no encoding.
+	blockedTurns int
+	blockedAt    Time
+
 	stored map[string]int // messages by account; derived, so in no encoding
 }
 
@@ -40,6 +50,8 @@ func New() *State {
 	return &State{
 		topics:    make(map[TopicKey]*topic),
 		directory: sorted[*topic]{compare: byKey},
+		internal:  make(map[TopicKey]*topic),
+		all:       sorted[*topic]{compare: byKey},
 		archiving: sorted[*topic]{compare: byKey},
 		schedule:  schedule.New(byKey),
 		holdings:  sorted[*holding]{compare: byHolder},

@@ -25,6 +25,7 @@ type subscription struct {
 type more struct {
 	attributes attributes // that were set, RawMessageDelivery left out
 	filter     *FilterPolicy
+	target     *targetState        // in an internal topic
 	redrive    QueueARN            // of the RedrivePolicy; zero: none
 	tokens     []confirmationToken // of an unconfirmed one, and of one that was
 	expires    Time                // when an unconfirmed one is dropped
@@ -76,7 +77,9 @@ func (s *subscription) value(name AttributeName) string {
 
 // add puts a subscription of a topic into all lists.
 func (s *State) add(t *topic, sub *subscription) {
-	s.hold(t, sub)
+	if !t.isInternal() {
+		s.hold(t, sub)
+	}
 	if sub.extra().filter != nil {
 		t.filters++
 	}
@@ -118,7 +121,15 @@ func (s *State) replace(t *topic, sub, changed *subscription) {
 
 // found returns a subscription of a topic.
 func (s *State) found(key TopicKey, id SubscriptionID) (*topic, *subscription, *Error) {
-	t := s.topics[key]
+	return foundIn(s.topics[key], id)
+}
+
+// foundAny is found for commands that manage deliveries, which also work on targets.
+func (s *State) foundAny(key SubscriptionKey) (*topic, *subscription, *Error) {
+	return foundIn(s.anyTopic(key.Topic), key.ID)
+}
+
+func foundIn(t *topic, id SubscriptionID) (*topic, *subscription, *Error) {
 	if t == nil || t.ids[id] == nil {
 		return nil, nil, NoSuchSubscription()
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/target"
 	"holdfast.internal/pure/dedup"
 	"holdfast.internal/pure/schedule"
 )
@@ -13,8 +14,9 @@ import (
 type topic struct {
 	header
 	schedule.Slot
+	group       target.Group // of an internal topic
 	ids         map[SubscriptionID]*subscription
-	directory   sorted[*subscription] // all, by protocol and endpoint
+	directory   sorted[*subscription] // all, by protocol and endpoint; targets by ID
 	receivers   sorted[*subscription] // the confirmed ones, by number
 	unconfirmed sorted[*subscription] // the others, by the time when they are dropped
 	holdings    []*holding            // all, by owner
@@ -41,7 +43,8 @@ type header struct {
 	dataProtection string
 	legacyPolicy   bool // see package semantics
 	counters       Counters
-	fullQueues     []SubscriptionID // whose queue was at a storage quota after its latest copy
+	unmatched      uint64           // events of an internal topic that matched no target
+	fullQueues     []SubscriptionID // whose queue or other destination was at a storage limit after its latest copy
 	damaged        bool
 }
 
@@ -80,13 +83,18 @@ func (k TopicKey) compare(l TopicKey) int {
 }
 
 func newTopic(h header) *topic {
-	return &topic{
+	t := &topic{
 		header:      h,
+		group:       groupOf(h.key),
 		ids:         make(map[SubscriptionID]*subscription),
 		directory:   sorted[*subscription]{compare: byEndpoint},
 		receivers:   sorted[*subscription]{compare: func(a, b *subscription) int { return cmp.Compare(a.number, b.number) }},
 		unconfirmed: sorted[*subscription]{compare: byExpiry},
 	}
+	if t.isInternal() {
+		t.directory.compare = byID
+	}
+	return t
 }
 
 func byExpiry(a, b *subscription) int {
@@ -106,6 +114,11 @@ func (s *State) sound(key TopicKey) (*topic, *Error) {
 }
 
 func (s *State) insert(t *topic) {
+	s.all.set(t)
+	if t.isInternal() {
+		s.internal[t.key] = t
+		return
+	}
 	s.topics[t.key] = t
 	s.directory.set(t)
 }

@@ -15,6 +15,11 @@ func (c DeleteTopic) apply(s *State, _ Moment) (Result, *Error) {
 	if t.archives() {
 		return nil, Refuse(InvalidState, ReasonTopicHasArchive)
 	}
+	s.deleteTopic(t)
+	return Done{}, nil
+}
+
+func (s *State) deleteTopic(t *topic) {
 	if n := t.pendingDeliveries(); n > 0 {
 		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Jobs: n})
 	}
@@ -24,6 +29,7 @@ func (c DeleteTopic) apply(s *State, _ Moment) (Result, *Error) {
 	s.leaveJobs(t)
 	delete(s.topics, t.key)
 	s.directory.remove(t)
+	delete(s.internal, t.key)
+	s.all.remove(t)
 	s.leave(t)
-	return Done{}, nil
 }

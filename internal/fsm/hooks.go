@@ -1,6 +1,10 @@
 package fsm
 
-import "iter"
+import (
+	"iter"
+
+	"holdfast.internal/internal/target"
+)
 
 // A State may implement the interfaces in this file to take part in operations on the whole cluster.
 
@@ -33,6 +37,21 @@ type Enforcer interface {
 	Unauthorized(ownAccount string) []ResourceID
 	// Disable stops one of them, in the entry that enforces access.
 	Disable(e Entry, id ResourceID)
+}
+
+// TopicOwner is a State that owns internal topics of package sns, whose names end in its service's
+// name. See target.Owner. Its methods are called while an sns command or tick is applied, which can
+// be within the State's own call of Entry.Apply, and they must not call Entry.Apply.
+type TopicOwner interface {
+	// OwnsTopic reports whether a bus or group exists. It must change nothing.
+	OwnsTopic(account, name string) bool
+	// MatchTarget decides whether an event goes to a target. It must change nothing.
+	MatchTarget(e Entry, r target.Ref, event *target.Event) target.Match
+	// DeliveryFinished reports how a delivery ended.
+	DeliveryFinished(e Entry, r target.Ref, result target.Result)
+	// TargetDrained reports that a transient target has no pending deliveries left, and returns
+	// whether to remove it.
+	TargetDrained(e Entry, r target.Ref) (remove bool)
 }
 
 // Implementing yields those of the states that implement the interface T.

@@ -71,11 +71,9 @@ type Result struct {
 // Stats describes an internal topic. The counters start when the topic is first used.
 type Stats struct {
 	Group
-	Targets   int
-	Waiting   int              // events whose fan-out is unfinished
-	Pending   int              // pending deliveries
-	Paused    int              // targets
-	OldestDue clustertime.Time // of the pending deliveries; 0: there is none
+	Targets int
+	Waiting int // events whose fan-out is unfinished
+	Pending int // pending deliveries
 
 	Events       uint64 // accepted by a bus, from PutEvents, other buses and schedules
 	Unmatched    uint64 // of those, the ones that matched no target

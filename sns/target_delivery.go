@@ -1,0 +1,219 @@
+package sns
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+
+	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/target"
+)
+
+// bytesPerStep is how much of a body is validated and copied into a record in the time of a step.
+const bytesPerStep = 1024
+
+// spend takes steps from a budget.
+func spend(left *int, steps int) { *left = max(0, *left-steps) }
+
+// targetBody is what one target gets.
+type targetBody struct {
+	id   MessageID
+	text []byte
+	// shared has a record of text, if there is one already.
+	shared *fanOut
+}
+
+// recordOf returns an unstored record of a message.
+func recordOf(at *Moment, m *Message, signatureVersion byte) *fanOut {
+	const overhead = 64
+	m.Unfit = !at.Owner.ValidText(m.Text)
+	record := make([]byte, 0, overhead+len(m.TopicARN)+len(m.GroupID)+len(m.DeduplicationID)+len(m.Text))
+	record = AppendMessage(appendStored(record, &Stored{At: at.Now, SignatureVersion: signatureVersion}, nil), m)
+	return &fanOut{record: record, size: len(m.Text)}
+}
+
+// record returns the record to which a copy or pending delivery refers. The group and deduplication
+// ID are rendered from the record, so a body with either cannot share one. In place of a topic's
+// ARN, the record has the name of the internal topic.
+func (b *targetBody) record(at *Moment, t *topic, groupID, deduplicationID string, left *int) *fanOut {
+	if b.shared != nil && groupID == "" {
+		return b.shared
+	}
+	spend(left, len(b.text)/bytesPerStep)
+	f := recordOf(at, &Message{ID: b.id, TopicARN: t.key.Name, Text: b.text, GroupID: groupID, DeduplicationID: deduplicationID}, 0)
+	f.parse()
+	return f
+}
+
+// deriveMessageID returns an ID for a message that apply makes for a target. n tells apart those of one entry.
+func deriveMessageID(at *Moment, id SubscriptionID, n uint64) MessageID {
+	seed := append(make([]byte, 0, 40), id[:]...)
+	for _, part := range [...]uint64{at.Index, uint64(at.Now), n} {
+		seed = binary.BigEndian.AppendUint64(seed, part)
+	}
+	return MessageID(target.NewID(string(seed)))
+}
+
+// deliverToTarget delivers a body, makes a pending delivery of it, or fails it. Capacity is the
+// caller's concern. forwarded says that the body has already passed from one bus to another.
+func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targetBody, forwarded bool, left *int) {
+	var outcome Outcome
+	switch sub.target().destination.Kind {
+	case target.Function:
+		s.keepTarget(t, sub)
+		s.enqueue(at, t, sub, b.record(at, t, "", "", left))
+		return
+	case target.Queue:
+		outcome = sendToQueue(at, t, sub, b, left)
+	case target.Topic:
+		outcome = s.publishToTopic(at, sub, b, left)
+	case target.Bus:
+		outcome = s.forwardToBus(at, t, sub, b, forwarded, left)
+	}
+	if outcome != Delivered && outcome != Deduplicated {
+		s.failBody(at, t, sub, b, outcome, left)
+		return
+	}
+	t.counters.Delivered++
+	at.Owner.Finished(t.ref(sub), target.Result{Status: target.Delivered})
+}
+
+// failBody fails a delivery that has not become a pending one.
+func (s *State) failBody(at *Moment, t *topic, sub *subscription, b *targetBody, why Outcome, left *int) {
+	j := Job{Kind: Notification, Shape: Raw, size: uint32(len(b.text))}
+	if sub.more.redrive.Name != "" {
+		f := b.record(at, t, "", "", left)
+		f.store(at)
+		j.Body = f.body
+	}
+	spend(left, s.failTarget(at, t, sub, j, why))
+}
+
+func (t *targetState) queue() QueueARN {
+	return QueueARN{Region: t.destination.Region, Account: t.destination.Account, Name: t.destination.Name}
+}
+
+// topicKey is the key of the topic or bus to which a target publishes.
+func (t *targetState) topicKey() TopicKey {
+	if t.destination.Kind == target.Bus {
+		return TopicKey{Account: t.destination.Account, Name: target.TopicName(target.Events, t.destination.Name)}
+	}
+	return TopicKey{Account: t.destination.Account, Name: t.destination.Name}
+}
+
+func sendToQueue(at *Moment, t *topic, sub *subscription, b *targetBody, left *int) Outcome {
+	state := sub.target()
+	c := Copy{Queue: state.queue(), Topic: t.key, Subscription: sub.id, Shape: Raw, Size: len(b.text), GroupID: state.GroupID, Target: &state.Target}
+	if IsFIFO(c.Queue.Name) {
+		if c.GroupID == "" {
+			return Unsuitable
+		}
+		sum := sha256.Sum256(b.text)
+		c.DeduplicationID = hex.EncodeToString(sum[:])
+	}
+	f := b.record(at, t, c.GroupID, c.DeduplicationID, left)
+	if !f.canBeRaw {
+		return Unsuitable
+	}
+	f.store(at)
+	c.Body = f.body
+	outcome, steps := at.Outlet.Deliver(&c)
+	spend(left, steps)
+	return outcome
+}
+
+func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, left *int) Outcome {
+	state := sub.target()
+	dest := s.topics[state.topicKey()]
+	switch {
+	case dest == nil:
+		return destinationGone
+	case dest.damaged:
+		return destinationDamaged
+	case IsFIFO(dest.key.Name) || len(b.text) == 0:
+		return Unsuitable
+	case len(b.text) > int(dest.settings.maxSize):
+		return bodyTooLarge
+	}
+	scope := arns.Scope{Partition: at.Partition, Region: state.destination.Region}
+	m := Message{ID: deriveMessageID(at, sub.id, dest.counters.Published), TopicARN: scope.Topic(dest.key), Text: b.text}
+	s.publishNested(at, dest, recordOf(at, &m, dest.settings.version), left)
+	return Delivered
+}
+
+func (s *State) forwardToBus(at *Moment, t *topic, sub *subscription, b *targetBody, forwarded bool, left *int) Outcome {
+	if forwarded {
+		return secondHop
+	}
+	dest := s.openInternal(at, sub.target().topicKey())
+	if dest == nil {
+		return destinationGone
+	}
+	f := recordOf(at, &Message{ID: b.id, TopicARN: dest.key.Name, Text: b.text}, 0)
+	f.forwarded = t.isBus()
+	s.publishNested(at, dest, f, left)
+	return Delivered
+}
+
+func (t *topic) isBus() bool { return t.group.Service == target.Events }
+
+// publishNested publishes on the steps of the delivery that causes it. A panic meanwhile is the destination's.
+func (s *State) publishNested(at *Moment, dest *topic, f *fanOut, left *int) {
+	outer := s.working
+	s.working = dest.key
+	spend(left, f.size/bytesPerStep)
+	s.accept(at, dest, f, left)
+	s.working = outer
+}
+
+// DeliverToTargets delivers one body each to targets of an internal topic, without a fan-out. If
+// a destination lacks capacity, it fails with Throttling or OverLimit and delivers nothing.
+type DeliverToTargets struct {
+	Topic   TopicKey
+	Entries []TargetEntry
+}
+
+// TargetEntry is one delivery of DeliverToTargets.
+type TargetEntry struct {
+	Target  target.Target // unless PutTarget has added it, its subscription is transient
+	Invalid bool          // the body could not be made, so the delivery fails, with Body as its dead letter
+	Body    []byte        // beside the command
+}
+
+// Target implements Command.
+func (c DeliverToTargets) Target() TopicKey { return c.Topic }
+
+func (c DeliverToTargets) apply(s *State, at Moment) (Result, *Error) {
+	t := s.openInternal(&at, c.Topic)
+	if t == nil {
+		return nil, NoSuchTopic()
+	}
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		if !isValidTarget(&e.Target) {
+			return nil, Invalid(ReasonBadParameter, "Target")
+		}
+		state := targetState{Target: e.Target, destination: target.ParseDestination(e.Target.ARN)}
+		if err := s.checkDestination(&at, t, &state, e.Body, false); err != nil && !e.Invalid {
+			return nil, err
+		}
+	}
+	left, kept := s.publishSteps(t)
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		sub := s.openTarget(t, &e.Target)
+		b := targetBody{id: deriveMessageID(&at, sub.id, t.jobTable().lastJob), text: e.Body}
+		spend(&left, 1)
+		switch {
+		case e.Invalid:
+			s.failBody(&at, t, sub, &b, invalidInput, &left)
+		case len(b.text) > target.MaxBodySize:
+			b.text = b.text[:target.MaxBodySize] // a dead letter cannot be larger either
+			s.failBody(&at, t, sub, &b, bodyTooLarge, &left)
+		default:
+			s.deliverToTarget(&at, t, sub, &b, false, &left)
+		}
+	}
+	s.left = left + kept
+	return Done{}, nil
+}
