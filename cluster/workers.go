@@ -22,7 +22,7 @@ func (n *Node) newWorkers() (workers []worker.Worker) {
 	node := worker.Node{
 		Machine: n.machine, CallEndpoint: n.callEndpoint, IsBodyLost: n.damage.isLost,
 		InvokeFunction: n.invokeFunction, FunctionSlots: &semaphore.Keyed{},
-		Now: n.clock.Now, Elapsed: n.config.Elapsed, Logger: n.config.Logger,
+		Now: n.clock.Now, Elapsed: n.config.Elapsed, Logger: n.config.Logger, ProposeWithBodies: g.propose,
 		Propose:   func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return g.propose(ctx, c, nil) },
 		Do:        func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return n.Do(ctx, c) },
 		LongPolls: n.line, Tasks: &n.tasks, Memory: n.config.Memory,

@@ -19,6 +19,9 @@ func (m *machine) run(history *metricstore.Store, parts []metricrecorder.Part, f
 		Machine: m.Machine.Machine, LongPolls: m.LongPolls, Metrics: history, Propose: m.Commit, MayAct: always,
 		Now: testmachine.Now, Elapsed: testmachine.Elapsed, Logger: logger,
 		Do: func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return m.Do(ctx, c) },
+		ProposeWithBodies: func(ctx context.Context, c raftfsm.Command, bodies [][]byte) (raftfsm.Outcome, error) {
+			return m.Do(ctx, c, bodies...)
+		},
 		AwaitMinute: func(ctx context.Context, after metricstore.Minute) (metricstore.Minute, bool) {
 			return recorder.AwaitMinute(ctx, after)
 		},

@@ -25,7 +25,8 @@ type Owner interface {
 	// DueTimers yields the timers whose wake time is not after now, earliest first.
 	DueTimers(now clustertime.Time) iter.Seq[Timer]
 	// FireCommand returns the command that applies a batch. It is called without the state's lock.
-	// The command must change the wake time of every timer whose firing is current.
+	// The command must change the wake time of each timer whose firing is current. To bound its work,
+	// it may ignore the end of the batch, which is then proposed again.
 	FireCommand(Batch) any
 }
 
@@ -52,7 +53,6 @@ type Definition struct {
 	Input            string           // if empty, the payload is a Scheduled Event
 	// If Source is set, the payload is an event for a bus, with Input as its detail.
 	DetailType, Source string
-	GroupID            string // for a FIFO queue
 }
 
 // Action is what a Firing does. Its values are stored.

@@ -47,6 +47,8 @@ type Node struct {
 	// Propose returns when this node has applied the command, which is never forwarded to another
 	// leader. After an error the command may still be applied, so it must be idempotent.
 	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
+	// ProposeWithBodies is Propose for a command that has bodies.
+	ProposeWithBodies func(context.Context, raftfsm.Command, [][]byte) (raftfsm.Outcome, error)
 	// Do executes a command as a client's is executed: by whichever node leads, and at most once.
 	Do func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
 	// LongPolls is where AwaitMessages waits.
