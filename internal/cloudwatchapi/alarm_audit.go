@@ -14,11 +14,11 @@ func auditAlarms(r *awsapi.Request, p awsapi.Parameters, account string) (resour
 	p.Texts("Statistic", "ComparisonOperator", "TreatMissingData")
 	p.Numbers("Period", "EvaluationPeriods", "DatapointsToAlarm")
 	in := inputOf(r)
-	if in.has("Threshold") {
-		p.Set("threshold", strconv.FormatFloat(in.float("Threshold"), 'g', -1, 64)) // JSON has no NaN
+	if in.Has("Threshold") {
+		p.Set("threshold", strconv.FormatFloat(in.Float("Threshold"), 'g', -1, 64)) // JSON has no NaN
 	}
-	if in.has("ActionsEnabled") {
-		p.Set("actionsEnabled", in.boolean("ActionsEnabled", true))
+	if in.Has("ActionsEnabled") {
+		p.Set("actionsEnabled", in.Bool("ActionsEnabled", true))
 	}
 	tagged, _ := readTaggedKey(r, in)
 	for _, name := range append(readAlarmNames(in), cmp.Or(readAlarmName(in), tagged.Name)) {

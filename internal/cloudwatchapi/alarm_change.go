@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/internal/alarmtext"
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
@@ -16,18 +17,20 @@ const (
 	maxReasonData = 4000 // characters
 )
 
-func readAlarmNames(in input) []string { return in.texts("AlarmNames", maxAlarmNames, 1, maxAlarmName) }
+func readAlarmNames(in awsshape.Input) []string {
+	return in.Texts("AlarmNames", maxAlarmNames, 1, maxAlarmName)
+}
 
-func readStateValue(in input) cloudwatch.StateValue {
-	return cloudwatch.StateValue(in.enum("StateValue", string(cloudwatch.StateInsufficientData), string(cloudwatch.StateAlarm), string(cloudwatch.StateOK)))
+func readStateValue(in awsshape.Input) cloudwatch.StateValue {
+	return cloudwatch.StateValue(in.Enum("StateValue", string(cloudwatch.StateInsufficientData), string(cloudwatch.StateAlarm), string(cloudwatch.StateOK)))
 }
 
 // changeAlarms sends the command for the alarms that the request names. As in AWS, unknown names are no error.
 func changeAlarms(r *awsapi.Request, command func(names []string) raftfsm.Command) error {
 	in := inputOf(r)
-	in.require("AlarmNames")
+	in.Require("AlarmNames")
 	names := readAlarmNames(in)
-	if err := in.err(); err != nil || len(names) == 0 {
+	if err := in.Err(); err != nil || len(names) == 0 {
 		return err
 	}
 	_, err := awsapi.Do[any](r, command(names))
@@ -52,10 +55,10 @@ func setActionsEnabled(enabled bool) func(*awsapi.Request) error {
 // over if the alarm changes before the command is applied.
 func setAlarmState(r *awsapi.Request) error {
 	in := inputOf(r)
-	in.require("AlarmName", "StateValue", "StateReason")
+	in.Require("AlarmName", "StateValue", "StateReason")
 	key := cloudwatch.Key{Account: r.Caller.Account, Name: readAlarmName(in)}
-	next := cloudwatch.Status{Value: readStateValue(in), Reason: in.text("StateReason", 0, maxReason), ReasonData: in.text("StateReasonData", 0, maxReasonData)}
-	if err := in.err(); err != nil {
+	next := cloudwatch.Status{Value: readStateValue(in), Reason: in.Text("StateReason", 0, maxReason), ReasonData: in.Text("StateReasonData", 0, maxReasonData)}
+	if err := in.Err(); err != nil {
 		return err
 	}
 	if next.ReasonData != "" && !json.Valid([]byte(next.ReasonData)) {

@@ -3,6 +3,7 @@ package cloudwatchapi
 import (
 	"holdfast.internal/httpapi/awsjson"
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 )
 
 // CheckAlarm validates a PutMetricAlarm request in JSON, as far as that is possible without a cluster.
@@ -11,6 +12,6 @@ func CheckAlarm(request []byte) error {
 	if err != nil {
 		return awsapi.Malformed(err)
 	}
-	_, err = readAlarm(input{members: members.(awsapi.Input), problems: &problems{request: members}})
+	_, err = readAlarm(awsshape.Read(members, errValidation))
 	return err
 }

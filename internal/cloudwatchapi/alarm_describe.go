@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/pure/clustertime"
 )
@@ -17,37 +18,37 @@ const (
 
 var errBadToken = errInvalidNextToken.With("The parameter NextToken is not valid.")
 
-func readMaxRecords(in input) int {
-	return cmp.Or(in.positive("MaxRecords", maxRecords), defaultRecords)
+func readMaxRecords(in awsshape.Input) int {
+	return cmp.Or(in.Positive("MaxRecords", maxRecords), defaultRecords)
 }
 
 // readPageToken returns the position after which a page begins, which is empty for the first.
-func readPageToken(in input, scope string) (after string, ok bool) {
-	if token := in.text("NextToken", 0, unlimited); token != "" {
+func readPageToken(in awsshape.Input, scope string) (after string, ok bool) {
+	if token := in.Text("NextToken", 0, awsshape.Unlimited); token != "" {
 		return awsapi.ReadPageToken(token, scope)
 	}
 	return "", true
 }
 
 // wantsMetricAlarms reads AlarmTypes. No alarm of another type exists.
-func wantsMetricAlarms(in input) bool {
-	types := in.enums("AlarmTypes", unlimited, "CompositeAlarm", metricAlarmType, "LogAlarm")
+func wantsMetricAlarms(in awsshape.Input) bool {
+	types := in.Enums("AlarmTypes", awsshape.Unlimited, "CompositeAlarm", metricAlarmType, "LogAlarm")
 	return len(types) == 0 || slices.Contains(types, metricAlarmType)
 }
 
 func describeAlarms(r *awsapi.Request) (err error) {
 	const scope = "alarms"
 	in := inputOf(r)
-	in.unsupported("ChildrenOfAlarmName", "ParentsOfAlarmName")
+	in.Unsupported("ChildrenOfAlarmName", "ParentsOfAlarmName")
 	after, validToken := readPageToken(in, scope)
 	q := cloudwatch.ListAlarms{
-		Account: r.Caller.Account, Names: readAlarmNames(in), Prefix: in.text("AlarmNamePrefix", 1, maxAlarmName),
-		State: readStateValue(in), ActionPrefix: in.text("ActionPrefix", 1, maxARN), After: after, Limit: readMaxRecords(in),
+		Account: r.Caller.Account, Names: readAlarmNames(in), Prefix: in.Text("AlarmNamePrefix", 1, maxAlarmName),
+		State: readStateValue(in), ActionPrefix: in.Text("ActionPrefix", 1, maxARN), After: after, Limit: readMaxRecords(in),
 	}
 	var page cloudwatch.AlarmPage
 	switch wanted := wantsMetricAlarms(in); {
-	case in.err() != nil:
-		return in.err()
+	case in.Err() != nil:
+		return in.Err()
 	case !validToken:
 		return errBadToken
 	case len(q.Names) > 0 && q.Prefix != "":
@@ -57,9 +58,9 @@ func describeAlarms(r *awsapi.Request) (err error) {
 			return err
 		}
 	}
-	out := outputOf(r)
+	out := awsshape.Write(r)
 	writeAlarms(r, page.Alarms)
-	out.texts("CompositeAlarms", nil)
+	out.Texts("CompositeAlarms", nil)
 	if page.More {
 		out.Text("NextToken", awsapi.PageToken(scope, page.Alarms[len(page.Alarms)-1].Name))
 	}
@@ -69,10 +70,10 @@ func describeAlarms(r *awsapi.Request) (err error) {
 // describeAlarmsForMetric reads all pages, because its response has no token.
 func describeAlarmsForMetric(r *awsapi.Request) error {
 	in := inputOf(r)
-	in.unsupported("ExtendedStatistic")
-	in.require("MetricName", "Namespace")
+	in.Unsupported("ExtendedStatistic")
+	in.Require("MetricName", "Namespace")
 	want := readStat(in)
-	if err := in.err(); err != nil {
+	if err := in.Err(); err != nil {
 		return err
 	}
 	var alarms []cloudwatch.Alarm
@@ -94,19 +95,19 @@ func describeAlarmsForMetric(r *awsapi.Request) error {
 
 // writeAlarms omits the optional members that were not sent, or Terraform would see a difference.
 func writeAlarms(r *awsapi.Request, alarms []cloudwatch.Alarm) {
-	out := outputOf(r)
-	writeList(out, "MetricAlarms", alarms, func(a cloudwatch.Alarm) {
+	out := awsshape.Write(r)
+	awsshape.WriteList(out, "MetricAlarms", alarms, func(a cloudwatch.Alarm) {
 		out.Text("AlarmName", a.Name)
 		out.Text("AlarmArn", a.ARN(r.Settings.ARNs()))
-		out.optionalText("AlarmDescription", a.Description)
+		out.OptionalText("AlarmDescription", a.Description)
 		out.Time("AlarmConfigurationUpdatedTimestamp", utc(a.ConfigUpdated))
 		out.Bool("ActionsEnabled", a.ActionsEnabled)
-		out.texts("OKActions", a.OKActions)
-		out.texts("AlarmActions", a.AlarmActions)
-		out.texts("InsufficientDataActions", a.InsufficientDataActions)
+		out.Texts("OKActions", a.OKActions)
+		out.Texts("AlarmActions", a.AlarmActions)
+		out.Texts("InsufficientDataActions", a.InsufficientDataActions)
 		out.Text("StateValue", string(a.Status.Value))
 		out.Text("StateReason", a.Status.Reason)
-		out.optionalText("StateReasonData", a.Status.ReasonData)
+		out.OptionalText("StateReasonData", a.Status.ReasonData)
 		out.Time("StateUpdatedTimestamp", utc(a.StateUpdated))
 		out.Time("StateTransitionedTimestamp", utc(a.StateUpdated))
 		writeDimensions(out, a.Stat.Metric.Dimensions)
@@ -117,7 +118,7 @@ func writeAlarms(r *awsapi.Request, alarms []cloudwatch.Alarm) {
 			out.Text("Namespace", a.Stat.Metric.Namespace)
 			out.Text("Statistic", a.Stat.Stat)
 			out.Int("Period", int64(a.Stat.Period))
-			out.optionalText("Unit", a.Stat.Unit)
+			out.OptionalText("Unit", a.Stat.Unit)
 		}
 		out.Int("EvaluationPeriods", int64(a.EvaluationPeriods))
 		if a.DatapointsToAlarm != 0 {
@@ -125,7 +126,7 @@ func writeAlarms(r *awsapi.Request, alarms []cloudwatch.Alarm) {
 		}
 		out.Float("Threshold", a.Threshold)
 		out.Text("ComparisonOperator", string(a.Comparison))
-		out.optionalText("TreatMissingData", string(a.TreatMissingData))
+		out.OptionalText("TreatMissingData", string(a.TreatMissingData))
 	})
 }
 

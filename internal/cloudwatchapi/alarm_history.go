@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/pure/clustertime"
 )
@@ -18,18 +19,18 @@ var historyTypes = []string{
 func describeAlarmHistory(r *awsapi.Request) error {
 	const scope = "alarm-history"
 	in := inputOf(r)
-	in.unsupported("AlarmContributorId")
+	in.Unsupported("AlarmContributorId")
 	q := cloudwatch.ListHistory{
-		Account: r.Caller.Account, Name: readAlarmName(in), Type: cloudwatch.HistoryType(in.enum("HistoryItemType", historyTypes...)),
+		Account: r.Caller.Account, Name: readAlarmName(in), Type: cloudwatch.HistoryType(in.Enum("HistoryItemType", historyTypes...)),
 		Start: readDate(in, "StartDate"), End: readDate(in, "EndDate"), Limit: readMaxRecords(in),
-		Ascending: in.enum("ScanBy", "TimestampDescending", "TimestampAscending") == "TimestampAscending",
+		Ascending: in.Enum("ScanBy", "TimestampDescending", "TimestampAscending") == "TimestampAscending",
 	}
 	after, validToken := readPageToken(in, scope)
 	sequence, err := strconv.ParseUint(cmp.Or(after, "0"), 10, 64)
 	var page cloudwatch.HistoryPage
 	switch wanted := wantsMetricAlarms(in); {
-	case in.err() != nil:
-		return in.err()
+	case in.Err() != nil:
+		return in.Err()
 	case !validToken || err != nil:
 		return errBadToken
 	case wanted:
@@ -38,8 +39,8 @@ func describeAlarmHistory(r *awsapi.Request) error {
 			return err
 		}
 	}
-	out := outputOf(r)
-	writeList(out, "AlarmHistoryItems", page.Items, func(item cloudwatch.HistoryItem) {
+	out := awsshape.Write(r)
+	awsshape.WriteList(out, "AlarmHistoryItems", page.Items, func(item cloudwatch.HistoryItem) {
 		summary, data := describeItem(item)
 		out.Text("AlarmName", item.Name)
 		out.Text("AlarmType", metricAlarmType)
@@ -55,11 +56,11 @@ func describeAlarmHistory(r *awsapi.Request) error {
 }
 
 // readDate returns 0 only for an absent member.
-func readDate(in input, member string) clustertime.Time {
-	if !in.has(member) {
+func readDate(in awsshape.Input, member string) clustertime.Time {
+	if !in.Has(member) {
 		return 0
 	}
-	return clustertime.Time(max(1, in.time(member).UnixMilli()))
+	return clustertime.Time(max(1, in.Time(member).UnixMilli()))
 }
 
 // historyData is the document in HistoryData. Unlike AWS's, it has no copy of the configuration or the notification.

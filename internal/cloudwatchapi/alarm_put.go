@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricquery"
@@ -59,49 +60,49 @@ func putMetricAlarm(r *awsapi.Request) error {
 }
 
 // readAlarm makes all checks that depend on neither the caller nor the cluster. It sets no account.
-func readAlarm(in input) (cloudwatch.PutAlarm, error) {
-	in.unsupported("ExtendedStatistic", "EvaluateLowSampleCountPercentile", "ThresholdMetricId", "EvaluationCriteria",
+func readAlarm(in awsshape.Input) (cloudwatch.PutAlarm, error) {
+	in.Unsupported("ExtendedStatistic", "EvaluateLowSampleCountPercentile", "ThresholdMetricId", "EvaluationCriteria",
 		"EvaluationInterval", "EvaluationWindow", "WarmUpConfiguration", "ActionConfiguration")
-	in.require("AlarmName", "EvaluationPeriods", "Threshold", "ComparisonOperator")
-	c := cloudwatch.PutAlarm{Key: cloudwatch.Key{Name: readAlarmName(in)}, Config: readConfig(in), Tags: readTags(in), Reason: "Unchecked: Initial alarm creation"}
-	if err := in.err(); err != nil {
+	in.Require("AlarmName", "EvaluationPeriods", "Threshold", "ComparisonOperator")
+	c := cloudwatch.PutAlarm{Key: cloudwatch.Key{Name: readAlarmName(in)}, Config: readConfig(in), Tags: in.Tags(), Reason: "Unchecked: Initial alarm creation"}
+	if err := in.Err(); err != nil {
 		return c, err
 	}
 	if strings.ContainsFunc(c.Name, func(c rune) bool { return c < ' ' || c == 0x7f }) {
 		return c, errValidation.With("The parameter AlarmName must not contain ASCII control characters.")
 	}
-	return c, cmp.Or(checkConfig(&c.Config), checkAlarmQueries(in, &c.Config), checkActions(&c.Config), checkTags(c.Tags))
+	return c, cmp.Or(checkConfig(&c.Config), checkAlarmQueries(in, &c.Config), checkActions(&c.Config), awsshape.CheckTags(c.Tags, errInvalidParameter))
 }
 
-func readAlarmName(in input) string { return in.text("AlarmName", 1, maxAlarmName) }
+func readAlarmName(in awsshape.Input) string { return in.Text("AlarmName", 1, maxAlarmName) }
 
-func readConfig(in input) cloudwatch.Config {
+func readConfig(in awsshape.Input) cloudwatch.Config {
 	c := readActions(in)
-	c.Description = in.text("AlarmDescription", 0, maxDescription)
-	c.ActionsEnabled = in.boolean("ActionsEnabled", true)
+	c.Description = in.Text("AlarmDescription", 0, maxDescription)
+	c.ActionsEnabled = in.Bool("ActionsEnabled", true)
 	c.Stat, c.Metrics = readStat(in), readQueries(in, "Metrics")
 	if len(c.Metrics) == 0 {
-		in.require("Namespace", "MetricName", "Statistic", "Period")
+		in.Require("Namespace", "MetricName", "Statistic", "Period")
 	}
-	c.EvaluationPeriods = in.positive("EvaluationPeriods", math.MaxInt32)
-	c.DatapointsToAlarm = in.positive("DatapointsToAlarm", math.MaxInt32)
-	c.Threshold = in.float("Threshold")
-	c.Comparison = cloudwatch.Comparison(in.enum("ComparisonOperator", slices.Concat(comparisons, anomalyComparisons)...))
-	c.TreatMissingData = cloudwatch.MissingData(in.enum("TreatMissingData", treatments...))
+	c.EvaluationPeriods = in.Positive("EvaluationPeriods", math.MaxInt32)
+	c.DatapointsToAlarm = in.Positive("DatapointsToAlarm", math.MaxInt32)
+	c.Threshold = in.Float("Threshold")
+	c.Comparison = cloudwatch.Comparison(in.Enum("ComparisonOperator", slices.Concat(comparisons, anomalyComparisons)...))
+	c.TreatMissingData = cloudwatch.MissingData(in.Enum("TreatMissingData", treatments...))
 	return c
 }
 
 // readActions returns a configuration that has only the lists of actions.
-func readActions(in input) cloudwatch.Config {
-	read := func(member string) []string { return in.texts(member, cloudwatch.MaxActions, 1, maxARN) }
+func readActions(in awsshape.Input) cloudwatch.Config {
+	read := func(member string) []string { return in.Texts(member, cloudwatch.MaxActions, 1, maxARN) }
 	return cloudwatch.Config{OKActions: read("OKActions"), AlarmActions: read("AlarmActions"), InsufficientDataActions: read("InsufficientDataActions")}
 }
 
 // readStat reads singleMetricMembers.
-func readStat(in input) metricdata.MetricStat {
+func readStat(in awsshape.Input) metricdata.MetricStat {
 	return metricdata.MetricStat{
-		Metric: readMetric(in), Period: in.positive("Period", math.MaxInt32),
-		Stat: in.enum("Statistic", metricquery.Statistics...), Unit: in.enum("Unit", units...),
+		Metric: readMetric(in), Period: in.Positive("Period", math.MaxInt32),
+		Stat: in.Enum("Statistic", metricquery.Statistics...), Unit: in.Enum("Unit", units...),
 	}
 }
 
@@ -122,9 +123,9 @@ func checkConfig(c *cloudwatch.Config) error {
 }
 
 // checkAlarmQueries rejects an alarm that the evaluator could not evaluate.
-func checkAlarmQueries(in input, c *cloudwatch.Config) error {
+func checkAlarmQueries(in awsshape.Input, c *cloudwatch.Config) error {
 	for _, member := range singleMetricMembers {
-		if len(c.Metrics) > 0 && in.has(member) && (member != "Dimensions" || len(c.Stat.Metric.Dimensions) > 0) {
+		if len(c.Metrics) > 0 && in.Has(member) && (member != "Dimensions" || len(c.Stat.Metric.Dimensions) > 0) {
 			return errValidation.With("The parameters Metrics and " + member + " are mutually exclusive.")
 		}
 	}

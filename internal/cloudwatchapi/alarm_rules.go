@@ -57,7 +57,7 @@ func mayDescribeHistory(r *awsapi.Request, action string) error {
 // are not authorized when they are sent.
 func mayPutAlarm(r *awsapi.Request, action string) error {
 	in := inputOf(r)
-	tags, actions := readTags(in), readActions(in)
+	tags, actions := in.Tags(), readActions(in)
 	r.NoteTags(tags)
 	r.NoteList("cloudwatch:alarmactions", actions.AllActions())
 	if err := onAlarm(r, action); err != nil {
@@ -89,11 +89,11 @@ func onTaggedAlarm(r *awsapi.Request, action string) error {
 }
 
 func mayTag(r *awsapi.Request, action string) error {
-	r.NoteTags(readTags(inputOf(r)))
+	r.NoteTags(inputOf(r).Tags())
 	return onTaggedAlarm(r, action)
 }
 
 func mayUntag(r *awsapi.Request, action string) error {
-	r.NoteTagKeys(readTagKeys(inputOf(r)))
+	r.NoteTagKeys(inputOf(r).TagKeys())
 	return onTaggedAlarm(r, action)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/metricquery"
 )
 
@@ -19,19 +20,19 @@ var timezonePattern = regexp.MustCompile(`^[+-]\d{4}$`)
 
 func getMetricData(r *awsapi.Request) error {
 	in := inputOf(r)
-	in.require("MetricDataQueries", "StartTime", "EndTime")
-	queries, start, end := readQueries(in, "MetricDataQueries"), in.time("StartTime"), in.time("EndTime")
+	in.Require("MetricDataQueries", "StartTime", "EndTime")
+	queries, start, end := readQueries(in, "MetricDataQueries"), in.Time("StartTime"), in.Time("EndTime")
 	page := dataPage{
-		ascending: in.enum("ScanBy", "TimestampDescending", "TimestampAscending") == "TimestampAscending",
-		limit:     min(cmp.Or(in.positive("MaxDatapoints", unlimited), maxDatapoints), maxDatapoints),
+		ascending: in.Enum("ScanBy", "TimestampDescending", "TimestampAscending") == "TimestampAscending",
+		limit:     min(cmp.Or(in.Positive("MaxDatapoints", awsshape.Unlimited), maxDatapoints), maxDatapoints),
 	}
-	token := in.text("NextToken", 0, unlimited)
+	token := in.Text("NextToken", 0, awsshape.Unlimited)
 	// The time zone affects only the label variables that show times, and those are rejected.
-	options, _ := in.structure("LabelOptions")
-	if zone := options.text("Timezone", 0, unlimited); zone != "" && !timezonePattern.MatchString(zone) {
-		options.violate("Timezone", zone, "satisfy regular expression pattern: "+timezonePattern.String())
+	options, _ := in.Structure("LabelOptions")
+	if zone := options.Text("Timezone", 0, awsshape.Unlimited); zone != "" && !timezonePattern.MatchString(zone) {
+		options.Violate("Timezone", zone, "satisfy regular expression pattern: "+timezonePattern.String())
 	}
-	if err := cmp.Or(in.err(), checkTimes(start, end, errValidation), checkAccounts(r, queries)); err != nil {
+	if err := cmp.Or(in.Err(), checkTimes(start, end, errValidation), checkAccounts(r, queries)); err != nil {
 		return err
 	}
 	if !page.resume(token) {
@@ -74,19 +75,19 @@ func responseSize(results []metricquery.Result, limit int) int {
 }
 
 func writeMetricData(r *awsapi.Request, results []metricquery.Result, page dataPage) {
-	out := outputOf(r)
+	out := awsshape.Write(r)
 	parts, next := page.cut(results)
 	var times []time.Time
 	var values []float64
-	writeList(out, "MetricDataResults", parts, func(part resultPart) {
+	awsshape.WriteList(out, "MetricDataResults", parts, func(part resultPart) {
 		times, values = times[:0], values[:0]
 		for _, i := range part.points {
 			times, values = append(times, timeOfMinute(r, part.Start(i))), append(values, part.Points[i].Value)
 		}
 		out.Text("Id", part.ID)
 		out.Text("Label", part.Label)
-		out.times("Timestamps", times)
-		out.floats("Values", values)
+		out.Times("Timestamps", times)
+		out.Floats("Values", values)
 		if part.more || part.NotRetained || part.Truncated {
 			out.Text("StatusCode", "PartialData")
 		} else {
@@ -96,7 +97,7 @@ func writeMetricData(r *awsapi.Request, results []metricquery.Result, page dataP
 			writeMessages(out, messages)
 		}
 	})
-	out.optionalText("NextToken", next)
+	out.OptionalText("NextToken", next)
 	var messages []messageData
 	if slices.ContainsFunc(results, func(result metricquery.Result) bool { return result.Truncated }) {
 		messages = []messageData{{"MaxMetricsExceeded", fmt.Sprintf("Maximum number of allowed metrics exceeded. A SEARCH returns at most %d.", metricquery.MaxSearchResults)}}
@@ -119,8 +120,8 @@ func messagesOf(n metricquery.Notes) (messages []messageData) {
 	return messages
 }
 
-func writeMessages(out output, messages []messageData) {
-	writeList(out, "Messages", messages, func(m messageData) {
+func writeMessages(out awsshape.Output, messages []messageData) {
+	awsshape.WriteList(out, "Messages", messages, func(m messageData) {
 		out.Text("Code", m.code)
 		out.Text("Value", m.value)
 	})

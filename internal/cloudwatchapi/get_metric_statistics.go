@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/metricquery"
 )
 
@@ -16,12 +17,12 @@ const maxPeriods = 1440
 
 func getMetricStatistics(r *awsapi.Request) error {
 	in := inputOf(r)
-	in.require("Namespace", "MetricName", "StartTime", "EndTime", "Period")
-	metric, unit := readMetric(in), in.enum("Unit", units...)
-	start, end, period := in.time("StartTime"), in.time("EndTime"), in.positive("Period", math.MaxInt32)
-	statistics := in.enums("Statistics", len(metricquery.Statistics), metricquery.Statistics...)
-	extended := in.texts("ExtendedStatistics", 10, 0, unlimited)
-	if err := cmp.Or(in.err(), checkTimes(start, end, errInvalidParameter)); err != nil {
+	in.Require("Namespace", "MetricName", "StartTime", "EndTime", "Period")
+	metric, unit := readMetric(in), in.Enum("Unit", units...)
+	start, end, period := in.Time("StartTime"), in.Time("EndTime"), in.Positive("Period", math.MaxInt32)
+	statistics := in.Enums("Statistics", len(metricquery.Statistics), metricquery.Statistics...)
+	extended := in.Texts("ExtendedStatistics", 10, 0, awsshape.Unlimited)
+	if err := cmp.Or(in.Err(), checkTimes(start, end, errInvalidParameter)); err != nil {
 		return err
 	}
 	switch {
@@ -38,9 +39,9 @@ func getMetricStatistics(r *awsapi.Request) error {
 		return err
 	}
 	datapoints := metricquery.Datapoints(r.Config.Metrics, metricquery.StoreMetric(r.Caller.Account, metric), unit, minutes, period)
-	out := outputOf(r)
+	out := awsshape.Write(r)
 	out.Text("Label", metric.Name)
-	writeList(out, "Datapoints", datapoints, func(d metricquery.Datapoint) {
+	awsshape.WriteList(out, "Datapoints", datapoints, func(d metricquery.Datapoint) {
 		out.Time("Timestamp", timeOfMinute(r, d.Start))
 		for _, name := range metricquery.Statistics {
 			if slices.Contains(statistics, name) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricstore"
 )
@@ -15,18 +16,18 @@ const (
 
 func listMetrics(r *awsapi.Request) error {
 	in := inputOf(r)
-	filter := metricstore.Filter{Account: r.Caller.Account, Namespace: in.text("Namespace", 1, 255), Name: in.text("MetricName", 1, 255)}
-	for _, d := range in.structures("Dimensions", 10) {
-		d.require("Name")
+	filter := metricstore.Filter{Account: r.Caller.Account, Namespace: in.Text("Namespace", 1, 255), Name: in.Text("MetricName", 1, 255)}
+	for _, d := range in.Structures("Dimensions", 10) {
+		d.Require("Name")
 		filter.Dimensions = append(filter.Dimensions, metricstore.Dimension(readDimension(d)))
 	}
-	if in.enum("RecentlyActive", "PT3H") != "" {
+	if in.Enum("RecentlyActive", "PT3H") != "" {
 		filter.ActiveSince = currentMinute(r) - recentMinutes
 	}
 	// No account has linked accounts, so including them adds only the list of owners.
-	withOwners, owner := in.boolean("IncludeLinkedAccounts", false), in.text("OwningAccount", 1, 255)
-	token := in.text("NextToken", 0, unlimited)
-	if err := in.err(); err != nil {
+	withOwners, owner := in.Bool("IncludeLinkedAccounts", false), in.Text("OwningAccount", 1, 255)
+	token := in.Text("NextToken", 0, awsshape.Unlimited)
+	if err := in.Err(); err != nil {
 		return err
 	}
 	if owner != "" && owner != r.Caller.Account {
@@ -40,8 +41,8 @@ func listMetrics(r *awsapi.Request) error {
 		return err
 	}
 	metrics, next := r.Config.Metrics.List(filter, after, metricsPerPage)
-	out := outputOf(r)
-	writeList(out, "Metrics", metrics, func(stored metricstore.Metric) {
+	out := awsshape.Write(r)
+	awsshape.WriteList(out, "Metrics", metrics, func(stored metricstore.Metric) {
 		m := metricdata.Metric{Namespace: stored.Namespace, Name: stored.Name}
 		for _, d := range stored.Dimensions {
 			m.Dimensions = append(m.Dimensions, metricdata.Dimension(d))
@@ -52,7 +53,7 @@ func listMetrics(r *awsapi.Request) error {
 		out.Text("NextToken", awsapi.PageToken(r.Action.Name, next))
 	}
 	if withOwners {
-		out.texts("OwningAccounts", slices.Repeat([]string{r.Caller.Account}, len(metrics)))
+		out.Texts("OwningAccounts", slices.Repeat([]string{r.Caller.Account}, len(metrics)))
 	}
 	return nil
 }

@@ -1,14 +1,15 @@
 package cloudwatchapi
 
-import "holdfast.internal/internal/awsapi"
-
-const logsContentType = "application/x-amz-json-1.1"
+import (
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
+)
 
 // Logs returns the one operation of CloudWatch Logs that the health check of Grafana's CloudWatch
 // data source needs. There are no log groups.
 func Logs() *awsapi.Service {
 	return &awsapi.Service{
-		Name: "logs", TargetPrefix: "Logs_20140328.",
+		Name: "logs", TargetPrefix: "Logs_20140328.", JSON11: true,
 		Actions: awsapi.Actions("logs", []awsapi.Action{
 			{Name: "DescribeLogGroups", Rule: awsapi.OnAccount, Run: describeLogGroups, Output: true, ReadOnly: true},
 		}),
@@ -17,13 +18,11 @@ func Logs() *awsapi.Service {
 }
 
 func describeLogGroups(r *awsapi.Request) error {
-	r.HTTP.SetContentType(logsContentType)
-	outputOf(r).texts("logGroups", nil)
+	awsshape.Write(r).Texts("logGroups", nil)
 	return nil
 }
 
 func appendLogsError(r *awsapi.Request, buf []byte, e awsapi.Error) []byte {
-	r.HTTP.SetContentType(logsContentType)
 	if e.Code == "InvalidAction" {
 		e.Message = "Holdfast does not support " + awsapi.Bounded(string(r.HTTP.Request.Header.Peek("X-Amz-Target"))) + ". It stores no logs."
 	}

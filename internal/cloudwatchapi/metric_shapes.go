@@ -5,93 +5,102 @@ import (
 	"math"
 
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricquery"
 )
 
-func readDimensions(in input) []metricdata.Dimension {
+// units is the enum StandardUnit.
+var units = []string{
+	"Seconds", "Microseconds", "Milliseconds", "Bytes", "Kilobytes", "Megabytes", "Gigabytes", "Terabytes",
+	"Bits", "Kilobits", "Megabits", "Gigabits", "Terabits", "Percent", "Count",
+	"Bytes/Second", "Kilobytes/Second", "Megabytes/Second", "Gigabytes/Second", "Terabytes/Second",
+	"Bits/Second", "Kilobits/Second", "Megabits/Second", "Gigabits/Second", "Terabits/Second", "Count/Second", "None",
+}
+
+func readDimensions(in awsshape.Input) []metricdata.Dimension {
 	var dimensions []metricdata.Dimension
-	for _, d := range in.structures("Dimensions", 30) {
-		d.require("Name", "Value")
+	for _, d := range in.Structures("Dimensions", 30) {
+		d.Require("Name", "Value")
 		dimensions = append(dimensions, readDimension(d))
 	}
 	return dimensions
 }
 
-func readDimension(in input) metricdata.Dimension {
-	return metricdata.Dimension{Name: in.text("Name", 1, 255), Value: in.text("Value", 1, 1024)}
+func readDimension(in awsshape.Input) metricdata.Dimension {
+	return metricdata.Dimension{Name: in.Text("Name", 1, 255), Value: in.Text("Value", 1, 1024)}
 }
 
-func writeDimensions(out output, dimensions []metricdata.Dimension) {
-	writeList(out, "Dimensions", dimensions, func(d metricdata.Dimension) {
+func writeDimensions(out awsshape.Output, dimensions []metricdata.Dimension) {
+	awsshape.WriteList(out, "Dimensions", dimensions, func(d metricdata.Dimension) {
 		out.Text("Name", d.Name)
 		out.Text("Value", d.Value)
 	})
 }
 
 // readMetric reads the members Namespace, MetricName and Dimensions, which may all be absent.
-func readMetric(in input) metricdata.Metric {
-	return metricdata.Metric{Namespace: in.text("Namespace", 1, 255), Name: in.text("MetricName", 1, 255), Dimensions: readDimensions(in)}
+func readMetric(in awsshape.Input) metricdata.Metric {
+	return metricdata.Metric{Namespace: in.Text("Namespace", 1, 255), Name: in.Text("MetricName", 1, 255), Dimensions: readDimensions(in)}
 }
 
-func writeMetric(out output, m metricdata.Metric) {
+func writeMetric(out awsshape.Output, m metricdata.Metric) {
 	out.Text("Namespace", m.Namespace)
 	out.Text("MetricName", m.Name)
 	writeDimensions(out, m.Dimensions)
 }
 
 // readQueries reads a list of MetricDataQuery. Package metricquery checks what they mean.
-func readQueries(in input, member string) []metricdata.Query {
+func readQueries(in awsshape.Input, member string) []metricdata.Query {
 	var queries []metricdata.Query
-	for _, q := range in.structures(member, metricquery.MaxQueries) {
-		q.require("Id")
+	for _, q := range in.Structures(member, metricquery.MaxQueries) {
+		q.Require("Id")
 		queries = append(queries, metricdata.Query{
-			ID:         q.text("Id", 1, 255),
+			ID:         q.Text("Id", 1, 255),
 			MetricStat: readMetricStat(q),
-			Expression: q.text("Expression", 1, metricquery.MaxExpressionLength),
-			Label:      q.text("Label", 0, unlimited),
-			ReturnData: q.boolean("ReturnData", true),
-			Period:     q.positive("Period", math.MaxInt32),
-			AccountID:  q.text("AccountId", 1, 255),
+			Expression: q.Text("Expression", 1, metricquery.MaxExpressionLength),
+			Label:      q.Text("Label", 0, awsshape.Unlimited),
+			ReturnData: q.Bool("ReturnData", true),
+			Period:     q.Positive("Period", math.MaxInt32),
+			AccountID:  q.Text("AccountId", 1, 255),
 		})
 	}
 	return queries
 }
 
-func readMetricStat(query input) *metricdata.MetricStat {
-	in, ok := query.structure("MetricStat")
+func readMetricStat(query awsshape.Input) *metricdata.MetricStat {
+	in, ok := query.Structure("MetricStat")
 	if !ok {
 		return nil
 	}
-	in.require("Metric", "Period", "Stat")
-	metric, _ := in.structure("Metric")
-	metric.require("Namespace", "MetricName")
+	in.Require("Metric", "Period", "Stat")
+	metric, _ := in.Structure("Metric")
+	metric.Require("Namespace", "MetricName")
 	return &metricdata.MetricStat{
 		Metric: readMetric(metric),
-		Period: in.positive("Period", math.MaxInt32),
-		Stat:   in.text("Stat", 1, 255),
-		Unit:   in.enum("Unit", units...),
+		Period: in.Positive("Period", math.MaxInt32),
+		Stat:   in.Text("Stat", 1, 255),
+		Unit:   in.Enum("Unit", units...),
 	}
 }
 
-func writeQueries(out output, member string, queries []metricdata.Query) {
-	writeList(out, member, queries, func(q metricdata.Query) {
+func writeQueries(out awsshape.Output, member string, queries []metricdata.Query) {
+	awsshape.WriteList(out, member, queries, func(q metricdata.Query) {
 		out.Text("Id", q.ID)
 		if m := q.MetricStat; m != nil {
-			out.structure("MetricStat", func() {
-				out.structure("Metric", func() { writeMetric(out, m.Metric) })
+			out.Structure("MetricStat", func() {
+				out.Structure("Metric", func() { writeMetric(out, m.Metric) })
 				out.Int("Period", int64(m.Period))
 				out.Text("Stat", m.Stat)
-				out.optionalText("Unit", m.Unit)
+				out.OptionalText("Unit", m.Unit)
 			})
 		}
-		out.optionalText("Expression", q.Expression)
-		out.optionalText("Label", q.Label)
+		out.OptionalText("Expression", q.Expression)
+		out.OptionalText("Label", q.Label)
 		out.Bool("ReturnData", q.ReturnData)
 		if q.Period != 0 {
 			out.Int("Period", int64(q.Period))
 		}
-		out.optionalText("AccountId", q.AccountID)
+		out.OptionalText("AccountId", q.AccountID)
 	})
 }
 

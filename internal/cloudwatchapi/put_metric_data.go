@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/internal/awsscalar"
+	"holdfast.internal/internal/awsshape"
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricstore"
@@ -27,14 +28,14 @@ const (
 
 func putMetricData(r *awsapi.Request) error {
 	in := inputOf(r)
-	in.unsupported("EntityMetricData")
-	in.boolean("StrictEntityValidation", false) // it concerns only entities
-	namespace := in.text("Namespace", 1, 255)
+	in.Unsupported("EntityMetricData")
+	in.Bool("StrictEntityValidation", false) // it concerns only entities
+	namespace := in.Text("Namespace", 1, 255)
 	var data []datum
-	for _, item := range in.structures("MetricData", maxData) {
+	for _, item := range in.Structures("MetricData", maxData) {
 		data = append(data, readDatum(item, namespace))
 	}
-	switch err := in.err(); {
+	switch err := in.Err(); {
 	case err != nil:
 		return err
 	case namespace == "":
@@ -65,7 +66,7 @@ func putMetricData(r *awsapi.Request) error {
 
 // datum is a MetricDatum as it was sent.
 type datum struct {
-	in         input
+	in         awsshape.Input
 	metric     metricdata.Metric
 	unit       string
 	timestamp  time.Time
@@ -76,16 +77,16 @@ type datum struct {
 	statistics     metricdata.Datum // only Count, Sum, Min and Max
 }
 
-func readDatum(in input, namespace string) datum {
-	in.require("MetricName")
-	set, _ := in.structure("StatisticValues")
-	set.require("SampleCount", "Sum", "Minimum", "Maximum")
+func readDatum(in awsshape.Input, namespace string) datum {
+	in.Require("MetricName")
+	set, _ := in.Structure("StatisticValues")
+	set.Require("SampleCount", "Sum", "Minimum", "Maximum")
 	return datum{
 		in:     in,
-		metric: metricdata.Metric{Namespace: namespace, Name: in.text("MetricName", 1, 255), Dimensions: readDimensions(in)},
-		unit:   cmp.Or(in.text("Unit", 1, unlimited), "None"), timestamp: in.time("Timestamp"), resolution: in.positive("StorageResolution", unlimited),
-		value: in.float("Value"), values: in.floats("Values"), counts: in.floats("Counts"),
-		statistics: metricdata.Datum{Count: set.float("SampleCount"), Sum: set.float("Sum"), Min: set.float("Minimum"), Max: set.float("Maximum")},
+		metric: metricdata.Metric{Namespace: namespace, Name: in.Text("MetricName", 1, 255), Dimensions: readDimensions(in)},
+		unit:   cmp.Or(in.Text("Unit", 1, awsshape.Unlimited), "None"), timestamp: in.Time("Timestamp"), resolution: in.Positive("StorageResolution", awsshape.Unlimited),
+		value: in.Float("Value"), values: in.Floats("Values"), counts: in.Floats("Counts"),
+		statistics: metricdata.Datum{Count: set.Float("SampleCount"), Sum: set.Float("Sum"), Min: set.Float("Minimum"), Max: set.Float("Maximum")},
 	}
 }
 
@@ -114,7 +115,7 @@ func checkName(parameter, name string) error {
 func (d datum) checkMetric(account string) error {
 	size := len(account) + len(d.metric.Namespace) + len(d.metric.Name)
 	for i, dimension := range d.metric.Dimensions {
-		name := d.in.name(itemName("Dimensions", i))
+		name := d.in.Name(awsshape.ItemName("Dimensions", i))
 		switch err := cmp.Or(checkName(name+".Name", dimension.Name), checkName(name+".Value", dimension.Value)); {
 		case err != nil:
 			return err
@@ -126,31 +127,31 @@ func (d datum) checkMetric(account string) error {
 		size += len(dimension.Name) + len(dimension.Value)
 	}
 	if size > metricstore.MaxCustomNameBytes {
-		return invalidParameter(d.in.name("Dimensions"),
+		return invalidParameter(d.in.Name("Dimensions"),
 			fmt.Sprintf("must not exceed %d bytes together with the account ID, namespace and metric name", metricstore.MaxCustomNameBytes))
 	}
-	return checkName(d.in.name("MetricName"), d.metric.Name)
+	return checkName(d.in.Name("MetricName"), d.metric.Name)
 }
 
 func (d datum) checkOptions(now clustertime.Time) error {
 	switch age := time.UnixMilli(int64(now)).Sub(d.timestamp); {
 	case !slices.Contains(units, d.unit):
-		return invalidParameter(d.in.name("Unit"), "must be a value in the set ["+strings.Join(units, ", ")+"]")
+		return invalidParameter(d.in.Name("Unit"), "must be a value in the set ["+strings.Join(units, ", ")+"]")
 	case d.resolution > 1 && d.resolution != 60:
-		return invalidParameter(d.in.name("StorageResolution"), "must be a value in the set [1, 60]")
-	case d.in.has("Timestamp") && age > maxAge:
-		return invalidParameter(d.in.name("Timestamp"), "must specify a time within the past two weeks")
+		return invalidParameter(d.in.Name("StorageResolution"), "must be a value in the set [1, 60]")
+	case d.in.Has("Timestamp") && age > maxAge:
+		return invalidParameter(d.in.Name("Timestamp"), "must specify a time within the past two weeks")
 	case age < -maxAhead:
-		return invalidParameter(d.in.name("Timestamp"), "must specify a time no more than two hours in the future")
+		return invalidParameter(d.in.Name("Timestamp"), "must specify a time no more than two hours in the future")
 	}
 	return nil
 }
 
 func (d datum) checkValues() error {
 	in, set := d.in, d.statistics
-	hasValue, hasValues, hasSet := in.has("Value"), len(d.values) > 0, in.has("StatisticValues")
+	hasValue, hasValues, hasSet := in.Has("Value"), len(d.values) > 0, in.Has("StatisticValues")
 	exclusive := func(other string) error {
-		return errInvalidCombination.With("The parameters " + in.name("Value") + " and " + in.name(other) + " are mutually exclusive and you have specified both.")
+		return errInvalidCombination.With("The parameters " + in.Name("Value") + " and " + in.Name(other) + " are mutually exclusive and you have specified both.")
 	}
 	switch {
 	case hasValue && hasValues:
@@ -158,15 +159,15 @@ func (d datum) checkValues() error {
 	case hasValue && hasSet:
 		return exclusive("StatisticValues")
 	case !hasValue && !hasValues && !hasSet:
-		return errInvalidCombination.With("At least one of the parameters " + in.name("Value") + ", " + in.name("Values") + " and " + in.name("StatisticValues") + " must be specified.")
+		return errInvalidCombination.With("At least one of the parameters " + in.Name("Value") + ", " + in.Name("Values") + " and " + in.Name("StatisticValues") + " must be specified.")
 	case len(d.values) > maxValues:
-		return errInvalidParameter.With(fmt.Sprintf("The collection %s must not have a size greater than %d.", in.name("Values"), maxValues))
+		return errInvalidParameter.With(fmt.Sprintf("The collection %s must not have a size greater than %d.", in.Name("Values"), maxValues))
 	case len(d.counts) > 0 && len(d.counts) != len(d.values):
-		return errInvalidParameter.With("The parameters " + in.name("Values") + " and " + in.name("Counts") + " must be of the same size.")
+		return errInvalidParameter.With("The parameters " + in.Name("Values") + " and " + in.Name("Counts") + " must be of the same size.")
 	case hasSet && set.Count <= 0:
-		return invalidParameter(in.name("StatisticValues.SampleCount"), "must be greater than 0")
+		return invalidParameter(in.Name("StatisticValues.SampleCount"), "must be greater than 0")
 	case set.Max < set.Min:
-		return invalidParameter(in.name("StatisticValues.Maximum"), "must not be less than "+in.name("StatisticValues.Minimum"))
+		return invalidParameter(in.Name("StatisticValues.Maximum"), "must not be less than "+in.Name("StatisticValues.Minimum"))
 	}
 	return cmp.Or(
 		d.checkNumbers("Value", -maxMagnitude, d.value), d.checkNumbers("Values", -maxMagnitude, d.values...), d.checkNumbers("Counts", 0, d.counts...),
@@ -178,7 +179,7 @@ func (d datum) checkValues() error {
 func (d datum) checkNumbers(member string, lowest float64, numbers ...float64) error {
 	for _, f := range numbers {
 		if math.IsNaN(f) || f < lowest || f > maxMagnitude {
-			return errInvalidParameter.With(fmt.Sprintf("The value %s for parameter %s is invalid.", awsscalar.AppendFloat(nil, f), d.in.name(member)))
+			return errInvalidParameter.With(fmt.Sprintf("The value %s for parameter %s is invalid.", awsscalar.AppendFloat(nil, f), d.in.Name(member)))
 		}
 	}
 	return nil
@@ -191,7 +192,7 @@ func (d datum) summary() metricdata.Datum {
 	if !d.timestamp.IsZero() {
 		s.At = clustertime.Time(d.timestamp.UnixMilli())
 	}
-	if d.in.has("Value") {
+	if d.in.Has("Value") {
 		values = []float64{d.value}
 	}
 	for i, value := range values {

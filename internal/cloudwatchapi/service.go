@@ -1,11 +1,12 @@
 // Package cloudwatchapi is the AWS API of CloudWatch metrics and alarms. Each action is written
-// once, against input and output, and serves the JSON, CBOR and Query protocols.
+// once, against package awsshape, and serves the JSON, CBOR and Query protocols.
 package cloudwatchapi
 
 import (
 	"slices"
 
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
 )
 
 // shapeName names the service in X-Amz-Target and in the paths of the CBOR protocol.
@@ -23,3 +24,5 @@ func Service() *awsapi.Service {
 		AuditResources: auditResources,
 	}
 }
+
+func inputOf(r *awsapi.Request) awsshape.Input { return awsshape.Read(r.In, errValidation) }
