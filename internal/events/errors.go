@@ -1,0 +1,26 @@
+package events
+
+// Error is the error of a command.
+type Error struct{ Code string }
+
+// The codes of errors. They are stored, so they never change.
+const (
+	BusNotFound    = "BusNotFound"
+	RuleNotFound   = "RuleNotFound"
+	BusExists      = "BusExists"
+	IsDefaultBus   = "IsDefaultBus" // which cannot be deleted
+	BusHasRules    = "BusHasRules"
+	RuleHasTargets = "RuleHasTargets"
+	TooManyBuses   = "TooManyBuses"
+	TooManyRules   = "TooManyRules"
+	TooManyTargets = "TooManyTargets"
+	TooManyTags    = "TooManyTags"
+	TooMuchMemory  = "TooMuchMemory"
+	Invalid        = "Invalid" // a pattern or input does not compile, which the proposer should have checked
+	Internal       = "Internal"
+)
+
+func (e *Error) Error() string { return "events: " + e.Code }
+
+// ErrorCode implements awsapi.ServiceError.
+func (e *Error) ErrorCode() string { return e.Code }

@@ -1,0 +1,41 @@
+package events
+
+import (
+	"slices"
+
+	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/target"
+)
+
+// The state is no fsm.Pauser, because a restore pauses the subscriptions of function targets.
+var (
+	_ fsm.Inventory = (*State)(nil)
+	_ fsm.Enforcer  = (*State)(nil)
+)
+
+// Resources implements fsm.Inventory. It omits the default buses that are not in use.
+func (s *State) Resources() (plural string, ids []fsm.ResourceID) {
+	for b := range s.buses.All {
+		ids = append(ids, b.ResourceID())
+	}
+	return "event buses", ids
+}
+
+// IsFunction reports whether the target is a function.
+func (t Target) IsFunction() bool { return target.ParseDestination(t.ARN).Kind == target.Function }
+
+// Unauthorized implements fsm.Enforcer. Functions have no policies, so while access is enforced,
+// only the cluster's own account may invoke them.
+func (s *State) Unauthorized(ownAccount string) (ids []fsm.ResourceID) {
+	for r := range s.rules.All {
+		if r.Bus.Account != ownAccount && r.Enabled() && slices.ContainsFunc(r.Targets, Target.IsFunction) {
+			ids = append(ids, r.ResourceID())
+		}
+	}
+	return ids
+}
+
+// Disable implements fsm.Enforcer.
+func (s *State) Disable(e fsm.Entry, id fsm.ResourceID) {
+	_ = s.setRuleState(e, SetRuleState{ruleKeyOf(id), Disabled}) // the rule exists
+}
