@@ -208,7 +208,7 @@ func (r *Request) finish() {
 	}
 	h := &response.Header
 	if len(h.ContentType()) == 0 {
-		h.SetContentType(r.Format.ContentType())
+		h.SetContentType(r.contentType())
 	}
 	if r.Format == (rpcCBOR{}) {
 		h.Set(headerProtocol, cborProtocol)
@@ -221,6 +221,13 @@ func (r *Request) finish() {
 	r.server.shareAnswer(r.HTTP)
 	r.observe(response.StatusCode())
 	r.audit(response.StatusCode())
+}
+
+func (r *Request) contentType() string {
+	if r.Service.JSON11 && r.Format == (JSON{}) {
+		return "application/x-amz-json-1.1"
+	}
+	return r.Format.ContentType()
 }
 
 // keptBuffer is the largest buffer, in bytes, that a pooled request keeps.

@@ -22,6 +22,8 @@ type Service struct {
 	Claim func(h *fasthttp.RequestHeader) (*Action, Format)
 	// TargetPrefix is how X-Amz-Target begins in the JSON protocol.
 	TargetPrefix string
+	// JSON11 gives its JSON responses the content type of version 1.1 of the protocol.
+	JSON11 bool
 	// Version and Namespace identify the service in the Query protocol.
 	Version, Namespace string
 	// MatchQuery adjusts how well a Query request matches the service.

@@ -14,6 +14,8 @@ import (
 	"holdfast.internal/internal/cloudwatchadmin"
 	"holdfast.internal/internal/cloudwatchapi"
 	"holdfast.internal/internal/cloudwatchworker"
+	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/eventsapi"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/identityapi"
 	"holdfast.internal/internal/lambda"
@@ -55,6 +57,7 @@ func All() List {
 			Metrics: metricrecorder.Part{Sources: []metricrecorder.Source{cloudwatchadmin.FindingsSource()}, Pins: cloudwatchworker.Pins},
 		},
 		{API: cloudwatchapi.Logs()},
+		{State: events.Service, API: eventsapi.Service()},
 	}
 }
 

@@ -1,0 +1,37 @@
+package eventsapi
+
+import (
+	"cmp"
+
+	"holdfast.internal/httpapi/awsjson"
+	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/awsshape"
+)
+
+// The account and region that the ARNs given to CheckBus, CheckRule and CheckTarget must have.
+const (
+	checkAccount = "000000000000"
+	checkRegion  = "us-east-1"
+)
+
+// CheckBus validates a CreateEventBus request in JSON, as far as that is possible without a cluster.
+func CheckBus(request []byte) error { return check("CreateEventBus", request, readCreateBus) }
+
+// CheckRule does the same for a PutRule request.
+func CheckRule(request []byte) error { return check("PutRule", request, readPutRule) }
+
+// CheckTarget does the same for one of the targets of a PutTargets request.
+func CheckTarget(target []byte) error {
+	return check("PutTargets", target, func(in input) (any, error) { return readTarget(in, in.Input) })
+}
+
+func check[T any](action string, request []byte, read func(input) (T, error)) error {
+	members, err := new(awsjson.Document).Parse(request)
+	if err != nil {
+		return awsapi.Malformed(err)
+	}
+	in := input{awsshape.Read(members, errValidation), action, arns.Scope{Region: checkRegion}, checkAccount}
+	_, err = read(in)
+	return cmp.Or(in.Err(), err)
+}
