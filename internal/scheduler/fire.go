@@ -1,0 +1,166 @@
+package scheduler
+
+import (
+	"errors"
+	"iter"
+	"strings"
+
+	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/timer"
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/sns"
+)
+
+var (
+	_ timer.Owner    = (*State)(nil)
+	_ fsm.TopicOwner = (*State)(nil)
+)
+
+// NextTimer implements timer.Owner.
+func (s *State) NextTimer() clustertime.Time {
+	if first, ok := s.timers.First(); ok {
+		return first.wake
+	}
+	return clustertime.Never
+}
+
+// DueTimers implements timer.Owner.
+func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
+	return func(yield func(timer.Timer) bool) {
+		for sc := range s.timers.All {
+			t := timer.Timer{ID: sc.key().ResourceID(), Revision: sc.revision, Due: sc.due, Stored: true, Body: sc.revision, Define: sc.definition}
+			if sc.wake > now || !yield(t) {
+				return
+			}
+		}
+	}
+}
+
+func (s *schedule) definition(stored []byte) (timer.Definition, error) {
+	details, err := ParseDetails(stored)
+	return Definition(s.decodeConfig(), details), err
+}
+
+// FireCommand implements timer.Owner.
+func (*State) FireCommand(b timer.Batch) any { return Fire(b) }
+
+// current returns the schedule of a firing, or nil if the firing is stale or early.
+func (s *State) current(f timer.Firing, now clustertime.Time) *schedule {
+	if sc := s.find(keyOf(f.ID)); sc != nil && sc.active() && sc.revision == f.Revision && sc.due == f.Due && sc.wake <= now {
+		return sc
+	}
+	return nil
+}
+
+func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
+	for f, payload := range timer.Batch(c).All(bodies) {
+		switch sc := s.current(f, e.Now()); {
+		case sc == nil:
+		case sc.group.Deleting:
+			s.remove(sc)
+		case f.Action == timer.Unreadable:
+			s.postpone(sc, Unreadable, e.Now())
+		case f.Action == timer.Invalid:
+			s.postpone(sc, Invalid, e.Now())
+		case f.Action == timer.Reschedule:
+			s.advance(e, sc, f.Next)
+		default:
+			s.deliver(e, sc, f, payload)
+		}
+	}
+}
+
+func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byte) {
+	key := sc.key()
+	entry := sns.TargetEntry{Target: targetOf(e, key, sc.decodeConfig().Target)}
+	_, err := e.Apply(sns.DeliverToTargets{Topic: key.Group.Topic(), Entries: []sns.TargetEntry{entry}}, payload)
+	sc = s.find(key) // DeliveryFinished may have replaced it
+	if err != nil {
+		s.postpone(sc, resultOfError(err), e.Now())
+		return
+	}
+	counters := s.counters[key.Group.Account]
+	counters.Fired++
+	if f.Missed > 0 {
+		counters.Missed, counters.LastMiss = counters.Missed+f.Missed, e.Now()
+	}
+	s.counters[key.Group.Account] = counters
+	if sc.function {
+		sc = s.setOutcome(sc, Outcome{Time: e.Now(), Result: Pending})
+	}
+	s.advance(e, sc, f.Next)
+}
+
+func resultOfError(err error) Result {
+	if e, ok := errors.AsType[*sns.Error](err); ok && (e.Code == sns.Throttling || e.Code == sns.OverLimit) {
+		return Throttled
+	}
+	return Panicked
+}
+
+func (s *State) advance(e fsm.Entry, sc *schedule, due clustertime.Time) {
+	next := *sc
+	next.due, next.wake = due, due
+	s.deleteIfFinished(e, s.replace(sc, next))
+}
+
+// postpone keeps the occurrence due, and lets other schedules go first.
+func (s *State) postpone(sc *schedule, why Result, now clustertime.Time) {
+	next := *sc
+	next.wake, next.last = timer.RetryTime(sc.due, now), Outcome{Time: now, Result: why}
+	s.replace(sc, next)
+}
+
+func (s *State) setOutcome(sc *schedule, o Outcome) *schedule {
+	next := *sc
+	next.last = o
+	return s.replace(sc, next)
+}
+
+// OwnsTopic implements fsm.TopicOwner.
+func (s *State) OwnsTopic(account, name string) bool {
+	g := s.lookupGroup(GroupKey{account, name})
+	return g != nil && !g.Deleting
+}
+
+// MatchTarget implements fsm.TopicOwner. Nothing is published to a group.
+func (*State) MatchTarget(fsm.Entry, target.Ref, *target.Event) target.Match { return target.Match{} }
+
+var resultOfStatus = map[target.Status]Result{
+	target.Delivered: Delivered, target.DeadLettered: DeadLettered, target.Lost: Lost, target.Dropped: Dropped,
+}
+
+// DeliveryFinished implements fsm.TopicOwner.
+func (s *State) DeliveryFinished(e fsm.Entry, r target.Ref, result target.Result) {
+	sc := s.findTarget(r)
+	if sc == nil {
+		return
+	}
+	o := Outcome{Time: e.Now(), Result: resultOfStatus[result.Status]}
+	if o.Result == DeadLettered || o.Result == Lost {
+		o.Cause = sns.Outcome(result.Cause)
+		sc.group.LastFailure = Failure{sc.name, o}
+		counters := s.counters[r.Account]
+		counters.Failed++
+		s.counters[r.Account] = counters
+	}
+	if o.Result == Lost {
+		sc.group.Lost++
+	}
+	s.setOutcome(sc, o)
+}
+
+// TargetDrained implements fsm.TopicOwner.
+func (s *State) TargetDrained(e fsm.Entry, r target.Ref) (remove bool) {
+	sc := s.findTarget(r)
+	if sc != nil && sc.awaitsDeletion() {
+		s.removeCompleted(sc, e.Now())
+		return true
+	}
+	return sc == nil
+}
+
+func (s *State) findTarget(r target.Ref) *schedule {
+	return s.find(Key{GroupKey{r.Account, r.Name}, r.SourceARN[strings.LastIndexByte(r.SourceARN, '/')+1:]})
+}

@@ -1,0 +1,87 @@
+package scheduler
+
+import (
+	"iter"
+	"maps"
+	"slices"
+
+	"holdfast.internal/internal/fsm"
+)
+
+// View is the part of raftfsm.View that this package needs. The iterators in this file are valid
+// only during the view, and the values that they yield may be kept.
+type View interface {
+	State(service string) fsm.State
+}
+
+func stateOf(v View) *State {
+	if s, ok := v.State(Name).(*State); ok {
+		return s
+	}
+	return newState()
+}
+
+// Groups yields the stored groups at or after from, by account and name.
+func Groups(v View, from GroupKey) iter.Seq[Group] {
+	return func(yield func(Group) bool) {
+		for g := range stateOf(v).groups.From(probe(from)) {
+			if !yield(g.Group) {
+				return
+			}
+		}
+	}
+}
+
+// LookupGroup returns one group. It finds a default group even if that is not stored.
+func LookupGroup(v View, key GroupKey) (Group, bool) {
+	if g := stateOf(v).lookupGroup(key); g != nil {
+		return g.Group, true
+	}
+	return Group{}, false
+}
+
+// Schedules yields the schedules of the group from.Group at or after from.Name, by name.
+func Schedules(v View, from Key) iter.Seq[Schedule] {
+	return func(yield func(Schedule) bool) {
+		g := stateOf(v).lookupGroup(from.Group)
+		if g == nil {
+			return
+		}
+		for sc := range g.schedules.From(&schedule{name: from.Name}) {
+			if !yield(sc.describe()) {
+				return
+			}
+		}
+	}
+}
+
+// Lookup returns one schedule.
+func Lookup(v View, key Key) (Schedule, bool) {
+	if sc := stateOf(v).find(key); sc != nil {
+		return sc.describe(), true
+	}
+	return Schedule{}, false
+}
+
+// EarliestDue returns the schedule that the leader will try to fire next.
+func EarliestDue(v View) (Schedule, bool) {
+	if sc, ok := stateOf(v).timers.First(); ok {
+		return sc.describe(), true
+	}
+	return Schedule{}, false
+}
+
+// Count returns the number of schedules in the cluster.
+func Count(v View) int { return stateOf(v).count }
+
+// AccountCounters yields the counters of the accounts in which a schedule has fired, by account.
+func AccountCounters(v View) iter.Seq2[string, Counters] {
+	return func(yield func(string, Counters) bool) {
+		counters := stateOf(v).counters
+		for _, account := range slices.Sorted(maps.Keys(counters)) {
+			if !yield(account, counters[account]) {
+				return
+			}
+		}
+	}
+}
