@@ -36,17 +36,17 @@ const (
 var layers = map[string]room{
 	"pure":          {std: pureStd},
 	"sqs":           {rooms: []string{"internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
-	"sns":           {rooms: []string{"internal/arns", "internal/jsonscan", "internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
+	"sns":           {rooms: []string{"internal/arns", "internal/jsonscan", "internal/semantics", "internal/target", "internal/unicode15", "pure"}, std: pureStd},
 	"iam":           {rooms: []string{"internal/arns", "internal/semantics", "pure"}, std: pureStd},
 	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
-	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "policy", "pure", "sqs", "sns"}, std: pureStd},
+	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "internal/target", "policy", "pure", "sqs", "sns"}, std: pureStd},
 	"internal/loss": {rooms: []string{"pure", "sqs", "sns"}, std: pureStd},
 	"trouble":       {rooms: []string{"internal/arns", "iam", "internal/loss", "internal/semantics", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
 	"failpoint":     {},
 	"packaging":     {external: []string{"golang.org/x/crypto/x509roots"}},
 	"sigv4":         {},
 	"wal":           {rooms: []string{"failpoint", "internal/encryption"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
-	"raftfsm":       {rooms: []string{"internal/arns", "internal/fsm", "internal/loss", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
+	"raftfsm":       {rooms: []string{"internal/arns", "internal/fsm", "internal/loss", "internal/target", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
 		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/eventlog", "internal/fsm", "internal/inspect", "internal/keyusage", "internal/loss", "internal/metricrecorder", "internal/metricstore", "internal/raftguard", "internal/semaphore", "internal/signingkey", "internal/snsworker", "internal/worker", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
@@ -81,8 +81,9 @@ var layers = map[string]room{
 		external: []string{"github.com/valyala"},
 	},
 	"internal/awscbor":       {rooms: []string{"httpapi/awsjson", "httpapi/wire", "internal/awsscalar"}, external: []string{"github.com/fxamacker/cbor"}},
+	"internal/awsshape":      {rooms: []string{"httpapi/wire", "httpapi/words", "internal/awsapi", "policy"}},
 	"internal/awsscalar":     {},
-	"internal/cloudwatchapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/alarmtext", "internal/arns", "internal/awsapi", "internal/awsscalar", "internal/cloudwatch", "internal/ctxtime", "internal/metricdata", "internal/metricquery", "internal/metricstore", "policy", "pure", "raftfsm", "sns"}},
+	"internal/cloudwatchapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/alarmtext", "internal/arns", "internal/awsapi", "internal/awsscalar", "internal/awsshape", "internal/cloudwatch", "internal/ctxtime", "internal/metricdata", "internal/metricquery", "internal/metricstore", "policy", "pure", "raftfsm", "sns"}},
 	"internal/sqsapi":        {rooms: []string{"cluster", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsclient", "internal/msgattr", "policy", "pure", "raftfsm", "sns", "sqs"}},
 	"internal/snsapi": {
 		rooms:    []string{"httpapi/audit", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/sqsapi", "policy", "raftfsm", "sns"},
@@ -116,19 +117,26 @@ var layers = map[string]room{
 	"internal/alarmtext":        {rooms: []string{"internal/arns", "internal/cloudwatch", "internal/metricdata", "pure"}},
 	"internal/cloudwatchworker": {rooms: []string{"internal/alarmtext", "internal/cloudwatch", "internal/metricquery", "internal/metricrecorder", "internal/metricstore", "internal/worker", "pure", "raftfsm"}},
 
-	"internal/calendar": {},
-	"internal/timer":    {rooms: []string{"internal/fsm", "pure"}, std: pureStd},
+	"internal/scheduler":   {rooms: []string{"internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/calendar":    {},
+	"internal/timer":       {rooms: []string{"internal/fsm", "pure"}, std: pureStd},
+	"internal/timerworker": {rooms: []string{"internal/arns", "internal/calendar", "internal/ctxtime", "internal/eventformat", "internal/target", "internal/timer", "internal/worker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/google/uuid"}},
 
 	"internal/services": {rooms: []string{
+		"internal/events", "internal/eventsapi",
 		"internal/cloudwatchadmin", "internal/cloudwatch", "internal/cloudwatchworker",
 		"cluster", "httpapi", "internal/adminapi", "internal/awsapi", "internal/cloudwatchapi", "internal/fsm", "internal/identityapi", "internal/metricrecorder", "internal/snsapi", "internal/snsmetrics", "internal/snsworker",
 		"internal/lambda", "internal/lambdaadmin", "internal/lambdaapi", "internal/lambdaworker", "internal/sqsapi", "internal/sqsmetrics", "internal/worker", "raftfsm",
 	}},
 
+	"internal/events":    {rooms: []string{"internal/arns", "internal/eventrule", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/eventsapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/eventrule", "internal/events", "internal/fsm", "internal/target", "internal/targetapi", "policy", "pure", "raftfsm", "sns"}},
+
 	"internal/eventformat": {rooms: []string{"internal/arns", "internal/jsonscan"}, std: pureStd},
 	"internal/eventrule":   {rooms: []string{"internal/eventformat", "internal/jsonscan", "pure", "sns"}, std: pureStd},
 	"internal/jsonscan":    {std: pureStd},
 
+	"internal/target":    {rooms: []string{"internal/arns", "pure"}, std: pureStd},
 	"internal/targetapi": {rooms: []string{"delivery", "internal/arns", "internal/awsapi", "internal/events", "internal/fsm", "internal/target", "policy", "raftfsm", "sns", "sqs"}},
 
 	"internal/metricdata": {rooms: []string{"pure"}, std: pureStd},
