@@ -28,11 +28,11 @@ func auditResources(r *awsapi.Request, p awsapi.Parameters, account string) []au
 	if scaling := c.body.ScalingConfig; scaling != nil {
 		p.Set("maximumConcurrency", valueOr(scaling.MaximumConcurrency, 0))
 	}
-	if keys := c.query["tagKeys"]; keys != nil {
+	if keys := c.Query["tagKeys"]; keys != nil {
 		p.Set("tagKeys", keys)
 	}
 	tagged, _ := taggedKey(r)
-	key := lambda.Key{Account: account, UUID: cmp.Or(c.created, tagged.UUID, c.name)}
+	key := lambda.Key{Account: account, UUID: cmp.Or(c.created, tagged.UUID, c.Name)}
 	if _, ok := wire.ParseUUID(key.UUID); !ok {
 		return nil
 	}

@@ -55,10 +55,10 @@ func ceilSeconds(d time.Duration) int { return int((d + time.Second - 1) / time.
 // pathFunction is the function that the path and the Qualifier parameter name, as they were given.
 func pathFunction(r *awsapi.Request) string {
 	c := callOf(r)
-	if qualifier := c.query.Get("Qualifier"); qualifier != "" && !strings.HasSuffix(c.name, ":"+qualifier) {
-		return c.name + ":" + qualifier
+	if qualifier := c.Query.Get("Qualifier"); qualifier != "" && !strings.HasSuffix(c.Name, ":"+qualifier) {
+		return c.Name + ":" + qualifier
 	}
-	return c.name
+	return c.Name
 }
 
 // functionConfiguration has what the waiters of SDKs need. It must not reveal the function's URL.

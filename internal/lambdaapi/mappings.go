@@ -20,7 +20,7 @@ const maxPage = 100
 
 // pathKey is the mapping that the path names by its UUID.
 func pathKey(r *awsapi.Request) lambda.Key {
-	return lambda.Key{Account: r.Caller.Account, UUID: callOf(r).name}
+	return lambda.Key{Account: r.Caller.Account, UUID: callOf(r).Name}
 }
 
 // sourceQueue returns the queue that an ARN names, which must be in the caller's account.
@@ -173,7 +173,7 @@ func listMappings(r *awsapi.Request) error {
 
 // listCommand reads the query string. Possible is false if no mapping can have its source or function.
 func listCommand(r *awsapi.Request) (list lambda.ListMappings, possible bool, err error) {
-	query := callOf(r).query
+	query := callOf(r).Query
 	list, possible = lambda.ListMappings{Account: r.Caller.Account, Limit: maxPage}, true
 	var v violations
 	if query.Has("MaxItems") {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
 	"regexp"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/internal/lambda"
-	"holdfast.internal/sigv4"
 )
 
 const (
@@ -47,40 +45,18 @@ func claim(actions map[string]*awsapi.Action) func(*fasthttp.RequestHeader) (*aw
 		if uri := h.RequestURI(); len(uri) < len("/2015-") || uri[5] != '-' || !datedPath.Match(uri) {
 			return nil, nil
 		}
-		path, rawQuery, _ := strings.Cut(string(h.RequestURI()), "?")
-		c := new(call)
-		if c.query, c.urlErr = url.ParseQuery(rawQuery); isForOtherService(h, c.query) {
+		rest := awsapi.ClaimREST(h, lambda.Name, 3)
+		if rest == nil {
 			return nil, nil
 		}
-		segments := strings.SplitN(strings.TrimSuffix(path, "/"), "/", 5)
-		if len(segments) > 3 {
-			var err error
-			c.name, err = url.PathUnescape(segments[3])
-			c.urlErr, segments[3] = errors.Join(c.urlErr, err), "*"
-		}
-		return actions[routes[string(h.Method())+" "+strings.Join(segments, "/")]], c
+		return actions[routes[rest.Route]], &call{REST: rest}
 	}
-}
-
-// isForOtherService reports whether a request with a path like Lambda's uses the JSON or Query
-// protocol. Their clients may send any path, such as a queue URL behind a proxy.
-func isForOtherService(h *fasthttp.RequestHeader, query url.Values) bool {
-	if len(h.Peek("X-Amz-Target")) > 0 || query.Has("Action") {
-		return true
-	}
-	if service := sigv4.HeaderCredential(h.Peek("Authorization")).Scope().Service; len(service) > 0 {
-		return string(service) != lambda.Name
-	}
-	return h.IsPost() && !bytes.HasPrefix(h.ContentType(), []byte("application/json"))
 }
 
 // call is the awsapi.Format of one request, and holds its parameters.
 type call struct {
-	awsapi.JSON
-	name   string // in the path: a UUID, an ARN or a function
-	query  url.Values
-	urlErr error
-	body   input
+	*awsapi.REST // Name is a UUID, an ARN or a function
+	body         input
 
 	functionARN string          // the value of the condition key lambda:FunctionArn
 	authorized  *lambda.Mapping // as the rule saw it; nil if it does not exist or no rule has run
@@ -89,20 +65,14 @@ type call struct {
 
 func callOf(r *awsapi.Request) *call { return r.Format.(*call) }
 
-// ContentType implements awsapi.Format.
-func (*call) ContentType() string { return "application/json" }
-
 // Read implements awsapi.Format. It decodes the body into a struct, because wire.Input has neither
 // booleans nor nested structures.
 func (c *call) Read(r *awsapi.Request) (wire.Input, int, error) {
 	body := r.HTTP.PostBody()
-	switch {
-	case c.urlErr != nil:
-		return nil, 0, wire.ReadError("The URL is malformed.")
-	case len(body) > maxBody:
+	if len(body) > maxBody {
 		return nil, 0, wire.ReadError(fmt.Sprintf("The request body must not exceed %d bytes.", maxBody))
 	}
-	in, size, err := c.JSON.Read(r)
+	in, size, err := c.REST.Read(r)
 	if err != nil || len(bytes.TrimSpace(body)) == 0 {
 		return in, size, err
 	}

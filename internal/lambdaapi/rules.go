@@ -92,7 +92,7 @@ func onTags(r *awsapi.Request, action string) error {
 	case "TagResource":
 		r.NoteTags(sortedTags(callOf(r).body.Tags))
 	case "UntagResource":
-		r.NoteTagKeys(callOf(r).query["tagKeys"])
+		r.NoteTagKeys(callOf(r).Query["tagKeys"])
 	}
 	return r.AuthorizeResource(action, raftfsm.KeyOf(key.ResourceID()), false)
 }

@@ -24,7 +24,7 @@ const (
 
 // taggedKey is the mapping that the path names by its ARN.
 func taggedKey(r *awsapi.Request) (lambda.Key, error) {
-	a, isARN := arns.Parse(callOf(r).name)
+	a, isARN := arns.Parse(callOf(r).Name)
 	id, isMapping := strings.CutPrefix(a.Resource, "event-source-mapping:")
 	if !isARN || a.Service != lambda.Name || !isMapping {
 		return lambda.Key{}, errInvalidParameter.With("Only event source mappings can have tags.")
@@ -86,7 +86,7 @@ func tagResource(r *awsapi.Request) error {
 }
 
 func untagResource(r *awsapi.Request) error {
-	keys := callOf(r).query["tagKeys"]
+	keys := callOf(r).Query["tagKeys"]
 	var v violations
 	if v.required("tagKeys", keys != nil); len(v) > 0 {
 		return v.err()

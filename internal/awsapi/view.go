@@ -1,0 +1,27 @@
+package awsapi
+
+import (
+	"errors"
+
+	"holdfast.internal/raftfsm"
+)
+
+// viewer is a Broker with a replica of its own. Broker is released, so it cannot gain the method.
+type viewer interface{ View(func(raftfsm.View)) }
+
+// View is a linearizable read of a resource from this node's replica. It is for an action that needs
+// a stored body, which the result of a command cannot carry.
+func (r *Request) View(resource raftfsm.ResourceKey, read func(raftfsm.View)) error {
+	replica, ok := r.server.broker.(viewer)
+	switch {
+	case !ok:
+		return errors.ErrUnsupported
+	case r.Enforced() && !r.isAuthorized(resource):
+		return errUndecided
+	}
+	err := r.server.broker.Sync(r.server.context)
+	if err == nil {
+		replica.View(read)
+	}
+	return err
+}
