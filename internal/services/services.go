@@ -23,11 +23,14 @@ import (
 	"holdfast.internal/internal/lambdaapi"
 	"holdfast.internal/internal/lambdaworker"
 	"holdfast.internal/internal/metricrecorder"
+	"holdfast.internal/internal/scheduler"
+	"holdfast.internal/internal/schedulerapi"
 	"holdfast.internal/internal/snsapi"
 	"holdfast.internal/internal/snsmetrics"
 	"holdfast.internal/internal/snsworker"
 	"holdfast.internal/internal/sqsapi"
 	"holdfast.internal/internal/sqsmetrics"
+	"holdfast.internal/internal/timerworker"
 	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
 )
@@ -58,6 +61,7 @@ func All() List {
 		},
 		{API: cloudwatchapi.Logs()},
 		{State: events.Service, API: eventsapi.Service()},
+		{State: scheduler.Service, API: schedulerapi.Service(), Workers: []worker.Factory{timerworker.For(scheduler.Name)}},
 	}
 }
 
