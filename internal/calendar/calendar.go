@@ -1,9 +1,12 @@
 // Package calendar evaluates the at, rate and cron expressions of EventBridge Scheduler and of
 // scheduled rules. Its results depend on time zone data, so no state machine may use it.
 //
-// Cron is implemented here because go-quartz, hashicorp/cronexpr and gronx each differ from AWS. None
-// supports a range that wraps, such as FRI-MON, and the last two number Sunday 0. go-quartz v0.15.2
-// fires "0 0 29 2 ? *" on March 1, and does not return for "0 0 ? 2 MON#5 2027".
+// Cron is implemented here because these libraries differ from AWS. None of them supports a range that
+// wraps, such as FRI-MON.
+//   - go-quartz v0.15.2 fires "0 0 29 2 ? *" on March 1, fires at a local time that a clock change
+//     skips, and hangs on "0 0 ? 2 MON#5 2027".
+//   - hashicorp/cronexpr v1.1.3 numbers Sunday 0, rejects L-2, and fires twice at a repeated local time.
+//   - gronx v1.20.4 numbers Sunday 0, and rejects L-2 and LW.
 package calendar
 
 import (

@@ -61,7 +61,7 @@ type Action uint8
 // The actions. The last two postpone the timer to its RetryTime.
 const (
 	Deliver    Action = iota // deliver the payload, and advance to Next
-	Reschedule               // advance to Next; no occurrence is due
+	Reschedule               // advance to Next; there is no occurrence at Due
 	Unreadable               // the leader cannot read the definition
 	Invalid                  // the leader cannot evaluate the definition, for example its time zone
 )

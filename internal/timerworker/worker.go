@@ -158,8 +158,9 @@ func (t dueTimer) fire(now clustertime.Time) (_ timer.Firing, payload []byte, _ 
 		f.Action = timer.Invalid
 		return f, nil, err
 	}
+	// The owner prevents an early firing by checking the due time, so make that exact first.
 	scheduled := times.first(t.Due)
-	if scheduled > now {
+	if scheduled > min(t.Due, now) {
 		f.Action, f.Next = timer.Reschedule, scheduled
 		return f, nil, nil
 	}
