@@ -73,19 +73,35 @@ func (l *simLedger) failf(format string, args ...any) {
 	l.err = cmp.Or(l.err, fmt.Errorf(format, args...))
 }
 
+// simExecuted is a command that has taken effect.
+type simExecuted struct {
+	command raftfsm.Command
+	outcome *raftfsm.Outcome
+}
+
+// decode returns the time of an applied entry, and its commands that were neither rejected nor repeated.
+func (e *simEntry) decode() (at sqs.Time, executed []simExecuted, err error) {
+	at, operations, err := raftfsm.DecodeEntry(e.Data)
+	for i, operation := range operations {
+		if outcome := &e.applied.Outcomes[i]; outcome.Err == nil && outcome.Index == e.Index {
+			guarded, err := simServices.DecodeGuarded(operation.Command)
+			if err != nil {
+				return 0, nil, err
+			}
+			command, _ := raftfsm.Unguard(guarded)
+			executed = append(executed, simExecuted{command, outcome})
+		}
+	}
+	return at, executed, err
+}
+
 // checkPauses reads the commands of an entry, because a pause is no step. A receive that begins
 // after the response to a pause comes after it in the log.
 func (l *simLedger) checkPauses(e *simEntry) {
-	_, operations, err := raftfsm.DecodeEntry(e.Data)
+	_, executed, err := e.decode()
 	l.err = cmp.Or(l.err, err)
-	for i, operation := range operations {
-		outcome := &e.applied.Outcomes[i]
-		if outcome.Err != nil || outcome.Index != e.Index { // rejected, or repeated
-			continue
-		}
-		guarded, err := simServices.DecodeGuarded(operation.Command)
-		l.err = cmp.Or(l.err, err)
-		switch command, _ := raftfsm.Unguard(guarded); c := command.(type) {
+	for _, x := range executed {
+		switch c := x.command.(type) {
 		case sqs.SetQueueAttributes:
 			if a := c.Attributes[0]; a.Name == sqs.PausedUntil {
 				seconds, _ := strconv.Atoi(a.Value)
@@ -93,7 +109,7 @@ func (l *simLedger) checkPauses(e *simEntry) {
 				l.reach("queue paused or resumed")
 			}
 		case sqs.ReceiveMessage:
-			if received := receivedIn(outcome); len(received) > 0 && received[0].Receipt.ReceivedAt < l.pausedUntil[c.Queue.Name] {
+			if received := receivedIn(x.outcome); len(received) > 0 && received[0].Receipt.ReceivedAt < l.pausedUntil[c.Queue.Name] {
 				l.failf("pause: entry %d receives from %s, which is paused", e.Index, c.Queue.Name)
 			}
 		}

@@ -15,9 +15,12 @@ import (
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/internal/cloudwatchworker"
 	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/events"
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/lambdaworker"
+	"holdfast.internal/internal/scheduler"
 	"holdfast.internal/internal/snsworker"
+	"holdfast.internal/internal/timerworker"
 	"holdfast.internal/internal/worker"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/raftfsm"
@@ -26,7 +29,7 @@ import (
 
 // simServices are the services of every simulated node.
 var simServices = func() *raftfsm.Registry {
-	services, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, lambda.Service, cloudwatch.Service)
+	services, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, lambda.Service, cloudwatch.Service, events.Service, scheduler.Service)
 	if err != nil {
 		panic(err)
 	}
@@ -44,10 +47,10 @@ const (
 
 func (p simConsumerPlan) excludes(messageID string) bool { return p.filter && messageID[0] == '0' }
 
-// simWorkers returns the workers of a node. Adapt connects the poller and the evaluator to the simulation.
+// simWorkers returns the workers of a node. Adapt connects those of the added services to the simulation.
 func simWorkers(adapt func(*worker.Node)) []worker.Factory {
 	workers := snsworker.All()
-	for _, create := range []worker.Factory{lambdaworker.New, cloudwatchworker.New} {
+	for _, create := range []worker.Factory{lambdaworker.New, cloudwatchworker.New, timerworker.For(events.Name), timerworker.For(scheduler.Name)} {
 		workers = append(workers, func(node worker.Node) worker.Worker {
 			adapt(&node)
 			return create(node)
@@ -65,6 +68,12 @@ func (p *simProcess) adaptWorker(node *worker.Node) {
 			defer p.pause()
 			return original(ctx, c)
 		}
+	}
+	propose := node.ProposeWithBodies
+	node.ProposeWithBodies = func(ctx context.Context, c raftfsm.Command, bodies [][]byte) (raftfsm.Outcome, error) {
+		p.pause()
+		defer p.pause()
+		return propose(ctx, c, bodies)
 	}
 	node.InvokeFunction = func(ctx context.Context, in delivery.Invocation) delivery.InvokeResult {
 		if p.crashed() {

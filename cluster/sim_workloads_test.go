@@ -20,6 +20,7 @@ type simClients struct {
 	w         *simWorld
 	consumers *simConsumers
 	alarms    *simAlarms
+	events    *simEventBridge
 
 	// guarded by simWorld.mu
 	setUpIndex uint64 // the log index from which all queues and topics exist; 0 until then
@@ -45,14 +46,17 @@ func newSimClients(w *simWorld) *simClients {
 		return l
 	}
 	consumers := newSimConsumers(newSimConsumerPlan(w.seed, w.plan.version), newLoad("consumers"), w.reach)
-	return &simClients{w: w, simLoad: newLoad("origin"), consumers: consumers, alarms: newSimAlarms(w, newLoad("alarms"))}
+	return &simClients{
+		w: w, simLoad: newLoad("origin"), consumers: consumers,
+		alarms: newSimAlarms(w, newLoad("alarms")), events: newSimEventBridge(w, newLoad("events")),
+	}
 }
 
 // start starts the clients on a cluster that has just formed. They run until ctx is done. The
 // returned function is called after that, when all faults have ended; it checks the results.
 func (c *simClients) start(ctx context.Context) (check func()) {
 	index, err := c.setUp()
-	if err = errors.Join(err, c.consumers.setUp(), c.alarms.setUp()); err != nil {
+	if err = errors.Join(err, c.consumers.setUp(), c.alarms.setUp(), c.events.setUp()); err != nil {
 		c.w.failf("create queues and topics: %v", err)
 	}
 	c.w.locked(func() { c.setUpIndex = index })
@@ -61,12 +65,14 @@ func (c *simClients) start(ctx context.Context) (check func()) {
 	running.Go(func() { c.run(ctx) })
 	running.Go(func() { c.consumers.run(ctx) })
 	running.Go(func() { c.alarms.run(ctx) })
+	running.Go(func() { c.events.run(ctx) })
 	return func() {
 		running.Wait()
 		endFaults()
 		c.skewed = slices.ContainsFunc(c.w.faultIntervals(), func(i simInterval) bool { return i.fault == "clock skew" })
 		c.alarms.check(c.skewed)
 		c.checkConsumers()
+		c.events.check()
 		c.checkHistory()
 		c.checkRestores()
 	}

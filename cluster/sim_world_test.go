@@ -50,6 +50,7 @@ func (w *simWorld) run() {
 	w.tracef("seed %d: %v", w.seed, w.plan)
 	w.tracef("consumers: %+v", w.clients.consumers.simConsumerPlan)
 	w.tracef("alarms: %d", len(w.clients.alarms.alarms))
+	w.tracef("schedules and buses: %t", w.clients.events.enabled)
 	w.bootstrap()
 	clients, stopClients := context.WithCancel(w.t.Context())
 	defer stopClients()

@@ -1,0 +1,243 @@
+package cluster
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/scheduler"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+// simEventsModel predicts from the clients' commands in the committed entries which messages
+// schedules, scheduled rules and buses must send, and checks those that enter queues. It uses
+// neither the calendar nor the proposals of the leader.
+type simEventsModel struct {
+	reach func(state string)
+	index uint64   // of the latest entry
+	now   sqs.Time // cluster time at that entry
+	err   error    // the first violation
+
+	executed map[simAcknowledgement]bool
+	timers   map[string]*simTimer // by the name of the schedule or rule
+	disabled map[string]bool      // rules with patterns, by name
+	events   map[sns.MessageID]bool
+	owed     map[simEventCopy]int // how many messages are missing
+}
+
+type simEventCopy struct{ id, queue string }
+
+// simTimer is a schedule or a scheduled rule.
+type simTimer struct {
+	simTimerConfig
+	completed bool
+	// The next occurrence is one from earliest to latest. They differ after a late firing, because the
+	// leader has skipped the occurrences up to some time before its entry.
+	earliest, latest sqs.Time
+}
+
+type simTimerConfig struct {
+	scheduler.Timing
+	revision                       scheduler.Token // 0 for a rule
+	enabled, deleteAfterCompletion bool
+}
+
+func newSimEventsModel(reach func(string)) *simEventsModel {
+	return &simEventsModel{
+		reach: reach, executed: map[simAcknowledgement]bool{}, timers: map[string]*simTimer{},
+		disabled: map[string]bool{}, events: map[sns.MessageID]bool{}, owed: map[simEventCopy]int{},
+	}
+}
+
+func (m *simEventsModel) failf(format string, args ...any) {
+	m.err = cmp.Or(m.err, fmt.Errorf(format, args...))
+}
+
+// follow applies the entries that are new to the model.
+func (m *simEventsModel) follow(committed []*simEntry) {
+	for _, e := range committed {
+		if e.applied == nil || e.Index <= m.index {
+			continue
+		}
+		at, executed, err := e.decode()
+		m.index, m.now, m.err = e.Index, max(m.now, at), cmp.Or(m.err, err)
+		// Steps do not say which command of an entry caused them. A firing was proposed before its
+		// entry, so it must precede the entry's changes, whereas an event is delivered after it is put.
+		m.eachMessage(e, func(queue string) bool { return queue == simFiredQueue }, m.fire)
+		for _, x := range executed {
+			m.executed[newSimAcknowledgement(e.Index, x.command)] = true
+			m.execute(x.command)
+		}
+		m.eachMessage(e, simIsBusTarget, m.deliver)
+	}
+}
+
+// simPayload is what the model reads of a message.
+type simPayload struct {
+	queue     string
+	ID        string
+	Resources []string
+	Time      time.Time
+	Revision  scheduler.Token
+}
+
+func (m *simEventsModel) eachMessage(e *simEntry, inQueue func(string) bool, f func(simPayload)) {
+	for _, step := range e.steps {
+		if step.Kind != raftfsm.StepSent || !inQueue(step.Queue.Name) {
+			continue
+		}
+		stored, err := step.Content()
+		content, _ := sqs.ParseContent(stored)
+		p := simPayload{queue: step.Queue.Name}
+		if err := cmp.Or(err, json.Unmarshal(content.Body, &p)); err != nil {
+			m.failf("entry %d sends %q to %s: %w", e.Index, content.Body, p.queue, err)
+			return
+		}
+		f(p)
+	}
+}
+
+func (m *simEventsModel) execute(command raftfsm.Command) {
+	switch c := command.(type) {
+	case scheduler.PutSchedule:
+		if exists := m.timers[c.Name] != nil; exists != c.Update {
+			m.failf("state: entry %d puts %s with Update %t, but the schedule exists: %t", m.index, c.Name, c.Update, exists)
+		}
+		from := m.now
+		if c.Update {
+			from++ // an occurrence may have fired in this millisecond
+		}
+		m.putTimer(c.Name, simTimerConfig{c.Timing, c.Token, c.Enabled, c.DeleteAfterCompletion}, from)
+	case scheduler.DeleteSchedule:
+		delete(m.timers, c.Name)
+	case events.PutRule:
+		if c.Config.Schedule != "" {
+			m.putTimer(c.Name, simTimerConfig{Timing: scheduler.Timing{Expression: c.Config.Schedule}, enabled: c.Config.State == events.Enabled}, m.now)
+		}
+	case events.SetRuleState:
+		m.disabled[c.Name] = c.State == events.Disabled
+	case sns.PublishEvents:
+		for _, e := range c.Events {
+			if m.events[e.ID] {
+				m.failf("event: entry %d puts %s again", m.index, e.ID)
+			}
+			m.events[e.ID] = true
+			m.route(e.ID, simOrdersBus)
+		}
+	}
+}
+
+// putTimer keeps the next occurrence unless the timing changes, or the timer was disabled before it completed.
+func (m *simEventsModel) putTimer(name string, c simTimerConfig, from sqs.Time) {
+	t := cmp.Or(m.timers[name], &simTimer{})
+	if t.isDue(m.now) {
+		m.reach("timer changed while it is due")
+	}
+	if t.Timing != c.Timing || !t.enabled && !t.completed {
+		first := simFirstOccurrence(c.Timing, from)
+		t = &simTimer{earliest: first, latest: first}
+	}
+	t.simTimerConfig, m.timers[name] = c, t
+	m.deleteIfCompleted(name)
+}
+
+func simFirstOccurrence(t scheduler.Timing, from sqs.Time) sqs.Time {
+	if at, err := time.Parse(simAtLayout, t.Expression); err == nil {
+		return sqs.Time(at.UnixMilli())
+	}
+	if t.Start >= from || t.Start == 0 && t.Expression != simEveryMinute {
+		return max(t.Start, from)
+	}
+	period := simIntervalOf(t)
+	return from + (period-(from-t.Start)%period)%period
+}
+
+// simIntervalOf is 0 for a one-time schedule.
+func simIntervalOf(t scheduler.Timing) sqs.Time { return sqs.Time(simIntervals[t.Expression].Milliseconds()) }
+
+func (t *simTimer) isDue(now sqs.Time) bool { return t.enabled && !t.completed && t.latest <= now }
+
+func (m *simEventsModel) deleteIfCompleted(name string) {
+	if t := m.timers[name]; t.enabled && t.completed && t.deleteAfterCompletion {
+		delete(m.timers, name)
+		m.reach("schedule deleted after completion")
+	}
+}
+
+func (m *simEventsModel) fire(p simPayload) {
+	name := path.Base(p.Resources[0])
+	t := m.timers[name]
+	if t == nil || !t.enabled || t.revision != p.Revision {
+		m.failf("stale-revision: entry %d fires revision %d of %s, which is now %+v", m.index, p.Revision, name, t)
+		return
+	}
+	scheduled, period := sqs.Time(p.Time.UnixMilli())+t.earliest%1000, simIntervalOf(t.Timing) // a payload has whole seconds
+	switch {
+	case t.completed || scheduled < t.earliest || scheduled > t.latest || period > 0 && (scheduled-t.earliest)%period != 0:
+		m.failf("occurrence: entry %d fires %s for %d, which is not the next occurrence of %+v", m.index, name, scheduled, t)
+	case scheduled > m.now:
+		m.failf("early: entry %d fires %s for %d at %d", m.index, name, scheduled, m.now)
+	}
+	kind, _, _ := strings.Cut(t.Expression, "(")
+	m.reach(fmt.Sprintf("%s() of a %s fired", kind, map[bool]string{true: "rule", false: "schedule"}[t.revision == 0]))
+	if m.now > scheduled.Add(time.Second) {
+		m.reach("occurrence fired more than a second late")
+	}
+	if period == 0 {
+		t.completed = true
+		m.deleteIfCompleted(name)
+		return
+	}
+	t.earliest, t.latest = scheduled+period, m.now+period-(m.now-scheduled)%period
+}
+
+// route notes the messages that an event on a bus must cause. With so few rules, the fan-out
+// ends in the entry that puts the event.
+func (m *simEventsModel) route(id sns.MessageID, bus string) {
+	for _, r := range simBusRules {
+		if r.bus != bus || m.disabled[r.name] || simLevel(id) < r.fromLevel {
+			continue
+		}
+		for _, name := range r.targets {
+			if name == simAuditBus {
+				m.route(id, name)
+			} else {
+				m.owed[simEventCopy{id.String(), name}]++
+			}
+		}
+	}
+}
+
+func simIsBusTarget(queue string) bool {
+	return slices.ContainsFunc(simBusRules, func(r simBusRule) bool { return slices.Contains(r.targets, queue) })
+}
+
+func (m *simEventsModel) deliver(p simPayload) {
+	c := simEventCopy{p.ID, p.queue}
+	if m.owed[c]--; m.owed[c] < 0 {
+		m.failf("event: entry %d sends %s to %s more often than rules match it", m.index, p.ID, p.queue)
+	}
+	m.reach("event delivered to the queue " + p.queue)
+}
+
+// undelivered returns an error if an event, or an occurrence up to a time, has yet to be delivered.
+func (m *simEventsModel) undelivered(until sqs.Time) error {
+	for name, t := range m.timers {
+		if t.isDue(until) {
+			return fmt.Errorf("%s has not fired: %+v", name, t)
+		}
+	}
+	for c, missing := range m.owed {
+		if missing > 0 {
+			return fmt.Errorf("event %s has not reached %s", c.id, c.queue)
+		}
+	}
+	return nil
+}

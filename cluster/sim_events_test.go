@@ -1,0 +1,295 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/eventformat"
+	"holdfast.internal/internal/eventrule"
+	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/scheduler"
+	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/timerworker"
+	"holdfast.internal/jepsen/history"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+const (
+	simFiredQueue = "fired" // the target of all schedules and scheduled rules
+
+	simOrdersBus = "orders" // gets the events of the clients
+	simAuditBus  = "audit"
+
+	simAtLayout    = "at(2006-01-02T15:04:05)"
+	simEveryMinute = "cron(* * * * ? *)"
+)
+
+// simIntervals has the recurring expressions that clients use.
+var simIntervals = map[string]time.Duration{simEveryMinute: time.Minute, "rate(1 minute)": time.Minute, "rate(2 minutes)": 2 * time.Minute}
+
+// simBusRule is a rule that matches the events from a level on.
+type simBusRule struct {
+	bus, name string
+	fromLevel int
+	targets   []string // queues, or simAuditBus
+}
+
+// Clients enable and disable the first rule.
+var simBusRules = []simBusRule{
+	{simOrdersBus, "toggled", 1, []string{"sometimes"}},
+	{simOrdersBus, "all", 0, []string{"shared"}},
+	{simOrdersBus, "high", 5, []string{"shared", "transformed", simAuditBus}},
+	{simAuditBus, "highest", 7, []string{"audited"}},
+}
+
+func simLevel(id sns.MessageID) int { return int(id[0] % 10) }
+
+func simRuleKey(bus, name string) events.RuleKey {
+	return events.RuleKey{Bus: events.BusKey{Account: simAccount, Name: bus}, Name: name}
+}
+
+func simScheduleKey(name string) scheduler.Key {
+	return scheduler.Key{Group: scheduler.GroupKey{Account: simAccount, Name: scheduler.DefaultGroup}, Name: name}
+}
+
+func (r simBusRule) create() []raftfsm.Command {
+	key := simRuleKey(r.bus, r.name)
+	pattern := fmt.Sprintf(`{"detail":{"level":[{"numeric":[">=",%d]}]}}`, r.fromLevel)
+	commands := []raftfsm.Command{events.PutRule{RuleKey: key, Config: events.RuleConfig{Pattern: pattern, State: events.Enabled}}}
+	for _, name := range r.targets {
+		commands = append(commands, simAddTarget(key, name)...)
+	}
+	return commands
+}
+
+func simAddTarget(rule events.RuleKey, name string) (commands []raftfsm.Command) {
+	t := events.TargetConfig{ID: name, Spec: simTargetSpec(name)}
+	if name != simAuditBus {
+		commands = append(commands, sqs.CreateQueue{Queue: simQueueKey(name)})
+	}
+	if name == "transformed" {
+		t.Input = eventrule.InputConfig{Kind: eventrule.Template, Text: `{"id":<id>}`, Paths: []eventrule.NamedPath{{Name: "id", Path: "$.id"}}}
+	}
+	return append(commands, events.PutTargets{RuleKey: rule, Targets: []events.TargetConfig{t}})
+}
+
+func simTargetSpec(name string) target.Spec {
+	spec := target.Spec{ARN: simARN("sqs", name), MaxAgeSeconds: target.MaxAgeSeconds, MaxRetries: target.MaxRetries}
+	if name == simAuditBus {
+		spec.ARN = simARN("events", "event-bus/"+name)
+	}
+	return spec
+}
+
+// simEventBridge is the clients of schedules, scheduled rules and event buses.
+type simEventBridge struct {
+	w       *simWorld
+	load    *simLoad
+	enabled bool
+
+	acknowledged map[simAcknowledgement]bool // guarded by simWorld.mu
+}
+
+// simAcknowledgement identifies a command in the log.
+type simAcknowledgement struct {
+	index   uint64
+	command string
+}
+
+func newSimAcknowledgement(index uint64, command raftfsm.Command) simAcknowledgement {
+	if c, ok := command.(sns.PublishEvents); ok {
+		return simAcknowledgement{index, fmt.Sprint("event ", c.Events[0].ID)}
+	}
+	return simAcknowledgement{index, fmt.Sprintf("%T", command)}
+}
+
+// newSimEventBridge enables the clients in half of the seeds that start at the current state version.
+func newSimEventBridge(w *simWorld, load *simLoad) *simEventBridge {
+	enabled := w.plan.version == raftfsm.StateVersion && w.random("events").IntN(2) == 0
+	return &simEventBridge{w: w, load: load, enabled: enabled, acknowledged: map[simAcknowledgement]bool{}}
+}
+
+// simScheduledRules are the scheduled rules. A client changes the timing of one that restarts.
+var simScheduledRules = []struct {
+	name     string
+	restarts bool
+}{{"steady-rule", false}, {"changing-rule", true}}
+
+func (s *simEventBridge) setUp() error {
+	if !s.enabled {
+		return nil
+	}
+	var commands []raftfsm.Command
+	for _, name := range []string{simOrdersBus, simAuditBus} {
+		commands = append(commands, events.CreateBus{BusKey: events.BusKey{Account: simAccount, Name: name}})
+	}
+	for _, r := range simBusRules {
+		commands = append(commands, r.create()...)
+	}
+	for _, r := range simScheduledRules {
+		commands = append(commands, simScheduledRule(r.name, simEveryMinute, events.Disabled))
+		commands = append(commands, simAddTarget(simRuleKey(events.DefaultBus, r.name), simFiredQueue)...)
+	}
+	c := s.load.newClient()
+	for _, command := range commands {
+		if o := c.retry(simCommand(command)); o.Outcome != history.OK {
+			return fmt.Errorf("%T: %s", command, o.Error)
+		}
+	}
+	return nil
+}
+
+func simScheduledRule(name, expression string, state events.RuleState) events.PutRule {
+	return events.PutRule{RuleKey: simRuleKey(events.DefaultBus, name), Config: events.RuleConfig{Schedule: expression, State: state}}
+}
+
+// run runs the clients until ctx is done, and waits for their last requests.
+func (s *simEventBridge) run(ctx context.Context) {
+	if !s.enabled {
+		return
+	}
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	repeat := func(step func(c *simClient)) {
+		c := s.load.newClient()
+		clients.Go(func() {
+			for ctxtime.Sleep(ctx, between(c.random, 0, time.Second)) {
+				step(c)
+			}
+		})
+	}
+	for i := range 4 {
+		repeat(s.putEvents)
+		repeat(func(c *simClient) { s.raceWithSchedule(ctx, c, fmt.Sprint("changing-", i)) })
+		timing := scheduler.Timing{Expression: "rate(1 minute)", Start: sqs.Time(time.Now().Unix()+int64(i)*5) * 1000}
+		repeat(func(c *simClient) {
+			s.putSchedule(c, fmt.Sprint("steady-", i), timing, true)
+			ctxtime.Sleep(ctx, 10*time.Second)
+		})
+	}
+	for _, r := range simScheduledRules {
+		repeat(func(c *simClient) { s.changeScheduledRule(ctx, c, r.name, r.restarts) })
+	}
+	repeat(func(c *simClient) {
+		r := simBusRules[0]
+		s.do(c, events.SetRuleState{RuleKey: simRuleKey(r.bus, r.name), State: oneOf(c.random, events.Enabled, events.Disabled)})
+		ctxtime.Sleep(ctx, 2*time.Second)
+	})
+}
+
+// do makes a request once, and reports whether it was acknowledged.
+func (s *simEventBridge) do(c *simClient, command raftfsm.Command, bodies ...[]byte) bool {
+	o := c.call(func(ctx context.Context, n *Node, entries []history.Operation) error {
+		_, err := simDo[any](ctx, n, entries, command, bodies...)
+		return err
+	}, make([]history.Operation, 1))[0]
+	if o.Outcome == history.OK {
+		s.w.locked(func() { s.acknowledged[newSimAcknowledgement(o.Index, command)] = true })
+	}
+	return o.Outcome == history.OK
+}
+
+func (s *simEventBridge) putEvents(c *simClient) {
+	command := sns.PublishEvents{Topic: events.BusKey{Account: simAccount, Name: simOrdersBus}.Topic()}
+	var bodies [][]byte
+	for range 1 + c.random.IntN(3) {
+		id := sns.MessageID(c.newMessageID())
+		event := eventformat.Event{ID: id.String(), Source: "shop", DetailType: "order", Account: simAccount, Detail: fmt.Sprintf(`{"level":%d}`, simLevel(id))}
+		command.Events, bodies = append(command.Events, sns.EventEntry{ID: id}), append(bodies, event.Append(nil))
+	}
+	s.do(c, command, bodies...)
+}
+
+// commitTime is about the longest that a command takes without faults.
+func (s *simEventBridge) commitTime() time.Duration {
+	return 2*s.w.plan.latency + 2*s.w.plan.syncLatency
+}
+
+// raceWithSchedule makes a schedule due soon, and changes it at about that time.
+func (s *simEventBridge) raceWithSchedule(ctx context.Context, c *simClient, name string) {
+	due := time.Now().Add(between(c.random, 0, 3*time.Second)).Truncate(time.Second)
+	timing := oneOf(c.random,
+		scheduler.Timing{Expression: due.UTC().Format(simAtLayout)},
+		scheduler.Timing{Expression: due.UTC().Format(simAtLayout)},
+		scheduler.Timing{Expression: "rate(1 minute)", Start: sqs.Time(due.Add(-time.Hour).UnixMilli())},
+		scheduler.Timing{Expression: "rate(2 minutes)"},
+	)
+	s.putSchedule(c, name, timing, true)
+	ctxtime.Sleep(ctx, time.Until(due)+between(c.random, -s.commitTime(), s.commitTime()/2))
+	switch c.random.IntN(5) {
+	case 0:
+		s.do(c, scheduler.DeleteSchedule{Key: simScheduleKey(name)})
+	case 1:
+		s.putSchedule(c, name, timing, false)
+	case 2, 3:
+		s.putSchedule(c, name, timing, true)
+	}
+}
+
+// putSchedule updates or creates a schedule.
+func (s *simEventBridge) putSchedule(c *simClient, name string, timing scheduler.Timing, enabled bool) {
+	config := scheduler.Config{Timing: timing, Target: simTargetSpec(simFiredQueue), DeleteAfterCompletion: c.random.IntN(2) == 0}
+	for _, update := range []bool{true, false} {
+		command := scheduler.PutSchedule{Key: simScheduleKey(name), Update: update, Token: scheduler.Token(c.random.Uint64() | 1), Config: config, Enabled: enabled}
+		details := simScheduleDetails(command)
+		if c.random.IntN(2) == 0 { // as by a node whose clock may be wrong
+			command.PlannedAt = sqs.Time(time.Now().Add(between(c.random, -2*time.Second, 2*time.Second)).UnixMilli())
+			command.First, _ = timerworker.Plan(scheduler.Definition(config, details), command.PlannedAt)
+		}
+		if s.do(c, command, scheduler.AppendDetails(nil, details)) {
+			return
+		}
+	}
+}
+
+// simScheduleDetails has an Input that resembles the event of a scheduled rule, and names its
+// definition by the command's token.
+func simScheduleDetails(c scheduler.PutSchedule) scheduler.Details {
+	return scheduler.Details{
+		ARN:   simARN("scheduler", "schedule/default/"+c.Name),
+		Input: fmt.Sprintf(`{"resources":["<aws.scheduler.schedule-arn>"],"time":"<aws.scheduler.scheduled-time>","revision":%d}`, c.Token),
+	}
+}
+
+func (s *simEventBridge) changeScheduledRule(ctx context.Context, c *simClient, name string, restarts bool) {
+	if !restarts {
+		s.do(c, simScheduledRule(name, simEveryMinute, events.Enabled))
+		ctxtime.Sleep(ctx, 10*time.Second)
+		return
+	}
+	for range 2 { // a rate fires at once, so the second change races with that
+		expression := oneOf(c.random, "rate(1 minute)", "rate(2 minutes)", simEveryMinute)
+		s.do(c, simScheduledRule(name, expression, oneOf(c.random, events.Enabled, events.Enabled, events.Disabled)))
+	}
+	ctxtime.Sleep(ctx, time.Second)
+}
+
+// check needs a cluster without faults. It judges the whole run.
+func (s *simEventBridge) check() {
+	if !s.enabled {
+		return
+	}
+	var deadline sqs.Time
+	s.load.newClient().retry(simView(func(v raftfsm.View) { deadline = v.Now() }))
+	m := newSimEventsModel(s.w.reach)
+	s.w.await("the delivery of all occurrences and events", simLivenessLimit, func() error {
+		s.w.locked(func() {
+			s.w.raft.checkDigests()
+			m.follow(s.w.raft.committed)
+			for a := range s.acknowledged {
+				if !m.executed[a] {
+					m.failf("loss: %s was acknowledged, but entry %d does not have it", a.command, a.index)
+				}
+			}
+		})
+		if m.err != nil {
+			s.w.failf("%v", m.err)
+		}
+		return m.undelivered(deadline)
+	})
+}
