@@ -10,7 +10,11 @@ import (
 func (s *sender) invoke(ctx context.Context, r *Request) Result {
 	f := s.functions.find(r.Endpoint)
 	if f == nil {
-		return unknownFunction(r.Endpoint)
+		result := unknownFunction(r.Endpoint)
+		if r.UnknownIsPermanent {
+			result.Class = Permanent
+		}
+		return result
 	}
 	result, _ := s.functionPool.post(ctx, f.url, invocationHeader("Event"), r.Body, nil)
 	if f.isBusy(result) {

@@ -27,6 +27,8 @@ type Request struct {
 	Raw         bool   // HTTP: Body is the message without an envelope
 	ContentType string // HTTP; empty: text/plain in UTF-8
 
+	UnknownIsPermanent bool // Function: one that Rules.Functions does not name is a permanent failure
+
 	Subject    string    // Mail; empty: that of AWS
 	SenderName string    // Mail: the topic's DisplayName
 	Time       time.Time // Mail: of the publish

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Cache decides whether queues take what topics send. It remembers parsed policies and
+// Cache decides whether queues take what topics and rules send. It remembers parsed policies and
 // decisions, which changes no answer. It is for one goroutine.
 type Cache struct{ queues map[sqs.QueueKey]*cached }
 
@@ -26,9 +26,10 @@ type cached struct {
 	latest   decision
 }
 
-// decision holds for the deliveries of one topic, as long as the queue has the policy.
+// decision holds for the deliveries of one topic or rule, as long as the queue has the policy.
 type decision struct {
 	topic   sns.TopicKey
+	rule    string
 	scope   arns.Scope // zero: nothing was decided yet
 	version uint32     // of the state
 	legacy  bool
@@ -62,7 +63,7 @@ const (
 // many steps the decision counts, whether it was remembered or not.
 func (c *Cache) Allows(text string, legacy bool, v Delivery) (allowed bool, steps int) {
 	known := c.of(v.Queue, text)
-	if d := &known.latest; d.scope == v.scope() && d.topic == v.Topic && d.version == v.Version && d.legacy == legacy {
+	if d := &known.latest; d.scope == v.scope() && d.topic == v.Topic && d.rule == v.Rule && d.version == v.Version && d.legacy == legacy {
 		return d.allowed, d.steps
 	}
 	document := known.document
@@ -72,7 +73,7 @@ func (c *Cache) Allows(text string, legacy bool, v Delivery) (allowed bool, step
 	allowed, work := document.AllowsDelivery(v)
 	steps = max(0, work-freeWork) / workOfStep
 	if !document.DependsOnTime() && !document.DependsOnTags() {
-		known.latest = decision{v.Topic, v.scope(), v.Version, legacy, allowed, steps}
+		known.latest = decision{v.Topic, v.Rule, v.scope(), v.Version, legacy, allowed, steps}
 	}
 	return allowed, steps
 }

@@ -20,3 +20,41 @@ func TestDecisionsFollowTheVersion(t *testing.T) {
 		}
 	}
 }
+
+// One cache serves all cases in turn, so a remembered decision must not hold for the next sender.
+func TestRulesSendAsEventBridge(t *testing.T) {
+	const (
+		orders  = "arn:aws:events:us-east-1:111122223333:rule/orders"
+		refunds = "arn:aws:events:us-east-1:111122223333:rule/refunds"
+	)
+	allow := func(service, condition string) string {
+		return `{"Statement":{"Effect":"Allow","Principal":{"Service":"` + service + `"},"Action":"sqs:SendMessage","Condition":{` + condition + `}}}`
+	}
+	onlyOrders := allow("events.amazonaws.com", `"ArnEquals":{"aws:SourceArn":"`+orders+`"}`)
+	sameAccount := `"StringEquals":{"aws:SourceAccount":"111122223333"}`
+	cache := policy.NewCache()
+	for i, c := range []struct {
+		text, rule string
+		want       bool
+	}{
+		{onlyOrders, orders, true},
+		{onlyOrders, refunds, false},
+		{onlyOrders, orders, true},
+		{onlyOrders, "", false},
+		{allow("events.amazonaws.com", sameAccount), refunds, true},
+		{allow("events.amazonaws.com", sameAccount), "", false},
+		{allow("events.us-east-1.amazonaws.com", sameAccount), orders, true},
+		{allow("events.us-east-1.amazonaws.com", sameAccount), "", false},
+		{allow("sns.amazonaws.com", sameAccount), "", true},
+		{allow("sns.amazonaws.com", sameAccount), orders, false},
+		{allow("sns.us-east-1.amazonaws.com", sameAccount), orders, false},
+		{allow("events.amazonaws.com", `"StringEquals":{"aws:PrincipalServiceName":"events.amazonaws.com"}`), orders, true},
+	} {
+		got, _ := cache.Allows(c.text, false, policy.Delivery{
+			Region: "us-east-1", Topic: sns.TopicKey{Account: "111122223333", Name: "t"}, Queue: sqs.QueueKey{Name: "q"}, Version: 5, Rule: c.rule,
+		})
+		if got != c.want {
+			t.Errorf("case %d, rule %q, policy %s: got %v, want %v", i, c.rule, c.text, got, c.want)
+		}
+	}
+}

@@ -16,18 +16,24 @@ import (
 // SNS is the principal that topics send as.
 const SNS = "sns.amazonaws.com"
 
-// isSNSAlias reports whether a principal is another name of SNS in the partition of a resource: one with a
+// eventBridge is the principal that rules send as.
+const eventBridge = "events.amazonaws.com"
+
+// isAlias reports whether a principal is another name of a service in the partition of a resource: one with a
 // region, such as sns.us-east-1.amazonaws.com, or with the partition's domain, such as sns.amazonaws.com.cn.
 // Any region will do, as it does in a client's signature.
-func isSNSAlias(p Principal, resource string) bool {
+func isAlias(p Principal, service, resource string) bool {
 	if p.Kind != Service {
 		return false
 	}
-	rest, ok := strings.CutPrefix(unicode15.ToLower(p.Name), "sns.")
+	rest, ok := strings.CutPrefix(unicode15.ToLower(p.Name), servicePrefix(service))
 	region, domain, _ := strings.Cut(rest, ".")
 	common, own := arns.Default.Domain(), arns.PartitionOf(resource).Domain()
 	return ok && (region != "" && (domain == common || domain == own) || rest == own && own != common)
 }
+
+// servicePrefix is the first label of a service principal, with its dot.
+func servicePrefix(service string) string { return service[:strings.IndexByte(service, '.')+1] }
 
 // Condition keys that are looked for in policies.
 const (
@@ -37,7 +43,7 @@ const (
 	resourceTag = "aws:ResourceTag/"
 )
 
-// Delivery is a message that a topic sends to a queue.
+// Delivery is a message that a topic or a rule sends to a queue.
 type Delivery struct {
 	Partition arns.Partition
 	Region    string
@@ -46,14 +52,24 @@ type Delivery struct {
 	QueueTags []sqs.Tag
 	Now       sqs.Time
 	Version   uint32 // of the state
+	// Rule is the ARN of an EventBridge rule of the topic's account. If it is set, the rule is the
+	// source, and the principal is events.amazonaws.com.
+	Rule string
 }
 
 func (v *Delivery) scope() arns.Scope { return arns.Scope{Partition: v.Partition, Region: v.Region} }
 
 // AllowsDelivery is AllowsSend for a queue that may have tags.
 func (d *Document) AllowsDelivery(v Delivery) (allowed bool, work int) {
-	return d.allowsSend(v.scope().Queue(v.Queue), v.scope().Topic(v.Topic), v.Topic.Account, v.QueueTags, int64(v.Now), v.Version)
+	from := source{eventBridge, v.Rule, v.Topic.Account}
+	if v.Rule == "" {
+		from.service, from.arn = SNS, v.scope().Topic(v.Topic)
+	}
+	return d.allowsSend(v.scope().Queue(v.Queue), from, v.QueueTags, int64(v.Now), v.Version)
 }
+
+// source is the resource on whose behalf a service sends.
+type source struct{ service, arn, account string }
 
 // AllowsSend reports whether the policy of a queue lets a topic send to it, as
 // SQS asks before it takes a message of SNS: the principal is the service, and
@@ -62,24 +78,25 @@ func (d *Document) AllowsDelivery(v Delivery) (allowed bool, work int) {
 // were looked at, one for each microsecond at most; it is the same each time.
 // version is the state version in force.
 func (d *Document) AllowsSend(queueARN, topicARN, topicAccount string, now int64, version uint32) (allowed bool, work int) {
-	return d.allowsSend(queueARN, topicARN, topicAccount, nil, now, version)
+	return d.allowsSend(queueARN, source{SNS, topicARN, topicAccount}, nil, now, version)
 }
 
-func (d *Document) allowsSend(queueARN, topicARN, topicAccount string, tags []sqs.Tag, now int64, version uint32) (allowed bool, work int) {
+func (d *Document) allowsSend(queueARN string, from source, tags []sqs.Tag, now int64, version uint32) (allowed bool, work int) {
 	if d == nil {
 		return false, 0
 	}
 	r := deliveryRequest(queueARN)
+	r.Principal.Name = from.service
 	r.regional, r.legacy = version >= 2, d.legacy || semantics.IsLegacy(version)
 	// A legacy policy must not start to drop messages. Its cost is bounded all the same, by the size
 	// of a queue's policy and of the two ARNs: no value of a legacy delivery is longer.
 	r.budget.unlimited = r.legacy
 	r.Context = Context{
-		{"aws:SourceArn", topicARN},
-		{"aws:SourceAccount", topicAccount},
-		{"aws:SourceOwner", topicAccount},
+		{"aws:SourceArn", from.arn},
+		{"aws:SourceAccount", from.account},
+		{"aws:SourceOwner", from.account},
 		{"aws:PrincipalIsAWSService", "true"},
-		{"aws:PrincipalServiceName", SNS},
+		{"aws:PrincipalServiceName", from.service},
 		{"aws:SecureTransport", "true"}, // it is the broker's own
 	}
 	if d.timed {
@@ -88,7 +105,7 @@ func (d *Document) allowsSend(queueARN, topicARN, topicAccount string, tags []sq
 			ContextValue{currentTime, at.Format(time.RFC3339)}, ContextValue{epochTime, strconv.FormatInt(at.Unix(), 10)})
 	}
 	if !r.legacy {
-		r.Context = appendDeliveryKeys(r.Context, queueARN, tags)
+		r.Context = appendDeliveryKeys(r.Context, from.service, queueARN, tags)
 	}
 	return d.evaluate(&r) == Allow, r.work
 }
@@ -99,13 +116,13 @@ func deliveryRequest(queueARN string) Request {
 
 // appendDeliveryKeys adds the condition keys that legacy policies do not see (IAM user guide, "AWS global
 // condition context keys"). There are no organizations, so their keys are absent.
-func appendDeliveryKeys(c Context, queueARN string, tags []sqs.Tag) Context {
+func appendDeliveryKeys(c Context, service, queueARN string, tags []sqs.Tag) Context {
 	queue, _ := arns.Parse(queueARN)
 	c = append(c, Context{
 		{"aws:ResourceAccount", queue.Account},
 		{"aws:RequestedRegion", queue.Region},
-		{"aws:PrincipalServiceNamesList", SNS},
-		{"aws:PrincipalServiceNamesList", "sns." + queue.Region + "." + arns.Partition(queue.Partition).Domain()},
+		{"aws:PrincipalServiceNamesList", service},
+		{"aws:PrincipalServiceNamesList", servicePrefix(service) + queue.Region + "." + arns.Partition(queue.Partition).Domain()},
 		{viaService, "false"},
 	}...)
 	for _, tag := range tags {
@@ -116,7 +133,7 @@ func appendDeliveryKeys(c Context, queueARN string, tags []sqs.Tag) Context {
 
 // isDeliveryKey reports whether appendDeliveryKeys may add the key.
 func isDeliveryKey(key string) bool {
-	return isResourceTag(key) || appendDeliveryKeys(nil, "", nil).Values(key) != nil
+	return isResourceTag(key) || appendDeliveryKeys(nil, SNS, "", nil).Values(key) != nil
 }
 
 func isResourceTag(key string) bool {
@@ -135,6 +152,6 @@ func (d *Document) DependsOnTags() bool { return d != nil && d.tagged }
 func DeniesRegionalSNS(text string) bool {
 	d, err := Parse(text)
 	return err == nil && slices.ContainsFunc(d.Statements, func(s Statement) bool {
-		return s.Deny != s.NotPrincipal && slices.ContainsFunc(s.Principals, func(p Principal) bool { return isSNSAlias(p, "") })
+		return s.Deny != s.NotPrincipal && slices.ContainsFunc(s.Principals, func(p Principal) bool { return isAlias(p, SNS, "") })
 	})
 }

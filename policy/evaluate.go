@@ -44,7 +44,7 @@ type Request struct {
 	Resource  string    // ARN
 	Context   Context
 
-	regional bool // the principal is SNS, and goes by its other names too
+	regional bool // the principal is a service, and goes by its other names too
 	legacy   bool // the document at hand has the legacy semantics
 	budget   budget
 	work     int   // see AllowsSend
@@ -90,7 +90,9 @@ func (d *Document) evaluate(r *Request) Decision {
 // isAbout reports whether principal and action match.
 func (s *Statement) isAbout(r *Request) bool {
 	r.work += len(s.Principals)
-	named := slices.ContainsFunc(s.Principals, func(p Principal) bool { return r.Principal.is(&r.budget, p) || r.regional && isSNSAlias(p, r.Resource) })
+	named := slices.ContainsFunc(s.Principals, func(p Principal) bool {
+		return r.Principal.is(&r.budget, p) || r.regional && isAlias(p, r.Principal.Name, r.Resource)
+	})
 	return named != s.NotPrincipal && s.coversAction(r)
 }
 

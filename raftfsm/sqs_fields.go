@@ -358,6 +358,9 @@ func receivedFields(f *fields.Walk, r sqs.Received) sqs.Received {
 		f.Fixed(r.Copy.Receiver[:])
 		r.Copy.Shape = f.Byte(r.Copy.Shape)
 		r.Copy.Generation = f.U32(r.Copy.Generation)
+		if f.Since(sqs.CopyNoteVersion) {
+			r.Copy.Note = f.Text(r.Copy.Note)
+		}
 	}
 	return r
 }

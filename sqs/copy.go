@@ -15,13 +15,20 @@ type Copy struct {
 	// Generation tells deliveries of one content to one receiver apart; 0 for the
 	// first.
 	Generation uint32
+	// Note is what the message shows beside the content, such as why it is a dead letter. Messages
+	// of a queue with equal Copies share it. It is no part of the MessageID.
+	Note string
 }
+
+// CopyNoteVersion is the state version from which a copy can have a Note.
+const CopyNoteVersion = 5
 
 func (c Copy) none() bool { return c.Shape == 0 }
 
 func (c Copy) compare(d Copy) int {
 	return cmp.Or(
 		slices.Compare(c.Receiver[:], d.Receiver[:]), cmp.Compare(c.Shape, d.Shape), cmp.Compare(c.Generation, d.Generation),
+		cmp.Compare(c.Note, d.Note),
 	)
 }
 

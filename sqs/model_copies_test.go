@@ -17,7 +17,7 @@ func (g *generator) sendCopy() string {
 	q := g.model.queue(modelQueues[i])
 	c := sqs.CopyEntry{
 		Queue: key(modelQueues[i]), Size: g.IntN(100),
-		Copy: sqs.Copy{Receiver: [16]byte{1 + byte(g.IntN(3))}, Shape: 1 + uint8(g.IntN(2)), Generation: uint32(g.IntN(2))},
+		Copy: sqs.Copy{Receiver: [16]byte{1 + byte(g.IntN(3))}, Shape: 1 + uint8(g.IntN(2)), Generation: uint32(g.IntN(2)), Note: "ab"[:g.IntN(3)]},
 		Body: g.at.NextBody - min(g.at.NextBody-1, uint64(g.IntN(5))),
 	}
 	g.at.NextBody = max(g.at.NextBody, c.Body+1)

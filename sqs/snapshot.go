@@ -230,6 +230,9 @@ func originFields(f *fields.Walk, o origin) origin {
 		binary.BigEndian.PutUint32(generation[:], o.copy.Generation)
 		f.Fixed(generation[:])
 		o.copy.Generation = binary.BigEndian.Uint32(generation[:])
+		if f.Since(CopyNoteVersion) {
+			o.copy.Note = f.Text(o.copy.Note)
+		}
 	}
 	return o
 }
