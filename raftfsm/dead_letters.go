@@ -21,7 +21,7 @@ func (o outlet) List(queue sns.QueueARN, after uint64, limit int) (letters []sns
 	for i := range page.Messages {
 		m := &page.Messages[i]
 		letters = append(letters, sns.DeadLetter{
-			Sequence: m.Sequence, Body: m.Body, Subscription: m.Copy.Receiver, Shape: sns.Shape(m.Copy.Shape & shapeMask),
+			Sequence: m.Sequence, Body: m.Body, Subscription: m.Copy.Receiver, Shape: sns.Shape(m.Copy.Shape & shapeMask), Note: m.Copy.Note,
 		})
 	}
 	return letters, page.Next

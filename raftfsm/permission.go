@@ -49,10 +49,10 @@ func (s *state) permits(policies *policy.Cache, now sns.Time, topic sns.TopicKey
 		return sns.QueueDenied, 0
 	case !ok:
 		return sns.QueueGone, 0
-	case isInternalTopic(topic): // its targets are authorized when they are set
+	case isInternalTopic(topic): // its targets are authorized when they are set, and by permitsTarget
 		return sns.Delivered, 0
 	}
-	allowed, steps := s.maySend(policies, now, topic, queueKeyOf(queue), text)
+	allowed, steps := s.maySend(policies, now, topic, "", queueKeyOf(queue), text)
 	if !allowed {
 		return sns.QueueDenied, steps
 	}
@@ -60,15 +60,15 @@ func (s *state) permits(policies *policy.Cache, now sns.Time, topic sns.TopicKey
 }
 
 // maySend reports whether a queue with that access policy takes messages of a
-// topic, and how many steps the decision counts, whether it was remembered or not. A
-// queue without one takes all while policies are open, and none while they are
-// enforced, as in AWS.
-func (s *state) maySend(policies *policy.Cache, now sns.Time, topic sns.TopicKey, queue sqs.QueueKey, text string) (allowed bool, steps int) {
+// topic, or of a rule if its ARN is given, and how many steps the decision counts, whether it
+// was remembered or not. A queue without one takes all while policies are open, and none
+// while they are enforced, as in AWS.
+func (s *state) maySend(policies *policy.Cache, now sns.Time, topic sns.TopicKey, rule string, queue sqs.QueueKey, text string) (allowed bool, steps int) {
 	if text == "" {
 		return s.settings.QueuePolicies == PoliciesOpen && s.settings.Access == PoliciesOpen, 0
 	}
 	return policies.Allows(text, s.queues.HasLegacyPolicy(queue), policy.Delivery{
 		Partition: s.settings.Partition, Region: s.settings.Region,
-		Topic: topic, Queue: queue, QueueTags: s.queues.Tags(queue), Now: now, Version: s.settings.Version,
+		Topic: topic, Rule: rule, Queue: queue, QueueTags: s.queues.Tags(queue), Now: now, Version: s.settings.Version,
 	})
 }

@@ -34,7 +34,7 @@ func TestPoliciesAreParsedBefore(t *testing.T) {
 		t.Helper()
 		next := 0
 		taken := testing.AllocsPerRun(queues-1, func() {
-			if allowed, _ := m.state.maySend(m.permissions.Cache, m.state.now, testTopic("t"), key(next), policies[next]); !allowed {
+			if allowed, _ := m.state.maySend(m.permissions.Cache, m.state.now, testTopic("t"), "", key(next), policies[next]); !allowed {
 				t.Errorf("queue %d denies", next)
 			}
 			next++

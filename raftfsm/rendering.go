@@ -87,7 +87,7 @@ func (m *Machine) render(s *Settings, number uint64, c sqs.Copy, record []byte) 
 		return nil, fmt.Errorf("render copy of body %d: %w", number, err)
 	}
 	content := sqs.Content{
-		MessageID: c.MessageID(number), SenderID: snsSenderID, TraceHeader: stored.Message.TraceHeader,
+		MessageID: c.MessageID(number), SenderID: senderOf(&stored.Message), TraceHeader: stored.Message.TraceHeader,
 		DeduplicationID: stored.Message.DeduplicationID,
 	}
 	if c.Shape&withoutGroup == 0 {
@@ -97,6 +97,9 @@ func (m *Machine) render(s *Settings, number uint64, c sqs.Copy, record []byte) 
 		content.DeduplicationID = sns.ReplayDeduplicationID(content.DeduplicationID, c.Generation, number)
 	}
 	text := stored.Message.TextFor(protocolOf(c))
+	if c.Note != "" {
+		text, stored.Message.Attributes = deadLetterText(text), sns.NoteAttributes(c.Note)
+	}
 	if isRaw(c, &stored.Message) {
 		if c.Shape&replayedMark != 0 {
 			stored.Message.Attributes = withReplayed(stored.Message.Attributes)

@@ -55,6 +55,7 @@ var SNS = &fsm.Service{
 		fsm.KindOf(83, "PutTarget", putTargetFields).Since(5),
 		fsm.KindOf(84, "RemoveTarget", removeTargetFields).Since(5),
 		fsm.KindOf(85, "DeleteInternalTopic", deleteInternalTopicFields).Since(5),
+		fsm.KindOf(86, "RedriveStep", redriveStepFields).Since(5),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(20, "PublishBatchResult", publishBatchResultFields),
@@ -95,6 +96,8 @@ func describeTopicCommand(c any) fsm.CommandInfo {
 		info.Grows, info.Bodies = true, len(c.Events)
 	case sns.DeliverToTargets:
 		info.Grows, info.Bodies = true, len(c.Entries)
+	case sns.RedriveStep:
+		info.Grows, info.Bodies = true, len(c.Records)
 	case sns.ReplayStep, sns.Subscribe, sns.TagResource, sns.PutTarget:
 		info.Grows = true
 	case sns.CreateTopic:
@@ -127,6 +130,10 @@ func (s topicState) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error
 	case sns.DeliverToTargets:
 		for i := range command.Entries {
 			command.Entries[i].Body = bodies[i]
+		}
+	case sns.RedriveStep:
+		for i := range command.Records {
+			command.Records[i].Data = bodies[i]
 		}
 	case sns.DeleteTopic, sns.CreateTopic, sns.SetTopicAttributes, sns.ReplaceTopicPolicy, sns.TagResource, sns.UntagResource:
 		e.Invalidate(topicID(c.Target()))

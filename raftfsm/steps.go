@@ -25,6 +25,9 @@ const (
 	StepQueueDeleted StepKind = "queue-deleted"
 )
 
+// stepStored tells a trace of a record of an event. It has no Queue.
+const stepStored StepKind = "stored"
+
 // Step is one thing that happened to one message, or to many of a queue.
 type Step struct {
 	Index uint64   // of the log entry
@@ -137,6 +140,10 @@ func (w *watch) result(c Command, o *Outcome) {
 		w.result(c.Batch, o)
 	case sns.PublishBatch:
 		w.published(c, o.Result.(sns.PublishBatchResult))
+	case sns.PublishEvents:
+		for _, e := range c.Events {
+			w.step(Step{Kind: StepPublished, Topic: c.Topic, MessageID: sqs.MessageID(e.ID)})
+		}
 	case sqs.ReceiveMessage:
 		w.received(c, o)
 	case sqs.DeleteMessageBatch:
@@ -248,6 +255,18 @@ func (m *Machine) copied(index uint64, queue sqs.QueueKey, body uint64, c sqs.Co
 		s.Kind, s.Sequence, s.AvailableAt = StepSent, last.Sequence, last.AvailableAt
 	}
 	w.step(s)
+}
+
+// stored reports a new record if it is an event's. An event can have several: one for each target
+// whose body is transformed or redriven.
+func (m *Machine) stored(index, body uint64, record []byte) {
+	w := m.watching(index)
+	if w == nil {
+		return
+	}
+	if s, err := sns.ParseStored(record); err == nil && isInternalTopic(sns.TopicKey{Name: s.Message.TopicARN}) {
+		w.step(Step{Kind: stepStored, Body: body, MessageID: sqs.MessageID(s.Message.ID)})
+	}
 }
 
 var removalSteps = [...]StepKind{sqs.ByRetention: StepExpired, sqs.ByPurge: StepPurged, sqs.ByQueueDeletion: StepQueueDeleted}

@@ -76,6 +76,15 @@ func deliverToTargetsFields(f *fields.Walk, c sns.DeliverToTargets) sns.DeliverT
 	return c
 }
 
+func redriveStepFields(f *fields.Walk, c sns.RedriveStep) sns.RedriveStep {
+	c.Subscription = subscriptionKeyFields(f, c.Subscription)
+	c.Records = fields.List(f, c.Records, maxBatchEntries, func(f *fields.Walk, r sns.RedriveRecord) sns.RedriveRecord {
+		r.Body = f.U64(r.Body)
+		return r
+	})
+	return c
+}
+
 func putTargetFields(f *fields.Walk, c sns.PutTarget) sns.PutTarget {
 	c.Topic = topicKeyFields(f, c.Topic)
 	c.Config = target.Fields(f, c.Config)

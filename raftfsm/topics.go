@@ -26,25 +26,45 @@ type outlet struct {
 }
 
 // Store implements sns.Outlet.
-func (o outlet) Store(record []byte) uint64 { return applying{o.Machine}.Store(record) }
+func (o outlet) Store(record []byte) uint64 {
+	number := applying{o.Machine}.Store(record)
+	o.stored(o.index, number, record)
+	return number
+}
 
 // Deliver implements sns.Outlet.
 func (o outlet) Deliver(c *sns.Copy) (outcome sns.Outcome, steps int) {
-	if outcome, steps = o.permits(c.Topic, c.Queue); outcome != sns.Delivered {
-		return outcome, steps
+	if outcome, steps = o.permits(c.Topic, c.Queue); outcome == sns.Delivered && c.Target != nil {
+		outcome, steps = o.permitsTarget(c)
 	}
-	if c.Target != nil && c.DeduplicationID != "" && !o.state.queues.DeduplicatesByContent(queueKeyOf(c.Queue)) {
-		return sns.Unsuitable, steps
+	if outcome != sns.Delivered {
+		return outcome, steps
 	}
 	return o.send(sqs.CopyEntry{
 		Queue: queueKeyOf(c.Queue), Body: c.Body, Size: c.Size, GroupID: c.GroupID, DeduplicationID: c.DeduplicationID,
-		Copy: sqs.Copy{Receiver: c.Subscription, Shape: shapeOf(c), Generation: c.Generation},
+		Copy: sqs.Copy{Receiver: c.Subscription, Shape: shapeOf(c), Generation: c.Generation, Note: c.Note},
 	}), steps
 }
 
 // permits is state.permits while an entry is applied.
 func (o outlet) permits(topic sns.TopicKey, queue sns.QueueARN) (outcome sns.Outcome, steps int) {
 	return o.state.permits(o.permissions.Cache, o.state.now, topic, queue)
+}
+
+// permitsTarget returns Delivered if a target's queue, which exists, accepts the copy.
+func (o outlet) permitsTarget(c *sns.Copy) (outcome sns.Outcome, steps int) {
+	queue, allowed := queueKeyOf(c.Queue), true
+	if c.Target.CheckPolicy {
+		text, _ := o.state.queues.Policy(queue)
+		allowed, steps = o.state.maySend(o.permissions.Cache, o.state.now, c.Topic, c.Target.SourceARN, queue, text)
+	}
+	switch {
+	case !allowed:
+		return sns.QueueDenied, steps
+	case c.DeduplicationID != "" && !o.state.queues.DeduplicatesByContent(queue):
+		return sns.Unsuitable, steps
+	}
+	return sns.Delivered, steps
 }
 
 // send puts a copy into its queue, and tells those who wait for it or watch it.

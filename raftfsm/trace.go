@@ -170,7 +170,7 @@ func (t *tracer) findNow() {
 		var page sqs.PeekResult
 		t.sources.View(func(v View) { page, _ = v.Queues().Peek(p.queue, v.Now(), sqs.AnyState, p.sequence-1, 1) })
 		switch {
-		case len(page.Messages) == 0 || page.Messages[0].Body != t.subject.body || page.Messages[0].Copy != p.copy:
+		case len(page.Messages) == 0 || page.Messages[0].Body != p.body || page.Messages[0].Copy != p.copy:
 		case t.subject.publish:
 			t.trace.Copies = append(t.trace.Copies, TracedCopy{Queue: p.queue, Message: page.Messages[0]})
 		default:

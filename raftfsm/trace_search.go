@@ -55,6 +55,10 @@ func sendOf(c Command, id sqs.MessageID) *Step {
 		if slices.ContainsFunc(c.Entries, func(e sns.PublishEntry) bool { return sqs.MessageID(e.MessageID) == id }) {
 			return &Step{Kind: StepPublished, Topic: c.Topic, MessageID: id}
 		}
+	case sns.PublishEvents:
+		if slices.ContainsFunc(c.Events, func(e sns.EventEntry) bool { return sqs.MessageID(e.ID) == id }) {
+			return &Step{Kind: StepPublished, Topic: c.Topic, MessageID: id}
+		}
 	}
 	return nil
 }
@@ -133,7 +137,7 @@ func (t *tracer) locate(view func(func(View))) error {
 	}
 	return t.eachMessage(view, func(queue sqs.QueueKey, m *sqs.Peeked) bool {
 		if t.subject.includes(m.Body, m.Copy) {
-			t.places = append(t.places, place{queue, m.Sequence, m.Copy, m.SentAt})
+			t.places = append(t.places, place{queue, m.Sequence, m.Body, m.Copy, m.SentAt})
 		}
 		return t.subject.publish || len(t.places) == 0
 	})

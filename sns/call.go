@@ -27,6 +27,7 @@ type Call struct {
 	Endpoint     string
 	DisplayName  string // of the topic
 	Feedback     Feedback
+	SourceARN    string // of the rule or schedule, if the subscription is a target
 
 	token            Token // of a confirmation
 	signatureVersion byte  // the same
@@ -36,11 +37,15 @@ type Call struct {
 func (o *Outbox) Call(number uint64) Call {
 	j, _ := o.job(number)
 	sub := o.subscription()
-	return Call{
+	c := Call{
 		Job: j, Subscription: o.key(), Protocol: sub.protocol, Endpoint: sub.endpoint,
 		DisplayName: o.topic.attributes.value(DisplayName), Feedback: o.topic.settings.feedback[sub.protocol],
 		token: sub.newestToken().token, signatureVersion: o.confirmation.signatureVersion,
 	}
+	if t := sub.target(); t != nil {
+		c.SourceARN = t.SourceARN
+	}
+	return c
 }
 
 // ConfirmationIn is what a confirmation has in place of the record of a publish (AWS

@@ -87,8 +87,8 @@ func (s *State) Concerned(c Command) TopicKey {
 	if _, ok := c.(ReportAttempts); ok {
 		return s.working
 	}
-	_, publishes := c.(PublishEvents)
-	if _, delivers := c.(DeliverToTargets); publishes || delivers {
+	switch c.(type) { //nolint:gochecksumtype // the others publish nothing nested
+	case PublishEvents, DeliverToTargets, RedriveStep:
 		return cmp.Or(s.working, c.Target())
 	}
 	return c.Target()

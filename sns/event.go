@@ -9,6 +9,7 @@ type Event struct {
 	DeadLettering Outcome         // of DeliveryFailed: why the dead-letter queue did not take the copy; 0 without one
 	Jobs          int             // of JobsDropped and TopicDamaged
 	Status        *DeliveryStatus // of StatusLogged, which has nothing else
+	SourceARN     string          // of the rule or schedule, if a delivery to a target failed or was deduplicated
 }
 
 // EventKind says what happened.

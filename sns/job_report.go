@@ -28,7 +28,7 @@ const (
 	Succeeded Verdict = iota + 1
 	Retryable         // a server-side error
 	Permanent         // a client-side error
-	Overdue           // no attempt: the job has waited behind an open circuit breaker for too long
+	Overdue           // no attempt: the job has waited behind an open circuit breaker for too long, or reached its Expiry
 )
 
 // Target implements Command.
@@ -87,7 +87,7 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 	case Overdue:
 		why = WaitedTooLong
 	default:
-		why = PermanentFailure
+		why, j.Attempts, j.Status = PermanentFailure, j.Attempts+1, r.Status
 	}
 	s.removeJob(o, j)
 	steps = s.giveUp(at, o, j, why)

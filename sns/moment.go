@@ -1,6 +1,7 @@
 package sns
 
 import (
+	"cmp"
 	"time"
 
 	"holdfast.internal/internal/arns"
@@ -65,7 +66,8 @@ type Copy struct {
 	Generation uint32 // of the replay that brings it; 0: none does
 	Replayed   bool   // it was published before that replay began
 
-	Target *target.Target // whose copy or dead letter it is; nil for a subscription of an SNS topic
+	Target *target.Target // whose destination Queue is; else nil
+	Note   string         // of a target's dead letter (NoteAttributes); else empty
 }
 
 // QueueARN is where a copy goes. Region and account may be those of no queue
@@ -130,18 +132,8 @@ func (o Outcome) String() string {
 		return "waited too long behind an open circuit breaker"
 	case TooManyJobs:
 		return "too many pending jobs"
-	case destinationGone:
-		return "topic or event bus does not exist"
-	case destinationDamaged:
-		return "topic is damaged"
-	case invalidInput:
-		return "event could not be matched or transformed"
-	case bodyTooLarge:
-		return "message is too large"
-	case secondHop:
-		return "event already came from another event bus"
 	}
-	return "unknown"
+	return cmp.Or(targetOutcomes[o], "unknown")
 }
 
 // Time is a moment of cluster time.

@@ -34,7 +34,7 @@ func (s *State) NextPulse() (Time, bool) {
 	if s.nextFanOut() <= s.now || len(s.deleted) > 0 {
 		return s.now, true
 	}
-	_, redrive := s.nextRedrive()
+	_, redrive := s.nextRedrive(false)
 	if at := min(s.schedule.Next(), redrive, s.nextFanOut()); at != never {
 		return at, true
 	}

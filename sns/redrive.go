@@ -27,6 +27,7 @@ type DeadLetter struct {
 	Sequence, Body uint64
 	Subscription   SubscriptionID // zero if no topic sent it
 	Shape          Shape
+	Note           string // as in Copy
 }
 
 // RedriveProgress tells how far the latest redrive of a subscription has come.
@@ -118,6 +119,7 @@ func (c StopRedrive) apply(s *State, _ Moment) (Result, *Error) {
 	}
 	s.endRedrive(o, 0)
 	o.redrive.Cancelled = true
+	s.releaseTarget(t, sub.id)
 	return Done{}, nil
 }
 
@@ -128,31 +130,47 @@ func (s *State) endRedrive(o *Outbox, failure Outcome) {
 	}
 }
 
-// nextRedrive is the redrive whose turn comes first, and when; never if none runs.
-func (s *State) nextRedrive() (*Outbox, Time) {
-	if len(s.redrives) == 0 {
-		return nil, never
+// nextRedrive is the redrive whose turn comes first among those of targets, or among the others,
+// and when; never if none runs.
+func (s *State) nextRedrive(ofTarget bool) (next *Outbox, due Time) {
+	due = never
+	for _, o := range s.redrives {
+		if o.topic.isInternal() == ofTarget && (next == nil || cmp.Or(cmp.Compare(o.redrive.dueAt, due), o.key().Compare(next.key())) < 0) {
+			next, due = o, o.redrive.dueAt
+		}
 	}
-	o := slices.MinFunc(s.redrives, func(a, b *Outbox) int {
-		return cmp.Or(cmp.Compare(a.redrive.dueAt, b.redrive.dueAt), a.key().Compare(b.key()))
-	})
-	return o, o.redrive.dueAt
+	return next, due
 }
 
 // runRedrives gives turns to the redrives that are due, while there are steps left.
 func (s *State) runRedrives(at *Moment, left *int) {
 	for *left > 0 {
-		o, due := s.nextRedrive()
+		o, due := s.nextRedrive(false)
 		if due > s.now {
 			return
 		}
 		s.working = o.topic.key
-		*left = max(0, *left-1-s.runRedrive(at, o))
+		steps := s.runRedrive(at, o, func(l DeadLetter) letterResult {
+			if s.redriveOne(at, o, l) {
+				return letterMoved
+			}
+			return letterSkipped
+		})
+		spend(left, 1+steps)
 	}
 }
 
+// letterResult is what a redrive did with a dead letter.
+type letterResult uint8
+
+const (
+	letterMoved     letterResult = iota
+	letterSkipped                // it stays in the queue
+	letterPostponed              // the next turn begins with it
+)
+
 // runRedrive gives a redrive one turn, and returns its steps.
-func (s *State) runRedrive(at *Moment, o *Outbox) (steps int) {
+func (s *State) runRedrive(at *Moment, o *Outbox, move func(DeadLetter) letterResult) (steps int) {
 	r := &o.redrive
 	room, steps, outcome := s.redriveRoom(at, o)
 	switch {
@@ -175,11 +193,15 @@ func (s *State) runRedrive(at *Moment, o *Outbox) (steps int) {
 			r.Foreign++
 			continue
 		}
-		if moved == room {
+		result := letterPostponed
+		if moved < room {
+			result = move(l)
+		}
+		if result == letterPostponed {
 			next = l.Sequence - 1
 			break
 		}
-		if s.redriveOne(at, o, l) {
+		if result == letterMoved {
 			moved++
 		} else {
 			r.Skipped++
@@ -201,12 +223,16 @@ func (s *State) redriveRoom(at *Moment, o *Outbox) (room, steps int, outcome Out
 	if last, ok := at.DeadLetters.Last(o.topic.key, o.redrive.queue); !ok || last < o.redrive.last {
 		return 0, 0, QueueGone
 	}
-	if sub := o.subscription(); sub.protocol == SQS {
+	switch sub := o.subscription(); {
+	case sub.target() != nil && sub.more.redrive != o.redrive.queue: // a delivery that fails again must return there
+		return 0, 0, QueueGone
+	case sub.target() != nil && sub.protocol == SQS:
+		return redriveTurn, 0, Delivered
+	case sub.protocol == SQS:
 		queue, _ := parseQueueARN(sub.endpoint)
 		outcome, steps = at.DeadLetters.Admits(o.topic.key, queue)
 		return redriveTurn, steps, outcome
-	}
-	if o.paused {
+	case o.paused:
 		return 0, 0, Delivered
 	}
 	return min(s.jobLimits.perSubscription/2-o.jobs.count, s.jobLimits.total/2-s.jobs), 0, Delivered
@@ -215,6 +241,9 @@ func (s *State) redriveRoom(at *Moment, o *Outbox) (room, steps int, outcome Out
 // redriveOne moves a dead letter in one step, so that there is one of it at any time. A
 // queue that takes raw messages is not sent an envelope.
 func (s *State) redriveOne(at *Moment, o *Outbox, l DeadLetter) bool {
+	if l.Note != "" { // a target's, named by StartRedrive.Former
+		return false
+	}
 	sub := o.subscription()
 	if sub.protocol == SQS {
 		queue, _ := parseQueueARN(sub.endpoint)

@@ -21,6 +21,9 @@ type targetBody struct {
 	text []byte
 	// shared has a record of text, if there is one already.
 	shared *fanOut
+	// redriven bodies bypass the deduplication of a FIFO queue, because dead letters with equal text
+	// that failed hours apart arrive together.
+	redriven bool
 }
 
 // recordOf returns an unstored record of a message.
@@ -56,13 +59,13 @@ func deriveMessageID(at *Moment, id SubscriptionID, n uint64) MessageID {
 
 // deliverToTarget delivers a body, makes a pending delivery of it, or fails it. Capacity is the
 // caller's concern. forwarded says that the body has already passed from one bus to another.
-func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targetBody, forwarded bool, left *int) {
-	var outcome Outcome
+// The outcome of a pending delivery is Delivered.
+func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targetBody, forwarded bool, left *int) (outcome Outcome) {
 	switch sub.target().destination.Kind {
 	case target.Function:
 		s.keepTarget(t, sub)
 		s.enqueue(at, t, sub, b.record(at, t, "", "", left))
-		return
+		return Delivered
 	case target.Queue:
 		outcome = sendToQueue(at, t, sub, b, left)
 	case target.Topic:
@@ -72,10 +75,14 @@ func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targ
 	}
 	if outcome != Delivered && outcome != Deduplicated {
 		s.failBody(at, t, sub, b, outcome, left)
-		return
+		return outcome
+	}
+	if outcome == Deduplicated {
+		s.addEvent(Event{Kind: CopyDeduplicated, Topic: t.key, Subscription: sub.id, Outcome: outcome, SourceARN: sub.target().SourceARN})
 	}
 	t.counters.Delivered++
 	at.Owner.Finished(t.ref(sub), target.Result{Status: target.Delivered})
+	return outcome
 }
 
 // failBody fails a delivery that has not become a pending one.
@@ -117,6 +124,9 @@ func sendToQueue(at *Moment, t *topic, sub *subscription, b *targetBody, left *i
 	}
 	f.store(at)
 	c.Body = f.body
+	if b.redriven {
+		c.DeduplicationID = ""
+	}
 	outcome, steps := at.Outlet.Deliver(&c)
 	spend(left, steps)
 	return outcome
@@ -133,7 +143,7 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 	case IsFIFO(dest.key.Name) || len(b.text) == 0:
 		return Unsuitable
 	case len(b.text) > int(dest.settings.maxSize):
-		return bodyTooLarge
+		return tooLargeForTopic
 	}
 	scope := arns.Scope{Partition: at.Partition, Region: state.destination.Region}
 	m := Message{ID: deriveMessageID(at, sub.id, dest.counters.Published), TopicARN: scope.Topic(dest.key), Text: b.text}

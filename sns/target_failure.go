@@ -2,25 +2,86 @@ package sns
 
 import "holdfast.internal/internal/target"
 
-// Why a delivery to a target fails, apart from the outcomes of queues and pending deliveries.
+// Why a delivery to a target fails, apart from the outcomes of queues and pending deliveries. The
+// numbers are stored.
 const (
-	destinationGone    Outcome = iota + 32 // the topic or bus does not exist
-	destinationDamaged                     // the topic is damaged
-	invalidInput                           // the event could not be matched or transformed
+	destinationGone Outcome = iota + 32
+	destinationDamaged
+	invalidInput
 	bodyTooLarge
-	secondHop // the event came from another bus
+	secondHop
+	patternUndecided
+	tooLargeForTopic
+	notAcceptable // Unsuitable, for a target
+	functionGone
+	functionDenied
+	eventTooOld
 )
 
+var targetOutcomes = map[Outcome]string{
+	destinationGone:    "topic or event bus does not exist",
+	destinationDamaged: "topic is damaged",
+	invalidInput:       "event could not be matched or transformed",
+	bodyTooLarge:       "message is too large",
+	secondHop:          "event already came from another event bus",
+	patternUndecided:   "matching the event against the rule's pattern exceeds the step limit",
+	tooLargeForTopic:   "message is too large for the topic",
+	notAcceptable: "target cannot accept the message: it is empty or has invalid characters, " +
+		"or a FIFO queue lacks MessageGroupId or ContentBasedDeduplication",
+	functionGone:   "function does not exist",
+	functionDenied: "function denied the request",
+	eventTooOld:    "maximum event age exceeded",
+}
+
+// ErrorCode is EventBridge's ERROR_CODE for a delivery to a target that failed with this outcome.
+func (o Outcome) ErrorCode() string {
+	switch o {
+	case QueueGone, QueueElsewhere, destinationGone, functionGone:
+		return "NO_RESOURCE"
+	case QueueDenied, functionDenied:
+		return "NO_PERMISSIONS"
+	case invalidInput:
+		return "INVALID_JSON"
+	case bodyTooLarge, secondHop, patternUndecided, tooLargeForTopic, notAcceptable:
+		return "INVALID_PARAMETER"
+	}
+	return "ERROR_FROM_TARGET"
+}
+
+// hasNoPayload reports whether a delivery failed before the target's body was made, so that its dead
+// letter is the event.
+func (o Outcome) hasNoPayload() bool {
+	return o == invalidInput || o == bodyTooLarge || o == patternUndecided
+}
+
+// forTarget refines an outcome that targets share with subscriptions. status is that of a function's
+// last response; a permanent failure has none if the function is not configured.
+func (o Outcome) forTarget(status uint16) Outcome {
+	const unauthorized, forbidden, notFound = 401, 403, 404
+	switch {
+	case o == Unsuitable:
+		return notAcceptable
+	case o == WaitedTooLong:
+		return eventTooOld
+	case o == PermanentFailure && (status == 0 || status == notFound):
+		return functionGone
+	case o == PermanentFailure && (status == unauthorized || status == forbidden):
+		return functionDenied
+	}
+	return o
+}
+
 // failTarget ends every failed delivery to a target, pending or not: it goes to the dead-letter queue
-// or is lost. j is in no outbox, and j.Body is 0 without such a queue. It returns the steps of Outlet.Deliver.
+// or is lost. j is in no outbox, and j.Body may be 0 without such a queue. It returns the steps of Outlet.Deliver.
 func (s *State) failTarget(at *Moment, t *topic, sub *subscription, j Job, why Outcome) (steps int) {
-	event := Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: why}
+	why = why.forTarget(j.Status)
+	event := Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: why, SourceARN: sub.target().SourceARN}
 	result := target.Result{Status: target.Lost, Cause: uint8(why)}
 	t.counters.Failed++
 	if queue := sub.more.redrive; queue.Name != "" {
 		var outcome Outcome
 		outcome, steps = at.Outlet.Deliver(&Copy{
-			Queue: queue, Topic: t.key, Subscription: sub.id, Protocol: Lambda, Shape: Raw, Body: j.Body, Size: int(j.size), Target: &sub.target().Target,
+			Queue: queue, Topic: t.key, Subscription: sub.id, Shape: Raw, Body: j.Body, Size: int(j.size), Note: noteOf(t, sub, j, why),
 		})
 		if outcome == Delivered {
 			t.counters.Redriven++

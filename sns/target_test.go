@@ -282,7 +282,7 @@ func TestBadBodyFailsOnlyItsTarget(t *testing.T) {
 	b.wantTexts("q", "transformed")
 	b.wantTexts("dead", "event", "event", "event")
 	b.wantFailure("large", target.DeadLettered, "too large")
-	b.wantFailure("binary", target.Lost, sns.Unsuitable.String())
+	b.wantFailure("binary", target.Lost, "cannot accept")
 }
 
 func TestTopicTargetPublishesWithDistinctIDs(t *testing.T) {

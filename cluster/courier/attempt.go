@@ -2,6 +2,7 @@ package courier
 
 import (
 	"context"
+	"log/slog"
 	"time"
 
 	"holdfast.internal/delivery"
@@ -69,7 +70,7 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	}
 	switch a.Protocol {
 	case sns.Lambda:
-		r.Channel = delivery.Function
+		r.Channel, r.UnknownIsPermanent = delivery.Function, a.SourceARN != ""
 	case sns.Email, sns.EmailJSON:
 		r.Channel, r.Subject, r.SenderName, r.Time = delivery.Mail, m.Subject, a.DisplayName, time.UnixMilli(int64(message.At))
 	default:
@@ -81,15 +82,19 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	return r
 }
 
-// warn logs a failure, unless one of the subscription was logged lately.
+// warn logs a failure, unless one of the subscription was logged lately. The targets of one
+// function count as one subscription, because each of a million schedules is a target.
 func (d *dispatcher) warn(a *attempt, why ...any) {
-	now, last := d.Now(), a.lane.warnedAt.Load()
-	if now < sns.Time(last).Add(warnEvery) || !a.lane.warnedAt.CompareAndSwap(last, int64(now)) {
+	topic, warnedAt := a.Subscription.Topic, &a.lane.warnedAt
+	sender := slog.String("subscription", string(sns.AppendSubscriptionARN(nil, topic.Name, a.Subscription.ID)))
+	if a.SourceARN != "" {
+		warnedAt, sender = &a.line.endpoint.warnedAt, slog.String("source", a.SourceARN)
+	}
+	now, last := d.Now(), warnedAt.Load()
+	if now < sns.Time(last).Add(warnEvery) || !warnedAt.CompareAndSwap(last, int64(now)) {
 		return
 	}
-	topic := a.Subscription.Topic
-	d.Logger.With(
-		"account", topic.Account, "subscription", string(sns.AppendSubscriptionARN(nil, topic.Name, a.Subscription.ID)),
+	d.Logger.With("account", topic.Account).With(sender).With(
 		"endpoint", sns.MaskedEndpoint(a.Protocol, a.Endpoint), "type", a.Kind.String(), "attempt", a.Attempts+1,
 	).Warn("delivery attempt failed", why...)
 }

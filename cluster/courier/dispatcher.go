@@ -125,20 +125,24 @@ func (d *dispatcher) followRules(v *view, rules delivery.Rules) {
 	d.functions, _ = rules.ParseFunctions() // every attempt reports the error
 	for _, l := range d.lanes {
 		if o := v.Topics().Outbox(l.key); o != nil {
-			before := l.endpoint
-			if d.bind(l, o); l.endpoint != before {
-				l.leaveLine()
-			}
-			d.endpoints.release(before)
+			d.bind(l, o)
 			d.timers.Note(l, v.now)
 		}
 	}
 }
 
+// bind gives a lane the endpoint of its subscription, in place of any that it had.
 func (d *dispatcher) bind(l *lane, o *sns.Outbox) {
 	protocol, address := o.Endpoint()
 	t := targetOf(protocol, address, d.functions, d.rules.Timeout)
-	l.endpoint, l.timeout = d.endpoints.acquire(t), t.timeout
+	before := l.endpoint
+	l.address, l.endpoint, l.timeout = address, d.endpoints.acquire(t), t.timeout
+	if l.endpoint != before {
+		l.leaveLine()
+	}
+	if before != nil {
+		d.endpoints.release(before)
+	}
 }
 
 func (d *dispatcher) followChanges(v *view) {
@@ -147,9 +151,12 @@ func (d *dispatcher) followChanges(v *view) {
 		if o := v.Topics().Outbox(key); o != nil {
 			if d.lanes[key] == nil {
 				d.lanes[key] = &lane{key: key, breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]struct{}{}}
-				d.bind(d.lanes[key], o)
 			}
-			d.look(v, d.lanes[key])
+			l := d.lanes[key]
+			if _, address := o.Endpoint(); address != l.address { // a target can change its function
+				d.bind(l, o)
+			}
+			d.look(v, l)
 		}
 		if left--; left == 0 {
 			d.revision = revision
@@ -163,19 +170,15 @@ func (d *dispatcher) followChanges(v *view) {
 func (d *dispatcher) look(v *view, l *lane) {
 	d.timers.Remove(l)
 	o := v.Topics().Outbox(l.key)
-	switch _, at := l.next(v, o); {
+	switch _, at := d.next(v, l, o); {
 	case at <= v.now && l.held(v.now): // the end of its attempt brings it back
-		jobs, again := l.overdue(v, o, maxTaken-maxRunning-d.taken)
-		for _, j := range jobs {
-			d.take(l, j.Number)
-			d.reports <- sns.Report{Subscription: l.key, Job: j.Number, Attempt: j.Attempts, Verdict: sns.Overdue}
-		}
-		d.timers.Note(l, again)
+		d.timers.Note(l, d.reportOverdue(v, l, o))
 	case at <= v.now:
 		if l.running == 0 {
 			l.waitingSince = cmp.Or(l.waitingSince, v.now)
 		}
 		d.endpoints.enqueue(l)
+		d.timers.Note(l, l.expiry(o))
 	case at != clustertime.Never:
 		d.timers.Note(l, at)
 	case len(l.taken) > 0 || l.line != nil: // a release or its turn brings it back
@@ -185,6 +188,31 @@ func (d *dispatcher) look(v *view, l *lane) {
 		delete(d.lanes, l.key)
 		d.endpoints.release(l.endpoint)
 	}
+}
+
+// next is lane.next, after reporting the jobs that have reached their age limit. It never returns one
+// of those, and a future time is no later than when the next one does.
+func (d *dispatcher) next(v *view, l *lane, o *sns.Outbox) (number uint64, at sns.Time) {
+	if number, at = l.next(v, o); at == clustertime.Never {
+		return number, at
+	}
+	if expiry := l.expiry(o); expiry > v.now {
+		return number, min(at, expiry)
+	}
+	if again := d.reportOverdue(v, l, o); l.expiry(o) <= v.now {
+		return 0, again
+	}
+	return d.next(v, l, o)
+}
+
+// reportOverdue reports as many overdue jobs of a lane as it may take, and returns when to look again.
+func (d *dispatcher) reportOverdue(v *view, l *lane, o *sns.Outbox) (again sns.Time) {
+	jobs, again := l.overdue(v, o, maxTaken-maxRunning-d.taken)
+	for _, j := range jobs {
+		d.take(l, j.Number)
+		d.reports <- sns.Report{Subscription: l.key, Job: j.Number, Attempt: j.Attempts, Verdict: sns.Overdue}
+	}
+	return again
 }
 
 // dispatch begins attempts, one at each turn of a lane, and reports whether there may be more.
@@ -202,7 +230,7 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 			return false
 		}
 		o := v.Topics().Outbox(l.key)
-		if number, at := l.next(v, o); at <= v.now && !l.held(v.now) {
+		if number, at := d.next(v, l, o); at <= v.now && !l.held(v.now) {
 			l.noteWait(v.now, o)
 			a := &attempt{Call: o.Call(number), lane: l, line: from, releaseSlot: releaseSlot, contentType: l.policy.ContentType}
 			a.render = v.Render(&a.Call)

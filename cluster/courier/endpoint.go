@@ -3,6 +3,7 @@ package courier
 import (
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"holdfast.internal/delivery"
@@ -56,6 +57,7 @@ type endpoint struct {
 	concurrency      int
 	lanes            int
 	healthy, failing line
+	warnedAt         atomic.Int64 // as in lane, for all targets of rules and schedules
 }
 
 func (e *endpoint) running() int { return e.healthy.running + e.failing.running }

@@ -26,6 +26,7 @@ type lane struct {
 	schedule.Slot // when to look at the outbox again
 	breaker
 	key          sns.SubscriptionKey
+	address      string // of the subscription, when it was given its endpoint
 	endpoint     *endpoint
 	timeout      time.Duration // of an attempt
 	policy       *sns.JobPolicy
@@ -69,16 +70,32 @@ func (l *lane) next(v *view, o *sns.Outbox) (number uint64, at sns.Time) {
 	return 0, clustertime.Never
 }
 
-// overdue returns up to limit jobs that the lane's own breaker has held back for as long as
-// their schedule would have lasted, and when to ask again. Time in which the subscription was
-// healthy, paused or waiting for a shared limit does not count. Nor does the time before this
-// leadership, whose waits are unknown.
+// expiry is when the oldest job that is not taken reaches its age limit; Never if none will.
+func (l *lane) expiry(o *sns.Outbox) sns.Time {
+	for j := range o.ByAge {
+		at := o.Expiry(j)
+		if _, taken := l.taken[j.Number]; !taken || at == clustertime.Never {
+			return at
+		}
+	}
+	return clustertime.Never
+}
+
+// overdue returns up to limit jobs that have waited too long, and when to ask again.
+//
+// A job with an age limit is overdue at that limit. Any other is overdue when the lane's own
+// breaker has held it back for as long as its schedule would have lasted. Time in which the
+// subscription was healthy, paused or waiting for a shared limit does not count. Nor does the
+// time before this leadership, whose waits are unknown.
 func (l *lane) overdue(v *view, o *sns.Outbox, limit int) (jobs []sns.Job, again sns.Time) {
 	again = v.now.Add(overdueEvery)
 	since, span := max(l.first, l.createdAt, o.ResumedAt()), l.policy.Retries.Span(l.timeout)
 	for j := range o.ByAge {
-		start := max(j.CreatedAt, since)
-		deadline := start.WindowEnd(span + l.waits.since(start))
+		deadline := o.Expiry(j)
+		if deadline == clustertime.Never {
+			start := max(j.CreatedAt, since)
+			deadline = start.WindowEnd(span + l.waits.since(start))
+		}
 		if deadline > v.now || len(jobs) >= min(limit, maxLaneTaken-len(l.taken)) {
 			return jobs, max(deadline, again)
 		}

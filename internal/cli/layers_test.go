@@ -147,11 +147,11 @@ var layers = map[string]room{
 	"internal/sqsmetrics":     {rooms: []string{"internal/metricrecorder", "internal/metricstore", "raftfsm", "sqs"}},
 	"internal/metricstore":    {rooms: []string{"internal/atomicfile", "internal/encryption", "pure"}},
 
-	"internal/eventlog":   {rooms: []string{"sqs", "sns"}},
+	"internal/eventlog":   {rooms: []string{"internal/target", "sqs", "sns"}},
 	"internal/inspect":    {rooms: []string{"raftfsm", "sqs", "sns"}},
 	"internal/keyusage":   {rooms: []string{"internal/ctxtime", "raftfsm", "iam"}},
 	"internal/signingkey": {rooms: []string{"raftfsm", "sqs", "sns"}},
-	"internal/snsworker":  {rooms: []string{"cluster", "internal/ctxtime", "internal/eventlog", "internal/worker", "raftfsm", "sqs", "sns"}}, // of cluster, only courier
+	"internal/snsworker":  {rooms: []string{"cluster", "internal/ctxtime", "internal/eventlog", "internal/target", "internal/worker", "raftfsm", "sqs", "sns"}}, // of cluster, only courier
 	"internal/worker":     {rooms: []string{"cluster/line", "delivery", "internal/metricstore", "internal/semaphore", "raftfsm", "sqs"}},
 	"internal/msgattr":    {rooms: []string{"httpapi/wire", "internal/arns", "sqs"}},
 

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"time"
 
+	"holdfast.internal/internal/target"
 	"holdfast.internal/sns"
 )
 
@@ -16,6 +17,10 @@ func newUndelivered(elapsed func() time.Duration, leads func() bool, log *slog.L
 
 func logUndelivered(log *slog.Logger, e sns.Event) {
 	log = log.With("account", e.Topic.Account)
+	if service, name, ok := target.ParseTopicName(e.Topic.Name); ok {
+		logUndeliveredTarget(log, e, service, name)
+		return
+	}
 	wholeTopic := e.Subscription == sns.SubscriptionID{}
 	if wholeTopic {
 		log = log.With("topic", e.Topic.Name)
@@ -42,21 +47,25 @@ func logUndelivered(log *slog.Logger, e sns.Event) {
 	case sns.DeliveryRedriven:
 		log.Warn("messages were moved to the dead-letter queue of a subscription", "reason", e.Outcome.String())
 	case sns.DeliveryFailed:
-		deadLetterQueue := "none"
-		if e.DeadLettering != 0 {
-			deadLetterQueue = e.DeadLettering.String()
-		}
 		log.Error("messages for a subscription were lost: it has no dead-letter queue that accepts them",
-			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterQueue)
+			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterFailure(e))
 	case sns.StatusLogged, sns.ReplaySkipped: // statusLog and the replay worker log these
 	}
+}
+
+// deadLetterFailure says why a lost delivery is not in a dead-letter queue.
+func deadLetterFailure(e sns.Event) string {
+	if e.DeadLettering == 0 {
+		return "none"
+	}
+	return e.DeadLettering.String()
 }
 
 // notify hears what the publishes of a batch did.
 func (u *undelivered) notify(events []sns.Event) {
 	for _, e := range events {
 		if e.Kind != sns.StatusLogged {
-			u.add(e)
+			u.add(withoutSchedule(e))
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package snsworker has the leader workers of SNS, which attempt pending deliveries and advance
-// archive replays, and the operations with which an operator manages deliveries.
+// archive replays and the redrives of targets, and the operations with which an operator manages deliveries.
 package snsworker
 
 import (
@@ -10,7 +10,7 @@ import (
 )
 
 // All returns the workers of SNS.
-func All() []worker.Factory { return []worker.Factory{newDeliveryWorker, newReplayer} }
+func All() []worker.Factory { return []worker.Factory{newDeliveryWorker, newReplayer, newRedriver} }
 
 func newDeliveryWorker(node worker.Node) worker.Worker {
 	return courier.New(courier.Config{

@@ -1,0 +1,113 @@
+package sns
+
+import (
+	"slices"
+
+	"holdfast.internal/internal/target"
+)
+
+// A target's dead letter is delivered anew from its text: a FIFO queue, topic or bus needs a record
+// of its own, and an event may still have to be transformed. Apply cannot read a stored record, so
+// the turns of such a redrive are not taken by Pulse: the leader proposes them, with the records.
+
+// RedrivePosition is where the redrive of a target continues.
+type RedrivePosition struct {
+	Subscription SubscriptionKey
+	DueAt        Time
+	Queue        QueueARN
+	After        uint64         // sequence number in Queue
+	From         SubscriptionID // whose dead letters it takes
+}
+
+// NextRedriveStep returns the redrive of a target whose turn comes first; false if none runs. It only reads.
+func (s *State) NextRedriveStep() (RedrivePosition, bool) {
+	o, due := s.nextRedrive(true)
+	if o == nil {
+		return RedrivePosition{}, false
+	}
+	return RedrivePosition{Subscription: o.key(), DueAt: due, Queue: o.redrive.queue, After: o.redrive.cursor, From: o.redrive.from}, true
+}
+
+// RedriveStep gives the redrive of a target a turn, if one is due. The turn ends before the first
+// of the target's dead letters whose record is not in Records, so a stale or repeated step is harmless.
+type RedriveStep struct {
+	Subscription SubscriptionKey
+	Records      []RedriveRecord // up to ten
+}
+
+// RedriveRecord is the stored record of a dead letter.
+type RedriveRecord struct {
+	Body uint64 // its number
+	Data []byte // beside the command; empty if the leader cannot read it
+}
+
+// Target implements Command.
+func (c RedriveStep) Target() TopicKey { return c.Subscription.Topic }
+
+func (c RedriveStep) apply(s *State, at Moment) (Result, *Error) {
+	o := s.Outbox(c.Subscription)
+	if o == nil || !o.topic.isInternal() || !o.redrive.Running || o.redrive.dueAt > s.now {
+		return Done{}, nil
+	}
+	left, kept := s.publishSteps(o.topic)
+	full := false
+	steps := s.runRedrive(&at, o, func(l DeadLetter) letterResult {
+		i := slices.IndexFunc(c.Records, func(r RedriveRecord) bool { return r.Body == l.Body })
+		if i < 0 || !o.redrive.Running {
+			return letterPostponed
+		}
+		result := s.redeliver(&at, o, l, c.Records[i].Data, &left)
+		full = result == letterPostponed
+		return result
+	})
+	if full {
+		o.redrive.dueAt = max(o.redrive.dueAt, s.now.Add(redriveWait))
+	}
+	spend(&left, steps)
+	s.left = left + kept
+	s.releaseTarget(o.topic, o.id)
+	return Done{}, nil
+}
+
+// redeliver takes a dead letter and delivers it, unless the destination has no capacity. If the
+// delivery fails, it is a dead letter again, and a failure that all others would share ends the redrive.
+func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, left *int) letterResult {
+	t, sub := o.topic, o.subscription()
+	b, ok := redrivenBody(at, t, sub, parseNote(l.Note).cause, record, left)
+	switch {
+	case !ok:
+		return letterSkipped
+	case s.checkDestination(at, t, sub.target(), b.text, false) != nil:
+		return letterPostponed
+	case !at.DeadLetters.Take(o.redrive.queue, l):
+		return letterSkipped
+	}
+	switch outcome := s.deliverToTarget(at, t, sub, &b, false, left); outcome {
+	case Delivered:
+		return letterMoved
+	case Unsuitable, tooLargeForTopic:
+	default:
+		s.endRedrive(o, outcome)
+	}
+	return letterSkipped
+}
+
+// redrivenBody returns what a target gets for a dead letter; false if the dead letter must stay. One
+// that is still the event goes through the rule as that is now.
+func redrivenBody(at *Moment, t *topic, sub *subscription, cause Outcome, record []byte, left *int) (b targetBody, ok bool) {
+	stored, err := ParseStored(record)
+	m := &stored.Message
+	if _, _, ofTarget := target.ParseTopicName(m.TopicARN); err != nil || !ofTarget {
+		return b, false
+	}
+	b = targetBody{id: m.ID, text: m.Text, redriven: true}
+	if !cause.hasNoPayload() {
+		return b, cause != secondHop || sub.target().destination.Kind != target.Bus
+	}
+	match := at.Owner.Match(t.ref(sub), &target.Event{JSON: m.Text, IngestedAt: stored.At})
+	spend(left, match.Steps)
+	if match.Transformed {
+		b.text = match.Body
+	}
+	return b, match.Matched && failureOf(&match) == 0
+}
