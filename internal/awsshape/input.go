@@ -101,7 +101,8 @@ func (in Input) addViolation(member, value, constraint string) {
 }
 
 // checkRange checks a property of a value, its "length" or "value", and reports whether it is in range.
-func (in Input) checkRange(member string, value any, property string, n, low, high int) bool {
+// It is generic so that a valid value is not copied to the heap.
+func checkRange[V any](in Input, member string, value V, property string, n, low, high int) bool {
 	switch {
 	case n < low:
 		in.Violate(member, value, fmt.Sprintf("have %s greater than or equal to %d", property, low))
@@ -128,10 +129,15 @@ func readMember[K, V any](in Input, method func(awsapi.Input, K) (V, bool), memb
 // Text reads a string whose length in characters is in a range.
 func (in Input) Text(member string, minLength, maxLength int) string {
 	text, ok := readMember(in, awsapi.Input.Text, member)
-	if ok {
-		in.checkRange(member, text, "length", utf8.RuneCountInString(text), minLength, maxLength)
+	if ok && !surelyInRange(text, minLength, maxLength) {
+		checkRange(in, member, text, "length", utf8.RuneCountInString(text), minLength, maxLength)
 	}
 	return text
+}
+
+// surelyInRange saves counting the characters of most texts.
+func surelyInRange(text string, minLength, maxLength int) bool {
+	return len(text) >= utf8.UTFMax*minLength && len(text) <= maxLength
 }
 
 // Matching is Text for a string that must also match a pattern.
@@ -178,7 +184,7 @@ func (in Input) Positive(member string, high int) int { return in.Int(member, 1,
 func (in Input) Int(member string, low, high int) int {
 	n, ok := readMember(in, awsapi.Input.Int, member)
 	if ok {
-		in.checkRange(member, n, "value", int(n), low, high)
+		checkRange(in, member, n, "value", int(n), low, high)
 	}
 	return int(n)
 }
@@ -226,7 +232,11 @@ func ItemName(list string, i int) string { return list + ".member." + strconv.It
 // Structures returns nil for a list that is too long, as do Texts and Enums.
 func (in Input) Structures(member string, maxItems int) []Input {
 	items, ok := readMember(in, awsapi.Input.Structs, ListOf(member))
-	if !ok || !in.checkRange(member, fmt.Sprintf("[%d items]", len(items)), "length", len(items), 0, maxItems) {
+	if !ok {
+		return nil
+	}
+	if len(items) > maxItems {
+		checkRange(in, member, fmt.Sprintf("[%d items]", len(items)), "length", len(items), 0, maxItems)
 		return nil
 	}
 	inputs := make([]Input, len(items))
@@ -239,11 +249,11 @@ func (in Input) Structures(member string, maxItems int) []Input {
 // Texts reads a list of strings.
 func (in Input) Texts(member string, maxItems, minLength, maxLength int) []string {
 	texts, _ := readMember(in, awsapi.Input.Texts, ListOf(member))
-	if !in.checkRange(member, texts, "length", len(texts), 0, maxItems) {
+	if !checkRange(in, member, texts, "length", len(texts), 0, maxItems) {
 		return nil
 	}
 	for i, text := range texts {
-		in.checkRange(ItemName(member, i), text, "length", utf8.RuneCountInString(text), minLength, maxLength)
+		checkRange(in, ItemName(member, i), text, "length", utf8.RuneCountInString(text), minLength, maxLength)
 	}
 	return texts
 }
