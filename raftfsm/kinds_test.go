@@ -170,7 +170,7 @@ func filledCommands() []Command {
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),
 		filled[sns.DropJob](), filled[sns.PauseSubscription](), filled[sns.StartRedrive](), filled[sns.StopRedrive](),
 		filled[sns.ReplayStep](),
-		sns.PublishEvents{Topic: filled[sns.TopicKey](), Events: []sns.EventEntry{{ID: filled[sns.MessageID]()}}},
+		sns.PublishEvents{Topic: filled[sns.TopicKey](), Events: []sns.EventEntry{{ID: filled[sns.MessageID](), TraceHeader: "trace"}}},
 		sns.DeliverToTargets{Topic: filled[sns.TopicKey](), Entries: []sns.TargetEntry{{Target: filledTarget(), Invalid: true}}},
 		sns.PutTarget{Topic: filled[sns.TopicKey](), Config: filledTarget(), Transient: true},
 		filled[sns.RemoveTarget](), filled[sns.DeleteInternalTopic](),

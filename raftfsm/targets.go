@@ -61,6 +61,7 @@ func publishEventsFields(f *fields.Walk, c sns.PublishEvents) sns.PublishEvents 
 	c.Topic = topicKeyFields(f, c.Topic)
 	c.Events = fields.List(f, c.Events, maxBatchEntries, func(f *fields.Walk, e sns.EventEntry) sns.EventEntry {
 		f.Fixed(e.ID[:])
+		e.TraceHeader = f.Text(e.TraceHeader)
 		return e
 	})
 	return c

@@ -7,7 +7,7 @@ type Event struct {
 	Subscription  SubscriptionID
 	Outcome       Outcome         // why the copy did not reach its endpoint
 	DeadLettering Outcome         // of DeliveryFailed: why the dead-letter queue did not take the copy; 0 without one
-	Jobs          int             // of JobsDropped and TopicDamaged
+	Jobs          int             // of JobsDropped, TopicDamaged and BusMissing
 	Status        *DeliveryStatus // of StatusLogged, which has nothing else
 	SourceARN     string          // of the rule or schedule, if a delivery to a target failed or was deduplicated
 }
@@ -41,4 +41,6 @@ const (
 	TopicDamaged
 	// ReplaySkipped says that a replay skipped a message whose record no member can read.
 	ReplaySkipped
+	// BusMissing says that events were dropped because their bus does not exist. Jobs counts them.
+	BusMissing
 )

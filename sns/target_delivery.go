@@ -17,8 +17,9 @@ func spend(left *int, steps int) { *left = max(0, *left-steps) }
 
 // targetBody is what one target gets.
 type targetBody struct {
-	id   MessageID
-	text []byte
+	id    MessageID
+	text  []byte
+	trace string // the event's trace header
 	// shared has a record of text, if there is one already.
 	shared *fanOut
 	// redriven bodies bypass the deduplication of a FIFO queue, because dead letters with equal text
@@ -30,7 +31,7 @@ type targetBody struct {
 func recordOf(at *Moment, m *Message, signatureVersion byte) *fanOut {
 	const overhead = 64
 	m.Unfit = !at.Owner.ValidText(m.Text)
-	record := make([]byte, 0, overhead+len(m.TopicARN)+len(m.GroupID)+len(m.DeduplicationID)+len(m.Text))
+	record := make([]byte, 0, overhead+len(m.TopicARN)+len(m.GroupID)+len(m.DeduplicationID)+len(m.TraceHeader)+len(m.Text))
 	record = AppendMessage(appendStored(record, &Stored{At: at.Now, SignatureVersion: signatureVersion}, nil), m)
 	return &fanOut{record: record, size: len(m.Text)}
 }
@@ -43,7 +44,7 @@ func (b *targetBody) record(at *Moment, t *topic, groupID, deduplicationID strin
 		return b.shared
 	}
 	spend(left, len(b.text)/bytesPerStep)
-	f := recordOf(at, &Message{ID: b.id, TopicARN: t.key.Name, Text: b.text, GroupID: groupID, DeduplicationID: deduplicationID}, 0)
+	f := recordOf(at, &Message{ID: b.id, TopicARN: t.key.Name, Text: b.text, TraceHeader: b.trace, GroupID: groupID, DeduplicationID: deduplicationID}, 0)
 	f.parse()
 	return f
 }
@@ -146,7 +147,7 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 		return tooLargeForTopic
 	}
 	scope := arns.Scope{Partition: at.Partition, Region: state.destination.Region}
-	m := Message{ID: deriveMessageID(at, sub.id, dest.counters.Published), TopicARN: scope.Topic(dest.key), Text: b.text}
+	m := Message{ID: deriveMessageID(at, sub.id, dest.counters.Published), TopicARN: scope.Topic(dest.key), Text: b.text, TraceHeader: b.trace}
 	s.publishNested(at, dest, recordOf(at, &m, dest.settings.version), left)
 	return Delivered
 }
@@ -159,7 +160,7 @@ func (s *State) forwardToBus(at *Moment, t *topic, sub *subscription, b *targetB
 	if dest == nil {
 		return destinationGone
 	}
-	f := recordOf(at, &Message{ID: b.id, TopicARN: dest.key.Name, Text: b.text}, 0)
+	f := recordOf(at, &Message{ID: b.id, TopicARN: dest.key.Name, Text: b.text, TraceHeader: b.trace}, 0)
 	f.forwarded = t.isBus()
 	s.publishNested(at, dest, f, left)
 	return Delivered

@@ -2,7 +2,8 @@ package sns
 
 import "holdfast.internal/internal/target"
 
-// PublishEvents puts up to ten events on the internal topic of a bus.
+// PublishEvents puts up to ten events on the internal topic of a bus. As in AWS, it succeeds if the
+// bus does not exist, and the events are dropped.
 type PublishEvents struct {
 	Topic  TopicKey
 	Events []EventEntry
@@ -10,8 +11,9 @@ type PublishEvents struct {
 
 // EventEntry is one event of PublishEvents.
 type EventEntry struct {
-	ID   MessageID
-	JSON []byte // beside the command
+	ID          MessageID
+	TraceHeader string
+	JSON        []byte // beside the command
 }
 
 // Target implements Command.
@@ -20,14 +22,15 @@ func (c PublishEvents) Target() TopicKey { return c.Topic }
 func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 	t := s.openInternal(&at, c.Topic)
 	if t == nil {
-		return nil, NoSuchTopic()
+		s.addEvent(Event{Kind: BusMissing, Topic: c.Topic, Jobs: len(c.Events)})
+		return Done{}, nil
 	}
 	if err := s.checkEvents(&at, t, c.Events, false); err != nil {
 		return nil, err
 	}
 	left, kept := s.publishSteps(t)
 	for _, e := range c.Events {
-		s.accept(&at, t, recordOf(&at, &Message{ID: e.ID, TopicARN: t.key.Name, Text: e.JSON}, 0), &left)
+		s.accept(&at, t, recordOf(&at, &Message{ID: e.ID, TopicARN: t.key.Name, Text: e.JSON, TraceHeader: e.TraceHeader}, 0), &left)
 	}
 	s.left = left + kept
 	return Done{}, nil
@@ -67,7 +70,7 @@ func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, l
 		return
 	}
 	f.matched = true
-	b := targetBody{id: f.stored.Message.ID, text: f.event.JSON, shared: f}
+	b := targetBody{id: f.stored.Message.ID, text: f.event.JSON, trace: f.stored.Message.TraceHeader, shared: f}
 	if why := failureOf(&match); why != 0 {
 		spend(left, len(match.Body)/bytesPerStep)
 		s.failBody(at, t, sub, &b, why, left)
@@ -85,6 +88,10 @@ func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, l
 // failureOf returns why a match has no body to deliver, or 0 if it has one.
 func failureOf(m *target.Match) Outcome {
 	switch {
+	case m.Invalid && m.Problem == target.PatternUndecided:
+		return patternUndecided
+	case m.Invalid && m.Problem == target.InputTooLarge:
+		return bodyTooLarge
 	case m.Invalid, m.Transformed && len(m.Body) == 0:
 		return invalidInput
 	case len(m.Body) > target.MaxBodySize:

@@ -100,7 +100,7 @@ func redrivenBody(at *Moment, t *topic, sub *subscription, cause Outcome, record
 	if _, _, ofTarget := target.ParseTopicName(m.TopicARN); err != nil || !ofTarget {
 		return b, false
 	}
-	b = targetBody{id: m.ID, text: m.Text, redriven: true}
+	b = targetBody{id: m.ID, text: m.Text, trace: m.TraceHeader, redriven: true}
 	if !cause.hasNoPayload() {
 		return b, cause != secondHop || sub.target().destination.Kind != target.Bus
 	}

@@ -1,6 +1,7 @@
 package trouble
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -37,6 +38,10 @@ var dropRules = map[loss.Cause]struct {
 	},
 	loss.Unsubscribed: {deliveriesDiscarded, TopicSubject, "they were still pending when their subscription or the topic was deleted."},
 	loss.SMSNotSent:   {smsNotSent, TopicSubject, "Holdfast does not send SMS messages. Remove the sms subscription."},
+	loss.NoSuchBus: {
+		noSuchBus, AccountSubject,
+		"PutEvents named an event bus that does not exist. The leader's log has the name. Create the bus, or correct EventBusName.",
+	},
 }
 
 // singular rewrites a text of dropRules for one message.
@@ -46,7 +51,7 @@ func (r *Report) examineDrops() {
 	for i := range r.facts.Drops {
 		d := &r.facts.Drops[i]
 		rule := dropRules[d.Cause]
-		r.began(rule.kind, Subject{rule.subject, d.Account, d.Name}, d.First, func(sh shell) (string, string) {
+		r.began(rule.kind, Subject{rule.subject, d.Account, cmp.Or(d.Name, d.Account)}, d.First, func(sh shell) (string, string) {
 			text := fmt.Sprintf("Dropped %s, most recently %s ago: %s", count(int(d.Count), "message"), span(r.facts.Now.Sub(d.Last)), rule.text)
 			if d.Count == 1 {
 				text = fmt.Sprintf("Dropped 1 message %s ago: %s", span(r.facts.Now.Sub(d.Last)), singular.Replace(rule.text))

@@ -12,6 +12,9 @@ import (
 
 func TestEveryCauseOfADropHasAFinding(t *testing.T) {
 	for cause := range (loss.Totals{}).All {
+		if cause == loss.NoSuchBus { // its subject is an account
+			continue
+		}
 		w, subject := newWorld(), trouble.Subject{Type: trouble.TopicSubject, Account: own, Name: "t"}
 		if cause == loss.Expired || cause == loss.DamagedBody {
 			subject.Type, subject.Name = trouble.QueueSubject, "q"
@@ -32,6 +35,15 @@ func TestEveryCauseOfADropHasAFinding(t *testing.T) {
 		if found := w.findings(); len(found) != 1 || found[0].Command != "" {
 			t.Errorf("%v, after its subject was deleted: got %+v, want the finding without a command", cause, found)
 		}
+	}
+}
+
+func TestEventsForAMissingBusAreAFindingOfTheAccount(t *testing.T) {
+	w := newWorld()
+	w.Drops = []loss.Record{{Key: loss.Key{Cause: loss.NoSuchBus, Account: own}, Count: 3, First: now, Last: now}}
+	want := trouble.Subject{Type: trouble.AccountSubject, Account: own, Name: own}
+	if found := w.findings(); len(found) != 1 || found[0].Subject != want || !strings.Contains(found[0].Text, "event bus that does not exist") {
+		t.Errorf("got %+v", found)
 	}
 }
 

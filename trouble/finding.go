@@ -89,6 +89,7 @@ const (
 	deliveriesDiscarded
 	deliveriesDeduplicated
 	smsNotSent
+	noSuchBus
 	deadLetterQueueGone
 	quotaNear
 	paused
@@ -147,6 +148,7 @@ var kinds = [...]rule{
 	deliveriesDiscarded:    {"deliveries-discarded", Warning},
 	deliveriesDeduplicated: {"deliveries-deduplicated", Warning},
 	smsNotSent:             {"sms-not-sent", Warning},
+	noSuchBus:              {"no-such-bus", Warning},
 	deadLetterQueueGone:    {"dead-letter-queue-gone", Warning},
 	quotaNear:              {"storage-quota-near", Warning},
 	paused:                 {"paused", Warning},

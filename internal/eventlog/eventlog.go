@@ -18,12 +18,16 @@ type Log struct {
 	removals       *removalLog
 	undelivered    *undelivered
 	statuses       *statusLog
+	missingBuses   *missingBuses
 }
 
 // New returns a Log that ignores events unless leads reports true: every node applies the same
 // entries, and applies them again after a restart.
 func New(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *Log {
-	return &Log{newMissingTargets(elapsed, leads, log), newRemovalLog(elapsed, leads, log), newUndelivered(elapsed, leads, log), newStatusLog(leads, log)}
+	return &Log{
+		newMissingTargets(elapsed, leads, log), newRemovalLog(elapsed, leads, log), newUndelivered(elapsed, leads, log), newStatusLog(leads, log),
+		newMissingBuses(elapsed, leads, log),
+	}
 }
 
 // NotifyQueues takes the queue events of applied entries. It never waits for the log output.
@@ -36,13 +40,14 @@ func (l *Log) NotifyQueues(events []sqs.Event) {
 func (l *Log) NotifyTopics(events []sns.Event) {
 	l.undelivered.notify(events)
 	l.statuses.notify(events)
+	l.missingBuses.notify(events)
 }
 
 // Run writes the lines until ctx is done. It is not a leader worker, because what a leader has
 // collected must be written even after its term has ended.
 func (l *Log) Run(ctx context.Context) {
 	var loops sync.WaitGroup
-	for _, run := range []func(context.Context){l.missingTargets.run, l.removals.run, l.undelivered.run, l.statuses.run} {
+	for _, run := range []func(context.Context){l.missingTargets.run, l.removals.run, l.undelivered.run, l.statuses.run, l.missingBuses.run} {
 		loops.Go(func() { run(ctx) })
 	}
 	loops.Wait()

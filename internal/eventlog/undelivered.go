@@ -49,7 +49,7 @@ func logUndelivered(log *slog.Logger, e sns.Event) {
 	case sns.DeliveryFailed:
 		log.Error("messages for a subscription were lost: it has no dead-letter queue that accepts them",
 			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterFailure(e))
-	case sns.StatusLogged, sns.ReplaySkipped: // statusLog and the replay worker log these
+	case sns.StatusLogged, sns.ReplaySkipped, sns.BusMissing: // statusLog, the replay worker and missingBuses log these
 	}
 }
 
@@ -64,7 +64,7 @@ func deadLetterFailure(e sns.Event) string {
 // notify hears what the publishes of a batch did.
 func (u *undelivered) notify(events []sns.Event) {
 	for _, e := range events {
-		if e.Kind != sns.StatusLogged {
+		if e.Kind != sns.StatusLogged && e.Kind != sns.BusMissing {
 			u.add(withoutSchedule(e))
 		}
 	}

@@ -6,7 +6,10 @@
 // event, which happens once, is not counted.
 package eventrule
 
-import "holdfast.internal/sns"
+import (
+	"holdfast.internal/internal/target"
+	"holdfast.internal/sns"
+)
 
 // What takes about as long as one step.
 const (
@@ -14,14 +17,17 @@ const (
 	bytesPerStep  = 1024 // of an input, which is stored as a record of its own
 )
 
-// Failure is the permanent failure of one delivery, with the ERROR_CODE and ERROR_MESSAGE of its dead letter.
-type Failure struct{ Code, Message string }
+// Failure is the permanent failure of one delivery.
+type Failure struct {
+	Problem target.Problem
+	Message string // for the user of a dry run
+}
 
 // The failures.
 var (
-	ErrPatternTooExpensive = &Failure{"INVALID_PARAMETER", "Matching the event against the rule's pattern exceeds the limit of 4,194,304 steps."}
-	ErrInputTooLarge       = &Failure{"INVALID_PARAMETER", "The input for the target exceeds the limit of 1,048,576 bytes."}
-	ErrInvalidJSON         = &Failure{"INVALID_JSON", "Invalid input for target."}
+	ErrPatternTooExpensive = &Failure{target.PatternUndecided, "Matching the event against the rule's pattern exceeds the limit of 4,194,304 steps."}
+	ErrInputTooLarge       = &Failure{target.InputTooLarge, "The input for the target exceeds the limit of 1,048,576 bytes."}
+	ErrInvalidJSON         = &Failure{target.InvalidJSON, "Invalid input for target."}
 )
 
 // Event is one event as all rules and targets see it. It is parsed when the first of them needs that,

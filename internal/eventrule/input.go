@@ -6,10 +6,8 @@ import (
 	"time"
 
 	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/target"
 )
-
-// maxInputSize is the size of the largest SQS message, in bytes.
-const maxInputSize = 1 << 20
 
 // Input builds what a target receives. It is immutable, and nil passes the whole event on.
 type Input struct {
@@ -40,7 +38,7 @@ func (in *Input) Apply(e *Event, rule Rule, ingested int64) (body string, steps 
 	case in.kind == Constant:
 		return in.text, in.steps(len(in.text)), nil
 	case in.kind == Path:
-		if body = cmp.Or(e.lookup(in.text), "null"); len(body) > maxInputSize {
+		if body = cmp.Or(e.lookup(in.text), "null"); len(body) > target.MaxBodySize {
 			return "", in.steps(0), ErrInputTooLarge
 		}
 		return body, in.steps(len(body)), nil
@@ -50,7 +48,7 @@ func (in *Input) Apply(e *Event, rule Rule, ingested int64) (body string, steps 
 		values[i] = cmp.Or(e.valueOf(variable, rule, ingested), `""`)
 	}
 	size := in.measure(values)
-	if size > maxInputSize {
+	if size > target.MaxBodySize {
 		return "", in.steps(0), ErrInputTooLarge
 	}
 	body, failure = in.render(values, size)

@@ -42,7 +42,7 @@ func (s *State) MatchTarget(_ fsm.Entry, ref target.Ref, event *target.Event) ta
 	matched, steps, failure := parsed.Match(found.rule.pattern)
 	switch {
 	case failure != nil:
-		return target.Match{Matched: true, Invalid: true, Steps: steps}
+		return target.Match{Matched: true, Invalid: true, Problem: failure.Problem, Steps: steps}
 	case !matched:
 		return target.Match{Steps: steps}
 	}
@@ -58,7 +58,7 @@ func (r *Rule) transform(t *Target, event *eventrule.Event, ingestedAt clusterti
 	}
 	body, steps, failure := t.input.Apply(event, eventrule.Rule{ARN: r.arn, Name: r.Name}, int64(ingestedAt))
 	if failure != nil {
-		return target.Match{Matched: true, Invalid: true, Steps: steps}
+		return target.Match{Matched: true, Invalid: true, Problem: failure.Problem, Steps: steps}
 	}
 	return target.Match{Matched: true, Transformed: true, Body: []byte(body), Steps: steps}
 }

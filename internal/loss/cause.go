@@ -3,7 +3,7 @@ package loss
 // Cause is why a message or a delivery was dropped. The numbers are stored, and never change.
 type Cause uint8
 
-// The causes. The first two concern queues, the others topics.
+// The causes. The first two concern queues, the last one accounts, and the others topics.
 const (
 	Expired       Cause = iota // the retention period ended
 	DamagedBody                // no member can read the body
@@ -13,6 +13,7 @@ const (
 	Deduplicated               // the subscribed FIFO queue had seen the deduplication ID
 	Unsubscribed               // the subscription or topic was deleted while the delivery was pending
 	SMSNotSent                 // Holdfast sends no text messages
+	NoSuchBus                  // PutEvents named an event bus that does not exist
 
 	causeCount
 )
@@ -20,6 +21,7 @@ const (
 var causeNames = [causeCount]string{
 	Expired: "expired", DamagedBody: "damaged-body", Undeliverable: "undeliverable", DamagedTopic: "damaged-topic",
 	ReplaySkipped: "replay-skipped", Deduplicated: "deduplicated", Unsubscribed: "unsubscribed", SMSNotSent: "sms-not-sent",
+	NoSuchBus: "no-such-bus",
 }
 
 // String is the name in metrics and in GET /status.

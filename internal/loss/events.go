@@ -20,6 +20,9 @@ func (l *Ledger) AddQueueEvents(now sqs.Time, events []sqs.Event) {
 // AddTopicEvents counts the drops among the events of one command.
 func (l *Ledger) AddTopicEvents(now sqs.Time, events []sns.Event) {
 	for _, e := range events {
+		if e.Kind == sns.BusMissing {
+			e.Topic.Name = "" // callers choose these names freely, and could fill the ledger with them
+		}
 		if cause, count := dropsOf(e); count > 0 {
 			l.add(now, Key{cause, e.Topic.Account, e.Topic.Name}, uint64(count), Delivery{e.Subscription, e.Outcome, e.DeadLettering})
 		}
@@ -38,6 +41,8 @@ func dropsOf(e sns.Event) (cause Cause, count int) {
 		return Deduplicated, 1
 	case sns.JobsDropped:
 		return Unsubscribed, e.Jobs
+	case sns.BusMissing:
+		return NoSuchBus, e.Jobs
 	case sns.TextLogged:
 		return SMSNotSent, 1
 	case sns.DeliveryRedriven, sns.ConfirmationFailed, sns.StatusLogged, sns.PublishWithheld: // no message is gone

@@ -47,9 +47,20 @@ type Match struct {
 	// Invalid says that the event matched but could not be transformed, or that the pattern could
 	// not be decided. The delivery fails, and its dead letter is the event.
 	Invalid bool
+	Problem Problem // why it is Invalid
 	// Steps is the work in units of sns.MaxSteps, beyond one step for the target and the size of Body.
 	Steps int
 }
+
+// Problem says why a Match is Invalid.
+type Problem uint8
+
+// The problems.
+const (
+	InvalidJSON      Problem = iota // the transformed input would not be JSON
+	InputTooLarge                   // it would exceed MaxBodySize
+	PatternUndecided                // matching would take too many steps
+)
 
 // Status says how a delivery ended.
 type Status uint8
