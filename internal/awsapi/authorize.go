@@ -14,6 +14,7 @@ type decision struct {
 
 	listKey    string // a condition key of its service that has several values
 	listValues []string
+	entry      policy.Facts // of the entry of a batch that is being decided
 
 	allowed, denied bool // something was
 	byToken         bool // it is a link, which no policy is asked about

@@ -22,6 +22,11 @@ func (r requestFacts) Values(key string) []string {
 	if key == r.decision.listKey {
 		return r.decision.listValues
 	}
+	if entry := r.decision.entry; entry != nil {
+		if values := entry.Values(key); values != nil {
+			return values
+		}
+	}
 	if value := r.value(key); value != "" {
 		return []string{value}
 	}
@@ -59,6 +64,9 @@ func (r *Request) NoteTags(tags []policy.Tag) {
 		r.decision.tagKeys = append(r.decision.tagKeys, t.Key)
 	}
 }
+
+// NoteEntry makes the condition keys of one entry of a batch known to the decisions that follow.
+func (r *Request) NoteEntry(keys policy.Facts) { r.decision.entry = keys }
 
 // NoteList makes a multivalued condition key, given in lower case, known to policies. A request has at most one.
 func (r *Request) NoteList(key string, values []string) {

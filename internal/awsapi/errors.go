@@ -164,6 +164,16 @@ func (r *Request) wireError(err error) (e Error, outcome string) {
 	return e, conditions[c.condition].outcome
 }
 
+// EntryError returns what the client is told about an error that fails only some entries of a batch,
+// because the request has already had an effect and must not start over.
+func (r *Request) EntryError(err error) Error {
+	if errors.Is(err, raftfsm.ErrOutdated) {
+		err = Overloaded.With("Permissions changed during the request. Try again.")
+	}
+	e, _ := r.wireError(err)
+	return e
+}
+
 // fail makes the response an error. What was written of a success is dropped.
 func (r *Request) fail(err error) {
 	e, outcome := r.wireError(err)

@@ -1,9 +1,12 @@
 package eventsapi
 
 import (
+	"slices"
+
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/internal/awsshape"
+	"holdfast.internal/internal/events"
 )
 
 // auditResources logs the parameters of a request, except for patterns and inputs, which may quote
@@ -17,14 +20,32 @@ func auditResources(r *awsapi.Request, p awsapi.Parameters, account string) []au
 
 	in := inputOf(r)
 	in.account = account
+	if in.action == "PutEvents" {
+		return auditEntries(in)
+	}
 	switch s, err := in.subject(); {
 	case err != nil || s == subject{}:
 		return nil
 	case s.isBus():
-		return []audit.Resource{{ARN: s.Bus.ARN(in.scope), Account: account, Type: "AWS::Events::EventBus"}}
+		return []audit.Resource{auditBus(in, s.Bus)}
 	default:
 		return []audit.Resource{{ARN: s.ARN(in.scope), Account: account, Type: "AWS::Events::Rule"}}
 	}
+}
+
+func auditBus(in input, bus events.BusKey) audit.Resource {
+	return audit.Resource{ARN: bus.ARN(in.scope), Account: bus.Account, Type: "AWS::Events::EventBus"}
+}
+
+// auditEntries returns each bus of a PutEvents once.
+func auditEntries(in input) (buses []audit.Resource) {
+	entries, _ := in.entries()
+	for i := range entries {
+		if bus := auditBus(in, entries[i].bus); !slices.Contains(buses, bus) {
+			buses = append(buses, bus)
+		}
+	}
+	return buses
 }
 
 func auditTagsAndTargets(in input, p awsapi.Parameters) {

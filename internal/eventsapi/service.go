@@ -27,6 +27,9 @@ var actions = []awsapi.Action{
 	{Name: "RemoveTargets", Rule: onSubject, Run: removeTargets, Output: true},
 	{Name: "ListTargetsByRule", Rule: onSubject, Run: listTargetsByRule, Output: true},
 
+	{Name: "PutEvents", Rule: mayPutEvents, Run: putEvents, Output: true, Data: true},
+	{Name: "TestEventPattern", Rule: awsapi.OnAccount, Run: testEventPattern, Output: true, ReadOnly: true},
+
 	{Name: "TagResource", Rule: mayTag, Run: tagResource, Output: true},
 	{Name: "UntagResource", Rule: mayUntag, Run: untagResource, Output: true},
 	{Name: "ListTagsForResource", Rule: onSubject, Run: listTagsForResource, Output: true},
