@@ -89,7 +89,7 @@ func (f *floor) learn(ctx context.Context, product *target, phase string, o Opti
 	}
 	defer cleanup()
 	if phase == phasePublish { // deliver receives what is like any other message
-		cleanup, err := product.createTopic(ctx)
+		cleanup, err := product.createTopic(ctx, "")
 		if err != nil {
 			return err
 		}

@@ -19,7 +19,13 @@ type Load struct {
 // NewLoad prepares the phase send, batch or cycle on new queues at o.Endpoints; with
 // o.Floor, at an echo server that has learned their answers. The load may run for
 // o.Duration. With o.Signer a send is signed once and repeated, which costs the load nothing.
+//
+// The phases put-events and filtered-publish send JSON through a filter to one queue. They
+// support neither o.Floor nor o.Signer.
 func NewLoad(ctx context.Context, o Options, phase string) (Load, error) {
+	if phase == phasePutEvents || phase == phaseFilteredPublish {
+		return newFilteredLoad(ctx, o, phase)
+	}
 	if phase == phaseBatch {
 		phase, o.Batch = phaseSend, maxBatch
 	}

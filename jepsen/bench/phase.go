@@ -52,7 +52,7 @@ func (t *target) setUp(ctx context.Context, phase string, o Options) (cleanup fu
 	}
 	if phase == phasePublish || phase == phaseDeliver {
 		deleteQueues := cleanup
-		deleteTopic, err := t.createTopic(ctx)
+		deleteTopic, err := t.createTopic(ctx, "")
 		if err != nil {
 			deleteQueues()
 			return nil, err

@@ -32,8 +32,8 @@ func (t *target) ask(ctx context.Context, c *connection, parameters, open, end s
 }
 
 // createTopic makes a topic to which all queues are subscribed, and returns what
-// deletes it.
-func (t *target) createTopic(ctx context.Context) (cleanup func(), err error) {
+// deletes it. Attributes are further parameters of each Subscribe.
+func (t *target) createTopic(ctx context.Context, attributes string) (cleanup func(), err error) {
 	c := newConnection(t.endpoints[0])
 	c.until(time.Now().Add(time.Minute))
 	defer c.close()
@@ -56,7 +56,7 @@ func (t *target) createTopic(ctx context.Context) (cleanup func(), err error) {
 				return nil, fmt.Errorf("set policy of queue: %w", err)
 			}
 		}
-		if _, err := t.ask(ctx, c, "Action=Subscribe&TopicArn="+t.topic+"&Protocol=sqs&Endpoint="+arn, "<SubscriptionArn>", "<"); err != nil {
+		if _, err := t.ask(ctx, c, "Action=Subscribe&TopicArn="+t.topic+"&Protocol=sqs&Endpoint="+arn+attributes, "<SubscriptionArn>", "<"); err != nil {
 			return nil, fmt.Errorf("subscribe: %w", err)
 		}
 	}

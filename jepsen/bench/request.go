@@ -74,9 +74,12 @@ const lengthSize = 8
 func newRequest(host, protocol string, c call, headers ...string) *request {
 	var b strings.Builder
 	fmt.Fprintf(&b, "POST / HTTP/1.1\r\nHost: %s\r\nUser-Agent: %s%c\r\n", host, userAgent, firstCall+c)
-	if protocol == JSON {
+	switch protocol {
+	case JSON:
 		fmt.Fprintf(&b, "Content-Type: application/x-amz-json-1.0\r\nX-Amz-Target: AmazonSQS.%s\r\n", actions[c])
-	} else {
+	case eventsJSON:
+		b.WriteString("Content-Type: application/x-amz-json-1.1\r\n")
+	default:
 		b.WriteString("Content-Type: application/x-www-form-urlencoded\r\n")
 	}
 	for _, line := range headers {

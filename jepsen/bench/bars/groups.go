@@ -29,6 +29,7 @@ var groups = []group{
 	{"three-cycle", cost(workload{phase: "cycle", nodes: 3})},
 	{"leader", (*rig).leader},
 	{"echo", (*rig).echo},
+	{"events", (*rig).events},
 	{"single", (*rig).single},
 	{"tail", (*rig).tail},
 	{"idle", (*rig).idle},
@@ -96,6 +97,24 @@ func (r *rig) echo(ctx context.Context) error {
 		for i, s := range samples {
 			s.add(w.String(), "fraction of echo server throughput", s.Rate()/echo[i].Rate())
 		}
+	}
+	return nil
+}
+
+// events compares PutEvents with Publish. Each sends the same JSON to one queue, through an equivalent filter.
+func (r *rig) events(ctx context.Context) error {
+	samples, err := r.run(ctx, workload{phase: "put-events", nodes: 1}, workload{phase: "filtered-publish", nodes: 1})
+	if err != nil {
+		return err
+	}
+	for _, s := range samples {
+		s.add(s.workload.String(), "CPU µs/message", s.cost())
+		s.add(s.workload.String(), "allocated bytes/message", s.AllocatedBytes/float64(s.Messages))
+		s.add(s.workload.String(), "messages/s", s.Rate())
+	}
+	puts, publishes := samples[:len(r.columns)], samples[len(r.columns):]
+	for i, s := range puts {
+		s.add(s.workload.String(), "fraction of Publish throughput", s.Rate()/publishes[i].Rate())
 	}
 	return nil
 }

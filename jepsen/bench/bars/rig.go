@@ -16,9 +16,6 @@ import (
 // for the kernel's threads, which do part of the nodes' disk I/O.
 const maxOtherWork = 0.05
 
-// maxColumns is the build, the older build and the control.
-const maxColumns = 3
-
 // rig is one run of the command.
 type rig struct {
 	options
@@ -34,7 +31,8 @@ type rig struct {
 type sample struct {
 	turn.Outcome
 	*column
-	sync time.Duration // p50 of fdatasync
+	workload workload
+	sync     time.Duration // p50 of fdatasync
 }
 
 // cost returns the microseconds of CPU time per message, summed over the nodes.
@@ -69,10 +67,13 @@ func (o options) compare(ctx context.Context, out, progress io.Writer) (err erro
 	return err
 }
 
-// run runs one turn of w for each column, on new nodes.
-func (r *rig) run(ctx context.Context, w workload) (_ []sample, err error) {
-	samples, contenders := make([]sample, len(r.columns)), make([]turn.Contender, len(r.columns))
-	for i, c := range r.columns {
+// run interleaves one turn of each workload for each column, all on new nodes and at the pace of
+// the first workload. The samples are ordered by workload, and then by column.
+func (r *rig) run(ctx context.Context, workloads ...workload) (_ []sample, err error) {
+	turns := len(workloads) * len(r.columns)
+	samples, contenders := make([]sample, turns), make([]turn.Contender, turns)
+	for i := range turns {
+		w, c := workloads[i/len(r.columns)], r.columns[i%len(r.columns)]
 		d, deployErr := deploy(ctx, c.binary, w)
 		if deployErr != nil {
 			return nil, fmt.Errorf("start %s: %w", c.binary, deployErr)
@@ -82,22 +83,22 @@ func (r *rig) run(ctx context.Context, w workload) (_ []sample, err error) {
 		if err != nil {
 			return nil, err
 		}
-		load, err := d.load(ctx, w, r.options)
+		load, err := d.load(ctx, w, r.options, turns)
 		if err != nil {
 			return nil, fmt.Errorf("prepare load for %s: %w", c.binary, err)
 		}
 		defer load.Close()
-		samples[i], contenders[i] = sample{column: c, sync: sync}, turn.Contender{Nodes: d.Holdfast, Steps: load.Steps}
+		samples[i], contenders[i] = sample{column: c, workload: w, sync: sync}, turn.Contender{Nodes: d.Holdfast, Steps: load.Steps}
 	}
-	outcomes, err := turn.Turn{Duration: r.duration, Pace: w.pace}.Interleave(ctx, contenders)
+	outcomes, err := turn.Turn{Duration: r.duration, Pace: workloads[0].pace}.Interleave(ctx, contenders)
 	if err != nil {
 		return nil, err
 	}
 	for i := range samples {
 		s := &samples[i]
 		s.Outcome, r.syncs = outcomes[i], append(r.syncs, turn.Microseconds(s.sync))
-		if !w.echo { // the echo server is not watched, and would count as another process
-			r.logTurn(s.column, fmt.Sprintf("%s: %.0f messages/s, %.1f CPU µs/message", w, s.Rate(), s.cost()), s.Usage)
+		if !s.workload.echo { // the echo server is not watched, and would count as another process
+			r.logTurn(s.column, fmt.Sprintf("%s: %.0f messages/s, %.1f CPU µs/message", s.workload, s.Rate(), s.cost()), s.Usage)
 		}
 	}
 	return samples, nil

@@ -22,7 +22,7 @@ import (
 
 // workload describes the nodes and the requests of one turn.
 type workload struct {
-	phase       string  // send, batch or cycle
+	phase       string  // one of bench.NewLoad
 	nodes       int     // 1 or 3
 	leaderOnly  bool    // otherwise the connections are spread over all nodes
 	signed      bool    // the nodes verify the signatures of a root key
@@ -95,14 +95,14 @@ func deploy(ctx context.Context, binary string, w workload) (d deployment, err e
 
 func (d deployment) close() error { return errors.Join(d.Kill(), os.RemoveAll(d.dir)) }
 
-// load prepares the requests of w for one turn.
-func (d deployment) load(ctx context.Context, w workload, o options) (bench.Load, error) {
+// load prepares the requests of w for one of the turns that are interleaved.
+func (d deployment) load(ctx context.Context, w workload, o options, turns int) (bench.Load, error) {
 	endpoints := d.Endpoints
 	if w.leaderOnly {
 		endpoints = endpoints[:1]
 	}
 	return bench.NewLoad(ctx, bench.Options{
-		Endpoints: endpoints, Signer: d.signer, Duration: 2 * maxColumns * o.duration, Floor: w.echo, Binary: o.build,
+		Endpoints: endpoints, Signer: d.signer, Duration: 2 * time.Duration(turns) * o.duration, Floor: w.echo, Binary: o.build,
 		Client: cmp.Or(w.client, bench.Raw), Connections: w.connections,
 	}, w.phase)
 }

@@ -1,0 +1,137 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The phases of NewLoad that send the same document to one queue, through equivalent filters.
+const (
+	phasePutEvents       = "put-events"
+	phaseFilteredPublish = "filtered-publish"
+
+	eventPattern = `{"detail":{"kind":["order"],"total":[{"numeric":[">",100]}]}}`
+	filterPolicy = `{"kind":["order"],"total":[{"numeric":[">",100]}]}`
+)
+
+// eventsJSON is the protocol of EventBridge.
+const eventsJSON = "json-1.1"
+
+// A document is documentStart, a stamp with padding, and documentEnd.
+const (
+	documentStart = `{"kind":"order","total":125.5,"currency":"EUR","customer":{"id":4711,"name":"Ada","country":"DE"},` +
+		`"items":[{"sku":"A-1","count":2},{"sku":"B-2","count":1}],"note":"`
+	documentEnd = `"}`
+)
+
+func newFilteredLoad(ctx context.Context, o Options, phase string) (Load, error) {
+	o, err := o.withDefaults()
+	if err != nil {
+		return Load{}, err
+	}
+	padded := o.Body - len(documentStart+documentEnd)
+	if len(o.Endpoints) == 0 || o.Floor || o.Signer != nil || o.Queues != 1 || padded < stampSize {
+		return Load{}, fmt.Errorf("load %q: needs an endpoint, one queue and a body of at least %d bytes, and supports no floor and no signer",
+			phase, len(documentStart+documentEnd)+stampSize)
+	}
+	t, deleteQueue, err := o.loadTarget(ctx, phase)
+	if err != nil {
+		return Load{}, err
+	}
+	connect, newPut := t.createFilteredTopic, t.filteredPublish
+	if phase == phasePutEvents {
+		connect, newPut = t.createRule, putEvents
+	}
+	disconnect, err := connect(ctx)
+	if err != nil {
+		deleteQueue()
+		return Load{}, err
+	}
+	workers := newWorkers(t, phase, o)
+	load := Load{Close: func() { closeAll(workers); disconnect(); deleteQueue() }}
+	for i, w := range workers {
+		w.requests[callPublish] = newPut(t.endpoints[i%len(t.endpoints)].Host, padded)
+		w.requests[callPublish].finish()
+		load.Steps = append(load.Steps, func(ctx context.Context) (int, error) {
+			n := w.send(ctx, callPublish)
+			return n, w.first
+		})
+	}
+	if err := workers[0].checkDelivery(ctx); err != nil {
+		load.Close()
+		return Load{}, fmt.Errorf("load %q: %w", phase, err)
+	}
+	return load, nil
+}
+
+// checkDelivery is needed because both actions also succeed when they deliver nothing.
+func (w *worker) checkDelivery(ctx context.Context) error {
+	w.shape.wait = 20 // seconds
+	w.shape.fill(w.requests[callReceive], callReceive)
+	if w.send(ctx, callPublish) > 0 && len(w.receive(ctx, callReceive)) > 0 {
+		return nil
+	}
+	return errors.Join(errors.New("the first message did not reach the queue"), w.first)
+}
+
+func (t *target) createFilteredTopic(ctx context.Context) (cleanup func(), err error) {
+	return t.createTopic(ctx, "&Attributes.entry.1.key=RawMessageDelivery&Attributes.entry.1.value=true"+
+		"&Attributes.entry.2.key=FilterPolicyScope&Attributes.entry.2.value=MessageBody"+
+		"&Attributes.entry.3.key=FilterPolicy&Attributes.entry.3.value="+url.QueryEscape(filterPolicy))
+}
+
+func (t *target) filteredPublish(host string, padded int) *request {
+	return newRequest(host, Query, callPublish).text("Action=Publish" + snsVersion + "&TopicArn=" + t.topic + "&Message=").
+		text(url.QueryEscape(documentStart)).message(padded).text(url.QueryEscape(documentEnd))
+}
+
+func newEventsRequest(host, action string) *request {
+	return newRequest(host, eventsJSON, callPublish, "X-Amz-Target: AWSEvents."+action)
+}
+
+func putEvents(host string, padded int) *request {
+	escape := strings.NewReplacer(`"`, `\"`).Replace
+	return newEventsRequest(host, "PutEvents").text(`{"Entries":[{"Source":"shop","DetailType":"Order placed","Detail":"`).
+		text(escape(documentStart)).message(padded).text(escape(documentEnd) + `"}]}`)
+}
+
+// createRule adds a rule to the default bus, with the queue as its target, and returns what deletes it.
+func (t *target) createRule(ctx context.Context) (cleanup func(), err error) {
+	name := path.Base(t.queues[0])
+	response, err := t.callEvents(ctx, "PutRule", `{"Name":"`+name+`","EventPattern":`+strconv.Quote(eventPattern)+`}`)
+	if err != nil {
+		return nil, err
+	}
+	cleanup = func() { // a rule that stays does no harm
+		_, _ = t.callEvents(ctx, "RemoveTargets", `{"Rule":"`+name+`","Ids":["queue"]}`)
+		_, _ = t.callEvents(ctx, "DeleteRule", `{"Name":"`+name+`"}`)
+	}
+	ruleARN, _ := jsonFields.find(response, []byte(`"RuleArn":`))
+	queueARN := strings.NewReplacer(":events:", ":sqs:", ":rule/", ":").Replace(string(ruleARN))
+	if _, err := t.callEvents(ctx, "PutTargets", `{"Rule":"`+name+`","Targets":[{"Id":"queue","Arn":"`+queueARN+`"}]}`); err != nil {
+		cleanup()
+		return nil, err
+	}
+	return cleanup, nil
+}
+
+func (t *target) callEvents(ctx context.Context, action, body string) ([]byte, error) {
+	c := newConnection(t.endpoints[0])
+	c.until(time.Now().Add(time.Minute))
+	defer c.close()
+	status, response, err := c.roundTrip(ctx, newEventsRequest(c.endpoint.Host, action).text(body).finish())
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", action, err)
+	}
+	if status != http.StatusOK {
+		return nil, fmt.Errorf("%s: status %d: %s", action, status, response)
+	}
+	return response, nil
+}
