@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/hashicorp/raft"
+
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -21,6 +23,19 @@ func TestAllocationsOfAnEnvelope(t *testing.T) {
 		}
 	})
 	if want := 3.0; got > want {
+		t.Errorf("got %v allocations, want at most %v", got, want)
+	}
+}
+
+func TestAllocationsOfAPublish(t *testing.T) {
+	m := fanOutMachine(t, 1)
+	entry := raft.Log{Type: raft.LogCommand, Data: AppendOperation(AppendEntryHeader(nil, StateVersion, m.now), Origin{}, m.publishEntry(t))}
+	got := testing.AllocsPerRun(1000, func() {
+		m.index++
+		entry.Index = m.index
+		m.Apply(&entry)
+	})
+	if want := 22.0; got > want {
 		t.Errorf("got %v allocations, want at most %v", got, want)
 	}
 }

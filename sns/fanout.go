@@ -241,7 +241,7 @@ func (s *State) deliverToQueue(at *Moment, t *topic, sub *subscription, f *fanOu
 		if sub.raw {
 			c.Shape = Raw
 		}
-		outcome = f.send(at, t, c, f.generation == 0)
+		outcome = s.send(at, t, f, c, f.generation == 0)
 	}
 	s.logCopy(t, sub, &f.stored, outcome)
 	if outcome == Delivered {
@@ -257,7 +257,7 @@ func (s *State) deliverToQueue(at *Moment, t *topic, sub *subscription, f *fanOu
 	event := Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: outcome}
 	if sub.more != nil && sub.more.redrive.Name != "" {
 		c.Queue = sub.more.redrive
-		if outcome = f.send(at, t, c, false); outcome == Delivered {
+		if outcome = s.send(at, t, f, c, false); outcome == Delivered {
 			t.counters.Redriven++
 			event.Kind = DeliveryRedriven
 		} else {
@@ -282,7 +282,7 @@ const deduplicationVersion = 5
 // send puts one copy into a queue. To a standard queue of a FIFO topic neither id
 // is sent (AWS recording test_fifo_topic_to_regular_sqs). Only a live copy for the subscribed
 // queue is subject to deduplication: the dead letters of one publish all share its ID.
-func (f *fanOut) send(at *Moment, t *topic, c Copy, deduplicate bool) Outcome {
+func (s *State) send(at *Moment, t *topic, f *fanOut, c Copy, deduplicate bool) Outcome {
 	m := &f.stored.Message
 	if IsFIFO(c.Queue.Name) == IsFIFO(t.key.Name) {
 		c.GroupID = m.GroupID
@@ -292,12 +292,18 @@ func (f *fanOut) send(at *Moment, t *topic, c Copy, deduplicate bool) Outcome {
 	}
 	f.store(at)
 	c.Body = f.body
-	outcome, steps := at.Outlet.Deliver(&c)
+	outcome, steps := s.deliverCopy(at, c)
 	f.extra += steps
 	if outcome == Delivered {
 		f.copies++
 	}
 	return outcome
+}
+
+// deliverCopy is Outlet.Deliver without an allocation for each copy.
+func (s *State) deliverCopy(at *Moment, c Copy) (outcome Outcome, steps int) {
+	s.outgoing = c
+	return at.Outlet.Deliver(&s.outgoing)
 }
 
 // deliverElsewhere is deliver for what is no queue. Text messages have no sink but

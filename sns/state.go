@@ -21,6 +21,7 @@ type State struct {
 	sms        []smsAttributes   // by account
 	texts      map[string]string // that many subscriptions have; never walked over
 	events     []Event           // of the command at hand
+	outgoing   Copy              // reused by deliverCopy
 	working    TopicKey          // which Pulse, ReportAttempts or a nested publish is at
 	steps      int               // what one entry may do: MaxSteps, but in tests
 	entry      uint64            // index of the one at hand

@@ -68,7 +68,7 @@ func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targ
 		s.enqueue(at, t, sub, b.record(at, t, "", "", left))
 		return Delivered
 	case target.Queue:
-		outcome = sendToQueue(at, t, sub, b, left)
+		outcome = s.sendToQueue(at, t, sub, b, left)
 	case target.Topic:
 		outcome = s.publishToTopic(at, sub, b, left)
 	case target.Bus:
@@ -109,7 +109,7 @@ func (t *targetState) topicKey() TopicKey {
 	return TopicKey{Account: t.destination.Account, Name: t.destination.Name}
 }
 
-func sendToQueue(at *Moment, t *topic, sub *subscription, b *targetBody, left *int) Outcome {
+func (s *State) sendToQueue(at *Moment, t *topic, sub *subscription, b *targetBody, left *int) Outcome {
 	state := sub.target()
 	c := Copy{Queue: state.queue(), Topic: t.key, Subscription: sub.id, Shape: Raw, Size: len(b.text), GroupID: state.GroupID, Target: &state.Target}
 	if IsFIFO(c.Queue.Name) {
@@ -128,7 +128,7 @@ func sendToQueue(at *Moment, t *topic, sub *subscription, b *targetBody, left *i
 	if b.redriven {
 		c.DeduplicationID = ""
 	}
-	outcome, steps := at.Outlet.Deliver(&c)
+	outcome, steps := s.deliverCopy(at, c)
 	spend(left, steps)
 	return outcome
 }
