@@ -68,11 +68,11 @@ type (
 		Config BusConfig
 		Tags   []policy.Tag
 	}
-	// UpdateBus replaces the configuration of a bus, and returns the Bus.
+	// UpdateBus replaces the configuration of a bus, except for the parts that it keeps. It returns the Bus.
 	UpdateBus struct {
 		BusKey
-		Config          BusConfig
-		KeepDescription bool
+		Config                                   BusConfig
+		KeepDescription, KeepDeadLetter, KeepLog bool
 	}
 	// DeleteBus deletes a bus that has no rules. It does nothing if the bus does not exist.
 	DeleteBus struct{ BusKey }
@@ -153,6 +153,12 @@ func (s *State) updateBus(c UpdateBus, now clustertime.Time) (any, error) {
 	}
 	if c.KeepDescription {
 		c.Config.Description = b.Description
+	}
+	if c.KeepDeadLetter {
+		c.Config.DeadLetterARN = b.DeadLetterARN
+	}
+	if c.KeepLog {
+		c.Config.LogDetail, c.Config.LogLevel = b.LogDetail, b.LogLevel
 	}
 	b.BusConfig, b.Modified = c.Config, now
 	s.storeBus(b)

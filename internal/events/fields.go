@@ -77,7 +77,7 @@ func createBusFields(f *fields.Walk, c CreateBus) CreateBus {
 }
 
 func updateBusFields(f *fields.Walk, c UpdateBus) UpdateBus {
-	return UpdateBus{busKeyFields(f, c.BusKey), busConfigFields(f, c.Config), f.Bool(c.KeepDescription)}
+	return UpdateBus{busKeyFields(f, c.BusKey), busConfigFields(f, c.Config), f.Bool(c.KeepDescription), f.Bool(c.KeepDeadLetter), f.Bool(c.KeepLog)}
 }
 
 func tagBusFields(f *fields.Walk, c TagBus) TagBus {

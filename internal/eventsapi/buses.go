@@ -73,6 +73,8 @@ func readCreateBus(in input) (events.CreateBus, error) {
 		return c, err
 	case in.Has("EventSourceName"):
 		return c, targetapi.Unsupported("EventSourceName", "")
+	case strings.HasPrefix(c.Name, "aws."):
+		return c, validationError("EventBus name starting with 'aws.' is not valid.")
 	case strings.Contains(c.Name, "/"):
 		return c, validationError("Event bus name must not contain '/'.")
 	}
@@ -107,7 +109,8 @@ func describeEventBus(r *awsapi.Request) error {
 	return nil
 }
 
-// updateEventBus removes the settings that the request omits, except for the description.
+// updateEventBus keeps the members that the request omits. The exception is the KMS key, whose absence
+// selects the default key in AWS.
 func updateEventBus(r *awsapi.Request) error {
 	in := inputOf(r)
 	config := readBusConfig(in)
@@ -115,7 +118,10 @@ func updateEventBus(r *awsapi.Request) error {
 	if err != nil {
 		return err
 	}
-	b, err := awsapi.Do[events.Bus](r, events.UpdateBus{BusKey: s.Bus, Config: config, KeepDescription: !in.Has("Description")})
+	b, err := awsapi.Do[events.Bus](r, events.UpdateBus{
+		BusKey: s.Bus, Config: config,
+		KeepDescription: !in.Has("Description"), KeepDeadLetter: !in.Has("DeadLetterConfig"), KeepLog: !in.Has("LogConfig"),
+	})
 	if err != nil {
 		return err
 	}
