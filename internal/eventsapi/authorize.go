@@ -52,6 +52,7 @@ func mayUntag(r *awsapi.Request, action string) error {
 }
 
 func mayPutRule(r *awsapi.Request, action string) error {
+	r.NoteEntry(patternKeysOf(inputOf(r).Text("EventPattern", 0, maxPattern)))
 	if err := mayCreate(r, action); err != nil || readState(inputOf(r)) == events.Disabled {
 		return err
 	}
