@@ -83,3 +83,8 @@ func PathResource(of trouble.SubjectType) TargetFunc {
 		return Target{Type: of, Account: r.PathValue("account"), Name: r.PathValue("name")}
 	}
 }
+
+// Fixed is a target that does not depend on the request, such as an item of a list.
+func Fixed(t Target) TargetFunc {
+	return func(*http.Request, string) Target { return t }
+}

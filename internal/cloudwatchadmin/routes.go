@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/internal/metricdata"
@@ -16,11 +17,14 @@ import (
 // pageSize is the number of alarms in a list, and of the items in the history of one.
 const pageSize = 100
 
+const withheldCondition = "(details require the holdfast:Read permission on the alarm)"
+
 func (s *service) listAlarms(w http.ResponseWriter, r *http.Request) {
 	account, queue, topic, after := r.FormValue("account"), r.FormValue("queue"), r.FormValue("topic"), r.FormValue("after")
 	alarms := slices.DeleteFunc(s.alarms(), func(a *cloudwatch.Alarm) bool {
 		return !s.port.Sees(r, a.Account) || account != "" && a.Account != account ||
-			queue != "" && !hasDimension(a, "QueueName", queue) || topic != "" && !hasDimension(a, "TopicName", topic)
+			queue != "" && !hasDimension(a, "QueueName", queue) || topic != "" && !hasDimension(a, "TopicName", topic) ||
+			queue+topic != "" && !s.mayRead(r, a) // the filter would reveal what it watches
 	})
 	list, state := AlarmList{Alarms: []Alarm{}, Counts: countByState(alarms)}, cloudwatch.StateValue(r.FormValue("state"))
 	if _, valid := list.Counts[state]; state != "" && !valid {
@@ -37,9 +41,17 @@ func (s *service) listAlarms(w http.ResponseWriter, r *http.Request) {
 			list.Next = last
 			break
 		}
-		list.Alarms, last = append(list.Alarms, summarize(a)), place
+		listed := summarize(a)
+		if !s.mayRead(r, a) {
+			listed.Condition = withheldCondition
+		}
+		list.Alarms, last = append(list.Alarms, listed), place
 	}
 	s.port.Respond(w, list)
+}
+
+func (s *service) mayRead(r *http.Request, a *cloudwatch.Alarm) bool {
+	return s.port.Allows(r, adminapi.Readers(adminapi.Fixed(subjectOf(a.Key))))
 }
 
 // metricsOf lists the metrics that an alarm watches.

@@ -16,11 +16,29 @@ const unreachablePatience = time.Minute
 
 func (s *service) addProblems(facts *trouble.Facts) {
 	enabled := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !m.Enabled || m.Status == lambda.Deleting })
-	stats, _ := s.statsOf(context.Background(), enabled) // other findings report a missing leader
+	facts.Problems = append(facts.Problems, s.problems(enabled, facts.Now)...)
+}
+
+func (s *service) problems(enabled []lambda.Mapping, now sqs.Time) (problems []trouble.Problem) {
+	stats, err := s.statsOf(context.Background(), enabled)
 	for _, m := range enabled {
-		if problem, ok := stalled(m, stats[m.UUID], facts.Now); ok {
-			facts.Problems = append(facts.Problems, problem)
+		if problem, ok := stalled(m, stats[m.UUID], now); ok {
+			problems = append(problems, problem)
+		} else if err != nil {
+			problems = append(problems, notExamined(m))
 		}
+	}
+	return problems
+}
+
+// notExamined keeps a mapping from looking healthy only because its statistics are missing.
+func notExamined(m lambda.Mapping) trouble.Problem {
+	return trouble.Problem{
+		Kind: "mapping-not-examined", Severity: trouble.Warning, Subject: queueSubject(m),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The leader did not respond, so it is unknown whether the event source mapping invokes " + m.Function +
+				". The mapping's UUID is " + m.UUID + ".", trouble.CommandLine("holdfast", "status", "--admin", site.Admin)
+		},
 	}
 }
 

@@ -1,6 +1,7 @@
 package lambdaadmin
 
 import (
+	"context"
 	"fmt"
 	"net/http/httptest"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"holdfast.internal/cluster"
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/lambdaworker"
 	"holdfast.internal/jepsen/manual/table"
@@ -102,4 +104,15 @@ func TestDocsMetrics(t *testing.T) {
 		rows = append(rows, []string{table.Code(family[1]), family[3], strings.Join(labels, ", "), family[2]})
 	}
 	table.Check(t, "../../docs/metrics.md", "holdfast_lambda", rows)
+}
+
+func TestFailedLeaderQueryIsAFinding(t *testing.T) {
+	s := &service{leaderStats: func(context.Context, []string) (statsByUUID, error) { return nil, cluster.ErrNoLeader }}
+	var got []string
+	for _, p := range s.problems([]lambda.Mapping{{QueueName: "active"}, {QueueName: "restored", Paused: true}}, 1) {
+		got = append(got, p.Subject.Name+" "+p.Kind)
+	}
+	if want := []string{"active mapping-not-examined", "restored mapping-stalled"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

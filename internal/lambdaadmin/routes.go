@@ -105,7 +105,7 @@ func (s *service) statistics(r *http.Request, m lambda.Mapping, stats lambdawork
 
 func (s *service) seesMessages(r *http.Request, m lambda.Mapping) bool {
 	return s.port.Allows(r, adminapi.Rule{
-		Target:  func(*http.Request, string) adminapi.Target { return queueSubject(m) },
+		Target:  adminapi.Fixed(queueSubject(m)),
 		Actions: []string{adminapi.ActionRead, "sqs:ReceiveMessage"},
 	})
 }

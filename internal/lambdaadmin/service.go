@@ -1,5 +1,5 @@
 // Package lambdaadmin shows functions and event source mappings to operators: it has their routes on
-// the admin port, their metrics, and the finding mapping-stalled.
+// the admin port, their metrics, and their findings.
 //
 // Mappings are replicated, so any node reads them locally. Their statistics exist only in the
 // leader's poller, so a follower queries the leader for them.

@@ -1,0 +1,95 @@
+// Package admintest runs a complete node with its admin port in virtual time, for the tests of the
+// services' admin parts.
+package admintest
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/sigv4"
+)
+
+// Node is a ready node, and a caller of its admin port.
+type Node struct {
+	*testbroker.Broker
+	T    *testing.T
+	port *admin.Port
+	key  sigv4.Credentials
+}
+
+// Run runs a test in a synctest bubble. The caller is the operator.
+func Run(t *testing.T, test func(*Node)) {
+	synctest.Test(t, func(t *testing.T) {
+		b, err := testbroker.StartNode(func(c *cluster.Config) { c.DiskReserve, c.Memory = -1, 1<<40 }) // it has no disk, so no finding disk-low
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = b.Close() }()
+		root := sigv4.Credentials{ID: "root", Secret: "secret"}
+		port := services.All().NewAdmin(b.Node, admin.Config{
+			Node: b.Node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), RootKey: root, MetricsQueues: 10,
+			APIURL: func(string) string { return "" },
+		})
+		time.Sleep(5 * time.Second) // until the node is ready
+		test(&Node{b, t, port, root})
+	})
+}
+
+// Must ends the test if a call has failed.
+func (n *Node) Must(_ any, err error) {
+	n.T.Helper()
+	if err != nil {
+		n.T.Fatal(err)
+	}
+}
+
+// Expect sends a request such as "PUT /path BODY", and returns the body of the response. The status
+// and the body, joined by a space, must match each pattern, unless it begins with "!" and must not.
+func (n *Node) Expect(line string, patterns ...string) string {
+	n.T.Helper()
+	method, rest, _ := strings.Cut(line, " ")
+	path, body, _ := strings.Cut(rest, " ")
+	request, response := httptest.NewRequest(method, "http://localhost"+path, strings.NewReader(body)), httptest.NewRecorder()
+	request.Header.Set("Content-Type", "application/json")
+	sigv4.Sign(request, []byte(body), n.key, n.Node.Settings().Region, admin.Service, time.UnixMilli(int64(n.Node.Now())))
+	n.port.ServeHTTP(response, request)
+	got := fmt.Sprint(response.Code, " ", response.Body)
+	for _, pattern := range patterns {
+		if text, negated := strings.CutPrefix(pattern, "!"); regexp.MustCompile(text).MatchString(got) == negated {
+			n.T.Errorf("%.200s: got %.3000s, want %s", line, got, pattern)
+		}
+	}
+	return response.Body.String()
+}
+
+// Decode reads the response to a request that must succeed.
+func (n *Node) Decode(line string, out any) {
+	n.T.Helper()
+	n.Must(nil, json.Unmarshal([]byte(n.Expect(line, "^200 ")), out))
+}
+
+// User creates a user whose policy has the statements, and returns it as the caller.
+func (n *Node) User(name string, statements ...string) *Node {
+	n.T.Helper()
+	account := "/accounts/" + n.Account
+	n.Expect(fmt.Sprintf(`PUT %s/policies/%s {"Version":"2012-10-17","Statement":[%s]}`, account, name, strings.Join(statements, ",")), "^200 ")
+	var added admin.AddedUser
+	n.Decode(fmt.Sprintf(`POST %s/users {"name":%q,"attach":[%[2]q],"key":true}`, account, name), &added)
+	return &Node{n.Broker, n.T, n.port, sigv4.Credentials{ID: added.Key.ID, Secret: added.Key.Secret}}
+}
+
+// Statement is a statement of a policy. The effect is Allow or Deny.
+func Statement(effect, action, resource string) string {
+	return fmt.Sprintf(`{"Effect":%q,"Action":%q,"Resource":%q}`, effect, action, resource)
+}
