@@ -7,7 +7,7 @@
 // is cheap, and serves readers who reach the node by different addresses.
 //
 // The rules are in nodes.go, backups.go, messages.go, drops.go, attributes.go,
-// dead_letter_queues.go, topics.go, deliveries.go, policies.go and queue_policies.go.
+// dead_letter_queues.go, topics.go, deliveries.go, targets.go, policies.go and queue_policies.go.
 // Other services add their findings as [Facts.Problems]. A finding tells nothing
 // of an account but that of its subject, and no command deletes a message.
 package trouble

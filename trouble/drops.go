@@ -44,6 +44,13 @@ var dropRules = map[loss.Cause]struct {
 	},
 }
 
+// targetDropTexts replace those of dropRules for an event bus or schedule group.
+var targetDropTexts = map[loss.Cause]string{
+	loss.DamagedTopic: "they were pending when an internal error occurred.",
+	loss.Deduplicated: "a FIFO queue had received the same body within its deduplication interval. Make each body unique.",
+	loss.Unsubscribed: "they were still pending when their target was deleted.",
+}
+
 // singular rewrites a text of dropRules for one message.
 var singular = strings.NewReplacer("them", "it", "they were", "it was", "their deduplication IDs", "its deduplication ID", "their", "its")
 
@@ -51,12 +58,23 @@ func (r *Report) examineDrops() {
 	for i := range r.facts.Drops {
 		d := &r.facts.Drops[i]
 		rule := dropRules[d.Cause]
-		r.began(rule.kind, Subject{rule.subject, d.Account, cmp.Or(d.Name, d.Account)}, d.First, func(sh shell) (string, string) {
+		subject := Subject{rule.subject, d.Account, cmp.Or(d.Name, d.Account)}
+		if rule.subject == TopicSubject {
+			subject = SubjectOfTopic(sns.TopicKey{Account: d.Account, Name: d.Name})
+		}
+		ofTarget := subject.Type != rule.subject
+		if ofTarget {
+			rule.text = cmp.Or(targetDropTexts[d.Cause], rule.text)
+		}
+		r.began(rule.kind, subject, d.First, func(sh shell) (string, string) {
 			text := fmt.Sprintf("Dropped %s, most recently %s ago: %s", count(int(d.Count), "message"), span(r.facts.Now.Sub(d.Last)), rule.text)
 			if d.Count == 1 {
 				text = fmt.Sprintf("Dropped 1 message %s ago: %s", span(r.facts.Now.Sub(d.Last)), singular.Replace(rule.text))
 			}
-			return text + sh.latestDelivery(d), r.inspect(sh, rule.subject, d.Name)
+			if ofTarget {
+				return text + sh.latestDelivery(d, "target", "DeadLetterConfig") + r.sourceOfDrop(d), sh.listTargets(subject)
+			}
+			return text + sh.latestDelivery(d, "subscription", "RedrivePolicy"), r.inspect(sh, rule.subject, d.Name)
 		})
 	}
 }
@@ -70,19 +88,32 @@ func (r *Report) examineUnsentSMS(n Node) {
 	}
 }
 
-// latestDelivery names the subscription of the last drop, and why its delivery failed.
-func (sh shell) latestDelivery(d *loss.Record) string {
+// latestDelivery names the subscription or target of the last drop, and why its delivery failed.
+func (sh shell) latestDelivery(d *loss.Record, noun, deadLetterSetting string) string {
 	if d.Latest.Subscription == (sns.SubscriptionID{}) {
 		return ""
 	}
-	text := " The most recent delivery was for subscription " + sh.arnOf(sns.TopicKey{Account: d.Account, Name: d.Name}, d.Latest.Subscription)
+	text := " The most recent delivery was for " + noun + " " + sh.arnOf(sns.TopicKey{Account: d.Account, Name: d.Name}, d.Latest.Subscription)
 	switch {
 	case d.Cause != loss.Undeliverable:
 		return text + "."
 	case d.Latest.DeadLettering == 0:
-		return fmt.Sprintf("%s (%v), which had no dead-letter queue. Set a RedrivePolicy to keep failed deliveries.", text, d.Latest.Outcome)
+		return fmt.Sprintf("%s (%v), which had no dead-letter queue. Set a %s to keep failed deliveries.", text, d.Latest.Outcome, deadLetterSetting)
 	}
 	return fmt.Sprintf("%s (%v), and sending to its dead-letter queue also failed (%v). Fix both causes.", text, d.Latest.Outcome, d.Latest.DeadLettering)
+}
+
+// sourceOfDrop names the rule or schedule of the last drop, if its target was examined.
+func (r *Report) sourceOfDrop(d *loss.Record) string {
+	for _, g := range r.facts.Targets {
+		if g.Topic != (sns.TopicKey{Account: d.Account, Name: d.Name}) {
+			continue
+		}
+		if i := slices.IndexFunc(g.Targets, func(t Target) bool { return t.ID == d.Latest.Subscription }); i >= 0 {
+			return " The target belongs to " + SubjectOfSource(g.Targets[i].SourceARN).String() + "."
+		}
+	}
+	return ""
 }
 
 // inspect is the command that shows a queue or the subscriptions of a topic; empty if it was deleted.

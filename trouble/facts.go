@@ -13,11 +13,12 @@ import (
 // Facts are what is examined. Any of the lists may be empty. A Report refers to them, so
 // they must not change afterwards.
 type Facts struct {
-	Now    sqs.Time
-	Nodes  []Node
-	Queues []*sqs.Checkup
-	Topics []*sns.Checkup
-	Drops  []loss.Record // of the last loss.Window
+	Now     sqs.Time
+	Nodes   []Node
+	Queues  []*sqs.Checkup
+	Topics  []*sns.Checkup
+	Targets []TargetGroup
+	Drops   []loss.Record // of the last loss.Window
 	// Storage has the accounts with a storage quota.
 	Storage map[string]Storage
 	// Identities may be nil.

@@ -74,6 +74,8 @@ const (
 	quotaReached
 	topicKeptOut
 	subscribedQueueGone
+	targetDenied
+	targetGone
 	legacyPolicyMayDeny
 
 	memberDown
@@ -86,6 +88,8 @@ const (
 	policyMistake
 	breakerOpen
 	subscriptionPaused
+	targetFailing
+	targetPaused
 	deliveriesDiscarded
 	deliveriesDeduplicated
 	smsNotSent
@@ -112,6 +116,7 @@ const (
 	noPublicURL
 	noDeadLetterQueue
 	noSubscriptionDeadLetterQueue
+	noTargetDeadLetterQueue
 )
 
 type rule struct {
@@ -133,6 +138,8 @@ var kinds = [...]rule{
 	quotaReached:          {"storage-quota-reached", Critical},
 	topicKeptOut:          {"topic-kept-out", Critical},
 	subscribedQueueGone:   {"subscribed-queue-gone", Critical},
+	targetDenied:          {"target-denied", Critical},
+	targetGone:            {"target-gone", Critical},
 	legacyPolicyMayDeny:   {"legacy-policy-may-deny", Critical},
 
 	memberDown:             {"member-down", Warning},
@@ -145,6 +152,8 @@ var kinds = [...]rule{
 	policyMistake:          {"policy-cannot-match", Warning},
 	breakerOpen:            {"circuit-breaker-open", Warning},
 	subscriptionPaused:     {"subscription-paused", Warning},
+	targetFailing:          {"target-failing", Warning},
+	targetPaused:           {"target-paused", Warning},
 	deliveriesDiscarded:    {"deliveries-discarded", Warning},
 	deliveriesDeduplicated: {"deliveries-deduplicated", Warning},
 	smsNotSent:             {"sms-not-sent", Warning},
@@ -171,4 +180,5 @@ var kinds = [...]rule{
 	noPublicURL:                   {"no-public-url", Advice},
 	noDeadLetterQueue:             {"no-dead-letter-queue", Advice},
 	noSubscriptionDeadLetterQueue: {"no-subscription-dead-letter-queue", Advice},
+	noTargetDeadLetterQueue:       {"no-target-dead-letter-queue", Advice},
 }

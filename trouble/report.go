@@ -28,7 +28,7 @@ type Report struct {
 // queue is a queue with what the others say of it.
 type queue struct {
 	*sqs.Checkup
-	holdsDeadLetters bool // of a queue or a subscription
+	holdsDeadLetters bool // of a queue, subscription or target
 	largestInput     int  // the greatest size limit of those who pass messages to it
 
 	hasSourceQueue      bool                  // it is the dead-letter queue of a queue
@@ -76,6 +76,7 @@ func Examine(facts Facts, previous *Report) *Report {
 	}
 	r.linkDeadLetterQueues()
 	r.linkTopics()
+	r.linkTargets()
 
 	r.examineNodes()
 	r.examinePublicURL()
@@ -89,6 +90,9 @@ func Examine(facts Facts, previous *Report) *Report {
 	for _, t := range facts.Topics {
 		r.examineTopic(t)
 		r.examineSubscribedQuotas(t)
+	}
+	for _, g := range facts.Targets {
+		r.examineTargets(g)
 	}
 	for i := range queues {
 		r.examineQueue(&queues[i])

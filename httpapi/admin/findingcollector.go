@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"cmp"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"holdfast.internal/trouble"
@@ -29,7 +31,7 @@ func (s *server) collectFindings(out chan<- prometheus.Metric, limit int) {
 	for key, count := range counts {
 		t := s.resourceTypes[key.Type]
 		desc := prometheus.NewDesc(t.Metric, t.MetricHelp+" Only the leader reports this metric, and only while a problem exists.",
-			[]string{"account", string(t.Type), "kind"}, nil)
+			[]string{"account", cmp.Or(t.MetricLabel, string(t.Type)), "kind"}, nil)
 		out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(count), key.Account, key.Name, key.kind)
 	}
 }

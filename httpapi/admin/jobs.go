@@ -22,6 +22,7 @@ const (
 type Job struct {
 	ID            string `json:"id"` // SUBSCRIPTION-ARN/NUMBER
 	Subscription  string `json:"subscription"`
+	Source        string `json:"source,omitempty"` // the ARN of a target's rule or schedule
 	Number        uint64 `json:"number"`
 	Kind          string `json:"kind"`
 	Protocol      string `json:"protocol"`
@@ -80,7 +81,12 @@ func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	page := s.jobsFor(callerOf(r), query)
-	answer := JobPage{Jobs: each(page.Jobs, func(j sns.ListedJob) Job { return newJob(show, &j) })}
+	answer := JobPage{Jobs: make([]Job, 0, len(page.Jobs))}
+	for _, j := range page.Jobs {
+		if job := newJob(show, &j); !isInternal(j.Subscription.Topic) || s.completeTargetJob(r, &job, &j) {
+			answer.Jobs = append(answer.Jobs, job)
+		}
+	}
 	if page.More {
 		answer.Next = jobID(show, page.Next)
 	}
@@ -129,7 +135,7 @@ func (s *server) missing(key sns.SubscriptionKey) string {
 	switch {
 	case key.ID != sns.SubscriptionID{}:
 		if _, ok := s.Node.Deliveries(key); !ok {
-			return noSuchSubscription
+			return noSuch(key)
 		}
 	case key.Topic != sns.TopicKey{}:
 		if _, _, ok := s.Node.Topic(key.Topic, sns.SubscriptionPlace{}, 1); !ok {

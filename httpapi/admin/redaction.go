@@ -62,6 +62,9 @@ func (d *redactor) may(action string, topic sns.TopicKey) bool {
 func (d *redactor) seesMessages(topic sns.TopicKey) bool { return d.may("sns:Subscribe", topic) }
 
 func (d *redactor) seesIDs(topic sns.TopicKey) bool {
+	if isInternal(topic) { // a target has no unsubscribe link
+		return true
+	}
 	sees, known := d.showsID[topic]
 	if !known {
 		sees = slices.ContainsFunc(idActions, func(action string) bool { return d.may(action, topic) })

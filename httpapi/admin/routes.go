@@ -72,7 +72,7 @@ func (s *server) queueRoutes() []adminapi.Route {
 }
 
 func (s *server) topicRoutes() []adminapi.Route {
-	read, change := adminapi.Readers(pathSubscription), adminapi.Admins(pathSubscription)
+	read, change := adminapi.Readers(s.pathSubscription), adminapi.Admins(s.pathSubscription)
 	return []adminapi.Route{
 		adminapi.NewRoute("GET /topics", "ListTopics", adminapi.Readers(adminapi.QueryAccount), s.whenReady(s.getTopics)),
 		adminapi.NewRoute("GET /topics/{account}/{name}/subscriptions", "ListSubscriptions", adminapi.Readers(pathTopic), s.whenReady(s.getSubscriptions)),
@@ -80,7 +80,7 @@ func (s *server) topicRoutes() []adminapi.Route {
 		adminapi.NewRoute("GET /topics/{account}/{name}/history", "GetTopicHistory", adminapi.Readers(pathTopic), s.whenReady(s.getTopicHistory)),
 		adminapi.NewRoute("POST /topics/{account}/{name}/match", "MatchMessage", trialReaders, s.whenReady(s.postMatch)).In(adminhttp.Lists),
 		adminapi.NewRoute("POST /topics/{account}/{name}/messages", "Publish", publishers, s.whenReady(s.postPublish)),
-		adminapi.NewRoute("GET /jobs", "ListJobs", adminapi.Readers(queryARN), s.whenReady(s.getJobs)),
+		adminapi.NewRoute("GET /jobs", "ListJobs", adminapi.Readers(s.queryARN), s.whenReady(s.getJobs)),
 		adminapi.NewRoute("POST /subscriptions/{arn}/jobs/{number}/retry", "RetryJob", change, s.ofSubscription(s.retryJob)),
 		adminapi.NewRoute("DELETE /subscriptions/{arn}/jobs/{number}", "DropJob", change, s.ofSubscription(s.dropJob)),
 		adminapi.NewRoute("POST /subscriptions/{arn}/retry", "RetryJobs", change, s.ofSubscription(s.retryJobs)),

@@ -10,6 +10,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
@@ -41,13 +42,13 @@ func pathAccount(r *http.Request, _ string) adminapi.Target {
 
 var pathQueue, pathTopic = adminapi.PathResource(trouble.QueueSubject), adminapi.PathResource(trouble.TopicSubject)
 
-func pathSubscription(r *http.Request, _ string) adminapi.Target {
-	return arnTarget(r.PathValue("arn"))
+func (s *server) pathSubscription(r *http.Request, _ string) adminapi.Target {
+	return s.ownerOf(r.PathValue("arn"))
 }
 
-func queryARN(r *http.Request, own string) adminapi.Target {
+func (s *server) queryARN(r *http.Request, own string) adminapi.Target {
 	if arn := r.FormValue("arn"); arn != "" {
-		return arnTarget(arn)
+		return s.ownerOf(arn)
 	}
 	return adminapi.Account(own)
 }
@@ -62,7 +63,7 @@ func serviceTarget(service, account, name string) adminapi.Target {
 	case "":
 		return adminapi.Account(account)
 	case "sns":
-		return adminapi.Target{Type: trouble.TopicSubject, Account: account, Name: name}
+		return trouble.SubjectOfTopic(sns.TopicKey{Account: account, Name: name})
 	}
 	return adminapi.Target{Type: trouble.QueueSubject, Account: account, Name: name}
 }

@@ -50,7 +50,7 @@ func (s *server) getSubscriptionRedrive(w http.ResponseWriter, _ *http.Request, 
 	}
 	d, ok := s.Node.Deliveries(key)
 	if !ok {
-		s.refuse(w, http.StatusNotFound, noSuchSubscription)
+		s.refuse(w, http.StatusNotFound, noSuch(key))
 		return
 	}
 	p.StartedMS, p.Running, p.Rate = int64(d.Redrive.StartedAt), d.Redrive.Running, d.Redrive.Rate

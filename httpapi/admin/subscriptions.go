@@ -119,6 +119,8 @@ func (s *server) ofSubscription(handle subscriptionHandler) http.HandlerFunc {
 			s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid ARN %q: expected a subscription ARN", arn))
 		case err != nil:
 			s.refuse(w, http.StatusBadRequest, err.Error())
+		case isInternal(key.Topic) && s.sourceOf(key) == "":
+			s.refuse(w, http.StatusNotFound, noSuch(key))
 		default:
 			handle(w, r, key)
 		}

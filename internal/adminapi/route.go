@@ -88,3 +88,18 @@ func PathResource(of trouble.SubjectType) TargetFunc {
 func Fixed(t Target) TargetFunc {
 	return func(*http.Request, string) Target { return t }
 }
+
+// EventReaders admits those who could get at what a rule or schedule sends anyway. A function's
+// error response can repeat it.
+func EventReaders(source Target) Rule {
+	action := "events:PutTargets"
+	if source.Type == trouble.ScheduleSubject {
+		action = "scheduler:GetSchedule"
+	}
+	return Rule{Target: Fixed(source), Actions: []string{ActionRead, action}}
+}
+
+// WithheldDetail replaces the error response of a target for a caller whom EventReaders does not admit.
+func WithheldDetail(source Target) string {
+	return "(details require the " + EventReaders(source).Actions[1] + " permission)"
+}

@@ -45,6 +45,8 @@ type ResourceType struct {
 	TokenDenial string
 	// Metric, if set, names a gauge of the findings, with the labels account, kind and Type.
 	Metric, MetricHelp string
+	// MetricLabel, if set, replaces the label Type, so that types can share a gauge.
+	MetricLabel string
 }
 
 // Scrape is what the port has read once for all services.

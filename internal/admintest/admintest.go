@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http/httptest"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -17,7 +18,9 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/jepsen/manual/table"
 	"holdfast.internal/sigv4"
+	"holdfast.internal/trouble"
 )
 
 // Node is a ready node, and a caller of its admin port.
@@ -77,6 +80,34 @@ func (n *Node) Expect(line string, patterns ...string) string {
 func (n *Node) Decode(line string, out any) {
 	n.T.Helper()
 	n.Must(nil, json.Unmarshal([]byte(n.Expect(line, "^200 ")), out))
+}
+
+// ExpectFindings compares the findings other than advice, each given as "KIND SUBJECT-TYPE NAME", and returns them.
+func (n *Node) ExpectFindings(want ...string) []trouble.Finding {
+	n.T.Helper()
+	time.Sleep(time.Millisecond) // or the previous examination would still be fresh
+	var found trouble.Selection
+	n.Decode("GET /trouble?fresh=true&only=trouble&nodes=false", &found)
+	var got []string
+	for _, f := range found.Findings {
+		got = append(got, fmt.Sprint(f.Kind, " ", f.Subject.Type, " ", f.Subject.Name))
+	}
+	if !slices.Equal(got, want) {
+		n.T.Fatalf("got the findings %q, want %q: %+v", got, want, found.Findings)
+	}
+	return found.Findings
+}
+
+// CheckMetricsTable compares a table of docs/metrics.md with the metrics whose names start with the table's.
+func (n *Node) CheckMetricsTable(name string) {
+	n.T.Helper()
+	rows := [][]string{{"name", "type", "labels", "meaning"}}
+	family := regexp.MustCompile(`# HELP (` + name + `_\w+) (.*)\n# TYPE \w+ (\w+)\n\w+(?:{(.*)})?`)
+	for _, match := range family.FindAllStringSubmatch(n.Expect("GET /metrics"), -1) {
+		labels := regexp.MustCompile(`="[^"]*"`).ReplaceAllString(match[4], "")
+		rows = append(rows, []string{table.Code(match[1]), match[3], strings.ReplaceAll(labels, ",", ", "), match[2]})
+	}
+	table.Check(n.T, "../../docs/metrics.md", name, rows)
 }
 
 // User creates a user whose policy has the statements, and returns it as the caller.

@@ -41,7 +41,7 @@ var layers = map[string]room{
 	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "internal/target", "policy", "pure", "sqs", "sns"}, std: pureStd},
 	"internal/loss": {rooms: []string{"pure", "sqs", "sns"}, std: pureStd},
-	"trouble":       {rooms: []string{"internal/arns", "iam", "internal/loss", "internal/semantics", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
+	"trouble":       {rooms: []string{"internal/arns", "iam", "internal/loss", "internal/semantics", "internal/target", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
 	"failpoint":     {},
 	"packaging":     {external: []string{"golang.org/x/crypto/x509roots"}},
 	"sigv4":         {},
@@ -57,7 +57,7 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/awsscalar", "internal/cloudwatch", "internal/cloudwatchadmin", "internal/budget", "internal/identityapi", "internal/lambdaadmin", "internal/metricstore", "internal/snsapi", "internal/snsmetrics", "internal/sqsapi", "internal/sqsmetrics", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
+		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/awsscalar", "internal/cloudwatch", "internal/cloudwatchadmin", "internal/eventsadmin", "internal/scheduleradmin", "internal/target", "internal/budget", "internal/identityapi", "internal/lambdaadmin", "internal/metricstore", "internal/snsapi", "internal/snsmetrics", "internal/sqsapi", "internal/sqsmetrics", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
 		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen":       {rooms: []string{"internal/atomicfile", "internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
@@ -108,6 +108,24 @@ var layers = map[string]room{
 		},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
+	"internal/eventsadmin": {
+		rooms: []string{
+			"cluster", "internal/adminapi", "internal/adminhttp", "internal/arns", "internal/eventformat", "internal/eventrule", "internal/events",
+			"internal/metricrecorder", "internal/metricstore", "internal/target", "internal/targetadmin", "policy", "raftfsm", "sns", "trouble",
+		},
+		external: []string{"github.com/prometheus/client_golang"},
+	},
+	"internal/scheduleradmin": {
+		rooms: []string{
+			"cluster", "internal/adminapi", "internal/arns", "internal/loss", "internal/scheduler", "internal/target", "internal/targetadmin",
+			"policy", "raftfsm", "sns", "trouble",
+		},
+		external: []string{"github.com/prometheus/client_golang"},
+	},
+	"internal/targetadmin": {
+		rooms: []string{"delivery", "internal/adminapi", "internal/arns", "internal/events", "internal/target", "policy", "raftfsm", "sns", "sqs", "trouble"},
+	},
+	"internal/admintest": {rooms: []string{"cluster", "httpapi", "internal/services", "internal/testbroker", "jepsen/manual/table", "sigv4", "trouble"}},
 	"internal/lambdaadmin": {
 		rooms:    []string{"cluster", "delivery", "internal/adminapi", "internal/lambda", "internal/lambdaworker", "internal/worker", "policy", "raftfsm", "sqs", "trouble"},
 		external: []string{"github.com/prometheus/client_golang"},
@@ -124,7 +142,7 @@ var layers = map[string]room{
 
 	"internal/services": {rooms: []string{
 		"internal/events", "internal/eventsapi",
-		"internal/cloudwatchadmin", "internal/cloudwatch", "internal/cloudwatchworker",
+		"internal/cloudwatchadmin", "internal/cloudwatch", "internal/cloudwatchworker", "internal/eventsadmin", "internal/scheduleradmin",
 		"cluster", "httpapi", "internal/adminapi", "internal/awsapi", "internal/cloudwatchapi", "internal/fsm", "internal/identityapi", "internal/metricrecorder", "internal/snsapi", "internal/snsmetrics", "internal/snsworker",
 		"internal/lambda", "internal/lambdaadmin", "internal/lambdaapi", "internal/lambdaworker", "internal/sqsapi", "internal/sqsmetrics", "internal/worker", "raftfsm",
 	}},
@@ -170,7 +188,7 @@ var layers = map[string]room{
 
 	"cmd/holdfast": {rooms: []string{"internal/cli", cliUtil}},
 	"internal/cli": {
-		rooms:    []string{cliUtil, cliAdmin, cliServe, "internal/cli/clustercmd", "internal/cli/datacmd", "internal/cli/harnesscmd", "internal/cli/iamcmd", "internal/cli/queuecmd", "internal/cli/workcmd"},
+		rooms:    []string{cliUtil, cliAdmin, cliServe, "internal/cli/clustercmd", "internal/cli/datacmd", "internal/cli/eventcmd", "internal/cli/harnesscmd", "internal/cli/iamcmd", "internal/cli/queuecmd", "internal/cli/workcmd"},
 		external: []string{kongModule},
 	},
 	cliUtil:  {external: []string{kongModule}},
@@ -187,6 +205,7 @@ var layers = map[string]room{
 		rooms:    []string{cliUtil, cliAdmin, cliServe, "cluster", "export", "httpapi", "iam", "internal/encryption", "internal/fsm", "internal/services", "raftfsm", "sns", "sqs", "wal"},
 		external: []string{kongModule, raftModule},
 	},
+	"internal/cli/eventcmd":   {rooms: []string{cliUtil, cliAdmin, "internal/eventsadmin", "internal/scheduleradmin", "internal/target", "internal/targetadmin"}},
 	"internal/cli/harnesscmd": {rooms: []string{cliUtil, "export", "jepsen", "sigv4"}},
 	"internal/cli/iamcmd":     {rooms: []string{cliUtil, cliAdmin, "httpapi"}},
 	"internal/cli/workcmd": {

@@ -9,7 +9,7 @@ import (
 )
 
 func isMessageCommand(command *kong.Node) bool {
-	return command.Parent.Name == "queue" || command.Parent.Name == "topic"
+	return slices.Contains([]string{"queue", "topic", "bus", "schedule"}, command.Parent.Name)
 }
 
 // A variable left in a shell would change which messages a later command reads, sends or deletes.

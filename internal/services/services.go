@@ -15,6 +15,7 @@ import (
 	"holdfast.internal/internal/cloudwatchapi"
 	"holdfast.internal/internal/cloudwatchworker"
 	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/eventsadmin"
 	"holdfast.internal/internal/eventsapi"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/identityapi"
@@ -24,6 +25,7 @@ import (
 	"holdfast.internal/internal/lambdaworker"
 	"holdfast.internal/internal/metricrecorder"
 	"holdfast.internal/internal/scheduler"
+	"holdfast.internal/internal/scheduleradmin"
 	"holdfast.internal/internal/schedulerapi"
 	"holdfast.internal/internal/snsapi"
 	"holdfast.internal/internal/snsmetrics"
@@ -60,8 +62,8 @@ func All() List {
 			Metrics: metricrecorder.Part{Sources: []metricrecorder.Source{cloudwatchadmin.FindingsSource()}, Pins: cloudwatchworker.Pins},
 		},
 		{API: cloudwatchapi.Logs()},
-		{State: events.Service, API: eventsapi.Service()},
-		{State: scheduler.Service, API: schedulerapi.Service(), Workers: []worker.Factory{timerworker.For(scheduler.Name)}},
+		{State: events.Service, API: eventsapi.Service(), Admin: eventsadmin.New, Metrics: eventsadmin.Metrics()},
+		{State: scheduler.Service, API: schedulerapi.Service(), Admin: scheduleradmin.New, Workers: []worker.Factory{timerworker.For(scheduler.Name)}},
 	}
 }
 

@@ -215,3 +215,23 @@ groups:
         annotations:
           summary: "Topic {{ $labels.account }}/{{ $labels.topic }} has permanently failed {{ $labels.protocol }} deliveries"
           runbook: docs/metrics.md#holdfastdeliveriesfailed
+      - alert: HoldfastTargetCannotDeliver
+        expr: >-
+          max by (job, account, resource, kind) (
+          max_over_time(holdfast_events_findings{kind=~"target-denied|target-gone|deliveries-lost"}[1m])
+          or max_over_time(holdfast_scheduler_findings{kind=~"target-gone|deliveries-lost"}[1m]))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A rule or schedule cannot deliver: {{ $labels.kind }} on {{ $labels.account }}/{{ $labels.resource }}"
+          runbook: docs/metrics.md#holdfasttargetcannotdeliver
+      - alert: HoldfastTargetTrouble
+        expr: >-
+          max by (job, account, resource, kind) (
+          max_over_time(holdfast_events_findings{kind!~"target-denied|target-gone|deliveries-lost"}[1m])
+          or max_over_time(holdfast_scheduler_findings{kind!~"target-gone|deliveries-lost"}[1m]))
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A rule or schedule has a problem: {{ $labels.kind }} on {{ $labels.account }}/{{ $labels.resource }}"
+          runbook: docs/metrics.md#holdfasttargettrouble

@@ -289,6 +289,28 @@ tests:
       - {expr: *fired, eval_time: 1m}
       - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastDeliveriesFailed",severity="warning"}', value: 1}]}
 
+  - name: HoldfastTargetCannotDeliver
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_events_findings{job="holdfast",instance="n1",account="1",resource="default/a",kind="target-denied"}', values: 1+0x20}
+      - {series: 'holdfast_scheduler_findings{job="holdfast",instance="n1",account="1",resource="default/b",kind="target-gone"}', values: 1+0x20}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 1m}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTargetCannotDeliver",severity="critical"}', value: 2}]}
+
+  - name: HoldfastTargetTrouble
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_events_findings{job="holdfast",instance="n1",account="1",resource="default/a",kind="target-paused"}', values: 1+0x20}
+      - {series: 'holdfast_scheduler_findings{job="holdfast",instance="n1",account="1",resource="default/b",kind="schedule-overdue"}', values: 1+0x20}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 1m}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTargetTrouble",severity="warning"}', value: 2}]}
+
   - name: an election is silent, even if a scrape finds no node ready
     interval: 1m
     input_series:

@@ -1,0 +1,58 @@
+package admin
+
+import (
+	"net/http"
+
+	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
+)
+
+// The target of a rule or schedule is a subscription of an internal topic, so the routes of
+// subscriptions serve it too. They authorize the caller on the rule or schedule.
+
+func isInternal(topic sns.TopicKey) bool {
+	return trouble.SubjectOfTopic(topic).Type != trouble.TopicSubject
+}
+
+// sourceOf returns the ARN of a target's rule or schedule, or "" if there is no such target.
+func (s *server) sourceOf(key sns.SubscriptionKey) (arn string) {
+	if viewer, ok := s.Node.(stateViewer); ok {
+		viewer.View(func(v raftfsm.View) {
+			t, _ := v.Topics().FindTarget(key)
+			arn = t.SourceARN
+		})
+	}
+	return arn
+}
+
+// ownerOf is arnTarget, except that it takes a target for its rule or schedule.
+func (s *server) ownerOf(arn string) adminapi.Target {
+	if key, err := s.keyOf(arn); err == nil && isInternal(key.Topic) {
+		if source := s.sourceOf(key); source != "" {
+			return trouble.SubjectOfSource(source)
+		}
+	}
+	return arnTarget(arn)
+}
+
+// completeTargetJob adds what is particular to a target, and reports whether the caller may see the job.
+func (s *server) completeTargetJob(r *http.Request, job *Job, listed *sns.ListedJob) bool {
+	job.Source = s.sourceOf(listed.Subscription)
+	source := trouble.SubjectOfSource(job.Source)
+	if job.LastFailure.Detail = listed.LastFailure.Detail; job.LastFailure.Detail != "" && !s.Allows(r, adminapi.EventReaders(source)) {
+		job.LastFailure.Detail = adminapi.WithheldDetail(source)
+	}
+	return job.Source != "" && s.Allows(r, adminapi.Readers(adminapi.Fixed(source)))
+}
+
+func noSuch(key sns.SubscriptionKey) string {
+	switch trouble.SubjectOfTopic(key.Topic).Type {
+	case trouble.BusSubject:
+		return "there is no such target"
+	case trouble.ScheduleGroupSubject:
+		return "there is no such target: a schedule has one only while it has pending deliveries or dead letters"
+	}
+	return noSuchSubscription
+}

@@ -1,0 +1,59 @@
+package targetadmin
+
+import (
+	"iter"
+	"slices"
+	"testing"
+
+	"holdfast.internal/raftfsm"
+)
+
+// numbers is a sorted list that changes between views.
+type numbers struct {
+	items       []int
+	betweenView func()
+	read, most  int // items in the current view, and in any
+}
+
+func (n *numbers) View(read func(raftfsm.View)) {
+	n.read = 0
+	read(raftfsm.View{})
+	n.most = max(n.most, n.read)
+	n.betweenView()
+}
+
+func (n *numbers) from(_ raftfsm.View, first int) iter.Seq[int] {
+	i, _ := slices.BinarySearch(n.items, first)
+	return While(slices.Values(n.items[i:]), func(int) bool { n.read++; return true })
+}
+
+func TestScanReleasesTheLockAndSurvivesDeletions(t *testing.T) {
+	n := &numbers{}
+	for i := range 10 * scanStep {
+		n.items = append(n.items, i)
+	}
+	want := slices.Delete(slices.Clone(n.items), scanStep, scanStep+1)
+	n.betweenView = func() { n.items = want } // without the item at which the second step starts
+	if got := slices.Collect(Scan(n, 0, n.from, Keep)); !slices.Equal(got, want) {
+		t.Errorf("got %v, want each remaining item once", got)
+	}
+	if n.most > scanStep+1 {
+		t.Errorf("read %d items under the lock, want at most %d", n.most, scanStep+1)
+	}
+}
+
+func TestShareBoundsAnExamination(t *testing.T) {
+	for _, tt := range []struct {
+		sizes       []int
+		least, most int
+	}{
+		{[]int{maxExamined - 5, 5}, maxExamined - 5, maxExamined},
+		{[]int{1_000_000, 5, 5}, maxExamined / 2, maxExamined - 10},
+		{slices.Repeat([]int{2000}, 100), 75, 100},
+		{slices.Repeat([]int{9}, 2*maxExamined), 1, 1},
+	} {
+		if got := Share(tt.sizes, func(size int) int { return size }); got < tt.least || got > tt.most {
+			t.Errorf("%d groups: got %d, want %d to %d", len(tt.sizes), got, tt.least, tt.most)
+		}
+	}
+}

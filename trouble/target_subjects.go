@@ -1,0 +1,52 @@
+package trouble
+
+import (
+	"strings"
+
+	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/target"
+	"holdfast.internal/sns"
+)
+
+// The types of subjects that have targets.
+const (
+	BusSubject           SubjectType = "bus"
+	RuleSubject          SubjectType = "rule" // named BUS/RULE
+	ScheduleGroupSubject SubjectType = "schedule-group"
+	ScheduleSubject      SubjectType = "schedule" // named GROUP/SCHEDULE
+)
+
+// SubjectOfTopic returns a topic, or the event bus or schedule group that an internal topic stands for.
+func SubjectOfTopic(key sns.TopicKey) Subject {
+	switch service, name, internal := target.ParseTopicName(key.Name); {
+	case !internal:
+		return Subject{TopicSubject, key.Account, key.Name}
+	case service == target.Events:
+		return Subject{BusSubject, key.Account, name}
+	default:
+		return Subject{ScheduleGroupSubject, key.Account, name}
+	}
+}
+
+// SubjectOfSource returns the rule or schedule that has an ARN.
+func SubjectOfSource(text string) Subject {
+	arn, _ := arns.Parse(text)
+	kind, name, _ := strings.Cut(arn.Resource, "/")
+	if !strings.Contains(name, "/") { // the ARN of a rule omits the default bus
+		name = "default/" + name
+	}
+	return Subject{SubjectType(kind), arn.Account, name}
+}
+
+// listTargets is the command that shows the targets of a bus, rule, schedule group or schedule.
+func (sh shell) listTargets(s Subject) string {
+	group, name, single := strings.Cut(s.Name, "/")
+	var flags []string
+	if single {
+		flags = append(flags, "--prefix="+name)
+	}
+	if s.Type == BusSubject || s.Type == RuleSubject {
+		return sh.on("bus", "rules", group, flags...)
+	}
+	return sh.holdfast(append([]string{"schedule", "list", "--account", sh.account, "--group=" + group}, flags...)...)
+}
