@@ -37,6 +37,10 @@ func subjectPath(s trouble.Subject) string {
 		return pathOf("topics", s.Account, s.Name)
 	case s.Type == cloudwatchadmin.AlarmSubject:
 		return alarmPath(s.Account, s.Name)
+	case s.Type == trouble.BusSubject, s.Type == trouble.RuleSubject:
+		return rulePath(s.Account, s.Name)
+	case s.Type == trouble.ScheduleGroupSubject, s.Type == trouble.ScheduleSubject:
+		return schedulePath(s.Account, s.Name)
 	case s.Account != "":
 		return "/queues?account=" + s.Account
 	}

@@ -13,6 +13,11 @@ func pages() []page {
 		{"GET /cluster", clusterPage},
 		{"GET /alarms", alarmsPage},
 		{"GET /alarm", alarmPage},
+		{"GET /buses", busesPage},
+		{"GET /bus", busPage},
+		{"GET /bus/match", busMatchPage},
+		{"POST /bus/match", busMatchPage},
+		{"GET /schedules", schedulesPage},
 
 		{"GET /queues/create", createQueue},
 		{"POST /queues/create", createQueue},

@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/trouble"
 )
 
 // searchResult is the dot of search.html.
@@ -41,11 +42,22 @@ func searchPage(v *visit) error {
 	return v.render(view{Template: "search.html", Title: "Search", Data: result})
 }
 
-// pageOfAddress knows the URL of a queue, and the ARN of a queue, topic or subscription.
+// pageOfAddress knows the URL of a queue, and the ARNs of everything that has a page.
 func pageOfAddress(text string) (path string, ok bool) {
 	if arn, ok := arns.Parse(text); ok {
+		switch kind, name, _ := strings.Cut(arn.Resource, "/"); arn.Service + " " + kind {
+		case "events event-bus":
+			return rulePath(arn.Account, name), true
+		case "scheduler schedule-group":
+			return schedulePath(arn.Account, name), true
+		case "events rule", "scheduler schedule":
+			return subjectPath(trouble.SubjectOfSource(text)), true
+		}
 		section := map[string]string{"sqs": "queues", "sns": "topics"}[arn.Service]
 		name, _, _ := strings.Cut(arn.Resource, ":")
+		if group := trouble.SubjectOfTopic(arns.Key{Account: arn.Account, Name: name}); section == "topics" && group.Type != trouble.TopicSubject {
+			return subjectPath(group), true
+		}
 		return pathOf(section, arn.Account, name), section != "" && arn.Account != "" && name != ""
 	}
 	address, err := url.Parse(text)

@@ -47,10 +47,14 @@ func templateFuncs(depth int) template.FuncMap {
 		"visible":  bodies.Field,
 
 		"attributeEffect": attributeEffect,
+		"destinationLink": destinationLink,
 		"isFIFO":          sqs.IsFIFO,
 		"messageState":    messageState,
+		"patternLines":    patternLines,
 		"preview":         bodies.Preview,
 		"queueRef":        parseQueueRef,
+		"rulePath":        rulePath,
+		"schedulePath":    schedulePath,
 		"statementsOf":    statementsOf,
 		"subjectPath":     subjectPath,
 	}

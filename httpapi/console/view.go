@@ -19,7 +19,7 @@ type view struct {
 	Status   int    // 0 is 200
 
 	Title    string
-	Section  string  // of the navigation: overview, queues, topics, alarms or cluster
+	Section  string  // of the navigation: overview, queues, topics, buses, schedules, alarms or cluster
 	Crumbs   []crumb // the pages above this one
 	SearchIn string  // ACCOUNT/NAME of the queue in which a MessageId is looked for first
 

@@ -12,6 +12,7 @@ import (
 	"holdfast.internal/internal/cli/clustercmd"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/datacmd"
+	"holdfast.internal/internal/cli/eventcmd"
 	"holdfast.internal/internal/cli/harnesscmd"
 	"holdfast.internal/internal/cli/iamcmd"
 	"holdfast.internal/internal/cli/queuecmd"
@@ -31,6 +32,8 @@ type grammar struct {
 	Queue      queuecmd.QueueCommand      `cmd:"" help:"Manage queues, send and inspect messages, and redrive dead letters."`
 	Topic      queuecmd.TopicCommand      `cmd:"" help:"Manage topics, subscriptions and pending deliveries, and publish messages."`
 	Function   queuecmd.FunctionCommand   `cmd:"" help:"List functions and event source mappings."`
+	Bus        eventcmd.BusCommand        `cmd:"" help:"List event buses and their rules, and test events against them."`
+	Schedule   eventcmd.ScheduleCommand   `cmd:"" help:"List schedules."`
 	Apply      queuecmd.ApplyCommand      `cmd:"" help:"Create and update the queues, topics and other resources that a YAML file declares."`
 	Work       workcmd.WorkCommand        `cmd:"" help:"Run a command for each message of a queue."`
 	Account    iamcmd.AccountCommand      `cmd:"" help:"Manage accounts and their quotas."`

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"embed"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -34,7 +35,7 @@ func (c *completionCommand) Help() string {
 	source <(holdfast completion zsh)
 	holdfast completion fish | source
 
-Queue and topic names are fetched from the node that the command would connect to.`
+The names of queues, topics and buses are fetched from the node that the command would connect to.`
 }
 
 func (c *completionCommand) Run(out *cmdutil.Console) error {
@@ -114,11 +115,15 @@ func (c *completeCommand) names(ctx context.Context, line partialLine) (names []
 		return nil
 	}
 	target := adminclient.URL(address) + "/" + line.value.Tag.Get("complete") + stale.Query(url.Values{"account": {account}, "prefix": {line.prefix}})
-	var items []struct{ Name string }
-	if adminclient.Call(ctx, http.MethodGet, target, nil, c.CompleteTimeout, &items) != nil {
+	var response json.RawMessage
+	var page struct{ Items []struct{ Name string } }
+	if adminclient.Call(ctx, http.MethodGet, target, nil, c.CompleteTimeout, &response) != nil {
 		return nil
 	}
-	for _, item := range items {
+	if json.Unmarshal(response, &page) != nil { // queues and topics are a plain array
+		_ = json.Unmarshal(response, &page.Items)
+	}
+	for _, item := range page.Items {
 		if plainName.MatchString(item.Name) {
 			names = append(names, item.Name)
 		}

@@ -65,12 +65,17 @@ func TestCompleteNames(t *testing.T) {
 			fmt.Fprint(w, `{"account":"own"}`)
 			return
 		}
+		if r.URL.Path == "/buses" {
+			fmt.Fprint(w, `{"items":[{"name":"shop"}]}`)
+			return
+		}
 		fmt.Fprintf(w, `[{"name":"%s-%s"},{"name":"not a name"}]`, r.FormValue("account"), r.URL.Path[1:])
 	}))
 	defer node.Close()
 	t.Setenv("HOLDFAST_ADMIN", silentPort(t))
 	t.Setenv("HOLDFAST_COMPLETE_TIMEOUT", patience.String())
 	checkCompletions(t, map[string]string{
+		"bus rules --admin " + node.URL + " ":                  "shop",
 		"queue show --admin " + node.URL + " ":                 "own-queues",
 		"queue show --admin=" + node.URL + " --account other ": "other-queues",
 		"queue show --admin " + node.URL + " first o":          "",

@@ -23,7 +23,7 @@ type TopicCommand struct {
 	List          topicList          `cmd:"" help:"List topics with their delivery statistics."`
 	Subscriptions topicSubscriptions `cmd:"" help:"List the subscriptions of a topic."`
 	Match         topicMatch         `cmd:"" help:"Test a message against the filter policies without publishing it."`
-	Jobs          topicJobs          `cmd:"" help:"List pending deliveries to HTTP, Lambda and email endpoints."`
+	Jobs          topicJobs          `cmd:"" help:"List pending deliveries to HTTP, Lambda and email endpoints, including those of rules and schedules."`
 	Retry         topicRetry         `cmd:"" help:"Retry one pending delivery, or all of a subscription's, immediately."`
 	Drop          topicDrop          `cmd:"" help:"Discard a pending delivery without sending it to the dead-letter queue."`
 	Pause         topicPause         `cmd:"" help:"Pause delivery to a subscription's endpoint. Messages stay pending."`

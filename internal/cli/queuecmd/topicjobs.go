@@ -24,14 +24,14 @@ type topicJobs struct {
 	State string `env:"HOLDFAST_JOBS_STATE" placeholder:"waiting|due|running" help:"List only deliveries in this state."`
 	Limit int    `default:"100" env:"HOLDFAST_JOBS_LIMIT" placeholder:"N" help:"Maximum number of deliveries (default: ${default})."`
 	After string `placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
-	Name  string `arg:"" optional:"" complete:"topics" help:"Topic name, topic ARN or subscription ARN (default: all topics)."`
+	Name  string `arg:"" optional:"" complete:"topics" help:"Topic name, topic ARN, subscription ARN or target ID (default: all)."`
 }
 
 // Validate is called by kong when all flags have their values.
 func (c *topicJobs) Validate() error {
 	switch arn, _ := arns.Parse(c.Name); {
 	case strings.Contains(c.Name, ":") && arn.Service != "sns":
-		return fmt.Errorf("%q: expected a topic name, topic ARN or subscription ARN", c.Name)
+		return fmt.Errorf("%q: expected a topic name, topic ARN, subscription ARN or target ID", c.Name)
 	case !slices.Contains([]string{"", "waiting", "due", "running"}, c.State):
 		return fmt.Errorf("--state %q: expected waiting, due or running", c.State)
 	case c.Limit < 1:
@@ -77,6 +77,9 @@ func writeJobs(w io.Writer, page *admin.JobPage) error {
 	for i, j := range page.Jobs {
 		if i == 0 || j.Subscription != page.Jobs[i-1].Subscription {
 			_, _ = fmt.Fprintf(table, "%s %s\n", j.Protocol, cmdutil.OneLine(j.Endpoint))
+			if j.Source != "" {
+				_, _ = fmt.Fprintf(table, "  target of %s\n", j.Source)
+			}
 			writeFailure(table, j.LastFailure)
 			if j.BreakerOpen {
 				_, _ = fmt.Fprintln(table, "  the circuit breaker is open, so only one delivery is attempted at a time")

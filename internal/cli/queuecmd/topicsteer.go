@@ -19,7 +19,7 @@ type steering struct {
 
 func (c *steering) subscriptionURL(arn string) (string, error) {
 	if !admin.IsSubscriptionARN(arn) {
-		return "", cmdutil.UsageError("invalid subscription ARN %q: holdfast topic subscriptions TOPIC lists the ARNs", arn)
+		return "", cmdutil.UsageError("invalid subscription ARN %q: holdfast topic subscriptions TOPIC lists the ARNs, and holdfast bus rules BUS the target IDs", arn)
 	}
 	return adminclient.URL(c.Admin) + "/subscriptions/" + url.PathEscape(arn), nil
 }
@@ -35,7 +35,7 @@ func (c *steering) jobURL(id string) (string, error) {
 
 type topicRetry struct {
 	steering
-	Subscription string `placeholder:"ARN" help:"Retry all pending deliveries of this subscription."`
+	Subscription string `placeholder:"ARN" help:"Retry all pending deliveries of this subscription or target."`
 	Job          string `arg:"" optional:"" help:"Delivery ID, as listed by holdfast topic jobs."`
 }
 
@@ -81,7 +81,7 @@ func (c *topicDrop) Run(out *cmdutil.Console) error {
 // oneSubscription is embedded in the commands that take a subscription.
 type oneSubscription struct {
 	steering
-	Subscription string `arg:"" help:"ARN of the subscription."`
+	Subscription string `arg:"" help:"ARN of the subscription, or the target ID of a rule or schedule."`
 }
 
 func (c *oneSubscription) setPaused(out *cmdutil.Console, path, line string) error {
@@ -104,8 +104,8 @@ func (c *topicPause) Run(out *cmdutil.Console) error {
 
 type topicResume struct {
 	steering
-	All          bool   `help:"Resume all paused subscriptions and event source mappings, for example after a restore."`
-	Subscription string `arg:"" optional:"" help:"ARN of the subscription."`
+	All          bool   `help:"Resume all paused subscriptions, targets, schedules and event source mappings, for example after a restore."`
+	Subscription string `arg:"" optional:"" help:"ARN of the subscription, or the target ID of a rule or schedule."`
 }
 
 // resumeAllTimeout allows for a commit for each of very many subscriptions.

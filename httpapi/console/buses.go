@@ -1,0 +1,175 @@
+package console
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/eventsadmin"
+	"holdfast.internal/internal/target"
+	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
+)
+
+const busesEvery = 5 * time.Second
+
+// busRef names an event bus. The name is in the query of its pages, because ".." is a valid one.
+type busRef struct{ Account, Name string }
+
+func (v *visit) busRef() busRef {
+	return busRef{v.request.FormValue("account"), v.request.FormValue("name")}
+}
+
+// Page is the path of the page /bus, or of one below it. The parameters are names and values in turn.
+func (b busRef) Page(below string, parameters ...any) string {
+	return "/bus" + below + viewQuery{"account": b.Account, "name": b.Name}.With(parameters...)
+}
+
+func (b busRef) route(below string, query viewQuery, parameters ...any) string {
+	return pathOf("rules", b.Account) + below + query.With(append(parameters, "bus", b.Name)...)
+}
+
+// rulePath is the page of a bus, filtered to a rule if the name has the form BUS/RULE.
+func rulePath(account, name string) string {
+	bus, rule, _ := strings.Cut(name, "/")
+	return busRef{account, bus}.Page("", "prefix", rule)
+}
+
+// destinationLink links the ARN of a target to its page, if it has one.
+func destinationLink(arn string) endpointLink {
+	switch to := target.ParseDestination(arn); to.Kind {
+	case target.Queue:
+		return endpointLink{"queue " + to.Name, pathOf("queues", to.Account, to.Name)}
+	case target.Topic:
+		return endpointLink{"topic " + to.Name, pathOf("topics", to.Account, to.Name)}
+	case target.Bus:
+		return endpointLink{"bus " + to.Name, rulePath(to.Account, to.Name)}
+	case target.Function:
+		return endpointLink{Text: "function " + to.Name}
+	}
+	return endpointLink{Text: arn}
+}
+
+// patternLines formats an event pattern with one field on each line, as a dry run does.
+func patternLines(pattern string) (lines []string) {
+	for _, line := range sns.FilterLines(pattern) {
+		lines = append(lines, line.Text)
+	}
+	if lines == nil {
+		return strings.Split(pattern, "\n")
+	}
+	return lines
+}
+
+// liveCells is embedded in the dot of a page that has live values.
+type liveCells struct{ live }
+
+func newLiveCells() liveCells { return liveCells{live{Cells: map[string]string{}, Rows: []string{}}} }
+
+// Cell is a live value of the page.
+func (c liveCells) Cell(keyParts ...string) liveCell { return cellOf(c.Cells, keyParts...) }
+
+func (c liveCells) values() live { return c.live }
+
+func busCells(b eventsadmin.Bus) map[string]string {
+	return map[string]string{
+		"rules": number(b.Rules), "put": number(b.Put), "unmatched": number(b.Unmatched), "delivered": number(b.Delivered),
+		"pending": number(b.Pending), "failed": number(b.Failed), "dead-lettered": number(b.DeadLettered),
+	}
+}
+
+// busesPage lists the event buses. A port without their service has none.
+func busesPage(v *visit) error {
+	page := struct {
+		eventsadmin.BusList
+		liveCells
+		Query      viewQuery
+		OwnAccount string
+	}{liveCells: newLiveCells(), Query: v.viewQuery("account", "after"), OwnAccount: v.session.Caller.Account}
+	if err := v.getOptional("/buses"+page.Query.With(), &page.BusList); err != nil {
+		return err
+	}
+	for _, b := range page.Items {
+		if key := b.Account + "/" + b.Name; b.Withheld {
+			page.add(key, nil)
+		} else {
+			page.add(key, busCells(b))
+		}
+	}
+	return v.render(view{Template: "buses.html", Title: "Event buses", Section: "buses", Data: page, Every: busesEvery, Live: page.values})
+}
+
+func busPage(v *visit) error {
+	page := struct {
+		eventsadmin.RuleList
+		liveCells
+		Ref             busRef
+		Query           viewQuery
+		Trouble, Advice []findingRow
+		Unexamined      error
+	}{liveCells: newLiveCells(), Ref: v.busRef(), Query: v.viewQuery("prefix", "after")}
+	if page.Ref.Account == "" || page.Ref.Name == "" {
+		return errNoPage
+	}
+	if err := v.get(page.Ref.route("", page.Query), &page.RuleList); err != nil {
+		return err
+	}
+	page.set("bus", busCells(page.Bus))
+	for _, r := range page.Items {
+		if r.Withheld {
+			page.add("rule "+r.Name, nil)
+			continue
+		}
+		page.add("rule "+r.Name, map[string]string{"invocations": number(r.Invocations), "failed": number(r.FailedInvocations)})
+	}
+	if !v.polled() {
+		page.Trouble, page.Advice, page.Unexamined = v.targetFindings(viewQuery{"account": page.Ref.Account, "prefix": page.Ref.Name}, func(s trouble.Subject) bool {
+			bus, _, _ := strings.Cut(s.Name, "/")
+			return bus == page.Ref.Name && (s.Type == trouble.BusSubject || s.Type == trouble.RuleSubject)
+		})
+	}
+	return v.render(view{
+		Template: "bus.html", Title: page.Bus.Name, Section: "buses", Crumbs: []crumb{{"Event buses", "/buses"}}, Data: page,
+		Every: busesEvery, Live: page.values,
+	})
+}
+
+func (v *visit) targetFindings(query viewQuery, about func(trouble.Subject) bool) (urgent, advice []findingRow, err error) {
+	var found trouble.Selection
+	err = v.get("/trouble"+query.With("limit", admin.MaxFindings, "nodes", false), &found)
+	urgent, advice = splitAdvice(v.findingRows(slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return !about(f.Subject) })))
+	return urgent, advice, err
+}
+
+// busMatchPage responds to its form with a page, and no redirect: an event has no place in a URL.
+func busMatchPage(v *visit) error {
+	page := struct {
+		Ref     busRef
+		Event   eventsadmin.Event
+		After   string
+		Problem error
+		Matches *eventsadmin.Matches
+	}{Ref: v.busRef(), After: v.request.FormValue("after")}
+	if page.Ref.Account == "" || page.Ref.Name == "" {
+		return errNoPage
+	}
+	if err := v.get(page.Ref.route("", nil, "limit", 1), nil); err != nil {
+		return err
+	}
+	if form := v.request.PostForm; v.request.Method == http.MethodPost {
+		page.Event = eventsadmin.Event{
+			Source: form.Get("source"), DetailType: form.Get("type"), Detail: typedText(form.Get("detail")), Resources: strings.Fields(form.Get("resources")),
+		}
+		page.Problem = v.ask(page.Ref.route("/match", nil, "after", page.After), page.Event, &page.Matches)
+	}
+	status := statusOf(page.Problem)
+	if status >= http.StatusInternalServerError {
+		return page.Problem
+	}
+	return v.render(view{
+		Template: "bus_match.html", Title: "Dry run · " + page.Ref.Name, Section: "buses", Data: page, Status: status,
+		Crumbs: []crumb{{"Event buses", "/buses"}, {page.Ref.Name, page.Ref.Page("")}},
+	})
+}

@@ -1,0 +1,208 @@
+package cli
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
+	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
+	"github.com/aws/aws-sdk-go-v2/service/scheduler"
+	scheduletypes "github.com/aws/aws-sdk-go-v2/service/scheduler/types"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/cmdutil"
+)
+
+const (
+	shipFunction = "arn:aws:lambda:us-east-1:000000000000:function:ship"
+	ordersQueue  = "arn:aws:sqs:us-east-1:000000000000:orders"
+	deadQueue    = "arn:aws:sqs:us-east-1:000000000000:dead"
+	// hostile must be escaped in a terminal and in HTML.
+	hostile = "<b>\u202e\x1b[2J"
+)
+
+var targetID = regexp.MustCompile(`target id: (\S+)`)
+
+// eventBroker has the function ship, which fails until works is set.
+type eventBroker struct {
+	*served
+	sdk   aws.Config
+	works atomic.Bool
+}
+
+func serveEvents(t *testing.T) *eventBroker {
+	b := &eventBroker{}
+	function := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if !b.works.Load() {
+			http.Error(w, "cannot ship "+hostile, http.StatusInternalServerError)
+		}
+	}))
+	t.Cleanup(function.Close)
+	b.served = serve(t, t.TempDir(), "--lambda", "ship="+function.URL)
+	b.sdk = aws.Config{Region: "us-east-1", BaseEndpoint: &b.API, Credentials: credentials.NewStaticCredentialsProvider("any", "any", "")}
+	b.run(0, "queue", "create", "dead")
+	return b
+}
+
+func (b *eventBroker) run(exit int, args ...string) string {
+	b.t.Helper()
+	return command(b.t, exit, append(args, "--admin", b.Admin)...)
+}
+
+// await repeats a command until its output has the text.
+func (b *eventBroker) await(text string, args ...string) string {
+	b.t.Helper()
+	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
+		if got := b.run(0, args...); strings.Contains(got, text) {
+			return got
+		} else if time.Now().After(deadline) {
+			b.t.Fatalf("%v: got %s, want %s", args, got, text)
+		}
+	}
+}
+
+func (b *eventBroker) must(_ any, err error) {
+	b.t.Helper()
+	if err != nil {
+		b.t.Fatal(err)
+	}
+}
+
+func (b *eventBroker) putRule(name, pattern, arn string, input *string) {
+	b.t.Helper()
+	client := eventbridge.NewFromConfig(b.sdk)
+	b.must(client.PutRule(b.t.Context(), &eventbridge.PutRuleInput{Name: &name, EventPattern: &pattern}))
+	b.must(client.PutTargets(b.t.Context(), &eventbridge.PutTargetsInput{Rule: &name, Targets: []eventtypes.Target{
+		{Id: new("first"), Arn: &arn, Input: input, DeadLetterConfig: &eventtypes.DeadLetterConfig{Arn: new(deadQueue)}},
+	}}))
+}
+
+func (b *eventBroker) putEvent() {
+	b.t.Helper()
+	b.must(eventbridge.NewFromConfig(b.sdk).PutEvents(b.t.Context(), &eventbridge.PutEventsInput{
+		Entries: []eventtypes.PutEventsRequestEntry{{Source: new("shop"), DetailType: new("order"), Detail: new("{}")}},
+	}))
+}
+
+func (b *eventBroker) schedule(name, year, arn string) {
+	b.t.Helper()
+	b.must(scheduler.NewFromConfig(b.sdk).CreateSchedule(b.t.Context(), &scheduler.CreateScheduleInput{
+		Name: &name, ScheduleExpression: new("at(" + year + "-01-01T00:00:00)"), FlexibleTimeWindow: &scheduletypes.FlexibleTimeWindow{Mode: "OFF"},
+		Target: &scheduletypes.Target{
+			Arn: &arn, RoleArn: new("arn:aws:iam::000000000000:role/any"), DeadLetterConfig: &scheduletypes.DeadLetterConfig{Arn: new(deadQueue)},
+		},
+	}))
+}
+
+func checkEscaped(t *testing.T, text string, raw ...string) {
+	t.Helper()
+	for _, part := range append(raw, "\x1b", "\u202e") {
+		if strings.Contains(text, part) {
+			t.Errorf("got %q unescaped in %q", part, text)
+		}
+	}
+}
+
+func TestTopicCommandsManageTheTargetOfARule(t *testing.T) {
+	t.Parallel()
+	b := serveEvents(t)
+	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
+	id := targetID.FindStringSubmatch(b.run(0, "bus", "rules", "default"))[1]
+	b.putEvent()
+	checkEscaped(t, b.await("500 cannot ship", "bus", "rules", "default"))
+	checkSaid(t, b.run(0, "topic", "jobs"), "target of arn:aws:events:us-east-1:000000000000:rule/shipping", "cannot ship", id+"/")
+	for deadline := time.Now().Add(patience); !strings.Contains(get(t, http.DefaultClient, b.Admin+"/trouble?fresh=true", http.StatusOK), "target-failing"); {
+		if b.run(0, "topic", "retry", "--subscription", id); time.Now().After(deadline) {
+			t.Fatal("the failing function is no finding")
+		}
+	}
+
+	b.run(0, "topic", "pause", id)
+	b.putEvent()
+	checkSaid(t, b.run(cmdutil.ExitNo, "doctor", "queues"), "rule 000000000000/default/shipping: target-paused", "2 pending deliveries", "holdfast topic resume")
+	var page admin.JobPage
+	b.must(nil, json.Unmarshal([]byte(b.run(0, "topic", "jobs", id, "--json")), &page))
+	b.run(0, "topic", "drop", page.Jobs[0].ID)
+	b.works.Store(true)
+	b.run(0, "topic", "resume", id)
+	b.await("no pending deliveries", "topic", "jobs", id)
+	checkSaid(t, b.run(0, "bus", "list", "--json"), `"put":2`, `"delivered":1`)
+	checkSaid(t, b.run(cmdutil.ExitNo, "topic", "pause", strings.Replace(id, "default@", "other@", 1)), "no such target")
+}
+
+func TestTopicRedriveRetriesTheDeadLetterOfASchedule(t *testing.T) {
+	t.Parallel()
+	b := serveEvents(t)
+	b.schedule("once", "2000", ordersQueue)
+	id := targetID.FindStringSubmatch(b.await("dead-lettered", "schedule", "list"))[1]
+	b.run(0, "queue", "create", "orders")
+	checkSaid(t, b.run(0, "topic", "redrive", id), "1 moved")
+	checkSaid(t, b.run(0, "queue", "peek", "orders"), "aws.scheduler")
+}
+
+func TestScheduleListPagesAndShowsARestoredPause(t *testing.T) {
+	t.Parallel()
+	b := serveEvents(t)
+	checkSaid(t, b.run(0, "schedule", "list"), "no schedules")
+	b.schedule("a", "2100", shipFunction)
+	b.schedule("b", "2100", ordersQueue)
+	checkSaid(t, b.run(0, "schedule", "list", "--limit", "1"), "enabled", "2100-01-01T00:00:00.000Z", "more: --after 000000000000/default/a")
+	checkSaid(t, b.run(0, "schedule", "list", "--after", "000000000000/default/a"), "problem: the target does not exist")
+	checkSaid(t, b.run(cmdutil.ExitNo, "schedule", "list", "--group", "typo"), "does not exist")
+
+	backup, data := filepath.Join(t.TempDir(), "backup"), t.TempDir()
+	b.run(0, "snapshot", "save", backup)
+	command(t, 0, "snapshot", "restore", backup, "--data", data)
+	b = &eventBroker{served: serve(t, data)}
+	awaitPage(t, b.API+"/health/ready", `"ready":true`)
+	checkSaid(t, b.run(0, "schedule", "list", "--prefix", "a"), "paused")
+	checkSaid(t, b.run(cmdutil.ExitNo, "doctor", "queues"), "default/a: target-paused", "holdfast topic resume --all")
+	b.run(0, "topic", "resume", "--all")
+	checkSaid(t, b.run(0, "schedule", "list", "--prefix", "a"), "enabled")
+}
+
+func TestTextOfUsersStaysTextInCommandsAndPages(t *testing.T) {
+	t.Parallel()
+	b := serveEvents(t)
+	const text = "\"<b>\u202e\"" // JSON allows no raw escape character
+	b.putRule("hit", `{"source":["shop"]}`, shipFunction, new(text))
+	b.putRule("miss", `{"source":[`+text+`]}`, ordersQueue, nil)
+	b.schedule("call", "2000", shipFunction)
+	b.putEvent()
+	checkEscaped(t, b.await("cannot ship", "schedule", "list")+b.await("cannot ship", "bus", "rules", "default"))
+	matched := b.run(0, "bus", "match", "arn:aws:events:us-east-1:000000000000:event-bus/default", `{"a":`+text+`}`, "--source", "shop", "--detail-type", hostile)
+	checkSaid(t, matched, "matched  hit", `body: "<b>`, "skipped  miss", `no match: the event has "shop"`, "1 of 2")
+	checkEscaped(t, matched)
+
+	const bus = "?account=000000000000&name=default"
+	for path, want := range map[string]string{
+		"/buses": "default", "/bus" + bus: "&lt;b&gt;", "/bus/match" + bus: "Detail type", "/schedules": "cannot ship &lt;b&gt;",
+		"/schedules?group=" + url.QueryEscape("<b>"): "No schedules match", "/findings": "default/miss",
+		"/search?q=arn:aws:events:us-east-1:000000000000:rule/miss":                `value="miss"`,
+		"/search?q=arn:aws:scheduler:us-east-1:000000000000:schedule/default/call": `value="call"`,
+	} {
+		page := get(t, http.DefaultClient, b.Admin+"/console"+path, http.StatusOK)
+		checkSaid(t, page, want)
+		checkEscaped(t, page, "<b>\\", "ship <b>")
+	}
+	get(t, http.DefaultClient, b.Admin+"/console/bus?account=000000000000&name=typo", http.StatusNotFound)
+	for detail, want := range map[string]string{"{}": "1 target would receive the event", "<script>": "must be a JSON object"} {
+		response, err := http.PostForm(b.Admin+"/console/bus/match"+bus, url.Values{"source": {"shop"}, "type": {"<script>"}, "detail": {detail}})
+		b.must(nil, err)
+		page, _ := io.ReadAll(response.Body)
+		response.Body.Close()
+		checkSaid(t, string(page), want)
+		checkEscaped(t, string(page), "<script>", "<b>\\")
+	}
+}

@@ -1,0 +1,2 @@
+// Package eventcmd has the commands holdfast bus and holdfast schedule.
+package eventcmd
