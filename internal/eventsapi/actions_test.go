@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
@@ -12,6 +13,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/testbroker"
 	"holdfast.internal/raftfsm"
 )
 
@@ -262,6 +264,22 @@ func TestChangesApplyToTheNextEvent(t *testing.T) {
 			c.putEvent("default")
 			c.expectBodies("q", step.want...)
 		}
+	})
+}
+
+func TestScheduledRuleFiresOnANode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, err := testbroker.StartNode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer b.Close()
+		c := client{t, b, b.Events}
+		c.createQueue("q")
+		c.do("PutRule", `{"Name":"r","ScheduleExpression":"rate(1 minute)"}`)
+		time.Sleep(10 * time.Second)
+		c.do("PutTargets", `{"Rule":"r","Targets":[{"Id":"t","Arn":"$queue/q","InputPath":"$.resources"}]}`)
+		c.expectBodies("q", abbreviations.Replace(`["$rule/r"]`))
 	})
 }
 

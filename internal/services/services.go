@@ -62,7 +62,10 @@ func All() List {
 			Metrics: metricrecorder.Part{Sources: []metricrecorder.Source{cloudwatchadmin.FindingsSource()}, Pins: cloudwatchworker.Pins},
 		},
 		{API: cloudwatchapi.Logs()},
-		{State: events.Service, API: eventsapi.Service(), Admin: eventsadmin.New, Metrics: eventsadmin.Metrics()},
+		{
+			State: events.Service, API: eventsapi.Service(), Admin: eventsadmin.New, Workers: []worker.Factory{timerworker.For(events.Name)},
+			Metrics: eventsadmin.Metrics(),
+		},
 		{State: scheduler.Service, API: schedulerapi.Service(), Admin: scheduleradmin.New, Workers: []worker.Factory{timerworker.For(scheduler.Name)}},
 	}
 }
