@@ -264,7 +264,7 @@ func (m *Machine) stored(index, body uint64, record []byte) {
 	if w == nil {
 		return
 	}
-	if s, err := sns.ParseStored(record); err == nil && isInternalTopic(sns.TopicKey{Name: s.Message.TopicARN}) {
+	if s, err := sns.ParseStored(record); err == nil && isInternalTopic(sns.TopicKey{Name: s.Message.TopicARN}) { //nolint:forbidigo // the field, not the function
 		w.step(Step{Kind: stepStored, Body: body, MessageID: sqs.MessageID(s.Message.ID)})
 	}
 }

@@ -534,15 +534,27 @@ func TestSNSCommandsTreatAnInternalTopicAsMissing(t *testing.T) {
 	b.must(eventsFor("bus", "e"))
 	k, id, before := busKey("bus"), sns.SubscriptionID(target.NewID("t")), b.encoded()
 	for _, c := range []sns.Command{
-		sns.CreateTopic{Topic: k}, sns.DeleteTopic{Topic: k}, sns.ListTopics{Account: account, Limit: 10},
-		sns.GetTopicAttributes{Topic: k}, sns.SetTopicAttributes{Topic: k}, sns.ReplaceTopicPolicy{Topic: k},
-		sns.TagResource{Topic: k}, sns.UntagResource{Topic: k}, sns.ListTagsForResource{Topic: k},
-		sns.PutDataProtectionPolicy{Topic: k}, sns.GetDataProtectionPolicy{Topic: k},
+		sns.CreateTopic{Topic: k},
+		sns.DeleteTopic{Topic: k},
+		sns.ListTopics{Account: account, Limit: 10},
+		sns.GetTopicAttributes{Topic: k},
+		sns.SetTopicAttributes{Topic: k},
+		sns.ReplaceTopicPolicy{Topic: k},
+		sns.TagResource{Topic: k},
+		sns.UntagResource{Topic: k},
+		sns.ListTagsForResource{Topic: k},
+		sns.PutDataProtectionPolicy{Topic: k},
+		sns.GetDataProtectionPolicy{Topic: k},
 		sns.PublishBatch{Topic: k, Entries: make([]sns.PublishEntry, 1), Urgent: true},
-		sns.Subscribe{Topic: k, Protocol: sns.SQS, Endpoint: toQueue("q"), Owner: account}, sns.ConfirmSubscription{Topic: k},
-		sns.Unsubscribe{Topic: k, Subscription: id, Signed: true}, sns.UnsubscribeByLink{Topic: k, Subscription: id},
-		sns.GetSubscriptionAttributes{Topic: k, Subscription: id}, sns.SetSubscriptionAttributes{Topic: k, Subscription: id},
-		sns.ListSubscriptions{Account: account, Limit: 10}, sns.ListSubscriptions{Limit: 10}, sns.ListSubscriptionsByTopic{Topic: k, Limit: 10},
+		sns.Subscribe{Topic: k, Protocol: sns.SQS, Endpoint: toQueue("q"), Owner: account},
+		sns.ConfirmSubscription{Topic: k},
+		sns.Unsubscribe{Topic: k, Subscription: id, Signed: true},
+		sns.UnsubscribeByLink{Topic: k, Subscription: id},
+		sns.GetSubscriptionAttributes{Topic: k, Subscription: id},
+		sns.SetSubscriptionAttributes{Topic: k, Subscription: id},
+		sns.ListSubscriptions{Account: account, Limit: 10},
+		sns.ListSubscriptions{Limit: 10},
+		sns.ListSubscriptionsByTopic{Topic: k, Limit: 10},
 	} {
 		got, _, gotErr := b.state.Apply(b.entry(), c)
 		want, _, wantErr := empty.state.Apply(empty.entry(), c)

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
+	awsscheduler "github.com/aws/aws-sdk-go-v2/service/scheduler"
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 	"github.com/hashicorp/raft"
 
@@ -156,6 +157,9 @@ func TestBusIsHiddenFromSNSAndOmittedFromExports(t *testing.T) {
 		}
 		do(sns.PublishEvents{Topic: bus.Topic(), Events: make([]sns.EventEntry, 1)}, []byte(`{"source":"shop"}`))
 
+		_, err = r.Scheduler.CreateScheduleGroup(ctx, &awsscheduler.CreateScheduleGroupInput{Name: aws.String("group")})
+		must(t, err)
+
 		arn := aws.String(r.TopicARN(bus.Topic().Name))
 		if _, err := r.SNS.Publish(ctx, &awssns.PublishInput{TopicArn: arn, Message: aws.String(`{"source":"shop"}`)}); err == nil {
 			t.Error("Publish has reached the bus")
@@ -172,7 +176,8 @@ func TestBusIsHiddenFromSNSAndOmittedFromExports(t *testing.T) {
 			t.Errorf("got %v, %v and %v", topics.Topics, subscriptions.Subscriptions, metrics)
 		}
 		got := exported(t, b.Machine.Machine)
-		if strings.Count(got, `"type":"message"`) != 2 || !strings.Contains(got, `{"type":"omitted","what":"event buses: 1"}`) || strings.Contains(got, "@") {
+		omitted := `{"type":"omitted","what":"event buses: 1"}` + "\n" + `{"type":"omitted","what":"schedule groups: 1"}`
+		if strings.Count(got, `"type":"message"`) != 2 || !strings.Contains(got, omitted) || strings.Contains(got, "@") {
 			t.Errorf("got the export %s", got)
 		}
 	})
