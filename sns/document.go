@@ -25,8 +25,11 @@ type document struct {
 	matched map[*conditions]bool // scratch space of patternMatch
 }
 
-func newDocument() *document {
-	return &document{paths: newPathTree(), elements: make([]element, 1)}
+// maxExpectedPaths bounds what is allocated in advance, because the objects of an array share their paths.
+const maxExpectedPaths = 48
+
+func newDocument(expectedPaths int) *document {
+	return &document{paths: newSizedPathTree(min(expectedPaths, maxExpectedPaths)), elements: make([]element, 1)}
 }
 
 // value is a string, a number, a boolean or a null. Its text is source[from:to],
@@ -171,7 +174,7 @@ type bodyReader struct {
 
 // parseBody flattens a JSON object, and returns false if the text is none.
 func parseBody(text string) (*document, bool) {
-	r := bodyReader{document: newDocument(), scanner: jsonscan.New(text)}
+	r := bodyReader{document: newDocument(strings.Count(text, `":`)), scanner: jsonscan.New(text)}
 	r.source = text
 	r.values = make([]value, 0, 1+strings.Count(text, ",")) // no more are possible
 	t, err := r.scanner.Next()

@@ -22,7 +22,12 @@ type step struct {
 // rootPath has no names.
 const rootPath = 0
 
-func newPathTree() pathTree { return pathTree{steps: map[step]int32{}, origins: make([]step, 1)} }
+func newPathTree() pathTree { return newSizedPathTree(0) }
+
+// newSizedPathTree returns a tree that takes so many paths without growing.
+func newSizedPathTree(paths int) pathTree {
+	return pathTree{steps: make(map[step]int32, paths), origins: make([]step, 1, 1+paths)}
+}
 
 // to returns the path that the key leads to, a new one if need be.
 func (t *pathTree) to(path int32, key string) int32 {

@@ -73,7 +73,7 @@ const arrayType = "String.Array"
 // parseAttributes makes a document of attributes: each has one value or, a
 // String.Array, any number of them.
 func parseAttributes(attributes []PayloadAttribute) (*document, bool) {
-	d := newDocument()
+	d := newDocument(len(attributes))
 	for i := range attributes {
 		a := &attributes[i]
 		base, _, _ := strings.Cut(a.DataType, ".")
