@@ -79,19 +79,27 @@ func TestInput(t *testing.T) {
 		{path("$.detail.list.0"), `null`},
 		{path("$.detail[0]"), `null`},
 		{path("$.detail.s.s"), `null`},
-		{template(`{"v": [<s>, <n>, <null>, <o>, <missing>]}`, "s", "n", "null", "o", "missing"),
-			`{"v": ["a \"b\"\n<n> \\", 12345678901234567890.10, null, {"z":"x \"y","a":[true]}, ""]}`},
-		{template(`{"v": "\"<s>\" <n> <null> (<missing>)"}`, "s", "n", "null", "missing"),
-			`{"v": "\"a \"b\"\n<n> \\\" 12345678901234567890.10 null ()"}`},
+		{
+			template(`{"v": [<s>, <n>, <null>, <o>, <missing>]}`, "s", "n", "null", "o", "missing"),
+			`{"v": ["a \"b\"\n<n> \\", 12345678901234567890.10, null, {"z":"x \"y","a":[true]}, ""]}`,
+		},
+		{
+			template(`{"v": "\"<s>\" <n> <null> (<missing>)"}`, "s", "n", "null", "missing"),
+			`{"v": "\"a \"b\"\n<n> \\\" 12345678901234567890.10 null ()"}`,
+		},
 		{template(`"{[ <o> and <s>"`, "o", "s"), `"{[ {z:x \"y,a:[true]} and a \"b\"\n<n> \\"`},
 		{template("\"first <n>\"\n\"second <o>\"\n", "n", "o"), "\"first 12345678901234567890.10\"\n\"second {z:x \\\"y,a:[true]}\"\n"},
 		{template(`<o>`, "o"), `{"z":"x \"y","a":[true]}`},
 		{template(`"1 < 2 <> </b> <http://x|y> <<null>>"`, "null"), `"1 < 2 <> </b> <http://x|y> <null>"`},
-		{template(`[<aws.events.rule-arn>, "<aws.events.rule-name>", <aws.events.event.ingestion-time>]`),
-			`["` + rule.ARN + `", "r", "1970-01-01T00:00:01.500Z"]`},
+		{
+			template(`[<aws.events.rule-arn>, "<aws.events.rule-name>", <aws.events.event.ingestion-time>]`),
+			`["` + rule.ARN + `", "r", "1970-01-01T00:00:01.500Z"]`,
+		},
 		{template(`[<aws.events.event.json>]`), "[" + e.JSON() + "]"},
-		{template(`<aws.events.event>`),
-			`{"id":"id","account":"1","detailType":"placed","time":"1970-01-01T00:00:00Z","source":"shop","region":"x","resources":["res"],"version":"0"}`},
+		{
+			template(`<aws.events.event>`),
+			`{"id":"id","account":"1","detailType":"placed","time":"1970-01-01T00:00:00Z","source":"shop","region":"x","resources":["res"],"version":"0"}`,
+		},
 	} {
 		if got, _, failure := compile(t, tt.config).Apply(e, rule, 1500); got != tt.want || failure != nil {
 			t.Errorf("%s:\ngot  %s, %v\nwant %s", tt.config.Text, got, failure, tt.want)
