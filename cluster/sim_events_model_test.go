@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/events"
 	"holdfast.internal/internal/scheduler"
 	"holdfast.internal/raftfsm"
@@ -185,8 +186,9 @@ func (m *simEventsModel) fire(p simPayload) {
 	case scheduled > m.now:
 		m.failf("early: entry %d fires %s for %d at %d", m.index, name, scheduled, m.now)
 	}
-	kind, _, _ := strings.Cut(t.Expression, "(")
-	m.reach(fmt.Sprintf("%s() of a %s fired", kind, map[bool]string{true: "rule", false: "schedule"}[t.revision == 0]))
+	function, _, _ := strings.Cut(t.Expression, "(")
+	arn, _ := arns.Parse(p.Resources[0])
+	m.reach(fmt.Sprintf("%s() fired by the service %s", function, arn.Service))
 	if m.now > scheduled.Add(time.Second) {
 		m.reach("occurrence fired more than a second late")
 	}

@@ -73,6 +73,10 @@ func (p *simProcess) adaptWorker(node *worker.Node) {
 	node.ProposeWithBodies = func(ctx context.Context, c raftfsm.Command, bodies [][]byte) (raftfsm.Outcome, error) {
 		p.pause()
 		defer p.pause()
+		if delay, ok := p.w.lateProposal(); ok {
+			time.AfterFunc(delay, func() { propose(ctx, c, bodies) })
+			return raftfsm.Outcome{}, context.DeadlineExceeded
+		}
 		return propose(ctx, c, bodies)
 	}
 	node.InvokeFunction = func(ctx context.Context, in delivery.Invocation) delivery.InvokeResult {
@@ -93,6 +97,16 @@ func (p *simProcess) adaptWorker(node *worker.Node) {
 		}
 		return result
 	}
+}
+
+// lateProposal decides whether a proposal times out and reaches the log after a delay, when the worker
+// may have repeated it. The other faults almost never cause that without ending the term.
+func (w *simWorld) lateProposal() (delay time.Duration, ok bool) {
+	w.locked(func() { delay, ok = between(w.dice, 0, 300*time.Millisecond), w.storm != nil && w.dice.IntN(10) == 0 })
+	if ok {
+		w.reach("proposal made after its timeout")
+	}
+	return delay, ok
 }
 
 // simCall is a call of the function.
