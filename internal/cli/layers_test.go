@@ -135,14 +135,15 @@ var layers = map[string]room{
 	"internal/alarmtext":        {rooms: []string{"internal/arns", "internal/cloudwatch", "internal/metricdata", "pure"}},
 	"internal/cloudwatchworker": {rooms: []string{"internal/alarmtext", "internal/cloudwatch", "internal/metricquery", "internal/metricrecorder", "internal/metricstore", "internal/worker", "pure", "raftfsm"}},
 
-	"internal/scheduler":   {rooms: []string{"internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
-	"internal/calendar":    {},
-	"internal/timer":       {rooms: []string{"internal/fsm", "pure"}, std: pureStd},
-	"internal/timerworker": {rooms: []string{"internal/arns", "internal/calendar", "internal/ctxtime", "internal/eventformat", "internal/target", "internal/timer", "internal/worker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/google/uuid"}},
+	"internal/scheduler":    {rooms: []string{"internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/calendar":     {},
+	"internal/schedulerapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/fsm", "internal/scheduler", "internal/target", "internal/targetapi", "internal/timerworker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/valyala"}},
+	"internal/timer":        {rooms: []string{"internal/fsm", "pure"}, std: pureStd},
+	"internal/timerworker":  {rooms: []string{"internal/arns", "internal/calendar", "internal/ctxtime", "internal/eventformat", "internal/target", "internal/timer", "internal/worker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/google/uuid"}},
 
 	"internal/services": {rooms: []string{
-		"internal/events", "internal/eventsapi",
-		"internal/cloudwatchadmin", "internal/cloudwatch", "internal/cloudwatchworker", "internal/eventsadmin", "internal/scheduleradmin",
+		"internal/events", "internal/eventsadmin", "internal/eventsapi", "internal/scheduler", "internal/scheduleradmin", "internal/schedulerapi", "internal/timerworker",
+		"internal/cloudwatchadmin", "internal/cloudwatch", "internal/cloudwatchworker",
 		"cluster", "httpapi", "internal/adminapi", "internal/awsapi", "internal/cloudwatchapi", "internal/fsm", "internal/identityapi", "internal/metricrecorder", "internal/snsapi", "internal/snsmetrics", "internal/snsworker",
 		"internal/lambda", "internal/lambdaadmin", "internal/lambdaapi", "internal/lambdaworker", "internal/sqsapi", "internal/sqsmetrics", "internal/worker", "raftfsm",
 	}},
