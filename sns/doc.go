@@ -10,7 +10,8 @@
 // attempts and applies ReportAttempts, which decides what is next.
 //
 // A FIFO topic may keep an archive. Its replays move when the caller reads the records
-// that State.PlanReplay names, and applies a ReplayStep.
+// that State.PlanReplay names, and applies a ReplayStep. The redrive of an event bus's or
+// schedule's target moves in the same way, with State.NextRedriveStep and RedriveStep.
 //
 // Names follow the Amazon SNS API reference. The batch form of a publish stands
 // for both. Unlike package sqs, it sees the content of the publish at hand,
