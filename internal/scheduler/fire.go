@@ -145,9 +145,6 @@ func (s *State) DeliveryFinished(e fsm.Entry, r target.Ref, result target.Result
 		counters.Failed++
 		s.counters[r.Account] = counters
 	}
-	if o.Result == Lost {
-		sc.group.Lost++
-	}
 	s.setOutcome(sc, o)
 }
 

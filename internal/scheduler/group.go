@@ -51,7 +51,6 @@ type Group struct {
 	Created, Modified clustertime.Time // 0 for a default group that is not stored
 	Deleting          bool
 	Schedules         int
-	Lost              uint64 // occurrences
 	LastFailure       Failure
 }
 
