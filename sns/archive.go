@@ -30,14 +30,14 @@ func (t *topic) archives() bool { return t.archive != nil && t.archive.retention
 
 func (s *State) attachArchive(t *topic, a *archive) {
 	t.archive = a
-	s.archiving.set(t)
+	s.archiving.Set(t)
 	s.recount(t)
 }
 
 // dropArchive gives up the archive of a topic, and its replays.
 func (s *State) dropArchive(t *topic) {
 	t.archive = nil
-	s.archiving.remove(t)
+	s.archiving.Remove(t)
 	s.recount(t)
 }
 

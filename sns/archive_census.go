@@ -73,7 +73,7 @@ func (t *topic) archiveCensus() *ArchiveCensus {
 
 // Archived counts the messages in all archives. It only reads.
 func (s *State) Archived() (messages uint64) {
-	for t := range s.archiving.all {
+	for t := range s.archiving.All {
 		messages += t.archive.index.count
 	}
 	return messages

@@ -22,8 +22,8 @@ type Totals struct {
 
 // Census describes all topics, in the order of their keys. It only reads.
 func (s *State) Census() []TopicCensus {
-	census := make([]TopicCensus, 0, s.directory.count)
-	for t := range s.directory.all {
+	census := make([]TopicCensus, 0, s.directory.Len())
+	for t := range s.directory.All {
 		census = append(census, t.census())
 	}
 	return census
@@ -31,7 +31,7 @@ func (s *State) Census() []TopicCensus {
 
 func (t *topic) census() TopicCensus {
 	return TopicCensus{
-		Topic: t.key, Damaged: t.damaged, CreatedAt: t.createdAt, Confirmed: t.receivers.count, Pending: t.unconfirmed.count,
+		Topic: t.key, Damaged: t.damaged, CreatedAt: t.createdAt, Confirmed: t.receivers.Len(), Pending: t.unconfirmed.Len(),
 		Waiting: len(t.fanOuts), Archive: t.archiveCensus(), Counters: t.counters,
 	}
 }
@@ -39,20 +39,20 @@ func (t *topic) census() TopicCensus {
 // Receivers is the number of confirmed subscriptions of a topic. It only reads.
 func (s *State) Receivers(key TopicKey) int {
 	if t := s.topics[key]; t != nil {
-		return t.receivers.count
+		return t.receivers.Len()
 	}
 	return 0
 }
 
 // Totals sums up all topics. It only reads.
 func (s *State) Totals() Totals {
-	sum := Totals{Topics: s.directory.count, Jobs: s.jobs}
+	sum := Totals{Topics: s.directory.Len(), Jobs: s.jobs}
 	for _, c := range s.JobCensus() {
 		sum.OldestDue = earlier(sum.OldestDue, c.OldestDue)
 	}
-	for t := range s.directory.all {
-		sum.Confirmed += t.receivers.count
-		sum.Pending += t.unconfirmed.count
+	for t := range s.directory.All {
+		sum.Confirmed += t.receivers.Len()
+		sum.Pending += t.unconfirmed.Len()
 		sum.Waiting += len(t.fanOuts)
 		if t.damaged {
 			sum.Damaged++

@@ -34,7 +34,7 @@ type Route struct {
 // maxRoutes routes. The page ends with the topic that brings it to size topics and routes.
 // It only reads.
 func (s *State) Checkups(after TopicKey, size, maxRoutes int) (page []*Checkup) {
-	for t := range s.directory.from(&topic{header: header{key: after}}) {
+	for t := range s.directory.From(&topic{header: header{key: after}}) {
 		if t.key == after {
 			continue
 		}
@@ -51,9 +51,9 @@ func (t *topic) checkup(maxRoutes int) *Checkup {
 	c := &Checkup{
 		Topic: t.key, Damaged: t.damaged, MaxSize: int(t.settings.maxSize), HasKMSKey: t.attributes.value(KmsMasterKeyID) != "",
 		Policy: t.attributes.value(Policy), LegacyPolicy: t.legacyPolicy,
-		Confirmed: t.receivers.count, Routes: make([]Route, 0, min(maxRoutes, t.receivers.count)),
+		Confirmed: t.receivers.Len(), Routes: make([]Route, 0, min(maxRoutes, t.receivers.Len())),
 	}
-	for sub := range t.receivers.all {
+	for sub := range t.receivers.All {
 		if len(c.Routes) == maxRoutes {
 			break
 		}
@@ -71,13 +71,13 @@ func (t *topic) stalled(limit int) (list []Stalled) {
 	if t.jobs == nil {
 		return nil
 	}
-	for o := range t.jobs.outboxes.all {
+	for o := range t.jobs.outboxes.All {
 		if len(list) == limit {
 			break
 		}
-		failing := o.jobs.count > 0 && o.health.Failures > 0 && !o.subscription().pending()
+		failing := o.jobs.Len() > 0 && o.health.Failures > 0 && !o.subscription().pending()
 		if failing || o.paused && o.departed == nil {
-			list = append(list, Stalled{Subscription: o.id, Jobs: o.jobs.count, Paused: o.paused, Health: o.health})
+			list = append(list, Stalled{Subscription: o.id, Jobs: o.jobs.Len(), Paused: o.paused, Health: o.health})
 		}
 	}
 	return list

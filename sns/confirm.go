@@ -67,8 +67,8 @@ func (c ConfirmSubscription) apply(s *State, _ Moment) (Result, *Error) {
 
 // dropUnconfirmed drops the subscriptions that nobody confirmed in time.
 func (s *State) dropUnconfirmed(t *topic, left *int) {
-	for *left > 0 && t.unconfirmed.count > 0 {
-		sub := t.unconfirmed.pages[0][0]
+	for *left > 0 && t.unconfirmed.Len() > 0 {
+		sub, _ := t.unconfirmed.First()
 		if sub.more.expires > s.now {
 			return
 		}

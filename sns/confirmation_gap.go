@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
+	"holdfast.internal/internal/sorted"
 	"holdfast.internal/pure/fields"
 )
 
@@ -23,18 +24,18 @@ type pastConfirmation struct {
 }
 
 // pastConfirmations keep confirmationGap for an endpoint that subscribes to a topic anew.
-type pastConfirmations struct{ byEndpoint, byAge sorted[pastConfirmation] }
+type pastConfirmations struct{ byEndpoint, byAge sorted.List[pastConfirmation] }
 
 func newPastConfirmations() (p pastConfirmations) {
 	byEndpoint := func(a, b pastConfirmation) int { return slices.Compare(a.endpoint[:], b.endpoint[:]) }
-	p.byEndpoint.compare = byEndpoint
-	p.byAge.compare = func(a, b pastConfirmation) int { return cmp.Or(cmp.Compare(a.sentAt, b.sentAt), byEndpoint(a, b)) }
+	p.byEndpoint = sorted.New(byEndpoint)
+	p.byAge = sorted.New(func(a, b pastConfirmation) int { return cmp.Or(cmp.Compare(a.sentAt, b.sentAt), byEndpoint(a, b)) })
 	return p
 }
 
 // sentAt is 0 for an endpoint of which nothing is kept.
 func (p *pastConfirmations) sentAt(sub *subscription) Time {
-	c, _ := p.byEndpoint.find(pastConfirmation{endpoint: sub.digest()})
+	c, _ := p.byEndpoint.Find(pastConfirmation{endpoint: sub.digest()})
 	return c.sentAt
 }
 
@@ -42,9 +43,9 @@ func (p *pastConfirmations) sentAt(sub *subscription) Time {
 // there are never more than the busiest minute has left.
 func (p *pastConfirmations) keep(now Time, o *Outbox) {
 	for range 2 {
-		if c, ok := p.byAge.first(); ok && c.sentAt.WindowEnd(confirmationGap) <= now {
-			p.byAge.remove(c)
-			p.byEndpoint.remove(c)
+		if c, ok := p.byAge.First(); ok && c.sentAt.WindowEnd(confirmationGap) <= now {
+			p.byAge.Remove(c)
+			p.byEndpoint.Remove(c)
 		}
 	}
 	if sent := o.confirmation.sentAt; sent != 0 && now < sent.WindowEnd(confirmationGap) {
@@ -53,17 +54,17 @@ func (p *pastConfirmations) keep(now Time, o *Outbox) {
 }
 
 func (p *pastConfirmations) set(c pastConfirmation) {
-	if older, ok := p.byEndpoint.find(c); ok {
-		p.byAge.remove(older)
+	if older, ok := p.byEndpoint.Find(c); ok {
+		p.byAge.Remove(older)
 	}
-	p.byEndpoint.set(c)
-	p.byAge.set(c)
+	p.byEndpoint.Set(c)
+	p.byAge.Set(c)
 }
 
 // pastConfirmations writes those of a topic, or reads them into the topic at hand.
-func (w *topicWalk) pastConfirmations(f *fields.Walk, byEndpoint *sorted[pastConfirmation]) {
+func (w *topicWalk) pastConfirmations(f *fields.Walk, byEndpoint *sorted.List[pastConfirmation]) {
 	var last []byte
-	fields.Stream(f, byEndpoint.count, byEndpoint.all, func(c pastConfirmation) pastConfirmation {
+	fields.Stream(f, byEndpoint.Len(), byEndpoint.All, func(c pastConfirmation) pastConfirmation {
 		f.Fixed(c.endpoint[:])
 		c.sentAt = c.sentAt.Walk(f)
 		return c

@@ -30,7 +30,7 @@ func (s *State) sendConfirmation(at *Moment, o *Outbox, kind JobKind) {
 // dropConfirmation ends the job of a pending subscription, if it has one. One that is due
 // counts as sent: an endpoint may confirm before it answers, and that attempt finds no job.
 func (s *State) dropConfirmation(o *Outbox) {
-	if j, ok := o.jobs.first(); ok {
+	if j, ok := o.jobs.First(); ok {
 		s.removeJob(o, j)
 		if j.DueAt <= s.now {
 			o.confirmation.sentAt = s.now
@@ -43,7 +43,7 @@ func (s *State) dropConfirmation(o *Outbox) {
 // however often a controller subscribes, no token that was sent ends before its time.
 func (s *State) confirmAgain(at *Moment, t *topic, known *subscription, token Token) {
 	o := t.openOutbox(known.id)
-	j, onItsWay := o.jobs.first()
+	j, onItsWay := o.jobs.First()
 	onItsWay = onItsWay && (j.Attempts == 0 || j.DueAt <= o.confirmation.sentAt.WindowEnd(confirmationGap))
 	again, m := *known, known.extra()
 	again.more = &m

@@ -27,7 +27,7 @@ func (s *State) Damage(key TopicKey) {
 	var paused []SubscriptionID
 	if t.isInternal() {
 		whole.jobTable().lastJob = t.jobTable().lastJob
-		for o := range t.jobs.outboxes.all {
+		for o := range t.jobs.outboxes.All {
 			if o.paused {
 				paused = append(paused, o.id)
 			}
@@ -35,8 +35,8 @@ func (s *State) Damage(key TopicKey) {
 	}
 	s.damageJobs(t, whole)
 	for _, sub := range known {
-		_, placed := whole.directory.find(sub)
-		_, numbered := whole.receivers.find(sub)
+		_, placed := whole.directory.Find(sub)
+		_, numbered := whole.receivers.Find(sub)
 		expiring := sub.more != nil && sub.more.expires != 0
 		if placed || sub.pending() && !expiring || !sub.pending() && (numbered || sub.number > t.lastNumber) {
 			s.forgetTokens(sub)
@@ -61,7 +61,7 @@ func (s *State) Recover(at Moment, key TopicKey) []Event {
 	s.Damage(key)
 	s.working = TopicKey{}
 	if t := s.internal[key]; t != nil {
-		for _, sub := range slices.Collect(t.directory.all) {
+		for _, sub := range slices.Collect(t.directory.All) {
 			s.drainTarget(&at, t, sub.id)
 		}
 	}

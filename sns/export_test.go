@@ -7,7 +7,7 @@ func (p *FilterPolicy) Matches(m *Payload) bool { return p.Evaluate(m) == Matche
 // tokens are those that are known, of all topics.
 func (s *State) Remains() (left, tokens int) {
 	for _, t := range s.deleted {
-		left += len(t.holdings) + t.directory.count
+		left += len(t.holdings) + t.directory.Len()
 	}
 	return left, len(s.tokens)
 }

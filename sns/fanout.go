@@ -43,11 +43,11 @@ func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 	if t.isInternal() {
 		return s.fanEvent(at, t, f, left)
 	}
-	if t.receivers.count == 0 {
+	if t.receivers.Len() == 0 {
 		return true
 	}
 	f.parse()
-	for sub := range t.receivers.from(&subscription{number: f.cursor + 1}) {
+	for sub := range t.receivers.From(&subscription{number: f.cursor + 1}) {
 		if sub.number > f.last {
 			return true
 		}

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"holdfast.internal/internal/sorted"
 	"holdfast.internal/pure/dedup"
 )
 
@@ -22,7 +23,7 @@ type Frozen struct {
 type frozenTopic struct {
 	header
 	pulseAt       Time
-	subscriptions sorted[*subscription]
+	subscriptions sorted.List[*subscription]
 	dedup         dedup.Frozen
 	fanOuts       []fanOut
 	jobs          *frozenJobs
@@ -33,10 +34,10 @@ type frozenTopic struct {
 // the pages so that they are copied before they change; so it is no reading method,
 // and must have the State for itself.
 func (s *State) Freeze() *Frozen {
-	f := &Frozen{now: s.now, topics: make([]frozenTopic, 0, s.all.count), sms: slices.Clone(s.sms), lastDeletedJob: s.lastDeletedJob}
-	for t := range s.all.all {
+	f := &Frozen{now: s.now, topics: make([]frozenTopic, 0, s.all.Len()), sms: slices.Clone(s.sms), lastDeletedJob: s.lastDeletedJob}
+	for t := range s.all.All {
 		frozen := frozenTopic{
-			header: t.header, pulseAt: t.DueAt(), subscriptions: t.directory.freeze(), dedup: t.dedup.Freeze(), jobs: t.jobs.freeze(),
+			header: t.header, pulseAt: t.DueAt(), subscriptions: t.directory.Freeze(), dedup: t.dedup.Freeze(), jobs: t.jobs.freeze(),
 			archive: t.freezeArchive(),
 		}
 		for _, o := range t.fanOuts {

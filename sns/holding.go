@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/sorted"
 )
 
 // holding is what one account has subscribed to one topic. There is none without
@@ -11,7 +13,7 @@ import (
 type holding struct {
 	account       string
 	topic         *topic
-	subscriptions sorted[*subscription] // by protocol and endpoint
+	subscriptions sorted.List[*subscription] // by protocol and endpoint
 }
 
 // byHolder is the order of State.holdings.
@@ -35,11 +37,11 @@ func (t *topic) holding(account string) (h *holding, i int, found bool) {
 func (s *State) hold(t *topic, sub *subscription) {
 	h, i, found := t.holding(sub.owner)
 	if !found {
-		h = &holding{account: sub.owner, topic: t, subscriptions: sorted[*subscription]{compare: byEndpoint}}
+		h = &holding{account: sub.owner, topic: t, subscriptions: sorted.New(byEndpoint)}
 		t.holdings = slices.Insert(t.holdings, i, h)
-		s.holdings.set(h)
+		s.holdings.Set(h)
 	}
-	h.subscriptions.set(sub)
+	h.subscriptions.Set(sub)
 }
 
 // letGo takes a subscription out of the holding of its owner.
@@ -48,8 +50,8 @@ func (s *State) letGo(t *topic, sub *subscription) {
 	if !found {
 		return
 	}
-	if h.subscriptions.remove(sub); h.subscriptions.count == 0 {
-		s.holdings.remove(h)
+	if h.subscriptions.Remove(sub); h.subscriptions.Len() == 0 {
+		s.holdings.Remove(h)
 		t.holdings = slices.Delete(t.holdings, i, i+1)
 	}
 }
@@ -65,7 +67,7 @@ func (s *State) dropHoldings(t *topic) {
 // dropHolding takes a holding out of the list of all, unless the one of a newer
 // topic of the same name has its place.
 func (s *State) dropHolding(h *holding) {
-	if listed, ok := s.holdings.find(h); ok && listed == h {
-		s.holdings.remove(h)
+	if listed, ok := s.holdings.Find(h); ok && listed == h {
+		s.holdings.Remove(h)
 	}
 }

@@ -65,7 +65,7 @@ func (c DeleteInternalTopic) apply(s *State, _ Moment) (Result, *Error) {
 // DeleteInternalTopics removes the internal topics of a deleted account.
 func (s *State) DeleteInternalTopics(account string) {
 	var found []*topic
-	for t := range s.all.from(&topic{header: header{key: TopicKey{Account: account}}}) {
+	for t := range s.all.From(&topic{header: header{key: TopicKey{Account: account}}}) {
 		if t.key.Account != account {
 			break
 		}
@@ -86,13 +86,13 @@ func (s *State) deleteInternal(t *topic) {
 // InternalTopics describes the internal topics of a service that have been used, by account and
 // name. It only reads.
 func (s *State) InternalTopics(service string) (list []target.Stats) {
-	for t := range s.all.all {
+	for t := range s.all.All {
 		if !t.isInternal() || t.group.Service != service {
 			continue
 		}
 		c := &t.counters
 		stats := target.Stats{
-			Group: t.group, Targets: t.receivers.count, Waiting: len(t.fanOuts),
+			Group: t.group, Targets: t.receivers.Len(), Waiting: len(t.fanOuts),
 			Events: c.Published, Unmatched: t.unmatched, Delivered: c.Delivered, Failed: c.Failed, DeadLettered: c.Redriven,
 		}
 		if t.jobs != nil {
@@ -108,7 +108,7 @@ func (s *State) InternalTopics(service string) (list []target.Stats) {
 // It only reads.
 func (s *State) Targets(from SubscriptionKey) iter.Seq2[SubscriptionKey, target.Target] {
 	return func(yield func(SubscriptionKey, target.Target) bool) {
-		for t := range s.all.from(&topic{header: header{key: from.Topic}}) {
+		for t := range s.all.From(&topic{header: header{key: from.Topic}}) {
 			if !t.isInternal() {
 				continue
 			}
@@ -116,7 +116,7 @@ func (s *State) Targets(from SubscriptionKey) iter.Seq2[SubscriptionKey, target.
 			if t.key == from.Topic {
 				first.id = from.ID
 			}
-			for sub := range t.directory.from(&first) {
+			for sub := range t.directory.From(&first) {
 				if !yield(SubscriptionKey{Topic: t.key, ID: sub.id}, sub.target().Target) {
 					return
 				}
@@ -136,7 +136,7 @@ func (s *State) FindTarget(key SubscriptionKey) (target.Target, bool) {
 // TargetCount is Receivers for an internal topic. It only reads.
 func (s *State) TargetCount(key TopicKey) int {
 	if t := s.internal[key]; t != nil {
-		return t.receivers.count
+		return t.receivers.Len()
 	}
 	return 0
 }

@@ -3,6 +3,8 @@ package sns
 import (
 	"cmp"
 	"slices"
+
+	"holdfast.internal/internal/sorted"
 )
 
 // Job is a message on its way to an endpoint that has to be called. It has no
@@ -62,8 +64,8 @@ type jobLimits struct{ total, perSubscription int }
 // jobTable holds the jobs of one topic.
 type jobTable struct {
 	ids           map[SubscriptionID]*Outbox
-	outboxes      sorted[*Outbox]       // by id
-	departed      sorted[*subscription] // that a token can restore, by the time when it ends
+	outboxes      sorted.List[*Outbox]       // by id
+	departed      sorted.List[*subscription] // that a token can restore, by the time when it ends
 	past          pastConfirmations
 	count         int // jobs
 	notifications int // of those, the ones that are no confirmations
@@ -76,8 +78,8 @@ func (t *topic) jobTable() *jobTable {
 	if t.jobs == nil {
 		t.jobs = &jobTable{
 			ids:      make(map[SubscriptionID]*Outbox),
-			outboxes: sorted[*Outbox]{compare: func(a, b *Outbox) int { return slices.Compare(a.id[:], b.id[:]) }},
-			departed: sorted[*subscription]{compare: byExpiry},
+			outboxes: sorted.New(func(a, b *Outbox) int { return slices.Compare(a.id[:], b.id[:]) }),
+			departed: sorted.New(byExpiry),
 			past:     newPastConfirmations(),
 		}
 	}
@@ -90,7 +92,7 @@ func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	o, j := t.openOutbox(sub.id), Job{Kind: Notification, Body: f.body, size: uint32(f.size), Shape: sub.shape(), DueAt: s.now}
 	// Publishes are throttled at the total; those that were accepted before may go beyond it.
 	// A target's deliveries are rejected or wait before they get here.
-	if !t.isInternal() && (o.jobs.count >= s.jobLimits.perSubscription || s.jobs >= 2*s.jobLimits.total) {
+	if !t.isInternal() && (o.jobs.Len() >= s.jobLimits.perSubscription || s.jobs >= 2*s.jobLimits.total) {
 		f.extra += s.giveUp(at, o, j, TooManyJobs)
 		return
 	}
@@ -144,7 +146,7 @@ func (s *State) leaveJobs(t *topic) {
 // with the last.
 func (s *State) sweepOutboxes(t *topic, most int) (swept int) {
 	for ; t.jobs != nil && swept < most; swept++ {
-		o, ok := t.jobs.outboxes.first()
+		o, ok := t.jobs.outboxes.First()
 		if !ok {
 			t.jobs = nil
 			break
@@ -160,12 +162,12 @@ func (s *State) damageJobs(t, whole *topic) {
 	if t.jobs == nil {
 		return
 	}
-	for o := range t.jobs.outboxes.all {
-		if o.jobs.count > 0 && o.subscription() != nil {
-			o.counters().Dropped += uint64(o.jobs.count)
+	for o := range t.jobs.outboxes.All {
+		if o.jobs.Len() > 0 && o.subscription() != nil {
+			o.counters().Dropped += uint64(o.jobs.Len())
 		}
 	}
 	whole.jobTable().counters = t.jobs.counters
 	s.leaveJobs(t)
-	s.sweepOutboxes(t, t.jobs.outboxes.count)
+	s.sweepOutboxes(t, t.jobs.outboxes.Len())
 }

@@ -29,15 +29,15 @@ type JobCensus struct {
 // JobCensus describes the jobs by topic and protocol, leaving out those of which there
 // is nothing to tell. It only reads.
 func (s *State) JobCensus() (census []JobCensus) {
-	for t := range s.directory.all {
+	for t := range s.directory.All {
 		if t.jobs == nil {
 			continue
 		}
 		var byProtocol [SQS + 1]JobCensus
-		for o := range t.jobs.outboxes.all {
+		for o := range t.jobs.outboxes.All {
 			c := &byProtocol[o.subscription().protocol]
-			c.Jobs += o.jobs.count
-			first, _ := o.due.first()
+			c.Jobs += o.jobs.Len()
+			first, _ := o.due.First()
 			c.OldestDue = earlier(c.OldestDue, first.at)
 			if o.paused {
 				c.Paused++
@@ -82,7 +82,7 @@ func (s *State) Deliveries(now Time, key SubscriptionKey) (d Deliveries, ok bool
 		return d, false
 	}
 	if o := t.outbox(key.ID); o != nil {
-		d = Deliveries{Jobs: o.jobs.count, Paused: o.paused, Health: o.health, Redrive: o.redrive.RedriveProgress}
+		d = Deliveries{Jobs: o.jobs.Len(), Paused: o.paused, Health: o.health, Redrive: o.redrive.RedriveProgress}
 		d.ConfirmationTried = o.confirmation.sentAt != 0
 		d.ConfirmationFailed = d.ConfirmationTried && o.confirmation.sentAt == o.health.LastFailure.At
 	}

@@ -58,7 +58,7 @@ func (s *State) Jobs(now Time, q JobQuery, running map[JobPlace]bool) JobPage {
 		q.After = JobPlace{Subscription: first}
 	}
 	l := jobLister{query: q, now: now, running: running, left: maxListSteps}
-	for t := range s.all.from(&topic{header: header{key: q.After.Subscription.Topic}}) {
+	for t := range s.all.From(&topic{header: header{key: q.After.Subscription.Topic}}) {
 		if q.Topic != (TopicKey{}) && t.key != q.Topic || t.jobs != nil && !l.topic(t) {
 			break
 		}
@@ -80,7 +80,7 @@ func (l *jobLister) topic(t *topic) bool {
 	if after := l.query.After.Subscription; t.key == after.Topic {
 		first.id = after.ID
 	}
-	for o := range t.jobs.outboxes.from(&first) {
+	for o := range t.jobs.outboxes.From(&first) {
 		if only := l.query.Subscription; only != (SubscriptionID{}) && o.id != only || !l.outbox(o) {
 			return false
 		}
@@ -94,7 +94,7 @@ func (l *jobLister) outbox(o *Outbox) bool {
 		p.Next = l.query.After
 	}
 	protocol, endpoint := o.Endpoint()
-	for j := range o.jobs.from(Job{Number: p.Next.Job + 1}) {
+	for j := range o.jobs.From(Job{Number: p.Next.Job + 1}) {
 		if p.More = l.left <= 0 || len(p.Jobs) >= l.query.Limit; p.More {
 			return false
 		}

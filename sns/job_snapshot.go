@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"holdfast.internal/internal/sorted"
 	"holdfast.internal/pure/fields"
 )
 
@@ -11,23 +12,22 @@ import (
 type frozenJobs struct {
 	lastJob  uint64
 	counters [Lambda + 1]JobCounters
-	outboxes []frozenOutbox           // by id
-	past     sorted[pastConfirmation] // by endpoint
+	outboxes []frozenOutbox                // by id
+	past     sorted.List[pastConfirmation] // by endpoint
 }
 
 // frozenOutbox is small: apply waits while one is made for each subscription.
 type frozenOutbox struct {
 	outboxHeader
-	redrive *redrive // nil: there was none
-	pages   [][]Job
+	redrive *redrive          // nil: there was none
+	list    *sorted.List[Job] // nil: it has no jobs
 }
 
-func (z *frozenOutbox) jobs() *sorted[Job] {
-	list := &sorted[Job]{compare: byJobNumber, pages: z.pages, frozen: make([]bool, len(z.pages))}
-	for _, page := range z.pages {
-		list.count += len(page)
+func (z *frozenOutbox) jobs() *sorted.List[Job] {
+	if z.list == nil {
+		return new(sorted.New(byJobNumber))
 	}
-	return list
+	return z.list
 }
 
 // freeze takes time for each outbox and each page, and none for a job. Nil stays nil.
@@ -35,10 +35,13 @@ func (t *jobTable) freeze() *frozenJobs {
 	if t == nil {
 		return nil
 	}
-	z := &frozenJobs{lastJob: t.lastJob, counters: t.counters, outboxes: make([]frozenOutbox, 0, t.outboxes.count)}
-	z.past = t.past.byEndpoint.freeze()
-	for o := range t.outboxes.all {
-		frozen := frozenOutbox{outboxHeader: o.outboxHeader, pages: o.jobs.freeze().pages}
+	z := &frozenJobs{lastJob: t.lastJob, counters: t.counters, outboxes: make([]frozenOutbox, 0, t.outboxes.Len())}
+	z.past = t.past.byEndpoint.Freeze()
+	for o := range t.outboxes.All {
+		frozen := frozenOutbox{outboxHeader: o.outboxHeader}
+		if o.jobs.Len() > 0 {
+			frozen.list = new(o.jobs.Freeze())
+		}
 		if o.redrive.StartedAt != 0 {
 			frozen.redrive = new(o.redrive)
 		}
@@ -53,7 +56,7 @@ func (z *frozenJobs) appendBodies(numbers []uint64) []uint64 {
 		return numbers
 	}
 	for i := range z.outboxes {
-		for j := range z.outboxes[i].jobs().all {
+		for j := range z.outboxes[i].jobs().All {
 			if j.Kind == Notification {
 				numbers = append(numbers, j.Body)
 			}
@@ -130,9 +133,9 @@ func redriveFields(f *fields.Walk, r redrive) redrive {
 }
 
 // jobsFields are the jobs of an outbox, each as its difference to the one before.
-func jobsFields(f *fields.Walk, jobs *sorted[Job], lastJob uint64) (pages [][]Job) {
+func jobsFields(f *fields.Walk, jobs *sorted.List[Job], lastJob uint64) *sorted.List[Job] {
 	var before Job
-	fields.Stream(f, jobs.count, jobs.all, func(j Job) Job {
+	fields.Stream(f, jobs.Len(), jobs.All, func(j Job) Job {
 		j.Number = fields.Rise(f, j.Number, before.Number, lastJob)
 		j.Body = fields.Delta(f, j.Body, before.Body, maxNumber)
 		j.CreatedAt = fields.Rise(f, j.CreatedAt, before.CreatedAt, never)
@@ -147,8 +150,8 @@ func jobsFields(f *fields.Walk, jobs *sorted[Job], lastJob uint64) (pages [][]Jo
 		f.Check(j.Shape == Enveloped || j.Shape == Raw, "job without a shape")
 		before = j
 		return j
-	}, jobs.set)
-	return jobs.pages
+	}, jobs.Set)
+	return jobs
 }
 
 // checkOutbox refuses an outbox that does not fit its subscription.
@@ -161,9 +164,9 @@ func (w *topicWalk) checkOutbox(z *frozenOutbox) {
 	if f.Check(sub != nil, "outbox without a subscription"); sub == nil {
 		return
 	}
-	f.Check(sub.protocol.called() || sub.protocol == SQS && jobs.count == 0, "jobs of an endpoint that is not called")
-	f.Check(!sub.pending() || jobs.count <= min(1, len(sub.extra().tokens)) && z.redrive == nil, "deliveries to an unconfirmed subscription")
-	for j := range jobs.all {
+	f.Check(sub.protocol.called() || sub.protocol == SQS && jobs.Len() == 0, "jobs of an endpoint that is not called")
+	f.Check(!sub.pending() || jobs.Len() <= min(1, len(sub.extra().tokens)) && z.redrive == nil, "deliveries to an unconfirmed subscription")
+	for j := range jobs.All {
 		f.Check((j.Kind != Notification) == sub.pending() && j.CreatedAt <= w.state.now, "job that does not fit its subscription")
 	}
 }
@@ -175,16 +178,16 @@ func (w *topicWalk) addOutbox(z *frozenOutbox) {
 	if z.redrive != nil {
 		o.redrive = *z.redrive
 	}
-	order := make([]dueJob, 0, o.jobs.count)
-	for j := range o.jobs.all {
+	order := make([]dueJob, 0, o.jobs.Len())
+	for j := range o.jobs.All {
 		order = append(order, dueJob{j.DueAt, j.Number})
 	}
 	slices.SortFunc(order, byDue)
 	for _, d := range order {
-		o.due.set(d)
+		o.due.Set(d)
 	}
 	s.countOutbox(o, 1)
-	if o.jobs.count > 0 {
+	if o.jobs.Len() > 0 {
 		s.touch(o)
 	}
 	if o.departed != nil {

@@ -45,7 +45,7 @@ func (c RetryJobs) apply(s *State, _ Moment) (Result, *Error) {
 	}
 	var r RetryJobsResult
 	var jobs []Job
-	for j := range o.jobs.from(Job{Number: c.After + 1}) {
+	for j := range o.jobs.From(Job{Number: c.After + 1}) {
 		if len(jobs) == s.steps {
 			r.Next = j.Number - 1
 			break

@@ -3,6 +3,8 @@ package sns
 import (
 	"cmp"
 	"iter"
+
+	"holdfast.internal/internal/sorted"
 )
 
 // Outbox holds the jobs of one subscription, and what is known of its endpoint. Its
@@ -11,10 +13,10 @@ type Outbox struct {
 	outboxHeader
 	topic    *topic
 	redrive  redrive
-	jobs     sorted[Job]    // by number
-	due      sorted[dueJob] // the same; in no encoding
-	revision uint64         // of its last change; in no encoding
-	policy   *JobPolicy     // as it was last needed; in no encoding
+	jobs     sorted.List[Job]    // by number
+	due      sorted.List[dueJob] // the same; in no encoding
+	revision uint64              // of its last change; in no encoding
+	policy   *JobPolicy          // as it was last needed; in no encoding
 }
 
 // outboxHeader is what an Outbox is without its jobs and its redrive. A copy of it stays good.
@@ -71,7 +73,7 @@ func (s *State) Revision() uint64 { return s.revision }
 // once, with its latest revision and in the order of those. It only reads.
 func (s *State) ChangedSince(revision uint64) iter.Seq2[uint64, SubscriptionKey] {
 	return func(yield func(uint64, SubscriptionKey) bool) {
-		for o := range s.changed.from(&Outbox{revision: revision + 1}) {
+		for o := range s.changed.From(&Outbox{revision: revision + 1}) {
 			if !yield(o.revision, o.key()) {
 				return
 			}
@@ -96,7 +98,7 @@ func (o *Outbox) Health() Health { return o.health }
 
 // ByDue yields the numbers of the jobs with their due times, in the order of those.
 func (o *Outbox) ByDue(yield func(number uint64, at Time) bool) {
-	for d := range o.due.all {
+	for d := range o.due.All {
 		if !yield(d.number, d.at) {
 			return
 		}
@@ -104,7 +106,7 @@ func (o *Outbox) ByDue(yield func(number uint64, at Time) bool) {
 }
 
 // ByAge yields the jobs, the oldest first.
-func (o *Outbox) ByAge(yield func(Job) bool) { o.jobs.all(yield) }
+func (o *Outbox) ByAge(yield func(Job) bool) { o.jobs.All(yield) }
 
 func (o *Outbox) key() SubscriptionKey { return SubscriptionKey{Topic: o.topic.key, ID: o.id} }
 
@@ -117,7 +119,7 @@ func (o *Outbox) subscription() *subscription {
 
 func (o *Outbox) counters() *JobCounters { return &o.topic.jobs.counters[o.subscription().protocol] }
 
-func (o *Outbox) job(number uint64) (Job, bool) { return o.jobs.find(Job{Number: number}) }
+func (o *Outbox) job(number uint64) (Job, bool) { return o.jobs.Find(Job{Number: number}) }
 
 func (t *topic) outbox(id SubscriptionID) *Outbox {
 	if t.jobs == nil {
@@ -131,9 +133,9 @@ func (t *topic) openOutbox(id SubscriptionID) *Outbox {
 	table := t.jobTable()
 	o := table.ids[id]
 	if o == nil {
-		o = &Outbox{outboxHeader: outboxHeader{id: id}, topic: t, jobs: sorted[Job]{compare: byJobNumber}, due: sorted[dueJob]{compare: byDue}}
+		o = &Outbox{outboxHeader: outboxHeader{id: id}, topic: t, jobs: sorted.New(byJobNumber), due: sorted.New(byDue)}
 		table.ids[id] = o
-		table.outboxes.set(o)
+		table.outboxes.Set(o)
 	}
 	return o
 }
@@ -144,9 +146,9 @@ func (s *State) closeOutbox(t *topic, id SubscriptionID) {
 	if o == nil {
 		return
 	}
-	if sub := o.subscription(); o.jobs.count > 0 && !sub.pending() {
-		o.counters().Dropped += uint64(o.jobs.count)
-		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: id, Jobs: o.jobs.count})
+	if sub := o.subscription(); o.jobs.Len() > 0 && !sub.pending() {
+		o.counters().Dropped += uint64(o.jobs.Len())
+		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: id, Jobs: o.jobs.Len()})
 	}
 	t.jobs.past.keep(s.now, o)
 	s.countOutbox(o, -1)
@@ -158,10 +160,10 @@ func (s *State) closeOutbox(t *topic, id SubscriptionID) {
 func (s *State) forgetOutbox(o *Outbox) {
 	table := o.topic.jobs
 	delete(table.ids, o.id)
-	table.outboxes.remove(o)
-	s.changed.remove(o)
+	table.outboxes.Remove(o)
+	s.changed.Remove(o)
 	if o.departed != nil {
-		table.departed.remove(o.departed)
+		table.departed.Remove(o.departed)
 		s.forgetTokens(o.departed)
 	}
 }
@@ -170,24 +172,24 @@ func (s *State) forgetOutbox(o *Outbox) {
 func (s *State) addJob(o *Outbox, j Job) {
 	o.topic.jobs.lastJob++
 	j.Number, j.CreatedAt = o.topic.jobs.lastJob, s.now
-	o.jobs.set(j)
-	o.due.set(dueJob{j.DueAt, j.Number})
+	o.jobs.Set(j)
+	o.due.Set(dueJob{j.DueAt, j.Number})
 	s.countJobs(o, j.Kind, 1)
 	s.touch(o)
 }
 
 func (s *State) removeJob(o *Outbox, j Job) {
-	o.jobs.remove(j)
-	o.due.remove(dueJob{j.DueAt, j.Number})
+	o.jobs.Remove(j)
+	o.due.Remove(dueJob{j.DueAt, j.Number})
 	s.countJobs(o, j.Kind, -1)
 }
 
 // setDue stores a job with another due time.
 func (o *Outbox) setDue(j Job, at Time) {
-	o.due.remove(dueJob{j.DueAt, j.Number})
+	o.due.Remove(dueJob{j.DueAt, j.Number})
 	j.DueAt = at
-	o.jobs.set(j)
-	o.due.set(dueJob{at, j.Number})
+	o.jobs.Set(j)
+	o.due.Set(dueJob{at, j.Number})
 }
 
 func (s *State) countJobs(o *Outbox, kind JobKind, n int) {
@@ -201,15 +203,15 @@ func (s *State) countJobs(o *Outbox, kind JobKind, n int) {
 
 // countOutbox adds or subtracts all jobs of an outbox. A confirmation is always the only one.
 func (s *State) countOutbox(o *Outbox, sign int) {
-	if j, ok := o.jobs.first(); ok {
-		s.countJobs(o, j.Kind, sign*o.jobs.count)
+	if j, ok := o.jobs.First(); ok {
+		s.countJobs(o, j.Kind, sign*o.jobs.Len())
 	}
 }
 
 // touch has ChangedSince yield an outbox.
 func (s *State) touch(o *Outbox) {
-	s.changed.remove(o)
+	s.changed.Remove(o)
 	s.revision++
 	o.revision = s.revision
-	s.changed.set(o)
+	s.changed.Set(o)
 }

@@ -4,8 +4,8 @@ package sns
 // One that has departed could not be resumed, so the notice of its departure is dropped.
 // The work is not bounded: it is for a state that serves nobody yet.
 func (s *State) PauseEndpoints() {
-	for t := range s.all.all {
-		for sub := range t.directory.all {
+	for t := range s.all.All {
+		for sub := range t.directory.All {
 			if sub.protocol.called() {
 				t.openOutbox(sub.id).paused = true
 			}
@@ -13,7 +13,7 @@ func (s *State) PauseEndpoints() {
 		if t.jobs == nil {
 			continue
 		}
-		for sub := range t.jobs.departed.all {
+		for sub := range t.jobs.departed.All {
 			s.dropConfirmation(t.outbox(sub.id))
 		}
 	}
@@ -21,11 +21,11 @@ func (s *State) PauseEndpoints() {
 
 // Paused lists the subscriptions that are paused, by topic. It only reads.
 func (s *State) Paused() (paused []SubscriptionKey) {
-	for t := range s.all.all {
+	for t := range s.all.All {
 		if t.jobs == nil {
 			continue
 		}
-		for o := range t.jobs.outboxes.all {
+		for o := range t.jobs.outboxes.All {
 			if o.paused && o.departed == nil {
 				paused = append(paused, o.key())
 			}

@@ -80,7 +80,7 @@ func (s *State) publishSteps(t *topic) (left, kept int) {
 	if len(s.unfinished) > 0 {
 		left = max(0, left-s.steps/2) // so much is for a Pulse, which may be in the same entry
 	}
-	if t.receivers.count > s.steps {
+	if t.receivers.Len() > s.steps {
 		left = min(left, PulseSteps)
 	}
 	return left, s.left - left

@@ -46,7 +46,7 @@ func (s *State) reschedule(t *topic) {
 	s.schedule.Remove(t)
 	s.schedule.Note(t, t.dedup.Due(s.now, s.rules.DedupWindow))
 	s.schedule.Note(t, t.trimDue(s.now))
-	for sub := range t.unconfirmed.all {
+	for sub := range t.unconfirmed.All {
 		s.schedule.Note(t, sub.more.expires)
 		break
 	}

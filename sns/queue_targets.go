@@ -9,8 +9,8 @@ type QueueTarget struct {
 
 // QueueTargets yields those of all confirmed subscriptions, in the order of their topics. It only reads.
 func (s *State) QueueTargets(yield func(QueueTarget) bool) {
-	for t := range s.directory.all {
-		for sub := range t.receivers.all {
+	for t := range s.directory.All {
+		for sub := range t.receivers.All {
 			key := SubscriptionKey{Topic: t.key, ID: sub.id}
 			if queue, ok := parseQueueARN(sub.endpoint); ok && !yield(QueueTarget{Subscription: key, Queue: queue}) {
 				return

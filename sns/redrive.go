@@ -235,7 +235,7 @@ func (s *State) redriveRoom(at *Moment, o *Outbox) (room, steps int, outcome Out
 	case o.paused:
 		return 0, 0, Delivered
 	}
-	return min(s.jobLimits.perSubscription/2-o.jobs.count, s.jobLimits.total/2-s.jobs), 0, Delivered
+	return min(s.jobLimits.perSubscription/2-o.jobs.Len(), s.jobLimits.total/2-s.jobs), 0, Delivered
 }
 
 // redriveOne moves a dead letter in one step, so that there is one of it at any time. A

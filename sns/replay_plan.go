@@ -13,7 +13,7 @@ type ReplayPlan struct {
 
 // Replays lists the replays that run. It only reads.
 func (s *State) Replays() (keys []ReplayKey) {
-	for t := range s.archiving.all {
+	for t := range s.archiving.All {
 		for _, r := range t.archive.replays {
 			if r.running {
 				keys = append(keys, ReplayKey{Topic: t.key, Subscription: r.subscription})

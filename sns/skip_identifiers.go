@@ -7,7 +7,7 @@ func (s *State) SkipIdentifiers(gap uint64) {
 	if s.lastDeletedJob > 0 {
 		s.lastDeletedJob += gap
 	}
-	for t := range s.all.all {
+	for t := range s.all.All {
 		if IsFIFO(t.key.Name) {
 			t.lastSequence += gap
 		}

@@ -105,7 +105,7 @@ func (w *topicWalk) topic(z frozenTopic) frozenTopic {
 	}
 	w.last = subscription{}
 	w.internal = z.key.isInternal()
-	fields.Stream(f, z.subscriptions.count, z.subscriptions.all, w.subscription, w.add)
+	fields.Stream(f, z.subscriptions.Len(), z.subscriptions.All, w.subscription, w.add)
 	if ids := z.dedup.Walk(f, w.state.now, z.lastSequence); f.Reading {
 		w.thawed.dedup = ids
 	}
@@ -216,7 +216,7 @@ func (w *topicWalk) compile(m more) *more {
 // add puts a subscription that was read into its topic.
 func (w *topicWalk) add(sub *subscription) {
 	f, t, m := w.f, w.thawed, sub.extra()
-	_, numbered := t.receivers.find(sub)
+	_, numbered := t.receivers.Find(sub)
 	f.Check(t.ids[sub.id] == nil && !numbered, "two subscriptions of one id or number")
 	f.Check(sub.number <= t.lastNumber && sub.protocol.String() != "", "subscription that cannot be")
 	f.Check(!sub.pending() || m.expires != 0, "unconfirmed subscription that is never dropped")

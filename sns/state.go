@@ -1,6 +1,9 @@
 package sns
 
-import "holdfast.internal/pure/schedule"
+import (
+	"holdfast.internal/internal/sorted"
+	"holdfast.internal/pure/schedule"
+)
 
 // State holds all topics of one raft group. It is not safe for concurrent use; but
 // what its methods say to be reading may go on at the same time.
@@ -8,11 +11,11 @@ type State struct {
 	now        Time  // of the latest command
 	rules      Rules // of the latest command; zero before the first
 	topics     map[TopicKey]*topic
-	directory  sorted[*topic]      // the same, by key
-	internal   map[TopicKey]*topic // event buses and schedule groups
-	all        sorted[*topic]      // topics and internal ones, by key
-	holdings   sorted[*holding]    // who has subscribed to what, by account and topic
-	archiving  sorted[*topic]      // those that have an archive, by key
+	directory  sorted.List[*topic]   // the same, by key
+	internal   map[TopicKey]*topic   // event buses and schedule groups
+	all        sorted.List[*topic]   // topics and internal ones, by key
+	holdings   sorted.List[*holding] // who has subscribed to what, by account and topic
+	archiving  sorted.List[*topic]   // those that have an archive, by key
 	schedule   schedule.Schedule[*topic]
 	unfinished []*topic // with publishes that wait for Pulses; the next one first
 	waiting    int      // bytes of those publishes
@@ -32,7 +35,7 @@ type State struct {
 	redrives  []*Outbox  // whose redrive runs, in any order
 	policy    *JobPolicy // the last that was needed: most subscriptions have the same
 	revision  uint64
-	changed   sorted[*Outbox] // by revision
+	changed   sorted.List[*Outbox] // by revision
 
 	// lastDeletedJob is the highest job number of a deleted internal topic. A new one continues from
 	// it, because its targets can have the same IDs, and a late report must not end another job.
@@ -50,18 +53,18 @@ func New() *State {
 	byKey := func(a, b *topic) int { return a.key.compare(b.key) }
 	return &State{
 		topics:    make(map[TopicKey]*topic),
-		directory: sorted[*topic]{compare: byKey},
+		directory: sorted.New(byKey),
 		internal:  make(map[TopicKey]*topic),
-		all:       sorted[*topic]{compare: byKey},
-		archiving: sorted[*topic]{compare: byKey},
+		all:       sorted.New(byKey),
+		archiving: sorted.New(byKey),
 		schedule:  schedule.New(byKey),
-		holdings:  sorted[*holding]{compare: byHolder},
+		holdings:  sorted.New(byHolder),
 		tokens:    make(map[Token]confirmation),
 		texts:     make(map[string]string),
 		stored:    make(map[string]int),
 		steps:     MaxSteps,
 		jobLimits: jobLimits{total: MaxJobs, perSubscription: MaxSubscriptionJobs},
-		changed:   sorted[*Outbox]{compare: byRevision},
+		changed:   sorted.New(byRevision),
 	}
 }
 
@@ -89,7 +92,7 @@ func (s *State) tick(at *Moment) {
 }
 
 // HasTopics reports whether there is any topic. It only reads.
-func (s *State) HasTopics() bool { return s.directory.count > 0 }
+func (s *State) HasTopics() bool { return s.directory.Len() > 0 }
 
 // Has reports whether there is a topic of that key. It only reads.
 func (s *State) Has(key TopicKey) bool { return s.topics[key] != nil }

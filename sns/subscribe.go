@@ -40,7 +40,7 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 	if err := fresh.changeAll(t, c.Attributes); err != nil {
 		return nil, err
 	}
-	known, exists := t.directory.find(fresh)
+	known, exists := t.directory.Find(fresh)
 	// The owner of a queue is not bound by what another account has asked for it.
 	replaces := exists && known.pending() && !pending
 	if exists && !replaces {
@@ -117,9 +117,9 @@ func (s *State) subscribeAgain(at *Moment, t *topic, known, fresh *subscription,
 // checkRoom checks the quotas of a topic before one more subscription.
 func (s *State) checkRoom(t *topic, fresh *subscription) *Error {
 	switch {
-	case IsFIFO(t.key.Name) && t.directory.count >= MaxFIFOSubscriptions:
+	case IsFIFO(t.key.Name) && t.directory.Len() >= MaxFIFOSubscriptions:
 		return Refuse(SubscriptionLimitExceeded, ReasonTooManySubscriptions)
-	case t.settings.maxSize > MaxMessageSize && (!fresh.protocol.takesLarge() || t.directory.count >= MaxFIFOSubscriptions):
+	case t.settings.maxSize > MaxMessageSize && (!fresh.protocol.takesLarge() || t.directory.Len() >= MaxFIFOSubscriptions):
 		return Invalid(ReasonSubscriptionsLimitedBySize)
 	}
 	return s.checkFilters(t, nil, fresh)

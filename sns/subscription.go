@@ -84,11 +84,11 @@ func (s *State) add(t *topic, sub *subscription) {
 		t.filters++
 	}
 	t.ids[sub.id] = sub
-	t.directory.set(sub)
+	t.directory.Set(sub)
 	if sub.pending() {
-		t.unconfirmed.set(sub)
+		t.unconfirmed.Set(sub)
 	} else {
-		t.receivers.set(sub)
+		t.receivers.Set(sub)
 		if sub.protocol.called() {
 			t.called++
 		}
@@ -102,11 +102,11 @@ func (s *State) remove(t *topic, sub *subscription) {
 		t.filters--
 	}
 	delete(t.ids, sub.id)
-	t.directory.remove(sub)
+	t.directory.Remove(sub)
 	if sub.pending() {
-		t.unconfirmed.remove(sub)
+		t.unconfirmed.Remove(sub)
 	} else {
-		t.receivers.remove(sub)
+		t.receivers.Remove(sub)
 		if sub.protocol.called() {
 			t.called--
 		}

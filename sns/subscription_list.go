@@ -1,6 +1,10 @@
 package sns
 
-import "strings"
+import (
+	"strings"
+
+	"holdfast.internal/internal/sorted"
+)
 
 // ListSubscriptions asks for the subscriptions that an account has made, to
 // whosever topics, in the order of topic, protocol and endpoint.
@@ -48,7 +52,7 @@ func (ListSubscriptionsResult) snsResult() {}
 func (c ListSubscriptions) apply(s *State, _ Moment) (Result, *Error) {
 	p := page{limit: c.Limit}
 	first := &holding{account: c.Account, topic: &topic{header: header{key: c.After.Topic}}}
-	for h := range s.holdings.from(first) {
+	for h := range s.holdings.From(first) {
 		if h.account != c.Account {
 			break
 		}
@@ -115,12 +119,12 @@ type page struct {
 // reports whether there is room for those of another topic. If the subscription at
 // the place is gone, those whose URLs begin with the same "user:" or "host:" may be
 // listed twice.
-func (p *page) fill(t *topic, list *sorted[*subscription], place SubscriptionPlace) bool {
+func (p *page) fill(t *topic, list *sorted.List[*subscription], place SubscriptionPlace) bool {
 	after := &subscription{protocol: place.Protocol, endpoint: beforePassword(place.Protocol, place.Endpoint)}
 	if known := t.ids[place.Subscription]; known != nil {
 		after = known
 	}
-	for sub := range list.from(after) {
+	for sub := range list.From(after) {
 		if byEndpoint(sub, after) == 0 {
 			continue
 		}

@@ -1,6 +1,9 @@
 package sns
 
-import "holdfast.internal/pure/dedup"
+import (
+	"holdfast.internal/internal/sorted"
+	"holdfast.internal/pure/dedup"
+)
 
 // How much of what deleted topics have left behind is forgotten at a time; a
 // subscription and a holding count one each.
@@ -16,7 +19,7 @@ const (
 // over holdings of a deleted topic, and a token of one confirms nothing.
 func (s *State) leave(t *topic) {
 	t.deleted = true
-	t.ids, t.receivers, t.unconfirmed = nil, sorted[*subscription]{}, sorted[*subscription]{}
+	t.ids, t.receivers, t.unconfirmed = nil, sorted.List[*subscription]{}, sorted.List[*subscription]{}
 	t.dedup = dedup.Set{}
 	s.deleted = append(s.deleted, t)
 	s.sweep(sweptByCommand)
@@ -31,7 +34,7 @@ func (s *State) sweep(left int) {
 		left -= s.sweepHoldings(t, left)
 		left -= s.sweepTokens(t, left)
 		left -= s.sweepOutboxes(t, left)
-		if len(t.holdings) > 0 || t.directory.count > 0 || t.jobs != nil {
+		if len(t.holdings) > 0 || t.directory.Len() > 0 || t.jobs != nil {
 			return
 		}
 		s.deleted[0] = nil
@@ -51,20 +54,10 @@ func (s *State) sweepHoldings(t *topic, most int) int {
 }
 
 // sweepTokens forgets the tokens of subscriptions of a deleted topic, and returns of
-// how many. The pages of the list are not changed: a Frozen may refer to them.
+// how many.
 func (s *State) sweepTokens(t *topic, most int) (swept int) {
-	list := &t.directory
-	for swept < most && list.count > 0 {
-		page := list.pages[0]
-		n := min(most-swept, len(page))
-		for _, sub := range page[:n] {
-			s.forgetTokens(sub)
-		}
-		swept += n
-		list.count -= n
-		if list.pages[0] = page[n:]; n == len(page) {
-			list.pages = list.pages[1:]
-		}
+	for ; swept < most && t.directory.Len() > 0; swept++ {
+		s.forgetTokens(t.directory.RemoveFirst())
 	}
 	return swept
 }

@@ -63,7 +63,7 @@ func (s *State) updateTarget(t *topic, sub *subscription, state targetState) *su
 	changed := newTarget(state)
 	changed.number = sub.number
 	if o := t.outbox(sub.id); o != nil && sub.protocol == Lambda && changed.protocol != Lambda {
-		if o.jobs.count > 0 {
+		if o.jobs.Len() > 0 {
 			changed.protocol, changed.endpoint = Lambda, sub.endpoint
 		} else {
 			o.paused, o.health = false, Health{}
@@ -94,14 +94,14 @@ func (s *State) releaseTarget(t *topic, id SubscriptionID) {
 	if !t.isInternal() || sub == nil || !sub.target().transient || sub.target().deadLettered {
 		return
 	}
-	if o := t.outbox(id); o == nil || o.jobs.count == 0 && !o.paused && !o.redrive.Running {
+	if o := t.outbox(id); o == nil || o.jobs.Len() == 0 && !o.paused && !o.redrive.Running {
 		s.drop(t, sub)
 	}
 }
 
 // drainTarget follows the end of a pending delivery, which may have been a target's last.
 func (s *State) drainTarget(at *Moment, t *topic, id SubscriptionID) {
-	if o := t.outbox(id); !t.isInternal() || o != nil && o.jobs.count > 0 {
+	if o := t.outbox(id); !t.isInternal() || o != nil && o.jobs.Len() > 0 {
 		return
 	}
 	sub := t.ids[id]

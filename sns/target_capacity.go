@@ -92,7 +92,7 @@ func (s *State) isFull(at *Moment, t *topic, state *targetState, forwarded bool)
 		return at.Quotas != nil && at.Quotas.QueueFull(t.key, state.queue())
 	case target.Function:
 		o := t.outbox(SubscriptionID(state.ID))
-		return s.jobs >= s.jobLimits.total || o != nil && o.jobs.count >= s.jobLimits.perSubscription
+		return s.jobs >= s.jobLimits.total || o != nil && o.jobs.Len() >= s.jobLimits.perSubscription
 	case target.Topic:
 		dest := s.topics[state.topicKey()]
 		return dest != nil && !dest.damaged && (s.hasTooManyJobs(dest) || len(dest.stillFull(at)) > 0)

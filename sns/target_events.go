@@ -43,7 +43,7 @@ func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool)
 	if f.event == nil {
 		f.event = &target.Event{JSON: f.stored.Message.Text, IngestedAt: f.stored.At}
 	}
-	for sub := range t.receivers.from(&subscription{number: f.cursor + 1}) {
+	for sub := range t.receivers.From(&subscription{number: f.cursor + 1}) {
 		if sub.number > f.last {
 			break
 		}

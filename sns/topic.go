@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/sorted"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/pure/dedup"
 	"holdfast.internal/pure/schedule"
@@ -16,13 +17,13 @@ type topic struct {
 	schedule.Slot
 	group       target.Group // of an internal topic
 	ids         map[SubscriptionID]*subscription
-	directory   sorted[*subscription] // all, by protocol and endpoint; targets by ID
-	receivers   sorted[*subscription] // the confirmed ones, by number
-	unconfirmed sorted[*subscription] // the others, by the time when they are dropped
-	holdings    []*holding            // all, by owner
-	filters     int                   // subscriptions that have a filter policy
-	called      int                   // confirmed subscriptions whose copies are jobs
-	jobs        *jobTable             // nil before the first outbox
+	directory   sorted.List[*subscription] // all, by protocol and endpoint; targets by ID
+	receivers   sorted.List[*subscription] // the confirmed ones, by number
+	unconfirmed sorted.List[*subscription] // the others, by the time when they are dropped
+	holdings    []*holding                 // all, by owner
+	filters     int                        // subscriptions that have a filter policy
+	called      int                        // confirmed subscriptions whose copies are jobs
+	jobs        *jobTable                  // nil before the first outbox
 	dedup       dedup.Set
 	fanOuts     []*fanOut // publishes that wait for Pulses, oldest first
 	archive     *archive  // nil: it never had an ArchivePolicy
@@ -87,12 +88,12 @@ func newTopic(h header) *topic {
 		header:      h,
 		group:       groupOf(h.key),
 		ids:         make(map[SubscriptionID]*subscription),
-		directory:   sorted[*subscription]{compare: byEndpoint},
-		receivers:   sorted[*subscription]{compare: func(a, b *subscription) int { return cmp.Compare(a.number, b.number) }},
-		unconfirmed: sorted[*subscription]{compare: byExpiry},
+		directory:   sorted.New(byEndpoint),
+		receivers:   sorted.New(func(a, b *subscription) int { return cmp.Compare(a.number, b.number) }),
+		unconfirmed: sorted.New(byExpiry),
 	}
 	if t.isInternal() {
-		t.directory.compare = byID
+		t.directory = sorted.New(byID)
 	}
 	return t
 }
@@ -114,11 +115,11 @@ func (s *State) sound(key TopicKey) (*topic, *Error) {
 }
 
 func (s *State) insert(t *topic) {
-	s.all.set(t)
+	s.all.Set(t)
 	if t.isInternal() {
 		s.internal[t.key] = t
 		return
 	}
 	s.topics[t.key] = t
-	s.directory.set(t)
+	s.directory.Set(t)
 }

@@ -52,7 +52,7 @@ func (c CreateTopic) apply(s *State, at Moment) (Result, *Error) {
 // countTopics counts those of an account, which stand together in the directory.
 func (s *State) countTopics(account string) int {
 	start := func(account string) int {
-		return s.directory.rank(&topic{header: header{key: TopicKey{Account: account}}})
+		return s.directory.Rank(&topic{header: header{key: TopicKey{Account: account}}})
 	}
 	return start(account+"\x00") - start(account)
 }

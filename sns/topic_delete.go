@@ -28,8 +28,8 @@ func (s *State) deleteTopic(t *topic) {
 	s.dropFanOuts(t)
 	s.leaveJobs(t)
 	delete(s.topics, t.key)
-	s.directory.remove(t)
+	s.directory.Remove(t)
 	delete(s.internal, t.key)
-	s.all.remove(t)
+	s.all.Remove(t)
 	s.leave(t)
 }

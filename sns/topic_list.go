@@ -22,7 +22,7 @@ func (ListTopicsResult) snsResult() {}
 
 func (c ListTopics) apply(s *State, _ Moment) (Result, *Error) {
 	var r ListTopicsResult
-	for t := range s.directory.from(&topic{header: header{key: TopicKey{Account: c.Account, Name: c.After}}}) {
+	for t := range s.directory.From(&topic{header: header{key: TopicKey{Account: c.Account, Name: c.After}}}) {
 		switch {
 		case t.key.Account != c.Account:
 			return r, nil

@@ -34,8 +34,8 @@ func (c GetTopicAttributes) apply(s *State, at Moment) (Result, *Error) {
 	}
 	return GetTopicAttributesResult{
 		Attributes: t.withArchiveTime(slices.Clone(t.attributes), at.Now),
-		Confirmed:  t.receivers.count,
-		Pending:    t.unconfirmed.count,
+		Confirmed:  t.receivers.Len(),
+		Pending:    t.unconfirmed.Len(),
 		Deleted:    int(t.counters.Deleted),
 	}, nil
 }
@@ -70,10 +70,10 @@ func (c SetTopicAttributes) apply(s *State, at Moment) (Result, *Error) {
 // takesLarge reports whether the topic may have a MaximumMessageSize above
 // MaxMessageSize.
 func (t *topic) takesLarge() bool {
-	if t.directory.count > MaxFIFOSubscriptions {
+	if t.directory.Len() > MaxFIFOSubscriptions {
 		return false
 	}
-	for sub := range t.directory.all {
+	for sub := range t.directory.All {
 		if !sub.protocol.takesLarge() {
 			return false
 		}

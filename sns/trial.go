@@ -90,7 +90,7 @@ func (s *State) fateOf(at *Moment, t *topic, sub *subscription, takes func(Queue
 	case sub.protocol == SMS:
 	case !sub.protocol.called() || at.Version < jobsVersion:
 		return WouldFail, Unsuitable
-	case o != nil && o.jobs.count >= s.jobLimits.perSubscription:
+	case o != nil && o.jobs.Len() >= s.jobLimits.perSubscription:
 		return WouldFail, TooManyJobs
 	case o != nil && o.paused:
 		return WouldWaitForResume, 0

@@ -34,7 +34,7 @@ func (c UnsubscribeByLink) apply(s *State, at Moment) (Result, *Error) {
 // keepDeparted keeps a subscription that is in no list for its token to restore it.
 func (s *State) keepDeparted(o *Outbox, sub *subscription) {
 	o.departed = sub
-	o.topic.jobs.departed.set(sub)
+	o.topic.jobs.departed.Set(sub)
 	s.noteTokens(o.topic, sub)
 }
 
@@ -42,13 +42,13 @@ func (s *State) keepDeparted(o *Outbox, sub *subscription) {
 // endpoint has another subscription to the topic.
 func (s *State) restore(o *Outbox) *Error {
 	t, sub := o.topic, o.departed
-	if _, taken := t.directory.find(sub); taken {
+	if _, taken := t.directory.Find(sub); taken {
 		return Invalid(ReasonBadParameter, "Token")
 	}
 	if err := s.checkRoom(t, sub); err != nil {
 		return err
 	}
-	t.jobs.departed.remove(sub)
+	t.jobs.departed.Remove(sub)
 	o.departed = nil
 	t.counters.Subscribed++
 	s.add(t, sub)
@@ -60,7 +60,7 @@ func (t *topic) nextDeparted() (*subscription, bool) {
 	if t.jobs == nil {
 		return nil, false
 	}
-	return t.jobs.departed.first()
+	return t.jobs.departed.First()
 }
 
 // dropDeparted forgets the subscriptions that nobody restored in time.

@@ -92,10 +92,19 @@ func (s *List[T]) Set(v T) {
 
 // Remove takes out the item that is equal to v, if there is one.
 func (s *List[T]) Remove(v T) {
-	p, i, found := s.seek(v)
-	if !found {
-		return
+	if p, i, found := s.seek(v); found {
+		s.removeAt(p, i)
 	}
+}
+
+// RemoveFirst takes out and returns the least item. The list must not be empty.
+func (s *List[T]) RemoveFirst() T {
+	item := s.pages[0][0]
+	s.removeAt(0, 0)
+	return item
+}
+
+func (s *List[T]) removeAt(p, i int) {
 	s.own(p)
 	s.count--
 	s.pages[p] = slices.Delete(s.pages[p], i, i+1)

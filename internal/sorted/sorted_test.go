@@ -26,6 +26,11 @@ func TestSorted(t *testing.T) {
 			if list.Set(v); !found {
 				model = slices.Insert(model, i, v)
 			}
+		case len(model) > 0 && step%7 == 0:
+			if got := list.RemoveFirst(); got != model[0] {
+				t.Fatalf("step %d: got the first item %d, want %d", step, got, model[0])
+			}
+			model = model[1:]
 		default:
 			if list.Remove(v); found {
 				model = slices.Delete(model, i, i+1)
