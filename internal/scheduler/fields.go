@@ -46,7 +46,8 @@ func outcomeFields(f *fields.Walk, o Outcome) Outcome {
 func groupFields(f *fields.Walk, g Group) Group {
 	return Group{
 		groupKeyFields(f, g.GroupKey), fsm.TagsFields(f, g.Tags), g.Created.Walk(f), g.Modified.Walk(f), f.Bool(g.Deleting),
-		f.Int(g.Schedules), Failure{f.Text(g.LastFailure.Schedule), outcomeFields(f, g.LastFailure.Outcome)},
+		f.Int(g.Schedules),
+		Failure{f.Text(g.LastFailure.Schedule), outcomeFields(f, g.LastFailure.Outcome)},
 	}
 }
 

@@ -160,8 +160,13 @@ func (m *machine) randomStep(r *rand.Rand) {
 		}
 	default:
 		m.do([]raftfsm.Command{
-			DeleteSchedule{Key: key, Token: token}, CreateGroup{GroupKey: key.Group, Token: token}, CreateGroup{GroupKey: key.Group},
-			DeleteGroup{GroupKey: key.Group, Token: token}, raftfsm.Refound{ClusterID: fmt.Sprint(m.now), PauseEndpoints: true}, ResumeSchedules{}, raftfsm.Pulse{},
+			DeleteSchedule{Key: key, Token: token},
+			CreateGroup{GroupKey: key.Group, Token: token},
+			CreateGroup{GroupKey: key.Group},
+			DeleteGroup{GroupKey: key.Group, Token: token},
+			raftfsm.Refound{ClusterID: fmt.Sprint(m.now), PauseEndpoints: true},
+			ResumeSchedules{},
+			raftfsm.Pulse{},
 		}[n-33])
 	}
 }
