@@ -36,7 +36,7 @@ const (
 var layers = map[string]room{
 	"pure":          {std: pureStd},
 	"sqs":           {rooms: []string{"internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
-	"sns":           {rooms: []string{"internal/arns", "internal/jsonscan", "internal/semantics", "internal/target", "internal/unicode15", "pure"}, std: pureStd},
+	"sns":           {rooms: []string{"internal/arns", "internal/jsonscan", "internal/semantics", "internal/sorted", "internal/target", "internal/unicode15", "pure"}, std: pureStd},
 	"iam":           {rooms: []string{"internal/arns", "internal/semantics", "pure"}, std: pureStd},
 	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "internal/target", "policy", "pure", "sqs", "sns"}, std: pureStd},
@@ -97,7 +97,7 @@ var layers = map[string]room{
 		rooms: []string{"delivery", "internal/ctxtime", "internal/lambda", "internal/lambdaworker", "internal/semaphore", "internal/testmachine", "internal/worker", "raftfsm", "sqs"},
 	},
 	"internal/lambdaapi": {
-		rooms:    []string{"delivery", "httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/lambda", "policy", "raftfsm", "sigv4", "sns", "sqs"},
+		rooms:    []string{"delivery", "httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/lambda", "policy", "raftfsm", "sns", "sqs"},
 		external: []string{"github.com/valyala"},
 	},
 
