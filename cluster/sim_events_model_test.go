@@ -161,7 +161,9 @@ func simFirstOccurrence(t scheduler.Timing, from sqs.Time) sqs.Time {
 }
 
 // simIntervalOf is 0 for a one-time schedule.
-func simIntervalOf(t scheduler.Timing) sqs.Time { return sqs.Time(simIntervals[t.Expression].Milliseconds()) }
+func simIntervalOf(t scheduler.Timing) sqs.Time {
+	return sqs.Time(simIntervals[t.Expression].Milliseconds())
+}
 
 func (t *simTimer) isDue(now sqs.Time) bool { return t.enabled && !t.completed && t.latest <= now }
 
