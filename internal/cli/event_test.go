@@ -41,15 +41,17 @@ type eventBroker struct {
 	works atomic.Bool
 }
 
-func serveEvents(t *testing.T) *eventBroker {
-	b := &eventBroker{}
+func serveEvents(t *testing.T) *eventBroker { return withFunction(t, serve(t, t.TempDir())) }
+
+func withFunction(t *testing.T, s *served) *eventBroker {
+	b := &eventBroker{served: s}
 	function := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if !b.works.Load() {
 			http.Error(w, "cannot ship "+hostile, http.StatusInternalServerError)
 		}
 	}))
 	t.Cleanup(function.Close)
-	b.served = serve(t, t.TempDir(), "--lambda", "ship="+function.URL)
+	b.run(0, "settings", "set", "lambda", "ship="+function.URL)
 	b.sdk = aws.Config{Region: "us-east-1", BaseEndpoint: &b.API, Credentials: credentials.NewStaticCredentialsProvider("any", "any", "")}
 	b.run(0, "queue", "create", "dead")
 	return b
@@ -139,6 +141,33 @@ func TestTopicCommandsManageTheTargetOfARule(t *testing.T) {
 	b.await("no pending deliveries", "topic", "jobs", id)
 	checkSaid(t, b.run(0, "bus", "list", "--json"), `"put":2`, `"delivered":1`)
 	checkSaid(t, b.run(cmdutil.ExitNo, "topic", "pause", strings.Replace(id, "default@", "other@", 1)), "no such target")
+}
+
+func TestErrorResponseOfATargetIsWithheldFromReaders(t *testing.T) {
+	s, folder := serveGuarded(t)
+	b := withFunction(t, s)
+	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
+	b.schedule("call", "2000", shipFunction)
+	b.putEvent()
+	b.await("cannot ship", "bus", "rules", "default")
+	b.await("cannot ship", "schedule", "list")
+	document := filepath.Join(folder, "policy.json")
+	writeFile(t, document, `{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},{"Effect":"Deny","Action":"*","Resource":"arn:aws:events:*:*:rule/shipping"}]}`)
+	b.run(0, "policy", "put", "p", document)
+	b.run(0, "user", "add", "ann", "--policy", "p")
+	key, token := b.run(0, "key", "add", "ann"), b.run(0, "token", "add", "--scope", "read")
+
+	setVariables(t, key)
+	jobs := b.run(0, "topic", "jobs")
+	if checkSaid(t, jobs, "schedule/default/call", "cannot ship"); strings.Contains(jobs, "default@events") {
+		t.Errorf("got %s, want no delivery of the denied rule", jobs)
+	}
+	t.Setenv("HOLDFAST_TOKEN", strings.TrimSpace(token))
+	for _, args := range []string{"topic jobs", "bus rules default", "schedule list"} {
+		if got := b.run(0, strings.Fields(args)...); strings.Contains(got, "cannot ship") || !strings.Contains(got, "details require") {
+			t.Errorf("%s: got %s, want the function's response withheld", args, got)
+		}
+	}
 }
 
 func TestTopicRedriveRetriesTheDeadLetterOfASchedule(t *testing.T) {

@@ -226,7 +226,7 @@ func TestDeniedRuleIsAFindingAndItsDeadLettersCanBeRedriven(t *testing.T) {
 		n.put("default", "shop")
 		found := n.ExpectFindings("target-denied rule default/denied", "dead-letters queue dead")
 		n.expectText(found[0], "events.amazonaws.com", ":rule/denied")
-		n.expectText(found[1], "holdfast topic redrive")
+		n.expectText(found[1], "holdfast topic redrive for each of the 2 targets")
 		setPolicy("*")
 		n.Expect("POST "+n.targetPath("denied")+"/redrive", "^200 ")
 		time.Sleep(2 * time.Second)
