@@ -356,13 +356,13 @@ test-clients: build
 # programs go first: /usr/bin there would hide the other one, or go.
 clients = PATH=$$(packaging/tools node python3 | sed -n 's|\(/conda/.*\)/.*|\1:|p' | tr -d '\n')$$PATH jepsen/clients/run.sh
 
-## test-consumers: test queue controls, event source mappings and CloudWatch with real clients and Lambda runtimes (needs Linux)
+## test-consumers: test queue controls, event source mappings, buses, schedules and CloudWatch with real clients (needs Linux)
 .PHONY: test-consumers test-opentofu
 test-consumers: build
 	@$(call fetch,$(clients) install_consumers > /dev/null)
-	$(timed) $(clients) controls parking mappings functions cloudwatch-boto3 cloudwatch-go
+	$(timed) $(clients) controls parking mappings buses functions cloudwatch-boto3 cloudwatch-go
 
-## test-opentofu: manage an event source mapping and alarms with OpenTofu (needs Linux and micromamba)
+## test-opentofu: manage an event source mapping, alarms, buses and schedules with OpenTofu (needs Linux and micromamba)
 test-opentofu: build
 	@$(call fetch,$(clients) install_opentofu > /dev/null)
 	$(timed) $(clients) mappings-opentofu

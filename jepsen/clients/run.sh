@@ -9,8 +9,8 @@
 #   run.sh boto3 java     only these of: cli boto3 boto3-query celery javascript consumer java spring sns-validator
 #                         webhook webhook-ruby signatures sigv4-suite retries
 #                         cloudwatch-boto3 cloudwatch-go cloudwatch-javascript cloudwatch-java, each also with -query
-#                         cloudwatch-rules
-#   run.sh controls       the tests in consumers/, which need Linux: controls parking mappings functions
+#                         cloudwatch-rules buses-javascript buses-java
+#   run.sh controls       the tests in consumers/, which need Linux: controls parking mappings buses functions
 #                         mappings-opentofu
 #   run.sh terraform      builds Terraform and its provider first (ten minutes of processor time)
 #   HOLDFAST_TERRAFORM=FOLDER run.sh terraform    with the terraform and terraform-provider-aws of the folder
@@ -293,6 +293,23 @@ mappings() (
 	unittest test_mappings
 )
 
+buses() (
+	serve_consumers
+	unittest test_buses
+)
+
+buses-javascript() (
+	install javascript "$here/javascript/package-lock.json" npm_packages
+	cp "$here/consumers/buses.mjs" "$cache/javascript/"
+	serve_consumers
+	node --no-warnings "$cache/javascript/buses.mjs" "$endpoint"
+)
+
+buses-java() (
+	serve_consumers
+	run_java java holdfast.BusesCheck
+)
+
 mappings-opentofu() (
 	install_opentofu
 	serve_consumers "${short_minute[@]}"
@@ -414,7 +431,7 @@ endpoint=${HOLDFAST_ENDPOINT:-}
 
 clients=("$@")
 [[ ${#clients[@]} -gt 0 ]] || clients=(cli boto3 boto3-query celery javascript consumer java spring sns-validator webhook webhook-ruby signatures sigv4-suite retries
-	cloudwatch-{boto3,go,javascript,java}{,-query} cloudwatch-rules)
+	cloudwatch-{boto3,go,javascript,java}{,-query} cloudwatch-rules buses-{javascript,java})
 passed=0 failed=0 skipped=0
 for client in "${clients[@]}"; do
 	set +e # as a condition the client would run without -e

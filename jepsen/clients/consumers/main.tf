@@ -29,8 +29,10 @@ provider "aws" {
   skip_metadata_api_check = true
   endpoints {
     cloudwatch = var.endpoint
+    events     = var.endpoint
     iam        = var.endpoint
     lambda     = var.endpoint
+    scheduler  = var.endpoint
     sns        = var.endpoint
     sqs        = var.endpoint
     sts        = var.endpoint

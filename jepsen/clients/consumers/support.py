@@ -23,6 +23,8 @@ config = Config(retries={"total_max_attempts": 1})
 sqs = boto3.client("sqs", endpoint_url=ENDPOINT, config=config)
 sns = boto3.client("sns", endpoint_url=ENDPOINT, config=config)
 lambda_ = boto3.client("lambda", endpoint_url=ENDPOINT, config=config)
+events = boto3.client("events", endpoint_url=ENDPOINT, config=config)
+scheduler = boto3.client("scheduler", endpoint_url=ENDPOINT, config=config)
 
 
 class CLIError(Exception):

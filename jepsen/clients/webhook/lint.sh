@@ -29,4 +29,4 @@ venv/bin/ruff format --quiet --no-cache --line-length 120 --diff "${sources[@]}"
 venv/bin/mypy --strict --ignore-missing-imports --allow-subclassing-any "${sources[@]}"
 cp "$here"/{.,../signatures,../retries,../consumers,../cloudwatch}/*.mjs . # beside their node_modules
 node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict --noUnusedLocals --noUnusedParameters --skipLibCheck \
-	--module nodenext validate.mjs proxy.mjs signed.mjs retried.mjs parking.mjs cloudwatch.mjs
+	--module nodenext validate.mjs proxy.mjs signed.mjs retried.mjs parking.mjs cloudwatch.mjs buses.mjs

@@ -67,7 +67,7 @@ public final class CloudWatchCheck implements ExecutionInterceptor {
     System.out.printf("java for cloudwatch (%s): ok%n", PROTOCOL);
   }
 
-  private static <B extends AwsClientBuilder<B, ?>> B configure(B builder, String endpoint) {
+  static <B extends AwsClientBuilder<B, ?>> B configure(B builder, String endpoint) {
     return builder
         .endpointOverride(URI.create(endpoint))
         .region(Region.US_EAST_1)
@@ -185,13 +185,13 @@ public final class CloudWatchCheck implements ExecutionInterceptor {
     return cloudWatch.describeAlarms(r -> r.alarmNames(ALARM)).metricAlarms();
   }
 
-  private static void equal(Object got, Object want) {
+  static void equal(Object got, Object want) {
     if (!Objects.equals(got, want)) {
       throw new AssertionError("got " + got + ", want " + want);
     }
   }
 
-  private static <E extends RuntimeException> E fails(Class<E> type, Runnable call) {
+  static <E extends RuntimeException> E fails(Class<E> type, Runnable call) {
     try {
       call.run();
     } catch (RuntimeException e) {
