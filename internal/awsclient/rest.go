@@ -23,6 +23,8 @@ const (
 
 	errorTypeHeader  = "X-Amzn-Errortype"
 	queryErrorHeader = "X-Amzn-Query-Error"
+
+	json11 = "application/x-amz-json-1.1"
 )
 
 // REST calls an action of a REST-JSON API, such as Lambda's, whose SDK would add megabytes to the
@@ -37,6 +39,11 @@ func (c *Clients) REST(ctx context.Context, method, target string, in, out any) 
 // X-Amz-Target, and errors have the codes of Query.
 func (c *Clients) JSON(ctx context.Context, target string, in, out any) error {
 	return c.call(ctx, "", http.Header{"Content-Type": {"application/x-amz-json-1.0"}, "X-Amz-Target": {target}}, in, out)
+}
+
+// EventBridge is like REST for an action of EventBridge, which speaks only AWS JSON 1.1.
+func (c *Clients) EventBridge(ctx context.Context, action string, in, out any) error {
+	return c.call(ctx, "", http.Header{"Content-Type": {json11}, "X-Amz-Target": {"AWSEvents." + action}}, in, out)
 }
 
 func (c *Clients) call(ctx context.Context, query string, header http.Header, in, out any) (err error) {
@@ -71,7 +78,7 @@ func (c httpClient) post(ctx context.Context, query string, header http.Header, 
 	}
 	defer response.Body.Close() //nolint:errcheck // it is in memory
 	if response.StatusCode >= http.StatusMultipleChoices {
-		return responseError(response, query != "")
+		return responseError(request, response)
 	}
 	if out != nil {
 		if err := json.NewDecoder(response.Body).Decode(out); err != nil {
@@ -81,16 +88,24 @@ func (c httpClient) post(ctx context.Context, query string, header http.Header, 
 	return nil
 }
 
-func responseError(response *http.Response, rest bool) error {
-	code := response.Header.Get(errorTypeHeader)
-	if !rest {
+func responseError(request *http.Request, response *http.Response) error {
+	var document struct {
+		Type    string `json:"__type"`
+		Message string
+	}
+	_ = json.NewDecoder(response.Body).Decode(&document) // a missing code is handled below
+	var code string
+	switch {
+	case request.URL.Query().Has(RESTParameter):
+		code = response.Header.Get(errorTypeHeader)
+	case request.Header.Get("Content-Type") == json11:
+		code = document.Type[strings.LastIndex(document.Type, "#")+1:]
+	default:
 		code, _, _ = strings.Cut(response.Header.Get(queryErrorHeader), ";")
 	}
-	if code == "" { // the node has ignored RESTParameter, or does not know the API
+	if code == "" || code == "UnknownOperationException" { // the node has ignored RESTParameter, or does not know the API
 		return &PortError{response.StatusCode, OlderNode}
 	}
-	var document struct{ Message string }
-	_ = json.NewDecoder(response.Body).Decode(&document) // the code is enough
 	return &smithyhttp.ResponseError{
 		Response: &smithyhttp.Response{Response: response}, Err: &smithy.GenericAPIError{Code: code, Message: document.Message},
 	}

@@ -69,7 +69,7 @@ var layers = map[string]room{
 	"internal/arns":      {std: pureStd},
 	"internal/awsclient": {rooms: []string{"internal/arns", "internal/ctxtime", "policy"}, external: []string{"github.com/aws"}},
 	"internal/raftguard": {external: []string{raftModule}},
-	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsapi", "internal/awsclient", "internal/cloudwatch", "internal/cloudwatchapi", "internal/ctxtime", "internal/lambda", "internal/lambdaapi", "internal/sqsapi", "policy", "sqs", "sns"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
+	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsapi", "internal/awsclient", "internal/calendar", "internal/cloudwatch", "internal/cloudwatchapi", "internal/ctxtime", "internal/events", "internal/eventsapi", "internal/lambda", "internal/lambdaapi", "internal/scheduler", "internal/schedulerapi", "internal/sqsapi", "internal/target", "policy", "sns", "sqs"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/semaphore": {},
 	"internal/sorted":    {std: pureStd},

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/internal/awsshape"
 )
 
-// The account and region that the ARNs given to CheckBus, CheckRule and CheckTarget must have.
+// The account and region that the ARNs given to CheckBus, CheckRule and CheckTargets must have.
 const (
 	checkAccount = "000000000000"
 	checkRegion  = "us-east-1"
@@ -21,10 +21,8 @@ func CheckBus(request []byte) error { return check("CreateEventBus", request, re
 // CheckRule does the same for a PutRule request.
 func CheckRule(request []byte) error { return check("PutRule", request, readPutRule) }
 
-// CheckTarget does the same for one of the targets of a PutTargets request.
-func CheckTarget(target []byte) error {
-	return check("PutTargets", target, func(in input) (any, error) { return readTarget(in, in.Input) })
-}
+// CheckTargets does the same for a PutTargets request.
+func CheckTargets(request []byte) error { return check("PutTargets", request, readPutTargets) }
 
 func check[T any](action string, request []byte, read func(input) (T, error)) error {
 	members, err := new(awsjson.Document).Parse(request)

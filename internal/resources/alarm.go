@@ -2,8 +2,6 @@ package resources
 
 import (
 	"cmp"
-	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -60,18 +58,16 @@ type metricStat struct {
 	Unit   string `json:",omitzero"`
 }
 
-type alarmTag struct{ Key, Value string }
-
 // alarmRequest is the input of PutMetricAlarm.
 type alarmRequest struct {
 	AlarmName string
 	alarmSettings
-	Tags []alarmTag `json:",omitempty"`
+	Tags []tag `json:",omitempty"`
 }
 
 // request returns the alarm with an ARN in place of each topic name.
 func (al *alarm) request(topicARN func(name string) string) alarmRequest {
-	r := alarmRequest{AlarmName: al.name, alarmSettings: al.settings, Tags: al.tagList()}
+	r := alarmRequest{AlarmName: al.name, alarmSettings: al.settings, Tags: tagList(al.tags)}
 	for _, actions := range []*[]string{&r.AlarmActions, &r.OKActions, &r.InsufficientDataActions} {
 		*actions = slices.Clone(*actions)
 		for i, action := range *actions {
@@ -83,31 +79,17 @@ func (al *alarm) request(topicARN func(name string) string) alarmRequest {
 	return r
 }
 
-func (al *alarm) tagList() (tags []alarmTag) {
-	for _, key := range slices.Sorted(maps.Keys(al.tags)) {
-		tags = append(tags, alarmTag{key, al.tags[key]})
-	}
-	return tags
-}
-
 func isTopicName(action string) bool { return !strings.HasPrefix(action, "arn:") }
 
 func (s alarmSettings) actions() []string {
 	return slices.Concat(s.AlarmActions, s.OKActions, s.InsufficientDataActions)
 }
 
-// attributes returns the members that are set, for comparison: a string as it is, and anything else as JSON.
+// attributes returns the members that are set, for comparison.
 func (s alarmSettings) attributes() map[string]string {
 	s.Metrics = slices.Clone(s.Metrics)
 	for i, q := range s.Metrics {
 		s.Metrics[i].ReturnData = cmp.Or(q.ReturnData, new(true))
 	}
-	attributes := jsonMembers(s)
-	for name, value := range attributes {
-		var text string
-		if json.Unmarshal([]byte(value), &text) == nil {
-			attributes[name] = text
-		}
-	}
-	return attributes
+	return memberTexts(s)
 }

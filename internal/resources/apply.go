@@ -42,6 +42,8 @@ type applier struct {
 	outcomes map[*resource]*outcome
 	queues   map[string]*outcome
 	topics   map[string]*outcome
+	buses    map[string]*outcome
+	groups   map[string]*outcome
 
 	subscribed map[string]func() (map[endpoint]string, error) // by topic name
 }
@@ -53,21 +55,25 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 	a := newApplier(ctx, clients, file, options)
 	// A RedrivePolicy needs its target, and queues may refer to each other in a cycle, so it has its own stage.
 	redriven := slices.DeleteFunc(slices.Clone(file.queues), func(q *queue) bool { return !q.hasRedrivePolicy() })
-	err := runStage(ctx, a, "queues", file.queues, a.applyQueue)
-	if err == nil {
-		err = runStage(ctx, a, "redrive policies", redriven, a.applyRedrivePolicy)
-	}
-	if err == nil {
-		err = runStage(ctx, a, "topics", file.topics, a.applyTopic)
-	}
-	if err == nil {
-		err = runStage(ctx, a, "subscriptions", file.subscriptions, a.applySubscription)
-	}
-	if err == nil { // late, so that no message is consumed before its queue has its RedrivePolicy
-		err = runStage(ctx, a, "event source mappings", file.mappings, a.applyMapping)
-	}
-	if err == nil { // after the subscriptions, which receive the first notification
-		err = runStage(ctx, a, "alarms", file.alarms, a.applyAlarm)
+	var err error
+	for _, run := range []stage{
+		newStage(a, "queues", file.queues, a.applyQueue),
+		newStage(a, "redrive policies", redriven, a.applyRedrivePolicy),
+		newStage(a, "topics", file.topics, a.applyTopic),
+		newStage(a, "subscriptions", file.subscriptions, a.applySubscription),
+		// Late, so that no message is consumed before its queue has its RedrivePolicy.
+		newStage(a, "event source mappings", file.mappings, a.applyMapping),
+		// After the subscriptions, which receive the first notification.
+		newStage(a, "alarms", file.alarms, a.applyAlarm),
+		newStage(a, "buses", file.buses, a.applyBus),
+		newStage(a, "rules", file.rules, a.applyRule),
+		newStage(a, "schedule groups", file.groups, a.applyGroup),
+		// Last, because a schedule can fire at once.
+		newStage(a, "schedules", file.schedules, a.applySchedule),
+	} {
+		if err = run(ctx); err != nil {
+			break
+		}
 	}
 	report := Report{Changes: []Change{}, Rejected: []Problem{}, Warnings: []Problem{}}
 	report.Remaining = &File{
@@ -76,6 +82,10 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 		subscriptions: remaining(a, &report, file.subscriptions),
 		mappings:      remaining(a, &report, file.mappings),
 		alarms:        remaining(a, &report, file.alarms),
+		buses:         remaining(a, &report, file.buses),
+		rules:         remaining(a, &report, file.rules),
+		groups:        remaining(a, &report, file.groups),
+		schedules:     remaining(a, &report, file.schedules),
 	}
 	return report, err
 }
@@ -89,27 +99,28 @@ func newApplier(ctx context.Context, clients *awsclient.Clients, file *File, opt
 	}
 	a := &applier{
 		Clients: &caching, Options: options, outcomes: map[*resource]*outcome{}, queues: map[string]*outcome{},
-		topics: map[string]*outcome{}, subscribed: map[string]func() (map[endpoint]string, error){},
+		topics: map[string]*outcome{}, buses: map[string]*outcome{}, groups: map[string]*outcome{},
+		subscribed: map[string]func() (map[endpoint]string, error){},
+	}
+	for _, r := range file.all() {
+		a.outcomes[r] = &outcome{}
 	}
 	for _, q := range file.queues {
-		a.queues[q.name] = &outcome{}
-		a.outcomes[&q.resource] = a.queues[q.name]
+		a.queues[q.name] = a.outcomes[&q.resource]
 	}
 	for _, t := range file.topics {
-		a.topics[t.name] = &outcome{}
-		a.outcomes[&t.resource] = a.topics[t.name]
+		a.topics[t.name] = a.outcomes[&t.resource]
+	}
+	for _, b := range file.buses {
+		a.buses[b.name] = a.outcomes[&b.resource]
+	}
+	for _, g := range file.groups {
+		a.groups[g.name] = a.outcomes[&g.resource]
 	}
 	for _, s := range file.subscriptions {
-		a.outcomes[&s.resource] = &outcome{}
 		if a.subscribed[s.topic] == nil {
 			a.subscribed[s.topic] = untilSuccess(func() (map[endpoint]string, error) { return a.listSubscriptions(ctx, s.topic) })
 		}
-	}
-	for _, m := range file.mappings {
-		a.outcomes[&m.resource] = &outcome{}
-	}
-	for _, al := range file.alarms {
-		a.outcomes[&al.resource] = &outcome{}
 	}
 	return a
 }
@@ -144,6 +155,13 @@ func remaining[R declared](a *applier, report *Report, all []R) (left []R) {
 		}
 	}
 	return left
+}
+
+// stage applies one step to all resources of a kind.
+type stage func(context.Context) error
+
+func newStage[R declared](a *applier, name string, all []R, step func(context.Context, R, *outcome) error) stage {
+	return func(ctx context.Context) error { return runStage(ctx, a, name, all, step) }
 }
 
 // runStage runs a step for each resource that has not been rejected. It stops at the first error that is not a rejection.
@@ -212,7 +230,7 @@ func isRejection(err error) bool {
 }
 
 func isThrottled(err error) bool {
-	return slices.Contains([]string{"RequestThrottled", "Throttled", "Throttling", "TooManyRequestsException"}, errorCode(err))
+	return slices.Contains([]string{"RequestThrottled", "Throttled", "Throttling", "ThrottlingException", "TooManyRequestsException"}, errorCode(err))
 }
 
 // errorCode is empty for an error that is not from the API.

@@ -3,7 +3,6 @@ package resources
 import (
 	"cmp"
 	"context"
-	"maps"
 )
 
 const cloudWatchTarget = "GraniteServiceVersion20100801."
@@ -22,52 +21,21 @@ func (a *applier) applyAlarm(ctx context.Context, al *alarm, o *outcome) error {
 			return err
 		}
 	}
-	var found struct{ MetricAlarms []existingAlarm }
-	err := a.JSON(ctx, cloudWatchTarget+"DescribeAlarms", map[string]any{"AlarmNames": []string{al.name}}, &found)
-	if err != nil {
-		return err
+	call := func(ctx context.Context, action string, in, out any) error {
+		return a.JSON(ctx, cloudWatchTarget+action, in, out)
 	}
 	request := al.request(a.TopicARN)
-	put := func() error { return a.JSON(ctx, cloudWatchTarget+"PutMetricAlarm", request, nil) }
-	if len(found.MetricAlarms) == 0 {
-		if !a.DryRun {
-			err = put()
+	put := func() error { return call(ctx, "PutMetricAlarm", request, nil) }
+	read := func() (*existingAlarm, error) {
+		var found struct{ MetricAlarms []*existingAlarm }
+		err := call(ctx, "DescribeAlarms", map[string]any{"AlarmNames": []string{al.name}}, &found)
+		return cmp.Or(found.MetricAlarms...), err
+	}
+	return reconcile(a, o, read, put, func(have *existingAlarm) error {
+		request.ActionsEnabled = cmp.Or(request.ActionsEnabled, have.ActionsEnabled)
+		if err := a.write(o, allDifferences(have.attributes(), request.attributes()), put); err != nil {
+			return err
 		}
-		o.created, o.done = err == nil, err == nil
-		return err
-	}
-	have := found.MetricAlarms[0]
-	request.ActionsEnabled = cmp.Or(request.ActionsEnabled, have.ActionsEnabled)
-	if err = a.write(o, have.differences(request.alarmSettings), put); err == nil {
-		err = a.tagAlarm(ctx, have.AlarmArn, al, o)
-	}
-	o.done = err == nil
-	return err
-}
-
-// differences includes the members that want does not have.
-func (s alarmSettings) differences(want alarmSettings) []Difference {
-	have, wanted := s.attributes(), map[string]string{}
-	for name := range have {
-		wanted[name] = ""
-	}
-	maps.Copy(wanted, want.attributes())
-	return differences(have, wanted)
-}
-
-func (a *applier) tagAlarm(ctx context.Context, arn string, al *alarm, o *outcome) error {
-	if len(al.tags) == 0 {
-		return nil
-	}
-	var listed struct{ Tags []alarmTag }
-	if err := a.JSON(ctx, cloudWatchTarget+"ListTagsForResource", map[string]any{"ResourceARN": arn}, &listed); err != nil {
-		return err
-	}
-	have := map[string]string{}
-	for _, tag := range listed.Tags {
-		have[tag.Key] = tag.Value
-	}
-	return a.write(o, tagDifferences(have, al.tags), func() error {
-		return a.JSON(ctx, cloudWatchTarget+"TagResource", map[string]any{"ResourceARN": arn, "Tags": al.tagList()}, nil)
+		return a.applyTags(o, al.tags, jsonTagger(ctx, call, have.AlarmArn))
 	})
 }

@@ -3,22 +3,37 @@ package resources
 import (
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
+
+// decoder is a member of a shape that has its own syntax in the file.
+type decoder interface {
+	decode(p *parser, e entry, what string)
+}
 
 // decode reads a value into a shape of an AWS API, whose fields are named like its members. Unlike the
 // YAML library, it reports each mistake with its line and its place in the file.
 func (p *parser) decode(e entry, what string, into reflect.Value) {
+	if value, ok := reflect.TypeAssert[decoder](into.Addr()); ok {
+		value.decode(p, e, what)
+		return
+	}
 	switch into.Kind() {
 	case reflect.Pointer:
 		into.Set(reflect.New(into.Type().Elem()))
 		p.decode(e, what, into.Elem())
 	case reflect.Struct:
 		what += ": " + e.key
-		for _, member := range p.entries(e.value, what, exampleOf(into.Type())) {
-			p.decodeMember(member, what, into)
+		p.decodeMembers(p.entries(e.value, what, exampleOf(into.Type())), what, into.Addr().Interface())
+	case reflect.Map:
+		texts := map[string]string{}
+		for _, item := range p.entries(e.value, what+": "+e.key, "{name: ...}") {
+			texts[item.key], _ = p.text(item, what+": "+e.key)
 		}
+		into.Set(reflect.ValueOf(texts))
 	case reflect.Slice:
 		for _, item := range p.items(e, what, exampleOf(into.Type())) {
 			into.Set(reflect.Append(into, reflect.Zero(into.Type().Elem())))
@@ -37,24 +52,68 @@ func (p *parser) decode(e entry, what string, into reflect.Value) {
 	}
 }
 
-// decodeMember reads one member of a structure. The caller handles the further keys.
-func (p *parser) decodeMember(e entry, what string, into reflect.Value, further ...string) {
-	if field := into.FieldByName(e.key); field.IsValid() {
-		p.decode(e, what, field)
-		return
+// decodeMembers reads members into a pointer to a structure. It returns those with one of the further
+// keys, which the caller handles.
+func (p *parser) decodeMembers(members []entry, what string, into any, further ...string) map[string]entry {
+	shape, left := reflect.ValueOf(into).Elem(), map[string]entry{}
+	for _, e := range members {
+		if field, ok := shape.Type().FieldByName(e.key); ok && field.IsExported() {
+			p.decode(e, what, shape.FieldByIndex(field.Index))
+		} else if slices.Contains(further, e.key) {
+			left[e.key] = e
+		} else {
+			p.unknownKey(e, what, slices.Concat(further, fieldNames(shape.Type())))
+		}
 	}
-	for field := range into.Type().Fields() {
-		further = append(further, field.Name)
-	}
-	p.unknownKey(e, what, further)
+	return left
 }
+
+func fieldNames(t reflect.Type) (names []string) {
+	for _, field := range reflect.VisibleFields(t) {
+		if field.IsExported() {
+			names = append(names, field.Name)
+		}
+	}
+	return names
+}
+
+func memberNames[Shape any]() []string { return fieldNames(reflect.TypeFor[Shape]()) }
+
+// document is a string in the API, which the file can also have as nested YAML that stands for JSON.
+type document string
+
+func (d *document) decode(p *parser, e entry, what string) {
+	text, _ := p.document(e, what)
+	*d = document(text)
+}
+
+// timestamp is a number of seconds since 1970 in the API, and a date with an optional time in the file.
+type timestamp float64
+
+// timestampLayouts without an offset are in UTC.
+var timestampLayouts = []string{time.RFC3339, "2006-01-02 15:04:05Z07:00", "2006-01-02T15:04:05", time.DateTime, time.DateOnly}
+
+func (t *timestamp) decode(p *parser, e entry, what string) {
+	text, ok := p.text(e, what)
+	for _, layout := range timestampLayouts {
+		if parsed, err := time.Parse(layout, text); err == nil {
+			*t = timestamp(parsed.Unix())
+			return
+		}
+	}
+	if ok {
+		p.failf(e.line, "%s: invalid %s %s: expected a time such as 2030-01-31T09:00:00Z", what, e.key, quote(text))
+	}
+}
+
+func (t timestamp) String() string { return time.Unix(int64(t), 0).UTC().Format(time.RFC3339) }
 
 func exampleOf(t reflect.Type) string {
 	switch t.Kind() {
 	case reflect.Slice:
 		return "[" + exampleOf(t.Elem()) + "]"
 	case reflect.Struct:
-		return "{" + t.Field(0).Name + ": ..., " + t.Field(1).Name + ": ...}"
+		return "{" + strings.Join(fieldNames(t)[:min(2, t.NumField())], ": ..., ") + ": ...}"
 	}
 	return "..."
 }

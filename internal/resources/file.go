@@ -2,6 +2,7 @@ package resources
 
 import (
 	"fmt"
+	"slices"
 
 	"holdfast.internal/sns"
 )
@@ -13,11 +14,26 @@ type File struct {
 	subscriptions []*subscription
 	mappings      []*sourceMapping
 	alarms        []*alarm
+	buses         []*bus
+	rules         []*rule
+	groups        []*scheduleGroup
+	schedules     []*schedule
 }
 
 // Len is the number of declared resources.
-func (f *File) Len() int {
-	return len(f.queues) + len(f.topics) + len(f.subscriptions) + len(f.mappings) + len(f.alarms)
+func (f *File) Len() int { return len(f.all()) }
+
+func (f *File) all() []*resource {
+	return slices.Concat(commons(f.queues), commons(f.topics), commons(f.subscriptions), commons(f.mappings), commons(f.alarms),
+		commons(f.buses), commons(f.rules), commons(f.groups), commons(f.schedules))
+}
+
+func commons[R declared](all []R) []*resource {
+	resources := make([]*resource, len(all))
+	for i, r := range all {
+		resources[i] = r.common()
+	}
+	return resources
 }
 
 // resource is what all kinds of resources have in common.
@@ -25,6 +41,11 @@ type resource struct {
 	label      string            // for people, such as "queue orders"; it contains no password
 	line       int               // of its declaration
 	attributes map[string]string // canonical values by AWS's names; an empty value removes the attribute
+}
+
+// newResource is for a resource whose name has not been validated yet.
+func newResource(label string, declaration entry) resource {
+	return resource{label: maskPasswords(label), line: declaration.line}
 }
 
 type queue struct {

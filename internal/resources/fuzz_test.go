@@ -41,6 +41,8 @@ topics:
 	f.Add(`{queues: {q: {Policy: {URL: 1}}}, topics: {t: {Policy: {URL: 1}}}}`, strings.Repeat("x", 200))
 	f.Add(`queues: {q: {eventSourceMappings: [{function: URL}, {function: f, BatchSize: URL, FilterCriteria: {Filters: [{Pattern: {a: [URL]}}]}}]}}`, strings.Repeat("x", 5000))
 	f.Add(`alarms: {URL: {Period: URL, AlarmActions: [URL], queue: URL}, a: {Statistic: URL, Metrics: [{Id: URL, Expression: URL}]}}`, " ")
+	f.Add(`buses: {URL: {}, b: {rules: {URL: {EventPattern: {URL: URL}, targets: {URL: {Arn: URL}, a: {function: URL}, b: {bus: b, InputPath: URL}}}}}}`, " ")
+	f.Add(`scheduleGroups: {URL: {}, g: {schedules: {URL: &s {ScheduleExpression: rate(1 day), target: {function: f}}, s: {<<: *s, EndDate: URL}}}}`, " ")
 	f.Fuzz(func(t *testing.T, text, password string) {
 		const secret = "hunter2"
 		var document yaml.Node

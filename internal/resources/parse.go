@@ -24,12 +24,15 @@ const (
 	anyAccount = "000000000000"
 )
 
+var anyScope = arns.Scope{Region: anyRegion}
+
 // parser collects all problems of a file instead of stopping at the first.
 type parser struct {
-	file     File
-	queues   map[string]*queue
-	problems []Problem
-	mappings map[*yaml.Node][]entry // each is read once, however many aliases refer to it
+	file          File
+	queues        map[string]*queue
+	topics, buses map[string]bool
+	problems      []Problem
+	mappings      map[*yaml.Node][]entry // each is read once, however many aliases refer to it
 }
 
 // Parse validates the root node of a resources file. It returns either the file or its problems, sorted by line.
@@ -37,8 +40,8 @@ func Parse(root *yaml.Node) (*File, []Problem) {
 	if alias := new(expansion).excessiveAlias(root); alias != nil {
 		return nil, []Problem{{alias.Line, "alias *" + alias.Value + " makes the file too large or too deeply nested; check what it refers to"}}
 	}
-	p := &parser{queues: map[string]*queue{}, mappings: map[*yaml.Node][]entry{}}
-	var alarms []entry
+	p := &parser{queues: map[string]*queue{}, topics: map[string]bool{}, buses: map[string]bool{}, mappings: map[*yaml.Node][]entry{}}
+	var alarms, buses, groups []entry // these refer to queues and topics, so they are read later
 	for _, section := range p.entries(root, "the file", "queues: {orders: {}}") {
 		switch {
 		case section.key == "queues":
@@ -51,12 +54,22 @@ func Parse(root *yaml.Node) (*File, []Problem) {
 			}
 		case section.key == "alarms":
 			alarms = p.entries(section.value, "alarms", "orders-backlog: {queue: orders}")
+		case section.key == "buses":
+			buses = p.entries(section.value, "buses", "default: {rules: {}}")
+		case section.key == "scheduleGroups":
+			groups = p.entries(section.value, "scheduleGroups", "default: {schedules: {}}")
 		case !strings.HasPrefix(section.key, "x-"): // a place for anchors, as in Compose
-			p.unknownKey(section, "the file", []string{"queues", "topics", "alarms"})
+			p.unknownKey(section, "the file", []string{"queues", "topics", "alarms", "buses", "scheduleGroups"})
 		}
 	}
 	p.linkQueues()
-	p.parseAlarms(alarms)
+	for _, e := range alarms {
+		p.parseAlarm(e)
+	}
+	p.parseBuses(buses)
+	for _, e := range groups {
+		p.parseGroup(e)
+	}
 	if len(p.problems) > 0 {
 		slices.SortStableFunc(p.problems, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
 		return nil, slices.Compact(p.problems)

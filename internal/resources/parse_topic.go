@@ -40,7 +40,7 @@ func (p *parser) parseTopic(declaration entry) {
 			quote(name), sns.MaxTopicName)
 		return
 	}
-	p.file.topics = append(p.file.topics, t)
+	p.file.topics, p.topics[name] = append(p.file.topics, t), true
 	for _, e := range p.entries(declaration.value, t.label, "{subscriptions: [{queue: orders}]}") {
 		switch e.key {
 		case "subscriptions":

@@ -9,7 +9,8 @@ import (
 	"holdfast.internal/policy"
 )
 
-// Report is the result of Apply, in the order of the file: queues, topics, subscriptions, event source mappings, then alarms.
+// Report is the result of Apply, in the order of the file: queues, topics, subscriptions, event source mappings,
+// alarms, buses, rules, schedule groups, then schedules.
 type Report struct {
 	Changes   []Change  `json:"changes"`
 	Unchanged int       `json:"unchanged"`
@@ -52,9 +53,16 @@ func (c Change) String() string {
 	return c.Action + " " + c.Resource + ": " + strings.Join(details, ", ")
 }
 
-// String leaves out the values of a policy, of filters or of metric math, which can be kilobytes long.
+// longValues are the names of documents other than policies.
+var longValues = []string{"FilterCriteria", "Metrics", "EventPattern", "Input", "InputTransformer"}
+
+// String leaves out the values of documents, which can be kilobytes long.
 func (d Difference) String() string {
-	if strings.HasSuffix(d.Name, "Policy") || d.Name == "FilterCriteria" || d.Name == "Metrics" {
+	member := d.Name
+	if strings.HasPrefix(member, targetsPrefix) {
+		member = member[strings.LastIndex(member, ".")+1:]
+	}
+	if strings.HasSuffix(member, "Policy") || slices.Contains(longValues, member) {
 		return d.Name
 	}
 	return fmt.Sprintf("%s %q -> %q", d.Name, d.From, d.To)

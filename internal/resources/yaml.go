@@ -123,6 +123,9 @@ func (p *parser) document(e entry, what string) (text string, ok bool) {
 	}
 	// In an access policy, a number such as an account ID means the same as a string, and only a string is valid everywhere.
 	w := jsonWriter{parser: p, what: what + ": " + e.key, numbersAsStrings: e.key == "Policy"}
+	if e.key == "EventPattern" {
+		w.pattern = e.value
+	}
 	before := len(p.problems)
 	w.write(e.value)
 	return w.out.String(), len(p.problems) == before
@@ -133,6 +136,7 @@ type jsonWriter struct {
 	*parser
 	what             string
 	numbersAsStrings bool
+	pattern          *yaml.Node // the root, if the document is an event pattern
 	out              bytes.Buffer
 }
 
@@ -144,6 +148,9 @@ func (w *jsonWriter) write(node *yaml.Node) {
 			w.separate(i)
 			w.writeString(e.key)
 			w.out.WriteByte(':')
+			if node == w.pattern {
+				w.numbersAsStrings = e.key == "account" // it is a string in every event, so a number would never match
+			}
 			w.write(e.value)
 		}
 		w.out.WriteByte('}')

@@ -14,6 +14,13 @@ func inUTF16(order unicode.Endianness, bom unicode.BOMPolicy, text string) strin
 }
 
 func TestResourcesFileAsEditorsSaveIt(t *testing.T) {
+	const ordersFile = ordersFile + `scheduleGroups:
+  default:
+    schedules:
+      report:
+        ScheduleExpression: cron(0 9 ? * 6#3 *)
+        target: {queue: orders, Input: {kind: report}}
+`
 	want, problems := ParseResources([]byte(ordersFile))
 	if problems != nil {
 		t.Fatal(problems)
@@ -73,6 +80,7 @@ func TestUnreadableResourcesFileNamesTheCause(t *testing.T) {
 		{inUTF16(unicode.LittleEndian, unicode.IgnoreBOM, ordersFile), "save the file as UTF-8"},
 		{ordersFile + "# caf\xe9\n", "line 7: byte 0xe9 is not printable UTF-8; if the file is in Windows-1252"},
 		{ordersFile + "---\nqueues: {}\n", "line 7: a second YAML document"},
+		{"buses:\n  default: {rules: {r: {ScheduleExpression: cron(0 9 ? * MON,FRI *)}}}\n", "line 2 has a cron expression inside braces"},
 		{"queues:\n  a: *missing\n", "line 2: unknown anchor"},
 		{"queues:\n  a:\n    Policy:\n      Principal: *\n", `line 4: a value that starts with * needs quotes, as in "*"`},
 		{"queues:\n  a:\n    Policy: {Action: [*]}\n", "line 3: a value that starts with * needs quotes"},

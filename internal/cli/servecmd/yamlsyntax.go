@@ -26,6 +26,7 @@ var slips = []struct {
 	{regexp.MustCompile(`(?m)^ *\t[ \t]*[\w-]`), "a tab in its indentation, where YAML allows only spaces"},
 	{regexp.MustCompile(`(?m)^[ \t]*//`), "a comment that starts with // instead of #"},
 	{regexp.MustCompile(`(?m)^[\w-]+: +\[[[:xdigit:]:]+\]:`), "an IPv6 address, which needs quotes"},
+	{regexp.MustCompile(`(?m)^[^#\n]*\{.*ScheduleExpression: +cron\(`), "a cron expression inside braces, where it needs quotes"},
 	{regexp.MustCompile("(?m)^```"), "a Markdown code fence"},
 }
 

@@ -1,0 +1,52 @@
+package resources
+
+import (
+	"slices"
+
+	"holdfast.internal/internal/events"
+)
+
+var destinationKeys = []string{"queue", "topic", "function", "bus", "deadLetter"}
+
+// parseTargetMembers reads the target of a rule or a schedule into settings, and returns its destination and all its members.
+func (p *parser) parseTargetMembers(target entry, what string, settings any) (d destination, members []entry) {
+	before, given := len(p.problems), 0
+	members = p.entries(target.value, what, "{queue: orders}")
+	p.decodeMembers(members, what, settings, destinationKeys...)
+	for _, e := range members {
+		switch {
+		case e.key == "Arn":
+			given++
+		case arnOf[e.key] != nil:
+			given++
+			if name, ok := p.text(e, what); ok {
+				d.kind, d.name = e.key, name
+				p.requireDeclared(d.kind, d.name, e.line, what)
+			}
+		case e.key == "deadLetter":
+			if letters := p.parseDeadLetter(e, what, "{queue: events-dlq}", "queue"); letters != nil {
+				d.deadLetter = letters.queue
+				p.requireDeclared("queue", d.deadLetter, e.line, what)
+			}
+			if slices.ContainsFunc(members, func(e entry) bool { return e.key == "DeadLetterConfig" }) {
+				p.failf(e.line, "%s: deadLetter and DeadLetterConfig set the same member; remove one of them", what)
+			}
+		}
+	}
+	if given != 1 && len(p.problems) == before {
+		p.failf(target.line, "%s: set exactly one of queue, topic, function, bus and Arn", what)
+	}
+	return d, members
+}
+
+// requireDeclared checks a reference to a queue, topic or bus. Only the cluster knows its functions.
+func (p *parser) requireDeclared(kind, name string, line int, what string) {
+	switch {
+	case kind == "queue":
+		p.declared(name, line, what)
+	case kind == "topic" && !p.topics[name]:
+		p.failf(line, "%s: topic %s is not declared; check the name, or add it under topics", what, quote(name))
+	case kind == "bus" && !p.buses[name] && name != events.DefaultBus:
+		p.failf(line, "%s: bus %s is not declared; check the name, or add it under buses", what, quote(name))
+	}
+}

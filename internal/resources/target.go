@@ -1,0 +1,77 @@
+package resources
+
+import (
+	"cmp"
+	"strings"
+
+	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/events"
+)
+
+// defaultRole is the role of a target that declares none. Holdfast has no roles, but a schedule must name
+// one, and a rule's target that has one needs no statement in its queue's policy.
+const defaultRole = "role/holdfast-resources"
+
+// destination is where a rule or a schedule delivers, unless the file gives ARNs.
+type destination struct {
+	kind, name string // a key of arnOf, and its value
+	deadLetter string // the name of a declared queue
+}
+
+// arnOf has the keys that can replace a target's Arn.
+var arnOf = map[string]func(arns.Scope, arns.Key) string{
+	"queue":    arns.Scope.Queue,
+	"topic":    arns.Scope.Topic,
+	"bus":      func(s arns.Scope, k arns.Key) string { return events.BusKey{Account: k.Account, Name: k.Name}.ARN(s) },
+	"function": functionARN,
+}
+
+func functionARN(s arns.Scope, k arns.Key) string {
+	return "arn:" + s.Partition.String() + ":lambda:" + s.Region + ":" + k.Account + ":function:" + k.Name
+}
+
+// targetSettings are the members that the targets of rules and schedules have in common.
+//
+//nolint:revive // the keys in the file and in the API
+type targetSettings struct {
+	Arn              string
+	RoleArn          *string                         `json:",omitzero"`
+	Input            document                        `json:",omitzero"`
+	SqsParameters    struct{ MessageGroupId string } `json:",omitzero"`
+	DeadLetterConfig struct{ Arn string }            `json:",omitzero"`
+	RetryPolicy      retryPolicy                     `json:",omitzero"`
+}
+
+type retryPolicy struct {
+	MaximumRetryAttempts     *int `json:",omitzero"`
+	MaximumEventAgeInSeconds *int `json:",omitzero"`
+}
+
+// resolve returns the settings with the ARNs that a destination has in an account.
+func (s targetSettings) resolve(d destination, scope arns.Scope, account string) targetSettings {
+	if d.kind != "" {
+		s.Arn = arnOf[d.kind](scope, arns.Key{Account: account, Name: d.name})
+	}
+	if d.deadLetter != "" {
+		s.DeadLetterConfig.Arn = scope.Queue(arns.Key{Account: account, Name: d.deadLetter})
+	}
+	if s.RoleArn = cmp.Or(s.RoleArn, new(scope.Partition.IAM(account, defaultRole))); *s.RoleArn == "" {
+		s.RoleArn = nil
+	}
+	return s
+}
+
+// relocate moves the ARNs to the place in which a file is validated. Only the cluster knows its own.
+func (s *targetSettings) relocate() {
+	for _, arn := range []*string{&s.Arn, &s.DeadLetterConfig.Arn} {
+		if a, ok := arns.Parse(*arn); ok && a.Region != "" && arns.IsAccountID(a.Account) {
+			*arn = strings.Join([]string{"arn", a.Partition, a.Service, anyRegion, anyAccount, a.Resource}, ":")
+		}
+	}
+}
+
+// requireDestination rejects a target that refers to a rejected resource.
+func (a *applier) requireDestination(d destination) error {
+	declared := map[string]map[string]*outcome{"queue": a.queues, "topic": a.topics, "bus": a.buses}
+	return cmp.Or(requireApplied(declared[d.kind][d.name], d.kind, d.name), requireApplied(a.queues[d.deadLetter], "queue", d.deadLetter))
+}
