@@ -224,7 +224,8 @@ lint-console:
 ## docs: regenerate the generated tables in docs/
 .PHONY: docs
 docs:
-	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin ./internal/lambdaadmin
+	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin ./internal/lambdaadmin \
+		./internal/cloudwatchadmin ./internal/eventsadmin ./internal/scheduleradmin
 
 ## packages: build the archives, deb, rpm, image and chart in dist/ (subset: ARGS='-arch amd64 -only deb')
 .PHONY: packages
