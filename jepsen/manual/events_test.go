@@ -1,0 +1,31 @@
+package manual_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestEventsPage(t *testing.T) {
+	p := open(t, "events.md")
+	useAWS(t, p)
+	serve(p)
+
+	contains(t, p.Run("create-schedule"), "invoice 17 is due", "cron(0 9 ? * MON-FRI *) Europe/Berlin")
+	if list := p.Shell("holdfast schedule list"); strings.Contains(list, "invoice-17") {
+		t.Errorf("the one-time schedule has not deleted itself:\n%s", list)
+	}
+
+	const largeOrder = `"region":"us-east-1","resources":[],"detail":{"id":1,"total":250}}`
+	contains(t, p.Run("put-rule"), largeOrder)
+	if left := p.Shell("holdfast queue peek reviews --json"); strings.Contains(left, "total") {
+		t.Errorf("the small order was delivered:\n%s", left)
+	}
+	contains(t, p.Run("bus match"), "<- no match", "matching rules: 0 of 1")
+
+	failed := p.Run("DeadLetterConfig")
+	contains(t, failed, "NO_RESOURCE", "problem: ")
+	contains(t, p.Run("topic redrive"), largeOrder)
+
+	event := submatch(t, `"EventId": "(.+)"`, failed)
+	contains(t, p.Shell("holdfast queue trace "+event), "reviews", "shop-dlq")
+}
