@@ -33,6 +33,7 @@ type (
 		Token  Token // unused in an update, which is idempotent
 		Config
 		Enabled bool
+		Size    int // of the body, for admission
 		// First is the first occurrence at or after PlannedAt, which is the proposer's estimate of
 		// cluster time. Both may be 0, which leaves it to the leader to find that occurrence.
 		PlannedAt, First clustertime.Time

@@ -65,7 +65,7 @@ func tagGroupFields(f *fields.Walk, c TagGroup) TagGroup {
 
 func putScheduleFields(f *fields.Walk, c PutSchedule) PutSchedule {
 	return PutSchedule{
-		keyFields(f, c.Key), f.Bool(c.Update), tokenFields(f, c.Token), configFields(f, c.Config), f.Bool(c.Enabled),
+		keyFields(f, c.Key), f.Bool(c.Update), tokenFields(f, c.Token), configFields(f, c.Config), f.Bool(c.Enabled), f.Int(c.Size),
 		c.PlannedAt.Walk(f), dueFields(f, c.First),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"iter"
 	"strings"
+	"time"
 
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/target"
@@ -17,24 +18,61 @@ var (
 	_ fsm.TopicOwner = (*State)(nil)
 )
 
+// retryHandicap is how long a postponed schedule lets those that are due for the first time go
+// ahead. It is finite, so that neither kind can starve the other.
+const retryHandicap = 5 * time.Minute
+
 // NextTimer implements timer.Owner.
 func (s *State) NextTimer() clustertime.Time {
-	if first, ok := s.timers.First(); ok {
-		return first.wake
+	if sc := s.earliest(); sc != nil {
+		return sc.wake
 	}
 	return clustertime.Never
 }
 
-// DueTimers implements timer.Owner.
+// earliest returns the active schedule with the earliest wake time, or nil.
+func (s *State) earliest() *schedule {
+	first, _ := s.timers.First()
+	for retry := range s.retries() {
+		if retry.wake < first.wake {
+			return retry
+		}
+		break
+	}
+	return first
+}
+
+// retries yields the postponed schedules, by wake time.
+func (s *State) retries() iter.Seq[*schedule] { return s.timers.From(&schedule{due: 1}) }
+
+// DueTimers implements timer.Owner. It merges the two parts of State.timers.
 func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
 	return func(yield func(timer.Timer) bool) {
+		next, stop := iter.Pull(s.retries())
+		defer stop()
+		retry, more := next()
+		yieldRetries := func(until clustertime.Time) bool {
+			for ; more && retry.wake <= until; retry, more = next() {
+				if !yield(retry.timer()) {
+					return false
+				}
+			}
+			return true
+		}
 		for sc := range s.timers.All {
-			t := timer.Timer{ID: sc.key().ResourceID(), Revision: sc.revision, Due: sc.due, Stored: true, Body: sc.revision, Define: sc.definition}
-			if sc.wake > now || !yield(t) {
+			if sc.postponed() || sc.wake > now {
+				break
+			}
+			if !yieldRetries(sc.wake.Add(-retryHandicap)) || !yield(sc.timer()) {
 				return
 			}
 		}
+		yieldRetries(now)
 	}
+}
+
+func (s *schedule) timer() timer.Timer {
+	return timer.Timer{ID: s.key().ResourceID(), Revision: s.revision, Due: s.due, Stored: true, Body: s.revision, Define: s.definition}
 }
 
 func (s *schedule) definition(stored []byte) (timer.Definition, error) {
@@ -76,8 +114,12 @@ func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byt
 	entry := sns.TargetEntry{Target: targetOf(e, key, sc.decodeConfig().Target)}
 	_, err := e.Apply(sns.DeliverToTargets{Topic: key.Group.Topic(), Entries: []sns.TargetEntry{entry}}, payload)
 	sc = s.find(key) // DeliveryFinished may have replaced it
-	if err != nil {
-		s.postpone(sc, resultOfError(err), e.Now())
+	if lacksCapacity(err) {
+		s.postpone(sc, Throttled, e.Now())
+		return
+	}
+	if err != nil { // a retry could deliver twice, and each panic drops the group's pending deliveries
+		s.disableAfterPanic(e, sc)
 		return
 	}
 	counters := s.counters[key.Group.Account]
@@ -92,11 +134,14 @@ func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byt
 	s.advance(e, sc, f.Next)
 }
 
-func resultOfError(err error) Result {
-	if e, ok := errors.AsType[*sns.Error](err); ok && (e.Code == sns.Throttling || e.Code == sns.OverLimit) {
-		return Throttled
-	}
-	return Panicked
+func lacksCapacity(err error) bool {
+	e, ok := errors.AsType[*sns.Error](err)
+	return ok && (e.Code == sns.Throttling || e.Code == sns.OverLimit)
+}
+
+func (s *State) disableAfterPanic(e fsm.Entry, sc *schedule) {
+	s.setOutcome(sc, Outcome{Time: e.Now(), Result: Panicked})
+	s.Disable(e, sc.key().ResourceID())
 }
 
 func (s *State) advance(e fsm.Entry, sc *schedule, due clustertime.Time) {

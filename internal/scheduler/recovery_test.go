@@ -3,6 +3,7 @@ package scheduler
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"holdfast.internal/internal/sorted"
 	"holdfast.internal/internal/timer"
@@ -12,15 +13,15 @@ import (
 )
 
 // recoveringMachine isolates panics, as a node does.
-func recoveringMachine(t *testing.T) *machine {
+func recoveringMachine(t *testing.T, bodies raftfsm.Bodies) *machine {
 	t.Helper()
 	m := emptyMachine(t, wal.NewBodies())
-	m.Machine = m.Services().NewMachine(wal.NewBodies(), nil)
+	m.Machine = m.Services().NewMachine(bodies, nil)
 	return m.bootstrap()
 }
 
 func TestScheduleThatPanicsIsDisabledAndOthersFireOnce(t *testing.T) {
-	m := recoveringMachine(t)
+	m := recoveringMachine(t, wal.NewBodies())
 	m.fill("g", 3)
 	damaged, planted := keyIn("g", "00001"), false
 	g := m.state().lookupGroup(damaged.Group)
@@ -45,8 +46,33 @@ func TestScheduleThatPanicsIsDisabledAndOthersFireOnce(t *testing.T) {
 	m.checkIndexes()
 }
 
+// panickingBodies panics when it is to store a message that contains "poison".
+type panickingBodies struct{ raftfsm.Bodies }
+
+func (b panickingBodies) Append(number uint64, record []byte) {
+	if _, err := ParseDetails(record); err != nil && strings.Contains(string(record), "poison") {
+		panic("planted")
+	}
+	b.Bodies.Append(number, record)
+}
+
+// Each panic in package sns drops the pending deliveries of the whole group, so it must not be repeated.
+func TestDeliveryThatPanicsIsNotRetried(t *testing.T) {
+	m := recoveringMachine(t, panickingBodies{wal.NewBodies()})
+	poison, healthy := m.create(creation(keyIn(DefaultGroup, "poison"))).Key, m.create(functionCreation(keyIn(DefaultGroup, "healthy"))).Key
+	for range 2 {
+		m.fireDue(clustertime.Never)
+		m.pass(time.Minute)
+	}
+	m.wantResult(poison, Panicked)
+	if got := m.jobs(healthy); len(got) != 1 {
+		t.Errorf("got %d pending deliveries of the other schedule, want 1", len(got))
+	}
+	m.wantDue(poison, clustertime.Never)
+}
+
 func TestDeletionOfADamagedGroupEnds(t *testing.T) {
-	m := recoveringMachine(t)
+	m := recoveringMachine(t, wal.NewBodies())
 	m.fill("kept", 1)
 	key := m.fill("g", deletionsPerEntry+5)
 	m.expect(DeleteGroup{GroupKey: key}, "")

@@ -101,6 +101,8 @@ func (s *schedule) key() Key { return Key{s.group.GroupKey, s.name} }
 
 func (s *schedule) completed() bool { return s.due == clustertime.Never }
 
+func (s *schedule) postponed() bool { return s.wake != s.due }
+
 // active reports whether the schedule is waiting to fire.
 func (s *schedule) active() bool { return s.enabled && !s.paused && !s.completed() }
 

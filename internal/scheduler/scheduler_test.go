@@ -327,6 +327,25 @@ func TestGroupIsDeletedInBoundedSteps(t *testing.T) {
 	m.expect(CreateGroup{GroupKey: g}, "")
 }
 
+func TestPostponedSchedulesGoLastButDoNotStarve(t *testing.T) {
+	m := newMachine(t)
+	m.create(creation(keyIn(DefaultGroup, "postponed")))
+	c, _ := m.dueFirings(timer.Invalid, 0)
+	m.expect(c, "")
+	wake := m.state().NextTimer()
+	for _, name := range []string{"soon", "later"} {
+		m.pass(retryHandicap * 2 / 3)
+		m.create(creation(keyIn(DefaultGroup, name)))
+	}
+	var got []string
+	for due := range m.state().DueTimers(m.now) {
+		got = append(got, keyOf(due.ID).Name)
+	}
+	if want := []string{"soon", "postponed", "later"}; !slices.Equal(got, want) || m.state().NextTimer() != wake {
+		t.Errorf("got %v and the next timer at %d, want %v and %d", got, m.state().NextTimer(), want, wake)
+	}
+}
+
 func TestPendingSchedulesNeedNoTicks(t *testing.T) {
 	m := newMachine(t)
 	m.fill("g", 10)

@@ -45,6 +45,10 @@ var Service = &fsm.Service{
 	Restore:       restore,
 }
 
+// maxUnthrottledSize is the largest body of an update that disables a schedule during backpressure.
+// Every update stores its body, so larger ones could fill the disk's reserve.
+const maxUnthrottledSize = 4 << 10
+
 func describe(command any) (info fsm.CommandInfo) {
 	if c, ok := command.(interface{ ResourceID() fsm.ResourceID }); ok {
 		info.Resource = c.ResourceID()
@@ -55,7 +59,7 @@ func describe(command any) (info fsm.CommandInfo) {
 	case TagGroup:
 		info.Grows = len(c.Set) > 0
 	case PutSchedule:
-		info.Bodies, info.Grows = 1, c.Enabled || !c.Update // backpressure must not prevent disabling
+		info.Bodies, info.Grows = 1, c.Enabled || !c.Update || c.Size > maxUnthrottledSize
 	case Fire:
 		info.Bodies = timer.Batch(c).Bodies()
 		info.Grows = info.Bodies > 0

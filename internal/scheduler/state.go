@@ -17,7 +17,7 @@ type State struct {
 
 	// These are derived from the groups.
 	deleting sorted.List[*group]
-	timers   sorted.List[*schedule] // the active schedules, by wake time
+	timers   sorted.List[*schedule] // the active schedules; see compareTimers
 	count    int                    // of all schedules
 }
 
@@ -28,7 +28,14 @@ func newState() *State {
 	}
 }
 
+// compareTimers orders by wake time, but puts all postponed schedules last.
 func compareTimers(a, b *schedule) int {
+	if a.postponed() != b.postponed() {
+		if a.postponed() {
+			return 1
+		}
+		return -1
+	}
 	return cmp.Or(cmp.Compare(a.wake, b.wake), cmp.Compare(a.revision, b.revision))
 }
 
@@ -127,8 +134,7 @@ func (s *State) Recover(e fsm.Entry, command any, _ [][]byte) fsm.ResourceID {
 	c, _ := command.(Fire)
 	for _, f := range c.Firings {
 		if sc := s.current(f, e.Now()); sc != nil { // the firings before it have become stale
-			s.setOutcome(sc, Outcome{Time: e.Now(), Result: Panicked})
-			s.Disable(e, f.ID)
+			s.disableAfterPanic(e, sc)
 			return f.ID
 		}
 	}

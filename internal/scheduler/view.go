@@ -63,9 +63,9 @@ func Lookup(v View, key Key) (Schedule, bool) {
 	return Schedule{}, false
 }
 
-// EarliestDue returns the schedule that the leader will try to fire next.
+// EarliestDue returns the schedule with the earliest wake time.
 func EarliestDue(v View) (Schedule, bool) {
-	if sc, ok := stateOf(v).timers.First(); ok {
+	if sc := stateOf(v).earliest(); sc != nil {
 		return sc.describe(), true
 	}
 	return Schedule{}, false

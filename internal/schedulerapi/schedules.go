@@ -33,7 +33,9 @@ func putSchedule(r *awsapi.Request) error {
 	if !c.Update {
 		c.Token = in.token(d.clientToken, d.config, d.details, d.enabled)
 	}
-	_, err = awsapi.Do[any](r, c, scheduler.AppendDetails(nil, d.details))
+	body := scheduler.AppendDetails(nil, d.details)
+	c.Size = len(body)
+	_, err = awsapi.Do[any](r, c, body)
 	r.Out.Text("ScheduleArn", d.details.ARN)
 	return err
 }

@@ -22,7 +22,7 @@ import (
 type Owner interface {
 	// NextTimer returns the earliest wake time, or clustertime.Never.
 	NextTimer() clustertime.Time
-	// DueTimers yields the timers whose wake time is not after now, earliest first.
+	// DueTimers yields the timers whose wake time is not after now, in the order in which to fire them.
 	DueTimers(now clustertime.Time) iter.Seq[Timer]
 	// FireCommand returns the command that applies a batch. It is called without the state's lock.
 	// The command must change the wake time of each timer whose firing is current. To bound its work,

@@ -39,6 +39,7 @@ type fixture struct {
 	t        *testing.T
 	queueARN *string
 	dataDir  string
+	lowDisk  bool // from the next start of the node
 }
 
 func must[T any](v T, err error) T {
@@ -98,6 +99,9 @@ func (f *fixture) startNode() {
 	f.Broker = must(testbroker.StartNode(func(c *cluster.Config) {
 		c.InMemory, c.Ephemeral, c.DataDir, c.DiskReserve, c.Memory = nil, false, f.dataDir, 1, 1<<40
 		c.Elapsed = func() time.Duration { return time.Since(began) }
+		if f.lowDisk {
+			c.DiskReserve = 1 << 60
+		}
 	}))
 }
 

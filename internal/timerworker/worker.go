@@ -54,7 +54,7 @@ type dueTimer struct {
 // Serve implements worker.Worker.
 func (w *timerWorker) Serve(ctx context.Context) {
 	for backoff := minBackoff; w.awaitDue(ctx); {
-		err := w.fireUntil(ctx, w.node.Now())
+		err := w.fireBatch(ctx)
 		if err == nil {
 			backoff = minBackoff
 			continue
@@ -90,35 +90,35 @@ func (w *timerWorker) nextTimer() (next clustertime.Time) {
 	return next
 }
 
-// fireUntil fires all timers whose wake time is not after limit, one batch at a time.
-func (w *timerWorker) fireUntil(ctx context.Context, limit clustertime.Time) error {
-	var previous timer.Firing // the first of the previous batch
-	for {
-		owner, due := w.readDue(limit)
-		if len(due) == 0 {
-			return nil
-		}
-		if t := due[0]; t.ID == previous.ID && t.Revision == previous.Revision && t.Due == previous.Due {
-			return errNoProgress // a bug in the owner must not fill the log
-		}
-		batch, payloads := w.prepare(due)
-		outcome, err := w.node.ProposeWithBodies(ctx, owner.FireCommand(batch), payloads)
-		if err = cmp.Or(err, outcome.Err, ctx.Err()); err != nil {
-			return err
-		}
-		previous = batch.Firings[0]
+// fireBatch fires the first of the timers that are due.
+func (w *timerWorker) fireBatch(ctx context.Context) error {
+	now := w.node.Now()
+	owner, due := w.readDue(now, timer.MaxBatch)
+	if len(due) == 0 {
+		return nil
 	}
+	batch, payloads := w.prepare(due, now)
+	outcome, err := w.node.ProposeWithBodies(ctx, owner.FireCommand(batch), payloads)
+	if err = cmp.Or(err, outcome.Err); err != nil {
+		return err
+	}
+	fired := due[0]
+	if _, left := w.readDue(now, 1); len(left) > 0 && left[0].ID == fired.ID && left[0].Revision == fired.Revision && left[0].Due == fired.Due {
+		return errNoProgress // a bug in the owner must not fill the log
+	}
+	return nil
 }
 
-func (w *timerWorker) readDue(limit clustertime.Time) (owner timer.Owner, due []dueTimer) {
+// readDue returns the first n timers that are due at now.
+func (w *timerWorker) readDue(now clustertime.Time, n int) (owner timer.Owner, due []dueTimer) {
 	w.node.Machine.View(func(v raftfsm.View) {
 		owner = v.State(w.service).(timer.Owner)
-		for t := range owner.DueTimers(limit) {
+		for t := range owner.DueTimers(now) {
 			d := dueTimer{Timer: t}
 			if t.Stored {
 				d.fetch, _ = v.Body(t.Body, sqs.Copy{})
 			}
-			if due = append(due, d); len(due) == timer.MaxBatch {
+			if due = append(due, d); len(due) == n {
 				break
 			}
 		}
@@ -127,8 +127,8 @@ func (w *timerWorker) readDue(limit clustertime.Time) (owner timer.Owner, due []
 }
 
 // prepare returns the firings of as many timers as fit in a batch, and their payloads.
-func (w *timerWorker) prepare(due []dueTimer) (batch timer.Batch, payloads [][]byte) {
-	now, size := w.node.Now(), 0
+func (w *timerWorker) prepare(due []dueTimer, now clustertime.Time) (batch timer.Batch, payloads [][]byte) {
+	size := 0
 	for _, t := range due {
 		f, payload, err := t.fire(now)
 		if err != nil && w.node.Elapsed() >= w.nextWarning {
@@ -160,7 +160,7 @@ func (t dueTimer) fire(now clustertime.Time) (_ timer.Firing, payload []byte, _ 
 	}
 	// The owner prevents an early firing by checking the due time, so make that exact first.
 	scheduled := times.first(t.Due)
-	if scheduled > min(t.Due, now) {
+	if scheduled > t.Due {
 		f.Action, f.Next = timer.Reschedule, scheduled
 		return f, nil, nil
 	}

@@ -17,6 +17,7 @@ import (
 
 	"holdfast.internal/internal/scheduler"
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/timer"
 	"holdfast.internal/raftfsm"
 )
 
@@ -224,6 +225,42 @@ func TestScheduleThatCannotFireDelaysNoOther(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestManyPostponedSchedulesDelayNoOther(t *testing.T) {
+	slowCommit := func(_ [][]byte, propose func() error) error {
+		time.Sleep(300 * time.Millisecond)
+		return propose()
+	}
+	withBroker(t, epoch, slowCommit, func(f *fixture) {
+		group := scheduler.GroupKey{Account: f.Machine.Settings().Account, Name: scheduler.DefaultGroup}
+		config := scheduler.Config{Timing: scheduler.Timing{Expression: "rate(1 minute)"}, Target: target.Spec{ARN: *f.queueARN}}
+		for i := range 12 * timer.MaxBatch { // retrying all of them takes longer than their backoff
+			must(f.Machine.Execute(scheduler.PutSchedule{Key: scheduler.Key{Group: group, Name: fmt.Sprint(i)}, Config: config, Enabled: true}, []byte("damaged")))
+		}
+		f.createSchedule("first", "at(2000-01-01T00:00:06)", nil)
+		f.createSchedule("second", "at(2000-01-01T00:00:08)", nil)
+		time.Sleep(15 * time.Second)
+		f.expectOccurrences("2000-01-01 00:00:06", "2000-01-01 00:00:08")
+	})
+}
+
+func TestDuringBackpressureAScheduleCanBeDisabledButNotEnlarged(t *testing.T) {
+	const expression = "at(2000-02-01T00:00:00)"
+	withNode(t, func(f *fixture) {
+		f.createSchedule("s", expression, nil)
+		f.lowDisk = true
+		f.downUntil("2000-01-01 00:01:00")
+		time.Sleep(15 * time.Second)
+		f.updateSchedule("s", expression, scheduledInput, "DISABLED")
+		_, err := f.Scheduler.UpdateSchedule(f.t.Context(), &awsscheduler.UpdateScheduleInput{
+			Name: aws.String("s"), ScheduleExpression: aws.String(expression), FlexibleTimeWindow: &schedulertypes.FlexibleTimeWindow{Mode: "OFF"},
+			Target: f.target(strings.Repeat("x", scheduler.MaxInputSize)), State: "DISABLED",
+		})
+		if _, throttled := errors.AsType[*schedulertypes.ThrottlingException](err); !throttled {
+			f.t.Errorf("got %v, want ThrottlingException", err)
+		}
+	})
 }
 
 func TestVariablesAreReplacedInEachOccurrence(t *testing.T) {
