@@ -74,7 +74,7 @@ const (
 
 	// maxUnfinished is the most publishes of one topic that wait for Pulses, and
 	// maxUnfinishedBytes what their records may take in all topics. Above,
-	// publishes are throttled.
+	// publishes are throttled (see isBacklogged).
 	maxUnfinished      = 1000
 	maxUnfinishedBytes = 64 << 20
 )

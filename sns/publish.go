@@ -53,7 +53,7 @@ func (c PublishBatch) apply(s *State, at Moment) (Result, *Error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkPublish(t, &c); err != nil {
+	if err := s.checkPublish(&at, t, &c); err != nil {
 		return nil, err
 	}
 	t.fullQueues = t.stillFull(&at)
@@ -96,7 +96,7 @@ const (
 
 // checkPublish checks what fails a publish as a whole, in the order of AWS (AWS
 // recordings test_publish_too_long_message, test_validations_for_fifo).
-func (s *State) checkPublish(t *topic, c *PublishBatch) *Error {
+func (s *State) checkPublish(at *Moment, t *topic, c *PublishBatch) *Error {
 	size := 0
 	for i := range c.Entries {
 		size += c.Entries[i].Size
@@ -112,15 +112,21 @@ func (s *State) checkPublish(t *topic, c *PublishBatch) *Error {
 			return err
 		}
 	}
-	if s.isBacklogged(t, len(c.Entries), size) || !c.Urgent && s.hasTooManyJobs(t) {
+	if s.isBacklogged(at, t, len(c.Entries), size) || !c.Urgent && s.hasTooManyJobs(t) {
 		return throttled()
 	}
 	return nil
 }
 
 // isBacklogged reports whether so many more publishes, of that total size, could not wait for Pulses.
-func (s *State) isBacklogged(t *topic, count, size int) bool {
-	return len(t.fanOuts)+count > maxUnfinished || s.waiting+size > maxUnfinishedBytes
+// Buses can fill twice maxUnfinishedBytes and then wait for hours, so a topic without a backlog of
+// its own has a higher limit.
+func (s *State) isBacklogged(at *Moment, t *topic, count, size int) bool {
+	limit := maxUnfinishedBytes
+	if len(t.fanOuts) == 0 && at.Version >= targetVersion {
+		limit *= 3
+	}
+	return len(t.fanOuts)+count > maxUnfinished || s.waiting+size > limit
 }
 
 // hasTooManyJobs reports whether a publish could add pending deliveries beyond the cluster's limit.

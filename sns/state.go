@@ -29,6 +29,7 @@ type State struct {
 	steps      int               // what one entry may do: MaxSteps, but in tests
 	entry      uint64            // index of the one at hand
 	left       int               // of its steps
+	checkSteps int               // that the command at hand has spent on full destinations
 
 	jobs      int // of all topics
 	jobLimits jobLimits
@@ -88,7 +89,7 @@ func (s *State) tick(at *Moment) {
 	at.Now = s.now
 	s.rules = at.Rules
 	s.sweep(sweptByCommand)
-	s.events = s.events[:0]
+	s.events, s.checkSteps = s.events[:0], 0
 }
 
 // HasTopics reports whether there is any topic. It only reads.

@@ -16,7 +16,7 @@ func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded
 	for i := range events {
 		size += len(events[i].JSON)
 	}
-	if s.isBacklogged(t, len(events), size) || s.hasTooManyJobs(t) {
+	if s.isBacklogged(at, t, len(events), size) || s.hasTooManyJobs(t) {
 		return throttled()
 	}
 	if err := checkAccount(at, t); err != nil || len(t.fullQueues) == 0 {
@@ -36,12 +36,24 @@ func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded
 	return nil
 }
 
+// maxCheckSteps bounds what one command spends on finding out whether its events would reach a full
+// destination. A check cannot continue in another entry, so past the limit it assumes that they would.
+const maxCheckSteps = 10 * MaxSteps
+
+func (s *State) spendOnCheck(steps int) {
+	s.checkSteps += steps
+	spend(&s.left, steps)
+}
+
 // checkFullTargets checks an event against the targets that the bus has recorded as full.
 func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bool) *Error {
 	event := &target.Event{JSON: text, IngestedAt: at.Now}
 	for _, id := range t.fullQueues {
+		if s.checkSteps > maxCheckSteps {
+			return fullTargetError(t.ids[id].target())
+		}
 		match := at.Owner.Match(t.ref(t.ids[id]), event)
-		spend(&s.left, 1+match.Steps+len(match.Body)/bytesPerStep)
+		s.spendOnCheck(1 + match.Steps + len(match.Body)/bytesPerStep)
 		if !match.Matched || failureOf(&match) != 0 {
 			continue
 		}
@@ -49,6 +61,7 @@ func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bo
 		if match.Transformed {
 			body = match.Body
 		}
+		s.spendOnCheck(len(body) / bytesPerStep) // a topic or bus parses it again
 		if err := s.checkDestination(at, t, t.ids[id].target(), body, forwarded); err != nil {
 			return err
 		}
@@ -65,11 +78,14 @@ func (s *State) checkDestination(at *Moment, t *topic, state *targetState, body 
 		if dest == nil || dest.damaged {
 			return nil
 		}
-		if s.isBacklogged(dest, 1, len(body)) || s.hasTooManyJobs(dest) {
+		if s.isBacklogged(at, dest, 1, len(body)) || s.hasTooManyJobs(dest) {
 			return throttled()
 		}
 		if full := dest.stillFull(at); len(full) > 0 {
-			return dest.checkQuotas(at, full, []PublishEntry{{Content: AppendMessage(nil, &Message{Text: body})}}, &s.left)
+			left := maxCheckSteps
+			err := dest.checkQuotas(at, full, []PublishEntry{{Content: AppendMessage(nil, &Message{Text: body})}}, &left)
+			s.spendOnCheck(maxCheckSteps - left)
+			return err
 		}
 		return checkAccount(at, dest)
 	case target.Bus:

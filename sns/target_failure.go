@@ -33,8 +33,8 @@ var targetOutcomes = map[Outcome]string{
 	eventTooOld:    "maximum event age exceeded",
 }
 
-// ErrorCode is EventBridge's ERROR_CODE for a delivery to a target that failed with this outcome.
-func (o Outcome) ErrorCode() string {
+// errorCode is EventBridge's ERROR_CODE for a delivery to a target that failed with this outcome.
+func (o Outcome) errorCode() string {
 	switch o {
 	case QueueGone, QueueElsewhere, destinationGone, functionGone:
 		return "NO_RESOURCE"

@@ -56,7 +56,7 @@ func NoteAttributes(note string) (list []MessageAttribute) {
 		add("SCHEDULE_ARN", n.sourceARN)
 	}
 	add("TARGET_ARN", n.targetARN)
-	add("ERROR_CODE", n.cause.ErrorCode())
+	add("ERROR_CODE", n.cause.errorCode())
 	if n.status == 0 {
 		add("ERROR_MESSAGE", n.cause.String())
 	} else {

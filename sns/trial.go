@@ -50,7 +50,7 @@ func (s *State) Try(at Moment, q TrialQuery, takes func(QueueARN) Outcome) (*Tri
 		return nil, err
 	}
 	entries := []PublishEntry{q.Entry}
-	if err := s.checkPublish(t, &PublishBatch{Topic: q.Topic, Entries: entries, Single: true}); err != nil {
+	if err := s.checkPublish(&at, t, &PublishBatch{Topic: q.Topic, Entries: entries, Single: true}); err != nil {
 		return nil, err
 	}
 	if err := t.checkQuotas(&at, t.stillFull(&at), entries, new(int)); err != nil {
