@@ -2,8 +2,10 @@ package sns_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"holdfast.internal/internal/target"
 	"holdfast.internal/sns"
@@ -85,4 +87,44 @@ func TestCheckingEventsAgainstFullDestinationsTakesBoundedSteps(t *testing.T) {
 	b.must(eventsFor("first", "cheap"))
 	b.full["q"] = false
 	b.must(eventsFor("first", "expensive"))
+}
+
+func TestEveryAcceptedEventEndsOnceAtEachTargetWhileTargetsChange(t *testing.T) {
+	for seed := range uint64(10) {
+		b, r := randomBuses(t), rand.New(rand.NewPCG(seed, 0))
+		b.match = nil
+		put := func(n int) {
+			config := randomTarget(r)
+			config.ID, config.SourceARN = target.NewID(fmt.Sprint(n)), fmt.Sprint(n)
+			b.put([]string{"a", "b"}[n%2], config)
+		}
+		const targets = 10
+		for n := range targets {
+			put(n)
+		}
+		for range 500 {
+			switch n, jobs := r.IntN(10), b.pending(); {
+			case n == 0:
+				put(r.IntN(targets))
+			case n == 1:
+				b.full["q"] = r.IntN(3) == 0
+				b.restore()
+			case n < 5:
+				_ = b.try(eventsFor([]string{"a", "b"}[r.IntN(2)], "1", "2"))
+			case n < 7 && len(jobs) > 0:
+				b.report(sns.Verdict(1+r.IntN(3)), jobs[r.IntN(len(jobs))])
+			default:
+				b.state.Pulse(b.entry())
+			}
+		}
+		for b.settle(); len(b.pending()) > 0; b.settle() {
+			b.report(sns.Succeeded, b.pending()...)
+			b.now = b.now.Add(time.Second)
+		}
+		for n := range targets {
+			if s, got := b.stats([]string{"a", "b"}[n%2]), len(b.results[fmt.Sprint(n)]); got == 0 || uint64(got) != s.Events || s.Waiting > 0 {
+				t.Errorf("seed %d: target %d has %d results, and its bus %+v", seed, n, got, s)
+			}
+		}
+	}
 }
