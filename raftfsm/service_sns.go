@@ -85,15 +85,12 @@ var SNS = &fsm.Service{
 }
 
 func describeTopicCommand(c any) fsm.CommandInfo {
-	var info fsm.CommandInfo
-	if topic := c.(sns.Command).Target(); !isInternalTopic(topic) { // which is no resource
-		info.Resource = topicID(topic)
-	}
+	info := fsm.CommandInfo{Resource: topicID(c.(sns.Command).Target())}
 	switch c := c.(type) {
 	case sns.PublishBatch:
 		info.Grows, info.Bodies = true, len(c.Entries)
-	case sns.PublishEvents:
-		info.Grows, info.Bodies = true, len(c.Events)
+	case sns.PublishEvents: // authorized on its bus, which is a resource of another service
+		info = fsm.CommandInfo{Grows: true, Bodies: len(c.Events)}
 	case sns.DeliverToTargets:
 		info.Grows, info.Bodies = true, len(c.Entries)
 	case sns.RedriveStep:

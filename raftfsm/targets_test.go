@@ -174,3 +174,33 @@ func TestDeletingAnAccountRemovesItsInternalTopics(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+// Anyone can send some SNS requests, so those for a missing topic must not reach the log.
+func TestOnlyTargetCommandsWithTheNameOfABusNeedTheLog(t *testing.T) {
+	m, _ := ownedMachine(t)
+	m.addTarget("t", target.Spec{ARN: testQueueARN("q")})
+	key := sns.SubscriptionKey{Topic: ownedBus, ID: sns.SubscriptionID(target.NewID("t"))}
+	for _, c := range []Command{sns.PublishBatch{Topic: ownedBus}, sns.UnsubscribeByLink{Topic: ownedBus, Subscription: key.ID}} {
+		if !m.Lacks(c) {
+			t.Errorf("%T needs the log", c)
+		}
+	}
+	for _, c := range []Command{
+		sns.PublishEvents{Topic: ownedBus},
+		sns.DeliverToTargets{Topic: ownedBus},
+		sns.PutTarget{Topic: ownedBus},
+		sns.RemoveTarget{Topic: ownedBus},
+		sns.DeleteInternalTopic{Topic: ownedBus},
+		sns.RetryJob{Subscription: key},
+		sns.RetryJobs{Subscription: key},
+		sns.DropJob{Subscription: key},
+		sns.PauseSubscription{Subscription: key},
+		sns.StartRedrive{Subscription: key},
+		sns.StopRedrive{Subscription: key},
+		sns.RedriveStep{Subscription: key},
+	} {
+		if _, err := m.Read(m.now, c); !errors.Is(err, ErrNeedsLog) {
+			t.Errorf("%T: got %v, want %v", c, err, ErrNeedsLog)
+		}
+	}
+}

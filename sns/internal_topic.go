@@ -26,6 +26,16 @@ func (k TopicKey) isInternal() bool { return groupOf(k) != target.Group{} }
 
 func (t *topic) isInternal() bool { return t.group.Service != "" }
 
+// worksOnTargets reports whether a command can see an internal topic. For all others it is missing.
+func worksOnTargets(c Command) bool {
+	switch c.(type) { //nolint:gochecksumtype // the others belong to the SNS API
+	case PublishEvents, DeliverToTargets, PutTarget, RemoveTarget, DeleteInternalTopic,
+		RetryJob, RetryJobs, DropJob, PauseSubscription, StartRedrive, StopRedrive, RedriveStep:
+		return true
+	}
+	return false
+}
+
 // anyTopic returns an SNS topic or an internal one, or nil.
 func (s *State) anyTopic(key TopicKey) *topic {
 	if t := s.topics[key]; t != nil {
