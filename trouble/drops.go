@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -109,7 +110,7 @@ func (r *Report) sourceOfDrop(d *loss.Record) string {
 		if g.Topic != (sns.TopicKey{Account: d.Account, Name: d.Name}) {
 			continue
 		}
-		if i := slices.IndexFunc(g.Targets, func(t Target) bool { return t.ID == d.Latest.Subscription }); i >= 0 {
+		if i := slices.IndexFunc(g.Targets, func(t targetfacts.Target) bool { return t.ID == d.Latest.Subscription }); i >= 0 {
 			return " The target belongs to " + SubjectOfSource(g.Targets[i].SourceARN).String() + "."
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -17,7 +18,7 @@ type Facts struct {
 	Nodes   []Node
 	Queues  []*sqs.Checkup
 	Topics  []*sns.Checkup
-	Targets []TargetGroup
+	Targets []targetfacts.Group
 	Drops   []loss.Record // of the last loss.Window
 	// Storage has the accounts with a storage quota.
 	Storage map[string]Storage

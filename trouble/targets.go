@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -11,30 +12,6 @@ import (
 // failingAttempts is how many attempts must fail in a row for a finding. With the retry delays of
 // a single event, that lets a function restart for 15 seconds.
 const failingAttempts = 5
-
-// TargetGroup has the targets of an event bus or schedule group.
-type TargetGroup struct {
-	Topic      sns.TopicKey // the internal topic that delivers to them
-	Targets    []Target
-	Incomplete bool // there are more
-}
-
-// Target is the target of a rule or schedule.
-type Target struct {
-	ID                 sns.SubscriptionID
-	SourceARN          string // of the rule or schedule
-	ARN, DeadLetterARN string
-
-	Idle           bool // the rule or schedule is disabled or completed
-	Gone           bool // the destination does not exist
-	Denied         bool // the queue's policy does not allow the rule
-	DeadLetterGone bool
-
-	Subscribed bool // it has a subscription, which a schedule does only while it needs one
-	Paused     bool
-	Pending    int    // deliveries
-	Failures   uint32 // failed attempts since the last success
-}
 
 func queueOf(arn string) sqs.QueueKey {
 	d := target.ParseDestination(arn)
@@ -61,22 +38,24 @@ func (r *Report) linkTargets() {
 // one finding, because thousands of schedules can have the same queue.
 var targetRules = []struct {
 	kind     kind
-	cause    func(t *Target) (key string, applies bool)
-	describe func(r *Report, sh shell, topic sns.TopicKey, t *Target) (text, command string)
+	cause    func(t *targetfacts.Target) (key string, applies bool)
+	describe func(r *Report, sh shell, topic sns.TopicKey, t *targetfacts.Target) (text, command string)
 }{
-	{targetDenied, func(t *Target) (string, bool) { return t.ARN, t.Denied && !t.Idle }, (*Report).describeDenied},
-	{targetGone, func(t *Target) (string, bool) { return t.ARN, t.Gone && t.inUse() }, (*Report).describeGone},
-	{deadLetterQueueGone, func(t *Target) (string, bool) { return t.DeadLetterARN, t.DeadLetterGone && t.inUse() }, (*Report).describeDeadLetterGone},
-	{targetPaused, func(t *Target) (string, bool) { return "", t.Paused }, (*Report).describePaused},
-	{targetFailing, func(t *Target) (string, bool) { return t.ARN, t.isFailing() }, (*Report).describeFailing},
-	{noTargetDeadLetterQueue, func(t *Target) (string, bool) { return "", t.DeadLetterARN == "" && !t.Idle }, (*Report).describeNoDeadLetterQueue},
+	{targetDenied, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Denied && !t.Idle }, (*Report).describeDenied},
+	{targetGone, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Gone && inUse(t) }, (*Report).describeGone},
+	{deadLetterQueueGone, func(t *targetfacts.Target) (string, bool) { return t.DeadLetterARN, t.DeadLetterGone && inUse(t) }, (*Report).describeDeadLetterGone},
+	{targetPaused, func(t *targetfacts.Target) (string, bool) { return "", t.Paused }, (*Report).describePaused},
+	{targetFailing, func(t *targetfacts.Target) (string, bool) { return t.ARN, isFailing(t) }, (*Report).describeFailing},
+	{noTargetDeadLetterQueue, func(t *targetfacts.Target) (string, bool) { return "", t.DeadLetterARN == "" && !t.Idle }, (*Report).describeNoDeadLetterQueue},
 }
 
-func (t *Target) inUse() bool { return !t.Idle || t.Pending > 0 }
+func inUse(t *targetfacts.Target) bool { return !t.Idle || t.Pending > 0 }
 
-func (t *Target) isFailing() bool { return !t.Paused && t.Pending > 0 && t.Failures >= failingAttempts }
+func isFailing(t *targetfacts.Target) bool {
+	return !t.Paused && t.Pending > 0 && t.Failures >= failingAttempts
+}
 
-func (r *Report) examineTargets(g TargetGroup) {
+func (r *Report) examineTargets(g targetfacts.Group) {
 	group := SubjectOfTopic(g.Topic)
 	if g.Incomplete {
 		r.seen(notExamined, group, "", func(shell) (string, string) {
@@ -105,13 +84,13 @@ func (r *Report) examineTargets(g TargetGroup) {
 	}
 }
 
-func (*Report) describeDenied(sh shell, _ sns.TopicKey, t *Target) (text, command string) {
+func (*Report) describeDenied(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
 	queue := queueOf(t.ARN).Name
 	return fmt.Sprintf("The queue %q has no policy that allows messages from the rule, so deliveries to it fail. "+
 		"Allow sqs:SendMessage for the service events.amazonaws.com with the aws:SourceArn %s.", queue, t.SourceARN), sh.on("queue", "show", queue)
 }
 
-func (r *Report) describeGone(sh shell, _ sns.TopicKey, t *Target) (text, command string) {
+func (r *Report) describeGone(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
 	d := target.ParseDestination(t.ARN)
 	noun, fix := "event bus", "Create it again"
 	switch d.Kind {
@@ -125,13 +104,13 @@ func (r *Report) describeGone(sh shell, _ sns.TopicKey, t *Target) (text, comman
 	return fmt.Sprintf("The target %s %q does not exist, so deliveries to it fail. %s, or change the target.", noun, d.Name, fix), command
 }
 
-func (r *Report) describeDeadLetterGone(sh shell, _ sns.TopicKey, t *Target) (string, string) {
+func (r *Report) describeDeadLetterGone(sh shell, _ sns.TopicKey, t *targetfacts.Target) (string, string) {
 	key := queueOf(t.DeadLetterARN)
 	return fmt.Sprintf("The target's dead-letter queue %q does not exist, so failed deliveries are lost. "+
 		"Create the queue again, or change the target.", key.Name), r.restore(sh, key)
 }
 
-func (*Report) describePaused(sh shell, topic sns.TopicKey, t *Target) (string, string) {
+func (*Report) describePaused(sh shell, topic sns.TopicKey, t *targetfacts.Target) (string, string) {
 	if !t.Subscribed {
 		return "A restore has paused the schedule, because its function may have been invoked after the backup. " +
 			"The command resumes everything that is paused.", sh.holdfast("topic", "resume", "--all")
@@ -140,12 +119,12 @@ func (*Report) describePaused(sh shell, topic sns.TopicKey, t *Target) (string, 
 		t.ARN, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), sh.holdfast("topic", "resume", sh.arnOf(topic, t.ID))
 }
 
-func (*Report) describeFailing(sh shell, topic sns.TopicKey, t *Target) (string, string) {
+func (*Report) describeFailing(sh shell, topic sns.TopicKey, t *targetfacts.Target) (string, string) {
 	return fmt.Sprintf("The last %d calls of the target %s failed, and it has %s. Fix the function before the retries are exhausted.",
 		t.Failures, t.ARN, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), sh.holdfast("topic", "jobs", sh.arnOf(topic, t.ID))
 }
 
-func (*Report) describeNoDeadLetterQueue(sh shell, _ sns.TopicKey, t *Target) (string, string) {
+func (*Report) describeNoDeadLetterQueue(sh shell, _ sns.TopicKey, t *targetfacts.Target) (string, string) {
 	return fmt.Sprintf("The target %s has no dead-letter queue, so messages that cannot be delivered are dropped. Set its DeadLetterConfig.",
 		t.ARN), sh.listTargets(SubjectOfSource(t.SourceARN))
 }

@@ -41,7 +41,7 @@ var layers = map[string]room{
 	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "internal/target", "policy", "pure", "sqs", "sns"}, std: pureStd},
 	"internal/loss": {rooms: []string{"pure", "sqs", "sns"}, std: pureStd},
-	"trouble":       {rooms: []string{"internal/arns", "iam", "internal/loss", "internal/semantics", "internal/target", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
+	"trouble":       {rooms: []string{"internal/arns", "iam", "internal/loss", "internal/semantics", "internal/target", "internal/targetfacts", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
 	"failpoint":     {},
 	"packaging":     {external: []string{"golang.org/x/crypto/x509roots"}},
 	"sigv4":         {},
@@ -111,21 +111,22 @@ var layers = map[string]room{
 	"internal/eventsadmin": {
 		rooms: []string{
 			"cluster", "internal/adminapi", "internal/adminhttp", "internal/arns", "internal/eventformat", "internal/eventrule", "internal/events",
-			"internal/metricrecorder", "internal/metricstore", "internal/target", "internal/targetadmin", "policy", "raftfsm", "sns", "trouble",
+			"internal/metricrecorder", "internal/metricstore", "internal/target", "internal/targetadmin", "internal/targetfacts", "policy", "raftfsm", "sns", "trouble",
 		},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
 	"internal/scheduleradmin": {
 		rooms: []string{
 			"cluster", "internal/adminapi", "internal/arns", "internal/loss", "internal/scheduler", "internal/target", "internal/targetadmin",
-			"policy", "raftfsm", "sns", "trouble",
+			"internal/targetfacts", "policy", "raftfsm", "sns", "trouble",
 		},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
 	"internal/targetadmin": {
-		rooms: []string{"delivery", "internal/adminapi", "internal/arns", "internal/events", "internal/target", "policy", "raftfsm", "sns", "sqs", "trouble"},
+		rooms: []string{"delivery", "internal/adminapi", "internal/arns", "internal/events", "internal/target", "internal/targetfacts", "policy", "raftfsm", "sns", "sqs", "trouble"},
 	},
-	"internal/admintest": {rooms: []string{"cluster", "httpapi", "internal/services", "internal/testbroker", "jepsen/manual/table", "sigv4", "trouble"}},
+	"internal/targetfacts": {rooms: []string{"sns"}},
+	"internal/admintest":   {rooms: []string{"cluster", "httpapi", "internal/services", "internal/testbroker", "jepsen/manual/table", "sigv4", "trouble"}},
 	"internal/lambdaadmin": {
 		rooms:    []string{"cluster", "delivery", "internal/adminapi", "internal/lambda", "internal/lambdaworker", "internal/worker", "policy", "raftfsm", "sqs", "trouble"},
 		external: []string{"github.com/prometheus/client_golang"},

@@ -2,6 +2,7 @@ package eventsadmin
 
 import (
 	"holdfast.internal/internal/targetadmin"
+	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/trouble"
 )
 
@@ -9,7 +10,7 @@ func (s *service) addFacts(facts *trouble.Facts) {
 	buses, in := allBuses(s.node), s.inspector()
 	share := targetadmin.Share(buses, func(b bus) int { return b.rules })
 	for _, b := range buses {
-		group := trouble.TargetGroup{Topic: b.Topic(), Incomplete: b.rules > share}
+		group := targetfacts.Group{Topic: b.Topic(), Incomplete: b.rules > share}
 		left, overdue := share, false
 		for rule := range s.inspectRules(in, b.BusKey, "", "") {
 			for _, c := range rule.conditions {

@@ -10,6 +10,7 @@ import (
 	"holdfast.internal/internal/scheduler"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/targetadmin"
+	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
@@ -28,7 +29,7 @@ func (s *service) addFacts(facts *trouble.Facts) {
 	})
 	share, in := targetadmin.Share(groups, func(g scheduler.Group) int { return g.Schedules }), s.inspector()
 	for _, g := range groups {
-		group := trouble.TargetGroup{Topic: g.Topic(), Incomplete: g.Schedules > share}
+		group := targetfacts.Group{Topic: g.Topic(), Incomplete: g.Schedules > share}
 		var longestDue *scheduler.Schedule
 		if earliest.Group == g.GroupKey {
 			longestDue = &earliest

@@ -10,6 +10,7 @@ import (
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/events"
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -34,7 +35,7 @@ func NewInspector(settings raftfsm.Settings, now sqs.Time) *Inspector {
 
 // Condition is what is known of a target.
 type Condition struct {
-	trouble.Target
+	targetfacts.Target
 	subscriptionARN string
 	lastFailure     sns.Failure
 }
@@ -43,7 +44,7 @@ type Condition struct {
 func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target) Condition {
 	id := sns.SubscriptionID(t.ID)
 	d, subscribed := v.Topics().Deliveries(in.now, sns.SubscriptionKey{Topic: topic, ID: id})
-	c := Condition{lastFailure: d.LastFailure, Target: trouble.Target{
+	c := Condition{lastFailure: d.LastFailure, Target: targetfacts.Target{
 		ID: id, SourceARN: t.SourceARN, ARN: t.ARN, DeadLetterARN: t.DeadLetterARN,
 		Subscribed: subscribed, Paused: d.Paused, Pending: d.Jobs, Failures: d.Failures,
 		Gone: !in.exists(v, t.ARN), DeadLetterGone: t.DeadLetterARN != "" && !in.exists(v, t.DeadLetterARN),
