@@ -9,7 +9,8 @@ import (
 // Viewer reads the replicated state. It is a node or its state machine.
 type Viewer interface{ View(func(raftfsm.View)) }
 
-// scanStep is how many items Scan reads under the lock at a time.
+// scanStep is the most items that Scan reads under the lock at a time. Its steps grow to that size,
+// because an examination takes only a few items of each of many lists.
 const scanStep = 100
 
 // Scan yields the items of a sorted list, from first on, while commands continue to be applied. list
@@ -17,11 +18,11 @@ const scanStep = 100
 func Scan[T, R any](n Viewer, first T, list func(raftfsm.View, T) iter.Seq[T], read func(raftfsm.View, T) R) iter.Seq[R] {
 	return func(yield func(R) bool) {
 		var step []R
-		for next, more := first, true; more; {
+		for next, more, size := first, true, 1; more; size = min(2*size, scanStep) {
 			step, more = step[:0], false
 			n.View(func(v raftfsm.View) {
 				for item := range list(v, next) {
-					if len(step) == scanStep {
+					if len(step) == size {
 						next, more = item, true
 						return
 					}

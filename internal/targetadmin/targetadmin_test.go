@@ -32,13 +32,31 @@ func TestScanReleasesTheLockAndSurvivesDeletions(t *testing.T) {
 	for i := range 10 * scanStep {
 		n.items = append(n.items, i)
 	}
-	want := slices.Delete(slices.Clone(n.items), scanStep, scanStep+1)
+	want := slices.Delete(slices.Clone(n.items), 1, 2)
 	n.betweenView = func() { n.items = want } // without the item at which the second step starts
 	if got := slices.Collect(Scan(n, 0, n.from, Keep)); !slices.Equal(got, want) {
 		t.Errorf("got %v, want each remaining item once", got)
 	}
 	if n.most > scanStep+1 {
 		t.Errorf("read %d items under the lock, want at most %d", n.most, scanStep+1)
+	}
+}
+
+// An examination takes a few items of each of many groups.
+func TestScanReadsLittleMoreThanItsCallerTakes(t *testing.T) {
+	n := &numbers{betweenView: func() {}}
+	for i := range scanStep {
+		n.items = append(n.items, i)
+	}
+	const wanted = 5
+	read := 0
+	for item := range Scan(n, 1, n.from, func(_ raftfsm.View, item int) int { read++; return item }) {
+		if item == wanted {
+			break
+		}
+	}
+	if read > 2*wanted {
+		t.Errorf("read %d items for a caller who took %d", read, wanted)
 	}
 }
 
