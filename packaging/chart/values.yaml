@@ -50,7 +50,7 @@ adminTLS:
   # Name of a Secret with `ca.crt`, `tls.crt` and `tls.key`. It enables HTTPS on the admin port. The certificate must name all pods' DNS names.
   secretName: ""
 
-# Queues, topics and subscriptions to create: a resources file as nested values, or its text from `--set-file`.
+# Queues, topics and other resources to create: a resources file as nested values, or its text from `--set-file`.
 declaredResources: null
 # Flags of `holdfast serve`, as in `holdfast.yaml`, except those that the chart sets.
 config: {}

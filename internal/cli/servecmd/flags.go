@@ -44,7 +44,7 @@ type serveFlags struct {
 	rootKeyFlags
 	adminFlags
 	Identities string `type:"path" placeholder:"FILE" help:"Create or update the accounts, users, keys and policies in this file at every start (see holdfast identities)."`
-	Resources  string `type:"path" placeholder:"FILE" help:"Create or update the queues, topics and subscriptions in this file at every start (see holdfast apply)."`
+	Resources  string `type:"path" placeholder:"FILE" help:"Create or update the queues, topics and other resources in this file at every start (see holdfast apply)."`
 
 	MasterKeyFile string `type:"path" placeholder:"FILE" help:"Master keys that encrypt stored secret access keys and, with --encrypt, all data: one base64-encoded 32-byte key per line, newest first, identical on all nodes. Without this flag, secrets are stored unencrypted."`
 	Encrypt       bool   `help:"Encrypt the data directory and backups with the keys in --master-key-file. Only a new directory can be encrypted, and it stays encrypted without this flag. Losing the keys loses the data."`
