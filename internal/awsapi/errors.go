@@ -8,6 +8,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/awsquery"
+	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/raftfsm"
 )
 
@@ -118,7 +119,7 @@ func conditionOf(err error) (conditionError, bool) {
 	}
 	switch {
 	case errors.Is(err, cluster.ErrNoLeader) && errors.Is(err, raftfsm.ErrNotInForce):
-		return conditionError{Unavailable, "The request needs a newer state version, so it was not applied. Try again once all nodes are upgraded."}, true
+		return conditionError{Unavailable, awsclient.OlderState}, true
 	case errors.Is(err, cluster.ErrNoLeader):
 		return conditionError{condition: Unavailable}, true
 	case errors.Is(err, cluster.ErrOverloaded):

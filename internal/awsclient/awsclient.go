@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -39,6 +40,8 @@ type Clients struct {
 	Senders func(ctx context.Context, queue string) ([]string, error)
 
 	http httpClient
+	// noEventBridge remembers a rejection with OlderState, which takes seconds. Copies share it.
+	noEventBridge *atomic.Bool
 }
 
 // New returns clients for an account. The scope is the cluster's.
@@ -51,6 +54,7 @@ func New(scope arns.Scope, account string, openQueues bool, transport Transport)
 		Retryer:      newRetryer,
 	}
 	c := &Clients{SQS: sqs.NewFromConfig(config), SNS: sns.NewFromConfig(config), Scope: scope, Account: account, OpenQueues: openQueues, http: client}
+	c.noEventBridge = new(atomic.Bool)
 	c.Senders = func(ctx context.Context, queue string) ([]string, error) {
 		senders, err := c.ListSenders(ctx)
 		return senders[c.QueueARN(queue)], err

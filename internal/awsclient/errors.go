@@ -16,6 +16,9 @@ import (
 // OlderNode explains why a node does not have a route.
 const OlderNode = "the node runs an older version of Holdfast that does not support this command; upgrade it"
 
+// OlderState is the message of the API for an action that the cluster's state version does not have.
+const OlderState = "The request needs a newer state version, so it was not applied. Try again once all nodes are upgraded."
+
 // PortError is an error from the admin port or a proxy: the request has not reached the API.
 type PortError struct {
 	Status int

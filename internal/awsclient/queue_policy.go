@@ -72,8 +72,20 @@ func (c *Clients) ChangePolicy(ctx context.Context, queue string, change func(cu
 func PolicyDigest(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
 
 // PolicyAllowingTopics returns a queue policy, which may be empty, extended to allow the
-// topics that it does not allow yet. If it allows all of them, it is returned unchanged.
-func PolicyAllowingTopics(current, queueARN string, topicARNs []string) (string, error) {
+// topics that it does not allow yet. If it allows all of them, it is returned unchanged. A first policy
+// also allows the rules that TopicsToAllow has added.
+func PolicyAllowingTopics(current, queueARN string, senderARNs []string) (string, error) {
+	var topicARNs, ruleARNs []string
+	for _, source := range senderARNs {
+		if current == "" && isRule(source) {
+			ruleARNs = append(ruleARNs, source)
+		} else {
+			topicARNs = append(topicARNs, source)
+		}
+	}
+	if len(ruleARNs) > 0 {
+		current = policyAllowingRules(queueARN, ruleARNs)
+	}
 	missing := deniedTopics(current, queueARN, topicARNs, false)
 	if len(missing) == 0 {
 		return current, nil

@@ -37,19 +37,24 @@ func (c *Clients) AllowTopics(ctx context.Context, queue string, topicARNs ...st
 }
 
 // TopicsToAllow returns the topics that a queue's next policy must allow in order to add topicARNs.
-// A first policy locks out the topics that have needed none, so it must name them too.
+// A first policy locks out the topics that have needed none, so it must name them too. For the same
+// reason, the result then has the ARNs of EventBridge rules.
 func (c *Clients) TopicsToAllow(ctx context.Context, queue, currentPolicy string, topicARNs []string) ([]string, error) {
 	if !c.acceptsOwnTopics(currentPolicy) {
 		return topicARNs, nil
 	}
 	senders, err := c.Senders(ctx, queue)
+	if err != nil {
+		return nil, err
+	}
+	rules, err := c.rulesSendingTo(ctx, queue)
 	all := slices.Clone(topicARNs)
 	for _, topic := range senders {
 		if !slices.Contains(all, topic) {
 			all = append(all, topic)
 		}
 	}
-	return all, err
+	return append(all, rules...), err
 }
 
 func (c *Clients) acceptsOwnTopics(queuePolicy string) bool { return queuePolicy == "" && c.OpenQueues }

@@ -143,18 +143,13 @@ func TestRuleFollowsItsDeclaration(t *testing.T) {
             RetryPolicy: {MaximumRetryAttempts: 0}
             InputTransformer: {InputPathsMap: {id: $.detail.id}, InputTemplate: {order: <id>}}`
 		expectChanges(t, b, transformed, "create bus shop create rule shop/r]")
-		_, err := b.Events.PutEvents(t.Context(), &eventbridge.PutEventsInput{Entries: []eventtypes.PutEventsRequestEntry{
-			{EventBusName: new("shop"), Source: new("shop"), DetailType: new("order"), Detail: new(`{"id":"7"}`)},
-		}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		putShopEvent(t, b)
 		expectBodies(t, b, `{"order":"7"}`) // although the queue's policy allows only the topic
 
 		if _, err := b.Events.DisableRule(t.Context(), &eventbridge.DisableRuleInput{EventBusName: new("shop"), Name: new("r")}); err != nil {
 			t.Fatal(err)
 		}
-		const toTopic = "targets: {a: {topic: t, RoleArn: ''}}\n        "
+		const toTopic = "targets: {a: {topic: t}}\n        "
 		for _, step := range [][2]string{
 			{oneTarget + "queue: q", `-> "", targets.a.InputTransformer, targets.a.RetryPolicy]`},
 			{anyOrder + toTopic, `:t", targets.a.RoleArn "arn:aws:iam::000000000000:role/holdfast-resources" -> ""]`},
@@ -171,6 +166,55 @@ func TestRuleFollowsItsDeclaration(t *testing.T) {
 		warnings := expectChanges(t, b, ruleFile+anyOrder+"targets: {renamed: {topic: t}}", `[update rule shop/r: targets.renamed.Arn "" -> "arn:aws:sns:us-east-1:000000000000:t"]`)
 		if !strings.Contains(warnings, "target a, which the file does not declare, has the same destination") {
 			t.Errorf("got the warnings %s", warnings)
+		}
+	})
+}
+
+func putShopEvent(t *testing.T, b *testbroker.Broker) {
+	t.Helper()
+	_, err := b.Events.PutEvents(t.Context(), &eventbridge.PutEventsInput{Entries: []eventtypes.PutEventsRequestEntry{
+		{EventBusName: new("shop"), Source: new("shop"), DetailType: new("order"), Detail: new(`{"id":"7"}`)},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestDeclaredPolicyAppliesToRules(t *testing.T) {
+	withBroker(t, func(t *testing.T, b *testbroker.Broker) {
+		expectChanges(t, b, `queues:
+  q:
+    Policy:
+      Statement:
+        - {Effect: Allow, Principal: {Service: events.amazonaws.com}, Action: "sqs:SendMessage", Resource: "*",
+           Condition: {ArnLike: {"aws:SourceArn": "arn:aws:events:*:*:rule/shop/allowed"}}}
+buses:
+  shop:
+    rules:
+      allowed: {EventPattern: &all {source: [shop]}, targets: {a: {queue: q, Input: [1]}}}
+      by-name: {EventPattern: *all, targets: {a: {queue: q, Input: [2]}}}
+      by-arn: {EventPattern: *all, targets: {a: {Arn: "arn:aws:sqs:us-east-1:000000000000:q", Input: [3]}}}`, "create rule shop/by-arn]")
+		putShopEvent(t, b)
+		expectBodies(t, b, "[1]")
+	})
+}
+
+func TestFirstPolicyKeepsExistingRulesWorking(t *testing.T) {
+	withBroker(t, func(t *testing.T, b *testbroker.Broker) {
+		expectChanges(t, b, `queues: {q: {}, other: {}}
+buses:
+  default: {rules: {first: {EventPattern: &all {source: [shop]}, targets: {a: {queue: q, RoleArn: ""}}}}}
+  shop:
+    rules:
+      second: {EventPattern: *all, targets: {a: {queue: q, RoleArn: "", Input: [1]}}}
+      unrelated: {EventPattern: *all, targets: {a: {queue: other, RoleArn: ""}}}
+      with-role: {EventPattern: {source: [till]}, targets: {a: {queue: q}, b: {queue: other, RoleArn: ""}}}`, "create rule shop/with-role]")
+		expectChanges(t, b, "queues: {q: {}}\ntopics: {t: {subscriptions: [{queue: q}]}}", "create subscription t -> q]")
+		putShopEvent(t, b)
+		expectBodies(t, b, "[1]")
+		const want = `["arn:aws:events:us-east-1:000000000000:rule/first","arn:aws:events:us-east-1:000000000000:rule/shop/second"]`
+		if got, err := b.QueueAttribute(t.Context(), "q", "Policy"); err != nil || !strings.Contains(got, want) {
+			t.Errorf("got %s, %v, want a policy that allows %s", got, err, want)
 		}
 	})
 }

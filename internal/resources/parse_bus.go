@@ -71,6 +71,10 @@ func (p *parser) parseRuleTarget(declaration entry, r *rule) {
 	before := len(p.problems)
 	var members []entry
 	t.destination, members = p.parseTargetMembers(declaration, place.label, &t.settings)
+	if q := p.queues[t.destination.name]; q != nil && t.destination.kind == "queue" {
+		_, hasPolicy := q.attributes[policyAttribute]
+		t.destination.needsRole = !hasPolicy // as a subscription is admitted only to such a queue
+	}
 	r.targets = append(r.targets, t)
 	if len(p.problems) == before {
 		e := t.entry(anyScope, anyAccount)

@@ -42,7 +42,7 @@ func (p *parser) parseSchedule(declaration entry, group string) {
 	if ok {
 		var targetMembers []entry
 		s.destination, targetMembers = p.parseTargetMembers(target, s.label+": target", &s.target)
-		members = slices.Concat(members, targetMembers)
+		s.destination.needsRole, members = true, slices.Concat(members, targetMembers)
 	} else if len(p.problems) == before {
 		p.failf(s.line, "%s needs a target, as in target: {queue: reports}", s.label)
 	}

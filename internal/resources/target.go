@@ -8,14 +8,15 @@ import (
 	"holdfast.internal/internal/events"
 )
 
-// defaultRole is the role of a target that declares none. Holdfast has no roles, but a schedule must name
-// one, and a rule's target that has one needs no statement in its queue's policy.
+// defaultRole is a placeholder. Holdfast has no roles, but a schedule must name one, and a rule's target
+// that has one needs no statement in its queue's policy.
 const defaultRole = "role/holdfast-resources"
 
 // destination is where a rule or a schedule delivers, unless the file gives ARNs.
 type destination struct {
 	kind, name string // a key of arnOf, and its value
 	deadLetter string // the name of a declared queue
+	needsRole  bool   // RoleArn defaults to defaultRole
 }
 
 // arnOf has the keys that can replace a target's Arn.
@@ -55,7 +56,10 @@ func (s targetSettings) resolve(d destination, scope arns.Scope, account string)
 	if d.deadLetter != "" {
 		s.DeadLetterConfig.Arn = scope.Queue(arns.Key{Account: account, Name: d.deadLetter})
 	}
-	if s.RoleArn = cmp.Or(s.RoleArn, new(scope.Partition.IAM(account, defaultRole))); *s.RoleArn == "" {
+	switch {
+	case s.RoleArn == nil && d.needsRole:
+		s.RoleArn = new(scope.Partition.IAM(account, defaultRole))
+	case s.RoleArn != nil && *s.RoleArn == "":
 		s.RoleArn = nil
 	}
 	return s
