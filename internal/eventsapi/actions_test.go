@@ -274,7 +274,7 @@ func TestScheduledRuleFiresOnANode(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer b.Close()
-		c := client{t, b, b.Events}
+		c := client{t: t, broker: b, sdk: b.Events}
 		c.createQueue("q")
 		c.do("PutRule", `{"Name":"r","ScheduleExpression":"rate(1 minute)"}`)
 		time.Sleep(10 * time.Second)

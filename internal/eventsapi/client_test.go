@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"net/http"
 	"reflect"
 	"strings"
 	"testing"
 	"testing/synctest"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
 
 	"holdfast.internal/httpapi"
@@ -36,6 +39,7 @@ type client struct {
 	t      *testing.T
 	broker *testbroker.Broker
 	sdk    *eventbridge.Client
+	config aws.Config // set by as
 }
 
 func withClient(t *testing.T, test func(c client)) {
@@ -45,7 +49,7 @@ func withClient(t *testing.T, test func(c client)) {
 			t.Fatal(err)
 		}
 		defer b.Close()
-		test(client{t, b, b.Events})
+		test(client{t: t, broker: b, sdk: b.Events})
 	})
 }
 
@@ -72,7 +76,8 @@ func (c client) as(account, name, statements string) client {
 		iam.PutUserPolicy{Account: account, User: name, Policy: "p", Document: `{"Statement":[` + abbreviations.Replace(statements) + `]}`},
 	}})
 	id := c.broker.Machine.Identities().User(account, name).ID
-	c.sdk = eventbridge.NewFromConfig(c.broker.SDKConfig(httpapi.Principal{Account: account, KeyID: key, UserID: id}))
+	c.config = c.broker.SDKConfig(httpapi.Principal{Account: account, KeyID: key, UserID: id})
+	c.sdk = eventbridge.NewFromConfig(c.config)
 	return c
 }
 
@@ -138,6 +143,24 @@ func (c client) reject(action, input, want string) {
 	if c.stored() != before {
 		c.t.Errorf("%s %.200s: changed the state", action, input)
 	}
+}
+
+// post sends what an SDK would not, and returns the status and the body of the response.
+// Without an action, it uses the Query protocol.
+func (c client) post(action, body string) string {
+	r, err := http.NewRequestWithContext(c.t.Context(), http.MethodPost, "http://holdfast.invalid/", strings.NewReader(body))
+	c.check(err)
+	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	if action != "" {
+		r.Header.Set("Content-Type", "application/x-amz-json-1.1")
+		r.Header.Set("X-Amz-Target", "AWSEvents."+action)
+	}
+	response, err := c.broker.SDKConfig(httpapi.Principal{Account: ownAccount}).HTTPClient.Do(r)
+	c.check(err)
+	defer response.Body.Close()
+	document, err := io.ReadAll(response.Body)
+	c.check(err)
+	return fmt.Sprintf("%d %s", response.StatusCode, document)
 }
 
 func (c client) stored() string {

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"runtime"
 	"slices"
 	"strings"
@@ -22,7 +20,6 @@ import (
 	"github.com/aws/smithy-go"
 
 	"holdfast.internal/cluster"
-	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/internal/testbroker"
@@ -38,55 +35,29 @@ const (
 
 type putEntry = types.PutEventsRequestEntry
 
-// putFixture is a broker, and the client that puts events.
-type putFixture struct {
-	*testbroker.Broker
-	t      *testing.T
-	client *eventbridge.Client
-}
-
-func runPutTest(t *testing.T, test func(f *putFixture)) {
-	synctest.Test(t, func(t *testing.T) {
-		b, err := testbroker.Start()
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer b.Close()
-		test(&putFixture{b, t, b.Events})
-	})
-}
-
-func (f *putFixture) must(_ any, err error) {
-	f.t.Helper()
-	if err != nil {
-		f.t.Fatal(err)
-	}
-}
-
-func (f *putFixture) apply(c raftfsm.Command) {
-	f.t.Helper()
-	outcome, err := f.Machine.Execute(c)
-	f.must(nil, errors.Join(err, outcome.Err))
+func (c client) must(_ any, err error) {
+	c.t.Helper()
+	c.check(err)
 }
 
 // route makes a bus, and a queue of the same name that receives the bus's events from the source shop.
-func (f *putFixture) route(bus string) {
-	f.t.Helper()
+func (c client) route(bus string) {
+	c.t.Helper()
 	if bus != "default" {
-		f.must(f.Events.CreateEventBus(f.t.Context(), &eventbridge.CreateEventBusInput{Name: &bus}))
+		c.must(c.sdk.CreateEventBus(c.t.Context(), &eventbridge.CreateEventBusInput{Name: &bus}))
 	}
-	f.addRule(bus, bus, shopPattern, types.Target{})
+	c.addQueueRule(bus, bus, shopPattern, types.Target{})
 }
 
-// addRule adds a rule, and a queue of the same name as its target.
-func (f *putFixture) addRule(bus, name, pattern string, target types.Target) {
-	f.t.Helper()
-	ctx := f.t.Context()
+// addQueueRule adds a rule, and a queue of the same name as its target.
+func (c client) addQueueRule(bus, name, pattern string, target types.Target) {
+	c.t.Helper()
+	ctx := c.t.Context()
 	target.Id, target.Arn = new("t"), new(queuePrefix+name)
 	target.RoleArn = new("arn:aws:iam::000000000000:role/r") // so that the queue needs no policy
-	f.must(f.SQS.CreateQueue(ctx, &sqs.CreateQueueInput{QueueName: &name}))
-	f.must(f.Events.PutRule(ctx, &eventbridge.PutRuleInput{EventBusName: &bus, Name: &name, EventPattern: &pattern}))
-	f.must(f.Events.PutTargets(ctx, &eventbridge.PutTargetsInput{EventBusName: &bus, Rule: &name, Targets: []types.Target{target}}))
+	c.createQueue(name)
+	c.must(c.sdk.PutRule(ctx, &eventbridge.PutRuleInput{EventBusName: &bus, Name: &name, EventPattern: &pattern}))
+	c.must(c.sdk.PutTargets(ctx, &eventbridge.PutTargetsInput{EventBusName: &bus, Rule: &name, Targets: []types.Target{target}}))
 }
 
 func order(bus, detail string) putEntry {
@@ -110,9 +81,9 @@ func describeError(err error) string {
 }
 
 // put returns "ok" or the error for each entry, or only the error of the request.
-func (f *putFixture) put(entries ...putEntry) []string {
-	f.t.Helper()
-	out, err := f.client.PutEvents(f.t.Context(), &eventbridge.PutEventsInput{Entries: entries})
+func (c client) put(entries ...putEntry) []string {
+	c.t.Helper()
+	out, err := c.sdk.PutEvents(c.t.Context(), &eventbridge.PutEventsInput{Entries: entries})
 	if err != nil {
 		return []string{"request " + describeError(err)}
 	}
@@ -124,85 +95,85 @@ func (f *putFixture) put(entries ...putEntry) []string {
 		}
 	}
 	if failed != out.FailedEntryCount {
-		f.t.Errorf("FailedEntryCount is %d for %q", out.FailedEntryCount, results)
+		c.t.Errorf("FailedEntryCount is %d for %q", out.FailedEntryCount, results)
 	}
 	return results
 }
 
-func (f *putFixture) want(got []string, prefixes ...string) {
-	f.t.Helper()
+func (c client) want(got []string, prefixes ...string) {
+	c.t.Helper()
 	if !slices.EqualFunc(got, prefixes, strings.HasPrefix) {
-		f.t.Errorf("got %.300q, want %q", got, prefixes)
+		c.t.Errorf("got %.300q, want %q", got, prefixes)
 	}
 }
 
-func (f *putFixture) receive(queue string) []sqstypes.Message {
-	f.t.Helper()
-	out, err := f.SQS.ReceiveMessage(f.t.Context(), &sqs.ReceiveMessageInput{
+func (c client) receive(queue string) []sqstypes.Message {
+	c.t.Helper()
+	out, err := c.broker.SQS.ReceiveMessage(c.t.Context(), &sqs.ReceiveMessageInput{
 		QueueUrl: &queue, MaxNumberOfMessages: 10, MessageAttributeNames: []string{"All"},
 		MessageSystemAttributeNames: []sqstypes.MessageSystemAttributeName{"AWSTraceHeader"},
 	})
-	f.must(out, err)
+	c.must(out, err)
 	return out.Messages
 }
 
 // details receives the events in a queue, and returns their details.
-func (f *putFixture) details(queue string) (details []string) {
-	f.t.Helper()
-	for _, m := range f.receive(queue) {
+func (c client) details(queue string) (details []string) {
+	c.t.Helper()
+	for _, m := range c.receive(queue) {
 		var event struct{ Detail json.RawMessage }
-		f.must(nil, json.Unmarshal([]byte(*m.Body), &event))
+		c.check(json.Unmarshal([]byte(*m.Body), &event))
 		details = append(details, string(event.Detail))
 	}
 	return details
 }
 
 func TestPutEventsDeliversTheEventOfAWS(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
+	withClient(t, func(c client) {
 		const trace = "Root=1-5759e988-bd862e3fe1be46a994272793"
-		f.route("default")
-		f.addRule("default", "part", shopPattern, types.Target{InputPath: new("$.detail.z")})
-		out, err := f.Events.PutEvents(f.t.Context(), &eventbridge.PutEventsInput{Entries: []putEntry{
+		c.route("default")
+		c.addQueueRule("default", "part", shopPattern, types.Target{InputPath: new("$.detail.z")})
+		out, err := c.sdk.PutEvents(c.t.Context(), &eventbridge.PutEventsInput{Entries: []putEntry{
 			edited(order("", `{"z": 12345678901234567890.0, "a": "é"}`), func(e *putEntry) {
 				e.Time, e.Resources, e.TraceHeader = new(time.UnixMilli(1_700_000_000_500)), []string{"r"}, new(trace)
 			}),
 			order("", `{}`),
 		}})
-		f.must(out, err)
+		c.must(out, err)
 		event := func(i int, time, resources, detail string) string {
 			return `{"version":"0","id":"` + *out.Entries[i].EventId + `","detail-type":"placed","source":"shop","account":"000000000000",` +
 				`"time":"` + time + `","region":"us-east-1","resources":[` + resources + `],"detail":` + detail + `}`
 		}
 		var got []string
-		for _, m := range slices.Concat(f.receive("default"), f.receive("part")) {
+		for _, m := range slices.Concat(c.receive("default"), c.receive("part")) {
 			got = append(got, *m.Body+" "+m.Attributes["AWSTraceHeader"]+".")
 		}
-		f.want(got, event(0, "2023-11-14T22:13:20Z", `"r"`, `{"z":12345678901234567890.0,"a":"é"}`)+" "+trace,
+		c.want(got, event(0, "2023-11-14T22:13:20Z", `"r"`, `{"z":12345678901234567890.0,"a":"é"}`)+" "+trace,
 			event(1, time.Now().UTC().Format(time.RFC3339), "", "{}")+" .", "12345678901234567890.0 "+trace, "null .")
 	})
 }
 
 func TestChangedTransformerDoesNotAlterAWaitingMessage(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
+	withClient(t, func(c client) {
 		for _, template := range []string{`"old <n>"`, `"new <n>"`} {
-			f.addRule("default", "q", shopPattern, types.Target{
+			c.addQueueRule("default", "q", shopPattern, types.Target{
 				InputTransformer: &types.InputTransformer{InputPathsMap: map[string]string{"n": "$.detail.n"}, InputTemplate: &template},
 			})
-			f.want(f.put(order("", `{"n":7}`)), "ok")
+			c.want(c.put(order("", `{"n":7}`)), "ok")
 		}
 		var got []string
-		for _, m := range f.receive("q") {
+		for _, m := range c.receive("q") {
 			got = append(got, *m.Body)
 		}
-		f.want(got, `"old 7"`, `"new 7"`)
+		c.want(got, `"old 7"`, `"new 7"`)
 	})
 }
 
 func TestPutEventsFailsInvalidEntriesAlone(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
-		f.route("default")
+	withClient(t, func(c client) {
+		c.route("default")
 		with := func(edit func(*putEntry)) putEntry { return edited(order("", "{}"), edit) }
-		f.want(f.put(
+		c.want(c.put(
 			with(func(e *putEntry) { e.Source = nil }),
 			with(func(e *putEntry) { e.DetailType = new("") }),
 			with(func(e *putEntry) { e.Detail = nil }),
@@ -223,14 +194,14 @@ func TestPutEventsFailsInvalidEntriesAlone(t *testing.T) {
 			"InvalidArgument: Parameter TraceHeader is not valid.",
 			"MalformedDetail: Detail is malformed.", "MalformedDetail: Detail is malformed.",
 		)
-		f.want(f.put(order("", "{")), "MalformedDetail")
-		f.want(f.details("default"), "{}")
+		c.want(c.put(order("", "{")), "MalformedDetail")
+		c.want(c.details("default"), "{}")
 	})
 }
 
 func TestPutEventsRejectsInvalidRequests(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
-		f.route("default")
+	withClient(t, func(c client) {
+		c.route("default")
 		good := order("", "{}")
 		for want, entries := range map[string][]putEntry{
 			"at 'entries' failed to satisfy constraint: Member must have length greater than or equal to 1": {},
@@ -241,72 +212,72 @@ func TestPutEventsRejectsInvalidRequests(t *testing.T) {
 			"less than or equal to 2048":                                                                    {good, edited(good, func(e *putEntry) { e.Resources = []string{strings.Repeat("r", 2049)} })},
 			"less than or equal to 500":                                                                     {good, edited(good, func(e *putEntry) { e.TraceHeader = new(strings.Repeat("t", 501)) })},
 		} {
-			if got := f.put(entries...)[0]; !strings.HasPrefix(got, "request ValidationException") || !strings.Contains(got, want) {
-				f.t.Errorf("got %.200q, want %q", got, want)
+			if got := c.put(entries...)[0]; !strings.HasPrefix(got, "request ValidationException") || !strings.Contains(got, want) {
+				c.t.Errorf("got %.200q, want %q", got, want)
 			}
 		}
 		// SDKs send a request with an EndpointId to another host.
-		if got := f.post("AWSEvents.PutEvents", `{"EndpointId":"a.b","Entries":[`+rawEntry+`]}`); !strings.Contains(got, "EndpointId is not supported by Holdfast") {
-			f.t.Errorf("EndpointId: got %s", got)
+		if got := c.post("PutEvents", `{"EndpointId":"a.b","Entries":[`+rawEntry+`]}`); !strings.Contains(got, "EndpointId is not supported by Holdfast") {
+			c.t.Errorf("EndpointId: got %s", got)
 		}
-		f.want(f.details("default"))
+		c.want(c.details("default"))
 	})
 }
 
 func TestPutEventsLimitsSizes(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
-		f.route("default")
+	withClient(t, func(c client) {
+		c.route("default")
 		sized := func(size int) putEntry {
 			return order("", `{"a":"`+strings.Repeat("x", size-len(`shopplaced{"a":""}`))+`"}`)
 		}
 		second := edited(sized(1<<19-14-1), func(e *putEntry) { e.Time, e.Resources = new(time.Now()), []string{"r"} })
-		f.want(f.put(sized(1<<19), second), "ok", "ok")
-		f.want(f.put(sized(1<<19+1), second), "request ValidationException: Total size of the entries in the request is over the limit.")
+		c.want(c.put(sized(1<<19), second), "ok", "ok")
+		c.want(c.put(sized(1<<19+1), second), "request ValidationException: Total size of the entries in the request is over the limit.")
 
 		const metadata = 189
-		f.want(f.put(sized(1<<20-metadata+1)), "InvalidArgument: Parameter Detail is not valid. Reason: The event is larger than 1048576 bytes")
-		f.want(f.put(sized(1<<20-metadata)), "ok")
-		if got := f.receive("default"); len(got) != 3 || len(*got[2].Body) != 1<<20 {
-			f.t.Errorf("got %d messages, the last of %d bytes", len(got), len(*got[len(got)-1].Body))
+		c.want(c.put(sized(1<<20-metadata+1)), "InvalidArgument: Parameter Detail is not valid. Reason: The event is larger than 1048576 bytes")
+		c.want(c.put(sized(1<<20-metadata)), "ok")
+		if got := c.receive("default"); len(got) != 3 || len(*got[2].Body) != 1<<20 {
+			c.t.Errorf("got %d messages, the last of %d bytes", len(got), len(*got[len(got)-1].Body))
 		}
 	})
 }
 
 func TestPutEventsSendsOneCommandForEachBus(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
-		f.route("default")
-		f.route("b")
-		before := f.Machine.AppliedIndex()
-		f.want(f.put(
+	withClient(t, func(c client) {
+		c.route("default")
+		c.route("b")
+		before := c.broker.Machine.AppliedIndex()
+		c.want(c.put(
 			order("b", `{"n":1}`), order("", `{"n":2}`), order("typo", `{}`), order("b", `x`),
 			order(busPrefix+"b", `{"n":3}`), order("default", `{"n":4}`), order("typo", `{}`), order("other-typo", `{}`),
 		), "ok", "ok", "ok", "MalformedDetail", "ok", "ok", "ok", "ok")
-		if got := f.Machine.AppliedIndex() - before; got != 4 {
-			f.t.Errorf("got %d log entries for 4 buses", got)
+		if got := c.broker.Machine.AppliedIndex() - before; got != 4 {
+			c.t.Errorf("got %d log entries for 4 buses", got)
 		}
-		f.want(f.details("b"), `{"n":1}`, `{"n":3}`)
-		f.want(f.details("default"), `{"n":2}`, `{"n":4}`)
+		c.want(c.details("b"), `{"n":1}`, `{"n":3}`)
+		c.want(c.details("default"), `{"n":2}`, `{"n":4}`)
 
 		var ledger loss.Ledger
-		f.Machine.View(func(v raftfsm.View) { ledger = v.Losses() })
+		c.broker.Machine.View(func(v raftfsm.View) { ledger = v.Losses() })
 		drops := ledger.Recent(clustertime.Time(time.Now().UnixMilli()))
 		if len(drops) != 1 || drops[0].Key != (loss.Key{Cause: loss.NoSuchBus, Account: "000000000000"}) || drops[0].Count != 3 {
-			f.t.Errorf("got the drops %+v, want one record of 3 events", drops)
+			c.t.Errorf("got the drops %+v, want one record of 3 events", drops)
 		}
 	})
 }
 
 func TestPutEventsFailsTheRequestOnlyUntilABusHasAccepted(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
+	withClient(t, func(c client) {
 		for _, bus := range []string{"full", "a", "b"} {
-			f.route(bus)
+			c.route(bus)
 		}
-		f.apply(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: "000000000000", Quotas: iam.StorageQuotas{QueueMessages: 1}}}})
-		f.want(f.put(order("full", `{"n":1}`)), "ok")
-		f.want(f.put(order("full", `{"n":2}`), order("a", `{"n":3}`)), "request LimitExceededException")
-		f.want(f.put(order("a", `{"n":4}`), order("full", `{"n":5}`), order("b", `{"n":6}`), order("full", `{"n":7}`)),
+		c.apply(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: "000000000000", Quotas: iam.StorageQuotas{QueueMessages: 1}}}})
+		c.want(c.put(order("full", `{"n":1}`)), "ok")
+		c.want(c.put(order("full", `{"n":2}`), order("a", `{"n":3}`)), "request LimitExceededException")
+		c.want(c.put(order("a", `{"n":4}`), order("full", `{"n":5}`), order("b", `{"n":6}`), order("full", `{"n":7}`)),
 			"ok", "LimitExceededException", "ok", "LimitExceededException")
-		f.want(slices.Concat(f.details("full"), f.details("a"), f.details("b")), `{"n":1}`, `{"n":4}`, `{"n":6}`)
+		c.want(slices.Concat(c.details("full"), c.details("a"), c.details("b")), `{"n":1}`, `{"n":4}`, `{"n":6}`)
 	})
 }
 
@@ -318,36 +289,30 @@ func TestPutEventsIsThrottledUnderBackpressure(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer b.Close()
-		f := &putFixture{b, t, b.Events}
-		f.want(f.put(order("", "{}")), "request ThrottlingException")
+		c := client{t: t, broker: b, sdk: b.Events}
+		c.want(c.put(order("", "{}")), "request ThrottlingException")
 	})
 }
 
 func TestPutEventsAuthorizesEachEntry(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
-		const account, denied = "000000000000", "request AccessDeniedException"
-		f.route("default")
-		f.route("b")
-		f.apply(iam.Update{Changes: []iam.Change{
-			iam.CreateUser{Account: account, User: "u"},
-			iam.AddKey{Account: account, User: "u", ID: "AKIAUSER", Secret: iam.Secret{Data: "secret"}},
-			iam.PutUserPolicy{Account: account, User: "u", Policy: "p", Document: `{"Statement":[
-				{"Effect":"Allow","Action":"events:PutEvents","Resource":"` + busPrefix + `b",
-					"Condition":{"StringEquals":{"events:source":"shop"},"Bool":{"events:eventBusInvocation":"false"}}},
-				{"Effect":"Deny","Action":"events:PutEvents","Resource":"*","Condition":{"StringEquals":{"events:detail-type":"refund"}}}]}`},
-		}})
-		f.apply(raftfsm.SetSetting{Name: "access", Value: "enforce"})
-		user := f.Machine.Identities().User(account, "u")
-		f.client = eventbridge.NewFromConfig(f.SDKConfig(httpapi.Principal{Account: account, KeyID: "AKIAUSER", UserID: user.ID}))
+	withClient(t, func(c client) {
+		const denied = "request AccessDeniedException"
+		c.route("default")
+		c.route("b")
+		c.enforce()
+		user := c.as(ownAccount, "u", `
+			{"Effect":"Allow","Action":"events:PutEvents","Resource":"$bus/b",
+				"Condition":{"StringEquals":{"events:source":"shop"},"Bool":{"events:eventBusInvocation":"false"}}},
+			{"Effect":"Deny","Action":"events:PutEvents","Resource":"*","Condition":{"StringEquals":{"events:detail-type":"refund"}}}`)
 
 		allowed := order("b", `{"n":1}`)
-		f.want(f.put(allowed, order(busPrefix+"b", `{"n":2}`)), "ok", "ok")
-		f.want(f.put(allowed, order("", "{}")), denied)
-		f.want(f.put(allowed, order("missing", "{}")), denied)
-		f.want(f.put(allowed, edited(allowed, func(e *putEntry) { e.Source = new("bank") })), denied)
-		f.want(f.put(allowed, edited(allowed, func(e *putEntry) { e.DetailType = new("refund") })), denied)
-		f.want(f.put(allowed, order("no bus", "{}"), order("", "{}")), "request ValidationException")
-		f.want(slices.Concat(f.details("b"), f.details("default")), `{"n":1}`, `{"n":2}`)
+		c.want(user.put(allowed, order(busPrefix+"b", `{"n":2}`)), "ok", "ok")
+		c.want(user.put(allowed, order("", "{}")), denied)
+		c.want(user.put(allowed, order("missing", "{}")), denied)
+		c.want(user.put(allowed, edited(allowed, func(e *putEntry) { e.Source = new("bank") })), denied)
+		c.want(user.put(allowed, edited(allowed, func(e *putEntry) { e.DetailType = new("refund") })), denied)
+		c.want(user.put(allowed, order("no bus", "{}"), order("", "{}")), "request ValidationException")
+		c.want(slices.Concat(c.details("b"), c.details("default")), `{"n":1}`, `{"n":2}`)
 	})
 }
 
@@ -356,42 +321,27 @@ const (
 	rawEntry  = `{"Source":"shop","DetailType":"placed","Detail":"{\"kind\":\"order\",\"id\":\"4711\",\"total\":125.5,\"customer\":{\"name\":\"Ada\",\"country\":\"DE\"}}"}`
 )
 
-// post sends a request without an SDK: in the JSON protocol or, without a target, in the Query protocol.
-func (f *putFixture) post(target, body string) string {
-	r, _ := http.NewRequestWithContext(f.t.Context(), http.MethodPost, "http://holdfast.invalid/", strings.NewReader(body))
-	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	if target != "" {
-		r.Header.Set("Content-Type", "application/x-amz-json-1.1")
-		r.Header.Set("X-Amz-Target", target)
-	}
-	response, err := f.SDKConfig(httpapi.Principal{Account: "000000000000"}).HTTPClient.Do(r)
-	f.must(response, err)
-	defer response.Body.Close()
-	text, _ := io.ReadAll(response.Body)
-	return string(text)
-}
-
 func TestPutEventsAllocatesAboutAsOftenAsPublish(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
-		ctx := f.t.Context()
-		f.addRule("default", "q", `{"detail":{"kind":["order"]}}`, types.Target{})
-		topic, err := f.SNS.CreateTopic(ctx, &sns.CreateTopicInput{Name: new("t")})
-		f.must(topic, err)
-		f.must(f.SNS.Subscribe(ctx, &sns.SubscribeInput{
+	withClient(t, func(c client) {
+		ctx := c.t.Context()
+		c.addQueueRule("default", "q", `{"detail":{"kind":["order"]}}`, types.Target{})
+		topic, err := c.broker.SNS.CreateTopic(ctx, &sns.CreateTopicInput{Name: new("t")})
+		c.must(topic, err)
+		c.must(c.broker.SNS.Subscribe(ctx, &sns.SubscribeInput{
 			TopicArn: topic.TopicArn, Protocol: new("sqs"), Endpoint: new(queuePrefix + "q"),
 			Attributes: map[string]string{"FilterPolicyScope": "MessageBody", "FilterPolicy": `{"kind":["order"]}`},
 		}))
 		const runs = 200
 		form := "Action=Publish&Version=2010-03-31&TopicArn=" + aws.ToString(topic.TopicArn) + "&Message=" + rawDetail
-		publish := testing.AllocsPerRun(runs-1, func() { f.post("", form) })
-		put := testing.AllocsPerRun(runs-1, func() { f.post("AWSEvents.PutEvents", `{"Entries":[`+rawEntry+`]}`) })
-		f.t.Logf("allocations: PutEvents %v, Publish %v", put, publish)
+		publish := testing.AllocsPerRun(runs-1, func() { c.post("", form) })
+		put := testing.AllocsPerRun(runs-1, func() { c.post("PutEvents", `{"Entries":[`+rawEntry+`]}`) })
+		c.t.Logf("allocations: PutEvents %v, Publish %v", put, publish)
 		if put > 1.25*publish {
-			f.t.Errorf("PutEvents allocates %v times, and Publish %v times", put, publish)
+			c.t.Errorf("PutEvents allocates %v times, and Publish %v times", put, publish)
 		}
-		out, err := f.SQS.GetQueueAttributes(ctx, &sqs.GetQueueAttributesInput{QueueUrl: new("q"), AttributeNames: []sqstypes.QueueAttributeName{"All"}})
-		f.must(out, err)
-		f.want([]string{out.Attributes["ApproximateNumberOfMessages"]}, fmt.Sprint(2*runs))
+		out, err := c.broker.SQS.GetQueueAttributes(ctx, &sqs.GetQueueAttributesInput{QueueUrl: new("q"), AttributeNames: []sqstypes.QueueAttributeName{"All"}})
+		c.must(out, err)
+		c.want([]string{out.Attributes["ApproximateNumberOfMessages"]}, fmt.Sprint(2*runs))
 	})
 }
 
@@ -402,33 +352,33 @@ var (
 )
 
 func TestEventsThatCannotBeMatchedOrTransformedAreDeadLettered(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
-		f.must(f.SQS.CreateQueue(f.t.Context(), &sqs.CreateQueueInput{QueueName: new("dead")}))
+	withClient(t, func(c client) {
+		c.createQueue("dead")
 		withTemplate := func(template string) types.Target {
 			return types.Target{
 				DeadLetterConfig: &types.DeadLetterConfig{Arn: new(queuePrefix + "dead")},
 				InputTransformer: &types.InputTransformer{InputPathsMap: map[string]string{"d": "$.detail"}, InputTemplate: &template},
 			}
 		}
-		f.addRule("default", "undecided", expensivePattern, withTemplate(`1`))
-		f.addRule("default", "invalid", shopPattern, withTemplate(`{"text":"<d>"}`))
-		f.addRule("default", "large", shopPattern, withTemplate(`"`+strings.Repeat("<d>", 100)+`"`))
-		f.want(f.put(order("", expensiveDetail)), "ok")
+		c.addQueueRule("default", "undecided", expensivePattern, withTemplate(`1`))
+		c.addQueueRule("default", "invalid", shopPattern, withTemplate(`{"text":"<d>"}`))
+		c.addQueueRule("default", "large", shopPattern, withTemplate(`"`+strings.Repeat("<d>", 100)+`"`))
+		c.want(c.put(order("", expensiveDetail)), "ok")
 		var got []string
-		for _, m := range f.receive("dead") {
+		for _, m := range c.receive("dead") {
 			attribute := func(name string) string { return aws.ToString(m.MessageAttributes[name].StringValue) }
 			got = append(got, attribute("ERROR_CODE")+": "+attribute("ERROR_MESSAGE"))
 			if !strings.HasSuffix(*m.Body, expensiveDetail+"}") {
-				f.t.Errorf("got %.200s, want the event", *m.Body)
+				c.t.Errorf("got %.200s, want the event", *m.Body)
 			}
 		}
-		f.want(got, "INVALID_PARAMETER: matching the event", "INVALID_JSON", "INVALID_PARAMETER: message is too large")
-		f.want(slices.Concat(f.details("undecided"), f.details("invalid"), f.details("large")))
+		c.want(got, "INVALID_PARAMETER: matching the event", "INVALID_JSON", "INVALID_PARAMETER: message is too large")
+		c.want(slices.Concat(c.details("undecided"), c.details("invalid"), c.details("large")))
 	})
 }
 
 func TestTestEventPattern(t *testing.T) {
-	runPutTest(t, func(f *putFixture) {
+	withClient(t, func(c client) {
 		const invalidEvent = "ValidationException: Parameter Event is not valid."
 		event := func(detail string) string {
 			return `{"id":"1","account":"1","source":"shop","time":"t","region":"r","detail-type":"d","detail":` + detail + `}`
@@ -443,12 +393,12 @@ func TestTestEventPattern(t *testing.T) {
 			{shopPattern, event(`"` + strings.Repeat("x", 1<<20) + `"`), invalidEvent + " Reason: Event is larger than 1048576 bytes."},
 			{expensivePattern, event(expensiveDetail), "ValidationException: Matching the event against the rule's pattern exceeds the limit"},
 		} {
-			out, err := f.Events.TestEventPattern(f.t.Context(), &eventbridge.TestEventPatternInput{EventPattern: &tt.pattern, Event: &tt.event})
+			out, err := c.sdk.TestEventPattern(c.t.Context(), &eventbridge.TestEventPatternInput{EventPattern: &tt.pattern, Event: &tt.event})
 			got := describeError(err)
 			if err == nil {
 				got = fmt.Sprint(out.Result)
 			}
-			f.want([]string{got}, tt.want)
+			c.want([]string{got}, tt.want)
 		}
 	})
 }

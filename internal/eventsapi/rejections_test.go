@@ -2,15 +2,12 @@ package eventsapi_test
 
 import (
 	"fmt"
-	"io"
-	"net/http"
 	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
 
-	"holdfast.internal/httpapi"
 	"holdfast.internal/internal/events"
 	"holdfast.internal/internal/eventsapi"
 	"holdfast.internal/internal/testenv"
@@ -225,20 +222,6 @@ func TestEveryOtherOperationOfTheSDKIsRejectedByName(t *testing.T) {
 			}
 		}
 	})
-}
-
-// post sends what an SDK would not, and returns the status and the body of the response.
-func (c client) post(action, body string) string {
-	r, err := http.NewRequestWithContext(c.t.Context(), http.MethodPost, "http://holdfast.invalid/", strings.NewReader(body))
-	c.check(err)
-	r.Header.Set("Content-Type", "application/x-amz-json-1.1")
-	r.Header.Set("X-Amz-Target", "AWSEvents."+action)
-	response, err := c.broker.SDKConfig(httpapi.Principal{Account: ownAccount}).HTTPClient.Do(r)
-	c.check(err)
-	defer response.Body.Close()
-	document, err := io.ReadAll(response.Body)
-	c.check(err)
-	return fmt.Sprintf("%d %s", response.StatusCode, document)
 }
 
 func TestMissingAndMistypedMembers(t *testing.T) {
