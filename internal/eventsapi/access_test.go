@@ -12,6 +12,8 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
+	"github.com/aws/aws-sdk-go-v2/service/scheduler"
+	"github.com/aws/aws-sdk-go-v2/service/scheduler/types"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi"
@@ -137,6 +139,10 @@ func TestConditionKeysOfAPattern(t *testing.T) {
 			`{"source":["shop"],"source":["hr"]}`:                              false,
 			`{"source":["shop"],"detail-type":["placed","\u0072efund"]}`:       false,
 			`{"source":["shop"],"$or":[{"detail-type":["refund"]},{"a":[1]}]}`: false,
+
+			// A rule uses every member, even if a later one has the same name.
+			`{"source":["shop"],"$or":[{"source":["hr"]},{"a":[1]}],"$or":[{"b":[1]},{"c":[1]}]}`: false,
+			`{"source":["shop"],"detail-type":["refund"],"detail-type":{"a":[{"exists":false}]}}`: false,
 		} {
 			if input := fmt.Sprintf(`{"Name":"r","EventPattern":%q}`, pattern); allowed {
 				user.do("PutRule", input)
@@ -144,14 +150,46 @@ func TestConditionKeysOfAPattern(t *testing.T) {
 				user.reject("PutRule", input, "AccessDeniedException: ...")
 			}
 		}
+	})
+}
 
-		// The policy and the rule agree that the last of two members with one name counts.
-		c.apply(raftfsm.SetSetting{Name: "access", Value: "open"})
-		c.createQueue("q")
-		c.addRule("default", "r", `{"Id":"t","Arn":"$queue/q"}`)
-		c.do("PutRule", fmt.Sprintf(`{"Name":"r","EventPattern":%q}`, `{"source":["shop"],"source":["bank"]}`))
-		c.putEvent("default")
-		c.expectBodies("q")
+func TestBusAsATargetHasTheConditionKeysOfPutEvents(t *testing.T) {
+	withClient(t, func(c client) {
+		c.do("PutRule", `{"Name":"r","EventPattern":$shop}`)
+		c.enforce()
+		for i, tt := range []struct{ deny, want string }{
+			{`"Bool":{"events:eventBusInvocation":"true"}`, "shop bank"},
+			{`"Bool":{"events:eventBusInvocation":"false"}`, "rule"},
+			{`"ForAnyValue:StringNotEquals":{"events:source":"shop"}`, "shop"},
+			{`"StringEquals":{"events:source":"bank"}`, "rule shop"}, // the events of a rule are not known yet
+			{`"StringEquals":{"events:detail-type":"placed"}`, "rule"},
+		} {
+			user := c.as(ownAccount, fmt.Sprint("u", i), allowAll+`,{"Effect":"Deny","Action":"events:PutEvents","Resource":"$bus/b","Condition":{`+tt.deny+`}}`)
+			var allowed []string
+			note := func(name string, err error) {
+				if err == nil {
+					allowed = append(allowed, name)
+				} else if !strings.HasPrefix(describeError(err), "AccessDeniedException") {
+					c.t.Fatal(err)
+				}
+			}
+			_, err := user.call("PutTargets", `{"Rule":"r","Targets":[{"Id":"t","Arn":"$bus/b"}]}`)
+			note("rule", err)
+			for _, source := range []string{"shop", "bank"} {
+				_, err := scheduler.NewFromConfig(user.config).CreateSchedule(c.t.Context(), &scheduler.CreateScheduleInput{
+					Name: new(fmt.Sprint(source, i)), ScheduleExpression: new("at(2100-01-01T00:00:00)"),
+					FlexibleTimeWindow: &types.FlexibleTimeWindow{Mode: types.FlexibleTimeWindowModeOff},
+					Target: &types.Target{
+						Arn: new(busPrefix + "b"), RoleArn: new("arn:aws:iam::" + ownAccount + ":role/r"),
+						EventBridgeParameters: &types.EventBridgeParameters{Source: &source, DetailType: new("placed")},
+					},
+				})
+				note(source, err)
+			}
+			if got := strings.Join(allowed, " "); got != tt.want {
+				c.t.Errorf("deny %s: allowed %q, want %q", tt.deny, got, tt.want)
+			}
+		}
 	})
 }
 

@@ -52,7 +52,7 @@ func mayUntag(r *awsapi.Request, action string) error {
 }
 
 func mayPutRule(r *awsapi.Request, action string) error {
-	r.NoteEntry(patternKeysOf(inputOf(r).Text("EventPattern", 0, maxPattern)))
+	r.NoteEntry(patternKeys(inputOf(r).Text("EventPattern", 0, maxPattern)))
 	if err := mayCreate(r, action); err != nil || readState(inputOf(r)) == events.Disabled {
 		return err
 	}
@@ -82,10 +82,14 @@ func checkFunctionTargets(r *awsapi.Request) error {
 	}
 	targets := found.Result.(events.Rule).Targets
 	if i := slices.IndexFunc(targets, events.Target.IsFunction); i >= 0 {
-		return targetapi.Authorize(r, targets[i].Spec)
+		return targetapi.Authorize(r, targets[i].Spec, forwardedEvent)
 	}
 	return nil
 }
+
+// forwardedEvent stands for the events that a rule sends to a bus. The rule's pattern can change, so
+// they have values that no list of allowed sources or detail types contains.
+var forwardedEvent = targetapi.Event{Source: "*", DetailType: "*", Forwarded: true}
 
 // mayPutTargets also requires the right to send to each target and dead-letter queue, because
 // deliveries are not authorized for the caller.
@@ -103,7 +107,7 @@ func mayPutTargets(r *awsapi.Request, action string) error {
 		return err
 	}
 	for _, t := range c.Targets {
-		if err := targetapi.Authorize(r, t.Spec); err != nil {
+		if err := targetapi.Authorize(r, t.Spec, forwardedEvent); err != nil {
 			return err
 		}
 	}

@@ -126,27 +126,10 @@ func mayPutEvents(r *awsapi.Request, action string) error {
 		return awsapi.OnNothing(r, action)
 	}
 	for i := range items {
-		r.NoteEntry(&items[i])
+		r.NoteEntry(&items[i].keys)
 		if err := r.AuthorizeResource(action, raftfsm.KeyOf(items[i].bus.ResourceID()), false); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// Values implements policy.Facts.
-func (e *entryInput) Values(key string) []string {
-	var value string
-	switch key {
-	case "events:source":
-		value = e.source
-	case "events:detail-type":
-		value = e.detailType
-	case "events:eventbusinvocation":
-		value = "false" // it would be true for a rule that targets the bus
-	}
-	if value == "" {
-		return nil
-	}
-	return []string{value}
 }

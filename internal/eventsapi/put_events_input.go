@@ -35,8 +35,8 @@ const envelopeSize = 256
 // entryInput is an entry of PutEvents, read as far as its authorization needs.
 type entryInput struct {
 	awsshape.Input
-	bus                events.BusKey
-	source, detailType string
+	bus  events.BusKey
+	keys targetapi.Event
 }
 
 // entries reads the entries for the action, its authorization and its audit event, so that they cannot disagree.
@@ -55,7 +55,8 @@ func (in input) entries() ([]entryInput, error) {
 		if err != nil {
 			return nil, cmp.Or(in.Err(), err)
 		}
-		entries[i] = entryInput{item, bus, item.Text("Source", 0, awsshape.Unlimited), item.Text("DetailType", 0, awsshape.Unlimited)}
+		keys := targetapi.Event{Source: item.Text("Source", 0, awsshape.Unlimited), DetailType: item.Text("DetailType", 0, awsshape.Unlimited)}
+		entries[i] = entryInput{item, bus, keys}
 	}
 	return entries, in.Err()
 }
@@ -108,7 +109,7 @@ func readEntries(r *awsapi.Request) ([]entry, error) {
 // event reads the rest of the entry, and returns the size that counts toward maxEntriesSize.
 func (e *entryInput) event(now int64) (event eventformat.Event, size int) {
 	event = eventformat.Event{
-		Source: e.source, DetailType: e.detailType, Time: now,
+		Source: e.keys.Source, DetailType: e.keys.DetailType, Time: now,
 		Resources: e.Texts("Resources", awsshape.Unlimited, 0, maxResource), Detail: e.Text("Detail", 0, awsshape.Unlimited),
 	}
 	size = len(event.Source) + len(event.DetailType) + len(event.Detail)

@@ -52,7 +52,7 @@ func mayPutSchedule(r *awsapi.Request, action string) error {
 	if err := onSubject(r, action); err != nil {
 		return err
 	}
-	return targetapi.Authorize(r, d.config.Target)
+	return targetapi.Authorize(r, d.config.Target, targetapi.Event{Source: d.details.Source, DetailType: d.details.DetailType})
 }
 
 // mayCreateGroup also requires scheduler:TagResource if the request has tags.
