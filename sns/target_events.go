@@ -36,6 +36,10 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
+// parsedBytesPerStep prices the owner's parsing of an event, which limits how much of a backlog one entry
+// parses. It is charged when the fan-out ends, because a replica that restarts meanwhile parses again.
+const parsedBytesPerStep = 2048
+
 // fanEvent is fan for an internal topic, whose owner takes the place of filter policies. It stops
 // with steps left if the next target's destination is congested.
 func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
@@ -58,6 +62,9 @@ func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool)
 	}
 	if !f.matched {
 		t.unmatched++
+	}
+	if f.cursor > 0 {
+		spend(left, len(f.event.JSON)/parsedBytesPerStep)
 	}
 	return true
 }

@@ -3,7 +3,7 @@
 //
 // Operations return their cost in the steps of sns.MaxSteps. The cost never depends on what is cached,
 // so a fan-out that continues after a restart gets as far on every replica. For that reason parsing the
-// event, which happens once, is not counted.
+// event, which happens once, is not counted here. Package sns charges for it by the size of the event.
 package eventrule
 
 import (
