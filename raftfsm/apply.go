@@ -229,8 +229,10 @@ func (m *Machine) setSetting(index uint64, c SetSetting) error {
 		return refuseSetting(c.Name, c.Value, regionInUse, before.Region)
 	case s.Account != before.Account && (queues || topics):
 		return refuseSetting(c.Name, c.Value, accountInUse, before.Account)
-	case (s.Region != before.Region || s.Account != before.Account) && m.state.hasAddedResources(""):
-		return refuseSetting(c.Name, c.Value, resourcesInUse)
+	case s.Region != before.Region || s.Account != before.Account:
+		if plural, found := m.state.findAddedResources(""); found {
+			return refuseSetting(c.Name, c.Value, resourcesInUse, plural)
+		}
 	}
 	m.publish(s)
 	if s.Access == PoliciesEnforce {

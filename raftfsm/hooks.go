@@ -33,26 +33,16 @@ func (m *Machine) notifyChanged(index int) {
 	}
 }
 
-// addedResources yields the resources of the services that implement fsm.Inventory.
-func (s *state) addedResources(yield func(fsm.ResourceID) bool) {
+// findAddedResources names the first kind of resource that an account has in the services that
+// implement fsm.Inventory. Empty means any account.
+func (s *state) findAddedResources(account string) (plural string, found bool) {
 	for inventory := range fsm.Implementing[fsm.Inventory](slices.Values(s.services)) {
-		_, ids := inventory.Resources()
-		for _, id := range ids {
-			if !yield(id) {
-				return
-			}
+		plural, ids := inventory.Resources()
+		if slices.ContainsFunc(ids, func(id fsm.ResourceID) bool { return account == "" || id.Account == account }) {
+			return plural, true
 		}
 	}
-}
-
-// hasAddedResources reports whether an account has one of addedResources. Empty means any account.
-func (s *state) hasAddedResources(account string) bool {
-	for id := range s.addedResources {
-		if account == "" || id.Account == account {
-			return true
-		}
-	}
-	return false
+	return "", false
 }
 
 // cleanDeletedAccounts follows a successful update of the identities.

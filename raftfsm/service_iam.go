@@ -73,7 +73,8 @@ func (s *identityState) Encode(version uint32, write func(part []byte)) {
 func (s *state) hasResources(account string) bool {
 	queues, _ := s.queues.Answer(s.now, sqs.ListQueues{Account: account, Limit: 1}) // never refused
 	topics, _ := s.topics.Answer(s.now, sns.ListTopics{Account: account, Limit: 1}) // the same
-	return len(queues.(sqs.ListQueuesResult).Names)+len(topics.(sns.ListTopicsResult).Names) > 0 || s.hasAddedResources(account)
+	_, added := s.findAddedResources(account)
+	return len(queues.(sqs.ListQueuesResult).Names)+len(topics.(sns.ListTopicsResult).Names) > 0 || added
 }
 
 func iamErrorFields(f *fields.Walk, e iam.Error) iam.Error {

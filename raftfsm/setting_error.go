@@ -75,7 +75,7 @@ var settingWords = map[SettingReason]string{
 	badSigningKey:        "expected an RSA key with a certificate",
 	regionInUse:          "queues already exist, and their policies refer to region %s",
 	accountInUse:         "queues or topics already exist in account %s, and clients would not find them under another account",
-	resourcesInUse:       "resources such as event source mappings already exist, and their ARNs would change",
+	resourcesInUse:       "%s already exist, and their ARNs would change",
 	otherCluster:         "the cluster ID is %s",
 }
 

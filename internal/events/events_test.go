@@ -55,6 +55,22 @@ func TestFullBusDeliversOnceToEachTargetInBoundedEntries(t *testing.T) {
 	}
 }
 
+func TestParsingABacklogOfLargeEventsTakesManyEntries(t *testing.T) {
+	m, key := newMachine(t), ruleKey("r")
+	m.must(patternRule(key))
+	m.must(toQueues(key, "q"))
+	const count = 10
+	large := []byte(`{"source":"bank","detail":"` + strings.Repeat("x", 700<<10) + `"}`)
+	m.must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, count)}, slices.Repeat([][]byte{large}, count)...)
+	for before := count; before > 0; m.must(raftfsm.Pulse{}) {
+		waiting := m.stats(defaultBus).Waiting
+		if n := before - waiting; n == 0 || n > 3 {
+			t.Fatalf("one entry matched %d events, want 1 to 3", n)
+		}
+		before = waiting
+	}
+}
+
 func TestRuleCountsItsDeliveriesUntilItIsDeleted(t *testing.T) {
 	m, key := newMachine(t), ruleKey("r")
 	want := func(counters events.RuleCounters) {
@@ -92,7 +108,7 @@ func accounts(m *machine) {
 	} {
 		m.must(use[0])
 		m.reject(deleteAccount, string(iam.DeleteConflict))
-		m.reject(raftfsm.SetSetting{Name: "region", Value: "eu-west-1"}, "their ARNs would change")
+		m.reject(raftfsm.SetSetting{Name: "region", Value: "eu-west-1"}, "event buses already exist, and their ARNs would change")
 		m.must(use[1])
 	}
 	m.must(deleteAccount)
