@@ -111,16 +111,12 @@ func (m *simEventsModel) execute(command raftfsm.Command) {
 		if exists := m.timers[c.Name] != nil; exists != c.Update {
 			m.failf("state: entry %d puts %s with Update %t, but the schedule exists: %t", m.index, c.Name, c.Update, exists)
 		}
-		from := m.now
-		if c.Update {
-			from++ // an occurrence may have fired in this millisecond
-		}
-		m.putTimer(c.Name, simTimerConfig{c.Timing, c.Token, c.Enabled, c.DeleteAfterCompletion}, from)
+		m.putTimer(c.Name, simTimerConfig{c.Timing, c.Token, c.Enabled, c.DeleteAfterCompletion})
 	case scheduler.DeleteSchedule:
 		delete(m.timers, c.Name)
 	case events.PutRule:
 		if c.Config.Schedule != "" {
-			m.putTimer(c.Name, simTimerConfig{Timing: scheduler.Timing{Expression: c.Config.Schedule}, enabled: c.Config.State == events.Enabled}, m.now)
+			m.putTimer(c.Name, simTimerConfig{Timing: scheduler.Timing{Expression: c.Config.Schedule}, enabled: c.Config.State == events.Enabled})
 		}
 	case events.SetRuleState:
 		m.disabled[c.Name] = c.State == events.Disabled
@@ -136,8 +132,11 @@ func (m *simEventsModel) execute(command raftfsm.Command) {
 }
 
 // putTimer keeps the next occurrence unless the timing changes, or the timer was disabled before it completed.
-func (m *simEventsModel) putTimer(name string, c simTimerConfig, from sqs.Time) {
-	t := cmp.Or(m.timers[name], &simTimer{})
+func (m *simEventsModel) putTimer(name string, c simTimerConfig) {
+	t, from := m.timers[name], m.now+1 // an occurrence may have fired in this millisecond
+	if t == nil {
+		t, from = &simTimer{}, m.now
+	}
 	if t.isDue(m.now) {
 		m.reach("timer changed while it is due")
 	}

@@ -95,7 +95,11 @@ func (r *Rule) compile() (err error) {
 // the rule becomes enabled.
 func (r *Rule) configure(e fsm.Entry, c RuleConfig) {
 	if c.Schedule != r.Schedule || !r.Enabled() {
-		r.startTimer(e)
+		from := e.Now()
+		if r.revision != 0 { // an occurrence may have fired in this millisecond
+			from++
+		}
+		r.startTimer(e, from)
 	}
 	r.RuleConfig = c
 }

@@ -62,7 +62,7 @@ func (s *State) putTargets(e fsm.Entry, c PutTargets) error {
 		return err
 	}
 	if len(r.Targets) == 0 && r.Due < e.Now() { // skip the occurrences that had no target
-		r.startTimer(e)
+		r.startTimer(e, e.Now())
 	}
 	added := make([]Target, len(c.Targets))
 	for i, config := range c.Targets {

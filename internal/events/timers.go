@@ -22,8 +22,10 @@ func (r Rule) TimerRunning() bool {
 	return r.Schedule != "" && r.Enabled() && len(r.Targets) > 0 && r.Due != clustertime.Never
 }
 
-// startTimer makes the first occurrence from now on the next one.
-func (r *Rule) startTimer(e fsm.Entry) { r.Due, r.wake, r.revision = e.Now(), e.Now(), e.Index() }
+// startTimer makes the first occurrence at or after a time the next one.
+func (r *Rule) startTimer(e fsm.Entry, from clustertime.Time) {
+	r.Due, r.wake, r.revision = from, from, e.Index()
+}
 
 // NextTimer implements timer.Owner.
 func (s *State) NextTimer() clustertime.Time {

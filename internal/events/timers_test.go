@@ -54,6 +54,7 @@ func timerLifecycle(m *machine) {
 	m.must(events.SetRuleState{RuleKey: key, State: events.Disabled})
 	m.wantTimer(clustertime.Never)
 	m.must(events.SetRuleState{RuleKey: key, State: events.Enabled})
+	m.now++ // an occurrence may have fired in the millisecond of the change
 	m.wantTimer(m.now)
 	must(m.t, m.fire(m.firings(timer.Invalid)))
 	m.wantTimer(m.now + 1000)
@@ -186,6 +187,7 @@ func TestPanicInAFiringDisablesOnlyThatRule(t *testing.T) {
 	m.must(events.RemoveTargets{RuleKey: bad, IDs: []string{"bad"}})
 	m.must(toQueues(bad, "q"))
 	m.must(events.SetRuleState{RuleKey: bad, State: events.Enabled})
+	m.now++
 	must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 3)
 }
