@@ -21,8 +21,8 @@ var errNoFindings = errors.New("GET /trouble was not found: the node runs an old
 
 // DoctorCommand is the command holdfast doctor.
 type DoctorCommand struct {
-	All    doctorAll    `cmd:"" default:"withargs" help:"Check the node, its peers, queues and topics (the default). Exits with 1 if there are findings."`
-	Queues doctorQueues `cmd:"" help:"Check only queues and topics. Exits with 1 if there are findings."`
+	All    doctorAll    `cmd:"" default:"withargs" help:"Check the node, its peers, and resources such as queues, topics and schedules (the default). Exits with 1 if there are findings."`
+	Queues doctorQueues `cmd:"" help:"Check only resources, not nodes. Exits with 1 if there are findings."`
 }
 
 // Help is shown by kong below the summary.
@@ -43,8 +43,8 @@ type doctorQueues struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
 	adminclient.StaleFlag
-	Account string `placeholder:"ID" help:"Check only queues and topics in this account."`
-	Prefix  string `placeholder:"TEXT" help:"Check only queues and topics whose names start with this prefix."`
+	Account string `placeholder:"ID" help:"Check only resources in this account."`
+	Prefix  string `placeholder:"TEXT" help:"Check only resources whose names start with this prefix."`
 	Only    string `enum:"trouble,advice," default:"" placeholder:"trouble|advice" help:"List only current problems (trouble) or only configuration advice (default: both)."`
 	Limit   int    `default:"100" env:"HOLDFAST_QUEUES_LIMIT" placeholder:"N" help:"Maximum number of findings, most severe first, 1 to 1000 (default: ${default})."`
 }

@@ -154,7 +154,7 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 		answer := struct {
 			ClusterID string        `json:"cluster_id"`
 			Node      string        `json:"node"`
-			Paused    int           `json:"paused"`    // subscriptions and event source mappings
+			Paused    int           `json:"paused"`    // subscriptions, targets, schedules and event source mappings
 			Encrypted bool          `json:"encrypted"` // the new directory
 			Backup    backup.Header `json:"backup"`
 		}{made.Identity.ClusterID, c.Node, made.Paused, made.Needs.Encrypted, r.Header}
@@ -164,7 +164,7 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 		}
 		text += fmt.Sprintf("Start the new cluster %s with:\n%s", answer.ClusterID, startCommand(c.Node, c.Data, made.Needs))
 		if made.Paused > 0 {
-			text += fmt.Sprintf("Deliveries of %d subscriptions and event source mappings are paused. Once the old cluster has stopped, resume them with:\n"+
+			text += fmt.Sprintf("Deliveries of %d subscriptions, targets, schedules and event source mappings are paused. Once the old cluster has stopped, resume them with:\n"+
 				"  holdfast topic resume --all%s\n", made.Paused, localAdminFlag())
 		}
 		return c.tell(out, answer, strings.TrimSuffix(text, "\n"))

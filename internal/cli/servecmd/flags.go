@@ -21,7 +21,7 @@ type serveFlags struct {
 	PrintConfig bool       `help:"Validate the configuration, print it as JSON and exit."`
 
 	Data   string `default:"./holdfast-data" type:"path" placeholder:"DIR" help:"Data directory (default: ${default})."`
-	Listen string `default:"127.0.0.1:4566" placeholder:"HOST:PORT" help:"Listen address of the SQS and SNS API (default: ${default})."`
+	Listen string `default:"127.0.0.1:4566" placeholder:"HOST:PORT" help:"Listen address of the AWS APIs (default: ${default})."`
 	Admin  string `default:"127.0.0.1:4567" placeholder:"HOST:PORT" help:"Listen address of the admin port, which serves the CLI, console and metrics (default: ${default})."`
 	Node   string `default:"n1" placeholder:"NAME" help:"Name of this node, unique in its cluster (default: ${default})."`
 
