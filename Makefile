@@ -331,6 +331,11 @@ bench-mapping: build
 bench-alarms: build
 	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench AlarmCost -benchtime 1x
 
+## bench-schedules: compare the cost of firing and of idling with 100,000 and a million schedules (flags of go test in ARGS)
+.PHONY: bench-schedules
+bench-schedules: build
+	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -timeout 0 -run '^$$' -bench ScheduleCost -benchtime 1x $(ARGS)
+
 ## bench-backlog: send BACKLOG messages (default 10 million), restart, and receive them
 BACKLOG ?= 10000000
 bench-backlog: build
