@@ -15,8 +15,8 @@ type Copy struct {
 	// Generation tells deliveries of one content to one receiver apart; 0 for the
 	// first.
 	Generation uint32
-	// Note is what the message shows beside the content, such as why it is a dead letter. Messages
-	// of a queue with equal Copies share it. It is no part of the MessageID.
+	// Note says why the message is a dead letter. Messages of a queue with equal Copies share it.
+	// It is no part of the MessageID.
 	Note string
 }
 

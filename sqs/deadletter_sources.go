@@ -74,6 +74,12 @@ func (s *State) unlink(q *queue) {
 	}
 }
 
+// hasNotedMessages reports whether the queue holds dead letters of another service. Their sender
+// may be gone, as a one-time schedule is, so a move task must be able to take them.
+func (q *queue) hasNotedMessages() bool {
+	return slices.ContainsFunc(q.knownOrigins().entries, func(e nameEntry[origin]) bool { return e.name.isNoted() })
+}
+
 // isDeadLetterQueue reports whether a RedrivePolicy names the queue.
 func (s *State) isDeadLetterQueue(key QueueKey) bool {
 	i, _ := slices.BinarySearchFunc(s.links, link{target: key}, link.compare)

@@ -8,3 +8,6 @@ func (z *Frozen) AppendTo(dst []byte) []byte {
 	z.Encode(0, func(part []byte) { dst = append(dst, part...) })
 	return dst
 }
+
+// HasNotedMessages includes messages that have expired but are not removed yet.
+func (s *State) HasNotedMessages(key QueueKey) bool { return s.queues[key].hasNotedMessages() }

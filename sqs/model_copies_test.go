@@ -57,7 +57,10 @@ func (q *modelQueue) sendCopy(at sqs.Moment, c sqs.CopyEntry) {
 	}
 	q.maxSize = limit
 	if len(q.messages) > before {
-		q.messages[before].copied = c.Copy
+		x := q.messages[before]
+		if x.copied = c.Copy; c.Copy.Note != "" && !q.fifo {
+			x.visibleAt, x.everReceived = at.Now, true
+		}
 	}
 }
 

@@ -95,8 +95,9 @@ func (m *model) redriveMessage(at sqs.Moment, q *modelQueue, c sqs.RedriveMessag
 
 func (m *model) startProblem(q *modelQueue, destination *sqs.QueueKey) string {
 	const invalid = "InvalidParameterValueException: "
+	isNoted := func(x *modelMessage) bool { return x.copied.Note != "" }
 	switch isTarget := func(other *modelQueue) bool { return other.target == q.name }; {
-	case !slices.ContainsFunc(m.queues, isTarget):
+	case !slices.ContainsFunc(m.queues, isTarget) && !slices.ContainsFunc(q.messages, isNoted) && !m.hasNoted(key(q.name)):
 		return invalid + "Source queue must be configured as a Dead Letter Queue."
 	case destination == nil:
 	case m.queue(destination.Name) == nil:

@@ -57,6 +57,8 @@ type modelMessage struct {
 
 // model keeps all queues by two loops and no cleverness.
 type model struct {
+	hasNoted func(sqs.QueueKey) bool // the State's, which removes expired messages later than the model
+
 	queues      []*modelQueue // by name
 	reserved    map[string]sqs.Time
 	incarnation uint64

@@ -62,7 +62,7 @@ func (s *State) redriveSource(source QueueKey, destination *QueueKey) (*queue, *
 		return nil, NoTaskSource()
 	case q.damaged:
 		return nil, damagedQueue()
-	case !s.isDeadLetterQueue(source):
+	case !s.isDeadLetterQueue(source) && !q.hasNotedMessages():
 		return nil, Invalid(ReasonNotADeadLetterQueue)
 	}
 	return q, s.checkDestination(source, destination)

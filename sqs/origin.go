@@ -24,6 +24,9 @@ func (o origin) compare(p origin) int {
 	)
 }
 
+// isNoted reports whether the message is a dead letter of another service.
+func (o origin) isNoted() bool { return o.copy.Note != "" }
+
 // deadLetterOf is the origin of a message that is moved from source to its
 // dead-letter queue: its id stays what it is.
 func (o origin) deadLetterOf(source QueueKey) origin {

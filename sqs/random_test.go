@@ -77,6 +77,7 @@ func newGenerator(seed uint64) *generator {
 			Rules: sqs.Rules{InFlightLimit: 50, PurgeWait: time.Minute, DedupWindow: 5 * time.Minute},
 		},
 	}
+	g.model.hasNoted = func(k sqs.QueueKey) bool { return g.state.HasNotedMessages(k) }
 	if seed%3 == 2 {
 		g.at.Version = sqs.ControlsVersion
 	}
