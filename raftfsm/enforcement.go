@@ -12,7 +12,7 @@ import (
 
 // Enforcement is what may stop working when the setting access goes from open to enforce.
 type Enforcement struct {
-	// Targets have no policy, so they take messages of topics now and would take none.
+	// Targets have no policy, so they take messages of topics and rules now and would take none.
 	Targets []sns.QueueTarget
 	// Accounts have queues or topics, but no user with an active key.
 	Accounts []string

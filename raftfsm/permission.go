@@ -59,6 +59,14 @@ func (s *state) permits(policies *policy.Cache, now sns.Time, topic sns.TopicKey
 	return sns.Delivered, steps
 }
 
+// AllowsRule decides as a delivery does whether a queue accepts messages from a rule of a bus. The
+// cache is the caller's, because that of the machine is not for readers.
+func (v View) AllowsRule(policies *policy.Cache, now sns.Time, bus sns.TopicKey, ruleARN string, queue sqs.QueueKey) bool {
+	text, _ := v.state.queues.Policy(queue)
+	allowed, _ := v.state.maySend(policies, now, bus, ruleARN, queue, text)
+	return allowed
+}
+
 // maySend reports whether a queue with that access policy takes messages of a
 // topic, or of a rule if its ARN is given, and how many steps the decision counts, whether it
 // was remembered or not. A queue without one takes all while policies are open, and none

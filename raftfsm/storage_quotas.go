@@ -47,6 +47,12 @@ func (s *state) AccountFull(account string) (quota int, full bool) {
 	return quotas.Messages, s.accountFull(account, quotas)
 }
 
+// AtQueueQuota implements part of sns.StorageQuotas.
+func (s *state) AtQueueQuota(queue sns.QueueARN) bool {
+	key := queueKeyOf(queue)
+	return s.queueFull(key, s.storageQuotas(key.Account)) && !s.queues.Damaged(key)
+}
+
 // subscribedQueueFull is sns.StorageQuotas.QueueFull.
 func (s *state) subscribedQueueFull(policies *policy.Cache, topic sns.TopicKey, queue sns.QueueARN) bool {
 	key := queueKeyOf(queue)
@@ -64,6 +70,8 @@ type storageQuotas struct{ *Machine }
 func (m storageQuotas) AccountFull(account string) (quota int, full bool) {
 	return m.state.AccountFull(account)
 }
+
+func (m storageQuotas) AtQueueQuota(queue sns.QueueARN) bool { return m.state.AtQueueQuota(queue) }
 
 func (m storageQuotas) QueueFull(topic sns.TopicKey, queue sns.QueueARN) bool {
 	return m.state.subscribedQueueFull(m.permissions.Cache, topic, queue)

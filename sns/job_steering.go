@@ -114,10 +114,13 @@ func (s *State) steered(key SubscriptionKey) (*Outbox, *Error) {
 	if err != nil {
 		return nil, err
 	}
-	if !sub.protocol.called() {
-		return nil, Invalid(ReasonProtocolHasNoJobs, sub.protocol)
+	switch {
+	case sub.protocol.called():
+		return t.openOutbox(sub.id), nil
+	case t.isInternal():
+		return nil, Invalid(ReasonTargetHasNoJobs)
 	}
-	return t.openOutbox(sub.id), nil
+	return nil, Invalid(ReasonProtocolHasNoJobs, sub.protocol)
 }
 
 func (s *State) foundJob(key SubscriptionKey, number uint64) (*Outbox, Job, *Error) {

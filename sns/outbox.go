@@ -17,6 +17,9 @@ type Outbox struct {
 	due      sorted.List[dueJob] // the same; in no encoding
 	revision uint64              // of its last change; in no encoding
 	policy   *JobPolicy          // as it was last needed; in no encoding
+	// redriveWaits says that the last RedriveStep got no further. It is in no encoding, and only
+	// tells the leader how many records to propose.
+	redriveWaits bool
 }
 
 // outboxHeader is what an Outbox is without its jobs and its redrive. A copy of it stays good.

@@ -4,10 +4,12 @@ package sns
 type QueueTarget struct {
 	Subscription SubscriptionKey
 	Queue        QueueARN
-	DeadLetters  bool // it is the queue of the RedrivePolicy, not the endpoint
+	DeadLetters  bool   // it is the queue of the RedrivePolicy, not the endpoint
+	Rule         string // the ARN of the rule, if the subscription is a rule's target
 }
 
-// QueueTargets yields those of all confirmed subscriptions, in the order of their topics. It only reads.
+// QueueTargets yields those of all confirmed subscriptions, in the order of their topics, and then
+// those of the rules to which a queue's policy applies. It only reads.
 func (s *State) QueueTargets(yield func(QueueTarget) bool) {
 	for t := range s.directory.All {
 		for sub := range t.receivers.All {
@@ -18,6 +20,11 @@ func (s *State) QueueTargets(yield func(QueueTarget) bool) {
 			if queue := sub.extra().redrive; queue != (QueueARN{}) && !yield(QueueTarget{Subscription: key, Queue: queue, DeadLetters: true}) {
 				return
 			}
+		}
+	}
+	for key, t := range s.Targets(SubscriptionKey{}) {
+		if queue, ok := parseQueueARN(t.ARN); ok && t.CheckPolicy && !yield(QueueTarget{Subscription: key, Queue: queue, Rule: t.SourceARN}) {
+			return
 		}
 	}
 }

@@ -17,6 +17,8 @@ type StorageQuotas interface {
 	// QueueFull reports whether a queue accepts copies from a topic, and has reached its own
 	// quota or that of its account.
 	QueueFull(topic TopicKey, queue QueueARN) bool
+	// AtQueueQuota reports whether a queue is undamaged and has reached its own quota.
+	AtQueueQuota(queue QueueARN) bool
 }
 
 // noteIfFull records a subscription whose queue has just taken a copy, if that queue is now full.

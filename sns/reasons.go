@@ -263,6 +263,7 @@ const (
 	ReasonUnknownFunction   Reason = "UnknownFunction"
 	ReasonNoSuchJob         Reason = "NoSuchJob"
 	ReasonProtocolHasNoJobs Reason = "ProtocolHasNoJobs"
+	ReasonTargetHasNoJobs   Reason = "TargetHasNoJobs"
 	ReasonNoRedrive         Reason = "NoRedrive"
 	ReasonRedriveFromLive   Reason = "RedriveFromLive"
 	ReasonRedrivePending    Reason = "RedrivePending"

@@ -17,7 +17,10 @@ type RedrivePosition struct {
 	Queue        QueueARN
 	After        uint64         // sequence number in Queue
 	From         SubscriptionID // whose dead letters it takes
+	Records      int            // the most that the turn is likely to need
 }
+
+const maxRedriveRecords = 10
 
 // NextRedriveStep returns the redrive of a target whose turn comes first; false if none runs. It only reads.
 func (s *State) NextRedriveStep() (RedrivePosition, bool) {
@@ -25,7 +28,17 @@ func (s *State) NextRedriveStep() (RedrivePosition, bool) {
 	if o == nil {
 		return RedrivePosition{}, false
 	}
-	return RedrivePosition{Subscription: o.key(), DueAt: due, Queue: o.redrive.queue, After: o.redrive.cursor, From: o.redrive.from}, true
+	r := &o.redrive
+	p := RedrivePosition{Subscription: o.key(), DueAt: due, Queue: r.queue, After: r.cursor, From: r.from, Records: maxRedriveRecords}
+	switch {
+	case o.paused:
+		p.Records = 0
+	case o.redriveWaits:
+		p.Records = 1
+	case r.Rate > 0:
+		p.Records = min(p.Records, max(1, r.Rate/redriveTurns))
+	}
+	return p, true
 }
 
 // RedriveStep gives the redrive of a target a turn, if one is due. The turn ends before the first
@@ -50,7 +63,7 @@ func (c RedriveStep) apply(s *State, at Moment) (Result, *Error) {
 		return Done{}, nil
 	}
 	left, kept := s.publishSteps(o.topic)
-	full := false
+	full, cursor := false, o.redrive.cursor
 	steps := s.runRedrive(&at, o, func(l DeadLetter) letterResult {
 		i := slices.IndexFunc(c.Records, func(r RedriveRecord) bool { return r.Body == l.Body })
 		if i < 0 || !o.redrive.Running {
@@ -60,6 +73,7 @@ func (c RedriveStep) apply(s *State, at Moment) (Result, *Error) {
 		full = result == letterPostponed
 		return result
 	})
+	o.redriveWaits = o.redrive.cursor == cursor
 	if full {
 		o.redrive.dueAt = max(o.redrive.dueAt, s.now.Add(redriveWait))
 	}
@@ -77,7 +91,7 @@ func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, le
 	switch {
 	case !ok:
 		return letterSkipped
-	case s.checkDestination(at, t, sub.target(), b.text, false) != nil:
+	case !s.canRedeliver(at, t, sub.target(), b.text):
 		return letterPostponed
 	case !at.DeadLetters.Take(o.redrive.queue, l):
 		return letterSkipped
@@ -92,6 +106,19 @@ func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, le
 	return letterSkipped
 }
 
+// canRedeliver reports whether a destination has capacity for a dead letter. A queue or function
+// gets one message for one, so the account's quota, which the dead letters may fill, does not apply.
+func (s *State) canRedeliver(at *Moment, t *topic, state *targetState, body []byte) bool {
+	switch state.destination.Kind {
+	case target.Queue:
+		return at.Quotas == nil || !at.Quotas.AtQueueQuota(state.queue())
+	case target.Function:
+		return !s.isFull(at, t, state, false)
+	case target.Topic, target.Bus:
+	}
+	return s.checkDestination(at, t, state, body, false) == nil
+}
+
 // redrivenBody returns what a target gets for a dead letter; false if the dead letter must stay. One
 // that is still the event goes through the rule as that is now.
 func redrivenBody(at *Moment, t *topic, sub *subscription, cause Outcome, record []byte, left *int) (b targetBody, ok bool) {
@@ -104,7 +131,7 @@ func redrivenBody(at *Moment, t *topic, sub *subscription, cause Outcome, record
 	if !cause.hasNoPayload() {
 		return b, cause != secondHop || sub.target().destination.Kind != target.Bus
 	}
-	match := at.Owner.Match(t.ref(sub), &target.Event{JSON: m.Text, IngestedAt: stored.At})
+	match := at.Owner.Match(t.ref(sub), &target.Event{JSON: m.Text, IngestedAt: stored.At, Redriven: true})
 	spend(left, match.Steps)
 	if match.Transformed {
 		b.text = match.Body

@@ -23,9 +23,10 @@ type AccessEffects struct {
 
 // StoppedDelivery is one to a queue that has no policy.
 type StoppedDelivery struct {
-	Subscription string `json:"subscription"` // its ARN
-	Queue        string `json:"queue"`        // ACCOUNT/NAME
-	DeadLetters  bool   `json:"dead_letters"` // it is the subscription's dead-letter queue
+	Subscription string `json:"subscription"`   // its ARN
+	Queue        string `json:"queue"`          // ACCOUNT/NAME
+	DeadLetters  bool   `json:"dead_letters"`   // it is the subscription's dead-letter queue
+	Rule         string `json:"rule,omitempty"` // its ARN, if the subscription is a rule's target
 }
 
 func (s *server) getAccessEffects(w http.ResponseWriter, r *http.Request) {
@@ -53,7 +54,7 @@ func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
 	}
 	for _, t := range found.Targets {
 		arn := settings.ARNs().Topic(t.Subscription.Topic) + ":" + t.Subscription.ID.String()
-		effects.Deliveries = append(effects.Deliveries, StoppedDelivery{arn, t.Queue.Account + "/" + t.Queue.Name, t.DeadLetters})
+		effects.Deliveries = append(effects.Deliveries, StoppedDelivery{arn, t.Queue.Account + "/" + t.Queue.Name, t.DeadLetters, t.Rule})
 	}
 	for _, queue := range found.Policies {
 		effects.Policies = append(effects.Policies, queue.Account+"/"+queue.Name)

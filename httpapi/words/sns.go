@@ -143,6 +143,7 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonUnknownFunction:   invalid + "Endpoint Reason: Holdfast has no URL for the function {0}; add NAME=URL to the lambda setting",
 	sns.ReasonNoSuchJob:         "Pending delivery does not exist",
 	sns.ReasonProtocolHasNoJobs: invalid + "{0} subscriptions have no pending deliveries",
+	sns.ReasonTargetHasNoJobs:   invalid + "only a target that is a function has pending deliveries; to stop other deliveries, disable the rule or schedule",
 	sns.ReasonNoRedrive:         invalid + "no redrive is running",
 	sns.ReasonRedriveFromLive:   invalid + "the former subscription still exists; unsubscribe it first",
 	sns.ReasonRedrivePending:    invalid + "the subscription is pending confirmation",

@@ -31,13 +31,16 @@ func (s *State) OwnsTopic(account, name string) bool {
 // MatchTarget implements fsm.TopicOwner.
 func (s *State) MatchTarget(_ fsm.Entry, ref target.Ref, event *target.Event) target.Match {
 	found, ok := s.targets[sns.SubscriptionID(ref.ID)]
-	if !ok || found.rule.pattern == nil || !found.rule.Enabled() {
+	if !ok || !found.rule.Enabled() || found.rule.pattern == nil && !event.Redriven {
 		return target.Match{}
 	}
 	parsed, ok := event.Parsed.(*eventrule.Event)
 	if !ok {
 		parsed = eventrule.NewEvent(string(event.JSON))
 		event.Parsed = parsed
+	}
+	if found.rule.pattern == nil { // an occurrence of its schedule
+		return found.rule.transform(found.target, parsed, event.IngestedAt)
 	}
 	matched, steps, failure := parsed.Match(found.rule.pattern)
 	switch {

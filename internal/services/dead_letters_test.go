@@ -6,11 +6,13 @@ import (
 	"crypto/md5"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,6 +26,7 @@ import (
 	sqstypes "github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
 	"holdfast.internal/delivery"
+	"holdfast.internal/iam"
 	"holdfast.internal/internal/loss"
 	"holdfast.internal/internal/snsworker"
 	"holdfast.internal/internal/target"
@@ -154,6 +157,8 @@ type targetBroker struct {
 	*testbroker.Broker
 	newTerm chan struct{} // restarts the delivery worker, as a failover does
 
+	redriveRecords atomic.Int64 // proposed in redrive steps
+
 	mu     sync.Mutex
 	status int // of the function's responses
 	calls  []functionCall
@@ -167,8 +172,16 @@ type functionCall struct {
 func withTargets(t *testing.T, test func(b *targetBroker)) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &targetBroker{newTerm: make(chan struct{}), status: 500}
-		workers := append(snsworker.All(), timerworker.For(target.Scheduler))
-		deliveries := workers[0]
+		workers := append(snsworker.All(), timerworker.For(target.Scheduler), timerworker.For(target.Events))
+		deliveries, redrives := workers[0], workers[1]
+		workers[1] = func(node worker.Node) worker.Worker {
+			propose := node.ProposeWithBodies
+			node.ProposeWithBodies = func(ctx context.Context, c raftfsm.Command, bodies [][]byte) (raftfsm.Outcome, error) {
+				b.redriveRecords.Add(int64(len(bodies)))
+				return propose(ctx, c, bodies)
+			}
+			return redrives(node)
+		}
 		workers[0] = func(node worker.Node) worker.Worker {
 			node.CallEndpoint = b.call
 			return terms{deliveries(node), b.newTerm}
@@ -224,6 +237,11 @@ func (b *targetBroker) apply(c raftfsm.Command) {
 	b.t.Helper()
 	outcome, err := b.Machine.Execute(c)
 	must(b.t, cmp.Or(err, outcome.Err))
+}
+
+func (b *targetBroker) setQuotas(quotas iam.StorageQuotas) {
+	b.t.Helper()
+	b.apply(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: b.account, Quotas: quotas}}})
 }
 
 func (b *targetBroker) key(name string) (key sns.SubscriptionKey) {
@@ -527,5 +545,153 @@ func TestDeliveriesToTargetsThatLeaveNoMessageAreCounted(t *testing.T) {
 				b.t.Errorf("got %v", got)
 			}
 		})
+	})
+}
+
+func TestDeadLetterBehindThoseOfManyOtherSchedulesIsRedriven(t *testing.T) {
+	const others = 1500 // more than a queue searches through for one command
+	withTargets(t, func(b *targetBroker) {
+		queue := b.arn("sqs", "q")
+		for i := range others {
+			other := target.Target{ID: target.NewID(fmt.Sprint(i)), Spec: target.Spec{ARN: queue, DeadLetterARN: b.arn("sqs", "dead")}}
+			group := sns.TopicKey{Account: b.account, Name: target.TopicName(target.Scheduler, "default")}
+			outcome, err := b.Machine.Execute(sns.DeliverToTargets{Topic: group, Entries: []sns.TargetEntry{{Target: other}}}, []byte("other"))
+			must(b.t, cmp.Or(err, outcome.Err))
+		}
+		b.scheduleInAMinute(queue, "due")
+		time.Sleep(2 * time.Minute)
+		b.createQueue("q", nil)
+		b.redrive("s", sns.RedriveProgress{Moved: 1, Foreign: others})
+	})
+}
+
+func TestDeadLetterOfADeletedScheduleCanBeMoved(t *testing.T) {
+	withTargets(t, func(b *targetBroker) {
+		b.scheduleInAMinute(b.arn("sqs", "q"), "due")
+		time.Sleep(2 * time.Minute)
+		b.ok(b.Scheduler.DeleteSchedule(b.t.Context(), &scheduler.DeleteScheduleInput{Name: new("s")}))
+		move := &awssqs.StartMessageMoveTaskInput{SourceArn: new(b.arn("sqs", "dead")), DestinationArn: new(b.createQueue("q", nil))}
+		b.ok(b.SQS.StartMessageMoveTask(b.t.Context(), move))
+		time.Sleep(time.Minute)
+		if got := *b.wantOne("q").Body; got != "due" {
+			b.t.Errorf("got %s", got)
+		}
+		if _, err := b.SQS.StartMessageMoveTask(b.t.Context(), move); err == nil {
+			b.t.Error("a queue without dead letters was accepted as the source")
+		}
+	})
+}
+
+func TestRedriveThatWaitsOrIsSlowProposesFewRecords(t *testing.T) {
+	const letters = 20
+	withTargets(t, func(b *targetBroker) {
+		b.putRule("r", b.arn("lambda", "function:f"), eventtypes.Target{})
+		b.respond(400)
+		for range letters {
+			b.putEvent(`{}`)
+		}
+		time.Sleep(time.Second)
+		b.respond(202)
+		b.apply(sns.PauseSubscription{Subscription: b.key("r"), Paused: true})
+		b.apply(sns.StartRedrive{Subscription: b.key("r"), Rate: 1})
+		time.Sleep(time.Minute)
+		b.apply(sns.PauseSubscription{Subscription: b.key("r")})
+		time.Sleep(time.Minute)
+		if moved, proposed := b.progress("r").Moved, b.redriveRecords.Swap(0); moved != letters || proposed != letters {
+			b.t.Errorf("got %d moved and %d records proposed, want %d of each", moved, proposed, letters)
+		}
+
+		b.respond(400)
+		for range letters {
+			b.putEvent(`{}`)
+		}
+		time.Sleep(time.Second)
+		b.putRule("r", b.createQueue("full", nil), eventtypes.Target{})
+		b.putEvent(`{}`)
+		b.setQuotas(iam.StorageQuotas{QueueMessages: 1})
+		b.apply(sns.StartRedrive{Subscription: b.key("r")})
+		time.Sleep(time.Minute)
+		if p, proposed := b.progress("r"), b.redriveRecords.Load(); !p.Running || p.Moved != 0 || proposed > 2*10+60 {
+			b.t.Errorf("got %+v and %d records proposed, want a wait with one record a second", p, proposed)
+		}
+	})
+}
+
+func TestDeadLettersThatFillTheirAccountAreRedriven(t *testing.T) {
+	withTargets(t, func(b *targetBroker) {
+		b.putRule("r", b.arn("sqs", "q"), eventtypes.Target{})
+		b.setQuotas(iam.StorageQuotas{Messages: 1})
+		b.putEvent(`{}`)
+		b.createQueue("q", nil)
+		b.redrive("r", sns.RedriveProgress{Moved: 1})
+	})
+}
+
+func TestLargestDeadLettersAreReceivedAndRedriven(t *testing.T) {
+	const copies = 16
+	withTargets(t, func(b *targetBroker) {
+		b.putRule("r", b.arn("sqs", "q"), eventtypes.Target{InputTransformer: &eventtypes.InputTransformer{
+			InputPathsMap: map[string]string{"a": "$.detail.a"}, InputTemplate: new(`"` + strings.Repeat("<a>", copies) + `"`),
+		}})
+		for range 2 {
+			b.putEvent(`{"a":"` + strings.Repeat("x", target.MaxBodySize/copies-1) + `"}`)
+		}
+		wantLargest := func(queue string) {
+			if got := b.receive(queue); len(got) == 0 || len(*got[0].Body) < target.MaxBodySize-copies {
+				b.t.Fatalf("got %d messages in %s, want one of the largest size", len(got), queue)
+			}
+		}
+		wantLargest("dead")
+		time.Sleep(time.Minute)
+		b.createQueue("q", map[string]string{"MaximumMessageSize": "1024"})
+		b.redrive("r", sns.RedriveProgress{Moved: 2})
+		wantLargest("q")
+	})
+}
+
+func TestRedriveTransformsAnOccurrenceOfAScheduledRule(t *testing.T) {
+	withTargets(t, func(b *targetBroker) {
+		name, queue := "r", b.createQueue("q", nil)
+		transform := func(template string) {
+			b.ok(b.Events.PutTargets(b.t.Context(), &eventbridge.PutTargetsInput{Rule: &name, Targets: []eventtypes.Target{{
+				Id: new("t"), Arn: &queue, DeadLetterConfig: &eventtypes.DeadLetterConfig{Arn: new(b.arn("sqs", "dead"))},
+				InputTransformer: &eventtypes.InputTransformer{InputPathsMap: map[string]string{"e": "$", "s": "$.source"}, InputTemplate: &template},
+			}}}))
+		}
+		b.ok(b.Events.PutRule(b.t.Context(), &eventbridge.PutRuleInput{Name: &name, ScheduleExpression: new("cron(30 * * * ? *)")}))
+		transform(`{"a":"<e>"}`)
+		time.Sleep(time.Hour)
+		b.wantAttributes(b.wantOne("dead"), b.ruleFailure(name, queue, "INVALID_JSON", "event could not be matched or transformed"))
+		time.Sleep(time.Minute)
+		transform(`{"a":<s>}`)
+		b.redrive(name, sns.RedriveProgress{Moved: 1})
+		if got := *b.wantOne("q").Body; got != `{"a":"aws.events"}` {
+			b.t.Errorf("got %.100s", got)
+		}
+	})
+}
+
+func TestEnforcementListsTheRulesThatNeedAQueuePolicy(t *testing.T) {
+	withTargets(t, func(b *targetBroker) {
+		b.putRule("stops", b.createQueue("q", nil), eventtypes.Target{})
+		b.putRule("role", b.arn("sqs", "q"), eventtypes.Target{RoleArn: new("arn:aws:iam::" + b.account + ":role/r")})
+		b.putRule("allowed", b.createQueue("with-policy", nil), eventtypes.Target{})
+		b.admit("with-policy", "allowed")
+		b.Machine.View(func(v raftfsm.View) {
+			got := v.Enforcement().Targets
+			if len(got) != 1 || got[0].Rule != b.arn("events", "rule/stops") || got[0].Queue.Name != "q" || got[0].Subscription != targetKey(v, "stops") {
+				b.t.Errorf("got %+v", got)
+			}
+		})
+	})
+}
+
+func TestOnlyAFunctionTargetCanBePaused(t *testing.T) {
+	withTargets(t, func(b *targetBroker) {
+		b.putRule("r", b.arn("sns", "topic"), eventtypes.Target{})
+		outcome, _ := b.Machine.Execute(sns.PauseSubscription{Subscription: b.key("r"), Paused: true})
+		if e, ok := errors.AsType[*sns.Error](outcome.Err); !ok || e.Reason != sns.ReasonTargetHasNoJobs {
+			b.t.Errorf("got %v", outcome.Err)
+		}
 	})
 }

@@ -5,55 +5,40 @@ import (
 	"errors"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
 const (
-	// redrivePoll is how often an idle leader checks for redrives of targets.
-	redrivePoll = 100 * time.Millisecond
 	// redrivePage is how many messages of a dead-letter queue are searched for one step.
 	redrivePage = 100
-	// maxRedriveRecords and maxRedriveBytes bound a step like a request's batch. The first record always fits.
-	maxRedriveRecords = 10
-	maxRedriveBytes   = target.MaxBodySize
+	// maxRedriveBytes bounds a step like a request's batch. The first record always fits.
+	maxRedriveBytes = target.MaxBodySize
 )
 
-// redriver advances the redrives of the targets of rules and schedules while this node leads. It
-// reads the records of their dead letters, and proposes one sns.RedriveStep at a time.
-type redriver struct {
-	node  worker.Node
-	ticks <-chan time.Time
-}
-
-func newRedriver(node worker.Node) worker.Worker {
-	// The ticker starts with the node's others, so that they wake an idle leader together.
-	return &redriver{node: node, ticks: time.Tick(redrivePoll)}
-}
-
-// Serve implements worker.Worker.
-func (r *redriver) Serve(ctx context.Context) {
-	for ctx.Err() == nil {
-		var next sns.RedrivePosition
-		var running bool
-		r.node.Machine.View(func(v raftfsm.View) { next, running = v.Topics().NextRedriveStep() })
-		if !running {
-			ctxtime.AwaitTick(ctx, r.ticks)
-		} else if wait := next.DueAt.Sub(r.node.Now()); wait > 0 {
-			ctxtime.Sleep(ctx, min(wait, redrivePoll))
-		} else if err := r.step(ctx, next); err != nil {
-			r.node.Logger.Debug("redrive step was not applied", "err", err)
-			ctxtime.Sleep(ctx, redrivePoll)
-		}
+// redrive gives a turn to the redrive of a rule's or schedule's target, if one is due, and returns
+// how long the next turn can wait.
+func (r *replayer) redrive(ctx context.Context) time.Duration {
+	var next sns.RedrivePosition
+	var running bool
+	r.node.Machine.View(func(v raftfsm.View) { next, running = v.Topics().NextRedriveStep() })
+	if !running {
+		return replayLook
 	}
+	if wait := next.DueAt.Sub(r.node.Now()); wait > 0 {
+		return wait
+	}
+	if err := r.redriveStep(ctx, next); err != nil {
+		r.node.Logger.Debug("redrive step was not applied", "err", err)
+		return replayLook
+	}
+	return 0
 }
 
-func (r *redriver) step(ctx context.Context, p sns.RedrivePosition) error {
-	numbers, fetches := r.pin(p)
+func (r *replayer) redriveStep(ctx context.Context, p sns.RedrivePosition) error {
+	numbers, fetches := r.pinDeadLetters(p)
 	step := sns.RedriveStep{Subscription: p.Subscription}
 	var records [][]byte
 	size := 0
@@ -73,20 +58,16 @@ func (r *redriver) step(ctx context.Context, p sns.RedrivePosition) error {
 	return errors.Join(err, outcome.Err)
 }
 
-// pin returns the numbers of the records of a redrive's next dead letters, and how to read them.
-func (r *redriver) pin(p sns.RedrivePosition) (numbers []uint64, fetches []raftfsm.Fetch) {
+// pinDeadLetters returns the numbers of the records of a redrive's next dead letters, and how to read them.
+func (r *replayer) pinDeadLetters(p sns.RedrivePosition) (numbers []uint64, fetches []raftfsm.Fetch) {
 	r.node.Machine.View(func(v raftfsm.View) {
 		page, _ := v.Queues().Peek(sqs.QueueKey{Account: p.Queue.Account, Name: p.Queue.Name}, v.Now(), sqs.AnyState, p.After, redrivePage)
 		for i := range page.Messages {
 			m := &page.Messages[i]
-			if m.Copy.Receiver != p.From || len(numbers) == maxRedriveRecords {
+			if m.Copy.Receiver != p.From || len(numbers) == p.Records {
 				continue
 			}
-			fetch, found := v.Body(m.Body, sqs.Copy{})
-			if !found {
-				fetch = func() ([]byte, error) { return nil, raftfsm.ErrNoBody }
-			}
-			numbers, fetches = append(numbers, m.Body), append(fetches, fetch)
+			numbers, fetches = append(numbers, m.Body), append(fetches, pin(v, m.Body))
 		}
 	})
 	return numbers, fetches

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// replayLook is how often an idle leader looks for replays.
+	// replayLook is how often an idle leader looks for replays and redrives.
 	replayLook = 100 * time.Millisecond
 	// ReplayRetry is the pause of a replay before a record that could not be read.
 	ReplayRetry = 10 * time.Second
@@ -24,9 +24,9 @@ const (
 	ReplayPatience = 5 * time.Minute
 )
 
-// replayer advances the replays of archives while this node leads: it reads the records
-// that apply must not wait for, and proposes a step for each replay in turn. Only one step
-// is on its way at a time, and it passes admission as a publish does.
+// replayer advances the replays of archives and the redrives of targets while this node leads: it
+// reads the records that apply must not wait for, and proposes a step for each in turn. Only one
+// step is on its way at a time, and it passes admission as a publish does.
 type replayer struct {
 	node    worker.Node
 	ticks   <-chan time.Time
@@ -45,7 +45,12 @@ func newReplayer(node worker.Node) worker.Worker {
 func (r *replayer) Serve(ctx context.Context) {
 	r.stalled = map[sns.ReplayKey]replayStall{}
 	for ctx.Err() == nil {
-		if !r.round(ctx) {
+		replayed := r.round(ctx)
+		switch wait := r.redrive(ctx); {
+		case replayed || wait == 0:
+		case wait < replayLook:
+			ctxtime.Sleep(ctx, wait)
+		default:
 			ctxtime.AwaitTick(ctx, r.ticks)
 		}
 	}
@@ -101,14 +106,18 @@ func (r *replayer) plan(key sns.ReplayKey) (plan *sns.ReplayPlan, fetches []raft
 			return
 		}
 		for _, body := range plan.Bodies {
-			fetch, found := v.Body(body, sqs.Copy{})
-			if !found {
-				fetch = func() ([]byte, error) { return nil, raftfsm.ErrNoBody }
-			}
-			fetches = append(fetches, fetch)
+			fetches = append(fetches, pin(v, body))
 		}
 	})
 	return plan, fetches
+}
+
+// pin keeps a record readable after the view has ended.
+func pin(v raftfsm.View, body uint64) raftfsm.Fetch {
+	if fetch, found := v.Body(body, sqs.Copy{}); found {
+		return fetch
+	}
+	return func() ([]byte, error) { return nil, raftfsm.ErrNoBody }
 }
 
 // unreadable skips the next record of a plan if no member has it, or if none has come up

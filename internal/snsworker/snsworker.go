@@ -10,7 +10,7 @@ import (
 )
 
 // All returns the workers of SNS.
-func All() []worker.Factory { return []worker.Factory{newDeliveryWorker, newReplayer, newRedriver} }
+func All() []worker.Factory { return []worker.Factory{newDeliveryWorker, newReplayer} }
 
 func newDeliveryWorker(node worker.Node) worker.Worker {
 	return courier.New(courier.Config{

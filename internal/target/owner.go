@@ -33,6 +33,7 @@ type Ref struct {
 type Event struct {
 	JSON       []byte           // must not be changed
 	IngestedAt clustertime.Time // when the bus accepted it
+	Redriven   bool             // it is a dead letter of the target
 	// Parsed is for the owner, to parse the event once for all targets. It can be reset to nil
 	// between any two calls, so neither a Match nor its Steps may depend on it.
 	Parsed any

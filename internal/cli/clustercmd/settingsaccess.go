@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -40,7 +41,7 @@ func describeAccessEffects(effects admin.AccessEffects) string {
 	}
 	var deliveries []string
 	for _, d := range effects.Deliveries {
-		line := d.Subscription + " to " + d.Queue
+		line := cmp.Or(d.Rule, d.Subscription) + " to " + d.Queue
 		if d.DeadLetters {
 			line += " (dead letters)"
 		}
@@ -54,7 +55,7 @@ func describeAccessEffects(effects admin.AccessEffects) string {
 	}
 	return "With access set to enforce, applications must sign requests with a valid access key and the cluster's region.\n" +
 		"Prometheus and commands on other machines need a token or an access key.\n" +
-		section("Deliveries that will stop because no queue policy allows the topic to send", deliveries) +
+		section("Deliveries that will stop because no queue policy allows the topic or rule to send", deliveries) +
 		section("Resources that will be disabled because only the cluster's own account may invoke functions", effects.Disabled) +
 		section("Accounts that have queues or topics, but no user with an active key", effects.Accounts) +
 		section("Queues whose policy will apply to all requests, signed or unsigned", effects.Policies)
