@@ -22,7 +22,6 @@ import (
 type Inspector struct {
 	Scope     arns.Scope
 	now       sqs.Time
-	settings  raftfsm.Settings
 	functions delivery.Functions
 	policies  *policy.Cache
 }
@@ -30,7 +29,7 @@ type Inspector struct {
 // NewInspector returns an Inspector that uses the given settings and time throughout.
 func NewInspector(settings raftfsm.Settings, now sqs.Time) *Inspector {
 	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // validated when it was set
-	return &Inspector{settings.ARNs(), now, settings, functions, policy.NewCache()}
+	return &Inspector{settings.ARNs(), now, functions, policy.NewCache()}
 }
 
 // Condition is what is known of a target.
@@ -50,7 +49,7 @@ func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target
 		Gone: !in.exists(v, t.ARN), DeadLetterGone: t.DeadLetterARN != "" && !in.exists(v, t.DeadLetterARN),
 	}}
 	if to := target.ParseDestination(t.ARN); t.CheckPolicy && to.Kind == target.Queue && !c.Gone {
-		c.Denied = !in.allows(v, topic, t.SourceARN, sqs.QueueKey{Account: to.Account, Name: to.Name})
+		c.Denied = !v.AllowsRule(in.policies, in.now, topic, t.SourceARN, sqs.QueueKey{Account: to.Account, Name: to.Name})
 	}
 	if subscribed {
 		c.subscriptionARN = in.Scope.Topic(topic) + ":" + id.String()
@@ -71,19 +70,6 @@ func (in *Inspector) exists(v raftfsm.View, arn string) (exists bool) {
 		_, exists = in.functions.Limits(arn)
 	}
 	return exists && to.Region == in.Scope.Region
-}
-
-// allows decides as a delivery does whether a queue accepts messages from a rule.
-func (in *Inspector) allows(v raftfsm.View, topic sns.TopicKey, rule string, queue sqs.QueueKey) bool {
-	text, _ := v.Queues().Policy(queue)
-	if text == "" {
-		return in.settings.QueuePolicies == raftfsm.PoliciesOpen && in.settings.Access == raftfsm.PoliciesOpen
-	}
-	allowed, _ := in.policies.Allows(text, v.Queues().HasLegacyPolicy(queue), policy.Delivery{
-		Partition: in.Scope.Partition, Region: in.Scope.Region, Topic: topic, Rule: rule,
-		Queue: queue, QueueTags: v.Queues().Tags(queue), Now: in.now, Version: in.settings.Version,
-	})
-	return allowed
 }
 
 // Target is the target of a rule or schedule in a response.
