@@ -20,7 +20,8 @@ func (s *State) Answer(now Time, q Question) (Result, *Error) {
 func (s *State) Missing(c Command) (Result, *Error, bool) {
 	_, creates := c.(CreateTopic)
 	_, confirms := c.(ConfirmSubscription) // goes by its token, whatever topic it names
-	if key := c.Target(); creates || confirms || key.Name == "" || s.Has(key) || key.isInternal() && worksOnTargets(c) {
+	_, counts := c.(PublishEvents)         // the events of a missing bus
+	if key := c.Target(); creates || confirms || counts || key.Name == "" || s.Has(key) || key.isInternal() && worksOnTargets(c) {
 		return nil, nil, false
 	}
 	// The topic is as missing from an empty state, which nobody else reads.
