@@ -37,7 +37,7 @@ func localStackHealth(ready bool) string {
 	if ready {
 		state = "available"
 	}
-	return fmt.Sprintf(`{"services": {"sns": %[1]q, "sqs": %[1]q}, "edition": "holdfast"}`, state)
+	return fmt.Sprintf(`{"services": {"cloudwatch": %[1]q, "events": %[1]q, "scheduler": %[1]q, "sns": %[1]q, "sqs": %[1]q}, "edition": "holdfast"}`, state)
 }
 
 // localStackInit shows the resources file as the only init script.

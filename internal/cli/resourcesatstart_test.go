@@ -38,7 +38,7 @@ func TestNodeServesItsResourcesFromTheFirstRequest(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")
 	s := serve(t, t.TempDir(), append(rootKeyArgs(t, "root", testRootSecret), "--resources", resourcesFile(t, ordersFile))...)
 	checkSaid(t, get(t, http.DefaultClient, s.API+"/_localstack/init/ready", http.StatusOK), `"completed": true`, `"state": "SUCCESSFUL"`)
-	checkSaid(t, get(t, http.DefaultClient, s.API+"/_localstack/health", http.StatusOK), `"sqs": "available"`, `"sns": "available"`)
+	checkSaid(t, get(t, http.DefaultClient, s.API+"/_localstack/health", http.StatusOK), `"sqs": "available"`, `"sns": "available"`, `"events": "available"`)
 	s.expectDelivery("events", "orders")
 }
 
