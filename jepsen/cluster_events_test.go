@@ -44,7 +44,7 @@ func TestClusterKillWhileSchedulesFire(t *testing.T) {
 	}
 	queues := sqs.NewFromConfig(config)
 	for _, name := range []string{"fired", "events"} {
-		_, err := queues.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &name, Attributes: map[string]string{"VisibilityTimeout": "3600"}})
+		_, err := queues.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &name, Attributes: map[string]string{"VisibilityTimeout": "30"}})
 		must(t, err)
 	}
 	timers, buses := scheduler.NewFromConfig(config), eventbridge.NewFromConfig(config)
@@ -184,8 +184,8 @@ func queueLength(t *testing.T, client *sqs.Client, queue string) int {
 	return n
 }
 
-// expectEachOnce receives from a queue until it is empty and has had a message with each wanted key. No key may
-// occur twice. It returns the other keys.
+// expectEachOnce receives from a queue until it is empty and has had a message with each wanted key. No two
+// messages may have the same key, but a message returns if a response is lost. It returns the other keys.
 func expectEachOnce(t *testing.T, client *sqs.Client, queue string, want []string, key func(sqstypes.Message) string) (others []string) {
 	t.Helper()
 	var mu sync.Mutex
@@ -194,7 +194,7 @@ func expectEachOnce(t *testing.T, client *sqs.Client, queue string, want []strin
 		for {
 			out, err := client.ReceiveMessage(t.Context(), &sqs.ReceiveMessageInput{
 				QueueUrl: new(queueURL + queue), MaxNumberOfMessages: 10,
-				MessageSystemAttributeNames: []sqstypes.MessageSystemAttributeName{sqstypes.MessageSystemAttributeNameSentTimestamp},
+				MessageSystemAttributeNames: []sqstypes.MessageSystemAttributeName{sqstypes.MessageSystemAttributeNameAll},
 			})
 			if err != nil || len(out.Messages) == 0 {
 				return err
@@ -202,7 +202,7 @@ func expectEachOnce(t *testing.T, client *sqs.Client, queue string, want []strin
 			mu.Lock()
 			for _, m := range out.Messages {
 				k := key(m)
-				if received[k] {
+				if received[k] && m.Attributes["ApproximateReceiveCount"] == "1" {
 					t.Errorf("queue %s has %s twice", queue, k)
 				}
 				received[k] = true
