@@ -45,7 +45,7 @@ func (p *pulse) work(ctx context.Context) time.Duration {
 		if wait := p.wait(); wait > 0 {
 			return max(wait, pulseGap)
 		}
-		outcome, err := p.group.propose(ctx, raftfsm.Pulse{}, nil)
+		outcome, err := p.group.propose(ctx, p.command(), nil)
 		if err == nil {
 			err = outcome.Err
 		}
@@ -54,6 +54,14 @@ func (p *pulse) work(ctx context.Context) time.Duration {
 			return pulseEvery
 		}
 	}
+}
+
+// command returns the tick to propose. Ticks bypass backpressure, because they also free space.
+func (p *pulse) command() raftfsm.Command {
+	if throttled := (raftfsm.ThrottledPulse{}); len(p.group.admission.reasons()) > 0 && p.group.machine.InForce(throttled) == nil {
+		return throttled
+	}
+	return raftfsm.Pulse{}
 }
 
 // wait is how long it is until work is due by the clock, at most pulseEvery.

@@ -2,11 +2,16 @@ package cluster
 
 import (
 	"fmt"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/eventrule"
+	"holdfast.internal/internal/events"
 	"holdfast.internal/internal/testenv"
+	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -117,5 +122,48 @@ func TestMoveTaskStartsSoon(t *testing.T) {
 		if got := len(arrivals(t, n)); got != 3000 {
 			t.Errorf("got %d messages after %v, want all 3,000", got, pulseEvery)
 		}
+	})
+}
+
+// Each transformed copy of an event is stored, so one accepted event can need gigabytes.
+func TestAcceptedEventWaitsWhileDisksAreLow(t *testing.T) {
+	const rules = 2 * sns.MaxSteps
+	synctest.Test(t, func(t *testing.T) {
+		c := newNodes(t, 3)
+		var free atomic.Int64
+		free.Store(10 * testReserve)
+		for i := range c.configs {
+			c.configs[i].Services, c.configs[i].DiskReserve = simServices, testReserve
+			c.configs[i].freeDisk = func() (int64, error) { return free.Load(), nil }
+			c.start(i)
+		}
+		c.awaitReady()
+		n := c.list[c.awaitLeader()]
+		createQueue(t, n)
+		target := events.TargetConfig{ID: "t", Spec: simTargetSpec(queue.Name), Input: eventrule.InputConfig{Kind: eventrule.Path, Text: "$.detail"}}
+		for i := range rules {
+			key := simRuleKey(events.DefaultBus, fmt.Sprint(i))
+			do(t, n, events.PutRule{RuleKey: key, Config: events.RuleConfig{Pattern: `{"source":["shop"]}`, State: events.Enabled}})
+			do(t, n, events.PutTargets{RuleKey: key, Targets: []events.TargetConfig{target}})
+		}
+		free.Store(testReserve - 1)
+		c.await("backpressure", time.Minute, func() bool { return len(n.group.admission.reasons()) > 0 })
+
+		// The event passed admission just before the disk became low.
+		put := sns.PublishEvents{Topic: simRuleKey(events.DefaultBus, "").Bus.Topic(), Events: make([]sns.EventEntry, 1)}
+		var putting sync.WaitGroup
+		synctest.Wait()
+		n.group.admission.observe(false, false)
+		putting.Go(func() { do(t, n, put, []byte(`{"source":"shop","detail":{"id":1}}`)) })
+		synctest.Wait()
+		n.group.admission.observe(true, false)
+		putting.Wait()
+		stored, applied := c.stored(), n.machine.AppliedIndex()
+		time.Sleep(time.Minute)
+		if got, ticks := c.stored(), n.machine.AppliedIndex()-applied; stored == rules || got != stored || ticks > 70 {
+			t.Fatalf("got %d messages and then %d of %d, with %d ticks in a minute", stored, got, rules, ticks)
+		}
+		free.Store(10 * testReserve)
+		c.await("all copies", time.Minute, func() bool { return c.stored() == rules })
 	})
 }

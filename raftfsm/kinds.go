@@ -9,7 +9,7 @@ import (
 )
 
 // Command is what an operation asks for: a command of a service, such as a sqs.Command, or one of
-// this package's own: Confirmed, Form, Refound, NoteLag, OpenSession, Pulse, SetSetting, SetVersion, AddSigningKey.
+// this package's own, such as Form or Pulse.
 type Command any
 
 // Result is what a command of a service gives back, such as a sqs.Result.
@@ -26,6 +26,9 @@ type (
 	// Pulse is a tick: each service does a bounded amount of the work that is due by now,
 	// such as expiring messages or publishing to many subscriptions.
 	Pulse struct{}
+	// ThrottledPulse is a Pulse under backpressure. It does not continue the fan-outs of event
+	// buses, which can store a body for each target.
+	ThrottledPulse struct{}
 	// SetSetting changes one replicated setting (Settings.List has the names),
 	// or is refused with a *SettingError.
 	SetSetting struct{ Name, Value string }
@@ -40,11 +43,12 @@ const (
 var machineKinds = &fsm.Service{
 	Name: "machine",
 	Commands: []fsm.Kind{
-		fsm.KindOf(5, "Pulse", pulseFields),
+		fsm.KindOf(5, "Pulse", pulseFields[Pulse]),
 		fsm.KindOf(22, "OpenSession", openSessionFields),
 		fsm.KindOf(60, "AddSigningKey", addSigningKeyFields),
 		fsm.KindOf(95, "Refound", refoundFields).Since(3),
 		fsm.KindOf(96, "NoteLag", noteLagFields).Since(3),
+		fsm.KindOf(97, "ThrottledPulse", pulseFields[ThrottledPulse]).Since(5),
 		fsm.KindOf(128, "Form", formFields),
 		fsm.KindOf(129, "SetSetting", setSettingFields),
 		fsm.KindOf(130, "SetVersion", setVersionFields).Since(2),

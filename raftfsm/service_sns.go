@@ -156,7 +156,9 @@ func (s topicState) Read(now sns.Time, c any) (any, error) {
 
 func (s topicState) Tick(e fsm.Entry) {
 	m := machineOf(e)
-	m.addTopicEvents(s.Pulse(m.topicMoment(e.Index())))
+	at := m.topicMoment(e.Index())
+	at.Backpressure = m.throttled
+	m.addTopicEvents(s.Pulse(at))
 }
 
 func (s topicState) NextTick() (sns.Time, bool) { return s.NextPulse() }

@@ -26,6 +26,9 @@ type Moment struct {
 	MaxTopics   int           // the quota of the account of a CreateTopic; 0: none
 	Quotas      StorageQuotas // nil: none
 	Owner       target.Owner  // of internal topics; nil: there are none
+
+	// Backpressure says that the cluster is short of memory or disk space, so accepted events wait.
+	Backpressure bool
 }
 
 // Rules are the replicated settings that change what commands do.

@@ -137,11 +137,14 @@ func checkAccount(at *Moment, t *topic) *Error {
 	return nil
 }
 
-// mustWait reports whether a fan-out must pause before a target, to bound memory.
+// mustWait reports whether a fan-out must pause before a target, to bound memory and disk space.
 //
 // Waiting cannot form a cycle. An SNS topic never waits. A bus is waited for only while it holds a
 // forwarded event, which it serves even if its own events wait, and which waits for no bus.
-func (s *State) mustWait(state *targetState, forwarded bool) bool {
+func (s *State) mustWait(at *Moment, state *targetState, forwarded bool) bool {
+	if at.Backpressure {
+		return true
+	}
 	tooManyJobs := s.jobs >= 2*s.jobLimits.total
 	switch state.destination.Kind {
 	case target.Function:

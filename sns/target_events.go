@@ -51,7 +51,7 @@ func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool)
 		if sub.number > f.last {
 			break
 		}
-		if *left <= 0 || s.mustWait(sub.target(), f.forwarded) {
+		if *left <= 0 || s.mustWait(at, sub.target(), f.forwarded) {
 			return false
 		}
 		*left--
