@@ -141,10 +141,10 @@ func TestRuleFollowsItsDeclaration(t *testing.T) {
 		const transformed = ruleFile + oneTarget + `queue: q
             deadLetter: {queue: dead}
             RetryPolicy: {MaximumRetryAttempts: 0}
-            InputTransformer: {InputPathsMap: {id: $.detail.id}, InputTemplate: {order: <id>}}`
+            InputTransformer: {InputPathsMap: {id: $.detail.id}, InputTemplate: {order: <id>, text: "<id>", path: [orders/<id>]}}`
 		expectChanges(t, b, transformed, "create bus shop create rule shop/r]")
 		putShopEvent(t, b)
-		expectBodies(t, b, `{"order":"7"}`) // although the queue's policy allows only the topic
+		expectBodies(t, b, `{"order":7,"text":"7","path":["orders/7"]}`) // although the queue's policy allows only the topic
 
 		if _, err := b.Events.DisableRule(t.Context(), &eventbridge.DisableRuleInput{EventBusName: new("shop"), Name: new("r")}); err != nil {
 			t.Fatal(err)
@@ -173,7 +173,7 @@ func TestRuleFollowsItsDeclaration(t *testing.T) {
 func putShopEvent(t *testing.T, b *testbroker.Broker) {
 	t.Helper()
 	_, err := b.Events.PutEvents(t.Context(), &eventbridge.PutEventsInput{Entries: []eventtypes.PutEventsRequestEntry{
-		{EventBusName: new("shop"), Source: new("shop"), DetailType: new("order"), Detail: new(`{"id":"7"}`)},
+		{EventBusName: new("shop"), Source: new("shop"), DetailType: new("order"), Detail: new(`{"id":7}`)},
 	}})
 	if err != nil {
 		t.Fatal(err)

@@ -3,6 +3,7 @@ package resources
 import (
 	"bytes"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -122,7 +123,7 @@ func (p *parser) document(e entry, what string) (text string, ok bool) {
 		return p.text(e, what)
 	}
 	// In an access policy, a number such as an account ID means the same as a string, and only a string is valid everywhere.
-	w := jsonWriter{parser: p, what: what + ": " + e.key, numbersAsStrings: e.key == "Policy"}
+	w := jsonWriter{parser: p, what: what + ": " + e.key, numbersAsStrings: e.key == "Policy", template: e.key == "InputTemplate"}
 	if e.key == "EventPattern" {
 		w.pattern = e.value
 	}
@@ -136,6 +137,7 @@ type jsonWriter struct {
 	*parser
 	what             string
 	numbersAsStrings bool
+	template         bool       // the document is an InputTemplate
 	pattern          *yaml.Node // the root, if the document is an event pattern
 	out              bytes.Buffer
 }
@@ -172,6 +174,8 @@ func (w *jsonWriter) separate(index int) {
 	}
 }
 
+var placeholder = regexp.MustCompile(`^<[\w.-]+>$`)
+
 func (w *jsonWriter) writeScalar(node *yaml.Node) {
 	switch tag := node.ShortTag(); {
 	case !strings.HasPrefix(tag, "!!"):
@@ -181,6 +185,8 @@ func (w *jsonWriter) writeScalar(node *yaml.Node) {
 	case tag == "!!bool":
 		w.out.WriteString(strings.ToLower(node.Value))
 	case (tag == "!!int" || tag == "!!float") && !w.numbersAsStrings && json.Valid([]byte(node.Value)):
+		w.out.WriteString(node.Value)
+	case w.template && node.Style == 0 && placeholder.MatchString(node.Value): // unquoted, it stands for a value of any type
 		w.out.WriteString(node.Value)
 	default:
 		w.writeString(node.Value)
