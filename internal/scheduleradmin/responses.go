@@ -12,7 +12,7 @@ type Schedule struct {
 	Name     string `json:"name"`
 	Withheld bool   `json:"withheld,omitempty"`
 
-	State      string             `json:"state,omitempty"` // enabled, disabled, paused or completed
+	State      string             `json:"state,omitempty"` // enabled, disabled, paused, completed or never-fires
 	Expression string             `json:"expression,omitempty"`
 	TimeZone   string             `json:"time_zone,omitempty"`
 	NextMS     int64              `json:"next_ms,omitempty"`

@@ -72,6 +72,8 @@ func (s *service) describe(r *http.Request, sc *inspectedSchedule) Schedule {
 	switch {
 	case !sc.Enabled:
 		d.State = "disabled"
+	case sc.Completed && sc.Last.Result == scheduler.None:
+		d.State = "never-fires"
 	case sc.Completed:
 		d.State = "completed"
 	case sc.Paused:

@@ -69,6 +69,15 @@ func TestListShowsNextTimeAndLastOutcome(t *testing.T) {
 	})
 }
 
+func TestScheduleWithoutOccurrencesIsNotListedAsCompleted(t *testing.T) {
+	run(t, func(n node) {
+		n.createQueues("orders")
+		n.create("default/february-30", "cron(0 9 30 2 ? *)", "orders")
+		time.Sleep(2 * time.Second)
+		n.Expect("GET /schedules", `"state":"never-fires"`, "!next_ms|last_outcome")
+	})
+}
+
 func TestPagesSpanGroups(t *testing.T) {
 	run(t, func(n node) {
 		n.createGroup("a")

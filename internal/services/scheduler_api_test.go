@@ -105,6 +105,24 @@ func TestSchedulerPathsAreSharedWithOtherProtocols(t *testing.T) {
 	}
 }
 
+func TestPipesAreRejectedByName(t *testing.T) {
+	m := startLambda(t)
+	const rejected = `^400 .*ValidationException.*EventBridge Pipes is not supported by Holdfast`
+	for range 2 { // enforced, and then open
+		m.send(rootKey, "pipes", "GET", "/v1/pipes", "", rejected)
+		m.send(rootKey, "pipes", "POST", "/v1/pipes/p", `{"Source":"s"}`, rejected, "Content-Type", "application/json")
+		m.send(rootKey, "pipes", "POST", "/v1/pipes/p/start", "", rejected)
+		m.send(rootKey, "pipes", "GET", "/tags/p", "", rejected)
+		m.apply(raftfsm.SetSetting{Name: "access", Value: "open"})
+	}
+	const listed = `^200 .*/long`
+	for _, service := range []string{"sqs", "pipes"} { // without enforcement, any scope is accepted
+		m.send(rootKey, service, "POST", "/v1/pipes", "Action=ListQueues", listed, "Content-Type", "application/x-www-form-urlencoded")
+		m.send(rootKey, service, "GET", "/v1/pipes?Action=ListQueues", "", listed)
+		m.send(rootKey, service, "POST", "/v1/pipes", "{}", listed, "X-Amz-Target", "AmazonSQS.ListQueues")
+	}
+}
+
 func TestSchedulesSurviveFailoverAndRestore(t *testing.T) {
 	list := services.All()
 	members := startCluster(t, list)

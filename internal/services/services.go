@@ -67,6 +67,7 @@ func All() List {
 			Metrics: eventsadmin.Metrics(),
 		},
 		{State: scheduler.Service, API: schedulerapi.Service(), Admin: scheduleradmin.New, Workers: []worker.Factory{timerworker.For(scheduler.Name)}},
+		{API: eventsapi.Pipes()},
 	}
 }
 
