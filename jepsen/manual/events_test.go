@@ -15,6 +15,7 @@ func TestEventsPage(t *testing.T) {
 		t.Errorf("the one-time schedule has not deleted itself:\n%s", list)
 	}
 
+	p.Shell("holdfast settings set queue-policies enforce") // the examples must not need a policy
 	const largeOrder = `"region":"us-east-1","resources":[],"detail":{"id":1,"total":250}}`
 	contains(t, p.Run("put-rule"), largeOrder)
 	if left := p.Shell("holdfast queue peek reviews --json"); strings.Contains(left, "total") {
