@@ -2,6 +2,7 @@ package words
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"holdfast.internal/sns"
@@ -29,5 +30,9 @@ func EventPattern(err error) string {
 	for _, prefix := range []string{filter, syntax, invalidPattern} {
 		text = strings.TrimPrefix(text, prefix)
 	}
-	return invalidPattern + fill(text, e.Args, nil) + positionOf(e)
+	text = invalidPattern + fill(text, e.Args, nil)
+	if e.Where.Column > 0 {
+		text += fmt.Sprintf("\n at [line: %d, column: %d]", e.Where.Line, e.Where.Column)
+	}
+	return text
 }

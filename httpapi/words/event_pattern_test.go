@@ -7,6 +7,13 @@ import (
 	"holdfast.internal/sns"
 )
 
+func TestEventPatternErrorEndsWithItsPosition(t *testing.T) {
+	_, err := sns.ParseEventPattern("{\n\"a\" [1]}")
+	if got := EventPattern(err); !strings.HasSuffix(got, "value\n at [line: 2, column: 5]") {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestEventPatternErrors(t *testing.T) {
 	for pattern, want := range map[string]string{
 		`{"a":1}`:                               `"a" must be an object or an array`,
@@ -21,7 +28,7 @@ func TestEventPatternErrors(t *testing.T) {
 	} {
 		_, err := sns.ParseEventPattern(pattern)
 		text := EventPattern(err)
-		if got, _, _ := strings.Cut(text, "\n at [Source: "); got != "Event pattern is not valid. Reason: "+want || strings.Count(text, "line: ") > 1 {
+		if got, _, _ := strings.Cut(text, "\n at [line: "); got != "Event pattern is not valid. Reason: "+want || strings.Count(text, "line: ") > 1 {
 			t.Errorf("%.60s: got %q", pattern, text)
 		}
 	}

@@ -72,7 +72,7 @@ func Cause(err error) error {
 	return err
 }
 
-var jsonPosition = regexp.MustCompile(`\n at \[Source: [^\]]*\]`)
+var jsonPosition = regexp.MustCompile(`\n at \[(Source|line): [^\]]*\]`)
 
 // WithoutPosition removes the position that AWS's JSON parser appends to an error text. It is noise for people,
 // and often refers to JSON that Holdfast has generated.

@@ -15,6 +15,7 @@ import (
 	"math"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -32,6 +33,9 @@ var (
 	ErrExpression = errors.New("invalid schedule expression")
 	ErrZone       = errors.New("unknown time zone")
 )
+
+// Reason returns what an error that wraps ErrExpression says is wrong with the expression.
+func Reason(err error) string { return strings.TrimPrefix(err.Error(), ErrExpression.Error()+": ") }
 
 // Schedule is a parsed expression. It is safe for concurrent use.
 type Schedule struct {
@@ -55,7 +59,7 @@ func Parse(d Dialect, expression, zone string) (s Schedule, err error) {
 	}
 	switch m := expressionSyntax.FindStringSubmatch(expression); {
 	case m == nil:
-		err = errors.New("want at(), rate() or cron()")
+		err = errors.New("expected at(), rate() or cron()")
 	case m[1] == "cron":
 		s.cron, err = parseCron(m[2], location)
 	case m[1] == "rate":
@@ -77,7 +81,7 @@ func parseAt(text string, zone *time.Location) (time.Time, error) {
 	const layout = "2006-01-02T15:04:05"
 	wall, err := time.Parse(layout, text)
 	if err != nil || wall.Format(layout) != text { // time.Parse also accepts fractions of a second
-		return time.Time{}, errors.New("want yyyy-mm-ddThh:mm:ss")
+		return time.Time{}, errors.New("expected a valid local time as yyyy-mm-ddThh:mm:ss, without Z or an offset; ScheduleExpressionTimezone sets the time zone")
 	}
 	t, _ := instant(wall, zone)
 	return t, nil
@@ -86,7 +90,7 @@ func parseAt(text string, zone *time.Location) (time.Time, error) {
 func parseRate(d Dialect, text string) (time.Duration, error) {
 	m := rateSyntax.FindStringSubmatch(text)
 	if m == nil {
-		return 0, errors.New("want a number of minutes, hours or days")
+		return 0, errors.New("expected a whole number of minutes, hours or days")
 	}
 	unit := rateUnits[m[2]]
 	n, err := strconv.ParseInt(m[1], 10, 64)

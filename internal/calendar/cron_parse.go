@@ -36,7 +36,7 @@ type cronParser struct{ err error }
 func parseCron(text string, zone *time.Location) (*cron, error) {
 	fields := strings.Fields(strings.ToUpper(text))
 	if len(fields) != 6 {
-		return nil, errors.New("want six fields: minute, hour, day of month, month, day of week and year")
+		return nil, errors.New("expected six fields: minute, hour, day of month, month, day of week and year")
 	}
 	var p cronParser
 	c := &cron{
@@ -45,7 +45,7 @@ func parseCron(text string, zone *time.Location) (*cron, error) {
 	}
 	switch day, weekday := fields[2], fields[4]; {
 	case (day == "?") == (weekday == "?"):
-		return nil, errors.New("exactly one of day of month and day of week must be ?")
+		return nil, errors.New(`exactly one of day of month and day of week must be "?"`)
 	case weekday == "?":
 		c.day = p.dayOfMonth(day)
 	default:

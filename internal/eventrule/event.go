@@ -27,7 +27,7 @@ type Failure struct {
 var (
 	ErrPatternTooExpensive = &Failure{target.PatternUndecided, "Matching the event against the rule's pattern exceeds the limit of 4,194,304 steps."}
 	ErrInputTooLarge       = &Failure{target.InputTooLarge, "The input for the target exceeds the limit of 1,048,576 bytes."}
-	ErrInvalidJSON         = &Failure{target.InvalidJSON, "Invalid input for target."}
+	ErrInvalidJSON         = &Failure{target.InvalidJSON, "Invalid input for target. The placeholder of an object or an array must not be inside quotes."}
 )
 
 // Event is one event as all rules and targets see it. It is parsed when the first of them needs that,

@@ -111,7 +111,9 @@ func (in *Input) render(values []string, size int) (string, *Failure) {
 			out = append(out, value...)
 		case value[0] == '"':
 			out = append(out, value[1:len(value)-1]...)
-		case p.context == inString && strings.Contains(value, `"`): // AWS removes quotes only in a text
+		case p.context == inString && strings.Contains(value, `"`):
+			// Despite its documentation, AWS removes quotes only in a text (AWS recording
+			// test_input_transformer_nested_keys_replacement_not_valid).
 			return "", ErrInvalidJSON
 		default:
 			out = jsonscan.AppendWithoutQuotes(out, value)

@@ -48,7 +48,7 @@ func checkTriggers(bus events.BusKey, c events.RuleConfig) error {
 	}
 	if c.Schedule != "" {
 		if _, err := calendar.Parse(calendar.Rule, c.Schedule, ""); err != nil {
-			return validationError("Parameter ScheduleExpression is not valid.")
+			return validationError("Parameter ScheduleExpression is not valid. Reason: %s.", calendar.Reason(err))
 		}
 	}
 	if c.Pattern != "" {

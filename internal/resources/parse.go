@@ -223,7 +223,7 @@ func explain(err error) string {
 		return strings.TrimPrefix(strings.TrimPrefix(awsclient.WithoutPosition(words.SNS(e)), "Invalid parameter: "), "Attributes Reason: ")
 	}
 	if e, ok := errors.AsType[*awsapi.Error](err); ok {
-		return strings.TrimPrefix(e.Message, "1 validation error detected: ")
+		return strings.TrimPrefix(awsclient.WithoutPosition(e.Message), "1 validation error detected: ")
 	}
 	return err.Error()
 }

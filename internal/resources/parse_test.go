@@ -77,7 +77,7 @@ func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
 	} {
 		if file, problems := parseText(t, tt[0]); file != nil || len(problems) != 1 || !strings.HasPrefix(problems[0].String(), tt[1]) {
 			t.Errorf("%q:\ngot  %q\nwant %s", tt[0], problems, tt[1])
-		} else if strings.Contains(problems[0].String(), "[Source") {
+		} else if strings.Contains(problems[0].String(), "\n at [") {
 			t.Errorf("%q: got %q, want no position in the generated JSON", tt[0], problems)
 		}
 	}

@@ -32,7 +32,7 @@ func TestMistakesInSchedulesNameTheirLine(t *testing.T) {
 		{hourly, "line 5: schedule billing/s needs a target"},
 		{toQueue, "line 5: " + what},
 		{hourly + "Target: {queue: q}", "line 7: " + what + `unknown key "Target"; did you mean target?`},
-		{toQueue + "ScheduleExpression: cron(0 9 * * *)", "line 7: " + what + "Invalid Schedule Expression cron(0 9 * * *)."},
+		{toQueue + "ScheduleExpression: cron(0 9 * * *)", "line 7: " + what + "Invalid Schedule Expression cron(0 9 * * *). Reason: expected six fields"},
 		{toQueue + hourly + "ScheduleExpressionTimezone: Europe/Bonn", "line 8: " + what},
 		{toQueue + hourly + "StartDate: tomorrow", "line 8: " + what + `invalid StartDate "tomorrow": expected a time such as`},
 		{toQueue + hourly + "ActionAfterCompletion: DELETE", "line 8: " + what + "ActionAfterCompletion DELETE cannot be declared"},

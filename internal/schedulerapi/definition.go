@@ -164,7 +164,7 @@ func (d *definition) plan(now clustertime.Time) (clustertime.Time, error) {
 	first, err := timerworker.Plan(scheduler.Definition(d.config, d.details), now)
 	switch {
 	case errors.Is(err, calendar.ErrExpression):
-		err = validationError("Invalid Schedule Expression %s.", d.config.Expression)
+		err = validationError("Invalid Schedule Expression %s. Reason: %s.", d.config.Expression, calendar.Reason(err))
 	case errors.Is(err, calendar.ErrZone):
 		err = validationError("Invalid timezone %s. Use a name from the IANA time zone database, such as Europe/Berlin.", d.config.Zone)
 	case errors.Is(err, timerworker.ErrDetail):

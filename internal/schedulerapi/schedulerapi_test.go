@@ -290,8 +290,18 @@ func TestInvalidSchedulesAreRejectedAndNotStored(t *testing.T) {
 		"must not begin with aws.":                        bus("aws.events", "{}"),
 		"A JSON path as the Source is not supported":      bus("$.source", "{}"),
 	}
-	for _, expression := range []string{"cron(0 1 * * * *)", "rate(10 seconds)", " rate(10 minutes)", "at(2021-12-31)"} {
-		cases["Invalid Schedule Expression "+expression+"."] = func(in *request) { in.ScheduleExpression = &expression }
+	const localTime = "expected a valid local time as yyyy-mm-ddThh:mm:ss, without Z or an offset"
+	for expression, reason := range map[string]string{
+		"cron(0 1 * * *)":               "expected six fields",
+		"cron(0 1 * * * *)":             `exactly one of day of month and day of week must be "?"`,
+		"cron(0 24 * * ? *)":            "the hour must be from 0 to 23",
+		"rate(10 seconds)":              "expected a whole number of minutes, hours or days",
+		" rate(10 minutes)":             "expected at(), rate() or cron()",
+		"at(2021-12-31)":                localTime,
+		"at(2021-12-31T09:00:00Z)":      localTime,
+		"at(2021-12-31T09:00:00+01:00)": localTime,
+	} {
+		cases["Invalid Schedule Expression "+expression+". Reason: "+reason] = func(in *request) { in.ScheduleExpression = &expression }
 	}
 	withBroker(t, func(t *testing.T, b broker) {
 		b.ok(b.SQS.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: new("q.fifo"), Attributes: map[string]string{"FifoQueue": "true"}}))

@@ -27,7 +27,10 @@ var (
 	busName      = regexp.MustCompile(`^[\w.-]{1,256}$`)
 )
 
-const supportedTargets = "Target a queue, a standard topic, a function or an event bus."
+const (
+	supportedTargets = "Target a queue, a standard topic, a function or an event bus."
+	malformedARN     = "Parameter %s is not valid. Reason: Provided Arn is not in correct format."
+)
 
 func invalid(format string, args ...any) error {
 	return &awsapi.Error{Code: "ValidationException", Status: http.StatusBadRequest, Message: fmt.Sprintf(format, args...)}
@@ -60,8 +63,10 @@ func parseDestination(arn string, scope arns.Scope, account string) (target.Dest
 		return d, Unsupported("An API destination", "Target a topic with an HTTP subscription.")
 	case isARN && awsapi.IsLabel(a.Service) && !slices.Contains([]string{"sqs", "sns", "lambda", "events"}, a.Service):
 		return d, Unsupported("A target of the service "+a.Service, supportedTargets)
+	case !isARN:
+		return d, invalid(malformedARN+" Expected an ARN such as %s.", arn, scope.Queue(arns.Key{Account: account, Name: "QUEUE"}))
 	case !awsapi.IsLabel(a.Partition) || !awsapi.IsLabel(a.Region) || !arns.IsAccountID(a.Account) || !hasValidName(d):
-		return d, invalid("Parameter %s is not valid. Reason: Provided Arn is not in correct format.", arn)
+		return d, invalid(malformedARN, arn)
 	case d.Region != scope.Region:
 		return d, Unsupported("A target in another region", "The cluster's region is "+scope.Region+".")
 	case d.Account != account:

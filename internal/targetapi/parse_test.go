@@ -36,6 +36,7 @@ func TestParseNamesWhatItRejects(t *testing.T) {
 		want string
 	}{
 		{Spec{ARN: "q"}, "Parameter q is not valid. Reason: Provided Arn is not in correct format."},
+		{Spec{ARN: "http://localhost:4566/000000000000/q"}, "correct format. Expected an ARN such as " + arn("sqs", "QUEUE") + "."},
 		{Spec{ARN: arn("sqs", "a b")}, "not in correct format"},
 		{Spec{ARN: arn("sns", "bus@events")}, "not in correct format"},
 		{Spec{ARN: arn("lambda", "layer:l")}, "not in correct format"},
