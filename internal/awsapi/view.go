@@ -19,9 +19,13 @@ func (r *Request) View(resource raftfsm.ResourceKey, read func(raftfsm.View)) er
 	case r.Enforced() && !r.isAuthorized(resource):
 		return errUndecided
 	}
-	err := r.server.broker.Sync(r.server.context)
-	if err == nil {
-		replica.View(read)
+	if err := r.server.broker.Sync(r.server.context); err != nil {
+		return err
 	}
-	return err
+	replica.View(read)
+	// carryOut has the leader confirm a request's preconditions only if access was enforced.
+	if r.server.broker.Settings().Access != r.Settings.Access {
+		return raftfsm.ErrOutdated
+	}
+	return nil
 }
