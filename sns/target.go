@@ -25,6 +25,10 @@ func (s *subscription) target() *targetState {
 	return s.more.target
 }
 
+// callsFormerFunction reports whether a target's pending deliveries go to the function that it was
+// before an update.
+func (s *subscription) callsFormerFunction() bool { return s.endpoint != s.target().ARN }
+
 func byID(a, b *subscription) int { return slices.Compare(a.id[:], b.id[:]) }
 
 func (t *topic) ref(sub *subscription) target.Ref {
@@ -117,7 +121,8 @@ func (s *State) drainTarget(at *Moment, t *topic, id SubscriptionID) {
 // finishTargetJob follows a pending delivery that has ended without a failure, if it was a target's.
 func (s *State) finishTargetJob(at *Moment, o *Outbox, status target.Status) {
 	if t := o.topic; t.isInternal() {
-		at.Owner.Finished(t.ref(o.subscription()), target.Result{Status: status})
+		sub := o.subscription()
+		at.Owner.Finished(t.ref(sub), target.Result{Status: status, Former: sub.callsFormerFunction()})
 		s.drainTarget(at, t, o.id)
 	}
 }
@@ -177,7 +182,7 @@ func (w *topicWalk) target(sub *subscription) *subscription {
 	var formerFunction string
 	if !f.Reading {
 		state, number = *sub.target(), sub.number
-		if sub.endpoint != state.ARN {
+		if sub.callsFormerFunction() {
 			formerFunction = sub.endpoint
 		}
 	}

@@ -76,7 +76,7 @@ func (o Outcome) forTarget(status uint16) Outcome {
 func (s *State) failTarget(at *Moment, t *topic, sub *subscription, j Job, why Outcome) (steps int) {
 	why = why.forTarget(j.Status)
 	event := Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: why, SourceARN: sub.target().SourceARN}
-	result := target.Result{Status: target.Lost, Cause: uint8(why)}
+	result := target.Result{Status: target.Lost, Cause: uint8(why), Former: j.Number != 0 && sub.callsFormerFunction()}
 	t.counters.Failed++
 	if queue := sub.more.redrive; queue.Name != "" {
 		var outcome Outcome

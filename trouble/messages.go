@@ -149,6 +149,9 @@ func (sh shell) redriveAdvice(q *queue) (text string) {
 		text += fmt.Sprintf(" To retry failed deliveries, use holdfast topic redrive for each of the %d %s that use this queue, "+
 			"starting with %s.", n, many, sh.firstSourceSubscription(q))
 	}
+	if q.hasSourceTarget {
+		text += " To move the dead letters of a deleted schedule or target, use holdfast queue redrive --to."
+	}
 	return text
 }
 

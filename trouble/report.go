@@ -32,6 +32,7 @@ type queue struct {
 	largestInput     int  // the greatest size limit of those who pass messages to it
 
 	hasSourceQueue      bool                  // it is the dead-letter queue of a queue
+	hasSourceTarget     bool                  // it is the dead-letter queue of a rule's or schedule's target
 	sourceSubscriptions []sns.SubscriptionKey // it is the dead-letter queue of these
 }
 

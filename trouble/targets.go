@@ -26,7 +26,7 @@ func (r *Report) linkTargets() {
 			if q == nil {
 				continue
 			}
-			q.holdsDeadLetters = true
+			q.holdsDeadLetters, q.hasSourceTarget = true, true
 			if t.Subscribed {
 				q.sourceSubscriptions = append(q.sourceSubscriptions, sns.SubscriptionKey{Topic: g.Topic, ID: t.ID})
 			}
@@ -120,8 +120,12 @@ func (*Report) describePaused(sh shell, topic sns.TopicKey, t *targetfacts.Targe
 }
 
 func (*Report) describeFailing(sh shell, topic sns.TopicKey, t *targetfacts.Target) (string, string) {
-	return fmt.Sprintf("The last %d calls of the target %s failed, and it has %s. Fix the function before the retries are exhausted.",
-		t.Failures, t.ARN, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), sh.holdfast("topic", "jobs", sh.arnOf(topic, t.ID))
+	callee := "the target " + t.ARN
+	if target.ParseDestination(t.ARN).Kind != target.Function {
+		callee = "the function that was the target before " + t.ARN
+	}
+	return fmt.Sprintf("The last %d calls of %s failed, and it has %s. Fix the function before the retries are exhausted.",
+		t.Failures, callee, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), sh.holdfast("topic", "jobs", sh.arnOf(topic, t.ID))
 }
 
 func (*Report) describeNoDeadLetterQueue(sh shell, _ sns.TopicKey, t *targetfacts.Target) (string, string) {

@@ -175,9 +175,47 @@ func TestTopicRedriveRetriesTheDeadLetterOfASchedule(t *testing.T) {
 	b := serveEvents(t)
 	b.schedule("once", "2000", ordersQueue)
 	id := targetID.FindStringSubmatch(b.await("dead-lettered", "schedule", "list"))[1]
+	checkSaid(t, b.run(cmdutil.ExitNo, "topic", "redrive", id), "1 skipped: still undeliverable", "queue does not exist")
 	b.run(0, "queue", "create", "orders")
 	checkSaid(t, b.run(0, "topic", "redrive", id), "1 moved")
 	checkSaid(t, b.run(0, "queue", "peek", "orders"), "aws.scheduler")
+}
+
+func TestAdviceForTheDeadLetterOfADeletedScheduleWorks(t *testing.T) {
+	t.Parallel()
+	b := serveEvents(t)
+	b.schedule("once", "2000", ordersQueue)
+	b.await("dead-lettered", "schedule", "list")
+	b.must(scheduler.NewFromConfig(b.sdk).DeleteSchedule(t.Context(), &scheduler.DeleteScheduleInput{Name: new("once")}))
+	findings := func() string { return get(t, http.DefaultClient, b.Admin+"/trouble?fresh=true", http.StatusOK) }
+	checkSaid(t, findings(), "schedule-failed", "holdfast queue redrive --to")
+
+	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
+	checkSaid(t, findings(), "deleted schedule or target, use holdfast queue redrive --to")
+	id := targetID.FindStringSubmatch(b.run(0, "bus", "rules", "default"))[1]
+	checkSaid(t, b.run(0, "topic", "redrive", id), "1 skipped: not from this target", "holdfast queue redrive --to")
+	b.run(0, "queue", "create", "orders")
+	checkSaid(t, b.run(0, "queue", "redrive", "dead", "--to", "orders"), "1 of 1 moved")
+}
+
+func TestScheduleListDoesNotCreditANewTargetWithTheDeliveriesOfTheFormer(t *testing.T) {
+	t.Parallel()
+	b := serveEvents(t)
+	b.run(0, "queue", "create", "orders")
+	b.schedule("once", "2000", shipFunction)
+	id := targetID.FindStringSubmatch(b.await("cannot ship", "schedule", "list"))[1]
+	b.run(0, "topic", "pause", id)
+	b.must(scheduler.NewFromConfig(b.sdk).UpdateSchedule(t.Context(), &scheduler.UpdateScheduleInput{
+		Name: new("once"), ScheduleExpression: new("at(2000-01-01T00:00:00)"), FlexibleTimeWindow: &scheduletypes.FlexibleTimeWindow{Mode: "OFF"},
+		Target: &scheduletypes.Target{Arn: new(ordersQueue), RoleArn: new("arn:aws:iam::000000000000:role/any")},
+	}))
+	checkSaid(t, b.run(0, "schedule", "list"), "pending deliveries: 1, to the function that was the target before")
+	b.works.Store(true)
+	b.run(0, "topic", "resume", id)
+	b.await("no pending deliveries", "topic", "jobs")
+	if got := b.run(0, "schedule", "list", "--json"); strings.Contains(got, "last_outcome") {
+		t.Errorf("got %s, want no outcome for a queue that was sent nothing", got)
+	}
 }
 
 func TestScheduleListPagesAndShowsARestoredPause(t *testing.T) {

@@ -190,7 +190,9 @@ func (s *State) DeliveryFinished(e fsm.Entry, r target.Ref, result target.Result
 		counters.Failed++
 		s.counters[r.Account] = counters
 	}
-	s.setOutcome(sc, o)
+	if !result.Former {
+		s.setOutcome(sc, o)
+	}
 }
 
 // TargetDrained implements fsm.TopicOwner.

@@ -28,7 +28,7 @@ var resultNames = [...]string{
 
 func (r Result) String() string { return resultNames[r] }
 
-// Outcome is the latest result of a schedule.
+// Outcome is the latest result of a schedule at its current target.
 type Outcome struct {
 	Time   clustertime.Time
 	Result Result

@@ -43,7 +43,11 @@ func (s *State) updateSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 	}
 	next := *old
 	next.wake = next.due
-	if c.Timing != old.decodeConfig().Timing || !old.enabled && !old.completed() {
+	before := old.decodeConfig()
+	if c.Target.ARN != before.Target.ARN {
+		next.last = Outcome{}
+	}
+	if c.Timing != before.Timing || !old.enabled && !old.completed() {
 		next.start(c, e.Now()+1) // an occurrence may have fired in this millisecond
 	}
 	s.define(e, old, next, c, details)

@@ -99,8 +99,12 @@ func failed(key scheduler.Key, o scheduler.Outcome) trouble.Problem {
 	return trouble.Problem{
 		Kind: "schedule-failed", Severity: trouble.Warning, Subject: scheduleSubject(key), Since: o.Time,
 		Describe: func(site trouble.Site) (string, string) {
-			return fmt.Sprintf("An occurrence of the schedule was %v. It is the most recent failure in the group.", describeOutcome(o)),
-				trouble.CommandLine("holdfast", "schedule", "list", "--account", key.Group.Account, "--group="+key.Group.Name, "--admin", site.Admin)
+			text := fmt.Sprintf("An occurrence of the schedule was %v. It is the most recent failure in the group.", describeOutcome(o))
+			if o.Result == scheduler.DeadLettered {
+				text += " To retry it, pass the target id that the command shows to holdfast topic redrive. " +
+					"If the schedule has been deleted, move the message out of its dead-letter queue with holdfast queue redrive --to."
+			}
+			return text, trouble.CommandLine("holdfast", "schedule", "list", "--account", key.Group.Account, "--group="+key.Group.Name, "--admin", site.Admin)
 		},
 	}
 }

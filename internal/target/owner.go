@@ -78,6 +78,7 @@ const (
 type Result struct {
 	Status Status
 	Cause  uint8 // of a failure: an sns.Outcome, whose String describes it
+	Former bool  // it was a pending delivery to the function that the target was before an update
 }
 
 // Stats describes an internal topic. The counters start when the topic is first used.

@@ -86,6 +86,12 @@ type Target struct {
 	LastFailure *Failure `json:"last_failure,omitempty"`
 }
 
+// CallsFormerFunction reports whether the pending deliveries are for the function that was the target
+// before an update.
+func (t Target) CallsFormerFunction() bool {
+	return t.Pending > 0 && target.ParseDestination(t.ARN).Kind != target.Function
+}
+
 // Failure is a failed call of a function.
 type Failure struct {
 	AtMS   int64  `json:"at_ms"`

@@ -55,7 +55,9 @@ func writeTarget(w io.Writer, indent string, t targetadmin.Target) {
 	if t.Paused {
 		line("paused")
 	}
-	if t.Pending > 0 {
+	if t.CallsFormerFunction() {
+		line("pending deliveries: %d, to the function that was the target before", t.Pending)
+	} else if t.Pending > 0 {
 		line("pending deliveries: %d", t.Pending)
 	}
 	if f := t.LastFailure; f != nil {

@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/trouble"
 )
 
 type topicRedrive struct {
@@ -53,7 +56,7 @@ func (c *topicRedrive) Run(out *cmdutil.Console) error {
 	if err != nil {
 		return fmt.Errorf("the redrive may still be running (GET %s shows its progress, and topic redrive --cancel stops it): %w", target, err)
 	}
-	text := ProgressText(progress) + skippedText(progress) + remainingForSubscription(out, c.Admin, c.Subscription)
+	text := ProgressText(progress) + skippedText(progress, isTargetID(c.Subscription)) + remainingForSubscription(out, c.Admin, c.Subscription)
 	switch err := c.WriteResult(out, progress, text); {
 	case err != nil || c.Cancel:
 		return err
@@ -113,13 +116,26 @@ func ProgressText(p *admin.RedriveProgress) string {
 	return fmt.Sprintf("%d moved", p.Moved)
 }
 
+// isTargetID reports whether the ARN of a subscription names the target of a rule or schedule.
+func isTargetID(subscription string) bool {
+	arn, _ := arns.Parse(subscription)
+	topic, _, _ := strings.Cut(arn.Resource, ":")
+	return trouble.SubjectOfTopic(arns.Key{Account: arn.Account, Name: topic}).Type != trouble.TopicSubject
+}
+
 // skippedText has a line for each reason why messages stayed in the dead-letter queue.
-func skippedText(p *admin.RedriveProgress) (text string) {
+func skippedText(p *admin.RedriveProgress, ofTarget bool) (text string) {
+	skipped := "in flight, or in an SNS envelope although the subscription uses raw message delivery"
+	foreign := "not from this subscription; use --former ARN for a deleted subscription, or holdfast queue redrive for a queue"
+	if ofTarget {
+		skipped = "still undeliverable, or in flight"
+		foreign = "not from this target; redrive their own target, or use holdfast queue redrive --to if it has been deleted"
+	}
 	if p.Skipped > 0 {
-		text += fmt.Sprintf("\n%d skipped: in flight, or in an SNS envelope although the subscription uses raw message delivery", p.Skipped)
+		text += fmt.Sprintf("\n%d skipped: %s", p.Skipped, skipped)
 	}
 	if p.Foreign > 0 {
-		text += fmt.Sprintf("\n%d skipped: not from this subscription; use --former ARN for a deleted subscription, or holdfast queue redrive for a queue", p.Foreign)
+		text += fmt.Sprintf("\n%d skipped: %s", p.Foreign, foreign)
 	}
 	return text
 }
