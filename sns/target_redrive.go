@@ -87,7 +87,7 @@ func (c RedriveStep) apply(s *State, at Moment) (Result, *Error) {
 // delivery fails, it is a dead letter again, and a failure that all others would share ends the redrive.
 func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, left *int) letterResult {
 	t, sub := o.topic, o.subscription()
-	b, ok := redrivenBody(at, t, sub, parseNote(l.Note).cause, record, left)
+	b, ok := redrivenBody(at, t, sub, parseNote(l.Note), record, left)
 	switch {
 	case !ok:
 		return letterSkipped
@@ -121,15 +121,22 @@ func (s *State) canRedeliver(at *Moment, t *topic, state *targetState, body []by
 
 // redrivenBody returns what a target gets for a dead letter; false if the dead letter must stay. One
 // that is still the event goes through the rule as that is now.
-func redrivenBody(at *Moment, t *topic, sub *subscription, cause Outcome, record []byte, left *int) (b targetBody, ok bool) {
+func redrivenBody(at *Moment, t *topic, sub *subscription, note failureNote, record []byte, left *int) (b targetBody, ok bool) {
 	stored, err := ParseStored(record)
 	m := &stored.Message
 	if _, _, ofTarget := target.ParseTopicName(m.TopicARN); err != nil || !ofTarget {
 		return b, false
 	}
 	b = targetBody{id: m.ID, text: m.Text, trace: m.TraceHeader, redriven: true}
-	if !cause.hasNoPayload() {
-		return b, cause != secondHop || sub.target().destination.Kind != target.Bus
+	if sub.target().destination.Kind == target.Bus {
+		// What a schedule made for another kind of target is its Input: no event, or one with any source.
+		isInput := !t.isBus() && target.ParseDestination(note.targetARN).Kind != target.Bus
+		if isInput || note.cause == secondHop {
+			return b, false
+		}
+	}
+	if !note.cause.hasNoPayload() {
+		return b, true
 	}
 	match := at.Owner.Match(t.ref(sub), &target.Event{JSON: m.Text, IngestedAt: stored.At, Redriven: true})
 	spend(left, match.Steps)

@@ -107,6 +107,15 @@ func (b *eventBroker) schedule(name, year, arn string) {
 	}))
 }
 
+// retarget changes the target of a schedule of the year 2000.
+func (b *eventBroker) retarget(name string, to scheduletypes.Target) {
+	b.t.Helper()
+	to.RoleArn, to.DeadLetterConfig = new("arn:aws:iam::000000000000:role/any"), &scheduletypes.DeadLetterConfig{Arn: new(deadQueue)}
+	b.must(scheduler.NewFromConfig(b.sdk).UpdateSchedule(b.t.Context(), &scheduler.UpdateScheduleInput{
+		Name: &name, ScheduleExpression: new("at(2000-01-01T00:00:00)"), FlexibleTimeWindow: &scheduletypes.FlexibleTimeWindow{Mode: "OFF"}, Target: &to,
+	}))
+}
+
 func checkEscaped(t *testing.T, text string, raw ...string) {
 	t.Helper()
 	for _, part := range append(raw, "\x1b", "\u202e") {
@@ -181,6 +190,18 @@ func TestTopicRedriveRetriesTheDeadLetterOfASchedule(t *testing.T) {
 	checkSaid(t, b.run(0, "queue", "peek", "orders"), "aws.scheduler")
 }
 
+func TestRedriveDoesNotPutTheInputOfAScheduleOnABusAsAnEvent(t *testing.T) {
+	t.Parallel()
+	b := serveEvents(t)
+	b.schedule("once", "2000", ordersQueue)
+	id := targetID.FindStringSubmatch(b.await("dead-lettered", "schedule", "list"))[1]
+	b.retarget("once", scheduletypes.Target{
+		Arn: new("arn:aws:events:us-east-1:000000000000:event-bus/default"), Input: new("{}"),
+		EventBridgeParameters: &scheduletypes.EventBridgeParameters{Source: new("shop"), DetailType: new("order")},
+	})
+	checkSaid(t, b.run(0, "topic", "redrive", id), "0 moved", "1 skipped")
+}
+
 func TestAdviceForTheDeadLetterOfADeletedScheduleWorks(t *testing.T) {
 	t.Parallel()
 	b := serveEvents(t)
@@ -205,10 +226,7 @@ func TestScheduleListDoesNotCreditANewTargetWithTheDeliveriesOfTheFormer(t *test
 	b.schedule("once", "2000", shipFunction)
 	id := targetID.FindStringSubmatch(b.await("cannot ship", "schedule", "list"))[1]
 	b.run(0, "topic", "pause", id)
-	b.must(scheduler.NewFromConfig(b.sdk).UpdateSchedule(t.Context(), &scheduler.UpdateScheduleInput{
-		Name: new("once"), ScheduleExpression: new("at(2000-01-01T00:00:00)"), FlexibleTimeWindow: &scheduletypes.FlexibleTimeWindow{Mode: "OFF"},
-		Target: &scheduletypes.Target{Arn: new(ordersQueue), RoleArn: new("arn:aws:iam::000000000000:role/any")},
-	}))
+	b.retarget("once", scheduletypes.Target{Arn: new(ordersQueue)})
 	checkSaid(t, b.run(0, "schedule", "list"), "pending deliveries: 1, to the function that was the target before")
 	b.works.Store(true)
 	b.run(0, "topic", "resume", id)
