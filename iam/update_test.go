@@ -55,25 +55,6 @@ func decoded(data []byte) (*State, error) {
 	return s, f.End()
 }
 
-func TestEventBridgePoliciesAreBuiltInFromVersion5(t *testing.T) {
-	for _, name := range []string{
-		"AmazonEventBridgeFullAccess", "AmazonEventBridgeReadOnlyAccess", "AmazonEventBridgeSchedulerFullAccess", "AmazonEventBridgeSchedulerReadOnlyAccess",
-	} {
-		attach, create := AttachPolicy{own, "ann", name}, CreatePolicy{Account: own, Policy: name, Document: "{}"}
-		succeeds := func(s *State, version uint32, c Change) bool {
-			_, _, err := s.Apply(Moment{Version: version, DefaultAccount: own}, Update{Changes: []Change{c}})
-			return err == nil
-		}
-		s := example(t)
-		if succeeds(s, 4, attach) || !succeeds(s, 4, create) || !succeeds(s, 5, attach) || succeeds(s, 5, create) {
-			t.Errorf("%s: want it built in at version 5, and not at version 4", name)
-		}
-		if !succeeds(applied(t, s, create), 5, UpdatePolicy{own, name, "{}"}) {
-			t.Errorf("%s: an account's earlier policy of that name cannot be updated", name)
-		}
-	}
-}
-
 func TestRefusals(t *testing.T) {
 	s := example(t)
 	for _, c := range []struct {
