@@ -28,15 +28,15 @@ func configFields(f *fields.Walk, c Config) Config {
 	}
 }
 
-func encodeConfig(c Config) string {
+func encodeConfig(c Config) []byte {
 	var f fields.Walk
 	configFields(&f, c)
-	return string(f.Data)
+	return f.Data
 }
 
 // decodeConfig cannot fail, because encodeConfig has made its input.
 func (s *schedule) decodeConfig() Config {
-	return configFields(&fields.Walk{Data: []byte(s.config), Reading: true}, Config{})
+	return configFields(&fields.Walk{Data: []byte(s.config()), Reading: true}, Config{})
 }
 
 func outcomeFields(f *fields.Walk, o Outcome) Outcome {

@@ -185,7 +185,7 @@ func (s *State) DeliveryFinished(e fsm.Entry, r target.Ref, result target.Result
 	o := Outcome{Time: e.Now(), Result: resultOfStatus[result.Status]}
 	if o.Result == DeadLettered || o.Result == Lost {
 		o.Cause = sns.Outcome(result.Cause)
-		sc.group.LastFailure = Failure{sc.name, o}
+		sc.group.LastFailure = Failure{sc.name(), o}
 		counters := s.counters[r.Account]
 		counters.Failed++
 		s.counters[r.Account] = counters

@@ -63,10 +63,12 @@ type group struct {
 }
 
 func newGroup(g Group, token Token) *group {
-	return &group{Group: g, token: token, schedules: sorted.New(func(a, b *schedule) int { return strings.Compare(a.name, b.name) })}
+	return &group{Group: g, token: token, schedules: sorted.New(func(a, b *schedule) int { return strings.Compare(a.name(), b.name()) })}
 }
 
-func compareGroups(a, b *group) int {
+func compareGroups(a, b *group) int { return compareGroupKeys(a.GroupKey, b.GroupKey) }
+
+func compareGroupKeys(a, b GroupKey) int {
 	return cmp.Or(strings.Compare(a.Account, b.Account), strings.Compare(a.Name, b.Name))
 }
 
@@ -83,9 +85,13 @@ func (g *group) count(s *schedule, n int) {
 	}
 }
 
+func (s *State) storedGroup(key GroupKey) (*group, bool) {
+	return s.groups.FindFunc(func(g *group) int { return compareGroupKeys(g.GroupKey, key) })
+}
+
 // lookupGroup returns nil if the group does not exist. An unused default group is not stored.
 func (s *State) lookupGroup(key GroupKey) *group {
-	g, stored := s.groups.Find(probe(key))
+	g, stored := s.storedGroup(key)
 	if !stored && key.Name == DefaultGroup {
 		return newGroup(Group{GroupKey: key}, 0)
 	}
@@ -94,7 +100,7 @@ func (s *State) lookupGroup(key GroupKey) *group {
 
 // openGroup returns a stored group that can be changed.
 func (s *State) openGroup(key GroupKey, now clustertime.Time) (*group, error) {
-	g, stored := s.groups.Find(probe(key))
+	g, stored := s.storedGroup(key)
 	switch {
 	case !stored && key.Name == DefaultGroup:
 		g = newGroup(Group{GroupKey: key, Created: now, Modified: now}, 0)
@@ -193,7 +199,7 @@ func (s *State) dropGroup(g *group) {
 	timers := sorted.New(compareTimers)
 	for sc := range s.timers.All {
 		if sc.group != g {
-			timers.Set(sc)
+			timers.Append(sc)
 		}
 	}
 	s.timers, s.count = timers, s.count-g.Schedules

@@ -22,7 +22,7 @@ func (s *State) createSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 	if err != nil {
 		return err
 	}
-	next := schedule{group: g, name: c.Name, token: c.Token, created: e.Now()}
+	next := schedule{group: g, token: c.Token, created: e.Now()}
 	next.start(c, e.Now())
 	s.define(e, nil, next, c, details)
 	return nil
@@ -67,7 +67,8 @@ func (s *schedule) start(c PutSchedule, from clustertime.Time) {
 
 // define stores next with the definition of a command, in place of old, which may be nil.
 func (s *State) define(e fsm.Entry, old *schedule, next schedule, c PutSchedule, details []byte) {
-	next.config, next.revision, next.modified = encodeConfig(c.Config), e.Store(details), e.Now()
+	next.setText(encodeConfig(c.Config), c.Name)
+	next.revision, next.modified = e.Store(details), e.Now()
 	next.enabled, next.function = c.Enabled, isFunction(c.Target)
 	next.paused = next.paused && next.enabled && next.function
 	s.deleteIfFinished(e, s.replace(old, next))

@@ -92,13 +92,13 @@ func (s *State) listSchedules(c ListSchedules) (page Page) {
 		if g.Name == fromGroup {
 			first = max(first, fromName)
 		}
-		for sc := range g.schedules.From(&schedule{name: first}) {
-			if !strings.HasPrefix(sc.name, c.Prefix) {
+		for sc := range g.schedules.From(&schedule{text: first}) {
+			if !strings.HasPrefix(sc.name(), c.Prefix) {
 				break
 			}
 			matches := c.Enabled == nil || *c.Enabled == sc.enabled
 			if scanned++; scanned > maxScan || matches && len(page.Schedules) >= c.Limit {
-				page.Next = g.Name + "/" + sc.name
+				page.Next = g.Name + "/" + sc.name()
 				return page
 			}
 			if matches {

@@ -26,11 +26,11 @@ func TestScheduleThatPanicsIsDisabledAndOthersFireOnce(t *testing.T) {
 	damaged, planted := keyIn("g", "00001"), false
 	g := m.state().lookupGroup(damaged.Group)
 	schedules := sorted.New(func(a, b *schedule) int {
-		if planted && b.name == damaged.Name {
+		if planted && b.name() == damaged.Name {
 			planted = false
 			panic("planted")
 		}
-		return strings.Compare(a.name, b.name)
+		return strings.Compare(a.name(), b.name())
 	})
 	for sc := range g.schedules.All {
 		schedules.Set(sc)

@@ -85,19 +85,27 @@ type Schedule struct {
 // schedule is the compact form of a Schedule. It does not change once it is stored.
 type schedule struct {
 	group             *group
-	name              string
-	config            string // an encoded Config
+	text              string // an encoded Config, then the name, in one allocation
 	revision          uint64
 	token             Token // of the request that created it
 	created, modified clustertime.Time
 	due               clustertime.Time // Never if it is completed
 	wake              clustertime.Time // later than due if a firing was postponed
 	last              Outcome
+	configSize        uint32 // where the name begins in text
 	enabled, paused   bool
 	function          bool // whether the target is one
 }
 
-func (s *schedule) key() Key { return Key{s.group.GroupKey, s.name} }
+func (s *schedule) name() string { return s.text[s.configSize:] }
+
+func (s *schedule) config() string { return s.text[:s.configSize] }
+
+func (s *schedule) setText(config []byte, name string) {
+	s.text, s.configSize = string(config)+name, uint32(len(config))
+}
+
+func (s *schedule) key() Key { return Key{s.group.GroupKey, s.name()} }
 
 func (s *schedule) completed() bool { return s.due == clustertime.Never }
 

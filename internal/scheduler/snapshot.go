@@ -34,7 +34,7 @@ func (s *State) Snapshot() fsm.Snapshot {
 }
 
 func (s *snapshot) Encode(version uint32, write func([]byte)) {
-	fields.Encode(version, write, func(f *fields.Walk) { snapshotFields(f, *s, nil) })
+	fields.Encode(version, write, func(f *fields.Walk) { snapshotFields(f, *s) })
 }
 
 func (s *snapshot) Bodies() iter.Seq2[uint64, uint64] {
@@ -61,12 +61,23 @@ func (s *snapshot) Bodies() iter.Seq2[uint64, uint64] {
 
 func restore(section []byte, version uint32) (fsm.State, error) {
 	f, s := fields.Walk{Data: section, Reading: true, Version: version}, newState()
-	read := snapshotFields(&f, snapshot{}, s)
+	read := snapshotFields(&f, snapshot{})
+	var active []*schedule
 	for _, g := range read.groups {
 		s.groups.Set(g)
 		if g.Deleting {
 			s.deleting.Set(g)
 		}
+		s.count += g.Schedules
+		for sc := range g.schedules.All {
+			if sc.active() {
+				active = append(active, sc)
+			}
+		}
+	}
+	slices.SortFunc(active, compareTimers)
+	for _, sc := range active {
+		s.timers.Append(sc)
 	}
 	for _, c := range read.counters {
 		s.counters[c.account] = c.Counters
@@ -77,10 +88,9 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 	return s, f.End()
 }
 
-// snapshotFields adds the schedules that it reads to a state, which is nil for writing.
-func snapshotFields(f *fields.Walk, s snapshot, into *State) snapshot {
+func snapshotFields(f *fields.Walk, s snapshot) snapshot {
 	return snapshot{
-		groups: fields.Ascending(f, s.groups, compareGroups, func(f *fields.Walk, g *group) *group { return storedGroupFields(f, g, into) }),
+		groups: fields.Ascending(f, s.groups, compareGroups, storedGroupFields),
 		counters: fields.Ascending(f, s.counters, func(a, b accountCounters) int { return strings.Compare(a.account, b.account) },
 			func(f *fields.Walk, c accountCounters) accountCounters {
 				return accountCounters{f.Text(c.account), Counters{f.U64(c.Fired), f.U64(c.Missed), f.U64(c.Failed), c.LastMiss.Walk(f)}}
@@ -89,7 +99,7 @@ func snapshotFields(f *fields.Walk, s snapshot, into *State) snapshot {
 	}
 }
 
-func storedGroupFields(f *fields.Walk, g *group, into *State) *group {
+func storedGroupFields(f *fields.Walk, g *group) *group {
 	if f.Reading {
 		g = newGroup(groupFields(f, Group{}), tokenFields(f, 0))
 		g.Schedules = 0 // counted below
@@ -98,29 +108,64 @@ func storedGroupFields(f *fields.Walk, g *group, into *State) *group {
 		tokenFields(f, g.token)
 	}
 	previous := ""
-	fields.Stream(f, g.Schedules, g.schedules.All, func(sc *schedule) *schedule { return scheduleFields(f, sc) }, func(sc *schedule) {
-		f.Check(previous < sc.name, "schedules are not in order")
-		previous, sc.group = sc.name, g
-		into.replace(nil, *sc)
+	fields.Stream(f, g.Schedules, prefetched(g.schedules.All), func(sc *schedule) *schedule { return scheduleFields(f, sc) }, func(sc *schedule) {
+		f.Check(previous < sc.name(), "schedules are not in order")
+		previous, sc.group = sc.name(), g
+		g.schedules.Append(sc)
+		g.count(sc, 1)
 	})
 	return g
 }
 
+// prefetched yields the schedules after loading them into the CPU's cache, a batch at a time.
+// They are scattered over the heap, and a CPU overlaps cache misses only within a tight loop.
+func prefetched(all iter.Seq[*schedule]) iter.Seq[*schedule] {
+	const batchSize = 64
+	return func(yield func(*schedule) bool) {
+		batch := make([]*schedule, 0, batchSize)
+		loaded := make([]byte, batchSize) // only keeps the compiler from removing the loads
+		flush := func() bool {
+			for i, sc := range batch { // both ends of the struct
+				loaded[i] = byte(len(sc.text)) ^ byte(sc.configSize)
+			}
+			for i, sc := range batch {
+				loaded[i] = sc.text[0] ^ sc.text[len(sc.text)/2] ^ sc.text[len(sc.text)-1]
+			}
+			for _, sc := range batch {
+				if !yield(sc) {
+					return false
+				}
+			}
+			batch = batch[:0]
+			return true
+		}
+		for sc := range all {
+			if batch = append(batch, sc); len(batch) == batchSize && !flush() {
+				return
+			}
+		}
+		flush()
+	}
+}
+
 func scheduleFields(f *fields.Walk, s *schedule) *schedule {
-	var config Config
 	if f.Reading {
 		s = new(schedule)
-		config = configFields(f, config)
+		start := f.Data
+		s.function = isFunction(configFields(f, Config{}).Target)
+		config := start[:len(start)-len(f.Data)]
+		s.setText(config, f.Text(""))
 	} else {
-		f.Data = append(f.Data, s.config...)
+		f.Data = append(f.Data, s.config()...)
+		f.Text(s.name())
 	}
 	read := schedule{
-		name: f.Text(s.name), revision: f.U64(s.revision), token: tokenFields(f, s.token), created: s.created.Walk(f), modified: s.modified.Walk(f),
+		text: s.text, configSize: s.configSize, function: s.function,
+		revision: f.U64(s.revision), token: tokenFields(f, s.token), created: s.created.Walk(f), modified: s.modified.Walk(f),
 		due: dueFields(f, s.due), wake: dueFields(f, s.wake), last: outcomeFields(f, s.last), enabled: f.Bool(s.enabled), paused: f.Bool(s.paused),
 	}
 	if f.Reading {
 		*s = read
-		s.config, s.function = encodeConfig(config), isFunction(config.Target)
 	}
 	return s
 }

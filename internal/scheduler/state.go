@@ -50,7 +50,7 @@ func (s *State) lookup(key Key) (*schedule, error) {
 	if g == nil {
 		return nil, &Error{Code: GroupNotFound}
 	}
-	if sc, ok := g.schedules.Find(&schedule{name: key.Name}); ok {
+	if sc, ok := g.schedules.Find(&schedule{text: key.Name}); ok {
 		return sc, nil
 	}
 	return nil, &Error{Code: ScheduleNotFound}
@@ -152,7 +152,7 @@ func (s *State) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
 	if id.Type == ScheduleType {
 		r.ARN = key.ARN(scope)
 	}
-	if g, stored := s.groups.Find(probe(key.Group)); stored {
+	if g, stored := s.storedGroup(key.Group); stored {
 		r.Tags = g.Tags
 	}
 	return r

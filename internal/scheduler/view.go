@@ -47,7 +47,7 @@ func Schedules(v View, from Key) iter.Seq[Schedule] {
 		if g == nil {
 			return
 		}
-		for sc := range g.schedules.From(&schedule{name: from.Name}) {
+		for sc := range g.schedules.From(&schedule{text: from.Name}) {
 			if !yield(sc.describe()) {
 				return
 			}

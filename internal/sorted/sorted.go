@@ -49,6 +49,20 @@ func (s *List[T]) Find(v T) (item T, ok bool) {
 	return s.pages[p][i], true
 }
 
+// FindFunc is Find for an item that would be costly to construct. compare returns the order of an
+// item relative to the wanted one.
+func (s *List[T]) FindFunc(compare func(item T) int) (item T, ok bool) {
+	p := sort.Search(len(s.pages), func(p int) bool { return compare(s.pages[p][len(s.pages[p])-1]) >= 0 })
+	if p == len(s.pages) {
+		return item, false
+	}
+	page := s.pages[p]
+	if i, found := sort.Find(len(page), func(i int) int { return -compare(page[i]) }); found {
+		return page[i], true
+	}
+	return item, false
+}
+
 // First returns the least item.
 func (s *List[T]) First() (item T, ok bool) {
 	if s.count == 0 {
@@ -88,6 +102,18 @@ func (s *List[T]) Set(v T) {
 		p, i = p+1, i-pageSize/2
 	}
 	s.pages[p] = slices.Insert(s.pages[p], i, v)
+}
+
+// Append adds v, which must be greater than all items, without a search.
+func (s *List[T]) Append(v T) {
+	s.count++
+	p := len(s.pages) - 1
+	if p < 0 || len(s.pages[p]) == pageSize {
+		s.pages, s.frozen = append(s.pages, []T{v}), append(s.frozen, false)
+		return
+	}
+	s.own(p)
+	s.pages[p] = append(s.pages[p], v)
 }
 
 // Remove takes out the item that is equal to v, if there is one.

@@ -39,6 +39,9 @@ func TestSorted(t *testing.T) {
 		if got, ok := list.Find(v); ok != slices.Contains(model, v) || ok && got != v {
 			t.Fatalf("step %d: find %d: got %d, %v", step, v, got, ok)
 		}
+		if got, ok := list.FindFunc(func(item int) int { return item - v }); ok != slices.Contains(model, v) || ok && got != v {
+			t.Fatalf("step %d: find %d with a function: got %d, %v", step, v, got, ok)
+		}
 		if step%500 != 0 {
 			continue
 		}
@@ -53,5 +56,21 @@ func TestSorted(t *testing.T) {
 			t.Fatalf("step %d: what was frozen has changed", step)
 		}
 		frozen, then = list.Freeze(), slices.Clone(model)
+	}
+}
+
+func TestAppendFillsPagesAndLeavesFrozenCopiesUnchanged(t *testing.T) {
+	list := New(cmp.Compare[int])
+	var model []int
+	for v := range 3 * pageSize {
+		frozen := list.Freeze()
+		list.Append(v)
+		if got := slices.Collect(frozen.All); !slices.Equal(got, model) {
+			t.Fatalf("after appending %d, the frozen copy is %v", v, got)
+		}
+		model = append(model, v)
+	}
+	if got := slices.Collect(list.All); !slices.Equal(got, model) || list.Len() != len(model) || len(list.pages) != 3 {
+		t.Errorf("got %v with the length %d in %d pages", got, list.Len(), len(list.pages))
 	}
 }
