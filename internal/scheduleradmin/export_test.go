@@ -8,7 +8,7 @@ import (
 // Sample returns the names of the schedules that an examination reads if a group's share is size.
 func Sample(node *cluster.Node, group scheduler.GroupKey, size int) (names []string) {
 	s := &service{node: node}
-	for _, sc := range s.sample(s.inspector(), group, size) {
+	for sc := range s.sample(s.inspector(), group, size) {
 		names = append(names, sc.Name)
 	}
 	return names

@@ -29,17 +29,15 @@ func (s *service) addFacts(facts *trouble.Facts) {
 	})
 	share, in := targetadmin.Share(groups, func(g scheduler.Group) int { return g.Schedules }), s.inspector()
 	for _, g := range groups {
-		group := targetfacts.Group{Topic: g.Topic(), Incomplete: g.Schedules > share}
+		group := targetfacts.Group{Topic: g.Topic(), Targets: make([]targetfacts.Target, 0, min(g.Schedules, share)), Incomplete: g.Schedules > share}
 		var longestDue *scheduler.Schedule
 		if earliest.Group == g.GroupKey {
 			longestDue = &earliest
 		}
-		sample := s.sample(in, g.GroupKey, share)
-		for i := range sample {
-			sc := &sample[i]
+		for sc := range s.sample(in, g.GroupKey, share) {
 			group.Targets = append(group.Targets, sc.condition.Target)
 			if !sc.Paused && (longestDue == nil || sc.Due < longestDue.Due) { // a postponed one need not be the earliest
-				longestDue = &sc.Schedule
+				longestDue = new(sc.Schedule)
 			}
 		}
 		facts.Targets = append(facts.Targets, group)
@@ -52,16 +50,21 @@ func (s *service) addFacts(facts *trouble.Facts) {
 	}
 }
 
-// sample returns the first schedules of a group, and as many of those that have a subscription,
+// sample yields the first schedules of a group, and as many of those that have a subscription,
 // which they have only for pending deliveries, a pause or dead letters.
-func (s *service) sample(in *targetadmin.Inspector, group scheduler.GroupKey, size int) (sample []inspectedSchedule) {
-	for sc := range s.inspectSchedules(in, scheduler.Key{Group: group}, "") {
-		if len(sample) == size {
-			return append(sample, s.subscribedAfter(in, sample[size-1].Key, size)...)
+func (s *service) sample(in *targetadmin.Inspector, group scheduler.GroupKey, size int) iter.Seq[inspectedSchedule] {
+	return func(yield func(inspectedSchedule) bool) {
+		last, n := scheduler.Key{Group: group}, 0
+		for sc := range s.inspectSchedules(in, last, "") {
+			if n == size {
+				slices.Values(s.subscribedAfter(in, last, size))(yield)
+				return
+			}
+			if last, n = sc.Key, n+1; !yield(sc) {
+				return
+			}
 		}
-		sample = append(sample, sc)
 	}
-	return sample
 }
 
 // subscribedAfter returns those schedules of a group's first subscriptions whose names follow that of last.
