@@ -1,8 +1,10 @@
 package raftfsm
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/pure/fields"
@@ -112,6 +114,11 @@ func (r *Registry) AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte
 	}
 	f.Byte(k.Number)
 	k.Write(&f, c)
+	size := 0
+	for _, b := range bodies {
+		size += binary.MaxVarintLen32 + len(b)
+	}
+	f.Data = slices.Grow(f.Data, size)
 	for _, b := range bodies {
 		f.Bytes(b)
 	}

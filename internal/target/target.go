@@ -43,7 +43,14 @@ type ID [16]byte
 
 // NewID derives an ID from parts that identify a target, as a version 8 UUID.
 func NewID(parts ...string) ID {
-	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00")))
+	joined := make([]byte, 0, 256) // on the stack
+	for i, part := range parts {
+		if i > 0 {
+			joined = append(joined, 0)
+		}
+		joined = append(joined, part...)
+	}
+	sum := sha256.Sum256(joined)
 	sum[6], sum[8] = sum[6]&0x0f|0x80, sum[8]&0x3f|0x80
 	return ID(sum[:16])
 }
