@@ -4,7 +4,9 @@ import (
 	"crypto/sha256"
 	"flag"
 	"fmt"
+	"io/fs"
 	"net/http"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -39,6 +41,10 @@ const firedQueue, firedMetric = "fired", "holdfast_scheduler_fired_total"
 type scheduleUsage struct {
 	elapsed, cpu                           time.Duration
 	fired, entries, snapshots, collections float64
+
+	// These omit the rounds in which the node wrote a snapshot.
+	quietCPU    time.Duration
+	quietBursts int
 }
 
 // String describes the background work.
@@ -68,6 +74,11 @@ func BenchmarkScheduleCost(b *testing.B) {
 	for b.Loop() {
 		firing, idle := measureRounds(b, nodes, origin)
 		cost := func(i int) float64 { return turn.Microseconds(firing[i].cpu-firing[empty].cpu) / firing[i].fired }
+		quietCost := func(i int) float64 {
+			bursts := float64(firing[i].quietBursts)
+			baseline := turn.Microseconds(firing[empty].cpu) / float64(*scheduleMinutes*firingRounds)
+			return (turn.Microseconds(firing[i].quietCPU)/bursts - baseline) / float64(sizes[small]/firingRounds)
+		}
 		for i, size := range sizes {
 			fmt.Printf("%d schedules, idle: %.2f%% of a core, %.0f log entries, %v\n",
 				size, 100*idle[i].cpu.Seconds()/idle[i].elapsed.Seconds(), idle[i].entries, idle[i])
@@ -75,12 +86,14 @@ func BenchmarkScheduleCost(b *testing.B) {
 				continue
 			}
 			fmt.Printf("%d schedules, firing: %.1f CPU µs for each of %.0f, %v\n", size, cost(i), firing[i].fired, firing[i])
+			fmt.Printf("%d schedules, firing without snapshots: %.1f CPU µs for each, in %d bursts\n", size, quietCost(i), firing[i].quietBursts)
 			if want := float64(*scheduleMinutes * sizes[small]); firing[i].fired != want || idle[i].fired > 0 {
 				b.Errorf("the node fell behind: %.0f of %.0f schedules fired in time, and %.0f in idle rounds", firing[i].fired, want, idle[i].fired)
 			}
 		}
 		b.ReportMetric(0, "ns/op")
 		b.ReportMetric(cost(large)/cost(small), "firing-cost-ratio")
+		b.ReportMetric(quietCost(large)/quietCost(small), "ratio-without-snapshots")
 		b.ReportMetric(heap, "heap-B/schedule")
 	}
 }
@@ -140,9 +153,9 @@ func measureRounds(b *testing.B, nodes []*fault.Node, origin time.Time) (firing,
 	untilRound := func(r int) time.Duration { return time.Until(origin.Add(time.Duration(first+r) * scheduleRound)) }
 	isIdle := func(r int) bool { return (first+r)%roundsPerMinute > firingRounds }
 	time.Sleep(untilRound(0))
-	pids, before := make([]int, len(nodes)), make([]string, len(nodes))
+	pids, before, snapshots := make([]int, len(nodes)), make([]string, len(nodes)), make([]string, len(nodes))
 	for i, node := range nodes {
-		pids[i], before[i] = node.PID(), adminText(b, node, "/metrics")
+		pids[i], before[i], snapshots[i] = node.PID(), adminText(b, node, "/metrics"), snapshotNames(b, node)
 	}
 	for r := range rounds {
 		usage, err := turn.Idle(b.Context(), pids, untilRound(r+1))
@@ -156,6 +169,14 @@ func measureRounds(b *testing.B, nodes []*fault.Node, origin time.Time) (firing,
 			total := &totals[i]
 			total.elapsed += usage.Elapsed
 			total.cpu += usage.CPU[i]
+			if names := snapshotNames(b, node); names != snapshots[i] || strings.Contains(names, ".tmp") {
+				snapshots[i] = names
+			} else {
+				total.quietCPU += usage.CPU[i]
+				if (first+r)%roundsPerMinute < firingRounds {
+					total.quietBursts++
+				}
+			}
 			if r+1 < rounds && isIdle(r+1) == isIdle(r) {
 				continue // scrape rarely, because it leaves garbage to collect
 			}
@@ -169,6 +190,13 @@ func measureRounds(b *testing.B, nodes []*fault.Node, origin time.Time) (firing,
 		}
 	}
 	return firing, idle
+}
+
+// snapshotNames lists a node's snapshots. The name of an unfinished one ends in .tmp.
+func snapshotNames(b *testing.B, node *fault.Node) string {
+	paths, err := fs.Glob(os.DirFS(node.DataDir()), "snapshots/*")
+	must(b, err)
+	return strings.Join(paths, " ")
 }
 
 // liveHeap collects a node's garbage, and returns the size of its heap without the bodies that await a snapshot.
