@@ -150,7 +150,7 @@ var layers = map[string]room{
 	}},
 
 	"internal/events":    {rooms: []string{"internal/arns", "internal/eventrule", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
-	"internal/eventsapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/eventformat", "internal/eventrule", "internal/events", "internal/fsm", "internal/jsonscan", "internal/target", "internal/targetapi", "policy", "pure", "raftfsm", "sns", "sqs"}},
+	"internal/eventsapi": {external: []string{"github.com/valyala"}, rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/eventformat", "internal/eventrule", "internal/events", "internal/fsm", "internal/jsonscan", "internal/target", "internal/targetapi", "policy", "pure", "raftfsm", "sns", "sqs"}},
 
 	"internal/eventformat": {rooms: []string{"internal/arns", "internal/jsonscan"}, std: pureStd},
 	"internal/eventrule":   {rooms: []string{"internal/eventformat", "internal/jsonscan", "internal/target", "pure", "sns"}, std: pureStd},
