@@ -17,7 +17,7 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// busyNode has all that the rules look at, a dead letter, and a topic that has lost a queue.
+// busyNode has all that the rules look at, a dead letter, and a topic, a rule and a schedule that have lost a queue.
 const busyNode = `holdfast cert ca; holdfast cert node n1; mkdir backups
 export HOLDFAST_ROOT_ACCESS_KEY=$(holdfast key generate --secret-file root.secret) HOLDFAST_ROOT_SECRET_KEY_FILE=root.secret
 holdfast serve --insecure --admin-auth always --backup-every 1h --backup-dir backups --audit-log audit.log \
@@ -29,6 +29,12 @@ ask sqs 'CreateQueue&QueueName=orders&Attribute.1.Name=RedrivePolicy&Attribute.1
 ask sns 'CreateTopic&Name=events'
 AWS_ACCESS_KEY_ID=$HOLDFAST_ROOT_ACCESS_KEY AWS_SECRET_ACCESS_KEY=$(cat root.secret) holdfast account set 000000000000 --max-messages 100
 for name in orders gone; do ask sns "Subscribe&TopicArn=$topic&Protocol=sqs&Endpoint=$queue:$name"; done
+post() { curl -sS --fail-with-body --aws-sigv4 "aws:amz:us-east-1:$1" --user any:any "http://127.0.0.1:4566/$2" -d "$3" "${@:4}"; }
+events() { post events '' "$2" -H "X-Amz-Target: AWSEvents.$1" -H 'Content-Type: application/x-amz-json-1.1'; }
+events PutRule '{"Name":"orders","EventPattern":"{\"source\":[\"shop\"]}"}'
+events PutTargets '{"Rule":"orders","Targets":[{"Id":"gone","Arn":"'$queue':gone"}]}'
+post scheduler schedules/daily '{"ScheduleExpression":"rate(1 day)","FlexibleTimeWindow":{"Mode":"OFF"},
+  "Target":{"Arn":"'$queue':gone","RoleArn":"arn:aws:iam::000000000000:role/any"}}' -H 'Content-Type: application/json'
 for i in 1 2 3; do ask sns "Publish&TopicArn=$topic&Message=$i"; done
 for i in 1 2 3 4; do ask sqs 'ReceiveMessage&VisibilityTimeout=0&QueueUrl=http://127.0.0.1:4566/000000000000/orders'; done`
 
