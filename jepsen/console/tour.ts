@@ -39,6 +39,12 @@ export function tour(shop: Shop): Stop[] {
     await expect(page.getByRole("button", { name: "Stop" })).toBeVisible();
     await expect(page.getByRole("link", { name: await shop.node.send("shipping", shop.text) })).toBeVisible();
   };
+  const matchEvent = async (page: Page) => {
+    await page.getByLabel("Source", { exact: true }).fill("shop");
+    await page.getByLabel("Detail type").fill("order");
+    await page.getByLabel("Detail (a JSON object)").fill(JSON.stringify({ customer: shop.text }));
+    await leaveBy("button", /^Dry run$/)(page);
+  };
 
   return [
     { name: "overview", path: "/" },
@@ -90,6 +96,10 @@ export function tour(shop: Shop): Stop[] {
     { name: "deliveries", path: `${topic}/deliveries` },
     { name: "match", path: `${topic}/match`, act: submit(/^Dry run$/), quotes: true },
     { name: "publish", path: `${topic}/publish` },
+    { name: "buses", path: "/buses" },
+    { name: "bus", path: `/bus?account=${account}&name=default`, quotes: true },
+    { name: "bus-match", path: `/bus/match?account=${account}&name=default`, act: matchEvent, quotes: true },
+    { name: "schedules", path: "/schedules" },
   ];
 }
 
