@@ -172,7 +172,8 @@ unit:
 	$(call go_test,$@,$(call packages))
 
 # What has one goroutine gives the race detector nothing to find, and takes minutes under it.
-sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/
+sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/ \
+	-e /internal/calendar$$
 race race-all: test_env = CGO_ENABLED=1
 
 # These packages take minutes under the race detector, mostly for one input after the other.
