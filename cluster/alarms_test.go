@@ -81,6 +81,8 @@ func TestAlarmNotifiesOnceWhenLeadersDieAtTheEndOfMinutes(t *testing.T) {
 			time.Sleep(time.Until(end.Add(alarmMinute / 2)))
 			c.start(leader)
 			c.awaitReady()
+			// The first minute that a node closes is unknown to it. That must not be the next one, which it may have to evaluate.
+			c.list[leader].AwaitMinute(t.Context(), 0)
 		}
 		c.expectTransitions(want)
 	})
