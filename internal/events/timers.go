@@ -1,7 +1,6 @@
 package events
 
 import (
-	"errors"
 	"iter"
 
 	"holdfast.internal/internal/eventrule"
@@ -98,6 +97,5 @@ func (r *Rule) deliver(e fsm.Entry, event []byte) (accepted bool, steps int) {
 	}
 	_, err := e.Apply(command, bodies...)
 	// After any other error, which is a panic, some targets may have the event already.
-	rejection, ok := errors.AsType[*sns.Error](err)
-	return !ok || rejection.Code != sns.Throttling && rejection.Code != sns.OverLimit, steps
+	return !timer.LacksCapacity(err), steps
 }

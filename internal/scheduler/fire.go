@@ -1,7 +1,6 @@
 package scheduler
 
 import (
-	"errors"
 	"iter"
 	"strings"
 	"time"
@@ -114,7 +113,7 @@ func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byt
 	entry := sns.TargetEntry{Target: targetOf(e, key, sc.decodeConfig().Target)}
 	_, err := e.Apply(sns.DeliverToTargets{Topic: key.Group.Topic(), Entries: []sns.TargetEntry{entry}}, payload)
 	sc = s.find(key) // DeliveryFinished may have replaced it
-	if lacksCapacity(err) {
+	if timer.LacksCapacity(err) {
 		s.postpone(sc, Throttled, e.Now())
 		return
 	}
@@ -132,11 +131,6 @@ func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byt
 		sc = s.setOutcome(sc, Outcome{Time: e.Now(), Result: Pending})
 	}
 	s.advance(e, sc, f.Next)
-}
-
-func lacksCapacity(err error) bool {
-	e, ok := errors.AsType[*sns.Error](err)
-	return ok && (e.Code == sns.Throttling || e.Code == sns.OverLimit)
 }
 
 func (s *State) disableAfterPanic(e fsm.Entry, sc *schedule) {

@@ -8,12 +8,14 @@
 package timer
 
 import (
+	"errors"
 	"iter"
 	"time"
 
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
+	"holdfast.internal/sns"
 )
 
 // Owner is an fsm.State that has timers. Its methods must change nothing.
@@ -122,6 +124,13 @@ func firingFields(f *fields.Walk, v Firing) Firing {
 		Next:     fields.UpTo(f, v.Next, clustertime.Never),
 		Missed:   f.U64(v.Missed),
 	}
+}
+
+// LacksCapacity reports whether sns.DeliverToTargets delivered nothing because a destination is full,
+// so that the timer must be postponed.
+func LacksCapacity(err error) bool {
+	e, ok := errors.AsType[*sns.Error](err)
+	return ok && (e.Code == sns.Throttling || e.Code == sns.OverLimit)
 }
 
 // RetryTime returns the wake time of a timer that could not be fired at now. The delay grows with
