@@ -24,29 +24,19 @@ var (
 	_ fsm.AccountCleaner = (*State)(nil)
 )
 
-// View is the part of raftfsm.View that this package needs.
-type View interface {
-	State(service string) fsm.State
-}
-
-func stateOf(v View) *State {
-	if s, ok := v.State(Name).(*State); ok {
-		return s
-	}
-	return new(State)
-}
+func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, func() *State { return new(State) }) }
 
 // Alarms returns all alarms, sorted by account and name. The result may be kept beyond the view.
-func Alarms(v View) []*Alarm { return slices.Clone(stateOf(v).alarms) }
+func Alarms(v fsm.View) []*Alarm { return slices.Clone(stateOf(v).alarms) }
 
 // Lookup returns one alarm.
-func Lookup(v View, key Key) (*Alarm, bool) {
+func Lookup(v fsm.View, key Key) (*Alarm, bool) {
 	a := stateOf(v).find(key)
 	return a, a != nil
 }
 
 // History returns a page of the history.
-func History(v View, q ListHistory) HistoryPage { return stateOf(v).history.list(q) }
+func History(v fsm.View, q ListHistory) HistoryPage { return stateOf(v).history.list(q) }
 
 func (s *State) search(key Key) (int, bool) {
 	return slices.BinarySearchFunc(s.alarms, key, func(a *Alarm, key Key) int { return a.compare(key) })

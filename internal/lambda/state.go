@@ -16,25 +16,15 @@ type State struct {
 	deadline clustertime.Time
 }
 
-// View is the part of raftfsm.View that this package needs.
-type View interface {
-	State(service string) fsm.State
-}
+func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, func() *State { return new(State) }) }
 
 // Mappings returns all mappings, sorted by account and UUID. The result may be kept beyond the view.
-func Mappings(v View) []Mapping {
-	if s, ok := v.State(Name).(*State); ok {
-		return slices.Clone(s.mappings)
-	}
-	return nil
-}
+func Mappings(v fsm.View) []Mapping { return slices.Clone(stateOf(v).mappings) }
 
 // Lookup returns one mapping.
-func Lookup(v View, key Key) (Mapping, bool) {
-	if s, ok := v.State(Name).(*State); ok {
-		if m := s.find(key); m != nil {
-			return *m, true
-		}
+func Lookup(v fsm.View, key Key) (Mapping, bool) {
+	if m := stateOf(v).find(key); m != nil {
+		return *m, true
 	}
 	return Mapping{}, false
 }

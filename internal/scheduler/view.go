@@ -8,21 +8,12 @@ import (
 	"holdfast.internal/internal/fsm"
 )
 
-// View is the part of raftfsm.View that this package needs. The iterators in this file are valid
-// only during the view, and the values that they yield may be kept.
-type View interface {
-	State(service string) fsm.State
-}
+// The values that this file returns may be kept beyond the view.
 
-func stateOf(v View) *State {
-	if s, ok := v.State(Name).(*State); ok {
-		return s
-	}
-	return newState()
-}
+func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, newState) }
 
 // Groups yields the stored groups at or after from, by account and name.
-func Groups(v View, from GroupKey) iter.Seq[Group] {
+func Groups(v fsm.View, from GroupKey) iter.Seq[Group] {
 	return func(yield func(Group) bool) {
 		for g := range stateOf(v).groups.From(probe(from)) {
 			if !yield(g.Group) {
@@ -33,7 +24,7 @@ func Groups(v View, from GroupKey) iter.Seq[Group] {
 }
 
 // LookupGroup returns one group. It finds a default group even if that is not stored.
-func LookupGroup(v View, key GroupKey) (Group, bool) {
+func LookupGroup(v fsm.View, key GroupKey) (Group, bool) {
 	if g := stateOf(v).lookupGroup(key); g != nil {
 		return g.Group, true
 	}
@@ -41,7 +32,7 @@ func LookupGroup(v View, key GroupKey) (Group, bool) {
 }
 
 // Schedules yields the schedules of the group from.Group at or after from.Name, by name.
-func Schedules(v View, from Key) iter.Seq[Schedule] {
+func Schedules(v fsm.View, from Key) iter.Seq[Schedule] {
 	return func(yield func(Schedule) bool) {
 		g := stateOf(v).lookupGroup(from.Group)
 		if g == nil {
@@ -56,7 +47,7 @@ func Schedules(v View, from Key) iter.Seq[Schedule] {
 }
 
 // Lookup returns one schedule.
-func Lookup(v View, key Key) (Schedule, bool) {
+func Lookup(v fsm.View, key Key) (Schedule, bool) {
 	if sc := stateOf(v).find(key); sc != nil {
 		return sc.describe(), true
 	}
@@ -64,7 +55,7 @@ func Lookup(v View, key Key) (Schedule, bool) {
 }
 
 // EarliestDue returns the schedule with the earliest wake time.
-func EarliestDue(v View) (Schedule, bool) {
+func EarliestDue(v fsm.View) (Schedule, bool) {
 	if sc := stateOf(v).earliest(); sc != nil {
 		return sc.describe(), true
 	}
@@ -72,10 +63,10 @@ func EarliestDue(v View) (Schedule, bool) {
 }
 
 // Count returns the number of schedules in the cluster.
-func Count(v View) int { return stateOf(v).count }
+func Count(v fsm.View) int { return stateOf(v).count }
 
 // AccountCounters yields the counters of the accounts in which a schedule has fired, by account.
-func AccountCounters(v View) iter.Seq2[string, Counters] {
+func AccountCounters(v fsm.View) iter.Seq2[string, Counters] {
 	return func(yield func(string, Counters) bool) {
 		counters := stateOf(v).counters
 		for _, account := range slices.Sorted(maps.Keys(counters)) {
