@@ -17,7 +17,7 @@ admin: 127.0.0.1:4567
 #master-key-file: /etc/holdfast/master.key
 #encrypt: true
 
-# TLS for the SQS and SNS API. See docs/security.md.
+# TLS for the AWS APIs. See docs/security.md.
 #tls-cert: /etc/holdfast/api.crt
 #tls-key: /etc/holdfast/api.key
 

@@ -1,5 +1,5 @@
-// Command holdfast is a message broker that speaks Amazon SQS and SNS, and the tools
-// to look after it.
+// Command holdfast is a message broker compatible with Amazon SQS, SNS and EventBridge,
+// and the tools to administer it.
 package main
 
 import (

@@ -108,7 +108,7 @@ func parse(args []string, stdout, stderr io.Writer) (parsed *kong.Context, done 
 func newParser(g *grammar, exit func(int), stdout, stderr io.Writer) (*kong.Kong, error) {
 	options := append(cmdutil.ValueReaders(),
 		kong.Name("holdfast"),
-		kong.Description("A replicated message broker compatible with Amazon SQS and SNS."),
+		kong.Description("A replicated message broker compatible with Amazon SQS, SNS and EventBridge."),
 		kong.DefaultEnvars(cmdutil.EnvPrefix),
 		kong.Bind(g.Serve.File()),
 		kong.Resolvers(kong.ResolverFunc(servecmd.ResolveAdmin)),

@@ -12,7 +12,7 @@
 Name: holdfast
 Version: %{holdfast_version}
 Release: 1
-Summary: Message broker compatible with Amazon SQS and SNS
+Summary: Message broker compatible with Amazon SQS, SNS and EventBridge
 License: %{holdfast_license}
 AutoReqProv: no
 Requires(post): coreutils
