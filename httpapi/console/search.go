@@ -45,6 +45,9 @@ func searchPage(v *visit) error {
 // pageOfAddress knows the URL of a queue, and the ARNs of everything that has a page.
 func pageOfAddress(text string) (path string, ok bool) {
 	if arn, ok := arns.Parse(text); ok {
+		if name, ok := strings.CutPrefix(arn.Resource, "alarm:"); ok && arn.Service == "cloudwatch" {
+			return alarmPath(arn.Account, name), true
+		}
 		switch kind, name, _ := strings.Cut(arn.Resource, "/"); arn.Service + " " + kind {
 		case "events event-bus":
 			return rulePath(arn.Account, name), true

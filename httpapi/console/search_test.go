@@ -25,6 +25,10 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%q leads to %s, want %s", test[0], got, test[1])
 		}
 	}
+	alarm := s.get("/search?q=" + url.QueryEscape("arn:aws:cloudwatch:us-east-1:"+ownAccount+":alarm:shop/orders: a&b")).URL
+	if query := alarm.Query(); alarm.Path != "/console/alarm" || query.Get("account") != ownAccount || query.Get("name") != "shop/orders: a&b" {
+		t.Errorf("the ARN of an alarm leads to %s", alarm)
+	}
 	s.get("/search?q=order").want(200, "1 queue", "1 topic")
 	s.get("/search?q=%3Cb%3E").want(200, "No queue or topic").lacks("<b>")
 	s.get("/search?in="+ownAccount+"/orders&q="+id).want(200, "an apple")
