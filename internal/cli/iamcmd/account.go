@@ -13,7 +13,7 @@ type AccountCommand struct {
 	List   accountList   `cmd:"" help:"List accounts with their quotas."`
 	Add    accountAdd    `cmd:"" help:"Add an account."`
 	Set    accountSet    `cmd:"" help:"Change the name or the quotas of an account."`
-	Remove accountRemove `cmd:"" help:"Remove an account that has no users, policies, queues or topics."`
+	Remove accountRemove `cmd:"" help:"Remove an account that has no users, policies, queues or other resources."`
 }
 
 type accountList struct{ identityClient }

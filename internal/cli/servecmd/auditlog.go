@@ -14,7 +14,7 @@ import (
 // auditFlags are those of serve that make an audit log.
 type auditFlags struct {
 	AuditLog  string           `type:"path" placeholder:"FILE|-" help:"Write an audit log of requests to this file as JSON lines; - means stdout."`
-	AuditData bool             `help:"Also audit successful sends, receives, deletes, publishes and PutEvents requests."`
+	AuditData bool             `help:"Also audit successful sends, receives, deletes, publishes, and PutEvents and PutMetricData requests."`
 	AuditSize cmdutil.ByteSize `default:"100MiB" placeholder:"SIZE" help:"Rotate the audit log at this size; 0 disables rotation (default: ${default})."`
 	AuditKeep int              `default:"9" placeholder:"N" help:"Number of rotated audit log files to keep (default: ${default})."`
 
