@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/internal/raftguard"
-	"holdfast.internal/raftfsm"
 )
 
 // CatchUp waits until this node has applied all that any member acknowledged before the
@@ -20,7 +19,7 @@ import (
 // It costs an entry, which also brings the time of the state up to now, and lets raft take
 // a snapshot although the members have just changed.
 func (n *Node) CatchUp(ctx context.Context) error {
-	outcome, err := n.Do(ctx, raftfsm.Pulse{})
+	outcome, err := n.Do(ctx, n.tickCommand())
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"holdfast.internal/raftfsm"
@@ -21,8 +22,9 @@ const (
 // pulse proposes a raftfsm.Pulse when the state has work that is due by the
 // clock and that no command does: then at once again until nothing is left.
 type pulse struct {
-	group *group
-	log   *slog.Logger
+	group   *group
+	command func() raftfsm.Command
+	log     *slog.Logger
 }
 
 func (p *pulse) run(ctx context.Context) {
@@ -56,9 +58,16 @@ func (p *pulse) work(ctx context.Context) time.Duration {
 	}
 }
 
-// command returns the tick to propose. Ticks bypass backpressure, because they also free space.
-func (p *pulse) command() raftfsm.Command {
-	if throttled := (raftfsm.ThrottledPulse{}); len(p.group.admission.reasons()) > 0 && p.group.machine.InForce(throttled) == nil {
+// tickCommand returns the tick to propose. Ticks bypass backpressure, because they also free space.
+//
+// Full memory throttles them only while a snapshot of the bodies is due. Unfinished fan-outs hold
+// their events in memory, so they could wait forever for the heap to shrink.
+func (n *Node) tickCommand() raftfsm.Command {
+	reasons := n.group.admission.reasons()
+	if n.snapshotter.pending() < n.snapshotter.bodies {
+		reasons = slices.DeleteFunc(reasons, func(reason string) bool { return reason == HeldForMemory })
+	}
+	if throttled := (raftfsm.ThrottledPulse{}); len(reasons) > 0 && n.machine.InForce(throttled) == nil {
 		return throttled
 	}
 	return raftfsm.Pulse{}

@@ -2,7 +2,7 @@ package cluster
 
 import (
 	"fmt"
-	"sync"
+	"math"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -125,9 +125,39 @@ func TestMoveTaskStartsSoon(t *testing.T) {
 	})
 }
 
+// busRules is more than one log entry serves.
+const busRules = 2 * sns.MaxSteps
+
+// createBusRules gives the default bus busRules rules, which each store a body of their own in queue.
+func createBusRules(t *testing.T, n *Node) {
+	t.Helper()
+	createQueue(t, n)
+	target := events.TargetConfig{ID: "t", Spec: simTargetSpec(queue.Name), Input: eventrule.InputConfig{Kind: eventrule.Path, Text: "$.detail"}}
+	for i := range busRules {
+		key := simRuleKey(events.DefaultBus, fmt.Sprint(i))
+		do(t, n, events.PutRule{RuleKey: key, Config: events.RuleConfig{Pattern: `{"source":["shop"]}`, State: events.Enabled}})
+		do(t, n, events.PutTargets{RuleKey: key, Targets: []events.TargetConfig{target}})
+	}
+}
+
+// putAdmittedEvent puts an event that passed admission just before backpressure began.
+func putAdmittedEvent(t *testing.T, n *Node, detailSize int) {
+	t.Helper()
+	put := sns.PublishEvents{Topic: simRuleKey(events.DefaultBus, "").Bus.Topic(), Events: make([]sns.EventEntry, 1)}
+	event := fmt.Appendf(nil, `{"source":"shop","detail":{"id":"%0*d"}}`, detailSize, 0)
+	p := n.group.coalescer.take()
+	p.expired.Reset(n.group.timeout)
+	var err error
+	if p.command, err = n.machine.Services().AppendCommand(p.command[:0], put, [][]byte{event}); err != nil {
+		t.Fatal(err)
+	}
+	if outcome, err := n.group.submit(t.Context(), p); err != nil || outcome.Err != nil {
+		t.Fatal(err, outcome.Err)
+	}
+}
+
 // Each transformed copy of an event is stored, so one accepted event can need gigabytes.
 func TestAcceptedEventWaitsWhileDisksAreLow(t *testing.T) {
-	const rules = 2 * sns.MaxSteps
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
 		var free atomic.Int64
@@ -139,31 +169,52 @@ func TestAcceptedEventWaitsWhileDisksAreLow(t *testing.T) {
 		}
 		c.awaitReady()
 		n := c.list[c.awaitLeader()]
-		createQueue(t, n)
-		target := events.TargetConfig{ID: "t", Spec: simTargetSpec(queue.Name), Input: eventrule.InputConfig{Kind: eventrule.Path, Text: "$.detail"}}
-		for i := range rules {
-			key := simRuleKey(events.DefaultBus, fmt.Sprint(i))
-			do(t, n, events.PutRule{RuleKey: key, Config: events.RuleConfig{Pattern: `{"source":["shop"]}`, State: events.Enabled}})
-			do(t, n, events.PutTargets{RuleKey: key, Targets: []events.TargetConfig{target}})
-		}
+		createBusRules(t, n)
 		free.Store(testReserve - 1)
 		c.await("backpressure", time.Minute, func() bool { return len(n.group.admission.reasons()) > 0 })
 
-		// The event passed admission just before the disk became low.
-		put := sns.PublishEvents{Topic: simRuleKey(events.DefaultBus, "").Bus.Topic(), Events: make([]sns.EventEntry, 1)}
-		var putting sync.WaitGroup
-		synctest.Wait()
-		n.group.admission.observe(false, false)
-		putting.Go(func() { do(t, n, put, []byte(`{"source":"shop","detail":{"id":1}}`)) })
-		synctest.Wait()
-		n.group.admission.observe(true, false)
-		putting.Wait()
+		putAdmittedEvent(t, n, 1)
 		stored, applied := c.stored(), n.machine.AppliedIndex()
 		time.Sleep(time.Minute)
-		if got, ticks := c.stored(), n.machine.AppliedIndex()-applied; stored == rules || got != stored || ticks > 70 {
-			t.Fatalf("got %d messages and then %d of %d, with %d ticks in a minute", stored, got, rules, ticks)
+		for _, member := range c.list {
+			if err := member.CatchUp(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, ticks := c.stored(), n.machine.AppliedIndex()-applied; stored == busRules || got != stored || ticks > 70 {
+			t.Fatalf("got %d messages and then %d of %d, with %d ticks in a minute", stored, got, busRules, ticks)
 		}
 		free.Store(10 * testReserve)
-		c.await("all copies", time.Minute, func() bool { return c.stored() == rules })
+		c.await("all copies", time.Minute, func() bool { return c.stored() == busRules })
+	})
+}
+
+// Unfinished fan-outs hold their events in memory, so they can be what keeps it over the limit.
+func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
+	const memory, detailSize = 8 << 20, 4 << 10
+	synctest.Test(t, func(t *testing.T) {
+		config := bubbleConfig()
+		config.Services, config.Memory = simServices, memory
+		n := start(t, config)
+		limitHeap := func(limit int64) {
+			n.gauges.looking.Lock()
+			n.gauges.memory = limit
+			n.gauges.looking.Unlock()
+			n.gauges.look()
+		}
+		limitHeap(math.MaxInt64)
+		createBusRules(t, n)
+		limitHeap(-1)
+
+		putAdmittedEvent(t, n, detailSize)
+		for range 1000 {
+			time.Sleep(10 * time.Millisecond)
+			if pending := n.stores.Bodies.Pending(); pending > memory/2 {
+				t.Fatalf("%d bytes of bodies await a snapshot, with a memory limit of %d", pending, memory)
+			}
+		}
+		if got := do(t, n, sqs.GetQueueAttributes{Queue: queue}).Result.(sqs.GetQueueAttributesResult).Visible; got != busRules {
+			t.Errorf("got %d of %d messages", got, busRules)
+		}
 	})
 }

@@ -27,7 +27,7 @@ type Moment struct {
 	Quotas      StorageQuotas // nil: none
 	Owner       target.Owner  // of internal topics; nil: there are none
 
-	// Backpressure says that the cluster is short of memory or disk space, so accepted events wait.
+	// Backpressure says that the cluster has no space for more bodies, so accepted events wait.
 	Backpressure bool
 }
 
