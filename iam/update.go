@@ -34,7 +34,7 @@ type Moment struct {
 	Version uint32 // of the state
 	// DefaultAccount is the cluster's own, which needs no CreateAccount.
 	DefaultAccount string
-	// HasResources reports whether an account owns queues or topics. Nil: none does.
+	// HasResources reports whether an account owns queues, topics or other resources. Nil: none does.
 	HasResources func(account string) bool
 }
 

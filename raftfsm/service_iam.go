@@ -69,7 +69,9 @@ func (s *identityState) Encode(version uint32, write func(part []byte)) {
 	fields.Encode(version, write, func(f *fields.Walk) { iam.StateFields(f, s.State) })
 }
 
-// hasResources reports whether an account owns a queue, a topic or a resource of an added service.
+// HasResources reports whether an account owns a queue, a topic or a resource of an added service.
+func (v View) HasResources(account string) bool { return v.state.hasResources(account) }
+
 func (s *state) hasResources(account string) bool {
 	queues, _ := s.queues.Answer(s.now, sqs.ListQueues{Account: account, Limit: 1}) // never refused
 	topics, _ := s.topics.Answer(s.now, sns.ListTopics{Account: account, Limit: 1}) // the same

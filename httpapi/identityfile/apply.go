@@ -88,8 +88,15 @@ func applyOnce(ctx context.Context, node Node, f *File, options Options) (change
 	return p.lines, nil
 }
 
+// viewer is implemented by a *cluster.Node. It is not part of Node, whose methods are released API.
+type viewer interface{ View(func(raftfsm.View)) }
+
 func momentOf(node Node) iam.Moment {
-	return iam.Moment{DefaultAccount: node.Settings().Account, HasResources: func(account string) bool {
+	return iam.Moment{DefaultAccount: node.Settings().Account, HasResources: func(account string) (has bool) {
+		if node, ok := node.(viewer); ok {
+			node.View(func(v raftfsm.View) { has = v.HasResources(account) })
+			return has
+		}
 		return slices.ContainsFunc(node.Queues(), func(q sqs.QueueCensus) bool { return q.Queue.Account == account }) ||
 			slices.ContainsFunc(node.Topics(), func(t sns.TopicCensus) bool { return t.Topic.Account == account })
 	}}
