@@ -12,7 +12,7 @@ import (
 // StateVersion is the newest version of the state that this program knows. A version
 // stands for the kinds of commands there are, for what apply does with them, and for the
 // bytes of results and snapshots: docs/extending.md says how to change any of these.
-const StateVersion = 5
+const StateVersion = 6
 
 // RollingVersion is the first version from which nodes are upgraded one by one. This
 // program reads older ones, and neither proposes nor serves in them.
