@@ -1,0 +1,14 @@
+package services_test
+
+import "holdfast.internal/internal/services"
+
+// The contract tests, in the files contract_*_test.go, run for every entry of services.All. Each has
+// a table with a row for every service, and fails for a service that has none.
+
+// nameOf is the key of a service in those tables.
+func nameOf(s services.Service) string {
+	if s.State != nil {
+		return s.State.Name
+	}
+	return s.API.Name
+}
