@@ -64,7 +64,7 @@ var layers = map[string]room{
 	"work":         {rooms: []string{"internal/ctxtime", "internal/sdkhttp"}, external: []string{"github.com/aws"}},
 	"holdfasttest": {rooms: []string{"internal/orphan"}, external: []string{"github.com/aws"}},
 
-	"internal/adminapi":  {rooms: []string{"cluster", "iam", "internal/adminhttp", "policy", "trouble"}, external: []string{"github.com/prometheus/client_golang"}},
+	"internal/adminapi":  {rooms: []string{"internal/share", "cluster", "iam", "internal/adminhttp", "policy", "trouble"}, external: []string{"github.com/prometheus/client_golang"}},
 	"internal/adminhttp": {rooms: []string{"internal/budget"}},
 	"internal/arns":      {std: pureStd},
 	"internal/awsclient": {rooms: []string{"internal/arns", "internal/ctxtime", "policy"}, external: []string{"github.com/aws"}},
@@ -72,6 +72,7 @@ var layers = map[string]room{
 	"internal/resources": {rooms: []string{"httpapi", "internal/arns", "internal/awsapi", "internal/awsclient", "internal/calendar", "internal/cloudwatch", "internal/cloudwatchapi", "internal/ctxtime", "internal/events", "internal/eventsapi", "internal/lambda", "internal/lambdaapi", "internal/scheduler", "internal/schedulerapi", "internal/sqsapi", "internal/target", "policy", "sns", "sqs"}, external: []string{"github.com/aws", "go.yaml.in/yaml"}},
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/semaphore": {},
+	"internal/share":     {std: pureStd},
 	"internal/sorted":    {std: pureStd},
 	"internal/unicode15": {std: pureStd},
 
@@ -91,7 +92,7 @@ var layers = map[string]room{
 	},
 	"internal/identityapi": {rooms: []string{"cluster/keyring", "httpapi/audit", "httpapi/iamapi", "httpapi/wire", "httpapi/words", "iam", "internal/awsapi", "policy", "raftfsm"}},
 
-	"internal/lambda":       {rooms: []string{"internal/arns", "internal/fsm", "policy", "pure", "sqs"}, std: pureStd},
+	"internal/lambda":       {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "policy", "pure", "sqs"}, std: pureStd},
 	"internal/lambdaworker": {rooms: []string{"delivery", "httpapi/awsjson", "httpapi/wire", "internal/ctxtime", "internal/lambda", "internal/metricrecorder", "internal/metricstore", "internal/msgattr", "internal/worker", "raftfsm", "sns", "sqs"}},
 	"internal/lambdaworker/pollertest": {
 		rooms: []string{"delivery", "internal/ctxtime", "internal/lambda", "internal/lambdaworker", "internal/semaphore", "internal/testmachine", "internal/worker", "raftfsm", "sqs"},
@@ -132,11 +133,11 @@ var layers = map[string]room{
 		external: []string{"github.com/prometheus/client_golang"},
 	},
 
-	"internal/cloudwatch":       {rooms: []string{"internal/arns", "internal/fsm", "internal/metricdata", "policy", "pure", "sns", "sqs"}, std: pureStd},
+	"internal/cloudwatch":       {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "internal/metricdata", "policy", "pure", "sns", "sqs"}, std: pureStd},
 	"internal/alarmtext":        {rooms: []string{"internal/arns", "internal/cloudwatch", "internal/metricdata", "pure"}},
 	"internal/cloudwatchworker": {rooms: []string{"internal/alarmtext", "internal/cloudwatch", "internal/metricquery", "internal/metricrecorder", "internal/metricstore", "internal/worker", "pure", "raftfsm"}},
 
-	"internal/scheduler":    {rooms: []string{"internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/scheduler":    {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
 	"internal/calendar":     {},
 	"internal/schedulerapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/fsm", "internal/scheduler", "internal/target", "internal/targetapi", "internal/timerworker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/valyala"}},
 	"internal/timer":        {rooms: []string{"internal/fsm", "pure", "sns"}, std: pureStd},

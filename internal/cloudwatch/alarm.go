@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// MaxAlarms is the number of alarms that a cluster can have.
+	// MaxAlarms is the number of alarms that an account can have. It is a share.Limit.
 	MaxAlarms = 1000
 	// MaxTags is the number of tags that an alarm can have.
 	MaxTags = 50

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/share"
 	"holdfast.internal/policy"
-	"holdfast.internal/pure/clustertime"
 )
 
 type (
@@ -53,26 +53,26 @@ func (e *Error) Error() string { return "cloudwatch: " + e.Code }
 // ErrorCode implements awsapi.ServiceError.
 func (e *Error) ErrorCode() string { return e.Code }
 
-func (s *State) put(c PutAlarm, now clustertime.Time) error {
+func (s *State) put(e fsm.Entry, c PutAlarm) error {
 	if a := s.find(c.Key); a != nil {
-		s.configure(*a, c.Config, Updated, now)
+		s.configure(e, *a, c.Config, Updated)
 		return nil
 	}
-	a := Alarm{Key: c.Key, Tags: fsm.MergeTags(nil, c.Tags, nil), Status: Status{Value: StateInsufficientData, Reason: c.Reason}, StateUpdated: now}
+	a := Alarm{Key: c.Key, Tags: fsm.MergeTags(nil, c.Tags, nil), Status: Status{Value: StateInsufficientData, Reason: c.Reason}, StateUpdated: e.Now()}
 	switch {
 	case len(a.Tags) > MaxTags:
 		return &Error{Code: TooManyTags}
-	case len(s.alarms) >= MaxAlarms:
+	case share.Limit(MaxAlarms).Free(e.Version(), s.alarmUsage(), c.Account) == 0:
 		return &Error{Code: TooManyAlarms}
 	}
-	s.configure(a, c.Config, Created, now)
+	s.configure(e, a, c.Config, Created)
 	return nil
 }
 
-func (s *State) configure(a Alarm, config Config, event Event, now clustertime.Time) {
-	a.Config, a.ConfigUpdated, a.Revision = config, now, s.nextRevision()
+func (s *State) configure(e fsm.Entry, a Alarm, config Config, event Event) {
+	a.Config, a.ConfigUpdated, a.Revision = config, e.Now(), s.nextRevision()
 	s.store(&a)
-	s.history.add(HistoryItem{Key: a.Key, Time: now, Event: event})
+	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: event})
 }
 
 func (s *State) delete(e fsm.Entry, c DeleteAlarms) {
@@ -81,17 +81,17 @@ func (s *State) delete(e fsm.Entry, c DeleteAlarms) {
 		if i, found := s.search(key); found {
 			e.Invalidate(key.ResourceID())
 			s.alarms = slices.Delete(s.alarms, i, i+1)
-			s.history.add(HistoryItem{Key: key, Time: e.Now(), Event: Deleted})
+			s.history.add(e.Version(), HistoryItem{Key: key, Time: e.Now(), Event: Deleted})
 		}
 	}
 }
 
-func (s *State) setActionsEnabled(c SetActionsEnabled, now clustertime.Time) {
+func (s *State) setActionsEnabled(e fsm.Entry, c SetActionsEnabled) {
 	for _, name := range c.Names {
 		if a := s.find(Key{c.Account, name}); a != nil && a.ActionsEnabled != c.Enabled {
 			config := a.Config
 			config.ActionsEnabled = c.Enabled
-			s.configure(*a, config, Updated, now)
+			s.configure(e, *a, config, Updated)
 		}
 	}
 }

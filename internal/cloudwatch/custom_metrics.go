@@ -8,11 +8,13 @@ import (
 
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/metricdata"
+	"holdfast.internal/internal/share"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
 )
 
-// MaxSeries is how many series of custom metrics a cluster can have. A series is a metric with one unit.
+// MaxSeries is how many series of custom metrics an account can have. It is a share.Limit.
+// A series is a metric with one unit.
 const MaxSeries = 1000
 
 // PutMetricData adds datapoints to the metric history of every node, or fails with TooManySeries and
@@ -26,16 +28,17 @@ type PutMetricData struct {
 type series struct {
 	id      [sha256.Size]byte // of the account, metric and unit, which can be kilobytes long
 	expires clustertime.Time
+	account string // empty if it was last used before share.Version
 }
 
 func (s series) compare(other series) int { return bytes.Compare(s.id[:], other.id[:]) }
 
 // putMetricData removes expired series only to make space, so that they need no ticks.
 func (s *State) putMetricData(e fsm.Entry, c PutMetricData) error {
-	used := c.series(e.Now().Add(c.Retention))
-	if !fits(s.series, used) {
-		live := slices.DeleteFunc(slices.Clone(s.series), func(one series) bool { return one.expires <= e.Now() })
-		if !fits(live, used) {
+	used := c.series(e)
+	if !fits(e.Version(), s.series, used) {
+		live := s.liveSeries(e.Now())
+		if !fits(e.Version(), live, used) {
 			return &Error{Code: TooManySeries}
 		}
 		s.series = live
@@ -52,33 +55,54 @@ func (s *State) putMetricData(e fsm.Entry, c PutMetricData) error {
 }
 
 // series returns the distinct series of the command.
-func (c PutMetricData) series(expires clustertime.Time) (list []series) {
+func (c PutMetricData) series(e fsm.Entry) (list []series) {
+	one := series{expires: e.Now().Add(c.Retention)}
+	if e.Version() >= share.Version {
+		one.account = c.Account
+	}
 	var name fields.Walk
 	for _, d := range c.Data {
 		name.Data = name.Data[:0]
 		name.Text(c.Account)
 		metricFields(&name, d.Metric)
 		name.Text(d.Unit)
-		list = append(list, series{sha256.Sum256(name.Data), expires})
+		one.id = sha256.Sum256(name.Data)
+		list = append(list, one)
 	}
 	slices.SortFunc(list, series.compare)
 	return slices.Compact(list)
 }
 
-// fits reports whether the union of two sorted lists is within MaxSeries.
-func fits(known, used []series) bool {
-	n := len(known)
+// fits reports whether the series that one account uses can be added to the known ones. Both lists are sorted.
+func fits(version uint32, known, used []series) bool {
+	added := 0
 	for _, one := range used {
 		if _, found := slices.BinarySearchFunc(known, one, series.compare); !found {
-			n++
+			added++
 		}
 	}
-	return n <= MaxSeries
+	return added == 0 || len(known)+added <= MaxSeries || added <= share.Limit(MaxSeries).Free(version, seriesUsage(known), used[0].account)
+}
+
+func (s *State) liveSeries(now clustertime.Time) []series {
+	return slices.DeleteFunc(slices.Clone(s.series), func(one series) bool { return one.expires <= now })
+}
+
+func seriesUsage(list []series) share.Usage {
+	return share.Count(list, func(one series) string { return one.account })
+}
+
+// SeriesUsage returns how many series each account has. Those last used before share.Version are under "".
+func SeriesUsage(v fsm.View, now clustertime.Time) share.Usage {
+	return seriesUsage(stateOf(v).liveSeries(now))
 }
 
 func seriesFields(f *fields.Walk, s series) series {
 	f.Fixed(s.id[:])
 	s.expires = fields.Time(f, s.expires)
+	if f.Since(share.Version) {
+		s.account = f.Name(s.account)
+	}
 	return s
 }
 

@@ -3,14 +3,15 @@ package cloudwatch
 import (
 	"slices"
 
+	"holdfast.internal/internal/share"
 	"holdfast.internal/pure/clustertime"
 )
 
-// Beyond any of these limits, the oldest items are dropped.
+// Beyond any of these limits, the oldest items are dropped, but those within an account's share last.
 const (
-	maxHistoryItems      = 10_000
-	maxHistorySize       = 16 << 20 // bytes of text
-	maxAlarmHistoryItems = 100
+	maxHistoryItems      share.Limit = 10_000
+	maxHistorySize       share.Limit = 16 << 20 // bytes of text
+	maxAlarmHistoryItems             = 100
 )
 
 // Event is what a history item records.
@@ -65,11 +66,12 @@ type history struct {
 	items []*HistoryItem // immutable, oldest first
 
 	// These are derived from items.
-	counts map[Key]int
-	size   int
+	counts                     map[Key]int
+	size                       int
+	accountItems, accountSizes share.Usage
 }
 
-func (h *history) add(item HistoryItem) {
+func (h *history) add(version uint32, item HistoryItem) {
 	item.Sequence = 1
 	if n := len(h.items); n > 0 { // no limit drops the newest item
 		item.Sequence = h.items[n-1].Sequence + 1
@@ -78,18 +80,35 @@ func (h *history) add(item HistoryItem) {
 	if h.counts[item.Key] > maxAlarmHistoryItems {
 		h.drop(slices.IndexFunc(h.items, func(old *HistoryItem) bool { return old.Key == item.Key }))
 	}
-	for len(h.items) > maxHistoryItems || h.size > maxHistorySize && len(h.items) > 1 {
-		h.drop(0)
+	if len(h.items) > int(maxHistoryItems) {
+		h.trim(version, maxHistoryItems, h.accountItems)
+	}
+	if h.size > int(maxHistorySize) {
+		h.trim(version, maxHistorySize, h.accountSizes)
+	}
+}
+
+// trim drops old items until the usage, which drop updates, is within the limit.
+func (h *history) trim(version uint32, limit share.Limit, usage share.Usage) {
+	for len(h.items) > 1 {
+		exceeded, beyondShare := limit.Exceeded(version, usage)
+		if !exceeded {
+			return
+		}
+		older := h.items[:len(h.items)-1]
+		h.drop(max(0, slices.IndexFunc(older, func(old *HistoryItem) bool { return !beyondShare || usage[old.Account] > limit.Share() })))
 	}
 }
 
 func (h *history) append(item *HistoryItem) {
 	if h.counts == nil {
-		h.counts = map[Key]int{}
+		h.counts, h.accountItems, h.accountSizes = map[Key]int{}, share.Usage{}, share.Usage{}
 	}
 	h.items = append(h.items, item)
 	h.counts[item.Key]++
 	h.size += item.size()
+	h.accountItems.Add(item.Account, 1)
+	h.accountSizes.Add(item.Account, item.size())
 }
 
 // drop removes an item by moving the older ones, of which there are usually few or none.
@@ -98,6 +117,8 @@ func (h *history) drop(i int) {
 	copy(h.items[1:], h.items[:i])
 	h.items[0], h.items = nil, h.items[1:]
 	h.size -= item.size()
+	h.accountItems.Add(item.Account, -1)
+	h.accountSizes.Add(item.Account, -item.size())
 	if h.counts[item.Key]--; h.counts[item.Key] == 0 {
 		delete(h.counts, item.Key)
 	}

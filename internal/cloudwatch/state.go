@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/share"
 	"holdfast.internal/pure/clustertime"
 )
 
@@ -33,6 +34,13 @@ func Alarms(v fsm.View) []*Alarm { return slices.Clone(stateOf(v).alarms) }
 func Lookup(v fsm.View, key Key) (*Alarm, bool) {
 	a := stateOf(v).find(key)
 	return a, a != nil
+}
+
+// AlarmUsage returns how many alarms each account has.
+func AlarmUsage(v fsm.View) share.Usage { return stateOf(v).alarmUsage() }
+
+func (s *State) alarmUsage() share.Usage {
+	return share.Count(s.alarms, func(a *Alarm) string { return a.Account })
 }
 
 // History returns a page of the history.
@@ -67,12 +75,12 @@ func (s *State) nextRevision() uint64 {
 func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 	switch c := command.(type) {
 	case PutAlarm:
-		return nil, s.put(c, e.Now())
+		return nil, s.put(e, c)
 	case DeleteAlarms:
 		s.delete(e, c)
 		return nil, nil
 	case SetActionsEnabled:
-		s.setActionsEnabled(c, e.Now())
+		s.setActionsEnabled(e, c)
 		return nil, nil
 	case TagAlarm:
 		return nil, s.tag(e, c)
@@ -133,8 +141,9 @@ func (s *State) Resources() (plural string, ids []fsm.ResourceID) {
 	return "alarms", ids
 }
 
-// CleanAccount drops the history of the account's deleted alarms.
+// CleanAccount drops the history of the account's deleted alarms, and releases its series.
 func (s *State) CleanAccount(account string) {
+	s.series = slices.DeleteFunc(s.series, func(one series) bool { return one.account == account })
 	var kept history
 	for _, item := range s.history.items {
 		if item.Account != account {

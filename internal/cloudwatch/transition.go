@@ -88,7 +88,7 @@ func (s *State) setState(e fsm.Entry, t Transition) error {
 
 // transition changes the state and runs its actions. An action that fails does not undo the change.
 func (s *State) transition(e fsm.Entry, a Alarm, t Transition, urgent bool) {
-	s.history.add(HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: a.Status, New: t.Status})
+	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: a.Status, New: t.Status})
 	a.Status, a.StateUpdated, a.WindowEnd, a.Revision = t.Status, e.Now(), t.WindowEnd, s.nextRevision()
 	s.store(&a)
 	if !a.ActionsEnabled {
@@ -106,7 +106,7 @@ func (s *State) transition(e fsm.Entry, a Alarm, t Transition, urgent bool) {
 		if err, failed := errors.AsType[*sns.Error](publish(e, &a, topic, t.Notification, urgent)); failed {
 			item.Event, item.Failure = ActionFailed, string(err.Code)
 		}
-		s.history.add(item)
+		s.history.add(e.Version(), item)
 	}
 }
 

@@ -3,6 +3,7 @@ package cloudwatchadmin
 import (
 	"slices"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/cloudwatch"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricquery"
@@ -12,7 +13,20 @@ import (
 	"holdfast.internal/trouble"
 )
 
+var (
+	alarmLimit  = adminapi.SharedLimit{Limit: cloudwatch.MaxAlarms, Kind: "alarm-limit", Plural: "alarms", Remedy: "Delete alarms that are no longer needed."}
+	seriesLimit = adminapi.SharedLimit{
+		Limit: cloudwatch.MaxSeries, Kind: "custom-metric-limit", Plural: "custom metrics",
+		Remedy: "Each combination of name, dimensions and unit counts until a day after its last datapoint was put, so use fewer dimension values.",
+	}
+)
+
 func (s *service) addProblems(facts *trouble.Facts) {
+	s.node.View(func(v raftfsm.View) {
+		version := v.Settings().Version
+		facts.Problems = append(facts.Problems, alarmLimit.Problems(version, cloudwatch.AlarmUsage(v))...)
+		facts.Problems = append(facts.Problems, seriesLimit.Problems(version, cloudwatch.SeriesUsage(v, facts.Now))...)
+	})
 	alarms := s.alarms()
 	if len(alarms) == 0 {
 		return

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/share"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 )
@@ -76,7 +77,7 @@ func (e *Error) Error() string { return "event source mapping: " + e.Code }
 // ErrorCode implements awsapi.ServiceError.
 func (e *Error) ErrorCode() string { return e.Code }
 
-func (s *State) create(c CreateMapping, now clustertime.Time) (any, error) {
+func (s *State) create(c CreateMapping, now clustertime.Time, version uint32) (any, error) {
 	m := Mapping{Key: c.Key, QueueName: c.QueueName, Config: c.Config, Tags: fsm.MergeTags(nil, c.Tags, nil)}
 	m.begin(Creating, UserInitiated, now)
 	if !m.Enabled {
@@ -90,11 +91,16 @@ func (s *State) create(c CreateMapping, now clustertime.Time) (any, error) {
 		return nil, &Error{Code: Conflict, UUID: c.UUID}
 	case len(m.Tags) > MaxTags:
 		return nil, &Error{Code: TooManyTags}
-	case len(s.mappings) >= MaxMappings:
+	case share.Limit(MaxMappings).Free(version, Usage(s.mappings), c.Account) == 0:
 		return nil, &Error{Code: TooManyMappings}
 	}
 	s.mappings = slices.Insert(s.mappings, i, m)
 	return m, nil
+}
+
+// Usage returns how many of the mappings each account has.
+func Usage(mappings []Mapping) share.Usage {
+	return share.Count(mappings, func(m Mapping) string { return m.Account })
 }
 
 func (s *State) checkUnique(m Mapping) error {

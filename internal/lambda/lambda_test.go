@@ -196,6 +196,13 @@ func TestMappingLimit(t *testing.T) {
 		m.create(lambda.Key{Account: own, UUID: fmt.Sprint(i)})
 	}
 	m.expect(lambda.CreateMapping{Key: lambda.Key{Account: other, UUID: "a"}}, lambda.TooManyMappings)
+
+	m.expect(raftfsm.SetVersion{Version: 6}, "")
+	for i := range 50 {
+		m.create(lambda.Key{Account: other, UUID: fmt.Sprint(i)})
+	}
+	m.expect(lambda.CreateMapping{Key: lambda.Key{Account: other, UUID: "a"}}, lambda.TooManyMappings)
+	m.expect(lambda.CreateMapping{Key: lambda.Key{Account: own, UUID: "a"}}, lambda.TooManyMappings)
 }
 
 func TestPageEndsEarlyForLargeFilters(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// MaxMappings is the number of mappings that a cluster can have.
+	// MaxMappings is the number of mappings that an account can have. It is a share.Limit.
 	MaxMappings = 1000
 	// MaxTags is the number of tags that a mapping can have.
 	MaxTags = 50

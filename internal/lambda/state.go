@@ -49,7 +49,7 @@ func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 	defer s.updateDeadline()
 	switch c := command.(type) {
 	case CreateMapping:
-		return s.create(c, e.Now())
+		return s.create(c, e.Now(), e.Version())
 	case UpdateMapping:
 		return s.update(c, e.Now())
 	case DeleteMapping:

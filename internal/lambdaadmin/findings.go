@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/lambdaworker"
 	"holdfast.internal/sqs"
@@ -14,7 +15,12 @@ import (
 // unreachablePatience lets a function restart without a finding.
 const unreachablePatience = time.Minute
 
+var mappingLimit = adminapi.SharedLimit{
+	Limit: lambda.MaxMappings, Kind: "mapping-limit", Plural: "event source mappings", Remedy: "Delete mappings that are no longer needed.",
+}
+
 func (s *service) addProblems(facts *trouble.Facts) {
+	facts.Problems = append(facts.Problems, mappingLimit.Problems(s.node.Settings().Version, lambda.Usage(s.mappings()))...)
 	enabled := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !m.Enabled || m.Status == lambda.Deleting })
 	facts.Problems = append(facts.Problems, s.problems(enabled, facts.Now)...)
 }

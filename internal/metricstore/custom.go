@@ -9,7 +9,7 @@ import (
 
 // The limits of custom metrics, which the caller of [Store.Put] enforces.
 const (
-	MaxCustomSeries    = 1000 // pairs of a metric and a unit
+	MaxCustomSeries    = 2000 // pairs of a metric and a unit, of all accounts
 	MaxCustomNameBytes = 2048 // the [Metric.Size] of each
 )
 

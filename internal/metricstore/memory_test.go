@@ -72,9 +72,9 @@ func fill(t *testing.T, count func(*metricstore.Schema) int, customSeries int) (
 	return mebibytes
 }
 
-func TestFullStoreStaysWithin128MiB(t *testing.T) {
+func TestFullStoreStaysWithin144MiB(t *testing.T) {
 	perKept := testenv.Size(t, 51, 51, 500) // 50 are tracked
-	if used := fill(t, func(s *metricstore.Schema) int { return perKept * s.Keep }, 2*metricstore.MaxCustomSeries); used > 128 {
+	if used := fill(t, func(s *metricstore.Schema) int { return perKept * s.Keep }, 2*metricstore.MaxCustomSeries); used > 144 {
 		t.Errorf("got %.1f MiB", used)
 	}
 }

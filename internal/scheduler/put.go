@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/share"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
@@ -15,7 +16,7 @@ func (s *State) createSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 		return nil
 	case old != nil:
 		return &Error{Code: ScheduleExists}
-	case s.count >= MaxSchedules:
+	case s.count >= MaxSchedules && share.Limit(MaxSchedules).Free(e.Version(), s.usage(), c.Group.Account) == 0:
 		return &Error{Code: TooManySchedules}
 	}
 	g, err := s.openGroup(c.Group, e.Now())

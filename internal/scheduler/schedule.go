@@ -18,7 +18,7 @@ import (
 
 // Limits.
 const (
-	MaxSchedules = 1_000_000 // in a cluster
+	MaxSchedules = 1_000_000 // of an account; a share.Limit
 	MaxGroups    = 500       // in an account, including the default group
 	MaxTags      = 50        // of a group
 	MaxInputSize = 256 << 10 // in bytes

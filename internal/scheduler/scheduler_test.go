@@ -374,12 +374,20 @@ func TestFilteredPageExaminesABoundedNumberOfSchedules(t *testing.T) {
 
 func TestScheduleLimit(t *testing.T) {
 	m := newMachine(t)
+	m.create(creation(keyIn(DefaultGroup, "first")))
 	m.state().count = MaxSchedules - 1
+	m.state().lookupGroup(GroupKey{own, DefaultGroup}).Schedules = MaxSchedules - 1
 	update := m.create(creation(keyIn(DefaultGroup, "a")))
 	m.expect(creation(keyIn(DefaultGroup, "b")), TooManySchedules)
 	m.expect(update, "")
 	m.expect(DeleteSchedule{Key: update.Key}, "")
 	m.create(creation(keyIn(DefaultGroup, "b")))
+
+	others := creation(Key{Group: GroupKey{other, DefaultGroup}, Name: "c"})
+	m.expect(others, TooManySchedules)
+	m.expect(raftfsm.SetVersion{Version: 6}, "")
+	m.expect(others, "")
+	m.expect(creation(keyIn(DefaultGroup, "d")), TooManySchedules)
 }
 
 func TestRecentTokensAreBounded(t *testing.T) {

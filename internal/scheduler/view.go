@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/share"
 )
 
 // The values that this file returns may be kept beyond the view.
@@ -64,6 +65,17 @@ func EarliestDue(v fsm.View) (Schedule, bool) {
 
 // Count returns the number of schedules in the cluster.
 func Count(v fsm.View) int { return stateOf(v).count }
+
+// Usage returns how many schedules each account has.
+func Usage(v fsm.View) share.Usage { return stateOf(v).usage() }
+
+func (s *State) usage() share.Usage {
+	u := share.Usage{}
+	for g := range s.groups.From(probe(GroupKey{})) {
+		u.Add(g.Account, g.Schedules)
+	}
+	return u
+}
 
 // AccountCounters yields the counters of the accounts in which a schedule has fired, by account.
 func AccountCounters(v fsm.View) iter.Seq2[string, Counters] {

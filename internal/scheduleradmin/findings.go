@@ -16,11 +16,19 @@ import (
 	"holdfast.internal/trouble"
 )
 
+var scheduleLimit = adminapi.SharedLimit{
+	Limit: scheduler.MaxSchedules, Kind: "schedule-limit", Plural: "schedules",
+	Remedy: "Delete schedules that are no longer needed, and set ActionAfterCompletion to DELETE on one-time schedules.",
+}
+
 func (s *service) addFacts(facts *trouble.Facts) {
 	groups := slices.DeleteFunc(slices.Collect(s.groups(scheduler.GroupKey{})), func(g scheduler.Group) bool { return g.Deleting })
 	var earliest scheduler.Schedule
 	s.node.View(func(v raftfsm.View) {
 		earliest, _ = scheduler.EarliestDue(v)
+		if scheduler.Count(v) >= scheduler.MaxSchedules {
+			facts.Problems = append(facts.Problems, scheduleLimit.Problems(v.Settings().Version, scheduler.Usage(v))...)
+		}
 		for account, c := range scheduler.AccountCounters(v) {
 			if c.LastMiss != 0 && facts.Now.Sub(c.LastMiss) < loss.Window {
 				facts.Problems = append(facts.Problems, missed(account, c))

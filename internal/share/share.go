@@ -1,0 +1,88 @@
+// Package share divides a cluster-wide limit among accounts, so that one account cannot lock out the
+// others. It is pure.
+//
+// Each account has a share of a twentieth of the limit. What accounts use beyond their shares comes
+// from a common pool of the other nineteen twentieths. One account can therefore use the whole limit,
+// and the shares of the others come on top of it, until the cluster holds twice the limit.
+package share
+
+import "slices"
+
+// Version is the state version from which accounts have shares. Before it, a limit bounds their total.
+const Version = 6
+
+// Limit is the most that one account can use.
+type Limit int
+
+const (
+	sharesPerLimit = 20
+	// OverallFactor times a limit is the most that all accounts together can use.
+	OverallFactor = 2
+)
+
+// Share returns what an account can use even if the pool is exhausted.
+func (l Limit) Share() int { return int(l) / sharesPerLimit }
+
+// Usage is how much each account uses.
+type Usage map[string]int
+
+// Count returns the usage of items that each count as one.
+func Count[T any](items []T, account func(T) string) Usage {
+	u := Usage{}
+	for _, item := range items {
+		u[account(item)]++
+	}
+	return u
+}
+
+// Add changes the usage of an account, and forgets an account that uses nothing.
+func (u Usage) Add(account string, n int) {
+	if u[account] += n; u[account] == 0 {
+		delete(u, account)
+	}
+}
+
+// remaining is what is left of a limit. Its values are negative if the limit is exceeded.
+type remaining struct{ overall, pool int }
+
+func (l Limit) remaining(version uint32, u Usage) remaining {
+	r := remaining{overall: OverallFactor * int(l), pool: int(l) - l.Share()}
+	if version < Version {
+		r.overall = int(l) // which is used up no later than the pool
+	}
+	for _, n := range u {
+		r.overall -= n
+		r.pool -= max(0, n-l.Share())
+	}
+	return r
+}
+
+func (l Limit) free(r remaining, used int) int {
+	return max(0, min(r.overall, max(0, l.Share()-used)+max(0, r.pool)))
+}
+
+// Free returns how much an account can add. That is at least the limit minus the total usage, so
+// a caller that knows the total needs a Usage only beyond the limit.
+func (l Limit) Free(version uint32, u Usage, account string) int {
+	return l.free(l.remaining(version, u), u[account])
+}
+
+// Exceeded is for a limit that drops old items instead of rejecting new ones. It reports whether
+// one must be dropped, and whether that must be of an account that uses more than its share.
+func (l Limit) Exceeded(version uint32, u Usage) (exceeded, beyondShare bool) {
+	r := l.remaining(version, u)
+	exceeded = r.overall < 0 || r.pool < 0
+	return exceeded, exceeded && version >= Version && r.pool < int(l)-l.Share()
+}
+
+// Reached returns the accounts that use some of the limit and can add nothing, sorted.
+func (l Limit) Reached(version uint32, u Usage) (accounts []string) {
+	r := l.remaining(version, u)
+	for account, n := range u {
+		if n > 0 && l.free(r, n) == 0 {
+			accounts = append(accounts, account)
+		}
+	}
+	slices.Sort(accounts)
+	return accounts
+}
