@@ -232,10 +232,16 @@ func (s *State) redriveRoom(at *Moment, o *Outbox) (room, steps int, outcome Out
 		queue, _ := parseQueueARN(sub.endpoint)
 		outcome, steps = at.DeadLetters.Admits(o.topic.key, queue)
 		return redriveTurn, steps, outcome
-	case o.paused:
-		return 0, 0, Delivered
 	}
-	return min(s.jobLimits.perSubscription/2-o.jobs.Len(), s.jobLimits.total/2-s.jobs), 0, Delivered
+	return s.jobRoom(o), 0, Delivered
+}
+
+// jobRoom is how many pending deliveries a redrive may add now.
+func (s *State) jobRoom(o *Outbox) int {
+	if o.paused {
+		return 0
+	}
+	return min(s.jobLimits.perSubscription/2-o.jobs.Len(), s.jobLimits.total/2-s.jobs)
 }
 
 // redriveOne moves a dead letter in one step, so that there is one of it at any time. A

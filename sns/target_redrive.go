@@ -20,7 +20,11 @@ type RedrivePosition struct {
 	Records      int            // the most that the turn is likely to need
 }
 
-const maxRedriveRecords = 10
+const (
+	maxRedriveRecords = 10
+	// emptyStepVersion is the state version from which a step without records makes a redrive wait.
+	emptyStepVersion = 6
+)
 
 // NextRedriveStep returns the redrive of a target whose turn comes first; false if none runs. It only reads.
 func (s *State) NextRedriveStep() (RedrivePosition, bool) {
@@ -74,7 +78,7 @@ func (c RedriveStep) apply(s *State, at Moment) (Result, *Error) {
 		return result
 	})
 	o.redriveWaits = o.redrive.cursor == cursor
-	if full {
+	if full || o.redriveWaits && len(c.Records) == 0 && at.Version >= emptyStepVersion {
 		o.redrive.dueAt = max(o.redrive.dueAt, s.now.Add(redriveWait))
 	}
 	spend(&left, steps)

@@ -106,6 +106,9 @@ func parseRate(d Dialect, text string) (time.Duration, error) {
 // OneTime reports whether the expression is at().
 func (s Schedule) OneTime() bool { return s.period == 0 && s.cron == nil }
 
+// Cron reports whether the expression is cron().
+func (s Schedule) Cron() bool { return s.cron != nil }
+
 // Next returns the first occurrence of a schedule that starts at from, or false if there is none.
 // For rate() that is from itself. For at() it is the given time, even if that is earlier.
 func (s Schedule) Next(from time.Time) (time.Time, bool) {

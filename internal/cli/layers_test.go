@@ -112,7 +112,7 @@ var layers = map[string]room{
 	"internal/eventsadmin": {
 		rooms: []string{
 			"cluster", "internal/adminapi", "internal/adminhttp", "internal/arns", "internal/eventformat", "internal/eventrule", "internal/events",
-			"internal/metricrecorder", "internal/metricstore", "internal/target", "internal/targetadmin", "internal/targetfacts", "policy", "raftfsm", "sns", "trouble",
+			"internal/loss", "internal/metricrecorder", "internal/metricstore", "internal/target", "internal/targetadmin", "internal/targetfacts", "policy", "raftfsm", "sns", "trouble",
 		},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
@@ -140,7 +140,7 @@ var layers = map[string]room{
 	"internal/scheduler":    {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
 	"internal/calendar":     {},
 	"internal/schedulerapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/fsm", "internal/scheduler", "internal/target", "internal/targetapi", "internal/timerworker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/valyala"}},
-	"internal/timer":        {rooms: []string{"internal/fsm", "pure", "sns"}, std: pureStd},
+	"internal/timer":        {rooms: []string{"internal/arns", "internal/fsm", "pure", "sns"}, std: pureStd},
 	"internal/timerworker":  {rooms: []string{"internal/arns", "internal/calendar", "internal/ctxtime", "internal/eventformat", "internal/target", "internal/timer", "internal/worker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/google/uuid"}},
 
 	"internal/services": {rooms: []string{

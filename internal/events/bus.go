@@ -59,6 +59,10 @@ type Bus struct {
 	Tags              []policy.Tag     // sorted by key
 	Created, Modified clustertime.Time // the default bus has no Created, and no Modified before an update
 	Rules             int              // how many it has
+
+	// Missed counts the occurrences of its scheduled rules that were skipped because an earlier one fired late.
+	Missed   uint64
+	LastMiss clustertime.Time
 }
 
 type (

@@ -27,6 +27,14 @@ func busConfigFields(f *fields.Walk, c BusConfig) BusConfig {
 	return BusConfig{f.Text(c.Description), f.Text(c.KMSKey), f.Text(c.DeadLetterARN), f.Text(c.LogDetail), f.Text(c.LogLevel)}
 }
 
+// storedBusFields adds what only a snapshot has.
+func storedBusFields(f *fields.Walk, b Bus) Bus {
+	if b = busFields(f, b); f.Since(missedVersion) {
+		b.Missed, b.LastMiss = f.U64(b.Missed), b.LastMiss.Walk(f)
+	}
+	return b
+}
+
 // busFields omits the number of rules, which a restore counts.
 func busFields(f *fields.Walk, b Bus) Bus {
 	b.BusKey = busKeyFields(f, b.BusKey)

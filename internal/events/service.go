@@ -64,7 +64,7 @@ func describe(command any) (info fsm.CommandInfo) {
 	case TagRule:
 		info.Grows = len(c.Set) > 0
 	case Fire:
-		info.Bodies = timer.Batch(c).Bodies()
+		info.Bodies, info.Since = timer.Batch(c).Bodies(), timer.Batch(c).Since()
 		info.Grows = info.Bodies > 0
 	case GetBus, ListBuses, GetRule, ListRules:
 		info.Read = true

@@ -34,7 +34,7 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 
 // walk writes the snapshot, or reads one into an empty state.
 func (s *snapshot) walk(f *fields.Walk, into *State) {
-	fields.Stream(f, s.buses.Len(), s.buses.All, func(b Bus) Bus { return busFields(f, b) }, func(b Bus) { into.buses.Set(b) })
+	fields.Stream(f, s.buses.Len(), s.buses.All, func(b Bus) Bus { return storedBusFields(f, b) }, func(b Bus) { into.buses.Set(b) })
 	fields.Stream(f, s.rules.Len(), s.rules.All, func(r *Rule) *Rule {
 		if f.Reading {
 			return new(ruleFields(f, Rule{}))

@@ -3,6 +3,7 @@ package events
 import (
 	"iter"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/eventrule"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/timer"
@@ -41,7 +42,11 @@ func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
 			define := func([]byte) (timer.Definition, error) {
 				return timer.Definition{Rule: true, ARN: r.arn, Expression: r.Schedule}, nil
 			}
-			if r.wake > now || !yield(timer.Timer{ID: r.ResourceID(), Revision: r.revision, Due: r.Due, Define: define}) {
+			delivery := func(_ arns.Scope, now clustertime.Time, event []byte) sns.DeliverToTargets {
+				command, _ := r.deliveryOf(event, now)
+				return command
+			}
+			if r.wake > now || !yield(timer.Timer{ID: r.ResourceID(), Revision: r.revision, Due: r.Due, Define: define, Delivery: delivery}) {
 				return
 			}
 		}
@@ -74,6 +79,7 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 		}
 		if advance {
 			r.Due, r.wake = f.Next, f.Next
+			s.countMissed(e, r.Bus, f.Missed)
 		} else {
 			r.wake = timer.RetryTime(r.Due, e.Now())
 		}
@@ -83,19 +89,41 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 	}
 }
 
+// missedVersion is the state version from which a bus counts the missed occurrences of its rules.
+const missedVersion = 6
+
+func (s *State) countMissed(e fsm.Entry, key BusKey, missed uint64) {
+	if missed > 0 && e.Version() >= missedVersion {
+		b, _ := s.bus(key)
+		b.Missed, b.LastMiss = b.Missed+missed, e.Now()
+		s.storeBus(b)
+	}
+}
+
 // deliver sends an event to all targets. It sends to none if one of them lacks capacity.
 func (r *Rule) deliver(e fsm.Entry, event []byte) (accepted bool, steps int) {
-	parsed := eventrule.NewEvent(string(event))
-	command, bodies := sns.DeliverToTargets{Topic: r.Bus.Topic()}, make([][]byte, len(r.Targets))
-	for i := range r.Targets {
-		m := r.transform(&r.Targets[i], parsed, e.Now())
-		if bodies[i] = event; m.Transformed {
-			bodies[i] = m.Body
-		}
-		command.Entries = append(command.Entries, sns.TargetEntry{Target: r.delivery(r.Targets[i]), Invalid: m.Invalid})
-		steps += m.Steps
+	command, steps := r.deliveryOf(event, e.Now())
+	bodies := make([][]byte, len(command.Entries))
+	for i, entry := range command.Entries {
+		bodies[i] = entry.Body
 	}
 	_, err := e.Apply(command, bodies...)
 	// After any other error, which is a panic, some targets may have the event already.
 	return !timer.LacksCapacity(err), steps
+}
+
+// deliveryOf returns what the rule's targets get for an occurrence, and the steps of transforming it.
+func (r *Rule) deliveryOf(event []byte, now clustertime.Time) (command sns.DeliverToTargets, steps int) {
+	parsed := eventrule.NewEvent(string(event))
+	command.Topic = r.Bus.Topic()
+	for i := range r.Targets {
+		m := r.transform(&r.Targets[i], parsed, now)
+		entry := sns.TargetEntry{Target: r.delivery(r.Targets[i]), Invalid: m.Invalid, Body: event}
+		if m.Transformed {
+			entry.Body = m.Body
+		}
+		command.Entries = append(command.Entries, entry)
+		steps += m.Steps
+	}
+	return command, steps
 }

@@ -265,6 +265,20 @@ func TestScheduledRuleThatCannotFireIsOverdue(t *testing.T) {
 	})
 }
 
+func TestMissedOccurrencesOfRulesAreCounted(t *testing.T) {
+	run(t, func(n node) {
+		n.createQueues("orders")
+		n.Expect(`PATCH /accounts/000000000000 {"max_queue_messages":1}`, "^200 ")
+		n.Must(n.SQS.SendMessage(n.T.Context(), &sqs.SendMessageInput{QueueUrl: new("orders"), MessageBody: new("fills the queue")}))
+		n.putRule("default/minutely", "rate(1 minute)", toQueue("orders", ""))
+		time.Sleep(65 * time.Second)
+		n.Expect(`PATCH /accounts/000000000000 {"max_queue_messages":0}`, "^200 ")
+		time.Sleep(45 * time.Second)
+		n.ExpectFindings("schedules-missed bus default")
+		n.Expect("GET /metrics", `events_missed_total{account="000000000000",bus="default"} 1\n`)
+	})
+}
+
 func TestDocsMetrics(t *testing.T) {
 	run(t, func(n node) {
 		n.putRule("default/r", shop, toQueue("missing", ""))

@@ -1,6 +1,9 @@
 package eventsadmin
 
 import (
+	"fmt"
+
+	"holdfast.internal/internal/loss"
 	"holdfast.internal/internal/targetadmin"
 	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/trouble"
@@ -8,9 +11,9 @@ import (
 
 func (s *service) addFacts(facts *trouble.Facts) {
 	buses, in := allBuses(s.node), s.inspector()
-	share := targetadmin.Share(buses, func(b bus) int { return b.rules })
+	share := targetadmin.Share(buses, func(b bus) int { return b.Rules })
 	for _, b := range buses {
-		group := targetfacts.Group{Topic: b.Topic(), Incomplete: b.rules > share}
+		group := targetfacts.Group{Topic: b.Topic(), Incomplete: b.Rules > share}
 		left, overdue := share, false
 		for rule := range s.inspectRules(in, b.BusKey, "", "") {
 			for _, c := range rule.conditions {
@@ -25,5 +28,19 @@ func (s *service) addFacts(facts *trouble.Facts) {
 			}
 		}
 		facts.Targets = append(facts.Targets, group)
+		if b.LastMiss != 0 && facts.Now.Sub(b.LastMiss) < loss.Window {
+			facts.Problems = append(facts.Problems, missed(b))
+		}
+	}
+}
+
+func missed(b bus) trouble.Problem {
+	return trouble.Problem{
+		Kind: "schedules-missed", Severity: trouble.Warning, Subject: busSubject(b.BusKey), Since: b.LastMiss,
+		Describe: func(site trouble.Site) (string, string) {
+			return fmt.Sprintf("A scheduled rule fired once for several occurrences, after an outage, throttling or a restore. "+
+					"Occurrences that the rules of the bus have missed in total: %d.", b.Missed),
+				trouble.CommandLine("holdfast", "bus", "rules", b.Name, "--account", b.Account, "--admin", site.Admin)
+		},
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"holdfast.internal/internal/events"
 	"holdfast.internal/internal/metricrecorder"
 	"holdfast.internal/internal/metricstore"
-	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/targetadmin"
 )
 
@@ -19,7 +18,7 @@ const other = "~other"
 type busMetric struct {
 	desc  *prometheus.Desc
 	kind  prometheus.ValueType
-	value func(*target.Stats) uint64
+	value func(*bus) uint64
 }
 
 func describe(name, help string) *prometheus.Desc {
@@ -27,12 +26,13 @@ func describe(name, help string) *prometheus.Desc {
 }
 
 var busMetrics = []busMetric{
-	{describe("put_total", "Events that a bus accepted, from PutEvents, schedules and other buses."), prometheus.CounterValue, func(s *target.Stats) uint64 { return s.Events }},
-	{describe("unmatched_total", "Events that matched no target."), prometheus.CounterValue, func(s *target.Stats) uint64 { return s.Unmatched }},
-	{describe("delivered_total", "Successful deliveries to the targets of rules."), prometheus.CounterValue, func(s *target.Stats) uint64 { return s.Delivered }},
-	{describe("failed_total", "Deliveries to the targets of rules that failed permanently."), prometheus.CounterValue, func(s *target.Stats) uint64 { return s.Failed }},
-	{describe("dead_lettered_total", "Failed deliveries that a dead-letter queue accepted."), prometheus.CounterValue, func(s *target.Stats) uint64 { return s.DeadLettered }},
-	{describe("pending_deliveries", "Pending deliveries to the targets of rules."), prometheus.GaugeValue, func(s *target.Stats) uint64 { return uint64(s.Pending) }},
+	{describe("put_total", "Events that a bus accepted, from PutEvents, schedules and other buses."), prometheus.CounterValue, func(b *bus) uint64 { return b.stats.Events }},
+	{describe("unmatched_total", "Events that matched no target."), prometheus.CounterValue, func(b *bus) uint64 { return b.stats.Unmatched }},
+	{describe("delivered_total", "Successful deliveries to the targets of rules."), prometheus.CounterValue, func(b *bus) uint64 { return b.stats.Delivered }},
+	{describe("failed_total", "Deliveries to the targets of rules that failed permanently."), prometheus.CounterValue, func(b *bus) uint64 { return b.stats.Failed }},
+	{describe("dead_lettered_total", "Failed deliveries that a dead-letter queue accepted."), prometheus.CounterValue, func(b *bus) uint64 { return b.stats.DeadLettered }},
+	{describe("missed_total", "Occurrences of scheduled rules that were skipped because an earlier one fired late."), prometheus.CounterValue, func(b *bus) uint64 { return b.Missed }},
+	{describe("pending_deliveries", "Pending deliveries to the targets of rules."), prometheus.GaugeValue, func(b *bus) uint64 { return uint64(b.stats.Pending) }},
 }
 
 // collect selects by name and not by traffic, so that counters stay in the same series.
@@ -46,9 +46,9 @@ func (s *service) collect(out chan<- prometheus.Metric, scrape adminapi.Scrape) 
 		var rest uint64
 		for i, b := range buses {
 			if i < own {
-				out <- prometheus.MustNewConstMetric(m.desc, m.kind, float64(m.value(&b.stats)), b.Account, b.Name)
+				out <- prometheus.MustNewConstMetric(m.desc, m.kind, float64(m.value(&b)), b.Account, b.Name)
 			} else {
-				rest += m.value(&b.stats)
+				rest += m.value(&b)
 			}
 		}
 		if own < len(buses) {

@@ -36,7 +36,7 @@ func (s *service) listBuses(w http.ResponseWriter, r *http.Request) {
 
 func describeBus(b bus) Bus {
 	return Bus{
-		Account: b.Account, Name: b.Name, Rules: b.rules, Targets: b.stats.Targets, Pending: b.stats.Pending,
+		Account: b.Account, Name: b.Name, Rules: b.Rules, Targets: b.stats.Targets, Pending: b.stats.Pending,
 		Put: b.stats.Events, Unmatched: b.stats.Unmatched, Delivered: b.stats.Delivered, Failed: b.stats.Failed, DeadLettered: b.stats.DeadLettered,
 	}
 }
@@ -47,7 +47,7 @@ func (s *service) requestedBus(w http.ResponseWriter, r *http.Request) (b bus, f
 	s.node.View(func(v raftfsm.View) {
 		var stored events.Bus
 		stored, found = events.LookupBus(v, b.BusKey)
-		b.rules = stored.Rules
+		b.Rules = stored.Rules
 		for _, stats := range v.Topics().InternalTopics(events.Name) {
 			if stats.Account == b.Account && stats.Name == b.Name {
 				b.stats = stats

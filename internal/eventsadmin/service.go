@@ -94,8 +94,7 @@ func (s *service) findARN(text string) (found *policy.Resource) {
 
 // bus is an event bus with its counters.
 type bus struct {
-	events.BusKey
-	rules int
+	events.Bus
 	stats target.Stats
 }
 
@@ -111,7 +110,7 @@ func allBuses(n targetadmin.Viewer) []bus {
 	})
 	from := func(v raftfsm.View, b events.Bus) iter.Seq[events.Bus] { return events.Buses(v, b.BusKey) }
 	for b := range targetadmin.Scan(n, events.Bus{}, from, targetadmin.Keep) {
-		found[b.BusKey] = bus{rules: b.Rules, stats: found[b.BusKey].stats}
+		found[b.BusKey] = bus{Bus: b, stats: found[b.BusKey].stats}
 	}
 	all := make([]bus, 0, len(found))
 	for key, b := range found {

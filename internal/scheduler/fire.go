@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/timer"
@@ -71,7 +72,17 @@ func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
 }
 
 func (s *schedule) timer() timer.Timer {
-	return timer.Timer{ID: s.key().ResourceID(), Revision: s.revision, Due: s.due, Stored: true, Body: s.revision, Define: s.definition}
+	key := s.key() // the group may be read only under the state's lock
+	return timer.Timer{
+		ID: key.ResourceID(), Revision: s.revision, Due: s.due, Earliest: s.earliest, Stored: true, Body: s.revision, Define: s.definition,
+		Delivery: func(scope arns.Scope, _ clustertime.Time, payload []byte) sns.DeliverToTargets {
+			return delivery(scope, key, s.decodeConfig().Target, payload)
+		},
+	}
+}
+
+func delivery(scope arns.Scope, key Key, spec target.Spec, payload []byte) sns.DeliverToTargets {
+	return sns.DeliverToTargets{Topic: key.Group.Topic(), Entries: []sns.TargetEntry{{Target: targetOf(scope, key, spec), Body: payload}}}
 }
 
 func (s *schedule) definition(stored []byte) (timer.Definition, error) {
@@ -100,8 +111,10 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 			s.postpone(sc, Unreadable, e.Now())
 		case f.Action == timer.Invalid:
 			s.postpone(sc, Invalid, e.Now())
+		case f.Action == timer.Throttled:
+			s.postpone(sc, Throttled, e.Now())
 		case f.Action == timer.Reschedule:
-			s.advance(e, sc, f.Next)
+			s.advance(e, sc, sc.earliest, f.Next)
 		default:
 			s.deliver(e, sc, f, payload)
 		}
@@ -110,8 +123,7 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 
 func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byte) {
 	key := sc.key()
-	entry := sns.TargetEntry{Target: targetOf(e, key, sc.decodeConfig().Target)}
-	_, err := e.Apply(sns.DeliverToTargets{Topic: key.Group.Topic(), Entries: []sns.TargetEntry{entry}}, payload)
+	_, err := e.Apply(delivery(e.ARNs(), key, sc.decodeConfig().Target, nil), payload)
 	sc = s.find(key) // DeliveryFinished may have replaced it
 	if timer.LacksCapacity(err) {
 		s.postpone(sc, Throttled, e.Now())
@@ -130,7 +142,17 @@ func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byt
 	if sc.function {
 		sc = s.setOutcome(sc, Outcome{Time: e.Now(), Result: Pending})
 	}
-	s.advance(e, sc, f.Next)
+	s.advance(e, sc, earliestAfter(f, e.Now()), f.Next)
+}
+
+// earliestAfter returns the timer.Timer.Earliest that follows a delivery: halfway to the next
+// occurrence. If new zone data puts an occurrence before that, it is the one that has just fired.
+func earliestAfter(f timer.Firing, now clustertime.Time) clustertime.Time {
+	done := f.Due
+	if f.Missed > 0 {
+		done = now
+	}
+	return f.Next - (f.Next-done)/2
 }
 
 func (s *State) disableAfterPanic(e fsm.Entry, sc *schedule) {
@@ -138,9 +160,9 @@ func (s *State) disableAfterPanic(e fsm.Entry, sc *schedule) {
 	s.Disable(e, sc.key().ResourceID())
 }
 
-func (s *State) advance(e fsm.Entry, sc *schedule, due clustertime.Time) {
+func (s *State) advance(e fsm.Entry, sc *schedule, earliest, due clustertime.Time) {
 	next := *sc
-	next.due, next.wake = due, due
+	next.setDue(e, earliest, due)
 	s.deleteIfFinished(e, s.replace(sc, next))
 }
 

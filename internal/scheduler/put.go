@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/share"
 	"holdfast.internal/internal/target"
@@ -24,7 +25,7 @@ func (s *State) createSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 		return err
 	}
 	next := schedule{group: g, token: c.Token, created: e.Now()}
-	next.start(c, e.Now())
+	next.start(e, c, e.Now())
 	s.define(e, nil, next, c, details)
 	return nil
 }
@@ -39,7 +40,7 @@ func (s *State) updateSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 	if old.group.Deleting {
 		return &Error{Code: GroupDeleting}
 	}
-	if _, err := e.Apply(sns.PutTarget{Topic: c.Group.Topic(), Config: targetOf(e, c.Key, c.Target), Transient: true}); err != nil {
+	if _, err := e.Apply(sns.PutTarget{Topic: c.Group.Topic(), Config: targetOf(e.ARNs(), c.Key, c.Target), Transient: true}); err != nil {
 		return &Error{Code: Internal}
 	}
 	next := *old
@@ -49,7 +50,7 @@ func (s *State) updateSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 		next.last = Outcome{}
 	}
 	if c.Timing != before.Timing || !old.enabled && !old.completed() {
-		next.start(c, e.Now()+1) // an occurrence may have fired in this millisecond
+		next.start(e, c, e.Now()+1) // an occurrence may have fired in this millisecond
 	}
 	s.define(e, old, next, c, details)
 	return nil
@@ -58,12 +59,22 @@ func (s *State) updateSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 // start makes the schedule due at its first occurrence at or after from. The proposer's plan gives
 // that only if from lies within it. Otherwise from is a lower bound, which the leader makes exact.
 // So neither the proposer's clock nor a slow commit can skip or repeat an occurrence.
-func (s *schedule) start(c PutSchedule, from clustertime.Time) {
-	s.due = from
+func (s *schedule) start(e fsm.Entry, c PutSchedule, from clustertime.Time) {
+	due := from
 	if c.PlannedAt <= from && from <= c.First {
-		s.due = c.First
+		due = c.First
 	}
-	s.wake = s.due
+	s.setDue(e, from, due)
+}
+
+// earliestVersion is the state version from which a schedule has its timer.Timer.Earliest.
+const earliestVersion = 6
+
+func (s *schedule) setDue(e fsm.Entry, earliest, due clustertime.Time) {
+	s.due, s.wake = due, due
+	if e.Version() >= earliestVersion {
+		s.earliest = min(earliest, due)
+	}
 }
 
 // define stores next with the definition of a command, in place of old, which may be nil.
@@ -75,8 +86,8 @@ func (s *State) define(e fsm.Entry, old *schedule, next schedule, c PutSchedule,
 	s.deleteIfFinished(e, s.replace(old, next))
 }
 
-func targetOf(e fsm.Entry, key Key, spec target.Spec) target.Target {
-	return target.Target{ID: key.targetID(), SourceARN: key.ARN(e.ARNs()), Spec: spec}
+func targetOf(scope arns.Scope, key Key, spec target.Spec) target.Target {
+	return target.Target{ID: key.targetID(), SourceARN: key.ARN(scope), Spec: spec}
 }
 
 func (s *State) deleteSchedule(e fsm.Entry, c DeleteSchedule) error {

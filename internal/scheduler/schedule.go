@@ -90,6 +90,7 @@ type schedule struct {
 	token             Token // of the request that created it
 	created, modified clustertime.Time
 	due               clustertime.Time // Never if it is completed
+	earliest          clustertime.Time // see timer.Timer
 	wake              clustertime.Time // later than due if a firing was postponed
 	last              Outcome
 	configSize        uint32 // where the name begins in text

@@ -61,7 +61,7 @@ func describe(command any) (info fsm.CommandInfo) {
 	case PutSchedule:
 		info.Bodies, info.Grows = 1, c.Enabled || !c.Update || c.Size > maxUnthrottledSize
 	case Fire:
-		info.Bodies = timer.Batch(c).Bodies()
+		info.Bodies, info.Since = timer.Batch(c).Bodies(), timer.Batch(c).Since()
 		info.Grows = info.Bodies > 0
 	case GetGroup, ListGroups, ListSchedules:
 		info.Read = true

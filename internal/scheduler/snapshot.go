@@ -164,6 +164,9 @@ func scheduleFields(f *fields.Walk, s *schedule) *schedule {
 		revision: f.U64(s.revision), token: tokenFields(f, s.token), created: s.created.Walk(f), modified: s.modified.Walk(f),
 		due: dueFields(f, s.due), wake: dueFields(f, s.wake), last: outcomeFields(f, s.last), enabled: f.Bool(s.enabled), paused: f.Bool(s.paused),
 	}
+	if f.Since(earliestVersion) {
+		read.earliest = dueFields(f, s.earliest)
+	}
 	if f.Reading {
 		*s = read
 	}

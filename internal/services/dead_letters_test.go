@@ -611,8 +611,18 @@ func TestRedriveThatWaitsOrIsSlowProposesFewRecords(t *testing.T) {
 		b.setQuotas(iam.StorageQuotas{QueueMessages: 1})
 		b.apply(sns.StartRedrive{Subscription: b.key("r")})
 		time.Sleep(time.Minute)
-		if p, proposed := b.progress("r"), b.redriveRecords.Load(); !p.Running || p.Moved != 0 || proposed > 2*10+60 {
-			b.t.Errorf("got %+v and %d records proposed, want a wait with one record a second", p, proposed)
+		if p, proposed := b.progress("r"), b.redriveRecords.Load(); !p.Running || p.Moved != 0 || proposed != 0 {
+			b.t.Errorf("got %+v and %d records proposed, want a wait without records", p, proposed)
+		}
+		before := b.Machine.AppliedIndex()
+		time.Sleep(time.Minute)
+		if entries := b.Machine.AppliedIndex() - before; entries > 2*60 {
+			b.t.Errorf("got %d log entries in a minute of waiting, want about one a second", entries)
+		}
+		b.setQuotas(iam.StorageQuotas{})
+		time.Sleep(time.Minute)
+		if p := b.progress("r"); p.Running || p.Moved != letters {
+			b.t.Errorf("got %+v after the wait, want %d moved", p, letters)
 		}
 	})
 }

@@ -38,37 +38,54 @@ func (r *replayer) redrive(ctx context.Context) time.Duration {
 }
 
 func (r *replayer) redriveStep(ctx context.Context, p sns.RedrivePosition) error {
-	numbers, fetches := r.pinDeadLetters(p)
+	letters := r.pinDeadLetters(p)
 	step := sns.RedriveStep{Subscription: p.Subscription}
 	var records [][]byte
 	size := 0
-	for i, fetch := range fetches {
-		record, err := fetch()
+	for i, letter := range letters {
+		record, err := letter.fetch()
 		if err != nil {
 			r.node.Logger.Warn("redrive leaves a dead letter in its queue because the leader cannot read it",
 				"account", p.Queue.Account, "queue", p.Queue.Name, "err", err)
 			record = nil
 		}
+		if i == 0 && r.mustWait(p, letter, record) {
+			break
+		}
 		if size += len(record); size > maxRedriveBytes && i > 0 {
 			break
 		}
-		step.Records, records = append(step.Records, sns.RedriveRecord{Body: numbers[i]}), append(records, record)
+		step.Records, records = append(step.Records, sns.RedriveRecord{Body: letter.body}), append(records, record)
 	}
 	outcome, err := r.node.ProposeWithBodies(ctx, step, records)
 	return errors.Join(err, outcome.Err)
 }
 
-// pinDeadLetters returns the numbers of the records of a redrive's next dead letters, and how to read them.
-func (r *replayer) pinDeadLetters(p sns.RedrivePosition) (numbers []uint64, fetches []raftfsm.Fetch) {
+// mustWait reports whether the destination has no capacity for a dead letter.
+func (r *replayer) mustWait(p sns.RedrivePosition, letter deadLetter, record []byte) (wait bool) {
+	defer func() { _ = recover() }() // the record is then proposed, and apply isolates the same panic
+	r.node.Machine.View(func(v raftfsm.View) { wait = v.RedriveWaits(p.Subscription, letter.note, record) })
+	return wait
+}
+
+// deadLetter is a dead letter of a target, and the means to read its record without the state's lock.
+type deadLetter struct {
+	body  uint64
+	note  string
+	fetch raftfsm.Fetch
+}
+
+// pinDeadLetters returns the next dead letters of a redrive.
+func (r *replayer) pinDeadLetters(p sns.RedrivePosition) (letters []deadLetter) {
 	r.node.Machine.View(func(v raftfsm.View) {
 		page, _ := v.Queues().Peek(sqs.QueueKey{Account: p.Queue.Account, Name: p.Queue.Name}, v.Now(), sqs.AnyState, p.After, redrivePage)
 		for i := range page.Messages {
 			m := &page.Messages[i]
-			if m.Copy.Receiver != p.From || len(numbers) == p.Records {
+			if m.Copy.Receiver != p.From || len(letters) == p.Records {
 				continue
 			}
-			numbers, fetches = append(numbers, m.Body), append(fetches, pin(v, m.Body))
+			letters = append(letters, deadLetter{m.Body, m.Copy.Note, pin(v, m.Body)})
 		}
 	})
-	return numbers, fetches
+	return letters
 }

@@ -12,6 +12,7 @@ import (
 	"iter"
 	"time"
 
+	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
@@ -39,11 +40,17 @@ type Timer struct {
 	// Due is a lower bound: the next occurrence is the first at or after it. So a state machine can
 	// start a timer by setting it to the current time.
 	Due clustertime.Time
+	// Earliest, unless it is 0, replaces that bound for cron(). Due may have been computed with other
+	// zone data than the leader's, by which an occurrence from Earliest on has not fired yet.
+	Earliest clustertime.Time
 
 	Stored bool // whether Define needs the stored body with the number Body
 	Body   uint64
 	// Define returns the definition. It is called without the state's lock.
 	Define func(stored []byte) (Definition, error)
+	// Delivery returns the command that would deliver a payload, so that the worker can check for
+	// capacity first. It is called without the state's lock.
+	Delivery func(scope arns.Scope, now clustertime.Time, payload []byte) sns.DeliverToTargets
 }
 
 // Definition says when a timer fires, and with what payload.
@@ -60,13 +67,17 @@ type Definition struct {
 // Action is what a Firing does. Its values are stored.
 type Action uint8
 
-// The actions. The last two postpone the timer to its RetryTime.
+// The actions. The last three postpone the timer to its RetryTime.
 const (
 	Deliver    Action = iota // deliver the payload, and advance to Next
 	Reschedule               // advance to Next; there is no occurrence at Due
 	Unreadable               // the leader cannot read the definition
 	Invalid                  // the leader cannot evaluate the definition, for example its time zone
+	Throttled                // a destination is full, so the payload is not written to the log
 )
+
+// ThrottledVersion is the state version that introduces the action Throttled.
+const ThrottledVersion = 6
 
 // Firing is the worker's decision about a timer whose wake time has come.
 type Firing struct {
@@ -92,6 +103,16 @@ func (b Batch) Bodies() (n int) {
 		}
 	}
 	return n
+}
+
+// Since returns the state version that the batch needs, or 0 if any will do.
+func (b Batch) Since() uint32 {
+	for _, f := range b.Firings {
+		if f.Action == Throttled {
+			return ThrottledVersion
+		}
+	}
+	return 0
 }
 
 // All yields each firing with its payload, which is nil unless the action is Deliver.
@@ -120,7 +141,7 @@ func firingFields(f *fields.Walk, v Firing) Firing {
 		ID:       fsm.ResourceID{Type: fsm.ResourceType(f.Byte(byte(v.ID.Type))), Account: f.Text(v.ID.Account), Name: f.Text(v.ID.Name)},
 		Revision: f.U64(v.Revision),
 		Due:      v.Due.Walk(f),
-		Action:   fields.UpTo(f, v.Action, Invalid),
+		Action:   fields.UpTo(f, v.Action, Throttled),
 		Next:     fields.UpTo(f, v.Next, clustertime.Never),
 		Missed:   f.U64(v.Missed),
 	}

@@ -50,6 +50,15 @@ func (t timetable) first(from clustertime.Time) clustertime.Time {
 	return t.bounded(t.expression.Next(toTime(max(from, t.start))))
 }
 
+// pending returns the first occurrence that a timer has not fired. It is before the due time if the
+// expression is at(), or if zone data has changed.
+func (t timetable) pending(of timer.Timer) clustertime.Time {
+	if t.expression.Cron() && of.Earliest != 0 {
+		return t.first(of.Earliest)
+	}
+	return t.first(of.Due)
+}
+
 // advance returns the first occurrence after now, and how many lie between it and a due occurrence.
 func (t timetable) advance(due, now clustertime.Time) (next clustertime.Time, missed uint64) {
 	return t.bounded(t.expression.After(toTime(due), toTime(now))), t.expression.Count(toTime(due), toTime(min(now, t.end)))

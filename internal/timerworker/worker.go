@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// batchBytes is the size of payloads at which a batch ends.
+	// batchBytes is the size of payloads, proposed or only checked, at which a batch ends.
 	batchBytes = 256 << 10
 
 	// The delay after a failed proposal doubles from minBackoff to maxBackoff.
@@ -135,14 +135,35 @@ func (w *timerWorker) prepare(due []dueTimer, now clustertime.Time) (batch timer
 			w.nextWarning = w.node.Elapsed() + warnInterval
 			w.node.Logger.Warn("schedule cannot fire and is postponed", "service", w.service, "account", t.ID.Account, "name", t.ID.Name, "err", err)
 		}
-		if batch.Firings = append(batch.Firings, f); f.Action == timer.Deliver {
-			payloads = append(payloads, payload)
+		if f.Action == timer.Deliver {
+			full, checked := w.lacksCapacity(t, payload, now)
+			if size += max(len(payload), checked); full {
+				f.Action, f.Next, f.Missed = timer.Throttled, 0, 0
+			} else {
+				payloads = append(payloads, payload)
+			}
 		}
-		if size += len(payload); size >= batchBytes {
+		if batch.Firings = append(batch.Firings, f); size >= batchBytes {
 			break
 		}
 	}
 	return batch, payloads
+}
+
+// lacksCapacity reports whether proposing a payload would only postpone its timer, and how many bytes
+// the timer's targets would get.
+func (w *timerWorker) lacksCapacity(t dueTimer, payload []byte, now clustertime.Time) (full bool, size int) {
+	settings := w.node.Machine.Settings()
+	if settings.Version < timer.ThrottledVersion {
+		return false, 0
+	}
+	defer func() { _ = recover() }() // the payload is then proposed, and apply isolates the same panic
+	delivery := t.Delivery(settings.ARNs(), now, payload)
+	for _, e := range delivery.Entries {
+		size += len(e.Body)
+	}
+	w.node.Machine.View(func(v raftfsm.View) { full = v.LacksCapacity(delivery) })
+	return full, size
 }
 
 // fire decides what the timer does at now. With an error, the firing postpones it.
@@ -159,7 +180,7 @@ func (t dueTimer) fire(now clustertime.Time) (_ timer.Firing, payload []byte, _ 
 		return f, nil, err
 	}
 	// The owner prevents an early firing by checking the due time, so make that exact first.
-	scheduled := times.first(t.Due)
+	scheduled := times.pending(t.Timer)
 	if scheduled > t.Due {
 		f.Action, f.Next = timer.Reschedule, scheduled
 		return f, nil, nil

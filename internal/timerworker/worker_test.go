@@ -3,6 +3,7 @@ package timerworker_test
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,12 +13,16 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
+	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	awsscheduler "github.com/aws/aws-sdk-go-v2/service/scheduler"
 	schedulertypes "github.com/aws/aws-sdk-go-v2/service/scheduler/types"
+	"github.com/aws/aws-sdk-go-v2/service/sns"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/internal/scheduler"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/timer"
+	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 )
 
@@ -274,4 +279,90 @@ func TestVariablesAreReplacedInEachOccurrence(t *testing.T) {
 			f.t.Errorf("got %v, want two different messages like %v", got, want)
 		}
 	})
+}
+
+func TestWaitingForCapacityProposesNoPayloads(t *testing.T) {
+	queue := func(f *fixture) *string { return f.queueARN }
+	topic := func(f *fixture) *string {
+		arn := must(f.SNS.CreateTopic(f.t.Context(), &sns.CreateTopicInput{Name: aws.String("t")})).TopicArn
+		must(f.SNS.Subscribe(f.t.Context(), &sns.SubscribeInput{
+			TopicArn: arn, Protocol: aws.String("sqs"), Endpoint: f.queueARN, Attributes: map[string]string{"RawMessageDelivery": "true"},
+		}))
+		return arn
+	}
+	bus := func(f *fixture) *string {
+		name := aws.String("bus")
+		arn := must(f.Events.CreateEventBus(f.t.Context(), &eventbridge.CreateEventBusInput{Name: name})).EventBusArn
+		must(f.Events.PutRule(f.t.Context(), &eventbridge.PutRuleInput{Name: name, EventBusName: name, EventPattern: aws.String(`{"source":["shop","aws.events"]}`)}))
+		must(f.Events.PutTargets(f.t.Context(), &eventbridge.PutTargetsInput{
+			Rule: name, EventBusName: name, Targets: []eventtypes.Target{{Id: name, Arn: f.queueARN}},
+		}))
+		return arn
+	}
+	for name, destination := range map[string]func(*fixture) *string{"queue": queue, "topic": topic, "bus": bus} {
+		for _, kind := range []string{"schedule", "rule"} {
+			t.Run(kind+" to a "+name, func(t *testing.T) {
+				var payloads atomic.Int64
+				count := func(bodies [][]byte, propose func() error) error {
+					payloads.Add(int64(len(bodies)))
+					return propose()
+				}
+				withBroker(t, epoch, count, func(f *fixture) {
+					const expression = "cron(10,20 0 * * ? *)"
+					quota := iam.SetStorageQuotas{ID: f.Machine.Settings().Account, Quotas: iam.StorageQuotas{QueueMessages: 1}}
+					must(f.Machine.Execute(iam.Update{Changes: []iam.Change{quota}}))
+					f.queueARN = destination(f)
+					if kind == "rule" {
+						f.putRule("timer", expression, nil)
+					} else {
+						f.createSchedule("timer", expression, func(in *awsscheduler.CreateScheduleInput) {
+							if name == "bus" {
+								in.Target.EventBridgeParameters = &schedulertypes.EventBridgeParameters{Source: aws.String("shop"), DetailType: aws.String("tick")}
+							}
+						})
+					}
+					time.Sleep(time.Hour)
+					if got := payloads.Load(); got != 1 {
+						f.t.Errorf("got %d payloads while the queue is full, want only the one that filled it", got)
+					}
+					f.expectOccurrences("2000-01-01 00:10:00")
+					time.Sleep(10 * time.Minute)
+					f.expectOccurrences("2000-01-01 00:20:00 late")
+				})
+			})
+		}
+	}
+}
+
+// The command has the plan of a node whose zone data has another offset than the leader's.
+func TestOccurrenceFiresOnceIfZoneDataMovesIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		expression, planned string
+		want                []string
+		missed              uint64
+	}{
+		"a second earlier": {"cron(0 9 * * ? *)", "2000-01-01 09:00:01", []string{"2000-01-01 09:00:00 late", "2000-01-02 09:00:00"}, 0},
+		"an hour earlier":  {"cron(0 9 * * ? *)", "2000-01-01 10:00:00", []string{"2000-01-01 09:00:00 late", "2000-01-02 09:00:00"}, 0},
+		"an hour later":    {"cron(0 9 * * ? *)", "2000-01-01 08:00:00", []string{"2000-01-01 09:00:00", "2000-01-02 09:00:00"}, 0},
+		"the only one":     {"cron(0 9 1 1 ? 2000)", "2000-01-01 10:00:00", []string{"2000-01-01 09:00:00 late"}, 0},
+		"several":          {"cron(0,20,40 9 1 * ? *)", "2000-01-01 10:00:00", []string{"2000-01-01 09:00:00 late"}, 2},
+		"onto another":     {"cron(0 9,10 1 * ? *)", "2000-01-01 10:00:00", []string{"2000-01-01 09:00:00 late"}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withBroker(t, epoch, nil, func(f *fixture) {
+				key := scheduler.Key{Group: scheduler.GroupKey{Account: f.Machine.Settings().Account, Name: scheduler.DefaultGroup}, Name: "s"}
+				must(f.Machine.Execute(scheduler.PutSchedule{
+					Key: key, Config: scheduler.Config{Timing: scheduler.Timing{Expression: c.expression}, Target: target.Spec{ARN: *f.queueARN}},
+					Enabled: true, First: clustertime.Time(utc(c.planned).UnixMilli()),
+				}, scheduler.AppendDetails(nil, scheduler.Details{Input: scheduledInput})))
+				time.Sleep(34 * time.Hour)
+				f.expectOccurrences(c.want...)
+				f.Machine.View(func(v raftfsm.View) {
+					if got := maps.Collect(scheduler.AccountCounters(v))[key.Group.Account].Missed; got != c.missed {
+						f.t.Errorf("got %d missed occurrences, want %d", got, c.missed)
+					}
+				})
+			})
+		})
+	}
 }

@@ -1,0 +1,39 @@
+package raftfsm
+
+import (
+	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/target"
+	"holdfast.internal/policy"
+	"holdfast.internal/sns"
+)
+
+// LacksCapacity reports whether a delivery would fail now because a destination is full.
+func (v View) LacksCapacity(c sns.DeliverToTargets) bool {
+	return v.state.topics.LacksCapacity(v.precheckMoment(), c)
+}
+
+// RedriveWaits reports whether the redrive of a target would postpone a dead letter now.
+func (v View) RedriveWaits(key sns.SubscriptionKey, note string, record []byte) bool {
+	return v.state.topics.RedriveWaits(v.precheckMoment(), key, note, record)
+}
+
+func (v View) precheckMoment() sns.Moment {
+	s := v.state
+	return sns.Moment{
+		Now: s.now, Rules: s.settings.topicRules(), Version: s.settings.Version, Partition: s.settings.Partition,
+		Quotas: trialQuotas{s, policy.NewCache()}, Owner: readingOwners{view: v},
+	}
+}
+
+// readingOwners is the part of target.Owner that a capacity check uses.
+type readingOwners struct {
+	target.Owner
+	view View
+}
+
+func (o readingOwners) Match(r target.Ref, e *target.Event) (match target.Match) {
+	if owner, ok := o.view.State(r.Service).(fsm.TopicOwner); ok {
+		match = owner.MatchTarget(applying{o.view.machine}, r, e)
+	}
+	return match
+}
