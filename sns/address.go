@@ -79,7 +79,7 @@ func parseV4(text string) (a address, ok bool) {
 
 func parseV6(text string) (a address, ok bool) {
 	head, tail, shortened := strings.Cut(text, "::")
-	groups, ok := appendGroups(nil, head)
+	groups, ok := appendGroups(make([]byte, 0, len(a)), head)
 	if !ok {
 		return a, false
 	}
@@ -87,7 +87,7 @@ func parseV6(text string) (a address, ok bool) {
 		copy(a[:], groups)
 		return a, len(groups) == len(a)
 	}
-	end, ok := appendGroups(nil, tail)
+	end, ok := appendGroups(make([]byte, 0, len(a)), tail)
 	if !ok || len(groups)+len(end) > len(a)-2 {
 		return a, false
 	}

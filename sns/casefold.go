@@ -1,6 +1,8 @@
 package sns
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -39,65 +41,145 @@ var longForms = map[rune]string{
 	'\ufb17': "\u0544\u053d",
 }
 
-// hasPrefixFold reports whether a text starts with the pattern, each character of
-// it in its lower-case or its upper-case form, and returns the rest. Characters
-// outside the basic plane have one form only, as in the engine of AWS, which looks
+// longFormList has the values of longForms, sorted.
+var longFormList = slices.Sorted(maps.Values(longForms))
+
+// caseless is a text that matches with each character in its lower-case or its upper-case form.
+// Characters outside the basic plane have one form only, as in the engine of AWS, which looks
 // at UTF-16 units.
-func hasPrefixFold(text, pattern string) (rest string, ok bool) {
+type caseless struct {
+	text  string      // with ASCII in lower case, and a placeholder for each other character that has two forms
+	forms []caseForms // of the placeholders
+}
+
+// The placeholders are bytes that UTF-8 does not use.
+const (
+	withLongForm = 0xFE
+	withTwoForms = 0xFF
+)
+
+// caseForms are the forms of a character. For withLongForm, second is an index into longFormList.
+type caseForms struct{ first, second uint16 }
+
+func newCaseless(pattern string) caseless {
+	text, all := make([]byte, 0, len(pattern)), []caseForms(nil)
 	for _, c := range pattern {
-		n := foldAtStart(text, c)
-		if n < 0 {
-			return "", false
+		switch lower, upper, long := forms(c); {
+		case long != "":
+			i, _ := slices.BinarySearch(longFormList, long)
+			text, all = append(text, withLongForm), append(all, caseForms{uint16(lower), uint16(i)})
+		case c < utf8.RuneSelf || lower == upper && c != utf8.RuneError: // which also matches invalid bytes
+			text = utf8.AppendRune(text, lower)
+		default:
+			text, all = append(text, withTwoForms), append(all, caseForms{uint16(lower), uint16(upper)})
 		}
-		text = text[n:]
 	}
-	return text, true
+	return caseless{string(text), slices.Clone(all)}
 }
 
-// hasSuffixFold is hasPrefixFold from the end.
-func hasSuffixFold(text, pattern string) bool {
-	for len(pattern) > 0 {
-		c, size := utf8.DecodeLastRuneInString(pattern)
-		pattern = pattern[:len(pattern)-size]
-		n := foldAtEnd(text, c)
-		if n < 0 {
-			return false
+var lowerASCII = func() (table [256]byte) {
+	for c := range table {
+		if table[c] = byte(c); c >= 'A' && c <= 'Z' {
+			table[c] += 'a' - 'A'
 		}
-		text = text[:len(text)-n]
 	}
-	return true
+	return table
+}()
+
+// isTwoBytes and twoBytes decode most letters that have a case, without a call.
+func isTwoBytes(a, b byte) bool { return a >= 0xC2 && a <= 0xDF && b&0xC0 == 0x80 }
+func twoBytes(a, b byte) rune   { return rune(a&0x1F)<<6 | rune(b&0x3F) }
+
+// prefixOf reports whether a text starts with the pattern, and how many of its bytes matched.
+func (p *caseless) prefixOf(text string) (n int, ok bool) {
+	pattern, next := p.text, 0
+	for i := range len(pattern) {
+		if n >= len(text) {
+			return n, false
+		}
+		c := pattern[i]
+		if c < withLongForm {
+			if lowerASCII[text[n]] != c {
+				return n, false
+			}
+			n++
+			continue
+		}
+		f := p.forms[next]
+		next++
+		if c == withLongForm {
+			if long := longFormList[f.second]; strings.HasPrefix(text[n:], long) {
+				n += len(long)
+				continue
+			}
+			f.second = f.first
+		}
+		found, size := rune(text[n]), 1
+		if found >= utf8.RuneSelf {
+			if n+1 < len(text) && isTwoBytes(text[n], text[n+1]) {
+				found, size = twoBytes(text[n], text[n+1]), 2
+			} else {
+				found, size = utf8.DecodeRuneInString(text[n:])
+			}
+		}
+		if found != rune(f.first) && found != rune(f.second) {
+			return n, false
+		}
+		n += size
+	}
+	return n, true
 }
 
-// equalFold reports whether the text is the pattern in any mixture of cases.
-func equalFold(text, pattern string) bool {
-	rest, ok := hasPrefixFold(text, pattern)
-	return ok && rest == ""
+// suffixOf is prefixOf from the end.
+func (p *caseless) suffixOf(text string) (n int, ok bool) {
+	pattern, next, end := p.text, len(p.forms), len(text)
+	for i := len(pattern) - 1; i >= 0; i-- {
+		if end <= 0 {
+			return len(text), false
+		}
+		c := pattern[i]
+		if c < withLongForm {
+			if lowerASCII[text[end-1]] != c {
+				return len(text) - end, false
+			}
+			end--
+			continue
+		}
+		next--
+		f := p.forms[next]
+		if c == withLongForm {
+			if long := longFormList[f.second]; strings.HasSuffix(text[:end], long) {
+				end -= len(long)
+				continue
+			}
+			f.second = f.first
+		}
+		found, size := rune(text[end-1]), 1
+		if found >= utf8.RuneSelf {
+			if end >= 2 && isTwoBytes(text[end-2], text[end-1]) {
+				found, size = twoBytes(text[end-2], text[end-1]), 2
+			} else {
+				found, size = utf8.DecodeLastRuneInString(text[:end])
+			}
+		}
+		if found != rune(f.first) && found != rune(f.second) {
+			return len(text) - end, false
+		}
+		end -= size
+	}
+	return len(text) - end, true
 }
 
-// foldAtStart returns the size of the form of c that the text starts with, -1
-// if it starts with none.
-func foldAtStart(text string, c rune) int {
-	lower, upper, long := forms(c)
-	if long != "" && strings.HasPrefix(text, long) {
-		return len(long)
+// matches applies one of the operators that ignore case.
+func (p *caseless) matches(e *evaluation, kind matchKind, text string) (ok bool) {
+	var n int
+	if kind == hasSuffixIgnoreCase {
+		n, ok = p.suffixOf(text)
+	} else {
+		n, ok = p.prefixOf(text)
 	}
-	found, size := utf8.DecodeRuneInString(text)
-	if size > 0 && (found == lower || found == upper) {
-		return size
-	}
-	return -1
-}
-
-func foldAtEnd(text string, c rune) int {
-	lower, upper, long := forms(c)
-	if long != "" && strings.HasSuffix(text, long) {
-		return len(long)
-	}
-	found, size := utf8.DecodeLastRuneInString(text)
-	if size > 0 && (found == lower || found == upper) {
-		return size
-	}
-	return -1
+	e.examined += comparisonCost + n + decodeCost*min(n, len(p.forms))
+	return ok && (kind != equalsIgnoreCase || n == len(text))
 }
 
 // forms returns the two forms of a character. If one of them is long, lower and

@@ -2,7 +2,6 @@ package sns
 
 import (
 	"slices"
-	"sort"
 	"strings"
 
 	"holdfast.internal/internal/jsonscan"
@@ -19,10 +18,14 @@ type conditions struct {
 	texts     []string
 	addresses []address // texts that are addresses match all ways to write them
 	numbers   []decimal
-	words     words
 	matchers  []matcher
+	index     int32 // among those of the policy
+	words     words
 	exists    bool
 	absent    bool // the key need not be there
+
+	negates         bool // a matcher is an anything-but
+	comparesNumbers bool
 }
 
 func (c *conditions) addText(text string) {
@@ -33,10 +36,35 @@ func (c *conditions) addText(text string) {
 	c.texts = append(c.texts, text)
 }
 
-func (c *conditions) add(m matcher) { c.matchers = append(c.matchers, m) }
+// add prepares the operands of a matcher for searching.
+func (c *conditions) add(m matcher) {
+	switch m.kind {
+	case equals:
+		slices.Sort(m.texts)
+	case equalsNumber:
+		slices.SortFunc(m.numbers, decimal.compare)
+	case hasPrefix:
+		m.affixes = sortAffixes(m.texts, strings.Compare, strings.HasPrefix)
+	case hasSuffix:
+		m.affixes = sortAffixes(m.texts, compareFromEnd, strings.HasSuffix)
+	case equalsIgnoreCase, hasPrefixIgnoreCase, hasSuffixIgnoreCase:
+		m.caseless = make([]caseless, len(m.texts))
+		for i, text := range m.texts {
+			m.caseless[i] = newCaseless(text)
+		}
+	case likeWildcard, between, inRange:
+	}
+	c.matchers = append(c.matchers, m)
+}
 
-// sort puts in order what is searched.
-func (c *conditions) sort() {
+// finish prepares the conditions for matching.
+func (c *conditions) finish() {
+	c.negates = slices.ContainsFunc(c.matchers, func(m matcher) bool { return m.not })
+	c.comparesNumbers = len(c.numbers) > 0 ||
+		slices.ContainsFunc(c.matchers, func(m matcher) bool { return m.kind == between || m.kind == equalsNumber })
+	if len(c.matchers) < cap(c.matchers) {
+		c.matchers = slices.Clone(c.matchers)
+	}
 	slices.Sort(c.texts)
 	slices.SortFunc(c.numbers, decimal.compare)
 	slices.SortFunc(c.addresses, func(a, b address) int { return a.compare(&b) })
@@ -65,56 +93,51 @@ func (c *conditions) patterns() (n int) {
 
 // match reports whether a value of the key matches.
 func (c *conditions) match(d *document, v *value) bool {
-	if c.exists {
+	d.examined += valueCost + comparisonCost*len(c.matchers)/2
+	switch {
+	case c.exists:
+		return true
+	case v.kind() == jsonscan.String:
+		return c.matchString(&d.evaluation, d.textOf(v), d.escaped(v), d.address(v))
+	case v.kind() == jsonscan.Number && c.comparesNumbers:
+		n := d.decimal(v)
+		return c.matchNumber(&d.evaluation, &n)
+	}
+	return c.negates || c.words&wordOf(v.kind()) != 0
+}
+
+// matchString takes the escaped form of a string, and the address that it is, if any.
+func (c *conditions) matchString(e *evaluation, text, escaped string, a *address) bool {
+	if e.containsText(c.texts, text) || escaped != "" && e.containsText(c.texts, escaped) || a != nil && e.containsAddress(c.addresses, a) {
 		return true
 	}
-	switch v.kind {
-	case jsonscan.String:
-		if c.matchText(d, v) {
-			return true
-		}
-	case jsonscan.Number:
-		if len(c.numbers) > 0 && v.extra != 0 && containsNumber(c.numbers, d.decimal(v)) {
-			return true
-		}
-	default:
-		if c.words&wordOf(v.kind) != 0 {
-			return true
-		}
-	}
 	for i := range c.matchers {
-		if c.matchers[i].match(d, v) {
+		m, found := &c.matchers[i], false
+		switch m.kind {
+		case equalsNumber, between:
+		case inRange:
+			found = a != nil && m.covers(e, a)
+		default:
+			found = m.foundIn(e, text) || escaped != "" && m.foundIn(e, escaped)
+		}
+		if found != m.not {
 			return true
 		}
 	}
 	return false
 }
 
-func (c *conditions) matchText(d *document, v *value) bool {
-	if len(c.texts) > 0 {
-		if containsText(c.texts, d.textOf(v)) || v.escaped != 0 && containsText(c.texts, d.escaped(v)) {
+func (c *conditions) matchNumber(e *evaluation, n *decimal) bool {
+	if e.containsNumber(c.numbers, n) {
+		return true
+	}
+	for i := range c.matchers {
+		m := &c.matchers[i]
+		if found := m.kind == between && m.spans(e, n) || m.kind == equalsNumber && e.containsNumber(m.numbers, n); found != m.not {
 			return true
 		}
 	}
-	if len(c.addresses) == 0 || v.extra == 0 {
-		return false
-	}
-	a := d.address(v)
-	i := sort.Search(len(c.addresses), func(i int) bool { return c.addresses[i].compare(a) >= 0 })
-	return i < len(c.addresses) && c.addresses[i] == *a
-}
-
-func containsText(sorted []string, text string) bool {
-	if len(sorted) <= 8 { // looking at each is quicker
-		return slices.Contains(sorted, text)
-	}
-	_, found := slices.BinarySearch(sorted, text)
-	return found
-}
-
-func containsNumber(sorted []decimal, d decimal) bool {
-	i := sort.Search(len(sorted), func(i int) bool { return sorted[i].compare(d) >= 0 })
-	return i < len(sorted) && sorted[i].compare(d) == 0
+	return false
 }
 
 // matchKind says what a matcher looks for.
@@ -136,8 +159,10 @@ const (
 // matcher is one operator of a policy.
 type matcher struct {
 	kind                    matchKind
-	not                     bool     // anything but one of these; of what is no string, too
-	texts                   []string // sorted if kind is equals
+	not                     bool  // anything but one of these; of what is no string, too
+	affixes                 int32 // how many of texts are searched (see sortAffixes)
+	texts                   []string
+	caseless                []caseless // the texts, if case is ignored
 	numbers                 []decimal
 	wildcards               []wildcard
 	low, high               *bound // nil: there is none
@@ -150,30 +175,14 @@ type bound struct {
 	open  bool
 }
 
-func (m *matcher) match(d *document, v *value) bool { return m.found(d, v) != m.not }
-
-func (m *matcher) found(d *document, v *value) bool {
-	switch {
-	case m.kind == equalsNumber:
-		return v.kind == jsonscan.Number && v.extra != 0 && containsNumber(m.numbers, d.decimal(v))
-	case m.kind == between:
-		return v.kind == jsonscan.Number && v.extra != 0 && m.spans(d.decimal(v))
-	case v.kind != jsonscan.String:
-		return false
-	case m.kind == inRange:
-		return v.extra != 0 && m.covers(d.address(v))
-	}
-	return m.foundIn(d.textOf(v)) || v.escaped != 0 && m.foundIn(d.escaped(v))
-}
-
-func (m *matcher) spans(d decimal) bool {
+func (m *matcher) spans(e *evaluation, n *decimal) bool {
 	if m.low != nil {
-		if c := d.compare(m.low.value); c < 0 || c == 0 && m.low.open {
+		if c := e.compareNumbers(n, &m.low.value); c < 0 || c == 0 && m.low.open {
 			return false
 		}
 	}
 	if m.high != nil {
-		if c := d.compare(m.high.value); c > 0 || c == 0 && m.high.open {
+		if c := e.compareNumbers(n, &m.high.value); c > 0 || c == 0 && m.high.open {
 			return false
 		}
 	}
@@ -181,42 +190,31 @@ func (m *matcher) spans(d decimal) bool {
 }
 
 // covers looks at addresses of the same version only.
-func (m *matcher) covers(a *address) bool {
+func (m *matcher) covers(e *evaluation, a *address) bool {
+	e.examined += 2 * comparisonCost
 	return a.isV4() == m.lowAddress.isV4() && m.lowAddress.compare(a) <= 0 && a.compare(&m.highAddress) <= 0
 }
 
-func (m *matcher) foundIn(text string) bool {
+func (m *matcher) foundIn(e *evaluation, text string) bool {
 	switch m.kind {
 	case equals:
-		return containsText(m.texts, text)
+		return e.containsText(m.texts, text)
+	case hasPrefix:
+		return e.hasPrefix(text, e.floor(m.texts[:m.affixes], text, strings.Compare))
+	case hasSuffix:
+		return e.hasSuffix(text, e.floor(m.texts[:m.affixes], text, compareFromEnd))
 	case likeWildcard:
 		for i := range m.wildcards {
-			if m.wildcards[i].matches(text) {
+			if m.wildcards[i].matches(e, text) {
 				return true
 			}
 		}
-		return false
-	}
-	for _, pattern := range m.texts {
-		if m.foundPattern(text, pattern) {
-			return true
+	default:
+		for i := range m.caseless {
+			if m.caseless[i].matches(e, m.kind, text) {
+				return true
+			}
 		}
 	}
 	return false
-}
-
-func (m *matcher) foundPattern(text, pattern string) bool {
-	switch m.kind {
-	case hasPrefix:
-		return strings.HasPrefix(text, pattern)
-	case hasSuffix:
-		return strings.HasSuffix(text, pattern)
-	case hasPrefixIgnoreCase:
-		_, found := hasPrefixFold(text, pattern)
-		return found
-	case hasSuffixIgnoreCase:
-		return hasSuffixFold(text, pattern)
-	default:
-		return equalFold(text, pattern)
-	}
 }

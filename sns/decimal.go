@@ -1,6 +1,6 @@
 package sns
 
-import "strings"
+import "cmp"
 
 // maxExponent bounds the exponents that decimals tell apart; what is larger
 // counts as this.
@@ -22,27 +22,27 @@ func parseDecimal(text string) (d decimal, ok bool) {
 		d.negative = rest[0] == '-'
 		rest = rest[1:]
 	}
-	digits := rest
-	if i := strings.IndexAny(rest, "eE"); i >= 0 {
-		digits = rest[:i]
-		if d.exponent, ok = parseExponent(rest[i+1:]); !ok {
-			return decimal{}, false
-		}
-	}
-	point := len(digits)
-	count := 0
-	for i := range len(digits) {
+	digits, point, count := rest, -1, 0
+	for i := 0; i < len(digits); i++ {
 		switch c := digits[i]; {
-		case c == '.' && point == len(digits):
-			point = i
 		case c >= '0' && c <= '9':
 			count++
+		case c == '.' && point < 0:
+			point = i
+		case c == 'e' || c == 'E':
+			digits = rest[:i]
+			if d.exponent, ok = parseExponent(rest[i+1:]); !ok {
+				return decimal{}, false
+			}
 		default:
 			return decimal{}, false
 		}
 	}
 	if count == 0 {
 		return decimal{}, false
+	}
+	if point < 0 {
+		point = len(digits)
 	}
 	first, last := 0, len(digits)
 	for first < last && (digits[first] == '0' || digits[first] == '.') {
@@ -80,10 +80,10 @@ func parseExponent(text string) (exponent int64, ok bool) {
 	return exponent, text != ""
 }
 
-// compare returns -1, 0 or 1 as d is less than, equal to or greater than e.
-func (d decimal) compare(e decimal) int {
-	if ds, es := d.sign(), e.sign(); ds != es || ds == 0 {
-		return max(-1, min(1, ds-es))
+// compareDecimals returns -1, 0 or 1 as d is less than, equal to or greater than e.
+func compareDecimals(d, e *decimal) int {
+	if d.negative != e.negative || d.digits == "" || e.digits == "" {
+		return max(-1, min(1, d.sign()-e.sign()))
 	}
 	c := compareMagnitudes(d, e)
 	if d.negative {
@@ -91,6 +91,8 @@ func (d decimal) compare(e decimal) int {
 	}
 	return c
 }
+
+func (d decimal) compare(e decimal) int { return compareDecimals(&d, &e) }
 
 func (d decimal) sign() int {
 	switch {
@@ -102,14 +104,18 @@ func (d decimal) sign() int {
 	return 1
 }
 
-func compareMagnitudes(d, e decimal) int {
+func compareMagnitudes(d, e *decimal) int {
 	if d.exponent != e.exponent {
 		if d.exponent < e.exponent {
 			return -1
 		}
 		return 1
 	}
-	i, j := 0, 0
+	if d.digits[0] != e.digits[0] {
+		return cmp.Compare(d.digits[0], e.digits[0])
+	}
+	i := commonPrefix(d.digits, e.digits)
+	j := i
 	for {
 		if i < len(d.digits) && d.digits[i] == '.' {
 			i++

@@ -3,6 +3,9 @@ package sns
 // Matches reports whether the message is for the subscription with this policy.
 func (p *FilterPolicy) Matches(m *Payload) bool { return p.Evaluate(m) == Matched }
 
+// Size estimates the memory of the policy.
+func (p *FilterPolicy) Size() int { return p.size() }
+
 // Remains counts what deleted topics have left behind: holdings and subscriptions.
 // tokens are those that are known, of all topics.
 func (s *State) Remains() (left, tokens int) {

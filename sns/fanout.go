@@ -13,6 +13,8 @@ import (
 // removed before its turn gets nothing; one that is changed gets what it then
 // asks for.
 type fanOut struct {
+	charged parseCharges
+
 	record []byte // Stored
 	body   uint64 // number of the record; 0: not stored yet
 	size   int    // bytes that the publish counts
@@ -47,6 +49,7 @@ func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 		return true
 	}
 	f.parse()
+	f.charged = parseCharges{}
 	for sub := range t.receivers.From(&subscription{number: f.cursor + 1}) {
 		if sub.number > f.last {
 			return true
@@ -56,7 +59,7 @@ func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 		}
 		*left--
 		f.cursor = sub.number
-		if !s.divert(t, sub, f, left) && t.admits(sub, f, left) {
+		if !s.divert(at, t, sub, f, left) && t.admits(at, sub, f, left) {
 			s.deliver(at, t, sub, f)
 			*left, f.extra = max(0, *left-f.extra), 0
 		}
@@ -163,35 +166,13 @@ func (f *fanOut) store(at *Moment) {
 	}
 }
 
-// valuesPerStep is how many values of a message a filter policy looks at in the
-// time of a step.
-const valuesPerStep = 64
-
 // admits asks the filter policy of a subscription, and counts why it refuses.
-func (t *topic) admits(sub *subscription, f *fanOut, left *int) bool {
-	outcome := f.evaluate(sub, left)
+func (t *topic) admits(at *Moment, sub *subscription, f *fanOut, left *int) bool {
+	outcome := f.evaluate(at.Version, sub, left)
 	if outcome != Matched {
 		t.counters.countFiltered(outcome)
 	}
 	return outcome == Matched
-}
-
-// evaluate holds the publish against the filter policy of a subscription. One
-// that has to look at many values takes more steps. (What the message's own values
-// cost is not counted: they are read again after a restart, which must not change
-// how far a command comes.)
-func (f *fanOut) evaluate(sub *subscription, left *int) FilterOutcome {
-	if sub.more == nil || sub.more.filter == nil {
-		return Matched
-	}
-	p := &f.payloads[f.stored.Message.Variant(sub.protocol)]
-	if *p == nil {
-		*p = payloadOf(&f.stored.Message, sub.protocol)
-	}
-	before := (*p).Work()
-	outcome := sub.more.filter.Evaluate(*p)
-	*left = max(0, *left-((*p).Work()-before)/valuesPerStep)
-	return outcome
 }
 
 func (c *Counters) countFiltered(outcome FilterOutcome) {

@@ -47,10 +47,11 @@ type FilterPolicy struct {
 	scope    FilterScope
 	keys     [][]string // the paths that it looks at, as names; at most maxFilterKeys
 	branches []branch   // what $or expands to; one of them must match
+	lists    int        // of conditions, in all branches
 	costs    [maxFilterKeys]cost
 }
 
-// cost is the work of looking at a key's values: for each of them, and for each
+// cost is the Payload.Work of looking at a key's values: for each of them, and for each
 // bytesPerWork bytes of their texts.
 type cost struct{ value, text int }
 
@@ -76,10 +77,13 @@ type term struct {
 
 // Evaluate holds the message against the policy. Its time grows linearly with
 // the values of the message that the keys of the policy name, and with the patterns
-// times the bytes that they are searched in (Payload.Work), and it allocates
+// times the bytes that they are searched in (Payload.Examined). Typical policies allocate
 // nothing once m was looked at in this scope. It uses m as scratch space: no two
 // evaluations of one m at the same time.
-func (p *FilterPolicy) Evaluate(m *Payload) FilterOutcome {
+func (p *FilterPolicy) Evaluate(m *Payload) FilterOutcome { return p.evaluate(m, unlimited) }
+
+// evaluate returns Matched as soon as it has examined more bytes than a limit.
+func (p *FilterPolicy) evaluate(m *Payload, limit int) FilterOutcome {
 	if p == nil {
 		return Matched
 	}
@@ -87,18 +91,22 @@ func (p *FilterPolicy) Evaluate(m *Payload) FilterOutcome {
 	if unfit != Matched {
 		return unfit
 	}
+	d.begin(p.lists, limit)
 	m.work++
 	var found [maxFilterKeys]span
 	for i, key := range p.keys {
 		found[i] = d.find(key)
 		m.work += len(key)/namesPerWork + found[i].len()*p.costs[i].value + int(found[i].bytes)/bytesPerWork*p.costs[i].text
 	}
-	for i := range p.branches {
-		if p.branches[i].matches(d, found[:]) {
-			return Matched
-		}
+	matched := false
+	for i := 0; i < len(p.branches) && !matched; i++ {
+		matched = p.branches[i].matches(d, found[:]) || d.overLimit()
 	}
-	if p.scope == MessageBodyScope {
+	m.examined += d.examined
+	switch {
+	case matched:
+		return Matched
+	case p.scope == MessageBodyScope:
 		return FilteredOutMessageBody
 	}
 	return FilteredOutMessageAttributes
@@ -106,8 +114,9 @@ func (p *FilterPolicy) Evaluate(m *Payload) FilterOutcome {
 
 // matches reports whether the values that were found for each key satisfy the branch.
 func (b *branch) matches(d *document, found []span) bool {
+	d.examined += comparisonCost
 	for _, t := range b.terms {
-		if !t.matchesAny(d, found[t.key]) {
+		if !d.matchesAny(t.conditions, found[t.key]) {
 			return false
 		}
 	}
@@ -147,13 +156,4 @@ func (b *branch) conditionsOf(key int) *conditions {
 		}
 	}
 	return nil
-}
-
-func (t *term) matchesAny(d *document, at span) bool {
-	for i := at.from; i < at.to; i++ {
-		if t.conditions.match(d, &d.values[i]) {
-			return true
-		}
-	}
-	return false
 }

@@ -1,6 +1,7 @@
 package sns
 
 import (
+	"math"
 	"math/bits"
 	"slices"
 )
@@ -15,6 +16,17 @@ type (
 
 // without[k] is the family of all choices that lack key k.
 var without = [maxFilterKeys]family{0x55555555, 0x33333333, 0x0f0f0f0f, 0x00ff00ff, 0x0000ffff}
+
+// disjoint[c] is the family of all choices that have no key of c.
+var disjoint = func() (families [1 << maxFilterKeys]family) {
+	for c := range families {
+		families[c] = math.MaxUint32
+		for key := range keySet(c).all() {
+			families[c] &= without[key]
+		}
+	}
+	return families
+}()
 
 func single(c choice) family { return 1 << c }
 
@@ -51,39 +63,58 @@ func (f *part) meet(key int) {
 func (b *branch) matchesConsistently(d *document, found []span, keys keySet) bool {
 	d.parts = append(d.parts[:0], part{array: -1})
 	var wanted choice
-	var terms [maxFilterKeys]*conditions
-	var next [maxFilterKeys]span
+	var cursors [maxFilterKeys]valueCursor
 	count := 0 // the keys are numbered anew, to fit into a choice
 	for key := range keys.all() {
-		if terms[count] = b.conditionsOf(key); terms[count] != nil {
+		cursor := &cursors[count]
+		cursor.values = found[key]
+		if c := b.conditionsOf(key); c != nil {
 			wanted |= 1 << count
+			cursor.matching = d.matching(c, found[key])
 		}
-		next[count] = found[key]
+		d.examined += found[key].len()
+		cursor.seek(d, found[key].from)
 		count++
 	}
-	for {
-		key := -1
-		for k := range count {
-			if !next[k].empty() && (key < 0 || d.order(next[k]) < d.order(next[key])) {
+	for !d.overLimit() {
+		key := 0
+		for k := 1; k < count; k++ {
+			if cursors[k].offset < cursors[key].offset {
 				key = k
 			}
 		}
-		if key < 0 {
+		cursor := &cursors[key]
+		if cursor.at == cursor.values.to {
 			break
 		}
-		v := &d.values[next[key].from]
-		next[key].from++
-		switch {
-		case terms[key] == nil:
-			d.enter(v.element, wanted).meet(key)
-		case terms[key].match(d, v):
-			d.enter(v.element, wanted).take(key)
+		if p := d.enter(d.values[cursor.at].element, wanted); cursor.matching == nil {
+			p.meet(key)
+		} else {
+			p.take(key)
 		}
+		cursor.seek(d, cursor.at+1)
 	}
 	d.leave(1, wanted)
 	root := &d.parts[0]
-	root.closeArray(wanted)
+	root.closeArray(d, wanted)
 	return root.all()&single(wanted) != 0
+}
+
+// valueCursor goes through the values of a key that match, or through all those of an absent key.
+type valueCursor struct {
+	values   span
+	matching valueSet // nil for an absent key
+	at       int32
+	offset   int32 // of that value in the text; the largest at the end
+}
+
+func (c *valueCursor) seek(d *document, i int32) {
+	for i < c.values.to && c.matching != nil && !c.matching.has(i-c.values.from) {
+		i++
+	}
+	if c.at, c.offset = i, math.MaxInt32; i < c.values.to {
+		c.offset = d.values[i].from
+	}
 }
 
 // enter closes the parts that a value of the element is not in, opens those that
@@ -97,9 +128,10 @@ func (d *document) enter(e int32, wanted choice) *part {
 		e = d.elements[e].parent
 		depth--
 	}
+	d.examined += arrayCost * (1 + len(d.inner))
 	d.leave(int(depth)+1, wanted)
 	for _, e := range slices.Backward(d.inner) {
-		d.parts[len(d.parts)-1].openArray(d.elements[e].array, wanted)
+		d.parts[len(d.parts)-1].openArray(d, d.elements[e].array, wanted)
 		d.parts = append(d.parts, part{element: e, array: -1})
 	}
 	return &d.parts[len(d.parts)-1]
@@ -109,7 +141,7 @@ func (d *document) enter(e int32, wanted choice) *part {
 func (d *document) leave(depth int, wanted choice) {
 	for len(d.parts) > depth {
 		last := &d.parts[len(d.parts)-1]
-		last.closeArray(wanted)
+		last.closeArray(d, wanted)
 		above := &d.parts[len(d.parts)-2]
 		above.inside |= last.some
 		above.outside |= last.none
@@ -117,31 +149,31 @@ func (d *document) leave(depth int, wanted choice) {
 	}
 }
 
-func (f *part) openArray(array int32, wanted choice) {
+func (f *part) openArray(d *document, array int32, wanted choice) {
 	if f.array == array {
 		return
 	}
-	f.closeArray(wanted)
+	f.closeArray(d, wanted)
 	f.array = array
 }
 
 // closeArray joins each choice with each that the array allows, unless both have
 // a value for a key.
-func (f *part) closeArray(wanted choice) {
+func (f *part) closeArray(d *document, wanted choice) {
 	if f.array < 0 {
 		return
 	}
 	before, array := f.all(), f.inside|single(f.outside)
 	f.some = 0
-	for rest := before; rest != 0; rest &= rest - 1 {
-		a := choice(bits.TrailingZeros32(uint32(rest)))
-		for rest := array; rest != 0; rest &= rest - 1 {
-			c := choice(bits.TrailingZeros32(uint32(rest)))
-			if a&c&wanted == 0 && (a|c)&wanted != 0 {
-				f.some |= single(a | c)
-			}
+	for rest := array; rest != 0; rest &= rest - 1 {
+		c := choice(bits.TrailingZeros32(uint32(rest)))
+		joined := (before & disjoint[c&wanted]) << (c & wanted)
+		for absent := c &^ wanted; absent != 0; absent &= absent - 1 {
+			joined = joined.with(bits.TrailingZeros8(uint8(absent)))
 		}
+		f.some |= joined &^ disjoint[wanted]
 	}
+	d.examined += 4 * bits.OnesCount32(uint32(array))
 	f.none |= f.outside
 	f.array, f.inside, f.outside = -1, 0, 0
 }

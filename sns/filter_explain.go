@@ -98,7 +98,7 @@ type objecting struct {
 // match a document. It decides nothing: that is for Evaluate.
 func (p *FilterPolicy) explain(text string, d *document) []FilterLine {
 	l := layOutFilter(text)
-	return l.explain(p.keys, d)
+	return l.explain(p.keys, d, maxExamined)
 }
 
 // Explain lays out the text that the pattern was compiled from, and marks the lines that keep an event
@@ -112,7 +112,7 @@ func (p *EventPattern) Explain(text string, event *Payload) []FilterLine {
 	if p.stepsOfAllConditions(d) > maxPatternSteps {
 		return l.lines
 	}
-	return l.explain(p.keys, d)
+	return l.explain(p.keys, d, unlimited)
 }
 
 // stepsOfAllConditions is the cost of trying each list of conditions once. A match may stop earlier.
@@ -129,12 +129,17 @@ func (p *EventPattern) stepsOfAllConditions(d *document) (steps int) {
 	return steps
 }
 
-func (l *filterLayout) explain(keys [][]string, d *document) []FilterLine {
+// explain marks no line if that would examine more bytes than a limit.
+func (l *filterLayout) explain(keys [][]string, d *document, limit int) []FilterLine {
+	d.begin(0, limit)
 	l.matched = map[*conditions]bool{}
 	ways := newExpander(l.root, len(keys)).expand() // it was within the limits before
 	failures := make([][]objecting, len(ways))
 	for i := range ways {
 		failures[i] = l.objections(ways[i], keys, d)
+	}
+	if d.overLimit() {
+		return l.lines
 	}
 	for _, failure := range failures {
 		// An alternative of $or is not to blame while another of them matches.
@@ -170,7 +175,7 @@ func (l *filterLayout) objections(way slots, keys [][]string, d *document) []obj
 			}
 		case c.absent && values.nested: // it may be missing from the element that counts
 			unwanted = append(unwanted, objecting{line, ValueDiffers, values})
-		case values.to-values.from == 1 && d.values[values.from].kind == jsonscan.String && c.onlyNumbers():
+		case values.to-values.from == 1 && d.values[values.from].kind() == jsonscan.String && c.onlyNumbers():
 			alone = append(alone, objecting{line, NotANumber, values})
 		default:
 			alone = append(alone, objecting{line, ValueDiffers, values})
@@ -188,8 +193,7 @@ func (l *filterLayout) objections(way slots, keys [][]string, d *document) []obj
 func (l *filterLayout) matchesAny(c *conditions, d *document, values span) bool {
 	matched, known := l.matched[c]
 	if !known {
-		t := term{conditions: c}
-		matched = t.matchesAny(d, values)
+		matched = d.nextMatch(c, values.from, values.to) < values.to
 		l.matched[c] = matched
 	}
 	return matched
@@ -212,7 +216,7 @@ func (d *document) excerpt(values span) string {
 		if text != whole {
 			text += "…"
 		}
-		if d.values[i].kind == jsonscan.String {
+		if d.values[i].kind() == jsonscan.String {
 			text = strconv.Quote(text)
 		}
 		shown = append(shown, text)

@@ -3,6 +3,7 @@ package sns
 import (
 	"math/bits"
 	"slices"
+	"strings"
 )
 
 // The limits of filter policies (SNS developer guide, "Filter policy
@@ -57,10 +58,11 @@ func (p *FilterPolicy) expand(root *filterObject) error {
 	if complexity > maxFilterComplexity {
 		return tooComplex()
 	}
-	p.keys = e.keyNames()
+	p.keys = e.names
 	for _, s := range expanded {
 		p.branches = s.split(p.branches, 0, branch{})
 	}
+	p.lists = numberConditions(p.branches)
 	p.weigh()
 	return nil
 }
@@ -103,22 +105,16 @@ func (o *filterObject) combinations(limit int) int {
 type expander struct {
 	root    *filterObject
 	tree    pathTree
-	keys    []int32 // paths
+	keys    []int32    // paths
+	names   [][]string // of each key
 	maxKeys int
 }
 
 // newExpander collects the keys, of which the caller must reject more than maxKeys.
 func newExpander(root *filterObject, maxKeys int) *expander {
-	e := &expander{root: root, tree: newPathTree(), maxKeys: maxKeys}
-	e.collectKeys(root, rootPath)
+	e := &expander{root: root, tree: newPathTree(maxKeys), maxKeys: maxKeys}
+	e.collectKeys(root, rootPath, nil)
 	return e
-}
-
-func (e *expander) keyNames() (names [][]string) {
-	for _, key := range e.keys {
-		names = append(names, e.tree.names(key))
-	}
-	return names
 }
 
 // expand lists the combinations, whose number the caller has checked.
@@ -126,20 +122,21 @@ func (e *expander) expand() []slots {
 	return e.object([]slots{make(slots, len(e.keys))}, e.root, rootPath, 1)
 }
 
-// collectKeys stops as soon as there are too many.
-func (e *expander) collectKeys(o *filterObject, path int32) {
+// collectKeys takes the names of the members above the object. It stops as soon as there are too many.
+func (e *expander) collectKeys(o *filterObject, path int32, above []string) {
 	for _, m := range o.members {
 		for _, alternative := range m.alternatives {
-			e.collectKeys(alternative, path)
+			e.collectKeys(alternative, path, above)
 		}
 		switch {
 		case len(e.keys) > e.maxKeys:
 			return
 		case m.object != nil:
-			e.collectKeys(m.object, e.tree.to(path, m.name))
+			e.collectKeys(m.object, e.tree.to(path, m.name), append(above, m.name))
 		case m.conditions != nil:
 			if key := e.tree.to(path, m.name); !slices.Contains(e.keys, key) {
 				e.keys = append(e.keys, key)
+				e.names = append(e.names, strings.Split(strings.Join(append(above, m.name), "."), "."))
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package sns
 
 import (
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -287,8 +286,6 @@ func (p *filterParser) anythingButList(c *conditions) error {
 	if (len(m.texts) == 0) == (len(m.numbers) == 0) {
 		return p.errorHere(ReasonAnythingButMixed)
 	}
-	slices.Sort(m.texts)
-	slices.SortFunc(m.numbers, decimal.compare)
 	c.add(m)
 	return nil
 }

@@ -249,6 +249,6 @@ func (p *filterParser) conditions() (*conditions, error) {
 	if c.count == 0 {
 		return nil, p.errorHere(ReasonFilterEmptyArray)
 	}
-	c.sort()
+	c.finish()
 	return c, nil
 }

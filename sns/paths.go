@@ -1,47 +1,59 @@
 package sns
 
 import (
-	"slices"
+	"math/bits"
 	"strings"
 )
 
 // pathTree numbers paths of names. A key with dots is several names, since {"a.b": 1} and
 // {"a": {"b": 1}} are the same to AWS. It is a radix tree: a key adds at most two paths,
 // however many dots it has.
+//
+// A hash table finds a node by its parent and its first name, in a third of the memory of a map. Its hash
+// has no seed, so each bucket is a balanced search tree (an AA tree), which chosen names cannot make deep.
 type pathTree struct {
-	steps   map[step]int32 // by only the first name of the step
-	origins []step         // of each path
+	nodes   []pathNode // by path
+	buckets []int32
 }
 
-// step leads from a path to a longer one.
-type step struct {
-	path  int32
-	names string // joined by dots
+// pathNode is the last part of a path.
+type pathNode struct {
+	names              string // joined by dots
+	parent             int32
+	left, right, level int32
 }
 
-// rootPath has no names.
-const rootPath = 0
+const (
+	rootPath = 0 // has no names
+	noPath   = 0 // in a link, which never leads to the root
+)
 
-func newPathTree() pathTree { return newSizedPathTree(0) }
+// maxExpectedPaths bounds the nodes that are allocated in advance, because the objects of an array share their paths.
+const maxExpectedPaths = 48
 
-// newSizedPathTree returns a tree that takes so many paths without growing.
-func newSizedPathTree(paths int) pathTree {
-	return pathTree{steps: make(map[step]int32, paths), origins: make([]step, 1, 1+paths)}
+// newPathTree returns a tree for up to about so many keys.
+func newPathTree(keys int) pathTree {
+	return pathTree{make([]pathNode, 1, 1+min(keys, maxExpectedPaths)), make([]int32, 1<<bits.Len(uint(keys/4)))}
 }
 
 // to returns the path that the key leads to, a new one if need be.
 func (t *pathTree) to(path int32, key string) int32 {
 	for {
-		next, ok := t.steps[step{path, firstName(key)}]
-		if !ok {
-			return t.add(step{path, key})
+		link, added := t.child(path, key), int32(len(t.nodes))
+		next := *link
+		if next == noPath {
+			t.nodes = append(t.nodes, pathNode{})
+			t.add(added, path, key)
+			return added
 		}
-		names := t.origins[next].names
+		names := t.nodes[next].names
 		n := commonNames(names, key)
-		if n < len(names) { // the key ends or branches off within the step
-			middle := t.add(step{path, names[:n]})
-			t.link(step{middle, names[n+1:]}, next)
-			next = middle
+		if n < len(names) { // the key ends or branches off within the node
+			*link = added
+			t.nodes = append(t.nodes, t.nodes[next])
+			t.nodes[added].names = names[:n]
+			t.add(next, added, names[n+1:])
+			next = added
 		}
 		if n == len(key) {
 			return next
@@ -50,31 +62,86 @@ func (t *pathTree) to(path int32, key string) int32 {
 	}
 }
 
-func (t *pathTree) add(origin step) int32 {
-	path := int32(len(t.origins))
-	t.origins = append(t.origins, step{})
-	t.link(origin, path)
-	return path
+// bucket hashes a path and the first of some names, with FNV-1a.
+func (t *pathTree) bucket(parent int32, names string) *int32 {
+	hash := (2166136261 ^ uint32(parent)) * 16777619
+	for i := 0; i < len(names) && names[i] != '.'; i++ {
+		hash = (hash ^ uint32(names[i])) * 16777619
+	}
+	return &t.buckets[(hash^hash>>16)&uint32(len(t.buckets)-1)]
 }
 
-func (t *pathTree) link(origin step, path int32) {
-	t.origins[path] = origin
-	t.steps[step{origin.path, firstName(origin.names)}] = path
+// child returns the link to the child that has the first name of a key.
+func (t *pathTree) child(parent int32, key string) *int32 {
+	link := t.bucket(parent, key)
+	for *link != noPath {
+		node := &t.nodes[*link]
+		switch order := node.compare(parent, key); {
+		case order > 0:
+			link = &node.left
+		case order < 0:
+			link = &node.right
+		default:
+			return link
+		}
+	}
+	return link
 }
 
-func firstName(names string) string {
-	first, _, _ := strings.Cut(names, ".")
-	return first
+// add sets the node of a path, and puts it into the hash table.
+func (t *pathTree) add(path, parent int32, names string) {
+	t.nodes[path] = pathNode{names: names, parent: parent, level: 1}
+	bucket := t.bucket(parent, names)
+	*bucket = t.insert(*bucket, path)
+}
+
+// insert adds a node to the tree of a bucket, and returns its new root.
+func (t *pathTree) insert(root, added int32) int32 {
+	if root == noPath {
+		return added
+	}
+	node := &t.nodes[root]
+	if node.compare(t.nodes[added].parent, t.nodes[added].names) > 0 {
+		node.left = t.insert(node.left, added)
+	} else {
+		node.right = t.insert(node.right, added)
+	}
+	if left := &t.nodes[node.left]; left.level == node.level { // skew
+		root, node.left, left.right = node.left, left.right, root
+		node = left
+	}
+	if right := &t.nodes[node.right]; t.nodes[right.right].level == node.level { // split
+		root, node.right, right.left = node.right, right.left, root
+		right.level++
+	}
+	return root
+}
+
+// compare orders by parent and first name. It reads no further than the shorter of the two names.
+func (node *pathNode) compare(parent int32, names string) int {
+	if node.parent != parent {
+		return int(node.parent - parent)
+	}
+	n := 0
+	for n < len(node.names) && n < len(names) && node.names[n] == names[n] && names[n] != '.' {
+		n++
+	}
+	return nameByte(node.names, n) - nameByte(names, n)
+}
+
+// nameByte is -1 at the end of a name.
+func nameByte(names string, i int) int {
+	if i == len(names) || names[i] == '.' {
+		return -1
+	}
+	return int(names[i])
 }
 
 // commonNames returns the length in bytes of the whole names that both a and b begin with.
 // Their first names must be equal.
 func commonNames(a, b string) int {
-	n := 0
-	for n < len(a) && n < len(b) && a[n] == b[n] {
-		n++
-	}
-	if (n == len(a) || a[n] == '.') && (n == len(b) || b[n] == '.') {
+	n := commonPrefix(a, b)
+	if nameByte(a, n) < 0 && nameByte(b, n) < 0 {
 		return n
 	}
 	return strings.LastIndexByte(a[:n], '.')
@@ -83,30 +150,20 @@ func commonNames(a, b string) int {
 // find returns the path of names without dots. It finds every path that to has returned.
 func (t *pathTree) find(names []string) (path int32, ok bool) {
 	path = rootPath
-	rest, inStep := "", false
+	rest, inNode := "", false
 	for _, name := range names {
-		if !inStep {
-			if path, ok = t.steps[step{path, name}]; !ok {
+		if !inNode {
+			if path = *t.child(path, name); path == noPath {
 				return 0, false
 			}
-			rest = t.origins[path].names
+			rest = t.nodes[path].names
 		}
 		if rest, ok = strings.CutPrefix(rest, name); !ok {
 			return 0, false
 		}
-		if rest, inStep = strings.CutPrefix(rest, "."); !inStep && rest != "" {
+		if rest, inNode = strings.CutPrefix(rest, "."); !inNode && rest != "" {
 			return 0, false
 		}
 	}
-	return path, !inStep
-}
-
-// names returns the names of a path other than rootPath.
-func (t *pathTree) names(path int32) []string {
-	var steps []string
-	for ; path != rootPath; path = t.origins[path].path {
-		steps = append(steps, t.origins[path].names)
-	}
-	slices.Reverse(steps)
-	return strings.Split(strings.Join(steps, "."), ".")
+	return path, !inNode
 }

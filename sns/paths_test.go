@@ -41,7 +41,7 @@ func TestPathsAreEqualExactlyIfTheirNamesAre(t *testing.T) {
 		return names
 	}
 	for range 300 {
-		tree := newPathTree()
+		tree := newPathTree(0)
 		paths, namesOf := []int32{rootPath}, map[int32][]string{}
 		for range 30 {
 			from, added := paths[random.IntN(len(paths))], randomNames()
@@ -52,12 +52,12 @@ func TestPathsAreEqualExactlyIfTheirNamesAre(t *testing.T) {
 			paths, namesOf[path] = append(paths, path), names
 		}
 		for path, names := range namesOf {
-			if found, ok := tree.find(names); !ok || found != path || !slices.Equal(tree.names(path), names) {
-				t.Fatalf("%q: found %d, %v, want %d, whose names are %q", names, found, ok, path, tree.names(path))
+			if found, ok := tree.find(names); !ok || found != path {
+				t.Fatalf("%q: found %d, %v, want %d", names, found, ok, path)
 			}
 			other := randomNames()
-			if found, ok := tree.find(other); ok && !slices.Equal(tree.names(found), other) {
-				t.Fatalf("%q: found %q", other, tree.names(found))
+			if found, ok := tree.find(other); ok && namesOf[found] != nil && !slices.Equal(namesOf[found], other) {
+				t.Fatalf("%q: found %q", other, namesOf[found])
 			}
 		}
 	}

@@ -28,6 +28,7 @@ const (
 type EventPattern struct {
 	keys     [][]string
 	branches []branch
+	lists    int // of conditions, in all branches
 	size     int
 }
 
@@ -41,28 +42,28 @@ func ParseEventPattern(text string) (*EventPattern, error) {
 		return nil, err
 	}
 	e := newExpander(root, maxPatternKeys)
-	tooDeep := func(key int32) bool { return len(e.tree.names(key)) > maxPatternLevels }
+	tooDeep := func(names []string) bool { return len(names) > maxPatternLevels }
 	maxBranches := min(maxPatternBranches, maxPatternTerms/len(e.keys)) // no object is empty, so there is a key
 	switch {
-	case len(e.keys) > maxPatternKeys || slices.ContainsFunc(e.keys, tooDeep):
+	case len(e.keys) > maxPatternKeys || slices.ContainsFunc(e.names, tooDeep):
 		return nil, Invalid(ReasonEventPatternKeys, maxPatternKeys, maxPatternLevels)
 	case root.mostStars() > maxPatternStars:
 		return nil, Invalid(ReasonEventPatternStars, maxPatternStars)
 	case root.combinations(maxBranches) > maxBranches:
 		return nil, Invalid(ReasonEventPatternBranches, maxBranches)
 	}
-	p := &EventPattern{keys: e.keyNames()}
+	p := &EventPattern{keys: e.names}
 	for _, s := range e.expand() {
 		if len(p.branches)+s.branchCount() > maxBranches {
 			return nil, Invalid(ReasonEventPatternBranches, maxBranches)
 		}
 		p.branches = s.split(p.branches, 0, branch{})
 	}
-	p.size = p.estimateSize(root)
+	p.lists, p.size = numberConditions(p.branches), p.estimateSize(root)
 	return p, nil
 }
 
-// Match matches the pattern against the body of a Payload, and adds its cost to the Payload's Work.
+// Match matches the pattern against the body of a Payload, and adds its cost to the Payload's Work and Examined.
 // The match is undecided if the body is not a JSON object, or if it would take more than about four million steps.
 func (p *EventPattern) Match(event *Payload) (matched, decided bool) {
 	d, unfit := event.document(MessageBodyScope)
@@ -71,6 +72,7 @@ func (p *EventPattern) Match(event *Payload) (matched, decided bool) {
 	}
 	matched, decided, steps := p.match(d, 0)
 	event.work += steps
+	event.examined += d.examined
 	return matched, decided
 }
 
@@ -118,10 +120,7 @@ func (s slots) branchCount() int {
 // match reports whether a document matches a branch that uses no excluded key. It is undecided,
 // and not matched, past maxPatternSteps. The document holds scratch space, so it must not be used concurrently.
 func (p *EventPattern) match(d *document, excluded keySet) (matched, decided bool, steps int) {
-	if d.matched == nil && len(p.branches) > 1 {
-		d.matched = map[*conditions]bool{}
-	}
-	clear(d.matched)
+	d.begin(p.lists, unlimited)
 	m := patternMatch{document: d, steps: 1}
 	for i, key := range p.keys {
 		m.found[i] = d.find(key)
@@ -153,6 +152,7 @@ func (m *patternMatch) spend(steps int) bool {
 
 // branch is branch.matches with a limit on steps, and for any number of keys.
 func (m *patternMatch) branch(b *branch, excluded keySet) bool {
+	m.examined += comparisonCost
 	if !m.spend(1+len(b.terms)) || b.absent&excluded != 0 {
 		return false
 	}
@@ -178,16 +178,10 @@ func (m *patternMatch) branch(b *branch, excluded keySet) bool {
 	return b.matchesConsistently(m.document, m.found[:], nested)
 }
 
-// term remembers its result, because many branches share their conditions.
+// term spends the steps of conditions only for the first branch that has them.
 func (m *patternMatch) term(t term) bool {
-	matched, known := m.matched[t.conditions]
-	if !known {
-		matched = m.spend(t.conditions.steps(m.found[t.key])) && t.matchesAny(m.document, m.found[t.key])
-		if m.matched != nil {
-			m.matched[t.conditions] = matched
-		}
-	}
-	return matched
+	c, values := t.conditions, m.found[t.key]
+	return (m.results[c.index].known || m.spend(c.steps(values))) && m.matchesAny(c, values)
 }
 
 // steps is the cost of trying the conditions on all values of a key. Those of an absent key are nil.

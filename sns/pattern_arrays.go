@@ -1,9 +1,6 @@
 package sns
 
-import (
-	"math/bits"
-	"slices"
-)
+import "math/bits"
 
 // tally sums up the values of a branch's keys in a part of a document.
 type tally struct {
@@ -19,36 +16,60 @@ type elementTally struct {
 	arrayTally tally // satisfied is that of the array's best element
 }
 
+// mark is a value in the list of those of an element.
+type mark struct {
+	next    int32 // place in evaluation.marks, from 1
+	key     uint8
+	matches bool
+}
+
 // matchesInOneElement replaces matchesConsistently for more keys than a family can hold. In each
 // array, one element must satisfy all terms that have values in that array, and have no value of an
 // absent key. Its time is linear in the values of the keys and the elements of the document.
 func (b *branch) matchesInOneElement(d *document, found []span, keys keySet) bool {
-	d.tallies = slices.Grow(d.tallies[:0], len(d.elements))[:len(d.elements)]
-	clear(d.tallies)
+	d.marks, d.firstMark = d.marks[:0], zeroed(d.firstMark, len(d.elements))
 	for key := range keys.all() {
-		c := b.conditionsOf(key)
-		for i := found[key].from; i < found[key].to; i++ {
-			v := &d.values[i]
-			t := &d.tallies[v.element]
-			if c == nil {
-				t.forbidden = true
-				continue
-			}
-			t.present |= 1 << key
-			if c.match(d, v) {
-				t.satisfied |= 1 << key
-			}
+		values, matching := found[key], valueSet(nil)
+		if c := b.conditionsOf(key); c != nil {
+			matching = d.matching(c, values)
+		}
+		for i := values.from; i < values.to; i++ {
+			first := &d.firstMark[d.values[i].element]
+			d.marks = append(d.marks, mark{*first, uint8(key), matching != nil && matching.has(i-values.from)})
+			*first = int32(len(d.marks))
 		}
 	}
+	d.examined += valueCost * (len(d.marks) + len(d.elements))
 	// Elements are numbered in text order, so going backwards finishes each before its parent,
-	// and each array of a parent before the next.
-	for i := len(d.elements) - 1; i > 0; i-- {
-		d.tallies[i].closeArray()
-		d.tallies[d.elements[i].parent].addElement(d.elements[i].array, d.tallies[i].tally)
+	// and each array of a parent before the next. One tally for each depth is therefore enough.
+	d.tallies = d.tallies[:0]
+	for i := len(d.elements) - 1; ; i-- {
+		e := d.elements[i]
+		for len(d.tallies) <= int(e.depth) {
+			d.tallies = append(d.tallies, elementTally{})
+		}
+		t := &d.tallies[e.depth]
+		for m := d.firstMark[i]; m != 0; m = d.marks[m-1].next {
+			t.addValue(d.marks[m-1], b.absent)
+		}
+		t.closeArray()
+		if i == 0 {
+			return t.satisfied == keys&^b.absent && !t.forbidden
+		}
+		d.tallies[e.depth-1].addElement(e.array, t.tally)
+		*t = elementTally{}
 	}
-	root := &d.tallies[0]
-	root.closeArray()
-	return root.satisfied == keys&^b.absent && !root.forbidden
+}
+
+func (t *tally) addValue(m mark, absent keySet) {
+	key := keySet(1) << m.key
+	if absent&key != 0 {
+		t.forbidden = true
+		return
+	}
+	if t.present |= key; m.matches {
+		t.satisfied |= key
+	}
 }
 
 func (t *elementTally) addElement(array int32, element tally) {

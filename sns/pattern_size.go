@@ -68,3 +68,26 @@ func sizeOfTexts(texts []string) (size int) {
 	}
 	return size
 }
+
+// size estimates the memory of the compiled policy in bytes, without the text that it was compiled from,
+// which it keeps alive. It is the same on every platform, and 0 for nil.
+func (p *FilterPolicy) size() int {
+	if p == nil {
+		return 0
+	}
+	const policyBytes = 144
+	size, next := policyBytes, int32(0)
+	for _, key := range p.keys {
+		size += keyBytes + sizeOfTexts(key)
+	}
+	for _, b := range p.branches {
+		size += branchBytes + termBytes*len(b.terms)
+		for _, t := range b.terms {
+			if t.conditions.index == next { // they are numbered in this order
+				size += t.conditions.size()
+				next++
+			}
+		}
+	}
+	return size
+}

@@ -1,11 +1,5 @@
 package sns
 
-import (
-	"strings"
-
-	"holdfast.internal/internal/jsonscan"
-)
-
 // Payload is a message as filter policies see it. Attributes and body are taken
 // apart when the first policy looks at them, and only once.
 type Payload struct {
@@ -13,6 +7,7 @@ type Payload struct {
 	body       string
 	views      [2]view // by FilterScope
 	work       int
+	examined   int
 }
 
 // PayloadAttribute is a message attribute. Those of the type Binary are not
@@ -61,68 +56,23 @@ func (m *Payload) look(scope FilterScope) view {
 	return view{unfit: FilteredOutInvalidMessageBody}
 }
 
+// size returns the number of bytes that a scope looks at.
+func (m *Payload) size(scope FilterScope) (size int) {
+	if scope == MessageBodyScope {
+		return len(m.body)
+	}
+	for i := range m.attributes {
+		size += len(m.attributes[i].Name) + len(m.attributes[i].Value)
+	}
+	return size
+}
+
 // Work returns how many values the evaluations of this message have looked at so
-// far, more for long ones and for many patterns, and one for each evaluation: the
-// same on every replica, and in proportion to the time that they took. Who
-// evaluates many policies in one go can stop by it.
+// far, more for long ones and for many patterns, and one for each evaluation. It is
+// the same on every replica, but Examined is a better measure of their time.
 func (m *Payload) Work() int { return m.work }
 
-// arrayType is the type of attributes whose value is a JSON array.
-const arrayType = "String.Array"
-
-// parseAttributes makes a document of attributes: each has one value or, a
-// String.Array, any number of them.
-func parseAttributes(attributes []PayloadAttribute) (*document, bool) {
-	d := newDocument(len(attributes))
-	for i := range attributes {
-		a := &attributes[i]
-		base, _, _ := strings.Cut(a.DataType, ".")
-		switch {
-		case base == "Binary":
-		case a.DataType == arrayType:
-			if !d.addArray(d.paths.to(rootPath, a.Name), a.Value) {
-				return nil, false
-			}
-		case base == "Number":
-			d.add(value{path: d.paths.to(rootPath, a.Name), kind: jsonscan.Number}, a.Value, false)
-		default:
-			d.addAttributeText(d.paths.to(rootPath, a.Name), a.Value)
-		}
-	}
-	d.group()
-	return d, true
-}
-
-// addAttributeText adds a string. AWS compares with its escaped form (SNS
-// developer guide, "String value exact matching"); the plain one matches too.
-func (d *document) addAttributeText(path int32, text string) {
-	v := d.add(value{path: path, kind: jsonscan.String}, text, false)
-	if escaped, differs := escapeText(text); differs {
-		d.texts = append(d.texts, escaped)
-		v.escaped = int32(len(d.texts))
-	}
-}
-
-func (d *document) addArray(path int32, text string) bool {
-	s := jsonscan.New(text)
-	t, err := s.Next()
-	if err != nil || t.Kind != jsonscan.ArrayStart {
-		return false
-	}
-	for {
-		if t, err = s.Next(); err != nil {
-			return false
-		}
-		switch {
-		case t.Kind == jsonscan.ArrayEnd:
-			t, err = s.Next()
-			return err == nil && t.Kind == jsonscan.EndOfText
-		case t.Kind == jsonscan.String:
-			d.addAttributeText(path, jsonscan.Unquote(text[t.From:t.To]))
-		case t.IsScalar():
-			d.add(value{path: path, kind: t.Kind}, text[t.From:t.To], false)
-		default:
-			return false
-		}
-	}
-}
+// Examined returns how many bytes the evaluations of this message have examined so far. Each value
+// and each comparison counts as a few bytes more, and parsing does not count. It is the same on every
+// replica, and in proportion to the time that they took.
+func (m *Payload) Examined() int { return m.examined }

@@ -55,7 +55,7 @@ func (t *topic) checkQuotas(at *Moment, fullQueues []SubscriptionID, entries []P
 		if accountFull {
 			return Refuse(OverLimit, ReasonAccountFull, t.key.Account, quota)
 		}
-		if sub := t.fullReceiver(at.Now, fullQueues, &entries[i], left); sub != nil {
+		if sub := t.fullReceiver(at, fullQueues, &entries[i], left); sub != nil {
 			return fullQueueError(t, sub)
 		}
 	}
@@ -79,17 +79,17 @@ func (t *topic) stillFull(at *Moment) []SubscriptionID {
 }
 
 // fullReceiver returns a subscription with a full queue that would get a copy of e, or nil.
-func (t *topic) fullReceiver(now Time, fullQueues []SubscriptionID, e *PublishEntry, left *int) *subscription {
+func (t *topic) fullReceiver(at *Moment, fullQueues []SubscriptionID, e *PublishEntry, left *int) *subscription {
 	if len(fullQueues) == maxFullQueues {
 		return t.ids[fullQueues[0]]
 	}
 	var f fanOut
 	f.stored.Message, _ = ParseMessage(e.Content) // as in fanOut.parse
 	for _, id := range fullQueues {
-		if r := t.replayOf(id); r != nil && now > r.end {
+		if r := t.replayOf(id); r != nil && at.Now > r.end {
 			continue // it gets nothing after its EndingPoint
 		}
-		if sub := t.ids[id]; f.evaluate(sub, left) == Matched {
+		if sub := t.ids[id]; f.evaluate(at.Version, sub, left) == Matched {
 			return sub
 		}
 	}

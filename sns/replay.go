@@ -159,7 +159,7 @@ func (s *State) withhold(t *topic, r *replay, publishes uint64) {
 }
 
 // divert reports whether a replay keeps the fan-out from delivering a publish.
-func (s *State) divert(t *topic, sub *subscription, f *fanOut, left *int) bool {
+func (s *State) divert(at *Moment, t *topic, sub *subscription, f *fanOut, left *int) bool {
 	r := t.replayOf(sub.id)
 	switch {
 	case r == nil:
@@ -168,7 +168,7 @@ func (s *State) divert(t *topic, sub *subscription, f *fanOut, left *int) bool {
 		if len(r.recent) == MaxReplayStep {
 			r.recent = r.recent[1:]
 		}
-		r.recent = append(r.recent, replayMessageOf(&f.stored.Message, f.evaluate(sub, left)))
+		r.recent = append(r.recent, replayMessageOf(&f.stored.Message, f.evaluate(at.Version, sub, left)))
 		return true
 	case f.stored.At > r.end:
 		s.withhold(t, r, 1)

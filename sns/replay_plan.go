@@ -52,7 +52,7 @@ func (p *ReplayPlan) Add(record []byte) error {
 	}
 	outcome := Matched
 	if p.filter != nil {
-		outcome = p.filter.Evaluate(payloadOf(&stored.Message, SQS))
+		outcome = p.filter.evaluate(payloadOf(&stored.Message, SQS), maxExamined)
 	}
 	p.Step.Messages = append(p.Step.Messages, replayMessageOf(&stored.Message, outcome))
 	return nil

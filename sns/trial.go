@@ -118,7 +118,7 @@ func (t *Trial) Forecasts() []Forecast {
 
 // explain is evaluate, with the lines of the policy.
 func (f *fanOut) explain(sub *subscription) (FilterOutcome, []FilterLine) {
-	text, outcome := sub.value(FilterPolicyAttribute), f.evaluate(sub, new(int))
+	text, outcome := sub.value(FilterPolicyAttribute), f.evaluate(byteCostVersion, sub, new(int))
 	if outcome != FilteredOutMessageAttributes && outcome != FilteredOutMessageBody {
 		return outcome, FilterLines(text)
 	}

@@ -34,21 +34,21 @@ func (w *wildcard) stars() int { return len(w.parts) - 1 }
 
 // matches looks for the parts one behind the other, each as early as can be, so
 // its time is that of a search for each.
-func (w *wildcard) matches(text string) bool {
+func (w *wildcard) matches(e *evaluation, text string) bool {
 	first, last := w.parts[0], w.parts[len(w.parts)-1]
 	if len(w.parts) == 1 {
-		return text == first
+		return e.equal(text, first)
 	}
-	if len(text) < len(first)+len(last) || !strings.HasPrefix(text, first) || !strings.HasSuffix(text, last) {
+	if !e.hasPrefix(text, first) || !e.hasSuffix(text[len(first):], last) {
 		return false
 	}
 	text = text[len(first) : len(text)-len(last)]
 	for _, part := range w.parts[1 : len(w.parts)-1] {
-		i := strings.Index(text, part)
-		if i < 0 {
+		end := e.search(text, part)
+		if end < 0 {
 			return false
 		}
-		text = text[i+len(part):]
+		text = text[end:]
 	}
 	return true
 }

@@ -74,6 +74,7 @@ func Compile(c InputConfig) (*Input, error) {
 	case Constant:
 		err = in.compileConstant()
 	case Path:
+		in.paths = []string{c.Text}
 		in.work, err = checkPath(c.Text)
 	case Template:
 		err = in.compileTemplate(c.Paths)

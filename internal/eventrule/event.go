@@ -3,7 +3,7 @@
 //
 // Operations return their cost in the steps of sns.MaxSteps. The cost never depends on what is cached,
 // so a fan-out that continues after a restart gets as far on every replica. For that reason parsing the
-// event, which happens once, is not counted here. Package sns charges for it by the size of the event.
+// event for patterns is not counted here. Package sns charges for it by the size of the event.
 package eventrule
 
 import (
@@ -13,9 +13,13 @@ import (
 
 // What takes about as long as one step.
 const (
-	valuesPerStep = 64   // values compared, path segments followed, or placeholders replaced
-	bytesPerStep  = 1024 // of an input, which is stored as a record of its own
+	valuesPerStep       = 64   // values compared, path segments followed, or placeholders replaced
+	bytesPerStep        = 1024 // examined by a pattern, or of an input, which is stored as a record of its own
+	scannedBytesPerStep = 4096 // of an event in which paths are looked up
 )
+
+// byteCostVersion is the state version from which patterns and paths are charged for the bytes that they read.
+const byteCostVersion = 6
 
 // Failure is the permanent failure of one delivery.
 type Failure struct {
@@ -30,23 +34,26 @@ var (
 	ErrInvalidJSON         = &Failure{target.InvalidJSON, "Invalid input for target. The placeholder of an object or an array must not be inside quotes."}
 )
 
-// Event is one event as all rules and targets see it. It is parsed when the first of them needs that,
-// and is not safe for concurrent use.
+// Event is one event as all rules and targets see it. It is parsed when the first pattern needs that.
+// Its text must be valid JSON. It is not safe for concurrent use.
 type Event struct {
+	// StateVersion decides the steps of the next operation. Results do not depend on it.
+	StateVersion uint32
+
 	json    string
-	payload sns.Payload // for patterns
-	index   *index      // for paths
-	summary string      // <aws.events.event>
+	payload sns.Payload       // for patterns
+	values  map[string]string // the JSON at recently used paths, or "" if there is none
+	summary string            // <aws.events.event>
 
 	last match // the targets of a rule ask one after another
 }
 
 // match is the result of one pattern.
 type match struct {
-	pattern *sns.EventPattern
-	matched bool
-	steps   int
-	failure *Failure
+	pattern        *sns.EventPattern
+	matched        bool
+	work, examined int
+	failure        *Failure
 }
 
 // NewEvent returns the event with a JSON text.
@@ -59,14 +66,17 @@ func (e *Event) JSON() string { return e.json }
 // rule's targets fails: a match could disclose an event to the wrong target, and a mismatch could lose it.
 func (e *Event) Match(p *sns.EventPattern) (matched bool, steps int, failure *Failure) {
 	if e.last.pattern != p {
-		before := e.payload.Work()
+		work, examined := e.payload.Work(), e.payload.Examined()
 		matched, decided := p.Match(&e.payload)
-		e.last = match{pattern: p, matched: matched, steps: (e.payload.Work() - before) / valuesPerStep}
+		e.last = match{pattern: p, matched: matched, work: e.payload.Work() - work, examined: e.payload.Examined() - examined}
 		if !decided {
 			e.last.failure = ErrPatternTooExpensive
 		}
 	}
-	return e.last.matched, e.last.steps, e.last.failure
+	if e.StateVersion < byteCostVersion {
+		return e.last.matched, e.last.work / valuesPerStep, e.last.failure
+	}
+	return e.last.matched, e.last.examined / bytesPerStep, e.last.failure
 }
 
 // Explain lays out the text of a pattern, and marks the lines that keep the event from matching.

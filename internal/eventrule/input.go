@@ -14,6 +14,7 @@ type Input struct {
 	kind         InputKind
 	text         string
 	variables    []string // that the template uses: paths, and names of predefined variables
+	paths        []string // that it reads from an event
 	placeholders []placeholder
 	work         int // path segments and placeholders
 	size         int
@@ -32,30 +33,39 @@ type Rule struct{ ARN, Name string }
 
 // Apply returns the input for an event that was ingested at a time in Unix milliseconds.
 func (in *Input) Apply(e *Event, rule Rule, ingested int64) (body string, steps int, failure *Failure) {
-	switch {
-	case in == nil:
+	if in == nil {
 		return e.json, 0, nil
-	case in.kind == Constant:
-		return in.text, in.steps(len(in.text)), nil
-	case in.kind == Path:
-		if body = cmp.Or(e.lookup(in.text), "null"); len(body) > target.MaxBodySize {
-			return "", in.steps(0), ErrInputTooLarge
+	}
+	body, size, failure := in.build(e, rule, ingested)
+	steps = in.work/valuesPerStep + size/bytesPerStep
+	if len(in.paths) > 0 && e.StateVersion >= byteCostVersion {
+		steps += len(e.json) / scannedBytesPerStep // even if the values were cached
+	}
+	return body, steps, failure
+}
+
+// build also returns the number of bytes that it is charged for.
+func (in *Input) build(e *Event, rule Rule, ingested int64) (body string, size int, failure *Failure) {
+	e.lookUp(in.paths)
+	switch in.kind {
+	case Constant:
+		return in.text, len(in.text), nil
+	case Path:
+		if body = cmp.Or(e.values[in.text], "null"); len(body) > target.MaxBodySize {
+			return "", 0, ErrInputTooLarge
 		}
-		return body, in.steps(len(body)), nil
+		return body, len(body), nil
 	}
 	values := make([]string, len(in.variables))
 	for i, variable := range in.variables {
 		values[i] = cmp.Or(e.valueOf(variable, rule, ingested), `""`)
 	}
-	size := in.measure(values)
-	if size > target.MaxBodySize {
-		return "", in.steps(0), ErrInputTooLarge
+	if size = in.measure(values); size > target.MaxBodySize {
+		return "", 0, ErrInputTooLarge
 	}
 	body, failure = in.render(values, size)
-	return body, in.steps(size), failure
+	return body, size, failure
 }
-
-func (in *Input) steps(size int) int { return in.work/valuesPerStep + size/bytesPerStep }
 
 // valueOf returns the JSON of a variable, or "" if the event has no such value.
 func (e *Event) valueOf(variable string, rule Rule, ingested int64) string {
@@ -71,14 +81,17 @@ func (e *Event) valueOf(variable string, rule Rule, ingested int64) string {
 	case eventSummary:
 		return e.summarize()
 	}
-	return e.lookup(variable)
+	return e.values[variable]
 }
+
+// summaryPaths are the paths that summarize reads.
+var summaryPaths = []string{"$.id", "$.account", "$.detail-type", "$.time", "$.source", "$.region", "$.resources", "$.version"}
 
 // summarize returns the event without its detail, with the names and the order of AWS (AWS recording
 // test_input_transformer_predefined_variables).
 func (e *Event) summarize() string {
 	if e.summary == "" {
-		at := func(path string) string { return cmp.Or(e.lookup(path), "null") }
+		at := func(path string) string { return cmp.Or(e.values[path], "null") }
 		e.summary = `{"id":` + at("$.id") + `,"account":` + at("$.account") + `,"detailType":` + at("$.detail-type") +
 			`,"time":` + at("$.time") + `,"source":` + at("$.source") + `,"region":` + at("$.region") +
 			`,"resources":` + at("$.resources") + `,"version":` + at("$.version") + `}`

@@ -1,6 +1,8 @@
 package eventrule
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -38,65 +40,104 @@ func countSegments(path string) (n int, ok bool) {
 	return n, ok
 }
 
-// index finds any value of an event in time proportional to the length of its path.
-type index struct {
-	root     span
-	children map[child]span
+func (s segment) compare(other segment) int {
+	if s.position != other.position {
+		return cmp.Compare(s.position, other.position)
+	}
+	return strings.Compare(s.name, other.name)
 }
 
-// span is the text of a value.
-type span struct{ from, to int32 }
-
-// child names a value by the offset of the object or array that holds it.
-type child struct {
-	parent int32
+// query is a tree of the paths that one scan of an event looks for.
+type query struct {
 	segment
+	children []*query // sorted
+	from, to int      // of the last value that was found here
 }
 
-// newIndex reads an event. Of two members with the same name, the last one counts.
-func newIndex(json string) *index {
-	x := &index{children: map[child]span{}}
-	var open []child // for each open object or array, its next value
-	for s := jsonscan.New(json); ; {
-		t, err := s.Next()
-		if err != nil || t.Kind == jsonscan.EndOfText {
-			return x
-		}
-		value := span{int32(t.Start()), int32(t.End())}
-		switch t.Kind {
-		case jsonscan.ObjectStart, jsonscan.ArrayStart:
-			open = append(open, child{parent: value.from})
-			continue
-		case jsonscan.Name:
-			open[len(open)-1].segment = member(jsonscan.Unquote(json[t.From:t.To]))
-			continue
-		case jsonscan.ObjectEnd, jsonscan.ArrayEnd:
-			value.from, open = open[len(open)-1].parent, open[:len(open)-1]
-		}
-		if len(open) == 0 {
-			x.root = value
-			continue
-		}
-		next := &open[len(open)-1]
-		x.children[*next] = value
-		next.position++
-	}
+// search returns the place of a segment among the children, and whether it is there.
+func (q *query) search(s segment) (int, bool) {
+	return slices.BinarySearchFunc(q.children, s, func(child *query, s segment) int { return child.compare(s) })
 }
 
-// lookup returns the JSON of the value at a valid path, or "" if there is none.
-func (e *Event) lookup(path string) string {
-	if e.index == nil {
-		e.index = newIndex(e.json)
-	}
-	value := e.index.root
+// follow goes along a valid path, and adds what is missing of it. After a scan, found reports whether
+// the event has the value. Of two members with the same name, only the last one counts.
+func (q *query) follow(path string) (end *query, found bool) {
+	found = true
 	for path = path[len("$"):]; path != ""; {
 		var s segment
 		s, path, _ = cutSegment(path)
-		found, ok := e.index.children[child{value.from, s}]
+		i, ok := q.search(s)
 		if !ok {
-			return ""
+			q.children = slices.Insert(q.children, i, &query{segment: s})
 		}
-		value = found
+		found = found && q.children[i].from > q.from
+		q = q.children[i]
 	}
-	return e.json[value.from:value.to]
+	return q, found
+}
+
+// scan reads the value that begins with a token. A nil query skips it.
+func (q *query) scan(s *jsonscan.Scanner, json string, t jsonscan.Token) {
+	end := t.End()
+	switch {
+	case t.IsScalar():
+	case q == nil || len(q.children) == 0:
+		end = s.SkipToEnd()
+	default:
+		end = q.scanChildren(s, json)
+	}
+	if q != nil {
+		q.from, q.to = t.Start(), end
+	}
+}
+
+// scanChildren reads the rest of an object or an array, and returns its end.
+func (q *query) scanChildren(s *jsonscan.Scanner, json string) int {
+	last := q.children[len(q.children)-1].position
+	for next := (segment{}); next.position <= max(0, last); next.position++ {
+		t, err := s.Next()
+		if t.Kind == jsonscan.Name {
+			next = member(jsonscan.Unquote(json[t.From:t.To]))
+			t, err = s.Next()
+		}
+		switch {
+		case err != nil:
+			return len(json)
+		case t.Kind == jsonscan.ObjectEnd || t.Kind == jsonscan.ArrayEnd:
+			return t.End()
+		}
+		var child *query
+		if i, ok := q.search(next); ok {
+			child = q.children[i]
+		}
+		child.scan(s, json, t)
+	}
+	return s.SkipToEnd()
+}
+
+// maxCachedPaths bounds Event.values, which saves a scan for each target that uses the same paths as an earlier one.
+const maxCachedPaths = 1024
+
+// lookUp puts the values at valid paths into e.values, with at most one scan of the event.
+func (e *Event) lookUp(paths []string) {
+	if !slices.ContainsFunc(paths, func(path string) bool { _, ok := e.values[path]; return !ok }) {
+		return
+	}
+	if e.values == nil || len(e.values)+len(paths) > maxCachedPaths {
+		e.values = make(map[string]string, len(paths))
+	}
+	var root query
+	for _, path := range paths {
+		root.follow(path)
+	}
+	s := jsonscan.New(e.json)
+	if t, err := s.Next(); err == nil && t.Kind != jsonscan.EndOfText {
+		root.scan(&s, e.json, t)
+	}
+	for _, path := range paths {
+		e.values[path] = ""
+		if q, found := root.follow(path); found {
+			e.values[path] = e.json[q.from:q.to]
+		}
+	}
 }

@@ -84,7 +84,12 @@ func (in *Input) use(variable string) uint8 {
 	if i := slices.Index(in.variables, variable); i >= 0 {
 		return uint8(i)
 	}
-	segments, _ := countSegments(variable)
+	segments, isPath := countSegments(variable)
+	if isPath {
+		in.paths = append(in.paths, variable)
+	} else if variable == eventSummary {
+		in.paths = append(in.paths, summaryPaths...)
+	}
 	in.variables, in.work = append(in.variables, variable), in.work+segments
 	return uint8(len(in.variables) - 1)
 }

@@ -29,7 +29,7 @@ func (s *State) OwnsTopic(account, name string) bool {
 }
 
 // MatchTarget implements fsm.TopicOwner.
-func (s *State) MatchTarget(_ fsm.Entry, ref target.Ref, event *target.Event) target.Match {
+func (s *State) MatchTarget(e fsm.Entry, ref target.Ref, event *target.Event) target.Match {
 	found, ok := s.targets[sns.SubscriptionID(ref.ID)]
 	if !ok || !found.rule.Enabled() || found.rule.pattern == nil && !event.Redriven {
 		return target.Match{}
@@ -39,6 +39,7 @@ func (s *State) MatchTarget(_ fsm.Entry, ref target.Ref, event *target.Event) ta
 		parsed = eventrule.NewEvent(string(event.JSON))
 		event.Parsed = parsed
 	}
+	parsed.StateVersion = e.Version()
 	if found.rule.pattern == nil { // an occurrence of its schedule
 		return found.rule.transform(found.target, parsed, event.IngestedAt)
 	}

@@ -140,6 +140,29 @@ func (s *Scanner) Value() string {
 	return s.text[from:t.End()]
 }
 
+// SkipToEnd goes past the end of the innermost open object or array, and returns the offset there. It is
+// several times as fast as reading the tokens, because it takes the text to be valid.
+func (s *Scanner) SkipToEnd() int {
+	text, i := s.text, s.at
+	for depth := 1; depth > 0 && i < len(text); i++ {
+		switch text[i] {
+		case '{', '[':
+			depth++
+		case '}', ']':
+			depth--
+		case '"':
+			for i++; i < len(text) && text[i] != '"'; i++ {
+				if text[i] == '\\' {
+					i++
+				}
+			}
+		}
+	}
+	s.at, s.inside = min(i, len(text)), s.inside[:len(s.inside)-1]
+	s.valueDone()
+	return s.at
+}
+
 // trailing refuses what follows the value that a text is.
 func (s *Scanner) trailing(c byte) (Token, *Error) {
 	at := s.at
