@@ -29,11 +29,11 @@ var errResponseMemory = Throttled.With("Too many large responses are in progress
 // budgets bound the memory of the requests and responses in progress. Each stage has its own, so
 // that a request never waits for memory that is held by requests waiting for it.
 type budgets struct {
-	smallRequests, largeRequests, responses *budget.Budget
+	smallRequests, largeRequests, bulkParsing, responses *budget.Budget
 }
 
 func newBudgets(limit int) budgets {
-	return budgets{smallRequests: budget.New(limit / 4), largeRequests: budget.New(limit), responses: budget.New(limit)}
+	return budgets{smallRequests: budget.New(limit / 4), largeRequests: budget.New(limit), bulkParsing: budget.New(limit), responses: budget.New(limit)}
 }
 
 func (b *budgets) forRequest(size int) *budget.Budget {
@@ -45,7 +45,7 @@ func (b *budgets) forRequest(size int) *budget.Budget {
 
 // Leased is the total size of the leases of requests and responses.
 func (s *Server) Leased() int {
-	return s.budgets.smallRequests.Used() + s.budgets.largeRequests.Used() + s.budgets.responses.Used()
+	return s.budgets.smallRequests.Used() + s.budgets.largeRequests.Used() + s.budgets.bulkParsing.Used() + s.budgets.responses.Used()
 }
 
 // resize is Lease.Resize for at most memoryWait. It reports whether it succeeded.

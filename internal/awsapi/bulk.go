@@ -2,15 +2,23 @@ package awsapi
 
 import (
 	"bytes"
-	"cmp"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 )
 
-// maxBulkBody limits the body of a request to a Bulk service after decompression, in bytes.
-const maxBulkBody = 1 << 20
+const (
+	// maxBulkBody limits the body of a request to a Bulk service after decompression, in bytes.
+	maxBulkBody = 1 << 20
+
+	// Parsing a body takes about this many times its size, but no more than maxParseMemory.
+	parseFactor    = 100
+	maxParseMemory = 64 << 20
+)
+
+var errBulkTooLarge = TooLarge.With(fmt.Sprintf("The uncompressed request body exceeds the size limit of %d bytes.", maxBulkBody))
 
 // bulkService returns the service of a request if it is Bulk, and else nil. In the Query protocol
 // only the signature can tell, because the parameters are in the body.
@@ -25,25 +33,49 @@ func (r *Request) bulkService() *Service {
 	return service
 }
 
-// parseBulk is parse for a large or compressed request to a Bulk service. Its memory can be tens
-// of megabytes and is known only afterward, so only one such request is parsed at a time.
+// parseBulk is parse for a large or compressed request to a Bulk service. A kilobyte of compressed
+// data can become tens of megabytes, so the signature, the rate and the size are checked first.
 func (r *Request) parseBulk(route Route, encoding []byte) (unreadable, err error) {
-	if err := r.authenticateBulk(route); err != nil {
+	r.beginUnparsed(route)
+	if err := r.admitBulk(); err != nil {
 		return nil, err
 	}
-	r.server.bulkParsing.Lock()
-	defer r.server.bulkParsing.Unlock()
+	switch {
+	case len(encoding) > 0 && !bytes.EqualFold(encoding, []byte("gzip")):
+		return nil, UnsupportedMedia.With("The only supported Content-Encoding is gzip.")
+	case len(encoding) == 0 && len(r.body()) > maxBulkBody:
+		return nil, errBulkTooLarge
+	}
 	r.bulk, r.large = true, true
-	if len(encoding) > 0 {
-		if !bytes.EqualFold(encoding, []byte("gzip")) {
-			return nil, UnsupportedMedia.With("The only supported Content-Encoding is gzip.")
+	ctx, cancel := context.WithTimeout(r.server.context, memoryWait)
+	defer cancel()
+	err = r.server.bulkParsers.inTurn(ctx, r.Caller.Account, func() (err error) {
+		unreadable, err = r.readBulk(ctx, route, len(encoding) > 0)
+		return err
+	})
+	if err != nil && errors.Is(err, ctx.Err()) {
+		err = ErrRequestMemory
+	}
+	return unreadable, err
+}
+
+// readBulk reserves the most memory that each step can take, because the actual size is known only afterward.
+func (r *Request) readBulk(ctx context.Context, route Route, compressed bool) (unreadable, err error) {
+	reserved := r.server.budgets.bulkParsing.Lease()
+	defer reserved.Release()
+	if compressed {
+		if err := reserved.Resize(ctx, maxBulkBody); err != nil {
+			return nil, err
 		}
 		if r.decompressed, err = gunzip(r.HTTP.PostBody(), maxBulkBody+1); err != nil {
 			return nil, MalformedRequest.With("The request body is not valid gzip data.")
 		}
+		if len(r.decompressed) > maxBulkBody {
+			return nil, errBulkTooLarge
+		}
 	}
-	if len(r.body()) > maxBulkBody {
-		return nil, TooLarge.With(fmt.Sprintf("The uncompressed request body exceeds the size limit of %d bytes.", maxBulkBody))
+	if err := reserved.Resize(ctx, min(parseFactor*len(r.body()), maxParseMemory)); err != nil {
+		return nil, err
 	}
 	size, unreadable := r.read(route)
 	return unreadable, r.chargeParsed(size + cap(r.decompressed))
@@ -52,24 +84,15 @@ func (r *Request) parseBulk(route Route, encoding []byte) (unreadable, err error
 // errNotParsed ends an attempt that only authenticates.
 var errNotParsed = errors.New("request is not parsed yet")
 
-// authenticateBulk requires a valid signature before the body is parsed. Otherwise anyone could
-// occupy the parser for most of a second with a kilobyte of compressed data.
-func (r *Request) authenticateBulk(route Route) error {
-	if !r.Enforced() {
-		return nil
-	}
-	r.Action = cmp.Or(route.action, unknownAction)
-	if r.IsQuery() {
-		r.form.Reset()
-		r.In = r.form.Root() // which a Query request always has
-	}
-	if r.authenticate() == nil && r.Caller.Signed {
-		return nil
+// admitBulk counts the request against its account's rate and, while access is enforced, requires a valid signature.
+func (r *Request) admitBulk() error {
+	if r.authenticate() == nil && !r.unauthenticated() {
+		return r.checkRate()
 	}
 	if err := r.carryOut(errNotParsed); !errors.Is(err, errNotParsed) { // this node may not know the key yet
 		return err
 	}
-	if r.Enforced() && !r.Caller.Signed {
+	if r.unauthenticated() {
 		return Unsigned.With("")
 	}
 	return nil

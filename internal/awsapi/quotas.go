@@ -25,6 +25,30 @@ func (r *Request) checkRate() error {
 	return nil
 }
 
+// checkRateUnparsed throttles a large request before its body is parsed. Verifying a signature hashes
+// the body, so it authenticates only if the account that the header claims has used up its rate.
+func (r *Request) checkRateUnparsed(route Route) error {
+	s := r.server
+	service := s.signedService(r.credential)
+	if service == nil || service.RateExempt || !r.IsQuery() && service != r.Service {
+		return nil
+	}
+	claimed := r.claimedCaller()
+	if r.Enforced() {
+		claimed = r.holderOf(string(r.credential.KeyID()))
+	}
+	account := s.broker.Identities().Account(claimed.Account)
+	if account == nil || account.Quotas.Rate == 0 || !s.rates.isEmpty(account.ID, account.Quotas.Rate, s.config.Now()) {
+		return nil
+	}
+	r.Service = service // in the Query protocol, only the body could name another
+	r.beginUnparsed(route)
+	if r.authenticate() == nil {
+		return r.checkRate()
+	}
+	return nil // the failure is reported after parsing, as for any request
+}
+
 // rates has a token bucket for each account with a rate. It holds the requests of one second,
 // plus those of burst.
 type rates struct {

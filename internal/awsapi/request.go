@@ -141,8 +141,22 @@ func (r *Request) parse(route Route) (unreadable, err error) {
 		r.Service = r.server.RouteUnparsed(&r.HTTP.Request.Header).service
 		return nil, UnsupportedMedia.With("")
 	}
+	if r.large {
+		if err := r.checkRateUnparsed(route); err != nil {
+			return nil, err
+		}
+	}
 	size, unreadable := r.read(route)
 	return unreadable, r.chargeParsed(size)
+}
+
+// beginUnparsed prepares a request for authentication before its body is parsed.
+func (r *Request) beginUnparsed(route Route) {
+	r.Action = cmp.Or(route.action, unknownAction)
+	if r.IsQuery() {
+		r.form.Reset()
+		r.In = r.form.Root() // which a Query request always has
+	}
 }
 
 // read finds the action and parses the request. Size is that of Format.Read.

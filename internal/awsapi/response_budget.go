@@ -3,7 +3,6 @@ package awsapi
 import (
 	"bytes"
 	"context"
-	"sync"
 	"time"
 
 	"holdfast.internal/cluster"
@@ -117,7 +116,7 @@ func (r *Request) escapeOverhead(text []byte) (overhead int) {
 // that it does not hide messages that it cannot return yet.
 func (r *Request) awaitEarlierReceives(queue sqs.QueueKey) error {
 	s := r.server
-	if !s.receivers.isWaiting(queue) {
+	if !s.receivers.isBusy(queue) {
 		return nil
 	}
 	began := s.config.Now()
@@ -128,49 +127,4 @@ func (r *Request) awaitEarlierReceives(queue sqs.QueueKey) error {
 	}
 	r.waited += s.config.Now().Sub(began)
 	return nil
-}
-
-// waitingReceivers lets one receive per queue wait for the response budget at a time, so that the
-// consumers of one queue cannot crowd out those of the others.
-type waitingReceivers struct {
-	mu     sync.Mutex
-	queues map[sqs.QueueKey]*queueTurn // only those with waiting receives
-}
-
-type queueTurn struct {
-	taken chan struct{} // capacity 1
-	users int
-}
-
-func (w *waitingReceivers) isWaiting(queue sqs.QueueKey) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.queues[queue] != nil
-}
-
-// inTurn calls f after the earlier calls for that queue have returned, unless ctx ends first.
-func (w *waitingReceivers) inTurn(ctx context.Context, queue sqs.QueueKey, f func() error) error {
-	turn := w.addUsers(queue, 1)
-	defer w.addUsers(queue, -1)
-	select {
-	case turn.taken <- struct{}{}:
-		defer func() { <-turn.taken }()
-		return f()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (w *waitingReceivers) addUsers(queue sqs.QueueKey, n int) *queueTurn {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	turn := w.queues[queue]
-	if turn == nil {
-		turn = &queueTurn{taken: make(chan struct{}, 1)}
-		w.queues[queue] = turn
-	}
-	if turn.users += n; turn.users == 0 {
-		delete(w.queues, queue)
-	}
-	return turn
 }

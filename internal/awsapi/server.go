@@ -52,19 +52,21 @@ type Server struct {
 	config  Config
 	context context.Context // of all requests
 
-	requests  sync.Pool // of *Request
-	large     sync.Pool // of *Request with large buffers, which long polls must not hold
-	budgets   budgets
-	receivers waitingReceivers
-	callers   verdicts.Callers
-	verdicts  verdicts.Cache
-	regions   otherRegions
-	rootKey   *sigv4.Key // nil if there is none
-	keys      openedKeys
-	draining  atomic.Bool
-	common    atomic.Pointer[commonHeaders]
+	requests sync.Pool // of *Request
+	large    sync.Pool // of *Request with large buffers, which long polls must not hold
+	budgets  budgets
+	callers  verdicts.Callers
+	verdicts verdicts.Cache
+	regions  otherRegions
+	rootKey  *sigv4.Key // nil if there is none
+	keys     openedKeys
+	draining atomic.Bool
+	common   atomic.Pointer[commonHeaders]
 
-	bulkParsing sync.Mutex
+	// One receive per queue waits for the response budget at a time, and one bulk request per account is
+	// parsed at a time, so that neither can crowd out the others.
+	receivers   turns[sqs.QueueKey]
+	bulkParsers turns[string]
 
 	rates         rates // of signed requests, by account
 	unsignedRates rates // by the resource's account
@@ -75,7 +77,7 @@ type Server struct {
 // New returns a server in front of broker. Its requests are canceled when ctx ends.
 func New(ctx context.Context, broker Broker, c Config) *Server {
 	s := &Server{broker: broker, config: c, context: ctx, budgets: newBudgets(c.MaxBodies)}
-	s.receivers.queues, s.keys.byID = map[sqs.QueueKey]*queueTurn{}, map[string]openedKey{}
+	s.keys.byID = map[string]openedKey{}
 	s.denials.burst = deniedBurst
 	if c.RootKey.ID != "" {
 		s.rootKey = sigv4.NewKey(c.RootKey.Secret)

@@ -24,7 +24,10 @@ var conversions = []struct{ name, cbor, want string }{
 	{"blob", member + "43 010203", `{"v":"AQID"}`},
 	{"escapes", member + "62 2200", `{"v":"\"\u0000"}`},
 	{"indefinite lengths", "bf 6176 9f 7f 6161 6162 ff bf ff ff ff", `{"v":["ab",{}]}`},
+	{"wide heads", member + "98 02 1b0000000000000001 79 0001 61", `{"v":[1,"a"]}`},
+	{"self-described item", member + "d9d9f7 01", `{"v":1}`},
 
+	{"too many values", member + "98 ff" + strings.Repeat("99 1000"+strings.Repeat("a0", 4096), 255), string(errTooMany)},
 	{"not a map", "80", "The request is not a CBOR map."},
 	{"deep arrays", member + strings.Repeat("81", 1<<19) + "00", "The request is nested more than 16 levels deep."},
 	{"deep tags", member + strings.Repeat("c1", 1<<19) + "00", "The request is nested more than 16 levels deep."},
@@ -55,6 +58,18 @@ func TestToJSON(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
+	}
+}
+
+func TestNestingAddsNoWork(t *testing.T) {
+	body := fromHex(member + strings.Repeat("81", 12) + "98 64" + strings.Repeat("99 1000"+strings.Repeat("a0", 4096), 100))
+	allocations := testing.AllocsPerRun(1, func() {
+		if _, err := ToJSON(body); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if allocations > 20 {
+		t.Errorf("got %.0f allocations for 409,600 nested values", allocations)
 	}
 }
 

@@ -1,0 +1,53 @@
+package awsapi
+
+import (
+	"context"
+	"sync"
+)
+
+// turns lets one caller per key proceed at a time. The zero value is ready to use.
+type turns[K comparable] struct {
+	mu    sync.Mutex
+	byKey map[K]*turn // only those with callers
+}
+
+type turn struct {
+	taken chan struct{} // capacity 1
+	users int
+}
+
+func (t *turns[K]) isBusy(key K) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.byKey[key] != nil
+}
+
+// inTurn calls f after the earlier calls for that key have returned, unless ctx ends first.
+func (t *turns[K]) inTurn(ctx context.Context, key K, f func() error) error {
+	turn := t.addUsers(key, 1)
+	defer t.addUsers(key, -1)
+	select {
+	case turn.taken <- struct{}{}:
+		defer func() { <-turn.taken }()
+		return f()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (t *turns[K]) addUsers(key K, n int) *turn {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.byKey == nil {
+		t.byKey = map[K]*turn{}
+	}
+	found := t.byKey[key]
+	if found == nil {
+		found = &turn{taken: make(chan struct{}, 1)}
+		t.byKey[key] = found
+	}
+	if found.users += n; found.users == 0 {
+		delete(t.byKey, key)
+	}
+	return found
+}
