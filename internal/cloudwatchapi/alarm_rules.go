@@ -59,7 +59,11 @@ func mayPutAlarm(r *awsapi.Request, action string) error {
 	in := inputOf(r)
 	tags, actions := in.Tags(), readActions(in)
 	r.NoteTags(tags)
-	r.NoteList("cloudwatch:alarmactions", actions.AllActions())
+	normalized := actions.AllActions()
+	for i, arn := range normalized {
+		normalized[i] = r.Settings.Partition.Normalize(arn)
+	}
+	r.NoteList("cloudwatch:alarmactions", normalized)
 	if err := onAlarm(r, action); err != nil {
 		return err
 	}

@@ -100,6 +100,8 @@ func TestAlarmActionsAreAConditionKey(t *testing.T) {
 		for _, member := range []string{"AlarmActions", "OKActions", "InsufficientDataActions"} {
 			user.expect("PutMetricAlarm", alarmInput("a", `"`+member+`":[`+t1+`]`), "")
 			user.expectError("PutMetricAlarm", alarmInput("a", `"`+member+`":[`+t1+`,`+t2+`]`), "AccessDenied", `cloudwatch:PutMetricAlarm`)
+			otherPartition := strings.Replace(t2, "arn:aws:", "arn:aws-cn:", 1)
+			user.expectError("PutMetricAlarm", alarmInput("a", `"`+member+`":[`+otherPartition+`]`), "AccessDenied", `cloudwatch:PutMetricAlarm`)
 		}
 	}
 }

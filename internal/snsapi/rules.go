@@ -112,17 +112,14 @@ func authorizeTopic(r *request, action string, topic sns.TopicKey) error {
 	return r.AuthorizeResource(action, raftfsm.TopicResource(topic), false)
 }
 
-// conditionKey has the keys of Subscribe. Other actions ignore these parameters, so there they prove nothing.
-func conditionKey(r *request, key string) (value string) {
-	switch {
-	case r.Action.Name != "Subscribe":
-	case key == "sns:protocol":
-		text, _ := r.In.Text("Protocol")
-		if protocol := sns.ParseProtocol(text); protocol != 0 {
-			value = protocol.String()
-		}
-	case key == "sns:endpoint":
-		value, _ = r.In.Text("Endpoint")
+// conditionKey supplies sns:Protocol. Other actions than Subscribe ignore that parameter, so there it proves nothing.
+func conditionKey(r *request, key string) string {
+	if r.Action.Name != "Subscribe" || key != "sns:protocol" {
+		return ""
 	}
-	return value
+	text, _ := r.In.Text("Protocol")
+	if protocol := sns.ParseProtocol(text); protocol != 0 {
+		return protocol.String()
+	}
+	return ""
 }
