@@ -49,6 +49,7 @@ linters:
             - holdfast.internal/internal/arns
             - holdfast.internal/internal/jsonscan
             - holdfast.internal/internal/semantics
+            - holdfast.internal/internal/share
             - holdfast.internal/internal/sorted
             - holdfast.internal/internal/target
             - holdfast.internal/internal/unicode15

@@ -186,6 +186,24 @@ func TestReplayLimit(t *testing.T) {
 	g.do(g.subscriber(0, replayPolicy(start, 0)))
 }
 
+func TestAccountKeepsItsShareOfReplays(t *testing.T) {
+	g := newArchiveRig(t)
+	g.publish(1)
+	for n := range sns.MaxReplays {
+		g.do(g.subscriber(n, replayPolicy(start, 0)))
+	}
+	g.topic.Account = "222222222222"
+	g.do(sns.CreateTopic{Topic: g.topic, Attributes: []sns.Attribute{archivePolicy(1), {Name: sns.FifoTopic, Value: "true"}}})
+	g.publish(1)
+	at := g.moment()
+	at.Version = 6
+	for n := range 6 {
+		if _, _, err := g.state.Apply(at, g.subscriber(n, replayPolicy(start, 0))); (err == nil) != (n < 5) {
+			t.Errorf("replay %d: got %v, want five to start", n, err)
+		}
+	}
+}
+
 func TestReplayDeduplicationIDFitsAQueue(t *testing.T) {
 	long := strings.Repeat("x", sns.MaxIDLength)
 	if a, b := sns.ReplayDeduplicationID(long, 1, 1), sns.ReplayDeduplicationID(long, 1, 2); a == b || len(a) > sns.MaxIDLength {

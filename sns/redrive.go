@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"holdfast.internal/internal/share"
 )
 
 // DeadLetters is how a redrive reaches dead-letter queues. Its methods take effect in
@@ -52,7 +54,7 @@ type redrive struct {
 }
 
 const (
-	maxRedrives  = 100         // that run at a time
+	maxRedrives  = 100         // that run at a time; a share.Limit
 	redriveTurn  = 100         // messages that one turn looks at
 	redriveTurns = 10          // a second, of a redrive with a rate
 	redriveWait  = time.Second // for room among the jobs
@@ -89,7 +91,7 @@ func (c StartRedrive) apply(s *State, at Moment) (Result, *Error) {
 		return nil, Invalid(ReasonRedriveFromLive)
 	case !exists, queue.Account != t.key.Account && queue.Account != sub.owner: // others let the topic send, not take
 		return nil, Invalid(ReasonNoDeadLetterQueue)
-	case len(s.redrives) >= maxRedrives:
+	case share.Limit(maxRedrives).Free(at.Version, share.Count(s.redrives, func(o *Outbox) string { return o.topic.key.Account }), t.key.Account) == 0:
 		return nil, Invalid(ReasonTooManyRedrives, maxRedrives)
 	}
 	o := t.openOutbox(sub.id)

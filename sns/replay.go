@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// MaxReplays is the most replays that run at a time, in all topics.
+// MaxReplays is the most replays that run at a time in the topics of an account. Other accounts
+// keep a twentieth of it each.
 const MaxReplays = 100
 
 // ReplayPhase is the value of ReplayStatus.

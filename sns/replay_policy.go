@@ -1,6 +1,10 @@
 package sns
 
-import "time"
+import (
+	"time"
+
+	"holdfast.internal/internal/share"
+)
 
 // exclusiveEndVersion is the state version from which a new replay excludes its EndingPoint, as at AWS.
 const exclusiveEndVersion = 5
@@ -69,7 +73,7 @@ func (s *subscription) replayWindow() (replayWindow, bool) {
 }
 
 // checkReplay checks that the replay which a subscription asks for, if any, can start now.
-func (s *State) checkReplay(t *topic, sub *subscription, pending bool) *Error {
+func (s *State) checkReplay(version uint32, t *topic, sub *subscription, pending bool) *Error {
 	w, ok := sub.replayWindow()
 	switch {
 	case !ok:
@@ -81,7 +85,8 @@ func (s *State) checkReplay(t *topic, sub *subscription, pending bool) *Error {
 	case w.start < wholeSeconds(t.archive.cutoff(s.now)) || w.start > s.now:
 		return Invalid(ReasonReplayPoint, "StartingPoint")
 	}
-	if r := t.replayOf(sub.id); (r == nil || !r.running) && len(s.Replays()) >= MaxReplays {
+	running := share.Count(s.Replays(), func(k ReplayKey) string { return k.Topic.Account })
+	if r := t.replayOf(sub.id); (r == nil || !r.running) && share.Limit(MaxReplays).Free(version, running, t.key.Account) == 0 {
 		return Refuse(ReplayLimitExceeded, ReasonTooManyReplays, MaxReplays)
 	}
 	return nil

@@ -49,7 +49,7 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 	if err := s.checkRoom(t, fresh); err != nil {
 		return nil, err
 	}
-	if err := s.checkReplay(t, fresh, pending); err != nil {
+	if err := s.checkReplay(at.Version, t, fresh, pending); err != nil {
 		return nil, err.InAttributes()
 	}
 	if replaces {

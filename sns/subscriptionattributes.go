@@ -75,7 +75,7 @@ func (c SetSubscriptionAttributes) apply(s *State, at Moment) (Result, *Error) {
 		return nil, err
 	}
 	if c.Attribute.Name == ReplayPolicy {
-		if err := s.checkReplay(t, &changed, sub.pending()); err != nil {
+		if err := s.checkReplay(at.Version, t, &changed, sub.pending()); err != nil {
 			return nil, err
 		}
 		s.followReplayPolicy(&at, t, &changed)
