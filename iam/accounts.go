@@ -96,5 +96,6 @@ func (c DeleteAccount) apply(d *draft) *Error {
 		return refuse(DeleteConflict, ReasonAccountHasResources, c.ID)
 	}
 	d.accounts = d.accounts.remove(rowKey{account: c.ID})
+	d.recordDeletion(c.ID)
 	return nil
 }

@@ -13,6 +13,9 @@ func StateFields(f *fields.Walk, from *State) *State {
 	s.users = fields.Ascending(f, s.users, compareRows, shared(userFields))
 	s.policies = fields.Ascending(f, s.policies, compareRows, shared(policyFields))
 	s.tokens = fields.Ascending(f, s.tokens, compareRows, shared(tokenFields))
+	if f.Since(deletionsVersion) {
+		s.deletions = fields.Ascending(f, s.deletions, compareRows, deletionFields)
+	}
 	if f.Reading {
 		s.index(f)
 	}

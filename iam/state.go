@@ -19,6 +19,8 @@ type State struct {
 	policies table[*Policy]
 	tokens   table[*Token]
 
+	deletions table[deletion]
+
 	owners    map[string]*User // by the ids of their keys
 	masterKey string           // of all secrets, while there are any
 }
@@ -39,6 +41,7 @@ func (s *State) clone() *State {
 	next.users = slices.Clone(s.users)
 	next.policies = slices.Clone(s.policies)
 	next.tokens = slices.Clone(s.tokens)
+	next.deletions = slices.Clone(s.deletions)
 	next.owners = maps.Clone(s.owners)
 	return &next
 }

@@ -45,12 +45,20 @@ func (s *state) findAddedResources(account string) (plural string, found bool) {
 	return "", false
 }
 
-// cleanDeletedAccounts follows a successful update of the identities.
-func (s *state) cleanDeletedAccounts(u iam.Update) {
+// forgetAccountVersion is the state version from which the losses and metrics of an account are deleted with it.
+const forgetAccountVersion = 6
+
+// cleanDeletedAccounts follows a successful update of the identities. It emits each
+// iam.DeleteAccount, because nodes also keep data about an account outside the state.
+func (s *state) cleanDeletedAccounts(e fsm.Entry, u iam.Update) {
 	for _, change := range u.Changes {
 		if deleted, ok := change.(iam.DeleteAccount); ok {
 			for cleaner := range fsm.Implementing[fsm.AccountCleaner](slices.Values(s.services)) {
 				cleaner.CleanAccount(deleted.ID)
+			}
+			if e.Version() >= forgetAccountVersion {
+				s.losses.ForgetAccount(deleted.ID)
+				e.Emit(deleted)
 			}
 		}
 	}

@@ -49,7 +49,7 @@ func (s *identityState) Apply(e fsm.Entry, c any, _ [][]byte) (any, error) {
 	}
 	s.State = next
 	m.identities.Store(next)
-	m.state.cleanDeletedAccounts(c.(iam.Update))
+	m.state.cleanDeletedAccounts(e, c.(iam.Update))
 	return result, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
 )
 
 // Sizes of a page of jobs.
@@ -83,7 +84,8 @@ func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 	page := s.jobsFor(callerOf(r), query)
 	answer := JobPage{Jobs: make([]Job, 0, len(page.Jobs))}
 	for _, j := range page.Jobs {
-		if job := newJob(show, &j); !isInternal(j.Subscription.Topic) || s.completeTargetJob(r, &job, &j) {
+		job, topic := newJob(show, &j), j.Subscription.Topic
+		if isInternal(topic) && s.completeTargetJob(r, &job, &j) || !isInternal(topic) && s.Lists(r, trouble.SubjectOfTopic(topic)) {
 			answer.Jobs = append(answer.Jobs, job)
 		}
 	}

@@ -82,7 +82,7 @@ type queueQuery struct {
 	limit      int
 }
 
-func parseQueueQuery(r *http.Request) (q queueQuery, err error) {
+func (s *server) parseQueueQuery(r *http.Request) (q queueQuery, err error) {
 	if q.limit, err = parseLimit(r, maxListed, maxListed); err != nil {
 		return q, err
 	}
@@ -97,8 +97,8 @@ func parseQueueQuery(r *http.Request) (q queueQuery, err error) {
 	if only == nil {
 		return q, fmt.Errorf("invalid only=%q: expected busy, dead or trouble", r.FormValue("only"))
 	}
-	listed := listFilter(r)
-	q.wants = func(s *trouble.Standing) bool { return only(s) && listed(s.Queue.Account, s.Queue.Name) }
+	listed := s.listFilter(r, trouble.QueueSubject)
+	q.wants = func(one *trouble.Standing) bool { return only(one) && listed(one.Queue.Account, one.Queue.Name) }
 	if text := r.FormValue("after"); text != "" {
 		q.after, err = parseQueuePlace(text)
 	}
@@ -146,7 +146,7 @@ func (q *queueQuery) page(all []trouble.Standing) (page []*trouble.Standing, tot
 
 // getQueuePage answers from the examination that all who poll share.
 func (s *server) getQueuePage(w http.ResponseWriter, r *http.Request) {
-	query, err := parseQueueQuery(r)
+	query, err := s.parseQueueQuery(r)
 	if err != nil {
 		s.refuse(w, http.StatusBadRequest, err.Error())
 		return
@@ -156,6 +156,10 @@ func (s *server) getQueuePage(w http.ResponseWriter, r *http.Request) {
 	setPageHeaders(w, total, next)
 	metrics := s.Node.Metrics()
 	s.answer(w, each(page, func(q *trouble.Standing) ListedQueue {
-		return ListedQueue{newQueue(newReading(*q.QueueCensus, &metrics, at)), q.Worst, q.HoldsDeadLetters, q.DeadLetters}
+		listed := ListedQueue{newQueue(newReading(*q.QueueCensus, &metrics, at)), q.Worst, q.HoldsDeadLetters, q.DeadLetters}
+		if q.DeadLetters > 0 && !s.Lists(r, queueTarget(q.DeadLetterTarget)) {
+			listed.DeadLetters = 0
+		}
+		return listed
 	}))
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
 )
 
 // Queue is an element of GET /queues. Counters run since the queue was made.
@@ -63,7 +64,7 @@ func (s *server) getQueues(w http.ResponseWriter, r *http.Request) {
 		s.getQueuePage(w, r)
 		return
 	}
-	metrics, listed := s.Node.Metrics(), listFilter(r)
+	metrics, listed := s.Node.Metrics(), s.listFilter(r, trouble.QueueSubject)
 	queues := []Queue{}
 	for _, q := range readQueues(s.Node, &metrics) {
 		if listed(q.Queue.Account, q.Queue.Name) {

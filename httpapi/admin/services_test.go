@@ -124,7 +124,7 @@ func TestFindingsOfAnAddedService(t *testing.T) {
 		"root":     "damaged broken broken worn",
 		"hft_read": "damaged broken broken (worn)",
 		"reader":   "damaged broken (worn)",
-		"steward":  "damaged (broken) (worn)",
+		"steward":  "damaged (worn)",
 		"stranger": "broken",
 	} {
 		var found trouble.Selection

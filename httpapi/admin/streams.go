@@ -9,6 +9,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
 )
 
 // Trace is the answer of GET /messages/{id}/trace.
@@ -66,21 +67,30 @@ func (s *server) getTrace(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		s.refuse(w, http.StatusInternalServerError, err.Error())
 	default:
-		s.answer(w, NewTrace(traceFor(callerOf(r), trace)))
+		s.answer(w, NewTrace(s.traceFor(r, trace)))
 	}
 }
 
-// traceFor leaves out what happened in accounts that the caller does not see.
-func traceFor(c caller, whole raftfsm.Trace) raftfsm.Trace {
-	part := whole
-	part.Steps, part.Copies, part.Found = nil, nil, whole.Found && c.sees(whole.Queue.Account)
+// traceFor leaves out what happened in queues and topics that the caller may not list, and in an
+// earlier account with the ID of the caller's.
+func (s *server) traceFor(r *http.Request, whole raftfsm.Trace) raftfsm.Trace {
+	c, part := callerOf(r), whole
+	if c.user == nil {
+		return whole
+	}
+	deleted := s.Node.Identities().DeletedAccounts()[c.user.Account]
+	part.Steps, part.Copies, part.Found = nil, nil, whole.Found && s.Lists(r, queueTarget(whole.Queue))
 	for _, step := range whole.Steps {
-		if c.sees(accountOfStep(step)) {
+		place := queueTarget(step.Queue)
+		if step.Queue.Name == "" {
+			place = trouble.SubjectOfTopic(step.Topic)
+		}
+		if (deleted == 0 || step.At > deleted) && s.Lists(r, place) {
 			part.Steps = append(part.Steps, stepFor(c, step))
 		}
 	}
 	for _, found := range whole.Copies {
-		if c.sees(found.Queue.Account) {
+		if s.Lists(r, queueTarget(found.Queue)) {
 			part.Copies = append(part.Copies, found)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
 )
 
 // Topic is an element of GET /topics. Counters run since the topic was made.
@@ -46,7 +47,7 @@ func (s *server) getTopics(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusBadRequest, err.Error())
 		return
 	}
-	listed, jobs, show := listFilter(r), s.jobsByTopic(), s.redactor(r)
+	listed, jobs, show := s.listFilter(r, trouble.TopicSubject), s.jobsByTopic(), s.redactor(r)
 	topics, total, next := []Topic{}, 0, ""
 	for _, t := range s.Node.Topics() {
 		if !listed(t.Topic.Account, t.Topic.Name) {

@@ -73,7 +73,7 @@ func (s *server) troubleQuery(r *http.Request) (q trouble.Query, err error) {
 		if queue != "" && (subject.Type != trouble.QueueSubject || subject.Name != queue) {
 			return false
 		}
-		return state && c.sees(subject.Account) && (account == "" || subject.Account == account) && strings.HasPrefix(subject.Name, prefix)
+		return state && (account == "" || subject.Account == account) && strings.HasPrefix(subject.Name, prefix) && s.Lists(r, subject)
 	}
 	q.Site, q.SubscriptionARN = s.site(r), s.redactor(r).arn
 	return q, nil

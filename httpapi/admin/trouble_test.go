@@ -96,9 +96,7 @@ func TestTroubleByCallerAndQuery(t *testing.T) {
 	p.commit(iam.PutUserPolicy{
 		Account: own, User: "reader", Policy: "but", Document: `{"Statement":{"Effect":"Deny","Action":"*","Resource":"arn:aws:sqs:*:*:ours"}}`,
 	})
-	if f := p.wantFindings("reader", "", "ours", 1)[0]; f.Command != "" || !strings.Contains(f.Text, "not authorized") {
-		t.Errorf("got %+v, want nothing of the queue's attributes", f)
-	}
+	p.wantFindings("reader", "", "", 0)
 }
 
 func TestFailingBackupIsAFinding(t *testing.T) {

@@ -63,6 +63,9 @@ type Port interface {
 	WhenReady(http.HandlerFunc) http.HandlerFunc
 	// Sees reports whether the caller may see an account. A list must omit all other accounts.
 	Sees(r *http.Request, account string) bool
+	// Lists reports whether a list may include a resource: the caller sees its account, and no policy
+	// explicitly denies it ActionRead on the resource.
+	Lists(r *http.Request, resource Target) bool
 	// Allows reports whether the caller also satisfies another rule, for parts of a response that need more.
 	Allows(r *http.Request, rule Rule) bool
 	// Findings returns the critical findings and warnings of the whole cluster, without texts and commands.

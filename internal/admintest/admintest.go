@@ -113,7 +113,13 @@ func (n *Node) CheckMetricsTable(name string) {
 // User creates a user whose policy has the statements, and returns it as the caller.
 func (n *Node) User(name string, statements ...string) *Node {
 	n.T.Helper()
-	account := "/accounts/" + n.Account
+	return n.UserOf(n.Account, name, statements...)
+}
+
+// UserOf is User for any account.
+func (n *Node) UserOf(id, name string, statements ...string) *Node {
+	n.T.Helper()
+	account := "/accounts/" + id
 	n.Expect(fmt.Sprintf(`PUT %s/policies/%s {"Version":"2012-10-17","Statement":[%s]}`, account, name, strings.Join(statements, ",")), "^200 ")
 	var added admin.AddedUser
 	n.Decode(fmt.Sprintf(`POST %s/users {"name":%q,"attach":[%[2]q],"key":true}`, account, name), &added)

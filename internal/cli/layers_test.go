@@ -36,7 +36,7 @@ const (
 var layers = map[string]room{
 	"pure":          {std: pureStd},
 	"sqs":           {rooms: []string{"internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
-	"sns":           {rooms: []string{"internal/arns", "internal/jsonscan", "internal/semantics", "internal/sorted", "internal/target", "internal/unicode15", "pure"}, std: pureStd},
+	"sns":           {rooms: []string{"internal/share", "internal/arns", "internal/jsonscan", "internal/semantics", "internal/sorted", "internal/target", "internal/unicode15", "pure"}, std: pureStd},
 	"iam":           {rooms: []string{"internal/arns", "internal/semantics", "pure"}, std: pureStd},
 	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
 	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "internal/target", "policy", "pure", "sqs", "sns"}, std: pureStd},
@@ -163,7 +163,7 @@ var layers = map[string]room{
 	"internal/metricdata": {rooms: []string{"pure"}, std: pureStd},
 
 	"internal/metricquery":    {rooms: []string{"internal/metricdata", "internal/metricstore"}},
-	"internal/metricrecorder": {rooms: []string{"cluster/line", "internal/ctxtime", "internal/metricdata", "internal/metricstore", "internal/worker", "raftfsm", "sqs"}},
+	"internal/metricrecorder": {rooms: []string{"iam", "cluster/line", "internal/ctxtime", "internal/metricdata", "internal/metricstore", "internal/worker", "raftfsm", "sqs"}},
 	"internal/snsmetrics":     {rooms: []string{"internal/metricrecorder", "internal/metricstore", "raftfsm", "sns"}},
 	"internal/sqsmetrics":     {rooms: []string{"internal/metricrecorder", "internal/metricstore", "raftfsm", "sqs"}},
 	"internal/metricstore":    {rooms: []string{"internal/atomicfile", "internal/encryption", "pure"}},

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/internal/admintest"
 )
 
-func TestListWithholdsTheConditionOfADeniedAlarm(t *testing.T) {
+func TestListOmitsADeniedAlarm(t *testing.T) {
 	admintest.Run(t, func(n *admintest.Node) {
 		(&node{Broker: n.Broker, t: n.T}).apply(rule + `
 queues: {orders: {}, payroll: {}}
@@ -15,7 +15,9 @@ alarms:
   closed: {<<: *rule, queue: payroll, MetricName: M}`)
 		user := n.User("reader", admintest.Statement("Allow", "holdfast:Read", "*"), admintest.Statement("Deny", "holdfast:Read", "arn:aws:cloudwatch:*:*:alarm:closed"))
 		user.Expect("GET /alarm?name=closed&account="+n.Account, "^403 ")
-		user.Expect("GET /alarms", `"name":"closed"`, "QueueName=orders", "!payroll")
+		user.Expect("GET /alarms", "!closed", "QueueName=orders", "!payroll", `"INSUFFICIENT_DATA":1`)
+		lister := n.User("lister", admintest.Statement("Allow", "holdfast:Read", "arn:aws:iam::*:root"))
+		lister.Expect("GET /alarms", `"name":"closed"`, "!payroll")
 		user.Expect("GET /alarms?queue=payroll", `"alarms":\[\]`, `"INSUFFICIENT_DATA":0`)
 		n.Expect("GET /alarms?queue=payroll", "QueueName=payroll")
 	})

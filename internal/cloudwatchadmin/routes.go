@@ -22,7 +22,7 @@ const withheldCondition = "(details require the holdfast:Read permission on the 
 func (s *service) listAlarms(w http.ResponseWriter, r *http.Request) {
 	account, queue, topic, after := r.FormValue("account"), r.FormValue("queue"), r.FormValue("topic"), r.FormValue("after")
 	alarms := slices.DeleteFunc(s.alarms(), func(a *cloudwatch.Alarm) bool {
-		return !s.port.Sees(r, a.Account) || account != "" && a.Account != account ||
+		return account != "" && a.Account != account || !s.port.Lists(r, subjectOf(a.Key)) ||
 			queue != "" && !hasDimension(a, "QueueName", queue) || topic != "" && !hasDimension(a, "TopicName", topic) ||
 			queue+topic != "" && !s.mayRead(r, a) // the filter would reveal what it watches
 	})

@@ -18,7 +18,7 @@ const withheldDetail = "(details require the sqs:ReceiveMessage permission)"
 func (s *service) listFunctions(w http.ResponseWriter, r *http.Request) {
 	account := r.FormValue("account")
 	s.port.Respond(w, FunctionList{s.functions(r), s.describe(r, func(m lambda.Mapping) bool {
-		return s.port.Sees(r, m.Account) && (account == "" || m.Account == account)
+		return (account == "" || m.Account == account) && s.port.Lists(r, queueSubject(m))
 	})})
 }
 

@@ -70,6 +70,11 @@ func (l *Ledger) Recent(now sqs.Time) []Record {
 	return slices.DeleteFunc(l.sorted(), func(r Record) bool { return !r.current(now) })
 }
 
+// ForgetAccount drops the records of a deleted account. The totals remain.
+func (l *Ledger) ForgetAccount(account string) {
+	maps.DeleteFunc(l.records, func(k Key, _ Record) bool { return k.Account == account })
+}
+
 func (l *Ledger) sorted() []Record {
 	return slices.SortedFunc(maps.Values(l.records), func(a, b Record) int { return a.compare(b.Key) })
 }

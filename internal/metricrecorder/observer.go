@@ -2,14 +2,16 @@ package metricrecorder
 
 import (
 	"cmp"
+	"slices"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricstore"
 	"holdfast.internal/raftfsm"
 )
 
 // Observer is the raftfsm.Observer that adds the metric data that services emit to a store, and
-// tells the store when a snapshot has skipped entries.
+// tells the store when an account is deleted, and when a snapshot has skipped entries.
 type Observer struct{ Store *metricstore.Store }
 
 // Emitted implements raftfsm.Observer.
@@ -17,6 +19,10 @@ func (o Observer) Emitted(v raftfsm.View, events []any) {
 	var data []metricstore.Datum
 	length := v.Settings().Minute
 	for _, event := range events {
+		if deleted, ok := event.(iam.DeleteAccount); ok {
+			o.eraseDeletedAccounts(v)
+			data = slices.DeleteFunc(data, func(d metricstore.Datum) bool { return d.Metric.Account == deleted.ID })
+		}
 		batch, _ := event.(metricdata.Batch)
 		for _, d := range batch.Data {
 			metric := metricstore.Metric{Account: batch.Account, Namespace: d.Metric.Namespace, Name: d.Metric.Name}
@@ -34,5 +40,12 @@ func (o Observer) Emitted(v raftfsm.View, events []any) {
 
 // Restored implements raftfsm.Observer.
 func (o Observer) Restored(v raftfsm.View) {
+	o.eraseDeletedAccounts(v)
 	o.Store.Restored(v.Applied(), metricstore.MinuteOf(v.Now(), v.Settings().Minute))
+}
+
+func (o Observer) eraseDeletedAccounts(v raftfsm.View) {
+	for account, at := range v.Identities().DeletedAccounts() {
+		o.Store.EraseAccount(account, at, metricstore.MinuteOf(at, v.Settings().Minute))
+	}
 }

@@ -32,6 +32,7 @@ const (
 	itemUpdate
 	itemCustom
 	itemEnd // ends the checkpoint and each minute
+	itemErased
 )
 
 var (
@@ -132,6 +133,8 @@ func (s *Store) loadRecord(record []byte) (complete bool, err error) {
 			complete = true
 		case kind == itemCustom:
 			s.custom.walk(w, false)
+		case kind == itemErased:
+			s.walkErased(w)
 		case t == nil:
 			continue
 		case kind == itemTable:
@@ -240,6 +243,7 @@ func (f *file) replace(s *Store) error {
 		return err
 	}
 	var b recordBuilder
+	b.add(itemErased, 0, s.walkErased)
 	for _, t := range s.allTables() {
 		b.add(itemTable, t.fingerprint, t.walk)
 		for _, series := range t.series {

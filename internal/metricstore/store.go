@@ -14,10 +14,11 @@ type Store struct {
 
 	restoredIndex atomic.Uint64 // of the newest snapshot
 
-	// writer serializes Add and Save. With it, the tables can be read without mu, so no reader waits for the disk.
+	// writer serializes Add, Save and EraseAccount. With it, the tables can be read without mu, so no reader waits for the disk.
 	writer       sync.Mutex
 	file         *file // nil: in memory only
 	sampledIndex uint64
+	erased       map[string]erasure // by account
 
 	mu          sync.RWMutex // guards the contents of the tables, first and last
 	first, last Minute
@@ -36,7 +37,7 @@ type columnRef struct {
 
 // New returns an empty store in memory. It panics if a schema is invalid.
 func New(schemas ...*Schema) *Store {
-	s := &Store{columns: map[metricName]columnRef{}, last: never}
+	s := &Store{columns: map[metricName]columnRef{}, erased: map[string]erasure{}, last: never}
 	s.custom.now, s.custom.forgottenThrough = never, never
 	for _, schema := range schemas {
 		if err := schema.validate(); err != nil {
@@ -118,7 +119,7 @@ func (s *Store) Add(sample Sample) {
 	updates := map[*table]*update{}
 	for _, batch := range sample.Batches {
 		t := s.table(batch.Schema.Name)
-		updates[t] = t.prepare(&sample, batch, jumped)
+		updates[t] = t.prepare(&sample, s.withoutErased(batch, sample.Minute), jumped)
 		t.apply(updates[t])
 	}
 	s.custom.closeMinute(&sample)

@@ -1,0 +1,63 @@
+package metricstore
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/pure/fields"
+)
+
+// erasure is the latest deletion of an account that the store has seen.
+type erasure struct {
+	account string
+	at      clustertime.Time
+	minute  Minute
+}
+
+// EraseAccount drops all metrics of an account that was deleted at a time in the given minute, because a
+// new account can have the same ID. It does nothing for a deletion that it has seen, also before a
+// restart. It must precede the Put of any later log entry, and waits for a Save that is in progress.
+func (s *Store) EraseAccount(account string, at clustertime.Time, minute Minute) {
+	s.writer.Lock()
+	defer s.writer.Unlock()
+	if s.erased[account].at >= at {
+		return
+	}
+	s.erased[account] = erasure{account, at, minute}
+	if s.file != nil {
+		s.file.current = false
+	}
+	prefix := seriesKey(account, nil)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, t := range s.allTables() {
+		t.series = slices.DeleteFunc(t.series, func(one *series) bool { return strings.HasPrefix(one.key, prefix) })
+	}
+	s.custom.mu.Lock()
+	defer s.custom.mu.Unlock()
+	s.custom.series = slices.DeleteFunc(s.custom.series, func(one *customSeries) bool { return strings.HasPrefix(one.key, prefix) })
+}
+
+// withoutErased leaves out the readings that may be of a deleted account: a sample is read before it is added.
+func (s *Store) withoutErased(batch Batch, minute Minute) Batch {
+	all := batch.Readings
+	batch.Readings = func(yield func(Reading) bool) {
+		for r := range all {
+			if e, erased := s.erased[r.Account]; (!erased || minute > e.minute) && !yield(r) {
+				return
+			}
+		}
+	}
+	return batch
+}
+
+func (s *Store) walkErased(f *fields.Walk) {
+	fields.Slice(f, slices.Collect(maps.Values(s.erased)), func(f *fields.Walk, e erasure) erasure {
+		if e = (erasure{f.Text(e.account), fields.Time(f, e.at), fields.Time(f, e.minute)}); f.Reading {
+			s.erased[e.account] = e
+		}
+		return e
+	})
+}

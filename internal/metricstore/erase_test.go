@@ -1,0 +1,34 @@
+package metricstore
+
+import (
+	"bytes"
+	"testing"
+	"time"
+)
+
+func TestErasedAccountStaysErasedAndKeepsItsNewMetrics(t *testing.T) {
+	d := newDisk(t, testSchema(10))
+	s, neighbor := d.open(), Metric{Account: "111111111111", Namespace: "App", Name: "m"}
+	saveMinute(s, 0)
+	s.Put(2, start+1, []Datum{{neighbor, "", start, one(7)}})
+	deleted := (start + 1).Start(time.Minute)
+	s.EraseAccount(account, deleted, start+1)
+	add(s, start+1, reading("secret-queue", 2)) // it was read before the deletion
+	s.Save()
+	if listed, _ := s.List(Filter{Account: account}, "", 10); len(listed) > 0 || bytes.Contains(d.contents(), []byte("secret")) {
+		t.Errorf("got %v, and the file %q", listed, d.contents())
+	}
+	for _, row := range s.Chart(d.schemas[0], "depth").PastTotal(0, account).Rows {
+		if row.Values[0] != 0 {
+			t.Errorf("got the total %v", row)
+		}
+	}
+	saveMinute(s, 2)
+
+	restarted := d.open()
+	restarted.EraseAccount(account, deleted, start+1) // the log is replayed
+	for _, s := range []*Store{s, restarted} {
+		expectSaved(t, s, "- - 3")
+		expect(t, s, neighbor, "7 - -")
+	}
+}
