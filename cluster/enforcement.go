@@ -3,16 +3,12 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"holdfast.internal/raftfsm"
 )
 
 // enforceVersion is the state version from which access can be enforced.
 const enforceVersion = 3
-
-// partitionVersion is the state version from which the settings include the partition and the minute.
-const partitionVersion = 5
 
 // Enforcement tells what it would mean to set access to enforce.
 type Enforcement struct {
@@ -51,23 +47,4 @@ func (m *members) obstaclesToEnforce(inForce uint32) (obstacles []string) {
 		}
 	}
 	return obstacles
-}
-
-// seedVersion is the state version that a cluster forms with. One that is to enforce does so from its
-// first entry, even if a founder is silent just then: an older program cannot be a member of it.
-// So it is with a window for retries, a partition and a short minute, which an older version would drop from the seed.
-func seedVersion(seed raftfsm.Settings, supported uint32) uint32 {
-	if seed.Rules.SendRetryWindow > 0 {
-		supported = max(supported, raftfsm.SendRetryVersion)
-	}
-	if seed.Partition.String() != raftfsm.DefaultSettings().Partition.String() || seed.Minute != 0 && seed.Minute != time.Minute {
-		supported = max(supported, partitionVersion)
-	}
-	if seed.VersionLimit != 0 {
-		supported = min(supported, seed.VersionLimit)
-	}
-	if seed.Access == raftfsm.PoliciesEnforce {
-		return max(supported, enforceVersion)
-	}
-	return supported
 }

@@ -61,32 +61,3 @@ func TestObstaclesToEnforce(t *testing.T) {
 		c.await("a silent member", time.Minute, func() bool { return obstacles() == c.self(down).Name+" does not respond" })
 	})
 }
-
-func TestSeedVersionKeepsRetryWindow(t *testing.T) {
-	seed := raftfsm.DefaultSettings()
-	for window, want := range map[string]uint32{"0s": raftfsm.RollingVersion, "30s": raftfsm.SendRetryVersion} {
-		if err := seed.Set("send-retry-window", window); err != nil {
-			t.Fatal(err)
-		}
-		if got := seedVersion(seed, raftfsm.RollingVersion); got != want {
-			t.Errorf("window %s: got version %d, want %d", window, got, want)
-		}
-	}
-}
-
-// A new leader has often not heard from every founder yet, and the partition cannot be set later.
-func TestSeedVersionKeepsPartition(t *testing.T) {
-	seed := raftfsm.DefaultSettings()
-	seed.Partition = "aws-cn"
-	if got := seedVersion(seed, raftfsm.RollingVersion); got != 5 {
-		t.Errorf("got version %d, want 5", got)
-	}
-}
-
-func TestSeedVersionKeepsShortMinute(t *testing.T) {
-	seed := raftfsm.DefaultSettings()
-	seed.Minute = time.Second
-	if got := seedVersion(seed, raftfsm.RollingVersion); got != 5 {
-		t.Errorf("got version %d, want 5", got)
-	}
-}

@@ -198,7 +198,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 		confirmations: newConfirmations(n.members.hasMajority),
 		seed: func() raftfsm.Settings {
 			seed := c.Seed
-			seed.ClusterID, seed.Version = n.clusterID(), seedVersion(seed, n.members.supported())
+			seed.ClusterID, seed.Version = n.clusterID(), seedVersion(n.machine.Services(), seed, n.members.supported())
 			return seed
 		},
 		setCommand: c.SetCommand, ephemeral: c.Ephemeral, wrapFSM: c.wrapFSM,

@@ -1,0 +1,37 @@
+package cluster
+
+import (
+	"slices"
+
+	"holdfast.internal/raftfsm"
+)
+
+// seedVersion is the state version that a cluster is bootstrapped with. supported is what all members are known to
+// support, which is the minimum while one of them is silent. The result is higher if that version cannot store the
+// initial settings: a release that lacks a setting cannot have been started with it.
+func seedVersion(services *raftfsm.Registry, seed raftfsm.Settings, supported uint32) uint32 {
+	seed.Version = supported
+	for seed.Version < raftfsm.StateVersion && losesSetting(services, seed) {
+		seed.Version++
+	}
+	if seed.VersionLimit != 0 {
+		seed.Version = min(seed.Version, seed.VersionLimit)
+	}
+	if seed.Access == raftfsm.PoliciesEnforce { // no limit may leave the cluster open
+		return max(seed.Version, enforceVersion)
+	}
+	return seed.Version
+}
+
+// losesSetting reports whether the encoding of the seed's version omits a setting that is not at its default.
+func losesSetting(services *raftfsm.Registry, seed raftfsm.Settings) bool {
+	encoded, err := services.AppendCommand(nil, raftfsm.Form{Settings: seed}, nil)
+	if err != nil {
+		return true
+	}
+	decoded, _, _ := services.DecodeCommand(encoded)
+	stored, ok := decoded.(raftfsm.Form)
+	return !ok || slices.ContainsFunc(seed.List(), func(s raftfsm.NamedSetting) bool {
+		return seed.Differs(raftfsm.DefaultSettings(), s.Name) && seed.Differs(stored.Settings, s.Name)
+	})
+}
