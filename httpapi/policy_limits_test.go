@@ -96,7 +96,19 @@ func TestRequestValuesAreCheckedBeforePoliciesSeeThem(t *testing.T) {
 	}
 }
 
-func TestInvalidConditionValuesAreRejectedUnlessStored(t *testing.T) {
+// AWS accepts such a policy, and tests that were validated against it use one.
+func TestAllowWithInvalidConditionValueIsAccepted(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	condition := provided("ArnEquals", "aws:SourceArn", "orders")
+	allow := policyOf(says("Allow", "*", about("*"), condition))
+	w.root.setQueuePolicy(sqsJSON, policyOf(says("Allow", "sqs:SendMessage", about("*"), condition))).expect(t, 200)
+	w.root.setTopicPolicy(allow).expect(t, 200)
+	w.root.iam("PutUserPolicy&UserName=none&PolicyName=p&PolicyDocument="+url.QueryEscape(policyOf(says("Allow", "*", condition))), 200)
+	w.nobody.try(sqsJSON, "SendMessage").expect(t, 403)
+}
+
+func TestDenyWithInvalidConditionValueIsRejectedUnlessStored(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	const named = `statement 1: "127.0.0.0/33" is not a valid value for IpAddress`

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -118,6 +119,10 @@ func checkPatterns(t *testing.T, pattern, given string) {
 	}
 }
 
+func hasValidValues(d *policy.Document) bool {
+	return !slices.ContainsFunc(d.Warnings(), func(w string) bool { return strings.Contains(w, "is not a valid value for") })
+}
+
 // checkSpaces: space around a valid value changes nothing, and a valid date is before, at or after any other.
 func checkSpaces(t *testing.T, value, given string) {
 	if strings.Contains(value, "${") {
@@ -125,13 +130,13 @@ func checkSpaces(t *testing.T, value, given string) {
 	}
 	for _, operator := range []string{"NumericLessThan", "DateLessThan", "Bool", "IpAddress", "ArnLike"} {
 		plain, padded := comparingJSON(t, operator, value), comparingJSON(t, operator, " "+value+" ")
-		valid := plain.CheckValues(nil) == nil
-		if valid != (padded.CheckValues(nil) == nil) || valid && holds(plain, given) != holds(padded, given) {
+		valid := hasValidValues(plain)
+		if valid != hasValidValues(padded) || valid && holds(plain, given) != holds(padded, given) {
 			t.Errorf("%s: space around %q counts", operator, value)
 		}
 	}
 	const now = "2026-01-01T00:00:00Z"
-	if d := comparingJSON(t, "DateLessThan", value); d.CheckValues(nil) == nil && holds(d, now) == holds(comparingJSON(t, "DateGreaterThanEquals", value), now) {
+	if d := comparingJSON(t, "DateLessThan", value); hasValidValues(d) && holds(d, now) == holds(comparingJSON(t, "DateGreaterThanEquals", value), now) {
 		t.Errorf("the date %q is valid and cannot be compared", value)
 	}
 }

@@ -59,15 +59,39 @@ func TestInvalidValuesAreNamed(t *testing.T) {
 		for _, value := range values {
 			d := parse(t, comparing(operator, value))
 			want := fmt.Sprintf("statement 1: %q is not a valid value for %s", value, operator)
-			if err := d.CheckValues(parse(t, comparing(operator, "other"))); err == nil || !strings.HasPrefix(err.Error(), want) {
-				t.Errorf("got %v, want %s", err, want)
-			}
 			if got := d.Warnings(); len(got) != 1 || !strings.HasPrefix(got[0], want) {
 				t.Errorf("warnings %q, want %s", got, want)
 			}
-			if err := d.CheckValues(d); err != nil {
-				t.Errorf("a stored value cannot be set again: %v", err)
+			if err := d.CheckValues(nil); err != nil {
+				t.Errorf("an Allow is rejected: %v", err)
 			}
+		}
+	}
+}
+
+func TestOnlyADenyThatMatchesNoValueIsRejected(t *testing.T) {
+	deny := func(conditions string) *policy.Document {
+		return parse(t, statement(`"Effect":"Deny"`, `"Condition":{`+conditions+`}`))
+	}
+	for conditions, named := range map[string]string{
+		`"ArnEquals":{"a:key":"orders"}`:                            "orders",
+		`"IpAddress":{"a:key":["10.0.0.0/33","10.0"]}`:              "10.0.0.0/33",
+		`"BoolIfExists":{"a:key":"no"}`:                             "no",
+		`"Bool":{"a:key":"true"},"NumericEquals":{"a:count":"ten"}`: "ten",
+		`"IpAddress":{"a:key":["10.0.0.0/33","10.0.0.0/8"]}`:        "",
+		`"ArnNotEquals":{"a:key":"orders"}`:                         "",
+		`"Null":{"a:key":"no"}`:                                     "",
+	} {
+		d := deny(conditions)
+		err := d.CheckValues(deny(`"ArnEquals":{"a:key":"other"}`))
+		if (err != nil) != (named != "") || err != nil && !strings.HasPrefix(err.Error(), fmt.Sprintf("statement 1: %q is not a valid value", named)) {
+			t.Errorf("%s: got %v, want %q to be named", conditions, err, named)
+		}
+		if d.Warnings() == nil {
+			t.Errorf("%s has no warning", conditions)
+		}
+		if err := d.CheckValues(d); err != nil {
+			t.Errorf("%s cannot be set again: %v", conditions, err)
 		}
 	}
 }

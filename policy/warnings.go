@@ -9,18 +9,24 @@ import (
 	"holdfast.internal/internal/unicode15"
 )
 
-// CheckValues names the first condition value that its operator cannot compare, for a policy that
-// is about to replace another, which may be nil. Values that the old one has too are accepted:
-// programs set their policies again, or read them and add a statement.
+// CheckValues rejects a Deny with a condition that no value can satisfy, because its operator can compare none of
+// the condition's values. Other invalid values are accepted, as at AWS, and are Warnings. The policy is about to
+// replace old, which may be nil. Values that old has too are accepted: programs set their policies again, or read
+// them and add a statement.
 func (d *Document) CheckValues(old *Document) error {
 	var known []string
 	for i := range old.statements() {
 		known = append(known, old.invalidValues(&old.Statements[i])...)
 	}
-	for i := range d.statements() {
-		for _, invalid := range d.invalidValues(&d.Statements[i]) {
-			if !slices.Contains(known, invalid) {
-				return fmt.Errorf("statement %d: %s", i+1, invalid)
+	for i, s := range d.statements() {
+		for _, c := range s.Conditions {
+			invalid := d.invalidValuesOf(c)
+			// A negated operator holds when nothing matches, and Null reads an invalid value as false.
+			if !s.Deny || c.negated || c.test == nil || len(invalid) < len(c.Values) {
+				continue
+			}
+			if j := slices.IndexFunc(invalid, func(text string) bool { return !slices.Contains(known, text) }); j >= 0 {
+				return fmt.Errorf("statement %d: %s", i+1, invalid[j])
 			}
 		}
 	}
@@ -36,10 +42,15 @@ func (d *Document) statements() []Statement {
 
 func (d *Document) invalidValues(s *Statement) (invalid []string) {
 	for _, c := range s.Conditions {
-		for _, text := range c.Values {
-			if _, valid := c.valueType.read(text); !valid && (!d.variables || !hasVariable(text)) {
-				invalid = append(invalid, fmt.Sprintf("%s is not a valid value for %s: expected %s", quote(text), c.Operator, c.valueType.expected))
-			}
+		invalid = append(invalid, d.invalidValuesOf(c)...)
+	}
+	return invalid
+}
+
+func (d *Document) invalidValuesOf(c Condition) (invalid []string) {
+	for _, text := range c.Values {
+		if _, valid := c.valueType.read(text); !valid && (!d.variables || !hasVariable(text)) {
+			invalid = append(invalid, fmt.Sprintf("%s is not a valid value for %s: expected %s", quote(text), c.Operator, c.valueType.expected))
 		}
 	}
 	return invalid

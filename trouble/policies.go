@@ -83,7 +83,7 @@ func (r *Report) examineStoredPolicy(subject Subject, p storedPolicy, show func(
 	}
 	const kept = "The policy keeps the meaning it had in earlier releases. "
 	v := r.reviewOf(p)
-	note(policyMistake, slices.Concat(v.mistakes, v.document.WarningsAt(r.placement(subject))), "Part of the policy cannot match, so a Deny may deny nothing and an Allow may allow nothing (%s). Correct the policy.")
+	note(policyMistake, slices.Concat(v.mistakes, v.document.WarningsAt(r.placement(subject))), "Part of the policy cannot match, so it may allow or deny other requests than intended (%s). Correct the policy.")
 	if len(v.mayDeny) > 0 {
 		note(legacyPolicyMayDeny, slices.Concat(v.mayDeny, v.mayPermit),
 			kept+"As written, it may deny requests or drop deliveries that it now allows (%s). Review the policy, then set it again.")
