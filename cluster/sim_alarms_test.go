@@ -71,10 +71,10 @@ type simAlarms struct {
 	alarms []cloudwatch.PutAlarm // none in a seed without alarms
 }
 
-// newSimAlarms chooses alarms for half of the seeds that start at the current state version.
+// newSimAlarms chooses alarms for half of the seeds that start at a state version that has them.
 func newSimAlarms(w *simWorld, load *simLoad) *simAlarms {
 	s, r := &simAlarms{w: w, load: load}, w.random("alarms")
-	if w.plan.version < raftfsm.StateVersion || r.IntN(2) == 0 {
+	if w.plan.version < servicesVersion || r.IntN(2) == 0 {
 		return s
 	}
 	for _, stat := range []metricdata.MetricStat{simGauge, simCounter, simCustom} {

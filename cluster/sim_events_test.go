@@ -108,9 +108,9 @@ func newSimAcknowledgement(index uint64, command raftfsm.Command) simAcknowledge
 	return simAcknowledgement{index, fmt.Sprintf("%T", command)}
 }
 
-// newSimEventBridge enables the clients in half of the seeds that start at the current state version.
+// newSimEventBridge enables the clients in half of the seeds that start at a state version that has buses and schedules.
 func newSimEventBridge(w *simWorld, load *simLoad) *simEventBridge {
-	enabled := w.plan.version == raftfsm.StateVersion && w.random("events").IntN(2) == 0
+	enabled := w.plan.version >= servicesVersion && w.random("events").IntN(2) == 0
 	return &simEventBridge{w: w, load: load, enabled: enabled, acknowledged: map[simAcknowledgement]bool{}}
 }
 

@@ -15,6 +15,9 @@ import (
 // simDuration is the virtual time after which no further round of faults begins.
 const simDuration = 65 * time.Second
 
+// servicesVersion is the state version that added alarms, buses and schedules.
+const servicesVersion = 5
+
 // simPlan is what a seed chooses for its whole run. Leaving out faults lets the others go deeper
 // (swarm testing).
 type simPlan struct {
@@ -40,7 +43,7 @@ var simEvents = []string{
 func newSimPlan(r *rand.Rand) simPlan {
 	plan := simPlan{
 		size:            oneOf(r, 3, 3, 3, 5),
-		version:         oneOf[uint32](r, membersVersion, raftfsm.StateVersion-1, raftfsm.StateVersion, raftfsm.StateVersion, raftfsm.StateVersion),
+		version:         oneOf[uint32](r, membersVersion, servicesVersion-1, raftfsm.StateVersion-1, raftfsm.StateVersion, raftfsm.StateVersion),
 		snapshotEntries: oneOf[uint64](r, 0, 5, 30, 100),
 		retainedEntries: oneOf(r, 0, 0, 10, 100),
 		latency:         oneOf(r, 200*time.Microsecond, 2*time.Millisecond, 10*time.Millisecond),
