@@ -19,7 +19,7 @@ APIDIFF := .tools/apidiff
 APIDIFF_VERSION := v0.0.0-20261211212107-2c960c75c82f
 
 # The newest release, whose exported Go API must keep working.
-API_RELEASE := 0ed1598
+API_RELEASE := 4d6188c2
 
 # All targets compile the same way, so that each package is compiled once.
 # The linter runs go vet; go test would analyse all dependencies for it again.
