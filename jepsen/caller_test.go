@@ -1,6 +1,7 @@
 package jepsen_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -12,16 +13,21 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// What the names of queues and topics are put behind, in the default account and region.
+// What the names of resources are put behind, in the default account and region.
 const (
 	queueURL = "http://holdfast.test/000000000000/"
 	queueARN = "arn:aws:sqs:us-east-1:000000000000:"
 	topicARN = "arn:aws:sns:us-east-1:000000000000:"
+
+	functionARN = "arn:aws:lambda:us-east-1:000000000000:function:"
+	busARN      = "arn:aws:events:us-east-1:000000000000:event-bus/"
+	roleARN     = "arn:aws:iam::000000000000:role/any"
 )
 
 // request is a call of the API as it is sent.
 type request struct {
 	Target string `json:"target,omitempty"` // X-Amz-Target; none in the Query protocol
+	Route  string `json:"route,omitempty"`  // method and path of a REST request
 	Body   string `json:"body"`
 	// Invocation and Attempt are the headers by which an SDK marks its retries.
 	Invocation string `json:"invocation,omitempty"`
@@ -39,11 +45,31 @@ type object = map[string]any
 
 // sqsRequest is an action of SQS, in JSON.
 func sqsRequest(action string, input object) request {
-	body, err := json.Marshal(input)
+	return request{Target: "AmazonSQS." + action, Body: jsonText(input)}
+}
+
+func eventsRequest(action string, input object) request {
+	return request{Target: "AWSEvents." + action, Body: jsonText(input)}
+}
+
+func cloudWatchRequest(action string, input object) request {
+	return request{Target: "GraniteServiceVersion20100801." + action, Body: jsonText(input)}
+}
+
+// restRequest is an action of Lambda or Scheduler. Without an input it has no body.
+func restRequest(route string, input object) request {
+	if input == nil {
+		return request{Route: route}
+	}
+	return request{Route: route, Body: jsonText(input)}
+}
+
+func jsonText(input object) string {
+	text, err := json.Marshal(input)
 	if err != nil {
 		panic(err)
 	}
-	return request{Target: "AmazonSQS." + action, Body: string(body)}
+	return string(text)
 }
 
 // queueRequest is an action of SQS about a queue; names and values take turns.
@@ -94,7 +120,7 @@ func sqsCall(b caller, action string, input object) ([]byte, error) {
 // call makes a request that is to succeed.
 func (b caller) call(r request) ([]byte, error) {
 	a, err := b.do(r)
-	if err == nil && a.Status != http.StatusOK {
+	if err == nil && a.Status/100 != 2 {
 		err = fmt.Errorf("%.200v: status %d: %s", r, a.Status, strings.TrimSpace(a.Body))
 	}
 	return []byte(a.Body), err
@@ -112,7 +138,8 @@ func (b caller) refused(r request, words string) error {
 
 // do makes a request. It is an error only if there is no answer.
 func (b caller) do(r request) (answer, error) {
-	post, err := http.NewRequest(http.MethodPost, b.endpoint, strings.NewReader(r.Body))
+	method, path, _ := strings.Cut(cmp.Or(r.Route, http.MethodPost), " ")
+	post, err := http.NewRequest(method, b.endpoint+path, strings.NewReader(r.Body))
 	if err != nil {
 		return answer{}, err
 	}
@@ -121,6 +148,10 @@ func (b caller) do(r request) (answer, error) {
 	if r.Target != "" {
 		post.Header.Set("Content-Type", "application/x-amz-json-1.0")
 		post.Header.Set("X-Amz-Target", r.Target)
+	}
+	if r.Route != "" {
+		post.Header.Set("Content-Type", "application/json")
+		post.Header.Del("Authorization")
 	}
 	if r.Invocation != "" {
 		post.Header.Set("Amz-Sdk-Invocation-Id", r.Invocation)

@@ -61,9 +61,9 @@ func TestClusterRollingUpgrade(t *testing.T) {
 func TestClusterRollsFromRelease(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
-	releases := map[string]int{version2Release: 2, version4Release: 4} // the oldest that rolls, and the newest
+	releases := map[string]int{version2Release: 2, version5Release: 5} // the oldest that rolls, and the newest
 	if testenv.Long() {
-		releases[version3Release] = 3
+		releases[version3Release], releases[version4Release] = 3, 4
 	}
 	for commit, version := range releases {
 		t.Run(commit, func(t *testing.T) { rollFromRelease(t, commit, version) })

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"flag"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -28,16 +27,24 @@ func TestRecordRelease(t *testing.T) {
 		testenv.LeaveTo(t, "record")
 	}
 	program := releasedProgram(t, *recordCommit)
-	for _, size := range []int{1, 3} {
-		t.Run(fmt.Sprint(size), func(t *testing.T) {
-			r := &recording{Commit: *recordCommit, Nodes: size}
+	recordings := []*recording{{Nodes: 1}, {Nodes: 3}}
+	if !predates(*recordCommit, version5Release) {
+		recordings = append(recordings, &recording{Nodes: 1, MasterKey: fault.NewMasterKey()}) // three would take 2.7 MB
+	}
+	for _, r := range recordings {
+		r.Commit = *recordCommit
+		t.Run(filepath.Base(r.path("")), func(t *testing.T) {
+			t.Parallel()
 			r.writeFolders(t, program)
 			r.writeAnswers(t, program)
 
 			// What is asked of later programs, the release itself must do.
-			nodes := r.unpack(t)
+			stored := &recording{}
+			readJSON(t, r.path(".json"), stored)
+			nodes := stored.unpack(t)
 			startAs(t, program, nodes...)
-			readRecording(t, r.Commit, size).expectWhole(t, nodes)
+			stored.expectMetricHistory(t, nodes)
+			stored.expectWhole(t, nodes)
 		})
 	}
 }
@@ -49,10 +56,17 @@ func (r *recording) writeFolders(t *testing.T, program string) {
 	if r.Nodes > 1 {
 		snapshotEntries = "3000"
 	}
-	nodes := newNodes(t, r.Nodes, "--public-url", "http://holdfast.test", "--test-mode", "--test-snapshot-entries", snapshotEntries)
+	flags := append(r.keyFlags(t), "--public-url", "http://holdfast.test", "--test-mode", "--test-snapshot-entries", snapshotEntries)
+	if r.MasterKey != "" {
+		flags = append(flags, "--encrypt")
+	}
+	nodes := newNodes(t, r.Nodes, flags...)
 	startAs(t, program, nodes...)
-	setClocks(t, nodes)
-	s := &scenario{t: t, recording: r, nodes: nodes, callers: callersOf(nodes...)}
+	setClocks(t, recordingTime, nodes...)
+	s := &scenario{t: t, program: program, recording: r, nodes: nodes, callers: callersOf(nodes...)}
+	if !predates(r.Commit, version5Release) {
+		s.metricHistory()
+	}
 	s.store("snapshot")
 	stored := lastApplied(t, nodes...)
 	s.refuseUntil(func() bool { return haveSnapshots(t, stored, nodes...) })
@@ -73,23 +87,27 @@ func (r *recording) writeFolders(t *testing.T, program string) {
 		}
 	}
 	killAll(t, nodes...)
-
-	var packed bytes.Buffer
-	archive := zip.NewWriter(&packed)
-	must(t, archive.AddFS(os.DirFS(filepath.Dir(nodes[0].DataDir()))))
-	must(t, archive.Close())
-	must(t, os.MkdirAll(filepath.Join(releasesDir, r.Commit), 0o755))
-	must(t, os.WriteFile(r.path(".zip"), packed.Bytes(), 0o644))
+	writeZip(t, r.path(".zip"), filepath.Dir(nodes[0].DataDir()))
 }
 
-// setClocks sets the wall clocks to recordingTime, and waits until cluster time follows.
-func setClocks(t *testing.T, nodes []*fault.Node) {
-	ahead := time.Until(recordingTime)
+func writeZip(t *testing.T, path, dir string) {
+	t.Helper()
+	var packed bytes.Buffer
+	archive := zip.NewWriter(&packed)
+	must(t, archive.AddFS(os.DirFS(dir)))
+	must(t, archive.Close())
+	must(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	must(t, os.WriteFile(path, packed.Bytes(), 0o644))
+}
+
+// setClocks sets the wall clocks forward, and waits until cluster time follows.
+func setClocks(t *testing.T, to time.Time, nodes ...*fault.Node) {
+	ahead := time.Until(to)
 	for _, n := range nodes {
 		must(t, n.SkewClock(ahead))
 	}
 	for _, n := range nodes {
-		awaitTrue(t, "the step of cluster time", func() bool { return status(t, n).Time.Cluster >= recordingTime.UnixMilli() })
+		awaitTrue(t, "the step of cluster time", func() bool { return status(t, n).Time.Cluster >= to.UnixMilli() })
 	}
 }
 
@@ -97,11 +115,11 @@ func setClocks(t *testing.T, nodes []*fault.Node) {
 func (r *recording) writeAnswers(t *testing.T, program string) {
 	nodes := r.unpack(t)
 	for _, n := range nodes {
-		r.Logs = append(r.Logs, loggedKinds(t, program, n, 0))
+		r.Logs = append(r.Logs, loggedKinds(t, program, n, 0, r.keyFlags(t)...))
 	}
 	startAs(t, program, nodes...)
 	b := callersOf(nodes...)[0]
-	for _, exchanges := range [][]exchange{r.Questions, r.Sequel} {
+	for _, exchanges := range [][]exchange{r.Metrics, r.Questions, r.Sequel} {
 		for i, e := range exchanges {
 			exchanges[i].Answer = lastingAnswer(t, b, e.Request)
 		}
@@ -110,11 +128,15 @@ func (r *recording) writeAnswers(t *testing.T, program string) {
 		_, r.Listings[i].Output = command(t, nodes[0], l.Command...)
 	}
 	killAll(t, nodes...)
+	writeJSON(t, r.path(".json"), r)
+}
 
+func writeJSON(t *testing.T, path string, v any) {
+	t.Helper()
 	var text bytes.Buffer
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "\t")
-	must(t, encoder.Encode(r))
-	must(t, os.WriteFile(r.path(".json"), text.Bytes(), 0o644))
+	must(t, encoder.Encode(v))
+	must(t, os.WriteFile(path, text.Bytes(), 0o644))
 }

@@ -3,7 +3,6 @@ package jepsen_test
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +13,7 @@ import (
 // requests will show it. Recordings carry their requests, so it may grow with the product.
 type scenario struct {
 	t         *testing.T
+	program   string // the release
 	recording *recording
 	nodes     []*fault.Node
 	callers   []caller
@@ -34,16 +34,19 @@ func (s *scenario) store(prefix string) {
 	s.removals(prefix+"-purged", prefix+"-deleted")
 	s.topic(prefix + "-topic")
 	s.fifoTopic(prefix + "-topic.fifo")
-	if s.recording.Commit != format1Release {
+	if !predates(s.recording.Commit, version2Release) {
 		s.queue(prefix+"-limited", object{"InFlightLimit": "7"})
 		s.endpoint(prefix + "-hook")
 		s.archive(prefix + "-archive.fifo")
 	}
-	if s.recording.Commit != format1Release && s.recording.Commit != version2Release {
+	if !predates(s.recording.Commit, version3Release) {
 		s.identities(prefix + "-user")
 	}
-	if !slices.Contains([]string{format1Release, version2Release, version3Release}, s.recording.Commit) {
+	if !predates(s.recording.Commit, version4Release) {
 		s.retriedSend(prefix + "-retried")
+	}
+	if !predates(s.recording.Commit, version5Release) {
+		s.services(prefix)
 	}
 	s.moveTask(prefix+"-moving", prefix+"-moved")
 	s.ask(accountQuestions()...)

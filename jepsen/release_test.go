@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"sync"
 	"testing"
 
@@ -22,7 +23,14 @@ const (
 	version2Release = "0683d0b"
 	version3Release = "bd3fd29"
 	version4Release = "0ed1598"
+	version5Release = "4d6188c2"
 )
+
+// predates reports whether a commit is one of the releases before the given one. Any other commit is newer than all.
+func predates(commit, release string) bool {
+	releases := []string{format1Release, version2Release, version3Release, version4Release, version5Release}
+	return slices.Contains(releases[:slices.Index(releases, release)], commit)
+}
 
 // buildingRelease keeps parallel tests from running a binary that is half written.
 var buildingRelease sync.Mutex
@@ -62,11 +70,14 @@ func openZip(t *testing.T, path string) fs.FS {
 type recording struct {
 	Commit    string           `json:"commit"`
 	Nodes     int              `json:"nodes"`
-	Logs      []map[string]int `json:"logs"`               // of each node: how many commands of each kind
-	Questions []exchange       `json:"questions"`          // they change nothing
-	Sequel    []exchange       `json:"sequel"`             // commands that bring out what no question shows
-	Listings  []listing        `json:"listings,omitempty"` // of what only operators see
+	MasterKey string           `json:"master_key,omitempty"` // of encrypted directories
+	Logs      []map[string]int `json:"logs"`                 // of each node: how many commands of each kind
+	Questions []exchange       `json:"questions"`            // they change nothing
+	Sequel    []exchange       `json:"sequel"`               // commands that bring out what no question shows
+	Listings  []listing        `json:"listings,omitempty"`   // of what only operators see
 	Moves     []recordedMove   `json:"moves"`
+	Metrics   []exchange       `json:"metrics,omitempty"` // reads of the metric history, which a recovery discards
+	Calls     []pendingCall    `json:"calls,omitempty"`
 }
 
 // exchange is a request, and what the release answered.
@@ -92,7 +103,41 @@ type recordedMove struct {
 
 // path is that of the recording (.json), or of its folders (.zip).
 func (r *recording) path(extension string) string {
+	if r.MasterKey != "" {
+		extension = "-encrypted" + extension
+	}
 	return filepath.Join(releasesDir, r.Commit, fmt.Sprint("nodes-", r.Nodes, extension))
+}
+
+func (r *recording) name() string {
+	if r.MasterKey != "" {
+		return r.Commit + " encrypted"
+	}
+	return r.Commit
+}
+
+// keyFlags are the flags that any command needs to read the directories.
+func (r *recording) keyFlags(t *testing.T) []string {
+	t.Helper()
+	if r.MasterKey == "" {
+		return nil
+	}
+	return masterKeyFlags(t, filepath.Join(t.TempDir(), "master.key"), r.MasterKey)
+}
+
+// allRecordings returns the plain and the encrypted recordings of every release.
+func allRecordings(t *testing.T, size int) (all []*recording) {
+	t.Helper()
+	paths, err := filepath.Glob(filepath.Join(releasesDir, "*", fmt.Sprint("nodes-", size, "*.json")))
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("got no recordings of %d nodes: %v", size, err)
+	}
+	for _, path := range paths {
+		r := &recording{}
+		readJSON(t, path, r)
+		all = append(all, r)
+	}
+	return all
 }
 
 func readRecording(t *testing.T, commit string, size int) *recording {
@@ -105,7 +150,7 @@ func readRecording(t *testing.T, commit string, size int) *recording {
 // unpack returns nodes on the recorded folders. They have yet to be started.
 func (r *recording) unpack(t *testing.T, flags ...string) []*fault.Node {
 	t.Helper()
-	nodes, folders := newNodes(t, r.Nodes, flags...), openZip(t, r.path(".zip"))
+	nodes, folders := newNodes(t, r.Nodes, append(r.keyFlags(t), flags...)...), openZip(t, r.path(".zip"))
 	for _, n := range nodes {
 		folder, err := fs.Sub(folders, filepath.Base(n.DataDir()))
 		must(t, err)
@@ -151,6 +196,13 @@ func (r *recording) expectAnswers(t *testing.T, nodes []*fault.Node) {
 	}
 }
 
+func (r *recording) expectMetricHistory(t *testing.T, nodes []*fault.Node) {
+	t.Helper()
+	for _, n := range nodes {
+		replay(t, r.Metrics, n)
+	}
+}
+
 // expectWhole checks that the nodes have all that was recorded, and uses it up.
 func (r *recording) expectWhole(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
@@ -159,6 +211,7 @@ func (r *recording) expectWhole(t *testing.T, nodes []*fault.Node) {
 	for _, move := range r.Moves {
 		move.expectGoesOn(t, nodes[0])
 	}
+	expectCalls(t, nodes[0], r.Calls)
 	awaitEqualStates(t, nodes...)
 }
 

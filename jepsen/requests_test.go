@@ -1,5 +1,11 @@
 package jepsen_test
 
+import (
+	"maps"
+	"strings"
+	"testing"
+)
+
 // accountQuestions name no queue and no topic. With the three lists below they are all
 // questions that the state answers.
 func accountQuestions() []request {
@@ -45,4 +51,24 @@ func sendRequest(q, body string, parameters ...any) request {
 
 func subscribeRequest(topic, q string) request {
 	return snsRequest("Subscribe", "TopicArn", topicARN+topic, "Protocol", "sqs", "Endpoint", queueARN+q)
+}
+
+func eventRequest(bus, source string, details ...object) request {
+	var entries []object
+	for _, detail := range details {
+		entries = append(entries, object{"EventBusName": bus, "Source": source, "DetailType": "test", "Detail": jsonText(detail)})
+	}
+	return eventsRequest("PutEvents", object{"Entries": entries})
+}
+
+// putRule creates a rule with the given parameters and targets.
+func putRule(t *testing.T, b caller, bus, name string, parameters object, targets ...object) {
+	t.Helper()
+	rule := object{"EventBusName": bus, "Name": name}
+	maps.Copy(rule, parameters)
+	insist(t, b, eventsRequest("PutRule", rule))
+	response, err := b.call(eventsRequest("PutTargets", object{"EventBusName": bus, "Rule": name, "Targets": targets}))
+	if err != nil || !strings.Contains(string(response), `"FailedEntryCount":0`) {
+		t.Fatalf("PutTargets of rule %s: %s, %v", name, response, err)
+	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"sync"
 	"testing"
@@ -25,24 +24,22 @@ func TestClusterUpgrade(t *testing.T) { testUpgrade(t, 3) }
 
 func testUpgrade(t *testing.T, size int) {
 	shareMachine(t)
-	releases, err := os.ReadDir(releasesDir)
-	must(t, err)
-	for _, release := range releases {
-		r := readRecording(t, release.Name(), size)
-		t.Run(r.Commit, func(t *testing.T) {
+	for _, r := range allRecordings(t, size) {
+		t.Run(r.name(), func(t *testing.T) {
 			shareMachine(t)
 			nodes := r.unpack(t)
 			for i, n := range nodes {
-				expectSound(t, binary, n)
-				if got := loggedKinds(t, binary, n, 0); !maps.Equal(got, r.Logs[i]) {
+				expectSound(t, binary, n, r.keyFlags(t)...)
+				if got := loggedKinds(t, binary, n, 0, r.keyFlags(t)...); !maps.Equal(got, r.Logs[i]) {
 					t.Errorf("wal dump of n%d: got %v, want %v", i+1, got, r.Logs[i])
 				}
 			}
 			startAs(t, binary, nodes...)
+			r.expectMetricHistory(t, nodes)
 			r.expectWhole(t, nodes)
 			r.expectReadable(t, nodes)
 		})
-		t.Run(r.Commit+" from a new snapshot", func(t *testing.T) {
+		t.Run(r.name()+" from a new snapshot", func(t *testing.T) {
 			shareMachine(t)
 			nodes := r.unpack(t, "--test-mode", "--test-snapshot-entries", "1")
 			startAs(t, binary, nodes...)
@@ -62,8 +59,8 @@ func (r *recording) expectReadable(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
 	killAll(t, nodes...)
 	for _, n := range nodes {
-		expectSound(t, binary, n)
-		if kinds := loggedKinds(t, binary, n, 0); kinds["SetVersion"] == 0 && r.Commit == format1Release {
+		expectSound(t, binary, n, r.keyFlags(t)...)
+		if kinds := loggedKinds(t, binary, n, 0, r.keyFlags(t)...); kinds["SetVersion"] == 0 && r.Commit == format1Release {
 			t.Errorf("wal dump of %s: got %v, want a SetVersion", n.DataDir(), kinds)
 		}
 	}

@@ -69,7 +69,7 @@ func insist(t *testing.T, b caller, r request) {
 		if a.Status/100 == 4 {
 			t.Fatalf("%v: got %v", r, a)
 		}
-		return err == nil && a.Status == http.StatusOK
+		return err == nil && a.Status/100 == 2
 	})
 }
 

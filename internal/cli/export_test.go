@@ -140,7 +140,9 @@ func contentsOf(dir string) map[string]string {
 
 func TestExportOfReleasedFolders(t *testing.T) {
 	t.Parallel()
-	for _, archive := range []string{"c823ed7/nodes-1", "c823ed7/nodes-3", "0683d0b/nodes-1", "0683d0b/nodes-3", "bd3fd29/nodes-1", "0ed1598/nodes-1"} {
+	for _, archive := range []string{
+		"c823ed7/nodes-1", "c823ed7/nodes-3", "0683d0b/nodes-1", "0683d0b/nodes-3", "bd3fd29/nodes-1", "0ed1598/nodes-1", "4d6188c2/nodes-1",
+	} {
 		t.Run(archive, func(t *testing.T) {
 			dir := releasedFolders(t, archive)[0]
 			writeFile(t, filepath.Join(dir, "segments", "00000000000000000009-99.seg"), "a start would remove this")
