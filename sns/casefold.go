@@ -3,7 +3,6 @@ package sns
 import (
 	"maps"
 	"slices"
-	"strings"
 	"unicode/utf8"
 
 	"holdfast.internal/internal/unicode15"
@@ -86,6 +85,19 @@ var lowerASCII = func() (table [256]byte) {
 	return table
 }()
 
+// hasLongForm reports whether a text has a long form at an offset. For so few bytes a loop is faster than a call.
+func hasLongForm(text string, at int, long string) bool {
+	if at < 0 || at+len(long) > len(text) {
+		return false
+	}
+	for i := range len(long) {
+		if text[at+i] != long[i] {
+			return false
+		}
+	}
+	return true
+}
+
 // isTwoBytes and twoBytes decode most letters that have a case, without a call.
 func isTwoBytes(a, b byte) bool { return a >= 0xC2 && a <= 0xDF && b&0xC0 == 0x80 }
 func twoBytes(a, b byte) rune   { return rune(a&0x1F)<<6 | rune(b&0x3F) }
@@ -108,7 +120,7 @@ func (p *caseless) prefixOf(text string) (n int, ok bool) {
 		f := p.forms[next]
 		next++
 		if c == withLongForm {
-			if long := longFormList[f.second]; strings.HasPrefix(text[n:], long) {
+			if long := longFormList[f.second]; hasLongForm(text, n, long) {
 				n += len(long)
 				continue
 			}
@@ -148,7 +160,7 @@ func (p *caseless) suffixOf(text string) (n int, ok bool) {
 		next--
 		f := p.forms[next]
 		if c == withLongForm {
-			if long := longFormList[f.second]; strings.HasSuffix(text[:end], long) {
+			if long := longFormList[f.second]; hasLongForm(text, end-len(long), long) {
 				end -= len(long)
 				continue
 			}

@@ -3,7 +3,7 @@ package sns
 import "holdfast.internal/internal/jsonscan"
 
 // document is the flattened form of the attributes or of the body of a message:
-// the values of each path. It takes at most 12 times the memory of the text.
+// the values of each path. It takes at most 13 times the memory of the text.
 type document struct {
 	text      string  // of the values: the body itself, unless that has escapes
 	values    []value // those of a path together, in the order of the text

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -59,6 +60,26 @@ func TestPathsAreEqualExactlyIfTheirNamesAre(t *testing.T) {
 			if found, ok := tree.find(other); ok && namesOf[found] != nil && !slices.Equal(namesOf[found], other) {
 				t.Fatalf("%q: found %q", other, namesOf[found])
 			}
+		}
+	}
+}
+
+func TestPathsInOneBucketStayBalanced(t *testing.T) {
+	const count = 1 << 12
+	for name, order := range map[string]func(i int) int{"ascending": func(i int) int { return i }, "descending": func(i int) int { return count - i }} {
+		tree := newPathTree(0)
+		for i := range count {
+			tree.to(rootPath, strconv.Itoa(count*10+order(i)))
+		}
+		var height func(path int32) int
+		height = func(path int32) int {
+			if path == noPath {
+				return 0
+			}
+			return 1 + max(height(tree.nodes[path].left), height(tree.nodes[path].right))
+		}
+		if got := height(tree.buckets[0]); got < 12 || got > 24 {
+			t.Errorf("%s: got a height of %d, want 12 to 24", name, got)
 		}
 	}
 }

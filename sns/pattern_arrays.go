@@ -1,6 +1,9 @@
 package sns
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // tally sums up the values of a branch's keys in a part of a document.
 type tally struct {
@@ -27,7 +30,11 @@ type mark struct {
 // array, one element must satisfy all terms that have values in that array, and have no value of an
 // absent key. Its time is linear in the values of the keys and the elements of the document.
 func (b *branch) matchesInOneElement(d *document, found []span, keys keySet) bool {
-	d.marks, d.firstMark = d.marks[:0], zeroed(d.firstMark, len(d.elements))
+	count := 0
+	for key := range keys.all() {
+		count += found[key].len()
+	}
+	d.marks, d.firstMark = slices.Grow(d.marks[:0], count), zeroed(d.firstMark, len(d.elements))
 	for key := range keys.all() {
 		values, matching := found[key], valueSet(nil)
 		if c := b.conditionsOf(key); c != nil {

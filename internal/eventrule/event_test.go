@@ -51,13 +51,19 @@ func TestStepsDoNotDependOnEarlierWork(t *testing.T) {
 	single, branching := pattern(t, `{"detail":{"a":["4999"]}}`), pattern(t, `{"detail":{"a":["1"],"$or":[{"b":[1]},{"c":[1]}]}}`)
 	in := compile(t, template(`[<a>,<aws.events.event>]`, "a"))
 	shared := newEvent(detail)
-	for i, p := range []*sns.EventPattern{single, single, branching, single, branching} {
+	for i, p := range []*sns.EventPattern{single, single, branching, single, branching, branching, branching, single} {
+		shared.StateVersion = uint32(5 + i%2)
+		fresh := func() *eventrule.Event {
+			e := newEvent(detail)
+			e.StateVersion = shared.StateVersion
+			return e
+		}
 		_, got, _ := shared.Match(p)
-		if _, want, _ := newEvent(detail).Match(p); got != want || got == 0 {
+		if _, want, _ := fresh().Match(p); got != want || got == 0 {
 			t.Errorf("match %d: got %d steps, and %d with a new event", i, got, want)
 		}
 		_, got, _ = in.Apply(shared, rule, 0)
-		if _, want, _ := in.Apply(newEvent(detail), rule, 0); got != want || got == 0 {
+		if _, want, _ := in.Apply(fresh(), rule, 0); got != want || got == 0 {
 			t.Errorf("input %d: got %d steps, and %d with a new event", i, got, want)
 		}
 	}
