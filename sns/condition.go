@@ -38,6 +38,9 @@ func (c *conditions) addText(text string) {
 
 // add prepares the operands of a matcher for searching.
 func (c *conditions) add(m matcher) {
+	if len(m.texts) < cap(m.texts) {
+		m.texts = slices.Clone(m.texts)
+	}
 	switch m.kind {
 	case equals:
 		slices.Sort(m.texts)

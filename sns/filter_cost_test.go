@@ -60,14 +60,14 @@ type filteredPublish struct {
 	restarts      bool        // after each entry
 }
 
-// copiesByEntry publishes the message, and returns how many copies each log entry delivers.
-func (p filteredPublish) copiesByEntry(t *testing.T) (copies []int) {
+// start publishes the message to a new state.
+func (p filteredPublish) start(t *testing.T, at sns.Moment) *sns.State {
 	t.Helper()
-	s, out, scope := sns.New(), &counter{}, sns.MessageBodyScope
+	s, scope := sns.New(), sns.MessageBodyScope
 	if len(p.message.Attributes) > 0 {
 		scope = sns.MessageAttributesScope
 	}
-	at, topic := sns.Moment{Now: 1, Version: p.version, Outlet: out}, sns.TopicKey{Account: "000000000000", Name: "t"}
+	topic := filteredTopic
 	do := func(c sns.Command) {
 		if _, _, err := s.Apply(at, c); err != nil {
 			t.Fatal(err)
@@ -81,7 +81,22 @@ func (p filteredPublish) copiesByEntry(t *testing.T) (copies []int) {
 			Attributes: []sns.Attribute{{Name: sns.FilterPolicyScope, Value: scope.String()}, {Name: sns.FilterPolicyAttribute, Value: p.policy}},
 		})
 	}
-	do(sns.PublishBatch{Topic: topic, Single: true, Entries: []sns.PublishEntry{{Size: 1, Content: sns.AppendMessage(nil, &p.message)}}})
+	do(publishOf(p.message))
+	return s
+}
+
+var filteredTopic = sns.TopicKey{Account: "000000000000", Name: "t"}
+
+func publishOf(m sns.Message) sns.PublishBatch {
+	return sns.PublishBatch{Topic: filteredTopic, Single: true, Entries: []sns.PublishEntry{{Size: 1, Content: sns.AppendMessage(nil, &m)}}}
+}
+
+// copiesByEntry publishes the message, and returns how many copies each log entry delivers.
+func (p filteredPublish) copiesByEntry(t *testing.T) (copies []int) {
+	t.Helper()
+	out := &counter{}
+	at := sns.Moment{Now: 1, Version: p.version, Outlet: out}
+	s := p.start(t, at)
 	for {
 		copies, out.copies = append(copies, out.copies), 0
 		if _, due := s.NextPulse(); !due {
@@ -141,6 +156,27 @@ func TestFilterOverItsLimitDelivers(t *testing.T) {
 		p := filteredPublish{version: tt.version, subscriptions: 1, policy: policy, message: sns.Message{Text: []byte(body)}}
 		if got := p.copiesByEntry(t); !slices.Equal(got, []int{tt.copies}) {
 			t.Errorf("%+v: got %v copies", tt, got)
+		}
+	}
+}
+
+// fullQueues reports every queue as full, and no account.
+type fullQueues struct{ sns.StorageQuotas }
+
+func (fullQueues) AccountFull(string) (int, bool)            { return 0, false }
+func (fullQueues) QueueFull(sns.TopicKey, sns.QueueARN) bool { return true }
+
+func TestCheckingTheFiltersOfFullQueuesIsBounded(t *testing.T) {
+	for _, tt := range []struct {
+		version  uint32
+		values   int
+		rejected bool
+	}{{6, 10_000, false}, {6, 60_000, true}, {5, 60_000, false}} {
+		at := sns.Moment{Now: 1, Version: tt.version, Outlet: &counter{}, Quotas: fullQueues{}}
+		s := filteredPublish{subscriptions: 20, policy: `{"a":["x"]}`, message: sns.Message{Text: []byte(`{"a":"x"}`)}}.start(t, at)
+		_, _, err := s.Apply(at, publishOf(sns.Message{Text: []byte(`{"a":[` + numbered(tt.values, "1") + `]}`)}))
+		if (err != nil) != tt.rejected || err != nil && err.Code != sns.OverLimit {
+			t.Errorf("%+v: got %v", tt, err)
 		}
 	}
 }

@@ -1,7 +1,8 @@
 package sns
 
-// Size is an upper estimate of the memory of the compiled pattern in bytes, without the text that it was
-// compiled from, which it keeps alive. It is the same on every platform, so a replicated limit may use it.
+// Size estimates the memory of the compiled pattern in bytes, without the text that it was compiled from,
+// which it keeps alive. It is too high, except for operands that ignore case, which can take twice as much.
+// It is the same on every platform, and a replicated limit uses it, so it must not change.
 func (p *EventPattern) Size() int { return p.size }
 
 // The sizes of a pattern's parts on a 64-bit platform. Those of slice elements are doubled for spare capacity.

@@ -48,6 +48,8 @@ func (t *topic) checkQuotas(at *Moment, fullQueues []SubscriptionID, entries []P
 	if !accountFull && len(fullQueues) == 0 {
 		return nil
 	}
+	budget := maxCheckSteps
+	defer func() { spend(left, maxCheckSteps-budget) }()
 	for i := range entries {
 		if _, _, duplicate := t.original(at, &entries[i]); duplicate {
 			continue
@@ -55,7 +57,7 @@ func (t *topic) checkQuotas(at *Moment, fullQueues []SubscriptionID, entries []P
 		if accountFull {
 			return Refuse(OverLimit, ReasonAccountFull, t.key.Account, quota)
 		}
-		if sub := t.fullReceiver(at, fullQueues, &entries[i], left); sub != nil {
+		if sub := t.fullReceiver(at, fullQueues, &entries[i], &budget); sub != nil {
 			return fullQueueError(t, sub)
 		}
 	}
@@ -78,7 +80,8 @@ func (t *topic) stillFull(at *Moment) []SubscriptionID {
 	return t.fullQueues
 }
 
-// fullReceiver returns a subscription with a full queue that would get a copy of e, or nil.
+// fullReceiver returns a subscription with a full queue that would get a copy of e, or nil. Once no steps
+// are left to find out, it assumes that the next one would.
 func (t *topic) fullReceiver(at *Moment, fullQueues []SubscriptionID, e *PublishEntry, left *int) *subscription {
 	if len(fullQueues) == maxFullQueues {
 		return t.ids[fullQueues[0]]
@@ -89,7 +92,7 @@ func (t *topic) fullReceiver(at *Moment, fullQueues []SubscriptionID, e *Publish
 		if r := t.replayOf(id); r != nil && at.Now > r.end {
 			continue // it gets nothing after its EndingPoint
 		}
-		if sub := t.ids[id]; f.evaluate(at.Version, sub, left) == Matched {
+		if sub := t.ids[id]; *left == 0 && at.Version >= byteCostVersion || f.evaluate(at.Version, sub, left) == Matched {
 			return sub
 		}
 	}

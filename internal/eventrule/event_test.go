@@ -48,7 +48,7 @@ func TestUndecidedMatchIsAFailure(t *testing.T) {
 
 func TestStepsDoNotDependOnEarlierWork(t *testing.T) {
 	detail := `{"a":[` + join(5000, `"#"`) + `]}`
-	single, branching := pattern(t, `{"detail":{"a":["4999"]}}`), pattern(t, `{"detail":{"a":["1"],"$or":[{"b":[1]},{"c":[1]}]}}`)
+	single, branching := pattern(t, `{"detail":{"a":["4999"]}}`), pattern(t, `{"detail":{"a":["4998"],"$or":[{"b":[1]},{"c":[1]}]}}`)
 	in := compile(t, template(`[<a>,<aws.events.event>]`, "a"))
 	shared := newEvent(detail)
 	for i, p := range []*sns.EventPattern{single, single, branching, single, branching, branching, branching, single} {

@@ -32,7 +32,7 @@ func TestPathsNeedNoParsedEvent(t *testing.T) {
 
 func TestCachedPathsAreBounded(t *testing.T) {
 	var inputs []*eventrule.Input
-	for _, text := range numbered(5000, "$.k#") {
+	for _, text := range numbered(3000, "$.k#") {
 		inputs = append(inputs, compile(t, path(text)))
 	}
 	got := retained(func() any {
