@@ -59,6 +59,8 @@ const (
 	freeWork   = 8
 )
 
+func stepsOf(work int) int { return max(0, work-freeWork) / workOfStep }
+
 // Allows reports whether a queue with that policy, which is not empty, takes a delivery, and how
 // many steps the decision counts, whether it was remembered or not.
 func (c *Cache) Allows(text string, legacy bool, v Delivery) (allowed bool, steps int) {
@@ -71,7 +73,7 @@ func (c *Cache) Allows(text string, legacy bool, v Delivery) (allowed bool, step
 		document = document.Legacy()
 	}
 	allowed, work := document.AllowsDelivery(v)
-	steps = max(0, work-freeWork) / workOfStep
+	steps = stepsOf(work)
 	if !document.DependsOnTime() && !document.DependsOnTags() {
 		known.latest = decision{v.Topic, v.Rule, v.scope(), v.Version, legacy, allowed, steps}
 	}

@@ -86,6 +86,11 @@ func (d *Document) allowsSend(queueARN string, from source, tags []sqs.Tag, now 
 		return false, 0
 	}
 	r := deliveryRequest(queueARN)
+	return d.decideDelivery(&r, from, tags, now, version) == Allow, r.work
+}
+
+// decideDelivery completes a request from deliveryRequest, and evaluates it.
+func (d *Document) decideDelivery(r *Request, from source, tags []sqs.Tag, now int64, version uint32) Decision {
 	r.Principal.Name = from.service
 	r.regional, r.legacy = version >= 2, d.legacy || semantics.IsLegacy(version)
 	// A legacy policy must not start to drop messages. Its cost is bounded all the same, by the size
@@ -105,9 +110,30 @@ func (d *Document) allowsSend(queueARN string, from source, tags []sqs.Tag, now 
 			ContextValue{currentTime, at.Format(time.RFC3339)}, ContextValue{epochTime, strconv.FormatInt(at.Unix(), 10)})
 	}
 	if !r.legacy {
-		r.Context = appendDeliveryKeys(r.Context, from.service, queueARN, tags)
+		r.Context = appendDeliveryKeys(r.Context, from.service, r.Resource, tags)
 	}
-	return d.evaluate(&r) == Allow, r.work
+	return d.evaluate(r)
+}
+
+// DeniesService reports whether the policy of a queue or topic explicitly denies an action to the
+// service that acts for the source, such as scheduler.amazonaws.com for a schedule. Allow statements
+// are not evaluated. steps are those of Cache.Allows.
+func (r *Resource) DeniesService(action, sourceARN string, now sqs.Time) (denied bool, steps int) {
+	if !slices.ContainsFunc(r.Policy.statements(), func(s Statement) bool { return s.Deny }) {
+		return false, 0
+	}
+	var tags []sqs.Tag
+	if r.Policy.tagged {
+		for _, t := range r.Tags {
+			tags = append(tags, sqs.Tag(t))
+		}
+	}
+	arn, _ := arns.Parse(sourceARN)
+	from := source{arn.Service + "." + arns.Default.Domain(), sourceARN, arn.Account}
+	request := deliveryRequest(r.ARN)
+	request.Action, request.onlyDeny = action, true
+	decision := r.Policy.decideDelivery(&request, from, tags, int64(now), semantics.DenyVersion)
+	return decision == Deny, stepsOf(request.work)
 }
 
 func deliveryRequest(queueARN string) Request {

@@ -46,6 +46,7 @@ type Request struct {
 
 	regional bool // the principal is a service, and goes by its other names too
 	legacy   bool // the document at hand has the legacy semantics
+	onlyDeny bool // Allow statements are skipped
 	budget   budget
 	work     int   // see AllowsSend
 	facts    Facts // if there are any, they take the place of Context
@@ -77,6 +78,9 @@ func (d *Document) evaluate(r *Request) Decision {
 	decision := NoMatch
 	for i := range d.Statements {
 		s := &d.Statements[i]
+		if r.onlyDeny && !s.Deny {
+			continue
+		}
 		switch applies := s.applies(r, d.variables); {
 		case r.budget.exceeded(), applies && s.Deny:
 			return Deny

@@ -54,6 +54,7 @@ type Machine struct {
 	// Room that is used again with every entry. Only the goroutine of raft's
 	// calls touches it.
 	entryIndex  uint64
+	denialSteps int  // see fsm.Entry
 	throttled   bool // the tick is a ThrottledPulse
 	names       interner
 	entry       entryRoom

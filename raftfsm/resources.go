@@ -51,6 +51,7 @@ func (r *Registry) ResourceOf(c Command) ResourceKey { return KeyOf(r.describe(c
 type Resource struct {
 	Exists       bool
 	LegacyPolicy bool // its policy has the semantics of earlier releases
+	OlderPolicy  bool // its policy was last set before state version 6
 
 	premise ResourcePremise
 	text    string // of the policy
@@ -58,7 +59,7 @@ type Resource struct {
 	parsed  policy.Resource
 }
 
-// Parsed is the resource for policy.Decide. Its first caller parses the policy, so apply never does.
+// Parsed is the resource for policy.Decide. Its first caller parses the policy.
 func (r *Resource) Parsed() *policy.Resource {
 	r.parse.Do(func() {
 		if r.text != "" {
@@ -114,7 +115,7 @@ func (m *Machine) lookUpResource(key ResourceKey) *Resource {
 		found = m.state.services[m.services.index(owner.Name)].Resource(m.state.settings.ARNs(), key.ID())
 	}
 	r := &Resource{
-		Exists: found.Exists, LegacyPolicy: found.LegacyPolicy, text: found.Policy,
+		Exists: found.Exists, LegacyPolicy: found.LegacyPolicy, OlderPolicy: found.OlderPolicy, text: found.Policy,
 		parsed: policy.Resource{ARN: found.ARN, Account: key.Account, Tags: found.Tags},
 	}
 	var tags fields.Walk

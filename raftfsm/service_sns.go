@@ -56,6 +56,7 @@ var SNS = &fsm.Service{
 		fsm.KindOf(84, "RemoveTarget", removeTargetFields).Since(5),
 		fsm.KindOf(85, "DeleteInternalTopic", deleteInternalTopicFields).Since(5),
 		fsm.KindOf(86, "RedriveStep", redriveStepFields).Since(5),
+		fsm.KindOf(69, "StartTargetRedrive", startTargetRedriveFields).Since(6),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(20, "PublishBatchResult", publishBatchResultFields),
@@ -177,7 +178,10 @@ func (s topicState) Recover(e fsm.Entry, c any, _ [][]byte) fsm.ResourceID {
 func (s topicState) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
 	k := sns.TopicKey{Account: id.Account, Name: id.Name}
 	text, exists := s.Policy(k)
-	return fsm.Resource{Exists: exists, ARN: scope.Topic(k), Policy: text, LegacyPolicy: s.HasLegacyPolicy(k), Tags: policy.Tags(s.Tags(k))}
+	return fsm.Resource{
+		Exists: exists, ARN: scope.Topic(k), Tags: policy.Tags(s.Tags(k)),
+		Policy: text, LegacyPolicy: s.HasLegacyPolicy(k), OlderPolicy: s.HasOlderPolicy(k),
+	}
 }
 
 func (s topicState) Snapshot() fsm.Snapshot { return topicSnapshot{s.Freeze()} }

@@ -159,7 +159,10 @@ func (s queueState) damage(queue sqs.QueueKey) fsm.ResourceID {
 func (s queueState) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
 	k := sqs.QueueKey{Account: id.Account, Name: id.Name}
 	text, exists := s.Policy(k)
-	return fsm.Resource{Exists: exists, ARN: scope.Queue(k), Policy: text, LegacyPolicy: s.HasLegacyPolicy(k), Tags: policy.Tags(s.Tags(k))}
+	return fsm.Resource{
+		Exists: exists, ARN: scope.Queue(k), Tags: policy.Tags(s.Tags(k)),
+		Policy: text, LegacyPolicy: s.HasLegacyPolicy(k), OlderPolicy: s.HasOlderPolicy(k),
+	}
 }
 
 func (s queueState) Snapshot() fsm.Snapshot { return s.Freeze() }

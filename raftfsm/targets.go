@@ -86,6 +86,13 @@ func redriveStepFields(f *fields.Walk, c sns.RedriveStep) sns.RedriveStep {
 	return c
 }
 
+func startTargetRedriveFields(f *fields.Walk, c sns.StartTargetRedrive) sns.StartTargetRedrive {
+	c.Start = startRedriveFields(f, c.Start)
+	c.ARN = f.Text(c.ARN)
+	c.DeadLetterARN = f.Text(c.DeadLetterARN)
+	return c
+}
+
 func putTargetFields(f *fields.Walk, c sns.PutTarget) sns.PutTarget {
 	c.Topic = topicKeyFields(f, c.Topic)
 	c.Config = target.Fields(f, c.Config)

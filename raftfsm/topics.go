@@ -51,12 +51,17 @@ func (o outlet) permits(topic sns.TopicKey, queue sns.QueueARN) (outcome sns.Out
 	return o.state.permits(o.permissions.Cache, o.state.now, topic, queue)
 }
 
-// permitsTarget returns Delivered if a target's queue, which exists, accepts the copy.
+// permitsTarget returns Delivered if a target's queue or dead-letter queue, which exists, accepts the copy.
 func (o outlet) permitsTarget(c *sns.Copy) (outcome sns.Outcome, steps int) {
-	queue, allowed := queueKeyOf(c.Queue), true
-	if c.Target.CheckPolicy {
+	queue := queueKeyOf(c.Queue)
+	var allowed bool
+	if c.Target.CheckPolicy && c.Note == "" {
 		text, _ := o.state.queues.Policy(queue)
 		allowed, steps = o.state.maySend(o.permissions.Cache, o.state.now, c.Topic, c.Target.SourceARN, queue, text)
+	} else {
+		var denied bool
+		denied, steps = o.denies(c.Target.Sender(), queueID(queue))
+		allowed = !denied
 	}
 	switch {
 	case !allowed:

@@ -30,7 +30,7 @@ func (t *topic) isInternal() bool { return t.group.Service != "" }
 func worksOnTargets(c Command) bool {
 	switch c.(type) { //nolint:gochecksumtype // the others belong to the SNS API
 	case PublishEvents, DeliverToTargets, PutTarget, RemoveTarget, DeleteInternalTopic,
-		RetryJob, RetryJobs, DropJob, PauseSubscription, StartRedrive, StopRedrive, RedriveStep:
+		RetryJob, RetryJobs, DropJob, PauseSubscription, StartRedrive, StartTargetRedrive, StopRedrive, RedriveStep:
 		return true
 	}
 	return false

@@ -69,7 +69,7 @@ type Copy struct {
 	Generation uint32 // of the replay that brings it; 0: none does
 	Replayed   bool   // it was published before that replay began
 
-	Target *target.Target // whose destination Queue is; else nil
+	Target *target.Target // that the queue's policy is asked about; else nil
 	Note   string         // of a target's dead letter (NoteAttributes); else empty
 }
 

@@ -144,6 +144,7 @@ func headerFields(f *fields.Walk, h header) header {
 	}
 	h.damaged = f.Bool(h.damaged)
 	h.legacyPolicy = semantics.Walk(f, h.attributes.value(Policy), h.legacyPolicy)
+	h.olderPolicy = semantics.WalkOlder(f, h.attributes.value(Policy), h.olderPolicy)
 	if f.Since(quotaVersion) {
 		h.fullQueues = fields.List(f, h.fullQueues, maxFullQueues, func(f *fields.Walk, id SubscriptionID) SubscriptionID {
 			f.Fixed(id[:])

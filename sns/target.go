@@ -3,6 +3,7 @@ package sns
 import (
 	"slices"
 
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/pure/fields"
 )
@@ -147,6 +148,9 @@ func (c PutTarget) apply(s *State, at Moment) (Result, *Error) {
 	if t == nil {
 		return nil, NoSuchTopic()
 	}
+	if at.Version >= checkedRedriveVersion {
+		s.cancelDivertedRedrive(t, &c.Config)
+	}
 	switch sub := t.ids[SubscriptionID(c.Config.ID)]; {
 	case c.Transient:
 		s.releaseTarget(t, s.openTarget(t, &c.Config).id)
@@ -187,6 +191,7 @@ func (w *topicWalk) target(sub *subscription) *subscription {
 		}
 	}
 	state.Target = target.Fields(f, state.Target)
+	state.HonorsDeny = semantics.WalkHonorsDeny(f, state.HonorsDeny)
 	state.transient = f.Bool(state.transient)
 	state.deadLettered = f.Bool(state.deadLettered)
 	number = fields.UpTo(f, number, maxNumber)

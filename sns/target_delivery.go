@@ -94,7 +94,7 @@ func (s *State) failBody(at *Moment, t *topic, sub *subscription, b *targetBody,
 		f.store(at)
 		j.Body = f.body
 	}
-	spend(left, s.failTarget(at, t, sub, j, why))
+	spend(left, s.failDelivery(at, t, sub, j, why, b.redriven))
 }
 
 func (t *targetState) queue() QueueARN {
@@ -145,6 +145,10 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 		return Unsuitable
 	case len(b.text) > int(dest.settings.maxSize):
 		return tooLargeForTopic
+	}
+	denied, steps := at.Owner.DeniesPublish(state.Sender(), dest.key.Account, dest.key.Name)
+	if spend(left, steps); denied {
+		return topicDenied
 	}
 	scope := arns.Scope{Partition: at.Partition, Region: state.destination.Region}
 	m := Message{ID: deriveMessageID(at, sub.id, dest.counters.Published), TopicARN: scope.Topic(dest.key), Text: b.text, TraceHeader: b.trace}

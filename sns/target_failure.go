@@ -16,6 +16,7 @@ const (
 	functionGone
 	functionDenied
 	eventTooOld
+	topicDenied
 )
 
 var targetOutcomes = map[Outcome]string{
@@ -31,6 +32,7 @@ var targetOutcomes = map[Outcome]string{
 	functionGone:   "function does not exist",
 	functionDenied: "function denied the request",
 	eventTooOld:    "maximum event age exceeded",
+	topicDenied:    "denied by the topic's policy",
 }
 
 // errorCode is EventBridge's ERROR_CODE for a delivery to a target that failed with this outcome.
@@ -38,7 +40,7 @@ func (o Outcome) errorCode() string {
 	switch o {
 	case QueueGone, QueueElsewhere, destinationGone, functionGone:
 		return "NO_RESOURCE"
-	case QueueDenied, functionDenied:
+	case QueueDenied, topicDenied, functionDenied:
 		return "NO_PERMISSIONS"
 	case invalidInput:
 		return "INVALID_JSON"
@@ -71,18 +73,26 @@ func (o Outcome) forTarget(status uint16) Outcome {
 	return o
 }
 
-// failTarget ends every failed delivery to a target, pending or not: it goes to the dead-letter queue
-// or is lost. j is in no outbox, and j.Body may be 0 without such a queue. It returns the steps of Outlet.Deliver.
+// failTarget is failDelivery for a pending delivery.
 func (s *State) failTarget(at *Moment, t *topic, sub *subscription, j Job, why Outcome) (steps int) {
+	return s.failDelivery(at, t, sub, j, why, false)
+}
+
+// failDelivery ends every failed delivery to a target, pending or not: it goes to the dead-letter queue
+// or is lost. j is in no outbox, and j.Body may be 0 without such a queue. It returns the steps of Outlet.Deliver.
+// If a redrive has just taken the message from that queue, it returns there whatever the queue's policy says.
+func (s *State) failDelivery(at *Moment, t *topic, sub *subscription, j Job, why Outcome, redriven bool) (steps int) {
 	why = why.forTarget(j.Status)
 	event := Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: why, SourceARN: sub.target().SourceARN}
 	result := target.Result{Status: target.Lost, Cause: uint8(why), Former: j.Number != 0 && sub.callsFormerFunction()}
 	t.counters.Failed++
 	if queue := sub.more.redrive; queue.Name != "" {
+		c := Copy{Queue: queue, Topic: t.key, Subscription: sub.id, Shape: Raw, Body: j.Body, Size: int(j.size), Note: noteOf(t, sub, j, why)}
+		if !redriven {
+			c.Target = &sub.target().Target
+		}
 		var outcome Outcome
-		outcome, steps = at.Outlet.Deliver(&Copy{
-			Queue: queue, Topic: t.key, Subscription: sub.id, Shape: Raw, Body: j.Body, Size: int(j.size), Note: noteOf(t, sub, j, why),
-		})
+		outcome, steps = at.Outlet.Deliver(&c)
 		if outcome == Delivered {
 			t.counters.Redriven++
 			event.Kind, result.Status = DeliveryRedriven, target.DeadLettered

@@ -10,6 +10,35 @@ import (
 // of its own, and an event may still have to be transformed. Apply cannot read a stored record, so
 // the turns of such a redrive are not taken by Pulse: the leader proposes them, with the records.
 
+// checkedRedriveVersion is the state version from which a redrive keeps the destination and the
+// dead-letter queue for which it was authorized.
+const checkedRedriveVersion = 6
+
+// StartTargetRedrive is StartRedrive for a target, if that still has the destination and the dead-letter queue.
+type StartTargetRedrive struct {
+	Start              StartRedrive
+	ARN, DeadLetterARN string
+}
+
+// Target implements Command.
+func (c StartTargetRedrive) Target() TopicKey { return c.Start.Target() }
+
+func (c StartTargetRedrive) apply(s *State, at Moment) (Result, *Error) {
+	if t, found := s.FindTarget(c.Start.Subscription); !found || t.ARN != c.ARN || t.DeadLetterARN != c.DeadLetterARN {
+		return nil, Invalid(ReasonBadParameter, "Target")
+	}
+	return c.Start.apply(s, at)
+}
+
+// cancelDivertedRedrive cancels the redrive of a target that is about to get another destination.
+// Otherwise whoever may change the target could read its dead letters.
+func (s *State) cancelDivertedRedrive(t *topic, next *target.Target) {
+	if o := t.outbox(SubscriptionID(next.ID)); o != nil && o.redrive.Running && o.subscription().target().ARN != next.ARN {
+		s.endRedrive(o, 0)
+		o.redrive.Cancelled = true
+	}
+}
+
 // RedrivePosition is where the redrive of a target continues.
 type RedrivePosition struct {
 	Subscription SubscriptionKey

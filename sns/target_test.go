@@ -66,11 +66,12 @@ func newBuses(t *testing.T) *buses {
 	}
 }
 
-func (*buses) Exists(g target.Group) bool                      { return g.Name != "missing" }
-func (*buses) ValidText(body []byte) bool                      { return utf8.Valid(body) }
-func (*buses) AccountFull(string) (quota int, full bool)       { return 0, false }
-func (b *buses) AtQueueQuota(q sns.QueueARN) bool              { return b.full[q.Name] }
-func (b *buses) QueueFull(_ sns.TopicKey, q sns.QueueARN) bool { return b.full[q.Name] }
+func (*buses) Exists(g target.Group) bool                              { return g.Name != "missing" }
+func (*buses) DeniesPublish(target.Sender, string, string) (bool, int) { return false, 0 }
+func (*buses) ValidText(body []byte) bool                              { return utf8.Valid(body) }
+func (*buses) AccountFull(string) (quota int, full bool)               { return 0, false }
+func (b *buses) AtQueueQuota(q sns.QueueARN) bool                      { return b.full[q.Name] }
+func (b *buses) QueueFull(_ sns.TopicKey, q sns.QueueARN) bool         { return b.full[q.Name] }
 
 func (b *buses) Match(r target.Ref, e *target.Event) target.Match {
 	b.asked++

@@ -43,6 +43,7 @@ type header struct {
 	tags           []Tag         // sorted by key
 	dataProtection string
 	legacyPolicy   bool // see package semantics
+	olderPolicy    bool // likewise
 	counters       Counters
 	unmatched      uint64           // events of an internal topic that matched no target
 	fullQueues     []SubscriptionID // whose queue or other destination was at a storage limit after its latest copy

@@ -60,6 +60,7 @@ func (s *settings) set(a *Attribute, version uint32) *Error {
 		return InvalidValue(a.Name)
 	case a.Name == Policy:
 		s.legacyPolicy = s.policy != "" && semantics.IsLegacy(version)
+		s.olderPolicy = s.policy != "" && semantics.IsOlder(version)
 	case rule.changed != nil:
 		return rule.changed(s, a)
 	}
@@ -112,4 +113,5 @@ func (s *settings) walk(f *fields.Walk) {
 		}
 	}
 	s.legacyPolicy = semantics.Walk(f, s.policy, s.legacyPolicy)
+	s.olderPolicy = semantics.WalkOlder(f, s.policy, s.olderPolicy)
 }

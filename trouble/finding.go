@@ -86,6 +86,7 @@ const (
 	backupFailing
 	resourceRejected
 	policyMistake
+	denyNotApplied
 	breakerOpen
 	subscriptionPaused
 	targetFailing
@@ -150,6 +151,7 @@ var kinds = [...]rule{
 	backupFailing:          {"backup-failing", Warning},
 	resourceRejected:       {"resource-rejected", Warning},
 	policyMistake:          {"policy-cannot-match", Warning},
+	denyNotApplied:         {"deny-not-applied", Warning},
 	breakerOpen:            {"circuit-breaker-open", Warning},
 	subscriptionPaused:     {"subscription-paused", Warning},
 	targetFailing:          {"target-failing", Warning},

@@ -42,6 +42,8 @@ var targetRules = []struct {
 	describe func(r *Report, sh shell, topic sns.TopicKey, t *targetfacts.Target) (text, command string)
 }{
 	{targetDenied, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Denied && !t.Idle }, (*Report).describeDenied},
+	{targetDenied, withDenial(target.Denied), describeDenial(target.Denied)},
+	{denyNotApplied, withDenial(target.Exempt), describeDenial(target.Exempt)},
 	{targetGone, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Gone && inUse(t) }, (*Report).describeGone},
 	{deadLetterQueueGone, func(t *targetfacts.Target) (string, bool) { return t.DeadLetterARN, t.DeadLetterGone && inUse(t) }, (*Report).describeDeadLetterGone},
 	{targetPaused, func(t *targetfacts.Target) (string, bool) { return "", t.Paused }, (*Report).describePaused},
@@ -88,6 +90,41 @@ func (*Report) describeDenied(sh shell, _ sns.TopicKey, t *targetfacts.Target) (
 	queue := queueOf(t.ARN).Name
 	return fmt.Sprintf("The queue %q has no policy that allows messages from the rule, so deliveries to it fail. "+
 		"Allow sqs:SendMessage for the service events.amazonaws.com with the aws:SourceArn %s.", queue, t.SourceARN), sh.on("queue", "show", queue)
+}
+
+// deniedBy returns the ARN of the destination, or else of the dead-letter queue, whose Deny has that effect.
+func deniedBy(t *targetfacts.Target, effect target.Denial) string {
+	switch effect {
+	case t.Denial:
+		return t.ARN
+	case t.DeadLetterDenial:
+		return t.DeadLetterARN
+	}
+	return ""
+}
+
+func withDenial(effect target.Denial) func(*targetfacts.Target) (string, bool) {
+	return func(t *targetfacts.Target) (string, bool) {
+		arn := deniedBy(t, effect)
+		return "deny " + arn, arn != "" && inUse(t)
+	}
+}
+
+func describeDenial(effect target.Denial) func(*Report, shell, sns.TopicKey, *targetfacts.Target) (text, command string) {
+	return func(_ *Report, sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
+		d := target.ParseDestination(deniedBy(t, effect))
+		noun, command, result := "queue", sh.on("queue", "show", d.Name), "Deliveries to it fail."
+		switch {
+		case d.Kind == target.Topic:
+			noun, command = "topic", sh.on("topic", "show", d.Name)
+		case t.Denial != effect:
+			noun, result = "dead-letter queue", "Failed deliveries are lost."
+		}
+		if result += " Remove the Deny, or change the target."; effect == target.Exempt {
+			result = target.ExemptionText("target")
+		}
+		return fmt.Sprintf("The policy of the %s %q explicitly denies the %s. %s", noun, d.Name, SubjectOfSource(t.SourceARN).Type, result), command
+	}
 }
 
 func (r *Report) describeGone(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {

@@ -10,6 +10,8 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
@@ -122,11 +124,38 @@ func (s *server) permitUser(r *http.Request, c caller, t adminapi.Target, action
 var errOtherAccount = refusef(http.StatusForbidden, "on the admin port, a user can access only its own account")
 
 // permitRedrive keeps a user from sending messages to another account, or to a queue in
-// which it could read what it may not read where they are.
+// which it could read what it may not read where they are, or that denies it.
 func (s *server) permitRedrive(r *http.Request, destination *sqs.QueueKey) error {
 	c := callerOf(r)
-	if c.isOperator() || destination == nil {
+	if c.isOperator() {
 		return nil
 	}
-	return cmp.Or(s.permitUser(r, c, queueTarget(*destination), adminapi.ActionAdmin), s.permitUser(r, c, queueTarget(pathKey(r)), actionReceive))
+	if destination != nil {
+		return cmp.Or(s.permitUser(r, c, queueTarget(*destination), adminapi.ActionAdmin), s.permitUser(r, c, queueTarget(pathKey(r)), actionReceive),
+			s.rejectDeniedSend(r, c, *destination))
+	}
+	var origins []sqs.QueueKey
+	if viewer, ok := s.Node.(stateViewer); ok {
+		viewer.View(func(v raftfsm.View) { origins = v.Queues().Origins(pathKey(r)) })
+	}
+	return s.rejectDeniedSend(r, c, origins...)
+}
+
+// rejectDeniedSend fails if access is enforced and a user is explicitly denied to send to one of the queues.
+func (s *server) rejectDeniedSend(r *http.Request, c caller, queues ...sqs.QueueKey) error {
+	if s.Node.Settings().Access != raftfsm.PoliciesEnforce {
+		return nil
+	}
+	const action = "sqs:SendMessage"
+	for _, queue := range queues {
+		resource, err := s.resource(queueTarget(queue))
+		if err != nil {
+			return err
+		}
+		v := s.decide(c.state, c.user, action, resource, s.requestFacts(r))
+		if v.Reason == policy.IdentityDeny || v.Reason == policy.ResourceDeny || v.OverLimit {
+			return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, resource, v))
+		}
+	}
+	return nil
 }

@@ -7,7 +7,11 @@ import (
 	"io"
 	"net/http"
 
+	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/target"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
 )
 
 // MaxRedriveRate is the highest rate that can be asked of a subscription's redrive.
@@ -87,10 +91,51 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 		}
 		start.Former = former.ID
 	}
-	if _, index, ok := s.do(w, r, start); ok {
+	command, err := s.permitSubscriptionRedrive(r, start)
+	if err != nil {
+		visitOf(r).refuse(err)
+		return
+	}
+	if _, index, ok := s.do(w, r, command); ok {
 		s.Logger.Info("redrive started", "subscription", r.PathValue("arn"), "former", wanted.Former, "rate", wanted.Rate, "index", index)
 		s.answer(w, Committed{Index: index})
 	}
+}
+
+// targetRedriveVersion is the state version of sns.StartTargetRedrive.
+const targetRedriveVersion = 6
+
+// permitSubscriptionRedrive returns the command that starts a redrive. Unlike the endpoint of a
+// subscription, the destination of a target can change, so a user needs what a queue's redrive to
+// a destination of its choice needs.
+func (s *server) permitSubscriptionRedrive(r *http.Request, start sns.StartRedrive) (raftfsm.Command, error) {
+	c := callerOf(r)
+	if c.isOperator() || !isInternal(start.Subscription.Topic) {
+		return start, nil
+	}
+	t := s.findTarget(start.Subscription)
+	if t.DeadLetterARN != "" { // otherwise the command fails
+		if err := s.permitUser(r, c, destinationOf(t.DeadLetterARN), adminapi.ActionAdmin, actionReceive); err != nil {
+			return nil, err
+		}
+		if target.ParseDestination(t.ARN).Kind != target.Function { // which is no resource of this port
+			if err := s.permitUser(r, c, destinationOf(t.ARN), adminapi.ActionAdmin); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if s.Node.Settings().Version < targetRedriveVersion {
+		return start, nil
+	}
+	return sns.StartTargetRedrive{Start: start, ARN: t.ARN, DeadLetterARN: t.DeadLetterARN}, nil
+}
+
+// destinationOf returns the queue, topic or bus that an ARN of a target names.
+func destinationOf(arn string) adminapi.Target {
+	if d := target.ParseDestination(arn); d.Kind == target.Bus {
+		return adminapi.Target{Type: trouble.BusSubject, Account: d.Account, Name: d.Name}
+	}
+	return arnTarget(arn)
 }
 
 func (s *server) deleteSubscriptionRedrive(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {

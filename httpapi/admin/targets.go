@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
@@ -16,16 +17,16 @@ func isInternal(topic sns.TopicKey) bool {
 	return trouble.SubjectOfTopic(topic).Type != trouble.TopicSubject
 }
 
-// sourceOf returns the ARN of a target's rule or schedule, or "" if there is no such target.
-func (s *server) sourceOf(key sns.SubscriptionKey) (arn string) {
+// findTarget returns zero if there is no such target.
+func (s *server) findTarget(key sns.SubscriptionKey) (t target.Target) {
 	if viewer, ok := s.Node.(stateViewer); ok {
-		viewer.View(func(v raftfsm.View) {
-			t, _ := v.Topics().FindTarget(key)
-			arn = t.SourceARN
-		})
+		viewer.View(func(v raftfsm.View) { t, _ = v.Topics().FindTarget(key) })
 	}
-	return arn
+	return t
 }
+
+// sourceOf returns the ARN of a target's rule or schedule, or "" if there is no such target.
+func (s *server) sourceOf(key sns.SubscriptionKey) string { return s.findTarget(key).SourceARN }
 
 // ownerOf is arnTarget, except that it takes a target for its rule or schedule.
 func (s *server) ownerOf(arn string) adminapi.Target {

@@ -32,15 +32,18 @@ type Node struct {
 }
 
 // Run runs a test in a synctest bubble. The caller is the operator.
-func Run(t *testing.T, test func(*Node)) {
+func Run(t *testing.T, test func(*Node)) { RunOf(t, services.All(), func(*cluster.Config) {}, test) }
+
+// RunOf is Run with the given services and a change to the node's configuration.
+func RunOf(t *testing.T, all services.List, option func(*cluster.Config), test func(*Node)) {
 	synctest.Test(t, func(t *testing.T) {
-		b, err := testbroker.StartNode(func(c *cluster.Config) { c.DiskReserve, c.Memory = -1, 1<<40 }) // it has no disk, so no finding disk-low
+		b, err := testbroker.StartNodeOf(all, func(c *cluster.Config) { c.DiskReserve, c.Memory = -1, 1<<40 }, option) // it has no disk, so no finding disk-low
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer func() { _ = b.Close() }()
 		root := sigv4.Credentials{ID: "root", Secret: "secret"}
-		port := services.All().NewAdmin(b.Node, admin.Config{
+		port := all.NewAdmin(b.Node, admin.Config{
 			Node: b.Node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), RootKey: root, MetricsQueues: 10,
 			APIURL: func(string) string { return "" },
 		})

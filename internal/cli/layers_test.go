@@ -93,7 +93,7 @@ var layers = map[string]room{
 	"internal/identityapi": {rooms: []string{"cluster/keyring", "httpapi/audit", "httpapi/iamapi", "httpapi/wire", "httpapi/words", "iam", "internal/awsapi", "policy", "raftfsm"}},
 
 	"internal/lambda":       {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "policy", "pure", "sqs"}, std: pureStd},
-	"internal/lambdaworker": {rooms: []string{"delivery", "httpapi/awsjson", "httpapi/wire", "internal/ctxtime", "internal/lambda", "internal/metricrecorder", "internal/metricstore", "internal/msgattr", "internal/worker", "raftfsm", "sns", "sqs"}},
+	"internal/lambdaworker": {rooms: []string{"delivery", "httpapi/awsjson", "httpapi/wire", "iam", "internal/arns", "internal/ctxtime", "internal/lambda", "internal/metricrecorder", "internal/metricstore", "internal/msgattr", "internal/target", "internal/worker", "policy", "raftfsm", "sns", "sqs"}},
 	"internal/lambdaworker/pollertest": {
 		rooms: []string{"delivery", "internal/ctxtime", "internal/lambda", "internal/lambdaworker", "internal/semaphore", "internal/testmachine", "internal/worker", "raftfsm", "sqs"},
 	},
@@ -104,8 +104,8 @@ var layers = map[string]room{
 
 	"internal/cloudwatchadmin": {
 		rooms: []string{
-			"cluster", "internal/adminapi", "internal/arns", "internal/cloudwatch", "internal/metricdata", "internal/metricquery", "internal/metricrecorder",
-			"internal/metricstore", "policy", "raftfsm", "sns", "sqs", "trouble",
+			"cluster", "internal/adminapi", "internal/arns", "internal/cloudwatch", "internal/fsm", "internal/metricdata", "internal/metricquery", "internal/metricrecorder",
+			"internal/metricstore", "internal/target", "policy", "raftfsm", "sns", "sqs", "trouble",
 		},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
@@ -124,20 +124,20 @@ var layers = map[string]room{
 		external: []string{"github.com/prometheus/client_golang"},
 	},
 	"internal/targetadmin": {
-		rooms: []string{"delivery", "internal/adminapi", "internal/arns", "internal/events", "internal/target", "internal/targetfacts", "policy", "raftfsm", "sns", "sqs", "trouble"},
+		rooms: []string{"delivery", "internal/adminapi", "internal/arns", "internal/events", "internal/fsm", "internal/target", "internal/targetfacts", "policy", "raftfsm", "sns", "sqs", "trouble"},
 	},
-	"internal/targetfacts": {rooms: []string{"sns"}},
+	"internal/targetfacts": {rooms: []string{"internal/target", "sns"}},
 	"internal/admintest":   {rooms: []string{"cluster", "httpapi", "internal/services", "internal/testbroker", "jepsen/manual/table", "sigv4", "trouble"}},
 	"internal/lambdaadmin": {
-		rooms:    []string{"cluster", "delivery", "internal/adminapi", "internal/lambda", "internal/lambdaworker", "internal/worker", "policy", "raftfsm", "sqs", "trouble"},
+		rooms:    []string{"cluster", "delivery", "internal/adminapi", "internal/lambda", "internal/lambdaworker", "internal/target", "internal/worker", "policy", "raftfsm", "sqs", "trouble"},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
 
-	"internal/cloudwatch":       {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "internal/metricdata", "policy", "pure", "sns", "sqs"}, std: pureStd},
+	"internal/cloudwatch":       {rooms: []string{"internal/semantics", "internal/share", "internal/arns", "internal/fsm", "internal/metricdata", "internal/target", "policy", "pure", "sns", "sqs"}, std: pureStd},
 	"internal/alarmtext":        {rooms: []string{"internal/arns", "internal/cloudwatch", "internal/metricdata", "pure"}},
 	"internal/cloudwatchworker": {rooms: []string{"internal/alarmtext", "internal/cloudwatch", "internal/metricquery", "internal/metricrecorder", "internal/metricstore", "internal/worker", "pure", "raftfsm"}},
 
-	"internal/scheduler":    {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/scheduler":    {rooms: []string{"internal/semantics", "internal/share", "internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
 	"internal/calendar":     {},
 	"internal/schedulerapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/fsm", "internal/scheduler", "internal/target", "internal/targetapi", "internal/timerworker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/valyala"}},
 	"internal/timer":        {rooms: []string{"internal/arns", "internal/fsm", "pure", "sns"}, std: pureStd},
@@ -150,7 +150,7 @@ var layers = map[string]room{
 		"internal/lambda", "internal/lambdaadmin", "internal/lambdaapi", "internal/lambdaworker", "internal/sqsapi", "internal/sqsmetrics", "internal/worker", "raftfsm",
 	}},
 
-	"internal/events":    {rooms: []string{"internal/arns", "internal/eventrule", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/events":    {rooms: []string{"internal/arns", "internal/eventrule", "internal/fsm", "internal/semantics", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
 	"internal/eventsapi": {external: []string{"github.com/valyala"}, rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/eventformat", "internal/eventrule", "internal/events", "internal/fsm", "internal/jsonscan", "internal/target", "internal/targetapi", "policy", "pure", "raftfsm", "sns", "sqs"}},
 
 	"internal/eventformat": {rooms: []string{"internal/arns", "internal/jsonscan"}, std: pureStd},

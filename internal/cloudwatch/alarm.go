@@ -14,6 +14,7 @@ import (
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/metricdata"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
@@ -150,4 +151,10 @@ type Alarm struct {
 	ConfigUpdated clustertime.Time
 	StateUpdated  clustertime.Time
 	WindowEnd     clustertime.Time // of the last transition that an evaluation caused, or 0
+	HonorsDeny    bool             // see target.Sender
+}
+
+// Sender returns the alarm as the policies of its topics see it.
+func (a *Alarm) Sender(scope arns.Scope) target.Sender {
+	return target.Sender{ARN: a.ARN(scope), HonorsDeny: a.HonorsDeny}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/share"
 	"holdfast.internal/policy"
 )
@@ -54,11 +55,15 @@ func (e *Error) Error() string { return "cloudwatch: " + e.Code }
 func (e *Error) ErrorCode() string { return e.Code }
 
 func (s *State) put(e fsm.Entry, c PutAlarm) error {
-	if a := s.find(c.Key); a != nil {
-		s.configure(e, *a, c.Config, Updated)
+	honorsDeny := !semantics.IsOlder(e.Version())
+	if old := s.find(c.Key); old != nil {
+		a := *old
+		a.HonorsDeny = honorsDeny
+		s.configure(e, a, c.Config, Updated)
 		return nil
 	}
 	a := Alarm{Key: c.Key, Tags: fsm.MergeTags(nil, c.Tags, nil), Status: Status{Value: StateInsufficientData, Reason: c.Reason}, StateUpdated: e.Now()}
+	a.HonorsDeny = honorsDeny
 	switch {
 	case len(a.Tags) > MaxTags:
 		return &Error{Code: TooManyTags}

@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/metricdata"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/pure/fields"
 )
 
@@ -75,6 +76,7 @@ func alarmFields(f *fields.Walk, a Alarm) Alarm {
 	a.ConfigUpdated = a.ConfigUpdated.Walk(f)
 	a.StateUpdated = a.StateUpdated.Walk(f)
 	a.WindowEnd = fields.Time(f, a.WindowEnd)
+	a.HonorsDeny = semantics.WalkHonorsDeny(f, a.HonorsDeny)
 	return a
 }
 

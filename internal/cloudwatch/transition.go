@@ -112,6 +112,9 @@ func (s *State) transition(e fsm.Entry, a Alarm, t Transition, urgent bool) {
 
 // publish publishes the notification of an alarm's latest transition. Its error is an *sns.Error.
 func publish(e fsm.Entry, a *Alarm, topic sns.TopicKey, n Notification, urgent bool) error {
+	if e.Denies(a.Sender(e.ARNs()), fsm.ResourceID{Type: fsm.Topic, Account: topic.Account, Name: topic.Name}) {
+		return &sns.Error{Code: sns.AuthorizationError}
+	}
 	m := sns.Message{TopicARN: e.ARNs().Topic(topic), Subject: n.Subject, Text: []byte(n.Message)}
 	m.ID, m.Unfit = messageID(a, m.TopicARN), !sqs.ValidText(m.Text)
 	if sns.IsFIFO(topic.Name) {

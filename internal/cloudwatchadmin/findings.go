@@ -5,8 +5,10 @@ import (
 
 	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/cloudwatch"
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricquery"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -44,6 +46,9 @@ func (s *service) addProblems(facts *trouble.Facts) {
 		if topic, exists := s.topicWithoutSubscriber(a); topic != "" && a.ActionsEnabled {
 			facts.Problems = append(facts.Problems, noSubscriber(a, topic, exists))
 		}
+		if topic, effect := s.denyingTopic(a, facts.Now); effect != target.NotDenied && a.ActionsEnabled {
+			facts.Problems = append(facts.Problems, denied(a, topic, effect))
+		}
 		metrics := metricsOf(a)
 		if i := slices.IndexFunc(metrics, s.cannotExist); i >= 0 {
 			facts.Problems = append(facts.Problems, unknownMetric(a, metrics[i]))
@@ -80,6 +85,33 @@ func (s *service) topicWithoutSubscriber(a *cloudwatch.Alarm) (name string, exis
 		}
 	})
 	return name, exists
+}
+
+// denyingTopic returns the topic of an alarm whose explicit Deny has the most effect.
+func (s *service) denyingTopic(a *cloudwatch.Alarm, now sqs.Time) (name string, effect target.Denial) {
+	from, actions := a.Sender(s.node.Settings().ARNs()), actionsOf(a)
+	s.node.View(func(v raftfsm.View) {
+		for _, action := range actions {
+			if d := v.Denial(now, from, fsm.ResourceID{Type: fsm.Topic, Account: a.Account, Name: action.Topic}); d > effect {
+				name, effect = action.Topic, d
+			}
+		}
+	})
+	return name, effect
+}
+
+func denied(a *cloudwatch.Alarm, topic string, effect target.Denial) trouble.Problem {
+	kind, result := "alarm-denied", "Its notifications fail. Remove the Deny, or change the alarm."
+	if effect == target.Exempt {
+		kind, result = "deny-not-applied", target.ExemptionText("alarm")
+	}
+	return trouble.Problem{
+		Kind: kind, Severity: trouble.Warning, Subject: subjectOf(a.Key),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The policy of the topic " + topic + " explicitly denies the alarm. " + result,
+				trouble.CommandLine("holdfast", "topic", "show", "--account", a.Account, "--admin", site.Admin) + " " + trouble.Operand(topic)
+		},
+	}
 }
 
 func firing(a *cloudwatch.Alarm) trouble.Problem {

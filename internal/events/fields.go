@@ -3,6 +3,7 @@ package events
 import (
 	"holdfast.internal/internal/eventrule"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/timer"
 	"holdfast.internal/pure/clustertime"
@@ -66,6 +67,7 @@ func ruleFields(f *fields.Walk, r Rule) Rule {
 	r.Tags = fsm.TagsFields(f, r.Tags)
 	r.Targets = fields.Ascending(f, r.Targets, compareTargets, func(f *fields.Walk, t Target) Target {
 		t.TargetConfig = targetConfigFields(f, t.TargetConfig)
+		t.HonorsDeny = semantics.WalkHonorsDeny(f, t.HonorsDeny)
 		return t
 	})
 	r.Created = r.Created.Walk(f)

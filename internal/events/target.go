@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/internal/eventrule"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/sns"
 )
@@ -66,6 +67,7 @@ func (s *State) putTargets(e fsm.Entry, c PutTargets) error {
 	}
 	added := make([]Target, len(c.Targets))
 	for i, config := range c.Targets {
+		config.HonorsDeny = !semantics.IsOlder(e.Version())
 		if added[i], err = newTarget(r.RuleKey, config); err != nil {
 			return &Error{Invalid}
 		}

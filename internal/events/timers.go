@@ -66,7 +66,7 @@ func (s *State) ruleToFire(f timer.Firing, now clustertime.Time) *Rule {
 }
 
 func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
-	steps := 0 // of input transformations, the only work that the size of a batch does not bound
+	steps := 0 // of input transformations and policies, the only work that the size of a batch does not bound
 	for f, event := range timer.Batch(c).All(bodies) {
 		current := s.ruleToFire(f, e.Now())
 		if current == nil {
@@ -74,8 +74,9 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 		}
 		r, advance := *current, f.Action == timer.Reschedule
 		if f.Action == timer.Deliver {
+			before := e.DenialSteps()
 			accepted, taken := r.deliver(e, event)
-			advance, steps = accepted, steps+taken
+			advance, steps = accepted, steps+taken+e.DenialSteps()-before
 		}
 		if advance {
 			r.Due, r.wake = f.Next, f.Next

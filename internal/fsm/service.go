@@ -11,6 +11,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
@@ -99,6 +100,12 @@ type Entry interface {
 	// Apply executes another service's command as part of this entry, without authorization.
 	// A panic in it is that service's, and is returned as its PanicError. The bodies must not change afterward.
 	Apply(command any, bodies ...[]byte) (result any, err error)
+	// Denies reports whether the policy of a queue or topic explicitly denies a sender. A service must
+	// ask before it sends with Apply. Package sns asks for the targets of internal topics.
+	Denies(from target.Sender, to ResourceID) bool
+	// DenialSteps is a running total of the work of those decisions, in units of sns.MaxSteps. Only a
+	// difference within one entry is the same on all replicas.
+	DenialSteps() int
 	// Store keeps a body, which must not change afterward, and returns its number.
 	Store(body []byte) uint64
 	// Emit hands an event, which must not change afterward, to the node's raftfsm.Observer. It is no
@@ -130,5 +137,6 @@ type Resource struct {
 	ARN          string
 	Policy       string
 	LegacyPolicy bool // Policy was last set before state version 5
+	OlderPolicy  bool // Policy was last set before state version 6
 	Tags         []policy.Tag
 }

@@ -23,6 +23,16 @@ type (
 		Revision uint64
 		Config   Config
 	}
+	// CreateMappingAs is CreateMapping by a known caller.
+	CreateMappingAs struct {
+		CreateMapping
+		Writer policy.Identity
+	}
+	// UpdateMappingAs is UpdateMapping by a known caller.
+	UpdateMappingAs struct {
+		UpdateMapping
+		Writer policy.Identity
+	}
 	// DeleteMapping begins to delete a mapping, and returns it.
 	DeleteMapping struct{ Key }
 	// TagMapping sets and removes tags.
@@ -49,7 +59,7 @@ type (
 		After               string // a UUID
 		Limit               int
 	}
-	// Page is the result of ListMappings. It omits tags, which could add megabytes.
+	// Page is the result of ListMappings. It omits tags and writers, which could add megabytes.
 	Page struct {
 		Mappings []Mapping
 		More     bool
@@ -77,8 +87,8 @@ func (e *Error) Error() string { return "event source mapping: " + e.Code }
 // ErrorCode implements awsapi.ServiceError.
 func (e *Error) ErrorCode() string { return e.Code }
 
-func (s *State) create(c CreateMapping, now clustertime.Time, version uint32) (any, error) {
-	m := Mapping{Key: c.Key, QueueName: c.QueueName, Config: c.Config, Tags: fsm.MergeTags(nil, c.Tags, nil)}
+func (s *State) create(c CreateMappingAs, now clustertime.Time, version uint32) (any, error) {
+	m := Mapping{Key: c.Key, QueueName: c.QueueName, Config: c.Config, Tags: fsm.MergeTags(nil, c.Tags, nil), Writer: c.Writer}
 	m.begin(Creating, UserInitiated, now)
 	if !m.Enabled {
 		m.Status = Disabled
@@ -112,7 +122,7 @@ func (s *State) checkUnique(m Mapping) error {
 	return nil
 }
 
-func (s *State) update(c UpdateMapping, now clustertime.Time) (any, error) {
+func (s *State) update(c UpdateMappingAs, now clustertime.Time) (any, error) {
 	m := s.find(c.Key)
 	switch {
 	case m == nil:
@@ -122,6 +132,9 @@ func (s *State) update(c UpdateMapping, now clustertime.Time) (any, error) {
 	}
 	next := *m
 	next.Config = c.Config
+	if c.Writer.ARN != "" {
+		next.Writer = c.Writer
+	}
 	if err := s.checkUnique(next); err != nil {
 		return nil, err
 	}
@@ -182,7 +195,7 @@ func (s *State) list(c ListMappings) (page Page) {
 			page.More = true
 			return page
 		}
-		m.Tags = nil
+		m.Tags, m.Writer = nil, policy.Identity{}
 		page.Mappings = append(page.Mappings, m)
 		for _, pattern := range m.Filters {
 			size += len(pattern)

@@ -20,11 +20,16 @@ const (
 	MaxMappings = 1000
 	// MaxTags is the number of tags that a mapping can have.
 	MaxTags = 50
+	// WriterVersion is the state version from which a mapping records its Writer.
+	WriterVersion = 6
 
 	// transitionTimeout ends a transition that no poller completes. It exceeds the longest function
 	// timeout, 15 minutes, so no invocation of an earlier revision is still running by then.
 	transitionTimeout = 16 * time.Minute
 )
+
+// QueueActions are what a mapping does to its queue.
+var QueueActions = []string{"sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"}
 
 // Key identifies a mapping.
 type Key struct{ Account, UUID string }
@@ -94,10 +99,13 @@ const (
 type Mapping struct {
 	Key
 	// QueueName names a queue of the mapping's own account. There are no execution roles, so the
-	// queue policy of another account could neither grant a mapping access nor revoke it.
+	// queue policy of another account could not grant a mapping access.
 	QueueName string
 	Config
 	Tags []policy.Tag // sorted by key
+	// Writer is who last created or updated it, without policies. The queue's policy is evaluated
+	// for that caller. It is zero if that was before WriterVersion.
+	Writer policy.Identity
 
 	Revision     uint64 // incremented by every change except those of tags and CompleteTransition
 	Status       Status

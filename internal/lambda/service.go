@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/policy"
 	"holdfast.internal/pure/fields"
 )
 
@@ -26,6 +27,8 @@ var Service = &fsm.Service{
 		fsm.KindOf(155, "ResumeEventSourceMappings", func(_ *fields.Walk, c ResumeMappings) ResumeMappings { return c }),
 		fsm.KindOf(156, "GetEventSourceMapping", keyOnlyFields[GetMapping]),
 		fsm.KindOf(157, "ListEventSourceMappings", listFields),
+		fsm.KindOf(158, "CreateEventSourceMappingAs", createAsFields).Since(WriterVersion),
+		fsm.KindOf(159, "UpdateEventSourceMappingAs", updateAsFields).Since(WriterVersion),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(150, "EventSourceMapping", mappingFields),
@@ -44,7 +47,7 @@ func describe(command any) (info fsm.CommandInfo) {
 		info.Resource = c.ResourceID()
 	}
 	switch c := command.(type) {
-	case CreateMapping: // its UUID is new, so no policy or precondition can name it
+	case CreateMapping, CreateMappingAs: // its UUID is new, so no policy or precondition can name it
 		return fsm.CommandInfo{Grows: true}
 	case TagMapping:
 		info.Grows = len(c.Set) > 0
@@ -109,7 +112,22 @@ func mappingFields(f *fields.Walk, m Mapping) Mapping {
 	m.Reason = Reason(f.Text(string(m.Reason)))
 	m.Paused = f.Bool(m.Paused)
 	m.LastModified = m.LastModified.Walk(f)
+	if f.Since(WriterVersion) {
+		m.Writer = writerFields(f, m.Writer)
+	}
 	return m
+}
+
+func writerFields(f *fields.Walk, w policy.Identity) policy.Identity {
+	return policy.Identity{Account: f.Text(w.Account), ARN: f.Text(w.ARN), ID: f.Text(w.ID), Name: f.Text(w.Name), Tags: fsm.TagsFields(f, w.Tags)}
+}
+
+func createAsFields(f *fields.Walk, c CreateMappingAs) CreateMappingAs {
+	return CreateMappingAs{createFields(f, c.CreateMapping), writerFields(f, c.Writer)}
+}
+
+func updateAsFields(f *fields.Walk, c UpdateMappingAs) UpdateMappingAs {
+	return UpdateMappingAs{updateFields(f, c.UpdateMapping), writerFields(f, c.Writer)}
 }
 
 func createFields(f *fields.Walk, c CreateMapping) CreateMapping {

@@ -49,8 +49,12 @@ func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 	defer s.updateDeadline()
 	switch c := command.(type) {
 	case CreateMapping:
+		return s.create(CreateMappingAs{CreateMapping: c}, e.Now(), e.Version())
+	case CreateMappingAs:
 		return s.create(c, e.Now(), e.Version())
 	case UpdateMapping:
+		return s.update(UpdateMappingAs{UpdateMapping: c}, e.Now())
+	case UpdateMappingAs:
 		return s.update(c, e.Now())
 	case DeleteMapping:
 		return s.delete(c, e.Now())

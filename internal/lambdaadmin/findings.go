@@ -8,6 +8,7 @@ import (
 	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/lambdaworker"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
@@ -22,7 +23,51 @@ var mappingLimit = adminapi.SharedLimit{
 func (s *service) addProblems(facts *trouble.Facts) {
 	facts.Problems = append(facts.Problems, mappingLimit.Problems(s.node.Settings().Version, lambda.Usage(s.mappings()))...)
 	enabled := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !m.Enabled || m.Status == lambda.Deleting })
-	facts.Problems = append(facts.Problems, s.problems(enabled, facts.Now)...)
+	var allowed []lambda.Mapping
+	for _, m := range enabled {
+		switch lambdaworker.Denial(s.node, &m, facts.Now) { // also if the queue is empty, unlike the poller
+		case target.Denied:
+			facts.Problems = append(facts.Problems, denied(m))
+			continue
+		case target.Exempt:
+			facts.Problems = append(facts.Problems, exempt(m))
+		}
+		allowed = append(allowed, m)
+	}
+	facts.Problems = append(facts.Problems, s.problems(allowed, facts.Now)...)
+}
+
+// deniedCaller names who a queue's policy is evaluated for.
+func deniedCaller(m lambda.Mapping) string {
+	if m.Writer.ARN == "" {
+		return "the account's root, which stands in for the unknown caller who wrote the mapping"
+	}
+	return m.Writer.ARN + ", who last wrote the mapping"
+}
+
+func showQueue(m lambda.Mapping, site trouble.Site) string {
+	return trouble.CommandLine("holdfast", "queue", "show", "--account", m.Account, "--admin", site.Admin) + " " + trouble.Operand(m.QueueName)
+}
+
+func denied(m lambda.Mapping) trouble.Problem {
+	return trouble.Problem{
+		Kind: "mapping-stalled", Severity: trouble.Warning, Subject: queueSubject(m),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The event source mapping does not invoke " + m.Function + ": the queue's policy denies " + deniedCaller(m) +
+				". Messages stay in the queue. Remove the Deny, or update the mapping as a caller who may consume the queue. " +
+				"The mapping's UUID is " + m.UUID + ".", showQueue(m, site)
+		},
+	}
+}
+
+func exempt(m lambda.Mapping) trouble.Problem {
+	return trouble.Problem{
+		Kind: "deny-not-applied", Severity: trouble.Warning, Subject: queueSubject(m),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The queue's policy denies " + deniedCaller(m) + " to " + m.Function + ". " + target.ExemptionText("mapping") +
+				" The mapping's UUID is " + m.UUID + ".", showQueue(m, site)
+		},
+	}
 }
 
 func (s *service) problems(enabled []lambda.Mapping, now sqs.Time) (problems []trouble.Problem) {

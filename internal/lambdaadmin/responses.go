@@ -58,7 +58,7 @@ type Statistics struct {
 	Failed   uint64 `json:"failed"`
 	Deleted  uint64 `json:"deleted"`
 
-	Stall       string   `json:"stall,omitempty"` // no-url, no-queue or unreachable
+	Stall       string   `json:"stall,omitempty"` // no-url, no-queue, denied or unreachable
 	LastFailure *Failure `json:"last_failure"`
 }
 

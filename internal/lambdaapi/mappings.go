@@ -56,7 +56,8 @@ func createMapping(r *awsapi.Request) error {
 		return err
 	}
 	key := lambda.Key{Account: r.Caller.Account, UUID: string(wire.AppendUUID(nil, r.Config.NewID()))}
-	m, err := awsapi.Do[lambda.Mapping](r, lambda.CreateMapping{Key: key, QueueName: queue.Name, Config: config, Tags: tags})
+	c := lambda.CreateMapping{Key: key, QueueName: queue.Name, Config: config, Tags: tags}
+	m, err := write(r, c, lambda.CreateMappingAs{CreateMapping: c, Writer: writer(r)})
 	if err != nil {
 		return explainConflict(err, r.Settings.ARNs().Queue(queue), config.Function)
 	}
@@ -86,11 +87,20 @@ func updateMapping(r *awsapi.Request) error {
 			return err
 		}
 	}
-	m, err := awsapi.Do[lambda.Mapping](r, lambda.UpdateMapping{Key: old.Key, Revision: old.Revision, Config: config})
+	c := lambda.UpdateMapping{Key: old.Key, Revision: old.Revision, Config: config}
+	m, err := write(r, c, lambda.UpdateMappingAs{UpdateMapping: c, Writer: writer(r)})
 	if err != nil {
 		return explainConflict(err, r.Settings.ARNs().Queue(old.Queue()), config.Function)
 	}
 	return respond(r, http.StatusAccepted, configurationOf(r.Settings.ARNs(), m))
+}
+
+// write proposes the form of a command that the cluster's state version knows.
+func write(r *awsapi.Request, plain, withWriter any) (lambda.Mapping, error) {
+	if r.Settings.Version < lambda.WriterVersion {
+		return awsapi.Do[lambda.Mapping](r, plain)
+	}
+	return awsapi.Do[lambda.Mapping](r, withWriter)
 }
 
 // mappingToUpdate returns the revision that was authorized, so that no other one is changed.

@@ -24,7 +24,7 @@ func noteFunction(r *awsapi.Request, function string) {
 
 // mayConsume requires of the caller what AWS requires of the function's execution role.
 func mayConsume(r *awsapi.Request, queue sqs.QueueKey) error {
-	for _, action := range []string{"sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"} {
+	for _, action := range lambda.QueueActions {
 		if err := r.AuthorizeResource(action, raftfsm.QueueResource(queue), false); err != nil {
 			return err
 		}
@@ -44,6 +44,9 @@ func mayCreate(r *awsapi.Request, action string) error {
 		if err := r.Authorize("lambda:TagResource", &policy.Resource{ARN: anyMapping.ARN(r.Settings.ARNs()), Account: anyMapping.Account}, nil); err != nil {
 			return err
 		}
+	}
+	if err := awsapi.MayReachFunction(r, callOf(r).functionARN); err != nil {
+		return err
 	}
 	if queue, err := sourceQueue(r, in.EventSourceARN); err == nil { // otherwise the action fails
 		return mayConsume(r, queue)
@@ -68,7 +71,8 @@ func onMapping(r *awsapi.Request, action string) error {
 	return r.AuthorizeResource(action, raftfsm.KeyOf(key.ResourceID()), false)
 }
 
-// mayUpdate authorizes the update for both the old and the new function.
+// mayUpdate authorizes the update for both the old and the new function. A caller who is denied a
+// function can neither move a mapping to it nor enable one.
 func mayUpdate(r *awsapi.Request, action string) error {
 	c := callOf(r)
 	if err := onMapping(r, action); err != nil || c.authorized == nil {
@@ -80,7 +84,21 @@ func mayUpdate(r *awsapi.Request, action string) error {
 			return err
 		}
 	}
+	if c.functionARN != functionARN(r, c.authorized.Function) || !c.authorized.Enabled && valueOr(c.body.Enabled, false) {
+		if err := awsapi.MayReachFunction(r, c.functionARN); err != nil {
+			return err
+		}
+	}
 	return mayConsume(r, c.authorized.Queue())
+}
+
+// writer is the caller as a mapping records it.
+func writer(r *awsapi.Request) policy.Identity {
+	w := *policy.RootIn(r.Settings.Partition, r.Caller.Account)
+	if u := r.Caller.User; u != nil {
+		w.ARN, w.ID, w.Name, w.Tags = u.ARNIn(r.Settings.Partition), u.ID, u.Name, policy.Tags(u.Tags)
+	}
+	return w
 }
 
 func onTags(r *awsapi.Request, action string) error {

@@ -98,6 +98,7 @@ func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 	// A function that takes one call at a time, such as the runtime interface emulator, may crash
 	// if a call of the previous leader is still running.
 	mayCall := d.mayCall() && (d.function.Concurrency > 1 || !d.poller.mayHaveEarlierCalls(&d.config, m))
+	denied := !mayCall && d.isDenied()
 	now := node.Elapsed()
 
 	m.mu.Lock()
@@ -115,6 +116,9 @@ func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 		return untilWoken, q
 	case !exists:
 		m.setStall(StallNoQueue, node.Now())
+		return retryInterval, q
+	case denied:
+		m.setStall(StallDenied, node.Now())
 		return retryInterval, q
 	case m.stats.Stall != StallUnreachable:
 		m.setStall("", 0)
@@ -162,10 +166,10 @@ func (d *dispatcher) startBatch(ctx context.Context) {
 	}
 }
 
-// mayCall reports whether a call may start. It reads the state, because the dispatcher is
-// stopped only some time after the response to an update.
+// mayCall reports whether a receive or call may start. It reads the state, because the dispatcher
+// is stopped only some time after the response to an update.
 func (d *dispatcher) mayCall() bool {
 	var current lambda.Mapping
 	d.poller.node.Machine.View(func(v raftfsm.View) { current, _ = lambda.Lookup(v, d.Key) })
-	return current.Revision == d.Revision && d.poller.node.MayAct()
+	return current.Revision == d.Revision && d.poller.node.MayAct() && !d.isDenied()
 }

@@ -41,6 +41,7 @@ const (
 	StallNoURL       Stall = "no-url"
 	StallUnreachable Stall = "unreachable"
 	StallNoQueue     Stall = "no-queue"
+	StallDenied      Stall = "denied"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 )
 
 // defaultRole is a placeholder. Holdfast has no roles, but a schedule must name one, and a rule's target
-// that has one needs no statement in its queue's policy.
+// that has one needs no Allow in its queue's policy.
 const defaultRole = "role/holdfast-resources"
 
 // destination is where a rule or a schedule delivers, unless the file gives ARNs.

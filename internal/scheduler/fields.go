@@ -36,7 +36,9 @@ func encodeConfig(c Config) []byte {
 
 // decodeConfig cannot fail, because encodeConfig has made its input.
 func (s *schedule) decodeConfig() Config {
-	return configFields(&fields.Walk{Data: []byte(s.config()), Reading: true}, Config{})
+	c := configFields(&fields.Walk{Data: []byte(s.config()), Reading: true}, Config{})
+	c.Target.HonorsDeny = s.honorsDeny
+	return c
 }
 
 func outcomeFields(f *fields.Walk, o Outcome) Outcome {

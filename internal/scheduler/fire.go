@@ -102,7 +102,11 @@ func (s *State) current(f timer.Firing, now clustertime.Time) *schedule {
 }
 
 func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
+	before := e.DenialSteps()
 	for f, payload := range timer.Batch(c).All(bodies) {
+		if e.DenialSteps()-before >= sns.MaxSteps {
+			return // the worker proposes the rest again
+		}
 		switch sc := s.current(f, e.Now()); {
 		case sc == nil:
 		case sc.group.Deleting:

@@ -96,6 +96,7 @@ type schedule struct {
 	configSize        uint32 // where the name begins in text
 	enabled, paused   bool
 	function          bool // whether the target is one
+	honorsDeny        bool // of the target, whose encoding lacks it
 }
 
 func (s *schedule) name() string { return s.text[s.configSize:] }

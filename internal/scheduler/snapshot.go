@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/pure/fields"
 )
 
@@ -163,6 +164,7 @@ func scheduleFields(f *fields.Walk, s *schedule) *schedule {
 		text: s.text, configSize: s.configSize, function: s.function,
 		revision: f.U64(s.revision), token: tokenFields(f, s.token), created: s.created.Walk(f), modified: s.modified.Walk(f),
 		due: dueFields(f, s.due), wake: dueFields(f, s.wake), last: outcomeFields(f, s.last), enabled: f.Bool(s.enabled), paused: f.Bool(s.paused),
+		honorsDeny: semantics.WalkHonorsDeny(f, s.honorsDeny),
 	}
 	if f.Since(earliestVersion) {
 		read.earliest = dueFields(f, s.earliest)

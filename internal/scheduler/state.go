@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/sorted"
 	"holdfast.internal/pure/clustertime"
 )
@@ -93,6 +94,7 @@ func (s *State) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error) {
 	case TagGroup:
 		return nil, s.tagGroup(c, e.Now())
 	case PutSchedule:
+		c.Target.HonorsDeny = !semantics.IsOlder(e.Version())
 		if c.Update {
 			return nil, s.updateSchedule(e, c, bodies[0])
 		}

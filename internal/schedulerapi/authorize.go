@@ -43,7 +43,7 @@ func mayListGroups(r *awsapi.Request, action string) error {
 }
 
 // mayPutSchedule also requires the right to send to the target and the dead-letter queue, because
-// deliveries are not authorized.
+// deliveries are not authorized for the caller.
 func mayPutSchedule(r *awsapi.Request, action string) error {
 	d, err := inputOf(r).definition()
 	if err != nil {

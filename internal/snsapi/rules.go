@@ -28,6 +28,16 @@ func useTopic(r *request, action, parameter string) error {
 func onTopic(r *request, action string) error    { return useTopic(r, action, "TopicArn") }
 func onResource(r *request, action string) error { return useTopic(r, action, "ResourceArn") }
 
+// maySubscribe also rejects a caller who is denied the function that it subscribes.
+func maySubscribe(r *request, action string) error {
+	protocol, _ := r.In.Text("Protocol")
+	if err := onTopic(r, action); err != nil || sns.ParseProtocol(protocol) != sns.Lambda {
+		return err
+	}
+	endpoint, _ := r.In.Text("Endpoint")
+	return awsapi.MayReachFunction(r, endpoint)
+}
+
 // onTarget authorizes one target of a Publish, which refuses to have several.
 func onTarget(r *request, action string) error {
 	if phone, ok := r.In.Text("PhoneNumber"); ok {

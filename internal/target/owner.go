@@ -15,6 +15,8 @@ type Owner interface {
 	// Drained reports that a transient target's last pending delivery has ended. If it returns
 	// true, the target is removed even if it is paused or has dead letters.
 	Drained(r Ref) (remove bool)
+	// DeniesPublish reports whether a topic's policy explicitly denies a sender, and the steps of the decision.
+	DeniesPublish(from Sender, account, topic string) (denied bool, steps int)
 	// ValidText is sqs.ValidText, which package sns cannot import.
 	ValidText(body []byte) bool
 }

@@ -102,9 +102,11 @@ type Spec struct {
 	MaxAgeSeconds int32  // MaximumEventAgeInSeconds, with the default filled in
 	MaxRetries    int16  // MaximumRetryAttempts, with the default filled in
 	CheckPolicy   bool   // a queue's policy must allow each delivery, as for a rule's target without RoleArn
+	// HonorsDeny is that of Sender. Apply sets it, so snapshots have it and commands do not.
+	HonorsDeny bool
 }
 
-// SpecFields writes or reads a Spec.
+// SpecFields writes or reads a Spec, without HonorsDeny.
 func SpecFields(f *fields.Walk, s Spec) Spec {
 	s.ARN = f.Text(s.ARN)
 	s.DeadLetterARN = f.Text(s.DeadLetterARN)

@@ -9,6 +9,7 @@ import (
 	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/policy"
@@ -50,11 +51,24 @@ func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target
 	}}
 	if to := target.ParseDestination(t.ARN); t.CheckPolicy && to.Kind == target.Queue && !c.Gone {
 		c.Denied = !v.AllowsRule(in.policies, in.now, topic, t.SourceARN, sqs.QueueKey{Account: to.Account, Name: to.Name})
+	} else {
+		c.Denial = in.denial(v, t.Sender(), t.ARN)
 	}
+	c.DeadLetterDenial = in.denial(v, t.Sender(), t.DeadLetterARN)
 	if subscribed {
 		c.subscriptionARN = in.Scope.Topic(topic) + ":" + id.String()
 	}
 	return c
+}
+
+func (in *Inspector) denial(v raftfsm.View, from target.Sender, arn string) target.Denial {
+	switch to := target.ParseDestination(arn); to.Kind {
+	case target.Queue:
+		return v.Denial(in.now, from, fsm.ResourceID{Type: fsm.Queue, Account: to.Account, Name: to.Name})
+	case target.Topic:
+		return v.Denial(in.now, from, fsm.ResourceID{Type: fsm.Topic, Account: to.Account, Name: to.Name})
+	}
+	return target.NotDenied // buses and functions have no policies
 }
 
 func (in *Inspector) exists(v raftfsm.View, arn string) (exists bool) {
@@ -114,6 +128,8 @@ func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
 		t.Problem = "the target does not exist"
 	case c.Denied:
 		t.Problem = "the queue's policy does not allow the rule"
+	case c.Denial == target.Denied:
+		t.Problem = "the target's policy has an explicit Deny"
 	}
 	if f := c.lastFailure; f.At != 0 {
 		if source := trouble.SubjectOfSource(c.SourceARN); f.Detail != "" && !port.Allows(r, adminapi.EventReaders(source)) {

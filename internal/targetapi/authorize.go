@@ -60,5 +60,8 @@ func mayDeliver(r *awsapi.Request, arn string, event *Event) error {
 	}
 	// A policy that denies the function must match however the request spells the partition.
 	function := policy.Resource{ARN: r.Settings.Partition.Normalize(arn), Account: r.Caller.Account}
-	return r.Authorize("lambda:InvokeFunction", &function, nil)
+	if err := r.Authorize("lambda:InvokeFunction", &function, nil); err != nil {
+		return err
+	}
+	return awsapi.MayReachFunction(r, arn)
 }

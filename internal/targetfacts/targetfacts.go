@@ -1,7 +1,10 @@
 // Package targetfacts is what package trouble examines of the targets of rules and schedules.
 package targetfacts
 
-import "holdfast.internal/sns"
+import (
+	"holdfast.internal/internal/target"
+	"holdfast.internal/sns"
+)
 
 // Group has the targets of an event bus or schedule group.
 type Group struct {
@@ -20,6 +23,8 @@ type Target struct {
 	Gone           bool // the destination does not exist
 	Denied         bool // the queue's policy does not allow the rule
 	DeadLetterGone bool
+	// These are the effects of an explicit Deny. Denial is NotDenied if the queue must allow the rule.
+	Denial, DeadLetterDenial target.Denial
 
 	Subscribed bool // it has a subscription, which a schedule does only while it needs one
 	Paused     bool

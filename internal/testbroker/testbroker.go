@@ -72,11 +72,16 @@ func Start(workers ...worker.Factory) (*Broker, error) {
 // StartNode starts a complete single node, whose timers cost about a CPU second per 20 virtual
 // minutes. Each option may change the node's configuration.
 func StartNode(options ...func(*cluster.Config)) (*Broker, error) {
+	return StartNodeOf(services.All(), options...)
+}
+
+// StartNodeOf is StartNode with the given services.
+func StartNodeOf(all services.List, options ...func(*cluster.Config)) (*Broker, error) {
 	config := cluster.Config{NodeName: "test", InMemory: store.NewInMemory(), Ephemeral: true, Seed: raftfsm.DefaultSettings()}
 	for _, option := range options {
 		option(&config)
 	}
-	ctx, all := context.Background(), services.All()
+	ctx := context.Background()
 	node, err := all.StartNode(ctx, config)
 	if err != nil {
 		return nil, fmt.Errorf("start node: %w", err)
