@@ -82,6 +82,9 @@ func (d *delivery) process() (running <-chan result) {
 	ctx, cancel := context.WithCancelCause(d.handlers)
 	defer cancel(nil)
 	stopHeartbeats := d.startHeartbeats(cancel)
+	if d.policy.isLastAttempt(receiveCount(d.raw)) { // the handler may give up on the message for that reason
+		d.policy = d.policies.get(ctx, d.Worker, lastAttemptAge)
+	}
 	if d.options.Timeout > 0 {
 		var stop context.CancelFunc
 		ctx, stop = context.WithTimeout(ctx, d.options.Timeout)

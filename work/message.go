@@ -1,8 +1,11 @@
 package work
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"maps"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -21,6 +24,7 @@ type Message struct {
 	// the envelope's MessageId, "@" and the queue's name: SNS can deliver a notification twice under
 	// different IDs, and other queues' copies of it are not duplicates. A replay from a topic's archive
 	// has the original key, and so do equally named queues of other accounts and regions.
+	// The default key is safe as a file name, but any sender can forge an envelope and so choose it.
 	//
 	// A producer's retry and a redrive from a dead-letter queue both give a message a new ID. To
 	// recognize those duplicates, use [Options.Key] to take the key from the message's content.
@@ -28,7 +32,7 @@ type Message struct {
 	// ReceiveCount is the ApproximateReceiveCount, which is 1 for the first attempt.
 	ReceiveCount int
 	// LastAttempt reports that the queue will dead-letter the message, or park its group, if this
-	// attempt fails.
+	// attempt fails. It can be false for up to five minutes after the queue's limit was set or lowered.
 	LastAttempt bool
 	// SentAt is the SentTimestamp.
 	SentAt time.Time
@@ -52,7 +56,7 @@ func newMessage(raw *types.Message, queue string, policy queuePolicy) *Message {
 	}
 	m.Key = m.ID
 	if id := notificationID(m.Body); id != "" {
-		m.Key = id + "@" + queue
+		m.Key = safeID(id) + "@" + queue
 	}
 	return m
 }
@@ -60,6 +64,18 @@ func newMessage(raw *types.Message, queue string, policy queuePolicy) *Message {
 func receiveCount(raw *types.Message) int {
 	n, _ := strconv.Atoi(raw.Attributes["ApproximateReceiveCount"])
 	return max(n, 1)
+}
+
+// plainID matches the IDs that SNS gives, and nothing that is special in a file name or an argument.
+var plainID = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z_.-]{0,127}$`)
+
+// safeID replaces any other ID by its SHA-256, so that duplicates still have the same key.
+func safeID(id string) string {
+	if plainID.MatchString(id) {
+		return id
+	}
+	sum := sha256.Sum256([]byte(id))
+	return hex.EncodeToString(sum[:])
 }
 
 // notificationID returns the MessageId of an SNS envelope, or "" for any other body.

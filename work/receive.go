@@ -23,7 +23,6 @@ const (
 
 // receiveLoop starts a delivery for each message, until the worker is to receive no more.
 func (r *run) receiveLoop() error {
-	var policies policyCache
 	received, failures, rejections := 0, 0, 0 // the last two are consecutive
 	reached := false                          // a receive has succeeded
 	for r.options.MaxMessages == 0 || received < r.options.MaxMessages {
@@ -31,7 +30,7 @@ func (r *run) receiveLoop() error {
 		if slots == 0 {
 			return nil
 		}
-		policy := policies.get(r.receiving, r.Worker)
+		policy := r.policies.get(r.receiving, r.Worker, policyRefresh)
 		idle, sent := r.held.Load() == 0, time.Now()
 		messages, err := r.receive(slots)
 		r.releaseSlots(slots - len(messages))
@@ -61,7 +60,7 @@ func (r *run) receiveLoop() error {
 			return fmt.Errorf("receive from queue %s: %w", r.queue, err)
 		}
 		r.log.Warn("receive failed", "err", err)
-		policies.forgetFailure()
+		r.policies.forgetFailure()
 		ctxtime.Sleep(r.receiving, fullJitter(time.Second, 30*time.Second, failures))
 	}
 	return nil

@@ -84,12 +84,15 @@ func (d *delivery) deferBy(delay time.Duration) {
 
 // setAside parks the message's group or moves the message to the dead-letter queue.
 func (d *delivery) setAside(cause error) error {
-	if d.isFIFO() && !d.policy.known { // dead-lettering would break the order that parking is meant to keep
-		return errors.New("the queue's attributes are unknown")
-	}
 	prefix, action := prefixDeadLetter, "dead-letter"
-	if d.policy.parkAfter > 0 {
-		prefix, action = prefixPark, "park"
+	if d.isFIFO() { // dead-lettering would break the order that parking is meant to keep
+		policy, err := d.currentPolicy()
+		if err != nil {
+			return err
+		}
+		if policy.parkAfter > 0 {
+			prefix, action = prefixPark, "park"
+		}
 	}
 	err := d.changeVisibility(prefix, 0)
 	if prefix == prefixDeadLetter && d.lacksExtension(err) {
@@ -101,6 +104,18 @@ func (d *delivery) setAside(cause error) error {
 		d.log.Error("message failed permanently", "action", action, "err", cause)
 	}
 	return err
+}
+
+// currentPolicy bypasses the cache, for a step that cannot be undone.
+func (d *delivery) currentPolicy() (policy queuePolicy, _ error) {
+	err := d.retry(d.requests, func(ctx context.Context) (err error) {
+		policy, err = d.policies.refresh(ctx, d.Worker)
+		return err
+	})
+	if err != nil {
+		return queuePolicy{}, fmt.Errorf("read the queue's attributes: %w", err)
+	}
+	return policy, nil
 }
 
 // lacksExtension reports whether the server did not understand a prefixed handle. That is not
@@ -116,7 +131,11 @@ func (d *delivery) lacksExtension(err error) bool {
 }
 
 func (d *delivery) copyToDeadLetterQueue() error {
-	target, err := arn.Parse(d.policy.deadLetterARN)
+	policy, err := d.currentPolicy()
+	if err != nil {
+		return err
+	}
+	target, err := arn.Parse(policy.deadLetterARN)
 	if err != nil {
 		return errors.New("no dead-letter queue is known")
 	}

@@ -55,6 +55,7 @@ type run struct {
 	// A shutdown cancels these contexts in this order.
 	receiving, handlers, requests context.Context
 
+	policies            policyCache
 	heartbeats, deletes *batcher
 	deliveries          sync.WaitGroup
 	held                atomic.Int64 // the number of deliveries

@@ -23,14 +23,10 @@ func environment(inherited []string, m *work.Message) (env, omitted []string) {
 	if m.LastAttempt {
 		lastAttempt = "1"
 	}
-	key := m.Key
-	if !fitsVariable(key) { // it can come from the body
-		key = m.ID
-	}
 	source := m.SystemAttributes["DeadLetterQueueSourceArn"]
 	env = append(env,
 		"SQS_MESSAGE_ID="+m.ID,
-		"SQS_IDEMPOTENCY_KEY="+key,
+		"SQS_IDEMPOTENCY_KEY="+m.Key,
 		"SQS_RECEIVE_COUNT="+strconv.Itoa(m.ReceiveCount),
 		"SQS_LAST_ATTEMPT="+lastAttempt,
 		"SQS_SENT_MS="+m.SystemAttributes["SentTimestamp"],

@@ -145,7 +145,7 @@ func TestCommandWithoutAGuardIsLogged(t *testing.T) {
 
 func TestEnvironment(t *testing.T) {
 	m := &work.Message{
-		ID: "id", Key: "a\x00b", ReceiveCount: 3, LastAttempt: true, GroupID: "g",
+		ID: "id", Key: "key", ReceiveCount: 3, LastAttempt: true, GroupID: "g",
 		SystemAttributes: map[string]string{"SentTimestamp": "17", "DeadLetterQueueSourceArn": "arn:aws:sqs:us-east-1:000000000000:orders"},
 		Attributes:       map[string]types.MessageAttributeValue{"binary": {BinaryValue: []byte{1}}},
 	}
@@ -154,7 +154,7 @@ func TestEnvironment(t *testing.T) {
 	}
 	env, omitted := environment([]string{"HOME=/", "SQS_ATTR_OUTER=1"}, m)
 	if want := []string{
-		"HOME=/", "SQS_MESSAGE_ID=id", "SQS_IDEMPOTENCY_KEY=id", "SQS_RECEIVE_COUNT=3", "SQS_LAST_ATTEMPT=1", "SQS_SENT_MS=17",
+		"HOME=/", "SQS_MESSAGE_ID=id", "SQS_IDEMPOTENCY_KEY=key", "SQS_RECEIVE_COUNT=3", "SQS_LAST_ATTEMPT=1", "SQS_SENT_MS=17",
 		"SQS_GROUP_ID=g", "SQS_SOURCE_QUEUE=orders", "SQS_ATTR_TRACE_ID_2=$(x)\n",
 	}; !slices.Equal(env, want) {
 		t.Errorf("got %q, want %q", env, want)
