@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -54,8 +55,8 @@ func receivedIn(o *raftfsm.Outcome) []sqs.Received {
 	return result.Messages
 }
 
-// withContents returns the outcome of a receive with its bodies. If that fails, it makes the
-// messages visible again.
+// withContents returns the outcome of a receive with its bodies. It returns errReleased if it had to
+// release the messages while it waited for memory, which it now has.
 func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome) (raftfsm.Outcome, error) {
 	forwarded := o.Bodies
 	if n.sizer.readSmall(&o) {
@@ -65,17 +66,23 @@ func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome
 		// A leader of an earlier release sends large contents too, and cannot be asked again.
 		o.Bodies = forwarded
 	}
-	queue, messages, index := p.Command.Queue, receivedIn(&o), o.Index
-	var err error
+	c, received := p.Command, receivedIn(&o)
 	if p.Memory != nil {
-		err = p.Memory.Reserve(queue, o.Omitted)
+		stop := n.releaseBeforeExpiry(ctx, c, received)
+		err := p.Memory.Reserve(c.Queue, o.Omitted)
+		if stop() {
+			return raftfsm.Outcome{}, cmp.Or(err, errReleased)
+		}
+		if err != nil {
+			n.release(ctx, c, releaseEntries(received, nil))
+			return raftfsm.Outcome{}, err
+		}
 	}
-	if err == nil && len(o.Bodies) == 0 {
-		o, err = n.reload(ctx, queue, o)
+	if len(o.Bodies) > 0 {
+		return o, nil
 	}
-	if err != nil && p.Command.AttemptID == "" { // else a retry gets the same receipts, and may have them already
-		n.makeVisible(ctx, queue, messages, index)
-	}
+	o, err := n.reload(ctx, c.Queue, o)
+	n.release(ctx, c, releaseEntries(received, receivedIn(&o)))
 	return o, err
 }
 
@@ -94,28 +101,6 @@ func (n *Node) reload(ctx context.Context, queue sqs.QueueKey, o raftfsm.Outcome
 		}
 	}
 	return n.machine.Reload(queue, o), nil
-}
-
-// makeVisible ends the visibility timeouts of messages that were not returned, except for those
-// that another consumer may receive before the command is applied. That takes the state as of the
-// receive at index. If this node lacks it, or the command fails, the timeouts expire as usual.
-func (n *Node) makeVisible(ctx context.Context, queue sqs.QueueKey, messages []sqs.Received, index uint64) {
-	ctx, cancel := context.WithTimeout(ctx, receiveGrace)
-	defer cancel()
-	if n.awaitApplied(ctx, index) != nil {
-		return
-	}
-	c := sqs.ChangeMessageVisibilityBatch{Queue: queue}
-	n.machine.View(func(v raftfsm.View) {
-		for _, m := range messages {
-			if v.Queues().Holds(queue, m.Receipt, n.clock.Now().WindowEnd(receiveGrace)) {
-				c.Entries = append(c.Entries, sqs.VisibilityEntry{Receipt: m.Receipt})
-			}
-		}
-	})
-	if len(c.Entries) > 0 {
-		_, _ = n.Do(ctx, c)
-	}
 }
 
 // askContents asks the leader, or the member through which this node reaches it, to reload a receive.

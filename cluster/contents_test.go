@@ -2,12 +2,15 @@ package cluster
 
 import (
 	"errors"
+	"io"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/sqs"
+	"holdfast.internal/wal"
 )
 
 type reserveFunc func() error
@@ -87,16 +90,96 @@ func TestLeaderLeavesLargeContentsOutOfItsAnswer(t *testing.T) {
 	})
 }
 
-func TestReceiveWithoutMemoryMakesMessagesVisible(t *testing.T) {
-	onLeaderAndFollower(t, func(t *testing.T, n *Node) {
+func expectFirstReceive(t *testing.T, d Delivery, err error) {
+	t.Helper()
+	if err != nil || len(d.Messages) != 1 {
+		t.Errorf("got %d messages, %v, want one", len(d.Messages), err)
+	} else if got := d.Messages[0].ReceiveCount; got != 1 {
+		t.Errorf("got the receive count %d, want 1", got)
+	}
+}
+
+func TestReceiveWithoutMemoryDoesNotCount(t *testing.T) {
+	onEachRoute(t, func(t *testing.T, n *Node) {
 		send(t, n, largeBody, 0)
-		if _, err := pollWith(t, n, time.Hour, func() error { return ErrOverloaded }); !errors.Is(err, ErrOverloaded) {
-			t.Errorf("got %v, want the error of Reserve", err)
+		sendToGroup(t, n, "first")
+		for _, c := range []sqs.ReceiveMessage{
+			{Queue: queue, MaxMessages: 1}, {Queue: fifoQueue, MaxMessages: 1}, {Queue: fifoQueue, MaxMessages: 1, AttemptID: "a"},
+		} {
+			for _, c.VisibilityTimeout = range []time.Duration{0, time.Second, time.Hour, sqs.QueueDefault} {
+				for _, delay := range []time.Duration{0, 3 * time.Second} {
+					overloaded := reserveFunc(func() error { time.Sleep(delay); return ErrOverloaded })
+					if _, err := n.Poll(t.Context(), line.Poll{Command: c, Wait: delay, Memory: overloaded}); !errors.Is(err, ErrOverloaded) {
+						t.Fatalf("%+v: got %v, want the error of Reserve", c, err)
+					}
+				}
+			}
 		}
-		if d := receive(t, n, 0); len(d.Messages) != 1 {
-			t.Error("the message is still hidden")
+		for _, q := range []sqs.QueueKey{queue, fifoQueue} {
+			d, err := n.Receive(t.Context(), sqs.ReceiveMessage{Queue: q, MaxMessages: 1, VisibilityTimeout: time.Hour}, 0, nil)
+			expectFirstReceive(t, d, err)
 		}
 	})
+}
+
+func TestWaitForMemoryBeyondTheVisibilityTimeoutDoesNotCount(t *testing.T) {
+	onEachRoute(t, func(t *testing.T, n *Node) {
+		send(t, n, largeBody, 0)
+		var reserved sync.Once
+		d, err := pollWith(t, n, 2*time.Second, func() error {
+			reserved.Do(func() {
+				time.Sleep(3 * time.Second)
+				other, err := n.Receive(t.Context(), receiveOne(time.Hour), 0, nil)
+				expectFirstReceive(t, other, err)
+				do(t, n, sqs.ControlMessages{Queue: queue, Entries: []sqs.ControlEntry{{Action: sqs.ActionDefer, Receipt: other.Messages[0].Receipt}}})
+			})
+			return nil
+		})
+		expectFirstReceive(t, d, err)
+	})
+}
+
+func TestAttemptIsReleasedWhenAllItsRequestsHaveFailed(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *Node) {
+		sendToGroup(t, n, "first")
+		c := sqs.ReceiveMessage{Queue: fifoQueue, MaxMessages: 1, VisibilityTimeout: time.Hour, AttemptID: "a"}
+		n.Poll(t.Context(), line.Poll{Command: c, Memory: reserveFunc(func() error {
+			n.Poll(t.Context(), line.Poll{Command: c, Memory: reserveFunc(func() error { return ErrOverloaded })})
+			return ErrOverloaded
+		})})
+		c.AttemptID = "b"
+		d, err := n.Receive(t.Context(), c, 0, nil)
+		expectFirstReceive(t, d, err)
+	})
+}
+
+func TestUnreadableBodyDoesNotCountAsAReceive(t *testing.T) {
+	for name, c := range map[string]struct {
+		err       error
+		delivered int
+	}{"damaged": {wal.ErrDamagedBody, 1}, "other error": {io.ErrUnexpectedEOF, 0}} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, n *Node) {
+				send(t, n, "unreadable", 0)
+				send(t, n, "healthy", 0)
+				both := sqs.ReceiveMessage{Queue: queue, MaxMessages: 2, VisibilityTimeout: time.Minute}
+				o, _ := n.receive(t.Context(), line.Poll{Command: both})
+				o.Bodies[0] = func() ([]byte, error) { return nil, c.err }
+				if d, _ := n.deliver(t.Context(), both, o); len(d.Messages) != c.delivered {
+					t.Errorf("got %d messages, want %d", len(d.Messages), c.delivered)
+				}
+				d, err := n.Receive(t.Context(), both, 0, nil)
+				if c.delivered == 0 {
+					expectFirstReceive(t, d, err)
+				} else if len(d.Messages) > 0 {
+					t.Error("the damaged message is visible before its timeout")
+				}
+				time.Sleep(2 * time.Minute)
+				d, err = n.Receive(t.Context(), receiveOne(time.Hour), 0, nil)
+				expectFirstReceive(t, d, err)
+			})
+		})
+	}
 }
 
 func TestReceiveWithoutMemoryLeavesLaterReceiveAlone(t *testing.T) {
@@ -166,17 +249,6 @@ func TestReceiveWithoutMemoryLeavesItsRetryAlone(t *testing.T) {
 		c.AttemptID = "b"
 		if d, _ := n.Receive(t.Context(), c, 0, nil); len(d.Messages) != 0 {
 			t.Error("the message was taken from the retry")
-		}
-	})
-}
-
-// The command could be applied after the timeout, when another consumer has the message.
-func TestReceiveWithoutMemoryLeavesExpiringTimeoutAlone(t *testing.T) {
-	inBubble(t, func(t *testing.T, n *Node) {
-		send(t, n, largeBody, 0)
-		pollWith(t, n, time.Second, func() error { return ErrOverloaded })
-		if d := receive(t, n, 0); len(d.Messages) != 0 {
-			t.Error("the visibility timeout was changed")
 		}
 	})
 }

@@ -148,12 +148,14 @@ func (n *Node) Poll(ctx context.Context, p line.Poll) (Delivery, error) {
 	if err == nil {
 		outcome, err = n.withContents(ctx, &p, outcome)
 	}
-	if err != nil {
+	switch {
+	case errors.Is(err, errReleased):
+		p.Wait, p.Waited = 0, 0 // or it would hold the memory for as long as it waits
+		return n.Poll(ctx, p)
+	case err != nil:
 		return Delivery{}, err
 	}
-	return deliver(outcome, n.machine.Settings(), func(m sqs.Received, err error) {
-		n.damage.withheld(context.WithoutCancel(ctx), p.Command.Queue, m, err)
-	})
+	return n.deliver(ctx, p.Command, outcome)
 }
 
 func (n *Node) receive(ctx context.Context, p line.Poll) (raftfsm.Outcome, error) {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -22,31 +23,33 @@ type Message struct {
 	Content []byte // as given to Do (sqs.ParseContent reads it); must not be changed
 }
 
-// deliver fetches the contents of a receive's messages and mints their handles.
-// A message whose body is damaged on this node's disk is left out and told to
-// damaged: it must not keep back the others.
-func deliver(o raftfsm.Outcome, settings raftfsm.Settings, damaged func(sqs.Received, error)) (Delivery, error) {
-	d := Delivery{Index: o.Index}
-	if o.Err != nil {
+// deliver fetches the contents of a receive's messages and mints their handles. A message whose body
+// is damaged is left out, because it must not keep back the others. For the same reason that receive
+// counts in a FIFO queue, where the message blocks its group.
+func (n *Node) deliver(ctx context.Context, c sqs.ReceiveMessage, o raftfsm.Outcome) (Delivery, error) {
+	d, messages := Delivery{Index: o.Index}, receivedIn(&o)
+	if o.Err != nil || len(messages) == 0 {
 		return d, o.Err
 	}
-	result, _ := o.Result.(sqs.ReceiveMessageResult) // the zero Outcome has none
-	if len(result.Messages) == 0 {
-		return d, nil
-	}
-	d.Messages = make([]Message, 0, len(result.Messages))
-	for i, received := range result.Messages {
-		content, err := o.Bodies[i]()
-		if errors.Is(err, wal.ErrDamagedBody) {
-			damaged(received, err)
-			continue
-		}
-		if err != nil {
+	settings := n.machine.Settings()
+	d.Messages = make([]Message, 0, len(messages))
+	var withheld []sqs.ReleaseEntry
+	for i, received := range messages {
+		switch content, err := o.Bodies[i](); {
+		case err == nil:
+			d.Messages = append(d.Messages, Message{Received: received, Handle: settings.MintHandle(received.Receipt), Content: content})
+		case errors.Is(err, wal.ErrDamagedBody):
+			n.damage.withheld(context.WithoutCancel(ctx), c.Queue, received, err)
+			if !sqs.IsFIFO(c.Queue.Name) {
+				withheld = append(withheld, sqs.ReleaseEntry{Receipt: received.Receipt, KeepHidden: true})
+			}
+		default:
+			all := releaseEntries(messages, nil)
+			all[i].KeepHidden = true // or it would fail the next receive too
+			n.release(ctx, c, all)
 			return Delivery{Index: o.Index}, fmt.Errorf("read body %d: %w", received.Body, err)
 		}
-		d.Messages = append(d.Messages, Message{
-			Received: received, Handle: settings.MintHandle(received.Receipt), Content: content,
-		})
 	}
+	n.release(ctx, c, withheld)
 	return d, nil
 }

@@ -57,6 +57,7 @@ func TestKindNumbers(t *testing.T) {
 		"100 UpdateIdentities",
 		"128 Form", "129 SetSetting", "130 SetVersion",
 		"131 StartCarefulMoveTask", "132 ControlMessages", "133 ParkGroup", "134 UnparkGroup", "135 UnparkGroups",
+		"139 ReleaseMessages",
 		"144 Confirmed",
 	}
 	wantResults := []string{
@@ -162,7 +163,7 @@ func filledCommands() []Command {
 		filled[sqs.ReplacePolicy](), filled[sqs.RedriveMessage](), filled[sqs.MarkMessageDamaged](), filled[sqs.DiscardMessage](),
 		filledForm(),
 		filledUpdate(),
-		filled[sqs.SendAttempt](), filled[sqs.ImportRedrivePolicy](),
+		filled[sqs.SendAttempt](), filled[sqs.ReleaseMessages](), filled[sqs.ImportRedrivePolicy](),
 		Confirmed{Key: filled[[16]byte](), Seen: filled[sqs.Seen](), Command: filled[sqs.SendMessageBatch]()},
 		SetVersion{Version: StateVersion},
 		Refound{ClusterID: "another", PauseEndpoints: true},

@@ -46,6 +46,7 @@ var SQS = &fsm.Service{
 		fsm.KindOf(134, "UnparkGroup", unparkGroupFields).Since(sqs.ControlsVersion),
 		fsm.KindOf(135, "UnparkGroups", unparkGroupsFields).Since(sqs.ControlsVersion),
 		fsm.KindOf(138, "SendAttempt", sendAttemptFields).Since(4),
+		fsm.KindOf(139, "ReleaseMessages", releaseMessagesFields).Since(sqs.ReleaseVersion),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(1, "SendMessageBatchResult", sendMessageBatchResultFields),

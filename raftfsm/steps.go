@@ -103,6 +103,10 @@ func (m *Machine) watched(index uint64, c Command) *watch {
 		for _, e := range c.Entries {
 			w.found = append(w.found, w.message(c.Queue, e.Receipt.Sequence))
 		}
+	case sqs.ReleaseMessages:
+		for _, e := range c.Entries {
+			w.found = append(w.found, w.message(c.Queue, e.Receipt.Sequence))
+		}
 	case sqs.DiscardMessage:
 		w.found = append(w.found, w.message(c.Queue, c.Sequence))
 	}
@@ -162,6 +166,12 @@ func (w *watch) result(c Command, o *Outcome) {
 		for i, err := range o.Result.(sqs.BatchResult).Errors {
 			if kind, ok := actionSteps[c.Entries[i].Action]; ok && err == nil {
 				w.changed(kind, c.Queue, &w.found[i])
+			}
+		}
+	case sqs.ReleaseMessages:
+		for i, err := range o.Result.(sqs.BatchResult).Errors {
+			if err == nil {
+				w.changed(StepDeferred, c.Queue, &w.found[i])
 			}
 		}
 	case sqs.DiscardMessage:

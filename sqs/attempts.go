@@ -19,6 +19,7 @@ type attempt struct {
 	timeout   time.Duration // as asked for
 	visibleAt Time          // end of the leases of all the messages
 	sequences []uint64      // of the messages
+	repeats   int           // how many requests got its receipts, less one and less those that were released
 
 	older, newer *attempt
 }
@@ -149,13 +150,16 @@ func (q *fifoQueue) repeated(now Time, c ReceiveMessage) *attempt {
 // repeat answers a receive whose attempt id was used before: with the same
 // messages and the same handles, hidden anew. Nothing counts as a receive. It
 // returns nil when the receive is no repetition.
-func (q *fifoQueue) repeat(now Time, c ReceiveMessage) []Received {
-	f := q.fifo
+func (q *fifoQueue) repeat(at Moment, c ReceiveMessage) []Received {
+	f, now := q.fifo, at.Now
 	t := q.repeated(now, c)
 	if t == nil {
 		return nil
 	}
 	again := &attempt{id: t.id, at: t.at, most: t.most, timeout: t.timeout, sequences: t.sequences}
+	if at.Version >= ReleaseVersion {
+		again.repeats = t.repeats + 1
+	}
 	again.visibleAt = now.WindowEnd(timeout(c.VisibilityTimeout, q.settings.visibility))
 	received := make([]Received, 0, len(t.sequences))
 	for _, sequence := range t.sequences {

@@ -9,7 +9,7 @@ func (q *fifoQueue) receive(at Moment, c ReceiveMessage, left steps, movable boo
 	wake, open := q.wake(at.Now, q.inFlightLimit(at.Rules)), f.groups.available(at.Now, window)
 	d.expired = f.dropExpired(q.cutoff(at.Now), &left)
 	f.attempts.forget(at.Now)
-	if d.messages = q.repeat(at.Now, c); d.messages == nil {
+	if d.messages = q.repeat(at, c); d.messages == nil {
 		most := min(c.MaxMessages, MaxReceivedMessages)
 		if limit := q.inFlightLimit(at.Rules); limit > 0 {
 			most = min(most, limit-f.inFlight(at.Now))

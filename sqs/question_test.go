@@ -59,6 +59,7 @@ func (g *generator) compareMissing(k sqs.QueueKey) string {
 		sqs.DeleteMessageBatch{Queue: k},
 		sqs.ChangeMessageVisibilityBatch{Queue: k},
 		sqs.ControlMessages{Queue: k},
+		sqs.ReleaseMessages{Queue: k},
 		sqs.ParkGroup{Queue: k},
 		sqs.UnparkGroup{Queue: k},
 		sqs.UnparkGroups{Queue: k},

@@ -58,7 +58,7 @@ func (w *queueWalk) attempt(t *attempt) *attempt {
 	if f.Reading {
 		t = &attempt{}
 	}
-	return &attempt{
+	walked := &attempt{
 		id:        f.Text(t.id),
 		at:        fields.UpTo(f, t.at, w.now),
 		most:      f.Int(t.most),
@@ -66,6 +66,10 @@ func (w *queueWalk) attempt(t *attempt) *attempt {
 		visibleAt: t.visibleAt.Walk(f),
 		sequences: fields.Slice(f, t.sequences, (*fields.Walk).U64),
 	}
+	if f.Since(ReleaseVersion) {
+		walked.repeats = f.Int(t.repeats)
+	}
+	return walked
 }
 
 // fits reports whether a record may come behind those of its group: only

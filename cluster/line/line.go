@@ -117,7 +117,7 @@ type Poll struct {
 // Memory limits how many large messages a node holds for its clients.
 type Memory interface {
 	// Reserve waits until there is memory for contents of so many bytes. After an error the receive
-	// fails, and its messages become visible again.
+	// fails, and its messages become visible again without a receive counted.
 	Reserve(queue sqs.QueueKey, bytes int) error
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // receivedWait is how long a receive waits for the response budget once it has its messages. It is
-// longer than memoryWait because the attempt counts as a receive of these messages even if it fails.
+// longer than memoryWait because the receive has already taken a log entry, and releasing it takes another.
 const receivedWait = 20 * time.Second
 
 // responseLease returns the lease of the response, and creates it on first use.

@@ -150,6 +150,28 @@ func TestReplacedFilterDeletesNothing(t *testing.T) {
 	})
 }
 
+func TestUnreadableMessageOfAStandardQueueIsNotDeadLettered(t *testing.T) {
+	var receives atomic.Int64
+	failThreeReads := func(node *worker.Node) {
+		do := node.Do
+		node.Do = func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
+			o, err := do(ctx, c)
+			if len(o.Bodies) > 0 && receives.Add(1) <= 3 {
+				o.Bodies[0] = func() ([]byte, error) { return nil, errors.New("damaged") }
+			}
+			return o, err
+		}
+	}
+	pollertest.Run(t, pollertest.Options{Node: failThreeReads}, func(t *testing.T, l *leader) {
+		q, f := l.CreateQueue("q", 30, 1), l.AddFunction("f", pollertest.Takes(0))
+		q.Send("a")
+		q.Map(f, lambda.Config{})
+		time.Sleep(5 * time.Minute)
+		expect(t, "calls", history(f), "a")
+		expect(t, "dead letters", q.DeadLetters.Len(), 0)
+	})
+}
+
 func TestUnreadableMessageIsNeitherDeletedNorOvertaken(t *testing.T) {
 	var reported int
 	breakSecondBody := func(node *worker.Node) {
@@ -181,13 +203,17 @@ func TestUnreadableMessageIsNeitherDeletedNorOvertaken(t *testing.T) {
 }
 
 func TestMessageIsNotPassedOnLateInItsVisibilityTimeout(t *testing.T) {
-	for delay, want := range map[time.Duration]string{20 * time.Second: "a", 31 * time.Second: "a#2"} {
+	for _, delay := range []time.Duration{20 * time.Second, 31 * time.Second} {
 		var slept atomic.Bool
 		delayFirstReceive := func(node *worker.Node) {
 			do := node.Do
 			node.Do = func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
+				first := !slept.Swap(true)
+				if _, receive := c.(sqs.ReceiveMessage); receive && !first {
+					time.Sleep(2 * time.Second) // so that the late batch hands the message back first
+				}
 				o, err := do(ctx, c)
-				if !slept.Swap(true) {
+				if first {
 					time.Sleep(delay)
 				}
 				return o, err
@@ -198,7 +224,7 @@ func TestMessageIsNotPassedOnLateInItsVisibilityTimeout(t *testing.T) {
 			q.Send("a")
 			q.Map(f, lambda.Config{})
 			time.Sleep(2 * time.Minute)
-			expect(t, fmt.Sprint("calls after a delay of ", delay), history(f), want)
+			expect(t, fmt.Sprint("calls after a delay of ", delay), history(f), "a")
 		})
 	}
 }

@@ -20,6 +20,13 @@ func (b *batch) deleteAll(draining context.Context, receipts []sqs.Receipt) int 
 // deferAll makes messages visible after a delay, without counting their receive.
 func (b *batch) deferAll(draining context.Context, receipts []sqs.Receipt, delay time.Duration) {
 	b.settle(draining, receipts, func(chunk []sqs.Receipt) sqs.Command {
+		if delay == 0 && b.poller.node.Machine.Version() >= sqs.ReleaseVersion { // which works after the visibility timeout too
+			c := sqs.ReleaseMessages{Queue: b.Queue()}
+			for _, r := range chunk {
+				c.Entries = append(c.Entries, sqs.ReleaseEntry{Receipt: r})
+			}
+			return c
+		}
 		c := sqs.ControlMessages{Queue: b.Queue()}
 		for _, r := range chunk {
 			c.Entries = append(c.Entries, sqs.ControlEntry{Action: sqs.ActionDefer, Receipt: r, Timeout: delay})
