@@ -20,7 +20,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-var record = flag.Bool("record", false, "rewrite testdata/v5.log; never do so once state version 5 is released")
+var record = flag.Bool("record", false, "write the log of TestReplayRecordedLog; only for an unreleased state version")
 
 var (
 	metric = metricdata.Metric{Namespace: "n", Name: "m", Dimensions: []metricdata.Dimension{{Name: "d", Value: "v"}}}
@@ -77,7 +77,8 @@ func TestSnapshotRestoresTheWholeState(t *testing.T) {
 	}
 }
 
-// TestReplayRecordedLog pins the encodings and the behavior of state version 5.
+// TestReplayRecordedLog pins the encodings and the behavior of state version 5. That version is
+// released, so its file must never change.
 func TestReplayRecordedLog(t *testing.T) {
 	const file = "testdata/v5.log"
 	if *record {

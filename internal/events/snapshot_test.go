@@ -25,7 +25,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-var record = flag.Bool("record", false, "rewrite testdata/v5.log; never do so once state version 5 is released")
+var record = flag.Bool("record", false, "write the log of TestReplayRecordedLog; only for an unreleased state version")
 
 var (
 	someTags = []policy.Tag{{Key: "a", Value: "1"}, {Key: "b", Value: "2"}}
@@ -186,10 +186,8 @@ func TestRestoredReplicaStaysEqualToOneThatReplays(t *testing.T) {
 }
 
 // TestReplayRecordedLog pins the encoding and the effect of every command. Each line of the file has
-// a log entry, its encoded result or error, and the snapshot section after it. Until state version 5
-// is released, a change of format may record it again:
-//
-//	go test ./internal/events -run TestReplayRecordedLog -record
+// a log entry, its encoded result or error, and the snapshot section after it. State version 5 is
+// released, so its file must never change.
 func TestReplayRecordedLog(t *testing.T) {
 	const file = "testdata/v5.log"
 	if *record {

@@ -26,13 +26,11 @@ import (
 	"holdfast.internal/wal"
 )
 
-var record = flag.Bool("record", false, "rewrite testdata/v5.log; never do so once state version 5 is released")
+var record = flag.Bool("record", false, "write the log of TestReplayRecordedLog; only for an unreleased state version")
 
 // TestReplayRecordedLog pins the encoding and the effect of every command. Each line of the file has
 // a log entry, its outcome, and a digest of the snapshot section after it. An empty line starts a
-// new cluster. Until state version 5 is released, a change of format may record it again:
-//
-//	go test ./internal/scheduler -run TestReplayRecordedLog -record
+// new cluster. State version 5 is released, so its file must never change.
 func TestReplayRecordedLog(t *testing.T) {
 	const file = "testdata/v5.log"
 	line := func(m *machine, entry []byte) string {
