@@ -116,8 +116,7 @@ func (m *Machine) WithoutRecovery() *Machine {
 
 // install makes s the state. The caller holds the lock or is alone.
 func (m *Machine) install(s state) {
-	s.queues, s.topics = s.services[sqsIndex].(queueState).State, s.services[snsIndex].(topicState).State
-	s.identities = s.services[iamIndex].(*identityState)
+	s.linkBuiltins()
 	m.state = s
 	m.identities.Store(s.identities.State)
 	m.announce()
@@ -125,6 +124,12 @@ func (m *Machine) install(s state) {
 	m.history.Store(new(s.history))
 	m.receivers.restart(s.topics)
 	m.cachePolicies()
+}
+
+// linkBuiltins points the fields of the built-in services at their entries in services.
+func (s *state) linkBuiltins() {
+	s.queues, s.topics = s.services[sqsIndex].(queueState).State, s.services[snsIndex].(topicState).State
+	s.identities = s.services[iamIndex].(*identityState)
 }
 
 // announce makes the settings of the state those that Settings returns. The caller

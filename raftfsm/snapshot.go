@@ -276,6 +276,7 @@ func (r *Registry) decodeState(l layout, next func() ([]byte, error)) (state, er
 		}
 	}
 	s.settings = s.settings.published()
+	s.linkBuiltins() // the observer sees the state before it is installed
 	return s, nil
 }
 
