@@ -125,7 +125,13 @@ func recordTransitionsFields(f *fields.Walk, c RecordTransitions) RecordTransiti
 	return RecordTransitions{fields.Slice(f, c.Transitions, transitionFields)}
 }
 
-func recordedFields(f *fields.Walk, r Recorded) Recorded { return Recorded{f.Int(r.Applied)} }
+func recordedFields(f *fields.Walk, r Recorded) Recorded {
+	r.Applied = f.Int(r.Applied)
+	if f.Since(semantics.DenyVersion) {
+		r.Left = f.Int(r.Left)
+	}
+	return r
+}
 
 func getFields(f *fields.Walk, c GetAlarm) GetAlarm { return GetAlarm{keyFields(f, c.Key)} }
 

@@ -36,7 +36,10 @@ type (
 	// because alarms matter most when a cluster is in trouble, and each has at most one transition a minute.
 	RecordTransitions struct{ Transitions []Transition }
 	// Recorded is the result of RecordTransitions.
-	Recorded struct{ Applied int }
+	Recorded struct {
+		Applied int
+		Left    int // transitions at the end that were not reached, because the topics' policies took too many steps
+	}
 	// SetAlarmState applies a client's transition, whose WindowEnd is ignored, or fails with Stale.
 	SetAlarmState struct{ Transition }
 )
@@ -64,7 +67,12 @@ func Batches(transitions []Transition) iter.Seq[RecordTransitions] {
 }
 
 func (s *State) recordTransitions(e fsm.Entry, c RecordTransitions) (r Recorded) {
-	for _, t := range c.Transitions {
+	before := e.DenialSteps()
+	for i, t := range c.Transitions {
+		if e.DenialSteps()-before >= sns.MaxSteps {
+			r.Left = len(c.Transitions) - i
+			break
+		}
 		if a := s.find(t.Key); a != nil && a.Revision == t.Revision && a.WindowEnd < t.WindowEnd && a.Status.Value != t.Status.Value {
 			s.transition(e, *a, t, true)
 			r.Applied++

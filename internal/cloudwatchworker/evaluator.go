@@ -147,17 +147,20 @@ func (e *Evaluator) evaluate(alarms []*cloudwatch.Alarm, minute metricstore.Minu
 func (e *Evaluator) propose(ctx context.Context, transitions []cloudwatch.Transition) bool {
 	applied := 0
 	for batch := range cloudwatch.Batches(transitions) {
-		outcome, err := e.node.Propose(ctx, batch)
-		if ctx.Err() != nil {
-			break
+		for len(batch.Transitions) > 0 && ctx.Err() == nil {
+			outcome, err := e.node.Propose(ctx, batch)
+			if ctx.Err() != nil {
+				break
+			}
+			if err = cmp.Or(err, outcome.Err); err != nil {
+				e.updateStats(func(s *Stats) { s.Failures++ })
+				e.node.Logger.Debug("alarm transitions were not recorded", "err", err)
+				break
+			}
+			recorded, _ := outcome.Result.(cloudwatch.Recorded)
+			applied += recorded.Applied
+			batch.Transitions = batch.Transitions[len(batch.Transitions)-recorded.Left:]
 		}
-		if err = cmp.Or(err, outcome.Err); err != nil {
-			e.updateStats(func(s *Stats) { s.Failures++ })
-			e.node.Logger.Debug("alarm transitions were not recorded", "err", err)
-			continue
-		}
-		recorded, _ := outcome.Result.(cloudwatch.Recorded)
-		applied += recorded.Applied
 	}
 	e.updateStats(func(s *Stats) { s.Transitions += uint64(applied) })
 	return applied == len(transitions)

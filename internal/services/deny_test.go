@@ -326,7 +326,7 @@ func TestUserCannotRedriveToAnOriginThatDeniesIt(t *testing.T) {
 }
 
 func TestCostlyDenySpreadsFiringsOverEntries(t *testing.T) {
-	const sources = 20
+	const sources = 60
 	for name, create := range map[string]func(n *denyNode, name *string){
 		"schedules": func(n *denyNode, name *string) {
 			n.Must(n.Scheduler.CreateSchedule(n.T.Context(), &awsscheduler.CreateScheduleInput{
@@ -353,10 +353,52 @@ func TestCostlyDenySpreadsFiringsOverEntries(t *testing.T) {
 				return n.machine.AppliedIndex() - index
 			}
 			cheap := entries()
-			n.setPolicy(guardedQueue, `"Principal":"*","Action":"sqs:*","Condition":{"StringLike":{"aws:SourceArn":[`+strings.Repeat(`"*a*0*x",`, 800)+`"x"]}}`)
-			if costly := entries(); costly < cheap+3 {
+			n.setPolicy(guardedQueue, costlyDeny("sqs:SendMessage"))
+			if costly := entries(); costly < cheap+5 {
 				n.T.Errorf("got %d entries, and %d without the policy", costly, cheap)
 			}
 		})
 	}
+}
+
+// costlyDeny takes hundreds of steps to match nothing.
+func costlyDeny(action string) string {
+	return `"Principal":"*","Action":"` + action + `","Condition":{"StringLike":{"aws:SourceArn":[` + strings.Repeat(`"*a*0*x",`, 800) + `"x"]}}`
+}
+
+func TestCostlyDenySpreadsAlarmTransitionsOverEntries(t *testing.T) {
+	const alarms = 20
+	runDenyNode(t, "evaluated", raftfsm.StateVersion, func(n *denyNode) {
+		n.setPolicy(guardedTopic, costlyDeny("sns:Publish"))
+		for i := range alarms {
+			n.cloudWatch("PutMetricAlarm", fmt.Sprintf(`{"AlarmName":"a%d","Namespace":"N","MetricName":"M","Statistic":"Sum","Period":60,`+
+				`"EvaluationPeriods":1,"Threshold":1,"ComparisonOperator":"GreaterThanThreshold","TreatMissingData":"breaching","AlarmActions":[%q]}`, i, guardedTopic))
+		}
+		for range 600 {
+			if time.Sleep(time.Second); n.messages(guardedTopic) > 0 {
+				break
+			}
+		}
+		if got := n.messages(guardedTopic); got != alarms {
+			n.T.Fatalf("got %d notifications of one evaluation, want %d", got, alarms)
+		}
+
+		var batch cloudwatch.RecordTransitions
+		for i := range alarms {
+			n.cloudWatch("SetAlarmState", fmt.Sprintf(`{"AlarmName":"a%d","StateValue":"OK","StateReason":"test"}`, i))
+		}
+		n.machine.View(func(v raftfsm.View) {
+			for _, a := range cloudwatch.Alarms(v) {
+				batch.Transitions = append(batch.Transitions, cloudwatch.Transition{
+					Key: a.Key, Revision: a.Revision, WindowEnd: a.WindowEnd + 1, Status: cloudwatch.Status{Value: cloudwatch.StateAlarm},
+					Notification: cloudwatch.Notification{Message: "m"},
+				})
+			}
+		})
+		outcome, err := n.Broker.Node.Do(n.T.Context(), batch)
+		n.Must(nil, err)
+		if r := outcome.Result.(cloudwatch.Recorded); r.Applied == 0 || r.Applied > alarms/2 || r.Applied+r.Left != alarms {
+			n.T.Errorf("got %+v, want a few applied and the rest left", r)
+		}
+	})
 }
