@@ -53,6 +53,7 @@ linters:
             - holdfast.internal/internal/sorted
             - holdfast.internal/internal/target
             - holdfast.internal/internal/unicode15
+            - holdfast.internal/internal/usage
             - holdfast.internal/pure
             - iter
             - maps

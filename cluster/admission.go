@@ -19,18 +19,23 @@ const (
 	commandOverhead = 256
 )
 
-// admission decides, before the log, when a growing command may go on. Whoever
-// must wait stands in line, first come, first served.
+// shortage is what the cluster lacks, as the gauges last saw it.
+type shortage struct {
+	disk, memory bool // for new work
+	accepted     bool // accepted work must wait too
+}
+
+// admission decides, before the log, when a growing command may go on. New work waits first come,
+// first served. Accepted work does not wait behind it, because it can free what new work waits for.
 type admission struct {
 	pending func() int64 // bytes of bodies in no snapshot
 
-	mu       sync.Mutex
-	held     int64
-	waiting  list.List // of *hold
-	lowDisk  bool
-	fullHeap bool
-	closed   bool
-	refused  uint64
+	mu      sync.Mutex
+	held    int64
+	waiting list.List // of *hold
+	short   shortage
+	closed  bool
+	refused uint64
 }
 
 // hold is a growing command that stands in line.
@@ -65,6 +70,36 @@ func (a *admission) admit(ctx context.Context, expired <-chan time.Time, size in
 	return a.decide(place)
 }
 
+// holdsAccepted reports whether accepted work must wait.
+func (a *admission) holdsAccepted() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.short.accepted || a.pending() >= maxPendingBodies
+}
+
+// admitAccepted is admit for accepted work. It holds no bytes, because each of the leader's workers
+// proposes one command at a time.
+func (a *admission) admitAccepted(ctx context.Context, expired <-chan time.Time) error {
+	for a.holdsAccepted() {
+		select {
+		case <-time.After(gaugeEvery):
+		case <-ctx.Done():
+			return a.reject()
+		case <-expired:
+			return a.reject()
+		}
+	}
+	return nil
+}
+
+// reject counts a command that is throttled, and returns its error.
+func (a *admission) reject() error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.refused++
+	return ErrOverloaded
+}
+
 // decide is the end of the wait of the command at place.
 func (a *admission) decide(place *list.Element) error {
 	a.mu.Lock()
@@ -96,10 +131,10 @@ func (a *admission) release(size int64) {
 
 // observe tells what the node is short of. It is called at least once a second,
 // so it also notices a snapshot that made pending smaller.
-func (a *admission) observe(lowDisk, fullHeap bool) {
+func (a *admission) observe(short shortage) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.lowDisk, a.fullHeap = lowDisk, fullHeap
+	a.short = short
 	a.letIn()
 }
 
@@ -130,7 +165,7 @@ func (a *admission) letIn() {
 // fits reports whether a command of that size may go on now. One that is larger
 // than the limit goes alone. The caller holds mu.
 func (a *admission) fits(size int64) bool {
-	return !a.lowDisk && !a.fullHeap &&
+	return !a.short.disk && !a.short.memory &&
 		(a.held == 0 || a.held+size <= maxHeld) &&
 		a.pending() < maxPendingBodies
 }
@@ -150,10 +185,10 @@ func HoldReasons() []string { return []string{HeldForDisk, HeldForMemory, HeldFo
 func (a *admission) reasons() (why []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.lowDisk {
+	if a.short.disk {
 		why = append(why, HeldForDisk)
 	}
-	if a.fullHeap {
+	if a.short.memory {
 		why = append(why, HeldForMemory)
 	}
 	if a.pending() >= maxPendingBodies {

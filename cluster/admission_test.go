@@ -102,17 +102,17 @@ func TestAdmissionLimits(t *testing.T) {
 		{
 			name:  "bodies",
 			short: func(_ *admission, pending *int64) { *pending = maxPendingBodies },
-			heal:  func(a *admission, pending *int64) { *pending = 0; a.observe(false, false) },
+			heal:  func(a *admission, pending *int64) { *pending = 0; a.observe(shortage{}) },
 		},
 		{
 			name:  "disk",
-			short: func(a *admission, _ *int64) { a.observe(true, false) },
-			heal:  func(a *admission, _ *int64) { a.observe(false, false) },
+			short: func(a *admission, _ *int64) { a.observe(shortage{disk: true}) },
+			heal:  func(a *admission, _ *int64) { a.observe(shortage{}) },
 		},
 		{
 			name:  "memory",
-			short: func(a *admission, _ *int64) { a.observe(false, true) },
-			heal:  func(a *admission, _ *int64) { a.observe(false, false) },
+			short: func(a *admission, _ *int64) { a.observe(shortage{memory: true}) },
+			heal:  func(a *admission, _ *int64) { a.observe(shortage{}) },
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -184,7 +184,7 @@ func TestAdmissionLargeCommandGoesAlone(t *testing.T) {
 func TestAdmissionClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := &admission{pending: func() int64 { return 0 }}
-		a.observe(true, false)
+		a.observe(shortage{disk: true})
 		waiting := make(chan error, 1)
 		go func() { waiting <- a.admit(t.Context(), nil, 1) }()
 		synctest.Wait()

@@ -107,11 +107,11 @@ type Config struct {
 	Ephemeral bool
 	// InMemory, for tests in virtual time, replaces DataDir.
 	InMemory *store.InMemory
+	// FreeDisk, for tests, replaces asking the file system of DataDir.
+	FreeDisk func() (int64, error)
 
 	retainBytes, retainLimit int64 // of the log; other than the defaults in tests
 
-	// freeDisk, for tests, replaces asking the file system of DataDir.
-	freeDisk func() (int64, error)
 	// peerDial, for tests, replaces TCP.
 	peerDial func(ctx context.Context, address string) (net.Conn, error)
 	// callEndpoint, for tests, replaces the network towards endpoints.
@@ -157,8 +157,8 @@ func (c Config) withDefaults() (Config, error) {
 	if c.DiskReserve == 0 {
 		c.DiskReserve = 1 << 30
 	}
-	if c.freeDisk == nil {
-		c.freeDisk = freeSpaceOf(c.DataDir)
+	if c.FreeDisk == nil {
+		c.FreeDisk = freeSpaceOf(c.DataDir)
 	}
 	switch {
 	case !nodeName.MatchString(c.NodeName):

@@ -11,6 +11,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/raftfsm"
 )
 
@@ -21,16 +22,16 @@ const gaugeEvery = 100 * time.Millisecond
 // gauges looks at what the node may be short of, at short intervals, and tells
 // admission. Its goroutine may hang with the disk.
 type gauges struct {
-	free      func() (int64, error) // bytes of the disk; nil: in memory
-	stored    func() int64          // bytes of log and bodies on it
+	free      func() (int64, error)      // bytes of the disk; nil: in memory
+	stored    func() (log, bodies int64) // bytes on it
 	elapsed   func() time.Duration
 	memory    int64 // limit of the state in bytes
 	reserve   int64 // of the disk in bytes
 	admission *admission
 	machine   *raftfsm.Machine
 	log       *slog.Logger
-	// majority reports whether disks are short, given whether this node's is.
-	majority func(own bool) bool
+	// majority reports whether the disks of a majority are short, given whether this node's is.
+	majority func(own bool, isShort func(free, reserve int64) bool) bool
 	// scarce hears at each look whether this node's disk is below its reserve.
 	scarce func(low bool)
 
@@ -46,6 +47,8 @@ type gauges struct {
 // reading is one look.
 type reading struct {
 	free     int64 // bytes of disk that the node may use
+	stored   int64 // bytes of log and bodies on the disk
+	bodies   int64 // of those, the bodies
 	nearDisk bool
 	lowDisk  bool
 	broken   bool // the file system does not answer
@@ -70,10 +73,12 @@ func (g *gauges) look() {
 		free, err := g.free()
 		r.free, r.broken = free, err != nil
 		r.lowDisk = r.broken || free < g.reserve
-		r.nearDisk = isDiskNear(g.stored(), free, g.reserve)
+		log, bodies := g.stored()
+		r.stored, r.bodies = log+bodies, bodies
+		r.nearDisk = isDiskNear(r.stored, free, g.reserve)
 	}
 	g.scarce(r.lowDisk)
-	g.admission.observe(g.majority(r.lowDisk), r.fullHeap)
+	g.admission.observe(g.shortage(r))
 	r.near = g.warnOfLimits(r)
 
 	g.mu.Lock()
@@ -81,6 +86,33 @@ func (g *gauges) look() {
 	g.latest = r
 	g.mu.Unlock()
 	g.report(before, r)
+}
+
+const (
+	// acceptedMemoryShare is the part of the memory limit that messages and unsaved bodies may take,
+	// however full the memory is, before accepted work waits for them.
+	acceptedMemoryShare = 8
+	// maxAcceptedDisk is how far accepted work may go into a reserve of more than twice as much.
+	maxAcceptedDisk = 1 << 30
+)
+
+func isBelowReserve(free, reserve int64) bool { return free < reserve }
+
+func isExhausted(free, reserve int64) bool { return free < reserve-min(reserve/2, maxAcceptedDisk) }
+
+// shortage decides what must wait.
+//
+// Accepted work can be what fills the node: events hold memory and disk space until their fan-out
+// ends, and schedules until they fire. So it continues into half of the disk's reserve, and waits for
+// memory only while consumers or a snapshot can free a good part of it.
+func (g *gauges) shortage(r reading) shortage {
+	freeable := int64(g.machine.Usage()[usage.Messages].Memory) + g.admission.pending()
+	return shortage{
+		disk:   g.majority(r.lowDisk, isBelowReserve),
+		memory: r.fullHeap,
+		accepted: g.majority(r.broken || r.lowDisk && isExhausted(r.free, g.reserve), isExhausted) ||
+			r.fullHeap && freeable >= max(g.memory/acceptedMemoryShare, snapshotScarceBytes),
+	}
 }
 
 func (g *gauges) report(before, now reading) {

@@ -19,7 +19,7 @@ func startOnDisks(t *testing.T) (*nodes, *[3]atomic.Int64) {
 	for i := range free {
 		free[i].Store(10 * testReserve)
 		c.configs[i].DiskReserve = testReserve
-		c.configs[i].freeDisk = func() (int64, error) { return free[i].Load(), nil }
+		c.configs[i].FreeDisk = func() (int64, error) { return free[i].Load(), nil }
 		c.start(i)
 	}
 	c.awaitReady()

@@ -280,15 +280,15 @@ func (m *members) successor() (pong, bool) {
 	return slices.MaxFunc(pongs, func(a, b pong) int { return cmp.Compare(a.Last, b.Last) }), true
 }
 
-// lowDisk reports whether the disks of a majority, this node's included, are below
-// their reserves: then what grows is refused. One that is alone low ends when it
+// lowDisk reports whether the disks of a majority, this node's included, are below their
+// reserves, and so far that isShort holds: then what grows is refused. One that is alone low ends when it
 // is full, and the others go on.
-func (m *members) lowDisk(own bool) bool {
+func (m *members) lowDisk(own bool, isShort func(free, reserve int64) bool) bool {
 	return m.roster().isMajority(func(name string) bool {
 		if name == m.self.Name {
 			return own
 		}
 		r, _ := m.newest(name)
-		return r.LowDisk && m.isUp(name)
+		return r.LowDisk && isShort(r.FreeDisk, r.Reserve) && m.isUp(name)
 	})
 }

@@ -65,15 +65,15 @@ func TestMembersSayWhatTheLogMustKeep(t *testing.T) {
 func TestMajorityOfDisksCounts(t *testing.T) {
 	m, _ := fakeMembers()
 	m.record(pong{Name: "n2", LowDisk: true}, 0)
-	if m.lowDisk(true) {
+	if m.lowDisk(true, isBelowReserve) {
 		t.Error("two of five are low: refused already")
 	}
 	m.record(pong{Name: "n3", LowDisk: true}, 0)
-	if m.lowDisk(false) || !m.lowDisk(true) {
+	if m.lowDisk(false, isBelowReserve) || !m.lowDisk(true, isBelowReserve) {
 		t.Error("three of five with this node's are a majority, two are not")
 	}
 	alone := newMembers("n1", nil, func() time.Duration { return 0 })
-	if alone.lowDisk(false) || !alone.lowDisk(true) {
+	if alone.lowDisk(false, isBelowReserve) || !alone.lowDisk(true, isBelowReserve) {
 		t.Error("alone, its own disk counts")
 	}
 }

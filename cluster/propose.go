@@ -24,15 +24,27 @@ func (g *group) propose(ctx context.Context, c raftfsm.Command, bodies [][]byte)
 		g.coalescer.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
-	if g.machine.Grows(c) {
-		size := int64(len(p.command)) + commandOverhead
-		if err := g.admission.admit(ctx, p.expired.C, size); err != nil {
-			g.coalescer.recycle(p)
-			return raftfsm.Outcome{}, err
-		}
-		p.held = size
+	if err := g.admit(ctx, c, p); err != nil {
+		g.coalescer.recycle(p)
+		return raftfsm.Outcome{}, err
 	}
 	return g.submit(ctx, p)
+}
+
+// admit applies backpressure to the proposal of a command.
+func (g *group) admit(ctx context.Context, c raftfsm.Command, p *proposal) error {
+	switch info := g.machine.Describe(c); {
+	case !info.Grows:
+		return nil
+	case info.Accepted:
+		return g.admission.admitAccepted(ctx, p.expired.C)
+	}
+	size := int64(len(p.command)) + commandOverhead
+	if err := g.admission.admit(ctx, p.expired.C, size); err != nil {
+		return err
+	}
+	p.held = size
+	return nil
 }
 
 // proposeOnce puts one command into the log, under its origin, and returns its

@@ -51,7 +51,7 @@ func TestScarceDiskGivesBackTheLog(t *testing.T) {
 	c.retainBytes = 1
 	var free atomic.Int64
 	free.Store(1 << 40)
-	c.freeDisk = func() (int64, error) { return free.Load(), nil }
+	c.FreeDisk = func() (int64, error) { return free.Load(), nil }
 	n := start(t, c)
 	n.stores.Retention.Lowest = func() uint64 { return 1 } // a member that is far behind
 	createQueue(t, n)

@@ -108,7 +108,7 @@ func (m *simMember) newProcess() (*simProcess, Config) {
 	c.PeerListener, c.peerDial = p.listener, p.dial
 	c.Now = func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) }
 	c.Fatal = func(code int, err error) { go p.exit(code, err) }
-	c.freeDisk = func() (int64, error) { return 1 << 40, nil }
+	c.FreeDisk = func() (int64, error) { return 1 << 40, nil }
 	c.callEndpoint = p.callEndpoint
 	c.Services, c.Workers = simServices, simWorkers(p.adaptWorker)
 	c.wrapFSM = p.wrapFSM

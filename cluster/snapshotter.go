@@ -53,10 +53,6 @@ const (
 
 	// snapshotLook is how often the triggers are looked at.
 	snapshotLook = 250 * time.Millisecond
-
-	// recountPerQueue is how long a count of the live messages stands, for each queue that it
-	// had to visit. So counting takes the same small part of the time however many there are.
-	recountPerQueue = 50 * time.Microsecond
 )
 
 // snapshotter has raft take a snapshot when one is due, never two at a time.
@@ -76,13 +72,12 @@ type snapshotter struct {
 	log     *slog.Logger
 
 	last     snapshotMark
-	peak     uint64 // most live messages that were seen since
+	peak     uint64 // most live bodies that were seen since
+	previous uint64 // live bodies at the last look
+	released bool   // some look since has found fewer than the one before
 	failedAt time.Duration
 	failed   bool
 	taken    atomic.Uint64
-
-	counted   liveBodies
-	recountAt time.Duration
 }
 
 // snapshotMark is where things stood when a snapshot began.
@@ -94,24 +89,17 @@ type snapshotMark struct {
 	duration time.Duration
 }
 
-// liveBodies is how many messages there are, how large a body on disk is on
-// average, and how large all are that are there, in bytes.
+// liveBodies is what the snapshotter knows of the state and the body store. Sizes are in bytes.
 type liveBodies struct {
-	messages uint64
-	size     uint64
-	disk     uint64
-	queues   int // that were visited
+	messages uint64 // references to bodies, of all services
+	size     uint64 // of a body on disk, on average
+	disk     uint64 // of all bodies on disk, including dead ones
+	state    uint64 // about what a snapshot takes without bodies
 }
 
-// countLive asks the state and the body store. A message or job has one body, but for
-// copies, which will share theirs.
 func countLive(machine *raftfsm.Machine, segments wal.SegmentStats) liveBodies {
-	l := liveBodies{size: uint64(segments.Bytes) / max(segments.Bodies, 1), disk: uint64(segments.Bytes)}
-	machine.View(func(v raftfsm.View) {
-		l.messages = v.Queues().Messages() + v.Topics().Archived() + uint64(v.Topics().JobCount())
-		l.queues = v.Queues().QueueCount()
-	})
-	return l
+	all := machine.Usage().Sum()
+	return liveBodies{messages: uint64(all.Bodies), size: uint64(segments.Bytes) / max(segments.Bodies, 1), disk: uint64(segments.Bytes), state: uint64(all.Memory)}
 }
 
 // newSnapshotter begins where the newest snapshot stands: what was written to
@@ -156,7 +144,9 @@ func (s *snapshotter) run(ctx context.Context) {
 
 // due reports whether one of the triggers says that it is time.
 func (s *snapshotter) due() bool {
-	now, changes := s.elapsed(), s.applied()-s.last.applied
+	now, changes, live := s.elapsed(), s.applied()-s.last.applied, s.live()
+	s.released, s.previous = s.released || live.messages < s.previous, live.messages
+	s.peak = max(s.peak, live.messages)
 	switch {
 	case changes == 0:
 		return false
@@ -169,7 +159,6 @@ func (s *snapshotter) due() bool {
 	case now-s.last.at >= snapshotAge:
 		return true
 	}
-	live := s.recentLive(now)
 	written, freed := s.written()-s.last.written, s.freed(live)
 	switch {
 	case freed >= snapshotFreedBytes:
@@ -181,28 +170,29 @@ func (s *snapshotter) due() bool {
 	case freed >= snapshotHalfBytes && freed >= live.disk/2:
 		return true
 	}
-	return max(written, freed) >= snapshotScarceBytes && (s.full() || s.gains(live.messages))
-}
-
-// recentLive is the last count of what is live, or a new one if it is time for that.
-func (s *snapshotter) recentLive(now time.Duration) liveBodies {
-	if now >= s.recountAt {
-		s.counted = s.live()
-		s.recountAt = now + time.Duration(s.counted.queues)*recountPerQueue
+	if s.full() && max(written, freed, uint64(s.pending())) >= snapshotScarceBytes {
+		return true
 	}
-	return s.counted
+	return s.gains(live, max(written, freed))
 }
 
-// gains reports whether the disk is below its reserve and a snapshot gives more
-// of it back than it takes: at least half of the messages are gone, and there is
-// room for what it writes, about the live part of the bodies that are in no snapshot.
-func (s *snapshotter) gains(live uint64) bool {
-	s.peak = max(s.peak, live)
+// gains reports whether the disk is below its reserve, and a snapshot is likely to give some of it
+// back without filling it first.
+//
+// The state does not know which bodies are large, so any that is gone is worth a snapshot if there is
+// space for all that it could write. With less space, half of the bodies must be gone, and the
+// live part of those that are in no snapshot must fit.
+func (s *snapshotter) gains(live liveBodies, changedBytes uint64) bool {
 	free, low := s.disk()
-	if !low || live > s.peak/2 {
+	switch {
+	case !low:
+		return false
+	case s.released && free >= 2*(s.pending()+int64(live.state))+int64(min(live.disk, snapshotLogBytes)):
+		return true
+	case changedBytes < snapshotScarceBytes || live.messages > s.peak/2:
 		return false
 	}
-	return float64(free) >= float64(s.pending())*float64(live)/float64(max(s.peak, 1))
+	return float64(free) >= float64(s.pending())*float64(live.messages)/float64(max(s.peak, 1))
 }
 
 // freed is about how many bytes of bodies fewer are live than at the last
@@ -238,5 +228,5 @@ func (s *snapshotter) snapshot(ctx context.Context) {
 	}
 	s.failed = false
 	mark.at, mark.duration = now, now-began
-	s.last, s.peak, s.recountAt = mark, 0, 0
+	s.last, s.peak, s.previous, s.released = mark, mark.messages, mark.messages, false
 }

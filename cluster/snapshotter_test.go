@@ -25,6 +25,7 @@ func TestSnapshotTriggers(t *testing.T) {
 		disk    uint64 // bytes of bodies
 		free    int64  // of a disk below its reserve; 0: there is enough
 		full    bool   // of memory
+		seen    uint64 // live bodies at the look before
 		want    bool
 	}{
 		{name: "little was written", applied: 200, written: 1_000 + 10<<20, after: time.Minute},
@@ -47,6 +48,10 @@ func TestSnapshotTriggers(t *testing.T) {
 		{name: "three quarters are gone and there is room for the rest", applied: 101, written: 1_100, gone: 1 << 19, peak: 6 << 20, pending: 8, free: 2, after: 8 * time.Second, want: true},
 		{name: "three quarters are gone and there is none", applied: 101, written: 1_100, gone: 1 << 19, peak: 6 << 20, pending: 8, free: 1, after: 8 * time.Second},
 		{name: "less is gone and the disk is low", applied: 101, written: 1_000 + 1<<20, gone: 1 << 19, peak: 3<<20 - 1, free: 4, after: 8 * time.Second},
+		{name: "one body is gone, and a low disk has space", applied: 101, written: 1_100, gone: 1, seen: 2 << 20, pending: 1 << 20, free: 66 << 20, after: 8 * time.Second, want: true},
+		{name: "one body is gone, and a low disk has less", applied: 101, written: 1_100, gone: 1, seen: 2 << 20, pending: 1 << 20, free: 66<<20 - 1, after: 8 * time.Second},
+		{name: "no body is gone, and a low disk has space", applied: 101, written: 1_100, seen: 2 << 20, free: 1 << 30, after: 8 * time.Second},
+		{name: "memory is full of bodies that are not in the log", applied: 200, written: 1_100, pending: 1 << 20, full: true, after: 8 * time.Second, want: true},
 		{name: "memory is full", applied: 200, written: 1_000 + 1<<20, full: true, after: 8 * time.Second, want: true},
 		{name: "memory is full, at once", applied: 200, written: 1_000 + 1<<20, full: true, after: 7 * time.Second},
 		{name: "memory is full, and nearly nothing was written", applied: 200, written: 1_000 + 1<<20 - 1, full: true, after: time.Minute},
@@ -63,9 +68,9 @@ func TestSnapshotTriggers(t *testing.T) {
 				live: func() liveBodies {
 					return liveBodies{messages: last.messages - test.gone, size: 1024, disk: cmp.Or(test.disk, 4<<30)}
 				},
-				disk:    func() (int64, bool) { return test.free, test.free > 0 },
-				full:    func() bool { return test.full },
-				peak:    test.peak,
+				disk: func() (int64, bool) { return test.free, test.free > 0 },
+				full: func() bool { return test.full },
+				peak: test.peak, previous: test.seen,
 				elapsed: func() time.Duration { return last.at + test.after },
 				entries: test.entries, last: last,
 			}
@@ -102,37 +107,5 @@ func TestSnapshotThatFailsIsTriedAgainLater(t *testing.T) {
 	s.snapshot(t.Context())
 	if s.due() || s.taken.Load() != 1 {
 		t.Errorf("after a snapshot: due %v, %d taken; want false, 1", s.due(), s.taken.Load())
-	}
-}
-
-func TestManyQueuesAreCountedLessOften(t *testing.T) {
-	now, applied := time.Duration(0), uint64(1)
-	live := liveBodies{messages: 1 << 20, size: 1024, queues: 100_000}
-	s := &snapshotter{
-		take:    func() error { return nil },
-		applied: func() uint64 { return applied },
-		written: func() uint64 { return 0 },
-		pending: func() int64 { return 0 },
-		bodies:  snapshotBodyBytes,
-		live:    func() liveBodies { return live },
-		full:    func() bool { return false },
-		elapsed: func() time.Duration { return now },
-		last:    snapshotMark{messages: live.messages},
-		machine: &raftMachine{}, log: slog.New(slog.DiscardHandler),
-	}
-	if s.due() {
-		t.Fatal("due although nothing is gone")
-	}
-	live.messages = 0
-	if now = 5*time.Second - 1; s.due() {
-		t.Error("counted again within five seconds")
-	}
-	if now++; !s.due() {
-		t.Error("a GiB is gone, and that is not noticed after five seconds")
-	}
-	live.messages = 1 << 20
-	s.snapshot(t.Context())
-	if applied++; s.due() {
-		t.Error("a count from before the snapshot makes another one due")
 	}
 }

@@ -156,9 +156,9 @@ func (n *Node) open(dog *watchdog) (err error) {
 	opened.Store(true)
 	n.gauges = &gauges{
 		state: stateMemory{buffers: n.bufferedBytes},
-		free:  c.freeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk,
+		free:  c.FreeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk,
 		admission: n.group.admission, machine: n.machine, log: c.Logger, scarce: n.stores.DiskIsScarce,
-		elapsed: c.Elapsed, stored: func() int64 { return n.stores.LogBytes() + n.stores.Segments().Bytes },
+		elapsed: c.Elapsed, stored: func() (int64, int64) { return n.stores.LogBytes(), n.stores.Segments().Bytes },
 	}
 	n.snapshotter = newSnapshotter(c, n.group, n.stores, n.gauges)
 	n.snapshotter.ending = n.draining.Load

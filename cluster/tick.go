@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"time"
 
 	"holdfast.internal/raftfsm"
@@ -58,16 +57,10 @@ func (p *pulse) work(ctx context.Context) time.Duration {
 	}
 }
 
-// tickCommand returns the tick to propose. Ticks bypass backpressure, because they also free space.
-//
-// Full memory throttles them only while a snapshot of the bodies is due. Unfinished fan-outs hold
-// their events in memory, so they could wait forever for the heap to shrink.
+// tickCommand returns the tick to propose. Ticks bypass backpressure, because they also free space,
+// but they continue fan-outs only while accepted work may go on.
 func (n *Node) tickCommand() raftfsm.Command {
-	reasons := n.group.admission.reasons()
-	if n.snapshotter.pending() < n.snapshotter.bodies {
-		reasons = slices.DeleteFunc(reasons, func(reason string) bool { return reason == HeldForMemory })
-	}
-	if throttled := (raftfsm.ThrottledPulse{}); len(reasons) > 0 && n.machine.InForce(throttled) == nil {
+	if throttled := (raftfsm.ThrottledPulse{}); n.group.admission.holdsAccepted() && n.machine.InForce(throttled) == nil {
 		return throttled
 	}
 	return raftfsm.Pulse{}

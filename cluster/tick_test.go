@@ -157,21 +157,21 @@ func putAdmittedEvent(t *testing.T, n *Node, detailSize int) {
 }
 
 // Each transformed copy of an event is stored, so one accepted event can need gigabytes.
-func TestAcceptedEventWaitsWhileDisksAreLow(t *testing.T) {
+func TestAcceptedEventWaitsOnlyBelowHalfOfTheReserve(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
 		var free atomic.Int64
 		free.Store(10 * testReserve)
 		for i := range c.configs {
 			c.configs[i].Services, c.configs[i].DiskReserve = simServices, testReserve
-			c.configs[i].freeDisk = func() (int64, error) { return free.Load(), nil }
+			c.configs[i].FreeDisk = func() (int64, error) { return free.Load(), nil }
 			c.start(i)
 		}
 		c.awaitReady()
 		n := c.list[c.awaitLeader()]
 		createBusRules(t, n)
-		free.Store(testReserve - 1)
-		c.await("backpressure", time.Minute, func() bool { return len(n.group.admission.reasons()) > 0 })
+		free.Store(testReserve/2 - 1)
+		c.await("backpressure", time.Minute, n.group.admission.holdsAccepted)
 
 		putAdmittedEvent(t, n, 1)
 		stored, applied := c.stored(), n.machine.AppliedIndex()
@@ -184,8 +184,11 @@ func TestAcceptedEventWaitsWhileDisksAreLow(t *testing.T) {
 		if got, ticks := c.stored(), n.machine.AppliedIndex()-applied; stored == busRules || got != stored || ticks > 70 {
 			t.Fatalf("got %d messages and then %d of %d, with %d ticks in a minute", stored, got, busRules, ticks)
 		}
-		free.Store(10 * testReserve)
+		free.Store(testReserve / 2)
 		c.await("all copies", time.Minute, func() bool { return c.stored() == busRules })
+		if len(n.group.admission.reasons()) == 0 {
+			t.Error("new work is not throttled")
+		}
 	})
 }
 
@@ -204,7 +207,7 @@ func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
 		}
 		limitHeap(math.MaxInt64)
 		createBusRules(t, n)
-		limitHeap(-1)
+		limitHeap(-1) // accepted work then waits for 1 MiB of messages or bodies
 
 		putAdmittedEvent(t, n, detailSize)
 		for range 1000 {

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -62,9 +62,7 @@ func (w *writer) put(r Record) {
 
 // otherServices counts the resources for which the format has no record.
 func (w *writer) otherServices() {
-	for inventory := range fsm.Implementing[fsm.Inventory](w.view.States()) {
-		if name, ids := inventory.Resources(); len(ids) > 0 {
-			w.put(&Gap{Type: TypeOmitted, What: fmt.Sprintf("%s: %d", name, len(ids))})
-		}
+	for _, other := range usage.Others(w.view.Usage()) {
+		w.put(&Gap{Type: TypeOmitted, What: fmt.Sprintf("%s: %d", other.Kind.Name, other.Count)})
 	}
 }

@@ -75,6 +75,7 @@ func (m *Machine) applyAll(entries []*raft.Log, applied []any) {
 		m.applied.Store(e.Index)
 	}
 	m.history.Store(new(m.state.history))
+	m.publishUsage()
 	m.announceJobs(revision)
 }
 
@@ -231,7 +232,7 @@ func (m *Machine) setSetting(index uint64, c SetSetting) error {
 	case s.Account != before.Account && (queues || topics):
 		return refuseSetting(c.Name, c.Value, accountInUse, before.Account)
 	case s.Region != before.Region || s.Account != before.Account:
-		if plural, found := m.state.findAddedResources(""); found {
+		if plural, found := m.state.findAddedResources(); found {
 			return refuseSetting(c.Name, c.Value, resourcesInUse, plural)
 		}
 	}

@@ -33,18 +33,6 @@ func (m *Machine) notifyChanged(index int) {
 	}
 }
 
-// findAddedResources names the first kind of resource that an account has in the services that
-// implement fsm.Inventory. Empty means any account.
-func (s *state) findAddedResources(account string) (plural string, found bool) {
-	for inventory := range fsm.Implementing[fsm.Inventory](slices.Values(s.services)) {
-		plural, ids := inventory.Resources()
-		if slices.ContainsFunc(ids, func(id fsm.ResourceID) bool { return account == "" || id.Account == account }) {
-			return plural, true
-		}
-	}
-	return "", false
-}
-
 // forgetAccountVersion is the state version from which the losses and metrics of an account are deleted with it.
 const forgetAccountVersion = 6
 

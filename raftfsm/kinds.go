@@ -28,8 +28,8 @@ type (
 	// Pulse is a tick: each service does a bounded amount of the work that is due by now,
 	// such as expiring messages or publishing to many subscriptions.
 	Pulse struct{}
-	// ThrottledPulse is a Pulse under backpressure. It does not continue the fan-outs of event
-	// buses, which can store a body for each target.
+	// ThrottledPulse is a Pulse under backpressure. It does not continue unfinished fan-outs, except
+	// those of SNS topics before state version 6.
 	ThrottledPulse struct{}
 	// SetSetting changes one replicated setting (Settings.List has the names),
 	// or is refused with a *SettingError.
@@ -83,7 +83,7 @@ func (r *Registry) describeAs(k *kind, c Command) command {
 	d := command{value: c, kind: k}
 	if confirmed, ok := c.(Confirmed); ok {
 		inner := r.describe(confirmed.Command)
-		d.Bodies, d.Grows = inner.Bodies, inner.Grows
+		d.Bodies, d.Grows, d.Defines, d.Defers = inner.Bodies, inner.Grows, inner.Defines, inner.Defers
 		if inner.kind != nil {
 			d.Since = inner.kind.Version
 		}
@@ -167,8 +167,14 @@ func (r *Registry) CommandName(c Command) string {
 
 // Grows reports whether a command makes the state larger, so that backpressure applies to it.
 // Creating a resource that exists does not, because many consumers begin with that.
-func (m *Machine) Grows(c Command) bool {
+func (m *Machine) Grows(c Command) bool { return m.Describe(c).Grows }
+
+// Describe returns what a command's service says about it, with Creates resolved against the state.
+func (m *Machine) Describe(c Command) fsm.CommandInfo {
 	c, _ = Unguard(c)
-	d := m.services.describe(c)
-	return d.Grows || d.Creates && !m.Resource(KeyOf(d.Resource)).Exists
+	info := m.services.describe(c).CommandInfo
+	if info.Creates && !m.Resource(KeyOf(info.Resource)).Exists {
+		info.Grows, info.Defines = true, info.Resource.Account
+	}
+	return info
 }

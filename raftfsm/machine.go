@@ -39,6 +39,7 @@ type Machine struct {
 	watcher   atomic.Pointer[func(Step)]
 
 	identities atomic.Pointer[iam.State] // == state.identities
+	usage      totalUsage
 
 	letPanic bool          // do not recover the panics of commands
 	planted  func(Command) // for tests of the recovery; called where a command is applied
@@ -124,6 +125,7 @@ func (m *Machine) install(s state) {
 	m.history.Store(new(s.history))
 	m.receivers.restart(s.topics)
 	m.cachePolicies()
+	m.publishUsage()
 }
 
 // linkBuiltins points the fields of the built-in services at their entries in services.

@@ -6,9 +6,8 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/fields"
-	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
 // IAM is the service of identities, for NewRegistry.
@@ -20,13 +19,14 @@ var IAM = &fsm.Service{
 	Errors:     []fsm.Kind{fsm.ErrorKindOf(250, "IdentityError", iamErrorFields)},
 	PanicError: &iam.Error{Code: iam.ServiceFailure, Reason: iam.ReasonPanicked},
 	Describe: func(c any) fsm.CommandInfo {
-		return fsm.CommandInfo{Since: c.(iam.Update).Version(), Grows: c.(iam.Update).Grows()}
+		u := c.(iam.Update)
+		return fsm.CommandInfo{Since: u.Version(), Grows: u.Grows(), Defines: u.Defines()}
 	},
-	New: func() fsm.State { return &identityState{iam.New()} },
+	New: func() fsm.State { return &identityState{State: iam.New()} },
 	Restore: func(section []byte, version uint32) (fsm.State, error) {
 		f := fields.Walk{Data: section, Reading: true, Version: version}
 		s := iam.StateFields(&f, iam.New())
-		return &identityState{s}, f.End()
+		return newIdentityState(s), f.End()
 	},
 }
 
@@ -38,7 +38,14 @@ func (v View) Identities() *iam.State { return v.state.identities.State }
 
 // identityState adapts iam.State to fsm.State. An iam.State is immutable, so an update that
 // panics has changed nothing, and a copy of the pointer is a snapshot.
-type identityState struct{ *iam.State }
+type identityState struct {
+	*iam.State
+	usage usage.Ledger
+}
+
+func newIdentityState(s *iam.State) *identityState { return &identityState{s, s.Usage()} }
+
+func (s *identityState) Usage() *usage.Ledger { return &s.usage }
 
 func (s *identityState) Apply(e fsm.Entry, c any, _ [][]byte) (any, error) {
 	m := machineOf(e)
@@ -47,7 +54,7 @@ func (s *identityState) Apply(e fsm.Entry, c any, _ [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.State = next
+	*s = *newIdentityState(next)
 	m.identities.Store(next)
 	m.state.cleanDeletedAccounts(e, c.(iam.Update))
 	return result, nil
@@ -61,22 +68,12 @@ func (*identityState) Resource(arns.Scope, fsm.ResourceID) fsm.Resource { return
 
 func (s *identityState) SkipIdentifiers(gap uint64) { s.State = s.State.SkipIdentifiers(gap) }
 
-func (s *identityState) Snapshot() fsm.Snapshot { return &identityState{s.State} }
+func (s *identityState) Snapshot() fsm.Snapshot { return &identityState{State: s.State} }
 
 func (*identityState) Bodies() iter.Seq2[uint64, uint64] { return fsm.NoBodies }
 
 func (s *identityState) Encode(version uint32, write func(part []byte)) {
 	fields.Encode(version, write, func(f *fields.Walk) { iam.StateFields(f, s.State) })
-}
-
-// HasResources reports whether an account owns a queue, a topic or a resource of an added service.
-func (v View) HasResources(account string) bool { return v.state.hasResources(account) }
-
-func (s *state) hasResources(account string) bool {
-	queues, _ := s.queues.Answer(s.now, sqs.ListQueues{Account: account, Limit: 1}) // never refused
-	topics, _ := s.topics.Answer(s.now, sns.ListTopics{Account: account, Limit: 1}) // the same
-	_, added := s.findAddedResources(account)
-	return len(queues.(sqs.ListQueuesResult).Names)+len(topics.(sns.ListTopicsResult).Names) > 0 || added
 }
 
 func iamErrorFields(f *fields.Walk, e iam.Error) iam.Error {

@@ -89,15 +89,21 @@ func describeTopicCommand(c any) fsm.CommandInfo {
 	info := fsm.CommandInfo{Resource: topicID(c.(sns.Command).Target())}
 	switch c := c.(type) {
 	case sns.PublishBatch:
-		info.Grows, info.Bodies = true, len(c.Entries)
+		info.Grows, info.Bodies, info.Defers = true, len(c.Entries), c.Topic.Account
 	case sns.PublishEvents: // authorized on its bus, which is a resource of another service
-		info = fsm.CommandInfo{Grows: true, Bodies: len(c.Events)}
+		info = fsm.CommandInfo{Grows: true, Bodies: len(c.Events), Defers: c.Topic.Account}
 	case sns.DeliverToTargets:
 		info.Grows, info.Bodies = true, len(c.Entries)
 	case sns.RedriveStep:
-		info.Grows, info.Bodies = true, len(c.Records)
-	case sns.ReplayStep, sns.Subscribe, sns.TagResource, sns.PutTarget:
-		info.Grows = true
+		info.Grows, info.Accepted, info.Bodies = true, true, len(c.Records)
+	case sns.ReplayStep:
+		info.Grows, info.Accepted = true, true
+	case sns.Subscribe, sns.TagResource, sns.PutTarget:
+		info.Grows, info.Defines = true, info.Resource.Account
+	case sns.SetSubscriptionAttributes:
+		if c.Attribute.Name == sns.FilterPolicyAttribute && len(c.Attribute.Value) > len("{}") {
+			info.Defines = info.Resource.Account
+		}
 	case sns.CreateTopic:
 		info.Creates = true
 	case sns.Question:

@@ -82,7 +82,7 @@ func describeQueueCommand(c any) fsm.CommandInfo {
 	case sqs.SendAttempt:
 		info.Grows, info.Bodies = true, len(c.Batch.Entries)
 	case sqs.TagQueue:
-		info.Grows = true
+		info.Grows, info.Defines = true, c.Queue.Account
 	case sqs.CreateQueue:
 		info.Creates = true
 	case sqs.Question:

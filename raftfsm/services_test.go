@@ -13,6 +13,7 @@ import (
 
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -143,6 +144,8 @@ func (s *timers) Resource(_ arns.Scope, id fsm.ResourceID) fsm.Resource {
 func (s *timers) Snapshot() fsm.Snapshot { return &timers{slices.Clone(s.list)} }
 
 func (*timers) SkipIdentifiers(uint64) {}
+
+func (*timers) Usage() *usage.Ledger { return new(usage.Ledger) }
 
 func (s *timers) Encode(version uint32, write func([]byte)) {
 	fields.Encode(version, write, func(f *fields.Walk) { fields.Slice(f, s.list, timerFields) })

@@ -84,7 +84,7 @@ func (m *Machine) copyState() *snapshot {
 		s.services = append(s.services, service.Snapshot())
 	}
 	s.state.services, s.state.queues, s.state.topics = nil, nil, nil
-	s.state.identities = &identityState{m.state.identities.State}
+	s.state.identities = &identityState{State: m.state.identities.State}
 	s.state.digest.kept = m.state.digest.list()
 	s.state.sessions = m.state.sessions.freeze()
 	s.state.confirmations = slices.Clone(m.state.confirmations)
@@ -330,7 +330,7 @@ func (s *state) check() error {
 
 // readMachine decodes the first section.
 func (r *Registry) readMachine(f *fields.Walk, l layout) state {
-	return r.machineFields(f, l, state{settings: &Settings{}, identities: &identityState{iam.New()}})
+	return r.machineFields(f, l, state{settings: &Settings{}, identities: &identityState{State: iam.New()}})
 }
 
 // machineFields are those of the state that are in no other section.
@@ -350,7 +350,7 @@ func (r *Registry) machineFields(f *fields.Walk, l layout, s state) state {
 		s.history = historyFields(f, s.history)
 	}
 	if l == positional && f.Since(IAM.Since) {
-		s.identities = &identityState{iam.StateFields(f, s.identities.State)}
+		s.identities = newIdentityState(iam.StateFields(f, s.identities.State))
 	}
 	if f.Since(ConfirmedVersion) {
 		s.confirmations = fields.List(f, s.confirmations, maxConfirmations, r.confirmationFields)

@@ -2,6 +2,7 @@ package raftfsm
 
 import (
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -11,9 +12,7 @@ import (
 // queues, and the pending deliveries and archived messages of its topics.
 func (v View) StoredMessages(account string) int { return v.state.storedBy(account) }
 
-func (s *state) storedBy(account string) int {
-	return s.queues.StoredBy(account) + s.topics.StoredBy(account)
-}
+func (s *state) storedBy(account string) int { return s.usageOf(account, usage.Messages).Count }
 
 func (s *state) storageQuotas(account string) iam.StorageQuotas {
 	if a := s.identities.Account(account); a != nil {
@@ -75,6 +74,23 @@ func (m storageQuotas) AtQueueQuota(queue sns.QueueARN) bool { return m.state.At
 
 func (m storageQuotas) QueueFull(topic sns.TopicKey, queue sns.QueueARN) bool {
 	return m.state.subscribedQueueFull(m.permissions.Cache, topic, queue)
+}
+
+// AccountExcess implements usage.Excess.
+func (m storageQuotas) AccountExcess(account string) int {
+	if quota := m.state.storageQuotas(account).Messages; quota > 0 {
+		return m.state.storedBy(account) - quota
+	}
+	return 0
+}
+
+// QueueExcess implements usage.Excess.
+func (m storageQuotas) QueueExcess(account, queue string) int {
+	excess := m.AccountExcess(account)
+	if quota := m.state.storageQuotas(account).QueueMessages; quota > 0 {
+		excess = max(excess, m.state.queues.StoredIn(sqs.QueueKey{Account: account, Name: queue})-quota)
+	}
+	return excess
 }
 
 // trialQuotas implements sns.StorageQuotas for a reader.

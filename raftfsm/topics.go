@@ -14,6 +14,7 @@ func (m *Machine) topicMoment(index uint64) sns.Moment {
 		Outlet:      outlet{m, index},
 		DeadLetters: outlet{m, index},
 		Quotas:      storageQuotas{m},
+		Excess:      storageQuotas{m},
 		Owner:       topicOwners{m},
 		Version:     m.state.settings.Version,
 	}

@@ -34,6 +34,7 @@ func (s *State) Damage(key TopicKey) {
 		}
 	}
 	s.damageJobs(t, whole)
+	s.clearUsage(t)
 	for _, sub := range known {
 		_, placed := whole.directory.Find(sub)
 		_, numbered := whole.receivers.Find(sub)

@@ -1,12 +1,5 @@
 package sns
 
-import (
-	"slices"
-	"time"
-
-	"holdfast.internal/internal/target"
-)
-
 // fanOut is a publish on its way to the subscriptions that its topic had when it
 // was published. One that has more than an entry of the log may serve goes on with
 // Pulses, in the order of the subscriptions' numbers. A subscription that is
@@ -23,20 +16,22 @@ type fanOut struct {
 	copies int    // copies of the entry at hand
 	extra  int    // steps that outlets took beside one for each subscription, not yet counted
 
+	fromTarget bool // a rule or schedule published it, so a full outbox must not drop it
+
 	// Of a message that a replay brings, as in Copy:
 	generation uint32
 	replayed   bool
 
 	// Of an event of an internal topic:
-	forwarded bool          // it came from another bus
-	matched   bool          // by a target so far
-	event     *target.Event // nil before the first is asked
+	forwarded bool   // it came from another bus
+	matched   bool   // by a target so far
+	waitsFor  uint64 // the target that it matched, but whose destination had no capacity
 
 	parsed   bool // the fields below are set
 	stored   Stored
 	dedupID  string
 	canBeRaw bool
-	payloads [SQS + 1]*Payload // what filter policies look at, by Message.Variant; nil before the first does
+	payloads [SQS + 1]*Payload // what filter policies look at, by Message.Variant; kept only during a turn
 }
 
 // fan serves subscriptions, as long as there are steps left, and reports whether
@@ -55,6 +50,7 @@ func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 			return true
 		}
 		if *left <= 0 {
+			clear(f.payloads[:]) // they can be several times the size of the record
 			return false
 		}
 		*left--
@@ -65,87 +61,6 @@ func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 		}
 	}
 	return true
-}
-
-// postpone leaves the rest of a publish to Pulses. Its record is stored, so that
-// the copies to come can refer to it.
-func (s *State) postpone(at *Moment, t *topic, f *fanOut) {
-	f.store(at)
-	if len(t.fanOuts) == 0 {
-		s.unfinished = append(s.unfinished, t)
-	}
-	t.fanOuts = append(t.fanOuts, f)
-	s.waiting += len(f.record)
-	s.blockedTurns = 0
-}
-
-// goOn goes on with publishes that wait, topic by topic in turn.
-func (s *State) goOn(at *Moment, left *int) {
-	for *left > 0 && len(s.unfinished) > 0 {
-		t := s.unfinished[0]
-		s.working = t.key
-		before := *left
-		for *left > 0 && len(t.fanOuts) > 0 && s.finishNext(at, t, left) {
-			s.blockedTurns = 0
-		}
-		s.unfinished[0] = nil
-		s.unfinished = s.unfinished[1:]
-		if len(t.fanOuts) == 0 {
-			continue
-		}
-		s.unfinished = append(s.unfinished, t)
-		if *left < before {
-			s.blockedTurns = 0
-		} else {
-			*left--
-			s.blockedTurns, s.blockedAt = s.blockedTurns+1, s.now
-		}
-	}
-}
-
-// finishNext continues the oldest fan-out of a topic, and reports whether one has finished. If that
-// of a bus must wait, the oldest forwarded event overtakes it (see mustWait).
-func (s *State) finishNext(at *Moment, t *topic, left *int) bool {
-	i := 0
-	if !s.fan(at, t, t.fanOuts[0], left) {
-		if *left <= 0 {
-			return false
-		}
-		if i = t.firstForwarded(); i <= 0 || !s.fan(at, t, t.fanOuts[i], left) {
-			return false
-		}
-	}
-	s.waiting -= len(t.fanOuts[i].record)
-	copy(t.fanOuts[1:], t.fanOuts[:i])
-	t.fanOuts[0] = nil
-	t.fanOuts = t.fanOuts[1:]
-	return true
-}
-
-// blockedRetry is how often Pulses try again while all unfinished fan-outs wait for capacity.
-const blockedRetry = time.Second
-
-// nextFanOut is when unfinished fan-outs can continue.
-func (s *State) nextFanOut() Time {
-	switch {
-	case len(s.unfinished) == 0:
-		return never
-	case s.blockedTurns >= len(s.unfinished):
-		return s.blockedAt.Add(blockedRetry)
-	}
-	return s.now
-}
-
-// dropFanOuts gives up what waits in a topic.
-func (s *State) dropFanOuts(t *topic) {
-	if len(t.fanOuts) == 0 {
-		return
-	}
-	for _, f := range t.fanOuts {
-		s.waiting -= len(f.record)
-	}
-	t.fanOuts = nil
-	s.unfinished = slices.DeleteFunc(s.unfinished, func(u *topic) bool { return u == t })
 }
 
 // parse reads the record. It cannot fail: whoever made the command encoded it; a

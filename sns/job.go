@@ -90,14 +90,17 @@ func (t *topic) jobTable() *jobTable {
 func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	f.store(at)
 	o, j := t.openOutbox(sub.id), Job{Kind: Notification, Body: f.body, size: uint32(f.size), Shape: sub.shape(), DueAt: s.now}
-	// Publishes are throttled at the total; those that were accepted before may go beyond it.
-	// A target's deliveries are rejected or wait before they get here.
-	if !t.isInternal() && (o.jobs.Len() >= s.jobLimits.perSubscription || s.jobs >= 2*s.jobLimits.total) {
+	// A target's messages are rejected or wait before they get here.
+	ofTarget := t.isInternal() || f.fromTarget
+	if !ofTarget && (o.jobs.Len() >= s.jobLimits.perSubscription || s.atJobLimit(at, t.key.Account, forAcceptedWork)) {
 		f.extra += s.giveUp(at, o, j, TooManyJobs)
-		return
+	} else {
+		s.addJob(o, j)
+		f.copies++
 	}
-	s.addJob(o, j)
-	f.copies++
+	if at.Version >= boundsVersion && !t.isInternal() && o.jobs.Len() >= s.jobLimits.perSubscription {
+		t.noteFullOutbox(sub.id, s.jobLimits.perSubscription)
+	}
 }
 
 // giveUp sends the message of a job that is in no outbox to the dead-letter queue, or

@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/clustertime"
 )
 
@@ -25,9 +26,10 @@ type Moment struct {
 	DeadLetters DeadLetters   // where redrives take from
 	MaxTopics   int           // the quota of the account of a CreateTopic; 0: none
 	Quotas      StorageQuotas // nil: none
+	Excess      usage.Excess  // of those quotas; nil: none
 	Owner       target.Owner  // of internal topics; nil: there are none
 
-	// Backpressure says that the cluster has no space for more bodies, so accepted events wait.
+	// Backpressure says that the cluster has no space for accepted work, so unfinished fan-outs wait.
 	Backpressure bool
 }
 

@@ -112,25 +112,11 @@ func (s *State) checkPublish(at *Moment, t *topic, c *PublishBatch) *Error {
 			return err
 		}
 	}
-	if s.isBacklogged(at, t, len(c.Entries), size) || !c.Urgent && s.hasTooManyJobs(t) {
+	if s.isBacklogged(at, t, len(c.Entries), size) || !c.Urgent && s.hasTooManyJobs(at, t) {
 		return throttled()
 	}
 	return nil
 }
-
-// isBacklogged reports whether so many more publishes, of that total size, could not wait for Pulses.
-// Buses can fill twice maxUnfinishedBytes and then wait for hours, so a topic without a backlog of
-// its own has a higher limit.
-func (s *State) isBacklogged(at *Moment, t *topic, count, size int) bool {
-	limit := maxUnfinishedBytes
-	if len(t.fanOuts) == 0 && at.Version >= targetVersion {
-		limit *= 3
-	}
-	return len(t.fanOuts)+count > maxUnfinished || s.waiting+size > limit
-}
-
-// hasTooManyJobs reports whether a publish could add pending deliveries beyond the cluster's limit.
-func (s *State) hasTooManyJobs(t *topic) bool { return t.called > 0 && s.jobs >= s.jobLimits.total }
 
 // CheckIDs checks the ids of a message, empty if there is none, against the type of
 // the topic and its ContentBasedDeduplication (AWS recordings

@@ -10,7 +10,7 @@ func (s *State) Pulse(at Moment) []Event {
 	s.sweep(sweptByPulse)
 	kept := max(0, s.left-PulseSteps)
 	s.left -= kept
-	s.goOn(&at, &s.left)
+	s.continueFanOuts(&at, &s.left)
 	s.left += kept
 	for s.schedule.Next() <= at.Now && s.left > 0 {
 		s.left--
@@ -21,6 +21,7 @@ func (s *State) Pulse(at Moment) []Event {
 		s.dropDeparted(t, &s.left)
 		s.left = max(0, s.left-t.trimArchive(at.Now))
 		s.recount(t)
+		s.recountTopic(t)
 		s.reschedule(t)
 	}
 	s.runRedrives(&at, &s.left)

@@ -67,7 +67,7 @@ func stateFields(f *fields.Walk, z Frozen) *State {
 		for _, o := range z.fanOuts {
 			o.record = slices.Clone(o.record)
 			t.fanOuts = append(t.fanOuts, &o)
-			s.waiting += len(o.record)
+			s.countFanOut(t, &o, 1)
 			waiting[t.key] = t
 		}
 		s.thawArchive(f, t, z.archive)
@@ -118,6 +118,9 @@ func (w *topicWalk) topic(z frozenTopic) frozenTopic {
 		if w.internal {
 			o.forwarded, o.matched = f.Bool(o.forwarded), f.Bool(o.matched)
 		}
+		if f.Since(boundsVersion) {
+			o.fromTarget, o.waitsFor = f.Bool(o.fromTarget), fields.UpTo(f, o.waitsFor, z.lastNumber)
+		}
 		f.Check(o.body != 0, "publish without a record")
 		return o
 	})
@@ -146,15 +149,22 @@ func headerFields(f *fields.Walk, h header) header {
 	h.legacyPolicy = semantics.Walk(f, h.attributes.value(Policy), h.legacyPolicy)
 	h.olderPolicy = semantics.WalkOlder(f, h.attributes.value(Policy), h.olderPolicy)
 	if f.Since(quotaVersion) {
-		h.fullQueues = fields.List(f, h.fullQueues, maxFullQueues, func(f *fields.Walk, id SubscriptionID) SubscriptionID {
-			f.Fixed(id[:])
-			return id
-		})
+		h.fullQueues = fullListFields(f, h.fullQueues)
+	}
+	if f.Since(boundsVersion) {
+		h.fullOutboxes = fullListFields(f, h.fullOutboxes)
 	}
 	if h.key.isInternal() {
 		h.unmatched = f.U64(h.unmatched)
 	}
 	return h
+}
+
+func fullListFields(f *fields.Walk, ids []SubscriptionID) []SubscriptionID {
+	return fields.List(f, ids, maxFullQueues, func(f *fields.Walk, id SubscriptionID) SubscriptionID {
+		f.Fixed(id[:])
+		return id
+	})
 }
 
 func (w *topicWalk) subscription(frozen *subscription) *subscription {

@@ -2,6 +2,7 @@ package sns
 
 import (
 	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/schedule"
 )
 
@@ -18,7 +19,6 @@ type State struct {
 	archiving  sorted.List[*topic]   // those that have an archive, by key
 	schedule   schedule.Schedule[*topic]
 	unfinished []*topic // with publishes that wait for Pulses; the next one first
-	waiting    int      // bytes of those publishes
 	deleted    []*topic // that have left something behind (sweep); in no encoding
 	tokens     map[Token]confirmation
 	sms        []smsAttributes   // by account
@@ -46,7 +46,7 @@ type State struct {
 	blockedTurns int
 	blockedAt    Time
 
-	stored map[string]int // messages by account; derived, so in no encoding
+	usage usage.Ledger // derived, so in no encoding
 }
 
 // New returns a State without topics.
@@ -62,7 +62,6 @@ func New() *State {
 		holdings:  sorted.New(byHolder),
 		tokens:    make(map[Token]confirmation),
 		texts:     make(map[string]string),
-		stored:    make(map[string]int),
 		steps:     MaxSteps,
 		jobLimits: jobLimits{total: MaxJobs, perSubscription: MaxSubscriptionJobs},
 		changed:   sorted.New(byRevision),
@@ -75,6 +74,9 @@ func New() *State {
 func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
 	s.tick(&at)
 	result, err := c.apply(s, at)
+	if t := s.topics[c.Target()]; t != nil {
+		s.recountTopic(t)
+	}
 	return result, s.events, err.bounded()
 }
 

@@ -83,6 +83,7 @@ func (s *State) add(t *topic, sub *subscription) {
 	if sub.extra().filter != nil {
 		t.filters++
 	}
+	s.countSubscription(t, sub, 1)
 	t.ids[sub.id] = sub
 	t.directory.Set(sub)
 	if sub.pending() {
@@ -101,6 +102,7 @@ func (s *State) remove(t *topic, sub *subscription) {
 	if sub.extra().filter != nil {
 		t.filters--
 	}
+	s.countSubscription(t, sub, -1)
 	delete(t.ids, sub.id)
 	t.directory.Remove(sub)
 	if sub.pending() {

@@ -7,7 +7,7 @@ import (
 )
 
 // An accepted event is never dropped for lack of capacity. New events are rejected while a
-// destination that they would reach is at its limit, and accepted ones wait at twice that limit.
+// destination that they would reach is at its limit, and accepted ones wait beyond that (see mustWait).
 
 // checkEvents returns the error with which a bus rejects events, if it does. forwarded says that
 // they come from another bus.
@@ -16,7 +16,7 @@ func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded
 	for i := range events {
 		size += len(events[i].JSON)
 	}
-	if s.isBacklogged(at, t, len(events), size) || s.hasTooManyJobs(t) {
+	if s.isBacklogged(at, t, len(events), size) || s.hasTooManyJobs(at, t) {
 		return throttled()
 	}
 	if err := checkAccount(at, t); err != nil || len(t.fullQueues) == 0 {
@@ -25,7 +25,7 @@ func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded
 	t.fullQueues = slices.DeleteFunc(slices.Clone(t.fullQueues), func(id SubscriptionID) bool {
 		return t.ids[id] == nil || !s.isFull(at, t, t.ids[id].target(), false)
 	})
-	if len(t.fullQueues) == maxFullQueues {
+	if len(t.fullQueues) == maxFullQueues && at.Version < boundsVersion {
 		return fullTargetError(t.ids[t.fullQueues[0]].target())
 	}
 	for i := range events {
@@ -74,20 +74,10 @@ func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bo
 func (s *State) checkDestination(at *Moment, t *topic, state *targetState, body []byte, forwarded bool) *Error {
 	switch state.destination.Kind {
 	case target.Topic:
-		dest := s.topics[state.topicKey()]
-		if dest == nil || dest.damaged {
-			return nil
+		if dest := s.topics[state.topicKey()]; dest != nil && !dest.damaged {
+			return s.checkTopic(at, dest, body)
 		}
-		if s.isBacklogged(at, dest, 1, len(body)) || s.hasTooManyJobs(dest) {
-			return throttled()
-		}
-		if full := dest.stillFull(at); len(full) > 0 {
-			left := maxCheckSteps
-			err := dest.checkQuotas(at, full, []PublishEntry{{Content: AppendMessage(nil, &Message{Text: body})}}, &left)
-			s.spendOnCheck(maxCheckSteps - left)
-			return err
-		}
-		return checkAccount(at, dest)
+		return nil
 	case target.Bus:
 		if dest := s.internal[state.topicKey()]; dest != nil && !forwarded {
 			return s.checkEvents(at, dest, []EventEntry{{JSON: body}}, t.isBus())
@@ -101,6 +91,34 @@ func (s *State) checkDestination(at *Moment, t *topic, state *targetState, body 
 	return checkAccount(at, t)
 }
 
+// checkTopic is checkDestination for a topic. Unlike a client's publish, a target's is also rejected
+// if it would reach a subscription that can take no more pending deliveries.
+func (s *State) checkTopic(at *Moment, dest *topic, body []byte) *Error {
+	if s.isBacklogged(at, dest, 1, len(body)) || s.hasTooManyJobs(at, dest) {
+		return throttled()
+	}
+	queues, outboxes := dest.stillFull(at), dest.outboxesWith(s.jobLimits.perSubscription)
+	if len(queues)+len(outboxes) == 0 {
+		return checkAccount(at, dest)
+	}
+	left, entries := maxCheckSteps, []PublishEntry{{Content: AppendMessage(nil, &Message{Text: body})}}
+	err := dest.checkQuotas(at, queues, entries, &left)
+	if err == nil && len(outboxes) > 0 && dest.fullReceiver(at, outboxes, &entries[0], &left) != nil {
+		err = throttled()
+	}
+	s.spendOnCheck(maxCheckSteps - left)
+	return err
+}
+
+// noteFullTarget records a target whose destination is full. A full list forgets its oldest target,
+// which is safe because accepted events wait for that destination, and record it again.
+func (t *topic) noteFullTarget(at *Moment, id SubscriptionID) {
+	if at.Version >= boundsVersion && len(t.fullQueues) == maxFullQueues && !slices.Contains(t.fullQueues, id) {
+		t.fullQueues = t.fullQueues[1:]
+	}
+	t.noteFull(id)
+}
+
 // isFull reports whether a target's destination is at a storage limit for at least some bodies. It only reads.
 func (s *State) isFull(at *Moment, t *topic, state *targetState, forwarded bool) bool {
 	switch state.destination.Kind {
@@ -108,10 +126,10 @@ func (s *State) isFull(at *Moment, t *topic, state *targetState, forwarded bool)
 		return at.Quotas != nil && at.Quotas.QueueFull(t.key, state.queue())
 	case target.Function:
 		o := t.outbox(SubscriptionID(state.ID))
-		return s.jobs >= s.jobLimits.total || o != nil && o.jobs.Len() >= s.jobLimits.perSubscription
+		return s.atJobLimit(at, t.key.Account, forNewWork) || o != nil && o.jobs.Len() >= s.jobLimits.perSubscription
 	case target.Topic:
 		dest := s.topics[state.topicKey()]
-		return dest != nil && !dest.damaged && (s.hasTooManyJobs(dest) || len(dest.stillFull(at)) > 0)
+		return dest != nil && !dest.damaged && (s.hasTooManyJobs(at, dest) || len(dest.stillFull(at))+len(dest.outboxesWith(s.jobLimits.perSubscription)) > 0)
 	case target.Bus:
 		dest := s.internal[state.topicKey()]
 		return dest != nil && !forwarded && slices.ContainsFunc(dest.fullQueues, func(id SubscriptionID) bool {
@@ -135,37 +153,4 @@ func checkAccount(at *Moment, t *topic) *Error {
 		}
 	}
 	return nil
-}
-
-// mustWait reports whether a fan-out must pause before a target, to bound memory and disk space.
-//
-// Waiting cannot form a cycle. An SNS topic never waits. A bus is waited for only while it holds a
-// forwarded event, which it serves even if its own events wait, and which waits for no bus.
-func (s *State) mustWait(at *Moment, state *targetState, forwarded bool) bool {
-	if at.Backpressure {
-		return true
-	}
-	tooManyJobs := s.jobs >= 2*s.jobLimits.total
-	switch state.destination.Kind {
-	case target.Function:
-		return tooManyJobs
-	case target.Topic:
-		dest := s.topics[state.topicKey()]
-		return dest != nil && (tooManyJobs && dest.called > 0 && !dest.damaged || len(dest.fanOuts) > 0 && s.isCongested(dest))
-	case target.Bus:
-		dest := s.internal[state.topicKey()]
-		return dest != nil && !forwarded && s.isCongested(dest) && dest.firstForwarded() >= 0
-	case target.Queue:
-	}
-	return false
-}
-
-// isCongested has twice the limits of isBacklogged, so that publishers cannot starve a bus.
-func (s *State) isCongested(t *topic) bool {
-	return len(t.fanOuts) >= 2*maxUnfinished || s.waiting >= 2*maxUnfinishedBytes
-}
-
-// firstForwarded is the position in fanOuts of the oldest event from another bus, or -1.
-func (t *topic) firstForwarded() int {
-	return slices.IndexFunc(t.fanOuts, func(f *fanOut) bool { return f.forwarded })
 }

@@ -152,7 +152,9 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 	}
 	scope := arns.Scope{Partition: at.Partition, Region: state.destination.Region}
 	m := Message{ID: deriveMessageID(at, sub.id, dest.counters.Published), TopicARN: scope.Topic(dest.key), Text: b.text, TraceHeader: b.trace}
-	s.publishNested(at, dest, recordOf(at, &m, dest.settings.version), left)
+	f := recordOf(at, &m, dest.settings.version)
+	f.fromTarget = at.Version >= boundsVersion
+	s.publishNested(at, dest, f, left)
 	return Delivered
 }
 

@@ -36,49 +36,72 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// parsedBytesPerStep prices the owner's parsing of an event, which limits how much of a backlog one entry
-// parses. It is charged when the fan-out ends, because a replica that restarts meanwhile parses again.
+// parsedBytesPerStep prices the owner's parsing of an event, which limits how much of a backlog one entry parses.
 const parsedBytesPerStep = 2048
 
 // fanEvent is fan for an internal topic, whose owner takes the place of filter policies. It stops
-// with steps left if the next target's destination is congested.
+// with steps left if it must wait for the next target's destination.
+//
+// What the owner has parsed lasts only for this call, so unfinished events hold nothing but their records.
 func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 	f.parse()
-	if f.event == nil {
-		f.event = &target.Event{JSON: f.stored.Message.Text, IngestedAt: f.stored.At}
-	}
+	var event *target.Event
+	done = true
 	for sub := range t.receivers.From(&subscription{number: f.cursor + 1}) {
 		if sub.number > f.last {
 			break
 		}
-		if *left <= 0 || s.mustWait(at, sub.target(), f.forwarded) {
-			return false
+		if *left <= 0 || at.Backpressure {
+			done = false
+			break
 		}
-		*left--
-		f.cursor = sub.number
-		if !sub.target().transient {
-			s.offerEvent(at, t, sub, f, left)
+		full := s.mustWait(at, t, sub.target(), f.forwarded)
+		if full && (f.waitsFor == sub.number || at.Version < boundsVersion) {
+			done = false
+			break
+		}
+		if event == nil {
+			event = &target.Event{JSON: f.stored.Message.Text, IngestedAt: f.stored.At, Number: f.body}
+		}
+		if *left--; !s.offerEvent(at, t, sub, f, event, full, left) {
+			f.waitsFor, done = sub.number, false
+			break
 		}
 	}
-	if !f.matched {
+	if done && !f.matched {
 		t.unmatched++
 	}
-	if f.cursor > 0 {
-		spend(left, len(f.event.JSON)/parsedBytesPerStep)
+	// Before boundsVersion, parsing was charged once, at the end.
+	if at.Version >= boundsVersion && event != nil || at.Version < boundsVersion && done && f.cursor > 0 {
+		spend(left, len(f.stored.Message.Text)/parsedBytesPerStep)
+	}
+	return done
+}
+
+// offerEvent delivers an event to a target if it matches, and moves the cursor past the target. If
+// the event matches and the destination is full, it does neither, and returns false.
+func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, event *target.Event, full bool, left *int) bool {
+	var match target.Match
+	if !sub.target().transient {
+		match = at.Owner.Match(t.ref(sub), event)
+		spend(left, match.Steps)
+	}
+	matched := match.Matched || match.Invalid
+	if matched && full {
+		spend(left, len(match.Body)/bytesPerStep)
+		t.noteFullTarget(at, sub.id)
+		return false
+	}
+	if f.cursor, f.waitsFor = sub.number, 0; matched {
+		f.matched = true
+		s.deliverMatch(at, t, sub, f, &match, left)
 	}
 	return true
 }
 
-// offerEvent delivers an event to a target if it matches.
-func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, left *int) {
-	match := at.Owner.Match(t.ref(sub), f.event)
-	spend(left, match.Steps)
-	if !match.Matched && !match.Invalid {
-		return
-	}
-	f.matched = true
-	b := targetBody{id: f.stored.Message.ID, text: f.event.JSON, trace: f.stored.Message.TraceHeader, shared: f}
-	if why := failureOf(&match); why != 0 {
+func (s *State) deliverMatch(at *Moment, t *topic, sub *subscription, f *fanOut, match *target.Match, left *int) {
+	b := targetBody{id: f.stored.Message.ID, text: f.stored.Message.Text, trace: f.stored.Message.TraceHeader, shared: f}
+	if why := failureOf(match); why != 0 {
 		spend(left, len(match.Body)/bytesPerStep)
 		s.failBody(at, t, sub, &b, why, left)
 		return
@@ -88,7 +111,7 @@ func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, l
 	}
 	s.deliverToTarget(at, t, sub, &b, f.forwarded, left)
 	if s.isFull(at, t, sub.target(), false) {
-		t.noteFull(sub.id)
+		t.noteFullTarget(at, sub.id)
 	}
 }
 

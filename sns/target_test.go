@@ -2,6 +2,7 @@ package sns_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -48,6 +49,8 @@ type buses struct {
 	now   sns.Time
 	steps int // of an entry; 0: the default
 	jobs  [2]int
+	// version is the state version; 0: the newest.
+	version uint32
 
 	match    func(source, event string) target.Match // nil: everything matches
 	asked    int
@@ -55,6 +58,7 @@ type buses struct {
 	drained  []string
 	remove   bool            // the result of Drained
 	full     map[string]bool // queues
+	quotas   map[string]int  // of queues, and under "" of the account; copies count against them
 	observed []sns.Event
 }
 
@@ -66,12 +70,30 @@ func newBuses(t *testing.T) *buses {
 	}
 }
 
-func (*buses) Exists(g target.Group) bool                              { return g.Name != "missing" }
 func (*buses) DeniesPublish(target.Sender, string, string) (bool, int) { return false, 0 }
+func (*buses) Exists(g target.Group) bool                              { return g.Name != "missing" }
 func (*buses) ValidText(body []byte) bool                              { return utf8.Valid(body) }
-func (*buses) AccountFull(string) (quota int, full bool)               { return 0, false }
-func (b *buses) AtQueueQuota(q sns.QueueARN) bool                      { return b.full[q.Name] }
-func (b *buses) QueueFull(_ sns.TopicKey, q sns.QueueARN) bool         { return b.full[q.Name] }
+
+func (b *buses) excess(queue string) int {
+	quota, limited := b.quotas[queue]
+	if !limited {
+		return -1
+	}
+	for i := range b.copies {
+		if queue == "" || b.copies[i].Queue.Name == queue {
+			quota--
+		}
+	}
+	return -quota
+}
+
+func (b *buses) AccountExcess(string) int                  { return b.excess("") }
+func (b *buses) QueueExcess(_, queue string) int           { return max(b.excess(""), b.excess(queue)) }
+func (b *buses) AccountFull(string) (quota int, full bool) { return b.quotas[""], b.excess("") >= 0 }
+func (b *buses) AtQueueQuota(q sns.QueueARN) bool          { return b.full[q.Name] || b.excess(q.Name) >= 0 }
+func (b *buses) QueueFull(_ sns.TopicKey, q sns.QueueARN) bool {
+	return b.AtQueueQuota(q) || b.excess("") >= 0
+}
 
 func (b *buses) Match(r target.Ref, e *target.Event) target.Match {
 	b.asked++
@@ -92,7 +114,7 @@ func (b *buses) Drained(r target.Ref) bool {
 
 func (b *buses) entry() sns.Moment {
 	b.index++
-	return sns.Moment{Index: b.index, Now: b.now, Version: 5, Partition: "aws", Outlet: b, Owner: b, Quotas: b}
+	return sns.Moment{Index: b.index, Now: b.now, Version: cmp.Or(b.version, 6), Partition: "aws", Outlet: b, Owner: b, Quotas: b, Excess: b}
 }
 
 func (b *buses) try(c sns.Command) *sns.Error {

@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/internal/sorted"
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/dedup"
 	"holdfast.internal/pure/schedule"
 )
@@ -25,10 +26,11 @@ type topic struct {
 	called      int                        // confirmed subscriptions whose copies are jobs
 	jobs        *jobTable                  // nil before the first outbox
 	dedup       dedup.Set
-	fanOuts     []*fanOut // publishes that wait for Pulses, oldest first
-	archive     *archive  // nil: it never had an ArchivePolicy
-	deleted     bool      // it is in no list but holdings, and in State.deleted
-	counted     int       // its messages in State.stored
+	fanOuts     []*fanOut               // publishes that wait for Pulses, oldest first
+	forwarded   int                     // of those, the events from other buses
+	archive     *archive                // nil: it never had an ArchivePolicy
+	deleted     bool                    // it is in no list but holdings, and in State.deleted
+	charged     [partCount]usage.Amount // what it has in State.usage
 }
 
 // header is what a topic is without its subscriptions. A copy of it stays good:
@@ -47,6 +49,7 @@ type header struct {
 	counters       Counters
 	unmatched      uint64           // events of an internal topic that matched no target
 	fullQueues     []SubscriptionID // whose queue or other destination was at a storage limit after its latest copy
+	fullOutboxes   []SubscriptionID // that had MaxSubscriptionJobs after their latest copy
 	damaged        bool
 }
 
@@ -123,4 +126,5 @@ func (s *State) insert(t *topic) {
 	}
 	s.topics[t.key] = t
 	s.directory.Set(t)
+	s.recountTopic(t)
 }

@@ -27,6 +27,7 @@ func (s *State) deleteTopic(t *topic) {
 	s.dropArchive(t)
 	s.dropFanOuts(t)
 	s.leaveJobs(t)
+	s.clearUsage(t)
 	delete(s.topics, t.key)
 	s.directory.Remove(t)
 	delete(s.internal, t.key)

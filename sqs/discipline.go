@@ -83,6 +83,8 @@ type inspection interface {
 	counts(now Time) counts
 	// held counts the messages whose bodies are kept, expired ones included.
 	held() int
+	// memory estimates the bytes that the messages take, without their bodies.
+	memory() int
 	// receivable counts the visible messages, or the FIFO groups whose head is one.
 	receivable(now Time) int
 	// atLimit reports whether limit messages are in flight; 0 is no limit.

@@ -14,7 +14,8 @@ type queue struct {
 	header
 	schedule.Slot
 	discipline
-	tasks *moveTasks // that move messages from here; nil if there were none
+	tasks   *moveTasks // that move messages from here; nil if there were none
+	charged charge
 }
 
 // header is what a queue is without its messages. A copy of it stays good: what
@@ -31,7 +32,6 @@ type header struct {
 	settings     settings
 	tags         []Tag // sorted by key
 	damaged      bool
-	counted      uint32 // its messages in State.stored; an int would make every queue larger
 }
 
 // Counters count what has happened to a queue since it was made.

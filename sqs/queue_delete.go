@@ -20,7 +20,7 @@ func (c DeleteQueue) apply(s *State, at Moment) (Result, []Event, *Error) {
 	s.unlink(q)
 	s.schedule.Remove(q)
 	s.stopMoving(q)
-	s.setUsage(q, 0)
+	s.setUsage(q, charge{})
 	delete(s.queues, q.key)
 	i := s.place(q.key)
 	s.directory = slices.Delete(s.directory, i, i+1)

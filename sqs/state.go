@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/schedule"
 )
 
@@ -26,10 +27,10 @@ type State struct {
 	reservedUntil   map[QueueKey]Time // the same
 	schedule        schedule.Schedule[*queue]
 	recent          recentSends
-	stored          map[string]int // messages by account; derived, so in no encoding
-	moving          []*queue       // those with an active move task, by key
-	working         QueueKey       // which Pulse is at
-	steps           steps          // what one command may do: maxSteps, but in tests
+	usage           usage.Ledger // derived, so in no encoding
+	moving          []*queue     // those with an active move task, by key
+	working         QueueKey     // which Pulse is at
+	steps           steps        // what one command may do: maxSteps, but in tests
 
 	deletedWithQueues uint64 // messages
 }
@@ -39,7 +40,6 @@ func New() *State {
 	return &State{
 		queues:        make(map[QueueKey]*queue),
 		reservedUntil: make(map[QueueKey]Time),
-		stored:        make(map[string]int),
 		schedule:      schedule.New(func(a, b *queue) int { return a.key.compare(b.key) }),
 		steps:         maxSteps,
 	}

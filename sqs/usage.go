@@ -1,33 +1,84 @@
 package sqs
 
-import "math"
+import "holdfast.internal/internal/usage"
+
+var (
+	kindQueues   = &usage.Kind{Name: "queues", Class: usage.Definitions, Itemized: true}
+	kindMessages = &usage.Kind{Name: "messages", Class: usage.Messages, Itemized: true}
+)
+
+// Estimated bytes of memory, which TestMemory compares with the heap.
+const (
+	queueMemory      = 1000
+	tagMemory        = 32 // besides its text
+	policyExpansion  = 3  // the text and its parsed form, as a multiple of the text
+	runMemory        = 32 // of a message that was never received; messages of one millisecond can share a run
+	recordMemory     = 80
+	fifoRecordMemory = 90
+	groupMemory      = 280
+	fifoGroupMemory  = 130
+	originMemory     = 320
+	dedupMemory      = 48
+)
+
+// charge is what a queue has added to the ledger. It is smaller than two usage.Amounts.
+type charge struct {
+	messages      int
+	messageMemory int
+	queueMemory   int32 // 0: the queue is not in the ledger
+}
+
+func (c charge) ofQueue() usage.Amount {
+	return usage.Amount{Count: min(1, int(c.queueMemory)), Memory: int(c.queueMemory)}
+}
+
+func (c charge) ofMessages() usage.Amount {
+	return usage.Amount{Count: c.messages, Memory: c.messageMemory, Bodies: c.messages}
+}
+
+// Usage returns what each account holds in queues. It only reads.
+func (s *State) Usage() *usage.Ledger { return &s.usage }
 
 // StoredIn is the number of messages in a queue that count against storage quotas. An expired
 // message counts until a tick drops it. It only reads.
 func (s *State) StoredIn(key QueueKey) int {
 	if q := s.queues[key]; q != nil {
-		return int(q.counted)
+		return q.charged.messages
 	}
 	return 0
 }
 
 // StoredBy is the sum of StoredIn over the queues of an account. It only reads.
-func (s *State) StoredBy(account string) int { return s.stored[account] }
+func (s *State) StoredBy(account string) int { return s.usage.Of(account, kindMessages).Count }
 
-// recount updates the usage of a queue's account. It must follow every change of the queue's messages.
-func (s *State) recount(q *queue) { s.setUsage(q, uint32(min(q.held(), math.MaxUint32))) }
+// recount updates the usage of a queue's account. It must follow every change of the queue.
+func (s *State) recount(q *queue) {
+	s.setUsage(q, charge{messages: q.held(), messageMemory: q.memory(), queueMemory: int32(q.definitionMemory())})
+}
 
-func (s *State) setUsage(q *queue, messages uint32) {
-	if messages == q.counted {
-		return
+func (s *State) setUsage(q *queue, c charge) {
+	s.usage.Change(q.key.Account, kindQueues, q.charged.ofQueue(), c.ofQueue())
+	s.usage.Change(q.key.Account, kindMessages, q.charged.ofMessages(), c.ofMessages())
+	q.charged = c
+}
+
+func (h *header) definitionMemory() int {
+	c := &h.settings
+	n := queueMemory + len(h.key.Name) + policyExpansion*len(c.policy) + len(c.kmsKey) + 2*(len(c.redriveText)+len(c.allowText))
+	for i := range h.tags {
+		n += tagMemory + len(h.tags[i].Key) + len(h.tags[i].Value)
 	}
-	account := q.key.Account
-	if total := s.stored[account] + int(messages) - int(q.counted); total == 0 {
-		delete(s.stored, account)
-	} else {
-		s.stored[account] = total
-	}
-	q.counted = messages
+	return n
+}
+
+func (q *standardQueue) memory() int {
+	m := &q.messages
+	return (m.ready+m.delayed)*runMemory + int(m.records.used)*recordMemory + len(m.groups.ids)*groupMemory + len(m.origins.ids)*originMemory
+}
+
+func (q *fifoQueue) memory() int {
+	f := q.fifo
+	return int(f.records.used)*fifoRecordMemory + len(f.groups.names.ids)*fifoGroupMemory + len(f.origins.ids)*originMemory + f.dedup.Len()*dedupMemory
 }
 
 // addsMessages reports whether a send would store any of its entries.

@@ -44,6 +44,7 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	facts.Nodes, facts.Members = []trouble.Node{status.Facts()}, len(status.Members)
 	facts.Encryption, facts.Identities = encryptionOf(status.Members), s.Node.Identities()
 	facts.MasterKeys = each(status.MemberKeys, func(m MemberKeys) trouble.MemberKeys { return trouble.MemberKeys(m) })
+	facts.Problems = append(facts.Problems, largeDefinitions(s.Node)...)
 	facts.Nodes[0].PlainAdminPort = s.isUnencrypted()
 	return facts
 }

@@ -76,7 +76,7 @@ func (c liveCells) values() live { return c.live }
 func busCells(b eventsadmin.Bus) map[string]string {
 	return map[string]string{
 		"rules": number(b.Rules), "put": number(b.Put), "unmatched": number(b.Unmatched), "delivered": number(b.Delivered),
-		"pending": number(b.Pending), "failed": number(b.Failed), "dead-lettered": number(b.DeadLettered),
+		"unfinished": number(b.Unfinished), "pending": number(b.Pending), "failed": number(b.Failed), "dead-lettered": number(b.DeadLettered),
 	}
 }
 

@@ -35,29 +35,29 @@ const (
 
 var layers = map[string]room{
 	"pure":          {std: pureStd},
-	"sqs":           {rooms: []string{"internal/semantics", "internal/unicode15", "pure"}, std: pureStd},
-	"sns":           {rooms: []string{"internal/share", "internal/arns", "internal/jsonscan", "internal/semantics", "internal/sorted", "internal/target", "internal/unicode15", "pure"}, std: pureStd},
-	"iam":           {rooms: []string{"internal/arns", "internal/semantics", "pure"}, std: pureStd},
+	"sqs":           {rooms: []string{"internal/semantics", "internal/unicode15", "pure", "internal/usage"}, std: pureStd},
+	"sns":           {rooms: []string{"internal/share", "internal/arns", "internal/jsonscan", "internal/semantics", "internal/sorted", "internal/target", "internal/unicode15", "pure", "internal/usage", "internal/share"}, std: pureStd},
+	"iam":           {rooms: []string{"internal/arns", "internal/semantics", "pure", "internal/usage"}, std: pureStd},
 	"policy":        {rooms: []string{"internal/arns", "internal/semantics", "internal/unicode15", "iam", "sqs", "sns"}, std: append([]string{"encoding/json", "net/netip", "reflect"}, pureStd...)},
-	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "internal/target", "policy", "pure", "sqs", "sns"}, std: pureStd},
+	"internal/fsm":  {rooms: []string{"iam", "internal/arns", "internal/target", "policy", "pure", "sqs", "sns", "internal/usage"}, std: pureStd},
 	"internal/loss": {rooms: []string{"pure", "sqs", "sns"}, std: pureStd},
 	"trouble":       {rooms: []string{"internal/arns", "iam", "internal/loss", "internal/semantics", "internal/target", "internal/targetfacts", "policy", "sqs", "sns"}, std: append([]string{"encoding/json", "unicode/utf16"}, pureStd...)},
 	"failpoint":     {},
 	"packaging":     {external: []string{"golang.org/x/crypto/x509roots"}},
 	"sigv4":         {},
 	"wal":           {rooms: []string{"failpoint", "internal/encryption"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
-	"raftfsm":       {rooms: []string{"internal/arns", "internal/fsm", "internal/loss", "internal/target", "pure", "policy", "iam", "sqs", "sns"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
+	"raftfsm":       {rooms: []string{"internal/arns", "internal/fsm", "internal/loss", "internal/target", "pure", "policy", "iam", "sqs", "sns", "internal/usage"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/eventlog", "internal/fsm", "internal/inspect", "internal/keyusage", "internal/loss", "internal/metricrecorder", "internal/metricstore", "internal/raftguard", "internal/semaphore", "internal/signingkey", "internal/snsworker", "internal/worker", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal"},
+		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/eventlog", "internal/fsm", "internal/inspect", "internal/keyusage", "internal/loss", "internal/metricrecorder", "internal/metricstore", "internal/raftguard", "internal/semaphore", "internal/signingkey", "internal/snsworker", "internal/worker", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal", "internal/usage"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
-		rooms:    []string{"raftfsm", "sqs", "sns", "internal/arns", "internal/fsm", "internal/sdkhttp"},
+		rooms:    []string{"raftfsm", "sqs", "sns", "internal/arns", "internal/sdkhttp", "internal/usage"},
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/awsscalar", "internal/cloudwatch", "internal/cloudwatchadmin", "internal/eventsadmin", "internal/scheduleradmin", "internal/target", "internal/budget", "internal/identityapi", "internal/lambdaadmin", "internal/metricstore", "internal/snsapi", "internal/snsmetrics", "internal/sqsapi", "internal/sqsmetrics", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert"},
+		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/awsscalar", "internal/cloudwatch", "internal/cloudwatchadmin", "internal/eventsadmin", "internal/scheduleradmin", "internal/target", "internal/budget", "internal/identityapi", "internal/lambdaadmin", "internal/metricstore", "internal/snsapi", "internal/snsmetrics", "internal/sqsapi", "internal/sqsmetrics", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert", "internal/usage"},
 		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen":       {rooms: []string{"internal/atomicfile", "internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
@@ -73,6 +73,7 @@ var layers = map[string]room{
 	"internal/semantics": {rooms: []string{"pure"}, std: pureStd},
 	"internal/semaphore": {},
 	"internal/share":     {std: pureStd},
+	"internal/usage":     {std: pureStd},
 	"internal/sorted":    {std: pureStd},
 	"internal/unicode15": {std: pureStd},
 
@@ -92,7 +93,7 @@ var layers = map[string]room{
 	},
 	"internal/identityapi": {rooms: []string{"cluster/keyring", "httpapi/audit", "httpapi/iamapi", "httpapi/wire", "httpapi/words", "iam", "internal/awsapi", "policy", "raftfsm"}},
 
-	"internal/lambda":       {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "policy", "pure", "sqs"}, std: pureStd},
+	"internal/lambda":       {rooms: []string{"internal/share", "internal/arns", "internal/fsm", "policy", "pure", "sqs", "internal/usage", "sns"}, std: pureStd},
 	"internal/lambdaworker": {rooms: []string{"delivery", "httpapi/awsjson", "httpapi/wire", "iam", "internal/arns", "internal/ctxtime", "internal/lambda", "internal/metricrecorder", "internal/metricstore", "internal/msgattr", "internal/target", "internal/worker", "policy", "raftfsm", "sns", "sqs"}},
 	"internal/lambdaworker/pollertest": {
 		rooms: []string{"delivery", "internal/ctxtime", "internal/lambda", "internal/lambdaworker", "internal/semaphore", "internal/testmachine", "internal/worker", "raftfsm", "sqs"},
@@ -133,11 +134,11 @@ var layers = map[string]room{
 		external: []string{"github.com/prometheus/client_golang"},
 	},
 
-	"internal/cloudwatch":       {rooms: []string{"internal/semantics", "internal/share", "internal/arns", "internal/fsm", "internal/metricdata", "internal/target", "policy", "pure", "sns", "sqs"}, std: pureStd},
+	"internal/cloudwatch":       {rooms: []string{"internal/semantics", "internal/share", "internal/arns", "internal/fsm", "internal/metricdata", "internal/target", "policy", "pure", "sns", "sqs", "internal/usage"}, std: pureStd},
 	"internal/alarmtext":        {rooms: []string{"internal/arns", "internal/cloudwatch", "internal/metricdata", "pure"}},
 	"internal/cloudwatchworker": {rooms: []string{"internal/alarmtext", "internal/cloudwatch", "internal/metricquery", "internal/metricrecorder", "internal/metricstore", "internal/worker", "pure", "raftfsm"}},
 
-	"internal/scheduler":    {rooms: []string{"internal/semantics", "internal/share", "internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/scheduler":    {rooms: []string{"internal/semantics", "internal/share", "internal/arns", "internal/fsm", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns", "internal/usage"}, std: pureStd},
 	"internal/calendar":     {},
 	"internal/schedulerapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/fsm", "internal/scheduler", "internal/target", "internal/targetapi", "internal/timerworker", "pure", "raftfsm", "sqs"}, external: []string{"github.com/valyala"}},
 	"internal/timer":        {rooms: []string{"internal/arns", "internal/fsm", "pure", "sns"}, std: pureStd},
@@ -150,7 +151,7 @@ var layers = map[string]room{
 		"internal/lambda", "internal/lambdaadmin", "internal/lambdaapi", "internal/lambdaworker", "internal/sqsapi", "internal/sqsmetrics", "internal/worker", "raftfsm",
 	}},
 
-	"internal/events":    {rooms: []string{"internal/arns", "internal/eventrule", "internal/fsm", "internal/semantics", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns"}, std: pureStd},
+	"internal/events":    {rooms: []string{"internal/arns", "internal/eventrule", "internal/fsm", "internal/semantics", "internal/sorted", "internal/target", "internal/timer", "policy", "pure", "sns", "internal/usage"}, std: pureStd},
 	"internal/eventsapi": {external: []string{"github.com/valyala"}, rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsshape", "internal/calendar", "internal/eventformat", "internal/eventrule", "internal/events", "internal/fsm", "internal/jsonscan", "internal/target", "internal/targetapi", "policy", "pure", "raftfsm", "sns", "sqs"}},
 
 	"internal/eventformat": {rooms: []string{"internal/arns", "internal/jsonscan"}, std: pureStd},
@@ -205,7 +206,7 @@ var layers = map[string]room{
 		external: []string{kongModule, "golang.org/x/sys"},
 	},
 	"internal/cli/datacmd": {
-		rooms:    []string{cliUtil, cliAdmin, cliServe, "cluster", "export", "httpapi", "iam", "internal/encryption", "internal/fsm", "internal/services", "raftfsm", "sns", "sqs", "wal"},
+		rooms:    []string{cliUtil, cliAdmin, cliServe, "cluster", "export", "httpapi", "iam", "internal/encryption", "internal/services", "raftfsm", "sns", "sqs", "wal", "internal/usage"},
 		external: []string{kongModule, raftModule},
 	},
 	"internal/cli/eventcmd":   {rooms: []string{cliUtil, cliAdmin, "internal/eventsadmin", "internal/scheduleradmin", "internal/target", "internal/targetadmin"}},

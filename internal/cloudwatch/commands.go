@@ -85,6 +85,7 @@ func (s *State) delete(e fsm.Entry, c DeleteAlarms) {
 		key := Key{c.Account, name}
 		if i, found := s.search(key); found {
 			e.Invalidate(key.ResourceID())
+			s.countAlarm(s.alarms[i], -1)
 			s.alarms = slices.Delete(s.alarms, i, i+1)
 			s.history.add(e.Version(), HistoryItem{Key: key, Time: e.Now(), Event: Deleted})
 		}

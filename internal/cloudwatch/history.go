@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/share"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/clustertime"
 )
 
@@ -69,6 +70,7 @@ type history struct {
 	counts                     map[Key]int
 	size                       int
 	accountItems, accountSizes share.Usage
+	ledger                     *usage.Ledger // of the State
 }
 
 func (h *history) add(version uint32, item HistoryItem) {
@@ -89,14 +91,14 @@ func (h *history) add(version uint32, item HistoryItem) {
 }
 
 // trim drops old items until the usage, which drop updates, is within the limit.
-func (h *history) trim(version uint32, limit share.Limit, usage share.Usage) {
+func (h *history) trim(version uint32, limit share.Limit, used share.Usage) {
 	for len(h.items) > 1 {
-		exceeded, beyondShare := limit.Exceeded(version, usage)
+		exceeded, beyondShare := limit.Exceeded(version, used)
 		if !exceeded {
 			return
 		}
 		older := h.items[:len(h.items)-1]
-		h.drop(max(0, slices.IndexFunc(older, func(old *HistoryItem) bool { return !beyondShare || usage[old.Account] > limit.Share() })))
+		h.drop(max(0, slices.IndexFunc(older, func(old *HistoryItem) bool { return !beyondShare || used[old.Account] > limit.Share() })))
 	}
 }
 
@@ -107,6 +109,7 @@ func (h *history) append(item *HistoryItem) {
 	h.items = append(h.items, item)
 	h.counts[item.Key]++
 	h.size += item.size()
+	h.count(item, 1)
 	h.accountItems.Add(item.Account, 1)
 	h.accountSizes.Add(item.Account, item.size())
 }
@@ -117,6 +120,7 @@ func (h *history) drop(i int) {
 	copy(h.items[1:], h.items[:i])
 	h.items[0], h.items = nil, h.items[1:]
 	h.size -= item.size()
+	h.count(item, -1)
 	h.accountItems.Add(item.Account, -1)
 	h.accountSizes.Add(item.Account, -item.size())
 	if h.counts[item.Key]--; h.counts[item.Key] == 0 {

@@ -33,7 +33,7 @@ var Service = &fsm.Service{
 	ResourceTypes: []fsm.ResourceType{resourceType},
 	PanicError:    &Error{Code: Internal},
 	Describe:      describe,
-	New:           func() fsm.State { return new(State) },
+	New:           func() fsm.State { return newState() },
 	Restore:       restore,
 }
 

@@ -30,7 +30,11 @@ func (snapshot) Bodies() iter.Seq2[uint64, uint64] { return fsm.NoBodies }
 func restore(section []byte, version uint32) (fsm.State, error) {
 	f := fields.Walk{Data: section, Reading: true, Version: version}
 	saved := snapshotFields(&f, snapshot{})
-	s := &State{alarms: saved.alarms, revision: saved.revision, series: saved.series}
+	s := newState()
+	s.revision, s.series = saved.revision, saved.series
+	for _, a := range saved.alarms {
+		s.store(a)
+	}
 	for _, item := range saved.history {
 		s.history.append(item)
 	}

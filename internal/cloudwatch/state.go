@@ -6,10 +6,11 @@ import (
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/share"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/clustertime"
 )
 
-// State implements fsm.State, fsm.Inventory and fsm.AccountCleaner.
+// State implements fsm.State and fsm.AccountCleaner.
 //
 // It is no fsm.Pauser, because alarms reach the outside world only through subscriptions, which a
 // restore pauses. It is no fsm.Enforcer, because they publish only to topics of their own account.
@@ -18,14 +19,18 @@ type State struct {
 	revision uint64   // the latest of any alarm
 	history  history
 	series   []series // of custom metrics, sorted
+	ledger   usage.Ledger
 }
 
-var (
-	_ fsm.Inventory      = (*State)(nil)
-	_ fsm.AccountCleaner = (*State)(nil)
-)
+var _ fsm.AccountCleaner = (*State)(nil)
 
-func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, func() *State { return new(State) }) }
+func newState() *State {
+	s := new(State)
+	s.history.ledger = &s.ledger
+	return s
+}
+
+func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, newState) }
 
 // Alarms returns all alarms, sorted by account and name. The result may be kept beyond the view.
 func Alarms(v fsm.View) []*Alarm { return slices.Clone(stateOf(v).alarms) }
@@ -60,10 +65,12 @@ func (s *State) find(key Key) *Alarm {
 // store adds or replaces an alarm.
 func (s *State) store(a *Alarm) {
 	if i, found := s.search(a.Key); found {
+		s.countAlarm(s.alarms[i], -1)
 		s.alarms[i] = a
 	} else {
 		s.alarms = slices.Insert(s.alarms, i, a)
 	}
+	s.countAlarm(a, 1)
 }
 
 func (s *State) nextRevision() uint64 {
@@ -133,19 +140,12 @@ func (s *State) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
 	return r
 }
 
-// Resources implements fsm.Inventory.
-func (s *State) Resources() (plural string, ids []fsm.ResourceID) {
-	for _, a := range s.alarms {
-		ids = append(ids, a.ResourceID())
-	}
-	return "alarms", ids
-}
-
 // CleanAccount drops the history of the account's deleted alarms, and releases its series.
 func (s *State) CleanAccount(account string) {
 	s.series = slices.DeleteFunc(s.series, func(one series) bool { return one.account == account })
-	var kept history
+	kept := history{ledger: &s.ledger}
 	for _, item := range s.history.items {
+		s.history.count(item, -1)
 		if item.Account != account {
 			kept.append(item)
 		}

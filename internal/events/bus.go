@@ -115,11 +115,23 @@ func (s *State) bus(key BusKey) (Bus, error) {
 // storeBus stores a default bus only while it is in use, so an unused one does not prevent the
 // deletion of its account or a change of the region.
 func (s *State) storeBus(b Bus) {
+	s.removeBus(b.BusKey)
 	if b.Name == DefaultBus && b.Rules == 0 && len(b.Tags) == 0 && b.BusConfig == (BusConfig{}) {
-		s.buses.Remove(b)
 		return
 	}
+	s.addBus(b)
+}
+
+func (s *State) addBus(b Bus) {
 	s.buses.Set(b)
+	s.usage.Add(b.Account, kindBuses, b.amount())
+}
+
+func (s *State) removeBus(key BusKey) {
+	if b, stored := s.buses.Find(Bus{BusKey: key}); stored {
+		s.buses.Remove(b)
+		s.usage.Add(b.Account, kindBuses, b.amount().Times(-1))
+	}
 }
 
 // customBuses returns an account's buses other than the default bus.
@@ -183,7 +195,7 @@ func (s *State) deleteBus(e fsm.Entry, c DeleteBus) error {
 		return &Error{Internal}
 	}
 	e.Invalidate(b.ResourceID())
-	s.buses.Remove(b)
+	s.removeBus(b.BusKey)
 	return nil
 }
 

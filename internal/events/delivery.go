@@ -31,7 +31,11 @@ func (s *State) OwnsTopic(account, name string) bool {
 // MatchTarget implements fsm.TopicOwner.
 func (s *State) MatchTarget(e fsm.Entry, ref target.Ref, event *target.Event) target.Match {
 	found, ok := s.targets[sns.SubscriptionID(ref.ID)]
-	if !ok || !found.rule.Enabled() || found.rule.pattern == nil && !event.Redriven {
+	if !ok {
+		return target.Match{}
+	}
+	pattern := s.patternFor(found.rule, event.Number)
+	if pattern == nil && (!event.Redriven || !found.rule.Enabled()) {
 		return target.Match{}
 	}
 	parsed, ok := event.Parsed.(*eventrule.Event)
@@ -40,10 +44,10 @@ func (s *State) MatchTarget(e fsm.Entry, ref target.Ref, event *target.Event) ta
 		event.Parsed = parsed
 	}
 	parsed.StateVersion = e.Version()
-	if found.rule.pattern == nil { // an occurrence of its schedule
+	if pattern == nil { // an occurrence of its schedule
 		return found.rule.transform(found.target, parsed, event.IngestedAt)
 	}
-	matched, steps, failure := parsed.Match(found.rule.pattern)
+	matched, steps, failure := parsed.Match(pattern)
 	switch {
 	case failure != nil:
 		return target.Match{Matched: true, Invalid: true, Problem: failure.Problem, Steps: steps}

@@ -8,18 +8,7 @@ import (
 )
 
 // The state is no fsm.Pauser, because a restore pauses the subscriptions of function targets.
-var (
-	_ fsm.Inventory = (*State)(nil)
-	_ fsm.Enforcer  = (*State)(nil)
-)
-
-// Resources implements fsm.Inventory. It omits the default buses that are not in use.
-func (s *State) Resources() (plural string, ids []fsm.ResourceID) {
-	for b := range s.buses.All {
-		ids = append(ids, b.ResourceID())
-	}
-	return "event buses", ids
-}
+var _ fsm.Enforcer = (*State)(nil)
 
 // IsFunction reports whether the target is a function.
 func (t Target) IsFunction() bool { return target.ParseDestination(t.ARN).Kind == target.Function }

@@ -161,6 +161,7 @@ func (s *State) putRule(e fsm.Entry, c PutRule) error {
 	if err := s.checkMemory(&r); err != nil {
 		return err
 	}
+	s.keepFormerPattern(e, &r)
 	s.storeRule(&r)
 	return nil
 }
@@ -173,6 +174,7 @@ func (s *State) setRuleState(e fsm.Entry, c SetRuleState) error {
 	config := r.RuleConfig
 	config.State = c.State
 	r.configure(e, config)
+	s.keepFormerPattern(e, &r)
 	s.storeRule(&r)
 	return nil
 }

@@ -55,9 +55,7 @@ func describe(command any) (info fsm.CommandInfo) {
 		info.Resource = c.ResourceID()
 	}
 	switch c := command.(type) {
-	case CreateBus, PutRule: // an existing rule can be changed under backpressure, within MaxMemory
-		info.Grows, info.Creates = true, true
-	case PutTargets:
+	case CreateBus, PutRule, PutTargets:
 		info.Grows = true
 	case TagBus:
 		info.Grows = len(c.Set) > 0
@@ -65,9 +63,12 @@ func describe(command any) (info fsm.CommandInfo) {
 		info.Grows = len(c.Set) > 0
 	case Fire:
 		info.Bodies, info.Since = timer.Batch(c).Bodies(), timer.Batch(c).Since()
-		info.Grows = info.Bodies > 0
+		info.Grows, info.Accepted = info.Bodies > 0, true
 	case GetBus, ListBuses, GetRule, ListRules:
 		info.Read = true
+	}
+	if info.Grows && !info.Accepted {
+		info.Defines = info.Resource.Account
 	}
 	return info
 }

@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/sorted"
+	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
 )
 
@@ -13,11 +14,13 @@ type snapshot struct {
 	buses    sorted.List[Bus]
 	rules    sorted.List[*Rule]
 	counters sorted.List[countedRule]
+	former   sorted.List[formerPattern]
+	forgetAt clustertime.Time
 }
 
 // Snapshot implements fsm.State.
 func (s *State) Snapshot() fsm.Snapshot {
-	return &snapshot{s.buses.Freeze(), s.rules.Freeze(), s.counters.Freeze()}
+	return &snapshot{s.buses.Freeze(), s.rules.Freeze(), s.counters.Freeze(), s.former.Freeze(), s.forgetAt}
 }
 
 func (s *snapshot) Encode(version uint32, write func([]byte)) {
@@ -34,7 +37,7 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 
 // walk writes the snapshot, or reads one into an empty state.
 func (s *snapshot) walk(f *fields.Walk, into *State) {
-	fields.Stream(f, s.buses.Len(), s.buses.All, func(b Bus) Bus { return storedBusFields(f, b) }, func(b Bus) { into.buses.Set(b) })
+	fields.Stream(f, s.buses.Len(), s.buses.All, func(b Bus) Bus { return storedBusFields(f, b) }, func(b Bus) { into.addBus(b) })
 	fields.Stream(f, s.rules.Len(), s.rules.All, func(r *Rule) *Rule {
 		if f.Reading {
 			return new(ruleFields(f, Rule{}))
@@ -52,6 +55,16 @@ func (s *snapshot) walk(f *fields.Walk, into *State) {
 		f.Check(into.findRule(c.RuleKey) != nil, "counters of an unknown rule")
 		into.counters.Set(c)
 	})
+	if !f.Since(formerVersion) {
+		return
+	}
+	fields.Stream(f, s.former.Len(), s.former.All, func(p formerPattern) formerPattern { return formerFields(f, p) }, func(p formerPattern) {
+		f.Check(into.findRule(p.RuleKey) != nil, "former pattern of an unknown rule")
+		into.addFormer(p)
+	})
+	if at := s.forgetAt.Walk(f); f.Reading {
+		into.forgetAt = at
+	}
 }
 
 func (s *State) restoreRule(r *Rule) error {

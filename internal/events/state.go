@@ -6,6 +6,7 @@ import (
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
 )
@@ -16,11 +17,13 @@ type State struct {
 	buses    sorted.List[Bus]
 	rules    sorted.List[*Rule]
 	counters sorted.List[countedRule] // only of rules that have been invoked
+	former   sorted.List[formerPattern]
+	forgetAt clustertime.Time // when a tick next looks at former
 
 	// These are derived from the rules, and are never iterated if they are maps.
 	timers  sorted.List[*Rule] // the running ones, by wake time
 	targets map[sns.SubscriptionID]ruleTarget
-	memory  map[string]int // by account
+	usage   usage.Ledger
 }
 
 type ruleTarget struct {
@@ -35,7 +38,7 @@ func newState() *State {
 		counters: sorted.New(func(a, b countedRule) int { return a.compare(b.RuleKey) }),
 		timers:   sorted.New(func(a, b *Rule) int { return cmp.Or(cmp.Compare(a.wake, b.wake), compareRules(a, b)) }),
 		targets:  map[sns.SubscriptionID]ruleTarget{},
-		memory:   map[string]int{},
+		former:   sorted.New(compareFormer),
 	}
 }
 
@@ -56,6 +59,7 @@ func (s *State) storeRule(r *Rule) {
 func (s *State) removeRule(r *Rule) {
 	s.unindex(r)
 	s.rules.Remove(r)
+	s.forgetFormerPatterns(r.RuleKey)
 	s.counters.Remove(countedRule{RuleKey: r.RuleKey})
 	s.addToRuleCount(r.Bus, -1)
 }
@@ -73,7 +77,7 @@ func (s *State) index(r *Rule) {
 	for i := range r.Targets {
 		s.targets[r.Targets[i].Subscription] = ruleTarget{r, &r.Targets[i]}
 	}
-	s.memory[r.Bus.Account] += r.memory()
+	s.usage.Add(r.Bus.Account, kindRules, r.amount())
 }
 
 func (s *State) unindex(r *Rule) {
@@ -81,9 +85,7 @@ func (s *State) unindex(r *Rule) {
 	for i := range r.Targets {
 		delete(s.targets, r.Targets[i].Subscription)
 	}
-	if s.memory[r.Bus.Account] -= r.memory(); s.memory[r.Bus.Account] == 0 {
-		delete(s.memory, r.Bus.Account)
-	}
+	s.usage.Add(r.Bus.Account, kindRules, r.amount().Times(-1))
 }
 
 // Apply implements fsm.State.
@@ -128,12 +130,6 @@ func (s *State) Recover(e fsm.Entry, command any, _ [][]byte) fsm.ResourceID {
 	}
 	return fsm.ResourceID{}
 }
-
-// Tick does nothing, because a worker fires the timers.
-func (*State) Tick(fsm.Entry) {}
-
-// NextTick implements fsm.State.
-func (*State) NextTick() (clustertime.Time, bool) { return 0, false }
 
 // SkipIdentifiers does nothing, because no identifier comes from a counter.
 func (*State) SkipIdentifiers(uint64) {}

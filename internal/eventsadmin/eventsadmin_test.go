@@ -91,7 +91,7 @@ func TestCountersOfBusesAndRules(t *testing.T) {
 		n.putRule("../all", shop, toQueue("orders", ""), toQueue("missing", "dead"), toQueue("nowhere", ""))
 		n.put("..", "shop")
 		n.put("..", "bank")
-		const counters = `"name":"\.\.","rules":1,"targets":3,"pending":0,"put":2,"unmatched":1,"delivered":1,"failed":2,"dead_lettered":1}`
+		const counters = `"name":"\.\.","rules":1,"targets":3,"pending":0,"unfinished":0,"put":2,"unmatched":1,"delivered":1,"failed":2,"dead_lettered":1}`
 		n.Expect("GET /buses", counters)
 		n.Expect("GET /buses?prefix=d", "!"+counters, "default")
 		n.Expect("GET /buses?account=111122223333", `"items":\[\]`)

@@ -33,6 +33,7 @@ var busMetrics = []busMetric{
 	{describe("dead_lettered_total", "Failed deliveries that a dead-letter queue accepted."), prometheus.CounterValue, func(b *bus) uint64 { return b.stats.DeadLettered }},
 	{describe("missed_total", "Occurrences of scheduled rules that were skipped because an earlier one fired late."), prometheus.CounterValue, func(b *bus) uint64 { return b.Missed }},
 	{describe("pending_deliveries", "Pending deliveries to the targets of rules."), prometheus.GaugeValue, func(b *bus) uint64 { return uint64(b.stats.Pending) }},
+	{describe("unfinished", "Accepted events that have not reached all targets yet."), prometheus.GaugeValue, func(b *bus) uint64 { return uint64(b.stats.Waiting) }},
 }
 
 // collect selects by name and not by traffic, so that counters stay in the same series.

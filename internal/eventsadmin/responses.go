@@ -13,6 +13,8 @@ type Bus struct {
 	Rules    int    `json:"rules"`
 	Targets  int    `json:"targets"`
 	Pending  int    `json:"pending"` // deliveries
+	// Unfinished counts the accepted events that have not reached all targets yet.
+	Unfinished int `json:"unfinished"`
 
 	Put          uint64 `json:"put"`       // events
 	Unmatched    uint64 `json:"unmatched"` // events that matched no target

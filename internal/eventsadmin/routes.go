@@ -36,7 +36,7 @@ func (s *service) listBuses(w http.ResponseWriter, r *http.Request) {
 
 func describeBus(b bus) Bus {
 	return Bus{
-		Account: b.Account, Name: b.Name, Rules: b.Rules, Targets: b.stats.Targets, Pending: b.stats.Pending,
+		Account: b.Account, Name: b.Name, Rules: b.Rules, Targets: b.stats.Targets, Pending: b.stats.Pending, Unfinished: b.stats.Waiting,
 		Put: b.stats.Events, Unmatched: b.stats.Unmatched, Delivered: b.stats.Delivered, Failed: b.stats.Failed, DeadLettered: b.stats.DeadLettered,
 	}
 }

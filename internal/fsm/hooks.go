@@ -8,13 +8,6 @@ import (
 
 // A State may implement the interfaces in this file to take part in operations on the whole cluster.
 
-// Inventory is a State whose resources belong to accounts. While one exists, its account cannot be
-// deleted, and the cluster's region and own account cannot change. An export reports that it omits them.
-type Inventory interface {
-	// Resources returns what users call the resources, and all of them. It must change nothing.
-	Resources() (plural string, ids []ResourceID)
-}
-
 // AccountCleaner is a State that keeps something about an account after its resources are gone.
 type AccountCleaner interface {
 	// CleanAccount removes it, in the entry that deletes the account. A later account can have the same ID.

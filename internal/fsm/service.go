@@ -12,6 +12,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
@@ -42,11 +43,17 @@ type CommandInfo struct {
 	Since    uint32     // the state version that its contents need, if that is later than its kind's
 	Read     bool       // it changes nothing, and is served by State.Read instead of the log
 	Grows    bool       // it makes the state larger, so backpressure applies
-	Creates  bool       // it does so only if Resource does not exist
+	Creates  bool       // it does so only if Resource does not exist, which it then Defines
+	// Accepted says that a command that Grows continues acknowledged work. That can free what it
+	// would wait for, so it is held back later than new work. Only a leader's worker may propose it.
+	Accepted bool
+	// Defines is the account to whose usage.Definitions it adds, and Defers the one to whose
+	// usage.Unfinished it may add. An account that holds much of either is throttled before the others.
+	Defines, Defers string
 }
 
-// State is the replicated state of a service. Read, NextTick and Resource may run concurrently
-// with each other, and must change nothing. The other methods run alone.
+// State is the replicated state of a service. Read, NextTick, Resource and Usage may run
+// concurrently with each other, and must change nothing. The other methods run alone.
 type State interface {
 	// Apply executes a command. The bodies alias the log entry. Here and in Read, a result or error
 	// that no Kind can encode counts as a panic.
@@ -64,6 +71,9 @@ type State interface {
 	// Resource looks up a resource of one of the service's types. The machine caches those
 	// that exist until Entry.Invalidate.
 	Resource(scope arns.Scope, id ResourceID) Resource
+	// Usage returns the ledger of all that the state holds. It is called after every batch of
+	// entries, so the state keeps it up to date instead of computing it.
+	Usage() *usage.Ledger
 	// Snapshot captures the state cheaply. The result is used while later entries are applied.
 	Snapshot() Snapshot
 	// SkipIdentifiers adds gap to every counter from which client-visible identifiers are made.

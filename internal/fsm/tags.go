@@ -15,3 +15,12 @@ func MergeTags(old, set []policy.Tag, remove []string) []policy.Tag {
 	tags = slices.CompactFunc(tags, func(a, b policy.Tag) bool { return a.Key == b.Key })
 	return slices.DeleteFunc(tags, func(t policy.Tag) bool { return slices.Contains(remove, t.Key) })
 }
+
+// TagsMemory estimates the bytes that tags take.
+func TagsMemory(tags []policy.Tag) (n int) {
+	const overhead = 32
+	for _, t := range tags {
+		n += overhead + len(t.Key) + len(t.Value)
+	}
+	return n
+}

@@ -3,15 +3,9 @@ package lambda
 import "holdfast.internal/internal/fsm"
 
 var (
-	_ fsm.Inventory = (*State)(nil)
-	_ fsm.Pauser    = (*State)(nil)
-	_ fsm.Enforcer  = (*State)(nil)
+	_ fsm.Pauser   = (*State)(nil)
+	_ fsm.Enforcer = (*State)(nil)
 )
-
-// Resources implements fsm.Inventory.
-func (s *State) Resources() (plural string, ids []fsm.ResourceID) {
-	return "event source mappings", s.selectIDs(func(*Mapping) bool { return true })
-}
 
 func (s *State) selectIDs(match func(*Mapping) bool) (ids []fsm.ResourceID) {
 	for i := range s.mappings {

@@ -48,7 +48,11 @@ func describe(command any) (info fsm.CommandInfo) {
 	}
 	switch c := command.(type) {
 	case CreateMapping, CreateMappingAs: // its UUID is new, so no policy or precondition can name it
-		return fsm.CommandInfo{Grows: true}
+		return fsm.CommandInfo{Grows: true, Defines: info.Resource.Account}
+	case UpdateMappingAs:
+		if c.Config.Enabled && len(c.Config.Filters) > 0 {
+			info.Defines = c.Account
+		}
 	case TagMapping:
 		info.Grows = len(c.Set) > 0
 	case GetMapping, ListMappings:
@@ -72,6 +76,9 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 	f := fields.Walk{Data: section, Reading: true, Version: version}
 	s := &State{mappings: snapshotFields(&f, nil)}
 	s.updateDeadline()
+	for i := range s.mappings {
+		s.recount(s.mappings[i].Key)
+	}
 	return s, f.End()
 }
 

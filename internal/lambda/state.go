@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/clustertime"
 )
 
@@ -14,6 +15,9 @@ type State struct {
 	mappings []Mapping // sorted by key
 	// deadline is the earliest deadline of a transition, or 0. The leader asks for it after every batch.
 	deadline clustertime.Time
+
+	ledger  usage.Ledger
+	charged map[Key]usage.Amount // what each mapping has in it
 }
 
 func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, func() *State { return new(State) }) }
@@ -49,16 +53,21 @@ func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 	defer s.updateDeadline()
 	switch c := command.(type) {
 	case CreateMapping:
+		defer s.recount(c.Key)
 		return s.create(CreateMappingAs{CreateMapping: c}, e.Now(), e.Version())
 	case CreateMappingAs:
+		defer s.recount(c.Key)
 		return s.create(c, e.Now(), e.Version())
 	case UpdateMapping:
+		defer s.recount(c.Key)
 		return s.update(UpdateMappingAs{UpdateMapping: c}, e.Now())
 	case UpdateMappingAs:
+		defer s.recount(c.Key)
 		return s.update(c, e.Now())
 	case DeleteMapping:
 		return s.delete(c, e.Now())
 	case TagMapping:
+		defer s.recount(c.Key)
 		e.Invalidate(c.ResourceID())
 		return nil, s.tag(c)
 	case CompleteTransition:
@@ -78,8 +87,10 @@ func (s *State) complete(e fsm.Entry, m *Mapping) {
 	switch {
 	case m.Status == Deleting:
 		e.Invalidate(m.ResourceID())
-		i, _ := s.search(m.Key)
+		key := m.Key
+		i, _ := s.search(key)
 		s.mappings = slices.Delete(s.mappings, i, i+1)
+		s.recount(key)
 	case m.Enabled:
 		m.Status = Enabled
 	default:

@@ -9,6 +9,7 @@ import (
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/sorted"
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
@@ -60,6 +61,8 @@ type group struct {
 	schedules sorted.List[*schedule] // by name
 	// These count its schedules, so that the hooks can skip most groups.
 	enabledFunctions, paused int
+	held                     usage.Amount // by its schedules
+	charged                  charge
 }
 
 func newGroup(g Group, token Token) *group {
@@ -77,6 +80,7 @@ func probe(key GroupKey) *group { return &group{Group: Group{GroupKey: key}} }
 // count adds n to the counts that include a schedule.
 func (g *group) count(s *schedule, n int) {
 	g.Schedules += n
+	g.held = g.held.Plus(s.amount().Times(n))
 	if s.enabled && s.function {
 		g.enabledFunctions += n
 	}
@@ -104,7 +108,7 @@ func (s *State) openGroup(key GroupKey, now clustertime.Time) (*group, error) {
 	switch {
 	case !stored && key.Name == DefaultGroup:
 		g = newGroup(Group{GroupKey: key, Created: now, Modified: now}, 0)
-		s.groups.Set(g)
+		s.addGroup(g)
 	case !stored:
 		return nil, &Error{Code: GroupNotFound}
 	case g.Deleting:
@@ -142,7 +146,7 @@ func (s *State) createGroup(c CreateGroup, now clustertime.Time) error {
 	case len(s.groupsOf(GroupKey{Account: c.Account})) >= MaxGroups:
 		return &Error{Code: TooManyGroups}
 	}
-	s.groups.Set(newGroup(Group{GroupKey: c.GroupKey, Tags: tags, Created: now, Modified: now}, c.Token))
+	s.addGroup(newGroup(Group{GroupKey: c.GroupKey, Tags: tags, Created: now, Modified: now}, c.Token))
 	return nil
 }
 
@@ -158,6 +162,7 @@ func (s *State) tagGroup(c TagGroup, now clustertime.Time) error {
 	g, err := s.openGroup(c.GroupKey, now)
 	if err == nil {
 		g.Tags = tags
+		s.recount(g)
 	}
 	return err
 }
@@ -189,8 +194,7 @@ func (s *State) continueDeletion(g *group) {
 		s.remove(first)
 	}
 	if g.Schedules == 0 {
-		s.groups.Remove(g)
-		s.deleting.Remove(g)
+		s.removeGroup(g)
 	}
 }
 
@@ -203,6 +207,5 @@ func (s *State) dropGroup(g *group) {
 		}
 	}
 	s.timers, s.count = timers, s.count-g.Schedules
-	s.groups.Remove(g)
-	s.deleting.Remove(g)
+	s.removeGroup(g)
 }

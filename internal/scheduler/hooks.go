@@ -5,25 +5,16 @@ import (
 )
 
 var (
-	_ fsm.Inventory      = (*State)(nil)
 	_ fsm.AccountCleaner = (*State)(nil)
 	_ fsm.Pauser         = (*State)(nil)
 	_ fsm.Enforcer       = (*State)(nil)
 )
 
-// Resources implements fsm.Inventory. An empty default group does not count.
-func (s *State) Resources() (plural string, ids []fsm.ResourceID) {
-	for g := range s.groups.All {
-		if g.Name != DefaultGroup || g.Schedules > 0 {
-			ids = append(ids, g.ResourceID())
-		}
-	}
-	return "schedule groups", ids
-}
-
 // CleanAccount implements fsm.AccountCleaner.
 func (s *State) CleanAccount(account string) {
-	s.groups.Remove(probe(GroupKey{account, DefaultGroup}))
+	if g, stored := s.storedGroup(GroupKey{account, DefaultGroup}); stored {
+		s.removeGroup(g)
+	}
 	delete(s.counters, account)
 }
 

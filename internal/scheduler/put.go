@@ -81,6 +81,9 @@ func (s *schedule) setDue(e fsm.Entry, earliest, due clustertime.Time) {
 func (s *State) define(e fsm.Entry, old *schedule, next schedule, c PutSchedule, details []byte) {
 	next.setText(encodeConfig(c.Config), c.Name)
 	next.revision, next.modified = e.Store(details), e.Now()
+	if e.Version() >= sizeVersion {
+		next.bodySize = uint32(len(details))
+	}
 	next.enabled, next.function, next.honorsDeny = c.Enabled, isFunction(c.Target), c.Target.HonorsDeny
 	next.paused = next.paused && next.enabled && next.function
 	s.deleteIfFinished(e, s.replace(old, next))

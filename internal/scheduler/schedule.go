@@ -94,6 +94,7 @@ type schedule struct {
 	wake              clustertime.Time // later than due if a firing was postponed
 	last              Outcome
 	configSize        uint32 // where the name begins in text
+	bodySize          uint32 // 0 if it was last written before sizeVersion
 	enabled, paused   bool
 	function          bool // whether the target is one
 	honorsDeny        bool // of the target, whose encoding lacks it

@@ -62,9 +62,12 @@ func describe(command any) (info fsm.CommandInfo) {
 		info.Bodies, info.Grows = 1, c.Enabled || !c.Update || c.Size > maxUnthrottledSize
 	case Fire:
 		info.Bodies, info.Since = timer.Batch(c).Bodies(), timer.Batch(c).Since()
-		info.Grows = info.Bodies > 0
+		info.Grows, info.Accepted = info.Bodies > 0, true
 	case GetGroup, ListGroups, ListSchedules:
 		info.Read = true
+	}
+	if info.Grows && !info.Accepted {
+		info.Defines = info.Resource.Account
 	}
 	return info
 }

@@ -65,7 +65,7 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 	read := snapshotFields(&f, snapshot{})
 	var active []*schedule
 	for _, g := range read.groups {
-		s.groups.Set(g)
+		s.addGroup(g)
 		if g.Deleting {
 			s.deleting.Set(g)
 		}
@@ -168,6 +168,9 @@ func scheduleFields(f *fields.Walk, s *schedule) *schedule {
 	}
 	if f.Since(earliestVersion) {
 		read.earliest = dueFields(f, s.earliest)
+	}
+	if f.Since(sizeVersion) {
+		read.bodySize = f.U32(s.bodySize)
 	}
 	if f.Reading {
 		*s = read

@@ -7,6 +7,7 @@ import (
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/pure/clustertime"
 )
 
@@ -20,6 +21,7 @@ type State struct {
 	deleting sorted.List[*group]
 	timers   sorted.List[*schedule] // the active schedules; see compareTimers
 	count    int                    // of all schedules
+	ledger   usage.Ledger
 }
 
 func newState() *State {
@@ -65,6 +67,7 @@ func (s *State) replace(old *schedule, next schedule) *schedule {
 	next.group.schedules.Set(&next)
 	next.group.count(&next, 1)
 	s.count++
+	s.recount(next.group)
 	if next.active() {
 		s.timers.Set(&next)
 	}
@@ -74,6 +77,7 @@ func (s *State) replace(old *schedule, next schedule) *schedule {
 func (s *State) remove(sc *schedule) {
 	s.unindex(sc)
 	sc.group.schedules.Remove(sc)
+	s.recount(sc.group)
 }
 
 func (s *State) unindex(sc *schedule) {

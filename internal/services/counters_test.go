@@ -18,6 +18,7 @@ import (
 	"holdfast.internal/internal/metricrecorder"
 	"holdfast.internal/internal/metricstore"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/internal/worker"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
@@ -93,13 +94,28 @@ func counterMachine() *fsm.Service {
 		New: func() fsm.State { return new(counterState) },
 		Restore: func(section []byte, version uint32) (fsm.State, error) {
 			f := fields.Walk{Data: section, Reading: true, Version: version}
-			s := &counterState{fields.Slice(&f, nil, counterFields)}
+			s := new(counterState)
+			for _, c := range fields.Slice(&f, nil, counterFields) {
+				s.add(c)
+			}
 			return s, f.End()
 		},
 	}
 }
 
-type counterState struct{ list []counter }
+var kindCounters = &usage.Kind{Name: "counters", Class: usage.Definitions}
+
+type counterState struct {
+	list   []counter
+	ledger usage.Ledger
+}
+
+func (s *counterState) Usage() *usage.Ledger { return &s.ledger }
+
+func (s *counterState) add(c counter) {
+	s.list = append(s.list, c)
+	s.ledger.Add(c.Key.Account, kindCounters, usage.Amount{Count: 1, Memory: 64 + len(c.Key.Name)})
+}
 
 func (s *counterState) find(key counterKey) *counter {
 	if i := slices.IndexFunc(s.list, func(c counter) bool { return c.Key == key }); i >= 0 {
@@ -115,7 +131,7 @@ func (s *counterState) Apply(_ fsm.Entry, command any, _ [][]byte) (any, error) 
 	}
 	key := counterKey(command.(increment))
 	if s.find(key) == nil {
-		s.list = append(s.list, counter{Key: key})
+		s.add(counter{Key: key})
 	}
 	s.find(key).Value++
 	return *s.find(key), nil

@@ -35,7 +35,10 @@ type Ref struct {
 type Event struct {
 	JSON       []byte           // must not be changed
 	IngestedAt clustertime.Time // when the bus accepted it
-	Redriven   bool             // it is a dead letter of the target
+	// Number rises with each event whose fan-out spans several log entries. It can be 0 in the entry
+	// that accepts the event, and is 0 for a dead letter.
+	Number   uint64
+	Redriven bool // it is a dead letter of the target
 	// Parsed is for the owner, to parse the event once for all targets. It can be reset to nil
 	// between any two calls, so neither a Match nor its Steps may depend on it.
 	Parsed any

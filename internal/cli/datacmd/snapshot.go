@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/servecmd"
-	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/raftfsm"
 )
 
@@ -97,11 +97,9 @@ func (c *snapshotVerify) Run(out *cmdutil.Console) error {
 	return c.read(out, c.MasterKeyFile, func(r *backup.Reader) error {
 		others, othersText := map[string]int{}, ""
 		r.Inspect = func(v raftfsm.View) {
-			for inventory := range fsm.Implementing[fsm.Inventory](v.States()) {
-				if plural, ids := inventory.Resources(); len(ids) > 0 {
-					others[strings.ReplaceAll(plural, " ", "_")] = len(ids)
-					othersText += fmt.Sprintf("; %d %s", len(ids), plural)
-				}
+			for _, other := range usage.Others(v.Usage()) {
+				others[strings.ReplaceAll(other.Kind.Name, " ", "_")] = other.Count
+				othersText += fmt.Sprintf("; %d %s", other.Count, other.Kind.Name)
 			}
 		}
 		found, err := backup.Verify(r)

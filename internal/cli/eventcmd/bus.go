@@ -36,9 +36,9 @@ func (c *busList) Run(out *cmdutil.Console) error {
 		return cmdutil.WriteJSON(out.Stdout, buses.Items)
 	}
 	table := tabwriter.NewWriter(out.Stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(table, "account\tname\trules\ttargets\tevents\tunmatched\tdelivered\tpending\tfailed\tdead-lettered")
+	_, _ = fmt.Fprintln(table, "account\tname\trules\ttargets\tevents\tunfinished\tunmatched\tdelivered\tpending\tfailed\tdead-lettered")
 	for _, b := range buses.Items {
-		counts := fmt.Sprintf("%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d", b.Rules, b.Targets, b.Put, b.Unmatched, b.Delivered, b.Pending, b.Failed, b.DeadLettered)
+		counts := fmt.Sprintf("%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d", b.Rules, b.Targets, b.Put, b.Unfinished, b.Unmatched, b.Delivered, b.Pending, b.Failed, b.DeadLettered)
 		if b.Withheld {
 			counts = strings.Repeat("-\t", 8) + withheld
 		}

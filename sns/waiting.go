@@ -1,0 +1,130 @@
+package sns
+
+import (
+	"slices"
+
+	"holdfast.internal/internal/share"
+	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/usage"
+)
+
+// Every limit on pending work has two levels. At the first, new work is rejected. Work that was
+// accepted before continues up to the second, and then waits. An account that uses less than its
+// share of a cluster-wide limit has higher levels, so that other accounts cannot stop it.
+
+const (
+	// boundsVersion is the state version from which accepted work waits for storage quotas, waiting
+	// events can be overtaken, and accounts have shares.
+	boundsVersion = 6
+	// maxOvershoot is how many messages accepted work adds beyond a storage quota, or beyond
+	// MaxSubscriptionJobs, before it waits.
+	maxOvershoot = 1000
+)
+
+// The levels of a cluster-wide limit, as multiples of it.
+const (
+	forNewWork      = 1
+	forAcceptedWork = 2
+	withinShare     = 2 // is added to either
+)
+
+// atJobLimit reports whether the cluster has too many pending deliveries for an account to add more.
+func (s *State) atJobLimit(at *Moment, account string, level int) bool {
+	limit := s.jobLimits.total
+	if s.jobs < level*limit {
+		return false
+	}
+	return at.Version < boundsVersion || s.jobsOf(account) >= level*share.Limit(limit).Share() || s.jobs >= (level+withinShare)*limit
+}
+
+// hasTooManyJobs reports whether a publish could add pending deliveries beyond the cluster's limit.
+func (s *State) hasTooManyJobs(at *Moment, t *topic) bool {
+	return t.called > 0 && s.atJobLimit(at, t.key.Account, forNewWork)
+}
+
+// isBacklogged reports whether so many more publishes, of that total size, could not wait for ticks.
+// Buses can fill twice maxUnfinishedBytes and then wait for hours, so a topic without a backlog of
+// its own has a higher limit.
+func (s *State) isBacklogged(at *Moment, t *topic, count, size int) bool {
+	level := forNewWork
+	if len(t.fanOuts) == 0 && at.Version >= targetVersion {
+		level = forAcceptedWork + 1
+	}
+	if at.Version >= boundsVersion && s.usage.OfClass(t.key.Account, usage.Unfinished).BodyBytes+size <= share.Limit(maxUnfinishedBytes).Share() {
+		level = (forAcceptedWork + 1) * share.OverallFactor
+	}
+	return len(t.fanOuts)+count > maxUnfinished || s.waitingBytes()+size > level*maxUnfinishedBytes
+}
+
+// isCongested has twice the limits of isBacklogged, so that publishers cannot starve a bus.
+func (s *State) isCongested(t *topic) bool {
+	return len(t.fanOuts) >= forAcceptedWork*maxUnfinished || s.waitingBytes() >= forAcceptedWork*maxUnfinishedBytes
+}
+
+// mustWait reports whether an event of t must wait before a target.
+//
+// Waiting cannot form a cycle. An SNS topic waits only for consumers and endpoints. A bus is waited
+// for only while it holds a forwarded event, which overtakes the bus's own events, and waits for no bus.
+func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded bool) bool {
+	if isOverdrawn(at, t.key.Account) {
+		return true
+	}
+	switch state.destination.Kind {
+	case target.Queue:
+		queue := state.queue()
+		return hasExcess(at) && at.Excess.QueueExcess(queue.Account, queue.Name) >= maxOvershoot && at.Quotas.QueueFull(t.key, queue)
+	case target.Function:
+		return s.atJobLimit(at, t.key.Account, forAcceptedWork)
+	case target.Topic:
+		dest := s.topics[state.topicKey()]
+		return dest != nil && (!dest.damaged && s.topicIsOverfull(at, dest) || len(dest.fanOuts) > 0 && s.isCongested(dest))
+	case target.Bus:
+		dest := s.internal[state.topicKey()]
+		return dest != nil && !forwarded && s.isCongested(dest) && dest.forwarded > 0
+	}
+	return false
+}
+
+// topicIsOverfull reports whether targets must stop publishing to a topic, because of what lies behind it.
+func (s *State) topicIsOverfull(at *Moment, t *topic) bool {
+	if t.called > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork) || len(t.outboxesWith(s.jobLimits.perSubscription+maxOvershoot)) > 0 {
+		return true
+	}
+	return hasExcess(at) && slices.ContainsFunc(t.stillFull(at), func(id SubscriptionID) bool {
+		queue, _ := parseQueueARN(t.ids[id].endpoint)
+		return at.Excess.QueueExcess(queue.Account, queue.Name) >= maxOvershoot
+	})
+}
+
+// topicMustWait reports whether the unfinished fan-outs of an SNS topic must wait. They do not wait
+// for a single queue or subscription, to which each of them adds at most one message.
+func (s *State) topicMustWait(at *Moment, t *topic) bool {
+	return isOverdrawn(at, t.key.Account) || t.fanOuts[0].fromTarget && t.called > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork)
+}
+
+func hasExcess(at *Moment) bool { return at.Version >= boundsVersion && at.Excess != nil }
+
+// isOverdrawn reports whether accepted work has used up the overshoot of an account's storage quota.
+func isOverdrawn(at *Moment, account string) bool {
+	return hasExcess(at) && at.Excess.AccountExcess(account) >= maxOvershoot
+}
+
+// noteFullOutbox records a subscription that has reached its limit of pending deliveries.
+func (t *topic) noteFullOutbox(id SubscriptionID, limit int) {
+	if slices.Contains(t.fullOutboxes, id) {
+		return
+	}
+	if full := t.outboxesWith(limit); len(full) < maxFullQueues {
+		t.fullOutboxes = append(full, id)
+	}
+}
+
+// outboxesWith returns those of fullOutboxes that have at least so many pending deliveries, in a new slice.
+func (t *topic) outboxesWith(jobs int) (ids []SubscriptionID) {
+	for _, id := range t.fullOutboxes {
+		if o := t.outbox(id); o != nil && t.ids[id] != nil && o.jobs.Len() >= jobs {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}

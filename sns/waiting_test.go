@@ -1,0 +1,182 @@
+package sns_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"holdfast.internal/internal/target"
+	"holdfast.internal/sns"
+)
+
+const overshoot = 1000
+
+// consume empties the queues until all fan-outs are finished. It returns the texts by queue, and the
+// most messages that were stored at once.
+func (b *buses) consume() (texts map[string][]string, most int) {
+	texts = map[string][]string{}
+	for b.settle(); len(b.copies) > 0; b.settle() {
+		for _, c := range b.copies {
+			texts[c.Queue.Name] = append(texts[c.Queue.Name], string(b.message(c.Body).Text))
+		}
+		most, b.copies, b.now = max(most, len(b.copies)), nil, b.now.Add(time.Second)
+		b.restore()
+	}
+	return texts, most
+}
+
+func TestAcceptedEventExceedsAQuotaOnlyByTheOvershoot(t *testing.T) {
+	const quota, forwards, targets = 10, 60, 60
+	for name, limited := range map[string]string{"account": "", "queue": "q"} {
+		for _, via := range []string{"bus", "topic"} {
+			t.Run(name+" via "+via, func(t *testing.T) {
+				b := newBuses(t)
+				b.quotas = map[string]int{limited: quota}
+				b.subscribe("topic", "q")
+				for i := range forwards {
+					b.put("first", targetOf(fmt.Sprint("forward", i), toBus("second")))
+				}
+				for i := range targets {
+					b.put("second", targetOf(fmt.Sprint(i), map[string]string{"bus": toQueue("q"), "topic": toTopic("topic")}[via]))
+				}
+				b.must(eventsFor("first", "e"))
+				if texts, most := b.consume(); len(texts["q"]) != forwards*targets || most > quota+overshoot+1 {
+					t.Errorf("got %d messages, at most %d at once; want %d, at most %d", len(texts["q"]), most, forwards*targets, quota+overshoot+1)
+				}
+			})
+		}
+	}
+}
+
+func TestUnfinishedPublishesWaitForTheirAccountsQuota(t *testing.T) {
+	const queues = 3000
+	b := newBuses(t)
+	b.quotas = map[string]int{"": 10}
+	for i := range queues {
+		b.subscribe("topic", fmt.Sprint(i))
+	}
+	b.must(publishTo("topic"))
+	if texts, most := b.consume(); len(texts) != queues || most > 10+overshoot+sns.MaxSteps {
+		t.Errorf("got messages in %d of %d queues, at most %d at once", len(texts), queues, most)
+	}
+}
+
+func TestEventsForOtherTargetsOvertakeThoseThatWait(t *testing.T) {
+	b := newBuses(t)
+	b.match = func(source, event string) target.Match {
+		return target.Match{Matched: strings.HasPrefix(event, source)}
+	}
+	b.put("bus", targetOf("full", toQueue("full")))
+	b.put("bus", targetOf("other", toQueue("other")))
+	b.quotas = map[string]int{"full": -overshoot} // as after an operator has lowered it
+	b.must(eventsFor("bus", "full1", "other1", "full2", "full3"))
+	b.settle()
+	b.wantError(sns.OverLimit, eventsFor("bus", "full4"))
+	b.must(eventsFor("bus", "other2"))
+	b.settle()
+	b.wantTexts("other", "other1", "other2")
+	b.wantTexts("full")
+
+	b.restore()
+	b.asked, b.now = 0, b.now.Add(time.Second)
+	if b.settle(); b.asked != 0 {
+		t.Errorf("waiting events were matched %d more times", b.asked)
+	}
+	b.quotas, b.now = nil, b.now.Add(time.Second)
+	b.settle()
+	b.wantTexts("full", "full1", "full2", "full3")
+}
+
+func TestTargetsThatNoLongerMatchDoNotBlockTheirBus(t *testing.T) {
+	b := newBuses(t)
+	for i := range 40 {
+		b.put("bus", targetOf(fmt.Sprint(i), toQueue("full")))
+	}
+	b.put("bus", targetOf("other", toQueue("other")))
+	b.quotas = map[string]int{"full": 1}
+	b.must(eventsFor("bus", "first"))
+	b.wantError(sns.OverLimit, eventsFor("bus", "rejected"))
+
+	b.match = func(source, _ string) target.Match { return target.Match{Matched: source == "other"} }
+	b.quotas["other"] = 2
+	b.must(eventsFor("bus", "second"))
+	b.wantError(sns.OverLimit, eventsFor("bus", "rejected")) // the list of full targets has made room
+	b.wantTexts("other", "first", "second")
+}
+
+func (b *buses) subscribeFunction(topic sns.TopicKey, attributes ...sns.Attribute) {
+	b.t.Helper()
+	b.must(sns.CreateTopic{Topic: topic})
+	b.must(sns.Subscribe{
+		Topic: topic, Subscription: sns.SubscriptionID(target.NewID(topic.Account, topic.Name)), Protocol: sns.Lambda,
+		Endpoint: strings.Replace(toFunction("f"), account, topic.Account, 1), Owner: topic.Account, Attributes: attributes,
+	})
+}
+
+func TestFullSubscriptionBehindATopicTargetLosesNoEvent(t *testing.T) {
+	const limit, targets, events = 100, 300, 10
+	b := newBuses(t)
+	b.jobs = [2]int{1_000_000, limit}
+	b.configure()
+	b.subscribeFunction(key("topic"), sns.Attribute{Name: sns.FilterPolicyScope, Value: "MessageBody"}, sns.Attribute{Name: sns.FilterPolicyAttribute, Value: `{"a":[1]}`})
+	for i := range targets {
+		b.put("bus", targetOf(fmt.Sprint(i), toTopic("topic")))
+	}
+	b.must(eventsFor("bus", slices.Repeat([]string{`{"a":1}`}, events)...))
+	b.settle()
+	if got := b.state.JobCount(); got < limit || got > limit+overshoot+1 {
+		t.Errorf("got %d pending deliveries, with a limit of %d", got, limit)
+	}
+	b.restore()
+	b.wantError(sns.Throttling, eventsFor("bus", `{"a":1}`))
+	b.wantError(sns.Throttling, firing(`{"a":1}`, targetOf("schedule", toTopic("topic"))))
+	b.must(firing(`{"a":2}`, targetOf("schedule", toTopic("topic"))))
+
+	delivered := 0
+	for ; len(b.pending()) > 0; b.settle() {
+		delivered += len(b.pending())
+		b.report(sns.Succeeded, b.pending()...)
+		b.now = b.now.Add(time.Second)
+	}
+	if lost := slices.ContainsFunc(b.observed, func(e sns.Event) bool { return e.Kind == sns.DeliveryFailed }); lost || delivered != targets*events {
+		t.Errorf("got %d of %d deliveries; failures: %t", delivered, targets*events, lost)
+	}
+}
+
+func TestPendingDeliveriesOfOneAccountDoNotThrottleAnother(t *testing.T) {
+	const total, share = 100, 5
+	b := newBuses(t)
+	b.jobs = [2]int{total, 1_000_000}
+	b.configure()
+	large, small := publishTo("topic"), publishTo("topic")
+	small.Topic.Account = "222222222222"
+	accepted := func(c sns.PublishBatch) (n int) {
+		for b.subscribeFunction(c.Topic); b.try(c) == nil; {
+			n++
+		}
+		return n
+	}
+	if first, second := accepted(large), accepted(small); first != total || second != share {
+		t.Errorf("the accounts could publish %d and %d messages, want %d and %d", first, second, total, share)
+	}
+}
+
+func TestUnfinishedPublishesOfOneAccountDoNotThrottleAnother(t *testing.T) {
+	b := newBuses(t)
+	b.steps = 1
+	b.configure()
+	entry := sns.PublishEntry{Size: 1, Content: sns.AppendMessage(nil, &sns.Message{Text: make([]byte, 50<<20)})}
+	for i := range 4 {
+		b.subscribe(fmt.Sprint(i), "one")
+		b.subscribe(fmt.Sprint(i), "two")
+		b.must(sns.PublishBatch{Topic: key(fmt.Sprint(i)), Entries: []sns.PublishEntry{entry}})
+	}
+	c := publishTo("idle")
+	b.must(sns.CreateTopic{Topic: c.Topic})
+	b.wantError(sns.Throttling, c)
+	c.Topic.Account = "222222222222"
+	b.must(sns.CreateTopic{Topic: c.Topic})
+	b.must(c)
+}
