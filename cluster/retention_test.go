@@ -63,6 +63,24 @@ func TestScarceDiskGivesBackTheLog(t *testing.T) {
 	}
 }
 
+// Otherwise the log alone could keep a disk below its reserve for good.
+func TestScarceDiskKeepsNoLogThatNoMemberNeeds(t *testing.T) {
+	t.Parallel()
+	c := diskConfig(t)
+	var free atomic.Int64
+	free.Store(1 << 40)
+	c.FreeDisk = func() (int64, error) { return free.Load(), nil }
+	n := start(t, c)
+	createQueue(t, n)
+	fillLog(t, n)
+	before := n.stores.LogBytes()
+	free.Store(0)
+	n.gauges.look()
+	if got := n.stores.LogBytes(); before <= 9<<20 || got > 9<<20 {
+		t.Errorf("the log has shrunk from %d to %d bytes, want no more than two segments", before, got)
+	}
+}
+
 // The status tells what is on disk, for that is what a trace can see and a follower
 // can get, though raft has deleted some of it.
 func TestStatusShowsTheOldestEntryOnDisk(t *testing.T) {

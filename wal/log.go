@@ -62,6 +62,9 @@ type LogOptions struct {
 	// Needed tells what others need of the log. It is asked when DeleteRange takes
 	// something off the front, and must not call the Log. Default: nothing.
 	Needed func() Needed
+	// Scarce reports whether disk space is short. Nothing then stays unless Needed wants it, and that
+	// only up to RetainBytes. It is asked when Needed is. Default: never.
+	Scarce func() bool
 	// Committed is an index that the log is known to have reached for good. One that ends
 	// before it is not opened (ErrCommitted), and its tail not cut, however torn it looks.
 	Committed uint64

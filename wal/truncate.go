@@ -79,12 +79,16 @@ func (l *Log) deleteFront(target uint64, needed Needed) ([]segment, error) {
 	l.reading.Lock()
 	l.first = target + 1
 	l.reading.Unlock()
+	least, most := l.options.RetainBytes, max(l.options.RetainBytes, l.options.RetainLimit)
+	if l.options.Scarce != nil && l.options.Scarce() {
+		least, most = 0, l.options.RetainBytes
+	}
 	limit := before(needed.Pinned)
-	unwanted, err := l.engine.forget(min(limit, before(needed.Wanted)), target, int64(l.options.RetainBytes))
+	unwanted, err := l.engine.forget(min(limit, before(needed.Wanted)), target, int64(least))
 	if err != nil {
 		return nil, l.fail(err)
 	}
-	excess, err := l.engine.forget(limit, target, int64(max(l.options.RetainBytes, l.options.RetainLimit)))
+	excess, err := l.engine.forget(limit, target, int64(most))
 	if err != nil {
 		return nil, l.fail(err)
 	}

@@ -24,9 +24,8 @@ type Retention struct {
 	// is set before raft is opened.
 	Lowest  func() uint64
 	elapsed func() time.Duration
-	// scarce is set while this node's disk is below its reserve: then the log is
-	// nobody's but its own. A member that needs a snapshot again can have one; a
-	// node whose disk is full is gone.
+	// scarce is set while this node's disk is below its reserve. The log then keeps no pins, and
+	// little for members that lag: those can get another snapshot, but a node whose disk is full exits.
 	scarce atomic.Bool
 
 	mu   sync.Mutex
@@ -47,10 +46,10 @@ type pin struct {
 
 // Needed is wal.LogOptions.Needed.
 func (r *Retention) Needed() wal.Needed {
-	if r.scarce.Load() {
-		return wal.Needed{Wanted: wal.Nothing, Pinned: wal.Nothing}
-	}
 	lowest, now := r.Lowest(), r.elapsed()
+	if r.scarce.Load() {
+		return wal.Needed{Wanted: lowest, Pinned: wal.Nothing}
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	n := wal.Needed{Wanted: lowest, Pinned: wal.Nothing}

@@ -82,5 +82,5 @@ func TestRetention(t *testing.T) {
 		t.Fatal(err)
 	}
 	keep.scarce.Store(true)
-	check("the disk is scarce", wal.Nothing, wal.Nothing)
+	check("the disk is scarce", 40, wal.Nothing)
 }

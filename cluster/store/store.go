@@ -188,7 +188,7 @@ func (s *Stores) openLog(c Config) (*wal.Log, error) {
 	s.Retention = &Retention{elapsed: c.Elapsed, Lowest: func() uint64 { return 0 }}
 	log, err := wal.OpenLog(dir, wal.LogOptions{
 		RetainBytes: int(min(c.RetainBytes, size/10)), RetainLimit: int(min(c.RetainLimit, size/10)), Needed: s.Retention.Needed,
-		Committed: s.Committed.Mark().Index, Fatal: c.Fatal, Observe: c.Observe, Logger: c.Logger, NoSync: c.noSync, Key: s.dataKey.key,
+		Scarce: s.Retention.scarce.Load, Committed: s.Committed.Mark().Index, Fatal: c.Fatal, Observe: c.Observe, Logger: c.Logger, NoSync: c.noSync, Key: s.dataKey.key,
 	})
 	if err != nil {
 		return nil, withAdvice(err, c.DataDir)
