@@ -1,0 +1,121 @@
+package services_test
+
+import (
+	"runtime"
+	"testing"
+	"testing/synctest"
+
+	"holdfast.internal/internal/lambda"
+	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/usage"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+)
+
+const (
+	// memoryFactor is how far the ledgers may be from the heap, in either direction.
+	memoryFactor = 3
+	// heapNoise is what caches and the test itself may add.
+	heapNoise = 256 << 10
+)
+
+// runMachine runs a test on a broker that has no log, and keeps all bodies in memory. It applies no tick unless time passes.
+func runMachine(t *testing.T, test func(c *tenant, reported func() int64)) {
+	synctest.Test(t, func(t *testing.T) {
+		b, err := testbroker.Start()
+		must(t, err)
+		defer b.Close()
+		c := newTenant(t, b, largeAccount)
+		c.must(c.do(raftfsm.SetSetting{Name: "lambda", Value: "f=http://127.0.0.1/f"}))
+		test(c, func() int64 { return int64(b.Machine.Usage().Sum().Memory) })
+	})
+}
+
+func TestContractReportedMemoryOfDefinitionsIsTrue(t *testing.T) {
+	forEachWorkload(t, func(t *testing.T, w workload) {
+		for _, largest := range []bool{false, true} {
+			runMachine(t, func(c *tenant, memory func() int64) {
+				reported := func() int64 { return memory() + int64(c.broker.Machine.Usage().Sum().BodyBytes) }
+				c.must(w.definitions.create(c, c.next(), largest)) // fills the caches of the API
+				heapBefore, before := liveHeap(), reported()
+				for n := 0; n < 900 && reported()-before < 8<<20; n++ {
+					c.must(w.definitions.create(c, c.next(), largest))
+				}
+				compiled := leaderMemory(c)
+				heap, got := liveHeap()-heapBefore, reported()-before
+				runtime.KeepAlive(compiled)
+				c.t.Logf("largest %t: %d bytes reported, %d in the heap", largest, got, heap)
+				if heap > memoryFactor*got+heapNoise || got > memoryFactor*heap {
+					c.t.Errorf("largest %t: %d bytes are reported, and the heap has grown by %d", largest, got, heap)
+				}
+			})
+		}
+	})
+}
+
+// leaderMemory returns what a leader's workers derive from the state: the compiled filters of mappings.
+func leaderMemory(c *tenant) (patterns []*sns.EventPattern) {
+	c.broker.Machine.View(func(v raftfsm.View) {
+		for _, m := range lambda.Mappings(v) {
+			for _, filter := range m.Filters {
+				pattern, _ := sns.ParseEventPattern(filter)
+				patterns = append(patterns, pattern)
+			}
+		}
+	})
+	return patterns
+}
+
+// Bodies stay in this broker's memory, so the heap is compared with the most that was ever reported.
+func TestContractCostliestWorkIsReportedAndBoundedForEachEntry(t *testing.T) {
+	const (
+		maxAllocated    = 32 << 20 // by one entry
+		heapSampleEvery = 10       // entries
+	)
+	forEachWorkload(t, func(t *testing.T, w workload) {
+		if w.costliest == nil {
+			return
+		}
+		runMachine(t, func(c *tenant, reported func() int64) {
+			heapBefore, most := liveHeap(), int64(0)
+			w.costliest(c)
+			for entry := 0; c.broker.Machine.Usage()[usage.Unfinished].Count > 0; entry++ {
+				if most = max(most, reported()); entry%heapSampleEvery == 0 {
+					if heap := liveHeap() - heapBefore; heap > memoryFactor*most+heapNoise {
+						c.t.Fatalf("after %d entries, at most %d bytes were reported, and the heap has grown by %d", entry, most, heap)
+					}
+				}
+				var before, after runtime.MemStats
+				runtime.ReadMemStats(&before)
+				c.must(c.do(raftfsm.Pulse{}))
+				if runtime.ReadMemStats(&after); after.TotalAlloc-before.TotalAlloc > maxAllocated {
+					c.t.Fatalf("one entry has allocated %d bytes", after.TotalAlloc-before.TotalAlloc)
+				}
+			}
+			if most == 0 {
+				c.t.Error("the workload left nothing for ticks to do")
+			}
+		})
+	})
+}
+
+func TestContractBytesThatOneEntryReadsAreBounded(t *testing.T) {
+	const bound = 16 << 20
+	forEachWorkload(t, func(t *testing.T, w workload) {
+		if w.slowestMatch == nil {
+			return
+		}
+		runMachine(t, func(c *tenant, _ func() int64) {
+			size, machine := w.slowestMatch(c), c.broker.Machine
+			for before := 0; ; c.must(c.do(raftfsm.Pulse{})) {
+				delivered := machine.Usage()[usage.Messages].Count
+				if read := (delivered - before) * size; read == 0 || read > bound {
+					c.t.Fatalf("after %d deliveries, one entry has read %d bytes", before, read)
+				}
+				if before = delivered; machine.Usage()[usage.Unfinished].Count == 0 {
+					return
+				}
+			}
+		})
+	})
+}
