@@ -33,7 +33,7 @@ var pureImports = []string{
 	"holdfast.internal/internal/arns", "holdfast.internal/internal/fsm", "holdfast.internal/policy",
 	"holdfast.internal/internal/metricdata", "holdfast.internal/internal/semantics", "holdfast.internal/internal/target",
 	"holdfast.internal/internal/eventformat", "holdfast.internal/internal/eventrule", "holdfast.internal/internal/jsonscan",
-	"holdfast.internal/internal/sorted", "holdfast.internal/internal/timer", "holdfast.internal/internal/usage",
+	"holdfast.internal/internal/share", "holdfast.internal/internal/sorted", "holdfast.internal/internal/timer", "holdfast.internal/internal/usage",
 }
 
 // policyImports are those that package policy may have besides. TestParsersBehaveAsReleased
@@ -56,7 +56,7 @@ var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.Sorted
 // use of the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
 	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/arns", "../internal/cloudwatch", "../internal/fsm", "../internal/lambda", "../internal/loss", "../internal/metricdata", "../internal/semantics", "../internal/unicode15"}
-	dirs = append(dirs, "../internal/eventformat", "../internal/eventrule", "../internal/events", "../internal/jsonscan", "../internal/scheduler", "../internal/sorted", "../internal/target", "../internal/timer", "../internal/usage")
+	dirs = append(dirs, "../internal/eventformat", "../internal/eventrule", "../internal/events", "../internal/jsonscan", "../internal/scheduler", "../internal/share", "../internal/sorted", "../internal/target", "../internal/timer", "../internal/usage")
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
 			dirs = append(dirs, path)

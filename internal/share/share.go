@@ -6,7 +6,10 @@
 // and the shares of the others come on top of it, until the cluster holds twice the limit.
 package share
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // Version is the state version from which accounts have shares. Before it, a limit bounds their total.
 const Version = 6
@@ -50,9 +53,9 @@ func (l Limit) remaining(version uint32, u Usage) remaining {
 	if version < Version {
 		r.overall = int(l) // which is used up no later than the pool
 	}
-	for _, n := range u {
-		r.overall -= n
-		r.pool -= max(0, n-l.Share())
+	for _, account := range slices.Sorted(maps.Keys(u)) {
+		r.overall -= u[account]
+		r.pool -= max(0, u[account]-l.Share())
 	}
 	return r
 }
@@ -78,11 +81,10 @@ func (l Limit) Exceeded(version uint32, u Usage) (exceeded, beyondShare bool) {
 // Reached returns the accounts that use some of the limit and can add nothing, sorted.
 func (l Limit) Reached(version uint32, u Usage) (accounts []string) {
 	r := l.remaining(version, u)
-	for account, n := range u {
-		if n > 0 && l.free(r, n) == 0 {
+	for _, account := range slices.Sorted(maps.Keys(u)) {
+		if n := u[account]; n > 0 && l.free(r, n) == 0 {
 			accounts = append(accounts, account)
 		}
 	}
-	slices.Sort(accounts)
 	return accounts
 }
