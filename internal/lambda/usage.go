@@ -14,7 +14,7 @@ const mappingOverhead = 1000
 // Usage implements fsm.State.
 func (s *State) Usage() *usage.Ledger { return &s.ledger }
 
-// recount must follow the creation or removal of a mapping, and every change of its filters or tags.
+// recount must follow the creation or removal of a mapping, and every change of its filters, tags or writer.
 // Only the leader compiles the filters, but any replica must have the memory to lead.
 func (s *State) recount(key Key) {
 	s.ledger.Add(key.Account, kindMappings, s.charged[key].Times(-1))
@@ -23,7 +23,7 @@ func (s *State) recount(key Key) {
 	if m == nil {
 		return
 	}
-	amount := usage.Amount{Count: 1, Memory: mappingOverhead + fsm.TagsMemory(m.Tags)}
+	amount := usage.Amount{Count: 1, Memory: mappingOverhead + fsm.TagsMemory(m.Tags) + fsm.TagsMemory(m.Writer.Tags)}
 	for _, filter := range m.Filters {
 		amount.Memory += len(filter)
 		if pattern, err := sns.ParseEventPattern(filter); err == nil {
