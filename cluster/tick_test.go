@@ -194,7 +194,7 @@ func TestAcceptedEventWaitsOnlyBelowHalfOfTheReserve(t *testing.T) {
 
 // Unfinished fan-outs hold their events in memory, so they can be what keeps it over the limit.
 func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
-	const memory, detailSize = 8 << 20, 4 << 10
+	const memory, detailSize = 32 << 20, 16 << 10
 	synctest.Test(t, func(t *testing.T) {
 		config := bubbleConfig()
 		config.Services, config.Memory = simServices, memory

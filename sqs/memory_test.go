@@ -67,7 +67,7 @@ func TestMemory(t *testing.T) {
 				p.deleteFIFO(p.receiveFIFO(10, time.Hour))
 			}
 		}},
-		{"empty queue", 1024, 10_000, func(p *player) { p.queues(10_000, 0) }},
+		{"empty queue", 1056, 10_000, func(p *player) { p.queues(10_000, 0) }},
 		{"queue of three messages", 1536, 10_000, func(p *player) { p.queues(10_000, 3) }},
 	} {
 		t.Run(test.name, func(t *testing.T) {

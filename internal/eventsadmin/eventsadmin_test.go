@@ -193,7 +193,8 @@ func TestUsersSeeAndManageOnlyTheirRules(t *testing.T) {
 		reader.Expect("GET /buses", `"name":"closed","withheld":true`, `"name":"default","rules":2`)
 		reader.Expect("GET "+rulesPath, ":orders", `"name":"secret","withheld":true`, "!payroll")
 		reader.Expect("POST "+rulesPath+"/match "+shopEvent, "requires the events:ListTargetsByRule", "!hunter2|payroll")
-		reader.Expect("GET /trouble?fresh=true&only=trouble", `"name":"default/secret"`, `!\\"gone\\"`)
+		n.Expect("GET /trouble?fresh=true&only=trouble", `"name":"default/secret"`)
+		reader.Expect("GET /trouble?fresh=true&only=trouble", "!secret|gone")
 		for _, denied := range []string{
 			"GET " + rulesPath + "?bus=closed", "POST " + rulesPath + "/match?bus=closed " + shopEvent, "GET /rules/111122223333",
 			"GET /buses?account=111122223333", "GET " + n.targetPath("secret") + "/redrive", "POST " + n.targetPath("open") + "/retry",
