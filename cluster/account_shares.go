@@ -37,6 +37,9 @@ func (n *Node) memoryResource() resource {
 func (n *Node) diskResource(totals usage.Totals) resource {
 	r := n.gauges.read()
 	disk := resource{HeldForDisk, r.stored + r.free - n.config.DiskReserve, ownDisk, func(a usage.Amount) int64 { return int64(a.BodyBytes) }}
+	if n.config.FreeDisk == nil {
+		disk.limit = 0 // the node has no disk
+	}
 	// Definitions from before state version 6 do not know their sizes. If nothing else has bodies, the files tell.
 	if all := totals[usage.Definitions]; r.lowDisk && all.Bodies > 0 && all.Bodies == totals.Sum().Bodies && int64(all.BodyBytes) < r.bodies/2 {
 		disk.held = func(a usage.Amount) int64 { return r.bodies / int64(all.Bodies) * int64(a.Bodies) }

@@ -22,7 +22,9 @@ const (
 // shortage is what the cluster lacks, as the gauges last saw it.
 type shortage struct {
 	disk, memory bool // for new work
-	accepted     bool // accepted work must wait too
+	// acceptedPending is how many bytes of bodies may await a snapshot before accepted work waits too.
+	// They grow too fast to be compared only at each look of the gauges.
+	acceptedPending int64
 }
 
 // admission decides, before the log, when a growing command may go on. New work waits first come,
@@ -74,7 +76,7 @@ func (a *admission) admit(ctx context.Context, expired <-chan time.Time, size in
 func (a *admission) holdsAccepted() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.short.accepted || a.pending() >= maxPendingBodies
+	return a.pending() >= a.short.acceptedPending
 }
 
 // admitAccepted is admit for accepted work. It holds no bytes, because each of the leader's workers

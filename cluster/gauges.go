@@ -30,8 +30,8 @@ type gauges struct {
 	admission *admission
 	machine   *raftfsm.Machine
 	log       *slog.Logger
-	// majority reports whether the disks of a majority are short, given whether this node's is.
-	majority func(own bool, isShort func(free, reserve int64) bool) bool
+	// majority reports whether the disks of a majority are short, given this node's.
+	majority func(own diskState, isShort func(diskState) bool) bool
 	// scarce hears at each look whether this node's disk is below its reserve.
 	scarce func(low bool)
 
@@ -96,9 +96,17 @@ const (
 	maxAcceptedDisk = 1 << 30
 )
 
-func isBelowReserve(free, reserve int64) bool { return free < reserve }
+// diskState is what a member reports of its disk. Its sizes are in bytes.
+type diskState struct {
+	low           bool // below the reserve, or not answering
+	free, reserve int64
+}
 
-func isExhausted(free, reserve int64) bool { return free < reserve-min(reserve/2, maxAcceptedDisk) }
+func (d diskState) isLow() bool { return d.low }
+
+func (d diskState) isExhausted() bool {
+	return d.low && (d.free == 0 || d.free < d.reserve-min(d.reserve/2, maxAcceptedDisk))
+}
 
 // shortage decides what must wait.
 //
@@ -106,13 +114,16 @@ func isExhausted(free, reserve int64) bool { return free < reserve-min(reserve/2
 // ends, and schedules until they fire. So it continues into half of the disk's reserve, and waits for
 // memory only while consumers or a snapshot can free a good part of it.
 func (g *gauges) shortage(r reading) shortage {
-	freeable := int64(g.machine.Usage()[usage.Messages].Memory) + g.admission.pending()
-	return shortage{
-		disk:   g.majority(r.lowDisk, isBelowReserve),
-		memory: r.fullHeap,
-		accepted: g.majority(r.broken || r.lowDisk && isExhausted(r.free, g.reserve), isExhausted) ||
-			r.fullHeap && freeable >= max(g.memory/acceptedMemoryShare, snapshotScarceBytes),
+	own := diskState{r.lowDisk, r.free, g.reserve}
+	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: maxPendingBodies}
+	switch {
+	case g.majority(own, diskState.isExhausted):
+		s.acceptedPending = 0
+	case r.fullHeap:
+		share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
+		s.acceptedPending = min(maxPendingBodies, share-int64(g.machine.Usage()[usage.Messages].Memory))
 	}
+	return s
 }
 
 func (g *gauges) report(before, now reading) {

@@ -280,15 +280,14 @@ func (m *members) successor() (pong, bool) {
 	return slices.MaxFunc(pongs, func(a, b pong) int { return cmp.Compare(a.Last, b.Last) }), true
 }
 
-// lowDisk reports whether the disks of a majority, this node's included, are below their
-// reserves, and so far that isShort holds: then what grows is refused. One that is alone low ends when it
-// is full, and the others go on.
-func (m *members) lowDisk(own bool, isShort func(free, reserve int64) bool) bool {
+// lowDisk reports whether isShort holds for the disks of a majority, this node's included. A minority
+// of full disks throttles nothing: those members stop, and the others go on.
+func (m *members) lowDisk(own diskState, isShort func(diskState) bool) bool {
 	return m.roster().isMajority(func(name string) bool {
 		if name == m.self.Name {
-			return own
+			return isShort(own)
 		}
 		r, _ := m.newest(name)
-		return r.LowDisk && isShort(r.FreeDisk, r.Reserve) && m.isUp(name)
+		return isShort(diskState{r.LowDisk, r.FreeDisk, r.Reserve}) && m.isUp(name)
 	})
 }

@@ -65,15 +65,15 @@ func TestMembersSayWhatTheLogMustKeep(t *testing.T) {
 func TestMajorityOfDisksCounts(t *testing.T) {
 	m, _ := fakeMembers()
 	m.record(pong{Name: "n2", LowDisk: true}, 0)
-	if m.lowDisk(true, isBelowReserve) {
+	if m.lowDisk(diskState{low: true}, diskState.isLow) {
 		t.Error("two of five are low: refused already")
 	}
 	m.record(pong{Name: "n3", LowDisk: true}, 0)
-	if m.lowDisk(false, isBelowReserve) || !m.lowDisk(true, isBelowReserve) {
+	if m.lowDisk(diskState{}, diskState.isLow) || !m.lowDisk(diskState{low: true}, diskState.isLow) {
 		t.Error("three of five with this node's are a majority, two are not")
 	}
 	alone := newMembers("n1", nil, func() time.Duration { return 0 })
-	if alone.lowDisk(false, isBelowReserve) || !alone.lowDisk(true, isBelowReserve) {
+	if alone.lowDisk(diskState{}, diskState.isLow) || !alone.lowDisk(diskState{low: true}, diskState.isLow) {
 		t.Error("alone, its own disk counts")
 	}
 }

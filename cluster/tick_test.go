@@ -194,7 +194,7 @@ func TestAcceptedEventWaitsOnlyBelowHalfOfTheReserve(t *testing.T) {
 
 // Unfinished fan-outs hold their events in memory, so they can be what keeps it over the limit.
 func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
-	const memory, detailSize = 32 << 20, 16 << 10
+	const memory, detailSize, maxPending = 32 << 20, 4 << 10, 4 << 20 // the copies take 8 MiB
 	synctest.Test(t, func(t *testing.T) {
 		config := bubbleConfig()
 		config.Services, config.Memory = simServices, memory
@@ -210,10 +210,10 @@ func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
 		limitHeap(-1) // accepted work then waits for 1 MiB of messages or bodies
 
 		putAdmittedEvent(t, n, detailSize)
-		for range 1000 {
+		for range 2000 {
 			time.Sleep(10 * time.Millisecond)
-			if pending := n.stores.Bodies.Pending(); pending > memory/2 {
-				t.Fatalf("%d bytes of bodies await a snapshot, with a memory limit of %d", pending, memory)
+			if pending := n.stores.Bodies.Pending(); pending > maxPending {
+				t.Fatalf("%d bytes of bodies await a snapshot, want at most %d", pending, maxPending)
 			}
 		}
 		if got := do(t, n, sqs.GetQueueAttributes{Queue: queue}).Result.(sqs.GetQueueAttributesResult).Visible; got != busRules {

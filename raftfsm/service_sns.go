@@ -95,9 +95,9 @@ func describeTopicCommand(c any) fsm.CommandInfo {
 	case sns.DeliverToTargets:
 		info.Grows, info.Bodies = true, len(c.Entries)
 	case sns.RedriveStep:
-		info.Grows, info.Accepted, info.Bodies = true, true, len(c.Records)
+		info.Grows, info.Bodies = true, len(c.Records)
 	case sns.ReplayStep:
-		info.Grows, info.Accepted = true, true
+		info.Grows = true
 	case sns.Subscribe, sns.TagResource, sns.PutTarget:
 		info.Grows, info.Defines = true, info.Resource.Account
 	case sns.SetSubscriptionAttributes:
