@@ -89,7 +89,7 @@ func (g *gauges) look() {
 }
 
 const (
-	// acceptedMemoryShare is the part of the memory limit that messages and unsaved bodies may take,
+	// acceptedMemoryShare is the part of the memory limit that messages, or unsaved bodies, may take,
 	// however full the memory is, before accepted work waits for them.
 	acceptedMemoryShare = 8
 	// maxAcceptedDisk is how far accepted work may go into a reserve of more than twice as much.
@@ -116,12 +116,12 @@ func (d diskState) isExhausted() bool {
 func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
 	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: maxPendingBodies}
+	share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
 	switch {
-	case g.majority(own, diskState.isExhausted):
+	case g.majority(own, diskState.isExhausted), r.fullHeap && int64(g.machine.Usage()[usage.Messages].Memory) >= share:
 		s.acceptedPending = 0
 	case r.fullHeap:
-		share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
-		s.acceptedPending = min(maxPendingBodies, share-int64(g.machine.Usage()[usage.Messages].Memory))
+		s.acceptedPending = min(maxPendingBodies, share)
 	}
 	return s
 }

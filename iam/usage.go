@@ -48,7 +48,7 @@ func (u Update) Defines() string {
 		return ""
 	}
 	for _, c := range u.Changes {
-		switch c := c.(type) { //nolint:gochecksumtype // the others add little to a user or policy that exists
+		switch c := c.(type) { // the others add little to a user or policy that exists
 		case CreateUser:
 			return c.Account
 		case CreatePolicy:

@@ -68,7 +68,8 @@ func TestBulkRequestsOfOneAccountDelayNoOther(t *testing.T) {
 		defer f.log.Close(t.Context())
 		otherKey := sigv4.Credentials{ID: "AKIAOTHER", Secret: "secret-of-the-other-key"}
 		f.do(iam.Update{Changes: []iam.Change{
-			iam.CreateAccount{ID: other}, iam.CreateUser{Account: other, User: "u"},
+			iam.CreateAccount{ID: other},
+			iam.CreateUser{Account: other, User: "u"},
 			iam.AddKey{Account: other, User: "u", ID: otherKey.ID, Secret: iam.Secret{Data: otherKey.Secret}},
 		}})
 		var requests sync.WaitGroup

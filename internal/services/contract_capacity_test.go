@@ -126,7 +126,7 @@ func (n *smallNode) balance(f *flow) (b balance) {
 	n.Broker.Node.View(func(v raftfsm.View) {
 		for _, q := range v.Queues().Census(v.Now()) {
 			if stored := v.Queues().StoredIn(q.Queue); q.Queue.Account == largeAccount && strings.HasPrefix(q.Queue.Name, "sink") {
-				if b.delivered += stored + int(q.Counters.Purged); stored > 0 {
+				if b.delivered += stored + int(q.Purged); stored > 0 {
 					b.full = append(b.full, q.Queue)
 				}
 			}

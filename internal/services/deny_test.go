@@ -271,8 +271,10 @@ func TestRedriveOfATargetNeedsWhatARedriveToAQueueNeeds(t *testing.T) {
 		runDenyNode(t, fmt.Sprint("version ", version), version, func(n *denyNode) {
 			n.withDeadLetters(1)
 			for i, denied := range [][3]string{
-				{"sqs:ReceiveMessage", spareQueue, guardedQueue}, {"holdfast:Admin", spareQueue, guardedQueue},
-				{"holdfast:Admin", guardedQueue, guardedQueue}, {"holdfast:Admin", guardedTopic, guardedTopic},
+				{"sqs:ReceiveMessage", spareQueue, guardedQueue},
+				{"holdfast:Admin", spareQueue, guardedQueue},
+				{"holdfast:Admin", guardedQueue, guardedQueue},
+				{"holdfast:Admin", guardedTopic, guardedTopic},
 				{"sqs:ReceiveMessage", spareQueue, guardedFunction},
 			} {
 				u := n.user(fmt.Sprint("u", i), admintest.Statement("Deny", denied[0], denied[1]))

@@ -22,7 +22,9 @@ func TestLedgerSumsByAccountKindAndClass(t *testing.T) {
 	l.Change("a", messages, Amount{Count: 3, Bodies: 3}, Amount{})
 
 	want := []Item{
-		{"a", history, Amount{Count: 7}}, {"a", queues, Amount{Count: 1, Memory: 5}}, {"a", rules, Amount{Count: 2, Memory: 20}},
+		{"a", history, Amount{Count: 7}},
+		{"a", queues, Amount{Count: 1, Memory: 5}},
+		{"a", rules, Amount{Count: 2, Memory: 20}},
 		{"b", rules, Amount{Count: 1, Memory: 10}},
 	}
 	if got := slices.Collect(l.Items()); !slices.Equal(got, want) {
