@@ -16,7 +16,7 @@ func (m *Machine) denies(from target.Sender, to fsm.ResourceID) (denied bool, st
 		return false, 0
 	}
 	r := m.resourceLocked(KeyOf(to))
-	if target.DenialOf(true, from.HonorsDeny, r.OlderPolicy) == target.Exempt {
+	if target.DenialOf(true, from.HonorsDeny, r.PolicyPredatesDeny) == target.Exempt {
 		return false, 0
 	}
 	denied, steps = r.Parsed().DeniesService(sendAction(to), from.ARN, m.state.now)
@@ -52,5 +52,5 @@ func (v View) Denial(now sns.Time, from target.Sender, to fsm.ResourceID) target
 	if denied, _ := r.Parsed().DeniesService(sendAction(to), from.ARN, now); !denied {
 		return target.NotDenied
 	}
-	return target.DenialOf(v.state.settings.Access == PoliciesEnforce, from.HonorsDeny, r.OlderPolicy)
+	return target.DenialOf(v.state.settings.Access == PoliciesEnforce, from.HonorsDeny, r.PolicyPredatesDeny)
 }

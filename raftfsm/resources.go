@@ -49,9 +49,9 @@ func (r *Registry) ResourceOf(c Command) ResourceKey { return KeyOf(r.describe(c
 // Resource is what decisions know of a resource. It never changes: another one takes its
 // place. One that does not exist has neither policy nor tags.
 type Resource struct {
-	Exists       bool
-	LegacyPolicy bool // its policy has the semantics of earlier releases
-	OlderPolicy  bool // its policy was last set before state version 6
+	Exists             bool
+	LegacyPolicy       bool // its policy has the semantics of earlier releases
+	PolicyPredatesDeny bool // its policy was last set before state version 6
 
 	premise ResourcePremise
 	text    string // of the policy
@@ -115,7 +115,7 @@ func (m *Machine) lookUpResource(key ResourceKey) *Resource {
 		found = m.state.services[m.services.index(owner.Name)].Resource(m.state.settings.ARNs(), key.ID())
 	}
 	r := &Resource{
-		Exists: found.Exists, LegacyPolicy: found.LegacyPolicy, OlderPolicy: found.OlderPolicy, text: found.Policy,
+		Exists: found.Exists, LegacyPolicy: found.LegacyPolicy, PolicyPredatesDeny: found.PolicyPredatesDeny, text: found.Policy,
 		parsed: policy.Resource{ARN: found.ARN, Account: key.Account, Tags: found.Tags},
 	}
 	var tags fields.Walk

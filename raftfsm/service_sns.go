@@ -186,7 +186,7 @@ func (s topicState) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
 	text, exists := s.Policy(k)
 	return fsm.Resource{
 		Exists: exists, ARN: scope.Topic(k), Tags: policy.Tags(s.Tags(k)),
-		Policy: text, LegacyPolicy: s.HasLegacyPolicy(k), OlderPolicy: s.HasOlderPolicy(k),
+		Policy: text, LegacyPolicy: s.HasLegacyPolicy(k), PolicyPredatesDeny: s.PolicyPredatesDeny(k),
 	}
 }
 

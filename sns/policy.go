@@ -7,7 +7,7 @@ import (
 
 // ReplaceTopicPolicy gives a topic another access policy, but only while it
 // has the one that the new one was made of. AddPermission and
-// RemovePermission are carried out by it. It is an edit, so a legacy or older policy stays one.
+// RemovePermission are carried out by it. It is an edit, so it does not change whether a policy is legacy or predates Deny.
 type ReplaceTopicPolicy struct {
 	Topic    TopicKey
 	Old, New string // empty stands for the default policy
@@ -35,7 +35,7 @@ func (c ReplaceTopicPolicy) apply(s *State, at Moment) (Result, *Error) {
 	}
 	t.attributes = t.attributes.with(Policy, c.New)
 	t.legacyPolicy = c.New != "" && (t.legacyPolicy || semantics.IsLegacy(at.Version))
-	t.olderPolicy = c.New != "" && (t.olderPolicy || semantics.IsOlder(at.Version))
+	t.policyPredatesDeny = c.New != "" && (t.policyPredatesDeny || semantics.PredatesDeny(at.Version))
 	return ReplaceTopicPolicyResult{Replaced: true, Policy: c.New}, nil
 }
 
@@ -83,14 +83,14 @@ func (s *State) HasLegacyPolicy(key TopicKey) bool {
 	return t != nil && t.legacyPolicy
 }
 
-// HasOlderPolicy reports whether a topic's policy was last set before state version 6. It only reads.
-func (s *State) HasOlderPolicy(key TopicKey) bool {
+// PolicyPredatesDeny reports whether a topic's policy was last set before state version 6. It only reads.
+func (s *State) PolicyPredatesDeny(key TopicKey) bool {
 	t := s.topics[key]
-	return t != nil && t.olderPolicy
+	return t != nil && t.policyPredatesDeny
 }
 
 // notePolicySet records the semantics of a policy that was set just now.
 func (h *header) notePolicySet(version uint32) {
 	h.legacyPolicy = h.attributes.value(Policy) != "" && semantics.IsLegacy(version)
-	h.olderPolicy = h.attributes.value(Policy) != "" && semantics.IsOlder(version)
+	h.policyPredatesDeny = h.attributes.value(Policy) != "" && semantics.PredatesDeny(version)
 }

@@ -147,7 +147,7 @@ func headerFields(f *fields.Walk, h header) header {
 	}
 	h.damaged = f.Bool(h.damaged)
 	h.legacyPolicy = semantics.Walk(f, h.attributes.value(Policy), h.legacyPolicy)
-	h.olderPolicy = semantics.WalkOlder(f, h.attributes.value(Policy), h.olderPolicy)
+	h.policyPredatesDeny = semantics.WalkPredatesDeny(f, h.attributes.value(Policy), h.policyPredatesDeny)
 	if f.Since(quotaVersion) {
 		h.fullQueues = fullListFields(f, h.fullQueues)
 	}

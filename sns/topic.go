@@ -36,21 +36,21 @@ type topic struct {
 // header is what a topic is without its subscriptions. A copy of it stays good:
 // what it refers to is replaced, never changed.
 type header struct {
-	key            TopicKey
-	createdAt      Time
-	lastSequence   uint64 // of the publishes of a FIFO topic
-	lastNumber     uint64 // of a confirmed subscription
-	attributes     attributes
-	settings       topicSettings // what the attributes say
-	tags           []Tag         // sorted by key
-	dataProtection string
-	legacyPolicy   bool // see package semantics
-	olderPolicy    bool // likewise
-	counters       Counters
-	unmatched      uint64           // events of an internal topic that matched no target
-	fullQueues     []SubscriptionID // whose queue or other destination was at a storage limit after its latest copy
-	fullOutboxes   []SubscriptionID // that had MaxSubscriptionJobs after their latest copy
-	damaged        bool
+	key                TopicKey
+	createdAt          Time
+	lastSequence       uint64 // of the publishes of a FIFO topic
+	lastNumber         uint64 // of a confirmed subscription
+	attributes         attributes
+	settings           topicSettings // what the attributes say
+	tags               []Tag         // sorted by key
+	dataProtection     string
+	legacyPolicy       bool // see package semantics
+	policyPredatesDeny bool // likewise
+	counters           Counters
+	unmatched          uint64           // events of an internal topic that matched no target
+	fullQueues         []SubscriptionID // whose queue or other destination was at a storage limit after its latest copy
+	fullOutboxes       []SubscriptionID // that had MaxSubscriptionJobs after their latest copy
+	damaged            bool
 }
 
 // Counters count what has happened to a topic since it was made (SNS developer

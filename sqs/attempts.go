@@ -19,7 +19,7 @@ type attempt struct {
 	timeout   time.Duration // as asked for
 	visibleAt Time          // end of the leases of all the messages
 	sequences []uint64      // of the messages
-	repeats   int           // how many requests got its receipts, less one and less those that were released
+	repeats   int           // other requests that still hold its receipts
 
 	older, newer *attempt
 }

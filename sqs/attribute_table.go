@@ -57,7 +57,7 @@ type settings struct {
 	contentBased                       bool // FIFO only, as are the next two
 	scopedByGroup                      bool // DeduplicationScope is messageGroup
 	limitedByGroup                     bool // FifoThroughputLimit is perMessageGroupId
-	legacyPolicy, olderPolicy          bool // see package semantics
+	legacyPolicy, policyPredatesDeny   bool // see package semantics
 	kmsKey                             string
 	policy                             string
 	redriveText                        string // empty: no RedrivePolicy

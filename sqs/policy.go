@@ -4,7 +4,7 @@ import "holdfast.internal/internal/semantics"
 
 // ReplacePolicy gives a queue another access policy, but only while it has
 // the one that the new one was made of. AddPermission and RemovePermission
-// are carried out by it. It is an edit, so a legacy or older policy stays one.
+// are carried out by it. It is an edit, so it does not change whether a policy is legacy or predates Deny.
 type ReplacePolicy struct {
 	Queue    QueueKey
 	Old, New string // canonical; empty stands for no policy
@@ -32,7 +32,7 @@ func (c ReplacePolicy) apply(s *State, at Moment) (Result, []Event, *Error) {
 		return ReplacePolicyResult{Policy: q.settings.policy}, nil, nil
 	}
 	q.settings.legacyPolicy = c.New != "" && (q.settings.legacyPolicy || semantics.IsLegacy(at.Version))
-	q.settings.olderPolicy = c.New != "" && (q.settings.olderPolicy || semantics.IsOlder(at.Version))
+	q.settings.policyPredatesDeny = c.New != "" && (q.settings.policyPredatesDeny || semantics.PredatesDeny(at.Version))
 	q.settings.policy, q.modifiedAt = c.New, at.Now
 	return ReplacePolicyResult{Replaced: true, Policy: c.New}, nil, nil
 }
@@ -62,8 +62,8 @@ func (s *State) HasLegacyPolicy(key QueueKey) bool {
 	return q != nil && q.settings.legacyPolicy
 }
 
-// HasOlderPolicy reports whether a queue's policy was last set before state version 6. It only reads.
-func (s *State) HasOlderPolicy(key QueueKey) bool {
+// PolicyPredatesDeny reports whether a queue's policy was last set before state version 6. It only reads.
+func (s *State) PolicyPredatesDeny(key QueueKey) bool {
 	q := s.queues[key]
-	return q != nil && q.settings.olderPolicy
+	return q != nil && q.settings.policyPredatesDeny
 }

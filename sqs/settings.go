@@ -60,7 +60,7 @@ func (s *settings) set(a *Attribute, version uint32) *Error {
 		return InvalidValue(a.Name)
 	case a.Name == Policy:
 		s.legacyPolicy = s.policy != "" && semantics.IsLegacy(version)
-		s.olderPolicy = s.policy != "" && semantics.IsOlder(version)
+		s.policyPredatesDeny = s.policy != "" && semantics.PredatesDeny(version)
 	case rule.changed != nil:
 		return rule.changed(s, a)
 	}
@@ -113,5 +113,5 @@ func (s *settings) walk(f *fields.Walk) {
 		}
 	}
 	s.legacyPolicy = semantics.Walk(f, s.policy, s.legacyPolicy)
-	s.olderPolicy = semantics.WalkOlder(f, s.policy, s.olderPolicy)
+	s.policyPredatesDeny = semantics.WalkPredatesDeny(f, s.policy, s.policyPredatesDeny)
 }

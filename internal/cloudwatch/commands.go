@@ -55,7 +55,7 @@ func (e *Error) Error() string { return "cloudwatch: " + e.Code }
 func (e *Error) ErrorCode() string { return e.Code }
 
 func (s *State) put(e fsm.Entry, c PutAlarm) error {
-	honorsDeny := !semantics.IsOlder(e.Version())
+	honorsDeny := !semantics.PredatesDeny(e.Version())
 	if old := s.find(c.Key); old != nil {
 		a := *old
 		a.HonorsDeny = honorsDeny

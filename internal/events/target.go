@@ -67,7 +67,7 @@ func (s *State) putTargets(e fsm.Entry, c PutTargets) error {
 	}
 	added := make([]Target, len(c.Targets))
 	for i, config := range c.Targets {
-		config.HonorsDeny = !semantics.IsOlder(e.Version())
+		config.HonorsDeny = !semantics.PredatesDeny(e.Version())
 		if added[i], err = newTarget(r.RuleKey, config); err != nil {
 			return &Error{Invalid}
 		}

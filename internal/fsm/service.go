@@ -143,10 +143,10 @@ type ResourceID struct {
 
 // Resource is what authorization needs to know about a resource. ARN is set even if it does not exist.
 type Resource struct {
-	Exists       bool
-	ARN          string
-	Policy       string
-	LegacyPolicy bool // Policy was last set before state version 5
-	OlderPolicy  bool // Policy was last set before state version 6
-	Tags         []policy.Tag
+	Exists             bool
+	ARN                string
+	Policy             string
+	LegacyPolicy       bool // Policy was last set before state version 5
+	PolicyPredatesDeny bool // Policy was last set before state version 6
+	Tags               []policy.Tag
 }

@@ -31,7 +31,7 @@ func Denial(r Replica, m *lambda.Mapping, now sqs.Time) target.Denial {
 	q := policy.Query{Caller: principal(m, r.Identities(), settings.Partition), Resource: queue.Parsed(), Facts: facts(settings.Region, now)}
 	for _, q.Action = range lambda.QueueActions {
 		if v := policy.Decide(q); v.Reason == policy.ResourceDeny || v.OverLimit {
-			return target.DenialOf(settings.Access == raftfsm.PoliciesEnforce, m.Writer.ARN != "", queue.OlderPolicy)
+			return target.DenialOf(settings.Access == raftfsm.PoliciesEnforce, m.Writer.ARN != "", queue.PolicyPredatesDeny)
 		}
 	}
 	return target.NotDenied

@@ -98,7 +98,7 @@ func (s *State) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error) {
 	case TagGroup:
 		return nil, s.tagGroup(c, e.Now())
 	case PutSchedule:
-		c.Target.HonorsDeny = !semantics.IsOlder(e.Version())
+		c.Target.HonorsDeny = !semantics.PredatesDeny(e.Version())
 		if c.Update {
 			return nil, s.updateSchedule(e, c, bodies[0])
 		}

@@ -22,16 +22,16 @@ func Walk(f *fields.Walk, text string, legacy bool) bool {
 
 // DenyVersion is the state version from which an explicit Deny in the policy of a queue or topic
 // stops targets, alarms and event source mappings. It spares one of these only while both it and the
-// policy are older: last written before this version.
+// policy predate Deny, which means that they were last written before this version.
 const DenyVersion = 6
 
-// IsOlder reports whether what is written in a state version is older.
-func IsOlder(version uint32) bool { return version < DenyVersion }
+// PredatesDeny reports whether a state version is before DenyVersion.
+func PredatesDeny(version uint32) bool { return version < DenyVersion }
 
-// WalkOlder writes or reads in a snapshot whether the policy with that text is older.
-func WalkOlder(f *fields.Walk, text string, older bool) bool {
-	return text != "" && (!f.Since(DenyVersion) || f.Bool(older))
+// WalkPredatesDeny writes or reads in a snapshot whether the policy with that text was last set before DenyVersion.
+func WalkPredatesDeny(f *fields.Walk, text string, predates bool) bool {
+	return text != "" && (!f.Since(DenyVersion) || f.Bool(predates))
 }
 
-// WalkHonorsDeny writes or reads in a snapshot that a target or alarm is not older.
+// WalkHonorsDeny writes or reads in a snapshot whether a target or alarm was last written at DenyVersion or later.
 func WalkHonorsDeny(f *fields.Walk, honors bool) bool { return f.Since(DenyVersion) && f.Bool(honors) }

@@ -37,10 +37,10 @@ func (n *denyNode) upgrade() {
 	n.T.Fatal("the state version did not advance")
 }
 
-// whatIsOlder describes all that decides whether a Deny spares something.
-func whatIsOlder(m *raftfsm.Machine) (text string) {
+// whatPredatesDeny describes all that decides whether a Deny spares something.
+func whatPredatesDeny(m *raftfsm.Machine) (text string) {
 	m.View(func(v raftfsm.View) {
-		text = fmt.Sprint(v.Queues().HasOlderPolicy(sqs.QueueKey{Account: account, Name: "guarded"}), v.Topics().HasOlderPolicy(sns.TopicKey{Account: account, Name: "guarded"}))
+		text = fmt.Sprint(v.Queues().PolicyPredatesDeny(sqs.QueueKey{Account: account, Name: "guarded"}), v.Topics().PolicyPredatesDeny(sns.TopicKey{Account: account, Name: "guarded"}))
 		for _, t := range v.Topics().Targets(sns.SubscriptionKey{}) {
 			text += fmt.Sprint(" target ", t.HonorsDeny)
 		}
@@ -60,15 +60,15 @@ func whatIsOlder(m *raftfsm.Machine) (text string) {
 	return text
 }
 
-func (n *denyNode) expectSnapshotKeepsWhatIsOlder() {
+func (n *denyNode) expectSnapshotKeepsWhatPredatesDeny() {
 	n.T.Helper()
 	restored := replica{n.machine, n.T}.restored()
-	if got, want := whatIsOlder(restored.Machine), whatIsOlder(n.machine); got != want {
+	if got, want := whatPredatesDeny(restored.Machine), whatPredatesDeny(n.machine); got != want {
 		n.T.Errorf("restored %s, want %s", got, want)
 	}
 }
 
-func TestStoredDenySparesWhatIsOlderUntilEitherIsWrittenAgain(t *testing.T) {
+func TestStoredDenySparesWhatPredatesDenyUntilEitherIsWrittenAgain(t *testing.T) {
 	forEachDenyContract(t, func(t *testing.T, c denyContract) {
 		for _, p := range c.deliveries {
 			for _, written := range []string{"policy", "path"} {
@@ -78,9 +78,9 @@ func TestStoredDenySparesWhatIsOlderUntilEitherIsWrittenAgain(t *testing.T) {
 				runDenyNode(t, p.name+" then "+written, 5, func(n *denyNode) {
 					p.write(n)
 					n.setPolicy(p.guarded, p.denied)
-					n.expectSnapshotKeepsWhatIsOlder()
+					n.expectSnapshotKeepsWhatPredatesDeny()
 					n.upgrade()
-					n.expectSnapshotKeepsWhatIsOlder()
+					n.expectSnapshotKeepsWhatPredatesDeny()
 					n.expectDelivery(p, true)
 					n.expectReported("deny-not-applied", "!"+p.reported[0])
 					if written == "policy" {
@@ -88,7 +88,7 @@ func TestStoredDenySparesWhatIsOlderUntilEitherIsWrittenAgain(t *testing.T) {
 					} else {
 						p.write(n)
 					}
-					n.expectSnapshotKeepsWhatIsOlder()
+					n.expectSnapshotKeepsWhatPredatesDeny()
 					n.expectDelivery(p, false)
 					n.expectReported("!deny-not-applied", p.reported[0])
 				})
@@ -186,7 +186,7 @@ func TestQueuePolicyIsEvaluatedForTheLastWriterOfAMapping(t *testing.T) {
 	runDenyNode(t, "updated", raftfsm.StateVersion, func(n *denyNode) {
 		first, second := n.user("first"), n.user("second")
 		n.Must(nil, first.createMapping(guardedFunction))
-		n.expectSnapshotKeepsWhatIsOlder()
+		n.expectSnapshotKeepsWhatPredatesDeny()
 		n.setPolicy(guardedQueue, deny("second", "sqs:*"))
 		n.expectDelivery(p, true)
 		n.setPolicy(guardedQueue, deny("first", "sqs:GetQueueAttributes"))
@@ -217,7 +217,7 @@ func TestQueuePolicyIsEvaluatedForTheLastWriterOfAMapping(t *testing.T) {
 		n.setPolicy(guardedQueue, p.denied)
 		n.expectDelivery(p, false)
 	})
-	runDenyNode(t, "older, then updated", 5, func(n *denyNode) {
+	runDenyNode(t, "predates Deny, then updated", 5, func(n *denyNode) {
 		u := n.user("u")
 		p.write(n)
 		n.setPolicy(guardedQueue, `"Principal":"*","Action":"sqs:ReceiveMessage","Condition":{"DateGreaterThan":{"aws:CurrentTime":"`+

@@ -16,13 +16,13 @@ type Denial uint8
 // The denials.
 const (
 	NotDenied Denial = iota
-	Exempt           // a Deny matches, but access is open, or both the policy and what it denies are older
+	Exempt           // a Deny matches, but access is open, or both the policy and what it denies predate semantics.DenyVersion
 	Denied
 )
 
 // DenialOf returns the effect of a Deny that matches.
-func DenialOf(enforced, honorsDeny, olderPolicy bool) Denial {
-	if !enforced || olderPolicy && !honorsDeny {
+func DenialOf(enforced, honorsDeny, policyPredatesDeny bool) Denial {
+	if !enforced || policyPredatesDeny && !honorsDeny {
 		return Exempt
 	}
 	return Denied
