@@ -45,6 +45,10 @@ const (
 	// that a large state is not written all the time.
 	snapshotPause = 4
 
+	// snapshotReleasedPause is the least time between snapshots that are taken only because some body
+	// is gone. A member whose disk is low alone sees that all the time, since nothing is throttled.
+	snapshotReleasedPause = 5 * time.Second
+
 	// snapshotAge is when any change makes a snapshot due.
 	snapshotAge = 10 * time.Minute
 
@@ -187,7 +191,7 @@ func (s *snapshotter) gains(live liveBodies, changedBytes uint64) bool {
 	switch {
 	case !low:
 		return false
-	case s.released && free >= 2*(s.pending()+int64(live.state))+int64(min(live.disk, snapshotLogBytes)):
+	case s.released && s.elapsed()-s.last.at >= snapshotReleasedPause && free >= 2*(s.pending()+int64(live.state))+int64(min(live.disk, snapshotLogBytes)):
 		return true
 	case changedBytes < snapshotScarceBytes || live.messages > s.peak/2:
 		return false
