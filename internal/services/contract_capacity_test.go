@@ -222,6 +222,9 @@ func forEachFlow(t *testing.T, test func(n *smallNode, c, other *tenant, f *flow
 func TestContractFullNodeDrainsWithoutAnOperator(t *testing.T) {
 	forEachFlow(t, func(n *smallNode, c, other *tenant, f *flow) {
 		accepted, full := load(c, f, 300, largestBody)
+		if full == f.isLight {
+			n.T.Fatalf("the load was rejected: %v, although the workload says that it is light: %v", full, f.isLight)
+		}
 		if full {
 			n.fillDisk()
 			if other.send() == nil {
@@ -254,7 +257,10 @@ func (n *smallNode) checkRestoredUsage() {
 	n.T.Helper()
 	exact := func(l *usage.Ledger) (items []usage.Item) {
 		for item := range l.Items() {
-			if item.Memory = 0; item.Amount != (usage.Amount{}) {
+			if item.Kind.Class != usage.Definitions { // whose memory can decide the result of a command
+				item.Memory = 0
+			}
+			if item.Amount != (usage.Amount{}) {
 				items = append(items, item)
 			}
 		}

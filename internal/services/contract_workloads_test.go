@@ -16,14 +16,16 @@ import (
 // state machine can have the zero value.
 type workload struct {
 	definitions definitions
-	flow        *flow // nil: the service accepts no work
-	// costliest makes the requests that cause the most work and memory within the limits. It may be nil.
+	flow        *flow
+	// costliest makes the requests that cause the most work and memory within the limits.
 	costliest func(c *tenant)
 	// slowestMatch has a message matched many times in the slowest way, so that each delivery to "sink"
-	// proves that all of it was read. It returns the size of the message. It may be nil.
+	// proves that all of it was read. It returns the size of the message.
 	slowestMatch func(c *tenant) (size int)
 	// small makes the small requests of an ordinary account.
 	small func(c *tenant)
+	// exemption says why the service needs no flow, costliest or slowestMatch. Without it, all are required.
+	exemption string
 }
 
 // definitions are what an account can store until it deletes them.
@@ -43,6 +45,7 @@ type flow struct {
 	// The ledger shows what is pending under that kind, with at most width deliveries for each item.
 	pending string
 	width   int
+	isLight bool // 300 requests cannot fill a small node, because they have no large bodies
 }
 
 func workloads() map[string]workload {
@@ -60,7 +63,7 @@ func forEachWorkload(t *testing.T, test func(*testing.T, workload)) {
 		}
 		t.Run(nameOf(s), func(t *testing.T) {
 			w := workloads()[nameOf(s)]
-			if w.definitions.create == nil || w.small == nil {
+			if w.definitions.create == nil || w.small == nil || w.exemption == "" && (w.flow == nil || w.costliest == nil || w.slowestMatch == nil) {
 				t.Fatal("workloads has no complete entry for the service")
 			}
 			test(t, w)
@@ -93,6 +96,7 @@ func longArray(size int) string { return `{"k":1,"a":[` + strings.Repeat("0,", s
 
 func queueWorkload() workload {
 	return workload{
+		exemption: "a command touches at most ten messages, and matches nothing",
 		definitions: definitions{
 			kind: "queues",
 			create: func(c *tenant, name string, largest bool) error {
@@ -201,6 +205,7 @@ func createFilteredTopic(c *tenant, name string, largest bool) error {
 
 func identityWorkload() workload {
 	return workload{
+		exemption: "it accepts no work",
 		definitions: definitions{
 			kind: "managed policies",
 			create: func(c *tenant, name string, largest bool) error {
@@ -233,6 +238,7 @@ func mappingWorkload() workload {
 		return err
 	}
 	return workload{
+		exemption: "the leader matches filters outside the state machine, and queues hold the work",
 		definitions: definitions{kind: "event source mappings", create: create, remove: func(c *tenant, name string) error {
 			return errorOf(c.rest(http.MethodDelete, path+c.names[name], nil))
 		}},
@@ -258,6 +264,7 @@ func alarmWorkload() workload {
 		c.must(c.putAlarm("flow", object{"AlarmActions": topics, "OKActions": topics, "AlarmDescription": c.text(100), "TreatMissingData": "ignore"}))
 	}
 	return workload{
+		exemption: "the leader evaluates alarms outside the state machine, and topics do the work",
 		definitions: definitions{
 			kind: "alarms",
 			create: func(c *tenant, name string, largest bool) error {
@@ -278,6 +285,7 @@ func alarmWorkload() workload {
 			},
 		},
 		flow: &flow{
+			isLight: true,
 			setUp: func(c *tenant) {
 				c.must(errorOf(c.subscribe(c.createTopic("alerts"), "sink")))
 				putAlarm(c)
@@ -391,6 +399,7 @@ func forwardToManyBuses(c *tenant) {
 func scheduleWorkload() workload {
 	remove := func(c *tenant, name string) error { return errorOf(c.rest(http.MethodDelete, "/schedules/"+name, nil)) }
 	return workload{
+		exemption: "an occurrence has one target, and matches nothing",
 		definitions: definitions{kind: "schedules", remove: remove, create: func(c *tenant, name string, largest bool) error {
 			return c.createSchedule(name, "at(2099-01-01T00:00:00)", c.text(map[bool]int{false: 100, true: 256 << 10}[largest]))
 		}},
