@@ -17,6 +17,7 @@ type fanOut struct {
 	extra  int    // steps that outlets took beside one for each subscription, not yet counted
 
 	fromTarget bool // a rule or schedule published it, so a full outbox must not drop it
+	urgent     bool // it does not wait for quotas; see PublishBatch.Urgent
 
 	// Of a message that a replay brings, as in Copy:
 	generation uint32
@@ -26,6 +27,7 @@ type fanOut struct {
 	forwarded bool   // it came from another bus
 	matched   bool   // by a target so far
 	waitsFor  uint64 // the target that it matched, but whose destination had no capacity
+	olderAt   uint64 // the first target that an older event has yet to reach, or 0; set for each turn
 
 	parsed   bool // the fields below are set
 	stored   Stored

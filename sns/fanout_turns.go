@@ -1,9 +1,11 @@
 package sns
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/usage"
 )
 
@@ -46,25 +48,39 @@ func (s *State) continueFanOuts(at *Moment, left *int) {
 // skippedPerStep is how many waiting events are passed over in the time of a step.
 const skippedPerStep = 8
 
-// takeTurn continues a topic's fan-outs, oldest first. An event that waits for a destination is
-// skipped, so that it holds up no other target. The events of one target stay in order, because the
-// later ones wait for the same destination. It returns how many it skipped.
+// takeTurn continues a topic's fan-outs, oldest first, and returns how many it skipped. Later events
+// overtake one that waits for a destination, except at the targets that keep their order.
 func (s *State) takeTurn(at *Moment, t *topic, left *int) (skipped int) {
 	if at.Version < boundsVersion {
 		for *left > 0 && len(t.fanOuts) > 0 && s.finishOldest(at, t, left) {
 		}
 		return 0
 	}
-	if at.Backpressure || !t.isInternal() && s.topicMustWait(at, t) {
+	if at.Backpressure {
 		return 0
 	}
+	onlyUrgent := !t.isInternal() && s.topicMustWait(at, t)
 	var previous *fanOut // that was skipped
+	// Forwarded events wait for no event of this bus, which could be waiting for the bus they came from.
+	ownOrder, forwardedOrder := uint64(0), uint64(0)
 	for *left > 0 && skipped < len(t.fanOuts) {
-		if f := t.fanOuts[skipped]; f.waitsWith(previous) || !s.finish(at, t, skipped, left) {
+		f, order := t.fanOuts[skipped], &ownOrder
+		if f.forwarded {
+			order = &forwardedOrder
+		}
+		f.olderAt = *order
+		if onlyUrgent && !f.urgent || f.waitsWith(previous) || !s.finish(at, t, skipped, left) {
 			skipped, previous = skipped+1, f
+			*order = min(cmp.Or(*order, f.cursor+1), f.cursor+1)
 		}
 	}
 	return skipped
+}
+
+// followsOlderEvent reports whether an event must wait before a target, because an older one has yet to
+// reach it. Only a FIFO queue needs its events in order, and a bus, which can have one behind it.
+func (f *fanOut) followsOlderEvent(sub *subscription) bool {
+	return f.olderAt != 0 && sub.number >= f.olderAt && (sub.target().GroupID != "" || sub.target().destination.Kind == target.Bus)
 }
 
 // waitsWith reports whether an event waits for the same target as another one, which may be nil.
@@ -116,7 +132,8 @@ func (s *State) dropFanOuts(t *topic) {
 		return
 	}
 	s.setUsage(t, ofFanOuts, usage.Amount{})
-	t.fanOuts, t.forwarded = nil, 0
+	s.setUsage(t, ofForwarded, usage.Amount{})
+	t.fanOuts = nil
 	s.unfinished = slices.DeleteFunc(s.unfinished, func(u *topic) bool { return u == t })
 }
 

@@ -43,7 +43,7 @@ func (s *State) Freeze() *Frozen {
 		for _, o := range t.fanOuts {
 			frozen.fanOuts = append(frozen.fanOuts, fanOut{
 				record: o.record, body: o.body, size: o.size, cursor: o.cursor, last: o.last, forwarded: o.forwarded, matched: o.matched,
-				fromTarget: o.fromTarget, waitsFor: o.waitsFor,
+				fromTarget: o.fromTarget, urgent: o.urgent, waitsFor: o.waitsFor,
 			})
 		}
 		f.topics = append(f.topics, frozen)

@@ -65,9 +65,9 @@ type DeleteInternalTopic struct{ Topic TopicKey }
 // Target implements Command.
 func (c DeleteInternalTopic) Target() TopicKey { return c.Topic }
 
-func (c DeleteInternalTopic) apply(s *State, _ Moment) (Result, *Error) {
+func (c DeleteInternalTopic) apply(s *State, at Moment) (Result, *Error) {
 	if t := s.internal[c.Topic]; t != nil {
-		s.deleteInternal(t)
+		s.deleteInternal(t, t.droppedWithTopic(at.Version))
 	}
 	return Done{}, nil
 }
@@ -84,13 +84,13 @@ func (s *State) DeleteInternalTopics(account string) {
 		}
 	}
 	for _, t := range found {
-		s.deleteInternal(t)
+		s.deleteInternal(t, t.pendingDeliveries())
 	}
 }
 
-func (s *State) deleteInternal(t *topic) {
+func (s *State) deleteInternal(t *topic, dropped int) {
 	s.lastDeletedJob = max(s.lastDeletedJob, t.jobTable().lastJob)
-	s.deleteTopic(t)
+	s.deleteTopic(t, dropped)
 }
 
 // InternalTopics describes the internal topics of a service that have been used, by account and

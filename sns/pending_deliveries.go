@@ -21,6 +21,25 @@ func (t *topic) pendingDeliveries() int {
 	return n
 }
 
+// droppedWithTopic is pendingDeliveries without the fan-outs whose remaining subscriptions have all
+// been removed, which has counted them already.
+func (t *topic) droppedWithTopic(version uint32) int {
+	n := t.pendingDeliveries()
+	for _, f := range t.fanOuts {
+		if version >= boundsVersion && !t.hasReceiverFor(f) {
+			n--
+		}
+	}
+	return n
+}
+
+func (t *topic) hasReceiverFor(f *fanOut) bool {
+	for sub := range t.receivers.From(&subscription{number: f.cursor + 1}) {
+		return sub.number <= f.last
+	}
+	return false
+}
+
 // awaitedBy counts the publishes that have not reached a subscription yet, jobs apart.
 func (t *topic) awaitedBy(sub *subscription) int {
 	n := t.behindReplay(t.replayOf(sub.id))

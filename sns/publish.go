@@ -65,7 +65,7 @@ func (c PublishBatch) apply(s *State, at Moment) (Result, *Error) {
 	r := PublishBatchResult{Entries: make([]PublishResult, len(c.Entries))}
 	left, kept := s.publishSteps(t)
 	for i := range c.Entries {
-		r.Entries[i] = s.publish(&at, t, &c.Entries[i], &left)
+		r.Entries[i] = s.publish(&at, t, &c.Entries[i], c.Urgent, &left)
 	}
 	s.left = left + kept
 	if t.dedup.Len() > 0 {
@@ -137,7 +137,7 @@ func CheckIDs(topic TopicKey, contentBased bool, groupID, deduplicationID string
 // publish accepts one message, unless one was published with the same
 // deduplication id within the window: then that one is the result (AWS recording
 // test_publish_to_fifo_topic_deduplication_on_topic_level).
-func (s *State) publish(at *Moment, t *topic, e *PublishEntry, left *int) PublishResult {
+func (s *State) publish(at *Moment, t *topic, e *PublishEntry, urgent bool, left *int) PublishResult {
 	stored := Stored{At: at.Now, SignatureVersion: t.settings.version}
 	if IsFIFO(t.key.Name) {
 		window := at.Rules.DedupWindow
@@ -154,6 +154,7 @@ func (s *State) publish(at *Moment, t *topic, e *PublishEntry, left *int) Publis
 		}
 	}
 	f := &fanOut{record: appendStored(nil, &stored, e.Content), size: e.Size}
+	f.urgent = urgent && at.Version >= boundsVersion && !IsFIFO(t.key.Name) // which keeps its order
 	s.accept(at, t, f, left)
 	return PublishResult{MessageID: e.MessageID, SequenceNumber: stored.SequenceNumber, Body: f.body, Copies: f.copies}
 }

@@ -119,7 +119,7 @@ func (w *topicWalk) topic(z frozenTopic) frozenTopic {
 			o.forwarded, o.matched = f.Bool(o.forwarded), f.Bool(o.matched)
 		}
 		if f.Since(boundsVersion) {
-			o.fromTarget, o.waitsFor = f.Bool(o.fromTarget), fields.UpTo(f, o.waitsFor, z.lastNumber)
+			o.fromTarget, o.urgent, o.waitsFor = f.Bool(o.fromTarget), f.Bool(o.urgent), fields.UpTo(f, o.waitsFor, z.lastNumber)
 		}
 		f.Check(o.body != 0, "publish without a record")
 		return o

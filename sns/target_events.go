@@ -55,7 +55,7 @@ func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool)
 			done = false
 			break
 		}
-		full := s.mustWait(at, t, sub.target(), f.forwarded)
+		full := f.followsOlderEvent(sub) || s.mustWait(at, t, sub.target(), f.forwarded)
 		if full && (f.waitsFor == sub.number || at.Version < boundsVersion) {
 			done = false
 			break

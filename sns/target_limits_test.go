@@ -46,9 +46,15 @@ func TestDeliverToTargetsIsAllOrNothing(t *testing.T) {
 
 // Each event is forwarded four times to a slower bus, which would hold over 200 MiB without a limit.
 func TestLargeForwardedEventsWaitWithinTheMemoryLimit(t *testing.T) {
-	const limit = 128 // events of 1 MiB
+	t.Run("version 5", func(t *testing.T) { forwardLargeEvents(t, 5, 128) })
+	t.Run("version 6", func(t *testing.T) { forwardLargeEvents(t, 6, 65) })
+}
+
+// forwardLargeEvents expects that up to limit events of 1 MiB wait.
+func forwardLargeEvents(t *testing.T, version uint32, limit int) {
+	t.Helper()
 	b := newBuses(t)
-	b.steps = 2
+	b.version, b.steps = version, 2
 	b.configure()
 	for i := range 4 {
 		b.put("a", targetOf(fmt.Sprint("forward", i), toBus("b")))

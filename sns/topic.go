@@ -27,7 +27,6 @@ type topic struct {
 	jobs        *jobTable                  // nil before the first outbox
 	dedup       dedup.Set
 	fanOuts     []*fanOut               // publishes that wait for Pulses, oldest first
-	forwarded   int                     // of those, the events from other buses
 	archive     *archive                // nil: it never had an ArchivePolicy
 	deleted     bool                    // it is in no list but holdings, and in State.deleted
 	charged     [partCount]usage.Amount // what it has in State.usage

@@ -7,7 +7,7 @@ type DeleteTopic struct{ Topic TopicKey }
 // Target implements Command.
 func (c DeleteTopic) Target() TopicKey { return c.Topic }
 
-func (c DeleteTopic) apply(s *State, _ Moment) (Result, *Error) {
+func (c DeleteTopic) apply(s *State, at Moment) (Result, *Error) {
 	t := s.topics[c.Topic]
 	if t == nil {
 		return Done{}, nil
@@ -15,13 +15,13 @@ func (c DeleteTopic) apply(s *State, _ Moment) (Result, *Error) {
 	if t.archives() {
 		return nil, Refuse(InvalidState, ReasonTopicHasArchive)
 	}
-	s.deleteTopic(t)
+	s.deleteTopic(t, t.droppedWithTopic(at.Version))
 	return Done{}, nil
 }
 
-func (s *State) deleteTopic(t *topic) {
-	if n := t.pendingDeliveries(); n > 0 {
-		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Jobs: n})
+func (s *State) deleteTopic(t *topic, dropped int) {
+	if dropped > 0 {
+		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Jobs: dropped})
 	}
 	s.schedule.Remove(t)
 	s.dropArchive(t)

@@ -10,6 +10,7 @@ const (
 	ofSubscriptions
 	ofJobs
 	ofFanOuts
+	ofForwarded // fan-outs that a target has started
 	ofArchive
 	ofDeduplication
 	partCount
@@ -21,6 +22,7 @@ var topicKinds = [partCount]*usage.Kind{
 	ofSubscriptions: {Name: "subscriptions", Class: usage.Definitions, Itemized: true},
 	ofJobs:          {Name: "pending deliveries", Class: usage.Messages, Itemized: true},
 	ofFanOuts:       {Name: "unfinished publishes", Class: usage.Unfinished, Itemized: true},
+	ofForwarded:     {Name: "unfinished publishes of targets", Class: usage.Unfinished, Itemized: true},
 	ofArchive:       {Name: "archived messages", Class: usage.Messages, Itemized: true},
 	ofDeduplication: {Name: "deduplication IDs", Class: usage.Records},
 }
@@ -31,6 +33,7 @@ var internalKinds = [partCount]*usage.Kind{
 	ofSubscriptions: {Name: "active targets of schedules", Class: usage.Records},
 	ofJobs:          {Name: "pending invocations", Class: usage.Messages},
 	ofFanOuts:       {Name: "unfinished events", Class: usage.Unfinished},
+	ofForwarded:     {Name: "unfinished events from other buses", Class: usage.Unfinished},
 }
 
 // Estimated bytes of memory, besides texts.
@@ -60,13 +63,16 @@ func (s *State) jobsOf(account string) int {
 // waitingBytes is the size of the records of all unfinished fan-outs.
 func (s *State) waitingBytes() int { return s.usage.Total()[usage.Unfinished].BodyBytes }
 
+func (t *topic) kindOf(p topicPart) *usage.Kind {
+	if t.isInternal() {
+		return internalKinds[p]
+	}
+	return topicKinds[p]
+}
+
 // setUsage replaces what one part of a topic has in the ledger.
 func (s *State) setUsage(t *topic, p topicPart, amount usage.Amount) {
-	kind := topicKinds[p]
-	if t.isInternal() {
-		kind = internalKinds[p]
-	}
-	s.usage.Change(t.key.Account, kind, t.charged[p], amount)
+	s.usage.Change(t.key.Account, t.kindOf(p), t.charged[p], amount)
 	t.charged[p] = amount
 }
 
@@ -123,11 +129,12 @@ func (s *State) countSubscription(t *topic, sub *subscription, n int) {
 
 // countFanOut does the same for an unfinished fan-out, whose record is in memory and in the body store.
 func (s *State) countFanOut(t *topic, f *fanOut, n int) {
-	if f.forwarded {
-		t.forwarded += n
+	part := ofFanOuts
+	if f.forwarded || f.fromTarget {
+		part = ofForwarded
 	}
 	one := usage.Amount{Count: 1, Memory: fanOutMemory + len(f.record), Bodies: 1, BodyBytes: len(f.record)}
-	s.setUsage(t, ofFanOuts, t.charged[ofFanOuts].Plus(one.Times(n)))
+	s.setUsage(t, part, t.charged[part].Plus(one.Times(n)))
 }
 
 func (all attributes) memory() (n int) {

@@ -19,13 +19,17 @@ const (
 	// maxOvershoot is how many messages accepted work adds beyond a storage quota, or beyond
 	// MaxSubscriptionJobs, before it waits.
 	maxOvershoot = 1000
+	// maxForwardedBytes is how much of the unfinished fan-outs that targets have started an account's
+	// buses can hold, and its topics too. Each target makes a copy, so one event could fill the memory.
+	maxForwardedBytes = 4 << 20
 )
 
 // The levels of a cluster-wide limit, as multiples of it.
 const (
 	forNewWork      = 1
 	forAcceptedWork = 2
-	withinShare     = 2 // is added to either
+	forIdleTopic    = 3 // new work for a topic that has no backlog of its own
+	withinShare     = 2 // is added to either of the first two
 )
 
 // atJobLimit reports whether the cluster has too many pending deliveries for an account to add more.
@@ -48,10 +52,10 @@ func (s *State) hasTooManyJobs(at *Moment, t *topic) bool {
 func (s *State) isBacklogged(at *Moment, t *topic, count, size int) bool {
 	level := forNewWork
 	if len(t.fanOuts) == 0 && at.Version >= targetVersion {
-		level = forAcceptedWork + 1
+		level = forIdleTopic
 	}
 	if at.Version >= boundsVersion && s.usage.OfClass(t.key.Account, usage.Unfinished).BodyBytes+size <= share.Limit(maxUnfinishedBytes).Share() {
-		level = (forAcceptedWork + 1) * share.OverallFactor
+		level = forIdleTopic * share.OverallFactor
 	}
 	return len(t.fanOuts)+count > maxUnfinished || s.waitingBytes()+size > level*maxUnfinishedBytes
 }
@@ -64,7 +68,7 @@ func (s *State) isCongested(t *topic) bool {
 // mustWait reports whether an event of t must wait before a target.
 //
 // Waiting cannot form a cycle. An SNS topic waits only for consumers and endpoints. A bus is waited
-// for only while it holds a forwarded event, which overtakes the bus's own events, and waits for no bus.
+// for only because of forwarded events, which overtake a bus's own events, and wait for no bus.
 func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded bool) bool {
 	if isOverdrawn(at, t.key.Account) {
 		return true
@@ -77,12 +81,17 @@ func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded boo
 		return s.atJobLimit(at, t.key.Account, forAcceptedWork)
 	case target.Topic:
 		dest := s.topics[state.topicKey()]
-		return dest != nil && (!dest.damaged && s.topicIsOverfull(at, dest) || len(dest.fanOuts) > 0 && s.isCongested(dest))
+		return dest != nil && (!dest.damaged && s.topicIsOverfull(at, dest) || len(dest.fanOuts) > 0 && s.isCongested(dest) || s.holdsTooManyCopies(at, dest))
 	case target.Bus:
 		dest := s.internal[state.topicKey()]
-		return dest != nil && !forwarded && s.isCongested(dest) && dest.forwarded > 0
+		return dest != nil && !forwarded && (s.isCongested(dest) && dest.charged[ofForwarded].Count > 0 || s.holdsTooManyCopies(at, dest))
 	}
 	return false
+}
+
+// holdsTooManyCopies reports whether the account of a topic or bus has reached maxForwardedBytes.
+func (s *State) holdsTooManyCopies(at *Moment, dest *topic) bool {
+	return at.Version >= boundsVersion && s.usage.Of(dest.key.Account, dest.kindOf(ofForwarded)).BodyBytes >= maxForwardedBytes
 }
 
 // topicIsOverfull reports whether targets must stop publishing to a topic, because of what lies behind it.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/sns"
 )
 
@@ -179,4 +180,83 @@ func TestUnfinishedPublishesOfOneAccountDoNotThrottleAnother(t *testing.T) {
 	c.Topic.Account = "222222222222"
 	b.must(sns.CreateTopic{Topic: c.Topic})
 	b.must(c)
+}
+
+func TestEventsOvertakeNoneAtAFIFOQueueOrABus(t *testing.T) {
+	b := newBuses(t)
+	b.match = func(source, event string) target.Match { return target.Match{Matched: strings.Contains(event, source)} }
+	fifo := targetOf("B", toQueue("ordered.fifo"))
+	fifo.GroupID = "g"
+	b.put("bus", targetOf("A", toQueue("full")))
+	b.put("bus", fifo)
+	b.put("bus", targetOf("C", toBus("second")))
+	b.put("second", targetOf("C", toQueue("behind")))
+	b.quotas = map[string]int{"full": -overshoot}
+	for _, event := range []string{"1:ABC", "2:B", "3:C"} {
+		b.must(eventsFor("bus", event))
+		b.settle()
+		b.restore()
+	}
+	b.quotas, b.now = nil, b.now.Add(time.Second)
+	b.settle()
+	b.wantTexts("ordered.fifo", "1:ABC", "2:B")
+	b.wantTexts("behind", "1:ABC", "3:C")
+}
+
+func TestUrgentPublishOvertakesThoseThatWaitForAQuota(t *testing.T) {
+	b := newBuses(t)
+	b.quotas = map[string]int{"": 10}
+	for i := range 3 * overshoot {
+		b.subscribe("topic", fmt.Sprint(i))
+	}
+	b.must(publishTo("topic"))
+	b.settle()
+	alarm := publishTo("topic")
+	alarm.Urgent = true
+	b.must(alarm)
+	b.restore()
+	b.settle()
+	if first, last := len(b.texts("0")), len(b.texts(fmt.Sprint(3*overshoot-1))); first != 2 || last != 1 {
+		t.Errorf("the first queue has %d messages and the last %d, want 2 and 1", first, last)
+	}
+}
+
+func TestForwardedEventsThatWaitTakeBoundedMemory(t *testing.T) {
+	const buses, size, bound = 100, 250_000, 5 << 20
+	b := newBuses(t)
+	for i := range buses {
+		name := fmt.Sprint("bus", i)
+		b.put("first", targetOf(name, toBus(name)))
+		b.put(name, targetOf("to "+name, toQueue("full")))
+	}
+	b.quotas = map[string]int{"full": -overshoot}
+	b.must(eventsFor("first", strings.Repeat("x", size)))
+	b.settle()
+	if held := b.state.Usage().Total()[usage.Unfinished].Memory; held < size || held > bound {
+		t.Errorf("one event holds %d bytes, want at most %d", held, bound)
+	}
+	b.quotas, b.now = nil, b.now.Add(time.Second)
+	b.settle()
+	if got := len(b.texts("full")); got != buses {
+		t.Errorf("got %d of %d copies", got, buses)
+	}
+}
+
+func TestDeletedBusDoesNotCountTheDropsOfRemovedTargetsAgain(t *testing.T) {
+	b := newBuses(t)
+	full := targetOf("A", toQueue("full"))
+	b.put("bus", full)
+	b.quotas = map[string]int{"full": -overshoot}
+	b.must(eventsFor("bus", "1", "2"))
+	b.must(sns.RemoveTarget{Topic: busKey("bus"), ID: full.ID})
+	b.must(sns.DeleteInternalTopic{Topic: busKey("bus")})
+	dropped := 0
+	for _, e := range b.observed {
+		if e.Kind == sns.JobsDropped {
+			dropped += e.Jobs
+		}
+	}
+	if dropped != 2 {
+		t.Errorf("got %d drops, want 2", dropped)
+	}
 }
