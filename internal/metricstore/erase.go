@@ -18,20 +18,17 @@ type erasure struct {
 
 // EraseAccount drops all metrics of an account that was deleted at a time in the given minute, because a
 // new account can have the same ID. It does nothing for a deletion that it has seen, also before a
-// restart. It must precede the Put of any later log entry, and waits for a Save that is in progress.
+// restart. It must precede the Put of any later log entry, and does not wait for a Save.
+// A file that is written meanwhile lacks the deletion, so after a crash the account is erased again.
 func (s *Store) EraseAccount(account string, at clustertime.Time, minute Minute) {
-	s.writer.Lock()
-	defer s.writer.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.erased[account].at >= at {
 		return
 	}
 	s.erased[account] = erasure{account, at, minute}
-	if s.file != nil {
-		s.file.current = false
-	}
+	s.unsavedErasure.Store(true)
 	prefix := seriesKey(account, nil)
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	for _, t := range s.allTables() {
 		t.series = slices.DeleteFunc(t.series, func(one *series) bool { return strings.HasPrefix(one.key, prefix) })
 	}
@@ -54,10 +51,19 @@ func (s *Store) withoutErased(batch Batch, minute Minute) Batch {
 }
 
 func (s *Store) walkErased(f *fields.Walk) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	fields.Slice(f, slices.Collect(maps.Values(s.erased)), func(f *fields.Walk, e erasure) erasure {
 		if e = (erasure{f.Text(e.account), fields.Time(f, e.at), fields.Time(f, e.minute)}); f.Reading {
 			s.erased[e.account] = e
 		}
 		return e
 	})
+}
+
+// seriesOf returns a copy of a table's list of series, which EraseAccount may change during a Save.
+func (s *Store) seriesOf(t *table) []*series {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return slices.Clone(t.series)
 }

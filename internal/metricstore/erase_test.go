@@ -2,6 +2,8 @@ package metricstore
 
 import (
 	"bytes"
+	"runtime"
+	"sync"
 	"testing"
 	"time"
 )
@@ -30,5 +32,35 @@ func TestErasedAccountStaysErasedAndKeepsItsNewMetrics(t *testing.T) {
 	for _, s := range []*Store{s, restarted} {
 		expectSaved(t, s, "- - 3")
 		expect(t, s, neighbor, "7 - -")
+	}
+}
+
+func TestEraseAccountDoesNotWaitForSave(t *testing.T) {
+	d := newDisk(t, testSchema(10))
+	s := d.open()
+	saveMinute(s, 0)
+	s.file.DiskIsLow = func() bool { // called during Save, so waiting for it would deadlock
+		s.EraseAccount(account, (start + 1).Start(time.Minute), start+1)
+		return false
+	}
+	if s.Save(); bytes.Contains(d.contents(), []byte("secret")) {
+		t.Errorf("got the file %q", d.contents())
+	}
+}
+
+func TestAccountErasedDuringSaveIsGoneAfterTheNextSave(t *testing.T) {
+	d := newDisk(t, testSchema(10))
+	s := d.open()
+	for i := 0; i < 20; i += 2 {
+		m := start + Minute(i)
+		add(s, m, reading("secret-queue", 1))
+		var saving sync.WaitGroup
+		saving.Go(s.Save)
+		runtime.Gosched()
+		s.EraseAccount(account, (m + 1).Start(time.Minute), m+1)
+		saving.Wait()
+		if s.Save(); bytes.Contains(d.contents(), []byte("secret")) {
+			t.Fatalf("got the file %q", d.contents())
+		}
 	}
 }

@@ -188,7 +188,7 @@ func (s *Store) Save() {
 		return
 	}
 	save := f.appendMinute
-	if !f.current || f.end.count-f.checkpoint.count >= maxAppendedMinutes ||
+	if s.unsavedErasure.Swap(false) || !f.current || f.end.count-f.checkpoint.count >= maxAppendedMinutes ||
 		f.end.bytes-f.checkpoint.bytes >= max(minAppendedBytes, f.checkpoint.bytes) {
 		save = f.replace
 	}
@@ -246,7 +246,7 @@ func (f *file) replace(s *Store) error {
 	b.add(itemErased, 0, s.walkErased)
 	for _, t := range s.allTables() {
 		b.add(itemTable, t.fingerprint, t.walk)
-		for _, series := range t.series {
+		for _, series := range s.seriesOf(t) {
 			b.add(itemSeries, t.fingerprint, func(w *fields.Walk) { series.walk(w, len(t.Columns)) })
 			if len(b.items.Data) < checkpointPartSize {
 				continue

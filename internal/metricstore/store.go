@@ -12,15 +12,17 @@ type Store struct {
 	columns map[metricName]columnRef
 	custom  customMetrics // has its own lock, because the goroutine that applies the log writes to it
 
-	restoredIndex atomic.Uint64 // of the newest snapshot
+	restoredIndex  atomic.Uint64 // of the newest snapshot
+	unsavedErasure atomic.Bool   // the file may have an account that was erased
 
-	// writer serializes Add, Save and EraseAccount. With it, the tables can be read without mu, so no reader waits for the disk.
+	// writer serializes Add and Save. With it, a table can be read without mu, except for its list of
+	// series, so nobody else waits for the disk.
 	writer       sync.Mutex
 	file         *file // nil: in memory only
 	sampledIndex uint64
-	erased       map[string]erasure // by account
 
-	mu          sync.RWMutex // guards the contents of the tables, first and last
+	mu          sync.RWMutex       // guards the contents of the tables and the following
+	erased      map[string]erasure // by account
 	first, last Minute
 }
 
