@@ -66,15 +66,15 @@ func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome
 		// A leader of an earlier release sends large contents too, and cannot be asked again.
 		o.Bodies = forwarded
 	}
-	c, received := p.Command, receivedIn(&o)
+	c, index, received := p.Command, o.Index, receivedIn(&o)
 	if p.Memory != nil {
-		stop := n.releaseBeforeExpiry(ctx, c, received)
+		stop := n.releaseBeforeExpiry(ctx, c, index, received)
 		err := p.Memory.Reserve(c.Queue, o.Omitted)
 		if stop() {
 			return raftfsm.Outcome{}, cmp.Or(err, errReleased)
 		}
 		if err != nil {
-			n.release(ctx, c, releaseEntries(received, nil))
+			n.release(ctx, c, index, receiptsExcept(received, nil))
 			return raftfsm.Outcome{}, err
 		}
 	}
@@ -82,7 +82,7 @@ func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome
 		return o, nil
 	}
 	o, err := n.reload(ctx, c.Queue, o)
-	n.release(ctx, c, releaseEntries(received, receivedIn(&o)))
+	n.release(ctx, c, index, receiptsExcept(received, receivedIn(&o)))
 	return o, err
 }
 

@@ -6,9 +6,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"holdfast.internal/cluster/line"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"
 )
@@ -153,31 +155,75 @@ func TestAttemptIsReleasedWhenAllItsRequestsHaveFailed(t *testing.T) {
 	})
 }
 
-func TestUnreadableBodyDoesNotCountAsAReceive(t *testing.T) {
-	for name, c := range map[string]struct {
-		err       error
-		delivered int
-	}{"damaged": {wal.ErrDamagedBody, 1}, "other error": {io.ErrUnexpectedEOF, 0}} {
+func TestOnlyTheReceiveOfTheUnreadableMessageCounts(t *testing.T) {
+	for name, failure := range map[string]error{"damaged": wal.ErrDamagedBody, "other error": io.ErrUnexpectedEOF} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, n *Node) {
 				send(t, n, "unreadable", 0)
 				send(t, n, "healthy", 0)
 				both := sqs.ReceiveMessage{Queue: queue, MaxMessages: 2, VisibilityTimeout: time.Minute}
 				o, _ := n.receive(t.Context(), line.Poll{Command: both})
-				o.Bodies[0] = func() ([]byte, error) { return nil, c.err }
-				if d, _ := n.deliver(t.Context(), both, o); len(d.Messages) != c.delivered {
-					t.Errorf("got %d messages, want %d", len(d.Messages), c.delivered)
+				o.Bodies[0] = func() ([]byte, error) { return nil, failure }
+				d, err := n.deliver(t.Context(), both, o)
+				if !errors.Is(failure, wal.ErrDamagedBody) {
+					if !errors.Is(err, failure) {
+						t.Fatalf("got %v, want the error of the read", err)
+					}
+					d, err = n.Receive(t.Context(), both, 0, nil)
 				}
-				d, err := n.Receive(t.Context(), both, 0, nil)
-				if c.delivered == 0 {
-					expectFirstReceive(t, d, err)
-				} else if len(d.Messages) > 0 {
-					t.Error("the damaged message is visible before its timeout")
-				}
-				time.Sleep(2 * time.Minute)
-				d, err = n.Receive(t.Context(), receiveOne(time.Hour), 0, nil)
 				expectFirstReceive(t, d, err)
+				do(t, n, sqs.DeleteMessageBatch{Queue: queue, Receipts: []sqs.Receipt{d.Messages[0].Receipt}})
+				time.Sleep(2 * time.Minute)
+				if d = receive(t, n, 0); len(d.Messages) != 1 || bodyOf(t, d.Messages[0]) != "unreadable" || d.Messages[0].ReceiveCount != 2 {
+					t.Errorf("got %+v, want the second receive of the unreadable message", d.Messages)
+				}
 			})
+		})
+	}
+}
+
+func TestUnreadableMessageDoesNotStarveItsQueue(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *Node) {
+		send(t, n, "unreadable", 0)
+		time.Sleep(time.Second)
+		send(t, n, "healthy", 0)
+		c := receiveOne(5 * time.Second)
+		for range 50 {
+			o, _ := n.receive(t.Context(), line.Poll{Command: c})
+			if content, _ := o.Bodies[0](); bodyOf(t, Message{Content: content}) == "healthy" {
+				return
+			}
+			o.Bodies[0] = func() ([]byte, error) { return nil, io.ErrUnexpectedEOF }
+			n.deliver(t.Context(), c, o)
+			time.Sleep(6 * time.Second)
+		}
+		t.Error("the healthy message was never received")
+	})
+}
+
+func TestReceiveWithoutMemoryInEarlierStateVersions(t *testing.T) {
+	for _, version := range []uint32{sqs.ControlsVersion - 1, sqs.ReleaseVersion - 1} {
+		synctest.Test(t, func(t *testing.T) {
+			config := bubbleConfig()
+			config.Seed = raftfsm.DefaultSettings()
+			config.Seed.Version, config.Seed.VersionLimit = version, version
+			n := start(t, config)
+			createQueue(t, n)
+			send(t, n, largeBody, 0)
+			for _, visibility := range []time.Duration{time.Hour, 0} {
+				var received uint64
+				_, err := pollWith(t, n, visibility, func() error {
+					synctest.Wait()
+					received = n.machine.AppliedIndex()
+					return ErrOverloaded
+				})
+				if !errors.Is(err, ErrOverloaded) {
+					t.Fatalf("version %d: got %v, want the message to be visible, and the error of Reserve", version, err)
+				}
+				if proposed := n.machine.AppliedIndex() > received; proposed != (visibility > 0) {
+					t.Errorf("version %d, visibility timeout %v: proposed a command: %v", version, visibility, proposed)
+				}
+			}
 		})
 	}
 }

@@ -24,8 +24,8 @@ type Message struct {
 }
 
 // deliver fetches the contents of a receive's messages and mints their handles. A message whose body
-// is damaged is left out, because it must not keep back the others. For the same reason that receive
-// counts in a FIFO queue, where the message blocks its group.
+// is damaged is left out, because it must not keep back the others. For the same reason the receive of
+// a message that cannot be read counts, so that it reaches the dead-letter queue.
 func (n *Node) deliver(ctx context.Context, c sqs.ReceiveMessage, o raftfsm.Outcome) (Delivery, error) {
 	d, messages := Delivery{Index: o.Index}, receivedIn(&o)
 	if o.Err != nil || len(messages) == 0 {
@@ -33,23 +33,18 @@ func (n *Node) deliver(ctx context.Context, c sqs.ReceiveMessage, o raftfsm.Outc
 	}
 	settings := n.machine.Settings()
 	d.Messages = make([]Message, 0, len(messages))
-	var withheld []sqs.ReleaseEntry
+	var unreadable []sqs.Received
 	for i, received := range messages {
 		switch content, err := o.Bodies[i](); {
 		case err == nil:
 			d.Messages = append(d.Messages, Message{Received: received, Handle: settings.MintHandle(received.Receipt), Content: content})
 		case errors.Is(err, wal.ErrDamagedBody):
 			n.damage.withheld(context.WithoutCancel(ctx), c.Queue, received, err)
-			if !sqs.IsFIFO(c.Queue.Name) {
-				withheld = append(withheld, sqs.ReleaseEntry{Receipt: received.Receipt, KeepHidden: true})
-			}
+			unreadable = append(unreadable, received)
 		default:
-			all := releaseEntries(messages, nil)
-			all[i].KeepHidden = true // or it would fail the next receive too
-			n.release(ctx, c, all)
+			n.release(ctx, c, o.Index, receiptsExcept(messages, append(unreadable, received)))
 			return Delivery{Index: o.Index}, fmt.Errorf("read body %d: %w", received.Body, err)
 		}
 	}
-	n.release(ctx, c, withheld)
 	return d, nil
 }

@@ -11,7 +11,8 @@ import (
 )
 
 // A receive is committed before its bodies are read. If this node then cannot hand a message out, it
-// releases the message, so that its own failure does not count toward maxReceiveCount.
+// releases the message, so that its own failure does not count toward maxReceiveCount. The exception is a
+// message whose own body cannot be read.
 
 // minMemoryWait is how long a receive keeps its messages while it waits for memory, however short
 // its visibility timeout is.
@@ -19,45 +20,59 @@ const minMemoryWait = 100 * time.Millisecond
 
 var errReleased = errors.New("the messages were released")
 
-// releaseEntries returns an entry for each received message that is not among the kept ones.
-func releaseEntries(received, kept []sqs.Received) (entries []sqs.ReleaseEntry) {
+// receiptsExcept returns the receipts of the received messages that are not among the kept ones.
+func receiptsExcept(received, kept []sqs.Received) (receipts []sqs.Receipt) {
 	for _, m := range received {
 		if !slices.ContainsFunc(kept, func(k sqs.Received) bool { return k.Receipt == m.Receipt }) {
-			entries = append(entries, sqs.ReleaseEntry{Receipt: m.Receipt})
+			receipts = append(receipts, m.Receipt)
 		}
 	}
-	return entries
+	return receipts
 }
 
-// release takes back messages of a receive, even if ctx is done. If the command fails, the receive
-// counts, and the visibility timeouts expire as usual.
-func (n *Node) release(ctx context.Context, of sqs.ReceiveMessage, entries []sqs.ReleaseEntry) {
-	if len(entries) == 0 {
+// release takes back messages of the receive at index, even if ctx is done. If the command fails, the
+// receive counts, and the visibility timeouts expire as usual.
+func (n *Node) release(ctx context.Context, of sqs.ReceiveMessage, index uint64, receipts []sqs.Receipt) {
+	if len(receipts) == 0 {
 		return
-	}
-	var c sqs.Command = sqs.ReleaseMessages{Queue: of.Queue, AttemptID: of.AttemptID, Entries: entries}
-	if n.machine.Version() < sqs.ReleaseVersion {
-		if of.AttemptID != "" { // a retry gets the same receipts, and may have them already
-			return
-		}
-		deferral := sqs.ControlMessages{Queue: of.Queue}
-		for _, e := range entries {
-			if !e.KeepHidden {
-				deferral.Entries = append(deferral.Entries, sqs.ControlEntry{Action: sqs.ActionDefer, Receipt: e.Receipt})
-			}
-		}
-		c = deferral
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), receiveGrace)
 	defer cancel()
-	if _, err := n.Do(ctx, c); err != nil {
+	var err error
+	if n.machine.Version() >= sqs.ReleaseVersion {
+		_, err = n.Do(ctx, sqs.ReleaseMessages{Queue: of.Queue, AttemptID: of.AttemptID, Receipts: receipts})
+	} else if of.AttemptID == "" { // else a retry gets the same receipts, and may have them already
+		err = n.makeVisible(ctx, of.Queue, index, receipts)
+	}
+	if err != nil {
 		n.config.Logger.Debug("undelivered messages were not released", "account", of.Queue.Account, "queue", of.Queue.Name, "err", err)
 	}
 }
 
+// makeVisible stands in for a release before sqs.ReleaseVersion, and the receive counts. It skips the
+// messages that another consumer may receive before the command is applied, which takes the state at index.
+func (n *Node) makeVisible(ctx context.Context, queue sqs.QueueKey, index uint64, receipts []sqs.Receipt) error {
+	if err := n.awaitApplied(ctx, index); err != nil {
+		return err
+	}
+	c := sqs.ChangeMessageVisibilityBatch{Queue: queue}
+	n.machine.View(func(v raftfsm.View) {
+		for _, receipt := range receipts {
+			if v.Queues().Holds(queue, receipt, n.clock.Now().WindowEnd(receiveGrace)) {
+				c.Entries = append(c.Entries, sqs.VisibilityEntry{Receipt: receipt})
+			}
+		}
+	})
+	if len(c.Entries) == 0 {
+		return nil
+	}
+	_, err := n.Do(ctx, c)
+	return err
+}
+
 // releaseBeforeExpiry releases messages when half of their visibility timeout has passed, because the
 // next receive after it could dead-letter them. stop cancels that, or else waits for it and reports true.
-func (n *Node) releaseBeforeExpiry(ctx context.Context, c sqs.ReceiveMessage, received []sqs.Received) (stop func() (released bool)) {
+func (n *Node) releaseBeforeExpiry(ctx context.Context, c sqs.ReceiveMessage, index uint64, received []sqs.Received) (stop func() (released bool)) {
 	if n.machine.Version() < sqs.ReleaseVersion {
 		return func() bool { return false }
 	}
@@ -71,7 +86,7 @@ func (n *Node) releaseBeforeExpiry(ctx context.Context, c sqs.ReceiveMessage, re
 	done := make(chan struct{})
 	timer := time.AfterFunc(max(timeout/2, minMemoryWait), func() {
 		defer close(done)
-		n.release(ctx, c, releaseEntries(received, nil))
+		n.release(ctx, c, index, receiptsExcept(received, nil))
 	})
 	return func() bool {
 		if timer.Stop() {

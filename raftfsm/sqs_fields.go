@@ -268,14 +268,8 @@ func controlEntryFields(f *fields.Walk, e sqs.ControlEntry) sqs.ControlEntry {
 func releaseMessagesFields(f *fields.Walk, c sqs.ReleaseMessages) sqs.ReleaseMessages {
 	c.Queue = queueKeyFields(f, c.Queue)
 	c.AttemptID = f.Text(c.AttemptID)
-	c.Entries = fields.List(f, c.Entries, maxBatchEntries, releaseEntryFields)
+	c.Receipts = fields.List(f, c.Receipts, maxBatchEntries, receiptFields)
 	return c
-}
-
-func releaseEntryFields(f *fields.Walk, e sqs.ReleaseEntry) sqs.ReleaseEntry {
-	e.Receipt = receiptFields(f, e.Receipt)
-	e.KeepHidden = f.Bool(e.KeepHidden)
-	return e
 }
 
 // Commands about parked groups.

@@ -104,8 +104,8 @@ func (m *Machine) watched(index uint64, c Command) *watch {
 			w.found = append(w.found, w.message(c.Queue, e.Receipt.Sequence))
 		}
 	case sqs.ReleaseMessages:
-		for _, e := range c.Entries {
-			w.found = append(w.found, w.message(c.Queue, e.Receipt.Sequence))
+		for _, receipt := range c.Receipts {
+			w.found = append(w.found, w.message(c.Queue, receipt.Sequence))
 		}
 	case sqs.DiscardMessage:
 		w.found = append(w.found, w.message(c.Queue, c.Sequence))

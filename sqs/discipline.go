@@ -37,7 +37,7 @@ type controls interface {
 	// uncountReceive takes the latest receive out of the receive count, once.
 	uncountReceive(slot uint32)
 	// release reports false if the message is gone, or was received again.
-	release(now Time, e ReleaseEntry) bool
+	release(now Time, receipt Receipt) bool
 	// leaveAttempt notes that one request of a receive attempt has failed, and reports whether
 	// another may have got the same receipts.
 	leaveAttempt(c ReleaseMessages) (shared bool)

@@ -11,13 +11,7 @@ const ReleaseVersion = 6
 type ReleaseMessages struct {
 	Queue     QueueKey
 	AttemptID string // of the receive
-	Entries   []ReleaseEntry
-}
-
-// ReleaseEntry takes the receive of Receipt out of the receive count, and makes the message visible.
-type ReleaseEntry struct {
-	Receipt    Receipt
-	KeepHidden bool // until its visibility timeout expires
+	Receipts  []Receipt
 }
 
 // Target implements Command.
@@ -28,13 +22,13 @@ func (c ReleaseMessages) apply(s *State, at Moment) (Result, []Event, *Error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	r := BatchResult{Errors: make([]*Error, len(c.Entries))}
+	r := BatchResult{Errors: make([]*Error, len(c.Receipts))}
 	shared, released := q.leaveAttempt(c), false
-	for i, e := range c.Entries {
+	for i, receipt := range c.Receipts {
 		switch {
-		case e.Receipt.Incarnation != q.incarnation:
+		case receipt.Incarnation != q.incarnation:
 			r.Errors[i] = foreignHandle()
-		case shared && q.holds(at.Now, e.Receipt), !q.release(at.Now, e):
+		case shared && q.holds(at.Now, receipt), !q.release(at.Now, receipt):
 			r.Errors[i] = expiredHandle()
 		default:
 			released = true
@@ -43,31 +37,27 @@ func (c ReleaseMessages) apply(s *State, at Moment) (Result, []Event, *Error) {
 	return r, q.roomEvent(released), nil
 }
 
-func (q *standardQueue) release(now Time, e ReleaseEntry) bool {
+func (q *standardQueue) release(now Time, receipt Receipt) bool {
 	m := &q.messages
-	slot, ok := m.record(e.Receipt.Sequence)
-	if !ok || m.records.at(slot).sentAt <= q.cutoff(now) || m.records.receiveNumber(slot) != e.Receipt.ReceiveNumber {
+	slot, ok := m.record(receipt.Sequence)
+	if !ok || m.records.at(slot).sentAt <= q.cutoff(now) || m.records.receiveNumber(slot) != receipt.ReceiveNumber {
 		return false
-	}
-	visibleAt := now
-	if e.KeepHidden {
-		visibleAt = m.records.at(slot).visibleAt
 	}
 	m.lift(slot)
 	q.uncountReceive(slot)
-	m.settle(slot, now, visibleAt)
+	m.settle(slot, now, now)
 	return true
 }
 
-func (q *fifoQueue) release(now Time, e ReleaseEntry) bool {
+func (q *fifoQueue) release(now Time, receipt Receipt) bool {
 	f := q.fifo
-	slot, ok := f.held.find(rank{sequence: e.Receipt.Sequence}, f.bySequence)
-	if !ok || f.records.at(slot).sentAt <= q.cutoff(now) || f.records.receiveNumber(slot) != e.Receipt.ReceiveNumber {
+	slot, ok := f.held.find(rank{sequence: receipt.Sequence}, f.bySequence)
+	if !ok || f.records.at(slot).sentAt <= q.cutoff(now) || f.records.receiveNumber(slot) != receipt.ReceiveNumber {
 		return false
 	}
-	f.attempts.drop(e.Receipt.Sequence) // a repetition would not count as a receive
+	f.attempts.drop(receipt.Sequence) // a repetition would not count as a receive
 	q.uncountReceive(slot)
-	if r := f.records.at(slot); !e.KeepHidden && r.visibleAt > now {
+	if r := f.records.at(slot); r.visibleAt > now {
 		id := r.group
 		f.unfile(id)
 		f.hide(slot, now)
@@ -79,10 +69,10 @@ func (q *fifoQueue) release(now Time, e ReleaseEntry) bool {
 func (*standardQueue) leaveAttempt(ReleaseMessages) bool { return false }
 
 func (q *fifoQueue) leaveAttempt(c ReleaseMessages) (shared bool) {
-	if c.AttemptID == "" || len(c.Entries) == 0 {
+	if c.AttemptID == "" || len(c.Receipts) == 0 {
 		return false
 	}
-	attempts, first := &q.fifo.attempts, c.Entries[0].Receipt
+	attempts, first := &q.fifo.attempts, c.Receipts[0]
 	t := attempts.byID[c.AttemptID]
 	if t == nil || t.at != first.ReceivedAt || attempts.byMessage[first.Sequence] != t {
 		return true // a consumer that has the same receipts may have ended the attempt

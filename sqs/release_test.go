@@ -72,7 +72,7 @@ func TestReleasedReceivesDoNotCount(t *testing.T) {
 					}
 					m.requests, m.hiddenUntil = m.requests+1, p.at.Now.Add(c.VisibilityTimeout)
 					model[r.Receipt.Sequence] = m
-					release.Entries = append(release.Entries, sqs.ReleaseEntry{Receipt: r.Receipt, KeepHidden: random.IntN(4) == 0})
+					release.Receipts = append(release.Receipts, r.Receipt)
 				}
 				open = append(open, release)
 				continue
@@ -81,22 +81,20 @@ func TestReleasedReceivesDoNotCount(t *testing.T) {
 			c := open[i]
 			open = slices.Delete(open, i, i+1)
 			for k, err := range do(c).(sqs.BatchResult).Errors {
-				e := c.Entries[k]
-				m := model[e.Receipt.Sequence]
-				current, held := m.latest == e.Receipt, m.hiddenUntil > p.at.Now
+				receipt := c.Receipts[k]
+				m := model[receipt.Sequence]
+				current, held := m.latest == receipt, m.hiddenUntil > p.at.Now
 				if current {
 					m.requests--
 				}
 				switch released := err == nil; {
 				case released && (!current || held && m.requests > 0), !released && current && m.requests == 0 && (c.AttemptID == "" || !held):
-					t.Fatalf("seed %d: got %v for %+v of %+v", seed, err, e, m)
+					t.Fatalf("seed %d: got %v for %+v of %+v", seed, err, receipt, m)
 				case released && m.requests >= 0:
 					m.count, m.requests = m.count-1, -1 // further releases change nothing
-					if !e.KeepHidden {
-						m.hiddenUntil = 0
-					}
+					m.hiddenUntil = 0
 				}
-				model[e.Receipt.Sequence] = m
+				model[receipt.Sequence] = m
 			}
 		}
 	}

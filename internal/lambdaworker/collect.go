@@ -15,9 +15,6 @@ import (
 // maxParallelReceives is how many receives one batch has in progress at most.
 const maxParallelReceives = 16
 
-// maxUnreadableDelay is how long a message that cannot be read stays hidden at most.
-const maxUnreadableDelay = 5 * time.Minute
-
 // collect fills the batch until it is full or the batching window ends. It stops early when ctx, the
 // dispatcher's, is done.
 func (b *batch) collect(ctx, draining context.Context) {
@@ -88,7 +85,7 @@ func (b *batch) receive(ctx context.Context, count int) []worker.Message {
 // at a message that does not fit or cannot be read, and defers the rest, so that none overtakes
 // another in a FIFO group.
 func (b *batch) addAll(draining context.Context, messages []worker.Message) (more bool) {
-	var filtered, rest, unread []sqs.Receipt
+	var filtered, rest []sqs.Receipt
 	more = b.mayCall() // the filters may have been replaced during the receive
 	for i := range messages {
 		m := &messages[i]
@@ -103,15 +100,11 @@ func (b *batch) addAll(draining context.Context, messages []worker.Message) (mor
 		case doesNotFit:
 			more, rest = false, append(rest, m.Receipt)
 		case unreadable:
-			// In a FIFO queue the receive counts, so that the message cannot block its group for good.
-			if more = false; !sqs.IsFIFO(b.QueueName) {
-				unread = append(unread, m.Receipt)
-			}
+			more = false
 		}
 	}
 	b.countPolled(len(messages), len(filtered))
 	b.deferAll(draining, rest, 0)
-	b.deferAll(draining, unread, min(b.visibility, maxUnreadableDelay))
 	b.deleteAll(draining, filtered)
 	return more
 }

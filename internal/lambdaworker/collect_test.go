@@ -150,25 +150,28 @@ func TestReplacedFilterDeletesNothing(t *testing.T) {
 	})
 }
 
-func TestUnreadableMessageOfAStandardQueueIsNotDeadLettered(t *testing.T) {
-	var receives atomic.Int64
-	failThreeReads := func(node *worker.Node) {
+func TestUnreadableMessageOfAStandardQueueIsDeadLettered(t *testing.T) {
+	breakFirstBody := func(node *worker.Node) {
 		do := node.Do
 		node.Do = func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 			o, err := do(ctx, c)
-			if len(o.Bodies) > 0 && receives.Add(1) <= 3 {
-				o.Bodies[0] = func() ([]byte, error) { return nil, errors.New("damaged") }
+			received, _ := o.Result.(sqs.ReceiveMessageResult)
+			for i, m := range received.Messages {
+				if m.Body == 1 {
+					o.Bodies[i] = func() ([]byte, error) { return nil, errors.New("damaged") }
+				}
 			}
 			return o, err
 		}
 	}
-	pollertest.Run(t, pollertest.Options{Node: failThreeReads}, func(t *testing.T, l *leader) {
+	pollertest.Run(t, pollertest.Options{Node: breakFirstBody}, func(t *testing.T, l *leader) {
 		q, f := l.CreateQueue("q", 30, 1), l.AddFunction("f", pollertest.Takes(0))
 		q.Send("a")
+		q.Send("b")
 		q.Map(f, lambda.Config{})
 		time.Sleep(5 * time.Minute)
-		expect(t, "calls", history(f), "a")
-		expect(t, "dead letters", q.DeadLetters.Len(), 0)
+		expect(t, "calls", history(f), "b")
+		expect(t, "dead letters", q.DeadLetters.Len(), 1)
 	})
 }
 

@@ -21,11 +21,7 @@ func (b *batch) deleteAll(draining context.Context, receipts []sqs.Receipt) int 
 func (b *batch) deferAll(draining context.Context, receipts []sqs.Receipt, delay time.Duration) {
 	b.settle(draining, receipts, func(chunk []sqs.Receipt) sqs.Command {
 		if delay == 0 && b.poller.node.Machine.Version() >= sqs.ReleaseVersion { // which works after the visibility timeout too
-			c := sqs.ReleaseMessages{Queue: b.Queue()}
-			for _, r := range chunk {
-				c.Entries = append(c.Entries, sqs.ReleaseEntry{Receipt: r})
-			}
-			return c
+			return sqs.ReleaseMessages{Queue: b.Queue(), Receipts: chunk}
 		}
 		c := sqs.ControlMessages{Queue: b.Queue()}
 		for _, r := range chunk {
