@@ -206,7 +206,8 @@ func (s *Statement) covers(r *Request, variables bool) bool {
 		return false
 	}
 	for i := range s.Conditions {
-		if holds, known := s.Conditions[i].holds(r, variables); !holds && (known || !s.Deny) {
+		c := &s.Conditions[i]
+		if holds, known := c.holds(r, variables); !holds && (!s.Deny || known && !c.matchesNormalEndpoint(r, variables)) {
 			return false
 		}
 	}

@@ -19,6 +19,7 @@
 //	warnings.go names.go                   what in a policy cannot match
 //	identity.go                            callers, and the policies of users
 //	decide.go facts.go                     what all policies say together; condition keys
+//	endpoint.go                            a Deny of an sns:Endpoint covers its other spellings
 //	strict.go                              what is refused of new policies only
 //	queue.go topic.go                      what each service accepts, AddPermission and RemovePermission
 //	edit.go                                changing statements, with the rest left as it was written

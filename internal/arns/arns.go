@@ -23,6 +23,14 @@ func (s Scope) Queue(k Key) string { return s.arn("sqs", k) }
 // Topic returns the ARN of a topic.
 func (s Scope) Topic(k Key) string { return s.arn("sns", k) }
 
+// Function returns the ARN of a Lambda function, whose name is NAME or NAME:QUALIFIER.
+func (s Scope) Function(k Key) string { return s.arn("lambda", Key{k.Account, "function:" + k.Name}) }
+
+// Mapping returns the ARN of an event source mapping, whose name is its UUID.
+func (s Scope) Mapping(k Key) string {
+	return s.arn("lambda", Key{k.Account, "event-source-mapping:" + k.Name})
+}
+
 func (s Scope) arn(service string, k Key) string {
 	return "arn:" + s.Partition.String() + ":" + service + ":" + s.Region + ":" + k.Account + ":" + k.Name
 }

@@ -36,7 +36,7 @@ type Key struct{ Account, UUID string }
 
 // ARN returns the ARN of the mapping.
 func (k Key) ARN(scope arns.Scope) string {
-	return arn(scope, k.Account, "event-source-mapping:"+k.UUID)
+	return scope.Mapping(arns.Key{Account: k.Account, Name: k.UUID})
 }
 
 // ResourceID names the mapping for authorization.
@@ -46,11 +46,7 @@ func (k Key) ResourceID() fsm.ResourceID {
 
 // FunctionARN returns the ARN of a function, given as NAME or NAME:QUALIFIER.
 func FunctionARN(scope arns.Scope, account, function string) string {
-	return arn(scope, account, "function:"+function)
-}
-
-func arn(scope arns.Scope, account, resource string) string {
-	return "arn:" + scope.Partition.String() + ":lambda:" + scope.Region + ":" + account + ":" + resource
+	return scope.Function(arns.Key{Account: account, Name: function})
 }
 
 // Config is the part of a mapping that an update can change.

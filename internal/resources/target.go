@@ -24,11 +24,7 @@ var arnOf = map[string]func(arns.Scope, arns.Key) string{
 	"queue":    arns.Scope.Queue,
 	"topic":    arns.Scope.Topic,
 	"bus":      func(s arns.Scope, k arns.Key) string { return events.BusKey{Account: k.Account, Name: k.Name}.ARN(s) },
-	"function": functionARN,
-}
-
-func functionARN(s arns.Scope, k arns.Key) string {
-	return "arn:" + s.Partition.String() + ":lambda:" + s.Region + ":" + k.Account + ":function:" + k.Name
+	"function": arns.Scope.Function,
 }
 
 // targetSettings are the members that the targets of rules and schedules have in common.

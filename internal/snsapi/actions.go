@@ -60,7 +60,7 @@ var actions = awsapi.Actions("sns", []awsapi.Action{
 	{Name: "SetSMSAttributes", Run: setSMSAttributes, Rule: awsapi.OnAccount, Output: true},
 	{Name: "SetSubscriptionAttributes", Run: setSubscriptionAttributes, Rule: onSubscription},
 	{Name: "SetTopicAttributes", Run: setTopicAttributes, Rule: onTopic},
-	{Name: "Subscribe", Run: subscribe, Rule: withEndpointKey(maySubscribe), Output: true},
+	{Name: "Subscribe", Run: subscribe, Rule: maySubscribe, Output: true},
 	{Name: "TagResource", Run: tagResource, Rule: onTopicTags, Output: true},
 	{Name: "Unsubscribe", Run: orPage(unsubscribe), Rule: unlessLink(onSubscription), Open: true},
 	{Name: "UntagResource", Run: untagResource, Rule: onTopicTagKeys, Output: true},

@@ -5,50 +5,33 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
-	"slices"
+	"regexp"
 	"strings"
 
-	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
 
-// withEndpointKey sets the condition key sns:Endpoint for a rule. The key has the endpoint as it was sent
-// and its normal forms, so that a condition on either matches.
-func withEndpointKey(rule awsapi.Rule) awsapi.Rule {
-	return func(r *request, action string) error {
-		protocol, _ := r.In.Text("Protocol")
-		if endpoint, _ := r.In.Text("Endpoint"); endpoint != "" {
-			r.NoteList("sns:endpoint", spellings(sns.ParseProtocol(protocol), endpoint, r.Settings.ARNs(), r.Settings.Account))
-		}
-		return rule(r, action)
-	}
-}
-
-// spellings returns an endpoint, and those of its normal forms that differ. Functions belong to functionAccount.
-func spellings(protocol sns.Protocol, endpoint string, scope arns.Scope, functionAccount string) []string {
-	all := []string{endpoint}
+// normalForms returns the values of policy.NormalEndpoints.
+func normalForms(settings *raftfsm.Settings, protocol sns.Protocol, endpoint string) []string {
 	switch protocol {
 	case sns.SQS:
-		all = append(all, scope.Partition.Normalize(endpoint))
-	case sns.Lambda: // only the name selects the function
-		if name, ok := sns.FunctionName(endpoint); ok {
-			prefix := "arn:" + scope.Partition.String() + ":lambda:" + scope.Region + ":" + functionAccount + ":function:"
-			unqualified, _, _ := strings.Cut(name, ":")
-			all = append(all, prefix+name, prefix+unqualified)
-		}
+		return []string{settings.Partition.Normalize(endpoint)}
+	case sns.Lambda:
+		return awsapi.FunctionARNs(settings, settings.Account, endpoint)
 	case sns.HTTP, sns.HTTPS:
 		if u, err := url.Parse(endpoint); err == nil {
-			all = append(all, normalizeURL(u))
+			return []string{normalizeURL(u)}
 		}
 	case sns.Email, sns.EmailJSON:
-		all = append(all, strings.ToLower(endpoint))
+		return []string{strings.ToLower(endpoint)}
 	case sns.SMS:
 		if number, ok := sns.PhoneNumber(endpoint); ok {
-			all = append(all, number)
+			return []string{number}
 		}
 	}
-	return slices.Compact(all)
+	return nil
 }
 
 var defaultPorts = map[string]string{"http": "80", "https": "443"}
@@ -64,9 +47,23 @@ func normalizeURL(u *url.URL) string {
 	if port := strings.TrimLeft(u.Port(), "0"); port != "" && port != defaultPorts[u.Scheme] {
 		host += ":" + port
 	}
-	cleaned := path.Clean(cmp.Or(u.Path, "/"))
-	if cleaned != "/" && strings.HasSuffix(u.Path, "/") {
+	escaped := percentEncoded.ReplaceAllStringFunc(u.EscapedPath(), normalizeEscape)
+	cleaned := path.Clean(cmp.Or(escaped, "/"))
+	if cleaned != "/" && strings.HasSuffix(escaped, "/") {
 		cleaned += "/"
 	}
-	return (&url.URL{Scheme: u.Scheme, Host: host, Path: cleaned, RawQuery: u.RawQuery}).String()
+	if u.RawQuery != "" {
+		cleaned += "?" + u.RawQuery
+	}
+	return u.Scheme + "://" + host + cleaned
+}
+
+var percentEncoded = regexp.MustCompile(`%[[:xdigit:]]{2}`)
+
+// normalizeEscape decodes an unreserved character. Others stay encoded, because %2F does not separate segments.
+func normalizeEscape(escape string) string {
+	if decoded, err := url.PathUnescape(escape); err == nil && url.QueryEscape(decoded) == decoded {
+		return decoded
+	}
+	return strings.ToUpper(escape)
 }

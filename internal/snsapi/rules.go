@@ -28,13 +28,15 @@ func useTopic(r *request, action, parameter string) error {
 func onTopic(r *request, action string) error    { return useTopic(r, action, "TopicArn") }
 func onResource(r *request, action string) error { return useTopic(r, action, "ResourceArn") }
 
-// maySubscribe also rejects a caller who is denied the function that it subscribes.
+// maySubscribe also rejects a caller who is denied another spelling of the endpoint, or the function that it subscribes.
 func maySubscribe(r *request, action string) error {
-	protocol, _ := r.In.Text("Protocol")
-	if err := onTopic(r, action); err != nil || sns.ParseProtocol(protocol) != sns.Lambda {
+	name, _ := r.In.Text("Protocol")
+	endpoint, _ := r.In.Text("Endpoint")
+	protocol := sns.ParseProtocol(name)
+	r.NoteList(policy.NormalEndpoints, normalForms(&r.Settings, protocol, endpoint))
+	if err := onTopic(r, action); err != nil || protocol != sns.Lambda {
 		return err
 	}
-	endpoint, _ := r.In.Text("Endpoint")
 	return awsapi.MayReachFunction(r, endpoint)
 }
 
@@ -122,14 +124,17 @@ func authorizeTopic(r *request, action string, topic sns.TopicKey) error {
 	return r.AuthorizeResource(action, raftfsm.TopicResource(topic), false)
 }
 
-// conditionKey supplies sns:Protocol. Other actions than Subscribe ignore that parameter, so there it proves nothing.
-func conditionKey(r *request, key string) string {
-	if r.Action.Name != "Subscribe" || key != "sns:protocol" {
-		return ""
+// conditionKey has the keys of Subscribe. Other actions ignore these parameters, so there they prove nothing.
+func conditionKey(r *request, key string) (value string) {
+	switch {
+	case r.Action.Name != "Subscribe":
+	case key == "sns:protocol":
+		text, _ := r.In.Text("Protocol")
+		if protocol := sns.ParseProtocol(text); protocol != 0 {
+			value = protocol.String()
+		}
+	case key == "sns:endpoint":
+		value, _ = r.In.Text("Endpoint")
 	}
-	text, _ := r.In.Text("Protocol")
-	if protocol := sns.ParseProtocol(text); protocol != 0 {
-		return protocol.String()
-	}
-	return ""
+	return value
 }

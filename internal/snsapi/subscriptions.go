@@ -35,7 +35,7 @@ func subscribe(r *request) error {
 	if refusal := validateEndpoint(topic, protocol, endpoint); refusal != nil {
 		return refuseTo(r, topic, refusal)
 	}
-	if protocol == sns.Lambda && !hasFunction(usableFunctions(r), endpoint) {
+	if _, found := awsapi.FindFunction(usableFunctions(r), endpoint); protocol == sns.Lambda && !found {
 		function, _ := sns.FunctionName(endpoint)
 		return refuseTo(r, topic, sns.Invalid(sns.ReasonUnknownFunction, function))
 	}
@@ -66,18 +66,6 @@ func usableFunctions(r *request) string {
 		return ""
 	}
 	return r.Settings.Delivery.Functions
-}
-
-// hasFunction reports whether the setting lambda has a URL for the function of an ARN,
-// or for its version or alias.
-func hasFunction(setting, arn string) bool {
-	_, qualified, _ := strings.Cut(arn, ":function:")
-	for item := range strings.SplitSeq(setting, ",") {
-		if name, _, _ := strings.Cut(item, "="); qualified == name || strings.HasPrefix(qualified, name+":") {
-			return true
-		}
-	}
-	return false
 }
 
 func subscriptionARN(r *request, topic sns.TopicKey, id sns.SubscriptionID) string {
