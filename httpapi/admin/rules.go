@@ -124,38 +124,30 @@ func (s *server) permitUser(r *http.Request, c caller, t adminapi.Target, action
 var errOtherAccount = refusef(http.StatusForbidden, "on the admin port, a user can access only its own account")
 
 // permitRedrive keeps a user from sending messages to another account, or to a queue in
-// which it could read what it may not read where they are, or that denies it.
+// which it could read what it may not read where they are, or that denies it. Without a
+// destination, messages only return to queues that had accepted them.
 func (s *server) permitRedrive(r *http.Request, destination *sqs.QueueKey) error {
 	c := callerOf(r)
-	if c.isOperator() {
+	if c.isOperator() || destination == nil {
 		return nil
 	}
-	if destination != nil {
-		return cmp.Or(s.permitUser(r, c, queueTarget(*destination), adminapi.ActionAdmin), s.permitUser(r, c, queueTarget(pathKey(r)), actionReceive),
-			s.rejectDeniedSend(r, c, *destination))
+	to := queueTarget(*destination)
+	resource, err := s.resource(to)
+	if err != nil {
+		return err
 	}
-	var origins []sqs.QueueKey
-	if viewer, ok := s.Node.(stateViewer); ok {
-		viewer.View(func(v raftfsm.View) { origins = v.Queues().Origins(pathKey(r)) })
-	}
-	return s.rejectDeniedSend(r, c, origins...)
+	return cmp.Or(s.permitUser(r, c, to, adminapi.ActionAdmin), s.permitUser(r, c, queueTarget(pathKey(r)), actionReceive),
+		s.rejectDenied(r, c, "sqs:SendMessage", resource))
 }
 
-// rejectDeniedSend fails if access is enforced and a user is explicitly denied to send to one of the queues.
-func (s *server) rejectDeniedSend(r *http.Request, c caller, queues ...sqs.QueueKey) error {
+// rejectDenied fails if access is enforced and a user is explicitly denied an action. It requires no Allow.
+func (s *server) rejectDenied(r *http.Request, c caller, action string, resource *policy.Resource) error {
 	if s.Node.Settings().Access != raftfsm.PoliciesEnforce {
 		return nil
 	}
-	const action = "sqs:SendMessage"
-	for _, queue := range queues {
-		resource, err := s.resource(queueTarget(queue))
-		if err != nil {
-			return err
-		}
-		v := s.decide(c.state, c.user, action, resource, s.requestFacts(r))
-		if v.Reason == policy.IdentityDeny || v.Reason == policy.ResourceDeny || v.OverLimit {
-			return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, resource, v))
-		}
+	v := s.decide(c.state, c.user, action, resource, s.requestFacts(r))
+	if v.Reason == policy.IdentityDeny || v.Reason == policy.ResourceDeny || v.OverLimit {
+		return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, resource, v))
 	}
 	return nil
 }

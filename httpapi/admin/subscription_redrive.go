@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -8,7 +9,9 @@ import (
 	"net/http"
 
 	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/awsapi"
 	"holdfast.internal/internal/target"
+	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
@@ -118,16 +121,40 @@ func (s *server) permitSubscriptionRedrive(r *http.Request, start sns.StartRedri
 		if err := s.permitUser(r, c, destinationOf(t.DeadLetterARN), adminapi.ActionAdmin, actionReceive); err != nil {
 			return nil, err
 		}
-		if target.ParseDestination(t.ARN).Kind != target.Function { // which is no resource of this port
-			if err := s.permitUser(r, c, destinationOf(t.ARN), adminapi.ActionAdmin); err != nil {
-				return nil, err
-			}
+		if err := s.permitDestination(r, c, t.ARN); err != nil {
+			return nil, err
 		}
 	}
 	if s.Node.Settings().Version < targetRedriveVersion {
 		return start, nil
 	}
 	return sns.StartTargetRedrive{Start: start, ARN: t.ARN, DeadLetterARN: t.DeadLetterARN}, nil
+}
+
+var sendActions = map[target.Kind]string{target.Queue: "sqs:SendMessage", target.Topic: "sns:Publish", target.Bus: "events:PutEvents"}
+
+// permitDestination requires that a user administers the destination of a target, and that the user's own
+// policies do not deny sending to it. The destination's policy applies to each delivery instead, whose
+// sender is the rule or schedule.
+func (s *server) permitDestination(r *http.Request, c caller, arn string) error {
+	kind := target.ParseDestination(arn).Kind
+	if kind == target.Function { // which is no resource of this port
+		settings := s.Node.Settings()
+		for _, function := range awsapi.FunctionARNs(&settings, c.user.Account, arn) {
+			if err := s.rejectDenied(r, c, "lambda:InvokeFunction", &policy.Resource{ARN: function, Account: c.user.Account}); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	to := destinationOf(arn)
+	resource, err := s.resource(to)
+	if err != nil {
+		return err
+	}
+	withoutPolicy := *resource
+	withoutPolicy.Policy = nil
+	return cmp.Or(s.permitUser(r, c, to, adminapi.ActionAdmin), s.rejectDenied(r, c, sendActions[kind], &withoutPolicy))
 }
 
 // destinationOf returns the queue, topic or bus that an ARN of a target names.

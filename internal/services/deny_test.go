@@ -315,15 +315,53 @@ func TestRedriveOfATargetKeepsItsDestination(t *testing.T) {
 	})
 }
 
-func TestUserCannotRedriveToAnOriginThatDeniesIt(t *testing.T) {
-	runDenyNode(t, "without a destination", raftfsm.StateVersion, func(n *denyNode) {
+func TestUserCannotRedriveToATargetThatItsPoliciesDeny(t *testing.T) {
+	const bus = "arn:aws:events:us-east-1:" + account + ":event-bus/guarded"
+	runDenyNode(t, "each kind", raftfsm.StateVersion, func(n *denyNode) {
+		n.Must(n.Events.CreateEventBus(n.T.Context(), &eventbridge.CreateEventBusInput{Name: new("guarded")}))
+		for i, c := range []struct{ action, denied, destination, want string }{
+			{"sqs:SendMessage", guardedQueue, guardedQueue, "^403 .*sqs:SendMessage"},
+			{"sns:Publish", guardedTopic, guardedTopic, "^403 .*sns:Publish"},
+			{"events:PutEvents", bus, bus, "^403 .*events:PutEvents"},
+			{"lambda:InvokeFunction", guardedFunction, guardedFunction, "^403 .*lambda:InvokeFunction"},
+			{"lambda:InvokeFunction", guardedFunction, guardedFunction + ":made-up", "^403 .*lambda:InvokeFunction"},
+			{"lambda:InvokeFunction", guardedFunction, guardedFunction + ":own", "^200 "},
+		} {
+			n.Must(nil, n.patternRule(c.destination, spareQueue))
+			n.user(fmt.Sprint("u", i), admintest.Statement("Deny", c.action, c.denied)).Expect("POST /subscriptions/"+n.targetARN()+"/redrive", c.want)
+		}
+	})
+}
+
+func TestUserRedrivesToAQueueThatAcceptsOnlyOneSender(t *testing.T) {
+	onlyFrom := func(arn string) string {
+		return `"Principal":"*","Action":"sqs:SendMessage","Condition":{"ArnNotEquals":{"aws:SourceArn":"` + arn + `"}}`
+	}
+	runDenyNode(t, "source queue", raftfsm.StateVersion, func(n *denyNode) {
 		n.Must(n.SQS.SetQueueAttributes(n.T.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: new("guarded"), Attributes: map[string]string{
-			"RedrivePolicy": `{"deadLetterTargetArn":"` + spareQueue + `","maxReceiveCount":1}`,
+			"RedrivePolicy": `{"deadLetterTargetArn":"` + spareQueue + `","maxReceiveCount":1}`, "VisibilityTimeout": "0",
 		}}))
-		n.setPolicy(guardedQueue, `"Principal":{"AWS":"`+userPrefix+`denied"},"Action":"sqs:SendMessage"`)
-		const redrive = "POST /queues/" + account + "/spare/redrive {}"
-		n.user("denied").Expect(redrive, "^403 .*explicit deny")
-		n.User("admin", admintest.Statement("Allow", "holdfast:Admin", "*")).Expect(redrive, "^200 ") // it needs no Allow
+		n.send()
+		for range 2 {
+			n.Must(n.SQS.ReceiveMessage(n.T.Context(), &awssqs.ReceiveMessageInput{QueueUrl: new("guarded")}))
+		}
+		if got := n.messages(spareQueue); got != 1 {
+			n.T.Fatalf("got %d dead letters, want 1", got)
+		}
+		n.setPolicy(guardedQueue, onlyFrom(guardedTopic))
+		n.User("admin", admintest.Statement("Allow", "holdfast:Admin", "*")).Expect("POST /queues/"+account+"/spare/redrive {}", "^200 ")
+		if time.Sleep(settleTime); n.messages(guardedQueue) != 1 {
+			n.T.Error("the dead letter did not return")
+		}
+	})
+	runDenyNode(t, "target", raftfsm.StateVersion, func(n *denyNode) {
+		n.withDeadLetters(1)
+		n.Must(nil, n.patternRule(guardedQueue, spareQueue))
+		n.setPolicy(guardedQueue, onlyFrom("arn:aws:events:us-east-1:"+account+":rule/source"))
+		u := n.user("admin")
+		if u.redrive(n.targetARN()); n.messages(guardedQueue) != 1 {
+			n.T.Errorf("got %s, want the dead letter moved", u.response)
+		}
 	})
 }
 
