@@ -50,7 +50,7 @@ type serveFlags struct {
 	Encrypt       bool   `help:"Encrypt the data directory and backups with the keys in --master-key-file. Only a new directory can be encrypted, and it stays encrypted without this flag. Losing the keys loses the data."`
 
 	RequestTimeout time.Duration    `default:"10s" placeholder:"DURATION" help:"Maximum time that a request waits for a leader (default: ${default})."`
-	Memory         cmdutil.ByteSize `placeholder:"SIZE" help:"Memory limit for the broker's state; sends are throttled above it (default: half of the RAM or container limit)."`
+	Memory         cmdutil.ByteSize `placeholder:"SIZE" help:"Memory limit for the broker's state, at least 64MiB; sends are throttled above it (default: half of the RAM or container limit)."`
 	DiskReserve    cmdutil.ByteSize `default:"1GiB" placeholder:"SIZE" help:"Throttle sends when free disk space falls below this size (default: ${default})."`
 	LogFormat      string           `enum:",text,json" default:"" placeholder:"text|json" help:"Format of the log on stderr (default: text on a terminal, otherwise json)."`
 	LogLevel       string           `enum:"debug,info,warn,error" default:"info" placeholder:"LEVEL" help:"Minimum log level: debug, info, warn or error (default: ${default})."`
