@@ -1,6 +1,9 @@
 package cluster
 
 import (
+	"fmt"
+
+	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/usage"
 	"holdfast.internal/raftfsm"
 )
@@ -47,57 +50,89 @@ func (n *Node) diskResource(totals usage.Totals) resource {
 	return disk
 }
 
-func (r resource) isFullOf(definitions usage.Amount) bool {
-	return r.limit > 0 && r.held(definitions) >= (r.limit-min(r.own, r.limit/2))/100*definitionsPercent
+// threshold is how much all accounts may hold of a class before the large ones are throttled.
+func (r resource) threshold(class usage.Class) int64 {
+	if class == usage.Unfinished {
+		return r.limit / unfinishedShare
+	}
+	return (r.limit - min(r.own, r.limit/2)) / 100 * definitionsPercent
 }
 
-func (r resource) isBeyondShare(a usage.Amount) bool { return r.held(a) > r.limit/accountShare }
+func (r resource) isFullOf(class usage.Class, totals usage.Totals) bool {
+	return r.limit > 0 && r.held(totals[class]) >= r.threshold(class)
+}
 
-// exceedsShare reports whether a command must be throttled for what its own account holds.
-func (n *Node) exceedsShare(c raftfsm.Command) bool {
+func (r resource) share() int64 { return r.limit / accountShare }
+
+// checkShare returns an error if a command must be throttled for what its own account holds. The
+// error matches ErrOverloaded, and has a usage.ShareError.
+func (n *Node) checkShare(c raftfsm.Command) error {
 	info := n.machine.Describe(c)
-	if info.Defines == "" && info.Defers == "" {
-		return false
-	}
-	holdsMuch := func(r resource, account string, class usage.Class) (much bool) {
-		n.machine.View(func(v raftfsm.View) { much = r.isBeyondShare(v.UsageOf(account, class)) })
-		return much
-	}
-	totals, memory := n.machine.Usage(), n.memoryResource()
+	account, class := info.Defines, usage.Definitions
 	if info.Defers != "" {
-		return memory.held(totals[usage.Unfinished]) >= memory.limit/unfinishedShare && holdsMuch(memory, info.Defers, usage.Unfinished)
+		account, class = info.Defers, usage.Unfinished
 	}
-	isTaken := func(r resource) bool {
-		return r.isFullOf(totals[usage.Definitions]) && holdsMuch(r, info.Defines, usage.Definitions)
+	if account == "" {
+		return nil
 	}
-	return isTaken(memory) || info.Bodies > 0 && isTaken(n.diskResource(totals))
+	totals := n.machine.Usage()
+	check := func(r resource) (err error) {
+		if !r.isFullOf(class, totals) {
+			return nil
+		}
+		var exceeds bool
+		n.machine.View(func(v raftfsm.View) { exceeds = r.held(v.UsageOf(account, class)) > r.share() && r.growsWith(v, c) })
+		if exceeds {
+			err = fmt.Errorf("%w: %w", n.group.admission.reject(), usage.ShareError{Class: class, Resource: r.name})
+		}
+		return err
+	}
+	if err := check(n.memoryResource()); err != nil || class != usage.Definitions || info.Bodies == 0 {
+		return err
+	}
+	return check(n.diskResource(totals))
 }
 
-// LargeDefinitions returns the accounts that can add no definitions, because they hold too much of this
-// node's memory or disk.
-func (n *Node) LargeDefinitions() (holders []usage.Holder) {
-	totals := n.machine.Usage()
-	for _, r := range []resource{n.memoryResource(), n.diskResource(totals)} {
-		if r.isFullOf(totals[usage.Definitions]) {
-			n.machine.View(func(v raftfsm.View) { holders = append(holders, r.holders(v)...) })
+// growsWith reports whether a command takes more of the resource. Only an update can take no more.
+func (r resource) growsWith(v raftfsm.View, c raftfsm.Command) bool {
+	for updater := range fsm.Implementing[fsm.Updater](v.States()) {
+		if growth, isUpdate := updater.Growth(c); isUpdate {
+			return r.held(growth) > 0
 		}
 	}
+	return true
+}
+
+// LargeAccounts returns the accounts that are throttled because their definitions or unfinished
+// fan-outs hold too much of this node's memory or disk.
+func (n *Node) LargeAccounts() (holders []usage.Holder) {
+	totals := n.machine.Usage()
+	add := func(r resource, class usage.Class) {
+		if r.isFullOf(class, totals) {
+			n.machine.View(func(v raftfsm.View) { holders = append(holders, r.holders(v, class, totals)...) })
+		}
+	}
+	add(n.memoryResource(), usage.Definitions)
+	add(n.diskResource(totals), usage.Definitions)
+	add(n.memoryResource(), usage.Unfinished)
 	return holders
 }
 
-// holders returns the largest kind of definition of each account that is beyond its share.
-func (r resource) holders(v raftfsm.View) (holders []usage.Holder) {
+// holders returns each account that holds more of a class than its share.
+func (r resource) holders(v raftfsm.View, class usage.Class, totals usage.Totals) (holders []usage.Holder) {
 	places := map[string]int{}
 	for item := range v.Usage() {
-		if item.Kind.Class != usage.Definitions || !r.isBeyondShare(v.UsageOf(item.Account, usage.Definitions)) {
+		bytes := r.held(v.UsageOf(item.Account, class))
+		if item.Kind.Class != class || bytes <= r.share() {
 			continue
 		}
-		h := usage.Holder{Item: item, Resource: r.name, Bytes: r.held(item.Amount), Limit: r.limit}
 		if i, found := places[item.Account]; !found {
 			places[item.Account] = len(holders)
-			holders = append(holders, h)
-		} else if h.Bytes > holders[i].Bytes {
-			holders[i] = h
+			holders = append(holders, usage.Holder{
+				Item: item, Resource: r.name, Bytes: bytes, Total: r.held(totals[class]), Share: r.share(), Threshold: r.threshold(class),
+			})
+		} else if r.held(item.Amount) > r.held(holders[i].Amount) {
+			holders[i].Item = item
 		}
 	}
 	return holders

@@ -114,8 +114,8 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 	if n.machine.Services().IsRead(bare) {
 		return n.read(ctx, c, n.config.RequestTimeout)
 	}
-	if n.exceedsShare(bare) {
-		return raftfsm.Outcome{}, n.group.admission.reject()
+	if err := n.checkShare(bare); err != nil {
+		return raftfsm.Outcome{}, err
 	}
 	if err := n.firstKey.Ensure(ctx, n, bare); err != nil {
 		return raftfsm.Outcome{}, err

@@ -11,7 +11,7 @@ func (s *state) keepsLosses() bool { return s.settings.Version >= loss.Version }
 func (m *Machine) addTopicEvents(events []sns.Event) {
 	m.topicEvents = append(m.topicEvents, events...)
 	if m.state.keepsLosses() {
-		m.state.losses.AddTopicEvents(m.state.now, events)
+		m.state.losses.AddTopicEvents(m.state.now, m.state.settings.Version, events)
 	}
 }
 

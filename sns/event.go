@@ -9,7 +9,7 @@ type Event struct {
 	DeadLettering Outcome         // of DeliveryFailed: why the dead-letter queue did not take the copy; 0 without one
 	Jobs          int             // of JobsDropped, TopicDamaged and BusMissing
 	Status        *DeliveryStatus // of StatusLogged, which has nothing else
-	SourceARN     string          // of the rule or schedule, if a delivery to a target failed or was deduplicated
+	SourceARN     string          // of the rule or schedule, if a delivery to a target failed, was deduplicated or was dropped with it
 }
 
 // EventKind says what happened.
@@ -44,3 +44,11 @@ const (
 	// BusMissing says that events were dropped because their bus does not exist. Jobs counts them.
 	BusMissing
 )
+
+// sourceARN is Event.SourceARN. It is empty unless the subscription is a target.
+func (s *subscription) sourceARN() string {
+	if state := s.target(); state != nil {
+		return state.SourceARN
+	}
+	return ""
+}

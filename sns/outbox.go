@@ -151,7 +151,7 @@ func (s *State) closeOutbox(t *topic, id SubscriptionID) {
 	}
 	if sub := o.subscription(); o.jobs.Len() > 0 && !sub.pending() {
 		o.counters().Dropped += uint64(o.jobs.Len())
-		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: id, Jobs: o.jobs.Len()})
+		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: id, Jobs: o.jobs.Len(), SourceARN: sub.sourceARN()})
 	}
 	t.jobs.past.keep(s.now, o)
 	s.countOutbox(o, -1)

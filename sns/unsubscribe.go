@@ -32,7 +32,7 @@ func (c Unsubscribe) apply(s *State, _ Moment) (Result, *Error) {
 // drop removes a subscription for good.
 func (s *State) drop(t *topic, sub *subscription) {
 	if n := t.awaitedBy(sub); n > 0 {
-		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: sub.id, Jobs: n})
+		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: sub.id, Jobs: n, SourceARN: sub.sourceARN()})
 	}
 	s.closeOutbox(t, sub.id)
 	s.dropReplay(t, sub.id)

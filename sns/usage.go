@@ -109,15 +109,37 @@ func (s *State) recountTopic(t *topic) {
 	s.setUsage(t, ofDeduplication, usage.Amount{Count: t.dedup.Len(), Memory: t.dedup.Len() * dedupMemory})
 }
 
-// countSubscription adds a subscription to the ledger, or with n = -1 removes it.
-func (s *State) countSubscription(t *topic, sub *subscription, n int) {
-	memory := subscriptionMemory + len(sub.endpoint)
-	if m := sub.more; m != nil {
+func (s *subscription) memory() int {
+	memory := subscriptionMemory + len(s.endpoint)
+	if m := s.more; m != nil {
 		memory += moreMemory + m.attributes.memory()
 		if m.filter != nil {
 			memory += m.filter.size()
 		}
 	}
+	return memory
+}
+
+// Growth returns what a command would add to the ledger, if it changes a subscription's attribute. It only reads.
+func (s *State) Growth(command any) (growth usage.Amount, isUpdate bool) {
+	c, ok := command.(SetSubscriptionAttributes)
+	if !ok {
+		return growth, false
+	}
+	t, sub, err := s.found(c.Topic, c.Subscription)
+	if err != nil {
+		return growth, false
+	}
+	changed := *sub
+	if changed.change(t, c.Attribute) != nil {
+		return growth, false
+	}
+	return usage.Amount{Memory: changed.memory() - sub.memory()}, true
+}
+
+// countSubscription adds a subscription to the ledger, or with n = -1 removes it.
+func (s *State) countSubscription(t *topic, sub *subscription, n int) {
+	memory := sub.memory()
 	if state := sub.target(); state != nil {
 		if !state.transient {
 			return

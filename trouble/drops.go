@@ -73,7 +73,8 @@ func (r *Report) examineDrops() {
 				text = fmt.Sprintf("Dropped 1 message %s ago: %s", span(r.facts.Now.Sub(d.Last)), singular.Replace(rule.text))
 			}
 			if ofTarget {
-				return text + sh.latestDelivery(d, "target", "DeadLetterConfig") + r.sourceOfDrop(d), sh.listTargets(subject)
+				detail, command := r.describeTargetDrop(sh, d, subject)
+				return text + detail, command
 			}
 			return text + sh.latestDelivery(d, "subscription", "RedrivePolicy"), r.inspect(sh, rule.subject, d.Name)
 		})
@@ -104,17 +105,27 @@ func (sh shell) latestDelivery(d *loss.Record, noun, deadLetterSetting string) s
 	return fmt.Sprintf("%s (%v), and sending to its dead-letter queue also failed (%v). Fix both causes.", text, d.Latest.Outcome, d.Latest.DeadLettering)
 }
 
-// sourceOfDrop names the rule or schedule of the last drop, if its target was examined.
-func (r *Report) sourceOfDrop(d *loss.Record) string {
+// describeTargetDrop names the target of the last drop with its rule or schedule. The command is
+// empty if the bus or group was deleted.
+func (r *Report) describeTargetDrop(sh shell, d *loss.Record, group Subject) (text, command string) {
+	source := d.Latest.SourceARN
 	for _, g := range r.facts.Targets {
 		if g.Topic != (sns.TopicKey{Account: d.Account, Name: d.Name}) {
 			continue
 		}
+		command = sh.listTargets(group)
 		if i := slices.IndexFunc(g.Targets, func(t targetfacts.Target) bool { return t.ID == d.Latest.Subscription }); i >= 0 {
-			return " The target belongs to " + SubjectOfSource(g.Targets[i].SourceARN).String() + "."
+			source = g.Targets[i].SourceARN // an older record lacks it
 		}
 	}
-	return ""
+	switch text = sh.latestDelivery(d, "target", "DeadLetterConfig"); {
+	case source == "":
+	case d.Cause == loss.Unsubscribed: // no command accepts the ID of a deleted target
+		text = " The last such target belonged to " + SubjectOfSource(source).String() + "."
+	default:
+		text += " The target belongs to " + SubjectOfSource(source).String() + "."
+	}
+	return text, command
 }
 
 // inspect is the command that shows a queue or the subscriptions of a topic; empty if it was deleted.

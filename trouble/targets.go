@@ -3,6 +3,7 @@ package trouble
 import (
 	"fmt"
 
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/internal/targetfacts"
 	"holdfast.internal/sns"
@@ -111,7 +112,7 @@ func withDenial(effect target.Denial) func(*targetfacts.Target) (string, bool) {
 }
 
 func describeDenial(effect target.Denial) func(*Report, shell, sns.TopicKey, *targetfacts.Target) (text, command string) {
-	return func(_ *Report, sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
+	return func(r *Report, sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
 		d := target.ParseDestination(deniedBy(t, effect))
 		noun, command, result := "queue", sh.on("queue", "show", d.Name), "Deliveries to it fail."
 		switch {
@@ -121,7 +122,7 @@ func describeDenial(effect target.Denial) func(*Report, shell, sns.TopicKey, *ta
 			noun, result = "dead-letter queue", "Failed deliveries are lost."
 		}
 		if result += " Remove the Deny, or change the target."; effect == target.Exempt {
-			result = target.ExemptionText("target")
+			result = target.ExemptionText("target", r.facts.AccessEnforced, r.facts.StateVersion >= semantics.DenyVersion)
 		}
 		return fmt.Sprintf("The policy of the %s %q explicitly denies the %s. %s", noun, d.Name, SubjectOfSource(t.SourceARN).Type, result), command
 	}

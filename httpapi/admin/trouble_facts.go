@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/target"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
@@ -44,7 +45,7 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	facts.Nodes, facts.Members = []trouble.Node{status.Facts()}, len(status.Members)
 	facts.Encryption, facts.Identities = encryptionOf(status.Members), s.Node.Identities()
 	facts.MasterKeys = each(status.MemberKeys, func(m MemberKeys) trouble.MemberKeys { return trouble.MemberKeys(m) })
-	facts.Problems = append(facts.Problems, largeDefinitions(s.Node)...)
+	facts.Problems = append(facts.Problems, largeAccounts(s.Node)...)
 	facts.Nodes[0].PlainAdminPort = s.isUnencrypted()
 	return facts
 }
@@ -63,7 +64,9 @@ func (s *server) stateFacts(now sqs.Time) trouble.Facts {
 	}
 	if viewer, ok := s.Node.(stateViewer); ok {
 		var ledger loss.Ledger
-		viewer.View(func(v raftfsm.View) { ledger = v.Losses() })
+		var backlogs []target.Backlog
+		viewer.View(func(v raftfsm.View) { ledger, backlogs = v.Losses(), v.Topics().Backlogs() })
+		facts.Problems = append(facts.Problems, backlogProblems(backlogs, now)...)
 		facts.Drops = ledger.Recent(s.Node.Now()) // sorts, so apply must not wait for it
 	}
 	return facts

@@ -9,6 +9,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/awsquery"
 	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/raftfsm"
 )
 
@@ -116,6 +117,9 @@ func (e conditionError) Is(target error) bool {
 func conditionOf(err error) (conditionError, bool) {
 	if e, ok := errors.AsType[conditionError](err); ok {
 		return e, true
+	}
+	if e, ok := errors.AsType[usage.ShareError](err); ok {
+		return conditionError{Overloaded, e.Error()}, true
 	}
 	switch {
 	case errors.Is(err, cluster.ErrNoLeader) && errors.Is(err, raftfsm.ErrNotInForce):

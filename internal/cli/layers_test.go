@@ -79,7 +79,7 @@ var layers = map[string]room{
 
 	// The AWS APIs are below the package httpapi, and above its protocol packages.
 	"internal/awsapi": {
-		rooms:    []string{"cluster", "export", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/proxies", "httpapi/verdicts", "httpapi/wire", "iam", "internal/arns", "internal/awscbor", "internal/awsclient", "internal/budget", "internal/metricstore", "policy", "raftfsm", "sigv4", "sqs"},
+		rooms:    []string{"internal/usage", "cluster", "export", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/proxies", "httpapi/verdicts", "httpapi/wire", "iam", "internal/arns", "internal/awscbor", "internal/awsclient", "internal/budget", "internal/metricstore", "policy", "raftfsm", "sigv4", "sqs"},
 		external: []string{"github.com/valyala"},
 	},
 	"internal/awscbor":       {rooms: []string{"httpapi/awsjson", "httpapi/wire", "internal/awsscalar"}, external: []string{"github.com/fxamacker/cbor"}},
@@ -106,7 +106,7 @@ var layers = map[string]room{
 	"internal/cloudwatchadmin": {
 		rooms: []string{
 			"cluster", "internal/adminapi", "internal/arns", "internal/cloudwatch", "internal/fsm", "internal/metricdata", "internal/metricquery", "internal/metricrecorder",
-			"internal/metricstore", "internal/target", "policy", "raftfsm", "sns", "sqs", "trouble",
+			"internal/metricstore", "internal/semantics", "internal/target", "policy", "raftfsm", "sns", "sqs", "trouble",
 		},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
@@ -130,7 +130,7 @@ var layers = map[string]room{
 	"internal/targetfacts": {rooms: []string{"internal/target", "sns"}},
 	"internal/admintest":   {rooms: []string{"cluster", "httpapi", "internal/services", "internal/testbroker", "jepsen/manual/table", "sigv4", "trouble"}},
 	"internal/lambdaadmin": {
-		rooms:    []string{"cluster", "delivery", "internal/adminapi", "internal/lambda", "internal/lambdaworker", "internal/target", "internal/worker", "policy", "raftfsm", "sqs", "trouble"},
+		rooms:    []string{"cluster", "delivery", "internal/adminapi", "internal/lambda", "internal/lambdaworker", "internal/semantics", "internal/target", "internal/worker", "policy", "raftfsm", "sqs", "trouble"},
 		external: []string{"github.com/prometheus/client_golang"},
 	},
 

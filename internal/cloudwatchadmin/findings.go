@@ -8,6 +8,7 @@ import (
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/metricdata"
 	"holdfast.internal/internal/metricquery"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -47,7 +48,7 @@ func (s *service) addProblems(facts *trouble.Facts) {
 			facts.Problems = append(facts.Problems, noSubscriber(a, topic, exists))
 		}
 		if topic, effect := s.denyingTopic(a, facts.Now); effect != target.NotDenied && a.ActionsEnabled {
-			facts.Problems = append(facts.Problems, denied(a, topic, effect))
+			facts.Problems = append(facts.Problems, denied(a, topic, effect, facts))
 		}
 		metrics := metricsOf(a)
 		if i := slices.IndexFunc(metrics, s.cannotExist); i >= 0 {
@@ -100,10 +101,10 @@ func (s *service) denyingTopic(a *cloudwatch.Alarm, now sqs.Time) (name string, 
 	return name, effect
 }
 
-func denied(a *cloudwatch.Alarm, topic string, effect target.Denial) trouble.Problem {
+func denied(a *cloudwatch.Alarm, topic string, effect target.Denial, facts *trouble.Facts) trouble.Problem {
 	kind, result := "alarm-denied", "Its notifications fail. Remove the Deny, or change the alarm."
 	if effect == target.Exempt {
-		kind, result = "deny-not-applied", target.ExemptionText("alarm")
+		kind, result = "deny-not-applied", target.ExemptionText("alarm", facts.AccessEnforced, facts.StateVersion >= semantics.DenyVersion)
 	}
 	return trouble.Problem{
 		Kind: kind, Severity: trouble.Warning, Subject: subjectOf(a.Key),

@@ -65,20 +65,9 @@ func (s *State) putTargets(e fsm.Entry, c PutTargets) error {
 	if len(r.Targets) == 0 && r.Due < e.Now() { // skip the occurrences that had no target
 		r.startTimer(e, e.Now())
 	}
-	added := make([]Target, len(c.Targets))
-	for i, config := range c.Targets {
-		config.HonorsDeny = !semantics.PredatesDeny(e.Version())
-		if added[i], err = newTarget(r.RuleKey, config); err != nil {
-			return &Error{Invalid}
-		}
-	}
-	r.Targets = slices.Clone(r.Targets)
-	for _, t := range added {
-		if i, found := slices.BinarySearchFunc(r.Targets, t, compareTargets); found {
-			r.Targets[i] = t
-		} else {
-			r.Targets = slices.Concat(r.Targets[:i], []Target{t}, r.Targets[i:])
-		}
+	added, err := r.mergeTargets(c.Targets, !semantics.PredatesDeny(e.Version()))
+	if err != nil {
+		return &Error{Invalid}
 	}
 	if len(r.Targets) > MaxTargets {
 		return &Error{TooManyTargets}
@@ -93,6 +82,26 @@ func (s *State) putTargets(e fsm.Entry, c PutTargets) error {
 	}
 	s.storeRule(&r)
 	return nil
+}
+
+// mergeTargets adds or replaces targets in a copy of a rule, and returns them.
+func (r *Rule) mergeTargets(configs []TargetConfig, honorsDeny bool) (added []Target, err error) {
+	added = make([]Target, len(configs))
+	for i, config := range configs {
+		config.HonorsDeny = honorsDeny
+		if added[i], err = newTarget(r.RuleKey, config); err != nil {
+			return nil, err
+		}
+	}
+	r.Targets = slices.Clone(r.Targets)
+	for _, t := range added {
+		if i, found := slices.BinarySearchFunc(r.Targets, t, compareTargets); found {
+			r.Targets[i] = t
+		} else {
+			r.Targets = slices.Concat(r.Targets[:i], []Target{t}, r.Targets[i:])
+		}
+	}
+	return added, nil
 }
 
 func compareTargets(a, b Target) int { return cmp.Compare(a.ID, b.ID) }

@@ -41,6 +41,36 @@ func (r *Rule) memory() int {
 	return n
 }
 
+// Growth implements fsm.Updater.
+func (s *State) Growth(command any) (growth usage.Amount, isUpdate bool) {
+	switch c := command.(type) {
+	case PutRule:
+		return s.growthOf(c.RuleKey, func(r *Rule) error {
+			r.RuleConfig = c.Config
+			return r.compile()
+		})
+	case PutTargets:
+		return s.growthOf(c.RuleKey, func(r *Rule) error {
+			_, err := r.mergeTargets(c.Targets, true)
+			return err
+		})
+	}
+	return growth, false
+}
+
+// growthOf tries a change on a copy of a rule.
+func (s *State) growthOf(key RuleKey, change func(*Rule) error) (growth usage.Amount, isUpdate bool) {
+	old := s.findRule(key)
+	if old == nil {
+		return growth, false
+	}
+	next := *old
+	if change(&next) != nil {
+		return growth, false
+	}
+	return next.amount().Minus(old.amount()), true
+}
+
 // checkMemory reports whether the account has enough memory left to store r.
 func (s *State) checkMemory(r *Rule) error {
 	total := s.usage.Of(r.Bus.Account, kindRules).Memory + r.memory()

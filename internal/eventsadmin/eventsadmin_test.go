@@ -262,7 +262,8 @@ func TestScheduledRuleThatCannotFireIsOverdue(t *testing.T) {
 		n.putRule("default/unused", "rate(1 day)")
 		n.ExpectFindings("storage-quota-reached queue orders")
 		time.Sleep(61 * time.Second)
-		n.ExpectFindings("storage-quota-reached queue orders", "schedule-overdue rule default/daily")
+		found := n.ExpectFindings("storage-quota-reached queue orders", "schedule-overdue rule default/daily")
+		n.expectText(found[1], `Its target queue "orders" has reached its storage quota`, "holdfast queue list")
 	})
 }
 

@@ -16,12 +16,13 @@ func (s *service) addFacts(facts *trouble.Facts) {
 		group := targetfacts.Group{Topic: b.Topic(), Incomplete: b.Rules > share}
 		left, overdue := share, false
 		for rule := range s.inspectRules(in, b.BusKey, "", "") {
+			var arns []string
 			for _, c := range rule.conditions {
 				c.Idle = !rule.Enabled()
-				group.Targets = append(group.Targets, c.Target)
+				group.Targets, arns = append(group.Targets, c.Target), append(arns, c.ARN)
 			}
 			if !overdue && rule.TimerRunning() && targetadmin.IsOverdue(rule.Due, facts.Now) {
-				facts.Problems, overdue = append(facts.Problems, targetadmin.Overdue(ruleSubject(rule.RuleKey), rule.Due)), true
+				facts.Problems, overdue = append(facts.Problems, targetadmin.Overdue(s.node, ruleSubject(rule.RuleKey), rule.Due, arns...)), true
 			}
 			if left--; left == 0 {
 				break

@@ -80,12 +80,26 @@ func publishError(r *awsapi.Request, err error) error {
 	e, ok := errors.AsType[*sns.Error](err)
 	switch {
 	case ok && e.Code == sns.Throttling:
-		return awsapi.Overloaded.With("")
+		return awsapi.Overloaded.With("Rate exceeded: the event bus or one of its targets has too many unfinished events or pending deliveries.")
 	case ok && e.Code == sns.OverLimit:
 		r.ObserveQuota(r.Caller.Account, "storage")
-		return errLimitExceeded.With(words.SNS(e))
+		return errLimitExceeded.With(quotaMessage(e))
 	}
 	return err
+}
+
+// quotaMessage describes a storage quota in the terms of EventBridge.
+func quotaMessage(e *sns.Error) string {
+	const result = ", so the events were not accepted. Consume or purge messages."
+	switch e.Reason {
+	case sns.ReasonAccountFull:
+		return "Account " + e.Args[0] + " has reached its storage quota of " + e.Args[1] + " messages" + result
+	case sns.ReasonQueueFull:
+		return "The target queue " + e.Args[0] + "/" + e.Args[1] + " has reached a storage quota" + result
+	case sns.ReasonForeignQueueFull:
+		return "A queue outside account " + e.Args[0] + " that is subscribed to a target topic has reached a storage quota" + result
+	}
+	return words.SNS(e)
 }
 
 // failureOf uses the two codes that the API reference lists as retryable, except for a storage quota.

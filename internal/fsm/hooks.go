@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/usage"
 )
 
 // A State may implement the interfaces in this file to take part in operations on the whole cluster.
@@ -30,6 +31,14 @@ type Enforcer interface {
 	Unauthorized(ownAccount string) []ResourceID
 	// Disable stops one of them, in the entry that enforces access.
 	Disable(e Entry, id ResourceID)
+}
+
+// Updater is a State with commands that replace a definition. Such a command is not throttled for its
+// account's share of a resource, unless it takes more of that resource.
+type Updater interface {
+	// Growth returns what a command of any service would add to the ledger, which may be negative. It
+	// reports false unless the command updates one of the State's definitions. It must change nothing.
+	Growth(command any) (growth usage.Amount, isUpdate bool)
 }
 
 // TopicOwner is a State that owns internal topics of package sns, whose names end in its service's

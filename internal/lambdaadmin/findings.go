@@ -8,6 +8,7 @@ import (
 	"holdfast.internal/internal/adminapi"
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/lambdaworker"
+	"holdfast.internal/internal/semantics"
 	"holdfast.internal/internal/target"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
@@ -30,7 +31,7 @@ func (s *service) addProblems(facts *trouble.Facts) {
 			facts.Problems = append(facts.Problems, denied(m))
 			continue
 		case target.Exempt:
-			facts.Problems = append(facts.Problems, exempt(m))
+			facts.Problems = append(facts.Problems, exempt(m, facts))
 		}
 		allowed = append(allowed, m)
 	}
@@ -60,12 +61,12 @@ func denied(m lambda.Mapping) trouble.Problem {
 	}
 }
 
-func exempt(m lambda.Mapping) trouble.Problem {
+func exempt(m lambda.Mapping, facts *trouble.Facts) trouble.Problem {
+	reason := target.ExemptionText("mapping", facts.AccessEnforced, facts.StateVersion >= semantics.DenyVersion)
 	return trouble.Problem{
 		Kind: "deny-not-applied", Severity: trouble.Warning, Subject: queueSubject(m),
 		Describe: func(site trouble.Site) (string, string) {
-			return "The queue's policy denies " + deniedCaller(m) + " to " + m.Function + ". " + target.ExemptionText("mapping") +
-				" The mapping's UUID is " + m.UUID + ".", showQueue(m, site)
+			return "The queue's policy denies " + deniedCaller(m) + " to " + m.Function + ". " + reason + " The mapping's UUID is " + m.UUID + ".", showQueue(m, site)
 		},
 	}
 }

@@ -18,13 +18,16 @@ func (l *Ledger) AddQueueEvents(now sqs.Time, events []sqs.Event) {
 }
 
 // AddTopicEvents counts the drops among the events of one command.
-func (l *Ledger) AddTopicEvents(now sqs.Time, events []sns.Event) {
+func (l *Ledger) AddTopicEvents(now sqs.Time, version uint32, events []sns.Event) {
 	for _, e := range events {
 		if e.Kind == sns.BusMissing {
 			e.Topic.Name = "" // callers choose these names freely, and could fill the ledger with them
 		}
+		if version < sourceVersion {
+			e.SourceARN = ""
+		}
 		if cause, count := dropsOf(e); count > 0 {
-			l.add(now, Key{cause, e.Topic.Account, e.Topic.Name}, uint64(count), Delivery{e.Subscription, e.Outcome, e.DeadLettering})
+			l.add(now, Key{cause, e.Topic.Account, e.Topic.Name}, uint64(count), Delivery{e.Subscription, e.Outcome, e.DeadLettering, e.SourceARN})
 		}
 	}
 }

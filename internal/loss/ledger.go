@@ -14,6 +14,8 @@ import (
 const (
 	// Version is the state version from which a Ledger is kept.
 	Version = 5
+	// sourceVersion is the state version from which a Record names the rule or schedule of its last drop.
+	sourceVersion = 6
 	// Window is how long a Record outlives its last drop.
 	Window = time.Hour
 
@@ -45,6 +47,7 @@ type Record struct {
 type Delivery struct {
 	Subscription           sns.SubscriptionID
 	Outcome, DeadLettering sns.Outcome
+	SourceARN              string // from sourceVersion on
 }
 
 func (r *Record) current(now sqs.Time) bool { return now < r.Last.Add(Window) }

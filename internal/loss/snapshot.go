@@ -31,5 +31,8 @@ func recordFields(f *fields.Walk, r Record) Record {
 	f.Fixed(r.Latest.Subscription[:])
 	r.Latest.Outcome = sns.Outcome(f.Byte(byte(r.Latest.Outcome)))
 	r.Latest.DeadLettering = sns.Outcome(f.Byte(byte(r.Latest.DeadLettering)))
+	if f.Since(sourceVersion) {
+		r.Latest.SourceARN = f.Text(r.Latest.SourceARN)
+	}
 	return r
 }

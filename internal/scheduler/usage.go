@@ -1,6 +1,8 @@
 package scheduler
 
 import (
+	"cmp"
+
 	"holdfast.internal/internal/fsm"
 	"holdfast.internal/internal/usage"
 )
@@ -27,6 +29,20 @@ func (s *State) Usage() *usage.Ledger { return &s.ledger }
 
 func (s *schedule) amount() usage.Amount {
 	return usage.Amount{Count: 1, Memory: scheduleOverhead + len(s.text), Bodies: 1, BodyBytes: int(s.bodySize)}
+}
+
+// Growth implements fsm.Updater.
+func (s *State) Growth(command any) (growth usage.Amount, isUpdate bool) {
+	c, ok := command.(PutSchedule)
+	if !ok || !c.Update {
+		return growth, false
+	}
+	old := s.find(c.Key)
+	if old == nil {
+		return growth, false
+	}
+	oldSize := cmp.Or(int(old.bodySize), maxUnthrottledSize) // unknown before sizeVersion
+	return usage.Amount{Memory: len(encodeConfig(c.Config)) - len(old.config()), BodyBytes: c.Size - oldSize}, true
 }
 
 // recount must follow every change of a stored group's tags or schedules. An empty default group is

@@ -50,7 +50,7 @@ func (s *service) addFacts(facts *trouble.Facts) {
 		}
 		facts.Targets = append(facts.Targets, group)
 		if longestDue != nil && targetadmin.IsOverdue(longestDue.Due, facts.Now) {
-			facts.Problems = append(facts.Problems, targetadmin.Overdue(scheduleSubject(longestDue.Key), longestDue.Due))
+			facts.Problems = append(facts.Problems, targetadmin.Overdue(s.node, scheduleSubject(longestDue.Key), longestDue.Due, longestDue.Target.ARN))
 		}
 		if f := g.LastFailure; f.Schedule != "" && facts.Now.Sub(f.Time) < loss.Window {
 			facts.Problems = append(facts.Problems, failed(scheduler.Key{Group: g.GroupKey, Name: f.Schedule}, f.Outcome))

@@ -131,6 +131,7 @@ func TestThrottledScheduleIsOverdueAndThenHasMissedOccurrences(t *testing.T) {
 		n.ExpectFindings("storage-quota-reached queue orders")
 		time.Sleep(65 * time.Second)
 		n.ExpectFindings("storage-quota-reached queue orders", "schedule-overdue schedule default/minutely")
+		n.Expect("GET /trouble?only=trouble", `Its target queue \\"orders\\" has reached`, "!holdfast status")
 		n.Expect("GET /schedules", `"result":"throttled"`)
 		n.Expect(`PATCH /accounts/000000000000 {"max_queue_messages":0}`, "^200 ")
 		time.Sleep(45 * time.Second)

@@ -82,7 +82,7 @@ func TestStoredDenySparesWhatPredatesDenyUntilEitherIsWrittenAgain(t *testing.T)
 					n.upgrade()
 					n.expectSnapshotKeepsWhatPredatesDeny()
 					n.expectDelivery(p, true)
-					n.expectReported("deny-not-applied", "!"+p.reported[0])
+					n.expectReported("deny-not-applied", "Set the policy again", "!access is", "!"+p.reported[0])
 					if written == "policy" {
 						n.setPolicy(p.guarded, p.denied)
 					} else {
@@ -108,7 +108,7 @@ func TestDenyIsOnlyReportedWhileAccessIsOpen(t *testing.T) {
 			n.set("access", "open")
 			n.setPolicy(p.guarded, p.denied)
 			n.expectDelivery(p, true)
-			n.expectReported("deny-not-applied")
+			n.expectReported("deny-not-applied", "Set access to enforce", "!state version")
 		})
 	})
 }

@@ -74,7 +74,7 @@ func await(t *testing.T, what string, holds func() bool) {
 
 func startMember(t *testing.T, list services.List, c cluster.Config) *member {
 	t.Helper()
-	c.Memory, c.DiskReserve, c.RequestTimeout, c.Seed = 1<<40, 1, time.Minute, raftfsm.DefaultSettings()
+	c.Memory, c.DiskReserve, c.RequestTimeout, c.Seed = cmp.Or(c.Memory, 1<<40), 1, time.Minute, raftfsm.DefaultSettings()
 	c.Seed.Account, c.Seed.Access = account, raftfsm.PoliciesEnforce
 	node, err := list.StartNode(t.Context(), c)
 	must(t, err)
@@ -92,7 +92,7 @@ func startMember(t *testing.T, list services.List, c cluster.Config) *member {
 	return m
 }
 
-func startCluster(t *testing.T, list services.List) (members []*member) {
+func startCluster(t *testing.T, list services.List, options ...func(*cluster.Config)) (members []*member) {
 	t.Helper()
 	var ports []net.Listener
 	var targets []peer.Target
@@ -101,7 +101,11 @@ func startCluster(t *testing.T, list services.List) (members []*member) {
 		targets = append(targets, peer.Target{Name: fmt.Sprint("n", i+1), Address: ports[i].Addr().String()})
 	}
 	for i, target := range targets {
-		members = append(members, startMember(t, list, cluster.Config{DataDir: t.TempDir(), NodeName: target.Name, Members: targets, PeerListener: ports[i]}))
+		c := cluster.Config{DataDir: t.TempDir(), NodeName: target.Name, Members: targets, PeerListener: ports[i]}
+		for _, option := range options {
+			option(&c)
+		}
+		members = append(members, startMember(t, list, c))
 	}
 	for _, m := range members {
 		await(t, "the current state version", func() bool {

@@ -99,3 +99,11 @@ type Stats struct {
 	Failed       uint64
 	DeadLettered uint64 // of Failed
 }
+
+// Backlog is the unfinished fan-outs of an SNS topic or an internal topic.
+type Backlog struct {
+	Account, Topic string
+	Count          int
+	Oldest         clustertime.Time // when it was accepted
+	WaitsFor       Target           // the full target that the oldest event waits for; zero if there is none
+}

@@ -28,8 +28,15 @@ func DenialOf(enforced, honorsDeny, policyPredatesDeny bool) Denial {
 	return Denied
 }
 
-// ExemptionText explains Exempt in a finding about a target, alarm or mapping.
-func ExemptionText(noun string) string {
-	return "The Deny does not stop the " + noun + " yet. It will when access is enforced and the " + noun +
-		" or the policy has been written at state version 6 or later."
+// ExemptionText says, in a finding about a target, alarm or mapping, what must happen next for an Exempt
+// Deny to apply. upgraded says that the cluster's state version is semantics.DenyVersion or later.
+func ExemptionText(noun string, enforced, upgraded bool) string {
+	text := "The Deny does not stop the " + noun + " yet, because "
+	switch {
+	case !enforced:
+		return text + "access is open. Set access to enforce."
+	case !upgraded:
+		return text + "the cluster is below state version 6. Upgrade all nodes, and then set the policy again."
+	}
+	return text + "both were last written before state version 6. Set the policy again."
 }

@@ -54,6 +54,9 @@ func (a Amount) Plus(b Amount) Amount {
 	return Amount{a.Count + b.Count, a.Memory + b.Memory, a.Bodies + b.Bodies, a.BodyBytes + b.BodyBytes}
 }
 
+// Minus returns the difference of two amounts.
+func (a Amount) Minus(b Amount) Amount { return a.Plus(b.Times(-1)) }
+
 // Times returns a multiple of an amount.
 func (a Amount) Times(n int) Amount {
 	return Amount{a.Count * n, a.Memory * n, a.Bodies * n, a.BodyBytes * n}
@@ -121,7 +124,7 @@ func (i *Item) isZero() bool { return i.Amount == Amount{} }
 // Change replaces one amount with another.
 func (l *Ledger) Change(account string, kind *Kind, from, to Amount) {
 	if from != to {
-		l.Add(account, kind, to.Plus(from.Times(-1)))
+		l.Add(account, kind, to.Minus(from))
 	}
 }
 
@@ -184,11 +187,4 @@ type Excess interface {
 	AccountExcess(account string) int
 	// QueueExcess is the larger excess of a queue's own quota and of that of its account.
 	QueueExcess(account, queue string) int
-}
-
-// Holder is an item that takes much of a node's memory or disk.
-type Holder struct {
-	Item
-	Resource     string // "memory" or "disk"
-	Bytes, Limit int64  // that the item takes, and that the node can use
 }

@@ -201,7 +201,7 @@ groups:
           runbook: docs/metrics.md#holdfastdeliverieslost
 
       - alert: HoldfastTopicTrouble
-        expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"circuit-breaker-open|subscription-paused|deliveries-discarded|deliveries-deduplicated|sms-not-sent|dead-letter-queue-gone"}[1m]))
+        expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"circuit-breaker-open|subscription-paused|fan-out-waiting|deliveries-discarded|deliveries-deduplicated|sms-not-sent|dead-letter-queue-gone"}[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
