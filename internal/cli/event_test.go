@@ -291,3 +291,14 @@ func TestTextOfUsersStaysTextInCommandsAndPages(t *testing.T) {
 		checkEscaped(t, string(page), "<script>", "<b>\\")
 	}
 }
+
+func TestSnapshotVerifyCountsAPendingInvocationOnce(t *testing.T) {
+	t.Parallel()
+	b, file := serveEvents(t), filepath.Join(t.TempDir(), "backup")
+	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
+	b.putEvent()
+	b.run(0, "snapshot", "save", file)
+	if got := command(t, 0, "snapshot", "verify", file); !strings.Contains(got, "; 1 pending delivery; 1 event bus; 1 rule\n") {
+		t.Errorf("got %s, want one pending delivery, one bus and one rule", got)
+	}
+}
