@@ -112,16 +112,17 @@ func (d diskState) isExhausted() bool {
 //
 // Accepted work can be what fills the node: events hold memory and disk space until their fan-out
 // ends, and schedules until they fire. So it continues into half of the disk's reserve, and waits for
-// memory only while consumers or a snapshot can free a good part of it.
+// memory only while consumers or a snapshot can free a good part of it. Once a snapshot is
+// overdue, it waits before new work would have to, so that one large fan-out does not stop all sends.
 func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
-	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: maxPendingBodies}
+	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: max(bodiesForSnapshot(g.memory)/2*3, snapshotScarceBytes)}
 	share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
 	switch {
 	case g.majority(own, diskState.isExhausted), r.fullHeap && int64(g.machine.Usage()[usage.Messages].Memory) >= share:
 		s.acceptedPending = 0
 	case r.fullHeap:
-		s.acceptedPending = min(maxPendingBodies, share)
+		s.acceptedPending = min(s.acceptedPending, share)
 	}
 	return s
 }

@@ -126,7 +126,7 @@ func newSnapshotter(c Config, g *group, s *store.Stores, disk *gauges) *snapshot
 		applied: g.machine.AppliedIndex,
 		written: func() uint64 { return replayed + s.Written() },
 		pending: s.Bodies.Pending,
-		bodies:  min(snapshotBodyBytes, c.Memory/snapshotMemoryShare),
+		bodies:  bodiesForSnapshot(c.Memory),
 		elapsed: c.Elapsed,
 		ending:  func() bool { return false },
 		entries: c.SnapshotEntries,
@@ -145,6 +145,9 @@ func (s *snapshotter) run(ctx context.Context) {
 		}
 	}
 }
+
+// bodiesForSnapshot returns how many bytes of unsaved bodies make a snapshot due.
+func bodiesForSnapshot(memory int64) int64 { return min(snapshotBodyBytes, memory/snapshotMemoryShare) }
 
 // due reports whether one of the triggers says that it is time.
 func (s *snapshotter) due() bool {
