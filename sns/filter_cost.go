@@ -21,8 +21,8 @@ const (
 const byteCostVersion = 6
 
 // maxExamined bounds one evaluation of a filter policy. Past it the message is delivered, because a
-// filtered message would be lost.
-const maxExamined = 1 << 26
+// filtered message would be lost. It suffices to try 150 alternatives on 50,000 short values.
+const maxExamined = 320 << 20
 
 // unlimited is the limit of an evaluation that must finish.
 const unlimited = math.MaxInt

@@ -151,11 +151,21 @@ func TestFilterOverItsLimitDelivers(t *testing.T) {
 	for _, tt := range []struct {
 		version        uint32
 		values, copies int
-	}{{6, 500, 0}, {6, 1000, 1}, {5, 1000, 0}} {
+	}{{6, 1000, 0}, {6, 5000, 1}, {5, 5000, 0}} {
 		body := `{"a":[` + numbered(tt.values, `"X"`) + `]}`
 		p := filteredPublish{version: tt.version, subscriptions: 1, policy: policy, message: sns.Message{Text: []byte(body)}}
 		if got := p.copiesByEntry(t); !slices.Equal(got, []int{tt.copies}) {
 			t.Errorf("%+v: got %v copies", tt, got)
+		}
+	}
+}
+
+func TestMostAlternativesOnALongArrayStillFilter(t *testing.T) {
+	for condition, value := range map[string]string{`{"numeric":["=",-1#]}`: "123456", `{"prefix":"b#"}`: `"a"`, `{"equals-ignore-case":"b#"}`: `"a"`} {
+		body := `{"a":[` + numbered((256<<10-8)/(len(value)+1), value) + `]}`
+		p := filteredPublish{version: 6, subscriptions: 1, policy: `{"a":[` + numbered(150, condition) + `]}`, message: sns.Message{Text: []byte(body)}}
+		if got := p.copiesByEntry(t); !slices.Equal(got, []int{0}) {
+			t.Errorf("%s: got %v copies", condition, got)
 		}
 	}
 }
