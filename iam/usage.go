@@ -9,16 +9,16 @@ var (
 
 // Estimated bytes of memory, besides texts.
 const (
-	userMemory   = 300
-	policyMemory = 250
-	keyMemory    = 250
-	textMemory   = 32 // a tag or an attachment
+	userMemory       = 300
+	policyMemory     = 250
+	keyMemory        = 250
+	attachmentMemory = 32 // an attachment
 )
 
 // Usage computes what each account holds. Like an update, it takes time for every identity.
 func (s *State) Usage() (ledger usage.Ledger) {
 	for _, u := range s.users {
-		memory := userMemory + len(u.Name) + len(u.Path) + tagsMemory(u.Tags) + len(u.Keys)*keyMemory + len(u.Attached)*textMemory
+		memory := userMemory + len(u.Name) + len(u.Path) + tagsMemory(u.Tags) + len(u.Keys)*keyMemory + len(u.Attached)*attachmentMemory
 		for _, p := range u.Inline {
 			memory += p.memory()
 		}
@@ -36,7 +36,7 @@ func (p *Policy) memory() int {
 
 func tagsMemory(tags []Tag) (n int) {
 	for _, t := range tags {
-		n += textMemory + len(t.Key) + len(t.Value)
+		n += usage.TagMemory(t.Key, t.Value)
 	}
 	return n
 }

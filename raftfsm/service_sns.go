@@ -104,6 +104,10 @@ func describeTopicCommand(c any) fsm.CommandInfo {
 		if c.Attribute.Name == sns.FilterPolicyAttribute && len(c.Attribute.Value) > len("{}") {
 			info.Defines = info.Resource.Account
 		}
+	case sns.SetTopicAttributes, sns.ReplaceTopicPolicy:
+		if newPolicy(c) != "" {
+			info.Defines = info.Resource.Account
+		}
 	case sns.CreateTopic:
 		info.Creates = true
 	case sns.Question:

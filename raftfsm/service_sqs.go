@@ -83,6 +83,10 @@ func describeQueueCommand(c any) fsm.CommandInfo {
 		info.Grows, info.Bodies = true, len(c.Batch.Entries)
 	case sqs.TagQueue:
 		info.Grows, info.Defines = true, c.Queue.Account
+	case sqs.SetQueueAttributes, sqs.ReplacePolicy:
+		if newPolicy(c) != "" {
+			info.Defines = info.Resource.Account
+		}
 	case sqs.CreateQueue:
 		info.Creates = true
 	case sqs.Question:

@@ -41,7 +41,7 @@ const (
 	topicMemory        = 1400
 	subscriptionMemory = 200
 	moreMemory         = 200
-	pairMemory         = 32 // an attribute or tag
+	pairMemory         = 32 // an attribute
 	jobMemory          = 72
 	fanOutMemory       = 400
 	archivedMemory     = 6
@@ -103,7 +103,7 @@ func (s *State) recountTopic(t *topic) {
 	}
 	memory := topicMemory + len(t.key.Name) + t.attributes.memory() + len(t.dataProtection)
 	for i := range t.tags {
-		memory += pairMemory + len(t.tags[i].Key) + len(t.tags[i].Value)
+		memory += usage.TagMemory(t.tags[i].Key, t.tags[i].Value)
 	}
 	s.setUsage(t, ofTopic, usage.Amount{Count: 1, Memory: memory})
 	s.setUsage(t, ofDeduplication, usage.Amount{Count: t.dedup.Len(), Memory: t.dedup.Len() * dedupMemory})
@@ -161,7 +161,11 @@ func (s *State) countFanOut(t *topic, f *fanOut, n int) {
 
 func (all attributes) memory() (n int) {
 	for i := range all {
-		n += pairMemory + len(all[i].Value)
+		if n += pairMemory; all[i].Name == Policy {
+			n += usage.PolicyMemory(all[i].Value)
+		} else {
+			n += len(all[i].Value)
+		}
 	}
 	return n
 }

@@ -10,8 +10,6 @@ var (
 // Estimated bytes of memory, which TestMemory compares with the heap.
 const (
 	queueMemory      = 1000
-	tagMemory        = 32 // besides its text
-	policyExpansion  = 3  // the text and its parsed form, as a multiple of the text
 	runMemory        = 32 // of a message that was never received; messages of one millisecond can share a run
 	recordMemory     = 80
 	fifoRecordMemory = 90
@@ -64,9 +62,9 @@ func (s *State) setUsage(q *queue, c charge) {
 
 func (h *header) definitionMemory() int {
 	c := &h.settings
-	n := queueMemory + len(h.key.Name) + policyExpansion*len(c.policy) + len(c.kmsKey) + 2*(len(c.redriveText)+len(c.allowText))
+	n := queueMemory + len(h.key.Name) + usage.PolicyMemory(c.policy) + len(c.kmsKey) + 2*(len(c.redriveText)+len(c.allowText))
 	for i := range h.tags {
-		n += tagMemory + len(h.tags[i].Key) + len(h.tags[i].Value)
+		n += usage.TagMemory(h.tags[i].Key, h.tags[i].Value)
 	}
 	return n
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"holdfast.internal/internal/usage"
 	"holdfast.internal/policy"
 )
 
@@ -18,9 +19,8 @@ func MergeTags(old, set []policy.Tag, remove []string) []policy.Tag {
 
 // TagsMemory estimates the bytes that tags take.
 func TagsMemory(tags []policy.Tag) (n int) {
-	const overhead = 32
 	for _, t := range tags {
-		n += overhead + len(t.Key) + len(t.Value)
+		n += usage.TagMemory(t.Key, t.Value)
 	}
 	return n
 }

@@ -327,6 +327,9 @@ func TestContractAccountAtEveryLimitStopsNoOtherAndIsNamed(t *testing.T) {
 				if stored := v.StoredMessages(c.account); stored > quota+overshoot {
 					n.T.Errorf("the account stores %d messages under a quota of %d", stored, quota)
 				}
+				if held := v.UsageOf(c.account, usage.Definitions).Memory; held > smallMemory/2 {
+					n.T.Errorf("the account's definitions take %d bytes, which leaves too little for the node and for messages", held)
+				}
 			})
 			for _, w := range workloads() {
 				w.small(other)

@@ -42,14 +42,14 @@ const (
 
 // deliveryPath is one way in which a service moves messages into or out of a queue or topic.
 type deliveryPath struct {
-	name          string
-	guarded       string            // the ARN of the queue or topic whose policy has the Deny
-	denied        string            // the Principal and Action of the Deny
-	write         func(n *denyNode) // creates the path, or writes it again
-	use           func(n *denyNode)
-	arrived       func(n *denyNode) int // nil: the messages that the guarded resource has got
-	reported      []string              // patterns for the findings after a denied use
-	sparedIfOlder bool                  // state version 5 ignored the Deny
+	name              string
+	guarded           string            // the ARN of the queue or topic whose policy has the Deny
+	denied            string            // the Principal and Action of the Deny
+	write             func(n *denyNode) // creates the path, or writes it again
+	use               func(n *denyNode)
+	arrived           func(n *denyNode) int // nil: the messages that the guarded resource has got
+	reported          []string              // patterns for the findings after a denied use
+	sparedIfPredating bool                  // state version 5 ignored the Deny
 }
 
 // functionPath is one way to attach a function. It has no policy, so the Deny is the caller's.
@@ -199,7 +199,7 @@ func targetPaths(name, service string, put func(n *denyNode, arn, deadLetterARN 
 			action = "sns:Publish"
 		}
 		return deliveryPath{
-			name: name + " " + what, guarded: guarded, denied: denyService(service, action), use: fire, sparedIfOlder: true,
+			name: name + " " + what, guarded: guarded, denied: denyService(service, action), use: fire, sparedIfPredating: true,
 			write: func(n *denyNode) { n.Must(nil, put(n, arn, deadLetterARN)) }, reported: []string{"target-denied", "deliveries-lost"},
 		}
 	}
@@ -212,7 +212,7 @@ func targetPaths(name, service string, put func(n *denyNode, arn, deadLetterARN 
 				fire(n)
 			})
 		}
-		p.use, p.reported, p.sparedIfOlder = func(n *denyNode) { n.redrive(n.targetARN()) }, []string{`"failure":"denied`}, false
+		p.use, p.reported, p.sparedIfPredating = func(n *denyNode) { n.redrive(n.targetARN()) }, []string{`"failure":"denied`}, false
 		return p
 	}
 	return []deliveryPath{
@@ -226,7 +226,7 @@ func mappingPaths() (paths []deliveryPath) {
 	for _, action := range []string{"sqs:ReceiveMessage", "sqs:DeleteMessage"} {
 		paths = append(paths, deliveryPath{
 			name: "mapping denied " + action, guarded: guardedQueue, denied: `"Principal":"*","Action":"` + action + `"`, use: (*denyNode).send,
-			arrived: func(n *denyNode) int { return int(n.calls.Load()) }, reported: []string{"mapping-stalled"}, sparedIfOlder: true,
+			arrived: func(n *denyNode) int { return int(n.calls.Load()) }, reported: []string{"mapping-stalled"}, sparedIfPredating: true,
 			write: func(n *denyNode) { n.Must(nil, n.createMapping(guardedFunction)) },
 		})
 	}
@@ -235,7 +235,7 @@ func mappingPaths() (paths []deliveryPath) {
 
 func alarmPaths() []deliveryPath {
 	return []deliveryPath{{
-		name: "alarm action", guarded: guardedTopic, denied: denyService("cloudwatch", "sns:Publish"), sparedIfOlder: true,
+		name: "alarm action", guarded: guardedTopic, denied: denyService("cloudwatch", "sns:Publish"), sparedIfPredating: true,
 		reported: []string{"alarm-denied", "AuthorizationError"},
 		write: func(n *denyNode) {
 			n.cloudWatch("PutMetricAlarm", `{"AlarmName":"a","Namespace":"N","MetricName":"M","Statistic":"Sum","Period":60,"EvaluationPeriods":1,`+

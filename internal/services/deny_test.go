@@ -72,7 +72,7 @@ func TestStoredDenySparesWhatPredatesDenyUntilEitherIsWrittenAgain(t *testing.T)
 	forEachDenyContract(t, func(t *testing.T, c denyContract) {
 		for _, p := range c.deliveries {
 			for _, written := range []string{"policy", "path"} {
-				if !p.sparedIfOlder || written == "path" && p.arrived != nil { // nobody may write a mapping that denies everybody
+				if !p.sparedIfPredating || written == "path" && p.arrived != nil { // nobody may write a mapping that denies everybody
 					continue
 				}
 				runDenyNode(t, p.name+" then "+written, 5, func(n *denyNode) {
@@ -99,7 +99,7 @@ func TestStoredDenySparesWhatPredatesDenyUntilEitherIsWrittenAgain(t *testing.T)
 
 func TestDenyIsOnlyReportedWhileAccessIsOpen(t *testing.T) {
 	forEachDenyContract(t, func(t *testing.T, c denyContract) {
-		if len(c.deliveries) == 0 || !c.deliveries[0].sparedIfOlder {
+		if len(c.deliveries) == 0 || !c.deliveries[0].sparedIfPredating {
 			return
 		}
 		p := c.deliveries[0]
@@ -115,7 +115,7 @@ func TestDenyIsOnlyReportedWhileAccessIsOpen(t *testing.T) {
 
 func TestDenyThatDoesNotMatchStopsNothing(t *testing.T) {
 	forEachDenyContract(t, func(t *testing.T, c denyContract) {
-		if len(c.deliveries) == 0 || !c.deliveries[0].sparedIfOlder {
+		if len(c.deliveries) == 0 || !c.deliveries[0].sparedIfPredating {
 			return
 		}
 		p := c.deliveries[0]

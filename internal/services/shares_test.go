@@ -192,3 +192,39 @@ func TestDiscardedDeliveriesNameTheRuleOfADeletedBus(t *testing.T) {
 		n.Expect(findings, "deliveries-discarded", rule, "!bus rules")
 	})
 }
+
+func TestPoliciesCountAsDefinitions(t *testing.T) {
+	policyWith := func(action, resource string, values int) string {
+		return `{"Statement":[{"Effect":"Allow","Principal":"*","Action":"` + action + `","Resource":"` + resource + `",` +
+			`"Condition":{"StringLike":{"aws:userid":[` + strings.Repeat(`"1*",`, values) + `"2*"]}}}]}`
+	}
+	for kind, create := range map[string]func(c *tenant, name string) (setPolicy func(values int) error){
+		"queue": func(c *tenant, name string) func(int) error {
+			c.must(c.sqs("CreateQueue", object{"QueueName": name}))
+			return func(values int) error {
+				return c.sqs("SetQueueAttributes", object{"QueueUrl": name, "Attributes": object{"Policy": policyWith("sqs:SendMessage", "*", values)}})
+			}
+		},
+		"topic": func(c *tenant, name string) func(int) error {
+			topic := c.createTopic(name)
+			return func(values int) error {
+				return errorOf(c.sns("SetTopicAttributes", "TopicArn", topic, "AttributeName", "Policy", "AttributeValue", policyWith("sns:Publish", topic, values)))
+			}
+		},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			runTinyNode(t, func(_ *admintest.Node, large, small *tenant) {
+				var setters []func(int) error
+				for range 20 {
+					setters = append(setters, create(large, large.next()))
+				}
+				if !slices.ContainsFunc(setters, func(set func(int) error) bool { return set(1000) != nil }) {
+					large.t.Fatal("twenty policies of 60 KB fit into 0.75 MiB")
+				}
+				large.expectError(setters[0](1001), "definitions")
+				large.must(setters[0](1000))
+				small.must(create(small, "small")(10))
+			})
+		})
+	}
+}
