@@ -40,7 +40,7 @@ func TestClusterBackupThroughEveryMember(t *testing.T) {
 	for i, n := range c.Nodes() {
 		send(t, c.unrecorded(c.Others(n)[0]), q, body)
 		runSnapshot(t, "save", file, "--admin", n.Admin())
-		if got, want := runSnapshot(t, "verify", file), fmt.Sprintf("with %d message", i+1); !strings.Contains(got, want) {
+		if got, want := runSnapshot(t, "verify", file), fmt.Sprintf("with %d messages", i+1); !strings.Contains(got, want) {
 			t.Errorf("through n%d: got %q, want %q in it", i+1, got, want)
 		}
 	}

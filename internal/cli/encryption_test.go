@@ -148,7 +148,7 @@ func TestOfflineCommandsNeedTheMasterKey(t *testing.T) {
 		{[]string{"export", data}, "marker-body"},
 		{[]string{"queue", "trace", id, "--data", data}, "marker-queue"},
 		{[]string{"recover", data}, "already a single-node cluster"},
-		{[]string{"snapshot", "verify", file}, "1 queue with"},
+		{[]string{"snapshot", "verify", file}, "1 queues"},
 		{[]string{"snapshot", "restore", file, "--data", filepath.Join(root, "restored")}, "Restored"},
 	}
 	for i, c := range commands {

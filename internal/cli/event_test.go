@@ -298,7 +298,7 @@ func TestSnapshotVerifyCountsAPendingInvocationOnce(t *testing.T) {
 	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
 	b.putEvent()
 	b.run(0, "snapshot", "save", file)
-	if got := command(t, 0, "snapshot", "verify", file); !strings.Contains(got, "; 1 pending delivery; 1 event bus; 1 rule\n") {
+	if got := command(t, 0, "snapshot", "verify", file); !strings.Contains(got, " 1 pending deliveries and 0 archived messages; 1 event buses; 1 rules\n") {
 		t.Errorf("got %s, want one pending delivery, one bus and one rule", got)
 	}
 }

@@ -179,7 +179,7 @@ func TestPolicyCheckAndBackupsKnowMappings(t *testing.T) {
 
 	file := filepath.Join(folder, "backup")
 	run(0, "snapshot", "save", file)
-	checkSaid(t, command(t, 0, "snapshot", "verify", file), "; 1 event source mapping\n")
+	checkSaid(t, command(t, 0, "snapshot", "verify", file), "; 1 event source mappings\n")
 	checkSaid(t, command(t, 0, "snapshot", "verify", file, "--json"), `"other_resources":{"event_source_mappings":1}`)
 }
 

@@ -48,7 +48,7 @@ func testRestoredCopy(s *story) {
 		command(t, 0, "snapshot", "save", *recordBackup, "--admin", old.Admin)
 	}
 	send(t, old, queue, "too late")
-	s.contains(command(t, 0, "snapshot", "verify", file), "2 queues with 2 messages; 2 topics with 1 subscription and 1 archived message; 1 pending delivery")
+	s.contains(command(t, 0, "snapshot", "verify", file), "2 queues with 2 messages; 2 topics with 1 subscriptions, 1 pending deliveries and 1 archived")
 	s.contains(command(t, 0, "snapshot", "restore", file, "--data", data+"/"), "--data '"+data+"/'", "topic resume --all",
 		"tokens that were revoked after 20")
 	command(t, 0, "wal", "verify", data)

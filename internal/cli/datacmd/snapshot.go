@@ -102,7 +102,7 @@ func (c *snapshotVerify) Run(out *cmdutil.Console) error {
 					continue
 				}
 				others[strings.ReplaceAll(other.Kind.Name, " ", "_")] = other.Count
-				othersText += "; " + counted(other.Count, other.Kind.Name)
+				othersText += fmt.Sprintf("; %d %s", other.Count, other.Kind.Name)
 			}
 		}
 		found, err := backup.Verify(r)
@@ -115,30 +115,14 @@ func (c *snapshotVerify) Run(out *cmdutil.Console) error {
 			backup.Contents
 			Others map[string]int `json:"other_resources,omitempty"`
 		}{found.Lost == 0, r.Header, found, others}
-		text := fmt.Sprintf("%s\n%s with %s; %s with %s and %s; %s%s", backupOrigin(r.Header),
-			counted(found.Queues, "queues"), counted(found.Messages, "messages"), counted(found.Topics, "topics"), counted(found.Subscriptions, "subscriptions"),
-			counted(found.Archived, "archived messages"), counted(found.Jobs, "pending deliveries"), othersText)
+		text := fmt.Sprintf("%s\n%d queues with %d messages; %d topics with %d subscriptions, %d pending deliveries and %d archived messages%s",
+			backupOrigin(r.Header), found.Queues, found.Messages, found.Topics, found.Subscriptions, found.Jobs, found.Archived, othersText)
 		if answer.OK {
 			return c.tell(out, answer, text+"\nok")
 		}
 		return errors.Join(c.tell(out, answer, text),
 			fmt.Errorf("the bodies of %d messages were damaged before the backup was taken; everything else can be restored", found.Lost))
 	})
-}
-
-// counted is "1 event bus" or "2 event buses".
-func counted[N int | uint64](n N, plural string) string {
-	if noun, origin, ok := strings.Cut(plural, " from "); ok {
-		return counted(n, noun) + " from " + origin
-	}
-	if n == 1 {
-		for _, ending := range [][2]string{{"ies", "y"}, {"buses", "bus"}, {"s", ""}} {
-			if stem, ok := strings.CutSuffix(plural, ending[0]); ok {
-				return "1 " + stem + ending[1]
-			}
-		}
-	}
-	return fmt.Sprintf("%d %s", n, plural)
 }
 
 type snapshotRestore struct {

@@ -27,14 +27,3 @@ func TestBackupProgress(t *testing.T) {
 		}
 	})
 }
-
-func TestCountOfOneIsSingular(t *testing.T) {
-	for plural, singular := range map[string]string{
-		"schedules": "schedule", "event buses": "event bus", "pending deliveries": "pending delivery",
-		"events from other buses": "event from other buses",
-	} {
-		if one, two := counted(1, plural), counted(2, plural); one != "1 "+singular || two != "2 "+plural {
-			t.Errorf("got %q and %q", one, two)
-		}
-	}
-}
