@@ -89,9 +89,14 @@ func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded boo
 	return false
 }
 
-// holdsTooManyCopies reports whether the account of a topic or bus has reached maxForwardedBytes.
+// holdsTooManyCopies reports whether the account of a topic or bus has reached maxForwardedBytes. For a
+// destination that holds none of them the limit is twice as high, so that one backlog does not stop it.
 func (s *State) holdsTooManyCopies(at *Moment, dest *topic) bool {
-	return at.Version >= boundsVersion && s.usage.Of(dest.key.Account, dest.kindOf(ofForwarded)).BodyBytes >= maxForwardedBytes
+	limit := maxForwardedBytes
+	if dest.charged[ofForwarded].Count == 0 {
+		limit *= 2
+	}
+	return at.Version >= boundsVersion && s.usage.Of(dest.key.Account, dest.kindOf(ofForwarded)).BodyBytes >= limit
 }
 
 // topicIsOverfull reports whether targets must stop publishing to a topic, because of what lies behind it.
@@ -105,10 +110,10 @@ func (s *State) topicIsOverfull(at *Moment, t *topic) bool {
 	})
 }
 
-// topicMustWait reports whether the unfinished fan-outs of an SNS topic must wait. They do not wait
-// for a single queue or subscription, to which each of them adds at most one message.
-func (s *State) topicMustWait(at *Moment, t *topic) bool {
-	return isOverdrawn(at, t.key.Account) || t.fanOuts[0].fromTarget && t.called > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork)
+// waitsForJobs reports whether the fan-outs of an SNS topic must wait for the cluster's pending deliveries.
+// They do not wait for a single queue or subscription, to which each of them adds at most one message.
+func (s *State) waitsForJobs(at *Moment, t *topic) bool {
+	return t.fanOuts[0].fromTarget && t.called > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork)
 }
 
 func hasExcess(at *Moment) bool { return at.Version >= boundsVersion && at.Excess != nil }

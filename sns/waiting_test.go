@@ -222,7 +222,7 @@ func TestUrgentPublishOvertakesThoseThatWaitForAQuota(t *testing.T) {
 }
 
 func TestForwardedEventsThatWaitTakeBoundedMemory(t *testing.T) {
-	const buses, size, bound = 100, 250_000, 5 << 20
+	const buses, size, bound = 100, 250_000, 9 << 20
 	b := newBuses(t)
 	for i := range buses {
 		name := fmt.Sprint("bus", i)
@@ -259,4 +259,36 @@ func TestDeletedBusDoesNotCountTheDropsOfRemovedTargetsAgain(t *testing.T) {
 	if dropped != 2 {
 		t.Errorf("got %d drops, want 2", dropped)
 	}
+}
+
+func TestUrgentPublishOvertakesNoneThatWaitForPendingDeliveries(t *testing.T) {
+	b := newBuses(t)
+	b.steps, b.jobs = 1, [2]int{1, 1_000_000}
+	b.configure()
+	b.subscribeFunction(key("topic"))
+	b.must(firing("e", slices.Repeat([]target.Target{targetOf("schedule", toTopic("topic"))}, 5)...))
+	b.settle()
+	alarm := publishTo("topic")
+	alarm.Urgent = true
+	b.must(alarm)
+	b.settle()
+	if slices.ContainsFunc(b.observed, func(e sns.Event) bool { return e.Kind == sns.DeliveryFailed }) {
+		t.Error("the publish has failed for too many pending deliveries, instead of waiting")
+	}
+}
+
+func TestOneWaitingBusDoesNotStopForwardingToAnother(t *testing.T) {
+	b := newBuses(t)
+	for i := range 50 {
+		b.put("first", targetOf(fmt.Sprint(i), toBus("stuck")))
+	}
+	b.put("stuck", targetOf("full", toQueue("full")))
+	b.put("second", targetOf("forward", toBus("healthy")))
+	b.put("healthy", targetOf("free", toQueue("free")))
+	b.quotas = map[string]int{"full": -overshoot}
+	b.must(eventsFor("first", strings.Repeat("x", 250_000)))
+	b.settle()
+	b.must(eventsFor("second", "e"))
+	b.settle()
+	b.wantTexts("free", "e")
 }

@@ -10,13 +10,16 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// longBacklog is the age of an unfinished fan-out that is reported even if its cause is unknown.
-const longBacklog = time.Minute
+// The age from which an unfinished fan-out is reported. In a burst, events wait briefly for healthy targets.
+const (
+	blockedBacklog = 5 * time.Second // it waits for a target
+	longBacklog    = time.Minute     // its cause is unknown
+)
 
 // backlogProblems returns a problem for each topic or bus whose accepted work waits.
 func backlogProblems(backlogs []target.Backlog, now sqs.Time) (problems []trouble.Problem) {
 	for _, b := range backlogs {
-		if b.WaitsFor.ARN == "" && now.Sub(b.Oldest) < longBacklog {
+		if age := now.Sub(b.Oldest); age < blockedBacklog || b.WaitsFor.ARN == "" && age < longBacklog {
 			continue
 		}
 		subject := trouble.SubjectOfTopic(sns.TopicKey{Account: b.Account, Name: b.Topic})
@@ -43,6 +46,6 @@ func describeBacklog(b target.Backlog, subject trouble.Subject, site trouble.Sit
 		return text + fmt.Sprintf("the queue %q or its account is beyond a storage quota. "+
 			"Consume or purge messages, or have the operator raise the quota.", to.Name), command
 	}
-	return text + b.WaitsFor.ARN + " has no capacity, because of a storage quota or too many pending deliveries. " +
+	return text + b.WaitsFor.ARN + " has no capacity, because of a storage quota, too many pending deliveries, or a backlog in its account. " +
 		"Consume or purge messages, or fix the endpoints that fail.", command
 }

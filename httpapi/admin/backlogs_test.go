@@ -24,3 +24,13 @@ func TestBacklogWithoutAFullTargetIsReportedAfterAMinute(t *testing.T) {
 		t.Errorf("got %q, want the number of publishes", text)
 	}
 }
+
+func TestBriefWaitForATargetIsNotReported(t *testing.T) {
+	b := target.Backlog{Account: "000000000000", Topic: "t", Count: 1, Oldest: 1000}
+	b.WaitsFor.ARN = "arn:aws:sqs:us-east-1:000000000000:q"
+	for age, want := range map[time.Duration]int{4 * time.Second: 0, 5 * time.Second: 1} {
+		if got := backlogProblems([]target.Backlog{b}, b.Oldest.Add(age)); len(got) != want {
+			t.Errorf("after %v: got %+v, want %d problems", age, got, want)
+		}
+	}
+}

@@ -152,7 +152,7 @@ func TestWaitingEventsHaveFindings(t *testing.T) {
 		c.must(c.update(iam.SetStorageQuotas{ID: c.account, Quotas: iam.StorageQuotas{QueueMessages: 10}}))
 		c.addRules("default", 60)
 		c.must(c.putEvents("default", slices.Repeat([]string{jsonText(object{"x": strings.Repeat("x", 90_000)})}, 10)...))
-		time.Sleep(5 * time.Second)
+		time.Sleep(10 * time.Second)
 		const findings = "GET /trouble?fresh=true&only=trouble&account=" + largeAccount
 		n.Expect(findings, `"fan-out-waiting"[^}]*"bus"`, `targets: 7\. The oldest waits for a target of rule \d+/default/r\d+: the queue \\"sink\\"`,
 			"fan-outs-fill-memory", `mainly its unfinished events \(7\)`)
