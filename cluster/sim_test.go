@@ -55,7 +55,7 @@ func TestSimulation(t *testing.T) {
 		t.Fatal("-sim.seeds must not be negative, and -sim.repeat must be at least 1")
 	}
 	if count == 0 {
-		count = testenv.Size(t, 32, 32, 500)
+		count = testenv.Size(t, 8, 32, 500)
 		if raceEnabled {
 			count /= 16
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/eventrule"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -13,6 +14,7 @@ import (
 // Only the last value of each event gives a rule what it needs, and the others differ from it at their far
 // end. Every delivery therefore proves that the whole event was read, whatever steps were charged for it.
 func TestBytesThatOneEntryReadsAreBounded(t *testing.T) {
+	testenv.RequireAll(t)
 	const rules, bound = 150, 16 << 20
 	upper, lower, digits := strings.Repeat("É", 3000), strings.Repeat("é", 3000), strings.Repeat("7", 4000)
 	quoted := func(text string) string { return `"` + text + `"` }

@@ -8,6 +8,7 @@ import (
 
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/lambdaworker/pollertest"
+	"holdfast.internal/internal/testenv"
 )
 
 // A sale sends 100 orders a second for ten minutes, and then 15, to consumers that finish 79. The article
@@ -18,6 +19,7 @@ import (
 // ramp up to 40 calls, which adds up to 280. The arrivals vary by sqrt(60,000) = 245. So the tolerance is
 // 10%: those 440 orders and three standard deviations. The ages are proportional to the backlog.
 func TestBacklogKeepsAgingAfterABurst(t *testing.T) {
+	testenv.RequireAll(t)
 	pollertest.Run(t, pollertest.Options{}, func(t *testing.T, l *pollertest.Leader) {
 		const burst, after = 10 * time.Minute, 5 * time.Minute
 		l.Set("lambda-concurrency", strconv.Itoa(2*slots))

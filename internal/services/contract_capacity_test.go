@@ -19,6 +19,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/admintest"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/internal/usage"
 	"holdfast.internal/internal/worker"
 	"holdfast.internal/raftfsm"
@@ -305,6 +306,7 @@ func (n *smallNode) findingAbout(account, kind string) string {
 }
 
 func TestContractAccountAtEveryLimitStopsNoOtherAndIsNamed(t *testing.T) {
+	testenv.RequireAll(t)
 	const quota, overshoot = 100, 2000
 	forEachWorkload(t, func(t *testing.T, w workload) {
 		runSmallNode(t, func(n *smallNode) {

@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/internal/usage"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -32,6 +33,7 @@ func runMachine(t *testing.T, test func(c *tenant, reported func() int64)) {
 }
 
 func TestContractReportedMemoryOfDefinitionsIsTrue(t *testing.T) {
+	testenv.RequireAll(t)
 	forEachWorkload(t, func(t *testing.T, w workload) {
 		for _, largest := range []bool{false, true} {
 			runMachine(t, func(c *tenant, memory func() int64) {

@@ -19,6 +19,7 @@ import (
 	"holdfast.internal/internal/events"
 	"holdfast.internal/internal/lambda"
 	"holdfast.internal/internal/scheduler"
+	"holdfast.internal/internal/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -69,6 +70,7 @@ func (n *denyNode) expectSnapshotKeepsWhatPredatesDeny() {
 }
 
 func TestStoredDenySparesWhatPredatesDenyUntilEitherIsWrittenAgain(t *testing.T) {
+	testenv.RequireAll(t)
 	forEachDenyContract(t, func(t *testing.T, c denyContract) {
 		for _, p := range c.deliveries {
 			for _, written := range []string{"policy", "path"} {
