@@ -87,10 +87,13 @@ func (b *buses) excess(queue string) int {
 	return -quota
 }
 
-func (b *buses) AccountExcess(string) int                  { return b.excess("") }
-func (b *buses) QueueExcess(_, queue string) int           { return max(b.excess(""), b.excess(queue)) }
+func (b *buses) AccountExcess(string) int        { return b.excess("") }
+func (b *buses) QueueExcess(_, queue string) int { return max(b.excess(""), b.excess(queue)) }
+
 func (b *buses) AccountFull(string) (quota int, full bool) { return b.quotas[""], b.excess("") >= 0 }
-func (b *buses) AtQueueQuota(q sns.QueueARN) bool          { return b.full[q.Name] || b.excess(q.Name) >= 0 }
+
+func (b *buses) AtQueueQuota(q sns.QueueARN) bool { return b.full[q.Name] || b.excess(q.Name) >= 0 }
+
 func (b *buses) QueueFull(_ sns.TopicKey, q sns.QueueARN) bool {
 	return b.AtQueueQuota(q) || b.excess("") >= 0
 }
