@@ -56,10 +56,10 @@ func (s *State) takeTurn(at *Moment, t *topic, left *int) (skipped int) {
 		}
 		return 0
 	}
-	if at.Backpressure || !t.isInternal() && s.waitsForJobs(at, t) {
+	if at.Backpressure {
 		return 0
 	}
-	onlyUrgent := !t.isInternal() && isOverdrawn(at, t.key.Account)
+	onlyUrgent := !t.isInternal() && (s.waitsForJobs(at, t) || isOverdrawn(at, t.key.Account))
 	var previous *fanOut // that was skipped
 	// Forwarded events wait for no event of this bus, which could be waiting for the bus they came from.
 	ownOrder, forwardedOrder := uint64(0), uint64(0)

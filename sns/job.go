@@ -92,7 +92,11 @@ func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	o, j := t.openOutbox(sub.id), Job{Kind: Notification, Body: f.body, size: uint32(f.size), Shape: sub.shape(), DueAt: s.now}
 	// A target's messages are rejected or wait before they get here.
 	ofTarget := t.isInternal() || f.fromTarget
-	if !ofTarget && (o.jobs.Len() >= s.jobLimits.perSubscription || s.atJobLimit(at, t.key.Account, forAcceptedWork)) {
+	level := forAcceptedWork
+	if f.urgent {
+		level = forUrgent
+	}
+	if !ofTarget && (o.jobs.Len() >= s.jobLimits.perSubscription || s.atJobLimit(at, t.key.Account, level)) {
 		f.extra += s.giveUp(at, o, j, TooManyJobs)
 	} else {
 		s.addJob(o, j)

@@ -29,7 +29,8 @@ const (
 	forNewWork      = 1
 	forAcceptedWork = 2
 	forIdleTopic    = 3 // new work for a topic that has no backlog of its own
-	withinShare     = 2 // is added to either of the first two
+	forUrgent       = 3 // see PublishBatch.Urgent
+	withinShare     = 2 // is added to a level of pending deliveries
 )
 
 // atJobLimit reports whether the cluster has too many pending deliveries for an account to add more.

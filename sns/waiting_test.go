@@ -261,19 +261,24 @@ func TestDeletedBusDoesNotCountTheDropsOfRemovedTargetsAgain(t *testing.T) {
 	}
 }
 
-func TestUrgentPublishOvertakesNoneThatWaitForPendingDeliveries(t *testing.T) {
+func TestUrgentPublishOvertakesThoseThatWaitForPendingDeliveries(t *testing.T) {
 	b := newBuses(t)
 	b.steps, b.jobs = 1, [2]int{1, 1_000_000}
 	b.configure()
 	b.subscribeFunction(key("topic"))
+	b.subscribe("topic", "on-call")
 	b.must(firing("e", slices.Repeat([]target.Target{targetOf("schedule", toTopic("topic"))}, 5)...))
 	b.settle()
+	before := len(b.texts("on-call"))
 	alarm := publishTo("topic")
 	alarm.Urgent = true
 	b.must(alarm)
 	b.settle()
 	if slices.ContainsFunc(b.observed, func(e sns.Event) bool { return e.Kind == sns.DeliveryFailed }) {
-		t.Error("the publish has failed for too many pending deliveries, instead of waiting")
+		t.Error("the publish has failed for too many pending deliveries")
+	}
+	if got := len(b.texts("on-call")); before == 5 || got != before+1 {
+		t.Errorf("the queue has %d messages after %d, want one more, while other publishes wait", got, before)
 	}
 }
 
