@@ -179,7 +179,7 @@ race race-all: test_env = CGO_ENABLED=1
 # These packages take minutes under the race detector, mostly for one input after the other.
 # race runs the concurrent tests of wal and internal/cli, and race-all runs all of them.
 mostly_sequential := -e /wal$$ -e /internal/cli -e /cluster/clock$$ -e /httpapi/console$$ -e /holdfasttest$$ \
-	-e /internal/scenarios$$ -e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
+	-e /internal/scenarios$$ -e /internal/services$$ -e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
 concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|During(WriteLive|A?Snapshot)$$|Overlap|RaftOn|Outlive|StopEnds
 concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
 

@@ -63,6 +63,7 @@ func (c *nodes) expectTransitions(want string) {
 }
 
 func TestAlarmNotifiesOnceWhenLeadersDieAtTheEndOfMinutes(t *testing.T) {
+	t.Parallel()
 	minutes := testenv.Size(t, 12, 48, 48) // the history has an alarm's last 100 items
 	withAlarm(t, cloudwatch.TreatAsMissing, func(t *testing.T, c *nodes) {
 		r, want := rand.New(rand.NewPCG(1, 0)), ""

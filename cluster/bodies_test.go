@@ -167,6 +167,7 @@ func TestDamagedBodyComesFromAnotherNode(t *testing.T) {
 
 // A body that is damaged on all nodes is lost once all of them say so.
 func TestBodyThatNobodyHas(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := startWithBodies(t)
 		leader := c.leader()

@@ -102,6 +102,7 @@ func expectFirstReceive(t *testing.T, d Delivery, err error) {
 }
 
 func TestReceiveWithoutMemoryDoesNotCount(t *testing.T) {
+	t.Parallel()
 	onEachRoute(t, func(t *testing.T, n *Node) {
 		send(t, n, largeBody, 0)
 		sendToGroup(t, n, "first")

@@ -15,6 +15,7 @@ import (
 )
 
 func TestCustomMetricsReachEveryMemberOnce(t *testing.T) {
+	t.Parallel()
 	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, cloudwatch.Service)
 	if err != nil {
 		t.Fatal(err)

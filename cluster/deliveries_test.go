@@ -144,6 +144,7 @@ func followsSchedule(posts []hookPost, delays []time.Duration, kills []time.Time
 // TestSchedulesOutliveLeaders kills leaders during and after each attempt of a schedule with
 // all four phases, while older messages are in later ones.
 func TestSchedulesOutliveLeaders(t *testing.T) {
+	t.Parallel()
 	rounds := testenv.Size(t, 14, 50, 50)
 	delays := []time.Duration{0, time.Second, time.Second, 2 * time.Second, 3 * time.Second, 3 * time.Second}
 	synctest.Test(t, func(t *testing.T) {
@@ -173,6 +174,7 @@ func TestSchedulesOutliveLeaders(t *testing.T) {
 
 // Story 31: the leader dies between POST and answer, and the next while 1,000 retries wait.
 func TestWaitingRetriesOutliveLeaders(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		back := time.Now().Add(90 * time.Second)
 		c, h := startWithHooks(t, func() bool { return time.Now().After(back) })

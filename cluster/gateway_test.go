@@ -206,6 +206,7 @@ func TestSendsWhileLeadersDie(t *testing.T) {
 // TestHandlesOutliveLeaders: messages are received on one node and extended on
 // another, the leader dies, and they are deleted on the third.
 func TestHandlesOutliveLeaders(t *testing.T) {
+	t.Parallel()
 	const messages = 50
 	deaths := testenv.Size(t, 4, 20, 20) // four cover both queues and both orders
 	fifo := sqs.QueueKey{Account: queue.Account, Name: "q.fifo"}

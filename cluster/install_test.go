@@ -207,6 +207,7 @@ func (c *nodes) checkBodies(i int, sent map[string]bool) {
 // A follower that was away for long takes a snapshot and goes on from the log
 // behind it, while more is being sent.
 func TestFollowerCatchesUpUnderLoad(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := startDiskNodes(t)
 		follower, has, sent := c.leaveBehind()
@@ -260,6 +261,7 @@ func TestSenderPausedWithinSnapshot(t *testing.T) {
 // TestFollowerCatchesUpOverASlowLink: raft counts entries, not bytes, and gives each
 // request the same time.
 func TestFollowerCatchesUpOverASlowLink(t *testing.T) {
+	t.Parallel()
 	inCluster(t, func(t *testing.T, c *nodes) {
 		follower := c.follower()
 		c.stop(follower)

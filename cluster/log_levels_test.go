@@ -15,6 +15,7 @@ import (
 // TestOrdinaryLifeWarnsOfNothing but of the member that is down: nodes that form a
 // cluster at their leisure, lose their leader and take it back.
 func TestOrdinaryLifeWarnsOfNothing(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
 		var log logBuffer

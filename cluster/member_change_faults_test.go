@@ -15,6 +15,7 @@ import (
 // TestChangesOfMembersUnderFaults: every change comes to its end although nodes are killed and
 // links are cut between its steps and within them, and no acknowledged message is lost.
 func TestChangesOfMembersUnderFaults(t *testing.T) {
+	t.Parallel()
 	seeds := testenv.Size[uint64](t, 1, 2, 100)
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -84,6 +84,7 @@ func (c recording) receiveNothing(times int) {
 }
 
 func TestMembersRecordEqualMinutes(t *testing.T) {
+	t.Parallel()
 	inRecordingCluster(t, func(t *testing.T, c recording) {
 		c.receiveNothing(3)
 		send(t, c.list[c.follower()], "a", 0)
@@ -115,6 +116,7 @@ func TestMinutesBeforeTheBootstrapAreMissing(t *testing.T) {
 
 // At the end of the minute, the follower still reports itself ready, and has an outdated state.
 func TestPartitionedMemberRecordsNothing(t *testing.T) {
+	t.Parallel()
 	inRecordingCluster(t, func(t *testing.T, c recording) {
 		leader, follower := c.leader(), c.follower()
 		c.sleepUntil(time.Minute - time.Second)
@@ -136,6 +138,7 @@ func TestPartitionedMemberRecordsNothing(t *testing.T) {
 }
 
 func TestMinutesWithoutQuorumAreUnknown(t *testing.T) {
+	t.Parallel()
 	inRecordingCluster(t, func(t *testing.T, c recording) {
 		send(t, c.list[c.leader()], "a", 0)
 		c.sleepUntil(2*time.Minute - 50*time.Millisecond)
@@ -180,6 +183,7 @@ func TestLocalCountsAreSummedOverLeaders(t *testing.T) {
 }
 
 func TestRestartOfTheLeaderMakesLocalCountsUnknown(t *testing.T) {
+	t.Parallel()
 	inRecordingCluster(t, func(_ *testing.T, c recording) {
 		c.receiveNothing(5)
 		old := c.leader()

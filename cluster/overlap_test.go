@@ -172,6 +172,7 @@ func crashPoints(size, entries int) (points [][]int) {
 }
 
 func TestCrashAtEveryPointOfAnEntry(t *testing.T) {
+	t.Parallel()
 	entriesBySize := map[int]int{1: 2, 3: 2, 5: 1}
 	if testenv.Long() {
 		entriesBySize = map[int]int{1: 3, 2: 3, 3: 3, 4: 2, 5: 2}

@@ -52,6 +52,7 @@ func writeSegments(t *testing.T, nodes ...*Node) {
 }
 
 func TestReplayOverADamagedBody(t *testing.T) {
+	t.Parallel()
 	for name, test := range map[string]struct {
 		damaged       int // nodes, from the leader on
 		away, returns bool

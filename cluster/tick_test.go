@@ -60,6 +60,7 @@ func arrivals(t *testing.T, n *Node) (times []sqs.Time) {
 // in a minute as many as the rate says, within two percent. A rate below ten leaves
 // no room in which to make up for the time that the node was down.
 func TestMoveTaskKeepsItsRate(t *testing.T) {
+	t.Parallel()
 	for _, test := range []struct {
 		rate int
 		down time.Duration

@@ -38,6 +38,9 @@ func TestDedupFlood(t *testing.T) {
 	if testing.Short() {
 		t.Skip("short: it takes seconds")
 	}
+	if raceEnabled {
+		testenv.LeaveTo(t, "test") // one goroutine, so the race detector only slows it down
+	}
 	sent := cmp.Or(*floodIDs, testenv.Size(t, 120_000, 1_000_000, 1_000_000))
 	const (
 		known  = 5.0 / 6.0  // of the ids, in the end
