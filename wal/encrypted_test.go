@@ -191,7 +191,7 @@ func TestPlaintextOnDisk(t *testing.T) {
 func receiveDamaged(t *testing.T, n *bodyNode, _ func()) {
 	t.Run("plain sender", func(t *testing.T) {
 		useKey(t, nil)
-		transfer(t, rottenNode(t, t.TempDir()), n)
+		transfer(t, damagedNode(t, t.TempDir()), n)
 	})
 }
 

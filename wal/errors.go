@@ -3,6 +3,7 @@ package wal
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 var (
@@ -37,6 +38,9 @@ var (
 
 // advice ends every message about corruption: it is what the operator must do.
 const advice = "do not change or delete this directory"
+
+// withoutAdvice is the text of err for a node that keeps running and repairs the damage.
+func withoutAdvice(err error) string { return strings.ReplaceAll(err.Error(), "; "+advice, "") }
 
 // corrupt describes damage at a place that an operator can find with a hex
 // editor.

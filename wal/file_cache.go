@@ -50,7 +50,7 @@ func (c *fileCache) open(s *bodySegment) error {
 	}
 	f, err := os.Open(s.path)
 	if err != nil {
-		return err
+		return asDamage(s.path, err)
 	}
 	s.file = &openFile{File: f}
 	c.opened = append(c.opened, s)

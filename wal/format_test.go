@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -46,11 +47,7 @@ var otherFormats = []struct {
 		if err := os.Remove(path); err != nil {
 			return err
 		}
-		s, err := openBolt(path, nil) // which marks nothing
-		if err != nil {
-			return err
-		}
-		return errors.Join(s.bolt.SetUint64(keyTerm, 7), s.Close()) // without a checksum
+		return putWithBolt(path, keyTerm, binary.BigEndian.AppendUint64(nil, 7)) // without a checksum
 	}, "stable.db: unsupported format: it has no format number, so it predates the first release"},
 	{"a newer snapshot", func(dir string) error {
 		return patchMeta(dir, func(meta map[string]any) {

@@ -11,7 +11,8 @@ import (
 
 // OpenReadOnly opens the newest snapshot of a data directory, if it has one, and its
 // bodies. Nothing on disk is made, repaired or removed; bodies that are appended stay in
-// memory. No node may run on the directory (LockStable).
+// memory. A missing or damaged segment fails only the reads of the bodies that are lost. No
+// node may run on the directory (LockStable).
 func OpenReadOnly(dataDir string) (*Snapshots, *Segments, error) {
 	return OpenReadOnlyWithKey(dataDir, nil)
 }
@@ -20,7 +21,7 @@ func OpenReadOnly(dataDir string) (*Snapshots, *Segments, error) {
 // that is nil.
 func OpenReadOnlyWithKey(dataDir string, key *encryption.Key) (*Snapshots, *Segments, error) {
 	segments := &Segments{
-		dir: filepath.Join(dataDir, SegmentDir), options: SegmentOptions{Key: key, files: readOnlyFiles{}}.withDefaults(),
+		dir: filepath.Join(dataDir, SegmentDir), options: SegmentOptions{Key: key, salvage: true, files: readOnlyFiles{}}.withDefaults(),
 		open: &openChunk{}, known: map[uint64]*bodySegment{}, cipher: newBodyCipher(key),
 	}
 	snapshots := &Snapshots{

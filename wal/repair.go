@@ -1,12 +1,14 @@
 package wal
 
 import (
+	"errors"
 	"fmt"
+	"iter"
 	"slices"
 )
 
-// maxRepaired is how many bytes of repaired bodies are kept in memory until a
-// snapshot has written them.
+// maxRepaired is how many bytes of repaired bodies Repair keeps in memory until a snapshot has written
+// them. PrepareRepair has its own limit, since it needs room for whole segments.
 const maxRepaired = 64 << 20
 
 // repairs are bodies, got from elsewhere, that are damaged in their segments.
@@ -28,6 +30,15 @@ func (r *repairs) drop(done *round) {
 	}
 }
 
+// add keeps a copy of a body. The caller holds the lock of the store.
+func (r *repairs) add(number uint64, body []byte) {
+	if r.bodies == nil {
+		r.bodies = map[uint64][]byte{}
+	}
+	r.bytes += len(body) - len(r.bodies[number])
+	r.bodies[number] = body
+}
+
 // Repair replaces a body that is damaged on disk, for those who pin it from now on.
 // The next snapshot writes its segment anew. The bytes must be those that were
 // appended under the number and never change; if they cannot be, because the size
@@ -40,26 +51,101 @@ func (s *Segments) Repair(number uint64, body []byte) (kept bool, err error) {
 	if in == nil {
 		return false, fmt.Errorf("repair body %d: %w", number, errNotStored)
 	}
-	at, err := in.locate(number)
-	if err != nil {
+	if err := in.checkCopy(number, body); err != nil {
 		return false, fmt.Errorf("repair body %d: %w", number, err)
-	}
-	if size := at.size - frameHeader - s.cipher.overhead(); size != len(body) {
-		return false, fmt.Errorf("repair body %d: %w: %d bytes, want %d", number, ErrDamagedBody, len(body), size)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := &s.repaired
-	if _, again := r.bodies[number]; again || r.bytes+len(body) > maxRepaired {
+	if _, again := s.repaired.bodies[number]; again || s.repaired.bytes+len(body) > maxRepaired {
 		return again, nil
 	}
-	if r.bodies == nil {
-		r.bodies = map[uint64][]byte{}
-	}
-	r.bodies[number] = body
-	r.bytes += len(body)
-	in.rotten.Store(false) // it may be what could not be read
+	s.repaired.add(number, body)
+	in.unmergeable.Store(false) // it may be what could not be read
 	return true, nil
+}
+
+// checkCopy returns an error if body cannot be the one that was stored under the number.
+func (s *bodySegment) checkCopy(number uint64, body []byte) error {
+	at, err := s.locate(number)
+	if err != nil && !errors.Is(err, ErrCorrupt) {
+		return err
+	}
+	// The size is unknown if the index is damaged, and for a placeholder.
+	if size := at.size - s.placeholderSize(); size > 0 && size != len(body) {
+		return fmt.Errorf("%w: %d bytes, want %d", ErrDamagedBody, len(body), size)
+	}
+	return nil
+}
+
+// PrepareRepair readies damaged segments to be written anew by the next snapshot, and reports whether
+// that snapshot would reduce the damage. It handles about 64 MiB in one call.
+//
+// live are the bodies that the state refers to. Those that are damaged here come from fetch; without a
+// copy they stay damaged. A segment is never replaced while the disk returns an error for such a body,
+// since a later read may succeed. The next snapshot then gives it a substituteIndex.
+func (s *Segments) PrepareRepair(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) (helps bool) {
+	damaged := s.holdDamaged()
+	defer s.release(damaged)
+	cursor, stop := newLiveCursor(live)
+	defer stop()
+	budget := s.options.limits.merge
+	for _, g := range damaged {
+		for more := true; more; {
+			_, _, more = cursor.below(g.First)
+		}
+		p, err := gather(g, cursor)
+		if err != nil || budget <= 0 { // an error: a snapshot has replaced the segments meanwhile
+			break
+		}
+		switch copies, missing, replaceable := s.fetchDamaged(p, fetch); {
+		case !replaceable:
+			helps = helps || g.blocking.Load() && !g.substituted.Load()
+		case len(copies) > 0 || missing == 0 || g.blocking.Load() || g.rewrite.Load():
+			s.scheduleRewrite(g, copies)
+			budget -= p.bytes
+			helps = true
+		}
+	}
+	return helps
+}
+
+// fetchDamaged reads the live bodies of a segment, and returns copies of those that are damaged, and the
+// count of those without one. It gives up at a body that has no copy and may be readable later.
+func (s *Segments) fetchDamaged(p span, fetch func(number uint64) ([]byte, error)) (copies map[uint64][]byte, missing int, replaceable bool) {
+	p.segment.salvaged.retry()
+	copies = map[uint64][]byte{}
+	for number := range p.numbers {
+		if s.stopped.Load() {
+			return nil, 0, false
+		}
+		read, found := s.Pin(number)
+		if !found {
+			continue
+		}
+		_, damage := read()
+		if damage == nil {
+			continue
+		}
+		switch body, err := fetch(number); {
+		case err == nil && p.segment.checkCopy(number, body) == nil:
+			copies[number] = body
+		case isPermanent(damage):
+			missing++
+		default:
+			return nil, 0, false
+		}
+	}
+	return copies, missing, true
+}
+
+func (s *Segments) scheduleRewrite(g *bodySegment, copies map[uint64][]byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for number, body := range copies {
+		s.repaired.add(number, body)
+	}
+	g.unmergeable.Store(false)
+	g.rewrite.Store(true)
 }
 
 // isRepaired reports whether a body of the segment was.

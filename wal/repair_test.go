@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -12,8 +13,8 @@ func frameOf60(number int64) int64 {
 	return segmentHeader + (number-1)*int64(frameHeader+60+newBodyCipher(testKey).overhead())
 }
 
-// rottenNode is a node with 100 bodies in a segment, of which body 10 is damaged.
-func rottenNode(t *testing.T, dir string) *bodyNode {
+// damagedNode is a node with 100 bodies in a segment, of which body 10 is damaged.
+func damagedNode(t *testing.T, dir string) *bodyNode {
 	t.Helper()
 	n, err := openNode(dir, quickFiles{}, segmentLimits{bytes: 1 << 20, bodies: 1000, small: 1, merge: 1 << 20})
 	if err != nil {
@@ -32,7 +33,7 @@ func rottenNode(t *testing.T, dir string) *bodyNode {
 // A repaired body is there at once, and for good with the next snapshot.
 func TestRepair(t *testing.T) {
 	dir := t.TempDir()
-	n := rottenNode(t, dir)
+	n := damagedNode(t, dir)
 	if kept, err := n.Repair(10, bodyOf(10, 60)); !kept || err != nil {
 		t.Fatalf("repair: got %v, %v, want it kept", kept, err)
 	}
@@ -53,7 +54,7 @@ func TestRepair(t *testing.T) {
 }
 
 func TestRepairRefusals(t *testing.T) {
-	n := rottenNode(t, t.TempDir())
+	n := damagedNode(t, t.TempDir())
 	n.append(1, 60)
 	if _, err := n.Repair(10, bodyOf(10, 61)); !errors.Is(err, ErrDamagedBody) {
 		t.Errorf("another size: got %v, want ErrDamagedBody", err)
@@ -72,7 +73,7 @@ func TestRepairRefusals(t *testing.T) {
 // What is repaired while a snapshot is being written, and what dies, is not
 // forgotten too early or kept for ever.
 func TestRepairDuringSnapshot(t *testing.T) {
-	n := rottenNode(t, t.TempDir())
+	n := damagedNode(t, t.TempDir())
 	n.kill(every(5, 1, 2, 3, 4)) // so that the segment is merged
 	sink, err := n.begin()
 	if err != nil {
@@ -98,7 +99,7 @@ func TestRepairDuringSnapshot(t *testing.T) {
 // A sector that the disk cannot read is damage, too: it is that of one body, it keeps
 // back neither the next snapshot nor one for another node, and it can be repaired.
 func TestUnreadableBody(t *testing.T) {
-	n := rottenNode(t, t.TempDir())
+	n := damagedNode(t, t.TempDir())
 	n.kill(func(number uint64) bool { return number > 10 }) // so that the segment is merged
 	unreadable(t, n)
 	read, _ := n.Pin(5)
@@ -121,7 +122,7 @@ func TestUnreadableBody(t *testing.T) {
 	}
 	mustCheck(t, n)
 
-	from, to := rottenNode(t, t.TempDir()), mustOpenNode(t, t.TempDir())
+	from, to := damagedNode(t, t.TempDir()), mustOpenNode(t, t.TempDir())
 	unreadable(t, from)
 	transfer(t, from, to)
 	read, _ = to.Pin(5)
@@ -140,12 +141,214 @@ func unreadable(t *testing.T, n *bodyNode) {
 			t.Fatal(err)
 		}
 	}
-	f, err := os.OpenFile(s.path, os.O_WRONLY, 0)
+	failReads(t, s)
+}
+
+// failReads makes every read of an open segment fail until restore is called.
+func failReads(t *testing.T, s *bodySegment) (restore func()) {
+	t.Helper()
+	writeOnly, err := os.OpenFile(s.path, os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := s.file.Close(); err != nil {
+	file, readable := s.file, s.file.File
+	file.File = writeOnly
+	t.Cleanup(func() { _, _ = writeOnly.Close(), readable.Close() })
+	return func() { file.File = readable }
+}
+
+func TestInstalledSnapshotKeepsAnOwnIntactCopy(t *testing.T) {
+	from, to := damagedNode(t, t.TempDir()), mustOpenNode(t, t.TempDir())
+	if d := from.snapshots.Damage(); d.Files != 1 || d.Blocking {
+		t.Errorf("at the sender: got %+v, want one file that can be sent", d)
+	}
+	to.append(50, 60)
+	transfer(t, from, to)
+	mustCheck(t, to)
+	if d := to.snapshots.Damage(); d.Files != 0 {
+		t.Errorf("got %+v, want no damage", d)
+	}
+}
+
+// nodeWithHiddenSegment has the even bodies up to 200 in a segment whose file is gone until unhide is called.
+func nodeWithHiddenSegment(t *testing.T) (n *bodyNode, unhide func()) {
+	t.Helper()
+	n = openWith(t, t.TempDir(), segmentLimits{bytes: 1 << 20, bodies: 1000, small: 1, merge: 1 << 20})
+	n.append(200, 60)
+	n.kill(every(2, 1))
+	mustSnapshot(t, n)
+	path, hidden := n.list[0].path, filepath.Join(t.TempDir(), "hidden")
+	if err := os.Rename(path, hidden); err != nil {
 		t.Fatal(err)
 	}
-	s.file.File = f
+	n.CheckIndexes()
+	wantDamage(t, n, 1, true)
+	return n, func() {
+		if err := os.Rename(hidden, path); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func wantDamage(t *testing.T, n *bodyNode, files int, blocking bool) {
+	t.Helper()
+	if d := n.snapshots.Damage(); d.Files != files || d.Blocking != blocking {
+		t.Fatalf("got %+v, want %d files, blocking %t", d, files, blocking)
+	}
+}
+
+// copiesBelow has intact copies of the 60-byte bodies below limit.
+func copiesBelow(limit uint64) func(uint64) ([]byte, error) {
+	return func(number uint64) ([]byte, error) {
+		if number >= limit {
+			return nil, errNotStored
+		}
+		return bodyOf(number, 60), nil
+	}
+}
+
+func repairWith(t *testing.T, n *bodyNode, fetch func(uint64) ([]byte, error), wantHelps bool) {
+	t.Helper()
+	if got := n.PrepareRepair(liveOf(n.machine.Live), fetch); got != wantHelps {
+		t.Fatalf("PrepareRepair: got %t, want %t", got, wantHelps)
+	}
+	mustSnapshot(t, n)
+}
+
+// A read error may be temporary, and the file may hold the last copy.
+func TestRepairKeepsAnUnreadableFile(t *testing.T) {
+	n, unhide := nodeWithHiddenSegment(t)
+	repairWith(t, n, copiesBelow(100), true)
+	repairWith(t, n, copiesBelow(100), false)
+	wantDamage(t, n, 1, true)
+	if n.repaired.bytes != 0 {
+		t.Errorf("got %d bytes in memory for a segment that cannot be rewritten, want none", n.repaired.bytes)
+	}
+	unhide()
+	mustCheck(t, n)
+	repairWith(t, n, copiesBelow(0), true)
+	wantDamage(t, n, 0, false)
+	mustCheck(t, n)
+}
+
+func TestReceiverRepairsPlaceholders(t *testing.T) {
+	from, _ := nodeWithHiddenSegment(t)
+	repairWith(t, from, copiesBelow(0), true)
+	from.kill(between(1, 20))
+	mustSnapshot(t, from)
+	to := mustOpenNode(t, t.TempDir())
+	transfer(t, from, to)
+	read, _ := to.Pin(200)
+	if body, err := read(); !errors.Is(err, ErrDamagedBody) {
+		t.Fatalf("got %d bytes, %v, want %v", len(body), err, ErrDamagedBody)
+	}
+	repairWith(t, to, copiesBelow(201), true)
+	wantDamage(t, to, 0, false)
+	mustCheck(t, to)
+}
+
+func TestDamagedIndexIsSentWithoutARepair(t *testing.T) {
+	from, to := damagedNode(t, t.TempDir()), mustOpenNode(t, t.TempDir())
+	damageIndexPage(t, from, 0)
+	mustSnapshot(t, from)
+	transfer(t, from, to)
+	delete(to.machine.Live, 10)
+	mustCheck(t, to)
+}
+
+func TestSegmentIsRepairedWholeWhenMemoryIsFull(t *testing.T) {
+	n, _ := nodeWithHiddenSegment(t)
+	n.repaired.bytes = maxRepaired - 200
+	repairWith(t, n, copiesBelow(201), true)
+	wantDamage(t, n, 0, false)
+	mustCheck(t, n)
+}
+
+// A body without a copy is no reason to keep a damaged index, whether that is its own page or another.
+func TestIndexIsRewrittenBesideALostBody(t *testing.T) {
+	for page := range 2 {
+		n := damagedNode(t, t.TempDir())
+		damageIndexPage(t, n, page)
+		repairWith(t, n, copiesBelow(0), true)
+		wantDamage(t, n, 1, false)
+		repairWith(t, n, copiesBelow(0), false)
+		repairWith(t, n, copiesBelow(11), true)
+		mustCheck(t, n)
+	}
+}
+
+func TestDamageSaysHowMuchARepairWrites(t *testing.T) {
+	n := damagedNode(t, t.TempDir())
+	if got, want := n.snapshots.Damage().Bytes, n.list[0].Size; got != want {
+		t.Errorf("got %d bytes, want %d", got, want)
+	}
+}
+
+func damageIndexPage(t *testing.T, n *bodyNode, page int) {
+	t.Helper()
+	s := n.list[0]
+	flip(t, s.path, s.end+int64(page)*pageSize+30)
+	s.index.slot(s.Serial, page).Store(nil)
+	n.CheckIndexes()
+	wantDamage(t, n, 1, true)
+}
+
+func TestSalvageIsRepeatedAfterAReadError(t *testing.T) {
+	n := damagedNode(t, t.TempDir())
+	n.kill(between(10, 10))
+	damageIndexPage(t, n, 0)
+	restore := failReads(t, n.list[0])
+	if err := n.check(); err == nil {
+		t.Fatal("the bodies are readable")
+	}
+	restore()
+	repairWith(t, n, copiesBelow(0), true)
+	wantDamage(t, n, 0, false)
+	mustCheck(t, n)
+}
+
+func TestNextSnapshotSendsBodiesThatAreReadableAgain(t *testing.T) {
+	from, unhide := nodeWithHiddenSegment(t)
+	repairWith(t, from, copiesBelow(0), true)
+	unhide()
+	mustSnapshot(t, from)
+	to := mustOpenNode(t, t.TempDir())
+	transfer(t, from, to)
+	mustCheck(t, to)
+}
+
+func TestFailedSalvageKeepsTheFramesThatWereFound(t *testing.T) {
+	n := damagedNode(t, t.TempDir())
+	damageIndexPage(t, n, 0)
+	s := n.list[0]
+	want, err := s.locate(5)
+	if err != nil {
+		t.Fatal(err)
+	}
+	failReads(t, s)
+	s.salvaged.pages = nil // as after retry
+	if got, err := s.locate(5); got != want || err != nil {
+		t.Errorf("got %+v, %v; want %+v", got, err, want)
+	}
+}
+
+func TestFailedOpenCostsOnePageOfPlaceholders(t *testing.T) {
+	from, unhide := nodeWithHiddenSegment(t)
+	s := from.list[0]
+	unhide()
+	if _, err := s.page(1); err != nil { // the first page is not cached
+		t.Fatal(err)
+	}
+	if err := errors.Join(s.file.Close(), os.Rename(s.path, s.path+".away")); err != nil {
+		t.Fatal(err)
+	}
+	s.file, from.files.opened = nil, nil
+	mustSnapshot(t, from)
+	if err := os.Rename(s.path+".away", s.path); err != nil {
+		t.Fatal(err)
+	}
+	to := mustOpenNode(t, t.TempDir())
+	transfer(t, from, to)
+	to.kill(between(1, 2*pageBodies))
+	mustCheck(t, to)
 }

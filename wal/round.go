@@ -25,6 +25,7 @@ type round struct {
 	// repaired are the bodies that replace those on disk: their segments are
 	// written anew.
 	repaired map[uint64][]byte
+	indexes  substitutes
 	buffer   []byte
 }
 
@@ -62,7 +63,7 @@ func (s *Segments) begin() *round {
 	r := &round{
 		store: s, version: s.version, budget: s.options.limits.merge,
 		chunks: slices.Clone(s.closed), sources: slices.Clone(s.list), held: slices.Clone(s.list),
-		repaired: maps.Clone(s.repaired.bodies),
+		repaired: maps.Clone(s.repaired.bodies), indexes: substitutes{},
 	}
 	s.holdLocked(r.held)
 	r.held, s.replaced = append(r.held, s.replaced...), nil
@@ -72,6 +73,9 @@ func (s *Segments) begin() *round {
 // commit makes the round's segments those that are read, unless the bodies were
 // replaced meanwhile. The snapshot that names them is durable.
 func (r *round) commit() {
+	for g := range r.indexes {
+		g.substituted.Store(true)
+	}
 	s := r.store
 	var old []*bodySegment
 	s.mu.Lock()
@@ -99,7 +103,7 @@ const sparseSegment = 4
 // span is what is live in a segment.
 type span struct {
 	segment  *bodySegment
-	repaired bool
+	repaired bool        // it is written anew, whatever its size
 	ranges   [][2]uint64 // first and count
 	count    uint64
 	bytes    int64 // about
@@ -107,6 +111,17 @@ type span struct {
 
 // sparse: few bodies of the segment are live.
 func (p *span) sparse() bool { return p.count*sparseSegment < p.segment.Count }
+
+// numbers yields those of the live bodies in ascending order.
+func (p *span) numbers(yield func(uint64) bool) {
+	for _, live := range p.ranges {
+		for number := live[0]; number < live[0]+live[1]; number++ {
+			if !yield(number) {
+				return
+			}
+		}
+	}
+}
 
 // write writes the segments of the snapshot.
 func (r *round) write(live *liveCursor) error {
@@ -116,7 +131,10 @@ func (r *round) write(live *liveCursor) error {
 		if err != nil {
 			return err
 		}
-		p.repaired = r.isRepaired(source)
+		if err := r.indexes.add(p); err != nil {
+			return err
+		}
+		p.repaired = r.isRepaired(source) || source.rewrite.Load()
 		switch {
 		case p.count == 0: // nothing is left of it
 		case r.merges(&p):
@@ -138,7 +156,7 @@ func (r *round) write(live *liveCursor) error {
 
 func (r *round) merges(p *span) bool {
 	worth := p.bytes < r.store.options.limits.small || p.sparse()
-	return (worth && p.bytes <= r.budget || p.repaired) && !p.segment.rotten.Load()
+	return (worth && p.bytes <= r.budget || p.repaired) && !p.segment.unmergeable.Load()
 }
 
 // gather takes the numbers within a segment from live.
@@ -198,7 +216,7 @@ func (r *round) take(out *segmentRoll) error {
 }
 
 // merge copies the live bodies of neighbours into new segments. If one of them
-// has a damaged index, or a body that the disk cannot read, all of them stay as they
+// has a body that cannot be found or read, all of them stay as they
 // are.
 func (r *round) merge(run []span) (*segmentRoll, error) {
 	out := &segmentRoll{store: r.store}
@@ -211,7 +229,7 @@ func (r *round) merge(run []span) (*segmentRoll, error) {
 		if !errors.Is(err, ErrCorrupt) {
 			return nil, err
 		}
-		p.segment.rotten.Store(true)
+		p.segment.unmergeable.Store(true)
 		r.store.options.Logger.Error("segment cannot be merged", "err", err)
 		r.keep(run)
 		return &segmentRoll{store: r.store}, nil
@@ -222,20 +240,18 @@ func (r *round) merge(run []span) (*segmentRoll, error) {
 // eachFrame calls visit with the frames of p, unverified, in memory that is used
 // again.
 func (r *round) eachFrame(p span, visit func(number uint64, frame []byte) error) error {
-	for _, live := range p.ranges {
-		for number := live[0]; number < live[0]+live[1]; number++ {
-			if err := r.readFrame(p.segment, number); err != nil {
-				return fmt.Errorf("write body %d: %w", number, err)
-			}
-			if err := visit(number, r.buffer); err != nil {
-				return err
-			}
+	for number := range p.numbers {
+		if err := r.readFrame(p.segment, number); err != nil {
+			return fmt.Errorf("write body %d: %w", number, err)
+		}
+		if err := visit(number, r.buffer); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// readFrame reads the frame of a body, or makes that of a repaired one, into buffer.
+// readFrame reads the frame of a body into buffer, or makes that of a repaired one, or a placeholder.
 func (r *round) readFrame(s *bodySegment, number uint64) error {
 	if body, ok := r.repaired[number]; ok {
 		r.buffer = r.store.cipher.frame(r.buffer, number, body)
@@ -244,6 +260,9 @@ func (r *round) readFrame(s *bodySegment, number uint64) error {
 	at, err := s.locate(number)
 	if err == nil {
 		r.buffer, err = s.frame(at, r.buffer)
+	}
+	if isPermanent(err) && s.rewrite.Load() {
+		r.buffer, err = zeroFrame(number, make([]byte, s.placeholderSize())), nil
 	}
 	return err
 }
@@ -305,3 +324,5 @@ func (r *round) stream(w io.Writer, live *liveCursor) error {
 }
 
 func (r *round) segments() []*bodySegment { return r.next }
+
+func (r *round) substitutes() substitutes { return r.indexes }

@@ -42,7 +42,7 @@ func TestWhatIsMerged(t *testing.T) {
 		add    int
 		merge  int64
 		want   string
-		rotten bool
+		damage string // of the second segment: "index", or "index and frames"
 	}{
 		{name: "nothing dead", want: "[50 50 50 50 50]"},
 		{name: "half dead", dead: [][2]uint64{{1, 25}, {101, 125}}, want: "[50 50 50 50 50]"},
@@ -55,8 +55,9 @@ func TestWhatIsMerged(t *testing.T) {
 		{name: "more than may be merged", dead: [][2]uint64{{1, 40}, {51, 90}, {101, 140}, {151, 190}}, merge: 1700, want: "[20 50 50 50]"},
 		{name: "new bodies", add: 20, want: "[50 50 50 50 50 20]"},
 		{name: "new bodies behind a small one", dead: [][2]uint64{{201, 240}}, add: 20, want: "[50 50 50 50 30]"},
-		{name: "damaged index", dead: [][2]uint64{{51, 90}, {101, 140}}, rotten: true, want: "[50 50 50 50 50]"},
-		{name: "damaged index before new bodies", dead: [][2]uint64{{51, 90}, {201, 240}}, add: 5, rotten: true, want: "[50 50 50 50 15]"},
+		{name: "damaged index", dead: [][2]uint64{{51, 90}, {101, 140}}, damage: "index", want: "[50 20 50 50]"},
+		{name: "unreadable body", dead: [][2]uint64{{51, 90}, {101, 140}}, damage: "index and frames", want: "[50 50 50 50 50]"},
+		{name: "unreadable body before new bodies", dead: [][2]uint64{{51, 90}, {201, 240}}, add: 5, damage: "index and frames", want: "[50 50 50 50 15]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			limits := segmentLimits{bytes: 4000, bodies: 1000, small: 1000, merge: 1 << 20}
@@ -67,8 +68,12 @@ func TestWhatIsMerged(t *testing.T) {
 			n := openWith(t, dir, limits)
 			n.append(250, bodies60)
 			mustSnapshot(t, n)
-			if tt.rotten {
+			if tt.damage != "" {
 				flip(t, n.list[1].path, n.list[1].end+30)
+			}
+			lost := tt.damage == "index and frames"
+			if lost {
+				flip(t, n.list[1].path, segmentHeader+atFrameLength+3)
 			}
 			for _, dead := range tt.dead {
 				n.kill(between(dead[0], dead[1]))
@@ -79,13 +84,13 @@ func TestWhatIsMerged(t *testing.T) {
 				if got := counts(n); got != tt.want {
 					t.Errorf("got segments of %s bodies, want %s", got, tt.want)
 				}
-				if tt.rotten {
+				if lost {
 					n.kill(between(51, 100)) // cannot be read
 				}
 				if err := errors.Join(n.check(), n.checkFiles()); err != nil {
 					t.Error(err)
 				}
-				if tt.rotten || tt.merge > 0 {
+				if lost || tt.merge > 0 {
 					return
 				}
 			}

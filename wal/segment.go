@@ -52,6 +52,9 @@ var (
 	// errNotStored says that a number has no body in the segment of its interval.
 	errNotStored = errors.New("it is not stored")
 
+	// errCannotOpen says nothing about the bodies in a segment: the file may come back.
+	errCannotOpen = errors.New("open segment")
+
 	errFrame = errors.New("the frame belongs to another body")
 )
 
@@ -97,9 +100,12 @@ type bodySegment struct {
 	index  *pageCache
 	cipher bodyCipher
 
-	refs   int          // guarded by Segments.mu; at 0 the file is removed
-	pins   atomic.Int64 // made, and not yet read; they rise under Segments.mu while it is in the list
-	rotten atomic.Bool  // its index is damaged, or the disk cannot read it: it is not merged
+	refs        int          // guarded by Segments.mu; at 0 the file is removed
+	pins        atomic.Int64 // made, and not yet read; they rise under Segments.mu while it is in the list
+	unmergeable atomic.Bool  // a live body in it cannot be found or read
+
+	segmentDamage
+	salvaged salvaged
 
 	file    *openFile // guarded by fileCache.mu
 	removed bool      // the same; only pins read it
@@ -110,9 +116,6 @@ func pageCount(count uint64) int64 { return int64((count + pageBodies - 1) / pag
 
 // data is the size of the frames in bytes.
 func (s *bodySegment) data() int64 { return s.end - segmentHeader }
-
-// streamSize is the size of the frames in a stream of bodies.
-func (s *bodySegment) streamSize() int64 { return s.data() - int64(s.Count)*int64(s.cipher.overhead()) }
 
 // openSegment reads the footer and the first numbers of the pages, and
 // compares them with facts: ErrCorrupt if they differ.
@@ -197,6 +200,9 @@ func (s *bodySegment) locate(number uint64) (place, error) {
 		return place{}, errNotStored
 	}
 	p, err := s.page(i)
+	if errors.Is(err, ErrCorrupt) && !errors.Is(err, errCannotOpen) {
+		return s.salvage(i, number, err)
+	}
 	if err != nil {
 		return place{}, err
 	}
@@ -225,7 +231,7 @@ func (s *bodySegment) page(i int) (*page, error) {
 		return nil, err
 	}
 	if err := p.verify(s.pages[i], s.pageLength(i), s.end, s.cipher.overhead()); err != nil {
-		return nil, corrupt(s.path, at, "index page: %v", err)
+		return nil, s.noteDamage(corrupt(s.path, at, "index page: %v", err))
 	}
 	s.index.put(p)
 	return p, nil
@@ -235,11 +241,11 @@ func (s *bodySegment) page(i int) (*page, error) {
 func (s *bodySegment) readAt(b []byte, at int64) error {
 	f, err := s.files.acquire(s)
 	if err != nil {
-		return err
+		return s.noteDamage(fmt.Errorf("%w: %w", errCannotOpen, err))
 	}
 	defer s.files.release(f)
 	if _, err := f.ReadAt(b, at); err != nil {
-		return fmt.Errorf("%w: %w", corrupt(s.path, at, "it cannot be read"), err)
+		return s.noteDamage(fmt.Errorf("%w: %w", corrupt(s.path, at, "it cannot be read"), err))
 	}
 	return nil
 }
@@ -255,10 +261,10 @@ func (s *bodySegment) body(number uint64) ([]byte, error) {
 			if body, err = s.cipher.body(number, frame); err == nil {
 				return body, nil
 			}
-			err = fmt.Errorf("%w: %s at offset %d: %w", ErrDamagedBody, s.path, p.offset, err)
+			return nil, s.noteDamage(damagedBody(s.path, number, p.offset, err))
 		}
 	}
-	if errors.Is(err, ErrCorrupt) {
+	if errors.Is(err, ErrCorrupt) && !errors.Is(err, errCannotOpen) {
 		err = fmt.Errorf("%w: %w", ErrDamagedBody, err)
 	}
 	return nil, fmt.Errorf("read body %d: %w", number, err)
@@ -298,9 +304,9 @@ func verifyFrame(frame []byte, number uint64) error {
 	return nil
 }
 
-// verify reads all of the segment, and calls found with each number. Damage of
-// single bodies goes to damaged, any other is the error.
-func (s *bodySegment) verify(found func(number uint64), damaged func(number uint64, err error)) error {
+// verify reads all of the segment, and calls found with each number and the size of its frame.
+// Damage of single bodies goes to damaged. Any other is the error, as is an error of found.
+func (s *bodySegment) verify(found func(number uint64, size int) error, damaged func(number uint64, err error)) error {
 	var buffer []byte
 	var header [segmentHeader]byte
 	if err := s.readAt(header[:], 0); err != nil {
@@ -316,12 +322,14 @@ func (s *bodySegment) verify(found func(number uint64), damaged func(number uint
 		}
 		for j := range s.pageLength(i) {
 			number, at := first+uint64(p.delta(j)), p.place(j)
-			found(number)
+			if err := found(number, at.size); err != nil {
+				return err
+			}
 			if buffer, err = s.frame(at, buffer); err != nil {
 				return err
 			}
 			if _, err := s.cipher.body(number, buffer); err != nil {
-				damaged(number, fmt.Errorf("%w: %s at offset %d: body %d: %w", ErrDamagedBody, s.path, at.offset, number, err))
+				damaged(number, damagedBody(s.path, number, at.offset, err))
 			}
 		}
 	}

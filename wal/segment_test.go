@@ -125,7 +125,7 @@ func TestFlippedBitInASegment(t *testing.T) {
 				t.Fatalf("byte %d of a frame: verify says %v and %d, %d bodies damaged; want one", at, err, told, damaged)
 			}
 		default:
-			if !errors.Is(err, ErrCorrupt) || damaged == 0 {
+			if !errors.Is(err, ErrCorrupt) || damaged != 0 { // the frames are found without the page
 				t.Fatalf("byte %d of a page: verify says %v, %d bodies damaged", at, err, damaged)
 			}
 		}
@@ -161,7 +161,7 @@ func TestFrameInTheWrongPlace(t *testing.T) {
 	}
 }
 
-func ignoreBody(uint64) {}
+func ignoreBody(uint64, int) error { return nil }
 
 func TestSegmentFilesAreClosed(t *testing.T) {
 	cache := &fileCache{}

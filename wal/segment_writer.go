@@ -25,6 +25,7 @@ type segmentWriter struct {
 	base   int64  // the offset of its first frame
 	index  []byte // complete pages
 	firsts []byte // first numbers of the pages
+	damage error  // of the first frame that was added damaged
 }
 
 // newSegmentWriter begins a segment with first as its lowest number. piece is
@@ -32,6 +33,9 @@ type segmentWriter struct {
 func newSegmentWriter(store *Segments, first uint64, piece []byte) (*segmentWriter, error) {
 	w := &segmentWriter{store: store, facts: segmentFacts{Serial: store.nextSerial(), First: first, Limit: first}}
 	w.path = filepath.Join(store.dir, w.facts.name())
+	if err := makeDir(store.options.files, store.dir); err != nil { // it may have been deleted
+		return nil, err
+	}
 	out, err := store.options.files.create(w.path)
 	if err != nil {
 		return nil, err
@@ -53,7 +57,10 @@ func (w *segmentWriter) fits(number uint64) bool {
 func (w *segmentWriter) add(number uint64, body []byte) error {
 	if cipher := w.store.cipher; cipher.items != nil { // a plain body needs no copy
 		w.frame = cipher.frame(w.frame, number, body)
-		return w.addFrame(number, w.frame)
+		if err := w.enter(number, len(w.frame)); err != nil {
+			return err
+		}
+		return w.write(w.frame)
 	}
 	var header [frameHeader]byte
 	putFrameHeader(header[:], number, body)
@@ -66,6 +73,9 @@ func (w *segmentWriter) add(number uint64, body []byte) error {
 // addFrame writes a body by its stored frame, which may be damaged: it is copied as it
 // is, so that it is found damaged wherever it goes.
 func (w *segmentWriter) addFrame(number uint64, frame []byte) error {
+	if err := verifyFrame(frame, number); err != nil && w.damage == nil {
+		w.damage = damagedBody(w.path, number, w.offset, err)
+	}
 	if err := w.enter(number, len(frame)); err != nil {
 		return err
 	}
@@ -165,6 +175,7 @@ func (w *segmentWriter) segment() *bodySegment {
 	for i := range s.pages {
 		s.pages[i] = binary.LittleEndian.Uint64(w.firsts[i*8:])
 	}
+	_ = s.noteDamage(w.damage)
 	return s
 }
 
@@ -221,8 +232,14 @@ func (r *segmentRoll) addFrame(number uint64, frame []byte) error {
 	return w.addFrame(number, frame)
 }
 
-// addDamaged adds a frame of a stream whose checksum is wrong.
+// addDamaged adds a frame of a stream whose checksum is wrong, or else this node's own copy of the
+// body, which the snapshot will replace and which may be the last intact one.
 func (r *segmentRoll) addDamaged(number uint64, frame []byte) error {
+	if read, found := r.store.Pin(number); found {
+		if body, err := read(); err == nil {
+			return r.add(number, body)
+		}
+	}
 	return r.addFrame(number, r.store.cipher.damagedFrame(number, frame))
 }
 

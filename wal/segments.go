@@ -31,8 +31,9 @@ type SegmentOptions struct {
 	// check it against the data. Default: not encrypted.
 	Key *encryption.Key
 
-	files  files // tests
-	limits segmentLimits
+	salvage bool  // a segment that cannot be opened fails only the reads of its lost bodies
+	files   files // tests
+	limits  segmentLimits
 }
 
 // segmentLimits are about the size of segments; other than the defaults in tests
@@ -271,6 +272,9 @@ func (s *Segments) adopt(facts []segmentFacts) ([]*bodySegment, error) {
 		s.mu.Unlock()
 		if known == nil {
 			opened, err := openSegment(s.dir, f)
+			if err != nil && s.options.salvage {
+				opened, err = segmentWithoutIndex(s.dir, f), nil
+			}
 			if err != nil {
 				s.forget(adopted)
 				return nil, err

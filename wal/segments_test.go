@@ -368,7 +368,7 @@ func TestTransferOfAnotherVersionIsRefused(t *testing.T) {
 // One rotten body at the sender does not keep all others: it is damaged at the
 // receiver, too, which gets it from a third node.
 func TestDamagedBodyTravelsAsItIs(t *testing.T) {
-	from := rottenNode(t, t.TempDir())
+	from := damagedNode(t, t.TempDir())
 	flip(t, from.list[0].path, frameOf60(20))               // the number of body 20: told by the index
 	flip(t, from.list[0].path, frameOf60(30)+atFrameLength) // the length of body 30
 	to := mustOpenNode(t, t.TempDir())

@@ -48,13 +48,17 @@ type sink struct {
 // and abandon is called.
 type bodySet interface {
 	segments() []*bodySegment // which it holds
-	commit()                  // the snapshot is durable
-	abandon()                 // it is not, and never will be
+	substitutes() substitutes
+	commit()  // the snapshot is durable
+	abandon() // it is not, and never will be
 }
 
 func newSink(s *Snapshots, m snapshotMeta) (*sink, error) {
 	k := &sink{store: s, dir: filepath.Join(s.dir, m.ID+tmpSuffix), meta: m}
 	f := s.options.files
+	if err := makeDir(f, s.dir); err != nil { // it may have been deleted
+		return nil, err
+	}
 	if err := f.mkdir(k.dir); err != nil {
 		return nil, err
 	}
@@ -153,6 +157,7 @@ func (k *sink) publish() (freed []*bodySegment, err error) {
 	}
 	if k.bodies != nil {
 		finished.segments = k.bodies.segments()
+		finished.substitutes = k.bodies.substitutes()
 	}
 	return k.store.publish(finished)
 }
@@ -377,6 +382,8 @@ func (i *incoming) end(cause error) (bodySet, error) {
 }
 
 func (i *incoming) segments() []*bodySegment { return i.made }
+
+func (i *incoming) substitutes() substitutes { return nil }
 
 // commit leaves the segments to the snapshot: raft restores it now.
 func (i *incoming) commit() { i.store.release(i.made) }

@@ -31,12 +31,16 @@ func checkTransfer(head []byte) (bool, error) {
 }
 
 // transferSize is the exact size of the stream.
-func transferSize(state int64, segments []*bodySegment) int64 {
-	size := transferHeader + state + int64(len(endFrame(0)))
-	for _, s := range segments {
-		size += s.streamSize()
+func (f finishedSnapshot) transferSize() int64 {
+	size := transferHeader + f.plain.size + int64(len(endFrame(0)))
+	for _, s := range f.segments {
+		size += f.readerOf(s).size()
 	}
 	return size
+}
+
+func (f finishedSnapshot) readerOf(s *bodySegment) *segmentReader {
+	return &segmentReader{segment: s, substitute: f.substitutes[s]}
 }
 
 // snapshotReader is an open snapshot. Read gives the stream for another node;
@@ -51,8 +55,9 @@ type snapshotReader struct {
 	closed   error
 }
 
-func newSnapshotReader(store *Segments, segments []*bodySegment, state io.ReadCloser, plain plainState) *snapshotReader {
-	r := &snapshotReader{store: store, segments: segments, state: state, size: plain.size}
+func newSnapshotReader(store *Segments, f finishedSnapshot, state io.ReadCloser) *snapshotReader {
+	plain := f.plain
+	r := &snapshotReader{store: store, segments: f.segments, state: state, size: plain.size}
 	if store == nil {
 		r.stream = failingReader{errNoSegments}
 		return r
@@ -61,9 +66,10 @@ func newSnapshotReader(store *Segments, segments []*bodySegment, state io.ReadCl
 	header = binary.LittleEndian.AppendUint64(header, plain.sum)
 	parts := []io.Reader{bytes.NewReader(header), io.LimitReader(state, plain.size)}
 	var count uint64
-	for _, s := range segments {
-		parts = append(parts, &segmentReader{segment: s})
-		count += s.Count
+	for _, s := range f.segments {
+		part := f.readerOf(s)
+		parts = append(parts, part)
+		count += uint64(part.count())
 	}
 	r.stream = io.MultiReader(append(parts, bytes.NewReader(endFrame(count)))...)
 	return r
@@ -96,52 +102,6 @@ type stateReader struct {
 }
 
 func (r *stateReader) Close() error { return r.snapshot.Close() }
-
-// segmentReader reads the frames of a segment, one by one, with the numbers and
-// sizes that the index knows: so rot in a frame damages this body only, wherever it
-// is, and the stream can be read behind it.
-type segmentReader struct {
-	segment *bodySegment
-	page    int // of the next frame
-	entry   int // in the page
-	buffer  []byte
-	unread  []byte // of the frame in buffer
-}
-
-func (r *segmentReader) Read(p []byte) (int, error) {
-	if len(r.unread) == 0 {
-		if err := r.advance(); err != nil {
-			return 0, err
-		}
-	}
-	n := copy(p, r.unread)
-	r.unread = r.unread[n:]
-	return n, nil
-}
-
-func (r *segmentReader) advance() error {
-	s := r.segment
-	if r.page == len(s.pages) {
-		return io.EOF
-	}
-	page, err := s.page(r.page)
-	if err != nil {
-		return fmt.Errorf("read segment: %w", err)
-	}
-	number, at := s.pages[r.page]+uint64(page.delta(r.entry)), page.place(r.entry)
-	if r.buffer, err = s.frame(at, r.buffer); errors.Is(err, ErrCorrupt) {
-		clear(r.buffer) // its checksum is wrong
-	} else if err != nil {
-		return fmt.Errorf("read segment: %w", err)
-	}
-	binary.LittleEndian.PutUint64(r.buffer, number)
-	binary.LittleEndian.PutUint32(r.buffer[atFrameLength:], uint32(at.size-frameHeader))
-	r.unread = s.cipher.toStream(number, r.buffer)
-	if r.entry++; r.entry == s.pageLength(r.page) {
-		r.page, r.entry = r.page+1, 0
-	}
-	return nil
-}
 
 type failingReader struct{ err error }
 

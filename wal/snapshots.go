@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/raft"
@@ -112,13 +113,15 @@ type finishedSnapshot struct {
 	snapshotMeta
 	plain    plainState
 	segments []*bodySegment // held; of those in the manifest
+
+	substitutes substitutes
 }
 
 // raftMeta has the size of the stream that Open gives.
 func (f finishedSnapshot) raftMeta() *raft.SnapshotMeta {
 	size := f.plain.size
 	if f.Manifest != "" {
-		size = transferSize(size, f.segments)
+		size = f.transferSize()
 	}
 	return &raft.SnapshotMeta{
 		Version: raft.SnapshotVersion(f.Version), ID: f.ID, Index: f.Index, Term: f.Term,
@@ -136,7 +139,7 @@ func (m snapshotMeta) older(n snapshotMeta) bool {
 // Only the newest one is kept. It is never passed over for an older one, if it is
 // damaged or the machine refuses it: raft would then start from a state that the
 // log no longer reaches back to. Once damage was found, List and Open return
-// ErrCorrupt for ever.
+// ErrCorrupt until a new snapshot replaces the damaged one.
 type Snapshots struct {
 	dir     string
 	options SnapshotOptions
@@ -144,7 +147,8 @@ type Snapshots struct {
 	mu     sync.Mutex
 	newest *finishedSnapshot // nil: there is none
 	serial uint64            // the last one used in a name
-	damage error
+
+	damage atomic.Pointer[error] // of the newest one; written under mu
 }
 
 // OpenSnapshots opens the store in dir, which it creates if it is missing; the
@@ -208,7 +212,7 @@ func (s *Snapshots) openNewest(name snapshotName) error {
 	if err != nil {
 		return err
 	}
-	s.newest = &finishedSnapshot{m, plain, segments}
+	s.newest = &finishedSnapshot{snapshotMeta: m, plain: plain, segments: segments}
 	return nil
 }
 
@@ -404,8 +408,8 @@ func verifyOpenState(f io.Reader, path string, m snapshotMeta) error {
 func (s *Snapshots) List() ([]*raft.SnapshotMeta, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.damage != nil {
-		return nil, s.damage
+	if err := s.damage.Load(); err != nil {
+		return nil, *err
 	}
 	if s.newest == nil {
 		return nil, nil
@@ -431,7 +435,7 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 		_, err = f.Seek(0, io.SeekStart)
 	}
 	if err != nil {
-		s.noteDamage(err)
+		s.noteDamage(id, err)
 		if s.options.Segments != nil {
 			s.options.Segments.release(finished.segments)
 		}
@@ -441,7 +445,7 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	if finished.Manifest == "" {
 		return finished.raftMeta(), state, nil
 	}
-	return finished.raftMeta(), newSnapshotReader(s.options.Segments, finished.segments, state, finished.plain), nil
+	return finished.raftMeta(), newSnapshotReader(s.options.Segments, finished, state), nil
 }
 
 // openState opens the file, and holds the segments, before a newer snapshot can
@@ -449,32 +453,22 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 func (s *Snapshots) openState(id string) (finishedSnapshot, *os.File, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.damage != nil {
-		return finishedSnapshot{}, nil, s.damage
+	if err := s.damage.Load(); err != nil {
+		return finishedSnapshot{}, nil, *err
 	}
 	if s.newest == nil || s.newest.ID != id {
 		return finishedSnapshot{}, nil, os.ErrNotExist
 	}
 	f, err := os.Open(s.statePath(id))
-	if errors.Is(err, os.ErrNotExist) {
-		s.damage = corrupt(s.statePath(id), 0, "the file is missing")
-		return finishedSnapshot{}, nil, s.damage
+	if errors.Is(asDamage(s.statePath(id), err), ErrCorrupt) {
+		err = corrupt(s.statePath(id), 0, "%v", errors.Unwrap(err)) // not ErrNotExist, which says that it was replaced
+		s.damage.Store(&err)
+		return finishedSnapshot{}, nil, err
 	}
 	if err == nil && s.options.Segments != nil {
 		s.options.Segments.hold(s.newest.segments)
 	}
 	return *s.newest, f, err
-}
-
-func (s *Snapshots) noteDamage(err error) {
-	if !errors.Is(err, ErrCorrupt) {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.damage == nil {
-		s.damage = err
-	}
 }
 
 // Create begins a snapshot. It becomes visible, and durable, when the sink is
@@ -522,6 +516,7 @@ func (s *Snapshots) publish(finished finishedSnapshot) (freed []*bodySegment, er
 		s.options.Segments.hold(finished.segments)
 	}
 	s.newest = &finished
+	s.damage.Store(nil)
 	if before == nil {
 		return nil, nil
 	}

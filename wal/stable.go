@@ -6,17 +6,19 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime/debug"
 	"sync"
-	"syscall"
+	"sync/atomic"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
+	"golang.org/x/sys/unix"
 )
 
 var _ raft.StableStore = (*Stable)(nil)
@@ -51,10 +53,12 @@ var errNotFound = errors.New("not found")
 // then be voted for in a term in which it never won the vote. So the term is
 // only staged in memory, and the candidate writes both as one record.
 type Stable struct {
-	bolt *raftboltdb.BoltStore
-	path string
+	file   *os.File
+	bolt   *raftboltdb.BoltStore        // only writes, and only to a verified file; it closes file
+	values atomic.Pointer[stableValues] // what is durable; each write replaces the map
 
 	mu     sync.Mutex
+	image  []byte // the file after the last write
 	staged []byte // 8 bytes of LastVoteTerm, until LastVoteCand comes
 	failed error
 }
@@ -62,23 +66,33 @@ type Stable struct {
 // OpenStable opens or creates the store at path, whose directory must exist,
 // and holds a file lock on it until Close: one process has a data directory.
 // It returns ErrLocked if the lock is not free within a second, ErrFormat for the
-// store of another version, and ErrCorrupt if term and vote cannot be read or do not
-// fit together; the lock may then be held until the process ends.
+// store of another version, and ErrCorrupt if the file is damaged. Damage to one
+// meta page is repaired instead.
 func OpenStable(path string) (*Stable, error) {
-	isNew := !exists(path)
-	s, err := openBolt(path, &bbolt.Options{Timeout: lockTimeout})
-	if errors.Is(err, bbolt.ErrTimeout) {
-		return nil, fmt.Errorf("open %s: %w", path, ErrLocked)
+	f, err := lockStableFile(path, true, lockTimeout)
+	if err != nil {
+		return nil, fmt.Errorf("open %s: %w", path, err)
+	}
+	s := &Stable{file: f.File}
+	s.values.Store(&f.values)
+	if err = f.rollForward(); err == nil {
+		err = guarded(path, func() (err error) {
+			// bbolt locks the file again, which succeeds on the same descriptor.
+			locked := func(string, int, os.FileMode) (*os.File, error) { return f.File, nil }
+			s.bolt, err = raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: &bbolt.Options{OpenFile: locked}})
+			return err
+		})
 	}
 	if err != nil {
+		_ = f.Close() // unless bbolt has
 		return nil, fmt.Errorf("open stable store: %w", err)
 	}
-	if isNew {
-		if err := (osFiles{}).syncDir(filepath.Dir(path)); err != nil {
-			return nil, errors.Join(fmt.Errorf("sync data directory: %w", err), s.Close())
+	if s.image, err = readWhole(s.file); err == nil && f.values[string(keyFormat)] == nil { // a new store
+		if err = (osFiles{}).syncDir(filepath.Dir(path)); err == nil {
+			err = s.SetUint64(keyFormat, stableFormat)
 		}
 	}
-	if err := s.markFormat(); err != nil {
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open stable store: %w", err), s.Close())
 	}
 	return s, nil
@@ -87,58 +101,77 @@ func OpenStable(path string) (*Stable, error) {
 // LockStable keeps a node from starting on the store at path until Close, and changes nothing:
 // OpenStable writes at each call. It returns ErrLocked if a node runs.
 func LockStable(path string) (io.Closer, error) {
-	s, err := openBolt(path, &bbolt.Options{Timeout: lockTimeout, ReadOnly: true, OpenFile: openExisting})
-	if errors.Is(err, bbolt.ErrTimeout) {
-		err = ErrLocked
-	}
+	f, err := lockStableFile(path, false, lockTimeout)
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", path, err)
 	}
-	return s, nil
+	return f, nil
 }
 
-// openExisting opens a file for bbolt, which would create a missing one even to read it.
-func openExisting(path string, flag int, mode os.FileMode) (*os.File, error) {
-	return os.OpenFile(path, flag&^os.O_CREATE, mode)
+// stableFile is a stable store that is locked and verified.
+type stableFile struct {
+	*os.File
+	stableContents
 }
 
-// checkFormat looks at the format before anything else is read. One without a number
-// is new, if it holds nothing, and ErrFormat otherwise.
-func (s *Stable) checkFormat() error {
-	format, err := s.GetUint64(keyFormat)
+// rollForward commits the write that a damaged meta page has lost, before raft-boltdb opens the file:
+// its first transaction would reuse the pages of that write. Only the damaged page is overwritten,
+// so after a crash the next start finds the same values.
+func (f stableFile) rollForward() error {
+	if f.lost == nil {
+		return nil
+	}
+	if err := f.Sync(); err != nil { // as in any commit, the data pages are durable first
+		return err
+	}
+	if _, err := f.WriteAt(f.lost.encode()); err != nil {
+		return err
+	}
+	return f.Sync()
+}
+
+// lockStableFile takes the lock that bbolt would, shared for a reader, and then reads the file.
+func lockStableFile(path string, write bool, timeout time.Duration) (f stableFile, err error) {
+	flag, lock := os.O_RDONLY, unix.LOCK_SH
+	if write {
+		flag, lock = os.O_RDWR|os.O_CREATE, unix.LOCK_EX
+	}
+	if f.File, err = os.OpenFile(path, flag, 0o600); err != nil {
+		return f, err
+	}
+	var image []byte
+	if err = flock(f.File, lock, timeout); err == nil {
+		image, err = readWhole(f.File)
+	}
 	if err == nil {
-		return CheckFormat(s.path, int(format), stableFormat, stableFormat)
+		f.stableContents, err = decodeStable(path, image)
 	}
-	if !errors.Is(err, errNotFound) {
-		return err
+	if err != nil {
+		return f, errors.Join(err, f.Close())
 	}
-	for _, key := range [][]byte{keyTerm, keyVote} {
-		err := guarded(s.path, func() error {
-			_, err := s.bolt.Get(key)
+	return f, nil
+}
+
+// flock returns ErrLocked if the lock is not free within the timeout.
+func flock(f *os.File, lock int, timeout time.Duration) error {
+	const retry = 50 * time.Millisecond
+	for ; ; timeout -= retry {
+		if err := unix.Flock(int(f.Fd()), lock|unix.LOCK_NB); !errors.Is(err, unix.EWOULDBLOCK) {
 			return err
-		})
-		switch {
-		case err == nil:
-			return unmarked(s.path)
-		case !errors.Is(err, raftboltdb.ErrKeyNotFound):
-			return fmt.Errorf("get %s from stable store: %w", key, err)
 		}
+		if timeout < retry {
+			return ErrLocked
+		}
+		time.Sleep(retry)
 	}
-	return nil
 }
 
-// markFormat writes the format into a new store.
-func (s *Stable) markFormat() error {
-	if _, err := s.GetUint64(keyFormat); !errors.Is(err, errNotFound) {
-		return err
-	}
-	return s.SetUint64(keyFormat, stableFormat)
+func readWhole(f *os.File) ([]byte, error) {
+	return io.ReadAll(io.NewSectionReader(f, 0, math.MaxInt64))
 }
 
-// guarded calls bbolt. bbolt panics over many kinds of damage, and follows
-// damaged offsets to memory that is not there; both become ErrCorrupt. A wild
-// offset may as well hit memory that is there, so every call is guarded, and
-// checksums tell what it read.
+// guarded calls bbolt, which maps the file: a read error is a memory fault. It becomes ErrCorrupt,
+// as does a panic.
 func guarded(path string, call func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
@@ -147,58 +180,6 @@ func guarded(path string, call func() error) (err error) {
 		}
 	}()
 	return call()
-}
-
-// openBolt opens the file and reads what raft keeps in it.
-func openBolt(path string, o *bbolt.Options) (*Stable, error) {
-	var bolt *raftboltdb.BoltStore
-	err := guarded(path, func() (err error) {
-		bolt, err = raftboltdb.New(raftboltdb.Options{Path: path, BoltOptions: o})
-		return err
-	})
-	var system syscall.Errno
-	switch {
-	case errors.Is(err, bbolt.ErrTimeout) || errors.As(err, &system) || errors.Is(err, ErrCorrupt):
-		return nil, err
-	case err != nil:
-		return nil, corrupt(path, 0, "%v", err)
-	}
-	s := &Stable{bolt: bolt, path: path}
-	err = s.checkFormat()
-	if err == nil {
-		_, err = s.facts()
-	}
-	if err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
-	return s, nil
-}
-
-// facts is what raft keeps; 0 and "" stand for what was never set.
-type facts struct {
-	term, voteTerm uint64
-	candidate      string
-}
-
-// facts reads term and vote. raft raises its term before it votes in it.
-func (s *Stable) facts() (facts, error) {
-	var f facts
-	var err error
-	if f.term, err = s.GetUint64(keyTerm); err != nil && !errors.Is(err, errNotFound) {
-		return f, err
-	}
-	vote, err := s.get(keyVote)
-	if errors.Is(err, errNotFound) {
-		return f, nil
-	}
-	if err != nil {
-		return f, err
-	}
-	f.voteTerm, f.candidate = binary.BigEndian.Uint64(vote), string(vote[8:])
-	if f.voteTerm > f.term {
-		return f, fmt.Errorf("read stable store: %w: a vote in term %d, but the term is %d; %s", ErrCorrupt, f.voteTerm, f.term, advice)
-	}
-	return f, nil
 }
 
 // Close releases the file and its lock.
@@ -235,25 +216,42 @@ func (s *Stable) setVote(candidate []byte) error {
 	return nil
 }
 
-// put writes value with its checksum. The caller holds mu.
+// put makes value durable. The caller holds mu.
 func (s *Stable) put(key, value []byte) error {
 	if s.failed != nil {
 		return s.failed
 	}
-	sealed := binary.BigEndian.AppendUint64(nil, valueChecksum(key, value))
-	if err := guarded(s.path, func() error { return s.bolt.Set(key, append(sealed, value...)) }); err != nil {
+	if err := s.commit(key, value); err != nil {
 		s.failed = fmt.Errorf("set %s in stable store: %w", key, err)
 		return s.failed
 	}
+	values := maps.Clone(*s.values.Load())
+	values[string(key)] = bytes.Clone(value)
+	s.values.Store(&values)
 	return nil
 }
 
-func valueChecksum(key, value []byte) uint64 {
-	var d xxhash.Digest
-	d.Reset()
-	_, _ = d.Write(key)
-	_, _ = d.Write(value)
-	return d.Sum64()
+// commit writes one value with its checksum.
+func (s *Stable) commit(key, value []byte) error {
+	if err := s.restoreImage(); err != nil {
+		return err
+	}
+	err := guarded(s.file.Name(), func() error { return s.bolt.Set(key, withChecksum(string(key), value)) })
+	if err == nil {
+		s.image, err = readWhole(s.file)
+	}
+	return err
+}
+
+// restoreImage undoes any damage since the last write, on which bbolt would otherwise build.
+func (s *Stable) restoreImage() error {
+	if current, err := readWhole(s.file); err == nil && bytes.HasPrefix(current, s.image) {
+		return nil
+	}
+	if _, err := s.file.WriteAt(s.image, 0); err != nil {
+		return err
+	}
+	return s.file.Sync()
 }
 
 // Get returns the durable value of key. The error of a key that was never set
@@ -277,25 +275,11 @@ func (s *Stable) Get(key []byte) ([]byte, error) {
 }
 
 func (s *Stable) get(key []byte) ([]byte, error) {
-	var sealed []byte
-	err := guarded(s.path, func() (err error) {
-		sealed, err = s.bolt.Get(key)
-		return err
-	})
-	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
+	value, ok := (*s.values.Load())[string(key)]
+	if !ok {
 		return nil, errNotFound
 	}
-	if err != nil {
-		return nil, fmt.Errorf("get %s from stable store: %w", key, err)
-	}
-	if len(sealed) < 8 || binary.BigEndian.Uint64(sealed) != valueChecksum(key, sealed[8:]) {
-		return nil, fmt.Errorf("get %s from stable store: %w: %w; %s", key, ErrCorrupt, errChecksum, advice)
-	}
-	value := sealed[8:]
-	if bytes.Equal(key, keyVote) && len(value) < 8 {
-		return nil, fmt.Errorf("get %s from stable store: %w: too short; %s", key, ErrCorrupt, advice)
-	}
-	return value, nil
+	return bytes.Clone(value), nil
 }
 
 // SetUint64 is Set of a number.

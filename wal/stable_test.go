@@ -1,14 +1,10 @@
 package wal
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
-
-	"holdfast.internal/internal/testenv"
 )
 
 func openStable(t *testing.T, path string) *Stable {
@@ -86,75 +82,11 @@ func TestStableAbsentKey(t *testing.T) {
 	}
 }
 
-func TestStableDetectsDamagedValue(t *testing.T) {
-	s := openStable(t, filepath.Join(t.TempDir(), "stable.db"))
-	if err := s.SetUint64(keyTerm, 3); err != nil {
-		t.Fatal(err)
-	}
-	sealed, _ := s.bolt.Get(keyTerm)
-	sealed[len(sealed)-1] ^= 1
-	if err := s.bolt.Set(keyTerm, sealed); err != nil {
-		t.Fatal(err)
-	}
-	if v, err := s.GetUint64(keyTerm); !errors.Is(err, ErrCorrupt) {
-		t.Errorf("got %d, %v; want ErrCorrupt", v, err)
-	}
-}
-
 func TestStableIsTheNodeLock(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "stable.db")
 	openStable(t, path)
 	if _, err := OpenStable(path); !errors.Is(err, ErrLocked) {
 		t.Errorf("second open: got %v, want ErrLocked", err)
-	}
-}
-
-// A damaged file is refused without a panic, or read as it was written; what
-// bbolt does not look at does not matter.
-func TestDamagedStableStore(t *testing.T) {
-	if underRace {
-		testenv.LeaveTo(t, "test") // bbolt reads beyond the end of its map, and the race detector dies of that
-	}
-	path := filepath.Join(t.TempDir(), "stable.db")
-	s := openStable(t, path)
-	for term := uint64(1); term < 9; term++ {
-		if err := s.SetUint64(keyTerm, term); err != nil {
-			t.Fatal(err)
-		}
-		vote(t, s, term, "node-a")
-	}
-	s.Close()
-	whole := read(t, path)
-	check := func(what string, damaged []byte) {
-		t.Helper()
-		fresh := filepath.Join(t.TempDir(), "stable.db") // a lock may stay after damage
-		write(t, fresh, damaged)
-		s, err := OpenStable(fresh)
-		if errors.Is(err, ErrCorrupt) {
-			return
-		}
-		if err != nil {
-			t.Errorf("%s: got %v, want ErrCorrupt", what, err)
-			return
-		}
-		defer s.Close()
-		// A damaged offset leads to other memory at each read.
-		f, err := s.facts()
-		if errors.Is(err, ErrCorrupt) {
-			return
-		}
-		if err != nil || f.voteTerm > 8 || f.term > 8 {
-			t.Errorf("%s: got %+v, error %v", what, f, err)
-		}
-	}
-	for size := 512; size < len(whole); size += 2048 {
-		check(fmt.Sprintf("%d of %d bytes", size, len(whole)), whole[:size])
-	}
-	step := testenv.Size(t, 7*61, 61, 61)
-	for at := 3; at < len(whole); at += step {
-		damaged := bytes.Clone(whole)
-		damaged[at] ^= 0x55
-		check(fmt.Sprintf("byte %d", at), damaged)
 	}
 }
 

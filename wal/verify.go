@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-	"go.etcd.io/bbolt"
 
 	"holdfast.internal/internal/encryption"
 )
@@ -240,8 +239,8 @@ func (r *Report) verifyStable(path string) error {
 		r.note("%s: the stable store is empty", path)
 		return nil
 	}
-	stable, err := openBolt(path, &bbolt.Options{Timeout: 100 * time.Millisecond, ReadOnly: true})
-	if errors.Is(err, bbolt.ErrTimeout) {
+	stable, err := lockStableFile(path, false, 100*time.Millisecond)
+	if errors.Is(err, ErrLocked) {
 		r.Stable.Locked = true
 		r.note("%s: not verified because a running process has locked it", path)
 		return nil
@@ -249,9 +248,12 @@ func (r *Report) verifyStable(path string) error {
 	if err != nil {
 		return r.problem(err)
 	}
-	f, err := stable.facts()
+	if stable.recovered {
+		r.note("%s: one of the two meta pages is damaged; the term and vote are intact, and the next start repairs it", path)
+	}
+	f := stable.values.facts()
 	r.Stable = StableReport{Term: f.term, VoteTerm: f.voteTerm, VotedFor: f.candidate}
-	return errors.Join(r.problem(err), stable.Close())
+	return stable.Close()
 }
 
 // verifySnapshots returns the segments of the newest snapshot.

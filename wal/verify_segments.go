@@ -54,26 +54,34 @@ func (r *Report) verifySegments(dir, snapshot string, facts []segmentFacts, live
 	return nil
 }
 
-func (r *Report) verifySegment(dir string, f segmentFacts, wanted *wantedBodies, cipher bodyCipher) (err error) {
-	s, err := openSegment(dir, f)
-	if err != nil {
-		return err
-	}
-	s.files, s.index, s.cipher = &fileCache{}, &pageCache{}, cipher
-	defer func() { err = errors.Join(err, s.files.close()) }()
+func (r *Report) verifySegment(dir string, f segmentFacts, wanted *wantedBodies, cipher bodyCipher) error {
 	var damaged uint64
 	before := len(r.Problems)
-	err = s.verify(wanted.found, func(_ uint64, err error) {
+	found := func(number uint64, _ int) error {
+		wanted.found(number)
+		return nil
+	}
+	err := verifySegmentFile(dir, f, cipher, found, func(_ uint64, err error) {
 		if damaged++; damaged <= maxDamagedBodies {
 			r.Problems = append(r.Problems, err.Error())
 		}
 	})
 	if damaged > maxDamagedBodies {
-		r.Problems = append(r.Problems, fmt.Sprintf("%s: %d damaged bodies in total", s.path, damaged))
+		r.Problems = append(r.Problems, fmt.Sprintf("%s: %d damaged bodies in total", filepath.Join(dir, f.name()), damaged))
 	}
 	r.ofBodies = append(r.ofBodies, r.Problems[before:]...)
 	r.Segments.Damaged += damaged
 	return err
+}
+
+// verifySegmentFile is bodySegment.verify for the file as it is now, without shared descriptors or caches.
+func verifySegmentFile(dir string, f segmentFacts, cipher bodyCipher, found func(uint64, int) error, damaged func(uint64, error)) error {
+	s, err := openSegment(dir, f)
+	if err != nil {
+		return err
+	}
+	s.files, s.index, s.cipher = &fileCache{}, &pageCache{}, cipher
+	return errors.Join(s.verify(found, damaged), s.files.close())
 }
 
 // noBodies are those of a state that refers to none.

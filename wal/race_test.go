@@ -1,6 +1,0 @@
-//go:build race
-
-package wal
-
-// underRace: a fault inside of the race detector cannot be turned into a panic.
-const underRace = true
