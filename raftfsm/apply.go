@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/sqs"
 )
 
@@ -63,7 +64,7 @@ func (m *Machine) applyAll(entries []*raft.Log, applied []any) {
 	revision := m.state.topics.Revision()
 	for i, e := range entries {
 		if e.Index <= m.state.applied {
-			panic(fmt.Sprintf("raftfsm: entry %d comes after entry %d", e.Index, m.state.applied))
+			panic(redact.PublicError{Err: fmt.Errorf("raftfsm: entry %d comes after entry %d", e.Index, m.state.applied)})
 		}
 		m.state.digest.pass(m.state.applied, e.Index)
 		if e.Type == raft.LogCommand {
@@ -75,6 +76,7 @@ func (m *Machine) applyAll(entries []*raft.Log, applied []any) {
 		m.applied.Store(e.Index)
 	}
 	m.history.Store(new(m.state.history))
+	m.publishDigests()
 	m.publishUsage()
 	m.announceJobs(revision)
 }
@@ -83,7 +85,7 @@ func (m *Machine) applyEntry(e *raft.Log) *Applied {
 	t, err := m.entry.decode(e.Data)
 	operations := m.entry.operations
 	if err != nil {
-		panic(fmt.Errorf("raftfsm: entry %d: %w", e.Index, err))
+		panic(redact.PublicError{Err: fmt.Errorf("raftfsm: entry %d: %w", e.Index, err)})
 	}
 	m.state.now = max(m.state.now, t)
 	m.entryIndex = e.Index
@@ -111,7 +113,7 @@ func (m *Machine) applyEntry(e *raft.Log) *Applied {
 func (m *Machine) applyOperation(o *Outcome, op *Operation) {
 	c, premises, err := m.services.decodeCommand(m.contents[:0], op.Command, &m.names, &m.premises)
 	if err != nil {
-		panic(fmt.Sprintf("raftfsm: entry %d: %v", o.Index, err))
+		panic(redact.PublicError{Err: fmt.Errorf("raftfsm: entry %d: %w", o.Index, err)})
 	}
 	if op.Origin.Session == 0 {
 		m.applyGuarded(o, premises, &c)
@@ -157,7 +159,7 @@ func (m *Machine) moment() sqs.Moment {
 
 func (m *Machine) store(number uint64, content []byte) {
 	if number != m.state.nextBody {
-		panic(fmt.Sprintf("raftfsm: body %d was stored, %d is next", number, m.state.nextBody))
+		panic(redact.PublicError{Err: fmt.Errorf("raftfsm: body %d was stored, %d is next", number, m.state.nextBody)})
 	}
 	m.bodies.Append(number, content)
 	m.state.nextBody++

@@ -1,10 +1,10 @@
 package raftfsm
 
 import (
-	"fmt"
 	"runtime/debug"
 
 	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/sqs"
 )
 
@@ -15,7 +15,7 @@ func (m *Machine) catch(f func()) (report *PanicReport) {
 			return
 		}
 		if p := recover(); p != nil {
-			report = &PanicReport{Value: fmt.Sprint(p), Stack: string(debug.Stack())}
+			report = &PanicReport{Value: redact.Panic(p), Stack: string(debug.Stack())}
 		}
 	}()
 	f()

@@ -1,6 +1,7 @@
 package raftfsm
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -38,7 +39,8 @@ type Machine struct {
 	lastPanic atomic.Pointer[PanicReport]
 	watcher   atomic.Pointer[func(Step)]
 
-	identities atomic.Pointer[iam.State] // == state.identities
+	digests    atomic.Pointer[[]IndexedDigest] // see Digests; between batches
+	identities atomic.Pointer[iam.State]       // == state.identities
 	usage      totalUsage
 
 	letPanic bool          // do not recover the panics of commands
@@ -123,6 +125,7 @@ func (m *Machine) install(s state) {
 	m.announce()
 	m.applied.Store(s.applied)
 	m.history.Store(new(s.history))
+	m.publishDigests()
 	m.receivers.restart(s.topics)
 	m.cachePolicies()
 	m.publishUsage()
@@ -234,14 +237,18 @@ func (m *Machine) NextPulse() (next sqs.Time, ever bool) {
 
 // Digests are the running digests at the last 16 multiples of 4,096 entries,
 // in order. Two replicas that differ at an index have different states. Before
-// RollingVersion there are none: another program may have worked them out.
-func (m *Machine) Digests() []IndexedDigest {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	if m.state.settings.Version < RollingVersion {
-		return nil
+// RollingVersion there are none: another program may have worked them out. It takes no lock.
+func (m *Machine) Digests() []IndexedDigest { return slices.Clone(*m.digests.Load()) }
+
+// publishDigests updates what Digests returns. The caller holds the lock or is alone.
+func (m *Machine) publishDigests() {
+	var kept []IndexedDigest
+	if m.state.settings.Version >= RollingVersion {
+		kept = m.state.digest.kept
 	}
-	return m.state.digest.list()
+	if published := m.digests.Load(); published == nil || !slices.Equal(*published, kept) {
+		m.digests.Store(new(slices.Clone(kept)))
+	}
 }
 
 // Panics is the number of commands that panicked in this process.
@@ -252,7 +259,7 @@ type PanicReport struct {
 	Index   uint64       // of the entry
 	Command string       // its name
 	Queue   sqs.QueueKey // or the account and name of another type of resource
-	Value   string       // of the panic
+	Value   string       // of a runtime error; of any other panic only its type, since it can hold message content
 	Stack   string
 }
 

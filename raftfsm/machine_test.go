@@ -307,7 +307,7 @@ func TestPanicIsIsolated(t *testing.T) {
 	if got, want := fetched(t, m.receive(other)), []string{"content 4.0"}; !slices.Equal(got, want) {
 		t.Errorf("the other queue: got %q, want %q", got, want)
 	}
-	if report, ok := m.LastPanic(); m.Panics() != 1 || !ok || report.Index != 4 || report.Value != "planted" ||
+	if report, ok := m.LastPanic(); m.Panics() != 1 || !ok || report.Index != 4 || report.Value != "**** (string)" ||
 		report.Queue != q || report.Command != "SendMessageBatch" || !strings.Contains(report.Stack, "machine_test.go") {
 		t.Errorf("got %d panics, the last one %+v", m.Panics(), report)
 	}

@@ -17,7 +17,7 @@ const maxSteps = 1000
 // but what its methods say to be reading may go on at the same time.
 type State struct {
 	now             Time   // of the latest command
-	rules           Rules  // of the latest command; zero before the first
+	rules           Rules  // of the latest command; zero before the first, also after Thaw
 	version         uint32 // likewise
 	lastIncarnation uint64
 	queues          map[QueueKey]*queue
