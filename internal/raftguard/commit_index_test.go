@@ -12,8 +12,8 @@ type commitRecorder struct {
 	commit uint64
 }
 
-func (r *commitRecorder) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, args *raft.AppendEntriesRequest, _ *raft.AppendEntriesResponse) error {
-	r.commit = args.LeaderCommitIndex
+func (r *commitRecorder) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	r.commit, resp.NoRetryBackoff = args.LeaderCommitIndex, true
 	return nil
 }
 

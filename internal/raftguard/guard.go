@@ -17,6 +17,8 @@ type Guard struct {
 	stop    chan struct{}
 	stopped sync.Once
 	ended   chan struct{}
+
+	heartbeats sync.Map // see heartbeatsOf
 }
 
 // Transport is what a guard can be put around. Without WithPreVote raft

@@ -18,6 +18,10 @@ var (
 )
 
 // AppendEntries implements raft.Transport.
+//
+// Raft v1.8.0 doubles its pause with each failed request, up to 10 s, and does not cut it short when
+// the follower recovers. So a failed request is repeated here without its entries until it has a
+// response. Raft takes that for the response to an empty request, and sends the entries again.
 func (g *Guard) AppendEntries(
 	id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) error {
@@ -25,10 +29,31 @@ func (g *Guard) AppendEntries(
 		return err
 	}
 	err := g.Transport.AppendEntries(id, target, args, resp)
-	if err == nil && resp.Success && lastIndexOf(args) > 0 { // not a heartbeat
+	if heartbeat := lastIndexOf(args) == 0; heartbeat {
+		if err == nil {
+			g.heartbeatsOf(id).Add(1)
+		} else {
+			g.Resends.endPause(id)
+		}
+		return err
+	}
+	for raisesBackoff(args, resp, err) && g.awaitFollower(id, target, args.Term) {
+		g.Logger.Debug("repeating a failed append without its entries", "to", id, "entries", len(args.Entries), "err", err)
+		args.Entries, *resp = nil, raft.AppendEntriesResponse{}
+		if err := g.prepare(id, args); err != nil {
+			return err
+		}
+		err = g.Transport.AppendEntries(id, target, args, resp)
+	}
+	if err == nil && resp.Success {
 		g.Resends.reset(id)
 	}
 	return err
+}
+
+// raisesBackoff reports whether raft would count the outcome of a request as a failure.
+func raisesBackoff(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse, err error) bool {
+	return err != nil || !resp.Success && !resp.NoRetryBackoff && resp.Term <= args.Term
 }
 
 // AppendEntriesPipeline implements raft.Transport.
@@ -69,9 +94,16 @@ func (g *Guard) InstallSnapshot(
 	if err := g.checkTerm(args.Term); err != nil {
 		return err
 	}
-	return g.Resends.send(id, args, data, func(data io.Reader) error {
+	err := g.Resends.send(id, args, data, func(data io.Reader) error {
 		return g.Transport.InstallSnapshot(id, target, args, resp, data)
 	})
+	if err != nil {
+		if snapshot, ok := data.(io.Closer); ok {
+			_ = snapshot.Close() // or it would keep its files on disk during the outage; raft closes it again
+		}
+		g.awaitFollower(id, target, args.Term)
+	}
+	return err
 }
 
 // prepare limits an outgoing request, or refuses to send it.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -22,6 +23,9 @@ type acceptingFollower struct {
 }
 
 func (f *acceptingFollower) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, _ *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if f.down {
+		return errors.New("connection refused")
+	}
 	resp.Success = true
 	return nil
 }
@@ -54,7 +58,9 @@ func newSender() *sender {
 	s, began := &sender{}, time.Now()
 	nameOf := func(id raft.ServerID) string { return strings.TrimSuffix(string(id), "/1") }
 	s.Guard = &Guard{Transport: &s.follower, Config: Config{
-		Term: func() uint64 { return 3 }, Durable: func(index uint64) uint64 { return index },
+		Logger: slog.New(slog.DiscardHandler),
+		Term:   func() uint64 { return 3 }, Durable: func(index uint64) uint64 { return index },
+		Servers: func() []raft.Server { return nil },
 		Leads:   func() bool { return !s.deposed.Load() },
 		Resends: NewSnapshotBackoff(func() time.Duration { return time.Since(began) }, nameOf, slog.New(slog.NewTextHandler(&s.logged, nil))),
 	}}
@@ -116,6 +122,86 @@ func TestRepeatedSnapshotsBackOffAndAreLogged(t *testing.T) {
 		}
 		if waited, err := timed(); waited > 0 || err != nil {
 			t.Errorf("after an accepted append: got %v after %v, want no pause", err, waited)
+		}
+	})
+}
+
+func TestOutageEndsThePauseBetweenSnapshots(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSender()
+		for range 6 {
+			_ = s.sendSnapshot(3)
+		}
+		s.follower.down = true
+		_ = s.sendAppend(raft.AppendEntriesRequest{Term: 3})
+		s.follower.down = false
+		began := time.Now()
+		if err := s.sendSnapshot(3); err != nil || time.Since(began) > 0 {
+			t.Errorf("got %v after %v, want it sent at once", err, time.Since(began))
+		}
+	})
+}
+
+// failingFollower responds to heartbeats, and to the first other requests with failures.
+type failingFollower struct {
+	Transport
+	failures []error // nil is a rejection
+	entries  []int   // of each request
+}
+
+func (f *failingFollower) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (err error) {
+	if lastIndexOf(args) == 0 {
+		return nil
+	}
+	f.entries = append(f.entries, len(args.Entries))
+	if resp.Success = len(f.failures) == 0; !resp.Success {
+		err, f.failures = f.failures[0], f.failures[1:]
+	}
+	return err
+}
+
+func TestFailedAppendIsRepeatedWithoutItsEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, follower := newSender(), &failingFollower{failures: []error{io.EOF, nil, io.EOF}}
+		s.Transport, s.Servers = follower, func() []raft.Server { return []raft.Server{{ID: "n2/1"}} }
+		request := raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 7, PrevLogTerm: 3, Entries: []*raft.Log{{Index: 8, Term: 3}}, LeaderCommitIndex: 8}
+		var response raft.AppendEntriesResponse
+		result := make(chan error, 1)
+		go func() { result <- s.AppendEntries("n2/1", "", &request, &response) }()
+		for ; len(result) == 0; time.Sleep(time.Second) {
+			_ = s.sendAppend(raft.AppendEntriesRequest{Term: 3})
+		}
+		if err := <-result; err != nil || !response.Success || !slices.Equal(follower.entries, []int{1, 0, 0, 0}) {
+			t.Errorf("got %v and %+v after requests with %v entries", err, response, follower.entries)
+		}
+		if len(request.Entries) > 0 || request.LeaderCommitIndex != 7 {
+			t.Errorf("got request %+v, want nothing in it that the follower has not stored", request)
+		}
+	})
+}
+
+type closeCounter struct {
+	io.Reader
+	closed atomic.Int32
+}
+
+func (c *closeCounter) Close() error { c.closed.Add(1); return nil }
+
+func TestSnapshotIsNotKeptOpenForAFollowerThatIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, snapshot := newSender(), &closeCounter{Reader: strings.NewReader("state")}
+		s.follower.down, s.Servers = true, func() []raft.Server { return []raft.Server{{ID: "n2/1"}} }
+		result := make(chan error, 1)
+		go func() {
+			result <- s.InstallSnapshot("n2/1", "", &raft.InstallSnapshotRequest{Term: 3}, &raft.InstallSnapshotResponse{}, snapshot)
+		}()
+		time.Sleep(time.Minute)
+		if len(result) > 0 || snapshot.closed.Load() != 1 {
+			t.Errorf("during the outage: got %d results and %d closes, want 0 and 1", len(result), snapshot.closed.Load())
+		}
+		s.deposed.Store(true)
+		if err := <-result; err == nil {
+			t.Error("got no error")
 		}
 	})
 }

@@ -117,10 +117,7 @@ const (
 
 // judge compares a snapshot with what is here.
 func (g *Guard) judge(index, term uint64) (snapshotVerdict, error) {
-	newest, err := NewestSnapshot(g.Snapshots)
-	if err != nil {
-		return 0, err
-	}
+	newest, _ := NewestSnapshot(g.Snapshots) // a damaged one counts as none: the leader's may be the only way to replace it
 	if index <= max(g.Applied(), newest.Index) {
 		return snapshotKnown, nil
 	}

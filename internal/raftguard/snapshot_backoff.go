@@ -87,6 +87,16 @@ func (b *SnapshotBackoff) reset(to raft.ServerID) {
 	delete(b.sent, to)
 }
 
+// endPause notes that a follower is unreachable. It is sent a snapshot as soon as it is back.
+func (b *SnapshotBackoff) endPause(to raft.ServerID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if s, ok := b.sent[to]; ok {
+		s.until = 0
+		b.sent[to] = s
+	}
+}
+
 // noticingReader records whether it was read.
 type noticingReader struct {
 	io.Reader

@@ -1,0 +1,34 @@
+package raftguard
+
+import (
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// heartbeatsOf counts the heartbeats that a follower has responded to.
+func (g *Guard) heartbeatsOf(id raft.ServerID) *atomic.Uint64 {
+	count, ok := g.heartbeats.Load(id)
+	if !ok {
+		count, _ = g.heartbeats.LoadOrStore(id, new(atomic.Uint64))
+	}
+	return count.(*atomic.Uint64)
+}
+
+// awaitFollower waits after a failed request until the follower responds to a heartbeat, so that an
+// outage adds at most one failure to raft's backoff. It returns false if raft has no more reason to
+// replicate to that address.
+//
+// It polls, since raft closes the guard only after this has returned.
+func (g *Guard) awaitFollower(id raft.ServerID, target raft.ServerAddress, term uint64) bool {
+	count := g.heartbeatsOf(id)
+	isFollower := func(s raft.Server) bool { return s.ID == id && s.Address == target }
+	for before := count.Load(); g.Leads() && g.checkTerm(term) == nil && slices.ContainsFunc(g.Servers(), isFollower); time.Sleep(resendPoll) {
+		if count.Load() != before {
+			return true
+		}
+	}
+	return false
+}
