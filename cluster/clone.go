@@ -1,8 +1,6 @@
 package cluster
 
 import (
-	"errors"
-
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -14,7 +12,7 @@ func (n *Node) ViewClone(f func(raftfsm.View)) error {
 	var held *wal.Held
 	read := func(number uint64) ([]byte, error) {
 		body, err := held.Read(number)
-		if errors.Is(err, wal.ErrDamagedBody) {
+		if isDamage(err) {
 			return n.damage.recover(number, err)
 		}
 		return body, err

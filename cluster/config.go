@@ -91,6 +91,9 @@ type Config struct {
 	// DiskReserve is the free space, in bytes, below which growing commands are
 	// held back. Default 1 GiB.
 	DiskReserve int64
+	// ScrubInterval is how often the snapshot and the segments are verified in the background.
+	// Default 24 h; negative: never.
+	ScrubInterval time.Duration
 	// SnapshotEntries, for tests, has a snapshot taken after so many entries.
 	// Default 0: only by the triggers of an ordinary node.
 	SnapshotEntries uint64
@@ -157,6 +160,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.DiskReserve == 0 {
 		c.DiskReserve = 1 << 30
 	}
+	c.ScrubInterval = cmp.Or(c.ScrubInterval, defaultScrubInterval)
 	if c.FreeDisk == nil {
 		c.FreeDisk = freeSpaceOf(c.DataDir)
 	}

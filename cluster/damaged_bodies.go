@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
-	"syscall"
 	"time"
 
 	"holdfast.internal/cluster/peer"
@@ -69,22 +69,25 @@ func (b sharedBodies) Pin(number uint64) (func() ([]byte, error), bool) {
 	}
 	return func() ([]byte, error) {
 		body, err := read()
-		if errors.Is(err, wal.ErrDamagedBody) {
+		if isDamage(err) {
 			return b.damage.recover(number, err)
 		}
 		return body, err
 	}, true
 }
 
-// recover gets a body from another member; the error is that of the damage if there
-// is none.
+// isDamage reports whether reading a body failed because it or its segment is damaged or gone.
+func isDamage(err error) bool {
+	return errors.Is(err, wal.ErrDamagedBody) || errors.Is(err, wal.ErrCorrupt)
+}
+
+// recover gets a body from another member. If none has it, the error is wal.ErrDamagedBody even
+// for a missing file, so that the message is withheld and keeps back no other.
 func (d *damage) recover(number uint64, damaged error) ([]byte, error) {
-	var body []byte
-	found := false
-	d.ask(context.Background(), number, func(state bodyState, got []byte) bool {
-		body, found = got, state == bodyIntact
-		return !found
-	})
+	body, found := d.fetch(context.Background(), number)
+	if !errors.Is(damaged, wal.ErrDamagedBody) {
+		damaged = fmt.Errorf("%w: %w", wal.ErrDamagedBody, damaged)
+	}
 	if !found {
 		return nil, damaged
 	}
@@ -94,6 +97,15 @@ func (d *damage) recover(number uint64, damaged error) ([]byte, error) {
 		return nil, damaged
 	}
 	return body, nil
+}
+
+// fetch returns the first intact copy of a body that another member sends.
+func (d *damage) fetch(ctx context.Context, number uint64) (body []byte, found bool) {
+	d.ask(ctx, number, func(state bodyState, got []byte) bool {
+		body, found = got, state == bodyIntact
+		return !found
+	})
+	return body, found
 }
 
 // ask asks all other members for a body, and calls each with what they say, one by
@@ -143,7 +155,7 @@ func (d *damage) own(number uint64) (bodyState, []byte) {
 	switch {
 	case err == nil:
 		return bodyIntact, body
-	case errors.Is(err, syscall.EIO): // the disk may read it yet: nobody gives the message up
+	case errors.As(err, new(*fs.PathError)): // the file may be readable again: nobody gives the message up
 		return bodyUnknown, nil
 	case errors.Is(err, wal.ErrDamagedBody):
 		return bodyDamaged, nil

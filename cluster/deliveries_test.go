@@ -246,7 +246,7 @@ func TestFailuresAreLogged(t *testing.T) {
 			if r.Type != "Notification" || string(r.Body) == "0" {
 				return delivery.Result{Class: delivery.Delivered, Status: 200}
 			}
-			return delivery.Result{Class: delivery.Permanent, Status: 403, Detail: "CSRF"}
+			return delivery.Result{Class: delivery.Permanent, Status: 403, Cause: delivery.Answered, Detail: "echo of " + string(r.Body)}
 		}
 		n := start(t, config)
 		subscribeHook(t, n, 1, "")
@@ -262,8 +262,8 @@ func TestFailuresAreLogged(t *testing.T) {
 			time.Sleep(5 * time.Second)
 		}
 		for text, want := range map[string]int{
-			"status=403 permanent=true detail=CSRF": 1, `reason="permanent failure"`: 1, `reason="queue is in another region`: 20,
-			"status=SUCCESS": 1, "status=FAILURE": 100, "secret": 0,
+			`status=403 permanent=true detail="withheld`: 1, `reason="permanent failure"`: 1, `reason="queue is in another region`: 20,
+			"status=SUCCESS": 1, "status=FAILURE": 100, "secret": 0, "echo of": 0, "127.0.0.1/": 0, "endpoint=http://127.0.0.1 ": 1,
 		} {
 			if got := strings.Count(log.String(), text); got != want {
 				t.Errorf("got %d lines with %s, want %d", got, text, want)

@@ -47,7 +47,7 @@ func lostDataAdvice(t peer.Target) string {
 const (
 	ExitCorrupt   = 3  // the log or a snapshot is damaged: refuses to start
 	ExitLogError  = 4  // a write or fsync of the log, or of the vote, failed
-	ExitStall     = 5  // a write of the log, or of the vote, hangs
+	ExitStall     = 5  // a write of the log or of the vote hangs, or the state machine does
 	ExitNoSpace   = 6  // the disk is full
 	ExitIdentity  = 7  // another node's data directory, another version's format, or a missing master key
 	ExitDigest    = 8  // this node's state differs from all others'

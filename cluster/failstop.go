@@ -14,6 +14,7 @@ import (
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/failpoint"
 	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -141,6 +142,11 @@ type raftMachine struct {
 	last      atomic.Int64 // ns
 	most      atomic.Int64 // ns
 
+	snapshotTimer snapshotTimer
+
+	calls      atomic.Uint64 // counts the start and the end of each call from raft, so it is odd during one
+	restoring  atomic.Bool   // that call is Restore
+	restored   atomic.Pointer[restoredSnapshot]
 	membership appliedMembership
 	// awaitDurable waits for the sync of an entry, which raft does not (package overlap).
 	awaitDurable func(index uint64) error
@@ -149,6 +155,8 @@ type raftMachine struct {
 // ApplyBatch implements raft.BatchingFSM. It does not return when the machine
 // panics or the entries cannot be synced: nothing may be answered after it.
 func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
+	m.calls.Add(1)
+	defer m.calls.Add(1)
 	if err := m.awaitDurable(entries[len(entries)-1].Index); err != nil {
 		m.failed(err)
 		select {}
@@ -159,7 +167,7 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 				m.failed(err)
 				select {}
 			}
-			m.failed(fmt.Errorf("%w: cannot apply the log from entry %d: %v\n%s", wal.ErrCorrupt, entries[0].Index, p, debug.Stack()))
+			m.failed(fmt.Errorf("%w: cannot apply the log from entry %d: panic: %s\n%s", wal.ErrCorrupt, entries[0].Index, redact.Panic(p), debug.Stack()))
 			select {}
 		}
 	}()
@@ -180,11 +188,18 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 
 // Restore implements raft.FSM.
 func (m *raftMachine) Restore(source io.ReadCloser) error {
+	m.calls.Add(1)
+	defer m.calls.Add(1)
+	m.restoring.Store(true)
+	defer m.restoring.Store(false)
+	began := m.elapsed()
 	err := m.Machine.Restore(source)
 	if err == nil {
 		var newest raft.SnapshotMeta
 		newest, err = raftguard.NewestSnapshot(m.snapshots)
 		m.membership.note(newest.ConfigurationIndex, newest.Configuration)
+		m.restored.Store(&restoredSnapshot{newest, m.calls.Load() + 1})
+		m.snapshotTimer.restored(m.elapsed() - began)
 	}
 	if !m.running.Load() {
 		m.refused = err
@@ -198,6 +213,8 @@ func (m *raftMachine) Restore(source io.ReadCloser) error {
 // Snapshot implements raft.FSM: the pause is from the wait for the machine's lock
 // to the end of the copy.
 func (m *raftMachine) Snapshot() (raft.FSMSnapshot, error) {
+	m.calls.Add(1)
+	defer m.calls.Add(1)
 	began := m.elapsed()
 	s, err := m.Machine.Snapshot()
 	took := int64(m.elapsed() - began)

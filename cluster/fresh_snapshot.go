@@ -34,12 +34,16 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 	if err := n.CatchUp(ctx); err != nil {
 		return nil, nil, err
 	}
-	// What a snapshot writes is in the heap. If it filled the disk, the log would end the node.
-	if r := n.gauges.read(); r.lowDisk && r.free < r.heap+n.stores.Bodies.Pending() {
-		return nil, nil, fmt.Errorf("take snapshot: the disk of this node has only %d MiB free", r.free>>20)
+	if n.stores.Integrity != nil {
+		n.stores.Integrity.CheckIndexes()
+		for range n.knownDamage().Files { // one repair rewrites only a few segments
+			if n.repair(ctx) != nil {
+				break
+			}
+		}
 	}
-	if err := n.group.takeSnapshot(); err != nil {
-		return nil, nil, fmt.Errorf("take snapshot: %w", err)
+	if err := n.snapshotNow(); err != nil {
+		return nil, nil, err
 	}
 	snapshots := n.stores.Unpinned()
 	for {
@@ -52,4 +56,16 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 			return meta, r, err
 		}
 	}
+}
+
+// snapshotNow takes a snapshot, whether one is due or not.
+func (n *Node) snapshotNow() error {
+	// What a snapshot writes is in the heap. If it filled the disk, the log would end the node.
+	if r := n.gauges.read(); r.lowDisk && r.free < r.heap+n.stores.Bodies.Pending()+n.knownDamage().Bytes {
+		return fmt.Errorf("take snapshot: the disk of this node has only %d MiB free", r.free>>20)
+	}
+	if err := n.group.takeSnapshot(); err != nil {
+		return fmt.Errorf("take snapshot: %w", err)
+	}
+	return nil
 }

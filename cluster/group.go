@@ -199,7 +199,12 @@ func (g *group) guard(transport raftguard.Transport) *raftguard.Guard {
 func (g *group) takeSnapshot() error {
 	g.snapshotting <- struct{}{}
 	defer func() { <-g.snapshotting }()
-	return g.raft.Load().Snapshot().Error()
+	g.guarded.snapshotTimer.begin(g.elapsed())
+	err := g.raft.Load().Snapshot().Error()
+	if err == nil || errors.Is(err, raft.ErrNothingNewToSnapshot) {
+		g.guarded.snapshotTimer.succeed(g.elapsed())
+	}
+	return err
 }
 
 // reopen ends raft and starts it anew on the same stores, which repair may change

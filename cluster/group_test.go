@@ -248,6 +248,7 @@ func TestRaftLevels(t *testing.T) {
 		{hclog.Error, "failed to heartbeat to", []any{"error", io.EOF}, slog.LevelDebug},
 		{hclog.Error, "failed to get log", []any{"index", uint64(7), "error", raft.ErrLogNotFound}, slog.LevelDebug},
 		{hclog.Error, "failed to get log", []any{"index", uint64(7), "error", wal.ErrCorrupt}, slog.LevelError},
+		{hclog.Error, "failed to list snapshots", []any{"index", uint64(7), "error", wal.ErrCorrupt}, slog.LevelDebug},
 		{hclog.Error, "failed to install snapshot", []any{"error", io.EOF}, slog.LevelWarn},
 		{hclog.Warn, "failed to contact quorum of nodes, stepping down", nil, slog.LevelWarn},
 		{hclog.Error, "failed to persist vote", []any{"error", io.EOF}, slog.LevelError},

@@ -13,6 +13,7 @@ import (
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -134,7 +135,9 @@ func (g *group) compareSettings() {
 			}
 			facts := []any{"setting", given.Name, "given", given.Value, "state", obeyed[i].Value}
 			if g.setCommand != nil && raftfsm.IsChangeable(given.Name) {
-				facts = append(facts, "change_with", g.setCommand(given))
+				if command := g.setCommand(given); redact.URLs(command) == command { // else the log would show another value
+					facts = append(facts, "change_with", command)
+				}
 			}
 			g.log.Warn("setting differs from the value stored in the cluster; the stored value applies", facts...)
 		}

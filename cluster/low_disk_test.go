@@ -45,7 +45,7 @@ func TestLeadershipLeavesALowDisk(t *testing.T) {
 		roomy := (low + 2) % 3
 		free[roomy].Store(20 * testReserve)
 		free[low].Store(testReserve - 1)
-		sent := c.sendFor(low, 4*lowDiskLook)
+		sent := c.sendFor(low, 4*stepDownCheck)
 		if leader, stored := c.awaitLeader(), c.stored(); leader != roomy || stored != sent {
 			t.Errorf("n%d leads with %d messages, want n%d with %d", leader+1, stored, roomy+1, sent)
 		}
@@ -57,16 +57,16 @@ func TestLeadershipStaysAmongDisksThatFillTogether(t *testing.T) {
 		c, free := startOnDisks(t)
 		leader := c.awaitLeader()
 		term := c.list[leader].Status().Term
-		free[leader].Store(testReserve - 1)    // for a moment, beside disks with room
-		time.Sleep(lowDiskLook - 2*gaugeEvery) // the gauge may notice the end one period late
+		free[leader].Store(testReserve - 1)      // for a moment, beside disks with room
+		time.Sleep(stepDownCheck - 2*gaugeEvery) // the gauge may notice the end one period late
 		free[leader].Store(testReserve + 1)
-		time.Sleep(2 * lowDiskLook)
+		time.Sleep(stepDownChecks * stepDownCheck)
 		for low := range free {
 			for i := range free {
 				free[i].Store(testReserve + testReserve/4)
 			}
 			free[low].Store(testReserve - 1)
-			time.Sleep(4 * lowDiskLook)
+			time.Sleep(4 * stepDownCheck)
 		}
 		if got := c.list[leader].Status().Term; got != term {
 			t.Errorf("got term %d, want still %d", got, term)
@@ -82,6 +82,7 @@ func TestOnlyAFitVoterRelievesALowDisk(t *testing.T) {
 		{Name: "voter"},
 		{Name: "voter", Ready: true, Draining: true},
 		{Name: "voter", Ready: true, LowDisk: true},
+		{Name: "voter", Ready: true, Unfit: "its state machine is stuck"},
 	} {
 		if _, ok := roomiest([]pong{p}, rosterOf(servers)); ok {
 			t.Errorf("%+v was chosen", p)
@@ -90,4 +91,23 @@ func TestOnlyAFitVoterRelievesALowDisk(t *testing.T) {
 	if _, ok := roomiest([]pong{{Name: "voter", Ready: true}}, rosterOf(servers)); !ok {
 		t.Error("a member of a release that does not tell its reserve was passed over")
 	}
+}
+
+func TestOlderReleaseDoesNotRelieveItsDiskWithAnUnfitMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := startOnDisks(t)
+		leader := c.list[c.leader()]
+		unfit, other := c.others(c.leader())
+		c.kill(other)
+		c.stallSnapshot(unfit)
+		time.Sleep(snapshotGrace + time.Second)
+		r, _ := leader.members.newest(c.configs[unfit].NodeName)
+		if disk := (diskState{r.LowDisk, r.FreeDisk, r.Reserve}); r.Unfit == "" || !r.Ready || disk.isLow() || disk.isExhausted() {
+			t.Fatalf("got %+v, want it unfit, ready and not short of disk space", r.pong)
+		}
+		r.Unfit = "" // which older releases do not decode
+		if _, ok := roomiest([]pong{r.pong}, leader.members.roster()); ok {
+			t.Errorf("%+v was chosen", r.pong)
+		}
+	})
 }

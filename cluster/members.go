@@ -51,6 +51,10 @@ type report struct {
 
 	goal    uint64 // index that this node had applied when it asked
 	keepsUp bool   // it has applied the goal of the answer before
+
+	// The member has yet to apply the index milestone, which this node had applied at milestoneAt.
+	milestone   uint64
+	milestoneAt time.Duration
 }
 
 func newMembers(self string, told []peer.Target, elapsed func() time.Duration) *members {
@@ -169,7 +173,12 @@ func (m *members) record(p pong, applied uint64) {
 		m.calls[p.Name] = now
 	}
 	delete(m.fails, p.Name)
-	m.heard[p.Name] = report{pong: p, at: now, lag: applied - min(applied, p.Applied), goal: applied, keepsUp: wasUp && p.Applied >= before.goal}
+	r := report{pong: p, at: now, lag: applied - min(applied, p.Applied), goal: applied, keepsUp: wasUp && p.Applied >= before.goal}
+	r.milestone, r.milestoneAt = applied, now
+	if wasUp && p.Applied < before.milestone {
+		r.milestone, r.milestoneAt = before.milestone, before.milestoneAt
+	}
+	m.heard[p.Name] = r
 }
 
 // fail notes that a member did not answer.
@@ -271,11 +280,14 @@ func (m *members) lowestApplied(own uint64) uint64 {
 }
 
 // successor is the voter that is to take over the leadership: of those that are up
-// and not draining the one whose log reaches furthest.
+// and not draining the one whose log reaches furthest, preferably without a reason not to lead.
 func (m *members) successor() (pong, bool) {
 	pongs := slices.DeleteFunc(m.votersUp(m.roster()), func(p pong) bool { return p.Draining || p.RaftID == "" })
 	if len(pongs) == 0 {
 		return pong{}, false
+	}
+	if slices.ContainsFunc(pongs, func(p pong) bool { return p.Unfit == "" }) {
+		pongs = slices.DeleteFunc(pongs, func(p pong) bool { return p.Unfit != "" })
 	}
 	return slices.MaxFunc(pongs, func(a, b pong) int { return cmp.Compare(a.Last, b.Last) }), true
 }

@@ -39,6 +39,7 @@ type Node struct {
 	reconfiguring chan struct{} // capacity 1: full while the members are being changed
 	machine       *raftfsm.Machine
 	damage        *damage
+	integrity     integrity
 	group         *group
 	gateway       *gateway // nil if the node is alone
 	line          *line.Line
@@ -73,6 +74,9 @@ type Node struct {
 
 	versionConfirmed atomic.Bool  // see confirmVersion
 	drainTries       atomic.Int32 // calls of TryDrain under way
+	machineStalled   atomic.Int64 // see watchMachine; ns
+
+	bodies watchedBodies // unused by a node without a peer port
 
 	reporter atomic.Pointer[func() []byte]
 	keyFile  atomic.Value // keyFileState

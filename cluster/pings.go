@@ -49,6 +49,7 @@ type pong struct {
 	Ready     bool   `json:"ready,omitempty"`    // but for a commit stall
 	Draining  bool   `json:"draining,omitempty"`
 	Stall     string `json:"stall,omitempty"` // why it cannot commit, if it is the leader
+	Unfit     string `json:"unfit,omitempty"` // see whyNotLead
 
 	Ports    []string                `json:"ports,omitempty"` // its peer and admin ports
 	Supports uint32                  `json:"supports"`        // the newest state version that its program knows
@@ -201,7 +202,7 @@ func (p *pings) askAll(ctx context.Context, seats roster) roster {
 	return seats.where(func(s seat) bool { return errs[slices.Index(seats, s)] == nil })
 }
 
-// pong is the peer.Handler of pings.
+// pong is the peer.Handler of pings. Like heard, it must not wait for the state machine, which may be stuck.
 func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 	n.members.called(from)
 	raft, r := n.group.raft.Load(), n.gauges.read()
@@ -215,7 +216,11 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Encrypted: n.stores.Encrypted, Console: n.config.Console, EnforcedAt: n.enforcedAt(),
 	}
-	p.Ready, p.KeyFile = len(n.ownReasons()) == 0, n.lastKeyFile()
+	p.Ready, p.Unfit, p.KeyFile = len(n.ownReasons()) == 0, n.whyNotLead(), n.lastKeyFile()
+	if p.Unfit != "" {
+		// A leader of an older release ignores Unfit, but transfers only to a member with space above its reserve.
+		p.FreeDisk = min(p.FreeDisk, p.Reserve)
+	}
 	return plainJSON(p)
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/wal"
 )
 
 // newRaftLogger is a logger for raft that writes to l: warnings and errors at the level
@@ -52,6 +53,8 @@ func levelOf(level hclog.Level, text string, args []any) slog.Level {
 		return slog.LevelDebug
 	case known:
 		return ordinary
+	case hasError(args, wal.ErrCorrupt) && strings.Contains(text, "snapshot"): // the repair logs it; raft would at every retry
+		return slog.LevelDebug
 	case level == hclog.Warn:
 		return slog.LevelWarn
 	case level == hclog.Error:

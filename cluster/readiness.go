@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 	"time"
@@ -112,6 +113,9 @@ func (n *Node) Ready() (bool, []string) {
 // these reasons: a drain or a removal may be what ends the stall.
 func (n *Node) ownReasons() []string {
 	reasons := n.unready()
+	if stall := cmp.Or(n.machineStall(), n.readStall()); stall != "" {
+		reasons = append(reasons, stall)
+	}
 	if n.departure.lasts(n.config.Elapsed()) && !n.group.isRemoved() {
 		reasons = append(reasons, "about to be removed")
 	}

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -156,6 +157,7 @@ func TestPollOutlivesTheRelay(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		c.kill(leader)
 		time.Sleep(50 * time.Millisecond)
+		synctest.Wait() // a retry that is in flight when the relay dies would have an unknown outcome
 		c.kill(3 - leader - follower)
 		d := <-polled
 		if took := time.Since(began); len(d.Messages) != 0 || took < 4900*time.Millisecond || took > 6*time.Second {
@@ -193,6 +195,30 @@ func TestRelayedIsExecutedOnce(t *testing.T) {
 		c.heal()
 		if stored := c.stored(); stored != 4 {
 			t.Errorf("leader dies: got %d messages, want 4", stored)
+		}
+	})
+}
+
+// A relay that loses the leader cannot know whether the request was applied.
+func TestRelayedOutcomeIsUnknown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startOnModelDisks(t, 3)
+		leader := c.leader()
+		follower, between := c.others(leader)
+		linkCuts[2].cut(c, leader, follower)
+		time.Sleep(4 * time.Second)
+		send(t, c.list[follower], "first", 0)
+		c.disk(leader).syncUpTo(c.disk(leader).written()) // the entry is replicated, and the answer waits
+		answer := ask(t, c.list[follower], "second")
+		time.Sleep(50 * time.Millisecond)
+		c.isolate(leader)
+		c.disk(between).syncUpTo(c.disk(between).written()) // no new leader serves in time
+		got := <-answer
+		c.releaseDisks()
+		c.heal()
+		c.awaitReady()
+		if stored := c.stored(); !errors.Is(got.err, ErrOutcomeUnknown) || stored != 2 {
+			t.Errorf("got %v and %d stored messages, want %v and 2", got.err, stored, ErrOutcomeUnknown)
 		}
 	})
 }

@@ -68,9 +68,12 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	}
 	if n.gateway != nil {
 		loops = append(append(loops, n.group.keepNotes), n.gateway.loops()...)
-		loops = append(loops, n.group.watchTransfers, lowDiskHandOver{n.group, n.members, n.gauges}.run)
+		loops = append(loops, n.group.watchTransfers, n.stepDown, n.watchMachine, n.watchReads)
 	} else {
 		loops = append(loops, upgrades{n.group, n.members}.run)
+	}
+	if n.stores.Integrity != nil {
+		loops = append(loops, n.scrub, n.repairDamage)
 	}
 	for _, loop := range loops {
 		n.loops.Go(func() { loop(background) })
@@ -135,6 +138,9 @@ func (n *Node) open(dog *watchdog) (err error) {
 		next:   func() uint64 { return n.machine.NextBody() },
 		others: n.members.others,
 		do:     func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return n.Do(ctx, c) },
+	}
+	if !n.members.alone() {
+		n.bodies.Bodies, n.damage.bodies = n.stores.Bodies, &n.bodies
 	}
 	n.machine = c.Services.NewMachine(n.damage.shared(), func(events []sqs.Event) {
 		n.events.NotifyQueues(events)

@@ -89,6 +89,7 @@ type MemberStatus struct {
 	Reason      string        // why it is not up, and what to do, if this node knows
 	Applied     uint64        // index
 	LagEntries  uint64        // that this node had applied when it asked, and the member had not
+	Behind      time.Duration // for how long it has lacked an entry that this node has applied, while it was up
 	LastContact time.Duration // 0 for this node, and for a member that has never answered
 	ClockOffset time.Duration // how far its wall clock is ahead of cluster time
 	Version     string
@@ -108,6 +109,11 @@ type DiskStatus struct {
 	// SnapshotPause is the longest for which a snapshot kept commands waiting
 	// since the start.
 	SnapshotPause time.Duration
+
+	DamagedFiles int    // of the snapshot and the segments, that are not repaired yet
+	Damage       string // what is wrong with one of them
+	// Since the start: the scrubs that finished, the bytes that scrubs read, and the repairs that left no damage.
+	Scrubs, ScrubbedBytes, Repairs uint64
 }
 
 // MemoryStatus is about this process. Limit is that of the heap, as the last garbage
@@ -173,7 +179,9 @@ func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []M
 			m.Up, m.Applied, m.Version = m.LastContact <= upFor, r.Applied, r.Version
 			m.ClockOffset, _ = n.clock.PeerOffset(m.Name)
 			m.LagEntries, m.Console, m.Encrypted = r.lag, r.Console, r.Encrypted
-			if !m.Up {
+			if m.Up {
+				m.Behind = r.at - r.milestoneAt
+			} else {
 				m.LagEntries = max(own.Applied, r.Applied) - r.Applied
 			}
 		}
@@ -196,6 +204,10 @@ func (n *Node) diskStatus() DiskStatus {
 		FsyncP50: n.fsyncs.quantile(0.5), FsyncP99: n.fsyncs.quantile(0.99),
 		Segments: segments.Segments, SegmentBytes: segments.Bytes,
 		SnapshotPause: n.snapshotter.machine.longest(),
+		Scrubs:        n.integrity.scrubs.Load(), ScrubbedBytes: n.integrity.scrubbed.Load(), Repairs: n.integrity.repairs.Load(),
+	}
+	if damage := n.knownDamage(); damage.Files > 0 {
+		d.DamagedFiles, d.Damage = damage.Files, n.describeDamage(damage)
 	}
 	switch {
 	case r.broken:

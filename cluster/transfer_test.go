@@ -96,12 +96,12 @@ func TestTransferThatFailsIsRepeatedLater(t *testing.T) {
 		low := c.awaitLeader()
 		sound := c.list[low].group.raft.Load()
 		free[low].Store(0)
-		c.sendFor(low, 4*lowDiskLook)
-		time.Sleep(lowDiskPause - 4*lowDiskLook)
+		c.sendFor(low, 4*stepDownCheck)
+		time.Sleep(stepDownPause - 4*stepDownCheck)
 		if c.awaitLeader() != low || c.list[low].group.raft.Load() != sound {
 			t.Error("the leader did not go on as it was")
 		}
-		c.sendFor(low, 6*lowDiskLook)
+		c.sendFor(low, 6*stepDownCheck)
 		if c.awaitLeader() == low {
 			t.Error("the leadership is still on the low disk")
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -50,16 +51,30 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	}
 	succeeded := report.Verdict == sns.Succeeded
 	if !succeeded {
-		d.warn(a, "cause", result.Cause, "status", result.Status, "permanent", report.Verdict == sns.Permanent, "detail", result.Detail)
+		d.warn(a, "cause", result.Cause, "status", result.Status, "permanent", report.Verdict == sns.Permanent, "detail", d.loggedDetail(ctx, result))
 	}
 	if a.Kind == sns.Notification && a.Feedback.Logs(message.Message.ID, succeeded) {
 		d.LogStatus(&sns.DeliveryStatus{
-			Message: message.Message.ID, Subscription: a.Subscription, Destination: sns.MaskedEndpoint(a.Protocol, a.Endpoint),
-			Succeeded: succeeded, Status: report.Status, Response: report.Detail, Attempts: a.Attempts + 1,
+			Message: message.Message.ID, Subscription: a.Subscription, Destination: a.Endpoint,
+			Succeeded: succeeded, Status: report.Status, Response: d.loggedDetail(ctx, result), Attempts: a.Attempts + 1,
 			PublishedAt: message.At, EndedAt: d.Now(),
 		})
 	}
 	return report
+}
+
+// loggedDetail withholds a detail that may quote the endpoint's response, and so the message, unless
+// the log level is debug. The error of a broken connection quotes a response that is malformed.
+func (d *dispatcher) loggedDetail(ctx context.Context, r delivery.Result) string {
+	switch r.Cause {
+	case delivery.TimedOut, delivery.Unresolved, delivery.TLSFailed, delivery.AddressRefused, delivery.NotConfigured:
+		return r.Detail
+	default:
+		if r.Detail == "" || d.Logger.Enabled(ctx, slog.LevelDebug) {
+			return r.Detail
+		}
+		return "withheld; holdfast topic jobs shows it"
+	}
 }
 
 func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
@@ -95,6 +110,6 @@ func (d *dispatcher) warn(a *attempt, why ...any) {
 		return
 	}
 	d.Logger.With("account", topic.Account).With(sender).With(
-		"endpoint", sns.MaskedEndpoint(a.Protocol, a.Endpoint), "type", a.Kind.String(), "attempt", a.Attempts+1,
+		"endpoint", redact.Endpoint(a.Endpoint), "type", a.Kind.String(), "attempt", a.Attempts+1,
 	).Warn("delivery attempt failed", why...)
 }

@@ -1,7 +1,11 @@
 package store
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/hashicorp/raft"
 
@@ -29,6 +33,17 @@ func (s *Stores) Check() (blank bool, err error) {
 		}
 	}
 	return extent.IsBlank(), nil
+}
+
+// checkStableThere returns wal.ErrCorrupt if the stable store is lost, which is written before the log
+// is created. The terms in the log do not always show it: a node can vote before it has any entry.
+func checkStableThere(dir string) error {
+	log, _ := os.ReadDir(filepath.Join(dir, wal.LogDir)) // opening the log reports an error
+	info, err := os.Stat(filepath.Join(dir, wal.StableFile))
+	if len(log) > 0 && (errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0) {
+		return fmt.Errorf("%w: there is a log, but %s is missing or empty; do not change or delete this directory", wal.ErrCorrupt, wal.StableFile)
+	}
+	return nil
 }
 
 // LastIndex returns the index of the newest entry in the log or in a snapshot.

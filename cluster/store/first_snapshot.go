@@ -26,6 +26,11 @@ func (s *Stores) TakeFirstSnapshot(machine *raftfsm.Machine) error {
 	if err != nil {
 		return err
 	}
+	return s.WriteSnapshot(meta, snapshot)
+}
+
+// WriteSnapshot stores and releases a snapshot without raft. Of meta, only the index, the term and the configuration count.
+func (s *Stores) WriteSnapshot(meta raft.SnapshotMeta, snapshot raft.FSMSnapshot) error {
 	defer snapshot.Release()
 	// Raft's store in memory has a transport encode the addresses, and all do that alike.
 	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, &raft.InmemTransport{})

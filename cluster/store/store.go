@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -50,6 +51,7 @@ type Stores struct {
 	Bodies    raftfsm.Bodies
 	Hold      func() *wal.Held
 	Repair    func(number uint64, body []byte) (kept bool, err error) // of a damaged body
+	Integrity *Integrity                                              // nil in memory
 
 	// Scan reads entries of the log, both ends included (wal.Scan).
 	Scan     func(from, to uint64, visit func(*raft.Log) error) error
@@ -75,6 +77,14 @@ type Stores struct {
 	upgraded      atomic.Bool
 }
 
+// Integrity finds and repairs damage to the snapshot and the segments. Package wal describes each function.
+type Integrity struct {
+	Scrub         func(pause func(bytes int) error) error
+	CheckIndexes  func()
+	Damage        func() wal.Damage
+	PrepareRepair func(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) bool
+}
+
 // Open opens the data directory: it takes the node's lock, finds out or
 // writes down who the node is, and opens log and snapshots.
 func Open(c Config) (_ *Stores, _ Identity, err error) {
@@ -85,6 +95,9 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 		return nil, Identity{}, fmt.Errorf("check data directory: %w", err)
 	}
 	id, _, _, err := c.inspect() // before the lock, which writes
+	if err == nil {
+		err = checkStableThere(c.DataDir)
+	}
 	if err != nil {
 		return nil, id, openError(c.DataDir, err)
 	}
@@ -218,6 +231,7 @@ func (s *Stores) openSnapshots(c Config, log *wal.Log) error {
 	if err != nil {
 		return err
 	}
+	s.Integrity = &Integrity{snapshots.Scrub, segments.CheckIndexes, snapshots.Damage, segments.PrepareRepair}
 	s.Snapshots = pinnedSnapshots{snapshots, s.Retention, log}
 	if err := trimAtStart(log, snapshots); err != nil {
 		return fmt.Errorf("trim log: %w", err)

@@ -47,6 +47,9 @@ func verify(dir string, key *encryption.Key, machine *raftfsm.Machine) (wal.Repo
 	if err := cmp.Or(err, unread); err != nil {
 		return report, err
 	}
+	if err := checkStableThere(dir); err != nil {
+		report.Problems = append(report.Problems, err.Error())
+	}
 	if committed.damaged {
 		report.Notes = append(report.Notes, committed.path+": "+damagedNotes)
 	}

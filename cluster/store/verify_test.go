@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/wal"
 )
 
 func TestTermWithoutEntriesIsSoundOnlyWhileJoining(t *testing.T) {
@@ -29,6 +30,35 @@ func TestTermWithoutEntriesIsSoundOnlyWhileJoining(t *testing.T) {
 			t.Errorf("got %+v, %v; want nothing to recover", f, err)
 		}
 	}
+}
+
+func TestLostVoteOfANodeWithoutEntriesIsReported(t *testing.T) {
+	for name, lose := range map[string]func(string) error{
+		"removed": os.Remove,
+		"emptied": func(path string) error { return os.Truncate(path, 0) },
+	} {
+		dir := t.TempDir()
+		s, _, err := openAsNode(dir)
+		must(t, err)
+		must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Close(), lose(filepath.Join(dir, wal.StableFile))))
+		for start := range 2 { // the first must not leave a new store behind
+			if _, _, err := openAsNode(dir); !errors.Is(err, wal.ErrCorrupt) {
+				t.Errorf("%s: start %d got %v, want %v", name, start, err, wal.ErrCorrupt)
+			}
+		}
+		if report, err := store.Verify(dir); err != nil || report.OK() {
+			t.Errorf("%s: got %+v, %v; want a problem", name, report, err)
+		}
+	}
+}
+
+// Deleting every file of a node leaves its directories behind.
+func TestEmptyLogDirectoryNeedsNoStableStore(t *testing.T) {
+	dir := t.TempDir()
+	must(t, os.Mkdir(filepath.Join(dir, wal.LogDir), 0o700))
+	s, _, err := openAsNode(dir)
+	must(t, err)
+	must(t, s.Close())
 }
 
 func TestReadersNameAnUnfinishedCommand(t *testing.T) {

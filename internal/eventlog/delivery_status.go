@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"sync/atomic"
 
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/sns"
 )
 
@@ -59,6 +60,6 @@ func WriteDeliveryStatus(log *slog.Logger, s *sns.DeliveryStatus) {
 	}
 	log.Info("delivery status", "status", status, "account", topic.Account,
 		"subscription", string(sns.AppendSubscriptionARN(nil, topic.Name, s.Subscription.ID)), "message_id", s.Message.String(),
-		"destination", s.Destination, "status_code", s.Status, "provider_response", s.Response, "attempts", s.Attempts,
+		"destination", redact.Endpoint(s.Destination), "status_code", s.Status, "provider_response", s.Response, "attempts", s.Attempts,
 		"dwell_time_ms", s.EndedAt.Sub(s.PublishedAt).Milliseconds())
 }

@@ -1,0 +1,142 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/wal"
+)
+
+// One rule covers damage to any file of the snapshot or its segments, whoever finds it: the node takes a
+// new snapshot. That writes the state from memory, and the damaged segments from what is readable here
+// and from copies that the other members send. Until then the damage is a finding, and a leader with
+// read errors or damage outside the bodies steps down. Damage to the log ends the process instead (see watchdog).
+const (
+	// repairCheck is how often a node checks for damage, and the first pause after a repair that failed.
+	repairCheck = time.Second
+
+	// maxRepairPause limits the pause, which doubles while neither the damage nor the members that are up change.
+	maxRepairPause = 5 * time.Minute
+)
+
+var errNoCopy = errors.New("no intact copy is available")
+
+// integrity is the state of the scrub and of repairs.
+type integrity struct {
+	blocking atomic.Bool           // wal.Damage.Blocking at the last check, which spares pings a lock
+	failure  atomic.Pointer[error] // of the last repair, while the damage lasts
+	scrubs   atomic.Uint64
+	scrubbed atomic.Uint64 // bytes
+	repairs  atomic.Uint64
+}
+
+// knownDamage is empty for a node without a disk.
+func (n *Node) knownDamage() wal.Damage {
+	if n.stores.Integrity == nil {
+		return wal.Damage{}
+	}
+	return n.stores.Integrity.Damage()
+}
+
+// damagedSnapshot is a reason for whyNotLead.
+func (n *Node) damagedSnapshot() string {
+	if n.integrity.blocking.Load() && n.knownDamage().Blocking {
+		return "the snapshot is damaged"
+	}
+	return ""
+}
+
+// repairDamage repairs what readers and the scrub find, until ctx is done.
+func (n *Node) repairDamage(ctx context.Context) {
+	type situation struct {
+		files, up int
+		blocking  bool
+	}
+	var last situation
+	var pause, due time.Duration
+	for ticks := time.Tick(repairCheck); ctxtime.AwaitTick(ctx, ticks); {
+		damage := n.knownDamage()
+		n.integrity.blocking.Store(damage.Blocking)
+		if damage.Files == 0 {
+			last = situation{}
+			n.integrity.failure.Store(nil)
+			continue
+		}
+		if now := (situation{damage.Files, len(n.members.up()), damage.Blocking}); now != last {
+			last, pause, due = now, 0, 0
+		}
+		if n.config.Elapsed() < due {
+			continue
+		}
+		log := n.config.Logger.With("files", damage.Files, "damage", damage.Example)
+		log.Warn("repairing damaged data")
+		err := n.repair(ctx)
+		n.integrity.failure.Store(&err)
+		switch {
+		case ctx.Err() != nil || n.draining.Load():
+		case err == nil && n.knownDamage().Files == 0:
+			n.integrity.repairs.Add(1)
+			log.Info("damaged data repaired")
+			last = situation{}
+		default:
+			pause = min(max(2*pause, repairCheck), maxRepairPause)
+			due = n.config.Elapsed() + pause
+			if err != nil {
+				log.Error("cannot repair damaged data", "err", err, "again_in", pause)
+			}
+		}
+	}
+}
+
+// describeDamage says what is wrong with one of the damaged files, and why it has not been repaired.
+func (n *Node) describeDamage(damage wal.Damage) string {
+	if err := n.integrity.failure.Load(); err != nil && *err != nil {
+		return fmt.Sprintf("%s; the last repair failed: %v", damage.Example, *err)
+	}
+	return damage.Example
+}
+
+// repair takes a snapshot, if that reduces the damage.
+func (n *Node) repair(ctx context.Context) error {
+	damage := n.knownDamage()
+	if damage.Blocking {
+		n.stores.Integrity.CheckIndexes() // so that this snapshot can be sent
+	}
+	if helps := n.prepareRepair(ctx); !helps && !damage.State || ctx.Err() != nil {
+		return errNoCopy
+	}
+	err := n.snapshotNow()
+	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
+		return n.group.rewriteSnapshot()
+	}
+	return err
+}
+
+// prepareRepair fetches the bodies that are damaged here, and reports whether the next snapshot will reduce the damage to segments.
+func (n *Node) prepareRepair(ctx context.Context) bool {
+	sources := *n.damage
+	sources.others = func() []peer.Target {
+		return slices.DeleteFunc(n.members.others(), func(t peer.Target) bool { return !n.members.isUp(t.Name) })
+	}
+	var wasted time.Duration // on requests that failed: a segment may have a million bodies
+	return n.stores.Integrity.PrepareRepair(n.machine.LiveBodies(), func(number uint64) ([]byte, error) {
+		if wasted >= bodyTimeout || ctx.Err() != nil {
+			return nil, errNoCopy
+		}
+		began := n.config.Elapsed()
+		body, found := sources.fetch(ctx, number)
+		if !found {
+			wasted += n.config.Elapsed() - began
+			return nil, errNoCopy
+		}
+		return body, nil
+	})
+}

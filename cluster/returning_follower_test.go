@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// A follower returns after an outage, and the other one dies. Two of three are up and connected.
+func TestReturningFollowerCountsAtOnce(t *testing.T) {
+	for _, test := range []struct {
+		away                time.Duration
+		partition, snapshot bool
+	}{
+		{2 * time.Second, false, false},
+		{12 * time.Second, false, false},
+		{22 * time.Second, false, true},
+		{120 * time.Second, false, false},
+		{2 * time.Second, true, true},
+		{28 * time.Second, true, false},
+		{63 * time.Second, true, true},
+	} {
+		t.Run(fmt.Sprintf("%v,partition=%v,snapshot=%v", test.away, test.partition, test.snapshot), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := startOnModelDisks(t, 3)
+				leader := c.leader()
+				back, dead := c.others(leader)
+				if test.partition {
+					c.isolate(back)
+				} else {
+					c.kill(back)
+				}
+				sendMany(t, c.list[leader], queue, "missed", 5)
+				if test.snapshot {
+					c.snapshot()
+				}
+				time.Sleep(test.away)
+				if c.heal(); !test.partition {
+					c.start(back)
+				}
+				time.Sleep(200 * time.Millisecond)
+				c.kill(dead)
+				c.expectSend(leader, time.Second)
+			})
+		})
+	}
+}
+
+// A follower responds to heartbeats while its appends time out. It recovers, and the other one dies.
+func TestFollowerThatFailedAppendsCountsAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startOnModelDisks(t, 3)
+		leader := c.leader()
+		back, dead := c.others(leader)
+		c.disk(back).syncUpTo(c.disk(back).written())
+		sendMany(t, c.list[leader], queue, "missed", 5)
+		time.Sleep(65 * time.Second) // raft's longest pause would just have begun
+		c.disk(back).release()
+		c.kill(dead)
+		c.expectSend(leader, time.Second)
+	})
+}

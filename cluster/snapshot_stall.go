@@ -1,0 +1,58 @@
+package cluster
+
+import (
+	"fmt"
+	"sync"
+	"time"
+)
+
+// A snapshot is overdue after snapshotGrace plus snapshotGraceFactor times the duration of the last
+// snapshot or restore. A node that has just started knows only the latter.
+const (
+	snapshotGrace       = 15 * time.Second
+	snapshotGraceFactor = 4
+)
+
+// snapshotStall says that sends would wait for a snapshot that hangs or keeps failing; it is empty if not.
+func (n *Node) snapshotStall() string {
+	waited, overdue := n.group.guarded.snapshotTimer.overdue(n.config.Elapsed())
+	if !overdue || n.group.admission.pending() < maxPendingBodies && !n.gauges.read().fullHeap {
+		return ""
+	}
+	return fmt.Sprintf("sends are waiting for a snapshot that has not succeeded in %s", waited.Round(time.Second))
+}
+
+// snapshotTimer times a snapshot from its first attempt to its success. It is safe for concurrent use.
+type snapshotTimer struct {
+	mu      sync.Mutex
+	running bool
+	first   time.Duration // when the first attempt began
+	attempt time.Duration // when the latest one began
+	took    time.Duration // by the last successful attempt, or by a longer restore since
+}
+
+func (t *snapshotTimer) begin(now time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.attempt = now; !t.running {
+		t.running, t.first = true, now
+	}
+}
+
+func (t *snapshotTimer) succeed(now time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.running, t.took = false, now-t.attempt
+}
+
+func (t *snapshotTimer) restored(took time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.took = max(t.took, took)
+}
+
+func (t *snapshotTimer) overdue(now time.Duration) (waited time.Duration, overdue bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return now - t.first, t.running && now-t.first > snapshotGrace+snapshotGraceFactor*t.took
+}
