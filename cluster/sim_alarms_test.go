@@ -101,12 +101,7 @@ func (s *simAlarms) setUp() error {
 	for _, a := range s.alarms {
 		commands = append(commands, a)
 	}
-	for _, command := range commands {
-		if o := c.retry(simCommand(command)); o.Outcome != history.OK {
-			return fmt.Errorf("%T: %s", command, o.Error)
-		}
-	}
-	return nil
+	return c.runAll(commands...)
 }
 
 // simPhase is what the clients do to the metrics.

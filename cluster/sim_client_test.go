@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"holdfast.internal/cluster/line"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -20,7 +21,7 @@ import (
 )
 
 // simClient is one process of a history. It calls Node as httpapi does, and records every
-// request and response. Only roles retry, with a new operation.
+// request and response. Only roles retry.
 type simClient struct {
 	load    *simLoad
 	process int
@@ -28,14 +29,17 @@ type simClient struct {
 	random  *rand.Rand
 	bodies  int // made so far
 
-	losesResponse bool // of its next request
+	timeout       time.Duration // how long it waits for a response, beyond the wait of a long poll
+	node          *Node         // gets its requests while it runs; nil: any
+	losesResponse bool          // of its next request
 }
 
 const (
 	simAccount = "000000000000"
 
-	// simCallTimeout is how long a client waits for a response, beyond the wait of a long poll.
-	simCallTimeout = 5 * time.Second
+	// Impatient clients give up before the longest request timeout. Patient ones outwait it.
+	simImpatientTimeout = 5 * time.Second
+	simPatientTimeout   = 15 * time.Second
 )
 
 func simQueueKey(name string) sqs.QueueKey { return sqs.QueueKey{Account: simAccount, Name: name} }
@@ -69,7 +73,10 @@ func (c *simClient) call(request simRequest, entries []history.Operation) []hist
 		return simFailAll(entries, fmt.Errorf("%w: no node is running", ErrNoLeader))
 	}
 	n := oneOf(c.random, nodes...)
-	ctx, cancel := context.WithTimeout(context.Background(), simCallTimeout+entries[0].Wait)
+	if slices.Contains(nodes, c.node) {
+		n = c.node
+	}
+	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), simAuditKey{}, c.load.audit), c.timeout+entries[0].Wait)
 	defer cancel()
 	for i := range entries {
 		entries[i].Node, entries[i].Outcome, entries[i].Status = n.config.NodeName, history.OK, http.StatusOK
@@ -95,6 +102,16 @@ func (c *simClient) retry(request simRequest) (o history.Operation) {
 	return o
 }
 
+// runAll retries each command until it succeeds.
+func (c *simClient) runAll(commands ...raftfsm.Command) error {
+	for _, command := range commands {
+		if o := c.retry(simCommand(command)); o.Outcome != history.OK {
+			return fmt.Errorf("%T: %s", command, o.Error)
+		}
+	}
+	return nil
+}
+
 func (c *simClient) travel() { time.Sleep(time.Duration(100+c.random.IntN(900)) * time.Microsecond) }
 
 // simFail notes in o what an error tells a client.
@@ -118,7 +135,7 @@ func simFailAll(entries []history.Operation, err error) []history.Operation {
 
 // simDo runs a command, notes its log index in the entries, and returns its result.
 func simDo[R any](ctx context.Context, n *Node, entries []history.Operation, c raftfsm.Command, bodies ...[]byte) (R, error) {
-	outcome, err := n.Do(ctx, c, bodies...)
+	outcome, err := simAuditOf(ctx).do(ctx, n, c, bodies...)
 	for i := range entries {
 		entries[i].Index = outcome.Index
 	}
@@ -127,9 +144,9 @@ func simDo[R any](ctx context.Context, n *Node, entries []history.Operation, c r
 }
 
 // simCommand is the request of a command whose result is not needed.
-func simCommand(c raftfsm.Command) simRequest {
+func simCommand(c raftfsm.Command, bodies ...[]byte) simRequest {
 	return func(ctx context.Context, n *Node, entries []history.Operation) error {
-		_, err := simDo[any](ctx, n, entries, c)
+		_, err := simDo[any](ctx, n, entries, c, bodies...)
 		return err
 	}
 }
@@ -229,10 +246,10 @@ func (c *simClient) produce(entries []history.Operation, request simRequest) boo
 
 // receive makes the Receive or Collect that o describes. The client keeps every handle for good.
 func (c *simClient) receive(o history.Operation) history.Operation {
-	command := sqs.ReceiveMessage{Queue: simQueueKey(o.Queue), MaxMessages: o.Max, VisibilityTimeout: o.Visibility, Short: o.Wait == 0, AttemptID: o.Attempt}
+	command := sqs.ReceiveMessage{Queue: simQueueKey(o.Queue), MaxMessages: o.Max, VisibilityTimeout: o.Visibility, AttemptID: o.Attempt}
 	var received Delivery
 	o = c.record(func(ctx context.Context, n *Node, entries []history.Operation) (err error) {
-		received, err = n.Receive(ctx, command, o.Wait, nil)
+		received, err = simAuditOf(ctx).poll(ctx, n, line.Poll{Command: command, Wait: o.Wait})
 		entries[0].Index = received.Index
 		for _, m := range received.Messages {
 			entries[0].Messages = append(entries[0].Messages, simDelivery(o, m))

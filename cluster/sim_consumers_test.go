@@ -112,10 +112,8 @@ func (s *simConsumers) setUp() error {
 		)
 	}
 	c := s.load.newClient()
-	for _, command := range commands {
-		if o := c.retry(simCommand(command)); o.Outcome != history.OK {
-			return fmt.Errorf("%T: %s", command, o.Error)
-		}
+	if err := c.runAll(commands...); err != nil {
+		return err
 	}
 	for _, source := range s.sources {
 		if source.mapped {

@@ -22,7 +22,7 @@ var simResponses = []delivery.Result{
 
 // callEndpoint is Config.callEndpoint. It records each attempt, and responds by the seed.
 func (l *simLoad) callEndpoint(ctx context.Context, r delivery.Request) delivery.Result {
-	if r.Type != "Notification" {
+	if r.Type != "Notification" || r.Channel == delivery.Function {
 		return simResponses[0]
 	}
 	o := l.recorder.Invoke(history.Operation{

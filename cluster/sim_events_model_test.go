@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -31,6 +32,9 @@ type simEventsModel struct {
 	disabled map[string]bool      // rules with patterns, by name
 	events   map[sns.MessageID]bool
 	owed     map[simEventCopy]int // how many messages are missing
+	calls    map[string]sqs.Time  // that the function must get, by simPayload.key: from when
+
+	spentTokens map[scheduler.Token]bool // of deletions, and of creations whose schedule has deleted itself
 }
 
 type simEventCopy struct{ id, queue string }
@@ -38,6 +42,7 @@ type simEventCopy struct{ id, queue string }
 // simTimer is a schedule or a scheduled rule.
 type simTimer struct {
 	simTimerConfig
+	createdBy scheduler.Token
 	completed bool
 	// The next occurrence is one from earliest to latest. They differ after a late firing, because the
 	// leader has skipped the occurrences up to some time before its entry.
@@ -54,6 +59,7 @@ func newSimEventsModel(reach func(string)) *simEventsModel {
 	return &simEventsModel{
 		reach: reach, executed: map[simAcknowledgement]bool{}, timers: map[string]*simTimer{},
 		disabled: map[string]bool{}, events: map[sns.MessageID]bool{}, owed: map[simEventCopy]int{},
+		calls: map[string]sqs.Time{}, spentTokens: map[scheduler.Token]bool{},
 	}
 }
 
@@ -67,14 +73,26 @@ func (m *simEventsModel) follow(committed []*simEntry) {
 		if e.applied == nil || e.Index <= m.index {
 			continue
 		}
-		at, executed, err := e.decode()
-		m.index, m.now, m.err = e.Index, max(m.now, at), cmp.Or(m.err, err)
+		m.index, m.now = e.Index, max(m.now, e.at)
 		// Steps do not say which command of an entry caused them. A firing was proposed before its
 		// entry, so it must precede the entry's changes, whereas an event is delivered after it is put.
 		m.eachMessage(e, func(queue string) bool { return queue == simFiredQueue }, m.fire)
-		for _, x := range executed {
-			m.executed[newSimAcknowledgement(e.Index, x.command)] = true
-			m.execute(x.command)
+		for _, x := range e.operations {
+			retried := m.isRetry(x.command)
+			if rejection, ok := errors.AsType[*scheduler.Error](x.outcome.Err); ok && retried && !x.isRepetition() {
+				m.failf("token: entry %d rejects the retry of %+v: %w", e.Index, x.command, rejection)
+			}
+			if x.repeatedInEntry {
+				m.reach(fmt.Sprintf("%T repeated within an entry", x.command))
+			}
+			if !x.tookEffect() {
+				continue
+			}
+			if m.executed[newSimAcknowledgement(e.Index, x.command)] = true; retried {
+				m.reach(fmt.Sprintf("retried %T ignored", x.command))
+			} else {
+				m.execute(x.command)
+			}
 		}
 		m.eachMessage(e, simIsBusTarget, m.deliver)
 	}
@@ -87,6 +105,28 @@ type simPayload struct {
 	Resources []string
 	Time      time.Time
 	Revision  scheduler.Token
+}
+
+// key identifies an event, or an occurrence of a rule or schedule.
+func (p simPayload) key() string {
+	switch {
+	case len(p.Resources) == 0:
+		return "bus " + p.ID
+	case p.Revision == 0:
+		return fmt.Sprint("rule ", path.Base(p.Resources[0]), " ", p.Time.Unix())
+	}
+	return fmt.Sprint("schedule ", path.Base(p.Resources[0]), " ", p.Time.Unix())
+}
+
+// isRetry reports whether a command has a client token that has taken effect before.
+func (m *simEventsModel) isRetry(command raftfsm.Command) bool {
+	switch c := command.(type) {
+	case scheduler.PutSchedule:
+		return !c.Update && (m.spentTokens[c.Token] || m.timers[c.Name] != nil && m.timers[c.Name].createdBy == c.Token)
+	case scheduler.DeleteSchedule:
+		return m.spentTokens[c.Token]
+	}
+	return false
 }
 
 func (m *simEventsModel) eachMessage(e *simEntry, inQueue func(string) bool, f func(simPayload)) {
@@ -108,12 +148,19 @@ func (m *simEventsModel) eachMessage(e *simEntry, inQueue func(string) bool, f f
 func (m *simEventsModel) execute(command raftfsm.Command) {
 	switch c := command.(type) {
 	case scheduler.PutSchedule:
+		if c.Target.ARN == simTargetSpec(simTargetFunction).ARN { // no client changes such a schedule
+			due := simFirstOccurrence(c.Timing, m.now)
+			m.calls[simPayload{Resources: []string{c.Name}, Time: time.UnixMilli(int64(due)), Revision: c.Token}.key()] = due
+			m.spentTokens[c.Token] = true
+			return
+		}
 		if exists := m.timers[c.Name] != nil; exists != c.Update {
 			m.failf("state: entry %d puts %s with Update %t, but the schedule exists: %t", m.index, c.Name, c.Update, exists)
 		}
 		m.putTimer(c.Name, simTimerConfig{c.Timing, c.Token, c.Enabled, c.DeleteAfterCompletion})
 	case scheduler.DeleteSchedule:
 		delete(m.timers, c.Name)
+		m.spentTokens[c.Token] = true
 	case events.PutRule:
 		if c.Config.Schedule != "" {
 			m.putTimer(c.Name, simTimerConfig{Timing: scheduler.Timing{Expression: c.Config.Schedule}, enabled: c.Config.State == events.Enabled})
@@ -135,14 +182,14 @@ func (m *simEventsModel) execute(command raftfsm.Command) {
 func (m *simEventsModel) putTimer(name string, c simTimerConfig) {
 	t, from := m.timers[name], m.now+1 // an occurrence may have fired in this millisecond
 	if t == nil {
-		t, from = &simTimer{}, m.now
+		t, from = &simTimer{createdBy: c.revision}, m.now
 	}
 	if t.isDue(m.now) {
 		m.reach("timer changed while it is due")
 	}
 	if t.Timing != c.Timing || !t.enabled && !t.completed {
 		first := simFirstOccurrence(c.Timing, from)
-		t = &simTimer{earliest: first, latest: first}
+		t = &simTimer{createdBy: t.createdBy, earliest: first, latest: first}
 	}
 	t.simTimerConfig, m.timers[name] = c, t
 	m.deleteIfCompleted(name)
@@ -169,6 +216,7 @@ func (t *simTimer) isDue(now sqs.Time) bool { return t.enabled && !t.completed &
 func (m *simEventsModel) deleteIfCompleted(name string) {
 	if t := m.timers[name]; t.enabled && t.completed && t.deleteAfterCompletion {
 		delete(m.timers, name)
+		m.spentTokens[t.createdBy] = true
 		m.reach("schedule deleted after completion")
 	}
 }
@@ -186,6 +234,9 @@ func (m *simEventsModel) fire(p simPayload) {
 		m.failf("occurrence: entry %d fires %s for %d, which is not the next occurrence of %+v", m.index, name, scheduled, t)
 	case scheduled > m.now:
 		m.failf("early: entry %d fires %s for %d at %d", m.index, name, scheduled, m.now)
+	}
+	if t.revision == 0 {
+		m.calls[p.key()] = m.now
 	}
 	function, _, _ := strings.Cut(t.Expression, "(")
 	arn, _ := arns.Parse(p.Resources[0])
@@ -209,17 +260,22 @@ func (m *simEventsModel) route(id sns.MessageID, bus string) {
 			continue
 		}
 		for _, name := range r.targets {
-			if name == simAuditBus {
+			switch name {
+			case simAuditBus:
 				m.route(id, name)
-			} else {
-				m.owed[simEventCopy{id.String(), name}]++
+			case simTargetFunction:
+				m.calls[simPayload{ID: id.String()}.key()] = m.now
+			default:
+				m.owed[simEventCopy{id.String(), strings.TrimPrefix(name, "topic:")}]++
 			}
 		}
 	}
 }
 
 func simIsBusTarget(queue string) bool {
-	return slices.ContainsFunc(simBusRules, func(r simBusRule) bool { return slices.Contains(r.targets, queue) })
+	return slices.ContainsFunc(simBusRules, func(r simBusRule) bool {
+		return slices.Contains(r.targets, queue) || slices.Contains(r.targets, "topic:"+queue)
+	})
 }
 
 func (m *simEventsModel) deliver(p simPayload) {
@@ -228,6 +284,22 @@ func (m *simEventsModel) deliver(p simPayload) {
 		m.failf("event: entry %d sends %s to %s more often than rules match it", m.index, p.ID, p.queue)
 	}
 	m.reach("event delivered to the queue " + p.queue)
+}
+
+// checkCalls takes the calls of the function so far. It returns an error if one that was due by a time
+// has yet to succeed.
+func (m *simEventsModel) checkCalls(succeeded map[string]bool, until sqs.Time) error {
+	for key := range succeeded {
+		if from, ok := m.calls[key]; !ok || from > m.now {
+			m.failf("event: the function was called for %s, which no committed entry causes", key)
+		}
+	}
+	for key, from := range m.calls {
+		if from <= until && !succeeded[key] {
+			return fmt.Errorf("the function has not handled %s", key)
+		}
+	}
+	return nil
 }
 
 // undelivered returns an error if an event, or an occurrence up to a time, has yet to be delivered.

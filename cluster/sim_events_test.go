@@ -1,11 +1,15 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
+	"holdfast.internal/delivery"
 	"holdfast.internal/internal/ctxtime"
 	"holdfast.internal/internal/eventformat"
 	"holdfast.internal/internal/eventrule"
@@ -20,7 +24,12 @@ import (
 )
 
 const (
-	simFiredQueue = "fired" // the target of all schedules and scheduled rules
+	simFiredQueue = "fired" // the target of schedules and scheduled rules, directly or through simFiredTopic
+
+	// The targets that are not queues. A topic has one subscription, the queue of the same name.
+	simFiredTopic     = "topic:" + simFiredQueue
+	simNotifiedTopic  = "topic:notified"
+	simTargetFunction = "function:target"
 
 	simOrdersBus = "orders" // gets the events of the clients
 	simAuditBus  = "audit"
@@ -36,15 +45,16 @@ var simIntervals = map[string]time.Duration{simEveryMinute: time.Minute, "rate(1
 type simBusRule struct {
 	bus, name string
 	fromLevel int
-	targets   []string // queues, or simAuditBus
+	targets   []string // see simTargetSpec
 }
 
 // Clients enable and disable the first rule.
 var simBusRules = []simBusRule{
 	{simOrdersBus, "toggled", 1, []string{"sometimes"}},
 	{simOrdersBus, "all", 0, []string{"shared"}},
-	{simOrdersBus, "high", 5, []string{"shared", "transformed", simAuditBus}},
+	{simOrdersBus, "high", 5, []string{"shared", "transformed", simAuditBus, simNotifiedTopic}},
 	{simAuditBus, "highest", 7, []string{"audited"}},
+	{simOrdersBus, "called", 8, []string{simTargetFunction}},
 }
 
 func simLevel(id sns.MessageID) int { return int(id[0] % 10) }
@@ -69,8 +79,11 @@ func (r simBusRule) create() []raftfsm.Command {
 
 func simAddTarget(rule events.RuleKey, name string) (commands []raftfsm.Command) {
 	t := events.TargetConfig{ID: name, Spec: simTargetSpec(name)}
-	if name != simAuditBus {
+	switch to := target.ParseDestination(t.ARN); to.Kind {
+	case target.Queue:
 		commands = append(commands, sqs.CreateQueue{Queue: simQueueKey(name)})
+	case target.Topic:
+		commands = simSubscriber{topic: to.Name, name: to.Name}.create(101)
 	}
 	if name == "transformed" {
 		t.Input = eventrule.InputConfig{Kind: eventrule.Template, Text: `{"id":<id>}`, Paths: []eventrule.NamedPath{{Name: "id", Path: "$.id"}}}
@@ -78,9 +91,15 @@ func simAddTarget(rule events.RuleKey, name string) (commands []raftfsm.Command)
 	return append(commands, events.PutTargets{RuleKey: rule, Targets: []events.TargetConfig{t}})
 }
 
+// simTargetSpec takes the name of a queue, or one of the constants for other targets.
 func simTargetSpec(name string) target.Spec {
 	spec := target.Spec{ARN: simARN("sqs", name), MaxAgeSeconds: target.MaxAgeSeconds, MaxRetries: target.MaxRetries}
-	if name == simAuditBus {
+	switch topic, isTopic := strings.CutPrefix(name, "topic:"); {
+	case isTopic:
+		spec.ARN = simARN("sns", topic)
+	case name == simTargetFunction:
+		spec.ARN = simARN("lambda", name)
+	case name == simAuditBus:
 		spec.ARN = simARN("events", "event-bus/"+name)
 	}
 	return spec
@@ -92,7 +111,9 @@ type simEventBridge struct {
 	load    *simLoad
 	enabled bool
 
-	acknowledged map[simAcknowledgement]bool // guarded by simWorld.mu
+	// guarded by simWorld.mu
+	acknowledged map[simAcknowledgement]bool
+	calls        map[string]bool // of the function, by simPayload.key: whether one has succeeded
 }
 
 // simAcknowledgement identifies a command in the log.
@@ -111,14 +132,15 @@ func newSimAcknowledgement(index uint64, command raftfsm.Command) simAcknowledge
 // newSimEventBridge enables the clients in half of the seeds that start at a state version that has buses and schedules.
 func newSimEventBridge(w *simWorld, load *simLoad) *simEventBridge {
 	enabled := w.plan.version >= servicesVersion && w.random("events").IntN(2) == 0
-	return &simEventBridge{w: w, load: load, enabled: enabled, acknowledged: map[simAcknowledgement]bool{}}
+	return &simEventBridge{w: w, load: load, enabled: enabled, acknowledged: map[simAcknowledgement]bool{}, calls: map[string]bool{}}
 }
 
 // simScheduledRules are the scheduled rules. A client changes the timing of one that restarts.
 var simScheduledRules = []struct {
 	name     string
 	restarts bool
-}{{"steady-rule", false}, {"changing-rule", true}}
+	target   string // besides simTargetFunction
+}{{"steady-rule", false, simFiredTopic}, {"changing-rule", true, simFiredQueue}}
 
 func (s *simEventBridge) setUp() error {
 	if !s.enabled {
@@ -133,15 +155,11 @@ func (s *simEventBridge) setUp() error {
 	}
 	for _, r := range simScheduledRules {
 		commands = append(commands, simScheduledRule(r.name, simEveryMinute, events.Disabled))
-		commands = append(commands, simAddTarget(simRuleKey(events.DefaultBus, r.name), simFiredQueue)...)
-	}
-	c := s.load.newClient()
-	for _, command := range commands {
-		if o := c.retry(simCommand(command)); o.Outcome != history.OK {
-			return fmt.Errorf("%T: %s", command, o.Error)
+		for _, name := range []string{r.target, simTargetFunction} {
+			commands = append(commands, simAddTarget(simRuleKey(events.DefaultBus, r.name), name)...)
 		}
 	}
-	return nil
+	return s.load.newClient().runAll(commands...)
 }
 
 func simScheduledRule(name, expression string, state events.RuleState) events.PutRule {
@@ -172,6 +190,7 @@ func (s *simEventBridge) run(ctx context.Context) {
 			ctxtime.Sleep(ctx, 10*time.Second)
 		})
 	}
+	repeat(func(c *simClient) { s.scheduleCall(ctx, c) })
 	for _, r := range simScheduledRules {
 		repeat(func(c *simClient) { s.changeScheduledRule(ctx, c, r.name, r.restarts) })
 	}
@@ -184,15 +203,22 @@ func (s *simEventBridge) run(ctx context.Context) {
 
 // do makes a request once, and reports whether it was acknowledged.
 func (s *simEventBridge) do(c *simClient, command raftfsm.Command, bodies ...[]byte) bool {
-	o := c.call(func(ctx context.Context, n *Node, entries []history.Operation) error {
-		_, err := simDo[any](ctx, n, entries, command, bodies...)
-		return err
-	}, make([]history.Operation, 1))[0]
+	o := c.call(simCommand(command, bodies...), make([]history.Operation, 1))[0]
 	if o.Outcome == history.OK {
 		s.w.locked(func() { s.acknowledged[newSimAcknowledgement(o.Index, command)] = true })
 	}
 	return o.Outcome == history.OK
 }
+
+// doWithToken repeats a request that has a client token after a failure, and after some successes.
+func (s *simEventBridge) doWithToken(c *simClient, command raftfsm.Command, bodies ...[]byte) {
+	if !s.do(c, command, bodies...) || c.random.IntN(3) == 0 {
+		time.Sleep(oneOf(c.random, 0, between(c.random, 0, 2*time.Second)))
+		s.do(c, command, bodies...)
+	}
+}
+
+func (c *simClient) newToken() scheduler.Token { return scheduler.Token(c.random.Uint64() | 1) }
 
 func (s *simEventBridge) putEvents(c *simClient) {
 	command := sns.PublishEvents{Topic: events.BusKey{Account: simAccount, Name: simOrdersBus}.Topic()}
@@ -223,7 +249,7 @@ func (s *simEventBridge) raceWithSchedule(ctx context.Context, c *simClient, nam
 	ctxtime.Sleep(ctx, time.Until(due)+between(c.random, -s.commitTime(), s.commitTime()/2))
 	switch c.random.IntN(5) {
 	case 0:
-		s.do(c, scheduler.DeleteSchedule{Key: simScheduleKey(name)})
+		s.doWithToken(c, scheduler.DeleteSchedule{Key: simScheduleKey(name), Token: c.newToken()})
 	case 1:
 		s.putSchedule(c, name, timing, false)
 	case 2, 3:
@@ -233,18 +259,49 @@ func (s *simEventBridge) raceWithSchedule(ctx context.Context, c *simClient, nam
 
 // putSchedule updates or creates a schedule.
 func (s *simEventBridge) putSchedule(c *simClient, name string, timing scheduler.Timing, enabled bool) {
-	config := scheduler.Config{Timing: timing, Target: simTargetSpec(simFiredQueue), DeleteAfterCompletion: c.random.IntN(2) == 0}
+	config := scheduler.Config{Timing: timing, Target: simTargetSpec(oneOf(c.random, simFiredQueue, simFiredTopic)), DeleteAfterCompletion: c.random.IntN(2) == 0}
 	for _, update := range []bool{true, false} {
-		command := scheduler.PutSchedule{Key: simScheduleKey(name), Update: update, Token: scheduler.Token(c.random.Uint64() | 1), Config: config, Enabled: enabled}
+		command := scheduler.PutSchedule{Key: simScheduleKey(name), Update: update, Token: c.newToken(), Config: config, Enabled: enabled}
 		details := simScheduleDetails(command)
 		if c.random.IntN(2) == 0 { // as by a node whose clock may be wrong
 			command.PlannedAt = sqs.Time(time.Now().Add(between(c.random, -2*time.Second, 2*time.Second)).UnixMilli())
 			command.First, _ = timerworker.Plan(scheduler.Definition(config, details), command.PlannedAt)
 		}
-		if s.do(c, command, scheduler.AppendDetails(nil, details)) {
+		if !update {
+			s.doWithToken(c, command, scheduler.AppendDetails(nil, details))
+		} else if s.do(c, command, scheduler.AppendDetails(nil, details)) {
 			return
 		}
 	}
+}
+
+// scheduleCall creates a schedule that calls the function once.
+func (s *simEventBridge) scheduleCall(ctx context.Context, c *simClient) {
+	token, due := c.newToken(), time.Now().Add(c.seconds(0, 3))
+	command := scheduler.PutSchedule{Key: simScheduleKey(fmt.Sprint("call-", token)), Token: token, Enabled: true, Config: scheduler.Config{
+		Timing: scheduler.Timing{Expression: due.UTC().Format(simAtLayout)}, Target: simTargetSpec(simTargetFunction), DeleteAfterCompletion: true,
+	}}
+	s.doWithToken(c, command, scheduler.AppendDetails(nil, simScheduleDetails(command)))
+	ctxtime.Sleep(ctx, 2*time.Second)
+}
+
+// callFunction is Config.callEndpoint for simTargetFunction. Some first calls with a payload fail.
+func (s *simEventBridge) callFunction(ctx context.Context, r delivery.Request) delivery.Result {
+	var p simPayload
+	if err := json.Unmarshal(r.Body, &p); err != nil {
+		s.w.failf("event: the function got %q: %v", r.Body, err)
+	}
+	var fails bool
+	var took time.Duration
+	s.w.locked(func() {
+		succeeded, called := s.calls[p.key()]
+		s.calls[p.key()], fails, took = succeeded, !called && s.w.dice.IntN(5) == 0, time.Millisecond<<s.w.dice.IntN(10)
+	})
+	if !ctxtime.Sleep(ctx, took) || fails {
+		return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
+	}
+	s.w.locked(func() { s.calls[p.key()] = true })
+	return simResponses[0]
 }
 
 // simScheduleDetails has an Input that resembles the event of a scheduled rule, and names its
@@ -277,10 +334,11 @@ func (s *simEventBridge) check() {
 	var deadline sqs.Time
 	s.load.newClient().retry(simView(func(v raftfsm.View) { deadline = v.Now() }))
 	m := newSimEventsModel(s.w.reach)
-	s.w.await("the delivery of all occurrences and events", simLivenessLimit, func() error {
+	s.w.await("the delivery of all occurrences and events", simLivenessLimit, func() (pending error) {
 		s.w.locked(func() {
 			s.w.raft.checkDigests()
 			m.follow(s.w.raft.committed)
+			pending = cmp.Or(m.checkCalls(s.calls, deadline), m.undelivered(deadline))
 			for a := range s.acknowledged {
 				if !m.executed[a] {
 					m.failf("loss: %s was acknowledged, but entry %d does not have it", a.command, a.index)
@@ -290,6 +348,12 @@ func (s *simEventBridge) check() {
 		if m.err != nil {
 			s.w.failf("%v", m.err)
 		}
-		return m.undelivered(deadline)
+		return pending
+	})
+	s.w.locked(func() {
+		for key := range s.calls {
+			source, _, _ := strings.Cut(key, " ")
+			s.w.reach("function called as the target of a " + source)
+		}
 	})
 }

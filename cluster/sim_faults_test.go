@@ -36,6 +36,7 @@ func init() {
 		{"delay", injectDelay},
 		{"loss", injectLoss},
 		{"clock skew", injectClockSkew},
+		{"low disk", injectLowDisk},
 		{"snapshot", injectSnapshot},
 		{"transfer", injectTransfer},
 		{"member change", injectMemberChange},
@@ -173,6 +174,19 @@ func injectClockSkew(ctx context.Context, r *rand.Rand, m *simMember) {
 	m.skew.Add(int64(skew))
 	ctxtime.Sleep(ctx, simOutage(r))
 	m.skew.Add(-int64(skew))
+}
+
+// injectLowDisk has the members report too little free space, so that they throttle sends.
+func injectLowDisk(ctx context.Context, r *rand.Rand, m *simMember) {
+	members := []*simMember{m}
+	if r.IntN(2) == 0 {
+		m.w.locked(func() { members = m.w.activeMembers() })
+	}
+	for _, m := range members {
+		m.lowDisk.Add(1)
+		defer m.lowDisk.Add(-1)
+	}
+	ctxtime.Sleep(ctx, simDelay(r))
 }
 
 // injectSnapshot has all nodes compact their logs, so that one that lags needs a snapshot.

@@ -73,34 +73,13 @@ func (l *simLedger) failf(format string, args ...any) {
 	l.err = cmp.Or(l.err, fmt.Errorf(format, args...))
 }
 
-// simExecuted is a command that has taken effect.
-type simExecuted struct {
-	command raftfsm.Command
-	outcome *raftfsm.Outcome
-}
-
-// decode returns the time of an applied entry, and its commands that were neither rejected nor repeated.
-func (e *simEntry) decode() (at sqs.Time, executed []simExecuted, err error) {
-	at, operations, err := raftfsm.DecodeEntry(e.Data)
-	for i, operation := range operations {
-		if outcome := &e.applied.Outcomes[i]; outcome.Err == nil && outcome.Index == e.Index {
-			guarded, err := simServices.DecodeGuarded(operation.Command)
-			if err != nil {
-				return 0, nil, err
-			}
-			command, _ := raftfsm.Unguard(guarded)
-			executed = append(executed, simExecuted{command, outcome})
-		}
-	}
-	return at, executed, err
-}
-
 // checkPauses reads the commands of an entry, because a pause is no step. A receive that begins
 // after the response to a pause comes after it in the log.
 func (l *simLedger) checkPauses(e *simEntry) {
-	_, executed, err := e.decode()
-	l.err = cmp.Or(l.err, err)
-	for _, x := range executed {
+	for _, x := range e.operations {
+		if !x.tookEffect() {
+			continue
+		}
 		switch c := x.command.(type) {
 		case sqs.SetQueueAttributes:
 			if a := c.Attributes[0]; a.Name == sqs.PausedUntil {

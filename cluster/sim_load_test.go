@@ -27,6 +27,7 @@ type simLoad struct {
 	seed        uint64
 	nodes       func() []*Node // those that are running; a crashed node leaves at once
 	pause       func(*Node)    // between the result of a request and its response
+	audit       *simAudit      // nil for a restored cluster
 	identifiers *simIdentifiers
 	recorder    *history.Recorder
 	handles     simHandles
@@ -54,7 +55,8 @@ func simLoadRandom(seed uint64, purpose string, number int) *rand.Rand {
 
 func (l *simLoad) newClient() *simClient {
 	process := int(l.processes.Add(1))
-	return &simClient{load: l, process: process, random: simLoadRandom(l.seed, l.name, process)}
+	r := simLoadRandom(l.seed, l.name, process)
+	return &simClient{load: l, process: process, random: r, timeout: oneOf(r, simImpatientTimeout, simPatientTimeout)}
 }
 
 // simRetry repeats a step until it succeeds, for longer than any visibility timeout, delay or

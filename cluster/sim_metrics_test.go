@@ -48,15 +48,13 @@ func newSimMetricTruth(entries []*simEntry) *simMetricTruth {
 			effect.value = depth
 			truth.depths = append(truth.depths, effect)
 		}
-		stamp, operations, _ := raftfsm.DecodeEntry(e.Data)
-		for i, operation := range operations {
-			if outcome := &e.applied.Outcomes[i]; outcome.Err != nil || outcome.Index != e.Index { // rejected, or repeated
+		for _, x := range e.operations {
+			if !x.tookEffect() {
 				continue
 			}
-			guarded, _ := simServices.DecodeGuarded(operation.Command)
-			switch command, _ := raftfsm.Unguard(guarded); c := command.(type) {
+			switch c := x.command.(type) {
 			case cloudwatch.PutMetricData:
-				effect.value, effect.stamp = c.Data[0].Max, time.UnixMilli(int64(stamp))
+				effect.value, effect.stamp = c.Data[0].Max, time.UnixMilli(int64(e.at))
 				truth.puts = append(truth.puts, effect)
 			case sqs.CreateQueue:
 				if c.Queue.Name == simWatchedQueue && truth.created.latest.IsZero() {

@@ -65,9 +65,7 @@ func (f simFSM) ApplyBatch(entries []*raft.Log) []any {
 
 // pauseBeforeAnswer stands for the failpoint before-answer.
 func (w *simWorld) pauseBeforeAnswer(n *Node) {
-	for _, p := range w.running() {
-		if p.node == n {
-			p.pause()
-		}
+	if p := w.processOf(n); p != nil {
+		p.pause()
 	}
 }

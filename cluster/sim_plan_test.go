@@ -25,6 +25,7 @@ type simPlan struct {
 	version         uint32 // of the state, at the start
 	snapshotEntries uint64
 	retainedEntries int // of the log, before a snapshot
+	requestTimeout  time.Duration
 	latency         time.Duration
 	syncLatency     time.Duration
 
@@ -60,6 +61,10 @@ func newSimPlan(r *rand.Rand) simPlan {
 	for _, event := range simEvents {
 		plan.triggers[event] = oneOf(r, 0, 0.2, 0.9)
 	}
+	for _, f := range simLeaderFaults() {
+		plan.faults = append(plan.faults, slices.Repeat([]simFault{f}, oneOf(r, 0, 2, 4))...)
+	}
+	plan.requestTimeout = oneOf(r, 500*time.Millisecond, time.Second, 3*time.Second, 10*time.Second) // a short one can end before an election does
 	return plan
 }
 
@@ -74,8 +79,8 @@ func (p simPlan) String() string {
 			when += fmt.Sprintf(", after %.0f%% of %q", 100*probability, event)
 		}
 	}
-	return fmt.Sprintf("%d nodes, state version %d, snapshots every %d entries, %d retained, latency %v, sync %v, rare path pauses %v\nfaults: %s\nwhen: %s",
-		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.latency, p.syncLatency, p.rarePathPauses, strings.Join(faults, ", "), when)
+	return fmt.Sprintf("%d nodes, state version %d, snapshots every %d entries, %d retained, request timeout %v, latency %v, sync %v, rare path pauses %v\nfaults: %s\nwhen: %s",
+		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.requestTimeout, p.latency, p.syncLatency, p.rarePathPauses, strings.Join(faults, ", "), when)
 }
 
 // simDelay returns a duration on one of the scales that matter: that of a message, of the election

@@ -21,6 +21,8 @@ type simMember struct {
 	peers []peer.Target // its --cluster
 	skew  atomic.Int64  // of its wall clock, in nanoseconds
 
+	lowDisk atomic.Int32 // how many faults keep its free space below the reserve
+
 	disk      *simDisk
 	process   *simProcess   // nil while it is down
 	downUntil time.Duration // by simWorld.now
@@ -43,6 +45,10 @@ type simProcess struct {
 	traps    map[simPoint]simTrap
 	pauses   simPauses
 	stalled  bool // a fault has delayed it, so its watchdog may end it
+
+	writesResume <-chan struct{} // unless it is nil, writes to the log wait until it is closed
+	stuckWrites  atomic.Int32    // how many do
+	leaderQuery  func(context.Context, time.Duration) (simLeaderResponse, error)
 }
 
 // bootstrap starts the first members, and waits for their cluster.
@@ -108,7 +114,13 @@ func (m *simMember) newProcess() (*simProcess, Config) {
 	c.PeerListener, c.peerDial = p.listener, p.dial
 	c.Now = func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) }
 	c.Fatal = func(code int, err error) { go p.exit(code, err) }
-	c.FreeDisk = func() (int64, error) { return 1 << 40, nil }
+	c.FreeDisk = func() (int64, error) {
+		if m.lowDisk.Load() > 0 {
+			return c.DiskReserve - 1, nil
+		}
+		return 1 << 40, nil
+	}
+	c.DiskReserve, c.RequestTimeout = 1<<30, w.plan.requestTimeout
 	c.callEndpoint = p.callEndpoint
 	c.Services, c.Workers = simServices, simWorkers(p.adaptWorker)
 	c.wrapFSM = p.wrapFSM
@@ -126,6 +138,9 @@ func (p *simProcess) callEndpoint(ctx context.Context, r delivery.Request) deliv
 	if p.crashed() {
 		return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
 	}
+	if r.Channel == delivery.Function {
+		return p.w.clients.events.callFunction(ctx, r)
+	}
 	return p.w.clients.callEndpoint(ctx, r)
 }
 
@@ -135,7 +150,8 @@ func (p *simProcess) run(config Config) {
 		p.exit(ExitCode(err), err)
 		return
 	}
-	p.w.locked(func() { p.node = n })
+	query := p.newLeaderQuery(n)
+	p.w.locked(func() { p.node, p.leaderQuery = n, query })
 	<-p.ctx.Done()
 	p.close()
 }

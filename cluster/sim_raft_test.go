@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 	"holdfast.internal/wal"
 )
 
@@ -26,6 +27,9 @@ type simRaft struct {
 	votes     map[uint64]map[raft.ServerID]string // by term and voter
 	digests   map[uint64][]simDigest              // by index
 	reference *raftfsm.Machine                    // applies the committed entries, and never restores a snapshot
+
+	snapshots     []simStoredSnapshot // a uniform sample
+	snapshotCount int
 }
 
 // simDigest is the state that a member had at an index.
@@ -45,8 +49,15 @@ type simEntry struct {
 	committedAt time.Time          // or earlier
 
 	// What the entry did in simRaft.reference, once checkDigests has applied it.
-	applied *raftfsm.Applied
-	steps   []raftfsm.Step
+	applied    *raftfsm.Applied
+	at         sqs.Time
+	operations []*simOperation
+	steps      []raftfsm.Step
+}
+
+// reachesMachine reports whether raft passes the entry to the state machine.
+func (e *simEntry) reachesMachine() bool {
+	return e.Type == raft.LogCommand || e.Type == raft.LogConfiguration
 }
 
 func newSimRaft(w *simWorld) *simRaft {
@@ -208,10 +219,16 @@ func (r *simRaft) checkDelete(p *simProcess, from, to uint64) {
 	}
 }
 
-func (r *simRaft) checkSnapshot(p *simProcess, meta raft.SnapshotMeta) {
+func (r *simRaft) checkSnapshot(p *simProcess, meta raft.SnapshotMeta, data []byte) {
 	e := r.commit(p, simPosition{meta.Index, meta.Term})
 	if !slices.Equal(meta.Configuration.Servers, e.config.servers.Servers) {
 		r.failf("%s has the members %v in its snapshot at %d, want %v", p.name, meta.Configuration, meta.Index, e.config.servers)
+	}
+	r.snapshotCount++
+	if s := (simStoredSnapshot{p.name, meta.Index, data}); len(r.snapshots) < simKeptSnapshots {
+		r.snapshots = append(r.snapshots, s)
+	} else if i := r.w.dice.IntN(r.snapshotCount); i < simKeptSnapshots {
+		r.snapshots[i] = s
 	}
 	if r.entryOn(p.disk, e.Index) == e {
 		r.w.reach("snapshot taken")
@@ -277,11 +294,14 @@ func (r *simRaft) commit(p *simProcess, at simPosition) *simEntry {
 func (r *simRaft) checkDigests() {
 	r.observe()
 	for _, e := range r.committed {
-		if e.Index <= r.reference.AppliedIndex() || e.Type != raft.LogCommand && e.Type != raft.LogConfiguration {
+		if e.Index <= r.reference.AppliedIndex() || !e.reachesMachine() {
 			continue
 		}
 		r.reference.Watch(func(s raftfsm.Step) { e.steps = append(e.steps, s) })
 		e.applied, _ = r.reference.Apply(&e.Log).(*raftfsm.Applied)
+		if err := e.decodeOperations(); err != nil {
+			r.failf("entry %d: %v", e.Index, err)
+		}
 		if len(r.digests[e.Index]) == 0 {
 			continue
 		}
@@ -293,6 +313,26 @@ func (r *simRaft) checkDigests() {
 			r.w.reach("state compared")
 		}
 	}
+}
+
+// decodeOperations sets the time and the operations of an entry that has been applied.
+func (e *simEntry) decodeOperations() error {
+	if e.applied == nil {
+		return nil
+	}
+	at, operations, err := raftfsm.DecodeEntry(e.Data)
+	for i, o := range operations {
+		guarded, err := simServices.DecodeGuarded(o.Command)
+		if err != nil {
+			return err
+		}
+		command, _ := raftfsm.Unguard(guarded)
+		x := &simOperation{entry: e, origin: o.Origin, command: command, outcome: &e.applied.Outcomes[i]}
+		x.repeatedInEntry = x.outcome.Index == e.Index && slices.ContainsFunc(e.operations, x.repeats)
+		e.operations = append(e.operations, x)
+	}
+	e.at = at
+	return err
 }
 
 // latestTerm is the highest term that has had a leader.

@@ -113,6 +113,12 @@ func (l simLog) StartStore(entries []*raft.Log, synced func(error)) error {
 // write holds logWriter for the sync that must follow, unless it fails.
 func (l simLog) write(entries []*raft.Log, visible bool) error {
 	l.p.pause()
+	var resume <-chan struct{}
+	if l.p.w.locked(func() { resume = l.p.writesResume }); resume != nil {
+		l.p.stuckWrites.Add(1)
+		<-resume
+		l.p.stuckWrites.Add(-1)
+	}
 	l.logWriter <- struct{}{}
 	if err := l.failed; err != nil {
 		<-l.logWriter
@@ -270,7 +276,7 @@ func (s *simSink) Close() error {
 	if s.err = s.p.sync(pointSnapshot); s.err != nil {
 		return s.err
 	}
-	s.update(func(r *simRaft) { r.checkSnapshot(s.p, s.meta) }, func(d *simDisk) {
+	s.update(func(r *simRaft) { r.checkSnapshot(s.p, s.meta, s.data) }, func(d *simDisk) {
 		if s.meta.Index < d.snapshot.Index {
 			s.err = wal.ErrStaleSnapshot
 			return

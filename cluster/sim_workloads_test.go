@@ -11,6 +11,7 @@ import (
 
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
+	"holdfast.internal/sqs"
 )
 
 // simClients connects the clients to the world. Faults only capture backups and disks: they are
@@ -21,6 +22,8 @@ type simClients struct {
 	consumers *simConsumers
 	alarms    *simAlarms
 	events    *simEventBridge
+	probes    *simProbes
+	retries   *simRetries
 
 	// guarded by simWorld.mu
 	setUpIndex uint64 // the log index from which all queues and topics exist; 0 until then
@@ -39,16 +42,18 @@ func newSimClients(w *simWorld) *simClients {
 		}
 		return list
 	}
-	identifiers := newSimIdentifiers()
+	identifiers, audit := newSimIdentifiers(), &simAudit{w: w}
 	newLoad := func(name string) *simLoad {
 		l := newSimLoad(name, w.seed, nodes, identifiers)
-		l.pause = w.pauseBeforeAnswer
+		l.pause, l.audit = w.pauseBeforeAnswer, audit
 		return l
 	}
 	consumers := newSimConsumers(newSimConsumerPlan(w.seed, w.plan.version), newLoad("consumers"), w.reach)
 	return &simClients{
 		w: w, simLoad: newLoad("origin"), consumers: consumers,
 		alarms: newSimAlarms(w, newLoad("alarms")), events: newSimEventBridge(w, newLoad("events")),
+		probes:  &simProbes{w: w, load: newLoad("probes"), stopped: true},
+		retries: &simRetries{w: w, load: newLoad("retries"), acknowledged: map[string][]sqs.MessageID{}},
 	}
 }
 
@@ -56,7 +61,7 @@ func newSimClients(w *simWorld) *simClients {
 // returned function is called after that, when all faults have ended; it checks the results.
 func (c *simClients) start(ctx context.Context) (check func()) {
 	index, err := c.setUp()
-	if err = errors.Join(err, c.consumers.setUp(), c.alarms.setUp(), c.events.setUp()); err != nil {
+	if err = errors.Join(err, c.consumers.setUp(), c.alarms.setUp(), c.events.setUp(), c.probes.setUp(), c.retries.setUp()); err != nil {
 		c.w.failf("create queues and topics: %v", err)
 	}
 	c.w.locked(func() { c.setUpIndex = index })
@@ -66,14 +71,18 @@ func (c *simClients) start(ctx context.Context) (check func()) {
 	running.Go(func() { c.consumers.run(ctx) })
 	running.Go(func() { c.alarms.run(ctx) })
 	running.Go(func() { c.events.run(ctx) })
+	running.Go(func() { c.probes.run(ctx) })
+	running.Go(func() { c.retries.run(ctx) })
 	return func() {
 		running.Wait()
 		endFaults()
-		c.skewed = slices.ContainsFunc(c.w.faultIntervals(), func(i simInterval) bool { return i.fault == "clock skew" })
+		c.skewed = c.w.hadClockSkew()
 		c.alarms.check(c.skewed)
 		c.checkConsumers()
 		c.events.check()
+		c.retries.check()
 		c.checkHistory()
+		c.probes.checkService()
 		c.checkRestores()
 	}
 }

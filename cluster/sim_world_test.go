@@ -64,6 +64,7 @@ func (w *simWorld) run() {
 	w.checkAllConverge()
 	checkClients()
 	w.checkAllConverge()
+	w.checkReplay()
 }
 
 // now is the virtual time since the start.
@@ -95,6 +96,20 @@ func (w *simWorld) running() (list []*simProcess) {
 	return list
 }
 
+// processOf returns the process of a node, or nil if it has crashed.
+func (w *simWorld) processOf(n *Node) *simProcess {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, m := range w.members {
+		if m.process != nil && m.process.node == n {
+			return m.process
+		}
+	}
+	return nil
+}
+
+func (w *simWorld) isRunning(n *Node) bool { return w.processOf(n) != nil }
+
 // pick returns a running process, or nil if there is none.
 func (w *simWorld) pick(r *rand.Rand) *simProcess {
 	list := w.running()
@@ -104,11 +119,11 @@ func (w *simWorld) pick(r *rand.Rand) *simProcess {
 	return oneOf(r, list...)
 }
 
-// faultIntervals returns the faults that have been injected so far.
-func (w *simWorld) faultIntervals() []simInterval {
+// hadClockSkew reports whether a wall clock has been wrong so far.
+func (w *simWorld) hadClockSkew() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Clone(w.intervals)
+	return slices.ContainsFunc(w.intervals, func(i simInterval) bool { return i.fault == "clock skew" })
 }
 
 // await fails the run unless pending returns nil within limit.
