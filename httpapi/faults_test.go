@@ -109,7 +109,7 @@ type panickyBroker struct {
 
 func (b *panickyBroker) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
 	c, _ = raftfsm.Unguard(c)
-	b.once.Do(func() { panic("a broken invariant") })
+	b.once.Do(func() { panic("message content") })
 	return b.stateBroker.Do(ctx, c, bodies...)
 }
 
@@ -120,8 +120,8 @@ func TestPanicIsContained(t *testing.T) {
 	if r := e.json("ListQueues", "{}"); r.status != 500 || !strings.Contains(r.body, "#InternalFailure") || r.header["x-holdfast-outcome"] != "unknown" {
 		t.Errorf("got %d %v %s, want InternalFailure", r.status, r.header, r.body)
 	}
-	if !strings.Contains(log.String(), "a broken invariant") {
-		t.Errorf("got log %q, want the panic", log.String())
+	if got := log.String(); !strings.Contains(got, "panickyBroker") || strings.Contains(got, "message content") {
+		t.Errorf("got log %q, want the stack of the panic without its value", got)
 	}
 	if r := e.json("ListQueues", "{}"); r.status != 200 || r.body != "{}" {
 		t.Errorf("after the panic: got %d %s, want 200 {}", r.status, r.body)

@@ -42,11 +42,15 @@ type Facts struct {
 // Node is what a node says of itself and of the other members.
 type Node struct {
 	Name                  string
+	Alone                 bool // it is the only member
 	Ready                 bool
 	Reasons               []string // why it is not ready
 	SendsHeld             []string // what it lacks
 	DiskFree, DiskReserve int64
+	DamagedFiles          int    // in its data directory, that are not repaired yet
+	Damage                string // what is wrong with one of them
 	Down                  []DownMember
+	Lagging               []LaggingMember
 	UnusableKeyFiles      []MemberKeys  // its own included
 	Certificates          []Certificate // those that have expired, or will soon
 	Backups               *Backups      // nil without a schedule
@@ -66,6 +70,13 @@ type Backups struct {
 type DownMember struct {
 	Name, Reason string
 	Silence      time.Duration // 0: it has never answered
+}
+
+// LaggingMember is a member that is up, and has applied less than a node.
+type LaggingMember struct {
+	Name    string
+	Entries uint64
+	For     time.Duration // how long it has lacked an entry that the node has applied
 }
 
 // Certificate is one that needs renewal.

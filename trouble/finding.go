@@ -63,6 +63,7 @@ type kind int
 const (
 	masterKeyFileUnusable kind = iota
 	notReady
+	dataDamaged
 	sendsHeld
 	certificateExpired
 	damaged
@@ -79,6 +80,7 @@ const (
 	legacyPolicyMayDeny
 
 	memberDown
+	memberBehind
 	diskLow
 	certificateExpiring
 	memberNotEncrypted
@@ -128,6 +130,7 @@ type rule struct {
 var kinds = [...]rule{
 	masterKeyFileUnusable: {"master-key-file-unusable", Critical},
 	notReady:              {"not-ready", Critical},
+	dataDamaged:           {"data-damaged", Critical},
 	sendsHeld:             {"sends-held", Critical},
 	certificateExpired:    {"certificate-expired", Critical},
 	damaged:               {"damaged", Critical},
@@ -144,6 +147,7 @@ var kinds = [...]rule{
 	legacyPolicyMayDeny:   {"legacy-policy-may-deny", Critical},
 
 	memberDown:             {"member-down", Warning},
+	memberBehind:           {"member-behind", Warning},
 	diskLow:                {"disk-low", Warning},
 	certificateExpiring:    {"certificate-expiring", Warning},
 	memberNotEncrypted:     {"member-not-encrypted", Warning},

@@ -9,7 +9,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
+// maxMemberLag is for how long a member may lack an entry without a finding.
+const maxMemberLag = time.Minute
+
 func (r *Report) examineNodes() {
+	r.examineLagging()
 	down, unusable := map[string]bool{}, map[string]bool{}
 	for _, n := range r.facts.Nodes {
 		r.examineNode(n)
@@ -46,6 +50,17 @@ func (r *Report) examineNode(n Node) {
 			return "The node is not ready: " + strings.Join(n.Reasons, "; ") + ".", sh.holdfast("status")
 		})
 	}
+	if n.DamagedFiles > 0 {
+		r.seen(dataDamaged, subject, "", func(sh shell) (string, string) {
+			advice := "The node repairs it as soon as a member with an intact copy is up, so start any member that is down. " +
+				"Check the disk, unless the node received these files from a damaged leader."
+			if n.Alone {
+				advice = "There is no other member with a copy. Messages whose bodies are damaged are dropped when they are received, " +
+					"which ends this finding. Check the disk. If a file cannot be read, the node would not start again: export the messages, and import them into a new node."
+			}
+			return fmt.Sprintf("The data directory is damaged (files: %d): %s. %s", n.DamagedFiles, n.Damage, advice), sh.holdfast("status")
+		})
+	}
 	if len(n.SendsHeld) > 0 {
 		r.seen(sendsHeld, subject, "", func(sh shell) (string, string) {
 			return fmt.Sprintf("The node is throttling sends because it has reached a limit (%s). "+
@@ -58,6 +73,23 @@ func (r *Report) examineNode(n Node) {
 			return fmt.Sprintf("The disk has %d MiB free, and sends are throttled below %d MiB. Free disk space, or consume the largest backlogs.",
 				n.DiskFree>>20, n.DiskReserve>>20), sh.holdfast("queue", "list")
 		})
+	}
+}
+
+func (r *Report) examineLagging() {
+	reported := map[string]bool{}
+	for _, n := range r.facts.Nodes {
+		for _, m := range n.Lagging {
+			if m.For < maxMemberLag || reported[m.Name] {
+				continue
+			}
+			reported[m.Name] = true
+			r.began(memberBehind, nodeSubject(m.Name), r.facts.Now.Add(-m.For), func(sh shell) (string, string) {
+				return fmt.Sprintf("The node is up, but has not caught up with %s, and is %d entries behind. That is normal while it receives "+
+					"a large snapshot. Otherwise, check its log and the leader's. Do not restart any other node meanwhile.",
+					n.Name, m.Entries), sh.holdfast("member", "list")
+			})
+		}
 	}
 }
 

@@ -92,6 +92,13 @@ func TestRules(t *testing.T) {
 			w.node.Down = []trouble.DownMember{{Name: "n3", Reason: "refused"}}
 			w.Nodes = append(w.Nodes, *w.node)
 		}, "member-down n3", "refused"},
+		{"damaged files", func(w *world) { w.node.DamagedFiles, w.node.Damage = 2, "1-1.seg" }, "data-damaged n1", "(files: 2): 1-1.seg"},
+		{"damaged files of a member", func(w *world) { w.node.DamagedFiles, w.Members = 1, 0 }, "data-damaged n1", "start any member that is down"},
+		{"damaged files of a single node", func(w *world) { w.node.DamagedFiles, w.node.Alone = 1, true }, "data-damaged n1", "import them into a new node"},
+		{"member that lags behind two", func(w *world) {
+			w.node.Lagging = []trouble.LaggingMember{{Name: "n2", Entries: 9, For: time.Minute - 1}, {Name: "n3", Entries: 7, For: time.Minute}}
+			w.Nodes = append(w.Nodes, *w.node)
+		}, "member-behind n3", "7 entries behind"},
 		{"certificates", func(w *world) {
 			w.node.Certificates = []trouble.Certificate{{Name: "api"}, {Name: "peer", Expired: true}}
 		}, "certificate-expired n1, certificate-expiring n1", "holdfast cert renew n1"},

@@ -94,6 +94,22 @@ var nodeMetrics = []metric{
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.ReserveBytes) },
 	},
 	{
+		description("damaged_files", "Snapshot files and segments that are damaged and not repaired yet."), prometheus.GaugeValue,
+		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.DamagedFiles) },
+	},
+	{
+		description("repairs_total", "Times that this node has repaired damaged files."), prometheus.CounterValue,
+		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.Repairs) },
+	},
+	{
+		description("scrubs_total", "Background scrubs of the snapshot and the segments that have finished."), prometheus.CounterValue,
+		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.Scrubs) },
+	},
+	{
+		description("scrubbed_bytes_total", "Bytes read by background scrubs."), prometheus.CounterValue,
+		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.ScrubbedBytes) },
+	},
+	{
 		description("encrypted", "1 if this node's data directory is encrypted, otherwise 0."), prometheus.GaugeValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return oneIf(s.Encrypted) },
 	},

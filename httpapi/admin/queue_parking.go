@@ -120,7 +120,7 @@ func (s *server) postPark(w http.ResponseWriter, r *http.Request) {
 	key := pathKey(r)
 	note(r, "group", park.Group)
 	if _, index, ok := s.doOnce(w, r, sqs.ParkGroup{Queue: key, GroupID: park.Group}); ok {
-		s.Logger.Info("message group parked", "account", key.Account, "queue", key.Name, "group", park.Group, "index", index)
+		s.Logger.Info("message group parked", "account", key.Account, "queue", key.Name, "index", index)
 		s.answer(w, park)
 	}
 }
@@ -156,7 +156,7 @@ func (s *server) postUnpark(w http.ResponseWriter, r *http.Request) {
 	note(r, "unparked", done.Unparked)
 	note(r, "heads_removed", done.HeadsRemoved)
 	s.Logger.Info("message groups unparked",
-		"account", key.Account, "queue", key.Name, "group", unpark.Group, "groups", done.Unparked,
+		"account", key.Account, "queue", key.Name, "groups", done.Unparked,
 		"head", unpark.Head, "heads_removed", done.HeadsRemoved, "index", index)
 	s.answer(w, done)
 }

@@ -139,7 +139,7 @@ func newNode() *fakeNode {
 				LastContact: 23 * time.Millisecond, ClockOffset: 24 * time.Millisecond, Version: "v1", Encrypted: true,
 			}},
 			Disk: cluster.DiskStatus{
-				FreeBytes: 25, ReserveBytes: 26, State: "ok", FsyncP50: 27 * time.Microsecond, FsyncP99: 28 * time.Microsecond,
+				FreeBytes: 25, ReserveBytes: 26, Scrubs: 61, ScrubbedBytes: 62, Repairs: 63, State: "ok", FsyncP50: 27 * time.Microsecond, FsyncP99: 28 * time.Microsecond,
 				Segments: 29, SegmentBytes: 30, SnapshotPause: 38 * time.Microsecond,
 			},
 			Totals: sqs.Totals{Queues: 31, Visible: 32, InFlight: 33, Delayed: 34, Damaged: 35},

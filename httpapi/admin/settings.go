@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/raftfsm"
 )
 
@@ -40,7 +41,7 @@ func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 	settings := s.Node.Settings()
 	_ = settings.Set(name, string(value)) // as the state has; a follower hears of it a little later
 	values := settingValues(settings)
-	note(r, "value", values[name])
+	note(r, "value", redact.URLs(values[name]))
 	s.Logger.Info("setting changed", "name", name, "value", values[name], "index", outcome.Index)
 	s.answer(w, values)
 }

@@ -120,8 +120,9 @@ type Member struct {
 	Up            bool   `json:"up"`
 	Reason        string `json:"reason"` // why it is not up, and what to do, if this node knows
 	Applied       uint64 `json:"applied"`
-	LagEntries    uint64 `json:"lag_entries"`     // applied here when it was asked, and not there
-	LastContactMS int64  `json:"last_contact_ms"` // age of its last answer; 0: this node, or there was none
+	LagEntries    uint64 `json:"lag_entries"`         // applied here when it was asked, and not there
+	BehindMS      int64  `json:"behind_ms,omitempty"` // for how long it has been up and lacked an entry that is applied here
+	LastContactMS int64  `json:"last_contact_ms"`     // age of its last answer; 0: this node, or there was none
 	ClockOffsetMS int64  `json:"clock_offset_ms"`
 	Version       string `json:"version"`
 	ConsoleURL    string `json:"console_url,omitempty"` // of another member, if that can be told
@@ -143,6 +144,9 @@ type Disk struct {
 	// SnapshotPauseUS is the longest for which a snapshot kept commands waiting
 	// since the start.
 	SnapshotPauseUS int64 `json:"snapshot_pause_us"`
+	// DamagedFiles counts the snapshot files and segments that are not repaired yet. Damage describes one.
+	DamagedFiles int    `json:"damaged_files,omitempty"`
+	Damage       string `json:"damage,omitempty"`
 }
 
 // Totals counts what the state holds.
@@ -203,6 +207,8 @@ func newStatus(s cluster.Status) Status {
 			SegmentBytes: s.Disk.SegmentBytes,
 
 			SnapshotPauseUS: s.Disk.SnapshotPause.Microseconds(),
+			DamagedFiles:    s.Disk.DamagedFiles,
+			Damage:          s.Disk.Damage,
 		},
 		Totals: Totals{
 			Queues:        s.Totals.Queues,
@@ -269,6 +275,7 @@ func newMember(m cluster.MemberStatus) Member {
 		Reason:        m.Reason,
 		Applied:       m.Applied,
 		LagEntries:    m.LagEntries,
+		BehindMS:      m.Behind.Milliseconds(),
 		LastContactMS: m.LastContact.Milliseconds(),
 		ClockOffsetMS: m.ClockOffset.Milliseconds(),
 		Version:       m.Version,

@@ -75,8 +75,8 @@ func (s *server) stateFacts(now sqs.Time) trouble.Facts {
 // Facts is what the rules on nodes go by.
 func (s *Status) Facts() trouble.Node {
 	n := trouble.Node{
-		Name: s.Node, Ready: s.Ready, Reasons: s.Reasons, SendsHeld: s.SendsHeld, DiskFree: s.Disk.FreeBytes, DiskReserve: s.Disk.ReserveBytes,
-		ResourceErrors: s.ResourceErrors, LastUnsentSMS: sqs.Time(s.LastUnsentSMSMS),
+		Name: s.Node, Alone: len(s.Members) == 1, Ready: s.Ready, Reasons: s.Reasons, SendsHeld: s.SendsHeld, DiskFree: s.Disk.FreeBytes, DiskReserve: s.Disk.ReserveBytes,
+		ResourceErrors: s.ResourceErrors, LastUnsentSMS: sqs.Time(s.LastUnsentSMSMS), DamagedFiles: s.Disk.DamagedFiles, Damage: s.Disk.Damage,
 	}
 	if b := s.Backup; b != nil {
 		waited := s.UptimeMS
@@ -90,6 +90,8 @@ func (s *Status) Facts() trouble.Node {
 	for _, m := range s.Members {
 		if !m.Up {
 			n.Down = append(n.Down, trouble.DownMember{Name: m.Name, Reason: m.Reason, Silence: time.Duration(m.LastContactMS) * time.Millisecond})
+		} else if m.BehindMS > 0 {
+			n.Lagging = append(n.Lagging, trouble.LaggingMember{Name: m.Name, Entries: m.LagEntries, For: time.Duration(m.BehindMS) * time.Millisecond})
 		}
 	}
 	for _, m := range s.MemberKeys {

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"html"
+	"log/slog"
 	"net/url"
 	"regexp"
 	"strings"
@@ -124,9 +125,11 @@ func TestParkedGroupsArePagedAndAllUnparked(t *testing.T) {
 }
 
 func TestControlsRequireAdminAndAreAudited(t *testing.T) {
-	var written strings.Builder
+	var written, logged strings.Builder
 	log := audit.New(&written, audit.Config{})
-	s := newSite(t, func(c *admin.Config, _ *console.Config) { c.Audit = log })
+	s := newSite(t, func(c *admin.Config, _ *console.Config) {
+		c.Audit, c.Logger = log, slog.New(slog.NewJSONHandler(&logged, nil))
+	})
 	q := s.newFIFOQueue()
 	q.sendToGroup("ann", "a")
 	pages := []string{"/pause", "/resume", "/parked", "/unpark"}
@@ -138,6 +141,9 @@ func TestControlsRequireAdminAndAreAudited(t *testing.T) {
 		if strings.Count(written.String(), want) != 1 {
 			t.Errorf("want %s once in:\n%s", want, &written)
 		}
+	}
+	if got := logged.String(); !strings.Contains(got, "group parked") || strings.Contains(got, `"ann"`) {
+		t.Errorf("want the node's log without the group ID:\n%s", got)
 	}
 	s.signInAs(ownAccount, "holdfast:Read", "sqs:*")
 	for _, below := range pages {

@@ -19,6 +19,7 @@ import (
 	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/internal/budget"
 	"holdfast.internal/internal/metricstore"
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
@@ -136,7 +137,7 @@ func (s *Server) pool(large bool) *sync.Pool {
 func (s *Server) run(r *Request, route Route) {
 	defer func() {
 		if p := recover(); p != nil {
-			s.config.Logger.Error("request panicked", "action", r.Action.Name, "panic", p, "stack", string(debug.Stack()))
+			s.config.Logger.Error("request panicked", "action", r.Action.Name, "panic", redact.Panic(p), "stack", string(debug.Stack()))
 			r.fail(Internal.With(""))
 		}
 	}()

@@ -1,13 +1,13 @@
 package snsapi
 
 import (
-	"net/url"
 	"strings"
 
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/redact"
 	"holdfast.internal/sns"
 )
 
@@ -41,16 +41,10 @@ func auditResources(r *request, p awsapi.Parameters, account string) (resources 
 	return resources
 }
 
-// auditedEndpoint is an ARN, or scheme and host of a URL: webhooks keep their secret in path or
-// query. Mail addresses and phone numbers are hidden, and so is a URL with an @ behind its host,
-// which may then be the beginning of a password.
+// auditedEndpoint is redact.Endpoint with the audit log's word for a hidden value.
 func auditedEndpoint(endpoint string) string {
-	if _, ok := arns.Parse(endpoint); ok {
-		return endpoint
+	if short := redact.Endpoint(endpoint); short != redact.Mask {
+		return short
 	}
-	u, err := url.Parse(endpoint)
-	if err != nil || u.Host == "" || strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
-		return audit.Hidden
-	}
-	return u.Scheme + "://" + u.Host
+	return audit.Hidden
 }

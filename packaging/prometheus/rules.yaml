@@ -168,6 +168,14 @@ groups:
           summary: "Queue {{ $labels.account }}/{{ $labels.queue }} has lost messages: {{ $labels.kind }}"
           runbook: docs/metrics.md#holdfastmessageslost
 
+      - alert: HoldfastDataDamaged
+        expr: holdfast_damaged_files > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged files that it cannot repair"
+          runbook: docs/metrics.md#holdfastdatadamaged
+
       - alert: HoldfastQueueDamaged
         expr: max by (job, account, queue, kind) (max_over_time(holdfast_sqs_findings{role="", kind="damaged"}[1m]))
         for: 2m

@@ -223,6 +223,17 @@ tests:
       - {expr: *fired, eval_time: 1m}
       - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastMessagesLost",severity="critical"}', value: 1}]}
 
+  - name: HoldfastDataDamaged
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_damaged_files{job="holdfast",instance="n1"}', values: 1+0x20}
+      - {series: 'holdfast_damaged_files{job="holdfast",instance="n2"}', values: 1 1 0+0x18}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 4m}
+      - {expr: *fired, eval_time: 5m, exp_samples: [{labels: '{alertname="HoldfastDataDamaged",severity="critical"}', value: 1}]}
+
   - name: HoldfastQueueDamaged
     interval: 1m
     input_series:
