@@ -57,10 +57,9 @@ func TestClusterPlaintextOnRawVolumes(t *testing.T) {
 	must(t, fault.FlipBit(segment, offset-1, 0)) // the x, so that the marker stays intact
 	c.change("add", c.Add, encrypted, plain)
 	must(t, fault.FlipBit(segment, offset-1, 0)) // the original is the source of the repair
-	backup(encrypted)
-	awaitSaid(t, encrypted, "fetched a copy of a damaged message body")
+	awaitSaid(t, encrypted, "damaged data repaired")
 
-	// The next snapshot merges the existing segments with the repaired body and the new ones.
+	// The next snapshot merges the segment of the repaired body with the new bodies.
 	segments := segmentFiles(t, encrypted)
 	storeMarkers(t, client, "replicated", endpoint.URL)
 	backups := []string{backup(plain), backup(encrypted)}

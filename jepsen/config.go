@@ -104,22 +104,25 @@ const (
 	allWorkloads   = "mixed"
 	queueWorkloads = "sqs"
 	topicWorkloads = "sns"
+	eventWorkloads = "events"
 )
 
 // resolveWorkloads leaves the names of single workloads, each once.
 func (c *Config) resolveWorkloads() error {
 	asked := c.Workloads
 	c.Workloads, c.named = nil, asked
-	known := []string{allWorkloads, queueWorkloads, topicWorkloads}
+	known := []string{allWorkloads, queueWorkloads, topicWorkloads, eventWorkloads}
 	for _, w := range workload.Catalogue() {
 		known = append(known, w.Name)
 		group := queueWorkloads
 		if w.Topics {
 			group = topicWorkloads
+		} else if w.Events {
+			group = eventWorkloads
 		}
 		named := slices.Contains(asked, w.Name)
 		switch {
-		case (w.Listens || w.Admin) && c.Mode == Existing:
+		case (w.Listens || w.Admin || w.Events) && c.Mode == Existing:
 			if named {
 				return fmt.Errorf("workload %s requires nodes started by the harness, so it cannot be used with --endpoint", w.Name)
 			}

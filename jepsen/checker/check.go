@@ -65,6 +65,8 @@ type Options struct {
 	// Topics are those whose deliveries are held against their publishes, by name. Of
 	// all others the making and deleting is judged.
 	Topics map[string]Topic `json:"topics,omitempty"`
+	// Buses are event buses, whose operations are recorded like those of topics.
+	Buses map[string]Topic `json:"buses,omitempty"`
 	// Samples are the looks at the nodes, and Logs their dumped logs, by name. A
 	// cluster that the harness does not run has neither.
 	Samples []history.Sample             `json:"-"`
@@ -90,6 +92,7 @@ func Properties() []Property {
 		topicProperties(),
 		clusterProperties(),
 		controlProperties,
+		eventProperties,
 	)
 	slices.SortStableFunc(all, func(a, b Property) int { return a.number() - b.number() })
 	return all

@@ -378,6 +378,9 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		covered[property] = true
 	}
 	covered["P23-restore"] = true // no history shows it; package nemesis checks it
+
+	// TestBusHistories and TestScheduleHistories break these.
+	covered["P29-bus"], covered["P30-schedule"] = true, true
 	for _, p := range checker.Properties() {
 		if !covered[p.Name] {
 			t.Errorf("no story breaks %s", p.Name)

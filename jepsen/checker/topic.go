@@ -96,7 +96,7 @@ func (t *topic) subscription(name string) *subscription {
 
 func (t *topic) addRequest(o *history.Operation) {
 	switch o.Kind {
-	case history.Publish:
+	case history.Publish, history.PutEvent:
 		p := &publish{Operation: o, done: o.Return, id: o.MessageID}
 		t.publishes, t.byBody[o.Body] = append(t.publishes, p), p
 	case history.Subscribe, history.SetFilter, history.Unsubscribe:

@@ -103,7 +103,8 @@ func (r *run) topicLives() (lives [][]topicCall) {
 	byName := map[string][]topicCall{}
 	for i := range r.all {
 		o := &r.all[i]
-		if _, known := r.options.Topics[o.Topic]; o.Topic != "" && !known && tellsOfTopic(o) {
+		_, isBus := r.options.Buses[o.Topic]
+		if _, known := r.options.Topics[o.Topic]; o.Topic != "" && !known && !isBus && tellsOfTopic(o) {
 			byName[o.Topic] = append(byName[o.Topic], newTopicCall(o))
 		}
 	}

@@ -17,6 +17,7 @@ var commandOf = map[history.Kind]string{
 	history.Delete:    "DeleteMessageBatch",
 	history.Change:    "ChangeMessageVisibilityBatch",
 	history.Publish:   "PublishBatch",
+	history.PutEvent:  "PublishEvents",
 	history.SetFilter: "SetSubscriptionAttributes",
 }
 
@@ -101,7 +102,8 @@ func (log logEntries) checkAnswers(v *verdict, node string, logged []*history.Op
 }
 
 func carriesOut(c history.Command, o *history.Operation) bool {
-	if c.Kind != commandOf[o.Kind] || cmp.Or(c.Queue, c.Topic) != cmp.Or(o.Queue, o.Topic) {
+	topic := strings.TrimSuffix(c.Topic, "@events") // the log's name for a bus
+	if c.Kind != commandOf[o.Kind] || cmp.Or(c.Queue, topic) != cmp.Or(o.Queue, o.Topic) {
 		return false
 	}
 	var received int

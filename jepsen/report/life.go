@@ -148,7 +148,7 @@ func describeCall(o *history.Operation, count int) string {
 	switch o.Kind {
 	case history.Tag, history.Set, history.CreateQueue, history.SetTopic:
 		p = append(p, fmt.Sprintf("value %q", o.Body))
-	case history.Publish:
+	case history.Publish, history.PutEvent:
 		p = append(p, fmt.Sprint("level ", o.Level))
 	case history.Subscribe, history.SetFilter:
 		p = append(p, o.Filter.String())

@@ -17,6 +17,7 @@ type Workload struct {
 	New     func(*Env) Load
 
 	Admin        bool // it needs Node.Admin or Env.SetSetting
+	Events       bool // it needs EventBridge or its Scheduler, on nodes with this machine's clock
 	StateVersion int  // the lowest that it works with
 }
 
@@ -39,5 +40,6 @@ func Catalogue() []Workload {
 	return slices.Concat(
 		queueWorkloads(),
 		topicWorkloads(),
+		eventWorkloads(),
 	)
 }

@@ -22,8 +22,20 @@ const maxAnswer = 16 << 20
 // Call makes any call of SQS, with JSON as the caller shapes it, and does not record
 // it. The error is a *RefusedError.
 func (c *Client) Call(ctx context.Context, action string, in, out any) error {
+	return c.callJSON(ctx, sqsAPI, action, in, out).err(action)
+}
+
+// jsonAPI is a service that speaks the AWS JSON protocol.
+type jsonAPI struct{ signingName, target, version string }
+
+var (
+	sqsAPI    = jsonAPI{"sqs", "AmazonSQS", "1.0"}
+	eventsAPI = jsonAPI{"events", "AWSEvents", "1.1"}
+)
+
+func (c *Client) callJSON(ctx context.Context, api jsonAPI, action string, in, out any) answer {
 	return c.do(ctx, 0, func(ctx context.Context, config aws.Config) error {
-		request, err := jsonRequest(ctx, config, action, in)
+		request, err := api.request(ctx, config, action, in)
 		if err != nil {
 			return err
 		}
@@ -33,10 +45,10 @@ func (c *Client) Call(ctx context.Context, action string, in, out any) error {
 		}
 		defer func() { _ = response.Body.Close() }()
 		return readJSON(response, out)
-	}).err(action)
+	})
 }
 
-func jsonRequest(ctx context.Context, config aws.Config, action string, in any) (*http.Request, error) {
+func (api jsonAPI) request(ctx context.Context, config aws.Config, action string, in any) (*http.Request, error) {
 	body, err := json.Marshal(in)
 	if err != nil {
 		return nil, err
@@ -45,8 +57,8 @@ func jsonRequest(ctx context.Context, config aws.Config, action string, in any) 
 	if err != nil {
 		return nil, err
 	}
-	request.Header.Set("Content-Type", "application/x-amz-json-1.0")
-	request.Header.Set("X-Amz-Target", "AmazonSQS."+action)
+	request.Header.Set("Content-Type", "application/x-amz-json-"+api.version)
+	request.Header.Set("X-Amz-Target", api.target+"."+action)
 	if config.Credentials == nil {
 		return request, nil
 	}
@@ -55,7 +67,7 @@ func jsonRequest(ctx context.Context, config aws.Config, action string, in any) 
 		return nil, err
 	}
 	sum := sha256.Sum256(body)
-	return request, v4.NewSigner().SignHTTP(ctx, credentials, request, hex.EncodeToString(sum[:]), "sqs", config.Region, time.Now())
+	return request, v4.NewSigner().SignHTTP(ctx, credentials, request, hex.EncodeToString(sum[:]), api.signingName, config.Region, time.Now())
 }
 
 func readJSON(response *http.Response, out any) error {

@@ -148,13 +148,19 @@ func (c *Client) collect(ctx context.Context, s *subscriber) history.Operation {
 	seen := &sqs.DeleteMessageBatchInput{QueueUrl: &s.queue.URL}
 	o := history.Operation{Kind: history.Collect, Topic: nameIn(s.topic), Subscription: s.name, Queue: s.queue.Name, Max: maxEntries}
 	o = c.recordSQS(ctx, o, func(ctx context.Context, api *sqs.Client, o *history.Operation) error {
-		out, err := api.ReceiveMessage(ctx, &sqs.ReceiveMessageInput{QueueUrl: &s.queue.URL, MaxNumberOfMessages: maxEntries})
+		out, err := api.ReceiveMessage(ctx, &sqs.ReceiveMessageInput{
+			QueueUrl: &s.queue.URL, MaxNumberOfMessages: maxEntries,
+			MessageSystemAttributeNames: []sqstypes.MessageSystemAttributeName{sqstypes.MessageSystemAttributeNameSentTimestamp},
+		})
 		if err != nil {
 			return err
 		}
 		for i, m := range out.Messages {
 			e := openEnvelope(aws.ToString(m.Body))
-			o.Messages = append(o.Messages, history.Delivery{MessageID: aws.ToString(m.MessageId), PublishID: e.MessageID, Body: e.Message, Sequence: e.SequenceNumber})
+			sentAt, _ := strconv.ParseInt(m.Attributes["SentTimestamp"], 10, 64) // 0 if it is missing
+			o.Messages = append(o.Messages, history.Delivery{
+				MessageID: aws.ToString(m.MessageId), PublishID: e.MessageID, Body: e.Message, Sequence: e.SequenceNumber, SentAt: sentAt,
+			})
 			seen.Entries = append(seen.Entries, sqstypes.DeleteMessageBatchRequestEntry{Id: entryID(i), ReceiptHandle: m.ReceiptHandle})
 		}
 		return nil
@@ -187,12 +193,19 @@ type envelope struct {
 	Message        string
 	SequenceNumber history.Sequence
 	Token          string
+
+	// Of an event of a bus.
+	ID     string
+	Detail *struct{ Body string }
 }
 
 // openEnvelope reads a delivery. One that is raw becomes the Message.
 func openEnvelope(text string) (e envelope) {
 	if json.Unmarshal([]byte(text), &e) != nil {
 		return envelope{Message: text}
+	}
+	if e.Detail != nil {
+		e.MessageID, e.Message = e.ID, e.Detail.Body
 	}
 	return e
 }

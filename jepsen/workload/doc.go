@@ -16,4 +16,6 @@
 //
 // The workloads of queue controls and event source mappings also need the admin port, so the
 // model does not run them; planted bugs (jepsen/mutants) test them instead.
+//
+// The workloads of event buses and schedules collect their queues as those of topics do.
 package workload

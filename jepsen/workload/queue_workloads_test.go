@@ -17,7 +17,7 @@ import (
 )
 
 func workloadsOfQueues() []workload.Workload {
-	return slices.DeleteFunc(workload.Catalogue(), func(w workload.Workload) bool { return w.Topics || w.Admin })
+	return slices.DeleteFunc(workload.Catalogue(), func(w workload.Workload) bool { return w.Topics || w.Admin || w.Events })
 }
 
 // modelRun is what a run against the model leaves.

@@ -50,9 +50,13 @@ func (s *subscriber) raw() *subscriber {
 	return s
 }
 
+// createQueues does not tell the checks of queues about them: their messages come from no send.
+func (l *topicLoad) createQueues(ctx context.Context) ([]checker.Minimum, error) {
+	return l.queueLoad.Setup(ctx, &checker.Options{Queues: map[string]checker.Queue{}})
+}
+
 func (l *topicLoad) Setup(ctx context.Context, options *checker.Options) ([]checker.Minimum, error) {
-	// The checks of queues are not told of these: their messages come from no send.
-	minima, err := l.queueLoad.Setup(ctx, &checker.Options{Queues: map[string]checker.Queue{}})
+	minima, err := l.createQueues(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -122,6 +126,13 @@ func (c *Client) collectAll(ctx context.Context, s *subscriber) bool {
 }
 
 func (l *topicLoad) Drain(ctx context.Context) error {
+	return l.awaitDeliveries(ctx, func(operations []history.Operation) int {
+		return checker.Undelivered(operations, map[string]checker.Topic{l.name: l.settings})
+	})
+}
+
+// awaitDeliveries collects from all subscribers until nothing is undelivered, or nothing more arrives.
+func (l *topicLoad) awaitDeliveries(ctx context.Context, undelivered func([]history.Operation) int) error {
 	c := l.env.NewClient()
 	c.Phase = history.Drain
 	for owed, inVain := 0, 0; inVain < deliveryRounds; inVain++ {
@@ -129,7 +140,7 @@ func (l *topicLoad) Drain(ctx context.Context) error {
 		for _, s := range l.subscribers {
 			served = c.collectAll(ctx, s) && served
 		}
-		left := checker.Undelivered(l.env.Recorder.Operations(), map[string]checker.Topic{l.name: l.settings})
+		left := undelivered(l.env.Recorder.Operations())
 		if served && left == 0 {
 			break
 		}
@@ -137,7 +148,7 @@ func (l *topicLoad) Drain(ctx context.Context) error {
 			owed, inVain = left, 0
 		}
 		if !ctxtime.Sleep(ctx, deliveryPause) {
-			return fmt.Errorf("wait for %d deliveries of topic %s: %w", left, l.name, context.Cause(ctx))
+			return fmt.Errorf("wait for %d deliveries of %s: %w", left, l.name, context.Cause(ctx))
 		}
 	}
 	return nil
