@@ -183,6 +183,38 @@ func TestExportTellsDamage(t *testing.T) {
 	expectMentions(t, command(t, cmdutil.ExitNo, "export", dir), "damaged: queue ", "damaged body", "damaged: all that happened after entry", `"damaged":2}`)
 }
 
+func TestExportSalvagesASegmentThatCannotBeOpened(t *testing.T) {
+	t.Parallel()
+	count := func(lines, kind string) int { return strings.Count(lines, `{"type":"`+kind+`"`) }
+	intact := count(exported(t, 0, releasedFolders(t, "c823ed7/nodes-1")[0]), "message")
+	lost := map[string]int{}
+	for name, c := range map[string]struct {
+		damage func(path string, size int64) error
+		exit   int
+	}{
+		"footer cut off": {func(path string, size int64) error { return os.Truncate(path, size-1) }, 0},
+		"half":           {func(path string, size int64) error { return os.Truncate(path, size/2) }, cmdutil.ExitNo},
+		"missing":        {func(path string, _ int64) error { return os.Remove(path) }, cmdutil.ExitNo},
+	} {
+		dir := releasedFolders(t, "c823ed7/nodes-1")[0]
+		path := filepath.Join(dir, "segments", "00000000000000000002-1.seg")
+		info, err := os.Stat(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := c.damage(path, info.Size()); err != nil {
+			t.Fatal(err)
+		}
+		lines := exported(t, c.exit, dir)
+		if lost[name] = count(lines, "damaged"); count(lines, "message")+lost[name] != intact {
+			t.Errorf("%s: got %d messages and %d damaged lines, want %d in total", name, count(lines, "message"), lost[name], intact)
+		}
+	}
+	if lost["footer cut off"] != 0 || lost["half"] == 0 || lost["half"] >= lost["missing"] {
+		t.Errorf("got the losses %v, want none without the footer, and more without the file than without its half", lost)
+	}
+}
+
 func TestExportThatFailsLeavesNoFile(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, exportHead) }))
 	defer node.Close()

@@ -46,10 +46,10 @@ var layers = map[string]room{
 	"packaging":     {external: []string{"golang.org/x/crypto/x509roots"}},
 	"sigv4":         {},
 	"wal":           {rooms: []string{"failpoint", "internal/encryption"}, external: []string{raftModule, "github.com/tidwall/wal", "go.etcd.io/bbolt", "github.com/cespare/xxhash", "golang.org/x/sys"}},
-	"raftfsm":       {rooms: []string{"internal/arns", "internal/fsm", "internal/loss", "internal/target", "pure", "policy", "iam", "sqs", "sns", "internal/usage"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
+	"raftfsm":       {rooms: []string{"internal/arns", "internal/fsm", "internal/loss", "internal/redact", "internal/target", "pure", "policy", "iam", "sqs", "sns", "internal/usage"}, external: []string{raftModule, "github.com/cespare/xxhash"}},
 	"delivery":      {external: []string{"github.com/icholy/digest"}},
 	"cluster": {
-		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/eventlog", "internal/fsm", "internal/inspect", "internal/keyusage", "internal/loss", "internal/metricrecorder", "internal/metricstore", "internal/raftguard", "internal/semaphore", "internal/signingkey", "internal/snsworker", "internal/worker", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal", "internal/usage"},
+		rooms:    []string{"delivery", "failpoint", "internal/atomicfile", "internal/ctxtime", "internal/encryption", "internal/eventlog", "internal/fsm", "internal/inspect", "internal/keyusage", "internal/loss", "internal/metricrecorder", "internal/metricstore", "internal/raftguard", "internal/semaphore", "internal/signingkey", "internal/snsworker", "internal/worker", "raftfsm", "iam", "policy", "pure", "sqs", "sns", "wal", "internal/usage", "internal/redact"},
 		external: []string{raftModule, "github.com/hashicorp/go-hclog", "github.com/google/uuid", "github.com/cespare/xxhash", "golang.org/x/sys"},
 	},
 	"export": {
@@ -57,7 +57,7 @@ var layers = map[string]room{
 		external: []string{"github.com/aws", "github.com/cespare/xxhash", "github.com/google/uuid", "golang.org/x/text"},
 	},
 	"httpapi": {
-		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/awsscalar", "internal/cloudwatch", "internal/cloudwatchadmin", "internal/eventsadmin", "internal/scheduleradmin", "internal/target", "internal/budget", "internal/identityapi", "internal/lambdaadmin", "internal/metricstore", "internal/snsapi", "internal/snsmetrics", "internal/sqsapi", "internal/sqsmetrics", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert", "internal/usage"},
+		rooms:    []string{"cluster", "delivery", "export", "internal/adminapi", "internal/adminhttp", "internal/awsapi", "internal/awsclient", "internal/awsscalar", "internal/cloudwatch", "internal/cloudwatchadmin", "internal/eventsadmin", "internal/scheduleradmin", "internal/target", "internal/budget", "internal/identityapi", "internal/lambdaadmin", "internal/metricstore", "internal/snsapi", "internal/snsmetrics", "internal/sqsapi", "internal/sqsmetrics", "internal/loss", "internal/semantics", "sigv4", "iam", "raftfsm", "policy", "pure", "sqs", "sns", "trouble", "internal/arns", "internal/servercert", "internal/usage", "internal/redact"},
 		external: []string{"github.com/aws", "github.com/valyala", "github.com/prometheus/client_golang", "golang.org/x/sys"},
 	},
 	"jepsen":       {rooms: []string{"internal/atomicfile", "internal/ctxtime", "internal/orphan"}, external: []string{"github.com/anishathalye/porcupine", "github.com/aws", "github.com/valyala", "golang.org/x/sys"}},
@@ -79,7 +79,7 @@ var layers = map[string]room{
 
 	// The AWS APIs are below the package httpapi, and above its protocol packages.
 	"internal/awsapi": {
-		rooms:    []string{"internal/usage", "cluster", "export", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/proxies", "httpapi/verdicts", "httpapi/wire", "iam", "internal/arns", "internal/awscbor", "internal/awsclient", "internal/budget", "internal/metricstore", "policy", "raftfsm", "sigv4", "sqs"},
+		rooms:    []string{"internal/usage", "cluster", "export", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/proxies", "httpapi/verdicts", "httpapi/wire", "iam", "internal/arns", "internal/awscbor", "internal/awsclient", "internal/budget", "internal/metricstore", "internal/redact", "policy", "raftfsm", "sigv4", "sqs"},
 		external: []string{"github.com/valyala"},
 	},
 	"internal/awscbor":       {rooms: []string{"httpapi/awsjson", "httpapi/wire", "internal/awsscalar"}, external: []string{"github.com/fxamacker/cbor"}},
@@ -88,7 +88,7 @@ var layers = map[string]room{
 	"internal/cloudwatchapi": {rooms: []string{"httpapi/audit", "httpapi/awsjson", "httpapi/wire", "httpapi/words", "internal/alarmtext", "internal/arns", "internal/awsapi", "internal/awsscalar", "internal/awsshape", "internal/cloudwatch", "internal/ctxtime", "internal/metricdata", "internal/metricquery", "internal/metricstore", "policy", "pure", "raftfsm", "sns"}},
 	"internal/sqsapi":        {rooms: []string{"cluster", "httpapi/audit", "httpapi/awsjson", "httpapi/awsquery", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/awsclient", "internal/msgattr", "policy", "pure", "raftfsm", "sns", "sqs"}},
 	"internal/snsapi": {
-		rooms:    []string{"httpapi/audit", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/sqsapi", "policy", "raftfsm", "sns"},
+		rooms:    []string{"httpapi/audit", "httpapi/draft", "httpapi/wire", "httpapi/words", "internal/arns", "internal/awsapi", "internal/sqsapi", "policy", "raftfsm", "sns", "internal/redact"},
 		external: []string{"github.com/valyala"},
 	},
 	"internal/identityapi": {rooms: []string{"cluster/keyring", "httpapi/audit", "httpapi/iamapi", "httpapi/wire", "httpapi/words", "iam", "internal/awsapi", "policy", "raftfsm"}},
@@ -169,7 +169,7 @@ var layers = map[string]room{
 	"internal/sqsmetrics":     {rooms: []string{"internal/metricrecorder", "internal/metricstore", "raftfsm", "sqs"}},
 	"internal/metricstore":    {rooms: []string{"internal/atomicfile", "internal/encryption", "pure"}},
 
-	"internal/eventlog":   {rooms: []string{"internal/target", "sqs", "sns"}},
+	"internal/eventlog":   {rooms: []string{"internal/target", "sqs", "sns", "internal/redact"}},
 	"internal/inspect":    {rooms: []string{"raftfsm", "sqs", "sns"}},
 	"internal/keyusage":   {rooms: []string{"internal/ctxtime", "raftfsm", "iam"}},
 	"internal/signingkey": {rooms: []string{"raftfsm", "sqs", "sns"}},
@@ -186,6 +186,7 @@ var layers = map[string]room{
 	"internal/orphan":         {},
 	"internal/atomicfile":     {},
 	"internal/budget":         {},
+	"internal/redact":         {rooms: []string{"internal/arns"}},
 	"internal/ctxtime":        {},
 	"internal/sdkhttp":        {external: []string{"github.com/aws"}},
 	"internal/encryption":     {},
@@ -198,7 +199,7 @@ var layers = map[string]room{
 	cliUtil:  {external: []string{kongModule}},
 	cliAdmin: {rooms: []string{cliUtil, "httpapi", "internal/awsclient", "sigv4"}, external: []string{kongModule, "gopkg.in/ini.v1"}},
 	cliServe: {
-		rooms:    []string{cliUtil, cliAdmin, "cluster", "delivery", "failpoint", "httpapi", "iam", "internal/adminhttp", "internal/arns", "internal/awsclient", "internal/ctxtime", "internal/resources", "internal/servercert", "internal/services", "raftfsm", "sigv4"},
+		rooms:    []string{cliUtil, cliAdmin, "cluster", "delivery", "failpoint", "httpapi", "iam", "internal/adminhttp", "internal/arns", "internal/awsclient", "internal/ctxtime", "internal/resources", "internal/servercert", "internal/services", "raftfsm", "sigv4", "internal/redact"},
 		external: []string{kongModule, "github.com/mattn/go-isatty", "go.yaml.in/yaml", "golang.org/x/text"},
 	},
 	"internal/cli/clustercmd": {

@@ -79,3 +79,30 @@ func TestRestoreSaysWhetherTheDirectoryIsEncrypted(t *testing.T) {
 		expectMentions(t, command(t, 0, append([]string{"snapshot", "restore", file, "--data", t.TempDir(), flag}, masterKeyArgs(t, 0)...)...), want)
 	}
 }
+
+// Between a restart with both keys and the reseal, the new key opens the data but not the secrets.
+func TestVerifyNamesTheMasterKeyOfTheSecrets(t *testing.T) {
+	t.Parallel()
+	data, file := t.TempDir(), filepath.Join(t.TempDir(), "backup")
+	s := serveEncrypted(t, data)
+	command(t, 0, "user", "add", "ann", "--admin", s.Admin)
+	command(t, 0, "key", "add", "ann", "--admin", s.Admin)
+	s.stop()
+	both, newKey := masterKeyArgs(t, 1, 0), masterKeyArgs(t, 1)
+	s = serve(t, data, both...)
+	command(t, 0, "snapshot", "save", file, "--admin", s.Admin)
+	s.stop()
+
+	const lacking = "master key " + fingerprint0 + ", which is not in --master-key-file"
+	expectMentions(t, command(t, 0, append([]string{"snapshot", "verify", file}, both...)...), "needs master key "+fingerprint0)
+	expectMentions(t, command(t, 1, append([]string{"snapshot", "verify", file}, newKey...)...), lacking)
+	expectMentions(t, command(t, 0, append([]string{"snapshot", "restore", file, "--data", t.TempDir()}, newKey...)...), lacking)
+	expectMentions(t, command(t, 0, append([]string{"wal", "verify", data}, newKey...)...), lacking)
+
+	s = serve(t, data, both...)
+	command(t, 0, "settings", "reseal", "--admin", s.Admin)
+	s.stop()
+	if got := command(t, 0, append([]string{"wal", "verify", data}, newKey...)...); strings.Contains(got, "master key") {
+		t.Errorf("after the reseal: got %q", got)
+	}
+}

@@ -99,6 +99,25 @@ func TestLaterStartServesDespiteItsResourcesFile(t *testing.T) {
 	}
 }
 
+func TestValuesOfTheResourcesFileAreLoggedOnlyAtLevelDebug(t *testing.T) {
+	data, invalid := t.TempDir(), resourcesFile(t, "queues:\n  orders: {VisibilityTimeout: hunter2}")
+	exit := func(level string) string {
+		return command(t, cmdutil.ExitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--log-level", level, "--resources", invalid)
+	}
+	checkSaid(t, exit("debug"), "line 2", "hunter2")
+	log := exit("info")
+
+	serve(t, data, "--resources", resourcesFile(t, "queues: {tagged: {}}")).stop()
+	changed := strings.NewReplacer("missing", "hunter2", "queues:\n", "queues:\n  tagged: {tags: {token: hunter2}}\n").Replace(rejectedFile)
+	s := serve(t, data, "--resources", resourcesFile(t, changed))
+	s.stop()
+	log += s.log.String()
+	checkSaid(t, log, "line 2", "line 9", "update queue tagged: tags.token")
+	if strings.Contains(log, "hunter2") {
+		t.Errorf("the log has a value of the file:\n%s", log)
+	}
+}
+
 func TestNodesThatStartTogetherApplyTheSameFile(t *testing.T) {
 	testenv.RequireAll(t)
 	const queues = 100

@@ -155,11 +155,12 @@ func storyCredentials(s *story) {
 	for _, shown := range []string{
 		snsCall(s.T, s.broker, "ListSubscriptionsByTopic", "TopicArn", s.topic),
 		snsCall(s.T, s.broker, "GetSubscriptionAttributes", "SubscriptionArn", arn),
-		s.run(0, "subscriptions", s.name), s.run(0, "jobs", arn), s.logged("user:"),
+		s.run(0, "subscriptions", s.name), s.run(0, "jobs", arn),
 	} {
 		s.contains(shown, withUser(h.URL, "user:****"))
 		s.equal("a password in "+shown, strings.Contains(shown, "sesame"), false)
 	}
+	s.equal("credentials in the log", strings.Contains(s.logged(`"cause":"connection"`), "user:"), false)
 }
 
 func storyNoChallenge(s *story) {
@@ -169,7 +170,7 @@ func storyNoChallenge(s *story) {
 	s.settle()
 	s.equal("attempts", len(h.posts), 1)
 	s.contains(s.run(0, "subscriptions", s.name), "could not be delivered", "401", "the challenge is missing")
-	s.logged("the challenge is missing")
+	s.logged(`"status":401`)
 }
 
 func storyContentTypes(s *story) {
@@ -216,7 +217,8 @@ func storyForbidden(s *story) {
 	s.publish("m")
 	s.equal("dead letters", s.deadLetters(), 1)
 	s.equal("attempts", h.notifications(), 1)
-	s.contains(s.logged("CSRF token missing"), `"status":403`)
+	s.equal("the response in the log", strings.Contains(s.logged(`"status":403`), "CSRF"), false)
+	s.contains(s.run(0, "subscriptions", s.name), "CSRF token missing")
 }
 
 func storyEndpointGone(s *story) {

@@ -184,8 +184,8 @@ func TestVerifyFindsWhatServeRefuses(t *testing.T) {
 	}{
 		{"log removed", remove("wal"), cluster.ExitCorrupt, "but has no log and no snapshots; do not change or delete this directory"},
 		{"files of the log removed", remove("wal/0*"), cluster.ExitCorrupt, "but has no log and no snapshots; do not change or delete this directory"},
-		{"stable store removed", remove("stable.db"), cluster.ExitCorrupt, "but stable.db has term 0"},
-		{"stable store emptied", write("stable.db", ""), cluster.ExitCorrupt, "but stable.db has term 0"},
+		{"stable store removed", remove("stable.db"), cluster.ExitCorrupt, "but stable.db is missing or empty"},
+		{"stable store emptied", write("stable.db", ""), cluster.ExitCorrupt, "but stable.db is missing or empty"},
 		{"identity removed", remove("node.json"), cluster.ExitIdentity, "wrong data directory: there is data in wal, but no node.json"},
 		{"identity cut", write("node.json", "{"), cluster.ExitIdentity, "decode node.json: wrong data directory"},
 		{"identity incomplete", write("node.json", `{"format":1,"name":"n1"}`), cluster.ExitIdentity, "node.json is incomplete"},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/backup"
+	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/servecmd"
 	"holdfast.internal/internal/services"
@@ -29,7 +30,7 @@ type backupFile struct {
 }
 
 // read calls use with the file, which is decrypted if necessary.
-func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*backup.Reader) error) error {
+func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*backup.Reader, *keyring.Ring) error) error {
 	keys, err := servecmd.ReadMasterKeyFile(masterKeyFile)
 	if err != nil {
 		return err
@@ -45,7 +46,7 @@ func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*
 	}
 	if err == nil {
 		r.Services, r.Progress = services.All().Registry(), backupProgress(out, r.Header.Bytes)
-		err = use(r)
+		err = use(r, keys)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, err)
@@ -94,9 +95,10 @@ type snapshotVerify struct {
 
 // Run answers yes when everything in the backup can be restored.
 func (c *snapshotVerify) Run(out *cmdutil.Console) error {
-	return c.read(out, c.MasterKeyFile, func(r *backup.Reader) error {
-		others, othersText := map[string]int{}, ""
+	return c.read(out, c.MasterKeyFile, func(r *backup.Reader, keys *keyring.Ring) error {
+		others, othersText, secretsKey := map[string]int{}, "", ""
 		r.Inspect = func(v raftfsm.View) {
+			secretsKey = v.Identities().MasterKey()
 			for _, other := range usage.Others(v.Usage()) {
 				if other.Kind.Name == "pending invocations" { // Contents.Jobs includes them
 					continue
@@ -109,19 +111,30 @@ func (c *snapshotVerify) Run(out *cmdutil.Console) error {
 		if err != nil {
 			return err
 		}
+		var problem error
+		if keys != nil && lacksKey(keys, secretsKey) { // an unencrypted backup can be verified without any key
+			problem = errors.New(lackingKeyText(secretsKey))
+		}
+		if found.Lost > 0 {
+			problem = errors.Join(problem,
+				fmt.Errorf("the bodies of %d messages were damaged before the backup was taken; everything else can be restored", found.Lost))
+		}
 		answer := struct {
 			OK bool `json:"ok"`
 			backup.Header
 			backup.Contents
-			Others map[string]int `json:"other_resources,omitempty"`
-		}{found.Lost == 0, r.Header, found, others}
+			Others     map[string]int `json:"other_resources,omitempty"`
+			SecretsKey string         `json:"secrets_master_key,omitempty"`
+		}{problem == nil, r.Header, found, others, secretsKey}
 		text := fmt.Sprintf("%s\n%d queues with %d messages; %d topics with %d subscriptions, %d pending deliveries and %d archived messages%s",
 			backupOrigin(r.Header), found.Queues, found.Messages, found.Topics, found.Subscriptions, found.Jobs, found.Archived, othersText)
+		if secretsKey != "" {
+			text += "\na restored node needs master key " + secretsKey + " for its secret access keys"
+		}
 		if answer.OK {
 			return c.tell(out, answer, text+"\nok")
 		}
-		return errors.Join(c.tell(out, answer, text),
-			fmt.Errorf("the bodies of %d messages were damaged before the backup was taken; everything else can be restored", found.Lost))
+		return errors.Join(c.tell(out, answer, text), problem)
 	})
 }
 
@@ -142,7 +155,7 @@ func (c *snapshotRestore) Validate() error {
 }
 
 func (c *snapshotRestore) Run(out *cmdutil.Console) error {
-	return c.read(out, c.MasterKeyFile, func(r *backup.Reader) error {
+	return c.read(out, c.MasterKeyFile, func(r *backup.Reader, keys *keyring.Ring) error {
 		restore := backup.Restore
 		if c.Encrypt {
 			restore = backup.RestoreEncrypted
@@ -152,6 +165,9 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 			return fmt.Errorf("not restored: %w", err)
 		}
 		_, _ = fmt.Fprintln(out.Stderr, revocationWarning("after "+r.Header.Time.Format(time.RFC3339)))
+		if keys != nil && lacksKey(keys, made.Needs.MasterKey) {
+			_, _ = fmt.Fprintln(out.Stderr, "Warning: "+lackingKeyText(made.Needs.MasterKey)+".")
+		}
 		answer := struct {
 			ClusterID string        `json:"cluster_id"`
 			Node      string        `json:"node"`

@@ -42,7 +42,7 @@ func (c *snapshotSave) Run(out *cmdutil.Console) error {
 	}
 	text := fmt.Sprintf("saved %s: %s", c.File, backupOrigin(saved.Header))
 	if saved.Damaged > 0 {
-		text += fmt.Sprintf("\n%d bodies are damaged on the node; to see whether messages are affected, run: holdfast snapshot verify %s",
+		text += fmt.Sprintf("\ndamaged bodies on the node: %d; to see whether messages are affected, run: holdfast snapshot verify %s",
 			saved.Damaged, cmdutil.ShellQuote(c.File))
 	}
 	return c.tell(out, saved, text)

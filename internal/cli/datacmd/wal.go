@@ -7,6 +7,7 @@ import (
 	"text/tabwriter"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
 
@@ -78,6 +79,18 @@ func (c *walVerify) Run(out *cmdutil.Console) error {
 		return err
 	}
 	report := newWALReport(found)
+	if dir.MasterKeys != nil && report.OK && !report.Stable.Locked {
+		// The log may hold a reseal, so the snapshot alone does not tell.
+		err := dir.ReadState(out.Ctx, func(v raftfsm.View, _ error) error {
+			if needed := v.Identities().MasterKey(); lacksKey(dir.MasterKeys, needed) {
+				report.Notes = append(report.Notes, lackingKeyText(needed))
+			}
+			return nil
+		})
+		if err != nil {
+			report.Notes = append(report.Notes, "the master key of the secret access keys was not checked: "+err.Error())
+		}
+	}
 	if c.JSON {
 		err = cmdutil.WriteJSON(out.Stdout, report)
 	} else {

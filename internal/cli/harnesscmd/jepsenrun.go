@@ -20,7 +20,7 @@ type modeFlag struct {
 type planFlags struct {
 	Seed *uint64 `placeholder:"N" help:"Seed for the fault plan and the clients' choices (default: random)."`
 	modeFlag
-	Workloads []string       `placeholder:"NAME" help:"Workloads to run, as listed by jepsen doctor, or one of the sets sqs, sns and mixed (default: mixed)."`
+	Workloads []string       `placeholder:"NAME" help:"Workloads to run, as listed by jepsen doctor, or one of the sets sqs, sns, events and mixed (default: mixed)."`
 	Faults    []string       `placeholder:"NAME" help:"Faults or fault families to inject, as listed by jepsen doctor (default: set by the profile)."`
 	NoFaults  bool           `help:"Do not inject faults."`
 	Time      *time.Duration `placeholder:"DURATION" help:"Duration of the load. A run takes up to twice as long if it needs more coverage (default: set by the profile)."`

@@ -1,6 +1,7 @@
 package servecmd
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -371,6 +372,7 @@ func (f *serveFlags) clusterConfig(b *broker) (c cluster.Config, err error) {
 		Memory:          int64(f.Memory),
 		Buffers:         b.buffers.bytes,
 		DiskReserve:     int64(f.DiskReserve),
+		ScrubInterval:   cmp.Or(f.ScrubInterval, -1),
 		SnapshotEntries: f.TestSnapshotEntries,
 		RetainLog:       int64(f.TestRetainLog),
 		Version:         cmdutil.BuildVersion(),

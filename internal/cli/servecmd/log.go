@@ -7,6 +7,8 @@ import (
 	"os"
 
 	"github.com/mattn/go-isatty"
+
+	"holdfast.internal/internal/redact"
 )
 
 // newLogger logs to w: text when format says so or, format being empty, when w
@@ -18,7 +20,7 @@ func newLogger(w io.Writer, format, level string) (*slog.Logger, error) {
 		return nil, fmt.Errorf("log level: %w", err)
 	}
 	options.Level = least
-	options.ReplaceAttr = spellDuration
+	options.ReplaceAttr = func(groups []string, a slog.Attr) slog.Attr { return redactURLs(spellDuration(groups, a)) }
 	if logsText(w, format) {
 		return slog.New(slog.NewTextHandler(w, &options)), nil
 	}
@@ -38,6 +40,24 @@ func isTerminal(w io.Writer) bool {
 func spellDuration(_ []string, a slog.Attr) slog.Attr {
 	if a.Value.Kind() == slog.KindDuration {
 		a.Value = slog.StringValue(a.Value.Duration().String())
+	}
+	return a
+}
+
+// redactURLs removes credentials, paths and queries from the URLs in any text or error that is logged.
+func redactURLs(a slog.Attr) slog.Attr {
+	var text string
+	switch a.Value.Kind() {
+	case slog.KindString:
+		text = a.Value.String()
+	case slog.KindAny:
+		if err, ok := a.Value.Any().(error); ok {
+			text = fmt.Sprint(err) // which survives a nil pointer
+		}
+	default:
+	}
+	if redacted := redact.URLs(text); redacted != text {
+		a.Value = slog.StringValue(redacted)
 	}
 	return a
 }

@@ -2,6 +2,7 @@ package servecmd
 
 import (
 	"bytes"
+	"errors"
 	"log/slog"
 	"strings"
 	"testing"
@@ -22,6 +23,30 @@ func TestDurationsAreSpelled(t *testing.T) {
 			if !strings.Contains(out.String(), want) {
 				t.Errorf("%s: got %s, want %s in it", format, out.String(), want)
 			}
+		}
+	}
+}
+
+func TestLogHasNoSecretsOfURLs(t *testing.T) {
+	for _, format := range []string{"json", "text"} {
+		var out bytes.Buffer
+		logger, err := newLogger(&out, format, "info")
+		if err != nil {
+			t.Fatal(err)
+		}
+		logger.With("value", "f=https://me:secret@h/secret").Warn("failed", "err", errors.New(`Post "https://h?key=secret": EOF`))
+		if got := out.String(); strings.Contains(got, "secret") || strings.Count(got, "https://h/****") != 2 {
+			t.Errorf("got %s", got)
+		}
+	}
+}
+
+func TestDeclaredEndpointsAreRedacted(t *testing.T) {
+	for endpoint, want := range map[string]string{
+		"https://h/secret?secret": "https://h/****", "someone@example.com": "****", "+15555550100": "****", "orders": "orders",
+	} {
+		if got := redactEndpoints("line 3: subscription t -> " + endpoint + ": rejected"); got != "line 3: subscription t -> "+want+": rejected" {
+			t.Errorf("got %q, want the endpoint as %q", got, want)
 		}
 	}
 }

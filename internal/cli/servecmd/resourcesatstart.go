@@ -32,7 +32,7 @@ const (
 	versionPatience = 5 * time.Second
 
 	obstacleApplying = "applying the resources file"
-	obstacleRejected = "the resources file could not be applied; see the log or holdfast doctor"
+	obstacleRejected = "the resources file could not be applied; see holdfast doctor"
 )
 
 // declaredResources applies the file of --resources when a node starts. The node is not ready before the
@@ -40,6 +40,7 @@ const (
 type declaredResources struct {
 	path     string
 	emptyDir bool // the node has started without data
+	verbose  bool // values from the file may be logged
 	state    atomic.Pointer[resourcesState]
 
 	// Only the goroutine that applies the file uses these.
@@ -59,10 +60,10 @@ func (f *serveFlags) readResources() (*declaredResources, error) {
 	if f.Resources == "" {
 		return nil, nil
 	}
-	d := &declaredResources{path: f.Resources, emptyDir: store.IsEmpty(f.Data)}
+	d := &declaredResources{path: f.Resources, emptyDir: store.IsEmpty(f.Data), verbose: f.Ephemeral || f.LogLevel == "debug"}
 	d.state.Store(&resourcesState{obstacle: obstacleApplying})
 	if problems := d.load(); problems != nil && d.emptyDir {
-		return nil, ResourcesError(cmdutil.ExitUsage, "cannot use --resources "+d.path, problems)
+		return nil, ResourcesError(cmdutil.ExitUsage, "cannot use --resources "+d.path, d.loggedProblems(problems))
 	}
 	return d, nil
 }
@@ -141,12 +142,15 @@ func (b *broker) attemptResources(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
+	for i := range problems { // they become findings too
+		problems[i] = redactEndpoints(problems[i])
+	}
 	state := &resourcesState{errors: problems}
 	if problems != nil && b.isNewCluster() {
 		state.obstacle = obstacleRejected
 	}
 	if !slices.Equal(d.state.Swap(state).errors, problems) {
-		for _, problem := range problems {
+		for _, problem := range d.loggedProblems(problems) {
 			if valid {
 				b.log.Error("cannot apply part of the resources file; will retry", "file", d.path, "err", problem)
 			} else {
@@ -173,10 +177,10 @@ func (b *broker) applyRemaining(ctx context.Context) (problems []string) {
 	})
 	d.remaining = report.Remaining
 	for _, change := range report.Changes {
-		b.log.Info("declared resource changed", "change", change.String())
+		b.log.Info("declared resource changed", "change", d.loggedChange(change))
 	}
 	for _, warning := range report.Warnings {
-		b.log.Warn("declared resource needs attention", "file", d.path, "reason", warning.String())
+		b.log.Warn("declared resource needs attention", "file", d.path, "reason", redactEndpoints(warning.String()))
 	}
 	problems = ProblemTexts(report.Rejected)
 	if err != nil {
