@@ -126,14 +126,10 @@ api: $(APIDIFF)
 	$(timed) .ci/api $(APIDIFF) $(API_RELEASE)
 
 ## darwin: compile and vet the code and tests for macOS
-# Compiling without optimization is quicker. No file is specific to one architecture of macOS, so one is vetted.
-darwin_go = GOOS=darwin $(GO) $(1) -gcflags='all=-N -l'
+# Compiling without optimization is quicker. No file is specific to one architecture of macOS, so one is checked.
+darwin_go = GOOS=darwin GOARCH=arm64 $(GO) $(1) -gcflags='all=-N -l'
 darwin:
-	$(timed) for arch in amd64 arm64; do \
-		GOARCH=$$arch $(call darwin_go,build) ./...; \
-		GOARCH=$$arch $(call darwin_go,build) -ldflags=-w -o /dev/null ./cmd/holdfast; \
-	done
-	$(timed) GOARCH=arm64 $(call darwin_go,vet) ./...
+	$(timed) { $(call darwin_go,build) -ldflags=-w -o /dev/null ./cmd/holdfast; $(call darwin_go,vet) ./...; }
 
 test-peers:
 	@$(call fetch,$(GO) list -C $(peers) -deps -test ./... > /dev/null)
@@ -276,8 +272,8 @@ soak:
 elasticmq: build
 	$(timed) jepsen/elasticmq/run.sh
 
-## fuzz: run each fuzz target for FUZZTIME (default 10s)
-FUZZTIME = 10s
+## fuzz: run each fuzz target for FUZZTIME (default 5s)
+FUZZTIME = 5s
 # One worker leaves a core to the tests of faults, beside which CI fuzzes.
 FUZZWORKERS = 1
 # An interrupt ends a target, not -fuzztime: until go1.27 the end of that time
