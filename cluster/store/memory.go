@@ -25,7 +25,7 @@ type InMemory struct {
 // NewInMemory makes an empty one.
 func NewInMemory() *InMemory {
 	store := raft.NewInmemStore()
-	return &InMemory{Log: store, Stable: store, Snapshots: raft.NewInmemSnapshotStore()}
+	return &InMemory{Log: store, Stable: store, Snapshots: new(memorySnapshots)}
 }
 
 // Open is Open for a node in memory.
