@@ -3,8 +3,12 @@ package wal
 import (
 	"cmp"
 	"encoding/binary"
+	"io"
+	"os"
 	"path/filepath"
 	"sync"
+
+	"github.com/cespare/xxhash/v2"
 )
 
 // salvaged are the intact frames of a segment whose index pages are damaged. Frames describe
@@ -24,6 +28,25 @@ func segmentWithoutIndex(dir string, facts segmentFacts) *bodySegment {
 		segmentFacts: facts, path: filepath.Join(dir, facts.name()),
 		end: facts.Size - segmentFooter - pages*(pageSize+8), pages: make([]uint64, pages),
 	}
+}
+
+// isAnotherSegment reports whether the file has the intact footer of a different segment, for example
+// from another node's backup. Its frames must not be salvaged: they may be other bodies with equal numbers.
+func isAnotherSegment(dir string, facts segmentFacts) bool {
+	f, err := os.Open(filepath.Join(dir, facts.name()))
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	var footer [segmentFooter]byte
+	if _, err := f.Seek(-segmentFooter, io.SeekEnd); err != nil {
+		return false
+	}
+	if _, err := io.ReadFull(f, footer[:]); err != nil {
+		return false
+	}
+	sum := xxhash.Sum64(footer[:atFooterSum])
+	return binary.LittleEndian.Uint64(footer[atFooterSum:]) == sum && formatChecksum(sum) != facts.Checksum
 }
 
 // salvage is locate for a number whose index page is damaged; damage is the error of that page.

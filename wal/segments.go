@@ -272,7 +272,7 @@ func (s *Segments) adopt(facts []segmentFacts) ([]*bodySegment, error) {
 		s.mu.Unlock()
 		if known == nil {
 			opened, err := openSegment(s.dir, f)
-			if err != nil && s.options.salvage {
+			if err != nil && s.options.salvage && !isAnotherSegment(s.dir, f) {
 				opened, err = segmentWithoutIndex(s.dir, f), nil
 			}
 			if err != nil {

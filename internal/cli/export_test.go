@@ -215,6 +215,16 @@ func TestExportSalvagesASegmentThatCannotBeOpened(t *testing.T) {
 	}
 }
 
+func TestExportRejectsASegmentOfAnotherDirectory(t *testing.T) {
+	t.Parallel()
+	dir := releasedFolders(t, "c823ed7/nodes-1")[0]
+	others, _ := filepath.Glob(filepath.Join(releasedFolders(t, "0683d0b/nodes-1")[0], "segments", "*.seg"))
+	if err := os.Rename(others[0], filepath.Join(dir, "segments", "00000000000000000002-1.seg")); err != nil {
+		t.Fatal(err)
+	}
+	expectMentions(t, command(t, cmdutil.ExitNo, "export", dir), "open snapshot", "00000000000000000002-1.seg")
+}
+
 func TestExportThatFailsLeavesNoFile(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, exportHead) }))
 	defer node.Close()
