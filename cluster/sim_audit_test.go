@@ -164,8 +164,12 @@ func (o *simOperation) tookEffect() bool {
 // repeats reports whether the operation has the origin and the outcome of an earlier one. A second
 // execution with an equal outcome looks the same here; only the models of the services can see it.
 func (o *simOperation) repeats(earlier *simOperation) bool {
-	return o.origin.Session != 0 && o.origin.Session == earlier.origin.Session && o.origin.Number == earlier.origin.Number &&
-		simOutcomeDiff(o.outcome, earlier.outcome) == ""
+	return o.sharesOrigin(earlier) && simOutcomeDiff(o.outcome, earlier.outcome) == ""
+}
+
+// sharesOrigin reports whether both operations are copies of one request of a session.
+func (o *simOperation) sharesOrigin(other *simOperation) bool {
+	return o.origin.Session != 0 && o.origin.Session == other.origin.Session && o.origin.Number == other.origin.Number
 }
 
 // simOutcomeDiff compares the results and the errors.
@@ -179,13 +183,17 @@ type simAuditCheck struct {
 	operations map[string][]*simOperation // by key, in the order of the log
 	claimed    map[*simOperation]bool     // a client has got its outcome
 	reads      map[uint64][]*simAudited   // by index: the responses that no operation explains
+	superseded map[uint64][]*simOperation // by index: the earlier copies of the receives that this entry executes again
 	emptyPolls []*simAudited              // short polls that were served without an entry, and are not yet explained
 }
 
 // check judges all that needs no state. No client may be running. The caller then passes every
 // state of the log to checkReads, and calls finish.
 func (a *simAudit) check(entries []*simEntry) *simAuditCheck {
-	c := &simAuditCheck{simAudit: a, operations: map[string][]*simOperation{}, claimed: map[*simOperation]bool{}, reads: map[uint64][]*simAudited{}}
+	c := &simAuditCheck{
+		simAudit: a, operations: map[string][]*simOperation{}, claimed: map[*simOperation]bool{},
+		reads: map[uint64][]*simAudited{}, superseded: map[uint64][]*simOperation{},
+	}
 	for _, e := range entries {
 		for _, o := range e.operations {
 			key := simKey(o.command)
@@ -297,8 +305,11 @@ func (c *simAuditCheck) checkExecutions(requests []*simAudited) {
 		// A repetition gets the stored result. A receive is executed again if that result is empty or its
 		// messages are no longer in flight, and such a copy may arrive after the client has its response.
 		_, isReceive := o.command.(sqs.ReceiveMessage)
-		isCopy := func(other *simOperation) bool {
-			return isReceive && other.origin.Session == o.origin.Session && other.origin.Number == o.origin.Number
+		isCopy := func(other *simOperation) bool { return isReceive && o.sharesOrigin(other) }
+		for _, earlier := range operations[:i] {
+			if o.tookEffect() && isCopy(earlier) {
+				c.superseded[o.entry.Index] = append(c.superseded[o.entry.Index], earlier)
+			}
 		}
 		repeated := slices.ContainsFunc(operations[i+1:], func(later *simOperation) bool {
 			return c.claimed[later] && later.outcome.Index == o.entry.Index || isCopy(later)
@@ -313,6 +324,21 @@ func (c *simAuditCheck) checkExecutions(requests []*simAudited) {
 				c.w.failf("not-applied: %v failed with %q, but entry %d applies it", requests[i], requests[i].err, o.entry.Index)
 			}
 			c.w.failf("execution: no request explains entry %d\nrequests: %v\noperations: %v", o.entry.Index, requests, operations)
+		}
+	}
+}
+
+// checkSuperseded fails if an entry has executed a receive again while an earlier copy still had a message in flight.
+func (c *simAuditCheck) checkSuperseded(m *raftfsm.Machine, e *simEntry) {
+	for _, o := range c.superseded[e.Index] {
+		var held bool
+		m.View(func(v raftfsm.View) {
+			held = slices.ContainsFunc(receivedIn(o.outcome), func(r sqs.Received) bool {
+				return v.Queues().Holds(o.command.(sqs.ReceiveMessage).Queue, r.Receipt, v.Now())
+			})
+		})
+		if held {
+			c.w.failf("execution: entry %d executes a receive again, whose messages are still in flight: %v", e.Index, o)
 		}
 	}
 }

@@ -250,6 +250,7 @@ func (w *simWorld) checkReplay() {
 		if i+1 < len(entries) {
 			next = entries[i+1]
 		}
+		audit.checkSuperseded(p.replayed.Machine, entries[i])
 		audit.checkReads(p.replayed.Machine, entries[i], next)
 		for _, s := range stored {
 			if entries[i].Index <= s.index && (next == nil || s.index < next.Index) {
