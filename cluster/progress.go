@@ -26,19 +26,23 @@ const (
 	// leaderMachineStallLimit is the same for the time as the leader, which has failed to transfer leadership by then.
 	leaderMachineStallLimit = 20 * time.Second
 
-	// restoreStallLimit is the same for a restore, whose duration grows with the state.
+	// restoreStallLimit is the least such limit for a restore, whose duration grows with the state.
 	restoreStallLimit = 10 * time.Minute
 )
 
 // machinePosition changes whenever the state machine makes progress.
-type machinePosition struct{ calls, applied uint64 }
+type machinePosition struct {
+	calls, applied uint64
+	restoring      bool
+}
 
 // watchMachine measures for how long the state machine has been stuck in one call from raft or behind
 // its lock, until ctx is done.
 //
 // An entry that is slow everywhere must not make nodes exit, so only time in which another voter is
 // ahead counts toward that. A follower never exits over an entry that was in its log when it started,
-// so no entry restarts it twice. Nor does a slow restore, which the restart repeats before this watch begins.
+// so no entry restarts it twice. A restart repeats a slow restore before this watch begins, and its
+// duration then raises the limit for the next one.
 func (n *Node) watchMachine(ctx context.Context) {
 	var (
 		before    machinePosition
@@ -48,7 +52,7 @@ func (n *Node) watchMachine(ctx context.Context) {
 	)
 	replayed := n.group.raft.Load().LastIndex()
 	for ticks := time.Tick(progressCheck); ctxtime.AwaitTick(ctx, ticks); {
-		now := machinePosition{n.group.guarded.calls.Load(), n.machine.AppliedIndex()}
+		now := machinePosition{n.group.guarded.calls.Load(), n.machine.AppliedIndex(), n.group.guarded.restoring.Load()}
 		waiting := locked.Swap(true)
 		if !waiting {
 			go func() { n.machine.NextBody(); locked.Store(false) }()
@@ -72,8 +76,8 @@ func (n *Node) watchMachine(ctx context.Context) {
 			led += progressCheck
 		}
 		stuck := led >= leaderMachineStallLimit || overtaken >= machineStallLimit && now.applied >= replayed
-		if n.group.guarded.restoring.Load() {
-			stuck = overtaken >= restoreStallLimit
+		if now.restoring {
+			stuck = overtaken >= max(restoreStallLimit, n.group.guarded.snapshotTimer.restoreAllowance())
 		}
 		if stuck {
 			n.fatal(ExitStall, fmt.Errorf("the state machine has been stuck after entry %d for %s, while another member has applied more", now.applied, stalled))

@@ -29,6 +29,7 @@ type snapshotTimer struct {
 	first   time.Duration // when the first attempt began
 	attempt time.Duration // when the latest one began
 	took    time.Duration // by the last successful attempt, or by a longer restore since
+	restore time.Duration // the longest restore
 }
 
 func (t *snapshotTimer) begin(now time.Duration) {
@@ -48,7 +49,14 @@ func (t *snapshotTimer) succeed(now time.Duration) {
 func (t *snapshotTimer) restored(took time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.took = max(t.took, took)
+	t.took, t.restore = max(t.took, took), max(t.restore, took)
+}
+
+// restoreAllowance is how long a restore may take, judging by the earlier ones.
+func (t *snapshotTimer) restoreAllowance() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return snapshotGraceFactor * t.restore
 }
 
 func (t *snapshotTimer) overdue(now time.Duration) (waited time.Duration, overdue bool) {

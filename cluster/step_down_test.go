@@ -249,11 +249,17 @@ func TestFollowerOutlastsALongRestore(t *testing.T) {
 func TestFollowerWhoseRestoreNeverEndsExits(t *testing.T) {
 	testenv.RequireAll(t)
 	synctest.Test(t, func(t *testing.T) {
+		const limit = restoreStallLimit + 20*time.Second
 		c := startOnModelDisks(t, 3)
 		hung := c.follower()
 		code := c.exitCode(hung)
-		c.slowRestore(hung, restoreStallLimit+10*time.Second)
-		time.Sleep(restoreStallLimit + 10*time.Second)
+		c.list[hung].group.guarded.snapshotTimer.restored(limit / snapshotGraceFactor)
+		c.slowRestore(hung, limit+10*time.Second)
+		time.Sleep(restoreStallLimit + 5*time.Second)
+		if got := code.Load(); got != 0 {
+			t.Errorf("got exit code %d, want none while an earlier restore explains the duration", got)
+		}
+		time.Sleep(25 * time.Second)
 		if got := code.Load(); got != ExitStall {
 			t.Errorf("got exit code %d, want %d", got, ExitStall)
 		}

@@ -56,7 +56,8 @@ func (r *Report) examineNode(n Node) {
 				"Check the disk, unless the node received these files from a damaged leader."
 			if n.Alone {
 				advice = "There is no other member with a copy. Messages whose bodies are damaged are dropped when they are received, " +
-					"which ends this finding. Check the disk. If a file cannot be read, the node would not start again: export the messages, and import them into a new node."
+					"which ends this finding. Check the disk. If a file cannot be read, the node would not start again: export the messages " +
+					"before you stop it, and import them into a new node."
 			}
 			return fmt.Sprintf("The data directory is damaged (files: %d): %s. %s", n.DamagedFiles, n.Damage, advice), sh.holdfast("status")
 		})
