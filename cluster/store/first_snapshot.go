@@ -32,8 +32,7 @@ func (s *Stores) TakeFirstSnapshot(machine *raftfsm.Machine) error {
 // WriteSnapshot stores and releases a snapshot without raft. Of meta, only the index, the term and the configuration count.
 func (s *Stores) WriteSnapshot(meta raft.SnapshotMeta, snapshot raft.FSMSnapshot) error {
 	defer snapshot.Release()
-	// Raft's store in memory has a transport encode the addresses, and all do that alike.
-	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, &raft.InmemTransport{})
+	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, nil)
 	if err != nil {
 		return err
 	}

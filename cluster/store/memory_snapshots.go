@@ -2,12 +2,14 @@ package store
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/wal"
 )
 
 // memorySnapshots keeps the newest complete snapshot in memory. raft.InmemSnapshotStore is not safe for
@@ -42,7 +44,7 @@ func (m *memorySnapshots) List() ([]*raft.SnapshotMeta, error) {
 func (m *memorySnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	s := m.newest.Load()
 	if s == nil || s.meta.ID != id {
-		return nil, nil, errors.New("no snapshot has the ID " + id)
+		return nil, nil, fmt.Errorf("open snapshot %s: %w", id, fs.ErrNotExist)
 	}
 	return new(s.meta), io.NopCloser(bytes.NewReader(s.data)), nil
 }
@@ -67,7 +69,10 @@ func (s *memorySnapshot) Close() error {
 	s.ended, s.meta.Size = true, int64(len(s.data))
 	for {
 		old := s.store.newest.Load()
-		if old != nil && old.meta.Index > s.meta.Index || s.store.newest.CompareAndSwap(old, s) {
+		if old != nil && old.meta.Index > s.meta.Index {
+			return wal.ErrStaleSnapshot
+		}
+		if s.store.newest.CompareAndSwap(old, s) {
 			return nil
 		}
 	}

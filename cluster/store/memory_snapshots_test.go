@@ -1,10 +1,14 @@
 package store
 
 import (
+	"errors"
 	"io"
+	"io/fs"
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/wal"
 )
 
 func TestInMemoryKeepsTheNewestCompleteSnapshot(t *testing.T) {
@@ -32,6 +36,11 @@ func TestInMemoryKeepsTheNewestCompleteSnapshot(t *testing.T) {
 	canceled.Close()
 	expect("after a cancellation", "first")
 	write(4, "installed").Close()
-	overtaken.Close()
+	if err := overtaken.Close(); !errors.Is(err, wal.ErrStaleSnapshot) {
+		t.Errorf("closing an older snapshot: got %v, want %v", err, wal.ErrStaleSnapshot)
+	}
+	if _, _, err := snapshots.Open(overtaken.ID()); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("opening it: got %v, want %v", err, fs.ErrNotExist)
+	}
 	expect("after an older snapshot ends", "installed")
 }
