@@ -7,8 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-
-	"github.com/cespare/xxhash/v2"
 )
 
 // salvaged are the intact frames of a segment whose index pages are damaged. Frames describe
@@ -22,31 +20,25 @@ type salvaged struct {
 
 // segmentWithoutIndex returns a segment whose footer is unreadable. No body has the number 0, so every
 // index page counts as damaged, and reads find their frames by salvage.
-func segmentWithoutIndex(dir string, facts segmentFacts) *bodySegment {
-	pages := pageCount(facts.Count)
-	return &bodySegment{
-		segmentFacts: facts, path: filepath.Join(dir, facts.name()),
-		end: facts.Size - segmentFooter - pages*(pageSize+8), pages: make([]uint64, pages),
+func segmentWithoutIndex(dir string, facts segmentFacts) (*bodySegment, error) {
+	path, pages := filepath.Join(dir, facts.name()), pageCount(facts.Count)
+	if sum, intact := footerChecksum(readFooter(path)); intact && sum != facts.Checksum { // it may have other bodies with equal numbers
+		return nil, corrupt(path, 0, "the file belongs to another data directory; move it away to read the rest")
 	}
+	return &bodySegment{segmentFacts: facts, path: path, end: facts.Size - segmentFooter - pages*(pageSize+8), pages: make([]uint64, pages)}, nil
 }
 
-// isAnotherSegment reports whether the file has the intact footer of a different segment, for example
-// from another node's backup. Its frames must not be salvaged: they may be other bodies with equal numbers.
-func isAnotherSegment(dir string, facts segmentFacts) bool {
-	f, err := os.Open(filepath.Join(dir, facts.name()))
+// readFooter returns the last bytes of a file, as far as they can be read.
+func readFooter(path string) (footer [segmentFooter]byte) {
+	f, err := os.Open(path)
 	if err != nil {
-		return false
+		return footer
 	}
-	defer f.Close()
-	var footer [segmentFooter]byte
-	if _, err := f.Seek(-segmentFooter, io.SeekEnd); err != nil {
-		return false
+	defer f.Close() //nolint:errcheck // only read
+	if _, err := f.Seek(-segmentFooter, io.SeekEnd); err == nil {
+		_, _ = io.ReadFull(f, footer[:]) // a partial footer fails its checksum
 	}
-	if _, err := io.ReadFull(f, footer[:]); err != nil {
-		return false
-	}
-	sum := xxhash.Sum64(footer[:atFooterSum])
-	return binary.LittleEndian.Uint64(footer[atFooterSum:]) == sum && formatChecksum(sum) != facts.Checksum
+	return footer
 }
 
 // salvage is locate for a number whose index page is damaged; damage is the error of that page.

@@ -149,11 +149,10 @@ func (s *bodySegment) load(r io.ReaderAt) error {
 	if _, err := r.ReadAt(footer[:], at); err != nil {
 		return err
 	}
-	sum := xxhash.Sum64(footer[:atFooterSum])
-	switch {
+	switch sum, intact := footerChecksum(footer); {
 	case string(footer[atFooterMagic:]) != segmentMagic:
 		return corrupt(s.path, at+atFooterMagic, "the segment footer is missing")
-	case binary.LittleEndian.Uint64(footer[atFooterSum:]) != sum || formatChecksum(sum) != s.Checksum:
+	case !intact || sum != s.Checksum:
 		return corrupt(s.path, at, "footer: %v", errChecksum)
 	}
 	var fields [5]uint64
@@ -167,6 +166,12 @@ func (s *bodySegment) load(r io.ReaderAt) error {
 		return corrupt(s.path, at, "footer: it describes another segment")
 	}
 	return s.loadPages(r, at-pages*8, fields[4])
+}
+
+// footerChecksum returns the checksum that identifies a segment, and whether the footer matches it.
+func footerChecksum(footer [segmentFooter]byte) (checksum string, intact bool) {
+	sum := xxhash.Sum64(footer[:atFooterSum])
+	return formatChecksum(sum), binary.LittleEndian.Uint64(footer[atFooterSum:]) == sum
 }
 
 func (s *bodySegment) loadPages(r io.ReaderAt, at int64, sum uint64) error {

@@ -272,8 +272,8 @@ func (s *Segments) adopt(facts []segmentFacts) ([]*bodySegment, error) {
 		s.mu.Unlock()
 		if known == nil {
 			opened, err := openSegment(s.dir, f)
-			if err != nil && s.options.salvage && !isAnotherSegment(s.dir, f) {
-				opened, err = segmentWithoutIndex(s.dir, f), nil
+			if err != nil && s.options.salvage {
+				opened, err = segmentWithoutIndex(s.dir, f)
 			}
 			if err != nil {
 				s.forget(adopted)

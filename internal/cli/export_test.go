@@ -222,7 +222,7 @@ func TestExportRejectsASegmentOfAnotherDirectory(t *testing.T) {
 	if err := os.Rename(others[0], filepath.Join(dir, "segments", "00000000000000000002-1.seg")); err != nil {
 		t.Fatal(err)
 	}
-	expectMentions(t, command(t, cmdutil.ExitNo, "export", dir), "open snapshot", "00000000000000000002-1.seg")
+	expectMentions(t, command(t, cmdutil.ExitNo, "export", dir), "00000000000000000002-1.seg", "belongs to another data directory")
 }
 
 func TestExportThatFailsLeavesNoFile(t *testing.T) {
