@@ -307,7 +307,7 @@ func (c *simAuditCheck) checkExecutions(requests []*simAudited) {
 		_, isReceive := o.command.(sqs.ReceiveMessage)
 		isCopy := func(other *simOperation) bool { return isReceive && o.sharesOrigin(other) }
 		for _, earlier := range operations[:i] {
-			if o.tookEffect() && isCopy(earlier) {
+			if o.outcome.Err == nil && !o.isRepetition() && isCopy(earlier) && earlier.tookEffect() {
 				c.superseded[o.entry.Index] = append(c.superseded[o.entry.Index], earlier)
 			}
 		}
@@ -340,6 +340,7 @@ func (c *simAuditCheck) checkSuperseded(m *raftfsm.Machine, e *simEntry) {
 		if held {
 			c.w.failf("execution: entry %d executes a receive again, whose messages are still in flight: %v", e.Index, o)
 		}
+		c.w.reach("receive executed again after its messages were released")
 	}
 }
 
