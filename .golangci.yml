@@ -46,14 +46,14 @@ linters:
             - encoding/hex
             - errors
             - fmt
-            - holdfast.internal/internal/arns
-            - holdfast.internal/internal/jsonscan
-            - holdfast.internal/internal/semantics
-            - holdfast.internal/internal/share
-            - holdfast.internal/internal/sorted
-            - holdfast.internal/internal/target
-            - holdfast.internal/internal/unicode15
-            - holdfast.internal/internal/usage
+            - holdfast.internal/internal/pure/arns
+            - holdfast.internal/internal/pure/jsonscan
+            - holdfast.internal/internal/pure/semantics
+            - holdfast.internal/internal/pure/share
+            - holdfast.internal/internal/pure/sorted
+            - holdfast.internal/internal/pure/target
+            - holdfast.internal/internal/pure/unicode15
+            - holdfast.internal/internal/pure/usage
             - holdfast.internal/pure
             - iter
             - maps
@@ -158,7 +158,7 @@ linters:
       - {linters: [staticcheck], path: _test\.go, text: 'SA1019: .*raftfsm\.'} # tests of the built-in services also cover the forwarders
       - path: _test\.go
         linters: [bodyclose, errcheck, forbidigo, funlen, gochecksumtype, unparam]
-      - path: ^(internal/cli|internal/testbroker|jepsen|work)/
+      - path: ^(internal/cli|internal/testutil/testbroker|jepsen|work)/
         text: take the clock from Config.Now
         linters: [forbidigo]
 formatters:

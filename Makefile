@@ -74,7 +74,7 @@ go_test = $(timed) { status=0; $(test_env) HOLDFAST_BIN="$$PWD/bin/holdfast" $(G
 	--format-icons text --format-hide-empty-pkg --hide-summary skipped --jsonfile '$(RESULTS)/$(1).json' --raw-command -- \
 	$(GO) test -json -count=1 -p $(JOBS) -parallel $(JOBS) -timeout $(TIMEOUT) $(2) || status=$$?; \
 	$(report) '$(RESULTS)/$(1).json' && exit $$status; }
-report = $(GO) run ./internal/testenv/report
+report = $(GO) run ./internal/testutil/testenv/report
 .PHONY: test-tools
 test-tools: modules build $(GOTESTSUM)
 
@@ -169,13 +169,13 @@ unit:
 
 # What has one goroutine gives the race detector nothing to find, and takes minutes under it.
 sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/ \
-	-e /internal/calendar$$
+	-e /internal/services/eventbridge/calendar$$
 race race-all: test_env = CGO_ENABLED=1
 
 # These packages take minutes under the race detector, mostly for one input after the other.
 # race runs the concurrent tests of wal and internal/cli, and race-all runs all of them.
 mostly_sequential := -e /wal$$ -e /internal/cli -e /cluster/clock$$ -e /httpapi/console$$ -e /holdfasttest$$ \
-	-e /internal/scenarios$$ -e /internal/services$$ -e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
+	-e /internal/testutil/scenarios$$ -e /internal/services$$ -e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
 concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|During(WriteLive|A?Snapshot)$$|Overlap|RaftOn|Outlive|StopEnds
 concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
 
@@ -221,8 +221,8 @@ lint-console:
 ## docs: regenerate the generated tables in docs/
 .PHONY: docs
 docs:
-	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin ./internal/lambdaadmin \
-		./internal/cloudwatchadmin ./internal/eventsadmin ./internal/scheduleradmin
+	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin ./internal/services/lambda/lambdaadmin \
+		./internal/services/cloudwatch/cloudwatchadmin ./internal/services/eventbridge/eventsadmin ./internal/services/eventbridge/scheduleradmin
 
 ## packages: build the archives, deb, rpm, image and chart in dist/ (subset: ARGS='-arch amd64 -only deb')
 .PHONY: packages
@@ -294,7 +294,7 @@ fuzz:
 
 ## bench: benchmark one node against disk and network baselines (text and bench.json), and measure access control overhead
 bench: build
-	$(GO) test ./internal/awsapi -run '^$$' -bench VerifyAndDecide
+	$(GO) test ./internal/httpapi/awsapi -run '^$$' -bench VerifyAndDecide
 	bin/holdfast bench --floor --json bench.json
 
 ## bench-bars: measure the cost of a message on one node and on three (compare with another build: ARGS='-older BINARY')

@@ -3,8 +3,8 @@ package cluster
 import (
 	"fmt"
 
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/raftfsm"
 )
 

@@ -7,12 +7,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/cloudwatch"
-	"holdfast.internal/internal/cloudwatchworker"
-	"holdfast.internal/internal/metricquery"
-	"holdfast.internal/internal/metricstore"
-	"holdfast.internal/internal/testenv"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/services/cloudwatch/cloudwatchworker"
+	"holdfast.internal/internal/services/cloudwatch/metricquery"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 )
 

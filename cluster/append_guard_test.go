@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 )
 
 // The leader's first request after the snapshot times out, although the follower stores it.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"holdfast.internal/internal/inspect"
+	"holdfast.internal/internal/cluster/inspect"
 	"holdfast.internal/sqs"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"holdfast.internal/cluster/courier"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/inspect"
-	"holdfast.internal/internal/signingkey"
-	"holdfast.internal/internal/snsworker"
+	"holdfast.internal/internal/cluster/inspect"
+	"holdfast.internal/internal/cluster/signingkey"
+	"holdfast.internal/internal/cluster/snsworker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

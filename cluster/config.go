@@ -17,9 +17,9 @@ import (
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/metricrecorder"
-	"holdfast.internal/internal/snsworker"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/cluster/snsworker"
+	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 
 	"holdfast.internal/cluster/peer"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // confirmations finds out, for a leader that was asked something, whether it still led when the

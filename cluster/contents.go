@@ -8,7 +8,7 @@ import (
 
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/peer"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

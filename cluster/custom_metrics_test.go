@@ -6,11 +6,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/cloudwatch"
-	"holdfast.internal/internal/metricdata"
-	"holdfast.internal/internal/metricrecorder"
-	"holdfast.internal/internal/metricstore"
-	"holdfast.internal/internal/sqsmetrics"
+	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/pure/metricdata"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/services/sqs/sqsmetrics"
 	"holdfast.internal/raftfsm"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/metricrecorder"
-	"holdfast.internal/internal/sqsmetrics"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/services/sqs/sqsmetrics"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sqs"
 )
 

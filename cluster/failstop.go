@@ -13,8 +13,8 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/failpoint"
-	"holdfast.internal/internal/raftguard"
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/cluster/raftguard"
+	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 )
 
 // CatchUp waits until this node has applied all that any member acknowledged before the

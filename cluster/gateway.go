@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/failpoint"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/ctxtime"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/raftfsm"
 )
 

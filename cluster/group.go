@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/overlap"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 	"holdfast.internal/raftfsm"
 )
 

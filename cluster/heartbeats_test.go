@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 )
 
 // heartbeatTap is a transport that gives away the handler of heartbeats.

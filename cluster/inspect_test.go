@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/inspect"
+	"holdfast.internal/internal/cluster/inspect"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

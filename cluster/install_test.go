@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )

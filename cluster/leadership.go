@@ -12,8 +12,8 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/ctxtime"
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

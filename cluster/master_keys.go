@@ -3,7 +3,7 @@ package cluster
 import (
 	"context"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // removeOldMasterKeys completes a rotation: master keys that have left the key file stop opening

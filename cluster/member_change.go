@@ -9,7 +9,7 @@ import (
 	"regexp"
 
 	"holdfast.internal/cluster/peer"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // MemberAction is what is to be done with a member.

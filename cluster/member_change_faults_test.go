@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // TestChangesOfMembersUnderFaults: every change comes to its end although nodes are killed and

@@ -7,8 +7,8 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/metricrecorder"
-	"holdfast.internal/internal/metricstore"
+	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/cluster/metricstore"
 )
 
 // metricHistoryFile is where a data directory has the metric history.

@@ -11,9 +11,9 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/metricrecorder"
-	"holdfast.internal/internal/metricstore"
-	"holdfast.internal/internal/sqsmetrics"
+	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/services/sqs/sqsmetrics"
 	"holdfast.internal/wal"
 )
 

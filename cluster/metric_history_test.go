@@ -7,9 +7,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/metricrecorder"
-	"holdfast.internal/internal/metricstore"
-	"holdfast.internal/internal/sqsmetrics"
+	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/services/sqs/sqsmetrics"
 )
 
 const (

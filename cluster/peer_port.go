@@ -8,7 +8,7 @@ import (
 
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 	"holdfast.internal/wal"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/snsworker"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/cluster/snsworker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 )
 

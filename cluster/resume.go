@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/snsworker"
+	"holdfast.internal/internal/cluster/snsworker"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/raftfsm"
 )
 

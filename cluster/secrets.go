@@ -10,7 +10,7 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/lambda"
+	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/raftfsm"

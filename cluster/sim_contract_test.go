@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 )
 
 func TestSimulatedStoresBehaveLikeADataDirectory(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/events"
-	"holdfast.internal/internal/scheduler"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/services/eventbridge/scheduler"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

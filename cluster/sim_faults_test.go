@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // simLeaderFaults each combine steps that independent faults almost never take in the right order, and

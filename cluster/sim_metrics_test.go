@@ -3,7 +3,7 @@ package cluster
 import (
 	"time"
 
-	"holdfast.internal/internal/cloudwatch"
+	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

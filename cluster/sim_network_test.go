@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // simNetwork connects the peer ports with buffered streams, as TCP does: data arrives late, or the

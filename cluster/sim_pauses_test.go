@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // simPauses is a fault that pauses many goroutines of one process.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/raftfsm"
 )
 

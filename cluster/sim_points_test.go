@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // simPoint is a kind of call from a node into the simulation, at which a fault can strike.

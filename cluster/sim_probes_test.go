@@ -10,7 +10,7 @@ import (
 
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"

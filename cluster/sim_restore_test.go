@@ -16,7 +16,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )

@@ -23,7 +23,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 var (

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // commitGrace is how long an entry may wait for its commit before all nodes report unready.

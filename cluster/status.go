@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/peer"
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/eventrule"
-	"holdfast.internal/internal/events"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/services/eventbridge/eventrule"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/scheduler"
-	"holdfast.internal/internal/timerworker"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/services/eventbridge/scheduler"
+	"holdfast.internal/internal/services/eventbridge/timerworker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // stuckAfter is how long raft may refuse entries for one transfer of the leadership. It

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/raftguard"
+	"holdfast.internal/internal/cluster/raftguard"
 )
 
 // faultyTransfers is a transport that lets a test decide on the last step of a transfer.

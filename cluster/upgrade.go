@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"

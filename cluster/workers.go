@@ -9,8 +9,8 @@ import (
 
 	"holdfast.internal/cluster/courier"
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/semaphore"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/lib/semaphore"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/ctxtime"
-	"holdfast.internal/internal/lambda"
-	"holdfast.internal/internal/lambdaworker"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/courier"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/raftfsm"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"io"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

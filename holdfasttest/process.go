@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"holdfast.internal/internal/orphan"
+	"holdfast.internal/internal/lib/orphan"
 )
 
 const programVariable = "HOLDFAST_BIN"

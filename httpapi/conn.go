@@ -13,8 +13,8 @@ import (
 	"github.com/valyala/fasthttp"
 	"golang.org/x/sys/unix"
 
-	"holdfast.internal/internal/awsapi"
-	"holdfast.internal/internal/budget"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/httpapi/budget"
 )
 
 // lingerTime is how long a client may go on sending what will not be read: as long as

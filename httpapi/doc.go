@@ -4,6 +4,6 @@
 //	s, err := httpapi.New(node, httpapi.Config{...})
 //	err = s.Serve(listener) // until Shutdown
 //
-// It hands the calls of the AWS API to internal/awsapi, which serves the services of Config.Services.
+// It hands the calls of the AWS API to internal/httpapi/awsapi, which serves the services of Config.Services.
 // The protocols are in awsjson and awsquery, and the texts of errors in words.
 package httpapi

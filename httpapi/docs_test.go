@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"holdfast.internal/internal/awsapi"
-	"holdfast.internal/internal/snsapi"
-	"holdfast.internal/internal/sqsapi"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/services/sns/snsapi"
+	"holdfast.internal/internal/services/sqs/sqsapi"
 	doctable "holdfast.internal/jepsen/manual/table"
 )
 

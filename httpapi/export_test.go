@@ -6,7 +6,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/httpapi/awsapi"
 )
 
 // Handle serves one request without a connection.

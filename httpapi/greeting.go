@@ -7,7 +7,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/httpapi/awsapi"
 )
 
 //go:embed greeting.html

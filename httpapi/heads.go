@@ -7,7 +7,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/httpapi/awsapi"
 )
 
 // head is what has to be known of a request to refuse it without its body.

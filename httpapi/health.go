@@ -5,7 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/raftfsm"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"holdfast.internal/httpapi/awsquery"
 	"holdfast.internal/httpapi/wire"
-	"holdfast.internal/internal/awsapi"
+	"holdfast.internal/internal/httpapi/awsapi"
 )
 
 // handleUnreadable is the ErrorHandler of the HTTP server.

@@ -1,6 +1,6 @@
 package iam
 
-import "holdfast.internal/internal/arns"
+import "holdfast.internal/internal/pure/arns"
 
 // Account is a tenant.
 type Account struct {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // The limits of AWS (IAM user guide, "IAM and AWS STS quotas").

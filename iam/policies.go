@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/semantics"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/semantics"
 )
 
 // Policy is an identity policy. Only its newest version is kept.

@@ -1,7 +1,7 @@
 package iam
 
 import (
-	"holdfast.internal/internal/semantics"
+	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/pure/fields"
 )
 

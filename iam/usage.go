@@ -1,6 +1,6 @@
 package iam
 
-import "holdfast.internal/internal/usage"
+import "holdfast.internal/internal/pure/usage"
 
 var (
 	kindUsers    = &usage.Kind{Name: "users", Class: usage.Definitions, Itemized: true}

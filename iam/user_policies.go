@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"holdfast.internal/internal/semantics"
+	"holdfast.internal/internal/pure/semantics"
 )
 
 // PoliciesOf returns all that decide for a user of s: the inline ones, then the attached ones.

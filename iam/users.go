@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // User is a person or program in an account.

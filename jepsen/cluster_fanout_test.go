@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // The leader is killed again and again while a topic has publishes, and more

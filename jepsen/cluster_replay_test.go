@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 const (

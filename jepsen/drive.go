@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/nemesis"
 	"holdfast.internal/jepsen/report"

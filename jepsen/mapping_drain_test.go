@@ -22,7 +22,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
-	"holdfast.internal/internal/sdkhttp"
+	"holdfast.internal/internal/lib/sdkhttp"
 	"holdfast.internal/jepsen/bench/turn"
 	"holdfast.internal/jepsen/fault"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // What changes nothing is no entry of the log: questions, malformed requests, and

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/nemesis"
 	"holdfast.internal/jepsen/workload"

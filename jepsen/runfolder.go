@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"holdfast.internal/internal/atomicfile"
+	"holdfast.internal/internal/lib/atomicfile"
 	"holdfast.internal/jepsen/history"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/history"
 )
 

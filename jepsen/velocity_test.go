@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
 )

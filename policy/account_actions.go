@@ -3,8 +3,8 @@ package policy
 import (
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // accountActions are the supported actions of SQS, SNS and Lambda that name no resource.

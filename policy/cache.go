@@ -1,7 +1,7 @@
 package policy
 
 import (
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

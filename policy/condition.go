@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // Condition is a test of one key of the request's context.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/semantics"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/semantics"
+	"holdfast.internal/internal/pure/unicode15"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // ErrMalformed says that a text is no access policy, ErrPrincipal that a statement

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // policyText is an access policy in parts, each as it was written and in its

@@ -1,6 +1,6 @@
 package policy
 
-import "holdfast.internal/internal/unicode15"
+import "holdfast.internal/internal/pure/unicode15"
 
 // NormalEndpoints is the key under which Facts may have the normal forms of sns:Endpoint. It has no
 // prefix, so no condition can name it.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // Decision is what a policy says to a request.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // Facts has the condition keys that differ from one request to the next, such as aws:SourceIp.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // Identity is a caller: a user, the root of an account or, if it is zero, nobody.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // Legacy is the document as releases before state version 5 evaluated it:

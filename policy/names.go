@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // actionsOf has the actions of the services whose mistyped actions are reported (service

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // test holds a value of the request against one of the policy. The caller pays for one pass over

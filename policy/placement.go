@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // Placement is where a policy is stored.

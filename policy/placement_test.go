@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 )
 

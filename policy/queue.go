@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 	"holdfast.internal/sqs"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 	"holdfast.internal/sns"
 )
 

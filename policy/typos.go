@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // similarServices are the real services whose prefix is one typo away from sqs or sns.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // valueType is what a condition operator compares.

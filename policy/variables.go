@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // workOfVariable is how many simple tests take the time in which a variable is

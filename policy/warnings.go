@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // CheckValues rejects a Deny with a condition that no value can satisfy, because its operator can compare none of

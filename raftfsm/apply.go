@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/sqs"
 )
 

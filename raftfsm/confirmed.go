@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

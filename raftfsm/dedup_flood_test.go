@@ -16,7 +16,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sqs"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sqs"
 )
 

@@ -5,7 +5,7 @@
 // replicated settings with the keys of the receipt handles, the isolation of
 // panics, and the digests by which replicas are compared.
 //
-// A service is a fsm.Service (package internal/fsm). NewRegistry takes the list of
+// A service is a fsm.Service (package internal/raftfsm/fsm). NewRegistry takes the list of
 // services, and the Registry creates machines and encodes their commands and
 // outcomes. A nil *Registry has the built-in SQS, SNS and IAM. Handlers and workers
 // read a service's state with View.State.

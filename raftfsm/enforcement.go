@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -3,8 +3,8 @@ package raftfsm
 import (
 	"runtime/debug"
 
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/lib/redact"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/sqs"
 )
 

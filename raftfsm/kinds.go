@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 )
 

@@ -1,7 +1,7 @@
 package raftfsm
 
 import (
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/sns"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

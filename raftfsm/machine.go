@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

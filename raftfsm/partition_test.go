@@ -3,7 +3,7 @@ package raftfsm
 import (
 	"testing"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 func TestClusterKeepsThePartitionWithWhichItFormed(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

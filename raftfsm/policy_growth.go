@@ -1,7 +1,7 @@
 package raftfsm
 
 import (
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

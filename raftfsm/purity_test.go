@@ -29,11 +29,11 @@ var pureImports = []string{
 	"bytes", "cmp", "container/heap", "crypto/md5", "crypto/sha256", "encoding/base64",
 	"encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math",
 	"math/bits", "slices", "sort", "strconv", "strings", "time", "unicode/utf8",
-	"holdfast.internal/iam", "holdfast.internal/sns", "holdfast.internal/sqs", "holdfast.internal/internal/unicode15",
-	"holdfast.internal/internal/arns", "holdfast.internal/internal/fsm", "holdfast.internal/policy",
-	"holdfast.internal/internal/metricdata", "holdfast.internal/internal/semantics", "holdfast.internal/internal/target",
-	"holdfast.internal/internal/eventformat", "holdfast.internal/internal/eventrule", "holdfast.internal/internal/jsonscan",
-	"holdfast.internal/internal/share", "holdfast.internal/internal/sorted", "holdfast.internal/internal/timer", "holdfast.internal/internal/usage",
+	"holdfast.internal/iam", "holdfast.internal/sns", "holdfast.internal/sqs", "holdfast.internal/internal/pure/unicode15",
+	"holdfast.internal/internal/pure/arns", "holdfast.internal/internal/raftfsm/fsm", "holdfast.internal/policy",
+	"holdfast.internal/internal/pure/metricdata", "holdfast.internal/internal/pure/semantics", "holdfast.internal/internal/pure/target",
+	"holdfast.internal/internal/services/eventbridge/eventformat", "holdfast.internal/internal/services/eventbridge/eventrule", "holdfast.internal/internal/pure/jsonscan",
+	"holdfast.internal/internal/pure/share", "holdfast.internal/internal/pure/sorted", "holdfast.internal/internal/services/eventbridge/timer", "holdfast.internal/internal/pure/usage",
 }
 
 // policyImports are those that package policy may have besides. TestParsersBehaveAsReleased
@@ -55,8 +55,8 @@ var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.Sorted
 // goroutine, channel or lock; no calculation with floats; no walk over a map in its random order; no
 // use of the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
-	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/arns", "../internal/cloudwatch", "../internal/fsm", "../internal/lambda", "../internal/loss", "../internal/metricdata", "../internal/semantics", "../internal/unicode15"}
-	dirs = append(dirs, "../internal/eventformat", "../internal/eventrule", "../internal/events", "../internal/jsonscan", "../internal/scheduler", "../internal/share", "../internal/sorted", "../internal/target", "../internal/timer", "../internal/usage")
+	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/pure/arns", "../internal/services/cloudwatch", "../internal/raftfsm/fsm", "../internal/services/lambda", "../internal/raftfsm/loss", "../internal/pure/metricdata", "../internal/pure/semantics", "../internal/pure/unicode15"}
+	dirs = append(dirs, "../internal/services/eventbridge/eventformat", "../internal/services/eventbridge/eventrule", "../internal/services/eventbridge/events", "../internal/pure/jsonscan", "../internal/services/eventbridge/scheduler", "../internal/pure/share", "../internal/pure/sorted", "../internal/pure/target", "../internal/services/eventbridge/timer", "../internal/pure/usage")
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {
 			dirs = append(dirs, path)

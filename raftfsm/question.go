@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/sqs"
 )
 

@@ -3,7 +3,7 @@ package raftfsm
 import (
 	"sync"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 )

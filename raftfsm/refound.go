@@ -3,7 +3,7 @@ package raftfsm
 import (
 	"slices"
 
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 )
 

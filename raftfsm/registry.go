@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"slices"
 
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 )
 
 // Registry is an immutable set of services. It encodes, decodes and classifies their commands

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"

@@ -4,9 +4,9 @@ import (
 	"iter"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 )
 

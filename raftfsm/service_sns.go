@@ -3,8 +3,8 @@ package raftfsm
 import (
 	"iter"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 )

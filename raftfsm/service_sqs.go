@@ -1,8 +1,8 @@
 package raftfsm
 
 import (
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 )

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

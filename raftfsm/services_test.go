@@ -11,9 +11,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // NamedSetting is a setting as operators see it.

@@ -2,7 +2,7 @@ package raftfsm
 
 import (
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

@@ -1,8 +1,8 @@
 package raftfsm
 
 import (
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 )

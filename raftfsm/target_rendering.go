@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"unicode/utf8"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -3,7 +3,7 @@ package raftfsm
 import (
 	"testing"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sqs"
 )
 

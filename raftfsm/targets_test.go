@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/fsm"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -4,7 +4,7 @@ import (
 	"iter"
 	"sync"
 
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/usage"
 )
 
 // Usage yields what each account holds, service by service.

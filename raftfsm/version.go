@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/pure/fields"
 )
 

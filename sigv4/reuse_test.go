@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // A Signature caches the time and the header lists of earlier requests. They must not affect a later one.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // suiteContext is the context.json of a case.

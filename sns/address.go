@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // address is an IP address; one of version 4 is mapped into version 6.

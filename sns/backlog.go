@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/target"
+import "holdfast.internal/internal/pure/target"
 
 // Backlogs describes the unfinished fan-outs of each topic that has any. It only reads.
 func (s *State) Backlogs() (list []target.Backlog) {

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // The paths of the pages that links in mails lead to. They ask before they act, since

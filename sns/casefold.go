@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // longForms are the characters whose upper-case or lower-case form is several

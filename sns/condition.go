@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // words is a set of the JSON words true, false and null.

@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 	"holdfast.internal/pure/fields"
 )
 

@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/arns"
+import "holdfast.internal/internal/pure/arns"
 
 // These functions predate partitions, and remain for programs that import this package.
 

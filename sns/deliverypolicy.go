@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // The defaults of the documents (AWS recording test_topic_delivery_policy_crud).

@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/jsonscan"
+import "holdfast.internal/internal/pure/jsonscan"
 
 // document is the flattened form of the attributes or of the body of a message:
 // the values of each path. It takes at most 13 times the memory of the text.

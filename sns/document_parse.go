@@ -3,7 +3,7 @@ package sns
 import (
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // documentBuilder collects the values of a document in the order of the text.

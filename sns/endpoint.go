@@ -3,7 +3,7 @@ package sns
 import (
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // ValidateEndpoint checks where a subscription of a topic is to be delivered. What

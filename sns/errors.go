@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // Code names an error as it stands on the wire. snsapi knows its HTTP status.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/usage"
 )
 
 // postpone leaves the rest of a publish to ticks. Its record is stored, so that the copies to come

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // FilterLine is a line of a filter policy that is laid out with one key on each. The

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // operator reads the object that starts at the current token, and adds what it

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/jsonscan"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // orKey joins alternatives if its value is fit for it; else it is a key like

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 )
 

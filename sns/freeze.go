@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 	"holdfast.internal/pure/dedup"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 )
 
 // holding is what one account has subscribed to one topic. There is none without

@@ -3,7 +3,7 @@ package sns
 import (
 	"iter"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 )
 
 // targetVersion is the state version from which there are internal topics.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 )
 
 // Job is a message on its way to an endpoint that has to be called. It has no

@@ -3,7 +3,7 @@ package sns
 import (
 	"time"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 )
 
 // JobPolicy is what the effective delivery policy of a subscription means. It never changes.

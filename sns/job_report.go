@@ -3,7 +3,7 @@ package sns
 import (
 	"cmp"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 )
 
 // ReportAttempts tells what became of jobs of any topics. A report about a job that is

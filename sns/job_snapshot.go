@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 	"holdfast.internal/pure/fields"
 )
 

@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/target"
+import "holdfast.internal/internal/pure/target"
 
 // RetryJob makes a job due now. Its schedule goes on from that attempt. (Not in AWS.)
 type RetryJob struct {

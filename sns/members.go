@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // members are the members of a JSON object, in their order, each with its value as

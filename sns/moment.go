@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"time"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/pure/clustertime"
 )
 

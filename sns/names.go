@@ -3,7 +3,7 @@ package sns
 import (
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // IsFIFO reports whether a topic or a queue of that name is a FIFO one.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"iter"
 
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 )
 
 // Outbox holds the jobs of one subscription, and what is known of its endpoint. Its

@@ -3,7 +3,7 @@ package sns
 import (
 	"strings"
 
-	"holdfast.internal/internal/jsonscan"
+	"holdfast.internal/internal/pure/jsonscan"
 )
 
 // recordBody is the member of a record that holds the text of the message.

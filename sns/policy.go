@@ -1,8 +1,8 @@
 package sns
 
 import (
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/semantics"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/semantics"
 )
 
 // ReplaceTopicPolicy gives a topic another access policy, but only while it

@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/arns"
+import "holdfast.internal/internal/pure/arns"
 
 // AccountsVersion is the state version from which topics reach the queues of other accounts.
 const AccountsVersion = 3

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/words"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 )
 

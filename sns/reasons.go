@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/jsonscan"
+import "holdfast.internal/internal/pure/jsonscan"
 
 // Reason names the rule that a request breaks. Its value is stored and replicated, and
 // never changes. Package httpapi/words has the text of each, which shows its arguments.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"holdfast.internal/internal/share"
+	"holdfast.internal/internal/pure/share"
 )
 
 // DeadLetters is how a redrive reaches dead-letter queues. Its methods take effect in

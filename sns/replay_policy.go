@@ -3,7 +3,7 @@ package sns
 import (
 	"time"
 
-	"holdfast.internal/internal/share"
+	"holdfast.internal/internal/pure/share"
 )
 
 // exclusiveEndVersion is the state version from which a new replay excludes its EndingPoint, as at AWS.

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"holdfast.internal/internal/semantics"
+	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/pure/fields"
 )
 

@@ -1,8 +1,8 @@
 package sns
 
 import (
-	"holdfast.internal/internal/sorted"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/sorted"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/pure/schedule"
 )
 

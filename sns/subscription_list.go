@@ -3,7 +3,7 @@ package sns
 import (
 	"strings"
 
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 )
 
 // ListSubscriptions asks for the subscriptions that an account has made, to

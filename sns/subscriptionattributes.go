@@ -4,8 +4,8 @@ import (
 	"errors"
 	"slices"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // GetSubscriptionAttributes asks for all attributes of a subscription.

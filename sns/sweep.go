@@ -1,7 +1,7 @@
 package sns
 
 import (
-	"holdfast.internal/internal/sorted"
+	"holdfast.internal/internal/pure/sorted"
 	"holdfast.internal/pure/dedup"
 )
 

@@ -3,8 +3,8 @@ package sns
 import (
 	"slices"
 
-	"holdfast.internal/internal/semantics"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/semantics"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/pure/fields"
 )
 

@@ -3,7 +3,7 @@ package sns
 import (
 	"slices"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 )
 
 // An accepted event is never dropped for lack of capacity. New events are rejected while a

@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
 )
 
 // bytesPerStep is how much of a body is validated and copied into a record in the time of a step.

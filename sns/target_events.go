@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/target"
+import "holdfast.internal/internal/pure/target"
 
 // PublishEvents puts up to ten events on the internal topic of a bus. As in AWS, it succeeds if the
 // bus does not exist, and the events are dropped.

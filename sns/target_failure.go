@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/target"
+import "holdfast.internal/internal/pure/target"
 
 // Why a delivery to a target fails, apart from the outcomes of queues and pending deliveries. The
 // numbers are stored.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
 )
 

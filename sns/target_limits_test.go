@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
 )
 

@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/target"
+import "holdfast.internal/internal/pure/target"
 
 // The leader checks for capacity before it proposes a payload, so that waiting writes none to the
 // log. These checks only read. Apply repeats them, and decides.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 )
 

@@ -3,7 +3,7 @@ package sns
 import (
 	"slices"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 )
 
 // A target's dead letter is delivered anew from its text: a FIFO queue, topic or bus needs a record

@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
 )
 

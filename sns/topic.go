@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/sorted"
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/sorted"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/pure/dedup"
 	"holdfast.internal/pure/schedule"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // GetTopicAttributes asks for all attributes of a topic.

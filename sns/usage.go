@@ -1,6 +1,6 @@
 package sns
 
-import "holdfast.internal/internal/usage"
+import "holdfast.internal/internal/pure/usage"
 
 // topicPart is the part of a topic that is counted under one kind.
 type topicPart int

@@ -3,9 +3,9 @@ package sns
 import (
 	"slices"
 
-	"holdfast.internal/internal/share"
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/share"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/usage"
 )
 
 // Every limit on pending work has two levels. At the first, new work is rejected. Work that was

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/sns"
 )
 

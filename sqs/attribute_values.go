@@ -4,7 +4,7 @@ import (
 	"math"
 	"strconv"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 	"holdfast.internal/pure/fields"
 )
 

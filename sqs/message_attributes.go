@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // MessageAttribute is one attribute that a sender gave to a message.

@@ -1,6 +1,6 @@
 package sqs
 
-import "holdfast.internal/internal/semantics"
+import "holdfast.internal/internal/pure/semantics"
 
 // ReplacePolicy gives a queue another access policy, but only while it has
 // the one that the new one was made of. AddPermission and RemovePermission

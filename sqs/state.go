@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/pure/schedule"
 )
 

@@ -1,6 +1,6 @@
 package sqs
 
-import "holdfast.internal/internal/usage"
+import "holdfast.internal/internal/pure/usage"
 
 var (
 	kindQueues   = &usage.Kind{Name: "queues", Class: usage.Definitions, Itemized: true}

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"holdfast.internal/internal/unicode15"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // ValidText reports whether text is UTF-8 of the characters that a message may

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/loss"
-	"holdfast.internal/internal/targetfacts"
+	"holdfast.internal/internal/raftfsm/loss"
+	"holdfast.internal/internal/trouble/targetfacts"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

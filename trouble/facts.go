@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/loss"
-	"holdfast.internal/internal/targetfacts"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/loss"
+	"holdfast.internal/internal/trouble/targetfacts"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/semantics"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 )

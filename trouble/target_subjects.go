@@ -3,8 +3,8 @@ package trouble
 import (
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
 )
 

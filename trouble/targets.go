@@ -3,9 +3,9 @@ package trouble
 import (
 	"fmt"
 
-	"holdfast.internal/internal/semantics"
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/targetfacts"
+	"holdfast.internal/internal/pure/semantics"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/trouble/targetfacts"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func bodyOf(number uint64, size int) []byte {

@@ -140,7 +140,7 @@
 // # Encryption
 //
 // With a Key, the layouts stay the same, but these parts are ciphertext. Their lengths
-// and checksums are those of the ciphertext. Package internal/encryption defines items,
+// and checksums are those of the ciphertext. Package internal/lib/encryption defines items,
 // which are 28 bytes longer than their plaintext, and streams.
 //
 //	part                        stored as  purpose          number  also bound to

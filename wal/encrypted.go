@@ -12,7 +12,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 // The purposes from which subkeys are derived. They are part of the stored format.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 // CheckFormat returns ErrFormat unless what, a file or directory, has a format that

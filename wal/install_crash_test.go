@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // sentSnapshot is the newest snapshot of a node as it travels to another one.

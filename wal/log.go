@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/failpoint"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 var (

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 // OpenReadOnly opens the newest snapshot of a data directory, if it has one, and its

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // writeLog makes a log of entries 1 to last in a fresh directory.

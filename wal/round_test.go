@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // openWith opens a node with limits of its own.

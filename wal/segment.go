@@ -16,7 +16,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 // A segment is a file of bodies whose numbers lie in one interval: a magic,

@@ -6,7 +6,7 @@ import (
 	"os"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // crashNode is a node on faulty files with segments that the next snapshots

@@ -15,7 +15,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestBodiesOverSnapshotsAndRestarts(t *testing.T) {

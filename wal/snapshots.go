@@ -19,7 +19,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/failpoint"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 var _ raft.SnapshotStore = (*Snapshots)(nil)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // modelEntry is an entry of random size and content: empty ones, ones of zeros and

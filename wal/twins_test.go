@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // A node without a disk, and every simulation, runs on twins in memory: raft's own

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 // The names of what this room keeps in a data directory.

@@ -18,8 +18,8 @@ import (
 	"github.com/aws/smithy-go"
 	"github.com/aws/smithy-go/middleware"
 
-	"holdfast.internal/internal/ctxtime"
-	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/testutil/testbroker"
 	"holdfast.internal/work"
 )
 

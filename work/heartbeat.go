@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 const (

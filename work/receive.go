@@ -9,8 +9,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
-	"holdfast.internal/internal/ctxtime"
-	"holdfast.internal/internal/sdkhttp"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/lib/sdkhttp"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/atomicfile"
+	"holdfast.internal/internal/lib/atomicfile"
 )
 
 // partial stands between the name of a file that is being written and a random number.

@@ -11,7 +11,7 @@ import (
 
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/wal"
 )
 

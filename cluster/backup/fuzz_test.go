@@ -11,7 +11,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"holdfast.internal/cluster/backup"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // A backup that verifies has the same contents after it is encrypted anew, and an encrypted one

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )

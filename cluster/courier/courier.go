@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/semaphore"
+	"holdfast.internal/internal/lib/semaphore"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 // wrapContext is authenticated with a data key, which tells it from the secret of an access key.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 func TestAnyMasterKeyUnwrapsTheDataKey(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"holdfast.internal/cluster/keyring"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/raftfsm"
 )
 

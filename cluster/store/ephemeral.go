@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/keyring"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 )
 
 // OpenEphemeral is Open for a node that has one life, and so syncs nothing. It must be alone,

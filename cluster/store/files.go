@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"holdfast.internal/cluster/host"
-	"holdfast.internal/internal/atomicfile"
+	"holdfast.internal/internal/lib/atomicfile"
 )
 
 // makeDirs makes dir and what is missing above it, all with names that are on disk.

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"holdfast.internal/cluster/keyring"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/wal"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"

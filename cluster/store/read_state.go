@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )

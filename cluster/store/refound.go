@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/keyring"
-	"holdfast.internal/internal/fsm"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"

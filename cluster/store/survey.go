@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"

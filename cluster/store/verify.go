@@ -7,7 +7,7 @@ import (
 	"iter"
 
 	"holdfast.internal/cluster/keyring"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )

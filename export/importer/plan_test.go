@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"holdfast.internal/export"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/testutil/testenv"
 	core "holdfast.internal/sqs"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws/arn"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // renaming turns the partition, region and accounts of an export into those of the target, which it

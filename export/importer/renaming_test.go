@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"testing"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 func TestRenaming(t *testing.T) {

@@ -20,8 +20,8 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"holdfast.internal/export"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/sdkhttp"
+	"holdfast.internal/internal/lib/sdkhttp"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // The attempts at one request outlast an election.

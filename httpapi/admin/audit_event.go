@@ -7,7 +7,7 @@ import (
 
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/wire"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // note adds a parameter to the audit event of a request. Those of its path are there anyway.

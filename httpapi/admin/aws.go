@@ -6,8 +6,8 @@ import (
 	"net/http"
 
 	"holdfast.internal/httpapi"
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/raftfsm"
 )
 
@@ -80,7 +80,7 @@ func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
 	return p, nil
 }
 
-// Do runs a request of an AWS SDK client as the session's caller. See internal/awsclient.
+// Do runs a request of an AWS SDK client as the session's caller. See internal/httpapi/awsclient.
 func (s *Session) Do(in *http.Request) (*http.Response, error) {
 	r, answer := s.adopt(in), newReply()
 	s.port.ServeHTTP(answer, r)

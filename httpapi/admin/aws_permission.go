@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/raftfsm"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/raftfsm"
 )
 

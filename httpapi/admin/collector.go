@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"holdfast.internal/cluster"
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 )
 
 // collector reads a node, once, when it is scraped. Nothing is counted twice: all

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminhttp"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 )
 

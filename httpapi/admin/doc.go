@@ -5,7 +5,7 @@
 // against the caller before the handler runs. A handler that lists the things of
 // all accounts shows what caller.sees. docs/admin-port.md tells it for operators.
 //
-// Services add their routes, metrics and findings through internal/adminapi.
+// Services add their routes, metrics and findings through internal/httpapi/adminapi.
 // The parts of SQS, SNS and IAM are in services.go.
 //
 // The face: New gives the Port, an http.Handler on which the console also signs

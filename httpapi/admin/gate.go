@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/proxies"
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/raftfsm"
 )
 

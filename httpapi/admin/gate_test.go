@@ -20,7 +20,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"

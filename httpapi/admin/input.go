@@ -9,7 +9,7 @@ import (
 	"os"
 	"strconv"
 
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
 // maxBody is the largest request body, unless the route's rule has its own limit.

@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"holdfast.internal/cluster"
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/trouble"
 )
 

@@ -3,8 +3,8 @@ package admin
 import (
 	"net/http"
 
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
 // limit reads the request body, and then runs the route within the limits of its class.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
 // A route that loses its class would buffer a whole backup, or wait behind other requests.

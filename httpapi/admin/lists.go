@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/trouble"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/semantics"
+	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/policy"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 )

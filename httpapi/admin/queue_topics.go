@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/sns"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 )
 

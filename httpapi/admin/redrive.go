@@ -8,7 +8,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/wire"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/httpapi/identityfile"
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
 // refusalError is an error with the status of its answer.

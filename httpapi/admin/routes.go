@@ -4,8 +4,8 @@ import (
 	"net/http/pprof"
 
 	"holdfast.internal/cluster"
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
 func (s *server) nodeRoutes() []adminapi.Route {

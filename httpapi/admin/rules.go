@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"

@@ -3,7 +3,7 @@ package admin
 import (
 	"net/http"
 
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 )
 
 // RunningTask is an element of GET /tasks.

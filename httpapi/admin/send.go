@@ -6,7 +6,7 @@ import (
 
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/httpapi/words"
-	"holdfast.internal/internal/sqsapi"
+	"holdfast.internal/internal/services/sqs/sqsapi"
 	"holdfast.internal/sqs"
 )
 

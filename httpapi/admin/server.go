@@ -21,7 +21,7 @@ import (
 	"holdfast.internal/httpapi/gzipped"
 	"holdfast.internal/httpapi/history"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"

@@ -18,7 +18,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

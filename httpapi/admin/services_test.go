@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"strings"
 
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 )
 
 // Session lets the console run routes within the process, for one request of a browser. They

@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/raftfsm"
 )
 

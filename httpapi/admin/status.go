@@ -6,7 +6,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/audit"
-	"holdfast.internal/internal/loss"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/raftfsm"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/trouble"
 )

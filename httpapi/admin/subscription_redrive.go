@@ -8,9 +8,9 @@ import (
 	"io"
 	"net/http"
 
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/awsapi"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )

@@ -3,8 +3,8 @@ package admin
 import (
 	"net/http"
 
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"

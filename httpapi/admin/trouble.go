@@ -8,8 +8,8 @@ import (
 	"net/url"
 	"strings"
 
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/trouble"
 )
 

@@ -4,8 +4,8 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/loss"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"

@@ -6,7 +6,7 @@ import (
 	"net"
 	"net/http"
 
-	"holdfast.internal/internal/adminapi"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/raftfsm"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/wire"
-	"holdfast.internal/internal/awsscalar"
+	"holdfast.internal/internal/httpapi/awsscalar"
 )
 
 // This file reads and writes the types that wire.Input and wire.Output lack.

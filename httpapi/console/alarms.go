@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/console/bodies"
-	"holdfast.internal/internal/cloudwatch"
-	"holdfast.internal/internal/cloudwatchadmin"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
 )
 
 const alarmsEvery = 5 * time.Second

@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/httpapi/awsclient"
 )
 
 // api runs SQS and SNS actions as the visitor.

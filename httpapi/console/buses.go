@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/eventsadmin"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/eventbridge/eventsadmin"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
 )

@@ -6,7 +6,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
-	"holdfast.internal/internal/cloudwatchadmin"
+	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
 	"holdfast.internal/trouble"
 )
 

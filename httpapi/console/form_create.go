@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sqs"
 )
 

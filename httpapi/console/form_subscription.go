@@ -11,8 +11,8 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/words"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

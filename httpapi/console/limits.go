@@ -3,7 +3,7 @@ package console
 import (
 	"net/http"
 
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
 // limited runs a page within the limits of its class.

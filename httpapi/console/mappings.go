@@ -6,7 +6,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
-	"holdfast.internal/internal/lambdaadmin"
+	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
 // getOptional is get for the route of a service that the port may not have. Out then stays as it is.

@@ -11,7 +11,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/trouble"
 )
 

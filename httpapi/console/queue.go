@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/lambdaadmin"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/lambda/lambdaadmin"
 	"holdfast.internal/trouble"
 )
 

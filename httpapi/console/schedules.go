@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/scheduleradmin"
+	"holdfast.internal/internal/services/eventbridge/scheduleradmin"
 	"holdfast.internal/trouble"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/trouble"
 )
 

@@ -23,7 +23,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminhttp"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )

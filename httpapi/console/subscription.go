@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // subscriptionRef names a subscription, which need not exist.

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/metricstore"
-	"holdfast.internal/internal/snsmetrics"
-	"holdfast.internal/internal/sqsmetrics"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/services/sns/snsmetrics"
+	"holdfast.internal/internal/services/sqs/sqsmetrics"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

@@ -5,9 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/metricstore"
-	"holdfast.internal/internal/snsmetrics"
-	"holdfast.internal/internal/sqsmetrics"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/services/sns/snsmetrics"
+	"holdfast.internal/internal/services/sqs/sqsmetrics"
 )
 
 // retryAfter is how soon a node that was not ready is asked again.

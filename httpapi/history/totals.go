@@ -3,7 +3,7 @@ package history
 import (
 	"time"
 
-	"holdfast.internal/internal/metricstore"
+	"holdfast.internal/internal/cluster/metricstore"
 	"holdfast.internal/pure/clustertime"
 )
 

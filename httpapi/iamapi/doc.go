@@ -4,5 +4,5 @@
 // iam.Update. It gets at a user or a policy only through functions that ask for permission
 // first, and its Update is refused if what that permission rested on has changed meanwhile.
 //
-// HTTP, signatures and the decision itself are the affair of internal/awsapi.
+// HTTP, signatures and the decision itself are the affair of internal/httpapi/awsapi.
 package iamapi

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // Request is what an action works with.

@@ -9,7 +9,7 @@ import (
 
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 )
 

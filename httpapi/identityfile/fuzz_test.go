@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/httpapi/identityfile"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 )
 
 const byteOrderMark = "\ufeff"

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/arns"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 )
 

@@ -124,7 +124,7 @@ func parseSource(t *testing.T) (files []*ast.File) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range slices.Concat(paths, drafts, apis, []string{"../../internal/jsonscan/scanner.go"}) {
+	for _, path := range slices.Concat(paths, drafts, apis, []string{"../../internal/pure/jsonscan/scanner.go"}) {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}

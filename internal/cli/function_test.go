@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/lambdaadmin"
+	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
 const mappedFile = "queues: {orders: {eventSourceMappings: [{function: ship}]}}"

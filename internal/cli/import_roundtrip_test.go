@@ -12,7 +12,7 @@ import (
 
 	"holdfast.internal/export"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func setQueueAttribute(t *testing.T, s *served, queueURL, name, value string) {

@@ -6,7 +6,7 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // The environment of whoever runs the tests is not theirs.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // rejectedFile is valid, but no function of that name is configured.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/testutil/testbroker"
 )
 
 const alarmFile = `x-rule: &rule {EvaluationPeriods: 1, Threshold: 0, ComparisonOperator: GreaterThanThreshold}

@@ -12,8 +12,8 @@ import (
 	"github.com/aws/smithy-go"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
-	"holdfast.internal/internal/awsclient"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 const (

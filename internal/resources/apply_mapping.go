@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
-	"holdfast.internal/internal/lambda"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/services/lambda"
 )
 
 const (

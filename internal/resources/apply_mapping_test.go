@@ -9,8 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // step is an expected method and its response: a list, or else a status with an error type.

@@ -1,6 +1,6 @@
 package resources
 
-import "holdfast.internal/internal/arns"
+import "holdfast.internal/internal/pure/arns"
 
 // bus is an event bus. Like a queue, it keeps what the file omits.
 type bus struct {

@@ -11,10 +11,10 @@ import (
 	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
-	"holdfast.internal/internal/events"
-	"holdfast.internal/internal/scheduler"
-	"holdfast.internal/internal/testbroker"
-	"holdfast.internal/internal/timerworker"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/services/eventbridge/scheduler"
+	"holdfast.internal/internal/services/eventbridge/timerworker"
+	"holdfast.internal/internal/testutil/testbroker"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"holdfast.internal/internal/lambda"
+	"holdfast.internal/internal/services/lambda"
 )
 
 // sourceMapping is an event source mapping, which its queue and function identify.

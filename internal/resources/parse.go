@@ -11,9 +11,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"holdfast.internal/httpapi/words"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/awsapi"
-	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )

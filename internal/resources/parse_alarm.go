@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/cloudwatch"
-	"holdfast.internal/internal/cloudwatchapi"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/services/cloudwatch/cloudwatchapi"
 )
 
 // watchable has the keys that name the declared resource whose metric an alarm watches.

@@ -1,8 +1,8 @@
 package resources
 
 import (
-	"holdfast.internal/internal/events"
-	"holdfast.internal/internal/eventsapi"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/services/eventbridge/eventsapi"
 )
 
 func (p *parser) parseBuses(declarations []entry) {

@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"holdfast.internal/internal/lambdaapi"
+	"holdfast.internal/internal/services/lambda/lambdaapi"
 )
 
 const (

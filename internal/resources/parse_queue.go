@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/awsclient"
-	"holdfast.internal/internal/sqsapi"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/sqs/sqsapi"
 	"holdfast.internal/policy"
 	"holdfast.internal/sqs"
 )

@@ -3,8 +3,8 @@ package resources
 import (
 	"slices"
 
-	"holdfast.internal/internal/scheduler"
-	"holdfast.internal/internal/schedulerapi"
+	"holdfast.internal/internal/services/eventbridge/scheduler"
+	"holdfast.internal/internal/services/eventbridge/schedulerapi"
 )
 
 func (p *parser) parseGroup(declaration entry) {

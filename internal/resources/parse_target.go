@@ -3,7 +3,7 @@ package resources
 import (
 	"slices"
 
-	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/services/eventbridge/events"
 )
 
 var destinationKeys = []string{"queue", "topic", "function", "bus", "deadLetter"}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"holdfast.internal/internal/awsclient"
+	"holdfast.internal/internal/httpapi/awsclient"
 	"holdfast.internal/policy"
 )
 

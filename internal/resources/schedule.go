@@ -5,9 +5,9 @@ import (
 	"maps"
 	"time"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/calendar"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/eventbridge/calendar"
 )
 
 type scheduleGroup struct {

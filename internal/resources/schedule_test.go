@@ -8,7 +8,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/scheduler"
 
-	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/testutil/testbroker"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/eventbridge/events"
 )
 
 // defaultRole is a placeholder. Holdfast has no roles, but a schedule must name one, and a rule's target

@@ -6,10 +6,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/cloudwatch"
-	"holdfast.internal/internal/cloudwatchworker"
-	"holdfast.internal/internal/metricdata"
-	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/pure/metricdata"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/services/cloudwatch/cloudwatchworker"
+	"holdfast.internal/internal/testutil/testbroker"
 	"holdfast.internal/raftfsm"
 )
 

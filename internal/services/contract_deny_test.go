@@ -23,10 +23,10 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/delivery"
 	"holdfast.internal/httpapi"
-	"holdfast.internal/internal/admintest"
-	"holdfast.internal/internal/lambda"
+	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/internal/services"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/testutil/admintest"
 	"holdfast.internal/raftfsm"
 )
 

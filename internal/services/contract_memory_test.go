@@ -5,10 +5,10 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"holdfast.internal/internal/lambda"
-	"holdfast.internal/internal/testbroker"
-	"holdfast.internal/internal/testenv"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/testutil/testbroker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )

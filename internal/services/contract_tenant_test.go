@@ -15,7 +15,7 @@ import (
 
 	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/testutil/testbroker"
 	"holdfast.internal/raftfsm"
 )
 

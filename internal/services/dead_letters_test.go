@@ -27,12 +27,12 @@ import (
 
 	"holdfast.internal/delivery"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/loss"
-	"holdfast.internal/internal/snsworker"
-	"holdfast.internal/internal/target"
-	"holdfast.internal/internal/testbroker"
-	"holdfast.internal/internal/timerworker"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/cluster/snsworker"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/loss"
+	"holdfast.internal/internal/services/eventbridge/timerworker"
+	"holdfast.internal/internal/testutil/testbroker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )

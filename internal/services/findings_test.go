@@ -16,10 +16,10 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/adminapi"
-	"holdfast.internal/internal/cloudwatch"
-	"holdfast.internal/internal/metricdata"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/metricdata"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/trouble"
 )
 

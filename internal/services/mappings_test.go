@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"holdfast.internal/cluster"
-	"holdfast.internal/internal/lambda"
-	"holdfast.internal/internal/lambdaworker"
+	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/internal/services"
-	"holdfast.internal/internal/worker"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

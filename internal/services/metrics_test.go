@@ -18,10 +18,10 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/store"
-	"holdfast.internal/internal/metricrecorder"
-	"holdfast.internal/internal/metricstore"
+	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/cluster/metricstore"
 	"holdfast.internal/internal/services"
-	"holdfast.internal/internal/testbroker"
+	"holdfast.internal/internal/testutil/testbroker"
 	"holdfast.internal/raftfsm"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/admintest"
-	"holdfast.internal/internal/events"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/services"
-	"holdfast.internal/internal/usage"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/testutil/admintest"
 )
 
 // tinyMemory lets definitions take 0.75 MiB, and unfinished fan-outs 0.5 MiB. The heap does not count.

@@ -11,11 +11,11 @@ import (
 
 	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
-	"holdfast.internal/internal/admintest"
-	"holdfast.internal/internal/cloudwatch"
-	"holdfast.internal/internal/lambda"
-	"holdfast.internal/internal/metricdata"
-	"holdfast.internal/internal/metricstore"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/pure/metricdata"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/testutil/admintest"
 	"holdfast.internal/raftfsm"
 )
 

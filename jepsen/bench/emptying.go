@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 

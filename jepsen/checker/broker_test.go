@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/history"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // scene is one case being played in one protocol.

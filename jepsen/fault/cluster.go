@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // ErrNoLeader says that no node led in time.

@@ -18,7 +18,7 @@ import (
 	"syscall"
 	"time"
 
-	"holdfast.internal/internal/orphan"
+	"holdfast.internal/internal/lib/orphan"
 )
 
 // ErrNotReady says that a node ran but did not become ready in time.

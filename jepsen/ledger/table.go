@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/atomicfile"
+	"holdfast.internal/internal/lib/atomicfile"
 	"holdfast.internal/jepsen/report"
 )
 

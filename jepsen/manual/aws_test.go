@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/bench"
 )
 

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // eachStep deals the whole catalogue once in each mode. HOLDFAST_OLD_BIN names a release to roll to.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 var programs string

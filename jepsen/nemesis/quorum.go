@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/fault"
 )
 

@@ -3,7 +3,7 @@ package nemesis
 import (
 	"context"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 func (in *injection) rollingRestart(ctx context.Context) error {

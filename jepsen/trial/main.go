@@ -21,7 +21,7 @@ import (
 	"syscall"
 	"time"
 
-	"holdfast.internal/internal/orphan"
+	"holdfast.internal/internal/lib/orphan"
 	"holdfast.internal/jepsen/balance"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/httpapi/awsclient"
 )
 
 // awsTimeout bounds one SQS or SNS request: a wait for a leader, then the longest long poll.

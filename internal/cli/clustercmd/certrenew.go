@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/peer"
-	"holdfast.internal/internal/atomicfile"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/lib/atomicfile"
 )
 
 type certRenew struct {

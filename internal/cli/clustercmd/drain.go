@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // memberPoll is the pause between two steps of a change of members.

@@ -4,7 +4,7 @@ import (
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/internal/cli/servecmd"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/internal/services"
 )
 

@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/servecmd"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/services"
-	"holdfast.internal/internal/usage"
 	"holdfast.internal/raftfsm"
 )
 

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"

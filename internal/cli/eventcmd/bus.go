@@ -10,8 +10,8 @@ import (
 
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/eventsadmin"
-	"holdfast.internal/internal/target"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/eventbridge/eventsadmin"
 )
 
 // BusCommand is the command holdfast bus.

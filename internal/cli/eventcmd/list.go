@@ -11,7 +11,7 @@ import (
 
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/targetadmin"
+	"holdfast.internal/internal/services/eventbridge/targetadmin"
 )
 
 const withheld = "(details require the holdfast:Read permission)"

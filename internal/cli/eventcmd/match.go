@@ -11,7 +11,7 @@ import (
 
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/eventsadmin"
+	"holdfast.internal/internal/services/eventbridge/eventsadmin"
 )
 
 type busMatch struct {

@@ -7,7 +7,7 @@ import (
 	"text/tabwriter"
 
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/scheduleradmin"
+	"holdfast.internal/internal/services/eventbridge/scheduleradmin"
 )
 
 // ScheduleCommand is the command holdfast schedule.

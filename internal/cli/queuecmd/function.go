@@ -10,7 +10,7 @@ import (
 
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/lambdaadmin"
+	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
 // FunctionCommand is the command holdfast function.

@@ -3,7 +3,7 @@ package queuecmd
 import (
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestMain(m *testing.M) {

@@ -10,8 +10,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
 	"holdfast.internal/httpapi/words"
-	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/httpapi/awsclient"
 	"holdfast.internal/sqs"
 )
 

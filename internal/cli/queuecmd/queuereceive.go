@@ -14,8 +14,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/httpapi/awsclient"
 	"holdfast.internal/sqs"
 )
 

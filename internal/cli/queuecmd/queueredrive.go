@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/sqs"
 )
 

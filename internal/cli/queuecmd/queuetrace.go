@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/datacmd"
-	"holdfast.internal/internal/encryption"
+	"holdfast.internal/internal/lib/encryption"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"

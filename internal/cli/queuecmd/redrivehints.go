@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/trouble"
 )
 

@@ -8,9 +8,9 @@ import (
 	"text/tabwriter"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // TopicCommand is the command holdfast topic.

@@ -8,10 +8,10 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 )
 

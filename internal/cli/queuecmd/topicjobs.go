@@ -11,9 +11,9 @@ import (
 	"text/tabwriter"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 )
 

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/trouble"
 )
 

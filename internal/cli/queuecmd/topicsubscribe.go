@@ -8,9 +8,9 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 	snstypes "github.com/aws/aws-sdk-go-v2/service/sns/types"
 
-	"holdfast.internal/internal/arns"
-	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/pure/arns"
 )
 
 // subscriptionChange holds the arguments that topic subscribe and topic set share.

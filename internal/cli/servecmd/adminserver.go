@@ -6,7 +6,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	webconsole "holdfast.internal/httpapi/console"
-	"holdfast.internal/internal/adminhttp"
+	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
 // newAdminServer returns the HTTP server of the admin port and the console.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"holdfast.internal/internal/servercert"
+	"holdfast.internal/internal/httpapi/servercert"
 )
 
 // adminTLS is the TLS setup of the admin port. The zero value means plain HTTP.

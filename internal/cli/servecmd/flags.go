@@ -9,8 +9,8 @@ import (
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/delivery"
-	"holdfast.internal/internal/arns"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/raftfsm"
 )
 

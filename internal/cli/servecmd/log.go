@@ -8,7 +8,7 @@ import (
 
 	"github.com/mattn/go-isatty"
 
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/lib/redact"
 )
 
 // newLogger logs to w: text when format says so or, format being empty, when w

@@ -8,7 +8,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestMain(m *testing.M) {

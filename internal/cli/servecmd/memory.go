@@ -13,7 +13,7 @@ import (
 
 	"holdfast.internal/cluster/host"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 )
 
 // limitMemory returns the limit of the state: what --memory gave, or else half of

@@ -13,9 +13,9 @@ import (
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/httpapi/audit"
-	"holdfast.internal/internal/awsclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/internal/resources"
 	"holdfast.internal/raftfsm"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"holdfast.internal/internal/redact"
+	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/internal/resources"
 )
 

@@ -21,7 +21,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
 	"holdfast.internal/holdfasttest"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // TestProcess runs the real binary as broker and as worker.

@@ -17,7 +17,7 @@ import (
 	"holdfast.internal/export/importer"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
-	"holdfast.internal/internal/sdkhttp"
+	"holdfast.internal/internal/lib/sdkhttp"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/bench"
 	"holdfast.internal/jepsen/bench/turn"
 )

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"holdfast.internal/internal/ctxtime"
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/jepsen/bench"
 	"holdfast.internal/jepsen/bench/turn"
 )

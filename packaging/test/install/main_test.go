@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 

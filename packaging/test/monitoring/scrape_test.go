@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"holdfast.internal/holdfasttest"
-	"holdfast.internal/internal/testenv"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 

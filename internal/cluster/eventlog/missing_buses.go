@@ -1,0 +1,36 @@
+package eventlog
+
+import (
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/sns"
+)
+
+// missingBuses warns of events for a bus that does not exist. Callers choose the names freely, so
+// all buses share one line a minute, which names the latest.
+type missingBuses struct {
+	reminders[struct{}]
+	latest atomic.Pointer[sns.TopicKey]
+}
+
+func newMissingBuses(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *missingBuses {
+	m := &missingBuses{}
+	m.reminders = reminders[struct{}]{elapsed: elapsed, leads: leads, warn: func(struct{}) {
+		topic := m.latest.Load()
+		_, bus, _ := target.ParseTopicName(topic.Name)
+		log.Warn("events were dropped: their event bus does not exist", "account", topic.Account, "bus", bus)
+	}}
+	return m
+}
+
+func (m *missingBuses) notify(events []sns.Event) {
+	for i := range events {
+		if events[i].Kind == sns.BusMissing {
+			m.latest.Store(new(events[i].Topic))
+			m.add(struct{}{})
+		}
+	}
+}

@@ -1,0 +1,64 @@
+// Package keyusage records when access keys were last used, in batches, so that requests need no log entry for it.
+package keyusage
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"time"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/raftfsm"
+)
+
+const (
+	// keyUseGrain is how exact iam.Key.LastUsed is. A key in use costs one change in so long.
+	keyUseGrain = iam.Time(time.Hour / time.Millisecond)
+	// keyUseReportEvery is how long uses gather for one entry.
+	keyUseReportEvery = 10 * time.Second
+)
+
+// Recorder holds the uses of access keys that the state has yet to learn of.
+type Recorder struct {
+	pending sync.Map // key id → iam.NoteKeyUse
+}
+
+// Note records that a key has signed a request to a service. It does not wait.
+func (u *Recorder) Note(key *iam.Key, service string, now iam.Time) {
+	hour := now - now%keyUseGrain
+	if key.LastUsed >= hour {
+		return
+	}
+	if noted, ok := u.pending.Load(key.ID); !ok || noted.(iam.NoteKeyUse).At < hour {
+		u.pending.Store(key.ID, iam.NoteKeyUse{ID: key.ID, At: hour, Service: strings.Clone(service)})
+	}
+}
+
+// Pending forgets the uses that s has, or has no key for, and returns the others.
+func (u *Recorder) Pending(s *iam.State) (changes []iam.Change) {
+	for id, noted := range u.pending.Range {
+		use := noted.(iam.NoteKeyUse)
+		if _, key := s.Key(use.ID); key != nil && key.LastUsed < use.At {
+			changes = append(changes, use)
+		} else {
+			u.pending.CompareAndDelete(id, noted)
+		}
+	}
+	return changes
+}
+
+// Node is what Run needs of a node, which need not be the leader.
+type Node interface {
+	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
+	Identities() *iam.State
+}
+
+// Run proposes what Note has recorded, until ctx is done.
+func (u *Recorder) Run(ctx context.Context, n Node) {
+	for ctxtime.Sleep(ctx, keyUseReportEvery) {
+		if changes := u.Pending(n.Identities()); len(changes) > 0 {
+			_, _ = n.Do(ctx, iam.Update{Changes: changes}) // what has failed is still pending next time
+		}
+	}
+}

@@ -1,0 +1,142 @@
+package snsworker
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+const (
+	// replayLook is how often an idle leader looks for replays and redrives.
+	replayLook = 100 * time.Millisecond
+	// ReplayRetry is the pause of a replay before a record that could not be read.
+	ReplayRetry = 10 * time.Second
+	// ReplayPatience is how long it waits for a member that may still have that record. The
+	// subscription gets nothing meanwhile, and a later replay can bring what is skipped.
+	ReplayPatience = 5 * time.Minute
+)
+
+// replayer advances the replays of archives and the redrives of targets while this node leads: it
+// reads the records that apply must not wait for, and proposes a step for each in turn. Only one
+// step is on its way at a time, and it passes admission as a publish does.
+type replayer struct {
+	node    worker.Node
+	ticks   <-chan time.Time
+	stalled map[sns.ReplayKey]replayStall
+}
+
+// replayStall is a replay that has read no record since one failed; times are by elapsed.
+type replayStall struct{ since, retryAt time.Duration }
+
+func newReplayer(node worker.Node) worker.Worker {
+	// The ticker starts with the node's others, so that they wake an idle leader together.
+	return &replayer{node: node, ticks: time.Tick(replayLook)}
+}
+
+// Serve implements worker.Worker.
+func (r *replayer) Serve(ctx context.Context) {
+	r.stalled = map[sns.ReplayKey]replayStall{}
+	for ctx.Err() == nil {
+		replayed := r.round(ctx)
+		switch wait := r.redrive(ctx); {
+		case replayed || wait == 0:
+		case wait < replayLook:
+			ctxtime.Sleep(ctx, wait)
+		default:
+			ctxtime.AwaitTick(ctx, r.ticks)
+		}
+	}
+}
+
+// round gives each replay a turn, and reports whether any step was applied.
+func (r *replayer) round(ctx context.Context) (applied bool) {
+	var keys []sns.ReplayKey
+	r.node.Machine.View(func(v raftfsm.View) { keys = v.Topics().Replays() })
+	maps.DeleteFunc(r.stalled, func(key sns.ReplayKey, _ replayStall) bool { return !slices.Contains(keys, key) })
+	for _, key := range keys {
+		if r.node.Elapsed() < r.stalled[key].retryAt {
+			continue
+		}
+		step := r.read(ctx, key)
+		if len(step.Messages) == 0 {
+			continue
+		}
+		outcome, err := r.node.Propose(ctx, step)
+		if err := errors.Join(err, outcome.Err); err != nil {
+			r.node.Logger.Debug("replay step was not applied", "err", err)
+			return false
+		}
+		applied = true
+	}
+	return applied
+}
+
+// read makes the next step of a replay. It ends at a record that cannot be read.
+func (r *replayer) read(ctx context.Context, key sns.ReplayKey) sns.ReplayStep {
+	plan, fetches := r.plan(key)
+	if plan == nil {
+		return sns.ReplayStep{}
+	}
+	for i, fetch := range fetches {
+		record, err := fetch()
+		if err == nil {
+			err = plan.Add(record)
+		}
+		if err != nil {
+			r.unreadable(ctx, plan, plan.Bodies[i], err)
+			break
+		}
+		delete(r.stalled, key)
+	}
+	return plan.Step
+}
+
+// plan takes hold of the records that a replay needs next; nil if it has ended.
+func (r *replayer) plan(key sns.ReplayKey) (plan *sns.ReplayPlan, fetches []raftfsm.Fetch) {
+	r.node.Machine.View(func(v raftfsm.View) {
+		if plan = v.Topics().PlanReplay(key); plan == nil {
+			return
+		}
+		for _, body := range plan.Bodies {
+			fetches = append(fetches, pin(v, body))
+		}
+	})
+	return plan, fetches
+}
+
+// pin keeps a record readable after the view has ended.
+func pin(v raftfsm.View, body uint64) raftfsm.Fetch {
+	if fetch, found := v.Body(body, sqs.Copy{}); found {
+		return fetch
+	}
+	return func() ([]byte, error) { return nil, raftfsm.ErrNoBody }
+}
+
+// unreadable skips the next record of a plan if no member has it, or if none has come up
+// with it for too long. Else the replay waits.
+func (r *replayer) unreadable(ctx context.Context, plan *sns.ReplayPlan, body uint64, damage error) {
+	key := plan.Step.ReplayKey
+	subscription := string(sns.AppendSubscriptionARN(nil, key.Topic.Name, key.Subscription))
+	log := r.node.Logger.With("account", key.Topic.Account, "subscription", subscription, "damage", damage)
+	stall, known := r.stalled[key]
+	if !known {
+		stall.since = r.node.Elapsed()
+	}
+	if r.node.Elapsed()-stall.since >= ReplayPatience || r.node.IsBodyLost(ctx, body) {
+		log.Error("replay skipped a message because no member can read its body", "sequence", sns.SequenceText(plan.Skip()))
+		return
+	}
+	if !known {
+		log.Warn("replay is waiting: a message body is damaged on this node, and a member that has not responded may have an intact copy")
+	}
+	stall.retryAt = r.node.Elapsed() + ReplayRetry
+	r.stalled[key] = stall
+}

@@ -1,0 +1,20 @@
+// Package snsworker has the leader workers of SNS, which attempt pending deliveries and advance
+// archive replays and the redrives of targets, and the operations with which an operator manages deliveries.
+package snsworker
+
+import (
+	"holdfast.internal/cluster/courier"
+	"holdfast.internal/internal/cluster/eventlog"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/sns"
+)
+
+// All returns the workers of SNS.
+func All() []worker.Factory { return []worker.Factory{newDeliveryWorker, newReplayer} }
+
+func newDeliveryWorker(node worker.Node) worker.Worker {
+	return courier.New(courier.Config{
+		Machine: node.Machine, Now: node.Now, MayCall: node.MayAct, Send: node.CallEndpoint, FunctionSlots: node.FunctionSlots, Propose: node.Propose, Logger: node.Logger,
+		LogStatus: func(s *sns.DeliveryStatus) { eventlog.WriteDeliveryStatus(node.Logger, s) },
+	})
+}

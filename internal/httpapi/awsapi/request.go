@@ -1,0 +1,297 @@
+package awsapi
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"log/slog"
+	"strconv"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/httpapi/awsjson"
+	"holdfast.internal/httpapi/awsquery"
+	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/httpapi/awscbor"
+	"holdfast.internal/internal/httpapi/budget"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sigv4"
+)
+
+// Request is one call of an action. It is pooled, so nothing may refer to it or to the memory of
+// HTTP once the action has returned. A service does not change its fields.
+type Request struct {
+	Config *Config
+	State  State
+
+	HTTP     *fasthttp.RequestCtx
+	Settings raftfsm.Settings
+	Service  *Service
+	Action   *Action // has no Name until it is known
+	Format   Format
+	Caller   Caller
+	In       wire.Input // nil if the request was not parsed
+	Out      Output
+
+	server *Server
+	call   *call // nil unless it came through Server.Call
+	id     [36]byte
+	began  time.Time
+	index  uint64 // of the log entry that decided the answer; 0 for none
+
+	credential sigv4.Credential // as the request claims it; nil if it has none
+	verifier   verifier
+
+	otherRegion string // that an ARN or the signature names; empty if none
+
+	decision decision
+	guard    raftfsm.Guarded // has the premises of the decision
+	waited   time.Duration   // for messages, in earlier attempts
+
+	counted bool // against the rate of its account
+	trail   trail
+
+	records arena
+
+	large    bool          // its body or parsed form needs a lease
+	parsed   *budget.Lease // nil if it needs none
+	response *budget.Lease // likewise; it outlives the request
+
+	bulk         bool   // it is parsed by parseBulk
+	decompressed []byte // nil unless the body is compressed
+
+	document  awsjson.Document
+	form      awsquery.Form
+	json      awsjson.Writer
+	xml       awsquery.Writer
+	queryJSON awsjson.QueryWriter
+	cbor      awscbor.Writer
+}
+
+// unknownAction is the Action of a request until it is known.
+var unknownAction = new(Action)
+
+// Context ends when the server gives up on its requests.
+func (r *Request) Context() context.Context { return r.server.context }
+
+// Buffer returns an empty slice with capacity for n bytes, for a body that is given to Do.
+func (r *Request) Buffer(n int) []byte { return r.records.take(n) }
+
+// Names of headers, as the HTTP server spells those of requests.
+var (
+	headerTarget          = []byte("X-Amz-Target")
+	headerContentType     = []byte("Content-Type")
+	headerContentEncoding = []byte("Content-Encoding")
+	headerAuthorization   = []byte("Authorization")
+	headerTrace           = []byte("X-Amzn-Trace-Id")
+
+	jsonMediaPrefix = []byte("application/x-amz-json-")
+	formMedia       = []byte("application/x-www-form-urlencoded")
+
+	identityEncoding = []byte("identity")
+)
+
+// begin starts a request with what every answer needs.
+func (r *Request) begin(ctx *fasthttp.RequestCtx, route Route) {
+	r.HTTP, r.Service, r.Format, r.Action = ctx, route.service, route.format, unknownAction
+	r.server.SetCommonHeaders(&ctx.Response.Header)
+	r.Settings = r.server.broker.Settings()
+	wire.AppendUUID(r.id[:0], r.Config.NewID())
+	if r.Config.Observe != nil {
+		r.began = r.Config.Now()
+	}
+	r.credential = headerCredential(&ctx.Request.Header)
+}
+
+// serve reads the request and carries it out.
+func (r *Request) serve(route Route) error {
+	if r.IsQuery() && isJSONAsForm(&r.HTTP.Request) {
+		r.Format = JSON{}
+	}
+	if r.Settings.ClusterID == "" {
+		if err := r.server.broker.AwaitFormed(r.server.context); err != nil {
+			return err
+		}
+		r.Settings = r.server.broker.Settings()
+	}
+	unreadable, err := r.parse(route)
+	if err != nil {
+		return err
+	}
+	if unreadable == nil && r.Action.ReadOnly {
+		return r.carryOutRead()
+	}
+	return r.carryOut(unreadable)
+}
+
+// parse reads the request and charges for its memory. Unreadable is reported after authentication, err at once.
+func (r *Request) parse(route Route) (unreadable, err error) {
+	encoding := r.HTTP.Request.Header.PeekCanonical(headerContentEncoding)
+	if bytes.EqualFold(encoding, identityEncoding) {
+		encoding = nil
+	}
+	if r.large || len(encoding) > 0 {
+		if service := r.bulkService(); service != nil {
+			r.Service = service
+			return r.parseBulk(route, encoding)
+		}
+	}
+	if len(encoding) > 0 {
+		r.Service = r.server.RouteUnparsed(&r.HTTP.Request.Header).service
+		return nil, UnsupportedMedia.With("")
+	}
+	if r.large {
+		if err := r.checkRateUnparsed(route); err != nil {
+			return nil, err
+		}
+	}
+	size, unreadable := r.read(route)
+	return unreadable, r.chargeParsed(size)
+}
+
+// beginUnparsed prepares a request for authentication before its body is parsed.
+func (r *Request) beginUnparsed(route Route) {
+	r.Action = cmp.Or(route.action, unknownAction)
+	if r.IsQuery() {
+		r.form.Reset()
+		r.In = r.form.Root() // which a Query request always has
+	}
+}
+
+// read finds the action and parses the request. Size is that of Format.Read.
+func (r *Request) read(route Route) (size int, err error) {
+	if r.IsQuery() {
+		return r.readQuery()
+	}
+	if route.action == nil {
+		return 0, UnknownOperation.With("")
+	}
+	r.Action = route.action
+	in, size, err := r.Format.Read(r)
+	if err != nil {
+		return size, Malformed(err)
+	}
+	r.In = in
+	return size, nil
+}
+
+// readQuery is read for the Query protocol, whose parameters name the service and the action.
+func (r *Request) readQuery() (size int, err error) {
+	r.In, size, err = r.Format.Read(r)
+	if r.credential == nil {
+		r.credential, _ = r.In.Bytes("X-Amz-Credential") // a presigned URL
+	}
+	if !r.bulk {
+		r.Service = r.queryService()
+	}
+	if err != nil {
+		return size, Malformed(err)
+	}
+	find := QueryAction
+	if r.Service.QueryAction != nil {
+		find = r.Service.QueryAction
+	}
+	action, err := find(r)
+	r.Action = cmp.Or(action, unknownAction)
+	return size, err
+}
+
+// act runs the action. Its response starts in the buffer that the HTTP server sends from.
+func (r *Request) act() error {
+	r.beginResponse(r.HTTP.Response.SwapBody(nil)[:0])
+	return r.Action.Run(r)
+}
+
+func (r *Request) beginResponse(buf []byte) {
+	r.Out = r.Format.Begin(r, buf)
+	r.auditResponse()
+}
+
+// ReplaceResponse makes body the response of a success, in place of what was written to Out.
+func (r *Request) ReplaceResponse(body []byte) {
+	setBody(&r.HTTP.Response, append(r.dropResponse(), body...))
+}
+
+// finish completes the response, which is a success until fail said
+// otherwise, and the headers that every answer has.
+func (r *Request) finish() {
+	response := &r.HTTP.Response
+	if r.Out != nil {
+		setBody(response, r.endResponse())
+	}
+	h := &response.Header
+	if len(h.ContentType()) == 0 {
+		h.SetContentType(r.contentType())
+	}
+	if r.Format == (rpcCBOR{}) {
+		h.Set(headerProtocol, cborProtocol)
+	}
+	h.SetBytesV("x-amzn-RequestId", r.id[:])
+	if r.index != 0 && response.StatusCode() < 500 {
+		var digits [20]byte
+		h.SetBytesV("x-holdfast-index", strconv.AppendUint(digits[:0], r.index, 10))
+	}
+	r.server.shareAnswer(r.HTTP)
+	r.observe(response.StatusCode())
+	r.audit(response.StatusCode())
+}
+
+func (r *Request) contentType() string {
+	if r.Service.JSON11 && r.Format == (JSON{}) {
+		return "application/x-amz-json-1.1"
+	}
+	return r.Format.ContentType()
+}
+
+// keptBuffer is the largest buffer, in bytes, that a pooled request keeps.
+const keptBuffer = 64 << 10
+
+// setBody has buf sent. The connection keeps only a small buffer for its next response.
+func setBody(response *fasthttp.Response, buf []byte) {
+	if cap(buf) > freeBuffer {
+		response.SetBodyRaw(buf)
+		return
+	}
+	response.SwapBody(buf)
+}
+
+func (r *Request) endResponse() []byte {
+	r.Out = nil
+	return r.Format.End(r)
+}
+
+func (r *Request) observe(status int) {
+	c := r.Config
+	if c.Observe != nil {
+		c.Observe(r.Action.Name, status, c.Now().Sub(r.began))
+	}
+	if c.Logger.Enabled(context.Background(), slog.LevelDebug) {
+		c.Logger.Debug("request", "action", r.Action.Name, "status", status, "account", r.Caller.Account,
+			"peer", r.HTTP.RemoteAddr().String(), "request_id", string(r.id[:]), "index", r.index)
+	}
+}
+
+// dropResponse returns the buffer of the response, empty.
+func (r *Request) dropResponse() []byte {
+	if r.Out == nil {
+		return r.HTTP.Response.SwapBody(nil)[:0]
+	}
+	return r.endResponse()[:0]
+}
+
+// release drops everything that belongs to this call.
+func (r *Request) release() {
+	r.document.Release()
+	r.form.Release()
+	r.records.reset()
+	r.bulk, r.decompressed = false, nil
+	r.counted, r.trail = false, trail{}
+	r.decision, r.waited = decision{}, 0
+	r.verifier.release()
+	r.credential, r.call, r.otherRegion = nil, nil, ""
+	r.parsed.Release()
+	r.parsed, r.response = nil, nil
+	r.HTTP, r.In, r.Out, r.Action, r.Format = nil, nil, nil, nil, nil
+	r.Caller, r.index, r.Settings = Caller{}, 0, raftfsm.Settings{}
+}

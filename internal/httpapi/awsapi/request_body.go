@@ -1,0 +1,115 @@
+package awsapi
+
+import (
+	"errors"
+	"io"
+
+	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/internal/httpapi/budget"
+)
+
+// Conn is the connection that a body is read from.
+type Conn interface {
+	// AbortRead makes a blocked read fail.
+	AbortRead()
+}
+
+// bodyReader reads a request body into a buffer that grows as the bytes arrive, so that a client
+// cannot reserve memory by announcing a body.
+type bodyReader struct {
+	server *Server
+	conn   Conn
+	length int // from Content-Length; negative if the body is chunked
+	limit  int
+
+	buf   []byte
+	lease *budget.Lease // nil while buf is at most freeBody
+}
+
+// ReadBody replaces the body stream of a request with its content. The caller must recycle the
+// buffer and release the lease, also after an error. The lease is nil for a body of at most freeBody.
+func (s *Server) ReadBody(ctx *fasthttp.RequestCtx, c Conn, limit int) ([]byte, *budget.Lease, error) {
+	stream, h := ctx.RequestBodyStream(), &ctx.Request.Header
+	if stream == nil {
+		return nil, nil, nil
+	}
+	b := bodyReader{server: s, conn: c, length: h.ContentLength(), limit: limit}
+	err := b.readFrom(stream)
+	if b.lease != nil {
+		b.lease.Unwatch()
+	}
+	ctx.Request.SetBodyRaw(b.buf)
+	return b.buf, b.lease, err
+}
+
+func (b *bodyReader) readFrom(stream io.Reader) error {
+	for len(b.buf) != b.length {
+		if len(b.buf) == cap(b.buf) {
+			if err := b.grow(); err != nil {
+				return err
+			}
+		}
+		n, err := stream.Read(b.buf[len(b.buf):cap(b.buf)])
+		b.buf = b.buf[:len(b.buf)+n]
+		if b.lease != nil {
+			b.lease.Progress(n)
+		}
+		switch {
+		case len(b.buf) > b.limit:
+			return fasthttp.ErrBodyTooLarge
+		case errors.Is(err, io.EOF) && len(b.buf) < b.length:
+			return io.ErrUnexpectedEOF
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return err
+		}
+	}
+	return nil
+}
+
+// grow doubles the buffer.
+func (b *bodyReader) grow() error {
+	most := b.length
+	if most < 0 {
+		most = b.limit + 1 // the extra byte detects a body over the limit
+	}
+	size := bufferSize(min(max(2*cap(b.buf), freeBody), most))
+	if size > freeBody && !b.charge(size) {
+		return ErrRequestMemory
+	}
+	old := b.buf
+	b.buf = append(getBuffer(size), old...)
+	PutBuffer(old)
+	return nil
+}
+
+// charge resizes the lease, and reports whether the budget allowed it.
+func (b *bodyReader) charge(size int) bool {
+	from := b.server.budgets.forRequest(max(size, b.length))
+	if b.lease == nil {
+		b.lease = from.Lease()
+		b.lease.Watch(b.conn.AbortRead)
+	} else if b.length < 0 && cap(b.buf) == smallBody {
+		// A chunked body turns out to be large. It must not wait, because it would hold memory
+		// that is reserved for small requests.
+		b.lease.Release()
+		b.lease = from.Lease()
+		b.lease.Watch(b.conn.AbortRead)
+		return b.lease.TryResize(size)
+	}
+	return b.server.resize(b.lease, size)
+}
+
+// chargeParsed charges for the parsed request, which many short values make far larger than its body.
+func (r *Request) chargeParsed(size int) error {
+	if size <= freeBuffer {
+		return nil
+	}
+	r.large, r.parsed = true, r.server.budgets.forRequest(size).Lease()
+	if !r.parsed.TryResize(size) {
+		return ErrRequestMemory
+	}
+	return nil
+}

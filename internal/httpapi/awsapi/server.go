@@ -1,0 +1,187 @@
+package awsapi
+
+import (
+	"bufio"
+	"context"
+	"log/slog"
+	"net"
+	"net/http"
+	"runtime/debug"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/httpapi/proxies"
+	"holdfast.internal/httpapi/verdicts"
+	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/httpapi/budget"
+	"holdfast.internal/internal/lib/redact"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sigv4"
+	"holdfast.internal/sqs"
+)
+
+// Config has the fields of httpapi.Config of the same names, with the defaults applied.
+type Config struct {
+	Services       []*Service
+	Registry       *raftfsm.Registry
+	Metrics        *metricstore.Store
+	Logger         *slog.Logger
+	TrustedProxies proxies.Trusted
+	RootKey        sigv4.Credentials
+	NeverOpen      bool
+	NodeName       string
+	MaxBodies      int
+	Observe        func(action string, status int, d time.Duration)
+	OverQuota      func(account, quota string)
+	UnsentSMS      func(now sqs.Time)
+	Audit          *audit.Log
+	CORSOrigins    []string
+	Now            func() time.Time
+	NewID          func() [16]byte
+	// Alive returns a function that reports whether the client of a connection is still there.
+	Alive func(net.Conn) func() bool
+}
+
+// Server serves the requests that an HTTP server hands to it. Its methods may be called concurrently.
+type Server struct {
+	broker  Broker
+	config  Config
+	context context.Context // of all requests
+
+	requests sync.Pool // of *Request
+	large    sync.Pool // of *Request with large buffers, which long polls must not hold
+	budgets  budgets
+	callers  verdicts.Callers
+	verdicts verdicts.Cache
+	regions  otherRegions
+	rootKey  *sigv4.Key // nil if there is none
+	keys     openedKeys
+	draining atomic.Bool
+	common   atomic.Pointer[commonHeaders]
+
+	// One receive per queue waits for the response budget at a time, and one bulk request per account is
+	// parsed at a time, so that neither can crowd out the others.
+	receivers   turns[sqs.QueueKey]
+	bulkParsers turns[string]
+
+	rates         rates // of signed requests, by account
+	unsignedRates rates // by the resource's account
+	denials       rates // by client address
+	warnedOfPages atomic.Pointer[time.Time]
+}
+
+// New returns a server in front of broker. Its requests are canceled when ctx ends.
+func New(ctx context.Context, broker Broker, c Config) *Server {
+	s := &Server{broker: broker, config: c, context: ctx, budgets: newBudgets(c.MaxBodies)}
+	s.keys.byID = map[string]openedKey{}
+	s.denials.burst = deniedBurst
+	if c.RootKey.ID != "" {
+		s.rootKey = sigv4.NewKey(c.RootKey.Secret)
+	}
+	s.requests.New = func() any { return &Request{Config: &s.config, State: broker, server: s} }
+	s.large.New = s.requests.New
+	return s
+}
+
+// Drain makes every later response close its connection.
+func (s *Server) Drain() { s.draining.Store(true) }
+
+// Serve serves a request whose body has been read. It returns the lease of the response, if it
+// has one, which the caller must release.
+func (s *Server) Serve(ctx *fasthttp.RequestCtx) *budget.Lease { return s.serveAction(ctx, nil) }
+
+// Reject responds with an error to a request of which at most the head was read. The route is that
+// of RouteUnparsed, or zero without a head.
+func (s *Server) Reject(ctx *fasthttp.RequestCtx, route Route, err error) {
+	if route.service == nil {
+		route = Route{service: s.config.Services[0], format: queryXML{}}
+	}
+	r := s.requests.Get().(*Request)
+	r.begin(ctx, route)
+	r.fail(err)
+	r.finish()
+	r.release()
+	s.requests.Put(r)
+}
+
+// serveAction is Serve with a call, which is nil for a request from the network.
+func (s *Server) serveAction(ctx *fasthttp.RequestCtx, c *call) *budget.Lease {
+	large := len(ctx.PostBody()) >= freeBody
+	r := s.pool(large).Get().(*Request)
+	r.call, r.large = c, large
+	route := s.route(&ctx.Request.Header)
+	r.begin(ctx, route)
+	s.run(r, route)
+	r.finish()
+	r.chargeResponse()
+	response := r.response
+	r.release()
+	s.pool(r.large).Put(r)
+	return response
+}
+
+func (s *Server) pool(large bool) *sync.Pool {
+	if large {
+		return &s.large
+	}
+	return &s.requests
+}
+
+// run carries out a request. A panic is the request's own failure: the
+// connection and all others go on.
+func (s *Server) run(r *Request, route Route) {
+	defer func() {
+		if p := recover(); p != nil {
+			s.config.Logger.Error("request panicked", "action", r.Action.Name, "panic", redact.Panic(p), "stack", string(debug.Stack()))
+			r.fail(Internal.With(""))
+		}
+	}()
+	if err := r.serve(route); err != nil {
+		r.fail(err)
+	}
+}
+
+// commonHeaders are those that every answer of a second has.
+type commonHeaders struct {
+	second sqs.Time
+	header fasthttp.ResponseHeader
+}
+
+// SetCommonHeaders begins the head of a response. Its Date is cluster time,
+// since clients correct their clocks by it when they sign.
+func (s *Server) SetCommonHeaders(h *fasthttp.ResponseHeader) {
+	second := s.broker.Now() / 1000
+	common := s.common.Load()
+	if common == nil || common.second != second {
+		common = s.newCommonHeaders(second, h)
+		s.common.Store(common)
+	}
+	common.header.CopyTo(h)
+	if s.draining.Load() {
+		h.SetConnectionClose()
+	}
+}
+
+// newCommonHeaders makes the headers of a second, with the options of h. The
+// library sets a Date of its own and refuses any other, but for one in a head
+// that it has read.
+func (s *Server) newCommonHeaders(second sqs.Time, h *fasthttp.ResponseHeader) *commonHeaders {
+	c := &commonHeaders{second: second}
+	h.CopyTo(&c.header)
+	c.header.DisableNormalizing()
+	text := "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nDate: " + time.Unix(int64(second), 0).UTC().Format(http.TimeFormat) + "\r\n\r\n"
+	if err := c.header.Read(bufio.NewReader(strings.NewReader(text))); err != nil {
+		panic("awsapi: read common headers: " + err.Error())
+	}
+	c.header.SetProtocol(nil) // or every status line would say "OK"
+	c.header.SetStatusMessage(nil)
+	if s.config.NodeName != "" {
+		c.header.Set("x-holdfast-node", s.config.NodeName)
+	}
+	return c
+}

@@ -1,0 +1,152 @@
+// Package fsm defines what a service supplies to the replicated state machine, package raftfsm.
+// It is pure, so a service's own pure package can implement it.
+//
+// The machine checks preconditions, deduplicates retries, isolates panics, gates on the state
+// version and frames snapshots. A service only decides, and must do so identically on every replica.
+package fsm
+
+import (
+	"errors"
+	"iter"
+
+	"holdfast.internal/iam"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/policy"
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+// Service is the state machine part of a service.
+type Service struct {
+	Name string // also the tag of its snapshot section, so it never changes
+	// Since is the state version that introduces the service. Before it, the service gets no
+	// commands or ticks, and has no snapshot section. It never changes, so it must be a literal.
+	Since uint32
+
+	// Commands of all services share one range of numbers. Results and Errors share another.
+	Commands, Results, Errors []Kind
+	ResourceTypes             []ResourceType
+	PanicError                error // the outcome of a command or tick that panics; its type is in Errors
+
+	Describe func(command any) CommandInfo
+	New      func() State
+	Restore  func(section []byte, version uint32) (State, error) // the inverse of Snapshot.Encode
+}
+
+// CommandInfo is what the machine needs to know about a command without applying it.
+type CommandInfo struct {
+	Resource ResourceID // that the command names, if Name is not empty
+	Bodies   int        // how many travel with it
+	Since    uint32     // the state version that its contents need, if that is later than its kind's
+	Read     bool       // it changes nothing, and is served by State.Read instead of the log
+	Grows    bool       // it makes the state larger, so backpressure applies
+	Creates  bool       // it does so only if Resource does not exist, which it then Defines
+	// Accepted says that a command that Grows continues acknowledged work. That can free what it
+	// would wait for, so it is held back later than new work. Only a leader's worker may propose it.
+	Accepted bool
+	// Defines is the account to whose usage.Definitions it adds, and Defers the one to whose
+	// usage.Unfinished it may add. An account that holds much of either is throttled before the others.
+	Defines, Defers string
+}
+
+// State is the replicated state of a service. Read, NextTick, Resource and Usage may run
+// concurrently with each other, and must change nothing. The other methods run alone.
+type State interface {
+	// Apply executes a command. The bodies alias the log entry. Here and in Read, a result or error
+	// that no Kind can encode counts as a panic.
+	Apply(e Entry, command any, bodies [][]byte) (result any, err error)
+	// Read serves a read. It may also serve a command whose resource does not exist, with the
+	// outcome that Apply would give. For all others it returns ErrNeedsLog.
+	Read(now clustertime.Time, command any) (result any, err error)
+	// Tick does a bounded amount of the work that is due. It is also called when none is.
+	Tick(e Entry)
+	// NextTick returns when work is next due, or false if there is none.
+	NextTick() (clustertime.Time, bool)
+	// Recover is called after a panic in Apply or, with a nil command, in Tick. It takes the
+	// resource that may be inconsistent out of service, and returns it, so that ticks can continue.
+	Recover(e Entry, command any, bodies [][]byte) ResourceID
+	// Resource looks up a resource of one of the service's types. The machine caches those
+	// that exist until Entry.Invalidate.
+	Resource(scope arns.Scope, id ResourceID) Resource
+	// Usage returns the ledger of all that the state holds. It is called after every batch of
+	// entries, so the state keeps it up to date instead of computing it.
+	Usage() *usage.Ledger
+	// Snapshot captures the state cheaply. The result is used while later entries are applied.
+	Snapshot() Snapshot
+	// SkipIdentifiers adds gap to every counter from which client-visible identifiers are made.
+	SkipIdentifiers(gap uint64)
+}
+
+// ErrNeedsLog is the error of State.Read for a command that may change the state.
+var ErrNeedsLog = errors.New("command needs the log")
+
+// Snapshot is the state of a service at one moment.
+type Snapshot interface {
+	// Encode writes the section in parts (see fields.Encode), identically on every call.
+	Encode(version uint32, write func(part []byte))
+	// Bodies yields the live body numbers as ascending, disjoint ranges (first, count).
+	Bodies() iter.Seq2[uint64, uint64]
+}
+
+// NoBodies is the result of Snapshot.Bodies for a service that stores none.
+func NoBodies(func(first, count uint64) bool) {}
+
+// Entry is the log entry that is being applied. It is valid only during the call that receives it.
+type Entry interface {
+	Index() uint64
+	Now() clustertime.Time
+	Version() uint32 // the active state version
+	ARNs() arns.Scope
+
+	// These return the states of other services, for reading only.
+	Queues() *sqs.State
+	Topics() *sns.State
+	Identities() *iam.State
+	State(service string) State
+
+	// Apply executes another service's command as part of this entry, without authorization.
+	// A panic in it is that service's, and is returned as its PanicError. The bodies must not change afterward.
+	Apply(command any, bodies ...[]byte) (result any, err error)
+	// Denies reports whether the policy of a queue or topic explicitly denies a sender. A service must
+	// ask before it sends with Apply. Package sns asks for the targets of internal topics.
+	Denies(from target.Sender, to ResourceID) bool
+	// DenialSteps is a running total of the work of those decisions, in units of sns.MaxSteps. Only a
+	// difference within one entry is the same on all replicas.
+	DenialSteps() int
+	// Store keeps a body, which must not change afterward, and returns its number.
+	Store(body []byte) uint64
+	// Emit hands an event, which must not change afterward, to the node's raftfsm.Observer. It is no
+	// part of the state, and is dropped if the command fails.
+	Emit(event any)
+	// Invalidate must be called before a resource is deleted, or its policy or tags change.
+	// Otherwise requests are authorized against the old resource, and fail their preconditions.
+	Invalidate(id ResourceID)
+}
+
+// ResourceType numbers a type of resource in the log. A number is never reused.
+type ResourceType byte
+
+// The resource types of SQS and SNS.
+const (
+	Queue ResourceType = 0
+	Topic ResourceType = 1
+)
+
+// ResourceID names a resource.
+type ResourceID struct {
+	Type          ResourceType
+	Account, Name string
+}
+
+// Resource is what authorization needs to know about a resource. ARN is set even if it does not exist.
+type Resource struct {
+	Exists             bool
+	ARN                string
+	Policy             string
+	LegacyPolicy       bool // Policy was last set before state version 5
+	PolicyPredatesDeny bool // Policy was last set before state version 6
+	Tags               []policy.Tag
+}

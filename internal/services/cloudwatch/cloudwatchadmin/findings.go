@@ -1,0 +1,159 @@
+package cloudwatchadmin
+
+import (
+	"slices"
+
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/metricdata"
+	"holdfast.internal/internal/pure/semantics"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/services/cloudwatch/metricquery"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
+)
+
+var (
+	alarmLimit  = adminapi.SharedLimit{Limit: cloudwatch.MaxAlarms, Kind: "alarm-limit", Plural: "alarms", Remedy: "Delete alarms that are no longer needed."}
+	seriesLimit = adminapi.SharedLimit{
+		Limit: cloudwatch.MaxSeries, Kind: "custom-metric-limit", Plural: "custom metrics",
+		Remedy: "Each combination of name, dimensions and unit counts until a day after its last datapoint was put, so use fewer dimension values.",
+	}
+)
+
+func (s *service) addProblems(facts *trouble.Facts) {
+	s.node.View(func(v raftfsm.View) {
+		version := v.Settings().Version
+		facts.Problems = append(facts.Problems, alarmLimit.Problems(version, cloudwatch.AlarmUsage(v))...)
+		facts.Problems = append(facts.Problems, seriesLimit.Problems(version, cloudwatch.SeriesUsage(v, facts.Now))...)
+	})
+	alarms := s.alarms()
+	if len(alarms) == 0 {
+		return
+	}
+	deadLetterQueues := map[sqs.QueueKey]bool{}
+	for _, q := range facts.Queues {
+		if q.MaxReceiveCount > 0 && q.DeadLetterTarget != q.Queue {
+			deadLetterQueues[q.DeadLetterTarget] = true
+		}
+	}
+	for _, a := range alarms {
+		if a.Status.Value == cloudwatch.StateAlarm {
+			facts.Problems = append(facts.Problems, firing(a))
+		}
+		if topic, exists := s.topicWithoutSubscriber(a); topic != "" && a.ActionsEnabled {
+			facts.Problems = append(facts.Problems, noSubscriber(a, topic, exists))
+		}
+		if topic, effect := s.denyingTopic(a, facts.Now); effect != target.NotDenied && a.ActionsEnabled {
+			facts.Problems = append(facts.Problems, denied(a, topic, effect, facts))
+		}
+		metrics := metricsOf(a)
+		if i := slices.IndexFunc(metrics, s.cannotExist); i >= 0 {
+			facts.Problems = append(facts.Problems, unknownMetric(a, metrics[i]))
+			continue
+		}
+		for _, m := range metrics {
+			if m.Namespace == "AWS/SQS" && m.Name == "NumberOfMessagesSent" &&
+				deadLetterQueues[sqs.QueueKey{Account: a.Account, Name: m.Dimensions[0].Value}] {
+				facts.Problems = append(facts.Problems, blind(a, m.Dimensions[0].Value))
+				break
+			}
+		}
+	}
+}
+
+// cannotExist reports whether no service supplies a metric, and PutMetricData cannot either.
+func (s *service) cannotExist(m metricdata.Metric) bool {
+	if isFindings(m) {
+		return watchedSeverity(m) == ""
+	}
+	return cloudwatch.IsReserved(m.Namespace) && !s.node.MetricStore().Declares(metricquery.StoreMetric("", m))
+}
+
+// topicWithoutSubscriber returns a topic of an alarm that has no confirmed subscription, and whether
+// it exists. It does not use the facts, whose topics may be older than the alarm.
+func (s *service) topicWithoutSubscriber(a *cloudwatch.Alarm) (name string, exists bool) {
+	actions := actionsOf(a)
+	s.node.View(func(v raftfsm.View) {
+		for _, action := range actions {
+			if key := (sns.TopicKey{Account: a.Account, Name: action.Topic}); v.Topics().Receivers(key) == 0 {
+				name, exists = key.Name, v.Topics().Has(key)
+				return
+			}
+		}
+	})
+	return name, exists
+}
+
+// denyingTopic returns the topic of an alarm whose explicit Deny has the most effect.
+func (s *service) denyingTopic(a *cloudwatch.Alarm, now sqs.Time) (name string, effect target.Denial) {
+	from, actions := a.Sender(s.node.Settings().ARNs()), actionsOf(a)
+	s.node.View(func(v raftfsm.View) {
+		for _, action := range actions {
+			if d := v.Denial(now, from, fsm.ResourceID{Type: fsm.Topic, Account: a.Account, Name: action.Topic}); d > effect {
+				name, effect = action.Topic, d
+			}
+		}
+	})
+	return name, effect
+}
+
+func denied(a *cloudwatch.Alarm, topic string, effect target.Denial, facts *trouble.Facts) trouble.Problem {
+	kind, result := "alarm-denied", "Its notifications fail. Remove the Deny, or change the alarm."
+	if effect == target.Exempt {
+		kind, result = "deny-not-applied", target.ExemptionText("alarm", facts.AccessEnforced, facts.StateVersion >= semantics.DenyVersion)
+	}
+	return trouble.Problem{
+		Kind: kind, Severity: trouble.Warning, Subject: subjectOf(a.Key),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The policy of the topic " + topic + " explicitly denies the alarm. " + result,
+				trouble.CommandLine("holdfast", "topic", "show", "--account", a.Account, "--admin", site.Admin) + " " + trouble.Operand(topic)
+		},
+	}
+}
+
+func firing(a *cloudwatch.Alarm) trouble.Problem {
+	return trouble.Problem{
+		Kind: "alarm", Severity: trouble.Warning, Subject: subjectOf(a.Key), Since: a.StateUpdated,
+		Describe: func(trouble.Site) (string, string) {
+			return "The alarm is in the state ALARM. Its condition: " + conditionText(&a.Config) + ".", ""
+		},
+	}
+}
+
+func noSubscriber(a *cloudwatch.Alarm, topic string, exists bool) trouble.Problem {
+	cause, verb := "does not exist. Create the topic and subscribe to it, or change the alarm.", "create"
+	if exists {
+		cause, verb = "has no confirmed subscription. Subscribe to the topic, or confirm a pending subscription.", "show"
+	}
+	return trouble.Problem{
+		Kind: "alarm-no-subscriber", Severity: trouble.Warning, Subject: subjectOf(a.Key),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The alarm's notifications reach nobody, because its topic " + topic + " " + cause,
+				trouble.CommandLine("holdfast", "topic", verb, "--account", a.Account, "--admin", site.Admin) + " " + trouble.Operand(topic)
+		},
+	}
+}
+
+func unknownMetric(a *cloudwatch.Alarm, m metricdata.Metric) trouble.Problem {
+	return trouble.Problem{
+		Kind: "alarm-metric-unknown", Severity: trouble.Warning, Subject: subjectOf(a.Key),
+		Describe: func(trouble.Site) (string, string) {
+			return "The alarm will never get data, because Holdfast has no metric " + m.Name + " with its dimensions in the namespace " +
+				m.Namespace + ". Compare Namespace, MetricName and Dimensions with the output of ListMetrics.", ""
+		},
+	}
+}
+
+func blind(a *cloudwatch.Alarm, queue string) trouble.Problem {
+	return trouble.Problem{
+		Kind: "blind-alarm", Severity: trouble.Advice, Subject: subjectOf(a.Key),
+		Describe: func(trouble.Site) (string, string) {
+			return "The alarm watches NumberOfMessagesSent of the dead-letter queue " + queue + ". As at AWS, that metric does not count " +
+				"the messages that a redrive policy moves there. Watch ApproximateNumberOfMessagesVisible instead.", ""
+		},
+	}
+}

@@ -1,0 +1,30 @@
+package cloudwatchapi
+
+import (
+	"cmp"
+	"strconv"
+
+	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/services/cloudwatch"
+)
+
+// auditAlarms logs what decides whether an alarm fires, and returns the alarms that a request names.
+func auditAlarms(r *awsapi.Request, p awsapi.Parameters, account string) (resources []audit.Resource) {
+	p.Texts("Statistic", "ComparisonOperator", "TreatMissingData")
+	p.Numbers("Period", "EvaluationPeriods", "DatapointsToAlarm")
+	in := inputOf(r)
+	if in.Has("Threshold") {
+		p.Set("threshold", strconv.FormatFloat(in.Float("Threshold"), 'g', -1, 64)) // JSON has no NaN
+	}
+	if in.Has("ActionsEnabled") {
+		p.Set("actionsEnabled", in.Bool("ActionsEnabled", true))
+	}
+	tagged, _ := readTaggedKey(r, in)
+	for _, name := range append(readAlarmNames(in), cmp.Or(readAlarmName(in), tagged.Name)) {
+		if key := (cloudwatch.Key{Account: account, Name: name}); name != "" {
+			resources = append(resources, audit.Resource{ARN: key.ARN(r.Settings.ARNs()), Account: account, Type: "AWS::CloudWatch::Alarm"})
+		}
+	}
+	return resources
+}

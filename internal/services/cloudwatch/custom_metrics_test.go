@@ -1,0 +1,38 @@
+package cloudwatch_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"holdfast.internal/internal/pure/metricdata"
+	"holdfast.internal/internal/services/cloudwatch"
+)
+
+// putSeries puts a datum into each series from first up to end, for an hour.
+func putSeries(account, unit string, first, end int) cloudwatch.PutMetricData {
+	c := cloudwatch.PutMetricData{Batch: metricdata.Batch{Account: account}, Retention: time.Hour}
+	for i := first; i < end; i++ {
+		metric := metricdata.Metric{Namespace: "n", Name: "m", Dimensions: []metricdata.Dimension{{Name: "i", Value: fmt.Sprint(i)}}}
+		c.Data = append(c.Data, metricdata.Datum{Metric: metric, Unit: unit, At: 1, Count: 2, Sum: 7, Min: 3, Max: 4})
+	}
+	return c
+}
+
+func TestSeriesLimitIsExactAndFreesItself(t *testing.T) {
+	const limit = cloudwatch.MaxSeries
+	m := newMachine(t)
+	m.must(putSeries(own, "None", 0, limit-1))
+	before := string(m.section())
+	m.expect(putSeries(own, "None", 0, limit+1), cloudwatch.TooManySeries)
+	equal(t, string(m.section()) == before, true)
+
+	m.now = m.now.Add(time.Hour - time.Millisecond)
+	m.must(putSeries(own, "None", limit-2, limit)) // one is renewed, and one is new
+	m.expect(putSeries(own, "Count", 0, 1), cloudwatch.TooManySeries)
+	m.expect(putSeries(other, "None", 0, 1), cloudwatch.TooManySeries)
+
+	m.now = m.now.Add(time.Millisecond)
+	m.expect(putSeries(other, "None", 0, limit-1), cloudwatch.TooManySeries)
+	m.must(putSeries(other, "None", 0, limit-2))
+}

@@ -1,0 +1,129 @@
+package cloudwatch
+
+import (
+	"slices"
+
+	"holdfast.internal/internal/pure/share"
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/pure/clustertime"
+)
+
+// Beyond any of these limits, the oldest items are dropped, but those within an account's share last.
+const (
+	maxHistoryItems      share.Limit = 10_000
+	maxHistorySize       share.Limit = 16 << 20 // bytes of text
+	maxAlarmHistoryItems             = 100
+)
+
+// Event is what a history item records.
+type Event string
+
+// The events. They are stored, so they never change.
+const (
+	Created         Event = "Created"
+	Updated         Event = "Updated"
+	Deleted         Event = "Deleted"
+	StateChanged    Event = "StateChanged"
+	ActionSucceeded Event = "ActionSucceeded"
+	ActionFailed    Event = "ActionFailed"
+)
+
+// HistoryType is what AWS calls the HistoryItemType.
+type HistoryType string
+
+// The types of history items.
+const (
+	ConfigurationUpdate HistoryType = "ConfigurationUpdate"
+	StateUpdate         HistoryType = "StateUpdate"
+	Action              HistoryType = "Action"
+)
+
+// Type returns the type of the items that record e.
+func (e Event) Type() HistoryType {
+	switch e {
+	case StateChanged:
+		return StateUpdate
+	case ActionSucceeded, ActionFailed:
+		return Action
+	}
+	return ConfigurationUpdate
+}
+
+// HistoryItem is one event of an alarm.
+type HistoryItem struct {
+	Key
+	Sequence uint64 // ascending in the cluster, from 1
+	Time     clustertime.Time
+	Event    Event
+	Old, New Status // of a StateUpdate
+	Action   string // the ARN of an Action
+	Failure  string // the SNS error code of ActionFailed
+}
+
+func (i *HistoryItem) size() int { return len(i.Name) + i.Old.size() + i.New.size() + len(i.Action) }
+
+// history has the newest items of all alarms, including deleted ones.
+type history struct {
+	items []*HistoryItem // immutable, oldest first
+
+	// These are derived from items.
+	counts                     map[Key]int
+	size                       int
+	accountItems, accountSizes share.Usage
+	ledger                     *usage.Ledger // of the State
+}
+
+func (h *history) add(version uint32, item HistoryItem) {
+	item.Sequence = 1
+	if n := len(h.items); n > 0 { // no limit drops the newest item
+		item.Sequence = h.items[n-1].Sequence + 1
+	}
+	h.append(&item)
+	if h.counts[item.Key] > maxAlarmHistoryItems {
+		h.drop(slices.IndexFunc(h.items, func(old *HistoryItem) bool { return old.Key == item.Key }))
+	}
+	if len(h.items) > int(maxHistoryItems) {
+		h.trim(version, maxHistoryItems, h.accountItems)
+	}
+	if h.size > int(maxHistorySize) {
+		h.trim(version, maxHistorySize, h.accountSizes)
+	}
+}
+
+// trim drops old items until the usage, which drop updates, is within the limit.
+func (h *history) trim(version uint32, limit share.Limit, used share.Usage) {
+	for len(h.items) > 1 {
+		exceeded, beyondShare := limit.Exceeded(version, used)
+		if !exceeded {
+			return
+		}
+		older := h.items[:len(h.items)-1]
+		h.drop(max(0, slices.IndexFunc(older, func(old *HistoryItem) bool { return !beyondShare || used[old.Account] > limit.Share() })))
+	}
+}
+
+func (h *history) append(item *HistoryItem) {
+	if h.counts == nil {
+		h.counts, h.accountItems, h.accountSizes = map[Key]int{}, share.Usage{}, share.Usage{}
+	}
+	h.items = append(h.items, item)
+	h.counts[item.Key]++
+	h.size += item.size()
+	h.count(item, 1)
+	h.accountItems.Add(item.Account, 1)
+	h.accountSizes.Add(item.Account, item.size())
+}
+
+// drop removes an item by moving the older ones, of which there are usually few or none.
+func (h *history) drop(i int) {
+	item := h.items[i]
+	copy(h.items[1:], h.items[:i])
+	h.items[0], h.items = nil, h.items[1:]
+	h.size -= item.size()
+	h.count(item, -1)
+	h.accountItems.Add(item.Account, -1)
+	h.accountSizes.Add(item.Account, -item.size())
+	if h.counts[item.Key]--; h.counts[item.Key] == 0 {
+		delete(h.counts, item.Key)
+	}
+}

@@ -1,0 +1,200 @@
+package cloudwatch_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/pure/metricdata"
+	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+	"holdfast.internal/wal"
+)
+
+const own, other = "000000000000", "222222222222"
+
+// machine is a state machine whose test writes the log.
+type machine struct {
+	*raftfsm.Machine
+	t   *testing.T
+	now clustertime.Time
+	log [][]byte
+}
+
+func emptyMachine(t *testing.T) *machine {
+	t.Helper()
+	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, cloudwatch.Service)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &machine{Machine: registry.NewMachine(wal.NewBodies(), nil).WithoutRecovery(), t: t, now: 1_700_000_000_000}
+}
+
+func newMachine(t *testing.T) *machine {
+	t.Helper()
+	m, settings := emptyMachine(t), raftfsm.DefaultSettings()
+	// The first entry has all settings, and their encoding in version 4 is final.
+	settings.Version, settings.HandleKeys = 4, []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
+	m.must(raftfsm.Form{ClusterID: "c", Settings: settings})
+	m.must(raftfsm.SetVersion{Version: 5})
+	return m
+}
+
+func (m *machine) apply(entry []byte) raftfsm.Outcome {
+	m.log = append(m.log, entry)
+	return m.Apply(&raft.Log{Index: uint64(len(m.log)), Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0]
+}
+
+// expect applies a command, whose error must contain want, or be nil if want is empty.
+func (m *machine) expect(c raftfsm.Command, want string) raftfsm.Outcome {
+	m.t.Helper()
+	encoded, err := m.Services().AppendCommand(nil, c, nil)
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	o := m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded))
+	if (o.Err == nil) != (want == "") || o.Err != nil && !strings.Contains(o.Err.Error(), want) {
+		m.t.Fatalf("%T: got error %v, want %q", c, o.Err, want)
+	}
+	return o
+}
+
+func (m *machine) must(c raftfsm.Command) raftfsm.Outcome {
+	m.t.Helper()
+	return m.expect(c, "")
+}
+
+func (m *machine) section() (data []byte) {
+	m.View(func(v raftfsm.View) {
+		v.State(cloudwatch.Name).Snapshot().Encode(5, func(part []byte) { data = append(data, part...) })
+	})
+	return data
+}
+
+// bodies returns all stored bodies, which are numbered from 1.
+func (m *machine) bodies() (data []byte) {
+	m.View(func(v raftfsm.View) {
+		for number := uint64(1); ; number++ {
+			fetch, ok := v.Body(number, sqs.Copy{})
+			if !ok {
+				return
+			}
+			body, _ := fetch()
+			data = append(data, body...)
+		}
+	})
+	return data
+}
+
+func key(name string) cloudwatch.Key { return cloudwatch.Key{Account: own, Name: name} }
+
+func topicARN(name string) string { return "arn:aws:sns:us-east-1:" + own + ":" + name }
+
+// put puts an alarm that notifies the topics of ALARM and OK.
+func (m *machine) put(name string, topics ...string) {
+	m.t.Helper()
+	config := cloudwatch.Config{ActionsEnabled: true, Stat: metricdata.MetricStat{Metric: metricdata.Metric{Namespace: "n", Name: "m"}}}
+	for _, topic := range topics {
+		config.AlarmActions = append(config.AlarmActions, topicARN(topic))
+	}
+	config.OKActions = config.AlarmActions
+	m.must(cloudwatch.PutAlarm{Key: key(name), Config: config})
+}
+
+func (m *machine) get(name string) (a *cloudwatch.Alarm) {
+	m.View(func(v raftfsm.View) { a, _ = cloudwatch.Lookup(v, key(name)) })
+	return a
+}
+
+// evaluate returns the transition of an evaluation in the next minute. Its message is "OLD>NEW".
+func (m *machine) evaluate(name string, state cloudwatch.StateValue) cloudwatch.Transition {
+	a := m.get(name)
+	m.now = m.now.Add(time.Minute)
+	return cloudwatch.Transition{
+		Key: a.Key, Revision: a.Revision, WindowEnd: m.now, Status: cloudwatch.Status{Value: state, Reason: "reason", ReasonData: "{}"},
+		Notification: cloudwatch.Notification{Subject: "subject", Message: string(a.Status.Value + ">" + state)},
+	}
+}
+
+// record returns how many of the transitions were applied.
+func (m *machine) record(transitions ...cloudwatch.Transition) int {
+	m.t.Helper()
+	return m.must(cloudwatch.RecordTransitions{Transitions: transitions}).Result.(cloudwatch.Recorded).Applied
+}
+
+// history returns all items of an alarm, or of all alarms if the name is empty, oldest first.
+func (m *machine) history(name string) (items []cloudwatch.HistoryItem) {
+	q := cloudwatch.ListHistory{Account: own, Name: name, Ascending: true, Limit: 1000}
+	for page := (cloudwatch.HistoryPage{More: true}); page.More; {
+		m.View(func(v raftfsm.View) { page = cloudwatch.History(v, q) })
+		if items = append(items, page.Items...); page.More {
+			q.After = items[len(items)-1].Sequence
+		}
+	}
+	return items
+}
+
+// events returns the history of an alarm as one line.
+func (m *machine) events(name string) string {
+	var events []string
+	for _, item := range m.history(name) {
+		events = append(events, strings.TrimSuffix(string(item.Event)+":"+item.Failure, ":"))
+	}
+	return strings.Join(events, " ")
+}
+
+// subscribe creates a topic, and subscribes a queue of the same name with raw delivery.
+func (m *machine) subscribe(name string) {
+	m.t.Helper()
+	topic, queue := sns.CreateTopic{Topic: sns.TopicKey(key(name))}, sqs.CreateQueue{Queue: sqs.QueueKey(key(name))}
+	if sns.IsFIFO(name) {
+		topic.Attributes, queue.Attributes = []sns.Attribute{{Name: "FifoTopic", Value: "true"}}, []sqs.Attribute{{Name: "FifoQueue", Value: "true"}}
+	}
+	m.must(topic)
+	m.must(queue)
+	m.must(sns.Subscribe{
+		Topic: topic.Topic, Subscription: sns.SubscriptionID{byte(len(m.log))}, Protocol: sns.SQS, Owner: own,
+		Endpoint: "arn:aws:sqs:us-east-1:" + own + ":" + name, Attributes: []sns.Attribute{{Name: "RawMessageDelivery", Value: "true"}},
+	})
+}
+
+// receive returns the publishes that a queue has newly received.
+func (m *machine) receive(name string) (messages []sns.Message) {
+	m.t.Helper()
+	o := m.must(sqs.ReceiveMessage{Queue: sqs.QueueKey(key(name)), MaxMessages: 10, VisibilityTimeout: 12 * time.Hour})
+	for _, received := range o.Result.(sqs.ReceiveMessageResult).Messages {
+		var fetch raftfsm.Fetch
+		m.View(func(v raftfsm.View) { fetch, _ = v.Body(received.Body, sqs.Copy{}) })
+		record, err := fetch()
+		if err != nil {
+			m.t.Fatal(err)
+		}
+		stored, err := sns.ParseStored(record)
+		if err != nil {
+			m.t.Fatal(err)
+		}
+		messages = append(messages, stored.Message)
+	}
+	return messages
+}
+
+func (m *machine) expectMessages(queue, want string) {
+	m.t.Helper()
+	var texts []string
+	for _, message := range m.receive(queue) {
+		texts = append(texts, string(message.Text))
+	}
+	equal(m.t, strings.Join(texts, " "), want)
+}
+
+func equal[T comparable](t *testing.T, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

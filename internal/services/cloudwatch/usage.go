@@ -1,0 +1,36 @@
+package cloudwatch
+
+import (
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/pure/fields"
+)
+
+var (
+	kindAlarms  = &usage.Kind{Name: "alarms", Class: usage.Definitions}
+	kindHistory = &usage.Kind{Name: "alarm history items", Class: usage.Records}
+)
+
+// The estimated bytes of each part besides its texts.
+const (
+	alarmOverhead   = 500
+	queryOverhead   = 250
+	tagOverhead     = 32
+	historyOverhead = 250
+)
+
+// Usage implements fsm.State. Datapoints are in each node's metric history, which has its own limit.
+func (s *State) Usage() *usage.Ledger { return &s.ledger }
+
+// countAlarm adds an alarm to the ledger, or with n = -1 removes it. Its texts count twice, because the
+// metric history keeps the names of the metrics that it watches.
+func (s *State) countAlarm(a *Alarm, n int) {
+	var texts fields.Walk
+	alarmFields(&texts, *a)
+	memory := alarmOverhead + 2*len(texts.Data) + len(a.Metrics)*queryOverhead + len(a.Tags)*tagOverhead
+	s.ledger.Add(a.Account, kindAlarms, usage.Amount{Count: 1, Memory: memory}.Times(n))
+}
+
+// count does the same for an item of the history.
+func (h *history) count(item *HistoryItem, n int) {
+	h.ledger.Add(item.Account, kindHistory, usage.Amount{Count: 1, Memory: historyOverhead + item.size()}.Times(n))
+}

@@ -1,0 +1,136 @@
+package eventrule
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"holdfast.internal/internal/pure/jsonscan"
+	"holdfast.internal/internal/pure/target"
+)
+
+// Input builds what a target receives. It is immutable, and nil passes the whole event on.
+type Input struct {
+	kind         InputKind
+	text         string
+	variables    []string // that the template uses: paths, and names of predefined variables
+	paths        []string // that it reads from an event
+	placeholders []placeholder
+	work         int // path segments and placeholders
+	size         int
+}
+
+// Size is an upper estimate of the memory of the Input and its InputConfig, in bytes. It is the same on every platform.
+func (in *Input) Size() int {
+	if in == nil {
+		return 0
+	}
+	return in.size
+}
+
+// Rule holds the predefined variables of a rule. Neither needs escaping in JSON.
+type Rule struct{ ARN, Name string }
+
+// Apply returns the input for an event that was ingested at a time in Unix milliseconds.
+func (in *Input) Apply(e *Event, rule Rule, ingested int64) (body string, steps int, failure *Failure) {
+	if in == nil {
+		return e.json, 0, nil
+	}
+	body, size, failure := in.build(e, rule, ingested)
+	steps = in.work/valuesPerStep + size/bytesPerStep
+	if len(in.paths) > 0 && e.StateVersion >= byteCostVersion {
+		steps += len(e.json) / scannedBytesPerStep // even if the values were cached
+	}
+	return body, steps, failure
+}
+
+// build also returns the number of bytes that it is charged for.
+func (in *Input) build(e *Event, rule Rule, ingested int64) (body string, size int, failure *Failure) {
+	e.lookUp(in.paths)
+	switch in.kind {
+	case Constant:
+		return in.text, len(in.text), nil
+	case Path:
+		if body = cmp.Or(e.values[in.text], "null"); len(body) > target.MaxBodySize {
+			return "", 0, ErrInputTooLarge
+		}
+		return body, len(body), nil
+	}
+	values := make([]string, len(in.variables))
+	for i, variable := range in.variables {
+		values[i] = cmp.Or(e.valueOf(variable, rule, ingested), `""`)
+	}
+	if size = in.measure(values); size > target.MaxBodySize {
+		return "", 0, ErrInputTooLarge
+	}
+	body, failure = in.render(values, size)
+	return body, size, failure
+}
+
+// valueOf returns the JSON of a variable, or "" if the event has no such value.
+func (e *Event) valueOf(variable string, rule Rule, ingested int64) string {
+	switch variable {
+	case ruleARN:
+		return `"` + rule.ARN + `"`
+	case ruleName:
+		return `"` + rule.Name + `"`
+	case ingestionTime:
+		return time.UnixMilli(ingested).UTC().Format(`"2006-01-02T15:04:05.000Z"`)
+	case eventJSON:
+		return e.json
+	case eventSummary:
+		return e.summarize()
+	}
+	return e.values[variable]
+}
+
+// summaryPaths are the paths that summarize reads.
+var summaryPaths = []string{"$.id", "$.account", "$.detail-type", "$.time", "$.source", "$.region", "$.resources", "$.version"}
+
+// summarize returns the event without its detail, with the names and the order of AWS (AWS recording
+// test_input_transformer_predefined_variables).
+func (e *Event) summarize() string {
+	if e.summary == "" {
+		at := func(path string) string { return cmp.Or(e.values[path], "null") }
+		e.summary = `{"id":` + at("$.id") + `,"account":` + at("$.account") + `,"detailType":` + at("$.detail-type") +
+			`,"time":` + at("$.time") + `,"source":` + at("$.source") + `,"region":` + at("$.region") +
+			`,"resources":` + at("$.resources") + `,"version":` + at("$.version") + `}`
+	}
+	return e.summary
+}
+
+// measure returns the size of the result without reading the values. It therefore counts the quotes that
+// an object or an array loses in a text.
+func (in *Input) measure(values []string) int {
+	size := len(in.text)
+	for _, p := range in.placeholders {
+		value := values[p.variable]
+		size += len(value) - int(p.to-p.from)
+		if p.context != asValue && value[0] == '"' {
+			size -= len(`""`)
+		}
+	}
+	return size
+}
+
+// render replaces the placeholders. A string keeps its escapes, so that no value can break the result.
+func (in *Input) render(values []string, size int) (string, *Failure) {
+	out := make([]byte, 0, size)
+	var end int32
+	for _, p := range in.placeholders {
+		out, end = append(out, in.text[end:p.from]...), p.to
+		switch value := values[p.variable]; {
+		case p.context == asValue:
+			out = append(out, value...)
+		case value[0] == '"':
+			out = append(out, value[1:len(value)-1]...)
+		case p.context == inString && strings.Contains(value, `"`):
+			// Despite its documentation, AWS removes quotes only in a text (AWS recording
+			// test_input_transformer_nested_keys_replacement_not_valid).
+			return "", ErrInvalidJSON
+		default:
+			out = jsonscan.AppendWithoutQuotes(out, value)
+		}
+	}
+	return string(append(out, in.text[end:]...)), nil
+}

@@ -1,0 +1,143 @@
+package eventrule
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"holdfast.internal/internal/pure/jsonscan"
+)
+
+// segment is a part of a JSON path: the name of a member, or the position of an element.
+type segment struct {
+	name     string
+	position int32 // -1 for a member
+}
+
+func member(name string) segment { return segment{name: name, position: -1} }
+
+// cutSegment removes ".name" or "[n]" from the beginning of a text that is not empty.
+func cutSegment(path string) (s segment, rest string, ok bool) {
+	if path[0] == '[' {
+		digits, rest, closed := strings.Cut(path[1:], "]")
+		n, err := strconv.ParseUint(digits, 10, 31)
+		return segment{position: int32(n)}, rest, closed && err == nil
+	}
+	name := path[1:]
+	if end := strings.IndexAny(name, ".[]*()"); end >= 0 { // the rest is JSONPath that is not supported
+		name, rest = name[:end], name[end:]
+	}
+	return member(name), rest, path[0] == '.' && name != ""
+}
+
+// countSegments reports whether a text is "$" followed by segments, and how many there are.
+func countSegments(path string) (n int, ok bool) {
+	path, ok = strings.CutPrefix(path, "$")
+	for ; ok && path != ""; n++ {
+		_, path, ok = cutSegment(path)
+	}
+	return n, ok
+}
+
+func (s segment) compare(other segment) int {
+	if s.position != other.position {
+		return cmp.Compare(s.position, other.position)
+	}
+	return strings.Compare(s.name, other.name)
+}
+
+// query is a tree of the paths that one scan of an event looks for.
+type query struct {
+	segment
+	children []*query // sorted
+	from, to int      // of the last value that was found here
+}
+
+// search returns the place of a segment among the children, and whether it is there.
+func (q *query) search(s segment) (int, bool) {
+	return slices.BinarySearchFunc(q.children, s, func(child *query, s segment) int { return child.compare(s) })
+}
+
+// follow goes along a valid path, and adds what is missing of it. After a scan, found reports whether
+// the event has the value. Of two members with the same name, only the last one counts.
+func (q *query) follow(path string) (end *query, found bool) {
+	found = true
+	for path = path[len("$"):]; path != ""; {
+		var s segment
+		s, path, _ = cutSegment(path)
+		i, ok := q.search(s)
+		if !ok {
+			q.children = slices.Insert(q.children, i, &query{segment: s})
+		}
+		found = found && q.children[i].from > q.from
+		q = q.children[i]
+	}
+	return q, found
+}
+
+// scan reads the value that begins with a token. A nil query skips it.
+func (q *query) scan(s *jsonscan.Scanner, json string, t jsonscan.Token) {
+	end := t.End()
+	switch {
+	case t.IsScalar():
+	case q == nil || len(q.children) == 0:
+		end = s.SkipToEnd()
+	default:
+		end = q.scanChildren(s, json)
+	}
+	if q != nil {
+		q.from, q.to = t.Start(), end
+	}
+}
+
+// scanChildren reads the rest of an object or an array, and returns its end.
+func (q *query) scanChildren(s *jsonscan.Scanner, json string) int {
+	last := q.children[len(q.children)-1].position
+	for next := (segment{}); next.position <= max(0, last); next.position++ {
+		t, err := s.Next()
+		if t.Kind == jsonscan.Name {
+			next = member(jsonscan.Unquote(json[t.From:t.To]))
+			t, err = s.Next()
+		}
+		switch {
+		case err != nil:
+			return len(json)
+		case t.Kind == jsonscan.ObjectEnd || t.Kind == jsonscan.ArrayEnd:
+			return t.End()
+		}
+		var child *query
+		if i, ok := q.search(next); ok {
+			child = q.children[i]
+		}
+		child.scan(s, json, t)
+	}
+	return s.SkipToEnd()
+}
+
+// maxCachedPaths bounds Event.values, which saves a scan for each target that uses the same paths as an earlier one.
+const maxCachedPaths = 1024
+
+// lookUp puts the values at valid paths into e.values, with at most one scan of the event.
+func (e *Event) lookUp(paths []string) {
+	if !slices.ContainsFunc(paths, func(path string) bool { _, ok := e.values[path]; return !ok }) {
+		return
+	}
+	if e.values == nil || len(e.values)+len(paths) > maxCachedPaths {
+		e.values = make(map[string]string, len(paths))
+	}
+	var root query
+	for _, path := range paths {
+		root.follow(path)
+	}
+	s := jsonscan.New(e.json)
+	if t, err := s.Next(); err == nil && t.Kind != jsonscan.EndOfText {
+		root.scan(&s, e.json, t)
+	}
+	for _, path := range paths {
+		e.values[path] = ""
+		if q, found := root.follow(path); found {
+			e.values[path] = e.json[q.from:q.to]
+		}
+	}
+}

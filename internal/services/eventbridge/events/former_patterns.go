@@ -1,0 +1,153 @@
+package events
+
+import (
+	"cmp"
+	"time"
+
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/pure/fields"
+	"holdfast.internal/sns"
+)
+
+// An event is matched against a rule as the rule was when the bus accepted the event. Otherwise,
+// disabling a rule or changing its pattern would drop acknowledged events without a trace, whenever
+// their fan-out spans several log entries. Such a change therefore keeps the former pattern, until
+// ticks find that the bus has finished those events.
+
+const (
+	// formerVersion is the state version from which former patterns are kept.
+	formerVersion = 6
+
+	forgetInterval = 5 * time.Second
+	// forgottenPerTick bounds the work of a tick.
+	forgottenPerTick = 1000
+)
+
+// formerPattern applies to the events of a rule after those of its previous formerPattern, up to lastEvent.
+type formerPattern struct {
+	RuleKey
+	lastEvent uint64 // a target.Event.Number
+	text      string // empty if the rule matched nothing
+	pattern   *sns.EventPattern
+}
+
+func compareFormer(a, b formerPattern) int {
+	return cmp.Or(a.compare(b.RuleKey), cmp.Compare(a.lastEvent, b.lastEvent))
+}
+
+func (p formerPattern) amount() usage.Amount {
+	a := usage.Amount{Memory: ruleOverhead + len(p.text)}
+	if p.pattern != nil {
+		a.Memory += p.pattern.Size()
+	}
+	return a
+}
+
+// activePattern returns the pattern against which the rule matches new events, if it matches any.
+func (r *Rule) activePattern() (text string, pattern *sns.EventPattern) {
+	if !r.Enabled() {
+		return "", nil
+	}
+	return r.Pattern, r.pattern
+}
+
+// patternFor returns the pattern that applies to an event, or nil if the event cannot match.
+func (s *State) patternFor(r *Rule, event uint64) *sns.EventPattern {
+	if event != 0 && s.former.Len() > 0 {
+		if p, ok := s.findFormer(r.RuleKey, event); ok {
+			return p.pattern
+		}
+	}
+	_, pattern := r.activePattern()
+	return pattern
+}
+
+func (s *State) findFormer(key RuleKey, event uint64) (formerPattern, bool) {
+	for p := range s.former.From(formerPattern{RuleKey: key, lastEvent: event}) {
+		return p, p.RuleKey == key
+	}
+	return formerPattern{}, false
+}
+
+// keepFormerPattern precedes the replacement of a rule by next.
+func (s *State) keepFormerPattern(e fsm.Entry, next *Rule) {
+	old := s.findRule(next.RuleKey)
+	if e.Version() < formerVersion || old == nil || len(old.Targets) == 0 {
+		return
+	}
+	p := formerPattern{RuleKey: old.RuleKey}
+	p.text, p.pattern = old.activePattern()
+	if text, _ := next.activePattern(); text == p.text {
+		return
+	}
+	_, p.lastEvent = e.Topics().UnfinishedEvents(old.Bus.Topic())
+	if _, covered := s.findFormer(p.RuleKey, p.lastEvent); p.lastEvent == 0 || covered {
+		return
+	}
+	if s.former.Len() == 0 {
+		s.forgetAt = e.Now().Add(forgetInterval)
+	}
+	s.addFormer(p)
+}
+
+func (s *State) addFormer(p formerPattern) {
+	s.former.Set(p)
+	s.usage.Add(p.Bus.Account, kindRules, p.amount())
+}
+
+func (s *State) removeFormer(p formerPattern) {
+	s.former.Remove(p)
+	s.usage.Add(p.Bus.Account, kindRules, p.amount().Times(-1))
+}
+
+// forgetFormerPatterns removes those of a deleted rule.
+func (s *State) forgetFormerPatterns(key RuleKey) {
+	for p, ok := s.findFormer(key, 0); ok; p, ok = s.findFormer(key, 0) {
+		s.removeFormer(p)
+	}
+}
+
+// Tick forgets the former patterns whose events are finished. A worker fires the timers.
+func (s *State) Tick(e fsm.Entry) {
+	if s.former.Len() == 0 || e.Now() < s.forgetAt {
+		return
+	}
+	var finished []formerPattern
+	var bus BusKey
+	var first uint64
+	for p := range s.former.All {
+		if p.Bus != bus {
+			bus = p.Bus
+			first, _ = e.Topics().UnfinishedEvents(bus.Topic())
+		}
+		if first == 0 || p.lastEvent < first {
+			if finished = append(finished, p); len(finished) == forgottenPerTick {
+				break
+			}
+		}
+	}
+	for _, p := range finished {
+		s.removeFormer(p)
+	}
+	if len(finished) < forgottenPerTick {
+		s.forgetAt = e.Now().Add(forgetInterval)
+	}
+}
+
+// NextTick implements fsm.State.
+func (s *State) NextTick() (clustertime.Time, bool) { return s.forgetAt, s.former.Len() > 0 }
+
+func formerFields(f *fields.Walk, p formerPattern) formerPattern {
+	p.RuleKey = ruleKeyFields(f, p.RuleKey)
+	p.lastEvent = f.U64(p.lastEvent)
+	p.text = f.Text(p.text)
+	if f.Reading && p.text != "" {
+		var err error
+		if p.pattern, err = sns.ParseEventPattern(p.text); err != nil {
+			f.Fail(err)
+		}
+	}
+	return p
+}

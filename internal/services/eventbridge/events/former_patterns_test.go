@@ -1,0 +1,55 @@
+package events_test
+
+import (
+	"fmt"
+	"testing"
+
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+)
+
+func TestEventIsMatchedAgainstTheRuleAsItWasWhenAccepted(t *testing.T) {
+	m := newMachine(t)
+	m.must(raftfsm.SetVersion{Version: 6})
+	m.createQueue("bulk")
+	for i := range sns.MaxSteps { // so that the rule's turn comes in a later entry
+		key := ruleKey(fmt.Sprint("bulk", i))
+		m.must(patternRule(key))
+		m.must(toQueues(key, "bulk"))
+	}
+	rule := patternRule(ruleKey("orders"))
+	m.must(rule)
+	m.must(toQueues(rule.RuleKey, "q"))
+	memory := m.state().Usage().Total().Sum().Memory
+	otherPattern := rule
+	otherPattern.Config.Pattern = `{"source":["billing"]}`
+
+	for _, step := range []struct {
+		events int // that are accepted before the change
+		change raftfsm.Command
+	}{
+		{1, events.SetRuleState{RuleKey: rule.RuleKey, State: events.Disabled}},
+		{2, events.SetRuleState{RuleKey: rule.RuleKey, State: events.Enabled}},
+		{4, otherPattern},
+		{0, rule},
+		{0, otherPattern},
+		{8, rule},
+		{16, events.SetRuleState{RuleKey: rule.RuleKey, State: events.Disabled}},
+	} {
+		for range step.events {
+			must(t, m.publish(defaultBus).Err)
+		}
+		m.must(step.change)
+		m = m.restored(m.snapshot())
+	}
+	m.wantMessages("q", 0)
+	for at, due := m.NextPulse(); due && at < m.now+minute; at, due = m.NextPulse() {
+		m.now = max(m.now, at)
+		m.must(raftfsm.Pulse{})
+	}
+	m.wantMessages("q", 1+4+16)
+	if got := m.state().Usage().Total().Sum().Memory; got > memory || m.state().FormerPatterns() > 0 {
+		t.Errorf("%d former patterns remain, and the rules take %d bytes instead of %d", m.state().FormerPatterns(), got, memory)
+	}
+}

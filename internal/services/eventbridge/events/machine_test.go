@@ -1,0 +1,183 @@
+package events_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/raft"
+
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+	"holdfast.internal/wal"
+)
+
+const (
+	own, other  = "000000000000", "222222222222"
+	queuePrefix = "arn:aws:sqs:us-east-1:" + own + ":"
+	shopPattern = `{"source":["shop"]}`
+	shopEvent   = `{"source":"shop","detail":{"n":1}}`
+	minute      = 60_000
+)
+
+var defaultBus = events.BusKey{Account: own, Name: events.DefaultBus}
+
+// machine is a replica with the real services that deliver. It keeps its log.
+type machine struct {
+	*raftfsm.Machine
+	t   *testing.T
+	now clustertime.Time
+	log [][]byte
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func emptyMachine(t *testing.T, service *fsm.Service) *machine {
+	t.Helper()
+	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, service)
+	must(t, err)
+	m := &machine{Machine: registry.NewMachine(wal.NewBodies(), nil), t: t, now: 1_700_000_000_000}
+	if service == events.Service {
+		m.WithoutRecovery()
+	}
+	return m
+}
+
+// bootstrap starts at state version 4, because the encoding of its settings is final.
+func (m *machine) bootstrap() *machine {
+	settings := raftfsm.DefaultSettings()
+	settings.Version, settings.HandleKeys = 4, []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
+	m.must(raftfsm.Form{ClusterID: "c", Settings: settings})
+	return m
+}
+
+// newMachine has the queue q.
+func newMachine(t *testing.T) *machine { return newMachineWith(t, events.Service) }
+
+func newMachineWith(t *testing.T, service *fsm.Service) *machine {
+	m := emptyMachine(t, service).bootstrap()
+	m.must(raftfsm.SetVersion{Version: 5})
+	m.createQueue("q")
+	return m
+}
+
+func (m *machine) apply(entry []byte) raftfsm.Outcome {
+	m.log = append(m.log, entry)
+	return m.Apply(&raft.Log{Index: m.AppliedIndex() + 1, Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0]
+}
+
+func (m *machine) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
+	m.t.Helper()
+	encoded, err := m.Services().AppendCommand(nil, c, bodies)
+	must(m.t, err)
+	return m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded))
+}
+
+func (m *machine) must(c raftfsm.Command, bodies ...[]byte) {
+	m.t.Helper()
+	if err := m.do(c, bodies...).Err; err != nil {
+		m.t.Fatalf("%T: %v", c, err)
+	}
+}
+
+// reject requires an error that contains want, and an unchanged state.
+func (m *machine) reject(c raftfsm.Command, want string) {
+	m.t.Helper()
+	before, targets := m.section(), m.stats(defaultBus).Targets
+	if err := m.do(c).Err; err == nil || !strings.Contains(err.Error(), want) {
+		m.t.Fatalf("%T: got error %v, want %q", c, err, want)
+	}
+	if !slices.Equal(before, m.section()) || targets != m.stats(defaultBus).Targets {
+		m.t.Fatalf("%T failed, but changed the state", c)
+	}
+}
+
+func (m *machine) section() (data []byte) {
+	m.View(func(v raftfsm.View) {
+		v.State(events.Name).Snapshot().Encode(5, func(part []byte) { data = append(data, part...) })
+	})
+	return data
+}
+
+// state must not be used while an entry is applied.
+func (m *machine) state() (s *events.State) {
+	m.View(func(v raftfsm.View) { s = v.State(events.Name).(*events.State) })
+	return s
+}
+
+func (m *machine) stats(bus events.BusKey) (found target.Stats) {
+	m.View(func(v raftfsm.View) {
+		for _, s := range v.Topics().InternalTopics(events.Name) {
+			if s.Account == bus.Account && s.Name == bus.Name {
+				found = s
+			}
+		}
+	})
+	return found
+}
+
+func (m *machine) rules(bus events.BusKey) (rules []events.Rule) {
+	m.View(func(v raftfsm.View) { rules = slices.Collect(events.Rules(v, events.RuleKey{Bus: bus})) })
+	return rules
+}
+
+func (m *machine) createQueue(name string) {
+	m.must(sqs.CreateQueue{Queue: sqs.QueueKey{Account: own, Name: name}})
+}
+
+func (m *machine) wantMessages(queue string, want int) {
+	m.t.Helper()
+	outcome, err := m.Read(m.now, sqs.GetQueueAttributes{Queue: sqs.QueueKey{Account: own, Name: queue}})
+	must(m.t, err)
+	if got := outcome.Result.(sqs.GetQueueAttributesResult).Visible; got != want {
+		m.t.Fatalf("queue %s: got %d messages, want %d", queue, got, want)
+	}
+}
+
+func ruleKey(name string) events.RuleKey { return events.RuleKey{Bus: defaultBus, Name: name} }
+
+func patternRule(key events.RuleKey) events.PutRule {
+	return events.PutRule{RuleKey: key, Config: events.RuleConfig{Pattern: shopPattern, State: events.Enabled}}
+}
+
+func scheduledRule(key events.RuleKey) events.PutRule {
+	return events.PutRule{RuleKey: key, Config: events.RuleConfig{Schedule: "rate(1 minute)", State: events.Enabled}}
+}
+
+// toQueues has a target for each queue, with its name as the ID.
+func toQueues(key events.RuleKey, queues ...string) events.PutTargets {
+	c := events.PutTargets{RuleKey: key}
+	for _, name := range queues {
+		c.Targets = append(c.Targets, events.TargetConfig{ID: name, Spec: target.Spec{ARN: queuePrefix + name}})
+	}
+	return c
+}
+
+func (m *machine) publish(bus events.BusKey) raftfsm.Outcome {
+	return m.do(sns.PublishEvents{Topic: bus.Topic(), Events: make([]sns.EventEntry, 1)}, []byte(shopEvent))
+}
+
+// firings returns what the worker would propose now, if all rules were due every minute.
+func (m *machine) firings(action timer.Action) (c events.Fire) {
+	m.View(func(v raftfsm.View) {
+		for t := range v.State(events.Name).(timer.Owner).DueTimers(m.now) {
+			c.Firings = append(c.Firings, timer.Firing{ID: t.ID, Revision: t.Revision, Due: t.Due, Action: action, Next: m.now + minute})
+		}
+	})
+	return c
+}
+
+func (m *machine) fire(c events.Fire) error {
+	return m.do(c, slices.Repeat([][]byte{[]byte(shopEvent)}, timer.Batch(c).Bodies())...).Err
+}

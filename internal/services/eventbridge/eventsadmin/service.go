@@ -1,0 +1,152 @@
+// Package eventsadmin shows event buses, rules and targets to operators: it has their routes on the
+// admin port, their Prometheus and CloudWatch metrics, and the facts of their findings.
+//
+// All of that is replicated, so any node reads it locally.
+package eventsadmin
+
+import (
+	"cmp"
+	"iter"
+	"net/http"
+	"slices"
+	"strings"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/httpapi/adminhttp"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/services/eventbridge/targetadmin"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/trouble"
+)
+
+type service struct {
+	node *cluster.Node
+	port adminapi.Port
+}
+
+// New returns the admin part of EventBridge.
+func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
+	s := &service{node, port}
+	matchers := adminapi.Readers(queryBus)
+	matchers.Sensitive = true
+	resource := func(of trouble.SubjectType, lookup func(account, name string) *policy.Resource) adminapi.ResourceType {
+		return adminapi.ResourceType{
+			Type: of, Lookup: lookup,
+			Metric: "holdfast_events_findings", MetricLabel: "resource", MetricHelp: "Active problems found on an event bus, or on a rule, which is named BUS/RULE.",
+		}
+	}
+	return adminapi.Part{
+		// The name of a bus is in the query, because names such as ".." do not survive in a path.
+		Routes: []adminapi.Route{
+			adminapi.NewRoute("GET /buses", "ListEventBuses", adminapi.Readers(adminapi.QueryAccount), port.WhenReady(s.listBuses)),
+			adminapi.NewRoute("GET /rules/{account}", "ListRules", adminapi.Readers(queryBus), port.WhenReady(s.listRules)),
+			adminapi.NewRoute("POST /rules/{account}/match", "MatchEvent", matchers, port.WhenReady(s.match)).In(adminhttp.Lists),
+		},
+		Resources: []adminapi.ResourceType{resource(trouble.BusSubject, s.lookupBus), resource(trouble.RuleSubject, s.lookupRule)},
+		FindARN:   s.findARN,
+		Collect:   s.collect,
+		Facts:     s.addFacts,
+	}
+}
+
+func busKey(r *http.Request) events.BusKey {
+	return events.BusKey{Account: r.PathValue("account"), Name: cmp.Or(r.FormValue("bus"), events.DefaultBus)}
+}
+
+func queryBus(r *http.Request, _ string) adminapi.Target { return busSubject(busKey(r)) }
+
+func busSubject(k events.BusKey) trouble.Subject {
+	return trouble.Subject{Type: trouble.BusSubject, Account: k.Account, Name: k.Name}
+}
+
+func ruleSubject(k events.RuleKey) trouble.Subject {
+	return trouble.Subject{Type: trouble.RuleSubject, Account: k.Bus.Account, Name: k.Bus.Name + "/" + k.Name}
+}
+
+func (s *service) lookupBus(account, name string) *policy.Resource {
+	return s.node.Resource(raftfsm.KeyOf(events.BusKey{Account: account, Name: name}.ResourceID())).Parsed()
+}
+
+func (s *service) lookupRule(account, name string) *policy.Resource {
+	bus, rule, _ := strings.Cut(name, "/")
+	return s.node.Resource(raftfsm.KeyOf(events.RuleKey{Bus: events.BusKey{Account: account, Name: bus}, Name: rule}.ResourceID())).Parsed()
+}
+
+func (s *service) findARN(text string) (found *policy.Resource) {
+	arn, _ := arns.Parse(text)
+	if arn.Service != events.Name {
+		return nil
+	}
+	if name, ok := strings.CutPrefix(arn.Resource, "event-bus/"); ok {
+		found = s.lookupBus(arn.Account, name)
+	} else {
+		found = s.lookupRule(arn.Account, trouble.SubjectOfSource(text).Name)
+	}
+	if found.ARN != text {
+		return nil
+	}
+	return found
+}
+
+// bus is an event bus with its counters.
+type bus struct {
+	events.Bus
+	stats target.Stats
+}
+
+// allBuses returns the buses by account and name. Of the default buses, it has those that are in use,
+// and that of the cluster's account.
+func allBuses(n targetadmin.Viewer) []bus {
+	found := map[events.BusKey]bus{}
+	n.View(func(v raftfsm.View) {
+		found[events.BusKey{Account: v.Settings().Account, Name: events.DefaultBus}] = bus{}
+		for _, stats := range v.Topics().InternalTopics(target.Events) {
+			found[events.BusKey{Account: stats.Account, Name: stats.Name}] = bus{stats: stats}
+		}
+	})
+	from := func(v raftfsm.View, b events.Bus) iter.Seq[events.Bus] { return events.Buses(v, b.BusKey) }
+	for b := range targetadmin.Scan(n, events.Bus{}, from, targetadmin.Keep) {
+		found[b.BusKey] = bus{Bus: b, stats: found[b.BusKey].stats}
+	}
+	all := make([]bus, 0, len(found))
+	for key, b := range found {
+		b.BusKey = key
+		all = append(all, b)
+	}
+	slices.SortFunc(all, func(a, b bus) int { return cmp.Or(cmp.Compare(a.Account, b.Account), cmp.Compare(a.Name, b.Name)) })
+	return all
+}
+
+// scanRules reads the rules of a bus whose names have a prefix and follow a cursor.
+func scanRules[R any](n targetadmin.Viewer, bus events.BusKey, prefix, after string, read func(raftfsm.View, events.Rule) R) iter.Seq[R] {
+	from := func(v raftfsm.View, first events.Rule) iter.Seq[events.Rule] {
+		return targetadmin.While(events.Rules(v, first.RuleKey), func(r events.Rule) bool { return strings.HasPrefix(r.Name, prefix) })
+	}
+	return targetadmin.Scan(n, events.Rule{RuleKey: events.RuleKey{Bus: bus, Name: max(prefix, after+"\x00")}}, from, read)
+}
+
+// inspectedRule is a rule with the condition of each target.
+type inspectedRule struct {
+	events.Rule
+	arn        string
+	conditions []targetadmin.Condition
+}
+
+func (s *service) inspectRules(in *targetadmin.Inspector, bus events.BusKey, prefix, after string) iter.Seq[inspectedRule] {
+	topic := bus.Topic()
+	return scanRules(s.node, bus, prefix, after, func(v raftfsm.View, r events.Rule) inspectedRule {
+		rule := inspectedRule{Rule: r, arn: r.ARN(in.Scope)}
+		for _, t := range r.Targets {
+			rule.conditions = append(rule.conditions, in.Inspect(v, topic, target.Target{ID: target.ID(t.Subscription), SourceARN: rule.arn, Spec: t.Spec}))
+		}
+		return rule
+	})
+}
+
+func (s *service) inspector() *targetadmin.Inspector {
+	return targetadmin.NewInspector(s.node.Settings(), s.node.Now())
+}

@@ -1,0 +1,115 @@
+package eventsapi
+
+import (
+	"errors"
+	"slices"
+
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/services/eventbridge/targetapi"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+)
+
+// These functions use the readers of their actions and ignore errors, with which the action then fails.
+
+// onSubject authorizes an action on the bus or rule that the request names.
+func onSubject(r *awsapi.Request, action string) error {
+	s, err := inputOf(r).subject()
+	if err != nil || !r.Caller.Signed {
+		return awsapi.OnNothing(r, action)
+	}
+	return r.AuthorizeResource(action, raftfsm.KeyOf(s.resourceID()), false)
+}
+
+// onAllBuses and onAllRules authorize a list, against the ARN that ends in event-bus/* or rule/*.
+func onAllBuses(r *awsapi.Request, action string) error {
+	all := events.BusKey{Account: r.Caller.Account, Name: "*"}
+	return r.Authorize(action, &policy.Resource{ARN: all.ARN(r.Settings.ARNs()), Account: r.Caller.Account}, nil)
+}
+
+func onAllRules(r *awsapi.Request, action string) error {
+	all := events.RuleKey{Bus: events.BusKey{Account: r.Caller.Account, Name: events.DefaultBus}, Name: "*"}
+	return r.Authorize(action, &policy.Resource{ARN: all.ARN(r.Settings.ARNs()), Account: r.Caller.Account}, nil)
+}
+
+// mayCreate also requires events:TagResource if the request has tags.
+func mayCreate(r *awsapi.Request, action string) error {
+	if err := mayTag(r, action); err != nil || len(inputOf(r).Tags()) == 0 {
+		return err
+	}
+	return onSubject(r, "events:TagResource")
+}
+
+func mayTag(r *awsapi.Request, action string) error {
+	r.NoteTags(inputOf(r).Tags())
+	return onSubject(r, action)
+}
+
+func mayUntag(r *awsapi.Request, action string) error {
+	r.NoteTagKeys(inputOf(r).TagKeys())
+	return onSubject(r, action)
+}
+
+func mayPutRule(r *awsapi.Request, action string) error {
+	r.NoteEntry(patternKeys(inputOf(r).Text("EventPattern", 0, maxPattern)))
+	if err := mayCreate(r, action); err != nil || readState(inputOf(r)) == events.Disabled {
+		return err
+	}
+	return checkFunctionTargets(r)
+}
+
+func mayEnableRule(r *awsapi.Request, action string) error {
+	if err := onSubject(r, action); err != nil {
+		return err
+	}
+	return checkFunctionTargets(r)
+}
+
+// checkFunctionTargets keeps another account from enabling a rule that got a function as a target
+// before access was enforced.
+func checkFunctionTargets(r *awsapi.Request) error {
+	s, err := inputOf(r).subject()
+	if err != nil || r.Caller.Account == r.Settings.Account {
+		return nil
+	}
+	found, err := r.Inspect(events.GetRule(s))
+	if _, missing := errors.AsType[*events.Error](err); missing {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	targets := found.Result.(events.Rule).Targets
+	if i := slices.IndexFunc(targets, events.Target.IsFunction); i >= 0 {
+		return targetapi.Authorize(r, targets[i].Spec, forwardedEvent)
+	}
+	return nil
+}
+
+// forwardedEvent stands for the events that a rule sends to a bus. The rule's pattern can change, so
+// they have values that no list of allowed sources or detail types contains.
+var forwardedEvent = targetapi.Event{Source: "*", DetailType: "*", Forwarded: true}
+
+// mayPutTargets also requires the right to send to each target and dead-letter queue, because
+// deliveries are not authorized for the caller.
+func mayPutTargets(r *awsapi.Request, action string) error {
+	c, err := readPutTargets(inputOf(r))
+	if err != nil {
+		return awsapi.OnNothing(r, action)
+	}
+	var arns []string
+	for _, t := range c.Targets {
+		arns = append(arns, r.Settings.Partition.Normalize(t.ARN))
+	}
+	r.NoteList("events:targetarn", arns)
+	if err := onSubject(r, action); err != nil {
+		return err
+	}
+	for _, t := range c.Targets {
+		if err := targetapi.Authorize(r, t.Spec, forwardedEvent); err != nil {
+			return err
+		}
+	}
+	return nil
+}

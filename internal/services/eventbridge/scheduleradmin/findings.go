@@ -1,0 +1,132 @@
+package scheduleradmin
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/loss"
+	"holdfast.internal/internal/services/eventbridge/scheduler"
+	"holdfast.internal/internal/services/eventbridge/targetadmin"
+	"holdfast.internal/internal/trouble/targetfacts"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
+)
+
+var scheduleLimit = adminapi.SharedLimit{
+	Limit: scheduler.MaxSchedules, Kind: "schedule-limit", Plural: "schedules",
+	Remedy: "Delete schedules that are no longer needed, and set ActionAfterCompletion to DELETE on one-time schedules.",
+}
+
+func (s *service) addFacts(facts *trouble.Facts) {
+	groups := slices.DeleteFunc(slices.Collect(s.groups(scheduler.GroupKey{})), func(g scheduler.Group) bool { return g.Deleting })
+	var earliest scheduler.Schedule
+	s.node.View(func(v raftfsm.View) {
+		earliest, _ = scheduler.EarliestDue(v)
+		if scheduler.Count(v) >= scheduler.MaxSchedules {
+			facts.Problems = append(facts.Problems, scheduleLimit.Problems(v.Settings().Version, scheduler.Usage(v))...)
+		}
+		for account, c := range scheduler.AccountCounters(v) {
+			if c.LastMiss != 0 && facts.Now.Sub(c.LastMiss) < loss.Window {
+				facts.Problems = append(facts.Problems, missed(account, c))
+			}
+		}
+	})
+	share, in := targetadmin.Share(groups, func(g scheduler.Group) int { return g.Schedules }), s.inspector()
+	for _, g := range groups {
+		group := targetfacts.Group{Topic: g.Topic(), Targets: make([]targetfacts.Target, 0, min(g.Schedules, share)), Incomplete: g.Schedules > share}
+		var longestDue *scheduler.Schedule
+		if earliest.Group == g.GroupKey {
+			longestDue = &earliest
+		}
+		for sc := range s.sample(in, g.GroupKey, share) {
+			group.Targets = append(group.Targets, sc.condition.Target)
+			if !sc.Paused && (longestDue == nil || sc.Due < longestDue.Due) { // a postponed one need not be the earliest
+				longestDue = new(sc.Schedule)
+			}
+		}
+		facts.Targets = append(facts.Targets, group)
+		if longestDue != nil && targetadmin.IsOverdue(longestDue.Due, facts.Now) {
+			facts.Problems = append(facts.Problems, targetadmin.Overdue(s.node, scheduleSubject(longestDue.Key), longestDue.Due, longestDue.Target.ARN))
+		}
+		if f := g.LastFailure; f.Schedule != "" && facts.Now.Sub(f.Time) < loss.Window {
+			facts.Problems = append(facts.Problems, failed(scheduler.Key{Group: g.GroupKey, Name: f.Schedule}, f.Outcome))
+		}
+	}
+}
+
+// sample yields the first schedules of a group, and as many of those that have a subscription,
+// which they have only for pending deliveries, a pause or dead letters.
+func (s *service) sample(in *targetadmin.Inspector, group scheduler.GroupKey, size int) iter.Seq[inspectedSchedule] {
+	return func(yield func(inspectedSchedule) bool) {
+		last, n := scheduler.Key{Group: group}, 0
+		for sc := range s.inspectSchedules(in, last, "") {
+			if n == size {
+				slices.Values(s.subscribedAfter(in, last, size))(yield)
+				return
+			}
+			if last, n = sc.Key, n+1; !yield(sc) {
+				return
+			}
+		}
+	}
+}
+
+// subscribedAfter returns those schedules of a group's first subscriptions whose names follow that of last.
+func (s *service) subscribedAfter(in *targetadmin.Inspector, last scheduler.Key, size int) (found []inspectedSchedule) {
+	topic := last.Group.Topic()
+	from := func(v raftfsm.View, first target.Target) iter.Seq[target.Target] {
+		return func(yield func(target.Target) bool) {
+			for key, t := range v.Topics().Targets(sns.SubscriptionKey{Topic: topic, ID: sns.SubscriptionID(first.ID)}) {
+				if key.Topic != topic || !yield(t) {
+					return
+				}
+			}
+		}
+	}
+	read := func(v raftfsm.View, t target.Target) *inspectedSchedule {
+		source := trouble.SubjectOfSource(t.SourceARN)
+		if sc, ok := scheduler.Lookup(v, scheduleKey(source.Account, source.Name)); ok && sc.Name > last.Name {
+			return new(inspect(in, v, sc))
+		}
+		return nil
+	}
+	for sc := range targetadmin.Scan(s.node, target.Target{}, from, read) {
+		if size--; size < 0 {
+			break
+		}
+		if sc != nil {
+			found = append(found, *sc)
+		}
+	}
+	return found
+}
+
+// failed outlives the schedule, which may have been deleted after its last occurrence.
+func failed(key scheduler.Key, o scheduler.Outcome) trouble.Problem {
+	return trouble.Problem{
+		Kind: "schedule-failed", Severity: trouble.Warning, Subject: scheduleSubject(key), Since: o.Time,
+		Describe: func(site trouble.Site) (string, string) {
+			text := fmt.Sprintf("An occurrence of the schedule was %v. It is the most recent failure in the group.", describeOutcome(o))
+			if o.Result == scheduler.DeadLettered {
+				text += " To retry it, pass the target id that the command shows to holdfast topic redrive. " +
+					"If the schedule has been deleted, move the message out of its dead-letter queue with holdfast queue redrive --to."
+			}
+			return text, trouble.CommandLine("holdfast", "schedule", "list", "--account", key.Group.Account, "--group="+key.Group.Name, "--admin", site.Admin)
+		},
+	}
+}
+
+func missed(account string, c scheduler.Counters) trouble.Problem {
+	return trouble.Problem{
+		Kind: "schedules-missed", Severity: trouble.Warning, Subject: adminapi.Account(account), Since: c.LastMiss,
+		Describe: func(site trouble.Site) (string, string) {
+			return fmt.Sprintf("A recurring schedule fired once for several occurrences, after an outage, throttling or a restore. "+
+					"Occurrences that the account's schedules have missed in total: %d.", c.Missed),
+				trouble.CommandLine("holdfast", "schedule", "list", "--account", account, "--admin", site.Admin)
+		},
+	}
+}

@@ -1,0 +1,82 @@
+package schedulerapi
+
+import (
+	"cmp"
+
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/services/eventbridge/scheduler"
+	"holdfast.internal/internal/services/eventbridge/targetapi"
+	"holdfast.internal/raftfsm"
+)
+
+// These functions use the readers of their actions and ignore errors, with which the action then fails.
+
+// onSubject authorizes an action on the schedule or group that the request names.
+func onSubject(r *awsapi.Request, action string) error {
+	return authorize(r, action, func(key scheduler.Key) scheduler.Key { return key })
+}
+
+// authorize authorizes an action on a resource that follows from the request's subject.
+func authorize(r *awsapi.Request, action string, resource func(subject scheduler.Key) scheduler.Key) error {
+	key, err := inputOf(r).subject()
+	if err != nil || !r.Caller.Signed {
+		return awsapi.OnNothing(r, action)
+	}
+	return r.AuthorizeResource(action, raftfsm.KeyOf(resourceID(resource(key))), false)
+}
+
+// allSchedules has an ARN that ends in schedule/GROUP/* or, without a group, in schedule/*/*.
+func allSchedules(key scheduler.Key) scheduler.Key {
+	key.Group.Name, key.Name = cmp.Or(key.Group.Name, "*"), "*"
+	return key
+}
+
+func mayListSchedules(r *awsapi.Request, action string) error {
+	return authorize(r, action, allSchedules)
+}
+
+func mayListGroups(r *awsapi.Request, action string) error {
+	return authorize(r, action, func(key scheduler.Key) scheduler.Key {
+		key.Group.Name = "*"
+		return key
+	})
+}
+
+// mayPutSchedule also requires the right to send to the target and the dead-letter queue, because
+// deliveries are not authorized for the caller.
+func mayPutSchedule(r *awsapi.Request, action string) error {
+	d, err := inputOf(r).definition()
+	if err != nil {
+		return awsapi.OnNothing(r, action)
+	}
+	if err := onSubject(r, action); err != nil {
+		return err
+	}
+	return targetapi.Authorize(r, d.config.Target, targetapi.Event{Source: d.details.Source, DetailType: d.details.DetailType})
+}
+
+// mayCreateGroup also requires scheduler:TagResource if the request has tags.
+func mayCreateGroup(r *awsapi.Request, action string) error {
+	if err := mayTag(r, action); err != nil || len(inputOf(r).Tags()) == 0 {
+		return err
+	}
+	return onSubject(r, "scheduler:TagResource")
+}
+
+// mayDeleteGroup also requires scheduler:DeleteSchedule on the group's schedules, as AWS does.
+func mayDeleteGroup(r *awsapi.Request, action string) error {
+	if err := onSubject(r, action); err != nil {
+		return err
+	}
+	return authorize(r, "scheduler:DeleteSchedule", allSchedules)
+}
+
+func mayTag(r *awsapi.Request, action string) error {
+	r.NoteTags(inputOf(r).Tags())
+	return onSubject(r, action)
+}
+
+func mayUntag(r *awsapi.Request, action string) error {
+	r.NoteTagKeys(inputOf(r).TagKeys())
+	return onSubject(r, action)
+}

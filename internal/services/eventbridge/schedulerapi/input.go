@@ -1,0 +1,107 @@
+package schedulerapi
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"strconv"
+	"strings"
+
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/httpapi/awsshape"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/services/eventbridge/scheduler"
+	"holdfast.internal/internal/services/eventbridge/targetapi"
+)
+
+// Maximum lengths of the API model, in characters.
+const (
+	maxName        = 64
+	maxClientToken = 64
+	maxARN         = 1600
+)
+
+var (
+	namePattern        = awsshape.MustPattern(`[0-9a-zA-Z-_.]+`)
+	clientTokenPattern = awsshape.MustPattern(`[a-zA-Z0-9-_]+`)
+)
+
+// input is a request, with all that its stateless validation needs to know.
+type input struct {
+	awsshape.Input
+	action  string
+	name    string // in the path
+	scope   arns.Scope
+	account string
+}
+
+func inputOf(r *awsapi.Request) input {
+	return input{awsshape.Read(r.In, errValidation), r.Action.Name, r.Format.(call).Name, r.Settings.ARNs(), r.Caller.Account}
+}
+
+// subject reads the schedule or group of a request for its action, its authorization, its errors
+// and its audit event, so that they cannot disagree. Name is empty for a group, and so is the group's
+// for a list of all groups. The error includes that of in.Err, so an action calls it last.
+func (in input) subject() (key scheduler.Key, err error) {
+	key.Group.Account = in.account
+	switch in.action {
+	case "CreateSchedule", "GetSchedule", "UpdateSchedule", "DeleteSchedule":
+		key.Group.Name, key.Name = cmp.Or(in.nameMember("GroupName"), scheduler.DefaultGroup), in.pathName()
+	case "ListSchedules":
+		key.Group.Name = in.nameMember("GroupName")
+	case "CreateScheduleGroup", "GetScheduleGroup", "DeleteScheduleGroup":
+		key.Group.Name = in.pathName()
+	case "TagResource", "UntagResource", "ListTagsForResource":
+		key.Group.Name, err = in.taggedGroup()
+	}
+	return key, cmp.Or(in.Err(), err)
+}
+
+// resourceID returns the ID of a subject.
+func resourceID(key scheduler.Key) fsm.ResourceID {
+	if key.Name == "" {
+		return key.Group.ResourceID()
+	}
+	return key.ResourceID()
+}
+
+func (in input) nameMember(member string) string { return in.Matching(member, 1, maxName, namePattern) }
+
+func (in input) pathName() string {
+	if len(in.name) > maxName {
+		in.Violate("Name", in.name, "have length less than or equal to "+strconv.Itoa(maxName))
+	}
+	in.Check("Name", in.name, namePattern)
+	return in.name
+}
+
+func (in input) taggedGroup() (string, error) {
+	a, _ := arns.Parse(in.name)
+	switch name, isGroup := strings.CutPrefix(a.Resource, "schedule-group/"); {
+	case !isGroup || a.Service != scheduler.Name || len(name) > maxName || !namePattern.Matches(name):
+		return "", validationError("ResourceArn must be the ARN of a schedule group. Schedules have no tags of their own.")
+	case a.Region != in.scope.Region:
+		return "", targetapi.Unsupported("A schedule group in another region", "The cluster's region is "+in.scope.Region+".")
+	case a.Account != in.account:
+		return "", targetapi.Unsupported("A schedule group in another account", "")
+	default:
+		return name, nil
+	}
+}
+
+func (in input) clientToken() string {
+	return in.Matching("ClientToken", 1, maxClientToken, clientTokenPattern)
+}
+
+// token returns the digest of a request with a ClientToken. It covers the parameters, so a
+// different request with the same ClientToken is not mistaken for a retry.
+func (in input) token(clientToken string, parameters ...any) scheduler.Token {
+	if clientToken == "" {
+		return 0
+	}
+	text, _ := json.Marshal([]any{in.action, clientToken, parameters}) // plain data cannot fail
+	sum := sha256.Sum256(text)
+	return scheduler.Token(max(binary.BigEndian.Uint64(sum[:]), 1))
+}

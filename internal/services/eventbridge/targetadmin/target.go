@@ -1,0 +1,146 @@
+package targetadmin
+
+import (
+	"net/http"
+	"strconv"
+	"strings"
+
+	"holdfast.internal/delivery"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/trouble/targetfacts"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
+)
+
+// Inspector finds the condition of targets. It is for one request, and not safe for concurrent use.
+type Inspector struct {
+	Scope     arns.Scope
+	now       sqs.Time
+	functions delivery.Functions
+	policies  *policy.Cache
+}
+
+// NewInspector returns an Inspector that uses the given settings and time throughout.
+func NewInspector(settings raftfsm.Settings, now sqs.Time) *Inspector {
+	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // validated when it was set
+	return &Inspector{settings.ARNs(), now, functions, policy.NewCache()}
+}
+
+// Condition is what is known of a target.
+type Condition struct {
+	targetfacts.Target
+	subscriptionARN string
+	lastFailure     sns.Failure
+}
+
+// Inspect reads the condition of a target of an internal topic.
+func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target) Condition {
+	id := sns.SubscriptionID(t.ID)
+	d, subscribed := v.Topics().Deliveries(in.now, sns.SubscriptionKey{Topic: topic, ID: id})
+	c := Condition{lastFailure: d.LastFailure, Target: targetfacts.Target{
+		ID: id, SourceARN: t.SourceARN, ARN: t.ARN, DeadLetterARN: t.DeadLetterARN,
+		Subscribed: subscribed, Paused: d.Paused, Pending: d.Jobs, Failures: d.Failures,
+		Gone: !in.exists(v, t.ARN), DeadLetterGone: t.DeadLetterARN != "" && !in.exists(v, t.DeadLetterARN),
+	}}
+	if to := target.ParseDestination(t.ARN); t.CheckPolicy && to.Kind == target.Queue && !c.Gone {
+		c.Denied = !v.AllowsRule(in.policies, in.now, topic, t.SourceARN, sqs.QueueKey{Account: to.Account, Name: to.Name})
+	} else {
+		c.Denial = in.denial(v, t.Sender(), t.ARN)
+	}
+	c.DeadLetterDenial = in.denial(v, t.Sender(), t.DeadLetterARN)
+	if subscribed {
+		c.subscriptionARN = in.Scope.Topic(topic) + ":" + id.String()
+	}
+	return c
+}
+
+func (in *Inspector) denial(v raftfsm.View, from target.Sender, arn string) target.Denial {
+	switch to := target.ParseDestination(arn); to.Kind {
+	case target.Queue:
+		return v.Denial(in.now, from, fsm.ResourceID{Type: fsm.Queue, Account: to.Account, Name: to.Name})
+	case target.Topic:
+		return v.Denial(in.now, from, fsm.ResourceID{Type: fsm.Topic, Account: to.Account, Name: to.Name})
+	}
+	return target.NotDenied // buses and functions have no policies
+}
+
+func (in *Inspector) exists(v raftfsm.View, arn string) (exists bool) {
+	to := target.ParseDestination(arn)
+	switch key := (arns.Key{Account: to.Account, Name: to.Name}); to.Kind {
+	case target.Queue:
+		exists = v.Queues().Has(key)
+	case target.Topic:
+		exists = v.Topics().Has(key)
+	case target.Bus:
+		_, exists = events.LookupBus(v, key)
+	case target.Function:
+		_, exists = in.functions.Limits(arn)
+	}
+	return exists && to.Region == in.Scope.Region
+}
+
+// Target is the target of a rule or schedule in a response.
+type Target struct {
+	// Subscription is the ID that the routes of subscriptions take. A schedule has one only while it
+	// has pending deliveries, a pause or dead letters.
+	Subscription  string `json:"subscription,omitempty"`
+	ARN           string `json:"arn"`
+	DeadLetterARN string `json:"dead_letter_arn,omitempty"`
+	Problem       string `json:"problem,omitempty"` // why every delivery fails
+
+	Paused      bool     `json:"paused"`
+	Pending     int      `json:"pending"` // deliveries
+	LastFailure *Failure `json:"last_failure,omitempty"`
+}
+
+// CallsFormerFunction reports whether the pending deliveries are for the function that was the target
+// before an update.
+func (t Target) CallsFormerFunction() bool {
+	return t.Pending > 0 && target.ParseDestination(t.ARN).Kind != target.Function
+}
+
+// Failure is a failed call of a function.
+type Failure struct {
+	AtMS   int64  `json:"at_ms"`
+	Status uint16 `json:"status"` // of HTTP; 0: there was no response
+	Detail string `json:"detail"`
+}
+
+func (f *Failure) String() string {
+	if f.Status == 0 {
+		return f.Detail
+	}
+	return strings.TrimSpace(strconv.Itoa(int(f.Status)) + " " + f.Detail)
+}
+
+// Describe returns the target for a caller who may read its rule or schedule.
+func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
+	t := Target{Subscription: c.subscriptionARN, ARN: c.ARN, DeadLetterARN: c.DeadLetterARN, Paused: c.Paused, Pending: c.Pending}
+	switch {
+	case c.Gone:
+		t.Problem = "the target does not exist"
+	case c.Denied:
+		t.Problem = "the queue's policy does not allow the rule"
+	case c.Denial == target.Denied:
+		t.Problem = "the target's policy has an explicit Deny"
+	}
+	if f := c.lastFailure; f.At != 0 {
+		if source := trouble.SubjectOfSource(c.SourceARN); f.Detail != "" && !port.Allows(r, adminapi.EventReaders(source)) {
+			f.Detail = adminapi.WithheldDetail(source)
+		}
+		t.LastFailure = &Failure{int64(f.At), f.Status, f.Detail}
+	}
+	return t
+}
+
+// MayRead reports whether the caller may see more of a resource than its name.
+func MayRead(port adminapi.Port, r *http.Request, resource trouble.Subject) bool {
+	return port.Allows(r, adminapi.Readers(adminapi.Fixed(resource)))
+}

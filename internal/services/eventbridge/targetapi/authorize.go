@@ -1,0 +1,67 @@
+package targetapi
+
+import (
+	"strconv"
+
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+)
+
+// Event has the condition keys of events:PutEvents.
+type Event struct {
+	Source, DetailType string
+	Forwarded          bool // by a rule of another bus
+}
+
+// Values implements policy.Facts.
+func (e *Event) Values(key string) []string {
+	var value string
+	switch key {
+	case "events:source":
+		value = e.Source
+	case "events:detail-type":
+		value = e.DetailType
+	case "events:eventbusinvocation":
+		value = strconv.FormatBool(e.Forwarded)
+	}
+	if value == "" {
+		return nil
+	}
+	return []string{value}
+}
+
+// Authorize requires of the caller what AWS requires of the target's role: the right to deliver to
+// the destination and to the dead-letter queue. The target must have been parsed. The event is what
+// the destination gets if it is a bus.
+func Authorize(r *awsapi.Request, t target.Spec, event Event) error {
+	if err := mayDeliver(r, t.ARN, &event); err != nil || t.DeadLetterARN == "" {
+		return err
+	}
+	return mayDeliver(r, t.DeadLetterARN, &event)
+}
+
+func mayDeliver(r *awsapi.Request, arn string, event *Event) error {
+	switch d := target.ParseDestination(arn); d.Kind {
+	case target.Queue:
+		return r.AuthorizeResource("sqs:SendMessage", raftfsm.QueueResource(queueKey(d)), false)
+	case target.Topic:
+		return r.AuthorizeResource("sns:Publish", raftfsm.TopicResource(sns.TopicKey{Account: d.Account, Name: d.Name}), false)
+	case target.Bus:
+		r.NoteEntry(event)
+		defer r.NoteEntry(nil)
+		return r.AuthorizeResource("events:PutEvents", raftfsm.KeyOf(events.BusKey{Account: d.Account, Name: d.Name}.ResourceID()), false)
+	}
+	if r.Caller.Account != r.Settings.Account { // functions have no policies
+		return awsapi.AccessDenied.With("While access is enforced, only the cluster's own account can have a function as a target.")
+	}
+	// A policy that denies the function must match however the request spells the partition.
+	function := policy.Resource{ARN: r.Settings.Partition.Normalize(arn), Account: r.Caller.Account}
+	if err := r.Authorize("lambda:InvokeFunction", &function, nil); err != nil {
+		return err
+	}
+	return awsapi.MayReachFunction(r, arn)
+}

@@ -1,0 +1,52 @@
+package targetapi
+
+import (
+	"errors"
+	"slices"
+
+	"holdfast.internal/delivery"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/sqs"
+)
+
+// Check rejects a parsed target to which every delivery would fail because of how the cluster is
+// configured now. As in AWS, a queue, topic or bus need not exist yet.
+func Check(r *awsapi.Request, t target.Spec) error {
+	switch d := target.ParseDestination(t.ARN); {
+	case d.Kind == target.Function:
+		return checkFunction(r, t.ARN, d.Name)
+	case d.Kind == target.Queue && sqs.IsFIFO(d.Name):
+		return checkDeduplication(r, queueKey(d))
+	}
+	return nil
+}
+
+func queueKey(d target.Destination) sqs.QueueKey {
+	return sqs.QueueKey{Account: d.Account, Name: d.Name}
+}
+
+func checkFunction(r *awsapi.Request, arn, name string) error {
+	if err := r.State.Sync(r.Context()); err != nil { // no precondition covers the settings
+		return err
+	}
+	functions, err := delivery.Rules(r.State.Settings().Delivery).ParseFunctions()
+	if _, exists := functions.Limits(arn); err == nil && !exists {
+		return invalid("Function does not exist. Holdfast has no URL for %s; add NAME=URL to the lambda setting.", name)
+	}
+	return err
+}
+
+func checkDeduplication(r *awsapi.Request, queue sqs.QueueKey) error {
+	found, err := r.Inspect(sqs.GetQueueAttributes{Queue: queue})
+	if _, unavailable := errors.AsType[*sqs.Error](err); unavailable {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(found.Result.(sqs.GetQueueAttributesResult).Attributes, sqs.Attribute{Name: "ContentBasedDeduplication", Value: "true"}) {
+		return invalid("A FIFO queue as a target requires content-based deduplication. Set ContentBasedDeduplication on %s.", queue.Name)
+	}
+	return nil
+}

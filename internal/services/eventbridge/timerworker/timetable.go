@@ -1,0 +1,75 @@
+package timerworker
+
+import (
+	"cmp"
+	"time"
+
+	"holdfast.internal/internal/services/eventbridge/calendar"
+	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/pure/clustertime"
+)
+
+// Plan checks that a definition can be fired, and returns its first due time, which is positive.
+// That is clustertime.Never if it has no occurrence. An error wraps calendar.ErrExpression,
+// calendar.ErrZone, ErrPayloadTooLarge or ErrDetail.
+func Plan(d timer.Definition, now clustertime.Time) (clustertime.Time, error) {
+	times, err := newTimetable(d)
+	if err != nil {
+		return 0, err
+	}
+	if _, err := newPayload(d, now); err != nil { // the payloads of all occurrences have the same size and structure
+		return 0, err
+	}
+	return max(times.first(now), 1), nil
+}
+
+// timetable is the occurrences of an expression from a start date to an end date, inclusive.
+type timetable struct {
+	expression calendar.Schedule
+	start, end clustertime.Time // 0 and Never if there are none
+}
+
+func newTimetable(d timer.Definition) (timetable, error) {
+	dialect := calendar.Scheduler
+	if d.Rule {
+		dialect = calendar.Rule
+	}
+	expression, err := calendar.Parse(dialect, d.Expression, d.Zone)
+	if expression.OneTime() { // AWS ignores the dates of a one-time schedule
+		d.Start, d.End = 0, 0
+	}
+	return timetable{expression, d.Start, cmp.Or(d.End, clustertime.Never)}, err
+}
+
+// first returns the first occurrence at or after from, or that of at() whenever it is. A rate runs
+// from the start date if there is one, and otherwise from that time.
+func (t timetable) first(from clustertime.Time) clustertime.Time {
+	if t.start != 0 && t.start < from {
+		return t.bounded(t.expression.After(toTime(t.start), toTime(from-1)))
+	}
+	return t.bounded(t.expression.Next(toTime(max(from, t.start))))
+}
+
+// pending returns the first occurrence that a timer has not fired. It is before the due time if the
+// expression is at(), or if zone data has changed.
+func (t timetable) pending(of timer.Timer) clustertime.Time {
+	if t.expression.Cron() && of.Earliest != 0 {
+		return t.first(of.Earliest)
+	}
+	return t.first(of.Due)
+}
+
+// advance returns the first occurrence after now, and how many lie between it and a due occurrence.
+func (t timetable) advance(due, now clustertime.Time) (next clustertime.Time, missed uint64) {
+	return t.bounded(t.expression.After(toTime(due), toTime(now))), t.expression.Count(toTime(due), toTime(min(now, t.end)))
+}
+
+// bounded converts a result of the expression. It returns Never for one after the end date.
+func (t timetable) bounded(occurrence time.Time, exists bool) clustertime.Time {
+	if at := clustertime.Time(occurrence.UnixMilli()); exists && at <= t.end {
+		return at
+	}
+	return clustertime.Never
+}
+
+func toTime(t clustertime.Time) time.Time { return time.UnixMilli(int64(t)).UTC() }

@@ -1,0 +1,97 @@
+package identityapi
+
+import (
+	"errors"
+
+	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/httpapi/iamapi"
+	"holdfast.internal/httpapi/words"
+	"holdfast.internal/iam"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+)
+
+// IAM returns IAM for the list of services. Its actions ask for their permissions themselves.
+func IAM() *awsapi.Service {
+	var actions []awsapi.Action
+	for _, a := range iamapi.Actions {
+		run := func(r *request) error { return runIAM(r, a) }
+		actions = append(actions, awsapi.Action{Name: a.Name, Run: run, Rule: awsapi.OnNothing, Output: a.Output})
+	}
+	s := newService("iam", iamapi.Version, iamapi.Namespace, actions)
+	s.Code, s.Message = shapeOf, errorMessage
+	s.AuditParameters, s.AuditResults = auditParameters, []string{"Arn", "AccessKeyId", "VersionId"}
+	return s
+}
+
+func auditParameters(p awsapi.Parameters) {
+	p.Texts("UserName", "NewUserName", "Path", "NewPath", "Status", "PolicyName", "PolicyArn", "PolicyDocument", "VersionId")
+	p.KeyID("AccessKeyId")
+}
+
+var (
+	errCannotSeal      = awsapi.Unavailable.With("This node lacks the master key needed to encrypt the secret access key. Try another node, or check --master-key-file.")
+	errNoIdentitiesYet = awsapi.Unavailable.With("IAM actions require state version 3. Upgrade every member of the cluster.")
+)
+
+func runIAM(r *request, a iamapi.Action) error {
+	if err := awsapi.OnNothing(r, "iam:"+a.Name); err != nil { // a signature is required while access is open, too
+		return err
+	}
+	broker := r.State
+	identities, err := broker.CurrentIdentities(r.Context())
+	if err != nil {
+		return err
+	}
+	if broker.Settings().Access != r.Settings.Access {
+		return raftfsm.ErrOutdated
+	}
+	call := iamapi.Request{
+		In: r.In, Out: r.Out, Region: r.Settings.Region, Partition: r.Settings.Partition, Account: r.Caller.Account,
+		Identities: identities, Keyring: broker.Keyring(), Gateway: iamGateway{r},
+	}
+	if r.Caller.User != nil {
+		call.Caller = r.Caller.User.Name
+	}
+	return iamError(a.Run(call))
+}
+
+// iamError gives the errors of an action the wording of IAM.
+func iamError(err error) error {
+	if _, ok := errors.AsType[*keyring.MissingError](err); ok {
+		return errCannotSeal // readiness has the details
+	}
+	if errors.Is(err, raftfsm.ErrNotInForce) {
+		return errNoIdentitiesYet
+	}
+	return err
+}
+
+func shapeOf(code string) awsapi.Error {
+	return awsapi.Error{Code: code, Status: iamapi.Status(iam.Code(code)), Atomic: true}
+}
+
+func errorMessage(_ *request, err awsapi.ServiceError) (string, bool) {
+	if e, ok := errors.AsType[*iam.Error](err); ok {
+		return words.IAM(e), true
+	}
+	if e, ok := errors.AsType[*iamapi.Error](err); ok {
+		return e.Message, true
+	}
+	return "", false
+}
+
+// iamGateway is the iamapi.Gateway of a request.
+type iamGateway struct{ r *request }
+
+func (g iamGateway) Authorize(p iamapi.Permission) error {
+	if !g.r.Enforced() {
+		return nil
+	}
+	return g.r.Authorize(p.Action, &policy.Resource{ARN: p.Resource, Account: g.r.Caller.Account, Tags: policy.Tags(p.ResourceTags)}, p.Facts)
+}
+
+func (g iamGateway) Update(u iam.Update) (iam.Updated, error) {
+	return awsapi.Do[iam.Updated](g.r, u)
+}

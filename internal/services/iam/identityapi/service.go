@@ -1,0 +1,39 @@
+// Package identityapi serves IAM and STS, in the Query protocol. The actions of IAM are in httpapi/iamapi.
+package identityapi
+
+import (
+	"holdfast.internal/httpapi/audit"
+	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/httpapi/awsapi"
+)
+
+type request = awsapi.Request
+
+func newService(name, version, namespace string, actions []awsapi.Action) *awsapi.Service {
+	return &awsapi.Service{
+		Name: name, Actions: awsapi.Actions(name, actions), Version: version, Namespace: namespace, MatchQuery: matchQuery,
+		Global: true, NetworkOnly: true,
+		RateExempt:     true, // so that a key that uses up the rate can be revoked
+		AuditResources: auditCollections,
+	}
+}
+
+// matchQuery goes by the action. Only an action that no service has goes by the version, or
+// without one by the credential scope.
+func matchQuery(r *request, m awsapi.Match) awsapi.Match {
+	switch version, _ := r.In.Bytes("Version"); {
+	case m&awsapi.ByAction != 0:
+		return awsapi.Certain
+	case m&awsapi.ByVersion != 0:
+		return awsapi.Likely
+	case len(version) > 0:
+		return 0
+	}
+	return m
+}
+
+func auditCollections(_ *request, p awsapi.Parameters, _ string) []audit.Resource {
+	p.Map("tags", wire.Map{Query: "Tags", Entry: "member", Key: "Key", Value: "Value"})
+	p.List("tagKeys", wire.List{Query: "TagKeys", Member: "member"})
+	return nil
+}

@@ -1,0 +1,123 @@
+package lambdaadmin
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/semantics"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/services/lambda/lambdaworker"
+	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
+)
+
+// unreachablePatience lets a function restart without a finding.
+const unreachablePatience = time.Minute
+
+var mappingLimit = adminapi.SharedLimit{
+	Limit: lambda.MaxMappings, Kind: "mapping-limit", Plural: "event source mappings", Remedy: "Delete mappings that are no longer needed.",
+}
+
+func (s *service) addProblems(facts *trouble.Facts) {
+	facts.Problems = append(facts.Problems, mappingLimit.Problems(s.node.Settings().Version, lambda.Usage(s.mappings()))...)
+	enabled := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !m.Enabled || m.Status == lambda.Deleting })
+	var allowed []lambda.Mapping
+	for _, m := range enabled {
+		switch lambdaworker.Denial(s.node, &m, facts.Now) { // also if the queue is empty, unlike the poller
+		case target.Denied:
+			facts.Problems = append(facts.Problems, denied(m))
+			continue
+		case target.Exempt:
+			facts.Problems = append(facts.Problems, exempt(m, facts))
+		}
+		allowed = append(allowed, m)
+	}
+	facts.Problems = append(facts.Problems, s.problems(allowed, facts.Now)...)
+}
+
+// deniedCaller names who a queue's policy is evaluated for.
+func deniedCaller(m lambda.Mapping) string {
+	if m.Writer.ARN == "" {
+		return "the account's root, which stands in for the unknown caller who wrote the mapping"
+	}
+	return m.Writer.ARN + ", who last wrote the mapping"
+}
+
+func showQueue(m lambda.Mapping, site trouble.Site) string {
+	return trouble.CommandLine("holdfast", "queue", "show", "--account", m.Account, "--admin", site.Admin) + " " + trouble.Operand(m.QueueName)
+}
+
+func denied(m lambda.Mapping) trouble.Problem {
+	return trouble.Problem{
+		Kind: "mapping-stalled", Severity: trouble.Warning, Subject: queueSubject(m),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The event source mapping does not invoke " + m.Function + ": the queue's policy denies " + deniedCaller(m) +
+				". Messages stay in the queue. Remove the Deny, or update the mapping as a caller who may consume the queue. " +
+				"The mapping's UUID is " + m.UUID + ".", showQueue(m, site)
+		},
+	}
+}
+
+func exempt(m lambda.Mapping, facts *trouble.Facts) trouble.Problem {
+	reason := target.ExemptionText("mapping", facts.AccessEnforced, facts.StateVersion >= semantics.DenyVersion)
+	return trouble.Problem{
+		Kind: "deny-not-applied", Severity: trouble.Warning, Subject: queueSubject(m),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The queue's policy denies " + deniedCaller(m) + " to " + m.Function + ". " + reason + " The mapping's UUID is " + m.UUID + ".", showQueue(m, site)
+		},
+	}
+}
+
+func (s *service) problems(enabled []lambda.Mapping, now sqs.Time) (problems []trouble.Problem) {
+	stats, err := s.statsOf(context.Background(), enabled)
+	for _, m := range enabled {
+		if problem, ok := stalled(m, stats[m.UUID], now); ok {
+			problems = append(problems, problem)
+		} else if err != nil {
+			problems = append(problems, notExamined(m))
+		}
+	}
+	return problems
+}
+
+// notExamined keeps a mapping from looking healthy only because its statistics are missing.
+func notExamined(m lambda.Mapping) trouble.Problem {
+	return trouble.Problem{
+		Kind: "mapping-not-examined", Severity: trouble.Warning, Subject: queueSubject(m),
+		Describe: func(site trouble.Site) (string, string) {
+			return "The leader did not respond, so it is unknown whether the event source mapping invokes " + m.Function +
+				". The mapping's UUID is " + m.UUID + ".", trouble.CommandLine("holdfast", "status", "--admin", site.Admin)
+		},
+	}
+}
+
+// stalled returns the finding of an enabled mapping, if it has one. Callers who may not read
+// messages or settings see its text, so that has neither the last error nor the URL.
+func stalled(m lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) (trouble.Problem, bool) {
+	since, command := stats.StalledSince, []string{"function", "list", "--account", m.Account}
+	var cause string
+	switch {
+	case m.Paused:
+		since, command = 0, []string{"topic", "resume", "--all"}
+		cause = "a restore has paused it, because its messages may have been processed after the backup. " +
+			"The command resumes all paused mappings and subscriptions."
+	case stats.Stall == lambdaworker.StallNoQueue:
+		cause = "the queue does not exist. Create the queue again, or delete the mapping."
+	case stats.Stall == lambdaworker.StallNoURL:
+		cause = "the function is not in the lambda setting. Add its URL there, or delete the mapping."
+	case stats.Stall == lambdaworker.StallUnreachable && now.Sub(since) >= unreachablePatience:
+		cause = "the function is unreachable. Messages stay in the queue, and the mapping resumes when the function responds."
+	default:
+		return trouble.Problem{}, false
+	}
+	return trouble.Problem{
+		Kind: "mapping-stalled", Severity: trouble.Warning, Subject: queueSubject(m), Since: since,
+		Describe: func(site trouble.Site) (string, string) {
+			return "The event source mapping does not invoke " + m.Function + ": " + cause + " The mapping's UUID is " + m.UUID + ".",
+				trouble.CommandLine(slices.Concat([]string{"holdfast"}, command, []string{"--admin", site.Admin})...)
+		},
+	}, true
+}

@@ -1,0 +1,86 @@
+package lambdaadmin
+
+import (
+	"strings"
+
+	"holdfast.internal/internal/services/lambda"
+)
+
+// FunctionList is the response of GET /functions.
+type FunctionList struct {
+	Functions []Function `json:"functions"`
+	MappingList
+}
+
+// Function is an entry of the lambda setting.
+type Function struct {
+	Name        string `json:"name"`
+	URL         string `json:"url,omitempty"` // only for the operator, and without its password
+	TimeoutMS   int64  `json:"timeout_ms"`    // of a call by a mapping
+	Concurrency int    `json:"concurrency"`
+}
+
+// MappingList is the response of GET /queues/{account}/{name}/mappings.
+type MappingList struct {
+	Mappings []Mapping `json:"mappings"`
+	// StatisticsError says why the mappings have no statistics: the leader did not respond.
+	StatisticsError string `json:"statistics_error,omitempty"`
+}
+
+// Mapping is an event source mapping.
+type Mapping struct {
+	UUID     string        `json:"uuid"`
+	Account  string        `json:"account"`
+	Queue    string        `json:"queue"`
+	Function string        `json:"function"`
+	State    lambda.Status `json:"state"`
+	Reason   lambda.Reason `json:"state_transition_reason"`
+	Paused   bool          `json:"paused"` // by a restore
+
+	BatchSize               int   `json:"batch_size"`
+	BatchingWindowMS        int64 `json:"batching_window_ms"`
+	MaximumConcurrency      int   `json:"maximum_concurrency,omitempty"`
+	ReportBatchItemFailures bool  `json:"report_batch_item_failures"`
+	Filters                 int   `json:"filters"`
+
+	Statistics *Statistics `json:"statistics"`
+}
+
+// Statistics are those of the current leader, since its process started.
+type Statistics struct {
+	RunningCalls     int `json:"running_calls"`
+	ConcurrencyLimit int `json:"concurrency_limit"` // in force now; 0 while the mapping is not polled
+
+	// These count messages.
+	Polled   uint64 `json:"polled"`
+	Filtered uint64 `json:"filtered"`
+	Invoked  uint64 `json:"invoked"`
+	Failed   uint64 `json:"failed"`
+	Deleted  uint64 `json:"deleted"`
+
+	Stall       string   `json:"stall,omitempty"` // no-url, no-queue, denied or unreachable
+	LastFailure *Failure `json:"last_failure"`
+}
+
+// Failure is something that went wrong in a call or with its messages.
+type Failure struct {
+	AtMS   int64  `json:"at_ms"`
+	Kind   string `json:"kind"`
+	Detail string `json:"detail"`
+}
+
+// Condition is the state for people, with whatever keeps the mapping from working.
+func (m Mapping) Condition() string {
+	switch state := string(m.State); {
+	case m.Paused:
+		return state + " (paused by a restore)"
+	case m.Reason == lambda.AccessEnforced:
+		return state + " (access is enforced)"
+	case m.Statistics != nil && m.Statistics.Stall != "":
+		return state + " (stalled: " + m.Statistics.Stall + ")"
+	default:
+		return state
+	}
+}
+
+func (f Failure) String() string { return strings.TrimSuffix(f.Kind+": "+f.Detail, ": ") }

@@ -1,0 +1,111 @@
+package lambdaadmin
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"holdfast.internal/delivery"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/services/lambda/lambdaworker"
+	"holdfast.internal/raftfsm"
+)
+
+const withheldDetail = "(details require the sqs:ReceiveMessage permission)"
+
+func (s *service) listFunctions(w http.ResponseWriter, r *http.Request) {
+	account := r.FormValue("account")
+	s.port.Respond(w, FunctionList{s.functions(r), s.describe(r, func(m lambda.Mapping) bool {
+		return (account == "" || m.Account == account) && s.port.Lists(r, queueSubject(m))
+	})})
+}
+
+func (s *service) listQueueMappings(w http.ResponseWriter, r *http.Request) {
+	s.port.Respond(w, s.describe(r, func(m lambda.Mapping) bool {
+		return m.Account == r.PathValue("account") && m.QueueName == r.PathValue("name")
+	}))
+}
+
+// functions lists those that the caller can use. Like all settings, their URLs are for the operator:
+// a path or a query can hold a token, which is not masked.
+func (s *service) functions(r *http.Request) []Function {
+	settings, list := s.node.Settings(), []Function{}
+	if settings.Access == raftfsm.PoliciesEnforce && !s.port.Sees(r, settings.Account) {
+		return list
+	}
+	parsed, _ := delivery.Rules(settings.Delivery).ParseFunctions() // validated when it was set
+	isOperator := s.port.Allows(r, adminapi.Rule{})
+	for entry := range strings.SplitSeq(maskedFunctions(settings), ",") {
+		name, url, _ := strings.Cut(strings.TrimSpace(entry), "=")
+		limits, ok := parsed.Limits(lambda.FunctionARN(settings.ARNs(), settings.Account, name))
+		if !ok {
+			continue
+		}
+		f := Function{Name: name, TimeoutMS: limits.InvokeTimeout.Milliseconds(), Concurrency: limits.Concurrency}
+		if isOperator {
+			f.URL = url
+		}
+		list = append(list, f)
+	}
+	slices.SortFunc(list, func(a, b Function) int { return cmp.Compare(a.Name, b.Name) })
+	return list
+}
+
+// maskedFunctions is the lambda setting as operators see it, without passwords.
+func maskedFunctions(settings raftfsm.Settings) string {
+	for _, setting := range settings.List() {
+		if setting.Name == "lambda" {
+			return setting.Value
+		}
+	}
+	return ""
+}
+
+func (s *service) describe(r *http.Request, selects func(lambda.Mapping) bool) MappingList {
+	mappings := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !selects(m) })
+	slices.SortFunc(mappings, byName)
+	list := MappingList{Mappings: make([]Mapping, len(mappings))}
+	stats, err := s.statsOf(r.Context(), mappings)
+	if err != nil {
+		list.StatisticsError = "the leader did not respond" // the error can name its address
+	}
+	for i, m := range mappings {
+		list.Mappings[i] = Mapping{
+			UUID: m.UUID, Account: m.Account, Queue: m.QueueName, Function: m.Function, State: m.Status, Reason: m.Reason, Paused: m.Paused,
+			BatchSize: m.BatchSize, BatchingWindowMS: m.BatchingWindow.Milliseconds(), MaximumConcurrency: m.MaximumConcurrency,
+			ReportBatchItemFailures: m.ReportBatchItemFailures, Filters: len(m.Filters),
+		}
+		if err == nil {
+			list.Mappings[i].Statistics = s.statistics(r, m, stats[m.UUID])
+		}
+	}
+	return list
+}
+
+func byName(a, b lambda.Mapping) int {
+	return cmp.Or(cmp.Compare(a.Account, b.Account), cmp.Compare(a.QueueName, b.QueueName), cmp.Compare(a.Function, b.Function))
+}
+
+func (s *service) statistics(r *http.Request, m lambda.Mapping, stats lambdaworker.MappingStats) *Statistics {
+	described := &Statistics{
+		RunningCalls: stats.Running, ConcurrencyLimit: stats.Concurrency, Stall: string(stats.Stall),
+		Polled: stats.Polled, Filtered: stats.Filtered, Invoked: stats.Invoked, Failed: stats.Failed, Deleted: stats.Deleted,
+	}
+	if stats.LastFailure != "" {
+		detail := stats.LastFailureDetail
+		if detail != "" && !s.seesMessages(r, m) { // a function's error can quote the message
+			detail = withheldDetail
+		}
+		described.LastFailure = &Failure{AtMS: int64(stats.LastFailureAt), Kind: stats.LastFailure, Detail: detail}
+	}
+	return described
+}
+
+func (s *service) seesMessages(r *http.Request, m lambda.Mapping) bool {
+	return s.port.Allows(r, adminapi.Rule{
+		Target:  adminapi.Fixed(queueSubject(m)),
+		Actions: []string{adminapi.ActionRead, "sqs:ReceiveMessage"},
+	})
+}

@@ -1,0 +1,90 @@
+// Package lambdaadmin shows functions and event source mappings to operators: it has their routes on
+// the admin port, their metrics, and their findings.
+//
+// Mappings are replicated, so any node reads them locally. Their statistics exist only in the
+// leader's poller, so a follower queries the leader for them.
+package lambdaadmin
+
+import (
+	"context"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/services/lambda/lambdaworker"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/trouble"
+)
+
+// statsByUUID lacks the mappings that the leader has not adopted yet.
+type statsByUUID = map[string]lambdaworker.MappingStats
+
+type service struct {
+	node        *cluster.Node
+	port        adminapi.Port
+	poller      *lambdaworker.Poller
+	leaderStats func(ctx context.Context, uuids []string) (statsByUUID, error)
+}
+
+// New returns the admin part of Lambda. The node must have the worker lambdaworker.New.
+func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
+	poller, ok := worker.Find[*lambdaworker.Poller](node.Workers())
+	if !ok {
+		panic("lambdaadmin: the node has no poller")
+	}
+	s := &service{node: node, port: port, poller: poller}
+	s.leaderStats = cluster.NewLeaderQuery(node, "lambda.MappingStats", s.localStats)
+	return adminapi.Part{
+		Routes: []adminapi.Route{
+			adminapi.NewRoute("GET /functions", "ListFunctions", adminapi.Readers(adminapi.QueryAccount), port.WhenReady(s.listFunctions)),
+			adminapi.NewRoute("GET /queues/{account}/{name}/mappings", "ListQueueMappings",
+				adminapi.Readers(adminapi.PathResource(trouble.QueueSubject)), port.WhenReady(s.listQueueMappings)),
+		},
+		FindARN: s.findMapping,
+		Collect: s.collect,
+		Facts:   s.addProblems,
+	}
+}
+
+func (s *service) mappings() (all []lambda.Mapping) {
+	s.node.View(func(v raftfsm.View) { all = lambda.Mappings(v) })
+	return all
+}
+
+func (s *service) findMapping(arn string) *policy.Resource {
+	scope := s.node.Settings().ARNs()
+	for _, m := range s.mappings() {
+		if m.ARN(scope) == arn {
+			return &policy.Resource{ARN: arn, Account: m.Account, Tags: m.Tags}
+		}
+	}
+	return nil
+}
+
+func (s *service) localStats(uuids []string) statsByUUID {
+	all, selected := s.poller.Stats().Mappings, statsByUUID{}
+	for _, uuid := range uuids {
+		if stats, ok := all[uuid]; ok {
+			selected[uuid] = stats
+		}
+	}
+	return selected
+}
+
+// statsOf returns the leader's statistics. Without mappings it makes no request.
+func (s *service) statsOf(ctx context.Context, mappings []lambda.Mapping) (statsByUUID, error) {
+	if len(mappings) == 0 {
+		return nil, nil
+	}
+	uuids := make([]string, len(mappings))
+	for i, m := range mappings {
+		uuids[i] = m.UUID
+	}
+	return s.leaderStats(ctx, uuids)
+}
+
+func queueSubject(m lambda.Mapping) trouble.Subject {
+	return trouble.Subject{Type: trouble.QueueSubject, Account: m.Account, Name: m.QueueName}
+}

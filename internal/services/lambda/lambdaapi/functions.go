@@ -1,0 +1,107 @@
+package lambdaapi
+
+import (
+	"cmp"
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+
+	"holdfast.internal/delivery"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/services/lambda"
+)
+
+const maxFunctionName = 256
+
+// functionName matches a name, a partial ARN or an ARN, each with an optional qualifier. It is
+// AWS's pattern, except that a cluster's region need not look like one of AWS's.
+var functionName = regexp.MustCompile(`^(?:(?:(?:arn:[a-z-]+:lambda:)?(?:([a-z0-9-]+):)?(\d{12}):)?(?:function:)?([\w.-]+(?::(?:\$LATEST(?:\.PUBLISHED)?|[\w-]+))?))$`)
+
+// localFunction returns NAME or NAME:QUALIFIER. It returns "" if the text is invalid, or names
+// another account or region.
+func localFunction(r *awsapi.Request, text string) string {
+	parts := functionName.FindStringSubmatch(text)
+	if parts == nil {
+		return ""
+	}
+	region, account, function := cmp.Or(parts[1], r.Settings.Region), cmp.Or(parts[2], r.Caller.Account), parts[3]
+	if region != r.Settings.Region || account != r.Caller.Account {
+		return ""
+	}
+	return function
+}
+
+func functionARN(r *awsapi.Request, function string) string {
+	return lambda.FunctionARN(r.Settings.ARNs(), r.Caller.Account, function)
+}
+
+// functionTimeout looks a function up in the settings. Functions have no policies, so while access
+// is enforced, they exist only for the cluster's own account.
+func functionTimeout(r *awsapi.Request, function string) (timeout time.Duration, exists bool, err error) {
+	if r.Enforced() && r.Caller.Account != r.Settings.Account {
+		return 0, false, nil
+	}
+	if err := r.State.Sync(r.Context()); err != nil { // no precondition covers the settings
+		return 0, false, err
+	}
+	functions, err := delivery.Rules(r.State.Settings().Delivery).ParseFunctions()
+	limits, exists := functions.Limits(functionARN(r, function))
+	return limits.InvokeTimeout, exists, err
+}
+
+func ceilSeconds(d time.Duration) int { return int((d + time.Second - 1) / time.Second) }
+
+// pathFunction is the function that the path and the Qualifier parameter name, as they were given.
+func pathFunction(r *awsapi.Request) string {
+	c := callOf(r)
+	if qualifier := c.Query.Get("Qualifier"); qualifier != "" && !strings.HasSuffix(c.Name, ":"+qualifier) {
+		return c.Name + ":" + qualifier
+	}
+	return c.Name
+}
+
+// functionConfiguration has what the waiters of SDKs need. It must not reveal the function's URL.
+type functionConfiguration struct {
+	FunctionName                     string
+	FunctionARN                      string `json:"FunctionArn"`
+	Timeout                          int
+	Version, State, LastUpdateStatus string
+}
+
+func describeFunction(r *awsapi.Request) (functionConfiguration, error) {
+	given := pathFunction(r)
+	var v violations
+	if v.text("functionName", &given, maxFunctionName, functionName); len(v) > 0 {
+		return functionConfiguration{}, v.err()
+	}
+	function := localFunction(r, given)
+	timeout, exists, err := functionTimeout(r, function)
+	if err == nil && !exists {
+		if function != "" {
+			given = functionARN(r, function)
+		}
+		err = errNotFound.With("Function not found: " + given)
+	}
+	name, _, _ := strings.Cut(function, ":")
+	return functionConfiguration{
+		FunctionName: name, FunctionARN: functionARN(r, function), Timeout: ceilSeconds(timeout),
+		Version: "$LATEST", State: "Active", LastUpdateStatus: "Successful",
+	}, err
+}
+
+func getFunction(r *awsapi.Request) error {
+	f, err := describeFunction(r)
+	if err != nil {
+		return err
+	}
+	return respond(r, http.StatusOK, struct{ Configuration functionConfiguration }{f})
+}
+
+func getFunctionConfiguration(r *awsapi.Request) error {
+	f, err := describeFunction(r)
+	if err != nil {
+		return err
+	}
+	return respond(r, http.StatusOK, f)
+}

@@ -1,0 +1,106 @@
+package lambdaapi
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/policy"
+)
+
+// The limits of a tag, in characters.
+const (
+	maxTagKey   = 128
+	maxTagValue = 256
+)
+
+// taggedKey is the mapping that the path names by its ARN.
+func taggedKey(r *awsapi.Request) (lambda.Key, error) {
+	a, isARN := arns.Parse(callOf(r).Name)
+	id, isMapping := strings.CutPrefix(a.Resource, "event-source-mapping:")
+	if !isARN || a.Service != lambda.Name || !isMapping {
+		return lambda.Key{}, errInvalidParameter.With("Only event source mappings can have tags.")
+	}
+	if _, ok := wire.ParseUUID(id); !ok || a.Region != r.Settings.Region || a.Account != r.Caller.Account {
+		return lambda.Key{}, &lambda.Error{Code: lambda.NotFound}
+	}
+	return lambda.Key{Account: a.Account, UUID: id}, nil
+}
+
+func sortedTags(values map[string]string) (tags []policy.Tag) {
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		tags = append(tags, policy.Tag{Key: key, Value: values[key]})
+	}
+	return tags
+}
+
+func checkedTags(values map[string]string) ([]policy.Tag, error) {
+	if len(values) > lambda.MaxTags {
+		return nil, &lambda.Error{Code: lambda.TooManyTags}
+	}
+	tags := sortedTags(values)
+	for _, t := range tags {
+		switch {
+		case t.Key == "" || utf8.RuneCountInString(t.Key) > maxTagKey || utf8.RuneCountInString(t.Value) > maxTagValue:
+			return nil, errInvalidParameter.With(fmt.Sprintf("A tag key must have 1 to %d characters, and a value at most %d.", maxTagKey, maxTagValue))
+		case strings.HasPrefix(strings.ToLower(t.Key), "aws:"):
+			return nil, errInvalidParameter.With("Tag keys that begin with aws: are reserved.")
+		}
+	}
+	return tags, nil
+}
+
+func listTags(r *awsapi.Request) error {
+	key, err := taggedKey(r)
+	if err != nil {
+		return err
+	}
+	m, err := awsapi.Do[lambda.Mapping](r, lambda.GetMapping{Key: key})
+	if err != nil {
+		return err
+	}
+	tags := map[string]string{}
+	for _, t := range m.Tags {
+		tags[t.Key] = t.Value
+	}
+	return respond(r, http.StatusOK, struct{ Tags map[string]string }{tags})
+}
+
+func tagResource(r *awsapi.Request) error {
+	values := callOf(r).body.Tags
+	var v violations
+	v.required("tags", values != nil)
+	tags, err := checkedTags(values)
+	if err := cmp.Or(v.err(), err); err != nil {
+		return err
+	}
+	return changeTags(r, tags, nil)
+}
+
+func untagResource(r *awsapi.Request) error {
+	keys := callOf(r).Query["tagKeys"]
+	var v violations
+	if v.required("tagKeys", keys != nil); len(v) > 0 {
+		return v.err()
+	}
+	return changeTags(r, nil, keys)
+}
+
+func changeTags(r *awsapi.Request, set []policy.Tag, remove []string) error {
+	key, err := taggedKey(r)
+	if err != nil {
+		return err
+	}
+	if _, err := awsapi.Do[any](r, lambda.TagMapping{Key: key, Set: set, Remove: remove}); err != nil {
+		return err
+	}
+	return respond(r, http.StatusNoContent, nil)
+}

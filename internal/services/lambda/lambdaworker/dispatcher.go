@@ -1,0 +1,175 @@
+package lambdaworker
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"time"
+
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+const (
+	// recheckInterval is how often a dispatcher checks conditions that nothing announces.
+	recheckInterval = 250 * time.Millisecond
+	// retryInterval follows an error, such as a missing queue.
+	retryInterval = time.Second
+
+	// These stand for a duration in the result of dispatcher.delay.
+	untilMessages time.Duration = -1
+	untilWoken    time.Duration = math.MaxInt64
+)
+
+// dispatcher starts the batches of one config of a mapping.
+type dispatcher struct {
+	config
+	poller  *Poller
+	state   *mapping
+	calls   *callStats
+	filters []*sns.EventPattern
+	stop    func() // returns when no further batch can start
+}
+
+func (p *Poller) startDispatcher(term context.Context, c config) *dispatcher {
+	m := p.mappings[c.Key]
+	d := &dispatcher{config: c, poller: p, state: m, calls: p.functions[c.functionName()]}
+	m.update(func() {
+		if m.functionARN != c.function.arn {
+			m.functionARN, m.ramp, m.backoff = c.function.arn, ramp{}, backoff{}
+			m.setStall("", 0)
+		}
+	})
+	ctx, cancel := context.WithCancel(term)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		d.run(ctx)
+	}()
+	d.stop = func() {
+		cancel()
+		<-done
+		m.update(func() { m.stats.Concurrency = 0 })
+	}
+	return d
+}
+
+func (d *dispatcher) run(ctx context.Context) {
+	node := &d.poller.node
+	for _, text := range d.Filters {
+		pattern, err := sns.ParseEventPattern(text)
+		if err != nil { // the API has checked it, but possibly that of another release
+			d.state.recordFailure(failedToFilter, err.Error(), node.Now())
+			node.Logger.Error("event source mapping is not polled: invalid filter", "uuid", d.UUID, "err", err)
+			return
+		}
+		d.filters = append(d.filters, pattern)
+	}
+	for ctx.Err() == nil {
+		switch delay, _ := d.delay(); delay {
+		case 0:
+			d.startBatch(ctx)
+		case untilMessages:
+			node.AwaitMessages(ctx, d.Queue())
+		default:
+			d.sleep(ctx, delay)
+		}
+	}
+}
+
+func (d *dispatcher) sleep(ctx context.Context, delay time.Duration) {
+	var timeout <-chan time.Time
+	if delay != untilWoken {
+		timeout = time.After(delay)
+	}
+	select {
+	case <-timeout:
+	case <-d.state.wake:
+	case <-ctx.Done():
+	}
+}
+
+// delay returns 0 if a batch should start now, and otherwise how long to wait before asking again.
+func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
+	node, m := &d.poller.node, d.state
+	q, exists := d.poller.readQueue(d.Queue())
+	// A function that takes one call at a time, such as the runtime interface emulator, may crash
+	// if a call of the previous leader is still running.
+	mayCall := d.mayCall() && (d.function.Concurrency > 1 || !d.poller.mayHaveEarlierCalls(&d.config, m))
+	denied := !mayCall && d.isDenied()
+	now := node.Elapsed()
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	ceiling := min(d.function.Concurrency, cmp.Or(d.MaximumConcurrency, math.MaxInt))
+	limit := m.ramp.limit(now, max(ceiling, 1))
+	if m.backoff.step > 0 {
+		limit, ceiling = 1, 1
+	}
+	m.stats.Concurrency = limit
+
+	switch {
+	case !d.function.hasURL:
+		m.setStall(StallNoURL, node.Now())
+		return untilWoken, q
+	case !exists:
+		m.setStall(StallNoQueue, node.Now())
+		return retryInterval, q
+	case denied:
+		m.setStall(StallDenied, node.Now())
+		return retryInterval, q
+	case m.stats.Stall != StallUnreachable:
+		m.setStall("", 0)
+	}
+	perBatch := d.BatchSize
+	if sqs.IsFIFO(d.QueueName) {
+		perBatch = 1 // group
+	}
+	switch {
+	case !mayCall:
+		return recheckInterval, q
+	case now < m.backoff.until:
+		return m.backoff.until - now, q
+	case m.collecting > 0 && q.Available <= m.collecting*perBatch:
+		return untilWoken, q
+	case q.Available == 0:
+		return untilMessages, q
+	case m.batches >= limit && m.batches >= m.ramp.grow(now, ceiling):
+		return rampInterval, q
+	}
+	return 0, q
+}
+
+// startBatch waits for memory and a slot of the function, so that what a batch receives can be
+// passed on at once. An idle mapping holds neither.
+func (d *dispatcher) startBatch(ctx context.Context) {
+	node, m := &d.poller.node, d.state
+	if !d.poller.memory.await(ctx, d.function.Group) {
+		return
+	}
+	release, err := node.FunctionSlots.Acquire(ctx, d.function.Group, d.function.Concurrency)
+	if err != nil {
+		return
+	}
+	delay, q := d.delay() // the wait may have been long
+	if delay != 0 {
+		release()
+		return
+	}
+	b := &batch{dispatcher: d, visibility: d.visibilityTimeout(q), releaseSlot: release}
+	m.update(func() { m.batches++; m.collecting++ })
+	if !node.Tasks.Go(func(draining context.Context) { b.run(ctx, draining) }) {
+		m.update(func() { m.batches--; m.collecting-- })
+		release()
+	}
+}
+
+// mayCall reports whether a receive or call may start. It reads the state, because the dispatcher
+// is stopped only some time after the response to an update.
+func (d *dispatcher) mayCall() bool {
+	var current lambda.Mapping
+	d.poller.node.Machine.View(func(v raftfsm.View) { current, _ = lambda.Lookup(v, d.Key) })
+	return current.Revision == d.Revision && d.poller.node.MayAct() && !d.isDenied()
+}

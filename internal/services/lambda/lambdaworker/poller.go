@@ -1,0 +1,205 @@
+// Package lambdaworker is the leader worker of event source mappings: it receives messages, passes
+// them to functions in batches, and deletes those that were processed.
+//
+// Three kinds of goroutines do the work:
+//
+//   - Poller.Serve follows the replicated mappings for one term, and completes their transitions.
+//   - A dispatcher for each active mapping starts a batch whenever there are messages, and a slot of
+//     the function and memory to process them. It is replaced when the mapping changes.
+//   - A batch receives, calls the function, and deletes. It outlives its dispatcher and the term.
+//
+// A received message ends in one of three ways. It is deleted if the function reported success or if
+// it matches no filter. It is left alone until its visibility timeout if the function failed or if
+// it cannot be read. In every other case it is deferred, which undoes the increment of its receive
+// count. Messages are never carried over to another batch, so FIFO order is the queue's concern.
+package lambdaworker
+
+import (
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	"holdfast.internal/delivery"
+	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/raftfsm"
+)
+
+// transitionInterval is how often a transition that is waiting for calls is checked.
+const transitionInterval = 100 * time.Millisecond
+
+// maxCommands is how many commands all batches have in progress at most. They share the node's
+// session with its clients, which have to wait once it holds 16,384 operations.
+const maxCommands = 2048
+
+// Poller polls the queues of all event source mappings while its node leads.
+type Poller struct {
+	node     worker.Node
+	memory   *memory
+	commands chan struct{} // a semaphore of maxCommands
+
+	mu        sync.Mutex
+	mappings  map[lambda.Key]*mapping // written only by Serve
+	functions map[string]*callStats   // likewise; by name without a qualifier
+
+	recentCalls map[callKey]uint64 // since takeCalls
+}
+
+// New is the worker.Factory of a Poller.
+func New(node worker.Node) worker.Worker {
+	return &Poller{
+		node: node, memory: newMemory(node.Memory), commands: make(chan struct{}, maxCommands),
+		mappings: map[lambda.Key]*mapping{}, functions: map[string]*callStats{}, recentCalls: map[callKey]uint64{},
+	}
+}
+
+// Serve implements worker.Worker.
+func (p *Poller) Serve(ctx context.Context) {
+	dispatchers := map[lambda.Key]*dispatcher{}
+	defer func() {
+		for _, d := range dispatchers {
+			d.stop()
+		}
+	}()
+	changed := p.node.Machine.Changed(lambda.Name)
+	for first := true; ctx.Err() == nil; first = false {
+		configs := p.readConfigs()
+		p.track(configs)
+		if first {
+			p.assumeEarlierCalls(configs)
+		}
+		p.reconcile(ctx, dispatchers, configs)
+		var retry <-chan time.Time
+		if p.completeTransitions(ctx, configs) {
+			retry = time.After(transitionInterval)
+		}
+		select {
+		case <-changed:
+		case <-retry:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// config is a revision of a mapping, with what the cluster's settings say about its function.
+type config struct {
+	lambda.Mapping
+	function function
+}
+
+type function struct {
+	delivery.FunctionLimits
+	arn    string
+	hasURL bool
+}
+
+func (p *Poller) readConfigs() map[lambda.Key]config {
+	var mappings []lambda.Mapping
+	p.node.Machine.View(func(v raftfsm.View) { mappings = lambda.Mappings(v) })
+	settings := p.node.Machine.Settings()
+	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // if they are invalid, none has a URL
+	configs := make(map[lambda.Key]config, len(mappings))
+	for _, m := range mappings {
+		f := function{arn: m.FunctionARN(settings.ARNs())}
+		f.FunctionLimits, f.hasURL = functions.Limits(f.arn)
+		configs[m.Key] = config{m, f}
+	}
+	return configs
+}
+
+// track creates the local state of new mappings and functions, and drops that of the removed ones.
+func (p *Poller) track(configs map[lambda.Key]config) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	used := map[string]bool{}
+	for key, c := range configs {
+		if p.mappings[key] == nil {
+			p.mappings[key] = newMapping()
+		}
+		name := c.functionName()
+		if used[name] = true; p.functions[name] == nil {
+			p.functions[name] = newCallStats()
+		}
+	}
+	maps.DeleteFunc(p.mappings, func(key lambda.Key, _ *mapping) bool { return configs[key].Key != key })
+	maps.DeleteFunc(p.functions, func(name string, _ *callStats) bool { return !used[name] })
+}
+
+// reconcile leaves exactly one dispatcher, with the current config, for each active mapping.
+func (p *Poller) reconcile(ctx context.Context, dispatchers map[lambda.Key]*dispatcher, configs map[lambda.Key]config) {
+	for key, d := range dispatchers {
+		if c := configs[key]; c.Revision != d.Revision || c.function != d.function {
+			d.stop()
+			delete(dispatchers, key)
+		}
+	}
+	for key, c := range configs {
+		if c.Active() && dispatchers[key] == nil {
+			dispatchers[key] = p.startDispatcher(ctx, c)
+		}
+	}
+}
+
+// assumeEarlierCalls is called at the start of a term. The calls of the previous leader are not in
+// the log, but each has messages in flight, and none outlasts the function's timeout.
+func (p *Poller) assumeEarlierCalls(configs map[lambda.Key]config) {
+	for key, c := range configs {
+		var until time.Duration
+		if q, _ := p.readQueue(c.Queue()); q.InFlight > 0 && c.Status != lambda.Disabled {
+			until = p.node.Elapsed() + c.function.InvokeTimeout
+		}
+		p.mappings[key].earlierCallsUntil.Store(int64(until))
+	}
+}
+
+// mayHaveEarlierCalls reports whether a previous leader may still be calling the function.
+func (p *Poller) mayHaveEarlierCalls(c *config, m *mapping) bool {
+	if p.node.Elapsed() >= time.Duration(m.earlierCallsUntil.Load()) {
+		return false
+	}
+	if q, _ := p.readQueue(c.Queue()); q.InFlight > 0 {
+		return true
+	}
+	m.earlierCallsUntil.Store(0)
+	return false
+}
+
+// completeTransitions proposes the end of each transition that is over, and reports whether any
+// mapping was in transition. The dispatchers must have been reconciled with the same configs.
+func (p *Poller) completeTransitions(ctx context.Context, configs map[lambda.Key]config) (found bool) {
+	var proposals sync.WaitGroup
+	defer proposals.Wait()
+	for key, c := range configs {
+		if !c.InTransition() {
+			continue
+		}
+		found = true
+		if m := p.mappings[key]; !c.Active() && (m.hasBatches() || p.mayHaveEarlierCalls(&c, m)) {
+			continue
+		}
+		proposals.Go(func() {
+			_, _ = p.node.Propose(ctx, lambda.CompleteTransition{Key: key, Revision: c.Revision}) // the next round retries
+		})
+	}
+	return found
+}
+
+// concurrently calls command for 0 to n-1, within maxCommands, and waits for all calls. Callers take
+// turns, so a small batch does not wait for all commands of a large one.
+func (p *Poller) concurrently(n int, command func(i int)) {
+	run := func(i int) {
+		command(i)
+		<-p.commands
+	}
+	var others sync.WaitGroup
+	defer others.Wait()
+	for i := range n {
+		p.commands <- struct{}{}
+		if i < n-1 {
+			others.Go(func() { run(i) })
+		} else {
+			run(i)
+		}
+	}
+}

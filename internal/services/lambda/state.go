@@ -1,0 +1,154 @@
+package lambda
+
+import (
+	"cmp"
+	"slices"
+
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/usage"
+	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/pure/clustertime"
+)
+
+// State implements fsm.State.
+type State struct {
+	mappings []Mapping // sorted by key
+	// deadline is the earliest deadline of a transition, or 0. The leader asks for it after every batch.
+	deadline clustertime.Time
+
+	ledger  usage.Ledger
+	charged map[Key]usage.Amount // what each mapping has in it
+}
+
+func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, func() *State { return new(State) }) }
+
+// Mappings returns all mappings, sorted by account and UUID. The result may be kept beyond the view.
+func Mappings(v fsm.View) []Mapping { return slices.Clone(stateOf(v).mappings) }
+
+// Lookup returns one mapping.
+func Lookup(v fsm.View, key Key) (Mapping, bool) {
+	if m := stateOf(v).find(key); m != nil {
+		return *m, true
+	}
+	return Mapping{}, false
+}
+
+func (k Key) compare(other Key) int {
+	return cmp.Or(cmp.Compare(k.Account, other.Account), cmp.Compare(k.UUID, other.UUID))
+}
+
+func (s *State) search(key Key) (int, bool) {
+	return slices.BinarySearchFunc(s.mappings, key, func(m Mapping, key Key) int { return m.compare(key) })
+}
+
+func (s *State) find(key Key) *Mapping {
+	if i, found := s.search(key); found {
+		return &s.mappings[i]
+	}
+	return nil
+}
+
+// Apply implements fsm.State.
+func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
+	defer s.updateDeadline()
+	switch c := command.(type) {
+	case CreateMapping:
+		defer s.recount(c.Key)
+		return s.create(CreateMappingAs{CreateMapping: c}, e.Now(), e.Version())
+	case CreateMappingAs:
+		defer s.recount(c.Key)
+		return s.create(c, e.Now(), e.Version())
+	case UpdateMapping:
+		defer s.recount(c.Key)
+		return s.update(UpdateMappingAs{UpdateMapping: c}, e.Now())
+	case UpdateMappingAs:
+		defer s.recount(c.Key)
+		return s.update(c, e.Now())
+	case DeleteMapping:
+		return s.delete(c, e.Now())
+	case TagMapping:
+		defer s.recount(c.Key)
+		e.Invalidate(c.ResourceID())
+		return nil, s.tag(c)
+	case CompleteTransition:
+		if m := s.find(c.Key); m != nil && m.Revision == c.Revision {
+			s.complete(e, m)
+		}
+		return nil, nil
+	case ResumeMappings:
+		s.resume()
+		return nil, nil
+	}
+	return s.Read(e.Now(), command)
+}
+
+// complete makes the status of a mapping final. It may remove the mapping.
+func (s *State) complete(e fsm.Entry, m *Mapping) {
+	switch {
+	case m.Status == Deleting:
+		e.Invalidate(m.ResourceID())
+		key := m.Key
+		i, _ := s.search(key)
+		s.mappings = slices.Delete(s.mappings, i, i+1)
+		s.recount(key)
+	case m.Enabled:
+		m.Status = Enabled
+	default:
+		m.Status = Disabled
+	}
+}
+
+// Read implements fsm.State.
+func (s *State) Read(_ clustertime.Time, command any) (any, error) {
+	switch c := command.(type) {
+	case GetMapping:
+		if m := s.find(c.Key); m != nil {
+			return *m, nil
+		}
+		return nil, &Error{Code: NotFound}
+	case ListMappings:
+		return s.list(c), nil
+	}
+	return nil, fsm.ErrNeedsLog
+}
+
+// Tick completes the transitions that have timed out.
+func (s *State) Tick(e fsm.Entry) {
+	if s.deadline == 0 || s.deadline > e.Now() {
+		return
+	}
+	for i := len(s.mappings) - 1; i >= 0; i-- {
+		if m := &s.mappings[i]; m.InTransition() && m.transitionDeadline() <= e.Now() {
+			s.complete(e, m)
+		}
+	}
+	s.updateDeadline()
+}
+
+// NextTick implements fsm.State.
+func (s *State) NextTick() (clustertime.Time, bool) { return s.deadline, s.deadline != 0 }
+
+func (s *State) updateDeadline() {
+	s.deadline = 0
+	for i := range s.mappings {
+		if m := &s.mappings[i]; m.InTransition() && (s.deadline == 0 || m.transitionDeadline() < s.deadline) {
+			s.deadline = m.transitionDeadline()
+		}
+	}
+}
+
+// Recover has nothing to take out of service, because a command changes a mapping only in its last step.
+func (*State) Recover(fsm.Entry, any, [][]byte) fsm.ResourceID { return fsm.ResourceID{} }
+
+// SkipIdentifiers does nothing, because UUIDs are random.
+func (*State) SkipIdentifiers(uint64) {}
+
+// Resource implements fsm.State.
+func (s *State) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
+	key := Key{id.Account, id.Name}
+	r := fsm.Resource{ARN: key.ARN(scope)}
+	if m := s.find(key); m != nil {
+		r.Exists, r.Tags = true, m.Tags
+	}
+	return r
+}

@@ -1,0 +1,15 @@
+package sqsapi
+
+import (
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/sqs"
+)
+
+func purgeQueue(r *request) error {
+	queue := requestQueue(r)
+	if err := checkRead(r, queue); err != nil {
+		return err
+	}
+	_, err := awsapi.Do[any](r, sqs.PurgeQueue{Queue: queue})
+	return err
+}

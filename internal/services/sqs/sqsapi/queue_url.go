@@ -1,0 +1,137 @@
+package sqsapi
+
+import (
+	"strings"
+
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/sqs"
+)
+
+// requestQueue returns the queue that a request is about. The name is empty if none can be meant
+// that the caller may use.
+func requestQueue(r *request) sqs.QueueKey {
+	if r.Enforced() {
+		key := r.Resource()
+		return sqs.QueueKey{Account: key.Account, Name: key.Name}
+	}
+	return own(r, namedQueue(r))
+}
+
+// namedQueue returns the queue that a request names by its QueueUrl or, in the Query
+// protocol, by the path that it was sent to.
+func namedQueue(r *request) sqs.QueueKey {
+	text, ok := r.In.Text("QueueUrl")
+	if !ok {
+		return pathQueue(r)
+	}
+	key, ok := parseQueueURL(text)
+	if !ok {
+		return sqs.QueueKey{}
+	}
+	if key.Account == "" {
+		key.Account = r.Caller.Account
+	}
+	return key
+}
+
+// pathQueue returns the queue whose URL a Query request was sent to; the zero key if there is none.
+func pathQueue(r *request) (key sqs.QueueKey) {
+	if r.IsQuery() {
+		key, _ = parseQueuePath(string(r.HTTP.URI().PathOriginal()))
+	}
+	return key
+}
+
+// AtQueueURL reports whether a Query request was sent to the URL of a queue.
+func AtQueueURL(r *request) bool { return pathQueue(r).Name != "" }
+
+// own returns key if it is one of the caller's, and the zero key otherwise: the
+// queues of others do not exist for him.
+func own(r *request, key sqs.QueueKey) sqs.QueueKey {
+	if key.Account != r.Caller.Account {
+		return sqs.QueueKey{}
+	}
+	return key
+}
+
+// parseQueueURL reads the last two parts of a URL's path: account and name. As
+// with AWS, scheme and host do not count, and a bare name will do; its account
+// is empty.
+func parseQueueURL(text string) (sqs.QueueKey, bool) {
+	if scheme, rest, ok := strings.Cut(text, "://"); ok && !strings.Contains(scheme, "/") {
+		_, path, _ := strings.Cut(rest, "/")
+		return parseQueuePath(path)
+	}
+	if !strings.Contains(text, "/") {
+		return sqs.QueueKey{Name: text}, sqs.ValidQueueName(text)
+	}
+	return parseQueuePath(text)
+}
+
+// parseQueuePath is parseQueueURL for the path alone.
+func parseQueuePath(path string) (sqs.QueueKey, bool) {
+	path = strings.TrimSuffix(path, "/")
+	slash := strings.LastIndexByte(path, '/')
+	if slash < 0 {
+		return sqs.QueueKey{}, false
+	}
+	name, account := path[slash+1:], path[:slash]
+	account = account[strings.LastIndexByte(account, '/')+1:]
+	if !arns.IsAccountID(account) || !sqs.ValidQueueName(name) {
+		return sqs.QueueKey{}, false
+	}
+	return sqs.QueueKey{Account: account, Name: name}, true
+}
+
+// queueURL is the URL of a queue, as the client that asks can reach it.
+func queueURL(r *request, key sqs.QueueKey) string {
+	return r.BaseURL() + "/" + key.Account + "/" + key.Name
+}
+
+func getQueueURL(r *request) error {
+	name, named := r.In.Text("QueueName")
+	owner, owned := r.In.Text("QueueOwnerAWSAccountId")
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
+	}
+	queue := sqs.QueueKey{Account: r.Caller.Account, Name: name}
+	switch {
+	case r.Allowed():
+		queue = requestQueue(r)
+	case !named:
+		return noQueueName()
+	case name == "":
+		return sqs.ValidateQueueName(name, false)
+	case owned && owner != r.Caller.Account:
+		return accessDenied(r)
+	case !sqs.ValidQueueName(name):
+		return sqs.NoSuchQueue()
+	}
+	if _, err := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
+		return err
+	}
+	r.Out.Text("QueueUrl", queueURL(r, queue))
+	return nil
+}
+
+// checkRead ends the reading of a request: it returns the first type error, or, for
+// a queue that cannot exist, that it does not.
+func checkRead(r *request, queue sqs.QueueKey) error {
+	if err := r.In.Err(); err != nil {
+		return awsapi.Malformed(err)
+	}
+	if queue.Name == "" {
+		return sqs.NoSuchQueue()
+	}
+	return nil
+}
+
+// invalidFor answers err, which is about a parameter, unless the queue does not
+// exist, which AWS reports first.
+func invalidFor(r *request, queue sqs.QueueKey, err *sqs.Error) error {
+	if _, missing := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); missing != nil {
+		return missing
+	}
+	return err
+}

@@ -1,0 +1,170 @@
+package sqsapi
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+
+	"holdfast.internal/httpapi/awsjson"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/sqs"
+)
+
+// maxDocumentSize bounds a RedrivePolicy, a RedriveAllowPolicy and a task handle, in bytes.
+const maxDocumentSize = 16 << 10
+
+// document is a JSON object whose members are looked at one by one.
+type document map[string]json.RawMessage
+
+// parseDocument reads a JSON object. A member that is null is not there.
+func parseDocument(text string) (document, bool) {
+	d, ok := parseMembers(text)
+	maps.DeleteFunc(d, func(_ string, value json.RawMessage) bool { return string(value) == "null" })
+	return d, ok
+}
+
+// parseMembers reads a JSON object with all its members, those that are null too.
+func parseMembers(text string) (document, bool) {
+	var d document
+	err := json.Unmarshal([]byte(text), &d)
+	return d, err == nil && d != nil
+}
+
+// has reports whether the document has the member.
+func (d document) has(name string) bool { return len(d[name]) > 0 }
+
+// only reports whether the document has no members but these.
+func (d document) only(names ...string) bool {
+	for name := range d {
+		if !slices.Contains(names, name) {
+			return false
+		}
+	}
+	return true
+}
+
+// text returns a member that is a string.
+func (d document) text(name string) (string, bool) {
+	var s string
+	err := json.Unmarshal(d[name], &s)
+	return s, err == nil && d.has(name)
+}
+
+// parseRedrivePolicy reads the RedrivePolicy of a queue.
+func parseRedrivePolicy(text string, queue sqs.QueueKey, isOwnRegion func(string) bool) (sqs.Attribute, *sqs.Error) {
+	d, ok := parseDocument(text)
+	if !ok {
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveMalformed)
+	}
+	switch {
+	case !d.has("maxReceiveCount"):
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveMissingMember, text, "maxReceiveCount")
+	case !d.has("deadLetterTargetArn"):
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveMissingMember, text, "deadLetterTargetArn")
+	case !d.only("maxReceiveCount", "deadLetterTargetArn"):
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveUnknownMember, text)
+	}
+	count, shown, ok := receiveCount(d["maxReceiveCount"])
+	if !ok {
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveCountRange, text, shown)
+	}
+	targetText, _ := d.text("deadLetterTargetArn")
+	target, ok := parseARN(targetText)
+	switch {
+	case !ok:
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveBadARN, text)
+	case target.Service != "sqs":
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNotAQueue, text)
+	case !isOwnRegion(target.Region) || target.Account != queue.Account:
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveOtherOwner, text)
+	case !sqs.ValidQueueName(target.Resource):
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonRedriveNoTarget, text)
+	}
+	value := awsjson.AppendString([]byte(`{"deadLetterTargetArn":`), targetText)
+	value = strconv.AppendInt(append(value, `,"maxReceiveCount":`...), int64(count), 10)
+	return sqs.Attribute{
+		Name:  sqs.RedrivePolicyAttribute,
+		Value: string(append(value, '}')),
+		Redrive: &sqs.RedrivePolicy{
+			Target:          sqs.QueueKey{Account: target.Account, Name: target.Resource},
+			MaxReceiveCount: count,
+		},
+	}, nil
+}
+
+// receiveCount reads a maxReceiveCount, a number or a string of one. shown is
+// its text for an error.
+func receiveCount(raw json.RawMessage) (count int, shown string, ok bool) {
+	shown = string(raw)
+	var s string
+	if json.Unmarshal(raw, &s) == nil {
+		shown = s
+	}
+	count, err := strconv.Atoi(shown)
+	return count, shown, err == nil && count >= 1 && count <= sqs.MaxRedriveCount
+}
+
+// parseRedriveAllowPolicy reads the RedriveAllowPolicy of a dead-letter queue. Its
+// value has the members of the text, a list that is empty or null too: Terraform
+// waits until it reads what it set.
+func parseRedriveAllowPolicy(text, region string) (sqs.Attribute, *sqs.Error) {
+	malformed := sqs.Invalid(sqs.ReasonAllowMalformed)
+	d, ok := parseMembers(text)
+	if !ok || !d.only("redrivePermission", "sourceQueueArns") {
+		return sqs.Attribute{}, malformed
+	}
+	permissions := map[string]sqs.RedrivePermission{"allowAll": sqs.AllowAll, "denyAll": sqs.DenyAll, "byQueue": sqs.ByQueue}
+	name, _ := d.text("redrivePermission")
+	policy := &sqs.RedriveAllowPolicy{Permission: permissions[name]}
+	var sourceARNs []string
+	if d.has("sourceQueueArns") && json.Unmarshal(d["sourceQueueArns"], &sourceARNs) != nil || policy.Permission == 0 {
+		return sqs.Attribute{}, malformed
+	}
+	switch {
+	case policy.Permission == sqs.ByQueue && len(sourceARNs) == 0:
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonAllowNeedsSources, text)
+	case policy.Permission != sqs.ByQueue && len(sourceARNs) > 0:
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonAllowNeedsByQueue, text)
+	case len(sourceARNs) > sqs.MaxRedriveSources:
+		return sqs.Attribute{}, sqs.Invalid(sqs.ReasonAllowTooManySources, text)
+	}
+	if policy.Sources, ok = sourceQueues(sourceARNs, region); !ok {
+		return sqs.Attribute{}, malformed
+	}
+	value := `{"redrivePermission":"` + name + `"`
+	if d.has("sourceQueueArns") {
+		value += `,"sourceQueueArns":` + listOf(sourceARNs)
+	}
+	return sqs.Attribute{Name: sqs.RedriveAllowPolicyAttribute, Value: value + "}", RedriveAllow: policy}, nil
+}
+
+// sourceQueues returns the queues of the ARNs that can be ours, those of the region.
+// ok is false when one of the ARNs names no queue.
+func sourceQueues(sourceARNs []string, region string) (sources []sqs.QueueKey, ok bool) {
+	for _, text := range sourceARNs {
+		source, ok := parseARN(text)
+		if !ok || source.Service != "sqs" || !arns.IsAccountID(source.Account) || !sqs.ValidQueueName(source.Resource) {
+			return nil, false
+		}
+		if source.Region == region {
+			sources = append(sources, sqs.QueueKey{Account: source.Account, Name: source.Resource})
+		}
+	}
+	return sources, true
+}
+
+// listOf is the JSON of the texts, null for a nil slice.
+func listOf(texts []string) string {
+	if texts == nil {
+		return "null"
+	}
+	list := []byte{'['}
+	for i, text := range texts {
+		if i > 0 {
+			list = append(list, ',')
+		}
+		list = awsjson.AppendString(list, text)
+	}
+	return string(append(list, ']'))
+}
