@@ -38,7 +38,7 @@ func TestGrowingCommands(t *testing.T) {
 			sqs.PurgeQueue{},
 			sqs.GetQueueUrl{},
 			sns.CreateTopic{Topic: topic}, // is there
-			raftfsm.Pulse{},
+			raftfsm.Tick{},
 		} {
 			if n.machine.Grows(c) {
 				t.Errorf("%T is held back although it does not make the state larger", c)

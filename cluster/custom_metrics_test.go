@@ -71,7 +71,7 @@ func TestCustomMetricsReachEveryMemberOnce(t *testing.T) {
 		put(leader, 5)
 		enter(3)
 		for range 3 {
-			do(t, c.list[leader], raftfsm.Pulse{})
+			do(t, c.list[leader], raftfsm.Tick{})
 		}
 		c.snapshot()
 		c.start(follower)

@@ -345,7 +345,7 @@ func TestDoRefusesWhatCannotBeEncoded(t *testing.T) {
 	})
 }
 
-func TestPulseDropsWhatExpired(t *testing.T) {
+func TestTickDropsWhatExpired(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, bubbleConfig())
 		createQueue(t, n, sqs.Attribute{Name: sqs.MessageRetentionPeriod, Value: "60"})
@@ -356,13 +356,13 @@ func TestPulseDropsWhatExpired(t *testing.T) {
 			t.Errorf("%d commands were proposed although nothing was due", now.Commands-before.Commands)
 		}
 		time.Sleep(time.Minute)
-		pulsed := n.Metrics().Commands
-		if pulsed == before.Commands || pulsed > before.Commands+3 {
-			t.Errorf("got %d pulses, want 1 to 3", pulsed-before.Commands)
+		ticked := n.Metrics().Commands
+		if ticked == before.Commands || ticked > before.Commands+3 {
+			t.Errorf("got %d pulses, want 1 to 3", ticked-before.Commands)
 		}
 		time.Sleep(time.Hour)
-		if now := n.Metrics().Commands; now != pulsed {
-			t.Errorf("%d more pulses although nothing was due", now-pulsed)
+		if now := n.Metrics().Commands; now != ticked {
+			t.Errorf("%d more pulses although nothing was due", now-ticked)
 		}
 	})
 }

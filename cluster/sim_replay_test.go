@@ -146,7 +146,7 @@ func (r *simReplica) reads() map[string]any {
 func (r *simReplica) missesTick(at sqs.Time) bool {
 	var now sqs.Time
 	r.View(func(v raftfsm.View) { now = v.Now() })
-	next, ever := r.NextPulse()
+	next, ever := r.NextTick()
 	return at > now && (!ever || next > at)
 }
 
@@ -341,7 +341,7 @@ func (p *simReplay) compareReads(r *simReplica, source string) {
 			diffs = append(diffs, name+diff)
 		}
 	}
-	if at, ever := p.replayed.NextPulse(); ever && r.missesTick(at) {
+	if at, ever := p.replayed.NextTick(); ever && r.missesTick(at) {
 		diffs = append(diffs, fmt.Sprint("no tick is due by ", at))
 	}
 	if len(diffs) > 0 || len(got) != len(want) {

@@ -61,9 +61,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	n.gauges.look()
 	n.workers = n.newWorkers()
 	n.recorder.Store(n.newRecorder())
-	pulse := &pulse{group: n.group, command: n.tickCommand, log: c.Logger}
+	tickProposer := &tickProposer{group: n.group, command: n.tickCommand, log: c.Logger}
 	loops := []func(context.Context){
-		n.group.follow, n.gauges.run, pulse.run, n.snapshotter.run, n.runWorkers, n.events.Run, n.recorder.Load().Run,
+		n.group.follow, n.gauges.run, tickProposer.run, n.snapshotter.run, n.runWorkers, n.events.Run, n.recorder.Load().Run,
 		func(ctx context.Context) { n.keyUses.Run(ctx, n) }, n.warnOfSecrets, n.removeOldMasterKeys, n.logStalls,
 	}
 	if n.gateway != nil {

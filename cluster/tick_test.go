@@ -118,10 +118,10 @@ func TestMoveTaskStartsSoon(t *testing.T) {
 		n := start(t, bubbleConfig())
 		source, destination := movable(t, n, 3000)
 		do(t, n, sqs.StartMessageMoveTask{Source: source, Task: sqs.TaskID{1}, Destination: &destination})
-		time.Sleep(pulseEvery)
+		time.Sleep(tickInterval)
 		synctest.Wait()
 		if got := len(arrivals(t, n)); got != 3000 {
-			t.Errorf("got %d messages after %v, want all 3,000", got, pulseEvery)
+			t.Errorf("got %d messages after %v, want all 3,000", got, tickInterval)
 		}
 	})
 }

@@ -97,7 +97,7 @@ func TestWorkersActOnlyOnTheLeader(t *testing.T) {
 		for i := range workers {
 			node, leads := workers[i].node, i == c.leader()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-			_, err := node.Propose(ctx, raftfsm.Pulse{})
+			_, err := node.Propose(ctx, raftfsm.Tick{})
 			cancel()
 			if node.MayAct() != leads || (err == nil) != leads {
 				t.Errorf("node %d, leader %v: may act %v, proposal returned %v", i, leads, node.MayAct(), err)

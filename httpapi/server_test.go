@@ -289,7 +289,7 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 		s.e.broker.mu.Unlock()
 		return ""
 	case "pulse":
-		s.e.broker.pulse()
+		s.e.broker.tick()
 		return ""
 	case "base64":
 		return base64.StdEncoding.EncodeToString(input)
@@ -298,11 +298,11 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 	return ""
 }
 
-// pulse lets the state go on with what is due.
-func (b *stateBroker) pulse() {
+// tick lets the state go on with what is due.
+func (b *stateBroker) tick() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.state.Pulse(sqs.Moment{Now: b.now, NextBody: b.next, Rules: b.settings.Rules})
+	b.state.Tick(sqs.Moment{Now: b.now, NextBody: b.next, Rules: b.settings.Rules})
 }
 
 // expand puts what appeared in the place of its names.

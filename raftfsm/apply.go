@@ -128,8 +128,8 @@ func (m *Machine) applyCommand(o *Outcome, command *command) {
 	switch c := command.value.(type) {
 	case Confirmed:
 		m.applyConfirmed(o, c, command.bodies)
-	case Pulse, ThrottledPulse:
-		_, m.throttled = c.(ThrottledPulse)
+	case Tick, ThrottledTick:
+		_, m.throttled = c.(ThrottledTick)
 		m.tick(o)
 	case OpenSession:
 		o.Err = m.state.sessions.open(c, m.state.now)

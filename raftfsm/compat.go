@@ -1,6 +1,10 @@
 package raftfsm
 
-import "io"
+import (
+	"io"
+
+	"holdfast.internal/sqs"
+)
 
 // AppendCommand encodes a built-in command.
 //
@@ -55,3 +59,18 @@ func ResourceOf(c Command) ResourceKey { return builtin.ResourceOf(c) }
 //
 // Deprecated: Use Registry.SnapshotHistory.
 func SnapshotHistory(r io.Reader) (History, error) { return builtin.SnapshotHistory(r) }
+
+// Pulse is the former name of Tick.
+//
+// Deprecated: Use Tick.
+type Pulse = Tick
+
+// ThrottledPulse is the former name of ThrottledTick.
+//
+// Deprecated: Use ThrottledTick.
+type ThrottledPulse = ThrottledTick
+
+// NextPulse is the former name of NextTick.
+//
+// Deprecated: Use NextTick.
+func (m *Machine) NextPulse() (next sqs.Time, ever bool) { return m.NextTick() }

@@ -34,7 +34,7 @@ func (m *testMachine) publishFIFO(topic, deduplicationID string) {
 func (m *testMachine) redrive(topic string, n int) {
 	m.t.Helper()
 	m.must(sns.StartRedrive{Subscription: sns.SubscriptionKey{Topic: testTopic(topic), ID: subscriptionID(n)}})
-	m.do(Pulse{})
+	m.do(Tick{})
 }
 
 func (m *testMachine) wantVisible(queue string, want int) {

@@ -86,11 +86,11 @@ func (l fanOutLoad) machine(tb testing.TB) *testMachine {
 func (l fanOutLoad) publish(tb testing.TB, m *testMachine, rounds int, measure func(apply func())) {
 	tb.Helper()
 	operations := bytes.Repeat(AppendOperation(nil, Origin{}, m.publishEntry(tb)), l.publishes)
-	command, err := AppendCommand(nil, Pulse{}, nil)
+	command, err := AppendCommand(nil, Tick{}, nil)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	pulse := AppendOperation(nil, Origin{}, command)
+	tick := AppendOperation(nil, Origin{}, command)
 	apply := func(operations []byte) {
 		m.index++
 		entry := &raft.Log{Index: m.index, Type: raft.LogCommand, Data: append(AppendEntryHeader(nil, StateVersion, m.now), operations...)}
@@ -99,7 +99,7 @@ func (l fanOutLoad) publish(tb testing.TB, m *testMachine, rounds int, measure f
 	for range rounds {
 		apply(operations)
 		for m.state.topics.Totals().Waiting > 0 {
-			apply(pulse)
+			apply(tick)
 		}
 	}
 	if n, want := m.state.topics.Census()[0].Delivered, uint64(rounds*l.publishes*l.subscriptions); n != want {

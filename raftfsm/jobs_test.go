@@ -62,9 +62,9 @@ func (m *testMachine) attemptAll(verdict sns.Verdict) (sent [][]byte) {
 // redriveFor lets time pass with the Pulses that are due in it.
 func (m *testMachine) redriveFor(d time.Duration, key sns.SubscriptionKey) sns.RedriveProgress {
 	end := m.now.Add(d)
-	for at, ever := m.NextPulse(); ever && at < end; at, ever = m.NextPulse() {
+	for at, ever := m.NextTick(); ever && at < end; at, ever = m.NextTick() {
 		m.now = max(m.now, at)
-		m.must(Pulse{})
+		m.must(Tick{})
 	}
 	m.now = end
 	deliveries, _ := m.state.topics.Deliveries(m.now, key)
@@ -180,7 +180,7 @@ func TestDamagedTopicCountsItsJobs(t *testing.T) {
 	jobLog(m)
 	jobs, before := m.state.topics.JobCount(), m.state.topics.JobCensus()
 	m.state.topics.Damage(testTopic("hooks"))
-	m.must(Pulse{})
+	m.must(Tick{})
 	left := m.state.topics.JobCount()
 	m.restoreSelf()
 	for i, c := range m.state.topics.JobCensus() {

@@ -25,12 +25,12 @@ type (
 		ClusterID string
 		Settings  Settings
 	}
-	// Pulse is a tick: each service does a bounded amount of the work that is due by now,
+	// Tick is a tick: each service does a bounded amount of the work that is due by now,
 	// such as expiring messages or publishing to many subscriptions.
-	Pulse struct{}
-	// ThrottledPulse is a Pulse under backpressure. It does not continue unfinished fan-outs, except
+	Tick struct{}
+	// ThrottledTick is a Pulse under backpressure. It does not continue unfinished fan-outs, except
 	// those of SNS topics before state version 6.
-	ThrottledPulse struct{}
+	ThrottledTick struct{}
 	// SetSetting changes one replicated setting (Settings.List has the names),
 	// or is refused with a *SettingError.
 	SetSetting struct{ Name, Value string }
@@ -45,12 +45,12 @@ const (
 var machineKinds = &fsm.Service{
 	Name: "machine",
 	Commands: []fsm.Kind{
-		fsm.KindOf(5, "Pulse", pulseFields[Pulse]),
+		fsm.KindOf(5, "Pulse", tickFields[Tick]),
 		fsm.KindOf(22, "OpenSession", openSessionFields),
 		fsm.KindOf(60, "AddSigningKey", addSigningKeyFields),
 		fsm.KindOf(95, "Refound", refoundFields).Since(3),
 		fsm.KindOf(96, "NoteLag", noteLagFields).Since(3),
-		fsm.KindOf(97, "ThrottledPulse", pulseFields[ThrottledPulse]).Since(5),
+		fsm.KindOf(97, "ThrottledPulse", tickFields[ThrottledTick]).Since(5),
 		fsm.KindOf(128, "Form", formFields),
 		fsm.KindOf(129, "SetSetting", setSettingFields),
 		fsm.KindOf(130, "SetVersion", setVersionFields).Since(2),

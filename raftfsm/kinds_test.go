@@ -167,7 +167,7 @@ func filledCommands() []Command {
 		Confirmed{Key: filled[[16]byte](), Seen: filled[sqs.Seen](), Command: filled[sqs.SendMessageBatch]()},
 		SetVersion{Version: StateVersion},
 		Refound{ClusterID: "another", PauseEndpoints: true},
-		filled[NoteLag](), filled[OpenSession](), filled[Pulse](), filled[ThrottledPulse](), filled[SetSetting](),
+		filled[NoteLag](), filled[OpenSession](), filled[Tick](), filled[ThrottledTick](), filled[SetSetting](),
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),
 		filled[sns.DropJob](), filled[sns.PauseSubscription](), filled[sns.StartRedrive](), filled[sns.StopRedrive](),
 		filled[sns.ReplayStep](), filled[sns.StartTargetRedrive](),

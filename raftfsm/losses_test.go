@@ -49,7 +49,7 @@ func expire(m *testMachine) {
 	m.must(sqs.CreateQueue{Queue: testQueue("q"), Attributes: []sqs.Attribute{{Name: sqs.MessageRetentionPeriod, Value: "60"}}})
 	m.must(testSend(testQueue("q"), 2))
 	m.now = m.now.Add(time.Minute)
-	m.must(Pulse{})
+	m.must(Tick{})
 }
 
 func TestEveryDropIsCounted(t *testing.T) {

@@ -58,7 +58,7 @@ type Machine struct {
 	// calls touches it.
 	entryIndex  uint64
 	denialSteps int  // see fsm.Entry
-	throttled   bool // the tick is a ThrottledPulse
+	throttled   bool // the tick is a ThrottledTick
 	names       interner
 	entry       entryRoom
 	premises    Premises
@@ -222,9 +222,9 @@ func (m *Machine) NextBody() uint64 {
 	return m.state.nextBody
 }
 
-// NextPulse is the cluster time from which a Pulse has something to do; false
+// NextTick is the cluster time from which a Pulse has something to do; false
 // means never, as things are.
-func (m *Machine) NextPulse() (next sqs.Time, ever bool) {
+func (m *Machine) NextTick() (next sqs.Time, ever bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	for _, s := range m.active {

@@ -261,16 +261,16 @@ func TestSetSettingChangesRules(t *testing.T) {
 	}
 }
 
-func TestPulse(t *testing.T) {
+func TestTick(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	m.must(sqs.CreateQueue{Queue: q, Attributes: []sqs.Attribute{{Name: sqs.MessageRetentionPeriod, Value: "60"}}})
 	m.must(testSend(q, 3))
-	at, ok := m.NextPulse()
+	at, ok := m.NextTick()
 	if !ok || at < testStart+60_000 {
 		t.Fatalf("got %d %v, want a pulse when the messages expire", at, ok)
 	}
 	m.now = at
-	if o := m.must(Pulse{}); o.Result != nil {
+	if o := m.must(Tick{}); o.Result != nil {
 		t.Errorf("got %v, want no result", o.Result)
 	}
 	m.View(func(v View) {
@@ -319,9 +319,9 @@ func TestPanicIsIsolated(t *testing.T) {
 	m.must(sqs.DeleteQueue{Queue: q})
 }
 
-// TestPulsePanicIsIsolated: a Pulse that panics damages the queue that it was at, and
+// TestTickPanicIsIsolated: a Pulse that panics damages the queue that it was at, and
 // the next one goes on with the others.
-func TestPulsePanicIsIsolated(t *testing.T) {
+func TestTickPanicIsIsolated(t *testing.T) {
 	m, q, other := newTestMachine(t), testQueue("q"), testQueue("other")
 	m.letPanic = false
 	for _, one := range []sqs.QueueKey{q, other} {
@@ -332,13 +332,13 @@ func TestPulsePanicIsIsolated(t *testing.T) {
 	}
 	m.spoil(q)
 	m.now = m.now.Add(5 * 24 * time.Hour)
-	if err := m.do(Pulse{}).Err; !isCode(err, sqs.InternalFailure) {
+	if err := m.do(Tick{}).Err; !isCode(err, sqs.InternalFailure) {
 		t.Errorf("got %v, want %s", err, sqs.InternalFailure)
 	}
 	if report, ok := m.LastPanic(); m.Panics() != 1 || !ok || report.Queue != q || report.Command != "Pulse" {
 		t.Errorf("got %d panics, the last one %+v", m.Panics(), report)
 	}
-	m.must(Pulse{})
+	m.must(Tick{})
 	census := m.state.queues.Census(m.now)
 	if len(census) != 2 || census[0].Damaged || !census[1].Damaged || m.state.queues.Messages() != 0 {
 		t.Errorf("got %d messages in %+v", m.state.queues.Messages(), census)
@@ -418,7 +418,7 @@ func TestViewsDuringApply(t *testing.T) {
 				v.Queues().Totals(v.Now())
 				v.Queues().Census(v.Now())
 			})
-			m.NextPulse()
+			m.NextTick()
 			m.Digests()
 			settings := m.Settings()
 			settings.MintHandle(sqs.Receipt{ReceivedAt: sqs.Time(m.AppliedIndex())})

@@ -115,7 +115,7 @@ func TestCostlyPolicies(t *testing.T) {
 		m.publish(sns.Message{TopicARN: topicARN("t"), Text: []byte("x")})
 		copies = append(copies, m.state.topics.Census()[0].Delivered-before)
 		for m.state.topics.Totals().Waiting > 0 {
-			m.must(Pulse{})
+			m.must(Tick{})
 		}
 	}
 	if copies[0] < 3 || copies[0] > 10 || copies[1] != copies[0] {

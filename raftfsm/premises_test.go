@@ -118,7 +118,7 @@ func TestGuardBytes(t *testing.T) {
 	m.enforcing(true)
 	m.must(sqs.ReplacePolicy{Queue: guardedQueue, New: "{}"})
 	p := Premises{true, "KEY", 7, []ResourcePremise{m.Resource(QueueResource(guardedQueue)).Premise(true)}}
-	if got, _ := AppendCommand(nil, &Guarded{p, Pulse{}}, nil); string(got) != want {
+	if got, _ := AppendCommand(nil, &Guarded{p, Tick{}}, nil); string(got) != want {
 		t.Errorf("got %+q, want %+q", got, want)
 	}
 }

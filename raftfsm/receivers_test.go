@@ -27,14 +27,14 @@ func TestEntryBoundsFanOut(t *testing.T) {
 		}
 		return n
 	}
-	apply := func(topic string, first, count int, pulse bool) (copies uint64) {
+	apply := func(topic string, first, count int, tick bool) (copies uint64) {
 		t.Helper()
 		entry := AppendEntryHeader(nil, StateVersion, m.now)
 		for n := first; n < first+count; n++ {
 			entry = AppendOperation(entry, Origin{}, publishCommand(t, topic, fmt.Sprint(n)))
 		}
-		if pulse {
-			command, err := AppendCommand(nil, Pulse{}, nil)
+		if tick {
+			command, err := AppendCommand(nil, Tick{}, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -57,11 +57,11 @@ func TestEntryBoundsFanOut(t *testing.T) {
 	if n := apply("other", 0, publishes, false); n != sns.MaxSteps/2 {
 		t.Errorf("got %d copies, want %d", n, sns.MaxSteps/2)
 	}
-	if n := apply("other", publishes, 1, true); n != sns.PulseSteps {
-		t.Errorf("with a pulse: got %d copies, want %d", n, sns.PulseSteps)
+	if n := apply("other", publishes, 1, true); n != sns.TickSteps {
+		t.Errorf("with a pulse: got %d copies, want %d", n, sns.TickSteps)
 	}
 	for entries := 1; m.state.topics.Totals().Waiting > 0; entries++ {
-		if n := apply("", 0, 0, true); n > sns.PulseSteps || entries > 10 {
+		if n := apply("", 0, 0, true); n > sns.TickSteps || entries > 10 {
 			t.Fatalf("pulse %d: got %d copies", entries, n)
 		}
 	}
@@ -125,11 +125,11 @@ func TestFanOutSteps(t *testing.T) {
 	}
 	m.must(sns.DeleteTopic{Topic: testTopic("t")})
 	check(1)
-	pulse, err := AppendCommand(nil, Pulse{}, nil)
+	tick, err := AppendCommand(nil, Tick{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, command := range [][]byte{pulse, nil, batch[:3]} {
+	for _, command := range [][]byte{tick, nil, batch[:3]} {
 		if got := m.FanOut(command); got != 0 {
 			t.Errorf("%x: got %d steps, want 0", command, got)
 		}

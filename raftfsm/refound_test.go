@@ -19,7 +19,7 @@ func TestRefound(t *testing.T) {
 	if _, ok := after.ParseHandle(before.MintHandle(sqs.Receipt{Sequence: 1})); !ok || after.ClusterID != "another" {
 		t.Errorf("got cluster %q, old handle taken: %v", after.ClusterID, ok)
 	}
-	o := m.as(Origin{Session: 7, Number: 1}, Pulse{})
+	o := m.as(Origin{Session: 7, Number: 1}, Tick{})
 	if err, ok := errors.AsType[*SessionError](o.Err); !ok || err.Reason != SessionUnknown {
 		t.Errorf("in an old session: got %v, want %v", o.Err, SessionUnknown)
 	}

@@ -24,7 +24,7 @@ func retryLog(m *testMachine) {
 	m.must(testAttempt(1, false))
 	m.must(testAttempt(1, true))
 	m.now = m.now.Add(time.Minute)
-	m.must(Pulse{})
+	m.must(Tick{})
 	m.must(testAttempt(1, true))
 	m.must(testAttempt(2, true))
 	m.must(testAttempt(2, false))

@@ -169,10 +169,8 @@ func (s topicState) Tick(e fsm.Entry) {
 	m := machineOf(e)
 	at := m.topicMoment(e.Index())
 	at.Backpressure = m.throttled
-	m.addTopicEvents(s.Pulse(at))
+	m.addTopicEvents(s.State.Tick(at))
 }
-
-func (s topicState) NextTick() (sns.Time, bool) { return s.NextPulse() }
 
 // Recover also counts the pending deliveries that are dropped with the topic.
 func (s topicState) Recover(e fsm.Entry, c any, _ [][]byte) fsm.ResourceID {

@@ -140,10 +140,8 @@ func (s queueState) Read(now sqs.Time, c any) (any, error) {
 
 func (s queueState) Tick(e fsm.Entry) {
 	m := machineOf(e)
-	m.addEvents(e.Index(), s.Pulse(m.moment()))
+	m.addEvents(e.Index(), s.State.Tick(m.moment()))
 }
-
-func (s queueState) NextTick() (sqs.Time, bool) { return s.NextPulse() }
 
 func (s queueState) Recover(e fsm.Entry, c any, bodies [][]byte) fsm.ResourceID {
 	for _, body := range bodies { // the queue may refer to any of these numbers by now

@@ -222,11 +222,11 @@ func TestFurtherServiceIsAppliedAndRead(t *testing.T) {
 func TestTickAppliesAnotherServicesCommand(t *testing.T) {
 	m := timerMachine(t, StateVersion)
 	m.setTimer(Origin{}, setTimer{Name: "q", Due: m.now + 5})
-	if at, ok := m.NextPulse(); !ok || at != m.now+5 {
+	if at, ok := m.NextTick(); !ok || at != m.now+5 {
 		t.Errorf("got the next tick at %d, %v; want %d", at, ok, m.now+5)
 	}
 	m.now += 5
-	m.must(Pulse{})
+	m.must(Tick{})
 	if got := fetched(t, m.receive(testQueue("q"))); !slices.Equal(got, []string{"fired"}) {
 		t.Errorf("got %q, want the timer's message", got)
 	}
@@ -238,11 +238,11 @@ func TestPanicIsChargedToTheServiceThatPanicked(t *testing.T) {
 	m.setTimer(Origin{}, setTimer{Name: "faulty"})
 	m.setTimer(Origin{}, setTimer{Name: "q"})
 	m.Resource(KeyOf(timerID("faulty"))) // now cached
-	if err := m.do(Pulse{}).Err; !reflect.DeepEqual(err, &timerError{"panicked"}) || m.state.queues.Damaged(faulty) || m.Resource(KeyOf(timerID("faulty"))).Exists {
+	if err := m.do(Tick{}).Err; !reflect.DeepEqual(err, &timerError{"panicked"}) || m.state.queues.Damaged(faulty) || m.Resource(KeyOf(timerID("faulty"))).Exists {
 		t.Errorf("a send without its body: got %v, want the timer removed and its queue intact", err)
 	}
 	m.planted = func(Command) { panic("planted") }
-	if err := m.do(Pulse{}).Err; err != nil || !m.state.queues.Damaged(testQueue("q")) {
+	if err := m.do(Tick{}).Err; err != nil || !m.state.queues.Damaged(testQueue("q")) {
 		t.Errorf("a send that panics: got %v, want a damaged queue alone", err)
 	}
 	m.expectPanicOf("SendMessageBatch")

@@ -476,11 +476,11 @@ func TestIdlestSessionEnds(t *testing.T) {
 		m.must(OpenSession{Session: id + 1})
 		m.now++
 	}
-	m.as(Origin{Session: 1, Number: 1}, Pulse{})
+	m.as(Origin{Session: 1, Number: 1}, Tick{})
 	m.now++
 	m.must(OpenSession{Session: 1 << 40})
 	for id, want := range map[uint64]bool{1: true, 2: false, 3: true, maxSessions: true, 1 << 40: true} {
-		if got := m.as(Origin{Session: id, Number: 2}, Pulse{}).Err == nil; got != want {
+		if got := m.as(Origin{Session: id, Number: 2}, Tick{}).Err == nil; got != want {
 			t.Errorf("session %d: got %v, want %v", id, got, want)
 		}
 	}

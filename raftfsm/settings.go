@@ -199,7 +199,7 @@ func formFields(f *fields.Walk, c Form) Form {
 	return c
 }
 
-func pulseFields[P Pulse | ThrottledPulse](_ *fields.Walk, c P) P { return c }
+func tickFields[P Tick | ThrottledTick](_ *fields.Walk, c P) P { return c }
 
 func setSettingFields(f *fields.Walk, c SetSetting) SetSetting {
 	c.Name = f.Text(c.Name)

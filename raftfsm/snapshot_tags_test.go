@@ -64,7 +64,7 @@ func TestServiceWithoutASectionStartsEmpty(t *testing.T) {
 	if err := restore(m.Machine, snapshotOf(t, newTestMachine(t).Machine)); err != nil {
 		t.Fatal(err)
 	}
-	if _, due := m.NextPulse(); due || m.Resource(KeyOf(timerID("q"))).Exists {
+	if _, due := m.NextTick(); due || m.Resource(KeyOf(timerID("q"))).Exists {
 		t.Error("the timer is still there")
 	}
 }

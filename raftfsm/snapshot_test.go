@@ -114,7 +114,7 @@ func randomCommand(r *rand.Rand, receipts map[sqs.QueueKey][]sqs.Receipt) Comman
 	case 4:
 		return randomTask(r, q)
 	case 5:
-		return Pulse{}
+		return Tick{}
 	case 6:
 		if r.IntN(4) == 0 {
 			return sqs.DeleteQueue{Queue: q}

@@ -214,8 +214,8 @@ func TestFullQueuesOfALargeTopicStayBounded(t *testing.T) {
 	m.limitStorage(ownAccount, 0, 1)
 	m.wantPublish("", "t", "all")
 	m.wantPublish(sns.ReasonQueueFull, "t", fmt.Sprint(queues-1))
-	m.must(Pulse{})
-	m.must(Pulse{})
+	m.must(Tick{})
+	m.must(Tick{})
 	if got := m.state.storedBy(ownAccount); got != queues {
 		t.Errorf("got %d copies, want %d", got, queues)
 	}
@@ -326,7 +326,7 @@ func TestAccountedUsageEqualsARecount(t *testing.T) {
 				m.continueAfterGap(1000)
 			case n < 6:
 				m.now = m.now.Add(25 * time.Hour)
-				m.do(Pulse{})
+				m.do(Tick{})
 			case n < 12:
 				before := m.state.storedBy(ownAccount)
 				m.restoreSelf()

@@ -283,7 +283,7 @@ func TestDeadLetters(t *testing.T) {
 		},
 		{name: "too many attributes", raw: "true", message: sns.Message{Attributes: attributes}, want: `"a10" : {"Type":"String","Value":"v"}`, outcome: sns.Unsuitable},
 		{name: "no text", raw: "true", message: sns.Message{Texts: nothing}, want: `"Message" : ""`, outcome: sns.Unsuitable},
-		{name: "damaged", raw: "true", spoil: Pulse{}, want: "text", outcome: sns.QueueBroken},
+		{name: "damaged", raw: "true", spoil: Tick{}, want: "text", outcome: sns.QueueBroken},
 	}
 	for _, c := range cases {
 		m := newTestMachine(t)
@@ -295,7 +295,7 @@ func TestDeadLetters(t *testing.T) {
 		m.subscribe(2, "t", "other")
 		switch c.spoil.(type) {
 		case nil:
-		case Pulse:
+		case Tick:
 			m.state.queues.Damage(testQueue("q"))
 		default:
 			m.must(c.spoil)
@@ -357,20 +357,20 @@ func TestLargeFanOut(t *testing.T) {
 	}
 	first := m.publish(sns.Message{TopicARN: topicARN("t"), Text: []byte("1")})
 	second := m.publish(sns.Message{TopicARN: topicARN("t"), Text: []byte("2")})
-	if first.Copies != sns.PulseSteps || second.Copies != 0 || second.Body != first.Body+1 {
+	if first.Copies != sns.TickSteps || second.Copies != 0 || second.Body != first.Body+1 {
 		t.Errorf("got %+v, %+v", first, second)
 	}
 	m.subscribe(receivers+1, "t", "late")
 	m.must(sns.Unsubscribe{Topic: testTopic("t"), Subscription: subscriptionID(receivers), Signed: true})
-	for pulses := 0; ; pulses++ {
+	for ticks := 0; ; ticks++ {
 		m.restoreSelf()
-		if at, due := m.NextPulse(); !due || at > m.now {
-			if want := (2*receivers - 1) / sns.PulseSteps; pulses != want {
-				t.Errorf("got %d pulses, want %d", pulses, want)
+		if at, due := m.NextTick(); !due || at > m.now {
+			if want := (2*receivers - 1) / sns.TickSteps; ticks != want {
+				t.Errorf("got %d pulses, want %d", ticks, want)
 			}
 			break
 		}
-		m.must(Pulse{})
+		m.must(Tick{})
 	}
 	for i := range receivers {
 		got := m.contents(fmt.Sprint("q", i))

@@ -31,7 +31,7 @@ func copiesLog(m *testMachine, published func()) (sqs.MessageID, sqs.Received) {
 		m.receive(testQueue(name))
 	}
 	m.must(sqs.StartCarefulMoveTask{Move: sqs.StartMessageMoveTask{Source: dead, Task: sqs.TaskID{7}, Limit: 1}, StopOnReturn: 1})
-	m.must(Pulse{})
+	m.must(Tick{})
 	return sqs.MessageID(id), m.receive(testQueue("left")).Result.(sqs.ReceiveMessageResult).Messages[0]
 }
 
@@ -83,7 +83,7 @@ func TestTraceOfCopies(t *testing.T) {
 
 	// The redrive has begun the retention of its copy anew.
 	m.now = testStart.Add(96 * time.Hour)
-	m.must(Pulse{})
+	m.must(Tick{})
 	wantTrace(t, publish, sourcesOf(t, m, index+1, early), strings.Replace(all, "copy failed", "expired failed", 1))
 }
 
@@ -114,8 +114,8 @@ func TestTraceOfExpiry(t *testing.T) {
 	}
 	snapshot, index := snapshotOf(t, m.Machine), m.index
 	for range 2 {
-		m.now, _ = m.NextPulse()
-		m.must(Pulse{})
+		m.now, _ = m.NextTick()
+		m.must(Tick{})
 	}
 	expiry := wantTrace(t, sqs.MessageID{2}, sourcesOf(t, m, 1, nil), "sent q, expired q").Steps[1]
 	if want := testStart.Add(96*time.Hour) + 1; expiry.At != want || expiry.Removal.Count != 1 {

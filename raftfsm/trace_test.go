@@ -247,7 +247,7 @@ func TestTraceOfRedrivenMessage(t *testing.T) {
 		m.now = m.now.Add(time.Minute)
 		m.receive(q) // entry 6 moves it
 		m.must(sqs.StartMessageMoveTask{Source: dead, Task: sqs.TaskID{1}})
-		m.must(Pulse{}) // entry 8 moves it back
+		m.must(Tick{}) // entry 8 moves it back
 		back := m.receive(q).Result.(sqs.ReceiveMessageResult).Messages[0]
 		want := "4 sent q/1\n5 received q/1 count=1 until=30.031s\n6 moved q/1 to=dead/1\n8 moved dead/1 to=q/2\n9 received q/2 count=1 until=1m30.031s\n"
 		if deleted {

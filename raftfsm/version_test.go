@@ -21,7 +21,7 @@ func TestVersion2BeginsAfresh(t *testing.T) {
 	other.state.digest.sum++
 	for _, m := range []*testMachine{one, other} {
 		m.index += digestInterval
-		m.must(Pulse{})
+		m.must(Tick{})
 		if len(m.state.sessions.list) == 0 || m.Digests() != nil || m.History().Last != 0 {
 			t.Fatalf("version 1: got %d sessions, digests %v, history %v; want sessions alone", len(m.state.sessions.list), m.Digests(), m.History())
 		}
@@ -74,11 +74,11 @@ func TestVersionLimit(t *testing.T) {
 }
 
 func TestKindOfVersionToCome(t *testing.T) {
-	m, k := newTestMachine(t), builtin.commands.of(Pulse{})
+	m, k := newTestMachine(t), builtin.commands.of(Tick{})
 	defer func(before kind) { *k = before }(*k)
 	for version, want := range map[uint32]error{StateVersion: nil, StateVersion + 1: ErrNotInForce} {
 		k.Version = version
-		if err := m.InForce(Pulse{}); !errors.Is(err, want) {
+		if err := m.InForce(Tick{}); !errors.Is(err, want) {
 			t.Errorf("since %d: got %v, want %v", version, err, want)
 		}
 	}

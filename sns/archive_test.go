@@ -87,15 +87,15 @@ func (g *archiveRig) publish(n int) {
 	}
 }
 
-// pulse pulses until nothing is due, and returns how often.
-func (g *archiveRig) pulse() (pulses int) {
-	for at, ever := g.state.NextPulse(); ever && at <= g.now; at, ever = g.state.NextPulse() {
-		if pulses++; pulses > 10_000 {
+// tick pulses until nothing is due, and returns how often.
+func (g *archiveRig) tick() (ticks int) {
+	for at, ever := g.state.NextTick(); ever && at <= g.now; at, ever = g.state.NextTick() {
+		if ticks++; ticks > 10_000 {
 			g.t.Fatal("pulses do not end")
 		}
-		g.state.Pulse(g.moment())
+		g.state.Tick(g.moment())
 	}
-	return pulses
+	return ticks
 }
 
 // readStep makes a step of at most n messages, as the leader does.
@@ -156,18 +156,18 @@ func TestReplayFollowsANewFilterPolicy(t *testing.T) {
 	}
 }
 
-func TestArchiveIsTrimmedInBoundedPulses(t *testing.T) {
+func TestArchiveIsTrimmedInBoundedTicks(t *testing.T) {
 	g := newArchiveRig(t)
 	g.state.SetSteps(10)
 	g.publish(40_000)
 	g.now = g.now.Add(day)
 	g.publish(1)
-	if pulses := g.pulse(); pulses != 0 {
-		t.Errorf("got %d pulses before anything has expired", pulses)
+	if ticks := g.tick(); ticks != 0 {
+		t.Errorf("got %d pulses before anything has expired", ticks)
 	}
 	g.now = g.now.Add(6 * time.Minute)
-	if pulses := g.pulse(); pulses < 2 || g.state.Archived() != 1 {
-		t.Errorf("got %d messages after %d pulses, want 1 after several", g.state.Archived(), pulses)
+	if ticks := g.tick(); ticks < 2 || g.state.Archived() != 1 {
+		t.Errorf("got %d messages after %d pulses, want 1 after several", g.state.Archived(), ticks)
 	}
 }
 

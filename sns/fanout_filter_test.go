@@ -58,11 +58,11 @@ func fanOutInParts(t *testing.T, out *counter, text string) {
 		t.Errorf("got %d copies in the publish, want about ten", out.copies)
 	}
 	for range subscriptions {
-		if _, due := s.NextPulse(); !due {
+		if _, due := s.NextTick(); !due {
 			break
 		}
 		before := out.copies
-		s.Pulse(at)
+		s.Tick(at)
 		if out.copies-before > 15 {
 			t.Errorf("got %d copies in a pulse, want about ten", out.copies-before)
 		}

@@ -99,7 +99,7 @@ func (p filteredPublish) copiesByEntry(t *testing.T) (copies []int) {
 	s := p.start(t, at)
 	for {
 		copies, out.copies = append(copies, out.copies), 0
-		if _, due := s.NextPulse(); !due {
+		if _, due := s.NextTick(); !due {
 			return copies
 		}
 		if p.restarts {
@@ -108,7 +108,7 @@ func (p filteredPublish) copiesByEntry(t *testing.T) (copies []int) {
 				t.Fatal(err)
 			}
 		}
-		s.Pulse(at)
+		s.Tick(at)
 	}
 }
 

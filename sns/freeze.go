@@ -22,7 +22,7 @@ type Frozen struct {
 // frozenTopic shares with its topic what does not change any more.
 type frozenTopic struct {
 	header
-	pulseAt       Time
+	tickAt        Time
 	subscriptions sorted.List[*subscription]
 	dedup         dedup.Frozen
 	fanOuts       []fanOut
@@ -37,7 +37,7 @@ func (s *State) Freeze() *Frozen {
 	f := &Frozen{now: s.now, topics: make([]frozenTopic, 0, s.all.Len()), sms: slices.Clone(s.sms), lastDeletedJob: s.lastDeletedJob}
 	for t := range s.all.All {
 		frozen := frozenTopic{
-			header: t.header, pulseAt: t.DueAt(), subscriptions: t.directory.Freeze(), dedup: t.dedup.Freeze(), jobs: t.jobs.freeze(),
+			header: t.header, tickAt: t.DueAt(), subscriptions: t.directory.Freeze(), dedup: t.dedup.Freeze(), jobs: t.jobs.freeze(),
 			archive: t.freezeArchive(),
 		}
 		for _, o := range t.fanOuts {

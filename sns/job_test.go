@@ -108,8 +108,8 @@ func functionTopic(tb testing.TB, subscriptions int) (s *sns.State, do func(sns.
 		if _, _, refusal := s.Apply(at, c); refusal != nil {
 			tb.Fatal(refusal)
 		}
-		for _, due := s.NextPulse(); due; _, due = s.NextPulse() {
-			s.Pulse(at)
+		for _, due := s.NextTick(); due; _, due = s.NextTick() {
+			s.Tick(at)
 		}
 	}
 	do(sns.CreateTopic{Topic: key("t")})

@@ -81,7 +81,7 @@ func (s *State) publishSteps(t *topic) (left, kept int) {
 		left = max(0, left-s.steps/2) // so much is for a Pulse, which may be in the same entry
 	}
 	if t.receivers.Len() > s.steps {
-		left = min(left, PulseSteps)
+		left = min(left, TickSteps)
 	}
 	return left, s.left - left
 }
@@ -90,8 +90,8 @@ const (
 	// forgottenByPublish is the most ids that one message forgets: more than one,
 	// so that a backlog shrinks while publishes go on.
 	forgottenByPublish = 4
-	// forgottenByPulse is the most ids that a pulse forgets in one topic.
-	forgottenByPulse = 1000
+	// forgottenPerTick is the most ids that a pulse forgets in one topic.
+	forgottenPerTick = 1000
 )
 
 // checkPublish checks what fails a publish as a whole, in the order of AWS (AWS

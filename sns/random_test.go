@@ -115,8 +115,8 @@ func (g *topicPlayer) step(t *testing.T) string {
 	}
 	c := g.command()
 	if c == nil {
-		g.state.Pulse(g.moment(g.outlet))
-		g.twin.Pulse(g.moment(g.other))
+		g.state.Tick(g.moment(g.outlet))
+		g.twin.Tick(g.moment(g.other))
 		return g.compare()
 	}
 	result, _, err := g.state.Apply(g.moment(g.outlet), c)

@@ -89,7 +89,7 @@ func (g *replayModel) act() {
 	case dice < 25:
 		g.publishOne()
 	case dice < 55:
-		g.state.Pulse(g.moment())
+		g.state.Tick(g.moment())
 	case dice < 85:
 		g.stepSome()
 	case dice < 93:
@@ -202,12 +202,12 @@ func (g *replayModel) check() {
 
 // finish lets all replays end; then the archive holds what its policy asks for, and no more.
 func (g *replayModel) finish() {
-	for g.pulse(); len(g.state.Replays()) > 0; {
+	for g.tick(); len(g.state.Replays()) > 0; {
 		g.do(g.step())
 	}
 	g.check()
 	g.now = g.now.Add(30 * time.Minute)
-	g.pulse()
+	g.tick()
 	want := slices.DeleteFunc(g.archive, func(m expectedCopy) bool { return m.at < g.beginning() })
 	if got := g.state.Archived(); got != uint64(len(want)) {
 		g.t.Errorf("got %d archived messages, want %d", got, len(want))

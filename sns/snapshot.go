@@ -63,7 +63,7 @@ func stateFields(f *fields.Walk, z Frozen) *State {
 		f.Check(last == nil || last.key.compare(t.key) < 0, "topics are not in order")
 		last = t
 		s.insert(t)
-		s.schedule.Note(t, z.pulseAt)
+		s.schedule.Note(t, z.tickAt)
 		for _, o := range z.fanOuts {
 			o.record = slices.Clone(o.record)
 			t.fanOuts = append(t.fanOuts, &o)
@@ -98,7 +98,7 @@ type topicWalk struct {
 func (w *topicWalk) topic(z frozenTopic) frozenTopic {
 	f := w.f
 	z.header = headerFields(f, z.header)
-	z.pulseAt = z.pulseAt.Walk(f)
+	z.tickAt = z.tickAt.Walk(f)
 	if f.Reading {
 		z.settings = z.attributes.topicSettings()
 		w.thawed = newTopic(z.header)

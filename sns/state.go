@@ -42,7 +42,7 @@ type State struct {
 	// it, because its targets can have the same IDs, and a late report must not end another job.
 	lastDeletedJob uint64
 	// blockedTurns counts consecutive turns in which a bus could only wait, the latest at blockedAt.
-	// They affect only NextPulse, so they are in no encoding.
+	// They affect only NextTick, so they are in no encoding.
 	blockedTurns int
 	blockedAt    Time
 
@@ -72,7 +72,7 @@ func New() *State {
 // outcome as its result; a command that is refused has changed nothing that a
 // client could see. The events are valid until the next call.
 func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
-	s.tick(&at)
+	s.setTime(&at)
 	result, err := c.apply(s, at)
 	if t := s.topics[c.Target()]; t != nil {
 		s.recountTopic(t)
@@ -80,10 +80,10 @@ func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
 	return result, s.events, err.bounded()
 }
 
-// tick keeps time from going back, on which windows depend, and begins an entry
+// setTime keeps time from going back, on which windows depend, and begins an entry
 // with its first command. (An entry is never in two parts with a snapshot between
 // them, so its steps are in none.)
-func (s *State) tick(at *Moment) {
+func (s *State) setTime(at *Moment) {
 	if at.Index == 0 || at.Index != s.entry {
 		s.entry, s.left = at.Index, s.steps
 	}

@@ -61,7 +61,7 @@ func (s *script) play(t *testing.T, d *datadriven.TestData) string {
 			t.Fatal(err)
 		}
 		s.now = s.now.Add(wait)
-		s.state.Pulse(s.moment())
+		s.state.Tick(s.moment())
 		return ""
 	case "gone":
 		s.outlet.gone[d.CmdArgs[0].Key] = true

@@ -9,7 +9,7 @@ import (
 // subscription and a holding count one each.
 const (
 	sweptByCommand = 16 // so DeleteTopic leaves nothing of a small topic
-	sweptByPulse   = MaxSteps
+	sweptPerTick   = MaxSteps
 )
 
 // leave takes note of a topic that was deleted. Its subscriptions go with it, but

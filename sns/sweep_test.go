@@ -62,11 +62,11 @@ func TestDeleteLargeTopic(t *testing.T) {
 		t.Fatal(err)
 	}
 	for left, _ = s.Remains(); ; {
-		next, due := s.NextPulse()
+		next, due := s.NextTick()
 		if !due || next > at.Now {
 			break
 		}
-		s.Pulse(at)
+		s.Tick(at)
 		now, _ := s.Remains()
 		if left-now > sns.MaxSteps+100 {
 			t.Fatalf("a Pulse went through %d things", left-now)
@@ -77,7 +77,7 @@ func TestDeleteLargeTopic(t *testing.T) {
 	if left, tokens := s.Remains(); left != 0 || tokens != 1 {
 		t.Errorf("%d things and %d tokens are left, want 0 and 1", left, tokens)
 	}
-	thawed.Pulse(at)
+	thawed.Tick(at)
 	if !bytes.Equal(thawed.Freeze().AppendTo(nil), s.Freeze().AppendTo(nil)) {
 		t.Error("a state that was thawed meanwhile has become another")
 	}
@@ -97,7 +97,7 @@ func TestDeleteSmallTopic(t *testing.T) {
 	if left, tokens := s.Remains(); left != 0 || tokens != 0 {
 		t.Errorf("%d things and %d tokens are left", left, tokens)
 	}
-	if next, due := s.NextPulse(); due {
+	if next, due := s.NextTick(); due {
 		t.Errorf("a Pulse is due at %d", next)
 	}
 }

@@ -114,7 +114,7 @@ func TestEveryAcceptedEventEndsOnceAtEachTargetWhileTargetsChange(t *testing.T) 
 			case n < 7 && len(jobs) > 0:
 				b.report(sns.Verdict(1+r.IntN(3)), jobs[r.IntN(len(jobs))])
 			default:
-				b.state.Pulse(b.entry())
+				b.state.Tick(b.entry())
 			}
 		}
 		for b.settle(); len(b.pending()) > 0; b.settle() {

@@ -48,7 +48,7 @@ func randomTargetStep(b *buses, r *rand.Rand) {
 	case n < 70 && len(jobs) > 0:
 		b.report(sns.Verdict(1+r.IntN(3)), jobs[r.IntN(len(jobs))])
 	default:
-		b.state.Pulse(b.entry())
+		b.state.Tick(b.entry())
 	}
 }
 
@@ -108,7 +108,7 @@ func TestCorruptSnapshotOfTargetsIsRejectedOrUsable(t *testing.T) {
 			continue
 		}
 		b.restore()
-		b.state.Pulse(b.entry())
+		b.state.Tick(b.entry())
 		b.report(sns.Permanent, b.pending()...)
 		b.state.Recover(b.entry(), busKey("a"))
 	}

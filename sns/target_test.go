@@ -171,10 +171,10 @@ func firing(text string, targets ...target.Target) sns.DeliverToTargets {
 
 // tick applies one tick if one is due now.
 func (b *buses) tick() bool {
-	if at, ok := b.state.NextPulse(); !ok || at > b.now {
+	if at, ok := b.state.NextTick(); !ok || at > b.now {
 		return false
 	}
-	b.observed = append(b.observed, b.state.Pulse(b.entry())...)
+	b.observed = append(b.observed, b.state.Tick(b.entry())...)
 	return true
 }
 

@@ -85,7 +85,7 @@ func TestThawRefuses(t *testing.T) {
 		if _, err := sns.Thaw(again, 0); err != nil {
 			t.Fatalf("byte %d changed by %x: the state cannot be thawed again: %v", n, change, err)
 		}
-		s.Pulse(sns.Moment{Now: start.Add(100 * time.Hour), Rules: sns.Rules{DedupWindow: time.Minute}, Outlet: &queues{}})
+		s.Tick(sns.Moment{Now: start.Add(100 * time.Hour), Rules: sns.Rules{DedupWindow: time.Minute}, Outlet: &queues{}})
 		s.Damage(key("a"))
 	}
 	if refused == 0 {
@@ -110,7 +110,7 @@ func TestDamage(t *testing.T) {
 		t.Error("a damaged topic was changed")
 	}
 	for range 10 {
-		thawed.Pulse(at)
+		thawed.Tick(at)
 	}
 	if thawed.Totals().Waiting != 0 {
 		t.Error("the other topic does not go on")

@@ -116,7 +116,7 @@ func TestLapsedLeasesOutliveTheirMessages(t *testing.T) {
 	p.send(10)
 	p.receive(10, time.Second)
 	p.at.Now = p.at.Now.Add(5 * 24 * time.Hour)
-	p.state.Pulse(p.at)
+	p.state.Tick(p.at)
 	if got := p.described("q").Activity.LapsedLeases; got != 10 || p.state.Messages() != 0 {
 		t.Errorf("got %d lapsed leases and %d messages, want 10 and none", got, p.state.Messages())
 	}
@@ -215,7 +215,7 @@ func TestGrowthByCopiesAndMoves(t *testing.T) {
 	}
 	p.start("dlq", "source", 0)
 	p.at.Now = (p.at.Now/60_000 + 2) * 60_000
-	p.state.Pulse(p.at)
+	p.state.Tick(p.at)
 	check("dlq", -30)
 	check("source", 30)
 	p.at.Now += 60_000

@@ -206,7 +206,7 @@ func BenchmarkMoveTask(b *testing.B) {
 		}
 		if moved%500 == 0 {
 			at.Now++
-			s.Pulse(at)
+			s.Tick(at)
 		}
 	}
 }

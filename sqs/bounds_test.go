@@ -35,10 +35,10 @@ func TestExpiryIsBounded(t *testing.T) {
 		if got := p.liveBodies(); got != want {
 			t.Errorf("got %d messages left, want %d", got, want)
 		}
-		if at, ok := p.state.NextPulse(); ok != (want > 0) || ok && at > p.at.Now {
+		if at, ok := p.state.NextTick(); ok != (want > 0) || ok && at > p.at.Now {
 			t.Errorf("with %d left: next pulse %v %t", want, at, ok)
 		}
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 	}
 }
 
@@ -240,7 +240,7 @@ func TestRunsExpireAtOnce(t *testing.T) {
 	p.at.Now = p.at.Now.Add(2 * 24 * time.Hour)
 	p.send(10)
 	p.at.Now = p.at.Now.Add(2 * 24 * time.Hour)
-	p.state.Pulse(p.at)
+	p.state.Tick(p.at)
 	if got := p.liveBodies(); got != 10 {
 		t.Errorf("got %d messages left, want 10", got)
 	}

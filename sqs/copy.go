@@ -64,7 +64,7 @@ const CopyDeduplicationVersion = 5
 // they are for whoever stored the content. A duplicate is no error. Whoever waits
 // for messages of the queue is to be told.
 func (s *State) SendCopy(at Moment, c CopyEntry) *Error {
-	s.tick(&at)
+	s.setTime(&at)
 	q, err := s.sound(c.Queue)
 	if err != nil {
 		return err

@@ -44,7 +44,7 @@ func TestDamage(t *testing.T) {
 				t.Error("a damaged queue changes in a round trip")
 			}
 			at.Now = at.Now.Add(5 * 24 * time.Hour)
-			s.Pulse(at)
+			s.Tick(at)
 			if got := s.Totals(at.Now); got != (Totals{Queues: 1, Damaged: 1}) {
 				t.Errorf("after its retention it still holds %+v", got)
 			}
@@ -55,9 +55,9 @@ func TestDamage(t *testing.T) {
 	}
 }
 
-// TestPulsePanic: the queue at which a pulse panics is known, and once it is damaged
+// TestTickPanic: the queue at which a pulse panics is known, and once it is damaged
 // the pulses go on with the others.
-func TestPulsePanic(t *testing.T) {
+func TestTickPanic(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
 		spoil func(s *State, at *Moment, q *queue)
@@ -82,14 +82,14 @@ func TestPulsePanic(t *testing.T) {
 						t.Error("the pulse did not panic")
 					}
 				}()
-				s.Pulse(at)
+				s.Tick(at)
 			}()
 			if got, ok := s.Working(); got != q || !ok {
 				t.Fatalf("the pulse was at %v, %t, want %v", got, ok, q)
 			}
 			s.Damage(q)
-			s.Pulse(at)
-			if at, due := s.NextPulse(); due && at <= s.now {
+			s.Tick(at)
+			if at, due := s.NextTick(); due && at <= s.now {
 				t.Error("the next pulse is due at once")
 			}
 			if got, ok := s.Working(); ok {

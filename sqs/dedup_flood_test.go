@@ -39,15 +39,15 @@ func TestDedupFlood(t *testing.T) {
 	}
 
 	p.at.Now = p.at.Now.Add(6 * time.Minute)
-	for pulses := 0; ; pulses++ {
-		at, ok := p.state.NextPulse()
+	for ticks := 0; ; ticks++ {
+		at, ok := p.state.NextTick()
 		if !ok {
 			break
 		}
-		if at > p.at.Now || pulses > ids/1000 {
-			t.Fatalf("after %d pulses the next one is due at %v", pulses, at.Sub(p.at.Now))
+		if at > p.at.Now || ticks > ids/1000 {
+			t.Fatalf("after %d pulses the next one is due at %v", ticks, at.Sub(p.at.Now))
 		}
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 	}
 	if left := heapBytes() - before; left > 1<<20 {
 		t.Errorf("%d bytes are left when all ids are forgotten", left)

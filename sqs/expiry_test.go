@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// TestDelaysEndInPulses lets the delays of thousands of groups end at once, of which
+// TestDelaysEndInTicks lets the delays of thousands of groups end at once, of which
 // nothing is received. Pulses take note of it, a thousand at a time, so that few are
 // left to be looked at one by one by whoever counts.
-func TestDelaysEndInPulses(t *testing.T) {
+func TestDelaysEndInTicks(t *testing.T) {
 	s, at, q := New(), Moment{Now: 1000, NextBody: 1}, QueueKey{Name: "q"}
 	do := func(c Command) Result {
 		r, _, err := s.Apply(at, c)
@@ -24,18 +24,18 @@ func TestDelaysEndInPulses(t *testing.T) {
 		do(SendMessageBatch{Queue: q, Entries: []SendEntry{{GroupID: strconv.Itoa(i), Delay: time.Minute}}})
 		at.NextBody++
 	}
-	if due, ok := s.NextPulse(); !ok || due < at.Now.Add(time.Minute) || due > at.Now.Add(2*time.Minute) {
+	if due, ok := s.NextTick(); !ok || due < at.Now.Add(time.Minute) || due > at.Now.Add(2*time.Minute) {
 		t.Errorf("next pulse at %d, %t", due, ok)
 	}
 	at.Now = at.Now.Add(2 * time.Minute)
-	for pulses := 0; ; pulses++ {
-		if due, ok := s.NextPulse(); !ok || due > at.Now {
+	for ticks := 0; ; ticks++ {
+		if due, ok := s.NextTick(); !ok || due > at.Now {
 			break
 		}
-		if pulses == 10 {
+		if ticks == 10 {
 			t.Fatal("there are pulses without end")
 		}
-		s.Pulse(at)
+		s.Tick(at)
 	}
 	m := &s.queues[q].discipline.(*standardQueue).messages
 	if late := m.waiting.below(upTo(at.Now), m.byNext); late > lateDelays {

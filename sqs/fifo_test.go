@@ -70,7 +70,7 @@ func TestDamageFIFO(t *testing.T) {
 				t.Error("a damaged queue changes in a round trip")
 			}
 			at.Now = at.Now.Add(5 * 24 * time.Hour)
-			s.Pulse(at)
+			s.Tick(at)
 			if got := s.Totals(at.Now); got != (Totals{Queues: 1, Damaged: 1}) {
 				t.Errorf("after its retention it still holds %+v", got)
 			}

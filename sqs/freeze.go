@@ -22,7 +22,7 @@ type Frozen struct {
 // frozenQueue shares with its queue what does not change any more.
 type frozenQueue struct {
 	header
-	pulseAt Time // as noted in the schedule
+	tickAt  Time // as noted in the schedule
 	tasks   moveTasks
 	records *frozenRecords
 	groups  []nameEntry[string]
@@ -60,7 +60,7 @@ func (s *State) Freeze() *Frozen {
 	for i, q := range s.directory {
 		z := &f.queues[i]
 		*z = q.freeze(s.now)
-		z.header, z.pulseAt, z.tasks = q.header, q.DueAt(), q.freezeTasks()
+		z.header, z.tickAt, z.tasks = q.header, q.DueAt(), q.freezeTasks()
 		z.activity = q.activity.clone()
 	}
 	return f

@@ -145,8 +145,8 @@ func TestTwins(t *testing.T) {
 			p.at.NextBody += uint64(len(sent.Entries))
 		}
 		if r.IntN(100) == 0 {
-			p.state.Pulse(p.at)
-			twin.Pulse(p.at)
+			p.state.Tick(p.at)
+			twin.Tick(p.at)
 		}
 		if r.IntN(100) == 0 {
 			if !bytes.Equal(p.encoding(), twin.Freeze().AppendTo(nil)) {
@@ -210,7 +210,7 @@ func thawSeeds() [][]byte {
 // useThawed asks everything of a state, and then changes all that is in it.
 func useThawed(t *testing.T, s *sqs.State) {
 	t.Helper()
-	due, _ := s.NextPulse()
+	due, _ := s.NextTick()
 	at := sqs.Moment{Now: due, NextBody: 1, Rules: sqs.Rules{InFlightLimit: 1000, DeleteWait: time.Minute}}
 	s.Totals(due)
 	for i, c := range s.Census(due) {
@@ -237,7 +237,7 @@ func useThawed(t *testing.T, s *sqs.State) {
 			t.Errorf("no bodies from %d on", first)
 		}
 	}
-	s.Pulse(at)
+	s.Tick(at)
 	thaw(t, s)
 }
 

@@ -63,8 +63,8 @@ func (l *lateWork) step() string {
 		l.at.Now += sqs.Time(l.IntN(200_000))
 	}
 	if l.IntN(20) == 0 {
-		l.state.Pulse(l.at)
-		l.twin.Pulse(l.at)
+		l.state.Tick(l.at)
+		l.twin.Tick(l.at)
 	}
 	if l.IntN(100) == 0 {
 		if !bytes.Equal(l.encoding(), l.twin.Freeze().AppendTo(nil)) {

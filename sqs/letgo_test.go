@@ -29,8 +29,8 @@ func halfReceived(tb testing.TB, messages int) *player {
 func (p *player) letGo(c sqs.Command, measure func(call func())) {
 	p.t.Helper()
 	measure(func() { p.do(c) })
-	for at, due := p.state.NextPulse(); due && at <= p.at.Now; at, due = p.state.NextPulse() {
-		measure(func() { p.state.Pulse(p.at) })
+	for at, due := p.state.NextTick(); due && at <= p.at.Now; at, due = p.state.NextTick() {
+		measure(func() { p.state.Tick(p.at) })
 	}
 	if n := p.state.Messages(); n != 0 {
 		p.t.Errorf("%d messages are left", n)
@@ -40,7 +40,7 @@ func (p *player) letGo(c sqs.Command, measure func(call func())) {
 // Calls to other queues wait while a queue is purged, deleted or expires, so no call may allocate
 // for each of its messages, and received messages expire over many pulses. BenchmarkLettingGo has the times.
 func TestLettingGoKeepsNobodyWaiting(t *testing.T) {
-	const perPulse, maxBytes = 1000, 32 << 10
+	const perTick, maxBytes = 1000, 32 << 10
 	messages := testenv.Size(t, 100_000, 1_000_000, 1_000_000)
 	for name, command := range removals {
 		t.Run(name, func(t *testing.T) {
@@ -55,7 +55,7 @@ func TestLettingGoKeepsNobodyWaiting(t *testing.T) {
 			}
 			least := 1
 			if name == "expiry" {
-				least += messages / 2 / perPulse
+				least += messages / 2 / perTick
 			}
 			if calls < least || calls > least+1 {
 				t.Errorf("got %d calls, want %d or one more", calls, least)

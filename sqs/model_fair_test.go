@@ -86,8 +86,8 @@ func (q *modelQueue) drop() {
 	q.calmDrained()
 }
 
-// pulse drops what has expired everywhere.
-func (m *model) pulse(now sqs.Time) {
+// tick drops what has expired everywhere.
+func (m *model) tick(now sqs.Time) {
 	m.expire(now)
 	for _, q := range m.queues {
 		q.drop()

@@ -118,14 +118,14 @@ func (t *modelTask) active() bool {
 // reached reports whether the task has moved as many messages as it may.
 func (t *modelTask) reached() bool { return t.limit > 0 && t.Moved >= t.limit }
 
-// pulse gives both states a pulse, and has the model follow: the moves come first,
+// tick gives both states a pulse, and has the model follow: the moves come first,
 // and what has expired elsewhere than in their source is dropped after them.
-func (g *generator) pulse() string {
-	events := g.state.Pulse(g.at)
-	g.twin.Pulse(g.at)
+func (g *generator) tick() string {
+	events := g.state.Tick(g.at)
+	g.twin.Tick(g.at)
 	g.model.expire(g.at.Now)
 	problem := g.followTask(events)
-	g.model.pulse(g.at.Now)
+	g.model.tick(g.at.Now)
 	return problem
 }
 

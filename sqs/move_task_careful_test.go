@@ -25,13 +25,13 @@ func (l letters) redrive(move sqs.StartMessageMoveTask, stopOnReturn uint64, mea
 	l.t.Helper()
 	move.Source, move.Task = l.dead, sqs.TaskID{1}
 	l.do(sqs.StartCarefulMoveTask{Move: move, StopOnReturn: stopOnReturn})
-	for pulses := 0; l.task(l.dead.Name).Status == sqs.TaskRunning; pulses++ {
-		if pulses == 100 {
+	for ticks := 0; l.task(l.dead.Name).Status == sqs.TaskRunning; ticks++ {
+		if ticks == 100 {
 			l.t.Fatal("the task does not end")
 		}
-		due, _ := l.state.NextPulse()
+		due, _ := l.state.NextTick()
 		l.at.Now = max(l.at.Now, due)
-		l.state.Pulse(l.at)
+		l.state.Tick(l.at)
 		l.state = thaw(l.t, l.state)
 		meanwhile()
 	}
@@ -49,11 +49,11 @@ func TestCarefulTask(t *testing.T) {
 		l.put(l.dead, "g", 1200)
 		l.putDead("g", 3)
 		l.put(l.dead, "g", 1)
-		pulses := 0
-		l.redrive(sqs.StartMessageMoveTask{}, 0, func() { pulses++ })
+		ticks := 0
+		l.redrive(sqs.StartMessageMoveTask{}, 0, func() { ticks++ })
 		l.wantTask(3, sqs.TaskTally{Skipped: 1201}, sqs.CouldNotDetermineMessageSource)
-		if left, back := l.described(l.dead).Visible, l.described(l.source).Visible; left != 1201 || back != 3 || pulses != 3 {
-			t.Errorf("got %d left and %d back in %d pulses, want 1201 and 3 in 3", left, back, pulses)
+		if left, back := l.described(l.dead).Visible, l.described(l.source).Visible; left != 1201 || back != 3 || ticks != 3 {
+			t.Errorf("got %d left and %d back in %d pulses, want 1201 and 3 in 3", left, back, ticks)
 		}
 	})
 	withLetters(t, "rate and limit are of moves", func(t *testing.T, l letters) {

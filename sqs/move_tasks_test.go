@@ -52,10 +52,10 @@ func TestMoveTaskIsBounded(t *testing.T) {
 	p.deadLetterQueue(1200, "back")
 	p.start("dlq", "back", 0)
 	for _, want := range []uint64{500, 1000, 1200} {
-		if at, ok := p.state.NextPulse(); !ok || at > p.at.Now {
+		if at, ok := p.state.NextTick(); !ok || at > p.at.Now {
 			t.Errorf("next pulse %v %t, want one at once", at, ok)
 		}
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 		if got := p.task("dlq").Moved; got != want {
 			t.Errorf("got %d moved, want %d", got, want)
 		}
@@ -68,8 +68,8 @@ func TestMoveTaskIsBounded(t *testing.T) {
 	}
 }
 
-// TestMoveTasksShareAPulse: no task waits for the end of another.
-func TestMoveTasksShareAPulse(t *testing.T) {
+// TestMoveTasksShareATick: no task waits for the end of another.
+func TestMoveTasksShareATick(t *testing.T) {
 	p := newPlayer(t)
 	for i := range 5 {
 		name := fmt.Sprint("dlq", i)
@@ -81,7 +81,7 @@ func TestMoveTasksShareAPulse(t *testing.T) {
 		p.start(name, "q", 0)
 	}
 	for range 3 {
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 		p.at.Now++
 	}
 	for i := range 5 {
@@ -100,22 +100,22 @@ func TestMoveTaskRate(t *testing.T) {
 			p := newPlayer(t)
 			p.deadLetterQueue(rate*130, "back")
 			p.start("dlq", "back", rate)
-			began, pulses := p.at.Now, 0
+			began, ticks := p.at.Now, 0
 			var moves []sqs.Time // when each message was moved
 			for p.at.Now < began.Add(2*time.Minute) {
-				at, _ := p.state.NextPulse()
-				p.at.Now = max(p.at.Now, at) + sqs.Time(pulses*7%20)
-				p.state.Pulse(p.at)
-				pulses++
+				at, _ := p.state.NextTick()
+				p.at.Now = max(p.at.Now, at) + sqs.Time(ticks*7%20)
+				p.state.Tick(p.at)
+				ticks++
 				for range p.task("dlq").Moved - uint64(len(moves)) {
 					moves = append(moves, p.at.Now)
 				}
-				if pulses%101 == 0 {
+				if ticks%101 == 0 {
 					p.state = thaw(t, p.state)
 				}
 			}
-			if pulses > 120*25 {
-				t.Errorf("%d pulses in two minutes", pulses)
+			if ticks > 120*25 {
+				t.Errorf("%d pulses in two minutes", ticks)
 			}
 			checkRate(t, moves, rate, began)
 		})
@@ -150,29 +150,29 @@ func TestMoveTaskMakesUp(t *testing.T) {
 	p := newPlayer(t)
 	p.deadLetterQueue(3000, "back")
 	p.start("dlq", "back", 100)
-	p.pulseUntil(p.at.Now.Add(10 * time.Second))
+	p.tickUntil(p.at.Now.Add(10 * time.Second))
 	before := p.task("dlq").Moved
 	p.at.Now = p.at.Now.Add(time.Minute)
-	p.state.Pulse(p.at)
+	p.state.Tick(p.at)
 	if got := p.task("dlq").Moved - before; got > 110 {
 		t.Errorf("got %d messages at once, want at most 110", got)
 	}
-	p.pulseUntil(p.at.Now.Add(10 * time.Second))
+	p.tickUntil(p.at.Now.Add(10 * time.Second))
 	if got := p.task("dlq").Moved - before; got < 1090 || got > 1105 {
 		t.Errorf("got %d messages in ten seconds after the pause, want those of eleven", got)
 	}
 }
 
-// pulseUntil lets time pass, with all pulses on time.
-func (p *player) pulseUntil(end sqs.Time) {
+// tickUntil lets time pass, with all pulses on time.
+func (p *player) tickUntil(end sqs.Time) {
 	for {
-		at, ok := p.state.NextPulse()
+		at, ok := p.state.NextTick()
 		if !ok || at > end {
 			p.at.Now = end
 			return
 		}
 		p.at.Now = max(p.at.Now, at)
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 	}
 }
 
@@ -182,7 +182,7 @@ func TestMoveTaskLimits(t *testing.T) {
 	p.deadLetterQueue(0, "back")
 	for i := range 12 {
 		p.do(sqs.StartMessageMoveTask{Source: key("dlq"), Task: sqs.TaskID{byte(i + 1)}})
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 	}
 	listed := p.do(sqs.ListMessageMoveTasks{Source: key("dlq"), Limit: 10}).(sqs.ListMessageMoveTasksResult).Tasks
 	if len(listed) != 10 || listed[0].ID != (sqs.TaskID{12}) || listed[9].ID != (sqs.TaskID{3}) {
@@ -198,8 +198,8 @@ func TestMoveTaskLimits(t *testing.T) {
 			t.Errorf("task %d: got %v", i, err)
 		}
 	}
-	p.state.Pulse(p.at)
-	if at, ok := p.state.NextPulse(); ok {
+	p.state.Tick(p.at)
+	if at, ok := p.state.NextTick(); ok {
 		t.Errorf("next pulse at %v, want none: all tasks are over", at)
 	}
 }
@@ -226,7 +226,7 @@ func TestMoveTaskAgain(t *testing.T) {
 	p.start("dlq", "back", 1)
 	ids := map[sqs.MessageID]bool{{}: true}
 	for range 2 {
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 		got := receive("back")
 		if len(got) != 1 || got[0].ReceiveCount != 1 || got[0].Body != 2 || ids[got[0].Redriven] {
 			t.Fatalf("got %+v after %v", got, ids)
@@ -248,7 +248,7 @@ func TestMoveTaskOfAQueueThatIsItsOwnDeadLetterQueue(t *testing.T) {
 	p.do(receive)
 	p.do(receive)
 	p.do(sqs.StartMessageMoveTask{Source: key("q"), Task: sqs.TaskID{1}})
-	p.state.Pulse(p.at)
+	p.state.Tick(p.at)
 	if got := p.task("q"); got.Status != sqs.TaskFailed || got.FailureReason != sqs.CouldNotDetermineMessageSource {
 		t.Errorf("got %+v, want failed", got)
 	}
@@ -279,7 +279,7 @@ func TestMoveTaskLeavesExpired(t *testing.T) {
 		p.sendFIFO("g")
 		p.at.Now = p.at.Now.Add(test.age)
 		p.start("q.fifo", "back.fifo", 0)
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 		if got := p.task("q.fifo"); got.Moved != test.want || got.Status != sqs.TaskCompleted {
 			t.Errorf("at the age of %v: got %+v, want %d moved", test.age, got, test.want)
 		}

@@ -106,7 +106,7 @@ func (g *generator) step(t *testing.T) string {
 		}
 	}
 	if g.IntN(50) == 0 {
-		if problem := g.pulse(); problem != "" {
+		if problem := g.tick(); problem != "" {
 			return problem
 		}
 	}
@@ -199,7 +199,7 @@ func (g *generator) passTime() string {
 	if g.IntN(200) == 0 {
 		g.at.Rules.InFlightLimit = 1 + g.IntN(60)
 		g.at.Rules.DeleteWait = []time.Duration{0, 10 * time.Second, time.Minute}[g.IntN(3)]
-		return g.pulse()
+		return g.tick()
 	}
 	return ""
 }
@@ -386,7 +386,7 @@ func (g *generator) compareCensus(c sqs.Command) string {
 		want = append(want, g.model.census(q, g.at.Now))
 	}
 	got := g.state.Census(g.at.Now)
-	due, ever := g.state.NextPulse()
+	due, ever := g.state.NextTick()
 	late := ever && due <= g.at.Now // what has expired was not dropped yet
 	for i := range got {
 		if g.at.Version >= sqs.ControlsVersion { // these have their own tests
@@ -457,7 +457,7 @@ func (g *generator) comparePeek() string {
 // compareNext compares NextAvailable. It may be too early for a message that
 // has expired and was not dropped yet.
 func (g *generator) compareNext() string {
-	due, _ := g.state.NextPulse()
+	due, _ := g.state.NextTick()
 	for _, q := range g.model.queues {
 		if q.fifo && due <= g.at.Now {
 			continue
@@ -498,7 +498,7 @@ func (g *generator) compareNext() string {
 // compareBodies checks that exactly the bodies of messages are alive, once
 // everything that expired was dropped.
 func (g *generator) compareBodies() string {
-	if problem := g.pulse(); problem != "" {
+	if problem := g.tick(); problem != "" {
 		return problem
 	}
 	var want, got []uint64

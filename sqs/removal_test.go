@@ -74,13 +74,13 @@ func TestExpiryIsToldByWhateverFindsIt(t *testing.T) {
 		find func(letters) []sqs.Event
 		want uint64
 	}{
-		{"pulse", func(l letters) []sqs.Event { return l.state.Pulse(l.at) }, 5},
+		{"pulse", func(l letters) []sqs.Event { return l.state.Tick(l.at) }, 5},
 		{"receive", func(l letters) []sqs.Event { return l.eventsOf(sqs.ReceiveMessage{Queue: l.dead, MaxMessages: 1}) }, 5},
 		{"longer retention", retention("1209600"), 5},
 		{"shorter retention", retention("60"), 6},
 		{"move task", func(l letters) []sqs.Event {
 			l.start(l.dead.Name, l.source.Name, 0)
-			return l.state.Pulse(l.at)
+			return l.state.Tick(l.at)
 		}, 5},
 	} {
 		withLetters(t, test.name, func(t *testing.T, l letters) {
@@ -121,7 +121,7 @@ func TestRemovalsAreCountedFromVersion4(t *testing.T) {
 			l.at.Version = version
 			l.put(l.source, "g", 1)
 			l.at.Now = l.at.Now.Add(defaultRetention)
-			l.state.Pulse(l.at)
+			l.state.Tick(l.at)
 			l.put(l.source, "g", 2)
 			l.put(l.dead, "g", 3)
 			l.at.Now = l.at.Now.Add(time.Hour)

@@ -22,7 +22,7 @@ func TestNameDeletedTwice(t *testing.T) {
 	p.do(sqs.DeleteQueue{Queue: key("q")})
 	for _, seconds := range []int{70, 89} {
 		p.at.Now = start.Add(time.Duration(seconds) * time.Second)
-		p.state.Pulse(p.at)
+		p.state.Tick(p.at)
 		if _, _, err := p.state.Apply(p.at, sqs.CreateQueue{Queue: key("q")}); err == nil || err.Code != sqs.QueueDeletedRecently {
 			t.Fatalf("after %d seconds: got %v, want %s", seconds, err, sqs.QueueDeletedRecently)
 		}

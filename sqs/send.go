@@ -78,8 +78,8 @@ const (
 	// forgottenBySend is the most ids that one send forgets: more than one, so
 	// that a backlog shrinks while sends go on.
 	forgottenBySend = 4
-	// forgottenByPulse is the most ids that a pulse forgets in one queue.
-	forgottenByPulse = 2000
+	// forgottenPerTick is the most ids that a pulse forgets in one queue.
+	forgottenPerTick = 2000
 )
 
 // expectSent notes when what was just sent is to be dropped.

@@ -149,16 +149,16 @@ func TestRecentSendsAreBounded(t *testing.T) {
 	}
 }
 
-func TestRecentSendsAreForgottenByPulses(t *testing.T) {
+func TestRecentSendsAreForgottenByTicks(t *testing.T) {
 	r := newRetrier(t)
 	r.attempt(1, 1)
-	due, _ := r.NextPulse()
+	due, _ := r.NextTick()
 	if wait := due.Sub(r.at.Now); wait > time.Minute {
 		t.Fatalf("the next pulse is in %v", wait)
 	}
 	r.at.Now = due
-	r.Pulse(r.at)
-	if next, _ := r.NextPulse(); r.recent.ids.Len() != 0 || next <= due {
+	r.Tick(r.at)
+	if next, _ := r.NextTick(); r.recent.ids.Len() != 0 || next <= due {
 		t.Errorf("after a pulse at %d: %d ids, and the next one at %d", due, r.recent.ids.Len(), next)
 	}
 }

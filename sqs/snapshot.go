@@ -83,7 +83,7 @@ func stateFields(f *fields.Walk, z Frozen) *State {
 		for _, t := range z.tasks {
 			s.addTask(q, t)
 		}
-		s.schedule.Note(q, z.pulseAt)
+		s.schedule.Note(q, z.tickAt)
 		if oldest := q.oldest(); oldest != never {
 			s.expect(q, oldest)
 		}
@@ -110,7 +110,7 @@ func (w *queueWalk) queue(frozen frozenQueue) frozenQueue {
 	z.createdAt = z.createdAt.Walk(f)
 	z.modifiedAt = z.modifiedAt.Walk(f)
 	z.purgedAt = z.purgedAt.Walk(f)
-	z.pulseAt = z.pulseAt.Walk(f)
+	z.tickAt = z.tickAt.Walk(f)
 	z.lastSequence = fields.UpTo(f, z.lastSequence, maxNumber)
 	for _, n := range z.counters.all() {
 		*n = f.U64(*n)

@@ -49,7 +49,7 @@ func New() *State {
 // outcome as its result; a command that is refused has changed nothing that a
 // client could see.
 func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
-	s.tick(&at)
+	s.setTime(&at)
 	s.observeTarget(c)
 	result, events, err := c.apply(s, at)
 	if q := s.queues[c.Target()]; q != nil {
@@ -58,8 +58,8 @@ func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
 	return result, events, err
 }
 
-// tick keeps time from going back, on which the order of every list depends.
-func (s *State) tick(at *Moment) {
+// setTime keeps time from going back, on which the order of every list depends.
+func (s *State) setTime(at *Moment) {
 	s.now = max(s.now, at.Now)
 	at.Now = s.now
 	s.rules = at.Rules
@@ -69,7 +69,7 @@ func (s *State) tick(at *Moment) {
 // ChangeRules makes the rules of at those in force, instead of before, and returns
 // an event for every queue that no longer has the maximum in flight.
 func (s *State) ChangeRules(at Moment, before Rules) []Event {
-	s.tick(&at)
+	s.setTime(&at)
 	old := at
 	old.Rules = before
 	var events []Event

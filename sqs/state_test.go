@@ -82,8 +82,8 @@ func (s *script) play(t *testing.T, d *datadriven.TestData) string {
 		s.at.Version = uint32(version)
 		return ""
 	case "pulse":
-		events := s.state.Pulse(s.at)
-		at, ok := s.state.NextPulse()
+		events := s.state.Tick(s.at)
+		at, ok := s.state.NextTick()
 		return showEvents(events) + fmt.Sprintf("next: %s\n", maybe(at, ok))
 	case "repeat":
 		return s.repeat(t, *d)

@@ -51,7 +51,7 @@ func createEncrypted(t *testing.T, dir, letters string) {
 	t.Helper()
 	s, err := openWithKeys(t, dir, letters, true)
 	must(t, err)
-	appendCommand(t, s, 1, raftfsm.Pulse{})
+	appendCommand(t, s, 1, raftfsm.Tick{})
 	must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Close()))
 }
 
@@ -110,7 +110,7 @@ func TestEphemeralNodeEncrypts(t *testing.T) {
 	c.MasterKeys = ringOf(t, "a")
 	s, _, err := store.OpenEphemeral(c)
 	must(t, err)
-	appendCommand(t, s, 1, raftfsm.Pulse{})
+	appendCommand(t, s, 1, raftfsm.Tick{})
 	must(t, s.Close())
 	if err := wal.Scan(filepath.Join(dir, wal.LogDir), 1, 1, func(*raft.Log) error { return nil }); !errors.Is(err, wal.ErrFormat) || !s.Encrypted {
 		t.Errorf("got %v, encrypted %v; want a log that needs a key", err, s.Encrypted)

@@ -89,7 +89,7 @@ func TestContractCostliestWorkIsReportedAndBoundedForEachEntry(t *testing.T) {
 				}
 				var before, after runtime.MemStats
 				runtime.ReadMemStats(&before)
-				c.must(c.do(raftfsm.Pulse{}))
+				c.must(c.do(raftfsm.Tick{}))
 				if runtime.ReadMemStats(&after); after.TotalAlloc-before.TotalAlloc > maxAllocated {
 					c.t.Fatalf("one entry has allocated %d bytes", after.TotalAlloc-before.TotalAlloc)
 				}
@@ -109,7 +109,7 @@ func TestContractBytesThatOneEntryReadsAreBounded(t *testing.T) {
 		}
 		runMachine(t, func(c *tenant, _ func() int64) {
 			size, machine := w.slowestMatch(c), c.broker.Machine
-			for before := 0; ; c.must(c.do(raftfsm.Pulse{})) {
+			for before := 0; ; c.must(c.do(raftfsm.Tick{})) {
 				delivered := machine.Usage()[usage.Messages].Count
 				if read := (delivered - before) * size; read == 0 || read > bound {
 					c.t.Fatalf("after %d deliveries, one entry has read %d bytes", before, read)

@@ -118,8 +118,8 @@ func TestRestoreDuringTheFanOutOfEventsEqualsReplay(t *testing.T) {
 	ticks := 0
 	for ; waitingEvents(replayed) > 0; ticks++ {
 		restored = restored.restored()
-		replayed.apply(raftfsm.Pulse{})
-		restored.apply(raftfsm.Pulse{})
+		replayed.apply(raftfsm.Tick{})
+		restored.apply(raftfsm.Tick{})
 		if replayed.FullDigest() != restored.FullDigest() {
 			t.Fatalf("the states differ after tick %d", ticks)
 		}

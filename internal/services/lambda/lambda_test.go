@@ -139,18 +139,18 @@ func timeouts(m *machine) {
 	kept, deleted := m.create(lambda.Key{Account: own, UUID: "kept"}), m.create(lambda.Key{Account: own, UUID: "deleted"})
 	m.complete(deleted)
 	m.expect(lambda.DeleteMapping{Key: deleted}, "")
-	deadline, due := m.NextPulse()
+	deadline, due := m.NextTick()
 	if !due || deadline.Sub(m.now) <= 15*time.Minute {
 		m.t.Fatalf("got a tick after %v, %t; want one after the longest invocation", deadline.Sub(m.now), due)
 	}
 	m.now = deadline - 1
-	m.expect(raftfsm.Pulse{}, "")
+	m.expect(raftfsm.Tick{}, "")
 	m.expectStatus(deleted, lambda.Deleting, false)
 	m.now++
-	m.expect(raftfsm.Pulse{}, "")
+	m.expect(raftfsm.Tick{}, "")
 	m.expectStatus(kept, lambda.Enabled, true)
 	m.expectStatus(deleted, "", false)
-	if _, due := m.NextPulse(); due {
+	if _, due := m.NextTick(); due {
 		m.t.Error("a tick is due without a transition")
 	}
 }
@@ -248,11 +248,11 @@ func TestChangedIsSignaledOnlyByRelevantEntries(t *testing.T) {
 	expect("new settings", 1)
 	m.create(lambda.Key{Account: own, UUID: "a"})
 	expect("a command", 1)
-	m.expect(raftfsm.Pulse{}, "")
+	m.expect(raftfsm.Tick{}, "")
 	m.expect(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}}, "")
 	expect("unrelated entries", 0)
-	m.now, _ = m.NextPulse()
-	m.expect(raftfsm.Pulse{}, "")
+	m.now, _ = m.NextTick()
+	m.expect(raftfsm.Tick{}, "")
 	expect("a due tick", 1)
 }
 

@@ -97,12 +97,12 @@ func (m *Machine) Execute(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome,
 func (m *Machine) tick(ctx context.Context) {
 	for ctxtime.Sleep(ctx, tickInterval) {
 		var due <-chan time.Time
-		if next, ever := m.NextPulse(); ever {
+		if next, ever := m.NextTick(); ever {
 			due = time.After(next.Sub(Now()))
 		}
 		select {
 		case <-due:
-			_, _ = m.Execute(raftfsm.Pulse{}) // a tick cannot fail
+			_, _ = m.Execute(raftfsm.Tick{}) // a tick cannot fail
 		case <-m.applied:
 		case <-ctx.Done():
 		}

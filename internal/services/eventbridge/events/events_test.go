@@ -36,7 +36,7 @@ func TestFullBusDeliversOnceToEachTargetInBoundedEntries(t *testing.T) {
 		m.must(toQueues(ruleKey(fmt.Sprint(i)), queues...))
 	}
 	must(t, m.publish(defaultBus).Err)
-	for before := uint64(0); ; m.must(raftfsm.Pulse{}) {
+	for before := uint64(0); ; m.must(raftfsm.Tick{}) {
 		stats := m.stats(defaultBus)
 		if n := stats.Delivered - before; n == 0 || n > sns.MaxSteps {
 			t.Fatalf("one entry made %d deliveries, want 1 to %d", n, sns.MaxSteps)
@@ -62,7 +62,7 @@ func TestParsingABacklogOfLargeEventsTakesManyEntries(t *testing.T) {
 	const count = 10
 	large := []byte(`{"source":"bank","detail":"` + strings.Repeat("x", 700<<10) + `"}`)
 	m.must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, count)}, slices.Repeat([][]byte{large}, count)...)
-	for before := count; before > 0; m.must(raftfsm.Pulse{}) {
+	for before := count; before > 0; m.must(raftfsm.Tick{}) {
 		waiting := m.stats(defaultBus).Waiting
 		if n := before - waiting; n == 0 || n > 3 {
 			t.Fatalf("one entry matched %d events, want 1 to 3", n)

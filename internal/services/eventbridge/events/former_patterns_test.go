@@ -44,9 +44,9 @@ func TestEventIsMatchedAgainstTheRuleAsItWasWhenAccepted(t *testing.T) {
 		m = m.restored(m.snapshot())
 	}
 	m.wantMessages("q", 0)
-	for at, due := m.NextPulse(); due && at < m.now+minute; at, due = m.NextPulse() {
+	for at, due := m.NextTick(); due && at < m.now+minute; at, due = m.NextTick() {
 		m.now = max(m.now, at)
-		m.must(raftfsm.Pulse{})
+		m.must(raftfsm.Tick{})
 	}
 	m.wantMessages("q", 1+4+16)
 	if got := m.state().Usage().Total().Sum().Memory; got > memory || m.state().FormerPatterns() > 0 {

@@ -52,7 +52,7 @@ func TestBytesThatOneEntryReadsAreBounded(t *testing.T) {
 				m.must(targets)
 			}
 			m.must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, 1)}, event)
-			for before := 0; before < rules; m.must(raftfsm.Pulse{}) {
+			for before := 0; before < rules; m.must(raftfsm.Tick{}) {
 				delivered := int(m.stats(defaultBus).Delivered)
 				if delivered == before {
 					t.Fatalf("%s: an entry delivered nothing after %d of %d", tt.name, before, rules)

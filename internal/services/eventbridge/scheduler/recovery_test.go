@@ -77,8 +77,8 @@ func TestDeletionOfADamagedGroupEnds(t *testing.T) {
 	key := m.fill("g", deletionsPerEntry+5)
 	m.expect(DeleteGroup{GroupKey: key}, "")
 	m.state().lookupGroup(key).schedules = sorted.List[*schedule]{}
-	m.expect(raftfsm.Pulse{}, Internal)
-	m.expect(raftfsm.Pulse{}, "")
+	m.expect(raftfsm.Tick{}, Internal)
+	m.expect(raftfsm.Tick{}, "")
 	m.expect(CreateGroup{GroupKey: key}, "")
 	m.checkIndexes()
 }

@@ -319,7 +319,7 @@ func TestGroupIsDeletedInBoundedSteps(t *testing.T) {
 		if at, ok := m.state().NextTick(); !ok || at > m.now {
 			t.Fatalf("got the next tick %d, %t during the deletion", at, ok)
 		}
-		m.expect(raftfsm.Pulse{}, "")
+		m.expect(raftfsm.Tick{}, "")
 	}
 	if s := m.state(); s.count != 0 || s.NextTimer() != clustertime.Never {
 		t.Errorf("got %d schedules and a timer at %d", s.count, s.NextTimer())

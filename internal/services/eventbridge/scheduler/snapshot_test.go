@@ -164,7 +164,7 @@ func (m *machine) randomStep(r *rand.Rand) {
 			DeleteGroup{GroupKey: key.Group, Token: token},
 			raftfsm.Refound{ClusterID: fmt.Sprint(m.now), PauseEndpoints: true},
 			ResumeSchedules{},
-			raftfsm.Pulse{},
+			raftfsm.Tick{},
 		}[n-33])
 	}
 }

@@ -2,15 +2,15 @@ package sqs
 
 import "time"
 
-// Pulse does what time alone asks for: it frees the names of deleted queues, goes
+// Tick does what time alone asks for: it frees the names of deleted queues, goes
 // on with move tasks, drops expired messages, and ends delays when many do. It takes
-// at most maxSteps steps; NextPulse tells whether more is due.
-func (s *State) Pulse(at Moment) []Event {
-	s.tick(&at)
+// at most maxSteps steps; NextTick tells whether more is due.
+func (s *State) Tick(at Moment) []Event {
+	s.setTime(&at)
 	s.working = QueueKey{}
 	left := s.steps
 	s.freeNames(at.Now, &left)
-	s.recent.forget(at, forgottenByPulse)
+	s.recent.forget(at, forgottenPerTick)
 	events := s.runTasks(at, &left)
 	for s.schedule.Next() <= at.Now && left.take() {
 		q := s.schedule.First()
@@ -30,9 +30,9 @@ func (s *State) Pulse(at Moment) []Event {
 	return events
 }
 
-// NextPulse returns when Pulse next has something to do; false when it has
+// NextTick returns when Pulse next has something to do; false when it has
 // nothing to wait for. It only reads.
-func (s *State) NextPulse() (Time, bool) {
+func (s *State) NextTick() (Time, bool) {
 	t := min(s.schedule.Next(), s.recent.due(s.now, s.rules))
 	if len(s.reserved) > 0 {
 		t = min(t, s.reserved[0].until)
@@ -64,7 +64,7 @@ func (q *standardQueue) upkeep(at Moment, left *steps) {
 }
 
 func (q *fifoQueue) upkeep(at Moment, _ *steps) {
-	q.fifo.dedup.Forget(at.Now, at.Rules.DedupWindow, forgottenByPulse)
+	q.fifo.dedup.Forget(at.Now, at.Rules.DedupWindow, forgottenPerTick)
 	q.fifo.attempts.forget(at.Now)
 }
 

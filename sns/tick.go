@@ -1,14 +1,14 @@
 package sns
 
-// Pulse does what time alone asks for: it goes on with publishes to many
+// Tick does what time alone asks for: it goes on with publishes to many
 // subscriptions and with redrives, and forgets deduplication ids, subscriptions that nobody
 // confirmed, expired messages of archives, and what deleted topics have left behind. It takes a bounded number of
-// steps; NextPulse tells whether more is due. The events are valid until the next
+// steps; NextTick tells whether more is due. The events are valid until the next
 // call.
-func (s *State) Pulse(at Moment) []Event {
-	s.tick(&at)
-	s.sweep(sweptByPulse)
-	kept := max(0, s.left-PulseSteps)
+func (s *State) Tick(at Moment) []Event {
+	s.setTime(&at)
+	s.sweep(sweptPerTick)
+	kept := max(0, s.left-TickSteps)
 	s.left -= kept
 	s.continueFanOuts(&at, &s.left)
 	s.left += kept
@@ -16,7 +16,7 @@ func (s *State) Pulse(at Moment) []Event {
 		s.left--
 		t := s.schedule.First()
 		s.working = t.key
-		s.left = max(0, s.left-t.dedup.Forget(at.Now, at.Rules.DedupWindow, forgottenByPulse))
+		s.left = max(0, s.left-t.dedup.Forget(at.Now, at.Rules.DedupWindow, forgottenPerTick))
 		s.dropUnconfirmed(t, &s.left)
 		s.dropDeparted(t, &s.left)
 		s.left = max(0, s.left-t.trimArchive(at.Now))
@@ -29,9 +29,9 @@ func (s *State) Pulse(at Moment) []Event {
 	return s.events
 }
 
-// NextPulse returns when Pulse next has something to do; false when it has nothing
+// NextTick returns when Pulse next has something to do; false when it has nothing
 // to wait for. It only reads.
-func (s *State) NextPulse() (Time, bool) {
+func (s *State) NextTick() (Time, bool) {
 	if s.nextFanOut() <= s.now || len(s.deleted) > 0 {
 		return s.now, true
 	}
