@@ -122,9 +122,9 @@ func (n *Node) Topic(key sns.TopicKey, after sns.SubscriptionPlace, limit int) (
 }
 
 // AskTopics answers a question from this node's state, however old that is.
-func (n *Node) AskTopics(q sns.Question) (result sns.Result, refusal *sns.Error) {
+func (n *Node) AskTopics(q sns.Read) (result sns.Result, refusal *sns.Error) {
 	now := n.clock.Now()
-	n.machine.View(func(v raftfsm.View) { result, refusal = v.Topics().Answer(now, q) })
+	n.machine.View(func(v raftfsm.View) { result, refusal = v.Topics().Read(now, q) })
 	return result, refusal
 }
 

@@ -32,10 +32,10 @@ type gateway struct {
 	services *raftfsm.Registry
 	log      *slog.Logger
 
-	reign     atomic.Pointer[reign]
-	waits     waits
-	questions chan *question
-	calls     sync.Pool // of *[]byte: requests
+	reign atomic.Pointer[reign]
+	waits waits
+	reads chan *forwardedRead
+	calls sync.Pool // of *[]byte: requests
 
 	mu      sync.Mutex
 	opened  *session      // nil: there is none yet, or any more
@@ -57,7 +57,7 @@ func newGateway(n *Node) *gateway {
 	g := &gateway{
 		node: n.config.NodeName, group: n.group, line: n.line, sizer: n.sizer, members: n.members, port: n.port,
 		elapsed: n.config.Elapsed, leader: n.group.leader, log: n.config.Logger,
-		services: n.machine.Services(), version: n.machine.Version, questions: make(chan *question, maxQuestions),
+		services: n.machine.Services(), version: n.machine.Version, reads: make(chan *forwardedRead, maxReadBatch),
 		renewed: make(chan struct{}), drained: make(chan struct{}),
 	}
 	g.drain = sync.OnceFunc(func() { close(g.drained) })
@@ -79,15 +79,15 @@ func (g *gateway) handle() {
 	g.port.Handle(peer.MethodReceive, g.answerReceive)
 	g.port.Handle(peer.MethodContents, g.answerContents)
 	g.port.Handle(peer.MethodTurn, g.answerTurn)
-	g.port.Handle(peer.MethodQuestions, g.answerQuestions)
+	g.port.Handle(peer.MethodReads, g.handleReads)
 	g.port.Handle(peer.MethodTerm, g.answerTerm)
 }
 
 // loops are what has to run for the gateway to work.
 func (g *gateway) loops() []func(context.Context) {
 	loops := []func(context.Context){g.follow, g.keepSession, g.pollTerms}
-	for range questionLanes {
-		loops = append(loops, g.sendQuestions)
+	for range readLanes {
+		loops = append(loops, g.sendReads)
 	}
 	return loops
 }

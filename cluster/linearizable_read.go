@@ -28,7 +28,7 @@ func (n *Node) read(ctx context.Context, c raftfsm.Command, timeout time.Duratio
 			return g.read(c)
 		}
 		if n.gateway != nil {
-			if outcome, err := n.gateway.forwardQuestion(ctx, c); !errors.Is(err, errAskAgain) {
+			if outcome, err := n.gateway.sendRead(ctx, c); !errors.Is(err, errAskAgain) {
 				return outcome, err
 			}
 		}

@@ -18,39 +18,39 @@ import (
 //
 // An answer may end early; the rest is asked again. That of a node that does not lead is empty.
 const (
-	maxQuestions     = 256     // in a batch
-	maxQuestionBytes = 1 << 20 // with which a request, or an answer, is full
-	questionLanes    = 2       // batches on their way at a time
+	maxReadBatch      = 256     // in a batch
+	maxReadBatchBytes = 1 << 20 // with which a request, or an answer, is full
+	readLanes         = 2       // batches on their way at a time
 )
 
 // errAskAgain says that no leader has answered this time.
 var errAskAgain = errors.New("retry the read")
 
-// question is one on its way to the leader.
-type question struct {
+// forwardedRead is one on its way to the leader.
+type forwardedRead struct {
 	command []byte
 	done    chan struct{} // closed when outcome and err are set
 	outcome raftfsm.Outcome
 	err     error
 }
 
-// questionBatch is a request.
-type questionBatch struct {
+// readBatch is a request.
+type readBatch struct {
 	relay    bool   // a member that does not lead passes it on
 	term     uint64 // that the sender was in when it had all the questions
 	commands [][]byte
 }
 
-func questionBatchFields(f *fields.Walk, b questionBatch) questionBatch {
+func readBatchFields(f *fields.Walk, b readBatch) readBatch {
 	b.relay = f.Bool(b.relay)
 	b.term = f.U64(b.term)
-	b.commands = fields.List(f, b.commands, maxQuestions, (*fields.Walk).Bytes)
+	b.commands = fields.List(f, b.commands, maxReadBatch, (*fields.Walk).Bytes)
 	return b
 }
 
-// forwardQuestion asks another member that leads, once. The error is errAskAgain, or one of
+// sendRead asks another member that leads, once. The error is errAskAgain, or one of
 // Node.read.
-func (g *gateway) forwardQuestion(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
+func (g *gateway) sendRead(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 	r := g.reign.Load()
 	if !r.known || r.here {
 		return raftfsm.Outcome{}, errAskAgain
@@ -59,8 +59,8 @@ func (g *gateway) forwardQuestion(ctx context.Context, c raftfsm.Command) (raftf
 	if err != nil {
 		return raftfsm.Outcome{}, fmt.Errorf("%w: %w", errUnanswered, err)
 	}
-	q := &question{command: command, done: make(chan struct{}), err: errAskAgain}
-	for queue := g.questions; ; queue = nil {
+	q := &forwardedRead{command: command, done: make(chan struct{}), err: errAskAgain}
+	for queue := g.reads; ; queue = nil {
 		select {
 		case queue <- q:
 		case <-q.done:
@@ -73,11 +73,11 @@ func (g *gateway) forwardQuestion(ctx context.Context, c raftfsm.Command) (raftf
 	}
 }
 
-// sendQuestions sends the questions that wait, a batch at a time, until ctx is done.
-func (g *gateway) sendQuestions(ctx context.Context) {
+// sendReads sends the questions that wait, a batch at a time, until ctx is done.
+func (g *gateway) sendReads(ctx context.Context) {
 	for {
 		select {
-		case first := <-g.questions:
+		case first := <-g.reads:
 			runtime.Gosched() // those who are about to ask share the trip
 			g.settle(g.gather(first))
 		case <-ctx.Done():
@@ -87,11 +87,11 @@ func (g *gateway) sendQuestions(ctx context.Context) {
 }
 
 // gather is a batch that begins with first.
-func (g *gateway) gather(first *question) []*question {
-	batch, size := []*question{first}, len(first.command)
-	for len(batch) < maxQuestions && size < maxQuestionBytes {
+func (g *gateway) gather(first *forwardedRead) []*forwardedRead {
+	batch, size := []*forwardedRead{first}, len(first.command)
+	for len(batch) < maxReadBatch && size < maxReadBatchBytes {
 		select {
-		case q := <-g.questions:
+		case q := <-g.reads:
 			batch, size = append(batch, q), size+len(q.command)
 		default:
 			return batch
@@ -101,7 +101,7 @@ func (g *gateway) gather(first *question) []*question {
 }
 
 // settle asks the leader until all of a batch is answered, or it does not answer.
-func (g *gateway) settle(batch []*question) {
+func (g *gateway) settle(batch []*forwardedRead) {
 	commands := make([][]byte, len(batch))
 	for i, q := range batch {
 		commands[i] = q.command
@@ -113,7 +113,7 @@ func (g *gateway) settle(batch []*question) {
 			answer = g.askLeader(g.reign.Load(), commands[i:])
 		}
 		if answers = len(answer) > 0; answers {
-			q.outcome, answer, q.err = g.readQuestionAnswer(answer)
+			q.outcome, answer, q.err = g.decodeReadResponse(answer)
 		}
 		close(q.done)
 	}
@@ -127,15 +127,15 @@ func (g *gateway) askLeader(r *reign, commands [][]byte) []byte {
 	ctx, cancel := context.WithTimeout(r.ctx, g.group.timeout)
 	defer cancel()
 	var f fields.Walk
-	questionBatchFields(&f, questionBatch{relay: r.via.Name != "", term: g.group.raft.Load().CurrentTerm(), commands: commands})
-	answer, _ := g.port.Call(ctx, r.to(), peer.MethodQuestions, f.Data) // the pings tell why
+	readBatchFields(&f, readBatch{relay: r.via.Name != "", term: g.group.raft.Load().CurrentTerm(), commands: commands})
+	answer, _ := g.port.Call(ctx, r.to(), peer.MethodReads, f.Data) // the pings tell why
 	return answer
 }
 
-// answerQuestions is the peer.Handler of questions.
-func (g *gateway) answerQuestions(ctx context.Context, from string, request []byte) (answer []byte) {
+// handleReads is the peer.Handler of questions.
+func (g *gateway) handleReads(ctx context.Context, from string, request []byte) (answer []byte) {
 	f := fields.Walk{Data: request, Reading: true}
-	batch := questionBatchFields(&f, questionBatch{})
+	batch := readBatchFields(&f, readBatch{})
 	if f.End() != nil {
 		return nil
 	}
@@ -146,14 +146,14 @@ func (g *gateway) answerQuestions(ctx context.Context, from string, request []by
 		return nil
 	}
 	for _, command := range batch.commands {
-		if answer = g.appendQuestionAnswer(answer, command); len(answer) >= maxQuestionBytes {
+		if answer = g.appendReadResponse(answer, command); len(answer) >= maxReadBatchBytes {
 			break
 		}
 	}
 	return answer
 }
 
-func (g *gateway) appendQuestionAnswer(dst, command []byte) []byte {
+func (g *gateway) appendReadResponse(dst, command []byte) []byte {
 	c, err := g.services.DecodeGuarded(command)
 	if err != nil {
 		g.log.Error("malformed read request from a member", "err", err)
@@ -168,8 +168,8 @@ func (g *gateway) appendQuestionAnswer(dst, command []byte) []byte {
 	return append(dst, byte(statusFault))
 }
 
-// readQuestionAnswer reads the first answer in b, which is not empty.
-func (g *gateway) readQuestionAnswer(b []byte) (o raftfsm.Outcome, rest []byte, err error) {
+// decodeReadResponse reads the first answer in b, which is not empty.
+func (g *gateway) decodeReadResponse(b []byte) (o raftfsm.Outcome, rest []byte, err error) {
 	switch callStatus(b[0]) {
 	case statusAnswered:
 		if o, rest, err = g.services.DecodeOutcome(b[1:]); err != nil {

@@ -29,7 +29,7 @@ func readTag(t *testing.T, n *Node) (string, error) {
 	return outcome.Result.(sqs.ListQueueTagsResult).Tags[0].Value, nil
 }
 
-func TestQuestionsTakeNoEntryAndNoTime(t *testing.T) {
+func TestReadsTakeNoEntryAndNoTime(t *testing.T) {
 	for _, size := range []int{2, 3, 5} {
 		synctest.Test(t, func(t *testing.T) {
 			c := startNodes(t, size)
@@ -60,7 +60,7 @@ func TestQuestionsTakeNoEntryAndNoTime(t *testing.T) {
 }
 
 // A follower that has not heard of a queue yet does not refuse it.
-func TestQuestionsOfFollowerThatLostTheLeader(t *testing.T) {
+func TestReadsOfFollowerThatLostTheLeader(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, leader, follower int) {
 		time.Sleep(time.Second)
 		setTag(t, c.list[leader], "new")
@@ -74,7 +74,7 @@ func TestQuestionsOfFollowerThatLostTheLeader(t *testing.T) {
 }
 
 // The leader has not noticed yet that it is cut off. With five, neither has one follower.
-func TestMinorityAnswersNoQuestion(t *testing.T) {
+func TestMinorityServesNoRead(t *testing.T) {
 	for _, size := range []int{3, 5} {
 		synctest.Test(t, func(t *testing.T) {
 			c := startNodes(t, size)
@@ -121,7 +121,7 @@ func TestStoredSendIsNotToldThatItsQueueIsGone(t *testing.T) {
 
 func TestAnswersLargerThanABatch(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
-		want := strings.Repeat("x", maxQuestionBytes/3)
+		want := strings.Repeat("x", maxReadBatchBytes/3)
 		setTag(t, c.list[c.leader()], want)
 		var all sync.WaitGroup
 		for range 20 {

@@ -274,7 +274,7 @@ func TestCrashWhileRaftWaitsForTheLeadersSync(t *testing.T) {
 	}
 }
 
-func TestQuestionsDoNotSeeTheTail(t *testing.T) {
+func TestReadsDoNotSeeTheTail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startCrashRun(t, 3)
 		r.disk(r.order[0]).syncUpTo(r.base)

@@ -117,9 +117,9 @@ func (a *plainOrLogin) Start(server *smtp.ServerInfo) (string, []byte, error) {
 	return "LOGIN", nil, nil
 }
 
-func (a *plainOrLogin) Next(question []byte, more bool) ([]byte, error) {
+func (a *plainOrLogin) Next(challenge []byte, more bool) ([]byte, error) {
 	if !more || len(a.answers) == 0 {
-		return a.plain.Next(question, more)
+		return a.plain.Next(challenge, more)
 	}
 	answer := a.answers[0]
 	a.answers = a.answers[1:]

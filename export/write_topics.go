@@ -65,8 +65,8 @@ func (w *writer) subscriptions(key sns.TopicKey) {
 }
 
 // ask answers a question about a sound topic. A refusal ends the export.
-func ask[R sns.Result](w *writer, q sns.Question) (result R) {
-	answer, refusal := w.view.Topics().Answer(w.now, q)
+func ask[R sns.Result](w *writer, q sns.Read) (result R) {
+	answer, refusal := w.view.Topics().Read(w.now, q)
 	if refusal != nil {
 		w.err = fmt.Errorf("read topic %s: %w", q.Target().Name, refusal)
 		return result

@@ -32,7 +32,7 @@ func TestBadSubscriptionAttributesAreNotProposed(t *testing.T) {
 			"Action=SetSubscriptionAttributes&SubscriptionArn=" + subscription + "&AttributeValue={&AttributeName=" + name,
 		} {
 			r := e.sns(form)
-			if _, asked := e.broker.last().(sns.Question); r.status != 400 || !asked {
+			if _, asked := e.broker.last().(sns.Read); r.status != 400 || !asked {
 				t.Errorf("%s: got %d after %T, want 400 after a question", form, r.status, e.broker.last())
 			}
 			if r := e.sns(strings.Replace(form, "orders", "missing", 1)); r.status != 404 {

@@ -58,7 +58,7 @@ func TestClusterReplay(t *testing.T) {
 	c.restart(leader)
 	awaitReplayed(t, c.leader().Admin(), archived)
 	awaitTrue(t, "the end of the replay", func() bool {
-		return between(l.call(subscriptionQuestion(subscription)), "<key>ReplayStatus</key><value>", "<") == "Completed"
+		return between(l.call(subscriptionRead(subscription)), "<key>ReplayStatus</key><value>", "<") == "Completed"
 	})
 	t.Logf("%d messages replayed in %v; the leader was killed with %d left", archived, time.Since(began), left)
 	stop()

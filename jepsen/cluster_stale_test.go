@@ -57,7 +57,7 @@ func (s *pastState) ask(n *fault.Node, times int) (answered func() int) {
 	var asking, asked sync.WaitGroup
 	var mu sync.Mutex
 	good := 0
-	question := func(f func(*workload.Client) (ok bool, past string)) {
+	read := func(f func(*workload.Client) (ok bool, past string)) {
 		asked.Add(1)
 		asking.Go(func() {
 			client := s.c.unrecorded(n)
@@ -74,9 +74,9 @@ func (s *pastState) ask(n *fault.Node, times int) (answered func() int) {
 		})
 	}
 	for range times {
-		question(s.askAttribute)
-		question(s.askList)
-		question(s.askMessages)
+		read(s.askAttribute)
+		read(s.askList)
+		read(s.askMessages)
 	}
 	asked.Wait()
 	time.Sleep(200 * time.Millisecond) // until the questions are in the node's sockets

@@ -49,7 +49,7 @@ func (s *scenario) store(prefix string) {
 		s.services(prefix)
 	}
 	s.moveTask(prefix+"-moving", prefix+"-moved")
-	s.ask(accountQuestions()...)
+	s.ask(accountReads()...)
 }
 
 // settings changes one, and adds a signing key.
@@ -128,7 +128,7 @@ func (s *scenario) removals(purged, deleted string) {
 	s.call(queueRequest("DeleteQueue", deleted))
 	s.call(snsRequest("CreateTopic", "Name", deleted))
 	s.call(snsRequest("DeleteTopic", "TopicArn", topicARN+deleted))
-	s.ask(topicQuestions(deleted)...)
+	s.ask(topicReads(deleted)...)
 	s.later(createRequest(deleted, object{}))
 }
 
@@ -143,7 +143,7 @@ func (s *scenario) topic(name string) {
 	s.call(snsRequest("TagResource", "ResourceArn", arn, "Tags.member.1.Key", "team", "Tags.member.1.Value", name))
 	s.call(snsRequest("AddPermission", "TopicArn", arn, "Label", "l", "AWSAccountId.member.1", "111122223333", "ActionName.member.1", "Publish"))
 	s.call(snsRequest("PutDataProtectionPolicy", "ResourceArn", arn, "DataProtectionPolicy", protectionPolicy))
-	s.ask(topicQuestions(name)...)
+	s.ask(topicReads(name)...)
 	signed, filtered := name+"-signed", name+"-filtered"
 	s.subscribe(name, signed, object{})
 	subscription := s.subscribe(name, filtered, object{})
@@ -165,7 +165,7 @@ func (s *scenario) topic(name string) {
 // fifoTopic knows a deduplication id.
 func (s *scenario) fifoTopic(name string) {
 	s.call(snsRequest("CreateTopic", "Name", name, "Attributes.entry.1.key", "FifoTopic", "Attributes.entry.1.value", "true"))
-	s.ask(topicQuestions(name)...)
+	s.ask(topicReads(name)...)
 	s.subscribe(name, name, object{"FifoQueue": "true"})
 	publish := snsRequest("Publish", "TopicArn", topicARN+name, "Message", "once", "MessageGroupId", "g", "MessageDeduplicationId", "once")
 	s.call(publish)
@@ -180,7 +180,7 @@ func (s *scenario) endpoint(topic string) {
 	arn := between(s.call(snsRequest("ListSubscriptionsByTopic", "TopicArn", topicARN+topic)), "<SubscriptionArn>", "<")
 	s.operate("topic", "pause", arn)
 	s.call(snsRequest("Publish", "TopicArn", topicARN+topic, "Message", "owed"))
-	s.ask(subscriptionQuestion(arn))
+	s.ask(subscriptionRead(arn))
 	s.list("topic", "jobs", arn, "--json")
 }
 
@@ -189,7 +189,7 @@ func (s *scenario) archive(topic string) {
 	s.call(snsRequest("CreateTopic", "Name", topic, "Attributes.entry.1.key", "FifoTopic", "Attributes.entry.1.value", "true",
 		"Attributes.entry.2.key", "ArchivePolicy", "Attributes.entry.2.value", `{"MessageRetentionPeriod":1}`))
 	s.call(snsRequest("Publish", "TopicArn", topicARN+topic, "Message", "kept", "MessageGroupId", "g", "MessageDeduplicationId", "kept"))
-	s.ask(topicQuestions(topic)...)
+	s.ask(topicReads(topic)...)
 	s.list("topic", "archives", "--json")
 }
 
@@ -252,14 +252,14 @@ func (s *scenario) refuseUntil(enough func() bool) {
 // queue creates a queue, about which all questions will be asked.
 func (s *scenario) queue(name string, attributes object) {
 	s.call(createRequest(name, attributes))
-	s.ask(queueQuestions(name)...)
+	s.ask(queueReads(name)...)
 }
 
 // subscribe subscribes a new queue to a topic, and returns the ARN of the subscription.
 func (s *scenario) subscribe(topic, queue string, attributes object) string {
 	s.queue(queue, attributes)
 	arn := between(s.call(subscribeRequest(topic, queue)), "<SubscriptionArn>", "<")
-	s.ask(subscriptionQuestion(arn))
+	s.ask(subscriptionRead(arn))
 	return arn
 }
 

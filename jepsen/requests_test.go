@@ -6,15 +6,15 @@ import (
 	"testing"
 )
 
-// accountQuestions name no queue and no topic. With the three lists below they are all
+// accountReads name no queue and no topic. With the three lists below they are all
 // questions that the state answers.
-func accountQuestions() []request {
+func accountReads() []request {
 	return []request{
 		sqsRequest("ListQueues", object{}), snsRequest("ListTopics"), snsRequest("ListSubscriptions"), snsRequest("GetSMSAttributes"),
 	}
 }
 
-func queueQuestions(q string) []request {
+func queueReads(q string) []request {
 	return []request{
 		sqsRequest("GetQueueUrl", object{"QueueName": q}),
 		attributesRequest(q),
@@ -24,7 +24,7 @@ func queueQuestions(q string) []request {
 	}
 }
 
-func topicQuestions(topic string) []request {
+func topicReads(topic string) []request {
 	return []request{
 		snsRequest("GetTopicAttributes", "TopicArn", topicARN+topic),
 		snsRequest("ListSubscriptionsByTopic", "TopicArn", topicARN+topic),
@@ -33,7 +33,7 @@ func topicQuestions(topic string) []request {
 	}
 }
 
-func subscriptionQuestion(arn string) request {
+func subscriptionRead(arn string) request {
 	return snsRequest("GetSubscriptionAttributes", "SubscriptionArn", arn)
 }
 

@@ -110,7 +110,7 @@ func describeTopicCommand(c any) fsm.CommandInfo {
 		}
 	case sns.CreateTopic:
 		info.Creates = true
-	case sns.Question:
+	case sns.Read:
 		info.Read = true
 	}
 	return info
@@ -156,8 +156,8 @@ func (s topicState) afterApply(m *Machine, o *Outcome, c Command, _ [][]byte) {
 }
 
 func (s topicState) Read(now sns.Time, c any) (any, error) {
-	if q, ok := c.(sns.Question); ok {
-		return resultOrError(s.Answer(now, q))
+	if q, ok := c.(sns.Read); ok {
+		return resultOrError(s.State.Read(now, q))
 	}
 	if result, err, missing := s.Missing(c.(sns.Command)); missing {
 		return resultOrError(result, err)

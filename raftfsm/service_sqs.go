@@ -89,7 +89,7 @@ func describeQueueCommand(c any) fsm.CommandInfo {
 		}
 	case sqs.CreateQueue:
 		info.Creates = true
-	case sqs.Question:
+	case sqs.Read:
 		info.Read = true
 	}
 	return info
@@ -129,8 +129,8 @@ func (queueState) afterApply(m *Machine, o *Outcome, c Command, bodies [][]byte)
 }
 
 func (s queueState) Read(now sqs.Time, c any) (any, error) {
-	if q, ok := c.(sqs.Question); ok {
-		return resultOrError(s.Answer(now, q))
+	if q, ok := c.(sqs.Read); ok {
+		return resultOrError(s.State.Read(now, q))
 	}
 	if result, err, missing := s.Missing(c.(sqs.Command)); missing {
 		return resultOrError(result, err)

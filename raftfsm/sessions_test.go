@@ -222,9 +222,9 @@ func (m *sessionModel) do(o Origin, c Command, bodiesOfEntry uint64) Outcome {
 		delete(s.kept, o.Number)
 	}
 	outcome := m.executed(c, bodiesOfEntry)
-	_, question := c.(sqs.GetQueueAttributes)
+	_, read := c.(sqs.GetQueueAttributes)
 	received, isReceive := outcome.Result.(sqs.ReceiveMessageResult)
-	if foundNothing := isReceive && len(received.Messages) == 0; !question && !foundNothing {
+	if foundNothing := isReceive && len(received.Messages) == 0; !read && !foundNothing {
 		s.kept[o.Number] = outcome
 	}
 	return outcome

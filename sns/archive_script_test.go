@@ -45,11 +45,11 @@ func (s *script) archives() string {
 			continue
 		}
 		fmt.Fprintf(&b, "%s: messages=%d delivered=%d failed=%d withheld=%d", c.Topic.Name, a.Messages, a.ReplayDelivered, a.ReplayFailed, a.Withheld)
-		topic, _ := s.state.Answer(s.now, sns.GetTopicAttributes{Topic: c.Topic})
+		topic, _ := s.state.Read(s.now, sns.GetTopicAttributes{Topic: c.Topic})
 		show(topic.(sns.GetTopicAttributesResult).Attributes, sns.BeginningArchiveTime)
 		for _, r := range a.Replays {
 			fmt.Fprintf(&b, "  done=%d left=%d", r.Done, r.Left)
-			sub, _ := s.state.Answer(s.now, sns.GetSubscriptionAttributes{Topic: c.Topic, Subscription: r.Subscription})
+			sub, _ := s.state.Read(s.now, sns.GetSubscriptionAttributes{Topic: c.Topic, Subscription: r.Subscription})
 			show(sub.(sns.GetSubscriptionAttributesResult).Attributes, sns.ReplayStatus)
 		}
 	}

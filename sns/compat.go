@@ -14,3 +14,13 @@ func (s *State) NextPulse() (Time, bool) { return s.NextTick() }
 //
 // Deprecated: Use TickSteps.
 const PulseSteps = TickSteps
+
+// Question is the former name of Read.
+//
+// Deprecated: Use Read.
+type Question = Read
+
+// Answer is the former name of Read.
+//
+// Deprecated: Use Read.
+func (s *State) Answer(now Time, q Read) (Result, *Error) { return s.Read(now, q) }

@@ -27,7 +27,7 @@ type GetDataProtectionPolicyResult struct{ Policy string }
 // Target implements Command.
 func (c GetDataProtectionPolicy) Target() TopicKey { return c.Topic }
 
-func (GetDataProtectionPolicy) question() {}
+func (GetDataProtectionPolicy) readOnly() {}
 
 func (GetDataProtectionPolicyResult) snsResult() {}
 

@@ -109,7 +109,7 @@ func (g *topicPlayer) step(t *testing.T) string {
 		}
 	}
 	if g.entry%50 == 0 {
-		if problem := g.compareQuestions(); problem != "" {
+		if problem := g.compareReads(); problem != "" {
 			return problem
 		}
 	}

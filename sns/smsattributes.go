@@ -35,7 +35,7 @@ type GetSMSAttributesResult struct{ Attributes []Attribute }
 // Target implements Command.
 func (c GetSMSAttributes) Target() TopicKey { return TopicKey{Account: c.Account} }
 
-func (GetSMSAttributes) question() {}
+func (GetSMSAttributes) readOnly() {}
 
 func (GetSMSAttributesResult) snsResult() {}
 

@@ -43,7 +43,7 @@ type ListedSubscription struct {
 // Target implements Command.
 func (c ListSubscriptions) Target() TopicKey { return TopicKey{Account: c.Account} }
 
-func (ListSubscriptions) question() {}
+func (ListSubscriptions) readOnly() {}
 
 func (ListSubscriptionsResult) snsResult() {}
 
@@ -81,7 +81,7 @@ type ListSubscriptionsByTopic struct {
 // Target implements Command.
 func (c ListSubscriptionsByTopic) Target() TopicKey { return c.Topic }
 
-func (ListSubscriptionsByTopic) question() {}
+func (ListSubscriptionsByTopic) readOnly() {}
 
 func (c ListSubscriptionsByTopic) apply(s *State, _ Moment) (Result, *Error) {
 	t, err := s.sound(c.Topic)

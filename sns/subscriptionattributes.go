@@ -27,7 +27,7 @@ type GetSubscriptionAttributesResult struct {
 // Target implements Command.
 func (c GetSubscriptionAttributes) Target() TopicKey { return c.Topic }
 
-func (GetSubscriptionAttributes) question() {}
+func (GetSubscriptionAttributes) readOnly() {}
 
 func (GetSubscriptionAttributesResult) snsResult() {}
 

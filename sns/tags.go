@@ -77,7 +77,7 @@ type ListTagsForResourceResult struct{ Tags []Tag }
 // Target implements Command.
 func (c ListTagsForResource) Target() TopicKey { return c.Topic }
 
-func (ListTagsForResource) question() {}
+func (ListTagsForResource) readOnly() {}
 
 func (ListTagsForResourceResult) snsResult() {}
 

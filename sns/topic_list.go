@@ -16,7 +16,7 @@ type ListTopicsResult struct {
 // Target implements Command.
 func (c ListTopics) Target() TopicKey { return TopicKey{Account: c.Account} }
 
-func (ListTopics) question() {}
+func (ListTopics) readOnly() {}
 
 func (ListTopicsResult) snsResult() {}
 

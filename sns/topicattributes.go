@@ -23,7 +23,7 @@ type GetTopicAttributesResult struct {
 // Target implements Command.
 func (c GetTopicAttributes) Target() TopicKey { return c.Topic }
 
-func (GetTopicAttributes) question() {}
+func (GetTopicAttributes) readOnly() {}
 
 func (GetTopicAttributesResult) snsResult() {}
 

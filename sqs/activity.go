@@ -41,7 +41,7 @@ type activity struct {
 
 // observeTarget is observe for the queue that a command may change.
 func (s *State) observeTarget(c Command) {
-	if _, reads := c.(Question); reads {
+	if _, reads := c.(Read); reads {
 		return
 	}
 	if q := s.queues[c.Target()]; q != nil {

@@ -9,3 +9,13 @@ func (s *State) Pulse(at Moment) []Event { return s.Tick(at) }
 //
 // Deprecated: Use NextTick.
 func (s *State) NextPulse() (Time, bool) { return s.NextTick() }
+
+// Question is the former name of Read.
+//
+// Deprecated: Use Read.
+type Question = Read
+
+// Answer is the former name of Read.
+//
+// Deprecated: Use Read.
+func (s *State) Answer(now Time, q Read) (Result, *Error) { return s.Read(now, q) }

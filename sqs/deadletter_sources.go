@@ -22,7 +22,7 @@ type ListDeadLetterSourceQueuesResult struct {
 // Target implements Command.
 func (c ListDeadLetterSourceQueues) Target() QueueKey { return c.Queue }
 
-func (ListDeadLetterSourceQueues) question() {}
+func (ListDeadLetterSourceQueues) readOnly() {}
 
 func (ListDeadLetterSourceQueuesResult) sqsResult() {}
 

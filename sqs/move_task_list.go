@@ -25,7 +25,7 @@ type MoveTask struct {
 // Target implements Command.
 func (c ListMessageMoveTasks) Target() QueueKey { return c.Source }
 
-func (ListMessageMoveTasks) question() {}
+func (ListMessageMoveTasks) readOnly() {}
 
 func (ListMessageMoveTasksResult) sqsResult() {}
 

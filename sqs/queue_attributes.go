@@ -17,7 +17,7 @@ type GetQueueAttributesResult struct {
 // Target implements Command.
 func (c GetQueueAttributes) Target() QueueKey { return c.Queue }
 
-func (GetQueueAttributes) question() {}
+func (GetQueueAttributes) readOnly() {}
 
 func (GetQueueAttributesResult) sqsResult() {}
 

@@ -19,7 +19,7 @@ type ListQueuesResult struct {
 // Target implements Command.
 func (c ListQueues) Target() QueueKey { return QueueKey{Account: c.Account} }
 
-func (ListQueues) question() {}
+func (ListQueues) readOnly() {}
 
 func (ListQueuesResult) sqsResult() {}
 
@@ -48,7 +48,7 @@ type GetQueueUrl struct{ Queue QueueKey } //nolint:revive // the action's own na
 // Target implements Command.
 func (c GetQueueUrl) Target() QueueKey { return c.Queue }
 
-func (GetQueueUrl) question() {}
+func (GetQueueUrl) readOnly() {}
 
 func (c GetQueueUrl) apply(s *State, _ Moment) (Result, []Event, *Error) {
 	if _, err := s.found(c.Queue); err != nil {

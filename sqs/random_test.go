@@ -89,7 +89,7 @@ const (
 	// twinEvery is after how many commands there is another snapshot, censusEvery
 	// after how many all queues are looked at.
 	twinEvery, censusEvery = 400, 4
-	questionsEvery         = 251 // a prime, so that every queue has its turn
+	readsEvery             = 251 // a prime, so that every queue has its turn
 )
 
 var modelQueues = [modelQueueCount]string{"a", "b", "c", "d", "e.fifo", "f.fifo", "g.fifo"}
@@ -115,8 +115,8 @@ func (g *generator) step(t *testing.T) string {
 			return problem
 		}
 	}
-	if g.steps%questionsEvery == 0 {
-		if problem := g.compareQuestions(); problem != "" {
+	if g.steps%readsEvery == 0 {
+		if problem := g.compareReads(); problem != "" {
 			return problem
 		}
 	}

@@ -74,7 +74,7 @@ type ListQueueTagsResult struct{ Tags []Tag }
 // Target implements Command.
 func (c ListQueueTags) Target() QueueKey { return c.Queue }
 
-func (ListQueueTags) question() {}
+func (ListQueueTags) readOnly() {}
 
 func (ListQueueTagsResult) sqsResult() {}
 

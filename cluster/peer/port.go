@@ -33,7 +33,7 @@ const (
 	MethodReceive   byte = 4
 	MethodBody      byte = 5
 	MethodTurn      byte = 7
-	MethodQuestions byte = 8
+	MethodReads     byte = 8
 	MethodTerm      byte = 9
 	MethodMembers   byte = 10
 	MethodLeave     byte = 11

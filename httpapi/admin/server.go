@@ -42,7 +42,7 @@ type Node interface {
 	Queue(key sqs.QueueKey) (sqs.QueueDescription, bool)
 	Topics() []sns.TopicCensus
 	Topic(key sns.TopicKey, after sns.SubscriptionPlace, limit int) (sns.TopicCensus, sns.ListSubscriptionsResult, bool)
-	AskTopics(q sns.Question) (sns.Result, *sns.Error)
+	AskTopics(q sns.Read) (sns.Result, *sns.Error)
 	TryPublish(q sns.TrialQuery) (*sns.Trial, *sns.Error)
 	Checkups() ([]*sqs.Checkup, []*sns.Checkup)
 	Deliveries(key sns.SubscriptionKey) (sns.Deliveries, bool)

@@ -45,8 +45,8 @@ func (s *server) getTopic(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *server) subscriptionSettings(key sns.SubscriptionKey) SubscriptionSettings {
-	question, values := sns.GetSubscriptionAttributes{Topic: key.Topic, Subscription: key.ID}, map[sns.AttributeName]string{}
-	for _, a := range askTopics[sns.GetSubscriptionAttributesResult](s.Node, question).Attributes {
+	read, values := sns.GetSubscriptionAttributes{Topic: key.Topic, Subscription: key.ID}, map[sns.AttributeName]string{}
+	for _, a := range askTopics[sns.GetSubscriptionAttributesResult](s.Node, read).Attributes {
 		values[a.Name] = a.Value
 	}
 	settings := SubscriptionSettings{Raw: values[sns.RawMessageDelivery] == "true"}
@@ -61,7 +61,7 @@ func (s *server) subscriptionSettings(key sns.SubscriptionKey) SubscriptionSetti
 }
 
 // askTopics gives an empty answer about what is damaged, or has gone since it was found.
-func askTopics[R sns.Result](node Node, q sns.Question) R {
+func askTopics[R sns.Result](node Node, q sns.Read) R {
 	result, _ := node.AskTopics(q)
 	answer, _ := result.(R)
 	return answer

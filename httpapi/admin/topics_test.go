@@ -97,6 +97,6 @@ func TestMetricsCapTopics(t *testing.T) {
 	}
 }
 
-func (*fakeNode) AskTopics(sns.Question) (sns.Result, *sns.Error) { return nil, sns.NoSuchTopic() }
+func (*fakeNode) AskTopics(sns.Read) (sns.Result, *sns.Error) { return nil, sns.NoSuchTopic() }
 
 func (*fakeNode) TryPublish(sns.TrialQuery) (*sns.Trial, *sns.Error) { return nil, sns.NoSuchTopic() }

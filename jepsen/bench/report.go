@@ -102,11 +102,11 @@ func microseconds(d time.Duration) float64 { return float64(d) / float64(time.Mi
 // goals are what the project wants to reach, as ratios to the floor, so that they
 // hold on any machine; 0 for what has none.
 type goals struct {
-	nodes    string
-	send     float64 // SendMessage, of the echo's rate
-	batch    float64 // messages of SendMessageBatch × 10, per SendMessage of the echo
-	cycle    float64 // send, receive and delete, of the echo's rate
-	question float64 // GetQueueAttributes and ListQueues, of the echo's rate
+	nodes string
+	send  float64 // SendMessage, of the echo's rate
+	batch float64 // messages of SendMessageBatch × 10, per SendMessage of the echo
+	cycle float64 // send, receive and delete, of the echo's rate
+	read  float64 // GetQueueAttributes and ListQueues, of the echo's rate
 }
 
 // goalsFor are those for so many nodes. The ones for a cluster are for three nodes
@@ -115,11 +115,11 @@ type goals struct {
 func goalsFor(nodes int) goals {
 	switch nodes {
 	case 1:
-		return goals{nodes: "one node", send: 0.6, batch: 2.5, cycle: 0.6, question: 0.85}
+		return goals{nodes: "one node", send: 0.6, batch: 2.5, cycle: 0.6, read: 0.85}
 	case 3:
-		return goals{nodes: "three nodes", send: 0.37, batch: 1.25, question: 0.5}
+		return goals{nodes: "three nodes", send: 0.37, batch: 1.25, read: 0.5}
 	}
-	return goals{nodes: fmt.Sprintf("%d nodes", nodes), send: 0.37, batch: 1.25, question: 0.5}
+	return goals{nodes: fmt.Sprintf("%d nodes", nodes), send: 0.37, batch: 1.25, read: 0.5}
 }
 
 // aims sets what was measured against the goals. A phase that did not run, or that
@@ -142,9 +142,9 @@ func (r Report) aims() []Aim {
 		case m.Phase == phaseCycle && m.Ratio > 0 && g.cycle > 0:
 			aims = append(aims, g.ratioAim("send + receive + delete", m, g.cycle))
 		case m.Phase == phaseAttributes && m.Ratio > 0:
-			aims = append(aims, g.ratioAim("GetQueueAttributes", m, g.question))
+			aims = append(aims, g.ratioAim("GetQueueAttributes", m, g.read))
 		case m.Phase == phaseList && m.Ratio > 0:
-			aims = append(aims, g.ratioAim("ListQueues", m, g.question))
+			aims = append(aims, g.ratioAim("ListQueues", m, g.read))
 		case m.Phase == phaseWake:
 			aims = append(aims, Aim{
 				"long-poll wake, p50", "≤ one commit + 1 ms",

@@ -197,7 +197,7 @@ func TestTopicsAreMeasured(t *testing.T) {
 	}
 }
 
-func TestQuestionsAreMeasured(t *testing.T) {
+func TestReadsAreMeasured(t *testing.T) {
 	for _, protocol := range []string{JSON, Query} {
 		f, endpoint := newFakeSQS(t)
 		report, err := Run(t.Context(), Options{

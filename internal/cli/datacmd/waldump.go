@@ -43,7 +43,7 @@ type DumpLine struct {
 	Changes  []string `json:"changes,omitempty"`  // of identities; their values may be secret
 	Result   string   `json:"result,omitempty"`
 
-	question bool // of a log of version 1; its answer is not worked out again
+	isRead bool // of a log of version 1; its answer is not worked out again
 }
 
 // Run prints the entries asked for. The log holds no results, so it works them
@@ -73,7 +73,7 @@ func (c *walDump) Run(out *cmdutil.Console) error {
 			return fmt.Errorf("entry %d: %w", entry.Index, err)
 		}
 		for i, result := range Replay(machine, entry) {
-			if !lines[i].question {
+			if !lines[i].isRead {
 				lines[i].Result = result
 			}
 		}
@@ -205,7 +205,7 @@ func linesOf(services *raftfsm.Registry, entry *raft.Log) ([]DumpLine, error) {
 		}
 		command = raftfsm.Unconfirm(command)
 		line.Kind, line.Account, line.Queue, line.Topic = services.CommandName(command), "", "", ""
-		line.question, line.Changes, line.Resource = services.IsRead(command), nil, ""
+		line.isRead, line.Changes, line.Resource = services.IsRead(command), nil, ""
 		switch c := command.(type) {
 		case sqs.Command:
 			line.Account, line.Queue = c.Target().Account, c.Target().Name

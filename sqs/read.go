@@ -1,16 +1,16 @@
 package sqs
 
-// Question is a Command that changes nothing, so that State.Answer can answer it
+// Read is a Command that changes nothing, so that State.Read can answer it
 // without an entry in the log. Logs of state version 1 hold questions; State.Apply
 // moves time for them as for any command.
-type Question interface {
+type Read interface {
 	Command
-	question()
+	readOnly()
 }
 
-// Answer answers a question as Apply would at now, or at the time of the latest
+// Read answers a question as Apply would at now, or at the time of the latest
 // command if that is later. It only reads.
-func (s *State) Answer(now Time, q Question) (Result, *Error) {
+func (s *State) Read(now Time, q Read) (Result, *Error) {
 	result, _, err := q.apply(s, Moment{Now: max(now, s.now)})
 	return result, err
 }

@@ -11,18 +11,18 @@ import (
 
 func TestReadChangesNothing(t *testing.T) {
 	m := ofVersion1(t)
-	before, questions := m.FullDigest(), 0
+	before, reads := m.FullDigest(), 0
 	for _, c := range filledCommands() {
 		o, err := m.Read(m.now.Add(time.Hour), c)
 		if IsQuestion(c) {
-			questions++
+			reads++
 		}
 		if answerable := IsQuestion(c) || m.Lacks(c); answerable != (err == nil) || answerable && o.Index != m.index {
 			t.Errorf("%T: got %+v, %v", c, o, err)
 		}
 	}
-	if questions < 14 || m.FullDigest() != before {
-		t.Errorf("%d questions, digest %v; want 14 at least, and %v", questions, m.FullDigest(), before)
+	if reads < 14 || m.FullDigest() != before {
+		t.Errorf("%d questions, digest %v; want 14 at least, and %v", reads, m.FullDigest(), before)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestLacksFollowsTheState(t *testing.T) {
 	check("restored", true, true)
 }
 
-func TestQuestionThatPanics(t *testing.T) {
+func TestReadThatPanics(t *testing.T) {
 	m := newTestMachine(t)
 	m.letPanic, m.state.services[sqsIndex] = false, queueState{}
 	if _, err := m.Read(m.now, sqs.ListQueues{}); err == nil || !strings.Contains(err.Error(), "ListQueues panicked") {

@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-func questions(k sns.TopicKey, id sns.SubscriptionID) []sns.Question {
-	return []sns.Question{
+func reads(k sns.TopicKey, id sns.SubscriptionID) []sns.Read {
+	return []sns.Read{
 		sns.GetTopicAttributes{Topic: k},
 		sns.ListTagsForResource{Topic: k},
 		sns.GetDataProtectionPolicy{Topic: k},
@@ -22,19 +22,19 @@ func questions(k sns.TopicKey, id sns.SubscriptionID) []sns.Question {
 	}
 }
 
-// compareQuestions asks every question: Answer changes nothing, not even the time, and
+// compareReads asks every question: Answer changes nothing, not even the time, and
 // says what Apply says.
-func (g *topicPlayer) compareQuestions() string {
+func (g *topicPlayer) compareReads() string {
 	k, id := key("missing"), sns.SubscriptionID{}
 	if len(g.known) > 0 && g.number%3 > 0 {
 		sub := g.known[g.number%len(g.known)]
 		k, id = key(sub.topic), sub.id
 	}
-	all := questions(k, id)
+	all := reads(k, id)
 	before := g.state.Freeze().AppendTo(nil)
 	var answers [][2]any
 	for _, q := range all {
-		result, err := g.state.Answer(g.now, q)
+		result, err := g.state.Read(g.now, q)
 		answers = append(answers, [2]any{result, err})
 	}
 	if !bytes.Equal(before, g.state.Freeze().AppendTo(nil)) {
@@ -43,7 +43,7 @@ func (g *topicPlayer) compareQuestions() string {
 	for i, q := range all {
 		result, _, err := g.state.Apply(g.moment(g.outlet), q)
 		g.twin.Apply(g.moment(g.other), q)
-		early, earlyErr := g.state.Answer(0, q) // time does not go back
+		early, earlyErr := g.state.Read(0, q) // time does not go back
 		if want := [2]any{result, err}; !reflect.DeepEqual(answers[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
 			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, answers[i], early, want)
 		}
@@ -65,7 +65,7 @@ func (g *topicPlayer) compareMissing(k sns.TopicKey) string {
 		sns.SetSubscriptionAttributes{Topic: k},
 		sns.PublishBatch{Topic: k},
 	}
-	for _, q := range questions(k, sns.SubscriptionID{}) {
+	for _, q := range reads(k, sns.SubscriptionID{}) {
 		all = append(all, q)
 	}
 	before := g.state.Freeze().AppendTo(nil)

@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-func questions(k sqs.QueueKey) []sqs.Question {
-	return []sqs.Question{
+func reads(k sqs.QueueKey) []sqs.Read {
+	return []sqs.Read{
 		sqs.GetQueueUrl{Queue: k},
 		sqs.GetQueueAttributes{Queue: k},
 		sqs.ListQueues{Account: k.Account, Limit: 5},
@@ -20,16 +20,16 @@ func questions(k sqs.QueueKey) []sqs.Question {
 	}
 }
 
-// compareQuestions asks every question: Answer changes nothing, not even the time, and
+// compareReads asks every question: Answer changes nothing, not even the time, and
 // says what Apply says.
-func (g *generator) compareQuestions() string {
+func (g *generator) compareReads() string {
 	names := append(modelQueues[:], "missing")
 	k := key(names[g.steps%len(names)])
-	all := questions(k)
+	all := reads(k)
 	before := g.state.Freeze().AppendTo(nil)
 	var answers [][2]any
 	for _, q := range all {
-		result, err := g.state.Answer(g.at.Now, q)
+		result, err := g.state.Read(g.at.Now, q)
 		answers = append(answers, [2]any{result, err})
 	}
 	if !bytes.Equal(before, g.state.Freeze().AppendTo(nil)) {
@@ -38,7 +38,7 @@ func (g *generator) compareQuestions() string {
 	for i, q := range all {
 		result, _, err := g.state.Apply(g.at, q)
 		g.twin.Apply(g.at, q)
-		early, earlyErr := g.state.Answer(0, q) // time does not go back
+		early, earlyErr := g.state.Read(0, q) // time does not go back
 		if want := [2]any{result, err}; !reflect.DeepEqual(answers[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
 			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, answers[i], early, want)
 		}
@@ -69,7 +69,7 @@ func (g *generator) compareMissing(k sqs.QueueKey) string {
 		sqs.RedriveMessage{Source: k, Task: sqs.TaskID{1}},
 		sqs.CancelMessageMoveTask{Source: k, Task: sqs.TaskID{1}},
 	}
-	for _, q := range questions(k) {
+	for _, q := range reads(k) {
 		all = append(all, q)
 	}
 	before := g.state.Freeze().AppendTo(nil)

@@ -10,10 +10,10 @@ import (
 
 // What changes nothing is no entry of the log: questions, malformed requests, and
 // requests to queues and topics that are not there.
-func TestQuestionsStayOffTheLog(t *testing.T)        { testQuestionsStayOffTheLog(t, 1) }
-func TestClusterQuestionsStayOffTheLog(t *testing.T) { testQuestionsStayOffTheLog(t, 3) }
+func TestReadsStayOffTheLog(t *testing.T)        { testReadsStayOffTheLog(t, 1) }
+func TestClusterReadsStayOffTheLog(t *testing.T) { testReadsStayOffTheLog(t, 3) }
 
-func testQuestionsStayOffTheLog(t *testing.T, size int) {
+func testReadsStayOffTheLog(t *testing.T, size int) {
 	requireAll(t)
 	times := 100
 	if testenv.Long() {
@@ -34,7 +34,7 @@ func testQuestionsStayOffTheLog(t *testing.T, size int) {
 	handle := between(prepare(queueRequest("ReceiveMessage", "q", "VisibilityTimeout", 3600, "WaitTimeSeconds", 20)), `"ReceiptHandle":"`, `"`)
 	term, before := status(t, nodes[0]).Term, lastApplied(t, nodes...)
 
-	for _, r := range slices.Concat(accountQuestions(), queueQuestions("q"), topicQuestions("t"), []request{subscriptionQuestion(subscription)}) {
+	for _, r := range slices.Concat(accountReads(), queueReads("q"), topicReads("t"), []request{subscriptionRead(subscription)}) {
 		inParallel(t, times, func(i int) error {
 			_, err := callers[i%size].call(r)
 			return err
@@ -43,7 +43,7 @@ func testQuestionsStayOffTheLog(t *testing.T, size int) {
 	for _, r := range malformedRequests() {
 		inParallel(t, times, func(i int) error { return callers[i%size].refused(r, "") })
 	}
-	for _, r := range append(requestsToNothing(handle), subscriptionQuestion(strings.Replace(subscription, ":t:", ":missing:", 1))) {
+	for _, r := range append(requestsToNothing(handle), subscriptionRead(strings.Replace(subscription, ":t:", ":missing:", 1))) {
 		inParallel(t, times, func(i int) error { return callers[i%size].refused(r, "exist") })
 	}
 
@@ -106,7 +106,7 @@ func malformedRequests() []request {
 // requestsToNothing name a queue or a topic that is not there.
 func requestsToNothing(handle string) []request {
 	const name, topic = "missing", topicARN + "missing"
-	return slices.Concat(queueQuestions(name), topicQuestions(name), []request{
+	return slices.Concat(queueReads(name), topicReads(name), []request{
 		sendRequest(name, "m"),
 		queueRequest("SendMessageBatch", name, "Entries", []object{{"Id": "1", "MessageBody": "m"}}),
 		queueRequest("ReceiveMessage", name),

@@ -1,0 +1,6 @@
+package peer
+
+// MethodQuestions is the former name of MethodReads.
+//
+// Deprecated: Use MethodReads.
+const MethodQuestions = MethodReads
