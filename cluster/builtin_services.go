@@ -129,10 +129,10 @@ func (n *Node) AskTopics(q sns.Read) (result sns.Result, refusal *sns.Error) {
 }
 
 // TryPublish tells from this node's state what would become of a message.
-func (n *Node) TryPublish(q sns.TrialQuery) (trial *sns.Trial, refusal *sns.Error) {
+func (n *Node) TryPublish(q sns.DryRunQuery) (dryRun *sns.DryRun, refusal *sns.Error) {
 	now := n.clock.Now()
-	n.machine.View(func(v raftfsm.View) { trial, refusal = v.TryPublish(now, q) })
-	return trial, refusal
+	n.machine.View(func(v raftfsm.View) { dryRun, refusal = v.TryPublish(now, q) })
+	return dryRun, refusal
 }
 
 // Jobs lists jobs of topics as of now. Only the leader knows which are running.

@@ -93,12 +93,12 @@ func (m storageQuotas) QueueExcess(account, queue string) int {
 	return excess
 }
 
-// trialQuotas implements sns.StorageQuotas for a reader.
-type trialQuotas struct {
+// dryRunQuotas implements sns.StorageQuotas for a reader.
+type dryRunQuotas struct {
 	*state
 	policies *policy.Cache
 }
 
-func (q trialQuotas) QueueFull(topic sns.TopicKey, queue sns.QueueARN) bool {
+func (q dryRunQuotas) QueueFull(topic sns.TopicKey, queue sns.QueueARN) bool {
 	return q.subscribedQueueFull(q.policies, topic, queue)
 }

@@ -170,13 +170,13 @@ func TestFullQueueRejectsOnlyPublishesThatWouldReachIt(t *testing.T) {
 	}
 }
 
-func TestTrialOfAPublishFollowsStorageQuotas(t *testing.T) {
+func TestDryRunOfAPublishFollowsStorageQuotas(t *testing.T) {
 	m := newTestMachine(t)
 	try := func() (err *sns.Error) {
 		before := snapshotOf(t, m.Machine)
 		entry := sns.PublishEntry{Size: 1, Content: sns.AppendMessage(nil, &sns.Message{Text: []byte("x")})}
 		m.View(func(v View) {
-			_, err = v.TryPublish(m.now, sns.TrialQuery{Topic: testTopic("limited"), Entry: entry, Limit: 1})
+			_, err = v.TryPublish(m.now, sns.DryRunQuery{Topic: testTopic("limited"), Entry: entry, Limit: 1})
 		})
 		if !slices.Equal(before, snapshotOf(t, m.Machine)) {
 			t.Error("the trial changed the state")

@@ -21,7 +21,7 @@ func (v View) precheckMoment() sns.Moment {
 	s := v.state
 	return sns.Moment{
 		Now: s.now, Rules: s.settings.topicRules(), Version: s.settings.Version, Partition: s.settings.Partition,
-		Quotas: trialQuotas{s, policy.NewCache()}, Owner: readingOwners{view: v},
+		Quotas: dryRunQuotas{s, policy.NewCache()}, Owner: readingOwners{view: v},
 	}
 }
 

@@ -24,3 +24,13 @@ type Question = Read
 //
 // Deprecated: Use Read.
 func (s *State) Answer(now Time, q Read) (Result, *Error) { return s.Read(now, q) }
+
+// Trial is the former name of DryRun.
+//
+// Deprecated: Use DryRun.
+type Trial = DryRun
+
+// TrialQuery is the former name of DryRunQuery.
+//
+// Deprecated: Use DryRunQuery.
+type TrialQuery = DryRunQuery

@@ -7,7 +7,7 @@ import (
 )
 
 func TestUrgentPublishExceedsTheLimitOfPendingDeliveriesUpToTheHardLimit(t *testing.T) {
-	r := newTrialRig(t, "t")
+	r := newDryRunRig(t, "t")
 	r.state.SetJobLimits(2, 100)
 	r.do(sns.Subscribe{Topic: r.topic, Protocol: sns.Lambda, Owner: r.topic.Account, Endpoint: "arn:aws:lambda:us-east-1:000000000000:function:f"})
 	c := sns.PublishBatch{Topic: r.topic, Entries: []sns.PublishEntry{{Content: sns.AppendMessage(nil, &sns.Message{Text: []byte("m")})}}}

@@ -53,7 +53,7 @@ func TestLimitOnWaitingBytesByBacklogAndStateVersion(t *testing.T) {
 		accepts := func(topic string, version uint32) bool {
 			at := b.entry()
 			at.Version = version
-			_, err := b.state.Try(at, sns.TrialQuery{Topic: key(topic), Entry: publishTo(topic).Entries[0]}, func(sns.QueueARN) sns.Outcome { return sns.Delivered })
+			_, err := b.state.Try(at, sns.DryRunQuery{Topic: key(topic), Entry: publishTo(topic).Entries[0]}, func(sns.QueueARN) sns.Outcome { return sns.Delivered })
 			return err == nil
 		}
 		if v4, idle, backlogged := accepts("idle", 4), accepts("idle", 5), accepts(busy, 5); v4 != want.version4 || idle != want.idle || backlogged != want.backlogged {

@@ -63,14 +63,14 @@ func (s *server) postMatch(w http.ResponseWriter, r *http.Request) {
 	if sns.IsFIFO(key.Name) && !show.seesMessages(key) {
 		makeUnique(&entry)
 	}
-	trial, refusal := s.Node.TryPublish(sns.TrialQuery{Topic: key, Entry: entry, After: after, Limit: s.fittingSubscriptions(key, after, limit)})
+	dryRun, refusal := s.Node.TryPublish(sns.DryRunQuery{Topic: key, Entry: entry, After: after, Limit: s.fittingSubscriptions(key, after, limit)})
 	if refusal != nil {
 		s.refuseAnswer(w, refusal)
 		return
 	}
-	forecasts := trial.Forecasts()
+	forecasts := dryRun.Forecasts()
 	answer := Matches{Subscriptions: each(forecasts, func(v sns.Forecast) Match { return newMatch(show, &v) })}
-	if trial.More {
+	if dryRun.More {
 		answer.Next = placeText(show, sns.PlaceOf(forecasts[len(forecasts)-1].ListedSubscription))
 	}
 	s.answer(w, answer)

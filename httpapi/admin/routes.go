@@ -78,7 +78,7 @@ func (s *server) topicRoutes() []adminapi.Route {
 		adminapi.NewRoute("GET /topics/{account}/{name}/subscriptions", "ListSubscriptions", adminapi.Readers(pathTopic), s.whenReady(s.getSubscriptions)),
 		adminapi.NewRoute("GET /topics/{account}/{name}", "GetTopic", adminapi.Readers(pathTopic), s.whenReady(s.getTopic)),
 		adminapi.NewRoute("GET /topics/{account}/{name}/history", "GetTopicHistory", adminapi.Readers(pathTopic), s.whenReady(s.getTopicHistory)),
-		adminapi.NewRoute("POST /topics/{account}/{name}/match", "MatchMessage", trialReaders, s.whenReady(s.postMatch)).In(adminhttp.Lists),
+		adminapi.NewRoute("POST /topics/{account}/{name}/match", "MatchMessage", dryRunReaders, s.whenReady(s.postMatch)).In(adminhttp.Lists),
 		adminapi.NewRoute("POST /topics/{account}/{name}/messages", "Publish", publishers, s.whenReady(s.postPublish)),
 		adminapi.NewRoute("GET /jobs", "ListJobs", adminapi.Readers(s.queryARN), s.whenReady(s.getJobs)),
 		adminapi.NewRoute("POST /subscriptions/{arn}/jobs/{number}/retry", "RetryJob", change, s.ofSubscription(s.retryJob)),

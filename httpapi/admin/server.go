@@ -43,7 +43,7 @@ type Node interface {
 	Topics() []sns.TopicCensus
 	Topic(key sns.TopicKey, after sns.SubscriptionPlace, limit int) (sns.TopicCensus, sns.ListSubscriptionsResult, bool)
 	AskTopics(q sns.Read) (sns.Result, *sns.Error)
-	TryPublish(q sns.TrialQuery) (*sns.Trial, *sns.Error)
+	TryPublish(q sns.DryRunQuery) (*sns.DryRun, *sns.Error)
 	Checkups() ([]*sqs.Checkup, []*sns.Checkup)
 	Deliveries(key sns.SubscriptionKey) (sns.Deliveries, bool)
 	Jobs(query sns.JobQuery) sns.JobPage
@@ -128,8 +128,8 @@ type server struct {
 // Port serves the routes: over HTTP, and to the sessions of the console.
 type Port struct {
 	http.Handler
-	trials http.Handler // the rules of the routes alone
-	server *server
+	dryRuns http.Handler // the rules of the routes alone
+	server  *server
 }
 
 // New makes the handler of the admin port.
@@ -146,21 +146,21 @@ func New(config Config) *Port {
 	config.Metrics.registry.MustRegister(auditMetrics(config.Audit)...)
 	config.Metrics.registry.MustRegister(backupMetrics(config.Backups)...)
 	config.Node.SetReporter(s.report)
-	mux, trials := http.NewServeMux(), http.NewServeMux()
+	mux, dryRuns := http.NewServeMux(), http.NewServeMux()
 	for _, route := range s.routes {
 		if route.Name != "CallAPI" { // callAPI has its own guard
 			route.Handler = s.wantJSON(route.Handler)
 		}
 		route.Handler = s.limit(route)
 		mux.Handle(route.Pattern, s.guard(route))
-		trials.Handle(route.Pattern, s.trial(route))
+		dryRuns.Handle(route.Pattern, s.dryRun(route))
 	}
 	for _, part := range s.parts {
 		if part.Start != nil {
 			part.Start()
 		}
 	}
-	return &Port{s.orRefuse(mux), s.orRefuse(trials), s}
+	return &Port{s.orRefuse(mux), s.orRefuse(dryRuns), s}
 }
 
 const nothingHere = "not found"

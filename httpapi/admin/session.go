@@ -93,11 +93,11 @@ func (s *Session) Stream(w http.ResponseWriter, path string) error {
 
 // May tells what the rule of a route would say. It runs nothing and records nothing.
 func (s *Session) May(method, path string) error {
-	return s.run(s.port.trials, newReply(), method, path, nil)
+	return s.run(s.port.dryRuns, newReply(), method, path, nil)
 }
 
-// trial stands for a route in May.
-func (s *server) trial(route adminapi.Route) http.HandlerFunc {
+// dryRun stands for a route in May.
+func (s *server) dryRun(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if err := r.Context().Value(sessionKey{}).(*Session).admit(r, route); err != nil {
 			s.fail(w, err)

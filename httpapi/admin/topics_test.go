@@ -99,4 +99,4 @@ func TestMetricsCapTopics(t *testing.T) {
 
 func (*fakeNode) AskTopics(sns.Read) (sns.Result, *sns.Error) { return nil, sns.NoSuchTopic() }
 
-func (*fakeNode) TryPublish(sns.TrialQuery) (*sns.Trial, *sns.Error) { return nil, sns.NoSuchTopic() }
+func (*fakeNode) TryPublish(sns.DryRunQuery) (*sns.DryRun, *sns.Error) { return nil, sns.NoSuchTopic() }

@@ -71,8 +71,8 @@ func pages() []page {
 		{"GET /topics", topicsPage},
 		{"GET /topics/{account}/{name}", topicPage},
 		{"GET /topics/{account}/{name}/deliveries", deliveriesPage},
-		{"GET /topics/{account}/{name}/match", trialPage},
-		{"POST /topics/{account}/{name}/match", trialPage},
+		{"GET /topics/{account}/{name}/match", dryRunPage},
+		{"POST /topics/{account}/{name}/match", dryRunPage},
 		{"GET /topics/{account}/{name}/publish", publishPage},
 		{"POST /topics/{account}/{name}/publish", publishOne},
 	}

@@ -13,7 +13,7 @@ import (
 // publishView is the dot of publish.html: a message to try or to publish.
 type publishView struct {
 	shownTopic
-	Trial   bool
+	DryRun  bool
 	Form    url.Values // as it was sent
 	Key     string
 	Problem error
@@ -28,13 +28,13 @@ func publishPage(v *visit) error {
 	return v.renderPublish(publishView{shownTopic: topic})
 }
 
-// trialPage answers its form with a page, and no redirect: a message has no place in a URL.
-func trialPage(v *visit) error {
+// dryRunPage answers its form with a page, and no redirect: a message has no place in a URL.
+func dryRunPage(v *visit) error {
 	topic, err := v.topic()
 	if err != nil {
 		return err
 	}
-	p := publishView{shownTopic: topic, Trial: true}
+	p := publishView{shownTopic: topic, DryRun: true}
 	if v.request.Method == http.MethodPost {
 		var message admin.Publication
 		if message, p.Problem = publicationOf(v.request.PostForm); p.Problem == nil {
@@ -66,7 +66,7 @@ func (v *visit) renderPublish(p publishView) error {
 	if status >= http.StatusInternalServerError {
 		return p.Problem
 	}
-	if p.Trial {
+	if p.DryRun {
 		title = "Dry run"
 	}
 	p.Form, p.Key = v.request.PostForm, rand.Text()

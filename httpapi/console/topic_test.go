@@ -79,7 +79,7 @@ func TestTopicsAndSubscriptionsComeInPages(t *testing.T) {
 	s.post(newsPath+"/match", url.Values{"message": {"m"}, "after": {cursor(first, `name="after" value="`)}}).want(200, "0 of 1 ", ">sport</a>")
 }
 
-func TestTrialPageNamesTheLine(t *testing.T) {
+func TestDryRunPageNamesTheLine(t *testing.T) {
 	s := newNews(t, readsOnly)
 	form := url.Values{"message": {"</textarea><i>"}, "attributes": {"\r\n kind = <u> \r\n"}}
 	s.post(newsPath+"/match", form).want(200, "0 of 1 subscription", `<mark>  "kind": ["sport","<i>"] <b>No match: the message has "<u>"`).lacks("<i>", "<u>")
@@ -89,7 +89,7 @@ func TestTrialPageNamesTheLine(t *testing.T) {
 	s.wantPublished(0)
 }
 
-func TestTrialKnowsWhatQueuesWouldDo(t *testing.T) {
+func TestDryRunKnowsWhatQueuesWouldDo(t *testing.T) {
 	s := newNews(t)
 	for name, effect := range map[string]string{"open": "Allow", "shut": "Deny"} {
 		policy := `{"Statement":[{"Effect":"` + effect + `","Principal":"*","Action":"sqs:SendMessage","Resource":"*"}]}`
@@ -98,11 +98,11 @@ func TestTrialKnowsWhatQueuesWouldDo(t *testing.T) {
 	}
 	s.subscribeToNews("sqs", queuesAt+"gone")
 	const message = `{"message":"no queue takes \u0001 raw","attributes":[{"name":"kind","value":"sport"}]}`
-	trial := s.do("POST", s.admin+newsPath+"/match", message, "Content-Type", "application/json")
-	trial.want(200, "queue does not exist", "denied by the queue's policy", "raw delivery allows", `open","outcome":"delivered"`)
+	dryRun := s.do("POST", s.admin+newsPath+"/match", message, "Content-Type", "application/json")
+	dryRun.want(200, "queue does not exist", "denied by the queue's policy", "raw delivery allows", `open","outcome":"delivered"`)
 	s.do("POST", s.admin+newsPath+"/messages", message, "Content-Type", "application/json").want(200)
 	var matches admin.Matches
-	s.must(json.Unmarshal([]byte(trial.HTML), &matches))
+	s.must(json.Unmarshal([]byte(dryRun.HTML), &matches))
 	for _, m := range matches.Subscriptions {
 		q, _ := s.node.Queue(sqs.QueueKey{Account: ownAccount, Name: strings.TrimPrefix(m.Endpoint, queuesAt)})
 		if (q.Visible == 1) != (m.Outcome == "delivered") {

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// trialRig is a topic, and an outlet that has every queue but q0.
-type trialRig struct {
+// dryRunRig is a topic, and an outlet that has every queue but q0.
+type dryRunRig struct {
 	t       *testing.T
 	state   *sns.State
 	topic   sns.TopicKey
@@ -23,38 +23,38 @@ type trialRig struct {
 	reached map[sns.SubscriptionID]bool
 }
 
-func newTrialRig(t *testing.T, name string, attributes ...sns.Attribute) *trialRig {
-	r := &trialRig{t: t, state: sns.New(), topic: sns.TopicKey{Account: "000000000000", Name: name}, now: 1_700_000_000_000}
+func newDryRunRig(t *testing.T, name string, attributes ...sns.Attribute) *dryRunRig {
+	r := &dryRunRig{t: t, state: sns.New(), topic: sns.TopicKey{Account: "000000000000", Name: name}, now: 1_700_000_000_000}
 	r.do(sns.CreateTopic{Topic: r.topic, Attributes: attributes})
 	return r
 }
 
-func (*trialRig) Store([]byte) uint64 { return 1 }
+func (*dryRunRig) Store([]byte) uint64 { return 1 }
 
-func (*trialRig) takes(queue sns.QueueARN) sns.Outcome {
+func (*dryRunRig) takes(queue sns.QueueARN) sns.Outcome {
 	if queue.Name == "q0" {
 		return sns.QueueGone
 	}
 	return sns.Delivered
 }
 
-func (r *trialRig) Deliver(c *sns.Copy) (sns.Outcome, int) {
+func (r *dryRunRig) Deliver(c *sns.Copy) (sns.Outcome, int) {
 	r.reached[c.Subscription] = r.takes(c.Queue) == sns.Delivered
 	return r.takes(c.Queue), 0
 }
 
-func (r *trialRig) moment() sns.Moment {
+func (r *dryRunRig) moment() sns.Moment {
 	return sns.Moment{Now: r.now, Outlet: r, Version: sns.AccountsVersion, Rules: sns.Rules{DedupWindow: time.Minute}}
 }
 
-func (r *trialRig) do(c sns.Command) {
+func (r *dryRunRig) do(c sns.Command) {
 	r.t.Helper()
 	if _, _, err := r.state.Apply(r.moment(), c); err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-func (r *trialRig) subscribe(n byte, attributes ...sns.Attribute) {
+func (r *dryRunRig) subscribe(n byte, attributes ...sns.Attribute) {
 	r.t.Helper()
 	r.do(sns.Subscribe{
 		Topic: r.topic, Subscription: sns.SubscriptionID{1, n}, Protocol: sns.SQS, Owner: r.topic.Account,
@@ -67,15 +67,15 @@ func filteredBy(scope sns.FilterScope, policy string) []sns.Attribute {
 }
 
 // tryAndPublish wants the trial to change nothing, and the publish to reach the queues that it named.
-func (r *trialRig) tryAndPublish(m sns.Message) []sns.Forecast {
+func (r *dryRunRig) tryAndPublish(m sns.Message) []sns.Forecast {
 	r.t.Helper()
 	entry := sns.PublishEntry{GroupID: m.GroupID, DeduplicationID: m.DeduplicationID, Content: sns.AppendMessage(nil, &m)}
 	before := r.state.Freeze().AppendTo(nil)
-	trial, err := r.state.Try(r.moment(), sns.TrialQuery{Topic: r.topic, Entry: entry, Limit: 100}, r.takes)
+	dryRun, err := r.state.Try(r.moment(), sns.DryRunQuery{Topic: r.topic, Entry: entry, Limit: 100}, r.takes)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	forecasts := trial.Forecasts()
+	forecasts := dryRun.Forecasts()
 	if !bytes.Equal(before, r.state.Freeze().AppendTo(nil)) {
 		r.t.Fatal("the trial changed the state")
 	}
@@ -89,18 +89,18 @@ func (r *trialRig) tryAndPublish(m sns.Message) []sns.Forecast {
 	return forecasts
 }
 
-func (r *trialRig) wantFates(m sns.Message, want ...sns.Fate) {
+func (r *dryRunRig) wantFates(m sns.Message, want ...sns.Fate) {
 	r.t.Helper()
 	if got := r.tryAndPublish(m); !slices.EqualFunc(got, want, func(v sns.Forecast, f sns.Fate) bool { return v.Fate == f }) {
 		r.t.Errorf("got %+v, want the fates %v", got, want)
 	}
 }
 
-func TestTrialAgreesWithPublishes(t *testing.T) {
+func TestDryRunAgreesWithPublishes(t *testing.T) {
 	seeds := testenv.Size[uint64](t, 12, 40, 2000)
 	all := map[sns.Fate]uint64{}
 	for seed := range seeds {
-		g, r := generator{rand.New(rand.NewPCG(seed, 20)), seed%2 == 1}, newTrialRig(t, "t")
+		g, r := generator{rand.New(rand.NewPCG(seed, 20)), seed%2 == 1}, newDryRunRig(t, "t")
 		var policies []string
 		for len(policies) < 25 {
 			scope := sns.FilterScope(g.IntN(2))
@@ -154,7 +154,7 @@ func checkFilterLines(t *testing.T, policy string, v sns.Forecast) {
 	}
 }
 
-func TestTrialNamesTheLines(t *testing.T) {
+func TestDryRunNamesTheLines(t *testing.T) {
 	const either = `{"a":[1],"$or":[{"b":[2]},{"c":[3]}]}`
 	words := map[sns.Objection]string{sns.KeyMissing: "missing", sns.ValueDiffers: "is ", sns.ValuesApart: "apart ", sns.NotANumber: "string "}
 	for _, c := range [][3]string{
@@ -173,7 +173,7 @@ func TestTrialNamesTheLines(t *testing.T) {
 		{`{"a":{"b":[1],"c":[{"exists":false}]}}`, `{"a":[{"b":1,"c":2}]}`, `"c": [{"exists":false}] is 2`},
 		{`{"a":{"b":[1],"c":[{"exists":false}]},"d":[3]}`, `{"a":[{"b":1},{"c":2}]}`, `"d": [3] missing`},
 	} {
-		r := newTrialRig(t, "t")
+		r := newDryRunRig(t, "t")
 		r.subscribe(1, filteredBy(sns.MessageBodyScope, c[0])...)
 		var objections []string
 		for _, line := range r.tryAndPublish(sns.Message{Text: []byte(c[1])})[0].Lines {
@@ -187,8 +187,8 @@ func TestTrialNamesTheLines(t *testing.T) {
 	}
 }
 
-func TestTrialOnAFIFOTopic(t *testing.T) {
-	r := newTrialRig(t, "t.fifo", archivePolicy(1), sns.Attribute{Name: sns.FifoTopic, Value: "true"})
+func TestDryRunOnAFIFOTopic(t *testing.T) {
+	r := newDryRunRig(t, "t.fifo", archivePolicy(1), sns.Attribute{Name: sns.FifoTopic, Value: "true"})
 	m, began := sns.Message{Text: []byte("m"), GroupID: "g", DeduplicationID: "d"}, r.now
 	r.subscribe(1)
 	r.wantFates(m, sns.WouldArrive)
@@ -199,8 +199,8 @@ func TestTrialOnAFIFOTopic(t *testing.T) {
 	r.wantFates(m, sns.WouldArrive, sns.WouldWaitForReplay, sns.WouldBeWithheld)
 }
 
-func TestTrialOnAnEndpoint(t *testing.T) {
-	r, id, m := newTrialRig(t, "t"), sns.SubscriptionID{1}, sns.Message{Text: []byte("m")}
+func TestDryRunOnAnEndpoint(t *testing.T) {
+	r, id, m := newDryRunRig(t, "t"), sns.SubscriptionID{1}, sns.Message{Text: []byte("m")}
 	r.state.SetJobLimits(100, 2)
 	r.do(sns.Subscribe{Topic: r.topic, Subscription: id, Protocol: sns.Lambda, Owner: r.topic.Account, Endpoint: "arn:aws:lambda:us-east-1:000000000000:function:f"})
 	r.wantFates(m, sns.WouldArrive)

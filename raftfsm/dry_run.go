@@ -6,11 +6,11 @@ import (
 )
 
 // TryPublish begins the trial of a publish at now, with the queues and their policies as they are.
-func (v View) TryPublish(now sns.Time, q sns.TrialQuery) (*sns.Trial, *sns.Error) {
+func (v View) TryPublish(now sns.Time, q sns.DryRunQuery) (*sns.DryRun, *sns.Error) {
 	s := v.state
 	at := sns.Moment{Now: max(now, s.now), Rules: s.settings.topicRules(), Version: s.settings.Version}
 	policies := policy.NewCache() // that of the machine is not for readers
-	at.Quotas = trialQuotas{s, policies}
+	at.Quotas = dryRunQuotas{s, policies}
 	return s.topics.Try(at, q, func(queue sns.QueueARN) sns.Outcome {
 		outcome, _ := s.permits(policies, at.Now, q.Topic, queue)
 		if outcome == sns.Delivered && s.queues.Damaged(queueKeyOf(queue)) {

@@ -1,16 +1,16 @@
 package sns
 
-// TrialQuery asks what a page of a topic's subscriptions would do with a message.
-type TrialQuery struct {
+// DryRunQuery asks what a page of a topic's subscriptions would do with a message.
+type DryRunQuery struct {
 	Topic TopicKey
 	Entry PublishEntry // with its Content
 	After SubscriptionPlace
 	Limit int
 }
 
-// Trial is what the state has to say to a TrialQuery. It refers to nothing that changes,
+// DryRun is what the state has to say to a DryRunQuery. It refers to nothing that changes,
 // so that Forecasts, which may take long, needs no lock.
-type Trial struct {
+type DryRun struct {
 	More bool // there are subscriptions behind this page
 
 	content   []byte
@@ -44,7 +44,7 @@ const (
 
 // Try begins a trial, or refuses as a publish would be refused. takes says what
 // Outlet.Deliver would answer for a queue. It only reads.
-func (s *State) Try(at Moment, q TrialQuery, takes func(QueueARN) Outcome) (*Trial, *Error) {
+func (s *State) Try(at Moment, q DryRunQuery, takes func(QueueARN) Outcome) (*DryRun, *Error) {
 	t, err := s.sound(q.Topic)
 	if err != nil {
 		return nil, err
@@ -62,15 +62,15 @@ func (s *State) Try(at Moment, q TrialQuery, takes func(QueueARN) Outcome) (*Tri
 	}
 	p := page{limit: q.Limit}
 	p.fill(t, &t.directory, q.After)
-	trial := &Trial{More: p.result.More, content: q.Entry.Content}
+	dryRun := &DryRun{More: p.result.More, content: q.Entry.Content}
 	for _, listed := range p.result.Subscriptions {
 		sub, v := t.ids[listed.Subscription], Forecast{ListedSubscription: listed, Fate: WouldBeDuplicate}
 		if !duplicate {
 			v.Fate, v.Failure = s.fateOf(&at, t, sub, takes)
 		}
-		trial.audience, trial.forecasts = append(trial.audience, sub), append(trial.forecasts, v)
+		dryRun.audience, dryRun.forecasts = append(dryRun.audience, sub), append(dryRun.forecasts, v)
 	}
-	return trial, nil
+	return dryRun, nil
 }
 
 // fateOf follows State.fan as far as that does not look at the message.
@@ -99,7 +99,7 @@ func (s *State) fateOf(at *Moment, t *topic, sub *subscription, takes func(Queue
 }
 
 // Forecasts holds the message against the filter policies, with the code of a publish.
-func (t *Trial) Forecasts() []Forecast {
+func (t *DryRun) Forecasts() []Forecast {
 	f := &fanOut{record: appendStored(nil, &Stored{}, t.content)}
 	f.parse()
 	for i, sub := range t.audience {
