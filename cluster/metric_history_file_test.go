@@ -68,7 +68,7 @@ func TestMetricHistorySurvivesARestartAndAKeyRotation(t *testing.T) {
 func TestNewLogStartsANewMetricHistory(t *testing.T) {
 	for name, replace := range map[string]func(t *testing.T, dir string) error{
 		"recovered": func(t *testing.T, dir string) error {
-			_, err := store.Refound(t.Context(), dir, store.Refounding{})
+			_, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{})
 			return err
 		},
 		"emptied": func(_ *testing.T, dir string) (err error) {

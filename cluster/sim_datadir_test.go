@@ -95,26 +95,26 @@ func simWriteSnapshot(to *store.Stores, meta *raft.SnapshotMeta, data []byte) (i
 
 // simRestoreSnapshot makes a backup of a snapshot as Node.Backup does, and restores it to dir. The
 // snapshot passes through scratch, because only the store on disk produces a backup's contents.
-func simRestoreSnapshot(ctx context.Context, dir, scratch string, b simBackup) (_ store.Refounded, err error) {
+func simRestoreSnapshot(ctx context.Context, dir, scratch string, b simBackup) (_ store.NewCluster, err error) {
 	disk, err := simOpenDataDir(scratch, "n1")
 	if err != nil {
-		return store.Refounded{}, err
+		return store.NewCluster{}, err
 	}
 	defer func() { err = errors.Join(err, disk.Close()) }()
 	id, err := simWriteSnapshot(disk, b.meta, b.snapshot)
 	if err != nil {
-		return store.Refounded{}, err
+		return store.NewCluster{}, err
 	}
 	meta, stored, err := disk.Unpinned().Open(id)
 	if err != nil {
-		return store.Refounded{}, err
+		return store.NewCluster{}, err
 	}
 	header := backup.Header{StateVersion: b.version, Index: meta.Index, Term: meta.Term, Bytes: meta.Size}
 	file := backup.NewStream(header, stored, nil)
 	defer file.Close()
 	reader, err := backup.NewReader(file)
 	if err != nil {
-		return store.Refounded{}, err
+		return store.NewCluster{}, err
 	}
 	reader.Services = simServices
 	return backup.Restore(ctx, reader, dir, "n1")

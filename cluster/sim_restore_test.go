@@ -88,7 +88,7 @@ func (r *simRestores) restore(ctx context.Context, b simBackup) error {
 		single.consumers, single.ledger = newSimConsumers(r.consumers, load, func(string) {}), r.ledger(b.meta.Index)
 		single.consumers.paused = true
 	}
-	return r.runNewCluster(ctx, single, b.inherited, func(dir, scratch string) (store.Refounded, error) {
+	return r.runNewCluster(ctx, single, b.inherited, func(dir, scratch string) (store.NewCluster, error) {
 		return simRestoreSnapshot(ctx, dir, scratch, b)
 	})
 }
@@ -96,11 +96,11 @@ func (r *simRestores) restore(ctx context.Context, b simBackup) error {
 func (r *simRestores) recoverFrom(ctx context.Context, s simSurvivor) error {
 	l := r.newLoad("recovered")
 	l.recovered = true
-	return r.runNewCluster(ctx, &simSingleNode{load: l}, s.inherited, func(dir, _ string) (store.Refounded, error) {
+	return r.runNewCluster(ctx, &simSingleNode{load: l}, s.inherited, func(dir, _ string) (store.NewCluster, error) {
 		if err := simWriteDataDir(dir, s.disk); err != nil {
-			return store.Refounded{}, err
+			return store.NewCluster{}, err
 		}
-		return store.Refound(ctx, dir, store.Refounding{Minority: true, Services: simServices})
+		return store.ForceNew(ctx, dir, store.ForceNewOptions{Minority: true, Services: simServices})
 	})
 }
 
@@ -113,7 +113,7 @@ func (r *simRestores) newLoad(kind string) *simLoad {
 
 // runNewCluster starts a node on the directory that fill writes, and checks it.
 func (r *simRestores) runNewCluster(
-	ctx context.Context, single *simSingleNode, inherited []history.Operation, fill func(dir, scratch string) (store.Refounded, error),
+	ctx context.Context, single *simSingleNode, inherited []history.Operation, fill func(dir, scratch string) (store.NewCluster, error),
 ) (err error) {
 	l := single.load
 	defer func() {

@@ -141,8 +141,8 @@ func (m *Machine) applyCommand(o *Outcome, command *command) {
 		m.failOnPanic(o, command.kind.Name, func() error { return m.addSigningKey(c) })
 	case NoteLag:
 		m.state.lag = c
-	case Refound:
-		o.Err = m.refound(c)
+	case ForceNew:
+		o.Err = m.forceNew(c)
 	case Form:
 		o.Err = m.form(c)
 	default:

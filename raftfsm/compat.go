@@ -74,3 +74,8 @@ type ThrottledPulse = ThrottledTick
 //
 // Deprecated: Use NextTick.
 func (m *Machine) NextPulse() (next sqs.Time, ever bool) { return m.NextTick() }
+
+// Refound is the former name of ForceNew.
+//
+// Deprecated: Use ForceNew.
+type Refound = ForceNew

@@ -55,12 +55,12 @@ func cloneOf(t *testing.T, m *testMachine) *Machine {
 	return clone
 }
 
-func TestIdentitiesOutliveRefoundAndSnapshot(t *testing.T) {
+func TestIdentitiesOutliveForceNewAndSnapshot(t *testing.T) {
 	m := newTestMachine(t)
 	identityLog(m)
 	m.must(SetSetting{Name: "access", Value: "enforce"})
 	want := m.Identities()
-	m.must(Refound{ClusterID: "another"})
+	m.must(ForceNew{ClusterID: "another"})
 	clone := cloneOf(t, m)
 	if got := clone.Identities(); !got.HasSecrets() || !reflect.DeepEqual(got, want) || clone.Settings().Access != PoliciesEnforce {
 		t.Errorf("got %+v with access %s, want %+v enforced", got, clone.Settings().Access, want)

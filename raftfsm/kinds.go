@@ -48,7 +48,7 @@ var machineKinds = &fsm.Service{
 		fsm.KindOf(5, "Pulse", tickFields[Tick]),
 		fsm.KindOf(22, "OpenSession", openSessionFields),
 		fsm.KindOf(60, "AddSigningKey", addSigningKeyFields),
-		fsm.KindOf(95, "Refound", refoundFields).Since(3),
+		fsm.KindOf(95, "Refound", forceNewFields).Since(3),
 		fsm.KindOf(96, "NoteLag", noteLagFields).Since(3),
 		fsm.KindOf(97, "ThrottledPulse", tickFields[ThrottledTick]).Since(5),
 		fsm.KindOf(128, "Form", formFields),

@@ -166,7 +166,7 @@ func filledCommands() []Command {
 		filled[sqs.SendAttempt](), filled[sqs.ReleaseMessages](), filled[sqs.ImportRedrivePolicy](),
 		Confirmed{Key: filled[[16]byte](), Seen: filled[sqs.Seen](), Command: filled[sqs.SendMessageBatch]()},
 		SetVersion{Version: StateVersion},
-		Refound{ClusterID: "another", PauseEndpoints: true},
+		ForceNew{ClusterID: "another", PauseEndpoints: true},
 		filled[NoteLag](), filled[OpenSession](), filled[Tick](), filled[ThrottledTick](), filled[SetSetting](),
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),
 		filled[sns.DropJob](), filled[sns.PauseSubscription](), filled[sns.StartRedrive](), filled[sns.StopRedrive](),

@@ -229,7 +229,7 @@ func TestDropIsRecentForAnHourAndCountedForGood(t *testing.T) {
 func TestCheckupListsSubscriptionsPausedByARestore(t *testing.T) {
 	m := newTestMachine(t)
 	key := failingHook(m)
-	m.must(Refound{ClusterID: "restored", PauseEndpoints: true})
+	m.must(ForceNew{ClusterID: "restored", PauseEndpoints: true})
 	got := m.state.topics.Checkups(sns.TopicKey{}, 1, 10)[0].Stalled
 	if want := (sns.Stalled{Subscription: key.ID, Jobs: 2, Paused: true}); !slices.Equal(got, []sns.Stalled{want}) {
 		t.Errorf("got %+v, want %+v", got, want)

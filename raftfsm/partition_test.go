@@ -18,7 +18,7 @@ func TestClusterKeepsThePartitionWithWhichItFormed(t *testing.T) {
 		if m.do(SetSetting{Name: "partition", Value: "aws-us-gov"}).Err == nil {
 			t.Error("the partition was changed")
 		}
-		m.must(Refound{ClusterID: "c-2"})
+		m.must(ForceNew{ClusterID: "c-2"})
 		restored := newTestMachine(t)
 		if err := restore(restored.Machine, snapshotOf(t, m.Machine)); err != nil {
 			t.Fatal(err)

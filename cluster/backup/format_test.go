@@ -70,7 +70,7 @@ func TestRecordedBackups(t *testing.T) {
 	}
 }
 
-func expectRestored(t *testing.T, dir string, made store.Refounded) {
+func expectRestored(t *testing.T, dir string, made store.NewCluster) {
 	t.Helper()
 	report, err := store.Verify(dir)
 	if err != nil || !report.OK() || report.Segments.Bodies != 4 || made.Paused != 1 {

@@ -56,7 +56,7 @@ func testRestoreCutOff(t *testing.T, good []byte) {
 		if err := openAsNode(t, dir); !errors.Is(err, store.ErrIdentity) || !strings.Contains(err.Error(), "snapshot restore has not finished") {
 			t.Fatalf("a node after %d steps: got %v, want a refusal", steps, err)
 		}
-		if _, err := store.Refound(t.Context(), dir, store.Refounding{}); !errors.Is(err, store.ErrIdentity) {
+		if _, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{}); !errors.Is(err, store.ErrIdentity) {
 			t.Fatalf("a recovery after %d steps: got %v, want a refusal", steps, err)
 		}
 		if made, err = backup.Restore(&fuse{t.Context(), steps}, unlocked(t, good), dir, "n1"); !errors.Is(err, context.Canceled) {

@@ -1,6 +1,6 @@
 // Package recovery judges the data folders that are left of a cluster which has lost its
 // majority: whether one of them is the right one to go on from, and what it may lack. It
-// touches no file: store.Survey reads the folders, and store.Refound changes the chosen one.
+// touches no file: store.Survey reads the folders, and store.ForceNew changes the chosen one.
 //
 // Folders are ordered as raft orders candidates, by the term of the last entry and then by
 // its index. So the newest has every committed entry that any of them has, and the newest of

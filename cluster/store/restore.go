@@ -18,30 +18,30 @@ import (
 // Restore installs the stream of a snapshot of that index and term in a directory that has
 // no data, and goes on as Refound does. If it fails or is cut off, no node starts on the
 // directory, not even an empty one, until a Restore has succeeded.
-func Restore(ctx context.Context, dir string, index, term uint64, stream io.Reader, r Refounding) (Refounded, error) {
+func Restore(ctx context.Context, dir string, index, term uint64, stream io.Reader, r ForceNewOptions) (NewCluster, error) {
 	if err := makeDirs(filepath.Clean(dir)); err != nil {
-		return Refounded{}, fmt.Errorf("create data directory: %w", err)
+		return NewCluster{}, fmt.Errorf("create data directory: %w", err)
 	}
 	lock, err := os.Open(dir)
 	if err != nil {
-		return Refounded{}, err
+		return NewCluster{}, err
 	}
 	defer lock.Close() //nolint:errcheck // nothing is written to it
 	// The node's own lock is on a file that claim removes. Some file systems lock no folders.
 	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); errors.Is(err, unix.EWOULDBLOCK) {
-		return Refounded{}, fmt.Errorf("another restore is writing to %s", dir)
+		return NewCluster{}, fmt.Errorf("another restore is writing to %s", dir)
 	}
 	if err := claim(dir); err != nil {
-		return Refounded{}, err
+		return NewCluster{}, err
 	}
 	s, err := openOffline(dir, restoring, r)
 	if err != nil {
-		return Refounded{}, err
+		return NewCluster{}, err
 	}
 	if err := s.install(index, term, stream); err != nil {
-		return Refounded{}, errors.Join(err, s.Close())
+		return NewCluster{}, errors.Join(err, s.Close())
 	}
-	result, err := s.refound(ctx, dir, restoring, r)
+	result, err := s.forceNew(ctx, dir, restoring, r)
 	return result, errors.Join(err, s.Close())
 }
 

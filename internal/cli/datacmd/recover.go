@@ -58,7 +58,7 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	if report.Outcome == recoverPossible && !c.DryRun {
 		_, _ = fmt.Fprintf(out.Stderr, "recovering %q\n", chosen.Dir)
 		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // an unfinished recovery no longer tells
-		made, err := store.Refound(out.Ctx, chosen.Dir, store.Refounding{Minority: minority, MasterKeys: keys, Services: services.All().Registry()})
+		made, err := store.ForceNew(out.Ctx, chosen.Dir, store.ForceNewOptions{Minority: minority, MasterKeys: keys, Services: services.All().Registry()})
 		if err != nil {
 			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
 		}

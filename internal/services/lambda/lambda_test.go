@@ -159,7 +159,7 @@ func TestTransitionsEndWithoutAPoller(t *testing.T) { timeouts(newMachine(t, 5))
 
 func pauses(m *machine) {
 	a, b := m.create(lambda.Key{Account: own, UUID: "paused"}), m.create(lambda.Key{Account: own, UUID: "toggled"})
-	m.expect(raftfsm.Refound{ClusterID: "restored", PauseEndpoints: true}, "")
+	m.expect(raftfsm.ForceNew{ClusterID: "restored", PauseEndpoints: true}, "")
 	m.complete(a)
 	m.complete(b)
 	m.setEnabled(a, true, "")
@@ -268,7 +268,7 @@ var full = lambda.CreateMapping{
 func TestSnapshotRestoresEveryField(t *testing.T) {
 	m := newMachine(t, 5)
 	m.expect(full, "")
-	m.expect(raftfsm.Refound{ClusterID: "restored", PauseEndpoints: true}, "")
+	m.expect(raftfsm.ForceNew{ClusterID: "restored", PauseEndpoints: true}, "")
 	want := m.get(full.Key)
 	if !reflect.DeepEqual(want.Config, full.Config) {
 		t.Errorf("got %+v from the log, want %+v", want.Config, full.Config)

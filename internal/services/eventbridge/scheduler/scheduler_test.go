@@ -227,7 +227,7 @@ func recognizesRetries(m *machine) {
 func pausesFunctions(m *machine) {
 	m.create(creation(keyIn(DefaultGroup, "queue")))
 	paused, toggled := m.create(functionCreation(keyIn(DefaultGroup, "paused"))), m.create(functionCreation(keyIn(DefaultGroup, "toggled")))
-	m.expect(raftfsm.Refound{ClusterID: "restored", PauseEndpoints: true}, "")
+	m.expect(raftfsm.ForceNew{ClusterID: "restored", PauseEndpoints: true}, "")
 	m.expect(paused, "")
 	for _, toggled.Enabled = range []bool{false, true} {
 		m.expect(toggled, "")

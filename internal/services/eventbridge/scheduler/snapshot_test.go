@@ -162,7 +162,7 @@ func (m *machine) randomStep(r *rand.Rand) {
 			CreateGroup{GroupKey: key.Group, Token: token},
 			CreateGroup{GroupKey: key.Group},
 			DeleteGroup{GroupKey: key.Group, Token: token},
-			raftfsm.Refound{ClusterID: fmt.Sprint(m.now), PauseEndpoints: true},
+			raftfsm.ForceNew{ClusterID: fmt.Sprint(m.now), PauseEndpoints: true},
 			ResumeSchedules{},
 			raftfsm.Tick{},
 		}[n-33])

@@ -7,14 +7,14 @@ import (
 	"holdfast.internal/sqs"
 )
 
-func TestRefound(t *testing.T) {
+func TestForceNew(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(OpenSession{Session: 7})
 	before := m.Settings()
-	if o := m.do(Refound{}); o.Err == nil {
+	if o := m.do(ForceNew{}); o.Err == nil {
 		t.Error("an empty cluster id was taken")
 	}
-	m.must(Refound{ClusterID: "another"})
+	m.must(ForceNew{ClusterID: "another"})
 	after := m.Settings()
 	if _, ok := after.ParseHandle(before.MintHandle(sqs.Receipt{Sequence: 1})); !ok || after.ClusterID != "another" {
 		t.Errorf("got cluster %q, old handle taken: %v", after.ClusterID, ok)

@@ -20,8 +20,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Refounding says what becomes of a data directory in Refound.
-type Refounding struct {
+// ForceNewOptions says what becomes of a data directory in Refound.
+type ForceNewOptions struct {
 	NodeName       string // empty: the one it has
 	PauseEndpoints bool
 	Logger         *slog.Logger // may be nil
@@ -34,8 +34,8 @@ type Refounding struct {
 	Services   *raftfsm.Registry // nil: SQS, SNS and IAM
 }
 
-// Refounded tells what a data directory has become.
-type Refounded struct {
+// NewCluster tells what a data directory has become.
+type NewCluster struct {
 	Identity Identity
 	Index    uint64   // of the last entry of the old cluster
 	Time     sqs.Time // of that entry
@@ -43,28 +43,28 @@ type Refounded struct {
 	Needs    StartNeeds
 }
 
-// Refound turns the data directory of a node that does not run into that of a single node
+// ForceNew turns the data directory of a node that does not run into that of a single node
 // of a new cluster, which has all that snapshot and log held. If it is cut off, no node
 // starts on the directory until Refound has run again.
-func Refound(ctx context.Context, dir string, r Refounding) (_ Refounded, err error) {
+func ForceNew(ctx context.Context, dir string, r ForceNewOptions) (_ NewCluster, err error) {
 	id, known, err := loadIdentity(dir)
 	if err == nil && !known {
 		err = wal.ErrNoData
 	}
 	if err != nil {
-		return Refounded{}, openError(dir, err)
+		return NewCluster{}, openError(dir, err)
 	}
 	r.NodeName = cmp.Or(r.NodeName, id.Name)
 	s, err := openOffline(dir, recovering, r)
 	if err != nil {
-		return Refounded{}, err
+		return NewCluster{}, err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	return s.refound(ctx, dir, recovering, r)
+	return s.forceNew(ctx, dir, recovering, r)
 }
 
 // openOffline opens a data directory, whoever it belongs to, for a command that changes it.
-func openOffline(dir, command string, r Refounding) (*Stores, error) {
+func openOffline(dir, command string, r ForceNewOptions) (*Stores, error) {
 	s, _, err := Open(Config{
 		DataDir: dir, NodeName: r.NodeName, command: command, Encrypt: r.Encrypt, MasterKeys: r.MasterKeys,
 		Elapsed: func() time.Duration { return 0 }, // no watchdog asks
@@ -74,15 +74,15 @@ func openOffline(dir, command string, r Refounding) (*Stores, error) {
 	return s, err
 }
 
-// refound works out the new state in memory, and only then changes the directory. Each
+// forceNew works out the new state in memory, and only then changes the directory. Each
 // step leaves one on which all of them can be taken again.
-func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding) (Refounded, error) {
+func (s *Stores) forceNew(ctx context.Context, dir, command string, r ForceNewOptions) (NewCluster, error) {
 	extent, err := s.extent()
 	if err != nil {
-		return Refounded{}, err
+		return NewCluster{}, err
 	}
 	if err := extent.Check(); err != nil {
-		return Refounded{}, openError(dir, err)
+		return NewCluster{}, openError(dir, err)
 	}
 	machine := r.Services.NewMachine(s.Bodies, nil)
 	committed, skip := s.Committed.Mark().Index, sync.OnceFunc(func() { machine.SkipReceipts(newIdentifierGap()) })
@@ -92,18 +92,18 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 		}
 	})
 	if err != nil {
-		return Refounded{}, err
+		return NewCluster{}, err
 	}
 	if machine.Settings().ClusterID == "" {
-		return Refounded{}, fmt.Errorf("%s contains no cluster state", dir)
+		return NewCluster{}, fmt.Errorf("%s contains no cluster state", dir)
 	}
 	gap := newIdentifierGap()
 	id, index, term := mintIdentity(r.NodeName, false), last+gap, extent.Term+1
 	if s.Encrypted {
 		id.Format = encryptedFormat
 	}
-	if err := applyRefound(machine, index, term, raftfsm.Refound{ClusterID: id.ClusterID, PauseEndpoints: r.PauseEndpoints}); err != nil {
-		return Refounded{}, err
+	if err := applyForceNew(machine, index, term, raftfsm.ForceNew{ClusterID: id.ClusterID, PauseEndpoints: r.PauseEndpoints}); err != nil {
+		return NewCluster{}, err
 	}
 	machine.SkipIdentifiers(gap)
 	for _, step := range []func() error{
@@ -116,13 +116,13 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 		func() error { return markFinished(dir) },
 	} {
 		if err := ctx.Err(); err != nil {
-			return Refounded{}, err
+			return NewCluster{}, err
 		}
 		if err := step(); err != nil {
-			return Refounded{}, fmt.Errorf("create a new cluster in %s: %w", dir, err)
+			return NewCluster{}, fmt.Errorf("create a new cluster in %s: %w", dir, err)
 		}
 	}
-	result := Refounded{Identity: id, Index: last}
+	result := NewCluster{Identity: id, Index: last}
 	machine.View(func(v raftfsm.View) {
 		result.Time, result.Paused, result.Needs = v.Now(), len(v.Topics().Paused()), StartNeedsOf(v)
 		for pauser := range fsm.Implementing[fsm.Pauser](v.States()) {
@@ -134,13 +134,13 @@ func (s *Stores) refound(ctx context.Context, dir, command string, r Refounding)
 	return result, nil
 }
 
-// applyRefound applies the first entry of the new cluster, at the time of the last one of the old.
-func applyRefound(machine *raftfsm.Machine, index, term uint64, refound raftfsm.Refound) error {
+// applyForceNew applies the first entry of the new cluster, at the time of the last one of the old.
+func applyForceNew(machine *raftfsm.Machine, index, term uint64, forceNew raftfsm.ForceNew) error {
 	var entry []byte
 	version := machine.Version()
 	machine.View(func(v raftfsm.View) { entry = raftfsm.AppendEntryHeader(nil, version, v.Now()) })
 	// Snapshots of versions before RollingVersion have no place for a pause.
-	for _, c := range []raftfsm.Command{raftfsm.SetVersion{Version: raftfsm.RollingVersion}, refound} {
+	for _, c := range []raftfsm.Command{raftfsm.SetVersion{Version: raftfsm.RollingVersion}, forceNew} {
 		command, err := machine.Services().AppendCommand(nil, c, nil)
 		if err != nil {
 			return err

@@ -7,23 +7,23 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Refound makes the state that of another cluster, and ends the sessions of the old one.
+// ForceNew makes the state that of another cluster, and ends the sessions of the old one.
 // The keys of receipt handles and of signatures stay.
 //
 // It is never proposed. It is applied while no node runs, and only a snapshot keeps what
 // it did, so it needs no version in force.
-type Refound struct {
+type ForceNew struct {
 	ClusterID      string
 	PauseEndpoints bool // sns.State.PauseEndpoints, and fsm.Pauser
 }
 
-func refoundFields(f *fields.Walk, c Refound) Refound {
+func forceNewFields(f *fields.Walk, c ForceNew) ForceNew {
 	c.ClusterID = f.Text(c.ClusterID)
 	c.PauseEndpoints = f.Bool(c.PauseEndpoints)
 	return c
 }
 
-func (m *Machine) refound(c Refound) error {
+func (m *Machine) forceNew(c ForceNew) error {
 	if !isPrintable(c.ClusterID, 1, 64) {
 		return refuseSetting("cluster-id", c.ClusterID, badClusterID)
 	}

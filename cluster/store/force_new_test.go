@@ -57,18 +57,18 @@ func (f *fuse) Err() error {
 }
 
 // A folder is as it was or is refused, and another run makes it the new cluster's.
-func TestRefoundCutOffAtEveryStep(t *testing.T) {
+func TestForceNewCutOffAtEveryStep(t *testing.T) {
 	const region = "eu-west-1"
 	for steps := 0; ; steps++ {
 		dir, old := formedFolder(t, region)
-		if _, err := store.Refound(&fuse{t.Context(), steps}, dir, store.Refounding{}); !errors.Is(err, context.Canceled) {
+		if _, err := store.ForceNew(&fuse{t.Context(), steps}, dir, store.ForceNewOptions{}); !errors.Is(err, context.Canceled) {
 			must(t, err)
 			return
 		}
 		if id, settings, _, err := replay(t, dir); !errors.Is(err, store.ErrIdentity) && (id.RaftID != old.RaftID || settings.ClusterID != old.ClusterID) {
 			t.Errorf("after %d steps: got %+v, %v; want the old folder or a refusal", steps, id, err)
 		}
-		_, err := store.Refound(t.Context(), dir, store.Refounding{})
+		_, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{})
 		must(t, err)
 		id, settings, oldest, err := replay(t, dir)
 		must(t, err)
@@ -113,7 +113,7 @@ func TestRecoveryRenumbersMessagesThatMayHaveBeenReplaced(t *testing.T) {
 			}
 			must(t, errors.Join(s.Committed.SetMark(raftfsm.Mark{Index: 4}), s.Close()))
 
-			_, err = store.Refound(t.Context(), dir, store.Refounding{Minority: minority})
+			_, err = store.ForceNew(t.Context(), dir, store.ForceNewOptions{Minority: minority})
 			must(t, err)
 			got := sequenceNumbers(t, dir, queue)
 			if len(got) != 3 || got[0] != 1 || (got[1] > 1<<40) != minority || got[2] != got[1]+1 {
