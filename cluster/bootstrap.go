@@ -35,7 +35,7 @@ const (
 	formRemind = time.Minute
 )
 
-// formation turns blank nodes into a cluster, once. A cluster forms only when
+// bootstrapper turns blank nodes into a cluster, once. A cluster forms only when
 // every member is reachable, blank, and has promised: written down, the id that
 // the node of the lowest name minted and the raft ids of all. So nodes that lost
 // their data cannot form an empty one while another still has it, whatever their
@@ -48,7 +48,7 @@ const (
 // step is on disk before anybody hears of it, so a node may stop at any time and
 // goes on where it was. A blank node that a cluster has added enters it without a
 // promise (joining.go). A sole founder needs only its own (bootstrap_node.go).
-type formation struct {
+type bootstrapper struct {
 	self      peer.Target
 	others    []peer.Target // of --cluster, by name
 	founder   string        // see Config.Founder
@@ -103,9 +103,9 @@ type standing struct {
 	EnforcedAt uint64     `json:"enforced_at,omitempty"` // see peerAccess
 }
 
-// formationRequest asks a node for its standing, after it has made the promise if
+// bootstrapRequest asks a node for its standing, after it has made the promise if
 // there is one to make.
-type formationRequest struct {
+type bootstrapRequest struct {
 	From    standing `json:"from"`
 	Promise *promise `json:"promise,omitempty"`
 }
@@ -131,7 +131,7 @@ var errDataGone = fmt.Errorf("%w: %s says that the node is a member, but its log
 
 // resume continues the formation of a node where it stopped. bootstrapped tells
 // that the node's log or snapshot names its members.
-func (f *formation) resume(bootstrapped bool) error {
+func (f *bootstrapper) resume(bootstrapped bool) error {
 	f.formed, f.obstacle = make(chan struct{}), "looking for the other nodes"
 	switch stage := stageOf(f.identity); {
 	case stage == member && !bootstrapped && !f.identity.Joining:
@@ -147,7 +147,7 @@ func (f *formation) resume(bootstrapped bool) error {
 }
 
 // clusterID is that of the node's cluster; empty until the node is a member.
-func (f *formation) clusterID() string {
+func (f *bootstrapper) clusterID() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if stageOf(f.identity) != member {
@@ -157,7 +157,7 @@ func (f *formation) clusterID() string {
 }
 
 // waitsFor is why the node is not a member yet; empty if it is.
-func (f *formation) waitsFor() string {
+func (f *bootstrapper) waitsFor() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if stageOf(f.identity) == member {
@@ -167,7 +167,7 @@ func (f *formation) waitsFor() string {
 }
 
 // run asks the others until the node is a member or ctx is done.
-func (f *formation) run(ctx context.Context) error {
+func (f *bootstrapper) run(ctx context.Context) error {
 	ticker := time.NewTicker(formEvery)
 	defer ticker.Stop()
 	reminder := time.NewTicker(formRemind)
@@ -200,13 +200,13 @@ func (f *formation) run(ctx context.Context) error {
 	return nil
 }
 
-func (f *formation) broke() error {
+func (f *bootstrapper) broke() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.broken
 }
 
-func (f *formation) setObstacle(obstacle string) {
+func (f *bootstrapper) setObstacle(obstacle string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.obstacle = obstacle
@@ -214,7 +214,7 @@ func (f *formation) setObstacle(obstacle string) {
 
 // advance asks all others and takes the step that their answers allow. Otherwise
 // it tells what stands in the way.
-func (f *formation) advance(ctx context.Context) (obstacle string, err error) {
+func (f *bootstrapper) advance(ctx context.Context) (obstacle string, err error) {
 	answers, obstacle := f.askAll(ctx, nil)
 	for _, a := range answers {
 		f.enter(a)
@@ -263,9 +263,9 @@ func (s standing) isFounded(answers []standing, others int) bool {
 
 // askAll asks all others at once, and has them make a promise if there is one. It
 // returns the answers, and what stands in the way of a cluster by them.
-func (f *formation) askAll(ctx context.Context, p *promise) ([]standing, string) {
+func (f *bootstrapper) askAll(ctx context.Context, p *promise) ([]standing, string) {
 	mine := f.standing()
-	request := plainJSON(formationRequest{mine, p})
+	request := plainJSON(bootstrapRequest{mine, p})
 	ctx, cancel := context.WithTimeout(ctx, formTimeout)
 	defer cancel()
 	answers, obstacles := make([]standing, len(f.others)), make([]string, len(f.others))
@@ -290,7 +290,7 @@ func (f *formation) askAll(ctx context.Context, p *promise) ([]standing, string)
 }
 
 // ask asks one other node. The standing is empty if it did not answer.
-func (f *formation) ask(ctx context.Context, to peer.Target, request []byte, mine standing) (a standing, obstacle string) {
+func (f *bootstrapper) ask(ctx context.Context, to peer.Target, request []byte, mine standing) (a standing, obstacle string) {
 	a, err := f.exchange(ctx, to, request)
 	if err != nil {
 		f.log.Debug("member does not respond", "member", to, "err", err)
@@ -300,9 +300,9 @@ func (f *formation) ask(ctx context.Context, to peer.Target, request []byte, min
 	return a, mine.obstacle(a)
 }
 
-// exchange sends a formationRequest.
-func (f *formation) exchange(ctx context.Context, to peer.Target, request []byte) (a standing, err error) {
-	answer, err := f.call(ctx, to, peer.MethodFormation, request)
+// exchange sends a bootstrapRequest.
+func (f *bootstrapper) exchange(ctx context.Context, to peer.Target, request []byte) (a standing, err error) {
+	answer, err := f.call(ctx, to, peer.MethodBootstrap, request)
 	if err == nil {
 		err = json.Unmarshal(answer, &a)
 	}
@@ -382,7 +382,7 @@ func isFounder(founders []store.Founder, name, raftID string) bool {
 // propose has the node of the lowest name mint a cluster id, and promise first,
 // when all others are blank. A node that is not the lowest waits to be asked.
 // It returns what stands in the way.
-func (f *formation) propose(mine standing, answers []standing) (obstacle string, err error) {
+func (f *bootstrapper) propose(mine standing, answers []standing) (obstacle string, err error) {
 	for _, a := range answers {
 		if a.Name < mine.Name || a.Stage != blank {
 			return fmt.Sprintf("waiting for %s to start the bootstrap", a.Name), nil
@@ -406,7 +406,7 @@ func (f *formation) propose(mine standing, answers []standing) (obstacle string,
 
 // promise writes down that the node will be of that cluster and of no other. It
 // does nothing if the node has promised before.
-func (f *formation) promise(p promise) error {
+func (f *bootstrapper) promise(p promise) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.broken != nil || stageOf(f.identity) != blank {
@@ -423,7 +423,7 @@ func (f *formation) promise(p promise) error {
 }
 
 // join makes the node a member of the cluster that it has promised to join.
-func (f *formation) join() error {
+func (f *bootstrapper) join() error {
 	f.mu.Lock()
 	founders := f.identity.Founders
 	f.mu.Unlock()
@@ -439,7 +439,7 @@ func (f *formation) join() error {
 }
 
 // settle writes down that the node is a member.
-func (f *formation) settle() error {
+func (f *bootstrapper) settle() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	id := f.identity
@@ -454,7 +454,7 @@ func (f *formation) settle() error {
 }
 
 // standing is where the node stands.
-func (f *formation) standing() standing {
+func (f *bootstrapper) standing() standing {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s := standing{
@@ -476,8 +476,8 @@ func (f *formation) standing() standing {
 
 // answer is the peer.Handler of formation: it makes the promise that the request
 // asks for, if this node may, and tells where the node stands.
-func (f *formation) answer(_ context.Context, _ string, request []byte) []byte {
-	var r formationRequest
+func (f *bootstrapper) answer(_ context.Context, _ string, request []byte) []byte {
+	var r bootstrapRequest
 	if err := json.Unmarshal(request, &r); err != nil {
 		f.log.Warn("malformed bootstrap request", "err", err)
 		return nil
@@ -502,7 +502,7 @@ const maxStrangersNoted = 16
 
 // noteStranger warns, once, of a node that wants to be of this node's cluster and is no
 // member of it.
-func (f *formation) noteStranger(mine standing, name string) {
+func (f *bootstrapper) noteStranger(mine standing, name string) {
 	if mine.Stage != member || mine.names(name) {
 		return
 	}
@@ -519,7 +519,7 @@ func (f *formation) noteStranger(mine standing, name string) {
 
 // mayPromise reports whether a blank node may promise what it is asked to: its own
 // members, with its own data folder among the founders.
-func (s standing) mayPromise(r formationRequest) bool {
+func (s standing) mayPromise(r bootstrapRequest) bool {
 	if s.Stage != blank || r.Promise.ClusterID == "" || !isFounder(r.Promise.Founders, s.Name, s.RaftID) {
 		return false
 	}

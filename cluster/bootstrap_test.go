@@ -169,9 +169,9 @@ func TestOneWipedNodeWaits(t *testing.T) {
 	})
 }
 
-// TestFormationSurvivesCrashes stops a node at each of its steps, and starts it
+// TestBootstrapSurvivesCrashes stops a node at each of its steps, and starts it
 // again.
-func TestFormationSurvivesCrashes(t *testing.T) {
+func TestBootstrapSurvivesCrashes(t *testing.T) {
 	steps := []struct {
 		name  string
 		write int // which write of the identity fails; 0: none
@@ -280,15 +280,15 @@ func TestPromiseIsRefused(t *testing.T) {
 			s, p := own, promise{ClusterID: "c", Founders: founders}
 			s.Members = append([]string(nil), own.Members...)
 			test.change(&s, &p)
-			if got := s.mayPromise(formationRequest{Promise: &p}); got != test.want {
+			if got := s.mayPromise(bootstrapRequest{Promise: &p}); got != test.want {
 				t.Errorf("got %v, want %v", got, test.want)
 			}
 		})
 	}
 }
 
-func TestFormationIgnoresWhatItCannotRead(t *testing.T) {
-	f := &formation{log: slog.New(slog.DiscardHandler)}
+func TestBootstrapIgnoresWhatItCannotRead(t *testing.T) {
+	f := &bootstrapper{log: slog.New(slog.DiscardHandler)}
 	if got := f.answer(context.Background(), "n2", []byte("{")); got != nil {
 		t.Errorf("got %s, want no answer", got)
 	}

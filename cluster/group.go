@@ -31,9 +31,9 @@ const (
 	// again.
 	retryEvery = 20 * time.Millisecond
 
-	// formationTimeout is how long a new leader tries to seed the state of a new
+	// bootstrapTimeout is how long a new leader tries to seed the state of a new
 	// cluster before it looks whether it still leads.
-	formationTimeout = 2 * time.Second
+	bootstrapTimeout = 2 * time.Second
 
 	// handOverTimeout bounds how long a leader that ends looks for another one.
 	handOverTimeout = time.Second

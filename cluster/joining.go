@@ -22,15 +22,15 @@ const (
 )
 
 // inquire asks a node where it stands, and tells it where this one does.
-func (f *formation) inquire(ctx context.Context, to peer.Target) (standing, error) {
+func (f *bootstrapper) inquire(ctx context.Context, to peer.Target) (standing, error) {
 	ctx, cancel := context.WithTimeout(ctx, formTimeout)
 	defer cancel()
-	return f.exchange(ctx, to, plainJSON(formationRequest{From: f.standing()}))
+	return f.exchange(ctx, to, plainJSON(bootstrapRequest{From: f.standing()}))
 }
 
 // enter makes a blank node a member of the other's cluster, if that has added it. From then on raft
 // is let in. A voter has had data, so a blank node never takes the seat of one.
-func (f *formation) enter(other standing) {
+func (f *bootstrapper) enter(other standing) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	id := f.identity
@@ -65,7 +65,7 @@ func (n *Node) finishJoining(ctx context.Context) {
 
 // noteClaim hears that a member of a cluster takes this node, which has none, for one of it. Those
 // in --cluster are asked anyway; this is for members that joined after it was written.
-func (f *formation) noteClaim(by, cluster string) {
+func (f *bootstrapper) noteClaim(by, cluster string) {
 	if slices.ContainsFunc(f.others, func(t peer.Target) bool { return t.Name == by }) {
 		return
 	}

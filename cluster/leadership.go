@@ -102,7 +102,7 @@ func (g *group) form(ctx context.Context, seed raftfsm.Settings) error {
 		key := raftfsm.HandleKey{ID: 1}
 		_, _ = rand.Read(key.Key[:]) // never fails
 		seed.HandleKeys = []raftfsm.HandleKey{key}
-		ctx, cancel := context.WithTimeout(ctx, formationTimeout)
+		ctx, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 		defer cancel()
 		outcome, err := g.propose(ctx, raftfsm.Form{ClusterID: seed.ClusterID, Settings: seed}, nil)
 		if err == nil {

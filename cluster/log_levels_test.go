@@ -41,8 +41,8 @@ func TestOrdinaryLifeWarnsOfNothing(t *testing.T) {
 	})
 }
 
-// TestLateFormationIsWarnedOf when it is late, and once a minute from then on.
-func TestLateFormationIsWarnedOf(t *testing.T) {
+// TestLateBootstrapIsWarnedOf when it is late, and once a minute from then on.
+func TestLateBootstrapIsWarnedOf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 2)
 		var log logBuffer

@@ -148,7 +148,7 @@ func TestJoiningSurvivesInterruption(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.isolate(added)
-		n.formation.enter(c.list[leader].formation.standing())
+		n.bootstrapper.enter(c.list[leader].bootstrapper.standing())
 		time.Sleep(5 * time.Second)
 		if role, got := n.Status().Role, c.list[leader].Status().Members[added]; role != "nonvoter" || got.Suffrage != "nonvoter" {
 			t.Errorf("one that has not caught up is %s, %+v", role, got)

@@ -30,9 +30,9 @@ type Node struct {
 	config        Config
 	stores        *store.Stores
 	members       *members
-	port          *peer.Port // nil if the node is alone
-	formation     *formation // nil if the node is alone
-	pings         *pings     // nil if the node is alone
+	port          *peer.Port    // nil if the node is alone
+	bootstrapper  *bootstrapper // nil if the node is alone
+	pings         *pings        // nil if the node is alone
 	readiness     readiness
 	peerAccess    peerAccess
 	departure     departure
@@ -86,10 +86,10 @@ type Node struct {
 
 // clusterID is that of the cluster that the node is of; empty if there is none yet.
 func (n *Node) clusterID() string {
-	if n.formation == nil {
+	if n.bootstrapper == nil {
 		return n.aloneID
 	}
-	return n.formation.clusterID()
+	return n.bootstrapper.clusterID()
 }
 
 // Do has the leader execute a command and returns its outcome. A question, and a command

@@ -46,11 +46,11 @@ func (n *Node) enforcedAt() uint64 {
 // that has just started, the first call asks all nodes and waits up to a second for them.
 func (n *Node) PeersEnforce() bool {
 	if !n.HasCaughtUp() {
-		n.peerAccess.asked.Do(func() { n.formation.askAll(context.Background(), nil) })
+		n.peerAccess.asked.Do(func() { n.bootstrapper.askAll(context.Background(), nil) })
 	}
 	return n.peerAccess.isAheadOf(n.clusterID(), n.machine.AppliedIndex())
 }
 
 // HasCaughtUp reports whether the node has been current at some time since it started. Until then,
 // its settings may be from any point in the cluster's history.
-func (n *Node) HasCaughtUp() bool { return n.formation == nil || n.readiness.hasCaughtUp() }
+func (n *Node) HasCaughtUp() bool { return n.bootstrapper == nil || n.readiness.hasCaughtUp() }

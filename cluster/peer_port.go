@@ -21,7 +21,7 @@ const (
 // openPort makes the peer port and what talks through it. Nobody is served yet.
 func (n *Node) openPort(id store.Identity) {
 	c := n.config
-	n.formation = &formation{
+	n.bootstrapper = &bootstrapper{
 		self: n.members.self, others: n.members.others(), identity: id, log: c.Logger,
 		founder:    c.Founder,
 		encrypted:  n.stores.Encrypted,
@@ -36,14 +36,14 @@ func (n *Node) openPort(id store.Identity) {
 	}
 	gate := &gate{group: func() *group { return n.group }, hangUp: n.hangUp}
 	n.port = peer.New(c.PeerListener, peer.Config{
-		Name: c.NodeName, Advertise: n.members.self.Address, ClusterID: n.formation.clusterID,
-		Credentials: c.PeerCredentials, Logger: c.Logger, Dial: c.peerDial, Gate: gate, Claimed: n.formation.noteClaim,
+		Name: c.NodeName, Advertise: n.members.self.Address, ClusterID: n.bootstrapper.clusterID,
+		Credentials: c.PeerCredentials, Logger: c.Logger, Dial: c.peerDial, Gate: gate, Claimed: n.bootstrapper.noteClaim,
 	})
 	n.pings = &pings{
 		members: n.members, call: n.call, elapsed: c.Elapsed, log: c.Logger,
 		applied: n.machine.AppliedIndex, heard: n.heard,
 	}
-	n.port.Handle(peer.MethodFormation, n.formation.answer)
+	n.port.Handle(peer.MethodBootstrap, n.bootstrapper.answer)
 	n.port.Handle(peer.MethodMembers, n.answerChange)
 	n.port.Handle(peer.MethodLeave, n.answerLeave)
 	n.port.Handle(peer.MethodPing, n.pong)

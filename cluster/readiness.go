@@ -136,10 +136,10 @@ func (n *Node) unready() []string {
 	case leading:
 		n.readiness.led()
 		return n.sessionless()
-	case n.formation == nil:
+	case n.bootstrapper == nil:
 		return []string{"no leader"}
 	}
-	if obstacle := n.formation.waitsFor(); obstacle != "" {
+	if obstacle := n.bootstrapper.waitsFor(); obstacle != "" {
 		return []string{obstacle}
 	}
 	if err := n.group.outdated(); err != nil {

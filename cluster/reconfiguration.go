@@ -67,7 +67,7 @@ func (r reconfiguration) step(ctx context.Context, c MemberChange) (MemberProgre
 func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgress, error) {
 	to := c.target()
 	s, seated := r.roster.named(c.Name)
-	node, err := r.formation.inquire(ctx, to)
+	node, err := r.bootstrapper.inquire(ctx, to)
 	_, foreign := peer.OtherCluster(err)
 	same := seated && s.is(node.RaftID)
 	switch {
@@ -152,7 +152,7 @@ func spreading() MemberProgress {
 // move records the address of a member that answers there. The member does that itself, as the
 // leader: raft v1.8.0 reads the address of a follower without its lock while it replicates.
 func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (MemberProgress, error) {
-	node, err := r.formation.inquire(ctx, to)
+	node, err := r.bootstrapper.inquire(ctx, to)
 	own, _ := node.memberNamed(s.Name)
 	switch {
 	case err != nil:

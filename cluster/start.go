@@ -105,7 +105,7 @@ func (n *Node) join(ctx context.Context) {
 		}
 	})
 	n.loops.Go(func() {
-		if err := n.formation.run(ctx); err != nil {
+		if err := n.bootstrapper.run(ctx); err != nil {
 			n.fatal(logErrorCode(err), err)
 			return
 		}
@@ -233,7 +233,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 	if n.group, err = openGroup(group); err != nil {
 		return err
 	}
-	if err := n.formation.resume(!empty); err != nil {
+	if err := n.bootstrapper.resume(!empty); err != nil {
 		return errors.Join(err, n.group.close(n.cutOff)) // raft must not outlive its stores
 	}
 	n.gateway = newGateway(n)

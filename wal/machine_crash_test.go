@@ -93,8 +93,8 @@ func (s *machineScript) delete(q sqs.QueueKey, keep int) {
 
 func (s *machineScript) mark() { s.marks = append(s.marks, uint64(len(s.entries))) }
 
-// formation is the first command of a cluster.
-func formation() raftfsm.Form {
+// bootstrapEntry is the first command of a cluster.
+func bootstrapEntry() raftfsm.Form {
 	settings := raftfsm.DefaultSettings()
 	settings.ClusterID, settings.HandleKeys = "c", []raftfsm.HandleKey{{ID: 1}}
 	return raftfsm.Form{ClusterID: "c", Settings: settings}
@@ -107,7 +107,7 @@ func newMachineScript() *machineScript {
 		machine: raftfsm.New(NewBodies(), nil).WithoutRecovery(), now: 1_700_000_000_000,
 		digests: []uint64{0}, receipts: map[sqs.QueueKey][]sqs.Receipt{},
 	}
-	s.do(formation())
+	s.do(bootstrapEntry())
 	var queues []sqs.QueueKey
 	for _, name := range []string{"read", "half", "kept", "purged"} {
 		queues = append(queues, sqs.QueueKey{Account: "000000000000", Name: name})

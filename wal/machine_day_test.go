@@ -84,7 +84,7 @@ func TestDayOfManyQueues(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := &day{machineNode: n, now: 1_700_000_000_000, body: body}
-	d.do(formation())
+	d.do(bootstrapEntry())
 	for q := range queues {
 		d.do(sqs.CreateQueue{Queue: dayQueue(q)})
 	}

@@ -106,7 +106,7 @@ func (p *Port) answer(conn net.Conn, h hello) helloAnswer {
 // judge decides about a hello.
 func (p *Port) judge(conn net.Conn, h hello) verdict {
 	switch {
-	case h.kind < kindRaft || h.kind > kindFormation:
+	case h.kind < kindRaft || h.kind > kindBootstrap:
 		return refusedKind
 	case h.to != p.config.Name:
 		return refusedName

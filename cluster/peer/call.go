@@ -27,7 +27,7 @@ type linkSlot struct {
 // this was the reason. The request has at most MaxFrame bytes and may be used
 // again after the return.
 func (p *Port) Call(ctx context.Context, to Target, method byte, request []byte) ([]byte, error) {
-	if method == MethodFormation {
+	if method == MethodBootstrap {
 		return p.callOnce(ctx, to, method, request)
 	}
 	pending, err := p.Start(ctx, to, method, request)
@@ -44,7 +44,7 @@ func (p *Port) Call(ctx context.Context, to Target, method byte, request []byte)
 // callOnce asks on a connection of its own: what may be asked on it ends when
 // the cluster is formed.
 func (p *Port) callOnce(ctx context.Context, to Target, method byte, request []byte) ([]byte, error) {
-	conn, err := p.dial(ctx, to, kindFormation, 0)
+	conn, err := p.dial(ctx, to, kindBootstrap, 0)
 	if err != nil {
 		return nil, fmt.Errorf("call: %w: %w", ErrNotSent, err)
 	}

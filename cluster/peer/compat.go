@@ -4,3 +4,8 @@ package peer
 //
 // Deprecated: Use MethodReads.
 const MethodQuestions = MethodReads
+
+// MethodFormation is the former name of MethodBootstrap.
+//
+// Deprecated: Use MethodBootstrap.
+const MethodFormation = MethodBootstrap

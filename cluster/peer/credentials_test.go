@@ -110,7 +110,7 @@ func TestReason(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			n2 := start(t, Config{Name: "n2", Credentials: c.n2}, nil)
 			n1 := start(t, Config{Name: "n1", Credentials: good}, nil)
-			_, err := n1.Call(t.Context(), n2.Self(), MethodFormation, nil)
+			_, err := n1.Call(t.Context(), n2.Self(), MethodBootstrap, nil)
 			if got := Reason(err); got != c.want {
 				t.Errorf("got %q of %v, want %q", got, err, c.want)
 			}
@@ -119,14 +119,14 @@ func TestReason(t *testing.T) {
 	t.Run("this node's is refused", func(t *testing.T) {
 		n2 := start(t, Config{Name: "n2", Credentials: credentials(t, ours, "n2")}, nil)
 		n1 := start(t, Config{Name: "n1", Credentials: credentialsOf(t, longAgo, ours, "n1")}, nil)
-		_, err := n1.Call(t.Context(), n2.Self(), MethodFormation, nil)
+		_, err := n1.Call(t.Context(), n2.Self(), MethodBootstrap, nil)
 		if got := Reason(err); !strings.HasPrefix(got, "it rejects this node's certificate") {
 			t.Errorf("got %q of %v, want that the certificate is refused", got, err)
 		}
 	})
 	t.Run("refused by name", func(t *testing.T) {
 		n2, n1 := start(t, Config{Name: "n2"}, nil), start(t, Config{Name: "n1"}, nil)
-		_, err := n1.Call(t.Context(), Target{"n3", n2.Self().Address}, MethodFormation, nil)
+		_, err := n1.Call(t.Context(), Target{"n3", n2.Self().Address}, MethodBootstrap, nil)
 		if got := Reason(err); !strings.Contains(got, refusedName.String()) || !errors.Is(err, ErrRefused) {
 			t.Errorf("got %q of %v, want %q", got, err, refusedName)
 		}
@@ -144,7 +144,7 @@ func TestReason(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = ln.Close()
-		_, err = n1.Call(t.Context(), Target{"n2", ln.Addr().String()}, MethodFormation, nil)
+		_, err = n1.Call(t.Context(), Target{"n2", ln.Addr().String()}, MethodBootstrap, nil)
 		if got := Reason(err); !strings.Contains(got, "connection refused") || strings.Contains(got, "127.0.0.1") {
 			t.Errorf("got %q of %v, want that the connection is refused", got, err)
 		}

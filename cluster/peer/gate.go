@@ -24,14 +24,14 @@ type gateError struct{ error }
 func (e gateError) Unwrap() error { return e.error }
 
 func (p *Port) position(k kind, to string) string {
-	if p.config.Gate == nil || k == kindFormation {
+	if p.config.Gate == nil || k == kindBootstrap {
 		return ""
 	}
 	return p.config.Gate.Position(to)
 }
 
 func (p *Port) admit(k kind, m Meeting) error {
-	if p.config.Gate == nil || k == kindFormation {
+	if p.config.Gate == nil || k == kindBootstrap {
 		return nil
 	}
 	m.Raft = k == kindRaft

@@ -19,7 +19,7 @@ type kind byte
 const (
 	kindRaft kind = 1 + iota
 	kindRequests
-	kindFormation
+	kindBootstrap
 )
 
 // verdict is the answer to a hello.
@@ -186,7 +186,7 @@ func readStrings(r io.Reader, into ...*string) error {
 func (k kind) judgeClusters(ours, theirs string) verdict {
 	switch {
 	case ours == "" || theirs == "":
-		if k != kindFormation {
+		if k != kindBootstrap {
 			return refusedUnformed
 		}
 	case ours != theirs:

@@ -80,7 +80,7 @@ func (s *inbound) take(f frame) error {
 
 func (s *inbound) request(f frame) error {
 	handler := s.port.handlers[f.method]
-	if handler == nil || (f.method == MethodFormation) != (s.from.kind == kindFormation) {
+	if handler == nil || (f.method == MethodBootstrap) != (s.from.kind == kindBootstrap) {
 		return s.refuse(f.id, fmt.Sprintf("no method %d", f.method))
 	}
 	ctx, cancel := context.WithCancel(s.ctx)

@@ -28,7 +28,7 @@ var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 3 * time.Second, Interva
 // Methods of requests. Numbers are never used again; 6 is free.
 const (
 	MethodPing      byte = 1
-	MethodFormation byte = 2 // the only one that is answered before both nodes have a cluster
+	MethodBootstrap byte = 2 // the only one that is answered before both nodes have a cluster
 	MethodPropose   byte = 3
 	MethodReceive   byte = 4
 	MethodBody      byte = 5

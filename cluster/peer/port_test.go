@@ -172,16 +172,16 @@ func TestHelloChecks(t *testing.T) {
 		{"not yet formed", "", "", MethodPing, "n2", false},
 		{"we are not yet formed", "", "c", MethodPing, "n2", false},
 		{"another node", "c", "c", MethodPing, "n3", false},
-		{"formation of two blank nodes", "", "", MethodFormation, "n2", true},
-		{"formation, they are formed", "", "c", MethodFormation, "n2", true},
-		{"formation, we are formed", "c", "", MethodFormation, "n2", true},
-		{"formation with another cluster", "c", "d", MethodFormation, "n2", false},
-		{"formation with another node", "", "", MethodFormation, "n3", false},
+		{"formation of two blank nodes", "", "", MethodBootstrap, "n2", true},
+		{"formation, they are formed", "", "c", MethodBootstrap, "n2", true},
+		{"formation, we are formed", "c", "", MethodBootstrap, "n2", true},
+		{"formation with another cluster", "c", "d", MethodBootstrap, "n2", false},
+		{"formation with another node", "", "", MethodBootstrap, "n3", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n2 := start(t, Config{Name: "n2", ClusterID: cluster(c.theirs)}, func(p *Port) {
 				p.Handle(MethodPing, echo)
-				p.Handle(MethodFormation, echo)
+				p.Handle(MethodBootstrap, echo)
 			})
 			n1 := start(t, Config{Name: "n1", ClusterID: cluster(c.ours)}, nil)
 			_, err := n1.Call(t.Context(), Target{c.reach, n2.Addr().String()}, c.method, nil)
