@@ -41,7 +41,7 @@ func tunnel(w http.ResponseWriter, address string) {
 }
 
 func TestProxy(t *testing.T) {
-	root := newAuthority(t)
+	root := newCA(t)
 	plain, secure := startServer(t, nil), startTLSServer(t, serving(root.issue(t)), nil)
 	for scheme, proxy := range map[string]*server{
 		"http":  startServer(t, proxyTo(plain, secure)),

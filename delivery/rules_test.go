@@ -10,7 +10,7 @@ func TestCheckRefuses(t *testing.T) {
 	for setting, cases := range map[string][]Rules{
 		"sns-allow": {{Allow: "10.0.0.1"}, {Allow: "10.0.0.0/8,10.0.0.0/33"}},
 		"sns-deny":  {{Deny: "::ffff:10.0.0.0/104"}},
-		"sns-ca":    {{CA: "ca.pem"}, {CA: block("CERTIFICATE")}, {CA: newAuthority(t).pem() + block("PRIVATE KEY")}},
+		"sns-ca":    {{CA: "ca.pem"}, {CA: block("CERTIFICATE")}, {CA: newCA(t).pem() + block("PRIVATE KEY")}},
 		"sns-proxy": {{Proxy: "u:secret@proxy:3128"}, {Proxy: "http://u:secret%@proxy"}, {Proxy: "http://u:secret/@proxy"}, {Proxy: "http://proxy:0"}},
 		"lambda":    {{Functions: "http://u:secret@f/?a=b"}, {Functions: "f=http://a,f=http://b"}, {Functions: "f=ftp://u:secret@f"}},
 		"smtp": {

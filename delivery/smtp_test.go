@@ -189,8 +189,8 @@ func TestReplyCodeIsNotInDetail(t *testing.T) {
 }
 
 func TestRelaySecurity(t *testing.T) {
-	root := newAuthority(t)
-	trusted, selfSigned := serving(root.issue(t)), serving(authority{}.issue(t))
+	root := newCA(t)
+	trusted, selfSigned := serving(root.issue(t)), serving(ca{}.issue(t))
 	for _, tt := range []struct {
 		name   string
 		server mailServer

@@ -14,19 +14,19 @@ import (
 	"time"
 )
 
-// authority signs certificates; the zero value lets them sign themselves.
-type authority struct{ tls.Certificate }
+// ca signs certificates; the zero value lets them sign themselves.
+type ca struct{ tls.Certificate }
 
-func newAuthority(t *testing.T) authority { return authority{authority{}.issue(t, asAuthority)} }
+func newCA(t *testing.T) ca { return ca{ca{}.issue(t, asCA)} }
 
-func asAuthority(c *x509.Certificate) { c.IsCA, c.BasicConstraintsValid = true, true }
+func asCA(c *x509.Certificate) { c.IsCA, c.BasicConstraintsValid = true, true }
 
-func (a authority) pem() string {
+func (a ca) pem() string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.Leaf.Raw}))
 }
 
 // issue makes a certificate for 127.0.0.1 and hook.test.
-func (a authority) issue(t *testing.T, changes ...func(*x509.Certificate)) tls.Certificate {
+func (a ca) issue(t *testing.T, changes ...func(*x509.Certificate)) tls.Certificate {
 	t.Helper()
 	public, key, err := ed25519.GenerateKey(nil)
 	must(t, err)
@@ -58,18 +58,18 @@ func startTLSServer(t *testing.T, config *tls.Config, handle http.HandlerFunc) *
 
 // Story 22, story 23: a bad certificate is tried again, its fault is named and not remembered.
 func TestCertificatesAreVerified(t *testing.T) {
-	root := newAuthority(t)
-	intermediate := authority{root.issue(t, asAuthority)}
+	root := newCA(t)
+	intermediate := ca{root.issue(t, asCA)}
 	var current atomic.Pointer[tls.Config]
 	s := startTLSServer(t, &tls.Config{
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return current.Load(), nil },
 	}, nil)
-	c := newClient(t, Rules{CA: newAuthority(t).pem() + root.pem()}, local)
+	c := newClient(t, Rules{CA: newCA(t).pem() + root.pem()}, local)
 	for _, tt := range []struct {
 		certificate tls.Certificate
 		want        string
 	}{
-		{authority{}.issue(t), "unknown authority"},
+		{ca{}.issue(t), "unknown authority"},
 		{intermediate.issue(t), "unknown authority"},
 		{root.issue(t, func(c *x509.Certificate) { c.IPAddresses[0] = net.IPv6loopback }), "not 127.0.0.1"},
 		{root.issue(t, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Hour) }), "expired"},

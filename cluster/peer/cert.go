@@ -21,9 +21,9 @@ const backdate = 24 * time.Hour
 // KeyPair is a certificate and its key, both PEM.
 type KeyPair struct{ Certificate, Key []byte }
 
-// NewAuthority makes the authority of a cluster: ECDSA P-256, valid from now
+// NewCA makes the authority of a cluster: ECDSA P-256, valid from now
 // to end, for certificates of nodes only.
-func NewAuthority(now, end time.Time) (KeyPair, error) {
+func NewCA(now, end time.Time) (KeyPair, error) {
 	template := &x509.Certificate{
 		Subject:               pkix.Name{CommonName: "holdfast peers"},
 		IsCA:                  true,
@@ -37,8 +37,8 @@ func NewAuthority(now, end time.Time) (KeyPair, error) {
 // NewCertificate makes the certificate of the node name, valid from now to end in
 // both directions. Hosts are further DNS names or addresses to put into it;
 // whoever has the certificate may speak for a node of such a name.
-func NewCertificate(authority KeyPair, name string, hosts []string, now, end time.Time) (KeyPair, error) {
-	ca, caKey, err := authority.parse()
+func NewCertificate(ca KeyPair, name string, hosts []string, now, end time.Time) (KeyPair, error) {
+	issuer, caKey, err := ca.parse()
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("read CA: %w", err)
 	}
@@ -58,7 +58,7 @@ func NewCertificate(authority KeyPair, name string, hosts []string, now, end tim
 			template.DNSNames = append(template.DNSNames, host)
 		}
 	}
-	return issue(template, ca, caKey, now, end)
+	return issue(template, issuer, caKey, now, end)
 }
 
 // issue makes a key for template, and signs with that of ca; with the new one if ca is nil.
@@ -96,13 +96,13 @@ func sign(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end time
 	return &pem.Block{Type: "CERTIFICATE", Bytes: cert}, nil
 }
 
-// AuthorityEnd is when an authority expires.
-func AuthorityEnd(authority KeyPair) (time.Time, error) {
-	ca, _, err := authority.parse()
+// CAExpiry is when an authority expires.
+func CAExpiry(ca KeyPair) (time.Time, error) {
+	issuer, _, err := ca.parse()
 	if err != nil {
 		return time.Time{}, err
 	}
-	return ca.NotAfter, nil
+	return issuer.NotAfter, nil
 }
 
 // parse reads an authority. Of several certificates it takes that of the key.

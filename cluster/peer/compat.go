@@ -1,5 +1,7 @@
 package peer
 
+import "time"
+
 // MethodQuestions is the former name of MethodReads.
 //
 // Deprecated: Use MethodReads.
@@ -9,3 +11,13 @@ const MethodQuestions = MethodReads
 //
 // Deprecated: Use MethodBootstrap.
 const MethodFormation = MethodBootstrap
+
+// NewAuthority is the former name of NewCA.
+//
+// Deprecated: Use NewCA.
+func NewAuthority(now, end time.Time) (KeyPair, error) { return NewCA(now, end) }
+
+// AuthorityEnd is the former name of CAExpiry.
+//
+// Deprecated: Use CAExpiry.
+func AuthorityEnd(ca KeyPair) (time.Time, error) { return CAExpiry(ca) }

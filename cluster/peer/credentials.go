@@ -32,14 +32,14 @@ type Credentials struct {
 
 // proof is what the files hold.
 type proof struct {
-	own         tls.Certificate
-	authorities []*x509.Certificate
-	authority   *x509.Certificate // that signed own
+	own tls.Certificate
+	cas []*x509.Certificate
+	ca  *x509.Certificate // that signed own
 }
 
 // credentialFiles are PEM files.
 type credentialFiles struct {
-	authorities string // one certificate or more
+	cas         string // one certificate or more
 	certificate string
 	key         string
 }
@@ -50,8 +50,8 @@ type credentialFiles struct {
 // checked with the hello. It fails for a certificate that a node with the same
 // authorities would refuse, unless all that is wrong is the time, which may be that
 // of the clock. What is reread later, or cannot be, goes to log.
-func LoadCredentials(authorities, certificate, key, name string, log *slog.Logger) (*Credentials, error) {
-	c := &Credentials{files: credentialFiles{authorities, certificate, key}, name: name, log: log}
+func LoadCredentials(cas, certificate, key, name string, log *slog.Logger) (*Credentials, error) {
+	c := &Credentials{files: credentialFiles{cas, certificate, key}, name: name, log: log}
 	c.seen = c.files.stat()
 	var err error
 	c.proof, err = c.files.read(name)
@@ -68,9 +68,9 @@ func (c *Credentials) Reread() error {
 
 // Certificates are the node's own and that of the authority that signed it. When
 // either has expired and Grace is over, new connections fail.
-func (c *Credentials) Certificates() (own, authority *x509.Certificate) {
+func (c *Credentials) Certificates() (own, ca *x509.Certificate) {
 	p := c.current()
-	return p.own.Leaf, p.authority
+	return p.own.Leaf, p.ca
 }
 
 // current is what a connection that begins now is made with. Files that cannot be
@@ -104,7 +104,7 @@ func (c *Credentials) reread(now [3]fs.FileInfo) error {
 
 // stat says how the files are; nil for one that cannot be reached.
 func (f credentialFiles) stat() (infos [3]fs.FileInfo) {
-	for i, path := range []string{f.authorities, f.certificate, f.key} {
+	for i, path := range []string{f.cas, f.certificate, f.key} {
 		if info, err := os.Stat(path); err == nil {
 			infos[i] = info
 		}
@@ -121,15 +121,15 @@ func sameFile(a, b fs.FileInfo) bool {
 }
 
 func (f credentialFiles) read(name string) (proof, error) {
-	list, err := readAuthorities(f.authorities)
+	list, err := readCAs(f.cas)
 	if err != nil {
-		return proof{}, fmt.Errorf("read peer CA %s: %w", f.authorities, err)
+		return proof{}, fmt.Errorf("read peer CA %s: %w", f.cas, err)
 	}
 	cert, err := tls.LoadX509KeyPair(f.certificate, f.key)
 	if err != nil {
 		return proof{}, fmt.Errorf("read peer certificate %s and key %s: %w", f.certificate, f.key, err)
 	}
-	p := proof{own: cert, authorities: list, authority: signer(cert.Leaf, list)}
+	p := proof{own: cert, cas: list, ca: signer(cert.Leaf, list)}
 	if err := p.check(name); err != nil {
 		return proof{}, fmt.Errorf("check peer certificate %s: %w", f.certificate, err)
 	}
@@ -138,24 +138,24 @@ func (f credentialFiles) read(name string) (proof, error) {
 
 // signer is the one of the authorities that signed cert; of several the one that is
 // valid for longest. A certificate that is among them is its own.
-func signer(cert *x509.Certificate, authorities []*x509.Certificate) *x509.Certificate {
+func signer(cert *x509.Certificate, cas []*x509.Certificate) *x509.Certificate {
 	var found *x509.Certificate
-	for _, authority := range authorities {
-		if cert.CheckSignatureFrom(authority) == nil && (found == nil || authority.NotAfter.After(found.NotAfter)) {
-			found = authority
+	for _, ca := range cas {
+		if cert.CheckSignatureFrom(ca) == nil && (found == nil || ca.NotAfter.After(found.NotAfter)) {
+			found = ca
 		}
 	}
 	return cmp.Or(found, cert)
 }
 
-// readAuthorities reads the certificates of a file, all of them: a pool takes what
+// readCAs reads the certificates of a file, all of them: a pool takes what
 // it can read, and would forget the last authority of a file that is half written.
-func readAuthorities(path string) ([]*x509.Certificate, error) {
+func readCAs(path string) ([]*x509.Certificate, error) {
 	rest, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	var authorities []*x509.Certificate
+	var cas []*x509.Certificate
 	for {
 		var block *pem.Block
 		if block, rest = pem.Decode(rest); block == nil {
@@ -168,13 +168,13 @@ func readAuthorities(path string) ([]*x509.Certificate, error) {
 		if err != nil {
 			return nil, err
 		}
-		authorities = append(authorities, cert)
+		cas = append(cas, cert)
 	}
 	switch {
 	case strings.Contains(string(rest), "-----BEGIN"):
 		return nil, errors.New("the file ends in the middle of a certificate")
-	case len(authorities) == 0:
+	case len(cas) == 0:
 		return nil, errors.New("the file contains no certificate")
 	}
-	return authorities, nil
+	return cas, nil
 }

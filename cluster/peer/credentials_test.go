@@ -18,14 +18,14 @@ const year = 365 * 24 * time.Hour
 
 var discard = slog.New(slog.DiscardHandler)
 
-// authority makes one for a test.
-func authority(t *testing.T) KeyPair {
+// ca makes one for a test.
+func ca(t *testing.T) KeyPair {
 	t.Helper()
-	ca, err := NewAuthority(time.Now(), time.Now().Add(year))
+	issuer, err := NewCA(time.Now(), time.Now().Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return ca
+	return issuer
 }
 
 // credentials are those of a node with a certificate of ca for name.
@@ -57,7 +57,7 @@ func credentialsOf(t *testing.T, then time.Time, ca KeyPair, name string, hosts 
 }
 
 func TestTLS(t *testing.T) {
-	ours, theirs := authority(t), authority(t)
+	ours, theirs := ca(t), ca(t)
 	for _, c := range []struct {
 		name   string
 		n1, n2 *Credentials
@@ -95,7 +95,7 @@ func TestTLS(t *testing.T) {
 // What is wrong with a connection is told in words that do not change from try to
 // try.
 func TestReason(t *testing.T) {
-	ours, theirs := authority(t), authority(t)
+	ours, theirs := ca(t), ca(t)
 	good := credentials(t, ours, "n1")
 	longAgo := time.Now().Add(-2 * year)
 	for _, c := range []struct {
@@ -153,9 +153,9 @@ func TestReason(t *testing.T) {
 
 // A pattern among the names of a certificate stands for nobody.
 func TestPatternIsNoName(t *testing.T) {
-	ca := authority(t)
-	n2 := start(t, Config{Name: "n2.x", Credentials: credentials(t, ca, "n3", "*.x")}, func(p *Port) { p.Handle(MethodPropose, echo) })
-	n1 := start(t, Config{Name: "n1", Credentials: credentials(t, ca, "n1")}, nil)
+	issuer := ca(t)
+	n2 := start(t, Config{Name: "n2.x", Credentials: credentials(t, issuer, "n3", "*.x")}, func(p *Port) { p.Handle(MethodPropose, echo) })
+	n1 := start(t, Config{Name: "n1", Credentials: credentials(t, issuer, "n1")}, nil)
 	if _, err := n1.Call(t.Context(), n2.Self(), MethodPropose, nil); !errors.Is(err, ErrNotSent) {
 		t.Errorf("call: got %v, want ErrNotSent", err)
 	}
@@ -164,7 +164,7 @@ func TestPatternIsNoName(t *testing.T) {
 // Without a certificate of the authority nothing is parsed, not even a hello:
 // the port answers with TLS or not at all.
 func TestNoCertificate(t *testing.T) {
-	p := start(t, Config{Name: "n2", Credentials: credentials(t, authority(t), "n2")}, func(p *Port) { p.Handle(MethodPropose, echo) })
+	p := start(t, Config{Name: "n2", Credentials: credentials(t, ca(t), "n2")}, func(p *Port) { p.Handle(MethodPropose, echo) })
 	good := hello{kind: kindRequests, cluster: "c", from: "n1", to: "n2"}.encode()
 	good = appendFrame(good, frame{kind: frameRequest, method: MethodPropose, id: 1, payload: []byte("x")})
 
@@ -194,13 +194,13 @@ func TestNoCertificate(t *testing.T) {
 func TestLoadCredentialsErrors(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
-	ca := authority(t)
-	pair, err := NewCertificate(ca, "n1", nil, time.Now(), time.Now().Add(year))
+	issuer := ca(t)
+	pair, err := NewCertificate(issuer, "n1", nil, time.Now(), time.Now().Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, data := range map[string][]byte{
-		"ca": ca.Certificate, "cert": pair.Certificate, "key": pair.Key, "cakey": ca.Key, "other": authority(t).Certificate,
+		"ca": issuer.Certificate, "cert": pair.Certificate, "key": pair.Key, "cakey": issuer.Key, "other": ca(t).Certificate,
 	} {
 		if err := os.WriteFile(path(name), data, 0o600); err != nil {
 			t.Fatal(err)
@@ -221,22 +221,22 @@ func TestLoadCredentialsErrors(t *testing.T) {
 }
 
 func TestCertificateErrors(t *testing.T) {
-	ca, other := authority(t), authority(t)
-	node, err := NewCertificate(ca, "n1", nil, time.Now(), time.Now().Add(year))
+	issuer, other := ca(t), ca(t)
+	node, err := NewCertificate(issuer, "n1", nil, time.Now(), time.Now().Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct {
-		authority KeyPair
-		node      string
+		ca   KeyPair
+		node string
 	}{
 		"no authority":          {KeyPair{}, "n1"},
-		"key of another":        {KeyPair{ca.Certificate, other.Key}, "n1"},
+		"key of another":        {KeyPair{issuer.Certificate, other.Key}, "n1"},
 		"a node as authority":   {node, "n1"},
-		"an address as name":    {ca, "10.0.0.1"},
-		"certificate for a key": {KeyPair{ca.Certificate, ca.Certificate}, "n1"},
+		"an address as name":    {issuer, "10.0.0.1"},
+		"certificate for a key": {KeyPair{issuer.Certificate, issuer.Certificate}, "n1"},
 	} {
-		if _, err := NewCertificate(c.authority, c.node, nil, time.Now(), time.Now().Add(year)); err == nil {
+		if _, err := NewCertificate(c.ca, c.node, nil, time.Now(), time.Now().Add(year)); err == nil {
 			t.Errorf("%s: got nil, want an error", name)
 		}
 	}
@@ -312,7 +312,7 @@ func eventually(try func() error) (err error) {
 // Authority and certificates are replaced one after the other on nodes that run, and
 // each new connection is made with what is there then.
 func TestCredentialsAreReplaced(t *testing.T) {
-	before, after := authority(t), authority(t)
+	before, after := ca(t), ca(t)
 	n1, n2 := rotate(t, "n1", before), rotate(t, "n2", before)
 	both := slices.Concat(before.Certificate, after.Certificate)
 	for _, step := range []struct {
@@ -340,20 +340,20 @@ func TestCredentialsAreReplaced(t *testing.T) {
 
 // Files that cannot be used change nothing, and are told of once.
 func TestCredentialsThatCannotBeUsed(t *testing.T) {
-	ca, other := authority(t), authority(t)
+	issuer, other := ca(t), ca(t)
 	for name, spoil := range map[string]func(r *rotation){
 		"certificate of another authority": func(r *rotation) { r.certify(other) },
-		"certificate of another node":      func(r *rotation) { r.name = "n3"; r.certify(ca) },
+		"certificate of another node":      func(r *rotation) { r.name = "n3"; r.certify(issuer) },
 		"no certificate":                   func(r *rotation) { r.write("cert", nil) },
-		"key of another":                   func(r *rotation) { r.write("key", ca.Key) },
+		"key of another":                   func(r *rotation) { r.write("key", issuer.Key) },
 		"certificate is gone":              func(r *rotation) { os.Remove(r.path("cert")) },
 		"authority is gone":                func(r *rotation) { os.Remove(r.path("ca")) },
 		"half an authority": func(r *rotation) {
-			r.write("ca", append(slices.Clone(ca.Certificate), other.Certificate[:len(other.Certificate)/2]...))
+			r.write("ca", append(slices.Clone(issuer.Certificate), other.Certificate[:len(other.Certificate)/2]...))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n1, n2 := rotate(t, "n1", ca), rotate(t, "n2", ca)
+			n1, n2 := rotate(t, "n1", issuer), rotate(t, "n2", issuer)
 			spoil(n2)
 			for range 2 {
 				if err := errors.Join(n1.call(n2), n2.call(n1)); err != nil {
@@ -368,8 +368,8 @@ func TestCredentialsThatCannotBeUsed(t *testing.T) {
 				t.Error("reread: got nil, want an error")
 			}
 			n2.name = "n2"
-			n2.write("ca", ca.Certificate)
-			n2.certify(ca)
+			n2.write("ca", issuer.Certificate)
+			n2.certify(issuer)
 			if err := n1.call(n2); err != nil || !strings.Contains(n2.log.String(), "peer certificates reloaded") {
 				t.Errorf("mended: got %v and the log\n%s", err, n2.log.String())
 			}
@@ -379,12 +379,12 @@ func TestCredentialsThatCannotBeUsed(t *testing.T) {
 
 // TestCertificatesInForce: of several authorities the one counts that signed.
 func TestCertificatesInForce(t *testing.T) {
-	old, next := authority(t), authority(t)
+	old, next := ca(t), ca(t)
 	r := rotate(t, "n1", old)
 	r.write("ca", slices.Concat(old.Certificate, next.Certificate))
-	for _, ca := range []KeyPair{old, next} {
-		r.certify(ca)
-		want, _, err := ca.parse()
+	for _, issuer := range []KeyPair{old, next} {
+		r.certify(issuer)
+		want, _, err := issuer.parse()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -397,10 +397,10 @@ func TestCertificatesInForce(t *testing.T) {
 
 // What kept files from being used may go away without a trace in their size or time.
 func TestCredentialsAreTriedAgain(t *testing.T) {
-	ca := authority(t)
-	r := rotate(t, "n1", ca)
+	issuer := ca(t)
+	r := rotate(t, "n1", issuer)
 	c := r.port.config.Credentials
-	pair, err := NewCertificate(ca, "n1", []string{"new"}, time.Now(), time.Now().Add(year))
+	pair, err := NewCertificate(issuer, "n1", []string{"new"}, time.Now(), time.Now().Add(year))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,18 +12,18 @@ import (
 //
 // Names and key stay too. So there is one file to replace and never half a pair, no
 // secret travels, and what a renewed authority has signed before remains good.
-func Renew(authority KeyPair, file []byte, now, end time.Time) ([]byte, error) {
-	ca, caKey, err := authority.parse()
+func Renew(ca KeyPair, file []byte, now, end time.Time) ([]byte, error) {
+	issuer, caKey, err := ca.parse()
 	if err != nil {
 		return nil, fmt.Errorf("read CA: %w", err)
 	}
 	var renewed []byte
 	found := false
 	for block, cert := range blocks(file) {
-		if !found && cert != nil && cert.CheckSignatureFrom(ca) == nil {
+		if !found && cert != nil && cert.CheckSignatureFrom(issuer) == nil {
 			found = true
 			cert.ExtraExtensions = cert.Extensions
-			if block, err = sign(cert, ca, caKey, now, end); err != nil {
+			if block, err = sign(cert, issuer, caKey, now, end); err != nil {
 				return nil, err
 			}
 		}

@@ -10,15 +10,15 @@ import (
 
 // An authority that has long expired is renewed within a file of several, and what it
 // has signed is good again.
-func TestRenewAuthority(t *testing.T) {
-	now, other := time.Now(), authority(t)
-	ca, err := NewAuthority(now.Add(-2*year), now.Add(-year))
+func TestRenewCA(t *testing.T) {
+	now, other := time.Now(), ca(t)
+	issuer, err := NewCA(now.Add(-2*year), now.Add(-year))
 	if err != nil {
 		t.Fatal(err)
 	}
-	n1, n2 := rotate(t, "n1", ca), rotate(t, "n2", ca)
-	ca.Certificate = slices.Concat([]byte("\ufeff"), other.Certificate, ca.Certificate)
-	renewed, err := Renew(ca, ca.Certificate, now, now.Add(year))
+	n1, n2 := rotate(t, "n1", issuer), rotate(t, "n2", issuer)
+	issuer.Certificate = slices.Concat([]byte("\ufeff"), other.Certificate, issuer.Certificate)
+	renewed, err := Renew(issuer, issuer.Certificate, now, now.Add(year))
 	if err != nil || !bytes.HasPrefix(renewed, other.Certificate) {
 		t.Fatalf("got %s, %v, want the other authority kept", renewed, err)
 	}

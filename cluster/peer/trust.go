@@ -70,7 +70,7 @@ func (p proof) check(name string) error {
 // stay. To verify at an earlier time instead would refuse what was issued since.
 func (p proof) verify(chain []*x509.Certificate, options x509.VerifyOptions, redate func(x509.Certificate) *x509.Certificate) error {
 	options.Roots, options.Intermediates = x509.NewCertPool(), x509.NewCertPool()
-	for _, c := range p.authorities {
+	for _, c := range p.cas {
 		options.Roots.AddCert(redate(*c))
 	}
 	for _, c := range chain[1:] {

@@ -11,9 +11,9 @@ import (
 func TestGrace(t *testing.T) {
 	const grace = 30 * 24 * time.Hour
 	for _, c := range []struct {
-		name            string
-		node, authority time.Duration // from now to their ends
-		known, want     bool
+		name        string
+		node, ca    time.Duration // from now to their ends
+		known, want bool
 	}{
 		{"last hour of grace", time.Hour - grace, year, true, true},
 		{"grace is over", -time.Hour - grace, year, true, false},
@@ -26,14 +26,14 @@ func TestGrace(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			now := time.Now()
-			ca, err := NewAuthority(now.Add(c.authority-year), now.Add(c.authority))
+			issuer, err := NewCA(now.Add(c.ca-year), now.Add(c.ca))
 			if err != nil {
 				t.Fatal(err)
 			}
-			judge, judged := credentials(t, authority(t), "n1"), credentialsOf(t, now.Add(c.node-year), ca, "n2")
-			judged.proof.authorities = append(judged.proof.authorities, judge.proof.authority)
+			judge, judged := credentials(t, ca(t), "n1"), credentialsOf(t, now.Add(c.node-year), issuer, "n2")
+			judged.proof.cas = append(judged.proof.cas, judge.proof.ca)
 			if c.known {
-				judge.proof.authorities = append(judge.proof.authorities, judged.proof.authority)
+				judge.proof.cas = append(judge.proof.cas, judged.proof.ca)
 			}
 			serve := func(p *Port) { p.Handle(MethodPropose, echo) }
 			n1, n2 := start(t, Config{Name: "n1", Credentials: judge}, serve), start(t, Config{Name: "n2", Credentials: judged}, serve)
@@ -46,9 +46,9 @@ func TestGrace(t *testing.T) {
 	}
 }
 
-func TestExpiryHidesNoWrongAuthority(t *testing.T) {
-	c := credentialsOf(t, time.Now().Add(-2*year), authority(t), "n1")
-	if err := os.WriteFile(c.files.authorities, authority(t).Certificate, 0o600); err != nil {
+func TestExpiryHidesNoWrongCA(t *testing.T) {
+	c := credentialsOf(t, time.Now().Add(-2*year), ca(t), "n1")
+	if err := os.WriteFile(c.files.cas, ca(t).Certificate, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Reread(); err == nil {

@@ -40,7 +40,7 @@ func TestPasswordsOfSettingsAreNeverShown(t *testing.T) {
 	}
 }
 
-func TestAuthoritiesSettingIsReadFromAFile(t *testing.T) {
+func TestCASettingIsReadFromAFile(t *testing.T) {
 	t.Parallel()
 	cert, key := filepath.Join(t.TempDir(), "cert.pem"), filepath.Join(t.TempDir(), "key.pem")
 	writeCertificate(t, cert, key, 1)

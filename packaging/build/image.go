@@ -15,7 +15,7 @@ import (
 // imageUser is the number that distroless images have made the custom.
 const imageUser = 65532
 
-const authoritiesNotice = `/etc/ssl/certs/ca-certificates.crt holds the root certificates of Mozilla's NSS, as the
+const casNotice = `/etc/ssl/certs/ca-certificates.crt holds the root certificates of Mozilla's NSS, as the
 module golang.org/x/crypto/x509roots/fallback publishes them. They are under the Mozilla
 Public License 2.0, whose text is in THIRD_PARTY_NOTICES.
 `
@@ -52,15 +52,15 @@ func (r *release) imageFiles(p program) tree {
 		"etc/group":        regular(fmt.Appendf(nil, "root:x:0:\nholdfast:x:%d:\n", imageUser)),
 		"etc/passwd": regular(fmt.Appendf(nil,
 			"root:x:0:0::/:/sbin/nologin\nholdfast:x:%[1]d:%[1]d::/var/lib/holdfast:/sbin/nologin\n", imageUser)),
-		"etc/ssl/certs/ca-certificates.crt": regular(authorities()),
-		docDir + "CERTIFICATES_NOTICE":      regular([]byte(authoritiesNotice)),
+		"etc/ssl/certs/ca-certificates.crt": regular(cas()),
+		docDir + "CERTIFICATES_NOTICE":      regular([]byte(casNotice)),
 	}
 	files.add(docDir, r.legalFiles(p))
 	return files
 }
 
-// authorities returns Mozilla's roots, but for those trusted only on conditions that PEM cannot hold.
-func authorities() []byte {
+// cas returns Mozilla's roots, but for those trusted only on conditions that PEM cannot hold.
+func cas() []byte {
 	var text []byte
 	for root := range bundle.Roots() {
 		if root.Constraint == nil {

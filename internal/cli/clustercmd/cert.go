@@ -14,13 +14,13 @@ import (
 	"holdfast.internal/internal/cli/servecmd"
 )
 
-// authorityName stands for the authority, in commands and in the names of files.
-const authorityName = "ca"
+// caName stands for the authority, in commands and in the names of files.
+const caName = "ca"
 
 // How long certificates are valid by default.
 const (
-	authorityYears = 10
-	nodeYears      = 5
+	caYears   = 10
+	nodeYears = 5
 )
 
 // Certificates are public, so a service user needs to own only the private keys.
@@ -49,8 +49,8 @@ func (c *certFlags) end(name string, now time.Time) time.Time {
 	switch {
 	case c.ValidFor != 0:
 		return now.Add(time.Duration(c.ValidFor)).Truncate(time.Second)
-	case name == authorityName:
-		return now.AddDate(authorityYears, 0, 0)
+	case name == caName:
+		return now.AddDate(caYears, 0, 0)
 	}
 	return now.AddDate(nodeYears, 0, 0)
 }
@@ -61,22 +61,22 @@ type certSigner struct {
 	CADir string `name:"ca-dir" type:"path" placeholder:"DIR" help:"Directory that contains the CA (default: --dir)."`
 }
 
-func (c *certSigner) authority() (authority peer.KeyPair, err error) {
-	files := filesOf(cmp.Or(c.CADir, c.Dir), authorityName)
-	if authority.Certificate, err = os.ReadFile(files.Certificate); err == nil {
-		authority.Key, err = os.ReadFile(files.Key)
+func (c *certSigner) ca() (ca peer.KeyPair, err error) {
+	files := filesOf(cmp.Or(c.CADir, c.Dir), caName)
+	if ca.Certificate, err = os.ReadFile(files.Certificate); err == nil {
+		ca.Key, err = os.ReadFile(files.Key)
 	}
 	if err != nil {
 		return peer.KeyPair{}, fmt.Errorf("cannot read the CA (create it with holdfast cert ca, or set --ca-dir to its directory): %w", err)
 	}
-	return authority, nil
+	return ca, nil
 }
 
-// warnOfAuthority tells if it ends before a certificate that it has just signed.
-func warnOfAuthority(out *cmdutil.Console, authority peer.KeyPair, end time.Time) {
-	if own, err := peer.AuthorityEnd(authority); err == nil && own.Before(end) {
+// warnOfCA tells if it ends before a certificate that it has just signed.
+func warnOfCA(out *cmdutil.Console, ca peer.KeyPair, end time.Time) {
+	if own, err := peer.CAExpiry(ca); err == nil && own.Before(end) {
 		_, _ = fmt.Fprintf(out.Stderr, "holdfast: the CA expires at %s, before this certificate: renew it with holdfast cert renew %s\n",
-			own.Format(time.RFC3339), authorityName)
+			own.Format(time.RFC3339), caName)
 	}
 }
 
@@ -97,12 +97,12 @@ type certCA struct {
 
 func (c *certCA) Run(out *cmdutil.Console) error {
 	now := time.Now()
-	end := c.end(authorityName, now)
-	authority, err := peer.NewAuthority(now, end)
+	end := c.end(caName, now)
+	ca, err := peer.NewCA(now, end)
 	if err != nil {
 		return fmt.Errorf("create CA: %w", err)
 	}
-	return c.write(out, authorityName, authority, end)
+	return c.write(out, caName, ca, end)
 }
 
 type certNode struct {
@@ -121,20 +121,20 @@ func checkCertName(name string) error {
 }
 
 func (c *certNode) Run(out *cmdutil.Console) error {
-	authority, err := c.authority()
+	ca, err := c.ca()
 	if err != nil {
 		return err
 	}
 	now := time.Now()
 	end := c.end(c.Name, now)
-	pair, err := peer.NewCertificate(authority, c.Name, c.Host, now, end)
+	pair, err := peer.NewCertificate(ca, c.Name, c.Host, now, end)
 	if err != nil {
 		return fmt.Errorf("create certificate: %w", err)
 	}
 	if err := c.write(out, c.Name, pair, end); err != nil {
 		return err
 	}
-	warnOfAuthority(out, authority, end)
+	warnOfCA(out, ca, end)
 	return nil
 }
 

@@ -22,7 +22,7 @@ type certRenew struct {
 func (c *certRenew) Validate() error { return checkCertName(c.Name) }
 
 func (c *certRenew) Run(out *cmdutil.Console) error {
-	authority, err := c.authority()
+	ca, err := c.ca()
 	if err != nil {
 		return err
 	}
@@ -33,15 +33,15 @@ func (c *certRenew) Run(out *cmdutil.Console) error {
 	}
 	now := time.Now()
 	end := c.end(c.Name, now)
-	renewed, err := peer.Renew(authority, old, now, end)
+	renewed, err := peer.Renew(ca, old, now, end)
 	if err != nil {
 		return fmt.Errorf("renew %s: %w", path, err)
 	}
 	if err := rewriteFile(path, renewed); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
-	if c.Name != authorityName {
-		warnOfAuthority(out, authority, end)
+	if c.Name != caName {
+		warnOfCA(out, ca, end)
 	}
 	if c.JSON {
 		return cmdutil.WriteJSON(out.Stdout, certFiles{Certificate: path, NotAfter: end})

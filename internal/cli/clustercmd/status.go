@@ -435,7 +435,7 @@ func expiries(nodes []NodeStatus) (lines []string) {
 		}
 		remedies := map[string]string{
 			"peer":    "run holdfast cert renew " + n.Status.Node,
-			"peer-ca": "run holdfast cert renew " + authorityName,
+			"peer-ca": "run holdfast cert renew " + caName,
 			"api":     "replace the --tls-cert file",
 			"admin":   "replace the --admin-tls-cert file",
 		}

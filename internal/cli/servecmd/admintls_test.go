@@ -33,7 +33,7 @@ func TestAdminURLNamesAHostInTheCertificate(t *testing.T) {
 func issueAdminCertificate(t *testing.T, hosts ...string) []string {
 	t.Helper()
 	now := time.Now()
-	ca, err := peer.NewAuthority(now, now.Add(cmdutil.Year))
+	ca, err := peer.NewCA(now, now.Add(cmdutil.Year))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,8 +19,8 @@ type NamedCertificate struct {
 // certificates are those in force.
 func (b *broker) certificates() (list []NamedCertificate) {
 	if b.peers != nil {
-		own, authority := b.peers.Certificates()
-		list = append(list, NamedCertificate{"peer", own}, NamedCertificate{"peer-ca", authority})
+		own, ca := b.peers.Certificates()
+		list = append(list, NamedCertificate{"peer", own}, NamedCertificate{"peer-ca", ca})
 	}
 	if shown := b.api.Certificate(); shown != nil {
 		list = append(list, NamedCertificate{"api", shown})

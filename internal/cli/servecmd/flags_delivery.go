@@ -28,7 +28,7 @@ type deliveryFlags struct {
 }
 
 func (f *deliveryFlags) deliverySettings() ([]raftfsm.NamedSetting, error) {
-	authorities, err := SettingValue(caSetting, f.SNSCA)
+	cas, err := SettingValue(caSetting, f.SNSCA)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (f *deliveryFlags) deliverySettings() ([]raftfsm.NamedSetting, error) {
 		{Name: "sns-deny-private", Value: strconv.FormatBool(f.SNSDenyPrivate)},
 		{Name: "sns-allow", Value: strings.Join(f.SNSAllow, ",")},
 		{Name: "sns-deny", Value: strings.Join(f.SNSDeny, ",")},
-		{Name: caSetting, Value: authorities},
+		{Name: caSetting, Value: cas},
 		{Name: "sns-proxy", Value: f.SNSProxy},
 		{Name: "lambda", Value: strings.Join(f.Lambda, ",")},
 		{Name: "lambda-timeout", Value: cmdutil.JoinFunctionTimeouts(f.LambdaTimeout)},
