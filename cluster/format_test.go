@@ -13,9 +13,9 @@ import (
 	"holdfast.internal/wal"
 )
 
-// TestFolderOfAnotherVersion: a node that finds it says so, and ends with the code for
+// TestDirectoryOfAnotherVersion: a node that finds it says so, and ends with the code for
 // a folder that is not its own rather than with that for damage.
-func TestFolderOfAnotherVersion(t *testing.T) {
+func TestDirectoryOfAnotherVersion(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)
 	if err := start(t, c).Close(); err != nil {

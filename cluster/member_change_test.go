@@ -252,8 +252,8 @@ func TestSuccessorIsNotTakenForItsPredecessor(t *testing.T) {
 			c.kill(i)
 		}
 		time.Sleep(time.Second)
-		if _, err := c.start(0).call(t.Context(), c.self(1), peer.MethodTerm, nil); !errors.Is(err, errOtherFolder) {
-			t.Errorf("got %v, want %v", err, errOtherFolder)
+		if _, err := c.start(0).call(t.Context(), c.self(1), peer.MethodTerm, nil); !errors.Is(err, errOtherDir) {
+			t.Errorf("got %v, want %v", err, errOtherDir)
 		}
 		for i := 2; i < 5; i++ {
 			c.start(i)

@@ -175,7 +175,7 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 	}
 	pong.Name = to.Name // the port has checked who answers
 	if s, ok := p.members.roster().named(to.Name); !ok || !s.is(pong.RaftID) {
-		return errOtherFolder // on a connection from before a change
+		return errOtherDir // on a connection from before a change
 	}
 	p.members.foundAt(to)
 	p.members.record(pong, applied)

@@ -123,7 +123,7 @@ func (g *group) checkSeats(m peer.Meeting, theirs position) error {
 	case g.membership().hasRemoved(raft.ServerID(theirs.RaftID), theirs.JoinedAt):
 		return errOtherRemoved
 	case m.Dialed && !s.is(theirs.RaftID):
-		return errOtherFolder
+		return errOtherDir
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ const (
 var (
 	errRemoved      = errors.New("this node was removed from its cluster")
 	errOtherRemoved = errors.New("it was removed from the cluster")
-	errOtherFolder  = errors.New("its data directory is not the one that the member of that name joined with")
+	errOtherDir     = errors.New("its data directory is not the one that the member of that name joined with")
 
 	// errNoMember is the answer to the clients of a node that was removed.
 	errNoMember = fmt.Errorf("%w: %w", ErrNoLeader, errRemoved)

@@ -38,9 +38,9 @@ func newRestoreTest(t *testing.T) *restoreTest {
 func (c *restoreTest) backUp(n *fault.Node) fs.FS {
 	c.t.Helper()
 	must(c.t, n.Pause())
-	folder := copyFolder(c.t, n)
+	directory := copyDir(c.t, n)
 	must(c.t, n.Resume())
-	return folder
+	return directory
 }
 
 // moveOn has the nodes acknowledge messages: a few, or until each has a new snapshot.
@@ -77,13 +77,13 @@ func TestClusterOlderCopy(t *testing.T) {
 			leader, witness = witness, leader
 		}
 		c.kill(leader)
-		right := copyFolder(t, stale)
-		replaceFolder(t, stale, backup)
+		right := copyDir(t, stale)
+		replaceDir(t, stale, backup)
 		launchAs(t, binary, stale)
 		c.expectRefused(stale, witness)
 
 		c.kill(stale)
-		replaceFolder(t, stale, right)
+		replaceDir(t, stale, right)
 		restart(t, stale)
 		c.moveOn(false, stale, witness)
 		c.restart(leader)
@@ -140,7 +140,7 @@ func TestClusterOlderCopyWithoutWitness(t *testing.T) {
 			killAll(t, leader, stale)
 			before := storedData(t, leader)
 
-			replaceFolder(t, stale, backup)
+			replaceDir(t, stale, backup)
 			startAs(t, binary, stale, absent)
 			c.moveOn(test.newSnapshot, stale, absent)
 			for range 2 { // a supervisor starts it again

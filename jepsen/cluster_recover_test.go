@@ -28,7 +28,7 @@ func newSurvivor(t *testing.T, member *fault.Node) *fault.Node {
 }
 
 // The best folder is a follower's, killed before it need have heard that its last entry was committed.
-func TestClusterRecoversFromItsBestFolder(t *testing.T) {
+func TestClusterRecoversFromItsBestDirectory(t *testing.T) {
 	requireAll(t)
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "20")
 	client := c.client(c.leader())
@@ -52,7 +52,7 @@ func TestClusterRecoversFromItsBestFolder(t *testing.T) {
 	client = c.client(lost)
 	sendSome(5)
 	must(t, c.Kill())
-	replaceFolder(t, lost, os.DirFS(t.TempDir()))
+	replaceDir(t, lost, os.DirFS(t.TempDir()))
 
 	bestData, olderData := storedData(t, best), storedData(t, older)
 	foreign := readRecording(t, format1Release, 3).unpack(t)[0]

@@ -54,7 +54,7 @@ func (r *run) clusterOptions() (o nemesis.Options, err error) {
 	c := r.Config
 	o = nemesis.Options{
 		Mode: c.Mode, Seed: c.Seed, Binary: c.Target.Binary, OldBinary: c.Target.UpgradeFrom, EncryptedNodes: c.EncryptedNodes,
-		Dir: r.folder.path(dataFolder), LogDir: r.folder.path(nodesFolder), OnFault: r.recordFaults(), OnExit: r.recordExit,
+		Dir: r.directory.path(dataDir), LogDir: r.directory.path(nodesDir), OnFault: r.recordFaults(), OnExit: r.recordExit,
 		Flags: []string{
 			"--test-dedup-window", dedupWindow.String(), "--purge-wait", purgeWait.String(),
 			"--inflight-limit", strconv.Itoa(inFlightLimit),
@@ -117,11 +117,11 @@ func (r *run) dumpLogs(ctx context.Context, binary string) (err error) {
 	for _, node := range r.cluster.Nodes() {
 		args := append([]string{"wal", "dump", node.DataDir()}, r.cluster.MasterKeyFlags()...)
 		dump := func(w io.Writer) error { return runProgram(ctx, w, binary, args...) }
-		if err := r.folder.write(r.cluster.Name(node)+logSuffix, dump); err != nil {
+		if err := r.directory.write(r.cluster.Name(node)+logSuffix, dump); err != nil {
 			return err
 		}
 	}
-	r.Checks.Logs, err = r.folder.readLogs()
+	r.Checks.Logs, err = r.directory.readLogs()
 	return err
 }
 

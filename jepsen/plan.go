@@ -35,7 +35,7 @@ func (r *run) makePlan(ctx context.Context, o nemesis.Options) error {
 		}
 	}
 	r.Minima = planMinima(c, r.plan, faults)
-	return r.folder.writeJSON(planFile, r.plan)
+	return r.directory.writeJSON(planFile, r.plan)
 }
 
 // chooseFaults returns those that are wanted and possible, and notes the others.

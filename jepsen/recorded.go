@@ -10,7 +10,7 @@ import (
 // Check judges the run in a folder again, also one whose harness was killed. It changes
 // nothing.
 func Check(dir string) (*Result, error) {
-	f := folder(dir)
+	f := directory(dir)
 	r, err := f.readRecord()
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func Check(dir string) (*Result, error) {
 // ReplayConfig returns what repeats the run in a folder, with its plan, on a target. The
 // folder may come from anybody, so no program is run and no address called on its word.
 func ReplayConfig(dir string, target Target) (Config, error) {
-	r, err := folder(dir).readRecord()
+	r, err := directory(dir).readRecord()
 	if err != nil {
 		return Config{}, err
 	}
@@ -57,7 +57,7 @@ func ReplayConfig(dir string, target Target) (Config, error) {
 	}
 	c.Target = target
 	if !c.NoFaults {
-		err = folder(dir).readJSON(planFile, &c.Plan)
+		err = directory(dir).readJSON(planFile, &c.Plan)
 	}
 	return c, err
 }

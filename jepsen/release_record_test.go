@@ -35,7 +35,7 @@ func TestRecordRelease(t *testing.T) {
 		r.Commit = *recordCommit
 		t.Run(filepath.Base(r.path("")), func(t *testing.T) {
 			t.Parallel()
-			r.writeFolders(t, program)
+			r.writeDirs(t, program)
 			r.writeAnswers(t, program)
 
 			// What is asked of later programs, the release itself must do.
@@ -49,9 +49,9 @@ func TestRecordRelease(t *testing.T) {
 	}
 }
 
-// writeFolders has the program store everything twice, in a snapshot and in the log
+// writeDirs has the program store everything twice, in a snapshot and in the log
 // behind it, and kills it. The log of members goes on past a comparison of digests.
-func (r *recording) writeFolders(t *testing.T, program string) {
+func (r *recording) writeDirs(t *testing.T, program string) {
 	snapshotEntries := "500"
 	if r.Nodes > 1 {
 		snapshotEntries = "3000"

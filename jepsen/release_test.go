@@ -150,11 +150,11 @@ func readRecording(t *testing.T, commit string, size int) *recording {
 // unpack returns nodes on the recorded folders. They have yet to be started.
 func (r *recording) unpack(t *testing.T, flags ...string) []*fault.Node {
 	t.Helper()
-	nodes, folders := newNodes(t, r.Nodes, append(r.keyFlags(t), flags...)...), openZip(t, r.path(".zip"))
+	nodes, directories := newNodes(t, r.Nodes, append(r.keyFlags(t), flags...)...), openZip(t, r.path(".zip"))
 	for _, n := range nodes {
-		folder, err := fs.Sub(folders, filepath.Base(n.DataDir()))
+		directory, err := fs.Sub(directories, filepath.Base(n.DataDir()))
 		must(t, err)
-		replaceFolder(t, n, folder)
+		replaceDir(t, n, directory)
 	}
 	return nodes
 }

@@ -29,12 +29,12 @@ type run struct {
 	mu sync.Mutex // guards Injected and Witnessed while faults are injected
 	record
 
-	folder   folder
-	recorder *history.Recorder
-	samples  *samples
-	plan     nemesis.Plan
-	cluster  *nemesis.Cluster // nil in the mode Existing
-	telling  sync.Mutex
+	directory directory
+	recorder  *history.Recorder
+	samples   *samples
+	plan      nemesis.Plan
+	cluster   *nemesis.Cluster // nil in the mode Existing
+	telling   sync.Mutex
 }
 
 // Run loads a cluster, injects faults, and judges what the clients saw. It stops at the
@@ -45,7 +45,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	if err := c.resolve(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUsage, err)
 	}
-	dir, err := newFolder(c.Dir)
+	dir, err := newDir(c.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &run{folder: dir, recorder: history.NewRecorder(operations), samples: &samples{}, record: record{
+	r := &run{directory: dir, recorder: history.NewRecorder(operations), samples: &samples{}, record: record{
 		Config: c, Replay: c.Replay, Started: time.Now().UTC(), Injected: map[string]int{}, Skipped: map[string]string{},
 		Prefix: "jepsen-" + strings.ToLower(rand.Text()[:10]), // not by the seed, which two runs may share
 	}}
@@ -90,7 +90,7 @@ func (r *run) exercise(ctx context.Context, load workload.Load) error {
 		return err
 	}
 	r.Minima = append(r.Minima, minima...)
-	if err := r.folder.writeJSON(recordFile, r.record); err != nil { // for Check, should the harness be killed
+	if err := r.directory.writeJSON(recordFile, r.record); err != nil { // for Check, should the harness be killed
 		return err
 	}
 	if err := r.drive(ctx, load); err != nil {
@@ -135,14 +135,14 @@ func (r *run) conclude() *Result {
 	operations := r.recorder.Operations()
 	r.Duration, r.Recorded, r.Checks.Samples = r.recorder.Now(), len(operations), r.samples.all()
 	r.tell("judging")
-	r.fail(r.folder.writeSamples(r.Checks.Samples))
-	r.fail(r.folder.writeJSON(recordFile, r.record))
+	r.fail(r.directory.writeSamples(r.Checks.Samples))
+	r.fail(r.directory.writeJSON(recordFile, r.record))
 	result := r.judge(operations)
-	if err := result.Save(string(r.folder)); err != nil {
+	if err := result.Save(string(r.directory)); err != nil {
 		r.fail(err)
 		return r.judge(operations)
 	}
-	r.tell("timeline: %s", r.folder.path(pageFile))
+	r.tell("timeline: %s", r.directory.path(pageFile))
 	return result
 }
 

@@ -88,7 +88,7 @@ func (d stuckDirectory) unpack(t *testing.T) *fault.Node {
 		dir = disk.Path()
 	}
 	n := newNode(t, filepath.Join(dir, "data"), d.Flags...)
-	replaceFolder(t, n, openZip(t, stuckPath(d.Name, ".zip")))
+	replaceDir(t, n, openZip(t, stuckPath(d.Name, ".zip")))
 	if disk != nil {
 		syscall.Sync() // the file system reserves more for unwritten files than they take
 		must(t, disk.Fill(d.FreeDisk))

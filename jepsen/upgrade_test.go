@@ -86,7 +86,7 @@ func testUpgradeInterrupted(t *testing.T, size int) {
 	for round := range rounds {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
 			nodes := r.unpack(t)
-			changed := func(n *fault.Node) bool { return folderFormat(t, n) != 1 }
+			changed := func(n *fault.Node) bool { return dirFormat(t, n) != 1 }
 			for _, await := range []func(){
 				func() { time.Sleep(moment(200 * time.Millisecond)) },
 				func() {
@@ -148,7 +148,7 @@ func (r *recording) tryFormat1Release(t *testing.T, nodes []*fault.Node) {
 	release := releasedProgram(t, format1Release)
 	var unchanged []*fault.Node
 	for _, n := range nodes {
-		if folderFormat(t, n) == 1 {
+		if dirFormat(t, n) == 1 {
 			expectSound(t, release, n)
 			unchanged = append(unchanged, n)
 			continue
@@ -213,7 +213,7 @@ func TestClusterOfTwoFormats(t *testing.T) {
 	expectAll(t, c.unrecorded(last), q, bodies)
 	awaitEqualStates(t, c.Nodes()...)
 	for i, n := range c.Nodes() {
-		if folderFormat(t, n) == 1 {
+		if dirFormat(t, n) == 1 {
 			t.Errorf("the folder of n%d still has format 1", i+1)
 		}
 	}

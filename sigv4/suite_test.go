@@ -38,9 +38,9 @@ func TestCase12PublicSuite(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, form := range []string{"header", "query"} {
-			folder := filepath.Dir(file)
-			t.Run(filepath.Base(folder)+"/"+form, func(t *testing.T) {
-				text := readFile(t, filepath.Join(folder, form+"-signed-request.txt"))
+			directory := filepath.Dir(file)
+			t.Run(filepath.Base(directory)+"/"+form, func(t *testing.T) {
+				text := readFile(t, filepath.Join(directory, form+"-signed-request.txt"))
 				if c.TokenAddedLater { // which no client of SQS or SNS does to a URL
 					text = regexp.MustCompile(`&X-Amz-Security-Token=[^& ]*`).ReplaceAll(text, nil)
 				}

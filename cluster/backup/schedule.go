@@ -70,7 +70,7 @@ func (s *Schedule) Run(ctx context.Context) {
 			return
 		}
 	}
-	f := newFolder(s.Dir, s.ClusterID(), s.Node)
+	f := newDir(s.Dir, s.ClusterID(), s.Node)
 	if made, _, _ := f.list(s.Now()); len(made) > 0 { // else an attempt follows, and tells what is wrong
 		s.succeeded(f, made[len(made)-1])
 	}
@@ -87,7 +87,7 @@ func (s *Schedule) Run(ctx context.Context) {
 }
 
 // attempt makes a backup, and only then removes old ones.
-func (s *Schedule) attempt(ctx context.Context, f folder) error {
+func (s *Schedule) attempt(ctx context.Context, f directory) error {
 	began := s.Now()
 	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
 		return err
@@ -136,7 +136,7 @@ func (s *Schedule) reserve() int64 {
 	return s.DiskReserve
 }
 
-func (s *Schedule) succeeded(f folder, t time.Time) {
+func (s *Schedule) succeeded(f directory, t time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.status.File, s.status.Time, s.status.Err = f.path(t), t, nil

@@ -10,7 +10,7 @@ import (
 )
 
 // Check says why the chosen folder must not be recovered, given the others; nil if it may.
-func Check(chosen store.Folder, others []store.Folder) error {
+func Check(chosen store.SurveyedDir, others []store.SurveyedDir) error {
 	if chosen.Unfinished {
 		return nil // it was checked before it was begun
 	}
@@ -36,9 +36,9 @@ func Check(chosen store.Folder, others []store.Folder) error {
 	return nil
 }
 
-func foreignError(a, b store.Folder) error {
+func foreignError(a, b store.SurveyedDir) error {
 	advice := "list only directories of the same cluster"
-	for _, f := range []store.Folder{b, a} {
+	for _, f := range []store.SurveyedDir{b, a} {
 		if !Needed(f) {
 			advice = fmt.Sprintf("%q is a single-node cluster: if it was already recovered, start a node on it; otherwise omit it", f.Dir)
 		}
@@ -47,7 +47,7 @@ func foreignError(a, b store.Folder) error {
 }
 
 // Needed reports whether the folder is not a cluster of one as it is.
-func Needed(f store.Folder) bool { return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) }
+func Needed(f store.SurveyedDir) bool { return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) }
 
 // Loss is what a cluster that goes on from a folder lacks, or may lack.
 type Loss struct {
@@ -65,10 +65,10 @@ type Loss struct {
 }
 
 // Assess tells the loss of a folder that has passed Check and is not unfinished.
-func Assess(chosen store.Folder, others []store.Folder) Loss {
+func Assess(chosen store.SurveyedDir, others []store.SurveyedDir) Loss {
 	loss := Loss{Removed: chosen.Identity.Removed, Bodies: chosen.DamagedBodies}
 	unseen, committed := slices.Clone(chosen.Voters), chosen.Index
-	for _, f := range append([]store.Folder{chosen}, others...) {
+	for _, f := range append([]store.SurveyedDir{chosen}, others...) {
 		if f.Empty {
 			continue
 		}

@@ -18,3 +18,8 @@ type Refounded = NewCluster
 func Refound(ctx context.Context, dir string, options ForceNewOptions) (NewCluster, error) {
 	return ForceNew(ctx, dir, options)
 }
+
+// Folder is the former name of SurveyedDir.
+//
+// Deprecated: Use SurveyedDir.
+type Folder = SurveyedDir

@@ -28,8 +28,8 @@ func openAsNode(dir string) (*store.Stores, store.Identity, error) {
 	})
 }
 
-// formedFolder has a log whose last entry sets the region.
-func formedFolder(t *testing.T, region string) (dir string, id store.Identity) {
+// formedDir has a log whose last entry sets the region.
+func formedDir(t *testing.T, region string) (dir string, id store.Identity) {
 	t.Helper()
 	dir = t.TempDir()
 	s, id, err := openAsNode(dir)
@@ -60,7 +60,7 @@ func (f *fuse) Err() error {
 func TestForceNewCutOffAtEveryStep(t *testing.T) {
 	const region = "eu-west-1"
 	for steps := 0; ; steps++ {
-		dir, old := formedFolder(t, region)
+		dir, old := formedDir(t, region)
 		if _, err := store.ForceNew(&fuse{t.Context(), steps}, dir, store.ForceNewOptions{}); !errors.Is(err, context.Canceled) {
 			must(t, err)
 			return
@@ -95,7 +95,7 @@ func replay(t *testing.T, dir string) (id store.Identity, settings raftfsm.Setti
 func TestRecoveryRenumbersMessagesThatMayHaveBeenReplaced(t *testing.T) {
 	for _, name := range []string{"q", "q.fifo"} {
 		for _, minority := range []bool{false, true} {
-			dir, _ := formedFolder(t, "eu-west-1")
+			dir, _ := formedDir(t, "eu-west-1")
 			s, _, err := openAsNode(dir)
 			must(t, err)
 			queue := sqs.QueueKey{Account: "000000000000", Name: name}

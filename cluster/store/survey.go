@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Folder is how far the data directory of a stopped node has come.
-type Folder struct {
+// SurveyedDir is how far the data directory of a stopped node has come.
+type SurveyedDir struct {
 	Dir      string
 	Identity Identity
 	// Of one without entry and snapshot, or in which Refound was cut off, nothing more is known.
@@ -32,10 +32,10 @@ type Folder struct {
 
 // Survey reads all of a data directory and changes nothing. It fails with wal.ErrLocked if
 // a node runs on it, and with wal.ErrCorrupt if none could.
-func Survey(dir string) (Folder, error) { return Directory{Path: dir}.Survey() }
+func Survey(dir string) (SurveyedDir, error) { return Directory{Path: dir}.Survey() }
 
 // Survey is the function of that name for a directory that may be encrypted.
-func (d Directory) Survey() (f Folder, err error) {
+func (d Directory) Survey() (f SurveyedDir, err error) {
 	dir := d.Path
 	f.Dir = dir
 	if _, err := os.ReadDir(dir); err != nil {
@@ -66,7 +66,7 @@ func (d Directory) Survey() (f Folder, err error) {
 	return f, err
 }
 
-func (f *Folder) read(key *encryption.Key, machine *raftfsm.Machine) error {
+func (f *SurveyedDir) read(key *encryption.Key, machine *raftfsm.Machine) error {
 	report, err := verify(f.Dir, key, machine)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func (f *Folder) read(key *encryption.Key, machine *raftfsm.Machine) error {
 var errReplacedLog = errors.New("the log does not connect to the snapshot")
 
 // follow takes in the next entry, from that of the snapshot on.
-func (f *Folder) follow(e *raft.Log) error {
+func (f *SurveyedDir) follow(e *raft.Log) error {
 	if e.Index == f.Index && e.Term != f.Term {
 		return errReplacedLog
 	}

@@ -66,7 +66,7 @@ func TestReadersNameAnUnfinishedCommand(t *testing.T) {
 		named := func(err error) bool {
 			return errors.Is(err, store.ErrIdentity) && strings.Contains(err.Error(), command+" has not finished")
 		}
-		dir, _ := formedFolder(t, "eu-west-1")
+		dir, _ := formedDir(t, "eu-west-1")
 		must(t, os.WriteFile(filepath.Join(dir, store.UnfinishedFile), []byte(command+"\n"), 0o600))
 		if _, err := store.Verify(dir); !named(err) {
 			t.Errorf("Verify during %s: got %v", command, err)

@@ -15,7 +15,7 @@ import (
 const byteOrderMark = "\ufeff"
 
 // Read parses and checks the text of a file that lies in folder, and fetches the secrets that it names.
-func Read(text []byte, folder string) (*File, error) {
+func Read(text []byte, directory string) (*File, error) {
 	f, err := Parse(text)
 	if err != nil {
 		return nil, err
@@ -23,7 +23,7 @@ func Read(text []byte, folder string) (*File, error) {
 	for _, a := range f.Accounts {
 		for _, u := range a.Users {
 			for i := range u.Keys {
-				if err := u.Keys[i].fetchSecret(folder); err != nil {
+				if err := u.Keys[i].fetchSecret(directory); err != nil {
 					return nil, fmt.Errorf("account %q: user %q: key %d: %w", a.ID, u.Name, i+1, err)
 				}
 			}
@@ -97,7 +97,7 @@ func checkDistinct(d *json.Decoder, isMap bool) error {
 func lineAt(text []byte, offset int64) int { return 1 + bytes.Count(text[:offset], []byte("\n")) }
 
 // fetchSecret replaces SecretFile or SecretEnv by Secret.
-func (k *Key) fetchSecret(folder string) (err error) {
+func (k *Key) fetchSecret(directory string) (err error) {
 	path, variable := k.SecretFile, k.SecretEnv
 	k.SecretFile, k.SecretEnv = "", ""
 	switch {
@@ -111,7 +111,7 @@ func (k *Key) fetchSecret(folder string) (err error) {
 	case filepath.IsAbs(path):
 		k.Secret, err = ReadSecret(path)
 	default:
-		k.Secret, err = ReadSecret(filepath.Join(folder, path))
+		k.Secret, err = ReadSecret(filepath.Join(directory, path))
 	}
 	return err
 }

@@ -21,11 +21,11 @@ import (
 
 // withoutCredentials hides those of whoever runs the test, and returns the folder of its AWS files.
 func withoutCredentials(t *testing.T) string {
-	folder := t.TempDir()
+	directory := t.TempDir()
 	setVariables(t, "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY= AWS_PROFILE=")
-	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", filepath.Join(folder, "credentials"))
-	t.Setenv("AWS_CONFIG_FILE", filepath.Join(folder, "config"))
-	return folder
+	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", filepath.Join(directory, "credentials"))
+	t.Setenv("AWS_CONFIG_FILE", filepath.Join(directory, "config"))
+	return directory
 }
 
 func setVariables(t *testing.T, assignments string) {
@@ -37,24 +37,24 @@ func setVariables(t *testing.T, assignments string) {
 
 // serveGuarded starts a node whose admin port asks everybody while its API port is open. The
 // commands of the test have its root key.
-func serveGuarded(t *testing.T) (s *served, folder string) {
-	folder = withoutCredentials(t)
-	secret := filepath.Join(folder, "root")
+func serveGuarded(t *testing.T) (s *served, directory string) {
+	directory = withoutCredentials(t)
+	secret := filepath.Join(directory, "root")
 	t.Setenv("HOLDFAST_ROOT_ACCESS_KEY", strings.TrimSpace(command(t, 0, "key", "generate", "--secret-file", secret)))
 	t.Setenv("HOLDFAST_ROOT_SECRET_KEY_FILE", secret)
 	s = serve(t, t.TempDir(), "--admin-auth", "always", "--insecure")
 	t.Setenv(cmdutil.AdminVariable, s.Admin)
-	return s, folder
+	return s, directory
 }
 
 func TestAdminCredentials(t *testing.T) {
 	free := serve(t, t.TempDir())
-	_, folder := serveGuarded(t)
+	_, directory := serveGuarded(t)
 	command(t, 0, "user", "add", "ann", "--policy", "AdministratorAccess")
 	key, token := command(t, 0, "key", "add", "ann"), command(t, 0, "token", "add", "--scope", "read", "--ttl", "30d")
 	command(t, 0, "export")
-	command(t, 0, "snapshot", "save", filepath.Join(folder, "backup"))
-	t.Chdir(folder)
+	command(t, 0, "snapshot", "save", filepath.Join(directory, "backup"))
+	t.Chdir(directory)
 	writeFile(t, "token", token)
 	writeFile(t, "credentials", "; mine\r\n[ann]\r\n"+strings.ReplaceAll(key, "=", " = "))
 	writeFile(t, "config", "[profile too]\ns3 =\n  use_dualstack_endpoint = true\n"+key+"[profile sso]\nsso_session = work\n")

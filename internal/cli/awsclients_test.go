@@ -23,12 +23,12 @@ import (
 // serveWithUser starts a node that authenticates every admin request. It has the user "app", who may
 // only send to the queue "orders". Commands use the root key until signAsUser is called.
 func serveWithUser(t *testing.T, flags ...string) (s *served, auditFile string, signAsUser func()) {
-	folder := withoutCredentials(t)
-	secret, identities := filepath.Join(folder, "root"), filepath.Join(folder, "identities.json")
-	auditFile = filepath.Join(folder, "audit.log")
+	directory := withoutCredentials(t)
+	secret, identities := filepath.Join(directory, "root"), filepath.Join(directory, "identities.json")
+	auditFile = filepath.Join(directory, "audit.log")
 	t.Setenv("HOLDFAST_ROOT_ACCESS_KEY", strings.TrimSpace(command(t, 0, "key", "generate", "--secret-file", secret)))
 	t.Setenv("HOLDFAST_ROOT_SECRET_KEY_FILE", secret)
-	writeFile(t, filepath.Join(folder, "secret"), "the secret of app\n")
+	writeFile(t, filepath.Join(directory, "secret"), "the secret of app\n")
 	writeFile(t, identities, `{"accounts":[{"id":"000000000000",
 "policies":{"send":{"Statement":{"Effect":"Allow","Action":"sqs:SendMessage","Resource":"arn:aws:sqs:*:*:orders",
   "Condition":{"IpAddress":{"aws:SourceIp":"127.0.0.0/8"},"Bool":{"aws:SecureTransport":"false"}}}}},

@@ -86,9 +86,9 @@ func TestDocsQuoteReasons(t *testing.T) {
 }
 
 // sourceOf is the text of a package without its tests.
-func sourceOf(t *testing.T, folder string) string {
+func sourceOf(t *testing.T, directory string) string {
 	t.Helper()
-	files, _ := filepath.Glob(filepath.Join("../..", folder, "*.go"))
+	files, _ := filepath.Glob(filepath.Join("../..", directory, "*.go"))
 	var source []byte
 	for _, file := range files {
 		if strings.HasSuffix(file, "_test.go") {

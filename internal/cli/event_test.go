@@ -153,14 +153,14 @@ func TestTopicCommandsManageTheTargetOfARule(t *testing.T) {
 }
 
 func TestErrorResponseOfATargetIsWithheldFromReaders(t *testing.T) {
-	s, folder := serveGuarded(t)
+	s, directory := serveGuarded(t)
 	b := withFunction(t, s)
 	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
 	b.schedule("call", "2000", shipFunction)
 	b.putEvent()
 	b.await("cannot ship", "bus", "rules", "default")
 	b.await("cannot ship", "schedule", "list")
-	document := filepath.Join(folder, "policy.json")
+	document := filepath.Join(directory, "policy.json")
 	writeFile(t, document, `{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},{"Effect":"Deny","Action":"*","Resource":"arn:aws:events:*:*:rule/shipping"}]}`)
 	b.run(0, "policy", "put", "p", document)
 	b.run(0, "user", "add", "ann", "--policy", "p")

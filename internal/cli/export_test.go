@@ -111,8 +111,8 @@ func TestExportRoundTrip(t *testing.T) {
 	}
 }
 
-// releasedFolders unpacks the data folders that a release has written.
-func releasedFolders(t *testing.T, archive string) []string {
+// releasedDirs unpacks the data folders that a release has written.
+func releasedDirs(t *testing.T, archive string) []string {
 	t.Helper()
 	packed, err := zip.OpenReader("../../jepsen/testdata/releases/" + archive + ".zip")
 	if err != nil {
@@ -123,8 +123,8 @@ func releasedFolders(t *testing.T, archive string) []string {
 	if err := os.CopyFS(dir, packed); err != nil {
 		t.Fatal(err)
 	}
-	folders, _ := filepath.Glob(filepath.Join(dir, "n?"))
-	return folders
+	directories, _ := filepath.Glob(filepath.Join(dir, "n?"))
+	return directories
 }
 
 // contentsOf has all that is in a folder, by path.
@@ -138,13 +138,13 @@ func contentsOf(dir string) map[string]string {
 	return all
 }
 
-func TestExportOfReleasedFolders(t *testing.T) {
+func TestExportOfReleasedDirectories(t *testing.T) {
 	t.Parallel()
 	for _, archive := range []string{
 		"c823ed7/nodes-1", "c823ed7/nodes-3", "0683d0b/nodes-1", "0683d0b/nodes-3", "bd3fd29/nodes-1", "0ed1598/nodes-1", "4d6188c2/nodes-1",
 	} {
 		t.Run(archive, func(t *testing.T) {
-			dir := releasedFolders(t, archive)[0]
+			dir := releasedDirs(t, archive)[0]
 			writeFile(t, filepath.Join(dir, "segments", "00000000000000000009-99.seg"), "a start would remove this")
 			before := contentsOf(dir)
 			lines := exported(t, 0, dir)
@@ -167,7 +167,7 @@ func TestExportOfReleasedFolders(t *testing.T) {
 }
 
 func TestExportTellsDamage(t *testing.T) {
-	dir := releasedFolders(t, "c823ed7/nodes-1")[0]
+	dir := releasedDirs(t, "c823ed7/nodes-1")[0]
 	count := func(lines string) int { return strings.Count(lines, `{"type":"message"`) }
 	sound := count(exported(t, 0, dir))
 	flip := func(name string, percent int) {
@@ -186,7 +186,7 @@ func TestExportTellsDamage(t *testing.T) {
 func TestExportSalvagesASegmentThatCannotBeOpened(t *testing.T) {
 	t.Parallel()
 	count := func(lines, kind string) int { return strings.Count(lines, `{"type":"`+kind+`"`) }
-	intact := count(exported(t, 0, releasedFolders(t, "c823ed7/nodes-1")[0]), "message")
+	intact := count(exported(t, 0, releasedDirs(t, "c823ed7/nodes-1")[0]), "message")
 	lost := map[string]int{}
 	for name, c := range map[string]struct {
 		damage func(path string, size int64) error
@@ -196,7 +196,7 @@ func TestExportSalvagesASegmentThatCannotBeOpened(t *testing.T) {
 		"half":           {func(path string, size int64) error { return os.Truncate(path, size/2) }, cmdutil.ExitNo},
 		"missing":        {func(path string, _ int64) error { return os.Remove(path) }, cmdutil.ExitNo},
 	} {
-		dir := releasedFolders(t, "c823ed7/nodes-1")[0]
+		dir := releasedDirs(t, "c823ed7/nodes-1")[0]
 		path := filepath.Join(dir, "segments", "00000000000000000002-1.seg")
 		info, err := os.Stat(path)
 		if err != nil {
@@ -217,8 +217,8 @@ func TestExportSalvagesASegmentThatCannotBeOpened(t *testing.T) {
 
 func TestExportRejectsASegmentOfAnotherDirectory(t *testing.T) {
 	t.Parallel()
-	dir := releasedFolders(t, "c823ed7/nodes-1")[0]
-	others, _ := filepath.Glob(filepath.Join(releasedFolders(t, "0683d0b/nodes-1")[0], "segments", "*.seg"))
+	dir := releasedDirs(t, "c823ed7/nodes-1")[0]
+	others, _ := filepath.Glob(filepath.Join(releasedDirs(t, "0683d0b/nodes-1")[0], "segments", "*.seg"))
 	if err := os.Rename(others[0], filepath.Join(dir, "segments", "00000000000000000002-1.seg")); err != nil {
 		t.Fatal(err)
 	}

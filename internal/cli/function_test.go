@@ -110,13 +110,13 @@ func TestCallersSeeOnlyTheirPartOfFunctions(t *testing.T) {
 	const other = "111122223333"
 	function, release := heldFunction(t)
 	release()
-	s, folder := serveGuarded(t)
+	s, directory := serveGuarded(t)
 	command(t, 0, "settings", "set", "lambda", "ship="+strings.Replace(function, "//", "//u:hunter2@", 1)+"/hook")
-	writeFile(t, filepath.Join(folder, "secret"), "the secret of all users\n")
+	writeFile(t, filepath.Join(directory, "secret"), "the secret of all users\n")
 	user := func(name, policy string) string {
 		return fmt.Sprintf(`{"name":%q,"attach":[%q],"keys":[{"id":%[1]q,"secret_file":"secret"}]}`, name, policy)
 	}
-	identities := filepath.Join(folder, "identities.json")
+	identities := filepath.Join(directory, "identities.json")
 	writeFile(t, identities, `{"accounts":[{"id":"000000000000","policies":{
 "view":{"Statement":{"Effect":"Allow","Action":"holdfast:Read","Resource":"*"}},
 "queue":{"Statement":{"Effect":"Allow","Action":"holdfast:Read","Resource":"arn:aws:sqs:*:*:orders"}},
@@ -157,12 +157,12 @@ func TestCallersSeeOnlyTheirPartOfFunctions(t *testing.T) {
 }
 
 func TestPolicyCheckAndBackupsKnowMappings(t *testing.T) {
-	s, folder := serve(t, t.TempDir()), t.TempDir()
+	s, directory := serve(t, t.TempDir()), t.TempDir()
 	run := func(exit int, args ...string) string { return command(t, exit, append(args, "--admin", s.Admin)...) }
 	run(0, "settings", "set", "lambda", "ship="+s.API)
 	s.apply(0, mappedFile)
 	const prefix = "arn:aws:lambda:us-east-1:000000000000:"
-	arn, document := prefix+"event-source-mapping:"+s.onlyMapping().UUID, filepath.Join(folder, "policy.json")
+	arn, document := prefix+"event-source-mapping:"+s.onlyMapping().UUID, filepath.Join(directory, "policy.json")
 	writeFile(t, document, `{"Statement":[{"Effect":"Allow","Action":"lambda:*","Resource":"`+prefix+`*"},
 {"Effect":"Deny","Action":"*","Resource":"*","Condition":{"StringEquals":{"aws:ResourceTag/team":"b"}}}]}`)
 	run(0, "policy", "put", "p", document)
@@ -177,7 +177,7 @@ func TestPolicyCheckAndBackupsKnowMappings(t *testing.T) {
 	response.Body.Close()
 	run(cmdutil.ExitNo, "policy", "check", "u", "lambda:DeleteEventSourceMapping", arn)
 
-	file := filepath.Join(folder, "backup")
+	file := filepath.Join(directory, "backup")
 	run(0, "snapshot", "save", file)
 	checkSaid(t, command(t, 0, "snapshot", "verify", file), "; 1 event source mappings\n")
 	checkSaid(t, command(t, 0, "snapshot", "verify", file, "--json"), `"other_resources":{"event_source_mappings":1}`)

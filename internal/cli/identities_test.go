@@ -23,31 +23,31 @@ var (
 // "write" makes the files that "run" names; "run" takes a command from each line.
 func TestIdentityCommands(t *testing.T) {
 	datadriven.Walk(t, "testdata/identities", func(t *testing.T, script string) {
-		folder := t.TempDir()
+		directory := t.TempDir()
 		t.Setenv(cmdutil.AdminVariable, serve(t, t.TempDir()).Admin)
 		for _, name := range []string{"HOLDFAST_FORCE", "HOLDFAST_PRUNE", "HOLDFAST_DRY_RUN", "APP_SECRET"} {
 			t.Setenv(name, "true")
 		}
 		datadriven.RunTest(t, script, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd == "write" { // as Notepad would
-				writeFile(t, filepath.Join(folder, d.CmdArgs[0].Key), "\ufeff"+strings.ReplaceAll(d.Input+"\n", "\n", "\r\n"))
+				writeFile(t, filepath.Join(directory, d.CmdArgs[0].Key), "\ufeff"+strings.ReplaceAll(d.Input+"\n", "\n", "\r\n"))
 				return ""
 			}
 			var out, previous bytes.Buffer
 			for line := range strings.SplitSeq(d.Input, "\n") {
 				stdin := strings.NewReader(previous.String()) // as through a pipe
 				previous.Reset()
-				code := Run(t.Context(), strings.Fields(strings.ReplaceAll(line, "./", folder+"/")), stdin, &previous, &previous)
+				code := Run(t.Context(), strings.Fields(strings.ReplaceAll(line, "./", directory+"/")), stdin, &previous, &previous)
 				fmt.Fprintf(&out, "$ %s: exit %d\n%s", line, code, &previous)
 			}
-			return momentText.ReplaceAllString(randomText.ReplaceAllString(strings.ReplaceAll(out.String(), folder, "."), "$1…"), "TIME")
+			return momentText.ReplaceAllString(randomText.ReplaceAllString(strings.ReplaceAll(out.String(), directory, "."), "$1…"), "TIME")
 		})
 	})
 }
 
 func TestIdentitiesAtStart(t *testing.T) {
-	folder := withoutCredentials(t)
-	file, data := filepath.Join(folder, "identities.json"), filepath.Join(folder, "data")
+	directory := withoutCredentials(t)
+	file, data := filepath.Join(directory, "identities.json"), filepath.Join(directory, "data")
 	const text = `{"accounts":[{"id":"111111111111","users":[
 {"name":"ann","attach":["AdministratorAccess"],"keys":[{"id":"ann","secret_file":"secret"}]}]}]}`
 	writeFile(t, file, text)
@@ -56,7 +56,7 @@ func TestIdentitiesAtStart(t *testing.T) {
 		t.Error("a start that was refused has made the data folder")
 	}
 
-	writeFile(t, filepath.Join(folder, "secret"), "ann's secret\n")
+	writeFile(t, filepath.Join(directory, "secret"), "ann's secret\n")
 	t.Setenv("AWS_ACCESS_KEY_ID", "ann")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "ann's secret")
 	for _, start := range []struct{ text, logged string }{

@@ -184,9 +184,9 @@ func TestOnlyAnImportMaySendWhatATopicCanDeliver(t *testing.T) {
 }
 
 func TestImportNeedsPermissionsToExceedTheAPI(t *testing.T) {
-	folder := withoutCredentials(t)
-	file := filepath.Join(folder, "identities.json")
-	writeFile(t, filepath.Join(folder, "secret"), "a secret of the test\n")
+	directory := withoutCredentials(t)
+	file := filepath.Join(directory, "identities.json")
+	writeFile(t, filepath.Join(directory, "secret"), "a secret of the test\n")
 	writeFile(t, file, `{"accounts":[{"id":"000000000000",
 "policies":{"limited":{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sqs:*","Resource":"*"},
 {"Effect":"Deny","Action":"sqs:SetQueueAttributes","Resource":"arn:aws:sqs:*:*:fixed"},

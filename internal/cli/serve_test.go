@@ -217,7 +217,7 @@ func opposite(body string) string {
 	return "held"
 }
 
-func TestDataFolderInUse(t *testing.T) {
+func TestDataDirectoryInUse(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
 	serve(t, data)

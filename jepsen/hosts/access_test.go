@@ -19,11 +19,11 @@ import (
 const exposedMembers = "n1=127.0.0.1:21,n2=127.0.0.1:22,n3=127.0.0.1:23"
 
 // exposedMember returns member i, counted from 1, with a root key and both ports on all addresses.
-func exposedMember(t *testing.T, i int, folders string, flags ...string) node {
+func exposedMember(t *testing.T, i int, directories string, flags ...string) node {
 	t.Helper()
 	name, secret := fmt.Sprint("n", i), filepath.Join(t.TempDir(), "root.secret")
 	must(t, os.WriteFile(secret, []byte(exposedSecret), 0o600))
-	n := newNode(t, fault.Options{DataDir: filepath.Join(folders, name), Flags: append([]string{
+	n := newNode(t, fault.Options{DataDir: filepath.Join(directories, name), Flags: append([]string{
 		"--node", name, "--cluster", exposedMembers, "--insecure-peers", "--listen", fmt.Sprint("0.0.0.0:", i), "--admin", fmt.Sprint("0.0.0.0:1", i),
 		"--root-access-key", "root", "--root-secret-key-file", secret,
 	}, flags...)})
@@ -56,11 +56,11 @@ func TestNewClusterOnNetworkIsNeverOpen(t *testing.T) {
 	if !isolated(t) {
 		return
 	}
-	folders := t.TempDir()
-	first := exposedMember(t, 1, folders, "--request-timeout", "1s")
+	directories := t.TempDir()
+	first := exposedMember(t, 1, directories, "--request-timeout", "1s")
 	expectUnsigned(t, first.Endpoint()+"/?Action=ListQueues", 503)
 	expectUnsigned(t, first.Admin()+"/debug/pprof/cmdline", 401)
-	for _, n := range []node{first, exposedMember(t, 2, folders), exposedMember(t, 3, folders)} {
+	for _, n := range []node{first, exposedMember(t, 2, directories), exposedMember(t, 3, directories)} {
 		n.awaitRefusal()
 		expectUnsigned(t, n.Admin()+"/settings", 401)
 	}
@@ -74,17 +74,17 @@ func TestInsecureClusterUpgraded(t *testing.T) {
 	archive, err := zip.OpenReader("../testdata/releases/c823ed7/nodes-3.zip")
 	must(t, err)
 	defer archive.Close()
-	folders := t.TempDir()
-	must(t, os.CopyFS(folders, archive))
-	first, second := exposedMember(t, 1, folders, "--insecure", "--request-timeout", "1m"), exposedMember(t, 2, folders, "--insecure")
+	directories := t.TempDir()
+	must(t, os.CopyFS(directories, archive))
+	first, second := exposedMember(t, 1, directories, "--insecure", "--request-timeout", "1m"), exposedMember(t, 2, directories, "--insecure")
 
-	third := exposedMember(t, 3, folders)
+	third := exposedMember(t, 3, directories)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	if code, err := third.Wait(ctx); code != 2 || !strings.Contains(third.Output(), "authentication is disabled") {
 		t.Fatalf("without --insecure: got exit code %d, %v, want 2", code, err)
 	}
-	third = exposedMember(t, 3, folders, "--insecure")
+	third = exposedMember(t, 3, directories, "--insecure")
 	awaitReady(first, second, third)
 	sendOne(t, first.Endpoint())
 	expectUnsigned(t, first.Admin()+"/metrics", 200)
@@ -105,7 +105,7 @@ func TestInsecureClusterUpgraded(t *testing.T) {
 	}
 
 	must(t, third.Kill()) // its snapshot still says open
-	third = exposedMember(t, 3, folders)
+	third = exposedMember(t, 3, directories)
 	third.awaitRefusal()
 	await(t, "that the way back is refused", func() bool {
 		_, err := third.Ask(t.Context(), "settings", "set", "access", "open")

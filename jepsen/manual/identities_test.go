@@ -75,13 +75,13 @@ func madeKey(t *testing.T, answer string) (id, secret string) {
 }
 
 // filesWith names the files below a folder that hold the text: as it is, in hex or in base64.
-func filesWith(t *testing.T, folder, text string) (names []string) {
+func filesWith(t *testing.T, directory, text string) (names []string) {
 	t.Helper()
 	spellings := []string{text, hex.EncodeToString([]byte(text))}
 	for shift := range 3 {
 		spellings = append(spellings, base64.StdEncoding.EncodeToString([]byte(text[shift:shift+18])))
 	}
-	must(t, filepath.WalkDir(folder, func(name string, entry fs.DirEntry, err error) error {
+	must(t, filepath.WalkDir(directory, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}

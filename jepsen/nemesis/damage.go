@@ -78,7 +78,7 @@ func (in *injection) flipWhileDown(ctx context.Context) error {
 	if _, err := in.flip(in.target, logFiles, voteFile, stateFiles, bodyFiles); err != nil {
 		return err
 	}
-	return in.tryFolders(ctx)
+	return in.tryDirs(ctx)
 }
 
 func (in *injection) flipWhileUp(ctx context.Context) error {
@@ -107,7 +107,7 @@ func (in *injection) flipMajority(ctx context.Context) error {
 		}
 		in.undo.push(func() error { return errors.Join(n.Kill(), back()) })
 	}
-	return in.tryFolders(ctx)
+	return in.tryDirs(ctx)
 }
 
 func (in *injection) tearTail(ctx context.Context) error {
@@ -157,7 +157,7 @@ func (in *injection) damageTail(ctx context.Context, damage func(path string, wr
 	if err := damage(path, written); err != nil {
 		return err
 	}
-	return in.tryFolders(ctx)
+	return in.tryDirs(ctx)
 }
 
 func (in *injection) staleDisk(ctx context.Context) error {

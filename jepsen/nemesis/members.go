@@ -97,8 +97,8 @@ func putBack(n *fault.Node) error {
 	return os.Rename(aside(n), n.DataDir())
 }
 
-// tryFolders starts the targets on folders that they may refuse, and holds.
-func (in *injection) tryFolders(ctx context.Context) error {
+// tryDirs starts the targets on folders that they may refuse, and holds.
+func (in *injection) tryDirs(ctx context.Context) error {
 	if err := launch(ctx, in.targets...); err != nil && !errors.Is(err, fault.ErrEnded) {
 		return err
 	}
@@ -107,7 +107,7 @@ func (in *injection) tryFolders(ctx context.Context) error {
 
 // expectRefusal starts the targets on folders that they must not serve from.
 func (in *injection) expectRefusal(ctx context.Context) error {
-	if err := in.tryFolders(ctx); err != nil {
+	if err := in.tryDirs(ctx); err != nil {
 		return err
 	}
 	for _, n := range in.targets {

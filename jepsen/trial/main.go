@@ -168,17 +168,17 @@ func (t *trial) arguments(i int) []string {
 		members = append(members, fmt.Sprintf("n%d=%s", j, t.peer(j)))
 	}
 	return []string{
-		"serve", "--node", fmt.Sprintf("n%d", i), "--data", t.folder(i), "--listen", t.api(i), "--admin", t.admin(i),
+		"serve", "--node", fmt.Sprintf("n%d", i), "--data", t.directory(i), "--listen", t.api(i), "--admin", t.admin(i),
 		"--cluster", strings.Join(members, ","), "--insecure-peers", "--public-url", "http://" + t.listen,
 	}
 }
 
-func (t *trial) folder(i int) string { return filepath.Join(t.data, fmt.Sprintf("n%d", i)) }
+func (t *trial) directory(i int) string { return filepath.Join(t.data, fmt.Sprintf("n%d", i)) }
 
 // startNode starts node i, which runs until ctx is done. Its end by itself ends nothing
 // else: nodes are here to be killed.
 func (t *trial) startNode(ctx context.Context, i int) error {
-	output, err := os.OpenFile(t.folder(i)+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	output, err := os.OpenFile(t.directory(i)+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
@@ -213,7 +213,7 @@ func (t *trial) startNode(ctx context.Context, i int) error {
 // reason is the last line that node i has logged, behind what was logged before it
 // began, if it has ended itself; nothing of one that was killed.
 func (t *trial) reason(i int, end *os.ProcessState, began int64) string {
-	log, err := os.ReadFile(t.folder(i) + ".log")
+	log, err := os.ReadFile(t.directory(i) + ".log")
 	if err != nil || end.ExitCode() <= 0 || int64(len(log)) < began {
 		return ""
 	}

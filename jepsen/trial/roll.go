@@ -138,9 +138,9 @@ func (t *trial) bringUp(ctx context.Context, progress io.Writer, which ...int) e
 		for t.checkReady(ctx, i) != nil {
 			select {
 			case <-t.children[i].ended:
-				return fmt.Errorf("n%d exited, so the remaining nodes were not restarted: see %s.log", i, t.folder(i))
+				return fmt.Errorf("n%d exited, so the remaining nodes were not restarted: see %s.log", i, t.directory(i))
 			case <-deadline:
-				return fmt.Errorf("n%d is not ready after %v, so the remaining nodes were not restarted: see %s.log", i, rollPatience, t.folder(i))
+				return fmt.Errorf("n%d is not ready after %v, so the remaining nodes were not restarted: see %s.log", i, rollPatience, t.directory(i))
 			case <-time.After(readyPoll):
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// folder returns a folder with the given texts.
-func folder(t *testing.T, texts map[string]string) string {
+// directory returns a folder with the given texts.
+func directory(t *testing.T, texts map[string]string) string {
 	t.Helper()
 	dir, files := t.TempDir(), tree{}
 	for name, text := range texts {
@@ -29,7 +29,7 @@ func TestTag(t *testing.T) {
 }
 
 func TestReadLicense(t *testing.T) {
-	dir := folder(t, map[string]string{"named": "SPDX-License-Identifier: MIT\r\nterms", "unnamed": "terms"})
+	dir := directory(t, map[string]string{"named": "SPDX-License-Identifier: MIT\r\nterms", "unnamed": "terms"})
 	for _, want := range []struct{ file, spdx, text string }{
 		{"missing", "NONE", "No license is given"},
 		{"named", "MIT", "terms"},
@@ -43,7 +43,7 @@ func TestReadLicense(t *testing.T) {
 }
 
 func TestNoticesAreThoseOfLinkedPackages(t *testing.T) {
-	dir := folder(t, map[string]string{
+	dir := directory(t, map[string]string{
 		"COPYING": "own\n", "license.go": "code\n", "linked/NOTICE.txt": "copied\n", "unused/LICENSE": "other\n",
 	})
 	got, err := collectNotices([]goPackage{{filepath.Join(dir, "linked"), dir, &goModule{Path: "m", Version: "v1"}}})

@@ -74,8 +74,8 @@ func (t tree) write(dir string, modified time.Time) error {
 	})
 }
 
-// withFolders returns the tree with entries for the folders that it implies.
-func (t tree) withFolders() tree {
+// withDirs returns the tree with entries for the folders that it implies.
+func (t tree) withDirs() tree {
 	all := tree{}
 	for name := range t {
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
@@ -90,7 +90,7 @@ func (t tree) withFolders() tree {
 func (t tree) tar(modified time.Time) ([]byte, error) {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
-	all := t.withFolders()
+	all := t.withDirs()
 	for _, name := range all.names() {
 		f := all[name]
 		header := tar.Header{

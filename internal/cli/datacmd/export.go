@@ -75,7 +75,7 @@ func (c *ExportCommand) toOutput(out *cmdutil.Console, write func(io.Writer) err
 func (c *ExportCommand) export(out *cmdutil.Console, w io.Writer) (export.Counts, error) {
 	produce := c.fromNode
 	if c.Dir != "" {
-		produce = c.fromFolder
+		produce = c.fromDir
 		cmdutil.Remark(out, "reading the snapshot and log in "+c.Dir)
 	}
 	lines, producer := io.Pipe()
@@ -121,8 +121,8 @@ func followExport(out *cmdutil.Console, records *export.Reader) (counts export.C
 	return counts, context.Cause(out.Ctx)
 }
 
-// fromFolder exports as of the last entry: nothing expires because the folder has lain around.
-func (c *ExportCommand) fromFolder(ctx context.Context, w io.Writer) error {
+// fromDir exports as of the last entry: nothing expires because the folder has lain around.
+func (c *ExportCommand) fromDir(ctx context.Context, w io.Writer) error {
 	dir, err := c.directory(c.Dir)
 	if err != nil {
 		return err

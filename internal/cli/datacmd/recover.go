@@ -29,12 +29,12 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	if err != nil {
 		return err
 	}
-	folders, err := c.survey(out, keys)
+	directories, err := c.survey(out, keys)
 	if err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
-	chosen, others := folders[0], folders[1:]
-	report, refusal := newRecoverReport(folders), recovery.Check(chosen, others)
+	chosen, others := directories[0], directories[1:]
+	report, refusal := newRecoverReport(directories), recovery.Check(chosen, others)
 	switch {
 	case refusal != nil:
 		report.Outcome = recoverRefused
@@ -84,14 +84,14 @@ func readStartNeeds(ctx context.Context, dir store.Directory) (needs store.Start
 	return needs, err
 }
 
-func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (folders []store.Folder, err error) {
+func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (directories []store.SurveyedDir, err error) {
 	for i, dir := range c.Dirs {
 		if dir == "" { // an unset variable, not the working directory
 			return nil, cmdutil.UsageError("directory %d is an empty string", i+1)
 		}
 		dir = cmdutil.WholePath(dir)
 		_, _ = fmt.Fprintf(out.Stderr, "reading %q (%d of %d)\n", dir, i+1, len(c.Dirs))
-		folder, err := surveyFolder(out.Ctx, dataDirectory(dir, keys))
+		directory, err := surveyDir(out.Ctx, dataDirectory(dir, keys))
 		switch {
 		case errors.Is(err, wal.ErrLocked):
 			return nil, fmt.Errorf("a node is running on %q: stop all members first", dir)
@@ -100,24 +100,24 @@ func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (folde
 		case err != nil:
 			return nil, err
 		}
-		folders = append(folders, folder)
+		directories = append(directories, directory)
 	}
-	return folders, nil
+	return directories, nil
 }
 
-// surveyFolder leaves the survey behind when ctx is done: it only reads, and may take minutes.
-func surveyFolder(ctx context.Context, dir store.Directory) (store.Folder, error) {
-	var folder store.Folder
+// surveyDir leaves the survey behind when ctx is done: it only reads, and may take minutes.
+func surveyDir(ctx context.Context, dir store.Directory) (store.SurveyedDir, error) {
+	var directory store.SurveyedDir
 	done := make(chan error, 1)
 	go func() {
 		var err error
-		folder, err = dir.Survey()
+		directory, err = dir.Survey()
 		done <- err
 	}()
 	select {
 	case err := <-done:
-		return folder, err
+		return directory, err
 	case <-ctx.Done():
-		return store.Folder{}, context.Cause(ctx)
+		return store.SurveyedDir{}, context.Cause(ctx)
 	}
 }

@@ -23,15 +23,15 @@ const (
 // recoverReport is what holdfast recover found and did.
 type recoverReport struct {
 	Outcome   string         `json:"outcome"`
-	Folders   []shownFolder  `json:"folders"` // the chosen one first
+	Dirs      []shownDir     `json:"folders"` // the chosen one first
 	Loss      *recovery.Loss `json:"loss,omitempty"`
 	ClusterID string         `json:"cluster_id,omitempty"` // the new one
 
 	needs store.StartNeeds // of the chosen directory
 }
 
-// shownFolder is a store.Folder as it was found.
-type shownFolder struct {
+// shownDir is a store.SurveyedDir as it was found.
+type shownDir struct {
 	Dir        string    `json:"dir"`
 	Node       string    `json:"node,omitempty"`
 	ClusterID  string    `json:"cluster_id,omitempty"`
@@ -41,21 +41,21 @@ type shownFolder struct {
 	Time       time.Time `json:"time,omitzero"`
 }
 
-func newRecoverReport(folders []store.Folder) *recoverReport {
+func newRecoverReport(directories []store.SurveyedDir) *recoverReport {
 	r := &recoverReport{Outcome: recoverPossible}
-	for _, f := range folders {
-		shown := shownFolder{
+	for _, f := range directories {
+		shown := shownDir{
 			Dir: f.Dir, Node: f.Identity.Name, ClusterID: f.Identity.ClusterID, Unfinished: f.Unfinished, Term: f.Term, Index: f.Index,
 		}
 		if f.Time != 0 {
 			shown.Time = time.UnixMilli(int64(f.Time)).UTC()
 		}
-		r.Folders = append(r.Folders, shown)
+		r.Dirs = append(r.Dirs, shown)
 	}
 	return r
 }
 
-func (f shownFolder) reach() string {
+func (f shownDir) reach() string {
 	switch {
 	case f.Unfinished:
 		return "its recovery was interrupted"
@@ -67,11 +67,11 @@ func (f shownFolder) reach() string {
 
 func (r *recoverReport) writeFindings(w io.Writer) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	for _, f := range r.Folders {
+	for _, f := range r.Dirs {
 		_, _ = fmt.Fprintf(table, "%q\t%s\t%s\n", f.Dir, f.Node, f.reach())
 	}
 	if r.Loss != nil {
-		_, _ = fmt.Fprintln(table, strings.Join(lossLines(*r.Loss, r.Folders[0].Time), "\n"))
+		_, _ = fmt.Fprintln(table, strings.Join(lossLines(*r.Loss, r.Dirs[0].Time), "\n"))
 	}
 	return cmdutil.Flush(table)
 }
@@ -106,7 +106,7 @@ func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 
 // conclusion says what has become of the chosen folder, and what to do next.
 func (r *recoverReport) conclusion() string {
-	f := r.Folders[0]
+	f := r.Dirs[0]
 	serve := startCommand(f.Node, f.Dir, r.needs)
 	switch r.Outcome {
 	case recoverPossible:

@@ -64,15 +64,15 @@ func (c *queueTrace) trace(ctx context.Context, id sqs.MessageID) (trace admin.T
 		if err != nil {
 			return trace, err
 		}
-		return traceFolder(ctx, dir.Services, c.Data, key, id)
+		return traceDir(ctx, dir.Services, c.Data, key, id)
 	}
 	err = adminclient.Call(ctx, http.MethodGet, adminclient.URL(c.Admin)+"/messages/"+c.MessageID+"/trace"+c.Query(url.Values{}), nil, traceTimeout, &trace)
 	return trace, err
 }
 
-// traceFolder traces a message in the folder of a stopped node. It builds the
+// traceDir traces a message in the folder of a stopped node. It builds the
 // state as a start would, to look into it.
-func traceFolder(ctx context.Context, services *raftfsm.Registry, dir string, key *encryption.Key, id sqs.MessageID) (admin.Trace, error) {
+func traceDir(ctx context.Context, services *raftfsm.Registry, dir string, key *encryption.Key, id sqs.MessageID) (admin.Trace, error) {
 	if err := wal.CheckDataDir(dir); err != nil {
 		return admin.Trace{}, err
 	}

@@ -18,7 +18,7 @@ const (
 )
 
 // settleEphemeral refuses what shows that the node's data are meant to last, and puts in the
-// defaults of an ephemeral node. It has no folder until makeEphemeralFolder.
+// defaults of an ephemeral node. It has no folder until makeEphemeralDir.
 func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
 	if !f.Ephemeral {
 		return nil
@@ -52,8 +52,8 @@ func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
 	return nil
 }
 
-// makeEphemeralFolder gives the node a new folder. That is the only one that it ever removes.
-func (f *serveFlags) makeEphemeralFolder(log *slog.Logger) error {
+// makeEphemeralDir gives the node a new folder. That is the only one that it ever removes.
+func (f *serveFlags) makeEphemeralDir(log *slog.Logger) error {
 	dir, err := os.MkdirTemp("", "holdfast-ephemeral-")
 	if err != nil {
 		return fmt.Errorf("create temporary directory: %w; set TMPDIR to use another location", err)

@@ -91,7 +91,7 @@ func (f *serveFlags) prepareFiles(log *slog.Logger) error {
 		}
 	}
 	if f.Ephemeral {
-		return f.makeEphemeralFolder(log)
+		return f.makeEphemeralDir(log)
 	}
 	return nil
 }

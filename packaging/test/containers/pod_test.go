@@ -38,16 +38,16 @@ func (h *host) runPod(name string, spec object, all objects, data string) *proce
 		}
 		env[variable.text("name")] = value
 	}
-	folders, mounts := map[string]string{"data": filepath.Join(h.dir, data)}, map[string]string{}
+	directories, mounts := map[string]string{"data": filepath.Join(h.dir, data)}, map[string]string{}
 	for _, volume := range spec.at("volumes").list() {
 		files := h.secret(all, volume.text("secret secretName"))
 		maps.Copy(files, all["ConfigMap/"+volume.text("configMap name")].at("data").fields())
 		for file, text := range files {
-			folders[volume.text("name")] = filepath.Dir(h.write(filepath.Join(name, volume.text("name"), file), text))
+			directories[volume.text("name")] = filepath.Dir(h.write(filepath.Join(name, volume.text("name"), file), text))
 		}
 	}
 	for _, mount := range container.at("volumeMounts").list() {
-		mounts[mount.text("mountPath")] = folders[mount.text("name")]
+		mounts[mount.text("mountPath")] = directories[mount.text("name")]
 	}
 	return h.run(name, container.at("args").texts(), env, mounts)
 }

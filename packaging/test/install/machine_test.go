@@ -59,10 +59,10 @@ func newMachine(t *testing.T, tools ...string) *machine {
 }
 
 // boot returns the first process of new namespaces.
-func boot(t *testing.T, folders ...string) (pid int) {
+func boot(t *testing.T, directories ...string) (pid int) {
 	t.Helper()
 	var complaints strings.Builder
-	command := exec.CommandContext(t.Context(), "testdata/boot", append([]string{t.TempDir()}, folders...)...)
+	command := exec.CommandContext(t.Context(), "testdata/boot", append([]string{t.TempDir()}, directories...)...)
 	command.Stderr = &complaints
 	// With Unshareflags, unlike Cloneflags, Go makes all mounts private.
 	command.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNET, Unshareflags: syscall.CLONE_NEWNS}

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// folderFormat is the format that the data folder of a node says it has.
-func folderFormat(t *testing.T, n *fault.Node) int {
+// dirFormat is the format that the data folder of a node says it has.
+func dirFormat(t *testing.T, n *fault.Node) int {
 	t.Helper()
 	var identity struct{ Format int }
 	readJSON(t, filepath.Join(n.DataDir(), "node.json"), &identity)
@@ -29,19 +29,19 @@ func readJSON(t *testing.T, path string, v any) {
 	must(t, json.Unmarshal(data, v))
 }
 
-// copyFolder copies the data folder of a node whose process is gone or paused.
-func copyFolder(t testing.TB, n *fault.Node) fs.FS {
+// copyDir copies the data folder of a node whose process is gone or paused.
+func copyDir(t testing.TB, n *fault.Node) fs.FS {
 	t.Helper()
 	dir := t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS(n.DataDir())))
 	return os.DirFS(dir)
 }
 
-// replaceFolder gives a stopped node another data folder.
-func replaceFolder(t *testing.T, n *fault.Node, folder fs.FS) {
+// replaceDir gives a stopped node another data folder.
+func replaceDir(t *testing.T, n *fault.Node, directory fs.FS) {
 	t.Helper()
 	must(t, os.RemoveAll(n.DataDir()))
-	must(t, os.CopyFS(n.DataDir(), folder))
+	must(t, os.CopyFS(n.DataDir(), directory))
 }
 
 // checksums are those of files, by path.
@@ -51,12 +51,12 @@ type checksums map[string]uint32
 // the end do not count: the log writes them ahead, and cuts them off when it is opened.
 func storedData(t *testing.T, n *fault.Node) checksums {
 	t.Helper()
-	folder, sums := os.DirFS(n.DataDir()), checksums{}
-	must(t, fs.WalkDir(folder, ".", func(path string, entry fs.DirEntry, err error) error {
+	directory, sums := os.DirFS(n.DataDir()), checksums{}
+	must(t, fs.WalkDir(directory, ".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || !strings.Contains(path, "/") {
 			return err
 		}
-		data, err := fs.ReadFile(folder, path)
+		data, err := fs.ReadFile(directory, path)
 		sums[path] = crc32.ChecksumIEEE(bytes.TrimRight(data, "\x00"))
 		return err
 	}))

@@ -26,15 +26,15 @@ const (
 	textFile    = "report.txt"
 	jsonFile    = "report.json"
 	pageFile    = "report.html"
-	nodesFolder = "nodes"
-	dataFolder  = "data" // while the nodes run
+	nodesDir    = "nodes"
+	dataDir     = "data" // while the nodes run
 )
 
-// folder is the path of the folder of a run.
-type folder string
+// directory is the path of the folder of a run.
+type directory string
 
-// newFolder refuses one that has files: the evidence of an earlier run is never overwritten.
-func newFolder(dir string) (folder, error) {
+// newDir refuses one that has files: the evidence of an earlier run is never overwritten.
+func newDir(dir string) (directory, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
@@ -48,13 +48,13 @@ func newFolder(dir string) (folder, error) {
 	if len(entries) > 0 {
 		return "", fmt.Errorf("%w: %s is not empty; choose a new directory with --out", ErrUsage, dir)
 	}
-	return folder(dir), err
+	return directory(dir), err
 }
 
-func (f folder) path(name string) string { return filepath.Join(string(f), name) }
+func (f directory) path(name string) string { return filepath.Join(string(f), name) }
 
 // write makes a file whole, or leaves it as it was.
-func (f folder) write(name string, content func(io.Writer) error) error {
+func (f directory) write(name string, content func(io.Writer) error) error {
 	file, err := os.Create(f.path(name + ".tmp"))
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func (f folder) write(name string, content func(io.Writer) error) error {
 	return atomicfile.Commit(file, f.path(name))
 }
 
-func (f folder) read(name string, parse func(io.Reader) error) error {
+func (f directory) read(name string, parse func(io.Reader) error) error {
 	file, err := os.Open(f.path(name))
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func (f folder) read(name string, parse func(io.Reader) error) error {
 	return nil
 }
 
-func (f folder) writeJSON(name string, v any) error {
+func (f directory) writeJSON(name string, v any) error {
 	return f.write(name, func(w io.Writer) error {
 		encoder := json.NewEncoder(w)
 		encoder.SetIndent("", "  ")
@@ -86,18 +86,18 @@ func (f folder) writeJSON(name string, v any) error {
 	})
 }
 
-func (f folder) readJSON(name string, v any) error {
+func (f directory) readJSON(name string, v any) error {
 	return f.read(name, func(r io.Reader) error { return json.NewDecoder(r).Decode(v) })
 }
 
-func (f folder) readRecord() (r record, err error) {
+func (f directory) readRecord() (r record, err error) {
 	if err = f.readJSON(recordFile, &r); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		err = fmt.Errorf("%w: %s is not the output directory of a run: it has no %s", ErrUsage, f, recordFile)
 	}
 	return r, err
 }
 
-func (f folder) writeSamples(samples []history.Sample) error {
+func (f directory) writeSamples(samples []history.Sample) error {
 	return f.write(samplesFile, func(w io.Writer) error {
 		lines := json.NewEncoder(w)
 		for _, s := range samples {
@@ -109,7 +109,7 @@ func (f folder) writeSamples(samples []history.Sample) error {
 	})
 }
 
-func (f folder) readSamples() (samples []history.Sample, err error) {
+func (f directory) readSamples() (samples []history.Sample, err error) {
 	err = f.read(samplesFile, func(r io.Reader) error {
 		for lines := json.NewDecoder(r); lines.More(); {
 			var s history.Sample
@@ -124,7 +124,7 @@ func (f folder) readSamples() (samples []history.Sample, err error) {
 }
 
 // readLogs returns the dumped logs, by node.
-func (f folder) readLogs() (map[string][]history.Command, error) {
+func (f directory) readLogs() (map[string][]history.Command, error) {
 	entries, err := os.ReadDir(string(f))
 	if err != nil {
 		return nil, err
@@ -148,7 +148,7 @@ func (f folder) readLogs() (map[string][]history.Command, error) {
 
 // Save writes the report into a folder: as text, as JSON and as a page.
 func (r *Result) Save(dir string) error {
-	f := folder(dir)
+	f := directory(dir)
 	return errors.Join(
 		f.write(textFile, func(w io.Writer) error { return r.Report.WriteText(w, r.Operations) }),
 		f.write(jsonFile, r.Report.WriteJSON),

@@ -17,26 +17,26 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// sharedFolder behaves like a folder that is shared into a virtual machine: it counts
+// sharedDir behaves like a folder that is shared into a virtual machine: it counts
 // in small blocks, but likes large writes.
-type sharedFolder struct {
+type sharedDir struct {
 	fuse.RawFileSystem
 	free    atomic.Uint64 // bytes
 	syncDir fuse.Status
 }
 
-func (s *sharedFolder) StatFs(_ <-chan struct{}, _ *fuse.InHeader, out *fuse.StatfsOut) fuse.Status {
+func (s *sharedDir) StatFs(_ <-chan struct{}, _ *fuse.InHeader, out *fuse.StatfsOut) fuse.Status {
 	const block = 4096
 	free := s.free.Load() / block
 	*out = fuse.StatfsOut{Bsize: 256 * block, Frsize: block, Blocks: 1 << 20, Bfree: free, Bavail: free, NameLen: 255}
 	return fuse.OK
 }
 
-func (s *sharedFolder) FsyncDir(<-chan struct{}, *fuse.FsyncIn) fuse.Status { return s.syncDir }
+func (s *sharedDir) FsyncDir(<-chan struct{}, *fuse.FsyncIn) fuse.Status { return s.syncDir }
 
 // mount returns where the folder is. Only other processes may use it: one that serves
 // its own requests can deadlock.
-func (s *sharedFolder) mount(t *testing.T) string {
+func (s *sharedDir) mount(t *testing.T) string {
 	t.Helper()
 	root, err := fs.NewLoopbackRoot(memoryDir(t))
 	must(t, err)
@@ -55,24 +55,24 @@ func TestReserveWithOddBlocks(t *testing.T) {
 	if !isolated(t) {
 		return
 	}
-	var folder sharedFolder
-	folder.free.Store(1 << 30)
-	n := start(t, fault.Options{DataDir: folder.mount(t)})
+	var directory sharedDir
+	directory.free.Store(1 << 30)
+	n := start(t, fault.Options{DataDir: directory.mount(t)})
 	if got := n.status().Disk.FreeBytes; got != 1<<30 {
 		t.Fatalf("got %d free bytes, want %d", got, 1<<30)
 	}
-	folder.free.Store(8 << 20)
+	directory.free.Store(8 << 20)
 	await(t, "sends to be held back", func() bool { return slices.Contains(n.status().SendsHeld, "disk") })
-	folder.free.Store(1 << 30)
+	directory.free.Store(1 << 30)
 	sendOne(t, n.Endpoint())
 }
 
-func TestFolderWithoutSync(t *testing.T) {
+func TestDirectoryWithoutSync(t *testing.T) {
 	if !isolated(t) {
 		return
 	}
 	for _, answer := range []fuse.Status{fuse.EINVAL, fuse.ENOTSUP} {
-		dir := (&sharedFolder{syncDir: answer}).mount(t)
+		dir := (&sharedDir{syncDir: answer}).mount(t)
 		for _, data := range []string{dir, filepath.Join(dir, "new")} {
 			n := newNode(t, fault.Options{DataDir: data})
 			if err := n.Restart(t.Context()); !errors.Is(err, fault.ErrEnded) {
