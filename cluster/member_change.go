@@ -184,7 +184,7 @@ func (n *Node) askForStep(ctx context.Context, to peer.Target, c MemberChange) (
 		return n.takeStep(ctx, c)
 	}
 	if r, _ := n.members.newest(to.Name); r.Leads && n.members.isUp(to.Name) && r.Supports < membersVersion {
-		return stepAnswer{Refusal: olderProgram(to.Name)}
+		return stepAnswer{Refusal: olderRelease(to.Name)}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -378,11 +378,11 @@ func TestLostMemberIsReplacedBeforeVersion3(t *testing.T) {
 	})
 }
 
-func TestOlderProgramKeepsMembersAsTheyAre(t *testing.T) {
+func TestOlderReleaseKeepsMembersAsTheyAre(t *testing.T) {
 	m, _ := fakeMembers()
 	m.record(pong{Name: "n2", Supports: 2}, 0)
 	r := reconfiguration{Node: &Node{members: m, machine: raftfsm.NewShadow()}}
-	if got := fmt.Sprint(r.checkPrograms()); !strings.HasPrefix(got, "n2 runs an older") {
+	if got := fmt.Sprint(r.checkReleases()); !strings.HasPrefix(got, "n2 runs an older") {
 		t.Errorf("got %s", got)
 	}
 }

@@ -82,7 +82,7 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 		return MemberProgress{}, refuseChange(RefusedNotEmpty,
 			"%s has the data of another cluster or of a removed member: start it with an empty data directory and with this cluster's members in --cluster", to)
 	case node.Supports < max(membersVersion, r.machine.Version()):
-		return MemberProgress{}, olderProgram(c.Name)
+		return MemberProgress{}, olderRelease(c.Name)
 	case seated && c.Action == AddMember:
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s is already a member, with a different data directory: run %s", s.Name, memberCommand(ReplaceMember, to))
 	case !node.Encrypted && !c.AllowPlain && r.othersEncrypted(c.Name):
@@ -232,7 +232,7 @@ func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 	case s.id == r.group.id || r.members.isUp(s.Name) || len(down) > 1:
 		return r.requireVersion(ctx)
 	}
-	return r.checkPrograms()
+	return r.checkReleases()
 }
 
 // rollCall asks members now, since one that counts as up may have died a second ago. It returns
@@ -258,7 +258,7 @@ func (r reconfiguration) requireVersion(ctx context.Context) error {
 		return nil
 	}
 	down, err := r.rollCall(ctx, r.roster, func(down roster) bool { return len(down) == 0 })
-	if err := cmp.Or(err, r.checkPrograms()); err != nil {
+	if err := cmp.Or(err, r.checkReleases()); err != nil {
 		return err
 	}
 	if len(down) > 0 {
@@ -268,21 +268,21 @@ func (r reconfiguration) requireVersion(ctx context.Context) error {
 	return r.group.raiseVersion(ctx, membersVersion)
 }
 
-// checkPrograms fails if an older program is a member, or is meant to be able to return.
-func (r reconfiguration) checkPrograms() error {
+// checkReleases fails if an older program is a member, or is meant to be able to return.
+func (r reconfiguration) checkReleases() error {
 	if s := r.machine.Settings(); s.Version < membersVersion && s.VersionLimit != 0 && s.VersionLimit < membersVersion {
 		return refuseChange(RefusedVersion, "this change needs state version %d, but state-version-limit holds the cluster at %d: raise the limit or set it to 0",
 			membersVersion, s.VersionLimit)
 	}
 	for _, p := range r.members.up() {
 		if p.Supports < membersVersion {
-			return olderProgram(p.Name)
+			return olderRelease(p.Name)
 		}
 	}
 	return nil
 }
 
-func olderProgram(name string) *MemberError {
+func olderRelease(name string) *MemberError {
 	return &MemberError{Reason: RefusedVersion, Message: name + " runs an older release: upgrade it first"}
 }
 

@@ -27,7 +27,7 @@ func Start(t testing.TB, flags ...string) *Broker {
 	t.Helper()
 	p, err := startProcess(t.TempDir(), flags)
 	if err != nil {
-		t.Fatalf("holdfasttest: %v; add the holdfast binary to PATH, or set %s to its path", err, programVariable)
+		t.Fatalf("holdfasttest: %v; add the holdfast binary to PATH, or set %s to its path", err, binaryVariable)
 	}
 	t.Cleanup(func() {
 		if err := p.stop(); err != nil {

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/internal/lib/orphan"
 )
 
-const programVariable = "HOLDFAST_BIN"
+const binaryVariable = "HOLDFAST_BIN"
 
 // patience is how long a start or a stop may take on a busy machine.
 const patience = time.Minute
@@ -32,8 +32,8 @@ type process struct {
 
 // startProcess starts a broker that keeps its data below dir.
 func startProcess(dir string, flags []string) (_ *process, err error) {
-	program := cmp.Or(os.Getenv(programVariable), "holdfast")
-	command := exec.Command(program, append([]string{"serve", "--ephemeral", "--json", "--log-format=text"}, flags...)...)
+	executable := cmp.Or(os.Getenv(binaryVariable), "holdfast")
+	command := exec.Command(executable, append([]string{"serve", "--ephemeral", "--json", "--log-format=text"}, flags...)...)
 	p := &process{command: command, stopped: make(chan struct{})}
 	command.Env = append(slices.DeleteFunc(os.Environ(), isForAnotherProcess), "TMPDIR="+dir)
 	command.Stderr, command.SysProcAttr, command.WaitDelay = &p.log, endWithParent(), patience

@@ -18,14 +18,14 @@ import (
 func TestClusterMajorityKeepsServing(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
-	program := failpointProgram(t)
+	executable := failpointBinary(t)
 	sockets, err := os.MkdirTemp("", "failpoints") //nolint:usetesting // the path of a socket must be short
 	must(t, err)
 	defer os.RemoveAll(sockets)
 	proxy := fault.NewProxy(1)
 	defer proxy.Close()
 	c := startTrioWith(t, fault.ClusterOptions{
-		Binary: program, Proxy: proxy, Flags: []string{"--test-mode", "--test-retain-log", "1MiB"},
+		Binary: executable, Proxy: proxy, Flags: []string{"--test-mode", "--test-retain-log", "1MiB"},
 		Adjust: func(_ int, o *fault.Options) {
 			o.Env = []string{fault.FailpointVariable + "=" + filepath.Join(sockets, filepath.Base(o.DataDir))}
 		},
@@ -59,15 +59,15 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	awaitEqualStates(t, slow, spare)
 }
 
-// failpointProgram builds the broker with failpoints.
-func failpointProgram(t *testing.T) string {
+// failpointBinary builds the broker with failpoints.
+func failpointBinary(t *testing.T) string {
 	t.Helper()
 	if fault.CheckFailpoints(binary) == nil {
 		return binary
 	}
-	program, err := testenv.Broker(t.TempDir(), "-tags", "failpoint")
+	executable, err := testenv.Broker(t.TempDir(), "-tags", "failpoint")
 	must(t, err)
-	return program
+	return executable
 }
 
 // stallAfterSnapshot has a follower install a snapshot, and holds up its next fsync until the

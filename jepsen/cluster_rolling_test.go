@@ -16,11 +16,11 @@ import (
 var rollFlags = []string{"--test-mode", "--test-snapshot-entries", "500", "--test-dedup-window", "1h"}
 
 // roll restarts nodes with a program, each as soon as the one before is ready.
-func (c *trio) roll(program string, nodes ...*fault.Node) {
+func (c *trio) roll(executable string, nodes ...*fault.Node) {
 	c.t.Helper()
 	for _, n := range nodes {
 		c.drain(n)
-		startAs(c.t, program, n)
+		startAs(c.t, executable, n)
 	}
 }
 

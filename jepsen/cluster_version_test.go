@@ -19,7 +19,7 @@ import (
 func TestClusterRollingUpgrade(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
-	newer, present := nextVersionProgram(t), presentVersion(t)
+	newer, present := nextVersionBinary(t), presentVersion(t)
 	timers := newTimers(t)
 	c := startTrio(t, rollFlags...)
 	first, half := c.Nodes()[0], c.Nodes()[:2]
@@ -72,7 +72,7 @@ func TestClusterRollsFromRelease(t *testing.T) {
 
 func rollFromRelease(t *testing.T, commit string, version int) {
 	shareMachine(t)
-	released := releasedProgram(t, commit)
+	released := releasedBinary(t, commit)
 	timers := newTimers(t)
 	c := startTrioWith(t, fault.ClusterOptions{Binary: released, Flags: rollFlags})
 	leader := c.leader()

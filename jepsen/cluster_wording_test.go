@@ -30,7 +30,7 @@ func TestClusterRewordedRefusals(t *testing.T) {
 	skipUnderRace(t)
 	c := newTrio(t, fault.ClusterOptions{})
 	reworded := c.Nodes()[0]
-	reworded.SetBinary(rewordedProgram(t))
+	reworded.SetBinary(rewordedBinary(t))
 	c.start()
 	createQueue(t, c.client(c.leader()), "taken", "30")
 	load := c.drive(patience)
@@ -61,21 +61,21 @@ func TestClusterRewordedRefusals(t *testing.T) {
 	}
 }
 
-// rewordedProgram is a copy of the broker with the rewordings.
-func rewordedProgram(t *testing.T) string {
+// rewordedBinary is a copy of the broker with the rewordings.
+func rewordedBinary(t *testing.T) string {
 	t.Helper()
 	if runtime.GOOS == "darwin" {
 		t.Skip("a program whose bytes were changed does not match its signature")
 	}
-	program, err := os.ReadFile(binary)
+	executable, err := os.ReadFile(binary)
 	must(t, err)
 	for _, r := range rewordings {
-		program = bytes.ReplaceAll(program, []byte(r.usual), []byte(r.other))
+		executable = bytes.ReplaceAll(executable, []byte(r.usual), []byte(r.other))
 	}
 	path := filepath.Join(t.TempDir(), "holdfast")
 	// A child forked meanwhile would hold the file open for writing, and exec would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	must(t, os.WriteFile(path, program, 0o700))
+	must(t, os.WriteFile(path, executable, 0o700))
 	return path
 }

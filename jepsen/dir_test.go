@@ -72,17 +72,17 @@ func expectStoredData(t *testing.T, n *fault.Node, want checksums) {
 }
 
 // expectSound has `wal verify` of a program read the folder of a node.
-func expectSound(t *testing.T, program string, n *fault.Node, flags ...string) {
+func expectSound(t *testing.T, executable string, n *fault.Node, flags ...string) {
 	t.Helper()
-	if code, said := execute(t, program, append([]string{"wal", "verify", n.DataDir()}, flags...)...); code != 0 {
+	if code, said := execute(t, executable, append([]string{"wal", "verify", n.DataDir()}, flags...)...); code != 0 {
 		t.Errorf("wal verify %s: exit code %d:\n%s", n.DataDir(), code, said)
 	}
 }
 
 // loggedKinds counts, by kind, what `wal dump` of a program finds behind an entry.
-func loggedKinds(t *testing.T, program string, n *fault.Node, after uint64, flags ...string) map[string]int {
+func loggedKinds(t *testing.T, executable string, n *fault.Node, after uint64, flags ...string) map[string]int {
 	t.Helper()
-	code, said := execute(t, program, append([]string{"wal", "dump", n.DataDir()}, flags...)...)
+	code, said := execute(t, executable, append([]string{"wal", "dump", n.DataDir()}, flags...)...)
 	if code != 0 {
 		t.Fatalf("wal dump %s: exit code %d: … %s", n.DataDir(), code, said[max(0, len(said)-500):])
 	}

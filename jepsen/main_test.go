@@ -50,8 +50,8 @@ func shortened(t *testing.T) bool {
 // binary is the broker under test: HOLDFAST_BIN, or built by TestMain.
 var binary string
 
-// programs is the folder of the programs that this run builds.
-var programs string
+// binaries is the folder of the programs that this run builds.
+var binaries string
 
 func TestMain(m *testing.M) {
 	flag.BoolFunc("long", "run the long tier, like HOLDFAST_LONG=1", func(string) error { return os.Setenv("HOLDFAST_LONG", "1") })
@@ -65,16 +65,16 @@ func TestMain(m *testing.M) {
 }
 
 func buildAndRun(m *testing.M) (code int, err error) {
-	programs, err = os.MkdirTemp("", "holdfast-jepsen-")
+	binaries, err = os.MkdirTemp("", "holdfast-jepsen-")
 	if err != nil {
 		return 0, fmt.Errorf("make folder for the binary: %w", err)
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(programs)) }()
+	defer func() { err = errors.Join(err, os.RemoveAll(binaries)) }()
 	var flags []string
 	if raceEnabled { // then it is the broker's races that matter
 		flags = []string{"-race"}
 	}
-	if binary, err = testenv.Broker(programs, flags...); err != nil {
+	if binary, err = testenv.Broker(binaries, flags...); err != nil {
 		return 0, err
 	}
 	return m.Run(), nil

@@ -58,8 +58,8 @@ func presentVersion(t *testing.T) int {
 	return version
 }
 
-// nextVersionProgram builds the broker of nextVersion.
-func nextVersionProgram(t *testing.T) (program string) {
+// nextVersionBinary builds the broker of nextVersion.
+func nextVersionBinary(t *testing.T) (executable string) {
 	t.Helper()
 	dir := t.TempDir()
 	replaced := map[string]string{}
@@ -79,9 +79,9 @@ func nextVersionProgram(t *testing.T) (program string) {
 	must(t, err)
 	overlay := filepath.Join(dir, "overlay.json")
 	must(t, os.WriteFile(overlay, replacements, 0o600))
-	program, err = testenv.Broker(dir, "-overlay", overlay)
+	executable, err = testenv.Broker(dir, "-overlay", overlay)
 	must(t, err)
-	return program
+	return executable
 }
 
 // tally is the new field, as a node of the next version has it.

@@ -22,18 +22,18 @@ func newNodes(t testing.TB, size int, flags ...string) []*fault.Node {
 }
 
 // launchAs starts nodes with a program, and does not wait until they are ready.
-func launchAs(t testing.TB, program string, nodes ...*fault.Node) {
+func launchAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
-		n.SetBinary(program)
+		n.SetBinary(executable)
 		must(t, n.Launch(t.Context()))
 	}
 }
 
 // startAs starts nodes with a program, and waits until they are ready.
-func startAs(t testing.TB, program string, nodes ...*fault.Node) {
+func startAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	t.Helper()
-	launchAs(t, program, nodes...)
+	launchAs(t, executable, nodes...)
 	for _, n := range nodes {
 		must(t, n.AwaitReady(t.Context()))
 	}
@@ -41,9 +41,9 @@ func startAs(t testing.TB, program string, nodes ...*fault.Node) {
 
 // expectEndAs starts a node with a program, which must end with that code and have said
 // these words.
-func expectEndAs(t *testing.T, program string, n *fault.Node, code int, words string) {
+func expectEndAs(t *testing.T, executable string, n *fault.Node, code int, words string) {
 	t.Helper()
-	n.SetBinary(program)
+	n.SetBinary(executable)
 	if err := n.Launch(t.Context()); !errors.Is(err, fault.ErrEnded) {
 		must(t, err)
 	}

@@ -30,7 +30,7 @@ func (r *run) testOwnCluster(ctx context.Context) error {
 		return err
 	}
 	defer func() { r.fail(os.RemoveAll(o.Dir)) }()
-	if r.Version, err = programVersion(ctx, o.Binary); err != nil {
+	if r.Version, err = binaryVersion(ctx, o.Binary); err != nil {
 		return err
 	}
 	if err := r.makePlan(ctx, o); err != nil {
@@ -116,7 +116,7 @@ func (r *run) dumpLogs(ctx context.Context, binary string) (err error) {
 	}
 	for _, node := range r.cluster.Nodes() {
 		args := append([]string{"wal", "dump", node.DataDir()}, r.cluster.MasterKeyFlags()...)
-		dump := func(w io.Writer) error { return runProgram(ctx, w, binary, args...) }
+		dump := func(w io.Writer) error { return runBinary(ctx, w, binary, args...) }
 		if err := r.directory.write(r.cluster.Name(node)+logSuffix, dump); err != nil {
 			return err
 		}
@@ -125,9 +125,9 @@ func (r *run) dumpLogs(ctx context.Context, binary string) (err error) {
 	return err
 }
 
-func programVersion(ctx context.Context, binary string) (string, error) {
+func binaryVersion(ctx context.Context, binary string) (string, error) {
 	var output bytes.Buffer
-	if err := runProgram(ctx, &output, binary, "version", "--json"); err != nil {
+	if err := runBinary(ctx, &output, binary, "version", "--json"); err != nil {
 		return "", err
 	}
 	var answer struct{ Version string }
@@ -137,7 +137,7 @@ func programVersion(ctx context.Context, binary string) (string, error) {
 	return answer.Version, nil
 }
 
-func runProgram(ctx context.Context, stdout io.Writer, binary string, args ...string) error {
+func runBinary(ctx context.Context, stdout io.Writer, binary string, args ...string) error {
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, binary, args...)
 	cmd.Stdout, cmd.Stderr = stdout, &stderr

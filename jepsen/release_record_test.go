@@ -26,7 +26,7 @@ func TestRecordRelease(t *testing.T) {
 	if *recordCommit == "" {
 		testenv.LeaveTo(t, "record")
 	}
-	program := releasedProgram(t, *recordCommit)
+	executable := releasedBinary(t, *recordCommit)
 	recordings := []*recording{{Nodes: 1}, {Nodes: 3}}
 	if !predates(*recordCommit, version5Release) {
 		recordings = append(recordings, &recording{Nodes: 1, MasterKey: fault.NewMasterKey()}) // three would take 2.7 MB
@@ -35,14 +35,14 @@ func TestRecordRelease(t *testing.T) {
 		r.Commit = *recordCommit
 		t.Run(filepath.Base(r.path("")), func(t *testing.T) {
 			t.Parallel()
-			r.writeDirs(t, program)
-			r.writeAnswers(t, program)
+			r.writeDirs(t, executable)
+			r.writeAnswers(t, executable)
 
 			// What is asked of later programs, the release itself must do.
 			stored := &recording{}
 			readJSON(t, r.path(".json"), stored)
 			nodes := stored.unpack(t)
-			startAs(t, program, nodes...)
+			startAs(t, executable, nodes...)
 			stored.expectMetricHistory(t, nodes)
 			stored.expectWhole(t, nodes)
 		})
@@ -51,7 +51,7 @@ func TestRecordRelease(t *testing.T) {
 
 // writeDirs has the program store everything twice, in a snapshot and in the log
 // behind it, and kills it. The log of members goes on past a comparison of digests.
-func (r *recording) writeDirs(t *testing.T, program string) {
+func (r *recording) writeDirs(t *testing.T, executable string) {
 	snapshotEntries := "500"
 	if r.Nodes > 1 {
 		snapshotEntries = "3000"
@@ -61,9 +61,9 @@ func (r *recording) writeDirs(t *testing.T, program string) {
 		flags = append(flags, "--encrypt")
 	}
 	nodes := newNodes(t, r.Nodes, flags...)
-	startAs(t, program, nodes...)
+	startAs(t, executable, nodes...)
 	setClocks(t, recordingTime, nodes...)
-	s := &scenario{t: t, program: program, recording: r, nodes: nodes, callers: callersOf(nodes...)}
+	s := &scenario{t: t, executable: executable, recording: r, nodes: nodes, callers: callersOf(nodes...)}
 	if !predates(r.Commit, version5Release) {
 		s.metricHistory()
 	}
@@ -112,12 +112,12 @@ func setClocks(t *testing.T, to time.Time, nodes ...*fault.Node) {
 }
 
 // writeAnswers starts the program on the recorded folders, and keeps what it says.
-func (r *recording) writeAnswers(t *testing.T, program string) {
+func (r *recording) writeAnswers(t *testing.T, executable string) {
 	nodes := r.unpack(t)
 	for _, n := range nodes {
-		r.Logs = append(r.Logs, loggedKinds(t, program, n, 0, r.keyFlags(t)...))
+		r.Logs = append(r.Logs, loggedKinds(t, executable, n, 0, r.keyFlags(t)...))
 	}
-	startAs(t, program, nodes...)
+	startAs(t, executable, nodes...)
 	b := callersOf(nodes...)[0]
 	for _, exchanges := range [][]exchange{r.Metrics, r.Questions, r.Sequel} {
 		for i, e := range exchanges {

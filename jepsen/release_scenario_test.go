@@ -12,12 +12,12 @@ import (
 // scenario has a release store some of all that it can, and notes in the recording which
 // requests will show it. Recordings carry their requests, so it may grow with the product.
 type scenario struct {
-	t         *testing.T
-	program   string // the release
-	recording *recording
-	nodes     []*fault.Node
-	callers   []caller
-	turn      int
+	t          *testing.T
+	executable string // the release
+	recording  *recording
+	nodes      []*fault.Node
+	callers    []caller
+	turn       int
 }
 
 const (

@@ -259,7 +259,7 @@ func (s *scenario) rule(bus, name string, rule object, targets ...object) {
 // targetID waits until a command of the release lists a target ID, and returns the first.
 func (s *scenario) targetID(args ...string) (id string) {
 	awaitTrue(s.t, "a target ID", func() bool {
-		_, output := execute(s.t, s.program, append(slices.Clone(args), "--admin", s.nodes[0].Admin())...)
+		_, output := execute(s.t, s.executable, append(slices.Clone(args), "--admin", s.nodes[0].Admin())...)
 		id = between([]byte(output), "target id: ", "\n")
 		return id != ""
 	})

@@ -35,15 +35,15 @@ func predates(commit, release string) bool {
 // buildingRelease keeps parallel tests from running a binary that is half written.
 var buildingRelease sync.Mutex
 
-// releasedProgram builds the broker of a commit, once in a run. It skips the test where
+// releasedBinary builds the broker of a commit, once in a run. It skips the test where
 // the sources have come without their history.
-func releasedProgram(t *testing.T, commit string) string {
+func releasedBinary(t *testing.T, commit string) string {
 	t.Helper()
 	buildingRelease.Lock()
 	defer buildingRelease.Unlock()
-	program := filepath.Join(programs, "holdfast-"+commit)
-	if _, err := os.Stat(program); err == nil {
-		return program
+	executable := filepath.Join(binaries, "holdfast-"+commit)
+	if _, err := os.Stat(executable); err == nil {
+		return executable
 	}
 	archive, sources := filepath.Join(t.TempDir(), "sources.zip"), t.TempDir()
 	if said, err := exec.CommandContext(t.Context(), "git", "-C", "..", "archive", "-o", archive, commit).CombinedOutput(); err != nil {
@@ -52,10 +52,10 @@ func releasedProgram(t *testing.T, commit string) string {
 	must(t, os.CopyFS(sources, openZip(t, archive)))
 	// With -trimpath the build cache serves, although the sources lie elsewhere each time.
 	// Without cgo it shares that of make build.
-	if code, said := execute(t, "env", "CGO_ENABLED=0", "go", "build", "-C", sources, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", program, "./cmd/holdfast"); code != 0 {
+	if code, said := execute(t, "env", "CGO_ENABLED=0", "go", "build", "-C", sources, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", executable, "./cmd/holdfast"); code != 0 {
 		t.Fatalf("build %s:\n%s", commit, said)
 	}
-	return program
+	return executable
 }
 
 func openZip(t *testing.T, path string) fs.FS {

@@ -230,7 +230,7 @@ func TestInterruptedRunLeavesOnlyItsReport(t *testing.T) {
 
 func TestRunSkipsWorkloadsThatAReleaseLacks(t *testing.T) {
 	requireAll(t)
-	h, run := tool{t: t, dir: t.TempDir()}, "run --mode loopback --no-faults --binary "+releasedProgram(t, "0ed1598")
+	h, run := tool{t: t, dir: t.TempDir()}, "run --mode loopback --no-faults --binary "+releasedBinary(t, "0ed1598")
 	report, _ := h.expect("error", run+" --workloads mappings")
 	expectText(t, report, "workload mappings requires state version 5, and the cluster has 4")
 

@@ -58,9 +58,9 @@ func TestStuckDirectoryFinishesItsWork(t *testing.T) {
 	}
 }
 
-func (d stuckDirectory) expectFinished(t *testing.T, program string) {
+func (d stuckDirectory) expectFinished(t *testing.T, executable string) {
 	n := d.unpack(t)
-	startAs(t, program, n)
+	startAs(t, executable, n)
 	b := callersOf(n)[0]
 	var got messageTotal
 	for got.Count < d.Pending.Count {

@@ -41,7 +41,7 @@ func TestRecordStuckDirectories(t *testing.T) {
 	if !*recordStuck {
 		testenv.LeaveTo(t, "record")
 	}
-	release := releasedProgram(t, version5Release)
+	release := releasedBinary(t, version5Release)
 	for _, recipe := range stuckRecipes {
 		t.Run(recipe.name, func(t *testing.T) {
 			d := stuckDirectory{Name: recipe.name, Flags: []string{"--memory", "256MiB"}}

@@ -203,9 +203,9 @@ func command(t testing.TB, n *fault.Node, args ...string) (code int, said string
 }
 
 // execute runs a program, and returns its exit code and all that it said.
-func execute(t testing.TB, program string, args ...string) (code int, said string) {
+func execute(t testing.TB, executable string, args ...string) (code int, said string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), program, args...)
+	cmd := exec.CommandContext(t.Context(), executable, args...)
 	output, err := cmd.CombinedOutput()
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
 		t.Fatal(err)

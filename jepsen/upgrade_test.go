@@ -145,7 +145,7 @@ func runUntil(t *testing.T, nodes []*fault.Node, await func()) {
 // tryFormat1Release starts the release on each folder. It refuses those of format 2 and
 // opens the others; if they are a majority, it answers as it did.
 func (r *recording) tryFormat1Release(t *testing.T, nodes []*fault.Node) {
-	release := releasedProgram(t, format1Release)
+	release := releasedBinary(t, format1Release)
 	var unchanged []*fault.Node
 	for _, n := range nodes {
 		if dirFormat(t, n) == 1 {
@@ -172,7 +172,7 @@ func (r *recording) tryFormat1Release(t *testing.T, nodes []*fault.Node) {
 func TestClusterOfTwoFormats(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
-	release := releasedProgram(t, format1Release)
+	release := releasedBinary(t, format1Release)
 	c := startTrioWith(t, fault.ClusterOptions{Binary: release, Flags: []string{"--request-timeout", "5s"}})
 	q := createQueue(t, c.client(c.leader()), "kept", "300")
 	bodies := map[string]bool{}

@@ -11,7 +11,7 @@ func (r *release) packArchives(_ context.Context, dist tree) error {
 		if err != nil {
 			return err
 		}
-		for _, p := range r.programs[system] {
+		for _, p := range r.binaries[system] {
 			files["holdfast"] = p.binary
 			files.add(".", r.legalFiles(p))
 			name := fmt.Sprintf("holdfast-%s-%s-%s", r.version, system, p.architecture)

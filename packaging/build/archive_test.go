@@ -33,12 +33,12 @@ func unpack(t *testing.T, tarball file) map[string]string {
 
 func TestEachArchiveHasTheFilesOfItsSystem(t *testing.T) {
 	t.Chdir("../..")
-	r := &release{selection: selection{archiveSystems: allSystems}, version: "1.2.3", programs: map[string][]program{}}
+	r := &release{selection: selection{archiveSystems: allSystems}, version: "1.2.3", binaries: map[string][]binaryFile{}}
 	for _, system := range allSystems {
 		for _, architecture := range allArchitectures {
 			target := system + "-" + architecture
-			r.programs[system] = append(r.programs[system],
-				program{architecture, executable([]byte("binary " + target)), regular([]byte("notices " + target))})
+			r.binaries[system] = append(r.binaries[system],
+				binaryFile{architecture, executable([]byte("binary " + target)), regular([]byte("notices " + target))})
 		}
 	}
 	dist := tree{}

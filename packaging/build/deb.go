@@ -26,7 +26,7 @@ func (r *release) packDebs(ctx context.Context, dist tree) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range r.programs["linux"] {
+	for _, p := range r.binaries["linux"] {
 		files, err := r.debFiles(p)
 		if err != nil {
 			return err
@@ -46,7 +46,7 @@ func (r *release) packDebs(ctx context.Context, dist tree) error {
 	return nil
 }
 
-func (r *release) debFiles(p program) (tree, error) {
+func (r *release) debFiles(p binaryFile) (tree, error) {
 	files, err := r.installedFiles(p, "lib/systemd/system", "usr/share/zsh/vendor-completions")
 	if err != nil {
 		return nil, err

@@ -24,7 +24,7 @@ Public License 2.0, whose text is in THIRD_PARTY_NOTICES.
 func (r *release) packImages(_ context.Context, dist tree) error {
 	name, reference := "holdfast-"+r.version+"-image", "holdfast:"+r.tag()
 	var images []ociImage
-	for _, p := range r.programs["linux"] {
+	for _, p := range r.binaries["linux"] {
 		layer, err := r.imageFiles(p).tar(r.time)
 		if err != nil {
 			return err
@@ -44,7 +44,7 @@ func (r *release) packImages(_ context.Context, dist tree) error {
 	return err
 }
 
-func (r *release) imageFiles(p program) tree {
+func (r *release) imageFiles(p binaryFile) tree {
 	files := tree{
 		"usr/bin/holdfast": p.binary,
 		"var/lib/holdfast": {mode: fs.ModeDir | 0o700, owner: imageUser},

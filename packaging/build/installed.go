@@ -5,7 +5,7 @@ import "compress/gzip"
 const docDir = "usr/share/doc/holdfast/"
 
 // installedFiles are those that both deb and rpm install. They differ in two folders.
-func (r *release) installedFiles(p program, unitDir, zshDir string) (tree, error) {
+func (r *release) installedFiles(p binaryFile, unitDir, zshDir string) (tree, error) {
 	files := tree{
 		"usr/bin/holdfast": p.binary,
 

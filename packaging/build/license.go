@@ -34,6 +34,6 @@ func readLicense(path string) (license, error) {
 }
 
 // legalFiles go wherever the program goes.
-func (r *release) legalFiles(p program) tree {
+func (r *release) legalFiles(p binaryFile) tree {
 	return tree{"LICENSE": r.license.text, "THIRD_PARTY_NOTICES": p.notices}
 }

@@ -28,20 +28,20 @@ type release struct {
 	time     time.Time // of every file
 	license  license
 
-	programs    map[string][]program // by operating system
-	completions map[string]file      // by shell
+	binaries    map[string][]binaryFile // by operating system
+	completions map[string]file         // by shell
 	manPages    tree
 }
 
-// program is the binary for one operating system and architecture.
-type program struct {
+// binaryFile is the binary for one operating system and architecture.
+type binaryFile struct {
 	architecture string // as Go, Debian and OCI name it
 	binary       file
 	notices      file
 }
 
 func newRelease(ctx context.Context, scratch string, s selection, progress io.Writer) (*release, error) {
-	r := &release{selection: s, scratch: scratch, progress: progress, programs: map[string][]program{}}
+	r := &release{selection: s, scratch: scratch, progress: progress, binaries: map[string][]binaryFile{}}
 	err := r.identify(ctx)
 	if err != nil {
 		return nil, err
@@ -53,14 +53,14 @@ func newRelease(ctx context.Context, scratch string, s selection, progress io.Wr
 		if !s.needs(system) {
 			continue
 		}
-		if err := r.addPrograms(ctx, system); err != nil {
+		if err := r.addBinaries(ctx, system); err != nil {
 			return nil, err
 		}
 	}
 	return r, r.generateHelp(ctx)
 }
 
-func (r *release) addPrograms(ctx context.Context, system string) error {
+func (r *release) addBinaries(ctx context.Context, system string) error {
 	for _, architecture := range r.architectures {
 		path, err := r.compile(ctx, system, architecture)
 		if err != nil {
@@ -74,7 +74,7 @@ func (r *release) addPrograms(ctx context.Context, system string) error {
 		if err != nil {
 			return err
 		}
-		r.programs[system] = append(r.programs[system], program{architecture, executable(binary), regular(notices)})
+		r.binaries[system] = append(r.binaries[system], binaryFile{architecture, executable(binary), regular(notices)})
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ func (r *release) packRPMs(ctx context.Context, dist tree) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range r.programs["linux"] {
+	for _, p := range r.binaries["linux"] {
 		files, err := r.installedFiles(p, "usr/lib/systemd/system", "usr/share/zsh/site-functions")
 		if err != nil {
 			return err

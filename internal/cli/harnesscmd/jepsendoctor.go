@@ -13,7 +13,7 @@ import (
 
 type jepsenDoctor struct {
 	modeFlag
-	programFlags
+	binaryFlags
 	cmdutil.JSONFlag
 }
 

@@ -10,15 +10,15 @@ import (
 	"holdfast.internal/jepsen"
 )
 
-// programFlags say which programs the nodes of the harness run.
-type programFlags struct {
+// binaryFlags say which programs the nodes of the harness run.
+type binaryFlags struct {
 	Binary      string `type:"existingfile" placeholder:"FILE" help:"The holdfast binary to test (default: the running binary)."`
 	UpgradeFrom string `type:"existingfile" placeholder:"FILE" help:"An older holdfast binary, for the rolling-upgrade fault."`
 }
 
 // targetFlags say what the harness tests.
 type targetFlags struct {
-	programFlags
+	binaryFlags
 	Endpoint  []string `placeholder:"URL" help:"API endpoints or load balancer of an existing cluster. The harness then starts no nodes."`
 	Region    string   `placeholder:"NAME" help:"Region for request signing (default: AWS_REGION, or us-east-1)."`
 	AccessKey string   `placeholder:"ID" help:"Access key ID for request signing (default: AWS_ACCESS_KEY_ID)."`

@@ -36,7 +36,7 @@ type host struct {
 
 // isolate runs the test again with mounts and a network of its own, where it gets a host.
 // Outside it returns nil, having fetched the programs.
-func isolate(t *testing.T, programs ...string) *host {
+func isolate(t *testing.T, binaries ...string) *host {
 	testenv.RequireAll(t)
 	mounts, err := os.Readlink("/proc/self/ns/mnt")
 	must(t, err)
@@ -46,8 +46,8 @@ func isolate(t *testing.T, programs ...string) *host {
 	t.Parallel()
 	binary, err := testenv.Broker(t.TempDir())
 	must(t, err)
-	for _, program := range programs {
-		tool.Path(t, program)
+	for _, executable := range binaries {
+		tool.Path(t, executable)
 	}
 	again := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.run=^"+t.Name()+"$")
 	again.Env = append(os.Environ(), outerMounts+"="+mounts, "HOLDFAST_BIN="+binary, "NO_PROXY=*")
@@ -138,11 +138,11 @@ type process struct {
 }
 
 // start starts a process that ends with the test at the latest.
-func (h *host) start(name string, env []string, program string, args ...string) *process {
+func (h *host) start(name string, env []string, executable string, args ...string) *process {
 	log, err := os.CreateTemp(h.dir, "log-")
 	must(h.t, err)
 	defer log.Close()
-	p := &process{exec.CommandContext(h.t.Context(), program, args...), log.Name(), make(chan struct{})}
+	p := &process{exec.CommandContext(h.t.Context(), executable, args...), log.Name(), make(chan struct{})}
 	p.Dir, p.Env, p.Stdout, p.Stderr = h.dir, env, log, log
 	p.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: unix.SIGKILL}
 	must(h.t, p.Start())

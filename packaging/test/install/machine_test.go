@@ -104,9 +104,9 @@ func (m *machine) run(script string, args ...string) string {
 }
 
 // provide puts a program of packaging/tools on the PATH.
-func (m *machine) provide(program string) {
+func (m *machine) provide(executable string) {
 	m.t.Helper()
-	m.run(`ln -s "$1" bin/`, tool.Path(m.t, program))
+	m.run(`ln -s "$1" bin/`, tool.Path(m.t, executable))
 }
 
 // serve starts a script whose last command is a node, and waits until that is ready.
