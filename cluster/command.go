@@ -109,7 +109,7 @@ func (o *operation) here(ctx context.Context) (raftfsm.Outcome, error) {
 		}
 		o.p.held, o.admitted = size, true
 	}
-	if err := o.group.coalescer.submit(ctx, o.p); err != nil {
+	if err := o.group.groupCommitter.submit(ctx, o.p); err != nil {
 		o.p, o.over = nil, true
 		return raftfsm.Outcome{}, err
 	}
@@ -175,7 +175,7 @@ func callError(err error) error {
 
 // pause waits before the next try; false means that there is no time for one.
 func (o *operation) pause(ctx context.Context, r *reign) bool {
-	if o.group.coalescer.isClosed() {
+	if o.group.groupCommitter.isClosed() {
 		return false
 	}
 	select {
@@ -193,7 +193,7 @@ func (o *operation) pause(ctx context.Context, r *reign) bool {
 func (o *operation) finish(told bool, err error) error {
 	o.retire(told)
 	if o.p != nil {
-		o.group.coalescer.recycle(o.p)
+		o.group.groupCommitter.recycle(o.p)
 	}
 	return err
 }

@@ -182,22 +182,22 @@ func (g *gateway) answerProposal(ctx context.Context, from string, request []byt
 	default:
 		return g.notLeader()
 	}
-	p := g.group.coalescer.take()
+	p := g.group.groupCommitter.take()
 	p.command, p.origin = op.Command, op.Origin // the request is ours to keep
 	p.expired.Reset(call.left)
 	if call.grows {
 		size := int64(len(p.command)) + commandOverhead
 		if err := g.group.admission.admit(ctx, p.expired.C, size); err != nil {
-			g.group.coalescer.recycle(p)
+			g.group.groupCommitter.recycle(p)
 			return answerError(err)
 		}
 		p.held = size
 	}
-	if err := g.group.coalescer.submit(ctx, p); err != nil {
+	if err := g.group.groupCommitter.submit(ctx, p); err != nil {
 		return answerError(err)
 	}
 	answer := g.answer(&p.outcome, p.err)
-	g.group.coalescer.recycle(p)
+	g.group.groupCommitter.recycle(p)
 	return answer
 }
 

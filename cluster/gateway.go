@@ -169,12 +169,12 @@ func (g *gateway) run(ctx context.Context, s *session, c raftfsm.Command, bodies
 	if ctx.Err() != nil {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
-	p := g.group.coalescer.take()
+	p := g.group.groupCommitter.take()
 	ends := began + g.group.timeout
 	p.expired.Reset(ends - g.elapsed())
 	var err error
 	if p.command, err = g.services.AppendCommand(p.command[:0], c, bodies); err != nil {
-		g.group.coalescer.recycle(p)
+		g.group.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
 	o := operation{

@@ -52,8 +52,8 @@ type group struct {
 	snapshotting chan struct{} // see raftguard.Config
 	resends      *raftguard.SnapshotBackoff
 
-	admission *admission
-	coalescer *coalescer
+	admission      *admission
+	groupCommitter *groupCommitter
 
 	raft     atomic.Pointer[raft.Raft] // replaced by reopen
 	asked    raftguard.Outstanding     // of raft, but for snapshots, which it always answers
@@ -138,8 +138,8 @@ func openGroup(c groupConfig) (*group, error) {
 	}
 	c.members.follow(g.servers, c.clock.SetPeers)
 	header := func(dst []byte) []byte { return raftfsm.AppendEntryHeader(dst, c.machine.Version(), c.clock.Now()) }
-	g.coalescer = newCoalescer(g.apply, header, g.machine.FanOut, g.admission.release)
-	g.coalescer.alone = c.members.alone()
+	g.groupCommitter = newGroupCommitter(g.apply, header, g.machine.FanOut, g.admission.release)
+	g.groupCommitter.alone = c.members.alone()
 	return g, nil
 }
 
@@ -212,7 +212,7 @@ func (g *group) takeSnapshot() error {
 func (g *group) reopen(repair func() error) error {
 	g.reopens <- struct{}{}
 	defer func() { <-g.reopens }()
-	if g.coalescer.isClosed() {
+	if g.groupCommitter.isClosed() {
 		return ErrNoLeader
 	}
 	g.lower()
@@ -304,7 +304,7 @@ func (g *group) close(cutOff func()) error {
 	g.admission.close()
 	late := time.AfterFunc(answerTimeout, cutOff)
 	defer late.Stop()
-	g.coalescer.close()
+	g.groupCommitter.close()
 	cutOff()
 	g.reopens <- struct{}{}
 	defer func() { <-g.reopens }()

@@ -54,10 +54,10 @@ const (
 	proposalLeft          // by its caller: it must not get into an entry
 )
 
-// coalescer packs the commands that wait into few log entries: one fsync and one
+// groupCommitter packs the commands that wait into few log entries: one fsync and one
 // trip through raft serve them all. Two lanes take turns at packing; a lane
 // whose entry is in flight waits for the outcomes and hands them out.
-type coalescer struct {
+type groupCommitter struct {
 	apply   func(entry []byte) raft.ApplyFuture
 	header  func(dst []byte) []byte  // appends that of an entry, as of now
 	fanOut  func(command []byte) int // steps of a command
@@ -73,8 +73,8 @@ type coalescer struct {
 	inFlight int // commands in entries that are not answered
 	closed   bool
 
-	gathering gathering   // under mu
-	patience  *time.Timer // calls stopGathering
+	commitDelay commitDelay // under mu
+	patience    *time.Timer // calls stopCommitDelay
 
 	packing chan struct{} // held by the lane that packs
 	lanes   sync.WaitGroup
@@ -83,13 +83,13 @@ type coalescer struct {
 	commands, entries, bytes atomic.Uint64
 }
 
-// newCoalescer starts a coalescer; close ends it.
-func newCoalescer(
+// newGroupCommitter starts a coalescer; close ends it.
+func newGroupCommitter(
 	apply func([]byte) raft.ApplyFuture, header func([]byte) []byte, fanOut func([]byte) int, release func(int64),
-) *coalescer {
-	c := &coalescer{apply: apply, header: header, fanOut: fanOut, release: release, packing: make(chan struct{}, 1)}
+) *groupCommitter {
+	c := &groupCommitter{apply: apply, header: header, fanOut: fanOut, release: release, packing: make(chan struct{}, 1)}
 	c.ready.L = &c.mu
-	c.patience = time.AfterFunc(time.Hour, c.stopGathering)
+	c.patience = time.AfterFunc(time.Hour, c.stopCommitDelay)
 	c.patience.Stop()
 	c.pool.New = func() any {
 		timer := time.NewTimer(time.Hour)
@@ -103,12 +103,12 @@ func newCoalescer(
 }
 
 // take gives out an empty proposal, for recycle to get back.
-func (c *coalescer) take() *proposal {
+func (c *groupCommitter) take() *proposal {
 	return c.pool.Get().(*proposal)
 }
 
 // recycle takes back a proposal that was never submitted, or that is answered.
-func (c *coalescer) recycle(p *proposal) {
+func (c *groupCommitter) recycle(p *proposal) {
 	p.expired.Stop()
 	p.outcome, p.err, p.held, p.origin = raftfsm.Outcome{}, nil, 0, raftfsm.Origin{}
 	if cap(p.command) > maxPooledCommand {
@@ -122,7 +122,7 @@ func (c *coalescer) recycle(p *proposal) {
 // nil, and p's outcome and err tell the rest. If ctx is done or p's timer fires
 // before, the error is ErrNoLeader or ErrOutcomeUnknown, and p belongs to the
 // coalescer.
-func (c *coalescer) submit(ctx context.Context, p *proposal) error {
+func (c *groupCommitter) submit(ctx context.Context, p *proposal) error {
 	p.state.Store(proposalWaiting)
 	p.steps = c.fanOut(p.command)
 	if !c.enqueue(p) {
@@ -143,7 +143,7 @@ func (c *coalescer) submit(ctx context.Context, p *proposal) error {
 	return ErrOutcomeUnknown
 }
 
-func (c *coalescer) enqueue(p *proposal) bool {
+func (c *groupCommitter) enqueue(p *proposal) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
@@ -161,18 +161,18 @@ func (c *coalescer) enqueue(p *proposal) bool {
 // isReady reports whether it is time for an entry. While one is in flight, the
 // next is worth its fsync only if it is full, or as large and hides a round trip to the
 // peers; else it waits for the answer of the first, and grows meanwhile. The caller holds mu.
-func (c *coalescer) isReady() bool {
+func (c *groupCommitter) isReady() bool {
 	switch {
 	case c.closed, c.size >= maxEntrySize, c.steps >= sns.MaxSteps:
 		return true
 	case c.inFlight == 0:
-		return len(c.waiting) > 0 && !c.gathering.holds(len(c.waiting))
+		return len(c.waiting) > 0 && !c.commitDelay.holds(len(c.waiting))
 	}
 	return !c.alone && len(c.waiting) >= c.inFlight
 }
 
 // close refuses new commands and returns when those that wait are answered.
-func (c *coalescer) close() {
+func (c *groupCommitter) close() {
 	c.mu.Lock()
 	c.closed = true
 	c.ready.Broadcast()
@@ -180,14 +180,14 @@ func (c *coalescer) close() {
 	c.lanes.Wait()
 }
 
-func (c *coalescer) isClosed() bool {
+func (c *groupCommitter) isClosed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.closed
 }
 
 // lane proposes entries, one at a time, until the coalescer is closed and empty.
-func (c *coalescer) lane() {
+func (c *groupCommitter) lane() {
 	var batch []*proposal
 	for {
 		c.packing <- struct{}{}
@@ -208,7 +208,7 @@ func (c *coalescer) lane() {
 // that has more: the state would put off the rest, which clients see as a delay,
 // and in the end as throttling.
 // It appends none when the coalescer is closed and empty.
-func (c *coalescer) next(batch []*proposal) []*proposal {
+func (c *groupCommitter) next(batch []*proposal) []*proposal {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for {
@@ -216,7 +216,7 @@ func (c *coalescer) next(batch []*proposal) []*proposal {
 			c.ready.Wait()
 		}
 		c.patience.Stop()
-		c.gathering.end(len(c.waiting))
+		c.commitDelay.end(len(c.waiting))
 		taken, size, steps := 0, 0, 0
 		for _, p := range c.waiting {
 			full := size > 0 && size+len(p.command) > maxEntrySize
@@ -251,7 +251,7 @@ func dropFirst(list []*proposal, n int) []*proposal {
 
 // pack makes the entry of a batch. Raft, the log and the body store keep the
 // entry, so its memory is never used again.
-func (c *coalescer) pack(batch []*proposal) []byte {
+func (c *groupCommitter) pack(batch []*proposal) []byte {
 	size := entryOverhead
 	for _, p := range batch {
 		size += operationOverhead + len(p.command)
@@ -269,7 +269,7 @@ func (c *coalescer) pack(batch []*proposal) []byte {
 // answer waits for the entry of a batch and hands out its outcomes.
 //
 //nolint:forbidigo // the time of a commit sets a timer, so it is taken on the clock of timers
-func (c *coalescer) answer(batch []*proposal, future raft.ApplyFuture) {
+func (c *groupCommitter) answer(batch []*proposal, future raft.ApplyFuture) {
 	proposed := time.Now()
 	err := future.Error()
 	var outcomes []raftfsm.Outcome
@@ -295,12 +295,12 @@ func (c *coalescer) answer(batch []*proposal, future raft.ApplyFuture) {
 
 // landed takes so many commands out of flight, whose commit took so long. If they were
 // the last, the next entry may wait for their callers.
-func (c *coalescer) landed(commands int, commit time.Duration) {
+func (c *groupCommitter) landed(commands int, commit time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.inFlight -= commands
 	if c.inFlight == 0 {
-		if d := c.gathering.begin(commands, len(c.waiting), commit); d > 0 {
+		if d := c.commitDelay.begin(commands, len(c.waiting), commit); d > 0 {
 			c.patience.Reset(d)
 		}
 	}
@@ -309,11 +309,11 @@ func (c *coalescer) landed(commands int, commit time.Duration) {
 	}
 }
 
-// stopGathering lets the next entry leave without the callers that have not come back.
+// stopCommitDelay lets the next entry leave without the callers that have not come back.
 // A call that comes too late for its own wait shortens the next one, which does no harm.
-func (c *coalescer) stopGathering() {
+func (c *groupCommitter) stopCommitDelay() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.gathering.end(len(c.waiting))
+	c.commitDelay.end(len(c.waiting))
 	c.ready.Signal()
 }

@@ -69,7 +69,7 @@ func (f *fakeFuture) Response() any {
 }
 
 // offer submits a command of size bytes, all of them mark.
-func offer(ctx context.Context, c *coalescer, mark byte, size int) (string, error) {
+func offer(ctx context.Context, c *groupCommitter, mark byte, size int) (string, error) {
 	p := c.take()
 	p.command = append(p.command[:0], make([]byte, size)...)
 	for i := range p.command {
@@ -87,12 +87,12 @@ func fixedTime(dst []byte) []byte { return raftfsm.AppendEntryHeader(dst, raftfs
 
 func noFanOut([]byte) int { return 0 }
 
-// TestCoalescerBoundsFanOut: an entry has publishes of 1,000 steps at most, or one
+// TestGroupCommitBoundsFanOut: an entry has publishes of 1,000 steps at most, or one
 // that has more.
-func TestCoalescerBoundsFanOut(t *testing.T) {
+func TestGroupCommitBoundsFanOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFakeRaft(time.Second)
-		c := newCoalescer(r.apply, fixedTime, func(command []byte) int { return 100 * int(command[0]) }, func(int64) {})
+		c := newGroupCommitter(r.apply, fixedTime, func(command []byte) int { return 100 * int(command[0]) }, func(int64) {})
 		defer c.close()
 		var answered sync.WaitGroup
 		offerAll := func(hundreds ...byte) {
@@ -123,10 +123,10 @@ func TestCoalescerBoundsFanOut(t *testing.T) {
 	})
 }
 
-func TestCoalescerPacksWhatWaits(t *testing.T) {
+func TestGroupCommitPacksWhatWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFakeRaft(time.Second)
-		c := newCoalescer(r.apply, fixedTime, noFanOut, func(int64) {})
+		c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 		defer c.close()
 		answers := make(chan error, 100)
 		for i := range 100 {
@@ -154,10 +154,10 @@ func TestCoalescerPacksWhatWaits(t *testing.T) {
 	})
 }
 
-func TestCoalescerSecondEntryIsAsLargeAsTheFirst(t *testing.T) {
+func TestGroupCommitSecondEntryIsAsLargeAsTheFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFakeRaft(time.Second)
-		c := newCoalescer(r.apply, fixedTime, noFanOut, func(int64) {})
+		c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 		offerAll := func(commands, size int) {
 			for range commands {
 				go func() {
@@ -192,8 +192,8 @@ func TestCoalescerSecondEntryIsAsLargeAsTheFirst(t *testing.T) {
 	})
 }
 
-func TestCoalescerSecondEntryOfANodeAlone(t *testing.T) {
-	alone := start(t, diskConfig(t)).group.coalescer.alone
+func TestGroupCommitSecondEntryOfANodeAlone(t *testing.T) {
+	alone := start(t, diskConfig(t)).group.groupCommitter.alone
 	for _, test := range []struct {
 		name     string
 		commands int // the last of them makes the entry leave
@@ -205,7 +205,7 @@ func TestCoalescerSecondEntryOfANodeAlone(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r := newFakeRaft(time.Second)
-			c := newCoalescer(r.apply, fixedTime, func(command []byte) int { return int(command[0]) }, func(int64) {})
+			c := newGroupCommitter(r.apply, fixedTime, func(command []byte) int { return int(command[0]) }, func(int64) {})
 			defer c.close()
 			c.alone = alone
 			for behind := range test.commands + 1 {
@@ -219,10 +219,10 @@ func TestCoalescerSecondEntryOfANodeAlone(t *testing.T) {
 	}
 }
 
-func TestCoalescerEntrySize(t *testing.T) {
+func TestGroupCommitEntrySize(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFakeRaft(time.Second)
-		c := newCoalescer(r.apply, fixedTime, noFanOut, func(int64) {})
+		c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 		for i, size := range []int{1, 1, 200 << 10, 50 << 10, 50 << 10, 1 << 20, 10, 10} {
 			go func() {
 				if _, err := offer(t.Context(), c, byte(i), size); err != nil {
@@ -249,10 +249,10 @@ func TestCoalescerEntrySize(t *testing.T) {
 	})
 }
 
-func TestCoalescerDeadline(t *testing.T) {
+func TestGroupCommitDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFakeRaft(time.Minute)
-		c := newCoalescer(r.apply, fixedTime, noFanOut, func(int64) {})
+		c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 		defer c.close()
 		results := make(chan error, 3)
 		for range 3 { // the third waits for a lane
@@ -283,7 +283,7 @@ func TestCoalescerDeadline(t *testing.T) {
 	})
 }
 
-func TestCoalescerErrors(t *testing.T) {
+func TestGroupCommitErrors(t *testing.T) {
 	for _, test := range []struct {
 		err  error
 		want error
@@ -298,7 +298,7 @@ func TestCoalescerErrors(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := newFakeRaft(time.Millisecond)
 			r.err = test.err
-			c := newCoalescer(r.apply, fixedTime, noFanOut, func(int64) {})
+			c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 			defer c.close()
 			if _, err := offer(t.Context(), c, 1, 1); !errors.Is(err, test.want) {
 				t.Errorf("%v: got %v, want %v", test.err, err, test.want)
@@ -307,10 +307,10 @@ func TestCoalescerErrors(t *testing.T) {
 	}
 }
 
-func TestCoalescerReleasesEveryByteOnce(t *testing.T) {
+func TestGroupCommitReleasesEveryByteOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var released atomic.Int64
-		c := newCoalescer(newFakeRaft(time.Minute).apply, fixedTime, noFanOut, func(n int64) { released.Add(n) })
+		c := newGroupCommitter(newFakeRaft(time.Minute).apply, fixedTime, noFanOut, func(n int64) { released.Add(n) })
 		for i := range 10 { // some are answered, some were left in an entry, some before
 			go func() {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i)*20*time.Second)
@@ -329,9 +329,9 @@ func TestCoalescerReleasesEveryByteOnce(t *testing.T) {
 	})
 }
 
-func TestCoalescerCloseAnswersAll(t *testing.T) {
+func TestGroupCommitCloseAnswersAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCoalescer(newFakeRaft(time.Second).apply, fixedTime, noFanOut, func(int64) {})
+		c := newGroupCommitter(newFakeRaft(time.Second).apply, fixedTime, noFanOut, func(int64) {})
 		answered := make(chan error, 50)
 		for range 50 {
 			go func() {

@@ -15,11 +15,11 @@ const (
 	maxSkipped = 255
 )
 
-// gathering decides whether the next entry waits for the callers that were just answered.
+// commitDelay decides whether the next entry waits for the callers that were just answered.
 // Callers that send again at once miss an entry that leaves with the answer, and so split
 // into groups of which each sits through the other's commit. Nothing tells them from
 // others but a try, so tries become rare while they fail. The zero value waits for nobody.
-type gathering struct {
+type commitDelay struct {
 	answered int // callers that are waited for; 0 between waits
 	early    int // commands that were there when the wait began
 
@@ -29,7 +29,7 @@ type gathering struct {
 
 // begin returns how long the commands that are waiting may be held for the callers of an
 // entry whose commit took so long. Unless that is 0, end must follow.
-func (g *gathering) begin(answered, waiting int, commit time.Duration) time.Duration {
+func (g *commitDelay) begin(answered, waiting int, commit time.Duration) time.Duration {
 	// Less than a commit: in that time a steady flow would bring as many, too.
 	patience := min(commit*3/4, maxPatience)
 	if answered < minGathered || patience == 0 {
@@ -44,11 +44,11 @@ func (g *gathering) begin(answered, waiting int, commit time.Duration) time.Dura
 }
 
 // holds reports whether so many commands should wait for more.
-func (g *gathering) holds(waiting int) bool { return waiting < g.early+g.answered }
+func (g *commitDelay) holds(waiting int) bool { return waiting < g.early+g.answered }
 
 // end ends the wait, if there is one. It has paid if all came back, or most of them and
 // far more than it held up.
-func (g *gathering) end(waiting int) {
+func (g *commitDelay) end(waiting int) {
 	if g.answered == 0 {
 		return
 	}

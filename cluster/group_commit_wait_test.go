@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestGatheringPatience(t *testing.T) {
+func TestCommitDelayLimit(t *testing.T) {
 	for _, test := range []struct {
 		name         string
 		answered     int
@@ -20,16 +20,16 @@ func TestGatheringPatience(t *testing.T) {
 		{"a disk that stalled", 64, time.Second, maxPatience},
 		{"a commit in no time", 64, 0, 0},
 	} {
-		var g gathering
+		var g commitDelay
 		if got := g.begin(test.answered, 1, test.commit); got != test.want || g.holds(1) != (got > 0) {
 			t.Errorf("%s: got %v and holds = %v, want %v", test.name, got, g.holds(1), test.want)
 		}
 	}
 }
 
-func TestGatheringBacksOffWhileItGainsNothing(t *testing.T) {
+func TestCommitDelayBacksOffWhileItGainsNothing(t *testing.T) {
 	const chances = 10 * (maxSkipped + 1)
-	var g gathering // each load meets what the one before has left
+	var g commitDelay // each load meets what the one before has left
 	for _, load := range []struct {
 		name        string
 		early, came int // beside 32 that were answered
@@ -56,11 +56,11 @@ func TestGatheringBacksOffWhileItGainsNothing(t *testing.T) {
 	}
 }
 
-func TestCoalescerGathersCallersThatSendAgain(t *testing.T) {
+func TestGroupCommitWaitsForCallersThatSendAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const callers, rounds, commit, turnaround = 63, 20, time.Millisecond, 200 * time.Microsecond
 		r := newFakeRaft(commit)
-		c := newCoalescer(r.apply, fixedTime, noFanOut, func(int64) {})
+		c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 		defer c.close()
 		c.alone = true
 		var all sync.WaitGroup
@@ -86,7 +86,7 @@ func TestCoalescerGathersCallersThatSendAgain(t *testing.T) {
 	})
 }
 
-func TestCoalescerEndsAWaitForCallersThatLeft(t *testing.T) {
+func TestGroupCommitEndsAWaitForCallersThatLeft(t *testing.T) {
 	for _, test := range []struct {
 		name  string
 		size  int
@@ -98,7 +98,7 @@ func TestCoalescerEndsAWaitForCallersThatLeft(t *testing.T) {
 		{"the coalescer closes", 10, true, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := newCoalescer(newFakeRaft(time.Second).apply, fixedTime, noFanOut, func(int64) {})
+			c := newGroupCommitter(newFakeRaft(time.Second).apply, fixedTime, noFanOut, func(int64) {})
 			defer c.close()
 			var all sync.WaitGroup
 			for range maxEntriesInFlight + minGathered {

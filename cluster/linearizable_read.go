@@ -32,7 +32,7 @@ func (n *Node) read(ctx context.Context, c raftfsm.Command, timeout time.Duratio
 				return outcome, err
 			}
 		}
-		if g.coalescer.isClosed() || !ctxtime.Sleep(ctx, retryEvery) {
+		if g.groupCommitter.isClosed() || !ctxtime.Sleep(ctx, retryEvery) {
 			break
 		}
 	}

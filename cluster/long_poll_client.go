@@ -156,7 +156,7 @@ func (r *clientReceive) proposeHere(ctx context.Context, c raftfsm.Command) (raf
 // pause waits before the next try; false means that the node ends or the client
 // has left.
 func (r *clientReceive) pause(ctx context.Context, reign *reign) bool {
-	if r.group.coalescer.isClosed() {
+	if r.group.groupCommitter.isClosed() {
 		return false
 	}
 	select {

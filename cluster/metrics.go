@@ -19,7 +19,7 @@ type Metrics struct {
 
 // Metrics reads the counters.
 func (n *Node) Metrics() Metrics {
-	c := n.group.coalescer
+	c := n.group.groupCommitter
 	return Metrics{
 		Commands:      c.commands.Load(),
 		Entries:       c.entries.Load(),

@@ -17,15 +17,15 @@ func (g *group) propose(ctx context.Context, c raftfsm.Command, bodies [][]byte)
 	if ctx.Err() != nil {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
-	p := g.coalescer.take()
+	p := g.groupCommitter.take()
 	p.expired.Reset(g.timeout)
 	var err error
 	if p.command, err = g.machine.Services().AppendCommand(p.command[:0], c, bodies); err != nil {
-		g.coalescer.recycle(p)
+		g.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
 	if err := g.admit(ctx, c, p); err != nil {
-		g.coalescer.recycle(p)
+		g.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
 	return g.submit(ctx, p)
@@ -50,33 +50,33 @@ func (g *group) admit(ctx context.Context, c raftfsm.Command, p *proposal) error
 // proposeOnce puts one command into the log, under its origin, and returns its
 // outcome. It does not try again; else it is as propose.
 func (g *group) proposeOnce(ctx context.Context, c raftfsm.Command, o raftfsm.Origin, timeout time.Duration) (raftfsm.Outcome, error) {
-	p := g.coalescer.take()
+	p := g.groupCommitter.take()
 	p.expired.Reset(timeout)
 	p.origin = o
 	var err error
 	if p.command, err = g.machine.Services().AppendCommand(p.command[:0], g.machine.Sendable(c), nil); err != nil {
-		g.coalescer.recycle(p)
+		g.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
-	if err := g.coalescer.submit(ctx, p); err != nil {
+	if err := g.groupCommitter.submit(ctx, p); err != nil {
 		return raftfsm.Outcome{}, err
 	}
 	outcome, err := p.outcome, p.err
-	g.coalescer.recycle(p)
+	g.groupCommitter.recycle(p)
 	return outcome, err
 }
 
 // submit puts p into the log, again and again until it meets a leader.
 func (g *group) submit(ctx context.Context, p *proposal) (raftfsm.Outcome, error) {
 	for {
-		if err := g.coalescer.submit(ctx, p); err != nil {
+		if err := g.groupCommitter.submit(ctx, p); err != nil {
 			return raftfsm.Outcome{}, err
 		}
 		if errors.Is(p.err, ErrNoLeader) && g.pause(ctx, p) {
 			continue
 		}
 		outcome, err := p.outcome, p.err
-		g.coalescer.recycle(p)
+		g.groupCommitter.recycle(p)
 		return outcome, err
 	}
 }
@@ -84,7 +84,7 @@ func (g *group) submit(ctx context.Context, p *proposal) (raftfsm.Outcome, error
 // pause waits before the next try of p; false means that there is no time for
 // one.
 func (g *group) pause(ctx context.Context, p *proposal) bool {
-	if g.coalescer.isClosed() {
+	if g.groupCommitter.isClosed() {
 		return false
 	}
 	select {

@@ -43,7 +43,7 @@ func until(turns int, done func() bool) bool {
 func TestRaftThatEndsHasAnsweredAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, bubbleConfig())
-		c := n.group.coalescer
+		c := n.group.groupCommitter
 		c.mu.Lock()
 		c.alone = false
 		c.mu.Unlock()

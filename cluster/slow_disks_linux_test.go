@@ -24,9 +24,9 @@ func BenchmarkSlowDisks(b *testing.B) {
 		b.Run(fmt.Sprint("overlap=", overlap), func(b *testing.B) {
 			leader, _ := startOnLoopback(b, func() Config { return Config{InMemory: onSlowDisk(overlap, blockThread), Memory: 1 << 40} })
 			createQueue(b, leader)
-			if c := leader.group.coalescer; !overlap { // the baseline gathers no callers either
+			if c := leader.group.groupCommitter; !overlap { // the baseline gathers no callers either
 				c.mu.Lock()
-				c.gathering.skip = math.MaxInt
+				c.commitDelay.skip = math.MaxInt
 				c.mu.Unlock()
 			}
 			for _, publishers := range []int{1, 64} {

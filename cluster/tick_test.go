@@ -146,7 +146,7 @@ func putAdmittedEvent(t *testing.T, n *Node, detailSize int) {
 	t.Helper()
 	put := sns.PublishEvents{Topic: simRuleKey(events.DefaultBus, "").Bus.Topic(), Events: make([]sns.EventEntry, 1)}
 	event := fmt.Appendf(nil, `{"source":"shop","detail":{"id":"%0*d"}}`, detailSize, 0)
-	p := n.group.coalescer.take()
+	p := n.group.groupCommitter.take()
 	p.expired.Reset(n.group.timeout)
 	var err error
 	if p.command, err = n.machine.Services().AppendCommand(p.command[:0], put, [][]byte{event}); err != nil {
