@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// errReignOver is why a call to a member that leads no more is given up.
-var errReignOver = errors.New("another leader")
+// errTenureOver is why a call to a member that leads no more is given up.
+var errTenureOver = errors.New("another leader")
 
 // answerShare is the part of the time that a command may take which another member
 // leaves for its answer: that may say why the command was not executed, where a caller
@@ -32,7 +32,7 @@ type operation struct {
 // run tries until there is an answer, or no time.
 func (o *operation) run(ctx context.Context) (raftfsm.Outcome, error) {
 	for o.enlist(ctx) {
-		r := o.reign.Load()
+		r := o.tenure.Load()
 		outcome, err := o.attempt(ctx, r)
 		if err == nil {
 			err = o.refusal(o.gateway, &outcome)
@@ -84,7 +84,7 @@ func (o *operation) enlist(ctx context.Context) bool {
 
 // attempt tries once, at the leader of r. The error is nil, ErrNoLeader,
 // ErrOutcomeUnknown, ErrOverloaded, or a fault.
-func (o *operation) attempt(ctx context.Context, r *reign) (raftfsm.Outcome, error) {
+func (o *operation) attempt(ctx context.Context, r *tenure) (raftfsm.Outcome, error) {
 	switch {
 	case o.hint.Name != "":
 		to := o.hint
@@ -117,7 +117,7 @@ func (o *operation) here(ctx context.Context) (raftfsm.Outcome, error) {
 }
 
 // there has another member propose the command, if there is time for its answer.
-func (o *operation) there(ctx context.Context, r *reign, to peer.Target) (raftfsm.Outcome, error) {
+func (o *operation) there(ctx context.Context, r *tenure, to peer.Target) (raftfsm.Outcome, error) {
 	call := proposalCall{left: o.ends - o.elapsed() - o.group.timeout/answerShare, grows: o.grows, relay: to == r.via}
 	if call.left <= 0 {
 		o.over = true
@@ -135,7 +135,7 @@ func (o *operation) there(ctx context.Context, r *reign, to peer.Target) (raftfs
 	case reply, ok := <-pending.Reply():
 		answer, err = pending.Result(reply, ok)
 	case <-r.ctx.Done():
-		answer, err = pending.Cancel(errReignOver)
+		answer, err = pending.Cancel(errTenureOver)
 	case <-o.p.expired.C:
 		o.over = true
 		answer, err = pending.Cancel(context.DeadlineExceeded)
@@ -154,7 +154,7 @@ func (o *operation) there(ctx context.Context, r *reign, to peer.Target) (raftfs
 // hinted is the member that another one takes for the leader; zero if it is that
 // one itself, this one, the leader of r, to which a way is known, or one that this
 // node does not hear.
-func (g *gateway) hinted(leader string, by peer.Target, r *reign) peer.Target {
+func (g *gateway) hinted(leader string, by peer.Target, r *tenure) peer.Target {
 	if leader == "" || leader == by.Name || leader == g.node || leader == r.leader.Name || g.members.isDeaf(leader) {
 		return peer.Target{}
 	}
@@ -174,7 +174,7 @@ func callError(err error) error {
 }
 
 // pause waits before the next try; false means that there is no time for one.
-func (o *operation) pause(ctx context.Context, r *reign) bool {
+func (o *operation) pause(ctx context.Context, r *tenure) bool {
 	if o.group.groupCommitter.isClosed() {
 		return false
 	}

@@ -105,16 +105,16 @@ func (n *Node) reload(ctx context.Context, queue sqs.QueueKey, o raftfsm.Outcome
 
 // askContents asks the leader, or the member through which this node reaches it, to reload a receive.
 func (g *gateway) askContents(ctx context.Context, queue sqs.QueueKey, o *raftfsm.Outcome) (raftfsm.Outcome, error) {
-	reign := g.reign.Load()
-	if !reign.known || reign.here {
+	tenure := g.tenure.Load()
+	if !tenure.known || tenure.here {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(reign.ctx, cancel)()
+	defer context.AfterFunc(tenure.ctx, cancel)()
 	request := g.services.AppendOutcome([]byte{forwardFormat}, g.version(), o)
 	request = append(binary.AppendUvarint(request, uint64(len(queue.Account))), queue.Account+queue.Name...)
-	answer, err := g.port.Call(ctx, reign.to(), peer.MethodContents, request)
+	answer, err := g.port.Call(ctx, tenure.to(), peer.MethodContents, request)
 	if err != nil {
 		return raftfsm.Outcome{}, err
 	}

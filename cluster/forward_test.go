@@ -80,7 +80,7 @@ func TestAnswerRoundTrip(t *testing.T) {
 func fakeGateway(leader string) *gateway {
 	g := &gateway{node: "n1", leader: func() (peer.Target, uint64, bool) { return peer.Target{Name: leader}, 1, leader != "" }}
 	g.version = func() uint32 { return raftfsm.StateVersion }
-	g.reign.Store(&reign{route: route{leader: peer.Target{Name: "n3"}, known: true}}) // by the word of others
+	g.tenure.Store(&tenure{route: route{leader: peer.Target{Name: "n3"}, known: true}}) // by the word of others
 	return g
 }
 

@@ -32,10 +32,10 @@ type gateway struct {
 	services *raftfsm.Registry
 	log      *slog.Logger
 
-	reign atomic.Pointer[reign]
-	waits waits
-	reads chan *forwardedRead
-	calls sync.Pool // of *[]byte: requests
+	tenure atomic.Pointer[tenure]
+	waits  waits
+	reads  chan *forwardedRead
+	calls  sync.Pool // of *[]byte: requests
 
 	mu      sync.Mutex
 	opened  *session      // nil: there is none yet, or any more
@@ -45,9 +45,9 @@ type gateway struct {
 	drain   func()
 }
 
-// reign is a time in which this node knows the same leader, and the same way to it,
+// tenure is a time in which this node knows the same leader, and the same way to it,
 // or none.
-type reign struct {
+type tenure struct {
 	route
 	ctx context.Context // ends with the reign
 	end context.CancelFunc
@@ -63,12 +63,12 @@ func newGateway(n *Node) *gateway {
 	g.drain = sync.OnceFunc(func() { close(g.drained) })
 	g.calls.New = func() any { return new([]byte) }
 	g.waits.open = map[uint64]*remoteWait{}
-	g.reign.Store(newReign(context.Background(), route{}))
+	g.tenure.Store(newTenure(context.Background(), route{}))
 	return g
 }
 
-func newReign(ctx context.Context, way route) *reign {
-	r := &reign{route: way}
+func newTenure(ctx context.Context, way route) *tenure {
+	r := &tenure{route: way}
 	r.ctx, r.end = context.WithCancel(ctx)
 	return r
 }
@@ -99,9 +99,9 @@ func (g *gateway) follow(ctx context.Context) {
 	detour := detour{log: g.log}
 	for ctx.Err() == nil {
 		changed := g.group.changed()
-		before, next := g.reign.Load(), g.route()
+		before, next := g.tenure.Load(), g.route()
 		if next != before.route || before.ctx.Err() != nil {
-			g.reign.Store(newReign(ctx, next))
+			g.tenure.Store(newTenure(ctx, next))
 			before.end()
 		}
 		detour.note(next, g.members.elapsed())
@@ -111,7 +111,7 @@ func (g *gateway) follow(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
-	g.reign.Load().end()
+	g.tenure.Load().end()
 }
 
 // keepSession opens a session, and another one when that has ended, until ctx is

@@ -51,7 +51,7 @@ func readBatchFields(f *fields.Walk, b readBatch) readBatch {
 // sendRead asks another member that leads, once. The error is errAskAgain, or one of
 // Node.read.
 func (g *gateway) sendRead(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
-	r := g.reign.Load()
+	r := g.tenure.Load()
 	if !r.known || r.here {
 		return raftfsm.Outcome{}, errAskAgain
 	}
@@ -110,7 +110,7 @@ func (g *gateway) settle(batch []*forwardedRead) {
 	answers := true
 	for i, q := range batch {
 		if len(answer) == 0 && answers {
-			answer = g.askLeader(g.reign.Load(), commands[i:])
+			answer = g.askLeader(g.tenure.Load(), commands[i:])
 		}
 		if answers = len(answer) > 0; answers {
 			q.outcome, answer, q.err = g.decodeReadResponse(answer)
@@ -120,7 +120,7 @@ func (g *gateway) settle(batch []*forwardedRead) {
 }
 
 // askLeader sends one request, with this node's word on the term. Any failure is an empty answer.
-func (g *gateway) askLeader(r *reign, commands [][]byte) []byte {
+func (g *gateway) askLeader(r *tenure, commands [][]byte) []byte {
 	if !r.known || r.here {
 		return nil
 	}
@@ -139,7 +139,7 @@ func (g *gateway) handleReads(ctx context.Context, from string, request []byte) 
 	if f.End() != nil {
 		return nil
 	}
-	if r := g.reign.Load(); batch.relay && r.mayRelay(from) {
+	if r := g.tenure.Load(); batch.relay && r.mayRelay(from) {
 		return g.askLeader(r, batch.commands)
 	}
 	if !g.group.confirm(ctx, from, batch.term) {

@@ -47,8 +47,8 @@ func (g *gateway) receive(ctx context.Context, p line.Poll, began time.Duration)
 // run tries until there is an answer, or no time.
 func (r *clientReceive) run(ctx context.Context) (raftfsm.Outcome, error) {
 	for ctx.Err() == nil {
-		reign := r.reign.Load()
-		outcome, err := r.attempt(ctx, reign)
+		tenure := r.tenure.Load()
+		outcome, err := r.attempt(ctx, tenure)
 		switch {
 		case err == nil || isFinal(err):
 			return outcome, err
@@ -60,7 +60,7 @@ func (r *clientReceive) run(ctx context.Context) (raftfsm.Outcome, error) {
 		if r.proven && !r.maybe && r.waitIsOver() {
 			return raftfsm.Outcome{}, nil
 		}
-		if r.waitedFor() > r.limit+receiveGrace || !r.pause(ctx, reign) {
+		if r.waitedFor() > r.limit+receiveGrace || !r.pause(ctx, tenure) {
 			break
 		}
 	}
@@ -102,20 +102,20 @@ func (r *clientReceive) isDrained() bool {
 }
 
 // attempt tries once, at the leader of a reign.
-func (r *clientReceive) attempt(ctx context.Context, reign *reign) (raftfsm.Outcome, error) {
+func (r *clientReceive) attempt(ctx context.Context, tenure *tenure) (raftfsm.Outcome, error) {
 	r.Waited, r.Again = r.waitedFor(), r.maybe
-	to := reign.to()
+	to := tenure.to()
 	switch {
 	case r.hint.Name != "":
 		to, r.hint = r.hint, peer.Target{}
-	case !reign.known || reign.here && !r.group.leading.Load():
+	case !tenure.known || tenure.here && !r.group.leading.Load():
 		return raftfsm.Outcome{}, ErrNoLeader
-	case reign.here:
+	case tenure.here:
 		here := r.Poll
 		here.Propose, here.Parked = r.proposeHere, func() { r.isParked(r.origin.Number) }
 		return r.line.Receive(ctx, &here)
 	}
-	return r.there(ctx, reign, to)
+	return r.there(ctx, tenure, to)
 }
 
 // enlist gives the receive a number; false if there is no session.
@@ -155,12 +155,12 @@ func (r *clientReceive) proposeHere(ctx context.Context, c raftfsm.Command) (raf
 
 // pause waits before the next try; false means that the node ends or the client
 // has left.
-func (r *clientReceive) pause(ctx context.Context, reign *reign) bool {
+func (r *clientReceive) pause(ctx context.Context, tenure *tenure) bool {
 	if r.group.groupCommitter.isClosed() {
 		return false
 	}
 	select {
-	case <-reign.ctx.Done():
+	case <-tenure.ctx.Done():
 	case <-time.After(retryEvery):
 	case <-ctx.Done():
 		return false
@@ -210,7 +210,7 @@ func (w *waits) find(id uint64) *remoteWait {
 }
 
 // there has the receive wait at another member.
-func (r *clientReceive) there(ctx context.Context, reign *reign, to peer.Target) (raftfsm.Outcome, error) {
+func (r *clientReceive) there(ctx context.Context, tenure *tenure, to peer.Target) (raftfsm.Outcome, error) {
 	if !r.enlist() {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
@@ -222,17 +222,17 @@ func (r *clientReceive) there(ctx context.Context, reign *reign, to peer.Target)
 	}
 	buf := r.calls.Get().(*[]byte)
 	*buf = appendReceive((*buf)[:0], receiveCall{
-		proposalCall: proposalCall{left: r.limit + receiveGrace - r.Waited, again: r.Again, relay: to == reign.via, reload: true},
+		proposalCall: proposalCall{left: r.limit + receiveGrace - r.Waited, again: r.Again, relay: to == tenure.via, reload: true},
 		wait:         r.Wait, waited: r.Waited, id: id,
 	}, r.origin, command)
-	pending, err := r.port.Start(reign.ctx, to, peer.MethodReceive, *buf)
+	pending, err := r.port.Start(tenure.ctx, to, peer.MethodReceive, *buf)
 	r.recycleCall(buf)
 	if err != nil {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
-	v := remoteReceive{clientReceive: r, id: id, wait: wait, pending: pending, reign: reign}
+	v := remoteReceive{clientReceive: r, id: id, wait: wait, pending: pending, tenure: tenure}
 	outcome, err := v.await(ctx)
-	r.hint = r.hinted(v.leader, to, reign)
+	r.hint = r.hinted(v.leader, to, tenure)
 	return outcome, err
 }
 
@@ -242,7 +242,7 @@ type remoteReceive struct {
 	id      uint64
 	wait    *remoteWait
 	pending *peer.Pending
-	reign   *reign
+	tenure  *tenure
 	granted bool   // it was told to go on when it had its turn
 	gone    bool   // its client has left
 	leader  string // as the other member says
@@ -274,8 +274,8 @@ func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 				return v.leave(context.Canceled)
 			}
 			drained = nil // it ends when it is parked
-		case <-v.reign.ctx.Done():
-			return v.result(v.pending.Cancel(errReignOver))
+		case <-v.tenure.ctx.Done():
+			return v.result(v.pending.Cancel(errTenureOver))
 		case <-ctx.Done():
 			return v.leave(ctx.Err())
 		}

@@ -167,7 +167,7 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 // whomToAsk is the leader, or all members if there is none: perhaps for want of the address that a
 // move tells them.
 func (n *Node) whomToAsk() []peer.Target {
-	if r := n.gateway.reign.Load(); r.known {
+	if r := n.gateway.tenure.Load(); r.known {
 		return []peer.Target{r.leader}
 	}
 	return append([]peer.Target{n.members.self}, n.members.others()...)
@@ -188,7 +188,7 @@ func (n *Node) askForStep(ctx context.Context, to peer.Target, c MemberChange) (
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(n.gateway.reign.Load().ctx, cancel)()
+	defer context.AfterFunc(n.gateway.tenure.Load().ctx, cancel)()
 	text, err := n.call(ctx, to, peer.MethodMembers, plainJSON(c))
 	if err != nil || json.Unmarshal(text, &answer) != nil {
 		return stepAnswer{}

@@ -36,11 +36,11 @@ func (g *gateway) relayReceive(ctx context.Context, from peer.Target, call recei
 // pass asks the leader. A request goes over one other member at most: the leader is
 // not asked to pass it on.
 func (r *relay) pass(ctx context.Context, method byte, request []byte, news <-chan turnCall) []byte {
-	reign := r.reign.Load()
-	if !reign.mayRelay(r.from.Name) {
+	tenure := r.tenure.Load()
+	if !tenure.mayRelay(r.from.Name) {
 		return r.notLeader()
 	}
-	pending, err := r.port.Start(reign.ctx, reign.leader, method, request)
+	pending, err := r.port.Start(tenure.ctx, tenure.leader, method, request)
 	if err != nil {
 		return r.notLeader()
 	}
@@ -52,8 +52,8 @@ func (r *relay) pass(ctx context.Context, method byte, request []byte, news <-ch
 			continue
 		case reply, ok := <-pending.Reply():
 			answer, err = pending.Result(reply, ok)
-		case <-reign.ctx.Done():
-			answer, err = pending.Cancel(errReignOver)
+		case <-tenure.ctx.Done():
+			answer, err = pending.Cancel(errTenureOver)
 		case <-ctx.Done():
 			answer, err = pending.Cancel(ctx.Err())
 		}

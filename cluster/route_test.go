@@ -68,7 +68,7 @@ func TestFollowerThatLostTheLeaderServes(t *testing.T) {
 		}
 		c.heal()
 		c.await("straight way", 5*time.Second, func() bool {
-			r := c.list[follower].gateway.reign.Load()
+			r := c.list[follower].gateway.tenure.Load()
 			return r.known && r.via.Name == ""
 		})
 	})
@@ -234,7 +234,7 @@ func TestRelayGoesOverOneMember(t *testing.T) {
 		"the one that asks":   {leader: n3, known: true},
 	} {
 		g := fakeGateway("")
-		g.reign.Store(newReign(t.Context(), r))
+		g.tenure.Store(newTenure(t.Context(), r))
 		p := relay{gateway: g, from: n3}
 		answer := p.pass(t.Context(), peer.MethodPropose, nil, nil)
 		if len(answer) == 0 || callStatus(answer[0]) != statusNotLeader {
@@ -270,7 +270,7 @@ func TestRelayedIsNotRelayedAgain(t *testing.T) {
 	g := fakeGateway("")
 	g.group, g.port, g.waits.open = &group{}, between, map[uint64]*remoteWait{}
 	g.members, _ = fakeMembers()
-	g.reign.Store(newReign(t.Context(), route{leader: leader.Self(), known: true}))
+	g.tenure.Store(newTenure(t.Context(), route{leader: leader.Self(), known: true}))
 
 	command, err := raftfsm.AppendCommand(nil, receiveOne(time.Minute), nil)
 	if err != nil {
@@ -378,7 +378,7 @@ func TestHints(t *testing.T) {
 	*now += deafAfter + 1
 	m.record(pong{Name: "n5"}, 0)
 	g := &gateway{node: "n1", members: m}
-	r := &reign{route: route{leader: peer.Target{Name: "n3"}, via: peer.Target{Name: "n2"}, known: true}}
+	r := &tenure{route: route{leader: peer.Target{Name: "n3"}, via: peer.Target{Name: "n2"}, known: true}}
 	for hint, want := range map[string]string{
 		"": "", "n1": "", "n2": "", "n3": "", "n4": "", "n5": "n5", "n9": "",
 	} {

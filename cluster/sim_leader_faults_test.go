@@ -53,7 +53,7 @@ func (w *simWorld) cutFollowerOff(ctx context.Context, r *rand.Rand) (follower, 
 	in, out := [2]*simMember{leader.simMember, follower.simMember}, [2]*simMember{follower.simMember, leader.simMember}
 	w.tracef("%s: is cut off from the leader %s", follower.name, leader.name)
 	repair = w.cut(oneOf(r, [][2]*simMember{in}, [][2]*simMember{out}, [][2]*simMember{in, out})...)
-	if !simAwait(ctx, 2*deafAfter, func() bool { return follower.node.gateway.reign.Load().via.Name != "" }) {
+	if !simAwait(ctx, 2*deafAfter, func() bool { return follower.node.gateway.tenure.Load().via.Name != "" }) {
 		return nil, nil, repair
 	}
 	return follower, leader, repair
@@ -72,7 +72,7 @@ func injectRelay(ctx context.Context, r *rand.Rand, m *simMember) {
 	probes, roundTrip := w.clients.probes, 4*w.plan.latency+w.plan.syncLatency
 	probes.burst(ctx, follower.node, between(r, 0, 500*time.Millisecond), 50*time.Millisecond, probes.roles()...)
 	probes.burst(ctx, follower.node, roundTrip, roundTrip/8, probes.send, probes.send, probes.change, probes.poll, probes.read)
-	victim, via := leader.simMember, follower.node.gateway.reign.Load().via.Name
+	victim, via := leader.simMember, follower.node.gateway.tenure.Load().via.Name
 	for _, p := range w.running() {
 		if p.name == via && r.IntN(3) == 0 {
 			victim = p.simMember
