@@ -74,7 +74,7 @@ type groupCommitter struct {
 	closed   bool
 
 	commitDelay commitDelay // under mu
-	patience    *time.Timer // calls stopCommitDelay
+	timeout     *time.Timer // calls stopCommitDelay
 
 	packing chan struct{} // held by the lane that packs
 	lanes   sync.WaitGroup
@@ -89,8 +89,8 @@ func newGroupCommitter(
 ) *groupCommitter {
 	c := &groupCommitter{apply: apply, header: header, fanOut: fanOut, release: release, packing: make(chan struct{}, 1)}
 	c.ready.L = &c.mu
-	c.patience = time.AfterFunc(time.Hour, c.stopCommitDelay)
-	c.patience.Stop()
+	c.timeout = time.AfterFunc(time.Hour, c.stopCommitDelay)
+	c.timeout.Stop()
 	c.pool.New = func() any {
 		timer := time.NewTimer(time.Hour)
 		timer.Stop()
@@ -215,7 +215,7 @@ func (c *groupCommitter) next(batch []*proposal) []*proposal {
 		for !c.isReady() {
 			c.ready.Wait()
 		}
-		c.patience.Stop()
+		c.timeout.Stop()
 		c.commitDelay.end(len(c.waiting))
 		taken, size, steps := 0, 0, 0
 		for _, p := range c.waiting {
@@ -301,7 +301,7 @@ func (c *groupCommitter) landed(commands int, commit time.Duration) {
 	c.inFlight -= commands
 	if c.inFlight == 0 {
 		if d := c.commitDelay.begin(commands, len(c.waiting), commit); d > 0 {
-			c.patience.Reset(d)
+			c.timeout.Reset(d)
 		}
 	}
 	if c.isReady() {

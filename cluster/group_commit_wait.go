@@ -7,8 +7,8 @@ const (
 	// load, and as many new commands may come by chance.
 	minGathered = 16
 
-	// maxPatience bounds the wait after a commit that was slow.
-	maxPatience = 4 * time.Millisecond
+	// maxCommitDelay bounds the wait after a commit that was slow.
+	maxCommitDelay = 4 * time.Millisecond
 
 	// maxSkipped is how many chances are passed over at most after a wait in vain: enough
 	// to keep such waits out of the 99th percentile.
@@ -31,8 +31,8 @@ type commitDelay struct {
 // entry whose commit took so long. Unless that is 0, end must follow.
 func (g *commitDelay) begin(answered, waiting int, commit time.Duration) time.Duration {
 	// Less than a commit: in that time a steady flow would bring as many, too.
-	patience := min(commit*3/4, maxPatience)
-	if answered < minGathered || patience == 0 {
+	timeout := min(commit*3/4, maxCommitDelay)
+	if answered < minGathered || timeout == 0 {
 		return 0
 	}
 	if g.skip > 0 {
@@ -40,7 +40,7 @@ func (g *commitDelay) begin(answered, waiting int, commit time.Duration) time.Du
 		return 0
 	}
 	g.answered, g.early = answered, waiting
-	return patience
+	return timeout
 }
 
 // holds reports whether so many commands should wait for more.

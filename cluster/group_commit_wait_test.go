@@ -17,7 +17,7 @@ func TestCommitDelayLimit(t *testing.T) {
 		{"a lone client", 1, time.Millisecond, 0},
 		{"a light load", minGathered - 1, time.Millisecond, 0},
 		{"many clients", minGathered, time.Millisecond, 750 * time.Microsecond},
-		{"a disk that stalled", 64, time.Second, maxPatience},
+		{"a disk that stalled", 64, time.Second, maxCommitDelay},
 		{"a commit in no time", 64, 0, 0},
 	} {
 		var g commitDelay
@@ -93,7 +93,7 @@ func TestGroupCommitEndsAWaitForCallersThatLeft(t *testing.T) {
 		close bool
 		held  time.Duration
 	}{
-		{"patience ends", 10, false, maxPatience},
+		{"patience ends", 10, false, maxCommitDelay},
 		{"the entry is full", maxEntrySize, false, 0},
 		{"the coalescer closes", 10, true, 0},
 	} {

@@ -88,7 +88,7 @@ func TestReplayOverADamagedBody(t *testing.T) {
 				if test.returns {
 					c.start(last)
 				}
-				c.await("the end of the replay", 2*snsworker.ReplayPatience, func() bool { return archiveOf(n).Replays[0].Phase == sns.ReplayCompleted })
+				c.await("the end of the replay", 2*snsworker.ReplayTimeout, func() bool { return archiveOf(n).Replays[0].Phase == sns.ReplayCompleted })
 				receiveAll(t, n, test.skipped...)
 				if got := archiveOf(n).Unreadable; got != uint64(len(test.skipped)) {
 					t.Errorf("got %d unreadable messages, want %d", got, len(test.skipped))

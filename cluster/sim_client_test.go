@@ -38,8 +38,8 @@ const (
 	simAccount = "000000000000"
 
 	// Impatient clients give up before the longest request timeout. Patient ones outwait it.
-	simImpatientTimeout = 5 * time.Second
-	simPatientTimeout   = 15 * time.Second
+	simShortTimeout = 5 * time.Second
+	simLongTimeout  = 15 * time.Second
 )
 
 func simQueueKey(name string) sqs.QueueKey { return sqs.QueueKey{Account: simAccount, Name: name} }

@@ -56,7 +56,7 @@ func simLoadRandom(seed uint64, purpose string, number int) *rand.Rand {
 func (l *simLoad) newClient() *simClient {
 	process := int(l.processes.Add(1))
 	r := simLoadRandom(l.seed, l.name, process)
-	return &simClient{load: l, process: process, random: r, timeout: oneOf(r, simImpatientTimeout, simPatientTimeout)}
+	return &simClient{load: l, process: process, random: r, timeout: oneOf(r, simShortTimeout, simLongTimeout)}
 }
 
 // simRetry repeats a step until it succeeds, for longer than any visibility timeout, delay or

@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// patience is what a busy machine may take over anything.
-const patience = time.Minute
+// timeout is what a busy machine may take over anything.
+const timeout = time.Minute
 
 // local is the site of a node whose API listens on loopback.
 var local = Site{Loopback: true}
@@ -38,7 +38,7 @@ func newResolvingClient(t *testing.T, rules Rules, site Site) (*Client, *nameSer
 
 func configure(t *testing.T, c *Client, rules Rules, site Site) {
 	t.Helper()
-	rules.Timeout = cmp.Or(rules.Timeout, patience)
+	rules.Timeout = cmp.Or(rules.Timeout, timeout)
 	must(t, c.Configure(rules, site))
 }
 
@@ -202,7 +202,7 @@ func TestSameRulesKeepConnections(t *testing.T) {
 
 func TestAttemptOutlastsItsRules(t *testing.T) {
 	c := newClient(t, Rules{}, local)
-	s := startServer(t, func(http.ResponseWriter, *http.Request) { c.Configure(Rules{Timeout: patience}, Site{}) })
+	s := startServer(t, func(http.ResponseWriter, *http.Request) { c.Configure(Rules{Timeout: timeout}, Site{}) })
 	expect(t, c, notification(s.URL), delivered)
 	s.awaitClosed(t)
 }
@@ -212,7 +212,7 @@ func TestNothingIsSentWithoutRules(t *testing.T) {
 	var c Client
 	expect(t, &c, notification(s.URL), Result{Retryable, NotConfigured, 0, "not known"})
 	configure(t, &c, Rules{}, local)
-	if c.Configure(Rules{Timeout: patience, Deny: "all"}, local) == nil {
+	if c.Configure(Rules{Timeout: timeout, Deny: "all"}, local) == nil {
 		t.Error("got no error for a bad network")
 	}
 	expect(t, &c, notification(s.URL), Result{Retryable, NotConfigured, 0, "sns-deny"})

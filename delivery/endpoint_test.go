@@ -139,7 +139,7 @@ func TestAnswersAreBounded(t *testing.T) {
 			s, written := startEndlessServer(t, tt.beginning, tt.more, tt.pause)
 			start := time.Now()
 			expect(t, newClient(t, Rules{}, local), notification(s.URL), tt.want)
-			if n := <-written; n > 64<<20 || time.Since(start) >= patience { // the kernel buffers some
+			if n := <-written; n > 64<<20 || time.Since(start) >= timeout { // the kernel buffers some
 				t.Errorf("the client hung up after %d bytes and %v", n, time.Since(start))
 			}
 		})

@@ -22,7 +22,7 @@ func TestCheckRefuses(t *testing.T) {
 		},
 	} {
 		for _, rules := range cases {
-			rules.Timeout = patience
+			rules.Timeout = timeout
 			if err := rules.Check(); err == nil || !strings.Contains(err.Error(), setting+":") || strings.Contains(err.Error(), "secret") {
 				t.Errorf("%+v: got %v, want an error about %s without the password", rules, err, setting)
 			}

@@ -18,8 +18,8 @@ import (
 
 const binaryVariable = "HOLDFAST_BIN"
 
-// patience is how long a start or a stop may take on a busy machine.
-const patience = time.Minute
+// timeout is how long a start or a stop may take on a busy machine.
+const timeout = time.Minute
 
 // process is that of a broker.
 type process struct {
@@ -36,7 +36,7 @@ func startProcess(dir string, flags []string) (_ *process, err error) {
 	command := exec.Command(executable, append([]string{"serve", "--ephemeral", "--json", "--log-format=text"}, flags...)...)
 	p := &process{command: command, stopped: make(chan struct{})}
 	command.Env = append(slices.DeleteFunc(os.Environ(), isForAnotherProcess), "TMPDIR="+dir)
-	command.Stderr, command.SysProcAttr, command.WaitDelay = &p.log, endWithParent(), patience
+	command.Stderr, command.SysProcAttr, command.WaitDelay = &p.log, endWithParent(), timeout
 	if p.stdout, err = command.StdoutPipe(); err != nil {
 		return nil, err
 	}
@@ -80,5 +80,5 @@ func (p *process) stop() error {
 }
 
 func (p *process) killIfLate() *time.Timer {
-	return time.AfterFunc(patience, func() { _ = p.command.Process.Kill() })
+	return time.AfterFunc(timeout, func() { _ = p.command.Process.Kill() })
 }

@@ -59,7 +59,7 @@ func TestClusterWithOneWrongClock(t *testing.T) {
 	}
 	c := startTrio(t)
 	probed := createQueue(t, c.client(c.leader()), "probed", "30")
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	for range rounds {
 		for _, by := range []time.Duration{time.Hour, -time.Hour} {
 			for _, leads := range []bool{true, false} {

@@ -40,8 +40,8 @@ func startTrioOnDisksOf(t *testing.T, size int64, flags ...string) (*trio, []*fa
 func expectReplaced(t *testing.T, what string, took time.Duration) {
 	t.Helper()
 	t.Logf("disk of the leader %s: first success after %v", what, took)
-	if took > patience {
-		t.Errorf("first success after %v, want less than %v", took, patience)
+	if took > timeout {
+		t.Errorf("first success after %v, want less than %v", took, timeout)
 	}
 }
 
@@ -53,7 +53,7 @@ func TestClusterDiskOfTheLeaderFails(t *testing.T) {
 	// Sends wait for as long as it takes to notice a stall, and to elect.
 	c, disks := startTrioOnDisks(t, "--request-timeout", "14s")
 	probed := createQueue(t, c.client(c.leader()), "probed", "30")
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	time.Sleep(time.Second) // of load
 
 	leader := c.leader()
@@ -101,7 +101,7 @@ func TestClusterPowerFails(t *testing.T) {
 		failures = 20
 	}
 	c, disks := startTrioOnDisks(t, "--test-mode", "--test-snapshot-entries", "500")
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	for range failures {
 		time.Sleep(2 * time.Second)   // of load
 		for _, n := range c.Nodes() { // all at once, and no sync under way (Disk.Break)

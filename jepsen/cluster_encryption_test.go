@@ -41,7 +41,7 @@ func TestClusterIsEncryptedAndRotatesItsMasterKey(t *testing.T) {
 	q := createQueue(t, c.unrecorded(n1), "backlog", "300")
 	bodies := fill(t, c.unrecorded(n1), q, 20)
 
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	for _, n := range c.Nodes() {
 		n.SetEncrypted()
 		c.replace(n, c.Others(n)[0])

@@ -65,7 +65,7 @@ func TestClusterKillFIFO(t *testing.T) {
 	}
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", plan.snapshot, "--test-dedup-window", dedupWindow.String())
 	s := c.newStorm()
-	s.start(s.ordered(s.clients(patience), dedupWindow))
+	s.start(s.ordered(s.clients(timeout), dedupWindow))
 	s.strikes(plan, s.die(), fifoDemands)
 	expect(t, fifoDemands(s.judge(tolerance(3*time.Second, 10*time.Second)), plan))
 }

@@ -143,7 +143,7 @@ func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
 	parked.Wait()
 	seen := map[string]bool{}
 	for i, o := range answers {
-		if o.Outcome != history.OK || took[i] > wait+patience {
+		if o.Outcome != history.OK || took[i] > wait+timeout {
 			t.Fatalf("poll %d: %s, status %d, %s, after %v", i, o.Outcome, o.Status, o.Error, took[i])
 		}
 		for _, m := range o.Messages {

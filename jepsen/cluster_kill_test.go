@@ -24,12 +24,12 @@ func TestClusterKillLeader(t *testing.T) {
 	}
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "2000")
 	probed := createQueue(t, c.client(c.leader()), "probed", "30")
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	enough := func(c checker.Coverage) bool {
 		return c.Sent >= 20*kills && c.AcrossFaults >= kills && c.LeasesAcross >= kills/2
 	}
 	for i := 0; i < kills || i < 4*kills && !enough(load.coverage()); i++ { // less happens on a slow machine
-		if outage := c.failOver(probed); outage > patience {
+		if outage := c.failOver(probed); outage > timeout {
 			t.Errorf("no send succeeded for %v after a kill, longer than clients wait", outage)
 		}
 	}
@@ -45,7 +45,7 @@ func TestClusterKillLeader(t *testing.T) {
 func BenchmarkFailover(b *testing.B) {
 	c := startTrio(b, "--test-mode", "--test-snapshot-entries", "2000")
 	probed := createQueue(b, c.client(c.leader()), "probed", "30")
-	c.drive(patience)
+	c.drive(timeout)
 	var outages []time.Duration
 	for b.Loop() {
 		outages = append(outages, c.failOver(probed))
@@ -75,7 +75,7 @@ func TestClusterKillAll(t *testing.T) {
 	}
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "1000")
 	w := c.newWindows()
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	for range kills {
 		time.Sleep(2 * time.Second) // of load
 		w.expectOpen()

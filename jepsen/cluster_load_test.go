@@ -64,8 +64,8 @@ func (s *clusterStorm) judge(slack time.Duration) checker.Coverage {
 // legalRefusals are what the state answers to clients that come late.
 var legalRefusals = []string{"InvalidParameterValueException", "MessageNotInflight"}
 
-// patience is how long clients wait that are to see no error.
-const patience = 15 * time.Second
+// timeout is how long clients wait that are to see no error.
+const timeout = 15 * time.Second
 
 // expectNoErrors fails the test if a client got an answer with an error: a node
 // that lives has no reason for one.

@@ -34,7 +34,7 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	spare, err := c.Spare(t.Context())
 	must(t, err)
 	must(t, spare.Launch(t.Context())) // the balancer needs its port
-	load := c.drive(patience)
+	load := c.drive(timeout)
 
 	leader := c.leader(founders...)
 	followers := slices.DeleteFunc(slices.Clone(founders), func(n *fault.Node) bool { return n == leader })

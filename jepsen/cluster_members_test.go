@@ -21,7 +21,7 @@ func TestClusterChangesMembers(t *testing.T) {
 		rounds = 10
 	}
 	c := startTrio(t, rollFlags...)
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	for range rounds {
 		for _, change := range []func(n, via *fault.Node){c.removeAndAdd, c.replace, c.move} {
 			for _, n := range c.Nodes() {
@@ -85,7 +85,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	launchAs(t, binary, second, last) // the balancer needs their ports
 	load := c.newStorm()
 	clients := load.storm.clients("http://cluster", c.balancedOver(1))
-	clients.Timeout = patience
+	clients.Timeout = timeout
 	load.start(load.standard(clients))
 	c.change("add", c.Add, second, first)
 	c.change("add", c.Add, last, second)
@@ -143,7 +143,7 @@ func expectSteadySends(t *testing.T, operations []history.Operation, end time.Du
 		longest = max(longest, at-times[i])
 	}
 	t.Logf("the longest time without an acknowledged send was %v", longest)
-	if longest > patience {
-		t.Errorf("no send was acknowledged for %v, want less than %v", longest, patience)
+	if longest > timeout {
+		t.Errorf("no send was acknowledged for %v, want less than %v", longest, timeout)
 	}
 }

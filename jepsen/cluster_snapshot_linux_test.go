@@ -22,7 +22,7 @@ func TestClusterSnapshotForAFollower(t *testing.T) {
 	c, _ := startTrioOnDisksOf(t, disk, "--test-mode", "--test-snapshot-entries", "100")
 	leader := c.leader()
 	q := createQueue(t, c.client(leader), "backlog", "30")
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	away := c.Others(leader)[0]
 	lacks := c.status(away).Groups[0].Applied + 1
 	c.kill(away)

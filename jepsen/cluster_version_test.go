@@ -24,7 +24,7 @@ func TestClusterRollingUpgrade(t *testing.T) {
 	c := startTrio(t, rollFlags...)
 	first, half := c.Nodes()[0], c.Nodes()[:2]
 	timers.start(first)
-	load := c.drive(patience)
+	load := c.drive(timeout)
 
 	c.limitVersion(present)
 	c.roll(newer, c.Nodes()...)
@@ -77,7 +77,7 @@ func rollFromRelease(t *testing.T, commit string, version int) {
 	c := startTrioWith(t, fault.ClusterOptions{Binary: released, Flags: rollFlags})
 	leader := c.leader()
 	timers.start(leader)
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	upgrade := func(nodes ...*fault.Node) {
 		for _, n := range nodes {
 			if commit == version2Release {

@@ -33,7 +33,7 @@ func TestClusterRewordedRefusals(t *testing.T) {
 	reworded.SetBinary(rewordedBinary(t))
 	c.start()
 	createQueue(t, c.client(c.leader()), "taken", "30")
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	callers := callersOf(c.Nodes()...)
 	refuse := func() {
 		for _, r := range rewordings {

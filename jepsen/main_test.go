@@ -140,7 +140,7 @@ func stop(t testing.TB, n *fault.Node) time.Duration {
 // newClient returns a client of the node, with a history of its own.
 func newClient(t *testing.T, n *fault.Node) *workload.Client {
 	t.Helper()
-	return &workload.Client{Endpoint: n.Endpoint(), Recorder: history.NewRecorder(io.Discard), Process: 1, Timeout: patience}
+	return &workload.Client{Endpoint: n.Endpoint(), Recorder: history.NewRecorder(io.Discard), Process: 1, Timeout: timeout}
 }
 
 // createQueue creates a queue with the given visibility timeout in seconds.

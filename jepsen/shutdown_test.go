@@ -67,7 +67,7 @@ func TestGracefulStop(t *testing.T) {
 	asked := time.Now()
 	took := stop(t, node)
 	parked.Wait()
-	if took > patience {
+	if took > timeout {
 		t.Errorf("stopping took %v: it waited for the polls to expire", took)
 	}
 	for i, o := range answers {

@@ -78,7 +78,7 @@ func (s *storm) clients(endpoint string, transport http.RoundTripper) workload.S
 // setup is a client that prepares the load of others.
 func (s *storm) setup(clients workload.Standard) *workload.Client {
 	return &workload.Client{
-		Endpoint: clients.Endpoint, Recorder: s.recorder, Timeout: patience, HTTP: &http.Client{Transport: clients.Transport},
+		Endpoint: clients.Endpoint, Recorder: s.recorder, Timeout: timeout, HTTP: &http.Client{Transport: clients.Transport},
 	}
 }
 

@@ -58,7 +58,7 @@ func TestRollingRestart(t *testing.T) {
 	c := startTrio(t, rollFlags...)
 	leader := c.leader()
 	timers.start(leader)
-	load := c.drive(patience)
+	load := c.drive(timeout)
 	time.Sleep(300 * time.Millisecond) // of load
 	c.recorder.Fault("stop")           // none to clients, unless the machine stands still
 	stop(t, leader)

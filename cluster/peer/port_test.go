@@ -18,9 +18,9 @@ import (
 // noMethod has no handler.
 const noMethod byte = 255
 
-// patience is how long a test waits for a connection that must come, on a machine
+// timeout is how long a test waits for a connection that must come, on a machine
 // that may stand still for seconds.
-const patience = time.Minute
+const timeout = time.Minute
 
 // start serves a port on loopback until the test ends. With is called before
 // Serve.
@@ -34,7 +34,7 @@ func start(t testing.TB, c Config, with func(*Port)) *Port {
 		t.Fatal(err)
 	}
 	p := New(ln, c)
-	p.dialTimeout = patience
+	p.dialTimeout = timeout
 	if with != nil {
 		with(p)
 	}
@@ -202,7 +202,7 @@ func TestRaftLayer(t *testing.T) {
 	if got, want := there.Addr().String(), fmt.Sprintf("n2=%s", n2.Addr()); got != want {
 		t.Errorf("address: got %q, want %q", got, want)
 	}
-	conn, err := here.Dial(raft.ServerAddress(there.Addr().String()), patience)
+	conn, err := here.Dial(raft.ServerAddress(there.Addr().String()), timeout)
 	if err != nil {
 		t.Fatal(err)
 	}

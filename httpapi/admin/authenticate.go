@@ -18,8 +18,8 @@ const Service = "holdfast"
 // How long a look at credentials waits for a leader: less than commands and scrapes wait
 // for the answer, or they would take the node for silent.
 const (
-	leaderPatience     = 5 * time.Second
-	leaderlessPatience = time.Second // of a route that goes on without one
+	leaderTimeout     = 5 * time.Second
+	leaderlessTimeout = time.Second // of a route that goes on without one
 )
 
 // authenticate finds out who holds the token or the key of a request.
@@ -40,7 +40,7 @@ func (s *server) authenticate(r *http.Request, leaderless bool) (caller, error) 
 func (s *server) byToken(ctx context.Context, token string, leaderless bool) (caller, error) {
 	if leaderless {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, leaderlessPatience)
+		ctx, cancel = context.WithTimeout(ctx, leaderlessTimeout)
 		defer cancel()
 	}
 	state, err := s.currentCredentials(ctx)
@@ -100,7 +100,7 @@ func (s *server) noteKeyUse(c caller) {
 
 // currentCredentials lack every key and token that was revoked, through any node, before the call.
 func (s *server) currentCredentials(ctx context.Context) (*iam.State, error) {
-	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
 	state, err := s.Node.CurrentIdentities(ctx)
 	if err != nil {

@@ -30,7 +30,7 @@ type QueueTopic struct {
 
 func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 	if r.FormValue("current") == "true" {
-		ctx, cancel := context.WithTimeout(r.Context(), leaderPatience)
+		ctx, cancel := context.WithTimeout(r.Context(), leaderTimeout)
 		defer cancel()
 		if _, err := s.Node.CurrentIdentities(ctx); err != nil { // which brings the whole state up to date
 			s.refuse(w, http.StatusServiceUnavailable, "this node cannot catch up with the leader: "+err.Error())

@@ -32,7 +32,7 @@ func (s *server) mayHaveMissedTheSwitch(ctx context.Context, leaderless bool) (b
 	case !isMember || member.HasCaughtUp():
 		return false, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
 	if _, err := s.Node.CurrentIdentities(ctx); err != nil {
 		return true, refusef(http.StatusServiceUnavailable,

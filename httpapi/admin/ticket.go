@@ -43,7 +43,7 @@ func (s *server) credentialOf(ctx context.Context, c claim) (credential, error) 
 	if s.RootKey.ID == "" {
 		return credential{}, refusef(http.StatusUnauthorized, "signing in with a token requires a root key on the nodes: use an access key instead")
 	}
-	ctx, cancel := context.WithTimeout(ctx, leaderlessPatience)
+	ctx, cancel := context.WithTimeout(ctx, leaderlessTimeout)
 	defer cancel()
 	state, doubt := s.currentCredentials(ctx)
 	holder := tokenCaller(cmp.Or(state, s.Node.Identities()), [sha256.Size]byte(c.TokenHash), s.Node.Now())

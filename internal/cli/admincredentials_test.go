@@ -102,7 +102,7 @@ func TestAdminClientCorrectsItsClock(t *testing.T) {
 		}
 	}))
 	defer node.Close()
-	if err := adminclient.Call(t.Context(), http.MethodPut, node.URL+"/settings/purge-wait", strings.NewReader("1s"), patience, nil); err != nil {
+	if err := adminclient.Call(t.Context(), http.MethodPut, node.URL+"/settings/purge-wait", strings.NewReader("1s"), timeout, nil); err != nil {
 		t.Error(err)
 	}
 }
@@ -127,7 +127,7 @@ func TestRevocationEndsATail(t *testing.T) {
 		{keyOf("bob"), "policy detach AdministratorAccess bob", io.EOF},
 		{keyOf("cyd"), "policy attach AmazonSNSFullAccess cyd", nil},
 	} {
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		setVariables(t, test.variables)
 		request, _ := http.NewRequestWithContext(ctx, http.MethodGet, s.Admin+"/queues/000000000000/q/tail", nil)
 		tail, err := adminclient.Send(request)

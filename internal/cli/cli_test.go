@@ -23,7 +23,7 @@ import (
 func TestCommandLine(t *testing.T) {
 	t.Setenv("COLUMNS", "100")
 	datadriven.RunTest(t, "testdata/commandline", func(t *testing.T, d *datadriven.TestData) string {
-		ctx, cancel := context.WithTimeout(t.Context(), patience) // none of them should serve
+		ctx, cancel := context.WithTimeout(t.Context(), timeout) // none of them should serve
 		defer cancel()
 		var stdout, stderr bytes.Buffer
 		code := Run(ctx, strings.Fields(d.Input), strings.NewReader(""), &stdout, &stderr)

@@ -73,7 +73,7 @@ func TestCompleteNames(t *testing.T) {
 	}))
 	defer node.Close()
 	t.Setenv("HOLDFAST_ADMIN", silentPort(t))
-	t.Setenv("HOLDFAST_COMPLETE_TIMEOUT", patience.String())
+	t.Setenv("HOLDFAST_COMPLETE_TIMEOUT", timeout.String())
 	checkCompletions(t, map[string]string{
 		"bus rules --admin " + node.URL + " ":                  "shop",
 		"queue show --admin " + node.URL + " ":                 "own-queues",

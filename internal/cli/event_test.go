@@ -65,7 +65,7 @@ func (b *eventBroker) run(exit int, args ...string) string {
 // await repeats a command until its output has the text.
 func (b *eventBroker) await(text string, args ...string) string {
 	b.t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
 		if got := b.run(0, args...); strings.Contains(got, text) {
 			return got
 		} else if time.Now().After(deadline) {
@@ -133,7 +133,7 @@ func TestTopicCommandsManageTheTargetOfARule(t *testing.T) {
 	b.putEvent()
 	checkEscaped(t, b.await("500 cannot ship", "bus", "rules", "default"))
 	checkSaid(t, b.run(0, "topic", "jobs"), "target of arn:aws:events:us-east-1:000000000000:rule/shipping", "cannot ship", id+"/")
-	for deadline := time.Now().Add(patience); !strings.Contains(get(t, http.DefaultClient, b.Admin+"/trouble?fresh=true", http.StatusOK), "target-failing"); {
+	for deadline := time.Now().Add(timeout); !strings.Contains(get(t, http.DefaultClient, b.Admin+"/trouble?fresh=true", http.StatusOK), "target-failing"); {
 		if b.run(0, "topic", "retry", "--subscription", id); time.Now().After(deadline) {
 			t.Fatal("the failing function is no finding")
 		}

@@ -277,14 +277,14 @@ func waitForPolls(t *testing.T, s *served, count int) {
 	waitForGroup(t, s, fmt.Sprintf("%d parked polls", count), func(g admin.Group) bool { return g.ParkedPolls == count })
 }
 
-// patience is how long a test waits for what should come at once: a machine that has
+// timeout is how long a test waits for what should come at once: a machine that has
 // stood still, or has ten times too much to do, is no fault of the broker.
-const patience = time.Minute
+const timeout = time.Minute
 
 // waitForGroup waits until the status of the raft group is as it should be.
 func waitForGroup(t *testing.T, s *served, what string, is func(admin.Group) bool) admin.Group {
 	t.Helper()
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
 		var status admin.Status
 		if err := json.Unmarshal([]byte(get(t, http.DefaultClient, s.Admin+"/status", http.StatusOK)), &status); err != nil {
 			t.Fatal(err)
@@ -293,7 +293,7 @@ func waitForGroup(t *testing.T, s *served, what string, is func(admin.Group) boo
 			return status.Groups[0]
 		}
 	}
-	t.Fatalf("got no %s in %v", what, patience)
+	t.Fatalf("got no %s in %v", what, timeout)
 	panic("unreachable")
 }
 

@@ -83,9 +83,9 @@ func (s *story) contains(text string, parts ...string) {
 
 func (s *story) await(what string, holds func() bool) {
 	s.Helper()
-	for deadline := time.Now().Add(patience); !holds(); time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); !holds(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			s.Fatalf("waited %v for %s", patience, what)
+			s.Fatalf("waited %v for %s", timeout, what)
 		}
 	}
 }
@@ -95,8 +95,8 @@ func next[T any](s *story, arrivals <-chan T) (arrival T) {
 	s.Helper()
 	select {
 	case arrival = <-arrivals:
-	case <-time.After(patience):
-		s.Fatalf("the endpoint got nothing in %v", patience)
+	case <-time.After(timeout):
+		s.Fatalf("the endpoint got nothing in %v", timeout)
 	}
 	return arrival
 }

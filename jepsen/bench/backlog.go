@@ -153,7 +153,7 @@ func (r *BacklogRun) fill(ctx context.Context, t *target, o Options, messages in
 // halve receives all messages and deletes so many by their handles: every second
 // one of those that each connection has sent.
 func halve(ctx context.Context, t *target, o Options, odd int64) error {
-	o.Duration = fillPatience // of the connections
+	o.Duration = fillTimeout // of the connections
 	workers := newWorkers(t, phaseDrain, o)
 	defer closeAll(workers)
 	var left atomic.Int64
@@ -176,7 +176,7 @@ func halve(ctx context.Context, t *target, o Options, odd int64) error {
 // restart stops the node, has the kernel forget its files, and returns how long
 // the node then took from its start to ready, in milliseconds.
 func restart(ctx context.Context, node *fault.Node) (float64, error) {
-	stopping, cancel := context.WithTimeout(ctx, stopPatience)
+	stopping, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	if _, err := node.Stop(stopping); err != nil {
 		return 0, err

@@ -142,7 +142,7 @@ func fillAndReceive(ctx context.Context, t *target, o Options, messages int64) e
 	if err := fill(ctx, t, o, messages); err != nil {
 		return err
 	}
-	o.Duration = fillPatience // of the connections
+	o.Duration = fillTimeout // of the connections
 	workers := newWorkers(t, phaseDrain, o)
 	defer closeAll(workers)
 	var group sync.WaitGroup
@@ -177,7 +177,7 @@ func addQueues(ctx context.Context, t *target, o Options, queues int64) error {
 
 // settledBytes waits until a snapshot has everything, and returns the size of bodies and snapshots.
 func settledBytes(ctx context.Context, node *fault.Node) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, fillPatience)
+	ctx, cancel := context.WithTimeout(ctx, fillTimeout)
 	defer cancel()
 	status, err := node.Status(ctx)
 	if err != nil {

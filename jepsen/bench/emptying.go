@@ -18,9 +18,9 @@ import (
 const (
 	// spaceLook is how often the size of the segments is looked at.
 	spaceLook = 100 * time.Millisecond
-	// spacePatience bounds the wait for free space: a node takes a snapshot after
+	// spaceTimeout bounds the wait for free space: a node takes a snapshot after
 	// ten minutes at the latest.
-	spacePatience = 12 * time.Minute
+	spaceTimeout = 12 * time.Minute
 )
 
 // empty lets go of all messages of the target's queue with one call, and watches
@@ -73,9 +73,9 @@ func (r *BacklogRun) empty(ctx context.Context, t *target, node *fault.Node, o O
 // probe works on a queue while f runs, and returns the latencies of its calls and
 // how long f took.
 func probe(ctx context.Context, t *target, o Options, f func() error) (*histogram, time.Duration, error) {
-	o.Batch, o.Duration = 1, spacePatience // of the connection
+	o.Batch, o.Duration = 1, spaceTimeout // of the connection
 	w := newWorker(t, 0, o)
-	w.conn.until(time.Now().Add(o.Duration + patience))
+	w.conn.until(time.Now().Add(o.Duration + timeout))
 	defer w.conn.close()
 	var stop atomic.Bool
 	done := make(chan struct{})
@@ -112,13 +112,13 @@ func (t *target) call(ctx context.Context, o Options, c call) (time.Duration, er
 // awaitSpace waits until the files in a folder have at most so many bytes, and
 // returns how many they have.
 func awaitSpace(ctx context.Context, dir string, limit int64) (int64, error) {
-	for end := time.Now().Add(spacePatience); ; {
+	for end := time.Now().Add(spaceTimeout); ; {
 		size, err := bytesIn(dir)
 		if err != nil || size <= limit {
 			return size, err
 		}
 		if time.Now().After(end) {
-			return size, fmt.Errorf("after %v the segments still have %d bytes", spacePatience, size)
+			return size, fmt.Errorf("after %v the segments still have %d bytes", spaceTimeout, size)
 		}
 		if !ctxtime.Sleep(ctx, spaceLook) {
 			return size, ctx.Err()

@@ -98,7 +98,7 @@ func (f *floor) learn(ctx context.Context, product *target, phase string, o Opti
 	f.target.queues, f.target.topic = slices.Clone(product.queues), product.topic
 	f.target.endpoints[0].signer = product.endpoints[0].signer
 	raw := newConnection(product.endpoints[0]) // which has the head of an answer
-	raw.until(time.Now().Add(patience))
+	raw.until(time.Now().Add(timeout))
 	defer raw.close()
 	w := newWorker(product, 0, o)
 	w.conn = raw

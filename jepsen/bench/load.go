@@ -89,7 +89,7 @@ func (w *worker) sendStep(e endpoint, o Options) (Step, error) {
 		return nil, fmt.Errorf("sign request: %w", err)
 	}
 	w.conn = newClient(o.Client, endpoint{URL: e.URL})
-	w.conn.until(time.Now().Add(o.Duration + patience))
+	w.conn.until(time.Now().Add(o.Duration + timeout))
 	return func(ctx context.Context) (int, error) {
 		w.do(ctx, signed)
 		return o.Batch, w.first

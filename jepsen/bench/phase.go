@@ -9,14 +9,14 @@ import (
 )
 
 const (
-	// patience is how long an answer may take when a measurement ends.
-	patience = 30 * time.Second
+	// timeout is how long an answer may take when a measurement ends.
+	timeout = 30 * time.Second
 	// Phase drain finds messages for its duration at preloadRate per second, but
 	// no more than preloadBytes.
 	preloadRate  = 60_000
 	preloadBytes = 128 << 20
-	// fillPatience is how long a queue may take to be filled.
-	fillPatience = time.Hour
+	// fillTimeout is how long a queue may take to be filled.
+	fillTimeout = time.Hour
 )
 
 // measure runs one phase once, on new queues.
@@ -103,7 +103,7 @@ func newWorkers(t *target, phase string, o Options) []*worker {
 	workers := make([]*worker, n)
 	for i := range workers {
 		workers[i] = newWorker(t, i, o)
-		workers[i].conn.until(time.Now().Add(o.Duration + patience))
+		workers[i].conn.until(time.Now().Add(o.Duration + timeout))
 	}
 	if phase == phaseTrip && len(t.queues) > 1 {
 		pairUp(workers, t)
@@ -178,7 +178,7 @@ func preload(ctx context.Context, t *target, o Options) error {
 // fill sends about so many messages, shared out among the queues.
 func fill(ctx context.Context, t *target, o Options, messages int64) error {
 	o.Batch = min(maxBatch, maxBody/o.Body)
-	o.Duration = fillPatience // of the connections
+	o.Duration = fillTimeout // of the connections
 	return feed(ctx, newWorkers(t, phaseSend, o), callSendBatch, messages, int64(o.Batch))
 }
 

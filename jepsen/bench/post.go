@@ -39,7 +39,7 @@ func measurePosts(ctx context.Context, broker *target, o Options) (*measurement,
 		url: "http://" + listener.Addr().String(), epoch: time.Now(), subscriptions: o.Queues,
 		tokens: make(chan string, o.Queues), underWay: make(chan struct{}, o.Connections),
 	}
-	server := &http.Server{Handler: s, ReadHeaderTimeout: patience}
+	server := &http.Server{Handler: s, ReadHeaderTimeout: timeout}
 	go func() { _ = server.Serve(listener) }()
 	defer func() { _ = server.Close() }()
 
@@ -70,7 +70,7 @@ func (s *sink) subscribe(ctx context.Context, t *target) (err error) {
 	c := newConnection(t.endpoints[0])
 	defer c.close()
 	ask := func(parameters, element string) (string, error) {
-		c.until(time.Now().Add(patience))
+		c.until(time.Now().Add(timeout))
 		return t.ask(ctx, c, parameters, element, "<")
 	}
 	if t.topic, err = ask(fmt.Sprint("Action=CreateTopic&Name=bench-", s.epoch.UnixNano()), "<TopicArn>"); err != nil {
@@ -89,7 +89,7 @@ func (s *sink) subscribe(ctx context.Context, t *target) (err error) {
 				return fmt.Errorf("confirm subscription: %w", err)
 			}
 			confirmed[arn] = true
-		case <-time.After(patience):
+		case <-time.After(timeout):
 			return errors.New("no subscription confirmation arrived: the broker must run on this machine and allow deliveries to loopback addresses")
 		case <-ctx.Done():
 			return ctx.Err()
@@ -100,7 +100,7 @@ func (s *sink) subscribe(ctx context.Context, t *target) (err error) {
 
 // publish has each worker publish until the end, once at least, and waits for the last copies.
 func (s *sink) publish(ctx context.Context, workers []*worker, end time.Time) error {
-	ctx, cancel := context.WithDeadline(ctx, end.Add(patience))
+	ctx, cancel := context.WithDeadline(ctx, end.Add(timeout))
 	defer cancel()
 	var group sync.WaitGroup
 	for _, w := range workers {

@@ -15,8 +15,8 @@ import (
 const (
 	// warmUp is how long each side runs before the first measurement counts.
 	warmUp = 500 * time.Millisecond
-	// stopPatience is how long the node that was started may take to stop.
-	stopPatience = time.Minute
+	// stopTimeout is how long the node that was started may take to stop.
+	stopTimeout = time.Minute
 )
 
 // Run measures the phases one after another, writes the table to out as it
@@ -91,7 +91,7 @@ func Serve(ctx context.Context, binary string, flags ...string) (node *fault.Nod
 		return nil, nil, errors.Join(err, os.RemoveAll(dir))
 	}
 	stop = func() error {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopPatience)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 		defer cancel()
 		_, err := node.Stop(ctx)
 		return errors.Join(err, os.RemoveAll(dir))

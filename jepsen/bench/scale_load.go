@@ -31,7 +31,7 @@ type scaleLoad struct {
 // open makes the workers, and has them create so many queues.
 func (l *scaleLoad) open(ctx context.Context, queues int) error {
 	o := l.options
-	o.Duration += fillPatience // of the connections
+	o.Duration += fillTimeout // of the connections
 	l.target.queues = make([]string, queues)
 	l.workers = newWorkers(l.target, phaseCycle, o)
 	return l.share(ctx, queues, func(w *worker, n int) {

@@ -103,7 +103,7 @@ func TestSkewClockOfBusyProcess(t *testing.T) {
 // awaitAll waits until all have counted as much.
 func awaitAll(t *testing.T, counts []atomic.Int64, least int64) {
 	t.Helper()
-	end := time.Now().Add(patience)
+	end := time.Now().Add(timeout)
 	for i := range counts {
 		for ; counts[i].Load() < least; time.Sleep(time.Millisecond) {
 			if time.Now().After(end) {

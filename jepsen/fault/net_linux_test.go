@@ -74,16 +74,16 @@ func TestNetworkLinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if took := trip(t, conn, patience); took == 0 {
+	if took := trip(t, conn, timeout); took == 0 {
 		t.Fatal("no answer over good links")
 	}
 	n.Set(a, b, fault.Link{Delay: 50 * time.Millisecond, Jitter: time.Millisecond})
-	if took := trip(t, conn, patience); took < 50*time.Millisecond {
+	if took := trip(t, conn, timeout); took < 50*time.Millisecond {
 		t.Errorf("answer after %v over a slow link", took)
 	}
 	n.Set(a, b, fault.Link{Loss: 0.2})
 	for range 5 {
-		if took := trip(t, conn, patience); took == 0 {
+		if took := trip(t, conn, timeout); took == 0 {
 			t.Fatal("no answer over a link that loses a fifth")
 		}
 	}
@@ -100,7 +100,7 @@ func TestNetworkLinks(t *testing.T) {
 		other.Close()
 		n.Heal()
 		b := []byte{0}
-		conn.SetDeadline(time.Now().Add(patience))
+		conn.SetDeadline(time.Now().Add(timeout))
 		if _, err := io.ReadFull(conn, b); err != nil {
 			t.Fatalf("what was sent over a link that was cut did not come afterwards: %v", err)
 		}

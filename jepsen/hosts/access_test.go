@@ -36,7 +36,7 @@ const exposedSecret = "the-secret-of-the-root"
 // expectUnsigned makes a request without credentials, and returns its status, which has to be one of these.
 func expectUnsigned(t *testing.T, url string, statuses ...int) int {
 	t.Helper()
-	client := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
+	client := http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Get(url)
 	must(t, err)
 	defer response.Body.Close()
@@ -79,7 +79,7 @@ func TestInsecureClusterUpgraded(t *testing.T) {
 	first, second := exposedMember(t, 1, directories, "--insecure", "--request-timeout", "1m"), exposedMember(t, 2, directories, "--insecure")
 
 	third := exposedMember(t, 3, directories)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	if code, err := third.Wait(ctx); code != 2 || !strings.Contains(third.Output(), "authentication is disabled") {
 		t.Fatalf("without --insecure: got exit code %d, %v, want 2", code, err)

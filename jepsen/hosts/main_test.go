@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// patience is how long anything may take on a busy machine.
-const patience = 2 * time.Minute
+// timeout is how long anything may take on a busy machine.
+const timeout = 2 * time.Minute
 
 // buildDir holds the broker if the tests have to build it.
 var buildDir string
@@ -48,7 +48,7 @@ func must(t *testing.T, err error) {
 
 func await(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !done(); time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); !done(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("waited in vain for %s", what)
 		}

@@ -60,7 +60,7 @@ func flood(t *testing.T, connections int, send func() error, enough func(taken, 
 	t.Helper()
 	var taken, throttled, failed atomic.Int64
 	var senders sync.WaitGroup
-	deadline := time.Now().Add(5 * patience)
+	deadline := time.Now().Add(5 * timeout)
 	for range connections {
 		senders.Go(func() {
 			for !t.Failed() && !enough(taken.Load(), throttled.Load()) {

@@ -61,7 +61,7 @@ func (n node) stop() {
 
 func (n node) expectCleanExit() {
 	n.t.Helper()
-	ctx, cancel := context.WithTimeout(n.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(n.t.Context(), timeout)
 	defer cancel()
 	if code, err := n.Wait(ctx); code != 0 || err != nil {
 		n.t.Fatalf("got exit code %d, %v, want 0", code, err)
@@ -124,7 +124,7 @@ type arguments map[string]any
 func newClient(t *testing.T, endpoint string) *workload.Client {
 	transport := &http.Transport{MaxIdleConnsPerHost: 1000}
 	t.Cleanup(transport.CloseIdleConnections)
-	return &workload.Client{Endpoint: endpoint, Timeout: patience, HTTP: &http.Client{Transport: transport}}
+	return &workload.Client{Endpoint: endpoint, Timeout: timeout, HTTP: &http.Client{Transport: transport}}
 }
 
 // openQueue creates a queue unless it is there.

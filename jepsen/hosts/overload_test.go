@@ -137,7 +137,7 @@ type overload struct {
 func startOverload(t *testing.T, enforce bool) *overload {
 	const secret = "the-secret-of-both-accounts"
 	o := &overload{
-		client: &http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}},
+		client: &http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}},
 		owner:  sigv4.Credentials{ID: loadAccount, Secret: secret}, other: sigv4.Credentials{ID: otherAccount, Secret: secret},
 	}
 	flags := []string{"--memory", "256MiB", "--request-timeout", "20s"}
@@ -262,7 +262,7 @@ func (o *overload) stall(clients int, endpoint, text string) {
 	var writers sync.WaitGroup
 	defer writers.Wait()
 	for range clients * overloadScale {
-		conn, err := net.DialTimeout("tcp", address.Host, patience)
+		conn, err := net.DialTimeout("tcp", address.Host, timeout)
 		must(o.t, err)
 		defer conn.Close()
 		conn.(*net.TCPConn).SetWriteBuffer(64 << 10) // thousands of full buffers would exhaust the kernel's memory for TCP

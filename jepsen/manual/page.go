@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// patience is how long anything may take on a busy machine.
-const patience = 2 * time.Minute
+// timeout is how long anything may take on a busy machine.
+const timeout = 2 * time.Minute
 
 // Page is a page that is being followed. Its methods are for the test's goroutine,
 // and end the test when something goes wrong.
@@ -121,7 +121,7 @@ func (p *Page) Try(script string) (output string, code int) {
 // Await waits until done says so.
 func (p *Page) Await(what string, done func() bool) {
 	p.t.Helper()
-	for deadline := time.Now().Add(patience); !done(); time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); !done(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			p.t.Fatalf("%s: waited in vain for %s", p.file, what)
 		}

@@ -68,7 +68,7 @@ func (s *Server) Start() {
 // AwaitReady waits until the node says that it is ready.
 func (s *Server) AwaitReady() {
 	s.page.t.Helper()
-	client := http.Client{Timeout: patience}
+	client := http.Client{Timeout: timeout}
 	s.page.Await("the readiness of "+s.command, func() bool {
 		if !s.shell.running() {
 			s.page.t.Fatalf("%s: ended with exit code %d", s.command, s.Wait())

@@ -16,9 +16,9 @@ const (
 	saveState = `trap 'unset SHLVL; { export -p; declare -f; } > "$MANUAL_STATE"' EXIT` + "\n"
 )
 
-// scriptPatience is how long a script may run. One block can start the AWS CLI six times, which needs
+// scriptTimeout is how long a script may run. One block can start the AWS CLI six times, which needs
 // up to three seconds of CPU time each, and beside the other tests it may get a twentieth of a core.
-const scriptPatience = 10 * time.Minute
+const scriptTimeout = 10 * time.Minute
 
 // shell is a bash in a process group of its own, which ends with it.
 type shell struct {
@@ -80,8 +80,8 @@ func (s *shell) wait() int {
 	s.page.t.Helper()
 	select {
 	case <-s.ended:
-	case <-time.After(scriptPatience):
-		s.page.t.Fatalf("%s: no end after %v:\n%s\n%s", s.page.file, scriptPatience, s.script, s.output())
+	case <-time.After(scriptTimeout):
+		s.page.t.Fatalf("%s: no end after %v:\n%s\n%s", s.page.file, scriptTimeout, s.script, s.output())
 	}
 	return s.command.ProcessState.ExitCode()
 }

@@ -85,7 +85,7 @@ func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, do
 		return nil
 	}
 	b := in.newBallast(via)
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	defer background(ctx, func(ctx context.Context) {
 		if b.create(ctx) != nil {
@@ -100,7 +100,7 @@ func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, do
 		}
 	})()
 	if await(ctx, done) != nil {
-		return fmt.Errorf("%w: the log did not advance far enough in %v", errMissed, patience)
+		return fmt.Errorf("%w: the log did not advance far enough in %v", errMissed, timeout)
 	}
 	return nil
 }

@@ -55,7 +55,7 @@ var unready = inStatus(func(s fault.Status) bool { return !s.Ready })
 // interrupt injects a fault for an hour, and ends the context as soon as the symptom shows.
 func interrupt(t *testing.T, c *Cluster, name string, role Role, shows symptom) (hit *fault.Node) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	c.options.OnFault = func(e Event) {
 		if !e.End {
@@ -105,7 +105,7 @@ func TestFaultsShowAndHeal(t *testing.T) {
 					}
 					n := interrupt(t, c, test.fault, test.role, test.shows)
 					must(t, c.Heal(t.Context()))
-					must(t, c.patiently(t.Context(), func(ctx context.Context) error {
+					must(t, c.withRetries(t.Context(), func(ctx context.Context) error {
 						return await(ctx, func() bool { return !test.shows(ctx, n) })
 					}))
 				})
@@ -136,7 +136,7 @@ func TestSnapshotInstall(t *testing.T) {
 	o.Flags = []string{"--log-level", "debug"}
 	must(t, start(t, o).Execute(t.Context(), Step{Fault: "snapshot-install", Role: Follower}))
 	log := filepath.Join(o.Dir, last.Nodes[0]+".log")
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	if last.Missed || await(ctx, func() bool { return contains(log, "nstalled remote snapshot") }) != nil {
 		t.Errorf("no snapshot was installed: %+v", last)

@@ -57,7 +57,7 @@ func (in *injection) crashInRestore(ctx context.Context) error {
 		return err
 	}
 	in.setPeerLinks(fault.Link{}, fault.Link{})
-	if err := in.patiently(ctx, func(ctx context.Context) error { return await(ctx, reached) }); err != nil {
+	if err := in.withRetries(ctx, func(ctx context.Context) error { return await(ctx, reached) }); err != nil {
 		return err
 	}
 	return in.kill(ctx)
@@ -74,7 +74,7 @@ func (in *injection) powerAfterRename(ctx context.Context) error {
 func (in *injection) failSync(ctx context.Context) error {
 	in.explain(in.target, exitWriteFailed)
 	return in.at(ctx, "before-log-sync", "fail", func(ctx context.Context) error {
-		limited, cancel := context.WithTimeout(ctx, patience)
+		limited, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		if _, err := in.target.Wait(limited); err != nil {
 			return fmt.Errorf("%w: %s kept running after a failed fsync", ErrNotRefused, in.Name(in.target))

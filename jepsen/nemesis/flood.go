@@ -44,7 +44,7 @@ func (in *injection) connect(ctx context.Context, count int, say string) ([]net.
 	var mu sync.Mutex
 	var conns []net.Conn
 	var tried atomic.Int64
-	crowd(ctx, patience/6, func(ctx context.Context) bool {
+	crowd(ctx, timeout/6, func(ctx context.Context) bool {
 		if tried.Add(1) > int64(count) {
 			return false
 		}
@@ -83,7 +83,7 @@ func (in *injection) floodConnections(ctx context.Context) error {
 
 func (in *injection) floodPolls(ctx context.Context) error {
 	b := in.newBallast(in.target)
-	if err := in.patiently(ctx, b.create); err != nil {
+	if err := in.withRetries(ctx, b.create); err != nil {
 		return err
 	}
 	body := fmt.Sprintf(`{"QueueUrl":%q,"WaitTimeSeconds":20}`, *b.url)
@@ -98,7 +98,7 @@ func (in *injection) floodPolls(ctx context.Context) error {
 // hoardMessages ends at the limit, and takes up to five times its time to get there.
 func (in *injection) hoardMessages(ctx context.Context) error {
 	b := in.newBallast(in.target)
-	if err := in.patiently(ctx, b.create); err != nil {
+	if err := in.withRetries(ctx, b.create); err != nil {
 		return err
 	}
 	var held atomic.Int64
@@ -125,7 +125,7 @@ func (in *injection) hoardMessages(ctx context.Context) error {
 
 func (in *injection) backlog(ctx context.Context) error {
 	b := in.newBallast(in.target)
-	if err := in.patiently(ctx, b.create); err != nil {
+	if err := in.withRetries(ctx, b.create); err != nil {
 		return err
 	}
 	var sent atomic.Int64

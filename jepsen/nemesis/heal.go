@@ -14,10 +14,10 @@ import (
 var ErrNoRecovery = errors.New("the cluster did not recover")
 
 const (
-	// patience bounds each wait for the cluster. No busy machine explains it; whether recovery
+	// timeout bounds each wait for the cluster. No busy machine explains it; whether recovery
 	// was quick is for the checkers to say.
-	patience = 90 * time.Second
-	poll     = 50 * time.Millisecond
+	timeout = 90 * time.Second
+	poll    = 50 * time.Millisecond
 )
 
 // Heal finishes the healing of a step that was interrupted, starts the nodes that are down, and
@@ -26,7 +26,7 @@ func (c *Cluster) Heal(ctx context.Context) error {
 	if err := c.repair(ctx); err != nil {
 		return err
 	}
-	if err := c.patiently(ctx, c.awaitServing); err != nil {
+	if err := c.withRetries(ctx, c.awaitServing); err != nil {
 		return err
 	}
 	for _, n := range c.Nodes() {
@@ -51,13 +51,13 @@ func (c *Cluster) repair(ctx context.Context) error {
 	if err := c.workOff(ctx, &c.repairs); err != nil {
 		return err
 	}
-	return c.patiently(ctx, func(ctx context.Context) error { return launch(ctx, c.Nodes()...) })
+	return c.withRetries(ctx, func(ctx context.Context) error { return launch(ctx, c.Nodes()...) })
 }
 
 // workOff does tasks in order. One that fails stays, with those behind it.
 func (c *Cluster) workOff(ctx context.Context, tasks *[]func(context.Context) error) error {
 	for ; len(*tasks) > 0; *tasks = (*tasks)[1:] {
-		if err := c.patiently(ctx, (*tasks)[0]); err != nil {
+		if err := c.withRetries(ctx, (*tasks)[0]); err != nil {
 			return err
 		}
 	}
@@ -79,12 +79,12 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 	}
 }
 
-// patiently runs what a sound cluster lets succeed. Its failure is ErrNoRecovery, unless ctx has ended.
-func (c *Cluster) patiently(ctx context.Context, f func(context.Context) error) error {
+// withRetries runs what a sound cluster lets succeed. Its failure is ErrNoRecovery, unless ctx has ended.
+func (c *Cluster) withRetries(ctx context.Context, f func(context.Context) error) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	limited, cancel := context.WithTimeout(ctx, patience)
+	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	err := f(limited)
 	if err == nil {
@@ -106,7 +106,7 @@ func (c *Cluster) patiently(ctx context.Context, f func(context.Context) error) 
 
 // leader waits until one of the given nodes, by default of all, leads.
 func (c *Cluster) leader(ctx context.Context, among ...*fault.Node) (n *fault.Node, err error) {
-	err = c.patiently(ctx, func(ctx context.Context) error {
+	err = c.withRetries(ctx, func(ctx context.Context) error {
 		n, err = c.Leader(ctx, among...)
 		return err
 	})

@@ -54,7 +54,7 @@ func (in *injection) restart(ctx context.Context) error {
 
 // stop ends a node by SIGTERM. OnExit hears of another exit code than 0.
 func (c *Cluster) stop(ctx context.Context, n *fault.Node) error {
-	return c.patiently(ctx, func(ctx context.Context) error {
+	return c.withRetries(ctx, func(ctx context.Context) error {
 		_, err := n.Stop(ctx)
 		return err
 	})

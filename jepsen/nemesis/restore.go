@@ -34,7 +34,7 @@ func (in *injection) restore(ctx context.Context) error {
 		return err
 	}
 	for _, label := range []string{"after the first restore", "after the second restore"} {
-		err := in.patiently(ctx, func(ctx context.Context) error { return four.Restore(ctx, spare, backup, in.MasterKeyFlags()...) })
+		err := in.withRetries(ctx, func(ctx context.Context) error { return four.Restore(ctx, spare, backup, in.MasterKeyFlags()...) })
 		if err != nil {
 			return err
 		}
@@ -49,7 +49,7 @@ func (in *injection) restore(ctx context.Context) error {
 
 // tryRequests runs requests that cannot be retried. If one fails, nothing is proved either way.
 func tryRequests(ctx context.Context, requests func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	err := requests(ctx)
 	if err == nil || errors.Is(err, ErrBadRestore) {

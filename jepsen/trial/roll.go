@@ -19,8 +19,8 @@ const (
 	rollResult = "Roll-Result"
 	rollDone   = "done"
 
-	// rollPatience is how long a node may take to be spared, and to be ready again.
-	rollPatience = 2 * time.Minute
+	// rollTimeout is how long a node may take to be spared, and to be ready again.
+	rollTimeout = 2 * time.Minute
 
 	readyPoll = 50 * time.Millisecond
 )
@@ -117,7 +117,7 @@ func (t *trial) drain(ctx context.Context, progress io.Writer, i int) error {
 	child := t.children[i]
 	child.drained.Store(true)
 	defer child.drained.Store(false)
-	cmd := exec.CommandContext(ctx, t.binary, "drain", "--admin", t.admin(i), "--wait", rollPatience.String())
+	cmd := exec.CommandContext(ctx, t.binary, "drain", "--admin", t.admin(i), "--wait", rollTimeout.String())
 	cmd.Stdout, cmd.Stderr = progress, progress
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("%s: %w", strings.Join(cmd.Args, " "), err)
@@ -133,14 +133,14 @@ func (t *trial) bringUp(ctx context.Context, progress io.Writer, which ...int) e
 			return err
 		}
 	}
-	deadline := time.After(rollPatience)
+	deadline := time.After(rollTimeout)
 	for _, i := range which {
 		for t.checkReady(ctx, i) != nil {
 			select {
 			case <-t.children[i].ended:
 				return fmt.Errorf("n%d exited, so the remaining nodes were not restarted: see %s.log", i, t.directory(i))
 			case <-deadline:
-				return fmt.Errorf("n%d is not ready after %v, so the remaining nodes were not restarted: see %s.log", i, rollPatience, t.directory(i))
+				return fmt.Errorf("n%d is not ready after %v, so the remaining nodes were not restarted: see %s.log", i, rollTimeout, t.directory(i))
 			case <-time.After(readyPoll):
 			}
 		}

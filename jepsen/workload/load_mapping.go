@@ -20,9 +20,9 @@ const (
 	functionTimeout = time.Second
 	// maxMappingRate is what the mappings can process while the function misbehaves.
 	maxMappingRate = 10
-	// mappingPatience is how long a mapping may delete nothing in the drain. It outlasts the
+	// mappingTimeout is how long a mapping may delete nothing in the drain. It outlasts the
 	// backoff of a mapping, which is at most 30 s.
-	mappingPatience = time.Minute
+	mappingTimeout = time.Minute
 )
 
 // mappingLoad sends to queues that only event source mappings consume.
@@ -133,7 +133,7 @@ func (l *mappingLoad) Drain(ctx context.Context) error {
 // awaitEmpty returns when a queue is empty, or has not shrunk for so long that the checks should report it.
 func (c *Client) awaitEmpty(ctx context.Context, q Queue) error {
 	const interval = drainWait / 4
-	for left, waited := -1, time.Duration(0); left != 0 && waited < mappingPatience; waited += interval {
+	for left, waited := -1, time.Duration(0); left != 0 && waited < mappingTimeout; waited += interval {
 		if !ctxtime.Sleep(ctx, interval) {
 			return context.Cause(ctx)
 		}

@@ -20,9 +20,9 @@ const (
 	shortLease = 2 * time.Second
 	// longest is the longest lease or delay, in seconds: it outlasts a restart.
 	longest = 12
-	// drainPatience is for how long a queue that counts messages may hand out none before
+	// drainTimeout is for how long a queue that counts messages may hand out none before
 	// the drain leaves them to the checks.
-	drainPatience = 3 * longest * time.Second
+	drainTimeout = 3 * longest * time.Second
 )
 
 // queueLoad is a Load of some queues and of clients in roles.
@@ -183,7 +183,7 @@ func (c *Client) emptyQueue(ctx context.Context, q Queue) error {
 		case o.Outcome != history.OK:
 			inVain = 0
 			ctxtime.Sleep(ctx, drainWait/4)
-		case o.Visible+o.InFlight+o.Delayed == 0, inVain >= drainPatience:
+		case o.Visible+o.InFlight+o.Delayed == 0, inVain >= drainTimeout:
 			return nil
 		}
 	}

@@ -115,7 +115,7 @@ func beginRequest(t *testing.T, port net.Listener) net.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = client.Close() })
-	if err := client.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := client.SetDeadline(time.Now().Add(timeout)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := io.WriteString(client, "GET /health/live HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
@@ -225,7 +225,7 @@ func TestHangupDuringStart(t *testing.T) {
 	}
 	select {
 	case <-b.hangup:
-	case <-time.After(patience):
+	case <-time.After(timeout):
 		t.Error("the hangup was lost")
 	}
 	b.stop()

@@ -29,17 +29,17 @@ func maxConnections() int {
 	return int(min(limit.Cur/4*3, most))
 }
 
-// patientListener goes on when a connection could not be accepted for want of file
+// retryingListener goes on when a connection could not be accepted for want of file
 // descriptors or memory. Otherwise a client that opens many connections could end
 // the node: what serves a port ends with the first error.
-type patientListener struct {
+type retryingListener struct {
 	net.Listener
 	log  *slog.Logger
 	said time.Time // when it was logged last; Accept has one caller
 }
 
 // Accept implements net.Listener.
-func (l *patientListener) Accept() (net.Conn, error) {
+func (l *retryingListener) Accept() (net.Conn, error) {
 	for {
 		conn, err := l.Listener.Accept()
 		if !isPassing(err) {

@@ -34,7 +34,7 @@ func TestPortOutlivesWantOfDescriptors(t *testing.T) {
 	}
 	defer func() { _ = inner.Close() }()
 	var logged bytes.Buffer
-	ln := &patientListener{
+	ln := &retryingListener{
 		Listener: &poorListener{inner, []error{syscall.EMFILE, syscall.ENFILE, syscall.ECONNABORTED, syscall.EINVAL}},
 		log:      slog.New(slog.NewTextHandler(&logged, nil)),
 	}

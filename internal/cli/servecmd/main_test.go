@@ -23,9 +23,9 @@ func writeFile(t *testing.T, path, text string) {
 	}
 }
 
-// patience is how long a test waits for what should come at once: a machine that has
+// timeout is how long a test waits for what should come at once: a machine that has
 // stood still, or has ten times too much to do, is no fault of the broker.
-const patience = time.Minute
+const timeout = time.Minute
 
 // newServeFlags are the flags of a command line of serve.
 func newServeFlags(t *testing.T, args ...string) *serveFlags {

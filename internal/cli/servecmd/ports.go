@@ -13,7 +13,7 @@ func (b *broker) listen(f *serveFlags) (err error) {
 	if b.apiPort, err = net.Listen("tcp", f.Listen); err != nil {
 		return fmt.Errorf("open API port: %w", withPortAdvice(err, "--listen"))
 	}
-	b.apiPort = &patientListener{Listener: b.apiPort, log: b.log}
+	b.apiPort = &retryingListener{Listener: b.apiPort, log: b.log}
 	if b.adminPort, err = net.Listen("tcp", f.Admin); err != nil {
 		return fmt.Errorf("open admin port: %w", withPortAdvice(err, "--admin"))
 	}
@@ -28,7 +28,7 @@ func (b *broker) listen(f *serveFlags) (err error) {
 		}
 		return withPortAdvice(err, "--cluster")
 	}
-	b.peerPort = &patientListener{Listener: peerPort, log: b.log}
+	b.peerPort = &retryingListener{Listener: peerPort, log: b.log}
 	return nil
 }
 

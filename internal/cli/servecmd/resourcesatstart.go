@@ -28,8 +28,8 @@ const (
 	resourcesFirstRetry = 500 * time.Millisecond
 	resourcesLastRetry  = 30 * time.Second
 
-	// versionPatience is how long a new cluster's state version may take to rise. Some attributes need a recent one.
-	versionPatience = 5 * time.Second
+	// versionTimeout is how long a new cluster's state version may take to rise. Some attributes need a recent one.
+	versionTimeout = 5 * time.Second
 
 	obstacleApplying = "applying the resources file"
 	obstacleRejected = "the resources file could not be applied; see holdfast doctor"
@@ -124,7 +124,7 @@ func (b *broker) awaitCluster(ctx context.Context) bool {
 		}
 		s := b.node.Settings()
 		final := s.Version == raftfsm.StateVersion || s.Version == s.VersionLimit
-		if waited += resourcesPoll; final || !b.isNewCluster() || waited > versionPatience {
+		if waited += resourcesPoll; final || !b.isNewCluster() || waited > versionTimeout {
 			return true
 		}
 	}

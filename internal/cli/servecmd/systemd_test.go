@@ -52,7 +52,7 @@ func playSystemd(t *testing.T) (next func() string) {
 	t.Setenv("WATCHDOG_USEC", "")
 	return func() string {
 		t.Helper()
-		socket.SetReadDeadline(time.Now().Add(patience))
+		socket.SetReadDeadline(time.Now().Add(timeout))
 		buffer := make([]byte, 4096)
 		n, _, err := socket.ReadFrom(buffer)
 		if err != nil {

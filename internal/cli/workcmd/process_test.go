@@ -69,7 +69,7 @@ func testResults(q *queue) {
 	_, address, _ := strings.Cut(w.await("serving metrics"), "address=")
 	w.await("retried")
 	want := fmt.Sprintf(`holdfast_work_messages_total{outcome="failed",queue=%q} 2`, q.name)
-	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
 		response := must(http.Get("http://" + address + "/metrics"))
 		metrics := string(must(io.ReadAll(response.Body)))
 		if response.Body.Close(); strings.Contains(metrics, want) {
@@ -259,7 +259,7 @@ func (q *queue) startOn(queue string, args ...string) *process {
 		q.Fatal(err)
 	}
 	defer stdout.Close()
-	output.SetReadDeadline(time.Now().Add(patience))
+	output.SetReadDeadline(time.Now().Add(timeout))
 	cmd := exec.Command(q.binary, append([]string{"work", queue, "--endpoint", q.endpoint}, args...)...)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = stdout, stdout, &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {

@@ -20,7 +20,7 @@ import (
 	"holdfast.internal/work"
 )
 
-const patience = time.Minute
+const timeout = time.Minute
 
 // scriptRunner returns a runner, and the read end of its commands' output. That reaches EOF when
 // the runner's stdout is closed and all processes have exited.
@@ -29,7 +29,7 @@ func scriptRunner(t *testing.T, script string) (*runner, *os.File) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	output.SetReadDeadline(time.Now().Add(patience))
+	output.SetReadDeadline(time.Now().Add(timeout))
 	worker, stop := context.WithCancelCause(t.Context())
 	t.Cleanup(func() { stop(nil); output.Close(); stdout.Close() })
 	return &runner{

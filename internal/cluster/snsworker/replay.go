@@ -19,9 +19,9 @@ const (
 	replayLook = 100 * time.Millisecond
 	// ReplayRetry is the pause of a replay before a record that could not be read.
 	ReplayRetry = 10 * time.Second
-	// ReplayPatience is how long it waits for a member that may still have that record. The
+	// ReplayTimeout is how long it waits for a member that may still have that record. The
 	// subscription gets nothing meanwhile, and a later replay can bring what is skipped.
-	ReplayPatience = 5 * time.Minute
+	ReplayTimeout = 5 * time.Minute
 )
 
 // replayer advances the replays of archives and the redrives of targets while this node leads: it
@@ -130,7 +130,7 @@ func (r *replayer) unreadable(ctx context.Context, plan *sns.ReplayPlan, body ui
 	if !known {
 		stall.since = r.node.Elapsed()
 	}
-	if r.node.Elapsed()-stall.since >= ReplayPatience || r.node.IsBodyLost(ctx, body) {
+	if r.node.Elapsed()-stall.since >= ReplayTimeout || r.node.IsBodyLost(ctx, body) {
 		log.Error("replay skipped a message because no member can read its body", "sequence", sns.SequenceText(plan.Skip()))
 		return
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	startPatience = 3 * time.Minute
-	patience      = 30 * time.Second // how long a turn may overrun
+	startTimeout = 3 * time.Minute
+	timeout      = 30 * time.Second // how long a turn may overrun
 )
 
 // comparison is one run and what it has found.
@@ -60,7 +60,7 @@ func (c *comparison) compare(ctx context.Context, nodes int) (err error) {
 		}
 		defer func() { err = errors.Join(err, e.site.close()) }()
 		c.say("starting %s, %s", b.name, sizeName(nodes))
-		starting, cancel := context.WithTimeout(ctx, startPatience)
+		starting, cancel := context.WithTimeout(ctx, startTimeout)
 		e.server, err = b.start(starting, e.site)
 		cancel()
 		if err != nil {
@@ -135,7 +135,7 @@ func (c *comparison) measure(ctx context.Context, e entrant, w work, round int, 
 }
 
 func (e entrant) run(ctx context.Context, w work, d time.Duration, idle []int) (s sample, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 3*d+patience)
+	ctx, cancel := context.WithTimeout(ctx, 3*d+timeout)
 	defer cancel()
 	if s.sync, err = turn.SyncTime(e.site.dir); err != nil {
 		return s, err
@@ -185,7 +185,7 @@ func (c *comparison) crossCheck(ctx context.Context, e entrant) {
 	}
 	c.say("cross-checking %s with its own load tool", e.name)
 	settle(ctx, c.duration)
-	ctx, cancel := context.WithTimeout(ctx, 10*c.duration+patience)
+	ctx, cancel := context.WithTimeout(ctx, 10*c.duration+timeout)
 	defer cancel()
 	ours := p.row(e.id).rate()
 	tool, rate, err := checker.crossCheck(ctx, 2*c.duration, ours)

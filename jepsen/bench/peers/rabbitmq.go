@@ -175,7 +175,7 @@ func (q *rabbitQueue) close() {
 	if q.manager != nil {
 		_, _ = q.manager.QueueDelete(q.name, false, false, false)
 	}
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(timeout)
 	for _, conn := range q.connections {
 		_ = conn.CloseDeadline(deadline)
 	}

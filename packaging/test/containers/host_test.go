@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	patience = 3 * time.Minute
+	timeout = 3 * time.Minute
 
 	// outerMounts is the variable by which a test knows that it has left that namespace.
 	outerMounts = "TEST_OUTER_MOUNTS"
@@ -180,7 +180,7 @@ func (p *process) output() string {
 
 func await(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !done(); time.Sleep(200 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); !done(); time.Sleep(200 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("waited in vain for %s", what)
 		}

@@ -17,8 +17,8 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// patience is how long a script may take at low priority on a busy machine.
-const patience = 10 * time.Minute
+// timeout is how long a script may take at low priority on a busy machine.
+const timeout = 10 * time.Minute
 
 // prelude opens each script. `await PID URL` waits for a server, as long as that runs.
 const prelude = `
@@ -82,7 +82,7 @@ func boot(t *testing.T, directories ...string) (pid int) {
 
 // try returns the output of a script. What that leaves running must write elsewhere.
 func (m *machine) try(script string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(m.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(m.t.Context(), timeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, "nsenter", append([]string{
 		"--target", strconv.Itoa(m.pid), "--mount", "--net", "--pid", "--root", "--wd",

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// unreachablePatience lets a function restart without a finding.
-const unreachablePatience = time.Minute
+// unreachableTimeout lets a function restart without a finding.
+const unreachableTimeout = time.Minute
 
 var mappingLimit = adminapi.SharedLimit{
 	Limit: lambda.MaxMappings, Kind: "mapping-limit", Plural: "event source mappings", Remedy: "Delete mappings that are no longer needed.",
@@ -108,7 +108,7 @@ func stalled(m lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) (t
 		cause = "the queue does not exist. Create the queue again, or delete the mapping."
 	case stats.Stall == lambdaworker.StallNoURL:
 		cause = "the function is not in the lambda setting. Add its URL there, or delete the mapping."
-	case stats.Stall == lambdaworker.StallUnreachable && now.Sub(since) >= unreachablePatience:
+	case stats.Stall == lambdaworker.StallUnreachable && now.Sub(since) >= unreachableTimeout:
 		cause = "the function is unreachable. Messages stay in the queue, and the mapping resumes when the function responds."
 	default:
 		return trouble.Problem{}, false
