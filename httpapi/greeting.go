@@ -18,7 +18,7 @@ var greetingTemplate = template.Must(template.New("greeting").Parse(greetingSour
 // serveGreeting tells a person who opens the port in a browser where the console is, and
 // reports whether it was one.
 func (s *Server) serveGreeting(ctx *fasthttp.RequestCtx) bool {
-	if !isBareVisit(&ctx.Request) {
+	if !isBareRequest(&ctx.Request) {
 		return false
 	}
 	var console string
@@ -36,8 +36,8 @@ func (s *Server) serveGreeting(ctx *fasthttp.RequestCtx) bool {
 	return true
 }
 
-// isBareVisit reports whether a request is a browser's navigation with nothing in it that could name an action.
-func isBareVisit(r *fasthttp.Request) bool {
+// isBareRequest reports whether a request is a browser's navigation with nothing in it that could name an action.
+func isBareRequest(r *fasthttp.Request) bool {
 	h := &r.Header
 	return h.IsGet() && string(h.RequestURI()) == "/" && len(r.Body()) == 0 &&
 		awsapi.AcceptsHTML(h) && !awsapi.NeedsPreflight(h)

@@ -11,11 +11,11 @@ import (
 )
 
 // note adds a parameter to the audit event of a request. Those of its path are there anyway.
-func note(r *http.Request, name string, value any) { visitOf(r).parameters[name] = value }
+func note(r *http.Request, name string, value any) { requestOf(r).parameters[name] = value }
 
 // record writes the audit event when the answer begins: of every change, sensitive read and
 // denial. Of other errors it keeps the status only, since their texts may repeat the request.
-func (v *visit) record(status int) {
+func (v *request) record(status int) {
 	if v.recorded {
 		return
 	}

@@ -30,8 +30,8 @@ func (s *server) postAWS(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, err)
 		return
 	}
-	defer response.Body.Close() //nolint:errcheck // it is in memory
-	visitOf(r).recorded = true  // the API has audited it
+	defer response.Body.Close()  //nolint:errcheck // it is in memory
+	requestOf(r).recorded = true // the API has audited it
 	maps.Copy(w.Header(), response.Header)
 	w.WriteHeader(response.StatusCode)
 	if _, err := io.Copy(w, response.Body); err != nil {
@@ -63,8 +63,8 @@ func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
 	case c.user != nil:
 		p.KeyID, p.UserID = c.keyID, c.user.ID
 		if !enforced { // the API checks no policy then, but this port always does
-			visitOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), adminapi.ActionAdmin)
-			return p, visitOf(r).denial
+			requestOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), adminapi.ActionAdmin)
+			return p, requestOf(r).denial
 		}
 	case !arns.IsAccountID(p.Account):
 		return p, refusef(http.StatusBadRequest, "invalid account ID %.64q: expected 12 digits", p.Account)

@@ -47,8 +47,8 @@ func (a Access) dependsOnSetting(r *http.Request) bool {
 // guard serves a route to those whom its rule lets in.
 func (s *server) guard(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		v := &visit{ResponseWriter: w, server: s, route: route, parameters: map[string]any{}}
-		v.request = r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
+		v := &request{ResponseWriter: w, server: s, route: route, parameters: map[string]any{}}
+		v.request = r.WithContext(context.WithValue(r.Context(), requestContextKey{}, v))
 		if err := s.admit(v); err != nil {
 			v.refuse(err)
 			return
@@ -58,7 +58,7 @@ func (s *server) guard(route adminapi.Route) http.HandlerFunc {
 	}
 }
 
-func (s *server) admit(v *visit) (err error) {
+func (s *server) admit(v *request) (err error) {
 	r := v.request
 	if session, ok := r.Context().Value(sessionKey{}).(*Session); ok {
 		v.caller = session.caller

@@ -25,7 +25,7 @@ func (s *server) withIdentities(handle identityHandler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		answer, err := serve(r)
 		if refusal := asRefusal(err); refusal != nil && refusal.status == http.StatusForbidden {
-			visitOf(r).refuse(err)
+			requestOf(r).refuse(err)
 			return
 		}
 		if err != nil {
@@ -50,7 +50,7 @@ func (s *server) update(r *http.Request, update iam.Update) (Committed, error) {
 	if outcome.Err != nil {
 		return Committed{}, outcome.Err
 	}
-	s.Logger.Info("identities changed", "action", visitOf(r).route.Name, "path", r.URL.Path, "index", outcome.Index)
+	s.Logger.Info("identities changed", "action", requestOf(r).route.Name, "path", r.URL.Path, "index", outcome.Index)
 	return Committed{Index: outcome.Index}, nil
 }
 

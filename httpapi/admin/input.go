@@ -17,7 +17,7 @@ const maxBody = 1 << 20
 
 // readBody returns the request body, which it reads only once, and rewinds r.Body.
 func readBody(r *http.Request) (body []byte, err error) {
-	v := visitOf(r)
+	v := requestOf(r)
 	if v.body == nil {
 		if v.body, err = readLimited(r, max(maxBody, v.route.Rule.MaxBody)); err != nil {
 			return nil, err

@@ -105,7 +105,7 @@ func (s *server) postRedrive(w http.ResponseWriter, r *http.Request) {
 	}
 	note(r, "to", wanted.To)
 	if err := s.permitRedrive(r, destination); err != nil {
-		visitOf(r).refuse(err)
+		requestOf(r).refuse(err)
 		return
 	}
 	if wanted.MessageID != "" {

@@ -18,7 +18,7 @@ func (s *server) nodeRoutes() []adminapi.Route {
 		adminapi.NewRoute("GET /history", "GetTotalHistory", adminapi.Readers(adminapi.QueryAccount), s.whenReady(s.getTotalHistory)),
 		adminapi.NewRoute("GET /tasks", "ListRunningTasks", adminapi.Readers(ownAccount), s.whenReady(s.getRunningTasks)),
 		adminapi.NewRoute("GET /caller", "GetCaller", anyCaller, s.whenReady(s.getCaller)).In(adminhttp.Control),
-		adminapi.NewRoute("POST /sign-in-codes", "CreateSignInCode", visitors, s.postSignInCode),
+		adminapi.NewRoute("POST /sign-in-codes", "CreateSignInCode", consoleUsers, s.postSignInCode),
 		adminapi.NewRoute("POST /aws/{account}", "CallAPI", awsCallers, s.postAWS).In(adminhttp.Actions),
 		adminapi.NewRoute("GET /members", "ListMembers", operatorOnly, s.getMembers).In(adminhttp.Control),
 		adminapi.NewRoute("POST /members", "AddMember", operatorOnly, s.postMember(cluster.AddMember)),

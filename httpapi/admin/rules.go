@@ -25,7 +25,7 @@ var (
 	anyCaller     = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeMetrics, iam.ScopeRead}, Target: ownAccount}
 	scrapers      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeMetrics, iam.ScopeRead}, Leaderless: true}
 	monitors      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Leaderless: true}
-	visitors      = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: ownAccount, Leaderless: true}
+	consoleUsers  = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: ownAccount, Leaderless: true}
 	dryRunReaders = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: pathTopic, Actions: []string{adminapi.ActionRead}, Sensitive: true}
 	publishers    = adminapi.Admins(pathTopic, "sns:Publish")
 	tailReaders   = adminapi.Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: pathQueue, Actions: []string{adminapi.ActionRead}, Stream: true}

@@ -261,14 +261,14 @@ func (s *server) refuse(w http.ResponseWriter, status int, text string) {
 
 func (s *server) answer(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
-	visit, guarded := w.(*visit)
-	if !guarded || visit.recorded { // its header is out
+	request, guarded := w.(*request)
+	if !guarded || request.recorded { // its header is out
 		s.write(w, v)
 		return
 	}
 	var body bytes.Buffer
 	s.write(&body, v)
-	if err := gzipped.Write(w, visit.request, http.StatusOK, body.Bytes()); err != nil {
+	if err := gzipped.Write(w, request.request, http.StatusOK, body.Bytes()); err != nil {
 		s.Logger.Debug("admin client disconnected", "err", err)
 	}
 }

@@ -142,7 +142,7 @@ func isForwarding(header string) bool {
 // conclude audits a step of the console that is no route, and makes a *RouteError of its denial.
 func (s *server) conclude(r *http.Request, name string, c caller, denial error) error {
 	answer := newReply()
-	v := &visit{ResponseWriter: answer, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, request: r, caller: c}
+	v := &request{ResponseWriter: answer, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, request: r, caller: c}
 	if denial != nil {
 		v.refuse(denial)
 	}

@@ -84,7 +84,7 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 	start := sns.StartRedrive{Subscription: key, Rate: wanted.Rate}
 	if wanted.Former != "" {
 		if !callerOf(r).isOperator() { // nothing shows that the id was of this topic, or the queue is the caller's to read
-			visitOf(r).refuse(refusef(http.StatusForbidden, "a redrive from a former subscription requires the root key or a token with scope admin"))
+			requestOf(r).refuse(refusef(http.StatusForbidden, "a redrive from a former subscription requires the root key or a token with scope admin"))
 			return
 		}
 		former, err := s.keyOf(wanted.Former)
@@ -96,7 +96,7 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 	}
 	command, err := s.permitSubscriptionRedrive(r, start)
 	if err != nil {
-		visitOf(r).refuse(err)
+		requestOf(r).refuse(err)
 		return
 	}
 	if _, index, ok := s.do(w, r, command); ok {

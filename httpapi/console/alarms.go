@@ -37,7 +37,7 @@ func (a alarmRow) Tone() string {
 }
 
 // alarmsPage lists the alarms. A port without their service has none.
-func alarmsPage(v *visit) error {
+func alarmsPage(v *request) error {
 	page := struct {
 		cloudwatchadmin.AlarmList
 		Query      viewQuery
@@ -55,7 +55,7 @@ func alarmsPage(v *visit) error {
 	return v.render(view{Template: "alarms.html", Title: "Alarms", Section: "alarms", Data: page, Every: alarmsEvery, Live: func() live { return values }})
 }
 
-func alarmPage(v *visit) error {
+func alarmPage(v *request) error {
 	var page struct {
 		cloudwatchadmin.AlarmDetails
 		Row alarmRow
@@ -77,7 +77,7 @@ type alarmCard struct {
 }
 
 // alarmsOn also adds the alarms' states to the live values. It finds none if the visitor may not list alarms.
-func (v *visit) alarmsOn(kind, account, name string, cells map[string]string) (card alarmCard, err error) {
+func (v *request) alarmsOn(kind, account, name string, cells map[string]string) (card alarmCard, err error) {
 	path := "/alarms" + viewQuery{"account": account, kind: name}.With()
 	if v.may(http.MethodGet, path) != nil {
 		return card, nil

@@ -15,7 +15,7 @@ type api struct {
 }
 
 // api returns clients for an account. Changes go through resourceForm.serve, which checks the method and the mode.
-func (v *visit) api(account string) *api {
+func (v *request) api(account string) *api {
 	a := &api{}
 	a.Clients = awsclient.New(v.session.Caller.ARNs(), account, !v.session.Caller.QueuePoliciesEnforced, func(r *http.Request) (*http.Response, error) {
 		response, err := v.session.Do(r)
@@ -37,7 +37,7 @@ func (a *api) routeError(err error) *admin.RouteError {
 }
 
 // mayCall returns why the visitor cannot run an action on a queue or topic, or nil. The name is empty for a new one.
-func (v *visit) mayCall(action, account, name string) error {
+func (v *request) mayCall(action, account, name string) error {
 	if v.server.Mode != Full {
 		return errReadOnly
 	}

@@ -18,7 +18,7 @@ const busesEvery = 5 * time.Second
 // busRef names an event bus. The name is in the query of its pages, because ".." is a valid one.
 type busRef struct{ Account, Name string }
 
-func (v *visit) busRef() busRef {
+func (v *request) busRef() busRef {
 	return busRef{v.request.FormValue("account"), v.request.FormValue("name")}
 }
 
@@ -81,7 +81,7 @@ func busCells(b eventsadmin.Bus) map[string]string {
 }
 
 // busesPage lists the event buses. A port without their service has none.
-func busesPage(v *visit) error {
+func busesPage(v *request) error {
 	page := struct {
 		eventsadmin.BusList
 		liveCells
@@ -101,7 +101,7 @@ func busesPage(v *visit) error {
 	return v.render(view{Template: "buses.html", Title: "Event buses", Section: "buses", Data: page, Every: busesEvery, Live: page.values})
 }
 
-func busPage(v *visit) error {
+func busPage(v *request) error {
 	page := struct {
 		eventsadmin.RuleList
 		liveCells
@@ -136,7 +136,7 @@ func busPage(v *visit) error {
 	})
 }
 
-func (v *visit) targetFindings(query viewQuery, about func(trouble.Subject) bool) (urgent, advice []findingRow, err error) {
+func (v *request) targetFindings(query viewQuery, about func(trouble.Subject) bool) (urgent, advice []findingRow, err error) {
 	var found trouble.Selection
 	err = v.get("/trouble"+query.With("limit", admin.MaxFindings, "nodes", false), &found)
 	urgent, advice = splitAdvice(v.findingRows(slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return !about(f.Subject) })))
@@ -144,7 +144,7 @@ func (v *visit) targetFindings(query viewQuery, about func(trouble.Subject) bool
 }
 
 // busMatchPage responds to its form with a page, and no redirect: an event has no place in a URL.
-func busMatchPage(v *visit) error {
+func busMatchPage(v *request) error {
 	page := struct {
 		Ref     busRef
 		Event   eventsadmin.Event

@@ -21,7 +21,7 @@ type clusterData struct {
 	cells map[string]string
 }
 
-func clusterPage(v *visit) error {
+func clusterPage(v *request) error {
 	c := &clusterData{Admin: v.adminArgument(), nowMS: v.session.NowMS}
 	if err := v.get("/cluster", &c.Cluster); err != nil {
 		return err

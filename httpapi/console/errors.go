@@ -27,7 +27,7 @@ func statusOf(err error) int {
 }
 
 // noSuchPage forgives a slash at the end.
-func noSuchPage(v *visit) error {
+func noSuchPage(v *request) error {
 	if path, ok := strings.CutSuffix(v.path(), "/"); ok && v.request.Method == http.MethodGet {
 		return v.redirect(path)
 	}
@@ -41,7 +41,7 @@ type failure struct {
 }
 
 // queueToReturnTo is the page of the queue that the visit is about, unless that would fail likewise.
-func (v *visit) queueToReturnTo(status int) string {
+func (v *request) queueToReturnTo(status int) string {
 	switch status {
 	case http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound:
 		return ""
@@ -53,7 +53,7 @@ func (v *visit) queueToReturnTo(status int) string {
 }
 
 // fail shows an error.
-func (v *visit) fail(err error) {
+func (v *request) fail(err error) {
 	refusal, ok := errors.AsType[*admin.RouteError](err)
 	if !ok {
 		v.server.Logger.Error("console page failed", "page", v.request.Pattern, "err", err)

@@ -11,7 +11,7 @@ import (
 )
 
 // findingsPage has what the overview leaves out: advice, and trouble beyond its first screens.
-func findingsPage(v *visit) error {
+func findingsPage(v *request) error {
 	only, title, limit := "trouble", "Findings", admin.MaxFindings
 	if v.request.FormValue("only") == "advice" {
 		only, title, limit = "advice", "Recommendations", 100 // nearly every queue may have some
@@ -55,7 +55,7 @@ type findingRow struct {
 	Fix *action // nil unless the console can fix the problem for this visitor
 }
 
-func (v *visit) findingRows(findings []trouble.Finding) []findingRow {
+func (v *request) findingRows(findings []trouble.Finding) []findingRow {
 	rows := make([]findingRow, len(findings))
 	for i, f := range findings {
 		f.Text = bodies.Field(f.Text)
@@ -68,7 +68,7 @@ func (v *visit) findingRows(findings []trouble.Finding) []findingRow {
 }
 
 // fixFor returns the form that fixes a finding, or the zero action.
-func (v *visit) fixFor(f trouble.Finding) action {
+func (v *request) fixFor(f trouble.Finding) action {
 	account, name := f.Subject.Account, f.Subject.Name
 	switch q := (queueRef{account, name}); string(f.Subject.Type) + " " + f.Kind {
 	case "queue dead-letters", "queue move-task-failed":

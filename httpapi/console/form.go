@@ -63,7 +63,7 @@ type resourceForm struct {
 }
 
 // load fills the form with the current values, and then with what was submitted.
-func (f *resourceForm) load(v *visit, current map[string]string) {
+func (f *resourceForm) load(v *request, current map[string]string) {
 	f.Values, f.Original = map[string]string{}, map[string]string{}
 	posted := v.request.PostForm
 	for _, group := range f.Groups {
@@ -150,7 +150,7 @@ func (f *resourceForm) Input(of field) formInput {
 }
 
 // serve shows the form, or submits it. Save returns the path to redirect to.
-func (f *resourceForm) serve(v *visit, save func(*api) (string, error)) error {
+func (f *resourceForm) serve(v *request, save func(*api) (string, error)) error {
 	if v.request.Method == http.MethodPost { // only a POST has had its origin checked
 		next, problem := f.submit(v, save)
 		if problem == nil {
@@ -163,7 +163,7 @@ func (f *resourceForm) serve(v *visit, save func(*api) (string, error)) error {
 	return v.render(f.frame)
 }
 
-func (f *resourceForm) submit(v *visit, save func(*api) (string, error)) (string, *admin.RouteError) {
+func (f *resourceForm) submit(v *request, save func(*api) (string, error)) (string, *admin.RouteError) {
 	a := v.api(f.Account)
 	if v.server.Mode != Full {
 		return "", a.routeError(errReadOnly)
@@ -175,7 +175,7 @@ func (f *resourceForm) submit(v *visit, save func(*api) (string, error)) (string
 	return next, nil
 }
 
-func (f *resourceForm) suggestQueues(v *visit) {
+func (f *resourceForm) suggestQueues(v *request) {
 	wanted := slices.ContainsFunc(f.Groups, func(group fieldGroup) bool {
 		return slices.ContainsFunc(group.Fields, func(field field) bool { return field.Kind == queueField })
 	})

@@ -22,13 +22,13 @@ var (
 )
 
 // button leads to the form. It passes on the account that a list is filtered by.
-func (c creation) button(v *visit) action {
+func (c creation) button(v *request) action {
 	query := v.viewQuery("account")
 	denied := v.mayCall(c.action, cmp.Or(query["account"], v.session.Caller.Account), "")
 	return action{Label: "Create " + c.noun, Path: pathOf(c.section, "create") + query.With(), Primary: true, Denied: denied}
 }
 
-func (c creation) form(v *visit, groups []fieldGroup) *resourceForm {
+func (c creation) form(v *request, groups []fieldGroup) *resourceForm {
 	details := fieldGroup{Legend: "Details", Fields: []field{
 		{
 			Name: "Name", Label: "Name", Parameter: true, Required: true,
@@ -55,7 +55,7 @@ func (c creation) form(v *visit, groups []fieldGroup) *resourceForm {
 
 // check returns the name and type from a submitted form. The API accepts the name of a queue or topic that exists, so
 // that is rejected here, unless it was created after the form was opened: then this is the second half of a double click.
-func (c creation) check(v *visit, f *resourceForm) (name string, fifo bool, err error) {
+func (c creation) check(v *request, f *resourceForm) (name string, fifo bool, err error) {
 	name, fifo = f.value("Name"), f.value("Type") == "fifo"
 	switch {
 	case !arns.IsAccountID(f.Account):

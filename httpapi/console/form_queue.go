@@ -75,7 +75,7 @@ func editGroups(groups []fieldGroup, fifo bool, attributes map[string]string) []
 	return groups
 }
 
-func createQueue(v *visit) error {
+func createQueue(v *request) error {
 	f := queueCreation.form(v, queueGroups)
 	return f.serve(v, func(a *api) (string, error) {
 		name, fifo, err := queueCreation.check(v, f)
@@ -91,11 +91,11 @@ func createQueue(v *visit) error {
 	})
 }
 
-func (v *visit) editQueueButton(q queueRef) action {
+func (v *request) editQueueButton(q queueRef) action {
 	return action{Label: "Edit", Path: q.Path("edit"), Denied: v.mayCall("sqs:SetQueueAttributes", q.Account, q.Name)}
 }
 
-func editQueue(v *visit) error {
+func editQueue(v *request) error {
 	q := v.queueRef()
 	var queue admin.QueueDetails
 	if err := v.get(q.Path(), &queue); err != nil {

@@ -17,7 +17,7 @@ func savedPath(resource, kind string) string { return resource + "/saved?what=" 
 
 // savedPage reads no state, because the node that serves it may not have applied the change yet. Like outcomePage,
 // it accepts no free text from its URL.
-func savedPage(v *visit) error {
+func savedPage(v *request) error {
 	account, name, kind := v.request.PathValue("account"), v.request.PathValue("name"), v.request.FormValue("what")
 	title := savedTitles[kind]
 	if title == "" || !isDigits(account) || sns.ValidateTopicName(name, sns.IsFIFO(name)) != nil { // every queue name is a valid topic name

@@ -53,11 +53,11 @@ func subscriptionGroups(endpoint []field) []fieldGroup {
 	}
 }
 
-func (v *visit) subscribeButton(t shownTopic) action {
+func (v *request) subscribeButton(t shownTopic) action {
 	return action{Label: "Create subscription", Path: t.Path + "/subscribe", Denied: v.mayCall("sns:Subscribe", t.Account, t.Name)}
 }
 
-func createSubscription(v *visit) error {
+func createSubscription(v *request) error {
 	t, err := v.topic()
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func createSubscription(v *visit) error {
 	})
 }
 
-func editSubscription(v *visit) error {
+func editSubscription(v *request) error {
 	t, sub, err := v.subscription()
 	if err != nil {
 		return err
@@ -164,7 +164,7 @@ func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, 
 }
 
 // subscriptionValues reads the values of the form's fields.
-func (v *visit) subscriptionValues(account, arn string) (map[string]string, error) {
+func (v *request) subscriptionValues(account, arn string) (map[string]string, error) {
 	a := v.api(account)
 	got, err := a.SNS.GetSubscriptionAttributes(v.request.Context(), &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn})
 	if err != nil {
@@ -178,7 +178,7 @@ func (v *visit) subscriptionValues(account, arn string) (map[string]string, erro
 }
 
 // changedSubscriptionAttributes also prepares a newly chosen dead-letter queue.
-func (v *visit) changedSubscriptionAttributes(a *api, f *resourceForm, topicARN string) (map[string]string, error) {
+func (v *request) changedSubscriptionAttributes(a *api, f *resourceForm, topicARN string) (map[string]string, error) {
 	attributes := f.changedAttributes(false)
 	if !f.changed("DeadLetterQueue") {
 		return attributes, nil
@@ -194,7 +194,7 @@ func (v *visit) changedSubscriptionAttributes(a *api, f *resourceForm, topicARN 
 
 // prepareQueue checks that a queue exists, which SNS does not, and lets the topic send to it. It runs before the
 // subscription changes, so that no message is rejected in between.
-func (v *visit) prepareQueue(a *api, f *resourceForm, queueARN, topicARN string) error {
+func (v *request) prepareQueue(a *api, f *resourceForm, queueARN, topicARN string) error {
 	name, own := a.queueName(queueARN)
 	if !own || f.value("AllowTopic") != "true" {
 		return nil

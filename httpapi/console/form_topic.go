@@ -36,7 +36,7 @@ var deliveryPolicyField = field{
 	Name: "DeliveryPolicy", Label: "Delivery policy (HTTP/S)", Kind: documentField, Help: "JSON that defines how failed HTTP and HTTPS deliveries are retried.",
 }
 
-func createTopic(v *visit) error {
+func createTopic(v *request) error {
 	f := topicCreation.form(v, topicGroups)
 	return f.serve(v, func(a *api) (string, error) {
 		name, fifo, err := topicCreation.check(v, f)
@@ -52,11 +52,11 @@ func createTopic(v *visit) error {
 	})
 }
 
-func (v *visit) editTopicButton(account, name string) action {
+func (v *request) editTopicButton(account, name string) action {
 	return action{Label: "Edit", Path: pathOf("topics", account, name, "edit"), Denied: v.mayCall("sns:SetTopicAttributes", account, name)}
 }
 
-func editTopic(v *visit) error {
+func editTopic(v *request) error {
 	t, err := v.topic()
 	if err != nil {
 		return err

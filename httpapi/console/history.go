@@ -34,7 +34,7 @@ type plotRow struct {
 }
 
 // history reads the last hours of the queue or topic at a path, or of all queues for an empty path.
-func (v *visit) history(path string) (*charts, error) {
+func (v *request) history(path string) (*charts, error) {
 	var c charts
 	if err := v.get(path+"/history", &c.History); err != nil {
 		return nil, err

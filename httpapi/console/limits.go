@@ -7,13 +7,13 @@ import (
 )
 
 // limited runs a page within the limits of its class.
-func limited(p page) func(*visit) error {
+func limited(p page) func(*request) error {
 	switch p.pattern {
 	case "GET /cluster", // small, and needed most when the node is overloaded
 		"GET /queues/{account}/{name}/tail/events": // a stream, which its route limits
 		return p.serve
 	}
-	return func(v *visit) error {
+	return func(v *request) error {
 		leave, err := adminhttp.Enter(v.request.Context(), adminhttp.Pages)
 		if err != nil {
 			return refusef(http.StatusServiceUnavailable, "%v", err)

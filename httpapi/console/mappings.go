@@ -10,7 +10,7 @@ import (
 )
 
 // getOptional is get for the route of a service that the port may not have. Out then stays as it is.
-func (v *visit) getOptional(path string, out any) error {
+func (v *request) getOptional(path string, out any) error {
 	err := v.get(path, out)
 	if e, ok := errors.AsType[*admin.RouteError](err); ok && e.Status == http.StatusNotFound {
 		return nil

@@ -28,7 +28,7 @@ type goneMessage struct {
 	Now    *admin.Message // in the dead-letter queue
 }
 
-func messagePage(v *visit) error {
+func messagePage(v *request) error {
 	q := v.queueRef()
 	route, withheld := v.messageRoute(q)
 	data := &messageView{Ref: q, Withheld: withheld, Denied: v.denials(q), nowMS: v.session.NowMS}
@@ -44,11 +44,11 @@ func messagePage(v *visit) error {
 	return v.render(q.subview("message.html", "Message", data))
 }
 
-func (v *visit) sequenceHint() string { return v.viewQuery("sequence").With() }
+func (v *request) sequenceHint() string { return v.viewQuery("sequence").With() }
 
 // explainAbsence turns a 404 into a page that leads on. A dead letter keeps its id, so it is
 // found without a trace.
-func (v *visit) explainAbsence(err error, deadLetterQueue string) error {
+func (v *request) explainAbsence(err error, deadLetterQueue string) error {
 	if statusOf(err) != http.StatusNotFound {
 		return err
 	}
@@ -62,6 +62,6 @@ func (v *visit) explainAbsence(err error, deadLetterQueue string) error {
 	return v.render(page)
 }
 
-func messageDownload(v *visit) error {
+func messageDownload(v *request) error {
 	return v.pass(v.queueRef().Path("messages", v.request.PathValue("id"), "body") + v.sequenceHint())
 }

@@ -60,7 +60,7 @@ type offloaded struct {
 
 // body shows the body of a message: with ?raw as it is, with ?decode=2.1 also the second of its
 // strings that can be decoded, and the first in that one.
-func (v *visit) body(m admin.Message) bodyView {
+func (v *request) body(m admin.Message) bodyView {
 	at := func(below string) string {
 		return fmt.Sprintf("%s%s?sequence=%d", pathOf("queues", m.Account, m.Queue, "messages", m.MessageID), below, m.Sequence)
 	}
@@ -97,7 +97,7 @@ func (v *visit) body(m admin.Message) bodyView {
 // Last is the place of the layer that was opened last.
 func (b bodyView) Last() int { return len(b.Layers) - 1 }
 
-func (v *visit) notification(e *bodies.Envelope) *notification {
+func (v *request) notification(e *bodies.Envelope) *notification {
 	if e == nil {
 		return nil
 	}
@@ -112,7 +112,7 @@ func (v *visit) notification(e *bodies.Envelope) *notification {
 }
 
 // checkSignature goes by the certificates of this cluster; the URL in the envelope only names one.
-func (v *visit) checkSignature(e *bodies.Envelope) string {
+func (v *request) checkSignature(e *bodies.Envelope) string {
 	if e.Signature == "" {
 		return "none"
 	}
@@ -155,7 +155,7 @@ func offloadedOf(b *bodies.Body, attributes []admin.MessageAttribute) *offloaded
 }
 
 // decodedFile is the content of the last layer, as a file that no browser interprets.
-func decodedFile(v *visit) error {
+func decodedFile(v *request) error {
 	var m admin.Message
 	if err := v.get(v.queueRef().Path("messages", v.request.PathValue("id"))+v.sequenceHint(), &m); err != nil {
 		return err

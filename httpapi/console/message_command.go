@@ -26,7 +26,7 @@ type sendInput struct {
 }
 
 // messageCommand answers with a line for a shell that sends the message again, a dead letter to its source.
-func messageCommand(v *visit) error {
+func messageCommand(v *request) error {
 	q := v.queueRef()
 	var m admin.Message
 	if err := v.get(q.Path("messages", v.request.PathValue("id"))+v.sequenceHint(), &m); err != nil {

@@ -24,7 +24,7 @@ type messageList struct {
 	Problem   error  // why there is no list; the rest of the page stands
 }
 
-func (v *visit) listMessages(q queueRef, queue *admin.QueueDetails) messageList {
+func (v *request) listMessages(q queueRef, queue *admin.QueueDetails) messageList {
 	query := v.viewQuery("state", "text", "attribute", "group", "after")
 	list := messageList{Query: query, Searching: cmp.Or(query["text"], query["attribute"], query["group"]) != ""}
 	route := "metadata" // a poll shows no content, so it is nothing for the audit log

@@ -23,7 +23,7 @@ type outcome struct {
 	MessageID   string
 }
 
-func (v *visit) redirectToOutcome(o outcome) error {
+func (v *request) redirectToOutcome(o outcome) error {
 	query := url.Values{"what": {o.Kind}, "index": {o.Index}}
 	if o.Count > 0 {
 		query.Set("count", strconv.Itoa(o.Count))
@@ -35,7 +35,7 @@ func (v *visit) redirectToOutcome(o outcome) error {
 }
 
 // outcomePage takes no free text from its URL, which anybody can write.
-func outcomePage(v *visit) error {
+func outcomePage(v *request) error {
 	r := v.request
 	o := outcome{Kind: r.FormValue("what"), Index: r.FormValue("index"), MessageID: r.FormValue("id")}
 	o.Count, _ = strconv.Atoi(r.FormValue("count")) // some kinds have none
@@ -60,7 +60,7 @@ func isDigits(text string) bool {
 	return err == nil
 }
 
-func (v *visit) redriveCommand(flags string) string {
+func (v *request) redriveCommand(flags string) string {
 	q := v.queueRef()
 	command := trouble.CommandLine("holdfast", "queue", "redrive", "--account", q.Account) + " --admin " + v.adminArgument() + " " + flags
 	return command + " " + trouble.Operand(q.Name)

@@ -43,7 +43,7 @@ type overview struct {
 
 // overviewPage has the findings that `holdfast status` ends with: those on all nodes, and those
 // on queues and topics as this node sees them.
-func overviewPage(v *visit) error {
+func overviewPage(v *request) error {
 	o := &overview{
 		Ready:      len(v.session.NotReady) == 0,
 		FirstQueue: trouble.CommandLine("aws", "--endpoint-url", v.session.APIURL, "--region", v.session.Region, "sqs", "create-queue", "--queue-name", "hello"),
@@ -78,7 +78,7 @@ func overviewPage(v *visit) error {
 	})
 }
 
-func (o *overview) readQueues(v *visit) (found trouble.Selection, err error) {
+func (o *overview) readQueues(v *request) (found trouble.Selection, err error) {
 	if err := v.get(fmt.Sprintf("/trouble?only=trouble&nodes=false&cluster=true&limit=%d", overviewFindings), &found); err != nil {
 		return found, err
 	}
@@ -96,7 +96,7 @@ func (o *overview) readQueues(v *visit) (found trouble.Selection, err error) {
 }
 
 // readTotals reads the charts and, for a user, what the cluster's status would provide.
-func (o *overview) readTotals(v *visit) (err error) {
+func (o *overview) readTotals(v *request) (err error) {
 	if o.Cluster != nil && v.polled() {
 		return nil
 	}

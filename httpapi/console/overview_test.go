@@ -80,7 +80,7 @@ func TestOverviewOfMuchTrouble(t *testing.T) {
 	s.get("/findings").want(200, "q00", "q26")
 }
 
-func TestOverviewTotalsAndFixesDependOnTheVisitor(t *testing.T) {
+func TestOverviewTotalsAndFixesDependOnTheCaller(t *testing.T) {
 	s := newSite(t)
 	orders := s.queue("dead").source("orders")
 	orders.send("x")

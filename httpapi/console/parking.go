@@ -18,7 +18,7 @@ type parkedView struct {
 	Query viewQuery
 }
 
-func parkedPage(v *visit) error {
+func parkedPage(v *request) error {
 	q := v.queueRef()
 	c, err := v.prepare(http.MethodPost, q.Path("park"))
 	if err != nil {
@@ -31,7 +31,7 @@ func parkedPage(v *visit) error {
 	return v.renderWrite("parked.html", "Parked groups", data, nil)
 }
 
-func submitPark(v *visit) error {
+func submitPark(v *request) error {
 	park := admin.Park{Group: strings.TrimSpace(v.request.PostFormValue("group"))}
 	index, err := v.write(http.MethodPost, v.queueRef().Path("park"), park, nil)
 	if err != nil {
@@ -47,7 +47,7 @@ type unparkForm struct {
 }
 
 // unparkPage asks about the group whose first message has the sequence number ?head=, or else about all groups.
-func unparkPage(v *visit) error {
+func unparkPage(v *request) error {
 	c, err := v.prepare(http.MethodPost, v.queueRef().Path("unpark"))
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func unparkPage(v *visit) error {
 	return v.renderWrite("unpark.html", "Unpark", form, nil)
 }
 
-func (v *visit) parkedMessage(text string) (*admin.Message, error) {
+func (v *request) parkedMessage(text string) (*admin.Message, error) {
 	sequence, err := strconv.ParseUint(text, 10, 63)
 	if err != nil || sequence == 0 {
 		return nil, errNoPage
@@ -77,7 +77,7 @@ func (v *visit) parkedMessage(text string) (*admin.Message, error) {
 	return &found.Messages[0], nil
 }
 
-func submitUnpark(v *visit) error {
+func submitUnpark(v *request) error {
 	form := v.request.PostForm
 	if form.Has("all") {
 		return v.unparkAll()
@@ -91,12 +91,12 @@ func submitUnpark(v *visit) error {
 }
 
 // unparkAll always retries the first messages, because the visitor has not seen them.
-func (v *visit) unparkAll() error {
+func (v *request) unparkAll() error {
 	done := outcome{Kind: "unparked"}
-	for request := (admin.Unpark{All: true}); ; {
-		v.request.PostForm.Set("after", request.After) // gives each step its own idempotency key
+	for args := (admin.Unpark{All: true}); ; {
+		v.request.PostForm.Set("after", args.After) // gives each step its own idempotency key
 		var step admin.Unparked
-		index, err := v.write(http.MethodPost, v.queueRef().Path("unpark"), request, &step)
+		index, err := v.write(http.MethodPost, v.queueRef().Path("unpark"), args, &step)
 		if err != nil && done.Count > 0 { // the error page would say that nothing was changed
 			return refusef(http.StatusServiceUnavailable, "unparked %s, but the others may still be parked: %v", plural(done.Count, "group"), err)
 		}
@@ -104,7 +104,7 @@ func (v *visit) unparkAll() error {
 			return err
 		}
 		done.Count, done.Index = done.Count+step.Unparked, index
-		if request.After = step.Next; step.Next == "" {
+		if args.After = step.Next; step.Next == "" {
 			return v.redirectToOutcome(done)
 		}
 	}

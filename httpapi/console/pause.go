@@ -14,7 +14,7 @@ var pauseDurations = []choice{
 }
 
 // pauseButton leads to the opposite of the queue's current state.
-func (v *visit) pauseButton(q queueRef, paused bool) action {
+func (v *request) pauseButton(q queueRef, paused bool) action {
 	label, path := "Pause…", q.Path("pause")
 	if paused {
 		label, path = "Resume…", q.Path("resume")
@@ -22,7 +22,7 @@ func (v *visit) pauseButton(q queueRef, paused bool) action {
 	return action{Label: label, Path: path, Denied: v.may(http.MethodPost, path)}
 }
 
-func pausePage(v *visit) error {
+func pausePage(v *request) error {
 	c, err := v.prepare(http.MethodPost, v.queueRef().Path("pause"))
 	if err != nil {
 		return err
@@ -33,7 +33,7 @@ func pausePage(v *visit) error {
 	}{c, pauseDurations}, nil)
 }
 
-func resumePage(v *visit) error {
+func resumePage(v *request) error {
 	c, err := v.prepare(http.MethodPost, v.queueRef().Path("resume"))
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func resumePage(v *visit) error {
 	return v.renderWrite("resume.html", "Resume", c, nil)
 }
 
-func submitPause(v *visit) error {
+func submitPause(v *request) error {
 	var pause admin.Pause
 	if v.request.PostFormValue("seconds") != "" {
 		seconds, err := v.positiveField("seconds")
@@ -53,10 +53,10 @@ func submitPause(v *visit) error {
 	return v.changePause("pause", pause, "paused")
 }
 
-func submitResume(v *visit) error { return v.changePause("resume", nil, "resumed") }
+func submitResume(v *request) error { return v.changePause("resume", nil, "resumed") }
 
 // changePause sends no conditions, which these routes do not take: they set an attribute, so repeating them is harmless.
-func (v *visit) changePause(route string, in any, kind string) error {
+func (v *request) changePause(route string, in any, kind string) error {
 	header, err := v.call(http.MethodPost, v.queueRef().Path(route), in, nil)
 	if err != nil {
 		return err

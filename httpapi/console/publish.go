@@ -20,7 +20,7 @@ type publishView struct {
 	Matches *admin.Matches
 }
 
-func publishPage(v *visit) error {
+func publishPage(v *request) error {
 	topic, err := v.topic()
 	if err != nil {
 		return err
@@ -29,7 +29,7 @@ func publishPage(v *visit) error {
 }
 
 // dryRunPage answers its form with a page, and no redirect: a message has no place in a URL.
-func dryRunPage(v *visit) error {
+func dryRunPage(v *request) error {
 	topic, err := v.topic()
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func dryRunPage(v *visit) error {
 	return v.renderPublish(p)
 }
 
-func publishOne(v *visit) error {
+func publishOne(v *request) error {
 	topic, err := v.topic()
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func publishOne(v *visit) error {
 }
 
 // renderPublish shows a problem of the message above the form, which keeps what was typed.
-func (v *visit) renderPublish(p publishView) error {
+func (v *request) renderPublish(p publishView) error {
 	status, title := statusOf(p.Problem), "Publish message"
 	if status >= http.StatusInternalServerError {
 		return p.Problem
@@ -76,7 +76,7 @@ func (v *visit) renderPublish(p publishView) error {
 }
 
 // published is what publishOne has put into the URL. It takes no free text, which anybody's link could bring.
-func (v *visit) published() *admin.Published {
+func (v *request) published() *admin.Published {
 	id := v.request.FormValue("published")
 	index, err := strconv.ParseUint(v.request.FormValue("index"), 10, 64)
 	if _, isID := admin.ParseMessageID(id); !isID || err != nil {

@@ -26,9 +26,9 @@ type wipeForm struct {
 	Topics   admin.QueueTopics
 }
 
-func (w wipe) page(v *visit) error { return w.show(v, nil) }
+func (w wipe) page(v *request) error { return w.show(v, nil) }
 
-func (w wipe) show(v *visit, problem error) error {
+func (w wipe) show(v *request, problem error) error {
 	c, err := v.prepare(http.MethodDelete, v.queueRef().Path(w.below...))
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func (w wipe) show(v *visit, problem error) error {
 	return v.renderWrite("purge.html", w.title, form, problem)
 }
 
-func (w wipe) submit(v *visit) error {
+func (w wipe) submit(v *request) error {
 	if strings.TrimSpace(v.request.PostFormValue("name")) != v.request.PathValue("name") {
 		return w.show(v, refusef(http.StatusBadRequest, "the name you entered does not match the queue name"))
 	}

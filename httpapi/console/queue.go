@@ -36,7 +36,7 @@ func (d *queueView) IsDeadLetterQueue() bool {
 	return len(d.Queue.Sources) > 0 || len(d.Topics.DeadLetterSubscriptions) > 0
 }
 
-func queuePage(v *visit) error {
+func queuePage(v *request) error {
 	q := v.queueRef()
 	data := &queueView{Ref: q}
 	if err := cmp.Or(v.get(q.Path(), &data.Queue), v.get(q.Path("tasks"), &data.Tasks), v.getOptional(q.Path("mappings"), &data.Mappings)); err != nil {
@@ -68,7 +68,7 @@ func queuePage(v *visit) error {
 	})
 }
 
-func (v *visit) queueFindings(q queueRef) (urgent, advice []findingRow, err error) {
+func (v *request) queueFindings(q queueRef) (urgent, advice []findingRow, err error) {
 	var found trouble.Selection
 	err = v.get("/trouble"+viewQuery{"account": q.Account, "queue": q.Name}.With("fresh", true), &found)
 	urgent, advice = splitAdvice(v.findingRows(found.Findings))

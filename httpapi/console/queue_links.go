@@ -14,7 +14,7 @@ func parseQueueRef(text string) queueRef {
 	return queueRef{account, name}
 }
 
-func (v *visit) queueRef() queueRef {
+func (v *request) queueRef() queueRef {
 	return queueRef{v.request.PathValue("account"), v.request.PathValue("name")}
 }
 
@@ -25,7 +25,7 @@ func (q queueRef) Path(below ...string) string {
 	return pathOf(append([]string{"queues", q.Account, q.Name}, below...)...)
 }
 
-func (v *visit) queueURL(q queueRef) string { return v.session.APIURL + pathOf(q.Account, q.Name) }
+func (v *request) queueURL(q queueRef) string { return v.session.APIURL + pathOf(q.Account, q.Name) }
 
 // subview is a page below that of the queue.
 func (q queueRef) subview(template, title string, data any) view {
@@ -38,7 +38,7 @@ func (q queueRef) subview(template, title string, data any) view {
 // denials say why the visitor may not do something to a queue; nil where it may.
 type denials struct{ Send, Move, Discard, Purge, Delete error }
 
-func (v *visit) denials(q queueRef) denials {
+func (v *request) denials(q queueRef) denials {
 	return denials{
 		Send:    v.may(http.MethodPost, q.Path("messages")),
 		Move:    v.may(http.MethodPost, q.Path("redrive")),
@@ -49,7 +49,7 @@ func (v *visit) denials(q queueRef) denials {
 }
 
 // messageRoute is where the visitor can read the messages of a queue, and why without contents, if so.
-func (v *visit) messageRoute(q queueRef) (route string, withheld error) {
+func (v *request) messageRoute(q queueRef) (route string, withheld error) {
 	if err := v.may(http.MethodGet, q.Path("messages")); err != nil {
 		return "metadata", err
 	}

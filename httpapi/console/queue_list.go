@@ -33,7 +33,7 @@ type sortHead struct {
 	Order      string // for aria-sort; empty unless the list goes by this column
 }
 
-func queuesPage(v *visit) error {
+func queuesPage(v *request) error {
 	list, err := v.listQueues(v.viewQuery("match", "only", "account", "sort", "order", "after"))
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func queuesPage(v *visit) error {
 }
 
 // listQueues counts anew for a page, which may follow a change. Polls share a census.
-func (v *visit) listQueues(query viewQuery) (*queueList, error) {
+func (v *request) listQueues(query viewQuery) (*queueList, error) {
 	var queues []admin.ListedQueue
 	total, next, err := v.getPage("/queues"+query.With("limit", queuesPerPage, "fresh", !v.polled()), &queues)
 	if err != nil {

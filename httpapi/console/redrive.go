@@ -22,7 +22,7 @@ type redriveForm struct {
 	Subscriptions []subscriptionRef
 }
 
-func redrivePage(v *visit) error {
+func redrivePage(v *request) error {
 	c, err := v.prepare(http.MethodPost, v.queueRef().Path("redrive"))
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func redrivePage(v *visit) error {
 	return v.renderWrite("redrive.html", "DLQ redrive", form, nil)
 }
 
-func submitRedrive(v *visit) error {
+func submitRedrive(v *request) error {
 	perSecond, rateErr := v.positiveField("rate")
 	limit, limitErr := v.positiveField("limit")
 	if err := cmp.Or(rateErr, limitErr); err != nil {
@@ -57,7 +57,7 @@ func submitRedrive(v *visit) error {
 }
 
 // positiveField refuses 0, which the route would take for no bound.
-func (v *visit) positiveField(name string) (int, error) {
+func (v *request) positiveField(name string) (int, error) {
 	text := v.request.PostFormValue(name)
 	n, err := strconv.Atoi(strings.TrimSpace(text))
 	if err != nil || n < 1 {

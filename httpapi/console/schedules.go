@@ -25,7 +25,7 @@ type scheduleRow struct {
 }
 
 // schedulesPage lists the schedules. A port without their service, like a group that does not exist, has none.
-func schedulesPage(v *visit) error {
+func schedulesPage(v *request) error {
 	page := struct {
 		scheduleradmin.ScheduleList
 		Query           viewQuery

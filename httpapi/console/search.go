@@ -18,7 +18,7 @@ type searchResult struct {
 	TopicTotal  int
 }
 
-func searchPage(v *visit) error {
+func searchPage(v *request) error {
 	result := searchResult{Text: strings.Trim(v.request.FormValue("q"), " \t\r\n\ufeff\"'`,")} // as copied from JSON or a log
 	if result.Text == "" {
 		return v.redirect("/queues")
@@ -75,7 +75,7 @@ func pageOfAddress(text string) (path string, ok bool) {
 	return pathOf("queues", segments[n-2], segments[n-1]), true
 }
 
-func (v *visit) searchNames(result *searchResult) (err error) {
+func (v *request) searchNames(result *searchResult) (err error) {
 	if result.Queues, err = v.listQueues(viewQuery{"match": result.Text}); err != nil {
 		return err
 	}

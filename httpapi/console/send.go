@@ -15,9 +15,9 @@ type sendForm struct {
 	Typed url.Values
 }
 
-func sendPage(v *visit) error { return v.showSend(nil) }
+func sendPage(v *request) error { return v.showSend(nil) }
 
-func (v *visit) showSend(problem error) error {
+func (v *request) showSend(problem error) error {
 	c, err := v.prepare(http.MethodPost, v.queueRef().Path("messages"))
 	if err != nil {
 		return err
@@ -26,7 +26,7 @@ func (v *visit) showSend(problem error) error {
 	return v.renderWrite("send.html", "Send message", sendForm{c, sqs.IsFIFO(c.Queue.Name), v.request.PostForm}, problem)
 }
 
-func submitSend(v *visit) error {
+func submitSend(v *request) error {
 	form := v.request.PostForm
 	attributes, err := typedAttributes(form.Get("attributes"))
 	if err != nil {

@@ -76,12 +76,12 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *server) handle(pattern string, serve func(*visit) error) {
+func (s *server) handle(pattern string, serve func(*request) error) {
 	s.mux.HandleFunc(strings.Replace(pattern, "/", prefix+"/", 1), func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodPost {
 			r.Body = http.NoBody // FormValue would parse a multipart body, whatever the method
 		}
-		v := &visit{server: s, w: w, request: r}
+		v := &request{server: s, w: w, request: r}
 		if err := serve(v); err != nil {
 			v.fail(err)
 		}

@@ -21,8 +21,8 @@ const (
 )
 
 // signedIn puts the gate before a page.
-func signedIn(serve func(*visit) error) func(*visit) error {
-	return func(v *visit) (err error) {
+func signedIn(serve func(*request) error) func(*request) error {
+	return func(v *request) (err error) {
 		v.session, err = v.server.Port.Enter(v.request, v.ticket())
 		here, reloaded := v.here()
 		posted := v.request.Method == http.MethodPost
@@ -46,7 +46,7 @@ func signedIn(serve func(*visit) error) func(*visit) error {
 }
 
 // here is the path of the page with its query, less the reloadMark.
-func (v *visit) here() (path string, reloaded bool) {
+func (v *request) here() (path string, reloaded bool) {
 	query, reloaded := strings.CutSuffix("&"+v.request.URL.RawQuery, "&"+reloadMark)
 	if query = strings.TrimPrefix(query, "&"); query == "" {
 		return v.path(), reloaded
@@ -56,13 +56,13 @@ func (v *visit) here() (path string, reloaded bool) {
 
 // reload goes on to a path from a page of our own. A link on another site comes without a
 // SameSite=Strict cookie, and so does every redirect that follows from it.
-func (v *visit) reload(path string) error {
+func (v *request) reload(path string) error {
 	v.w.Header().Set("Refresh", "0; url="+relative(v.depth(), path))
 	return v.render(view{Template: "reload.html", Title: "Loading", Data: path})
 }
 
 // cookie is named after the cluster, since cookies know no ports.
-func (v *visit) cookie(ticket string, maxAge int) *http.Cookie {
+func (v *request) cookie(ticket string, maxAge int) *http.Cookie {
 	approach := v.server.Port.Approach(v.request)
 	name := fmt.Sprintf("holdfast-%.8s", approach.ClusterID)
 	if approach.TLS {
@@ -71,7 +71,7 @@ func (v *visit) cookie(ticket string, maxAge int) *http.Cookie {
 	return &http.Cookie{Name: name, Value: ticket, Path: "/", MaxAge: maxAge, HttpOnly: true, Secure: approach.TLS, SameSite: http.SameSiteStrictMode}
 }
 
-func (v *visit) ticket() string {
+func (v *request) ticket() string {
 	if cookie, err := v.request.Cookie(v.cookie("", 0).Name); err == nil {
 		return cookie.Value
 	}
@@ -85,7 +85,7 @@ type signInForm struct {
 	Admin                string // the address of the port, for the command
 }
 
-func signInPage(v *visit) error {
+func signInPage(v *request) error {
 	if code := v.request.FormValue("code"); code != "" && v.request.Method == http.MethodGet {
 		return v.redeem(code)
 	}
@@ -101,7 +101,7 @@ func signInPage(v *visit) error {
 
 // redeem signs in by the link of `holdfast console`. A code is good only on the node that made it,
 // so behind a balancer the browser comes again, on a new connection, until it meets that one.
-func (v *visit) redeem(code string) error {
+func (v *request) redeem(code string) error {
 	ticket, err := v.server.Port.Redeem(v.request, code)
 	if errors.Is(err, admin.ErrOtherNode) {
 		if hop, _ := strconv.Atoi(v.request.FormValue("hop")); hop < maxHops {
@@ -113,7 +113,7 @@ func (v *visit) redeem(code string) error {
 	return v.finishSignIn(ticket, err)
 }
 
-func signIn(v *visit) error {
+func signIn(v *request) error {
 	if err := v.parseForm(maxSignInForm); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func signIn(v *visit) error {
 	return v.finishSignIn(v.server.Port.SignIn(v.request, strings.TrimSpace(form.Get("key")), strings.TrimSpace(form.Get("secret"))))
 }
 
-func (v *visit) finishSignIn(ticket string, err error) error {
+func (v *request) finishSignIn(ticket string, err error) error {
 	if err != nil {
 		return v.showSignIn(err)
 	}
@@ -129,7 +129,7 @@ func (v *visit) finishSignIn(ticket string, err error) error {
 	return v.redirect(v.afterSignIn())
 }
 
-func (v *visit) showSignIn(problem error) error {
+func (v *request) showSignIn(problem error) error {
 	form := signInForm{
 		Next: v.afterSignIn(), KeyID: v.request.PostForm.Get("key"), Private: v.server.Port.Approach(v.request).Private, Admin: v.adminArgument(),
 	}
@@ -140,7 +140,7 @@ func (v *visit) showSignIn(problem error) error {
 }
 
 // afterSignIn is where the link led, if that is within the console.
-func (v *visit) afterSignIn() string {
+func (v *request) afterSignIn() string {
 	u, err := url.Parse(v.request.FormValue("next"))
 	if err != nil || u.Host != "" || !strings.HasPrefix(u.Path, "/") || slices.Contains(strings.Split(u.Path, "/"), "..") {
 		return "/"
@@ -149,7 +149,7 @@ func (v *visit) afterSignIn() string {
 }
 
 // signOut asks for no ticket, so it works without a leader. Another site cannot cause it.
-func signOut(v *visit) error {
+func signOut(v *request) error {
 	if _, err := v.server.Port.Enter(v.request, ""); err != nil && statusOf(err) != http.StatusUnauthorized {
 		return err
 	}

@@ -45,7 +45,7 @@ func newAsset(name, contentType string, files ...string) asset {
 
 // staticFile also answers for another digest, though not to be kept: during an upgrade, a
 // balancer may have got the page from a node of another version.
-func staticFile(v *visit) error {
+func staticFile(v *request) error {
 	_, name, _ := strings.Cut(v.request.PathValue("file"), "-")
 	a, ok := assets()[name]
 	if !ok {

@@ -22,7 +22,7 @@ func (s subscriptionRef) Path(page string) string {
 }
 
 // subscription reads the topic of the subscription that the URL names.
-func (v *visit) subscription() (shownTopic, subscriptionRef, error) {
+func (v *request) subscription() (shownTopic, subscriptionRef, error) {
 	t, err := v.topic()
 	if err == nil && !admin.IsSubscriptionARN(t.ARN+":"+v.request.PathValue("id")) {
 		err = errNoPage
@@ -41,7 +41,7 @@ func (t *topicView) ActionsOf(s admin.Subscription) []action {
 }
 
 // deadLetterSubscriptions lists the subscriptions whose dead-letter queue is q, as far as the visitor may see them.
-func (v *visit) deadLetterSubscriptions(q queueRef) (found []subscriptionRef, err error) {
+func (v *request) deadLetterSubscriptions(q queueRef) (found []subscriptionRef, err error) {
 	var topics admin.QueueTopics
 	if err := v.get(q.Path("topics"), &topics); err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ type subscriptionRedrive struct {
 func (r *subscriptionRedrive) Cell(key string) liveCell { return cellOf(r.cells, key) }
 
 // subscriptionRedrivePage shows the latest redrive of a subscription's dead letters, and starts another.
-func subscriptionRedrivePage(v *visit) error {
+func subscriptionRedrivePage(v *request) error {
 	t, sub, err := v.subscription()
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func subscriptionRedrivePage(v *visit) error {
 	return v.render(page)
 }
 
-func (v *visit) startSubscriptionRedrive(route string) error {
+func (v *request) startSubscriptionRedrive(route string) error {
 	perSecond, err := v.positiveField("rate")
 	if err == nil {
 		_, err = v.call(http.MethodPost, route, admin.SubscriptionRedrive{Rate: perSecond}, nil)

@@ -2,7 +2,7 @@ package console
 
 import "holdfast.internal/httpapi/admin"
 
-func tailPage(v *visit) error {
+func tailPage(v *request) error {
 	q := v.queueRef()
 	if err := v.get(q.Path(), new(admin.QueueDetails)); err != nil {
 		return err
@@ -10,4 +10,4 @@ func tailPage(v *visit) error {
 	return v.render(q.subview("tail.html", "Live tail", q))
 }
 
-func tailEvents(v *visit) error { return v.pass(v.queueRef().Path("tail")) }
+func tailEvents(v *request) error { return v.pass(v.queueRef().Path("tail")) }

@@ -49,7 +49,7 @@ func parseTicks(fields []string) (ticks []tick, err error) {
 	return slices.Compact(ticks), nil
 }
 
-func (c tickedChange) route(v *visit, t tick) (method, path string, in any) {
+func (c tickedChange) route(v *request, t tick) (method, path string, in any) {
 	if c.Moves {
 		return http.MethodPost, v.queueRef().Path("redrive"), admin.Redrive{MessageID: t.ID}
 	}
@@ -71,7 +71,7 @@ type tickedRow struct {
 	Obstacle string // gone, inflight, delayed or sourceless
 }
 
-func (c tickedChange) page(v *visit) error {
+func (c tickedChange) page(v *request) error {
 	ticks, err := parseTicks(v.request.URL.Query()["message"])
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (c tickedChange) page(v *visit) error {
 }
 
 // look peeks at the place of a message, so one that is gone costs no walk through the queue.
-func (c tickedChange) look(v *visit, list string, t tick) (tickedRow, error) {
+func (c tickedChange) look(v *request, list string, t tick) (tickedRow, error) {
 	var found admin.MessagePage
 	query := fmt.Sprintf("state=any&limit=1&after=%d&preview=%d", t.Sequence-1, previewLength)
 	if err := v.get(withParameter(v.queueRef().Path(list), query), &found); err != nil {
@@ -117,7 +117,7 @@ func (c tickedChange) look(v *visit, list string, t tick) (tickedRow, error) {
 
 // submit changes the messages one by one. The first change depends on all that were seen, so a
 // page that is outdated changes none.
-func (c tickedChange) submit(v *visit) error {
+func (c tickedChange) submit(v *request) error {
 	ticks, err := parseTicks(v.request.PostForm["message"])
 	if err != nil {
 		return err
@@ -145,7 +145,7 @@ func (c tickedChange) submit(v *visit) error {
 }
 
 // stopped tells how far the change has come, where the page of errors would say that nothing was changed.
-func (c tickedChange) stopped(v *visit, done outcome, rest []tick, err error) error {
+func (c tickedChange) stopped(v *request, done outcome, rest []tick, err error) error {
 	refusal, ok := errors.AsType[*admin.RouteError](err)
 	if !ok || done.Count == 0 {
 		return err

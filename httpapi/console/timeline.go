@@ -10,7 +10,7 @@ import (
 type timeline struct{ admin.Trace }
 
 // timelinePage reads the whole log, so nothing redirects to it and nothing polls it.
-func timelinePage(v *visit) error {
+func timelinePage(v *request) error {
 	var data timeline
 	if err := v.get(pathOf("messages", v.request.PathValue("id"), "trace"), &data.Trace); err != nil {
 		return err

@@ -40,7 +40,7 @@ type topicView struct {
 }
 
 // topic reads the topic that the URL names.
-func (v *visit) topic() (t shownTopic, err error) {
+func (v *request) topic() (t shownTopic, err error) {
 	t.Path, t.Query = pathOf("topics", v.request.PathValue("account"), v.request.PathValue("name")), v.viewQuery("after")
 	t.PublishDenied = v.may(http.MethodPost, t.Path+"/messages")
 	err = v.get(t.Path, &t.TopicDetails)
@@ -51,7 +51,7 @@ func (t shownTopic) subview(template, title string, data any) view {
 	return view{Template: template, Title: title + " · " + t.Name, Section: "topics", Crumbs: []crumb{{"Topics", "/topics"}, {t.Name, t.Path}}, Data: data}
 }
 
-func topicPage(v *visit) error {
+func topicPage(v *request) error {
 	topic, err := v.topic()
 	if err != nil {
 		return err
@@ -79,7 +79,7 @@ func topicPage(v *visit) error {
 }
 
 // readTopicBackground adds what does not change while the page is open.
-func (v *visit) readTopicBackground(t *topicView) (err error) {
+func (v *request) readTopicBackground(t *topicView) (err error) {
 	var found trouble.Selection
 	t.Unexamined = v.get("/trouble"+viewQuery{"account": t.Account, "prefix": t.Name}.With("limit", admin.MaxFindings), &found)
 	subject := trouble.Subject{Type: trouble.TopicSubject, Account: t.Account, Name: t.Name}
@@ -126,7 +126,7 @@ func (t shownTopic) Endpoint(text string) endpointLink {
 }
 
 // deliveriesPage lists the pending deliveries of a topic.
-func deliveriesPage(v *visit) error {
+func deliveriesPage(v *request) error {
 	topic, err := v.topic()
 	if err != nil {
 		return err

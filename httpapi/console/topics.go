@@ -27,7 +27,7 @@ type topicRow struct {
 	Cells []liveCell
 }
 
-func topicsPage(v *visit) error {
+func topicsPage(v *request) error {
 	l := &topicList{Query: v.viewQuery("match", "after"), OwnAccount: v.session.Caller.Account, Create: topicCreation.button(v)}
 	var topics []admin.Topic
 	var err error

@@ -81,7 +81,7 @@ type layout struct {
 	NotReady    string
 }
 
-func (v *visit) render(page view) error {
+func (v *request) render(page view) error {
 	status := cmp.Or(page.Status, http.StatusOK)
 	if v.polled() && page.Live != nil {
 		return v.sendJSON(status, poll{page.Live(), v.session.NowMS, v.notReady()})
@@ -101,7 +101,7 @@ func (v *visit) render(page view) error {
 	return nil
 }
 
-func (v *visit) layout(page view) layout {
+func (v *request) layout(page view) layout {
 	if v.session == nil {
 		return layout{view: page}
 	}
@@ -111,11 +111,11 @@ func (v *visit) layout(page view) layout {
 	}
 }
 
-func (v *visit) seesCluster() bool { return v.may(http.MethodGet, "/status") == nil }
+func (v *request) seesCluster() bool { return v.may(http.MethodGet, "/status") == nil }
 
-func (v *visit) notReady() string { return strings.Join(v.session.NotReady, "; ") }
+func (v *request) notReady() string { return strings.Join(v.session.NotReady, "; ") }
 
-func (v *visit) sendJSON(status int, value any) error {
+func (v *request) sendJSON(status int, value any) error {
 	body, err := json.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("encode response: %w", err)
@@ -124,7 +124,7 @@ func (v *visit) sendJSON(status int, value any) error {
 	return nil
 }
 
-func (v *visit) send(status int, contentType string, body []byte) {
+func (v *request) send(status int, contentType string, body []byte) {
 	v.w.Header().Set("Content-Type", contentType)
 	if err := gzipped.Write(v.w, v.request, status, body); err != nil {
 		v.server.Logger.Debug("browser disconnected", "err", err)

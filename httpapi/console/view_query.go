@@ -10,7 +10,7 @@ import (
 type viewQuery map[string]string
 
 // viewQuery takes these parameters from the request, without the blanks that pasting brings.
-func (v *visit) viewQuery(names ...string) viewQuery {
+func (v *request) viewQuery(names ...string) viewQuery {
 	query := viewQuery{}
 	for _, name := range names {
 		query[name] = strings.TrimSpace(v.request.FormValue(name))

@@ -24,7 +24,7 @@ type confirmation struct {
 }
 
 // prepare begins the page that asks before a route is called.
-func (v *visit) prepare(method, route string) (confirmation, error) {
+func (v *request) prepare(method, route string) (confirmation, error) {
 	c := confirmation{Key: rand.Text(), Denied: v.may(method, route)}
 	if err := v.get(v.queueRef().Path(), &c.Queue); err != nil {
 		return c, err
@@ -36,7 +36,7 @@ func (v *visit) prepare(method, route string) (confirmation, error) {
 }
 
 // renderWrite shows a page about a change, with the status of its problem.
-func (v *visit) renderWrite(template, title string, data any, problem error) error {
+func (v *request) renderWrite(template, title string, data any, problem error) error {
 	page := v.queueRef().subview(template, title, data)
 	page.Status = statusOf(problem)
 	return v.render(page)
@@ -47,7 +47,7 @@ func (v *visit) renderWrite(template, title string, data any, problem error) err
 func formKey(form url.Values) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(form.Encode()))) }
 
 // write calls a route under the conditions of the form, and returns the index of its log entry.
-func (v *visit) write(method, route string, in, out any) (index string, err error) {
+func (v *request) write(method, route string, in, out any) (index string, err error) {
 	form := v.request.PostForm
 	conditions := url.Values{"key": {formKey(form)}, "incarnation": {form.Get("incarnation")}}
 	header, err := v.call(method, withParameter(route, conditions.Encode()), in, out)

@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// visit is one request with its answer, which it watches for the audit log and for Rule.Stream.
-type visit struct {
+// request is one request with its answer, which it watches for the audit log and for Rule.Stream.
+type request struct {
 	http.ResponseWriter
 	server  *server
 	route   adminapi.Route
@@ -24,26 +24,26 @@ type visit struct {
 	recorded   bool
 }
 
-type visitKey struct{}
+type requestContextKey struct{}
 
-func visitOf(r *http.Request) *visit { return r.Context().Value(visitKey{}).(*visit) }
+func requestOf(r *http.Request) *request { return r.Context().Value(requestContextKey{}).(*request) }
 
-func callerOf(r *http.Request) caller { return visitOf(r).caller }
+func callerOf(r *http.Request) caller { return requestOf(r).caller }
 
 // refuse turns the caller away.
-func (v *visit) refuse(denial error) {
+func (v *request) refuse(denial error) {
 	v.denial = denial
 	v.server.fail(v, denial)
 }
 
-func (v *visit) WriteHeader(status int) {
+func (v *request) WriteHeader(status int) {
 	v.record(status)
 	v.ResponseWriter.WriteHeader(status)
 }
 
 var errRevoked = errors.New("the caller is no longer authorized to receive this response")
 
-func (v *visit) Write(p []byte) (int, error) {
+func (v *request) Write(p []byte) (int, error) {
 	v.record(http.StatusOK)
 	if v.route.Rule.Stream && v.denial == nil && !v.isStillPermitted() {
 		return 0, errRevoked
@@ -52,16 +52,16 @@ func (v *visit) Write(p []byte) (int, error) {
 }
 
 // Hijack records a drain while the audit log is still open.
-func (v *visit) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+func (v *request) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	v.record(http.StatusOK)
 	return http.NewResponseController(v.ResponseWriter).Hijack()
 }
 
 // Unwrap is for http.ResponseController.
-func (v *visit) Unwrap() http.ResponseWriter { return v.ResponseWriter }
+func (v *request) Unwrap() http.ResponseWriter { return v.ResponseWriter }
 
 // isStillPermitted goes by this node's state, which is at least as new as anything it streams.
-func (v *visit) isStillPermitted() bool {
+func (v *request) isStillPermitted() bool {
 	s, c := v.server, v.caller
 	switch {
 	case c.trusted:

@@ -16,8 +16,8 @@ import (
 // maxForm has room for the largest message with every byte escaped.
 const maxForm = 4 << 20
 
-// visit is one request of a browser.
-type visit struct {
+// request is one request of a browser.
+type request struct {
 	server  *server
 	w       http.ResponseWriter
 	request *http.Request
@@ -27,13 +27,13 @@ type visit struct {
 var errReadOnly = refusef(http.StatusForbidden, "the console is read-only (--console read)")
 
 // get reads a route, also on a node that is not ready: the page says so then.
-func (v *visit) get(path string, out any) error {
+func (v *request) get(path string, out any) error {
 	_, err := v.call(http.MethodGet, path, nil, out)
 	return err
 }
 
 // getPage is get for a page of queues or topics.
-func (v *visit) getPage(path string, out any) (total int, next string, err error) {
+func (v *request) getPage(path string, out any) (total int, next string, err error) {
 	header, err := v.call(http.MethodGet, path, nil, out)
 	if err != nil {
 		return 0, "", err
@@ -46,7 +46,7 @@ func (v *visit) getPage(path string, out any) (total int, next string, err error
 
 // call runs a route as the visitor. Only a form can change something: no other request
 // had its origin checked.
-func (v *visit) call(method, path string, in, out any) (http.Header, error) {
+func (v *request) call(method, path string, in, out any) (http.Header, error) {
 	switch {
 	case method == http.MethodGet:
 		path = evenIfStale(path)
@@ -59,13 +59,13 @@ func (v *visit) call(method, path string, in, out any) (http.Header, error) {
 }
 
 // ask runs a POST route that changes nothing.
-func (v *visit) ask(path string, in, out any) error {
+func (v *request) ask(path string, in, out any) error {
 	_, err := v.session.Call(http.MethodPost, evenIfStale(path), in, out)
 	return err
 }
 
 // may says why the visitor could not call a route, or nil.
-func (v *visit) may(method, path string) error {
+func (v *request) may(method, path string) error {
 	if method != http.MethodGet && v.server.Mode != Full {
 		return errReadOnly
 	}
@@ -73,32 +73,32 @@ func (v *visit) may(method, path string) error {
 }
 
 // pass has a GET route answer the browser.
-func (v *visit) pass(path string) error { return v.session.Stream(v.w, evenIfStale(path)) }
+func (v *request) pass(path string) error { return v.session.Stream(v.w, evenIfStale(path)) }
 
 func evenIfStale(path string) string { return withParameter(path, "stale=true") }
 
 // polled reports whether the script asks for live values, and no page is wanted.
-func (v *visit) polled() bool { return v.request.Header.Get("Accept") == "application/json" }
+func (v *request) polled() bool { return v.request.Header.Get("Accept") == "application/json" }
 
 // path is that of the page within the console, escaped.
-func (v *visit) path() string { return strings.TrimPrefix(v.request.URL.EscapedPath(), prefix) }
+func (v *request) path() string { return strings.TrimPrefix(v.request.URL.EscapedPath(), prefix) }
 
 // depth is how many folders below the overview the page is.
-func (v *visit) depth() int { return strings.Count(v.path(), "/") - 1 }
+func (v *request) depth() int { return strings.Count(v.path(), "/") - 1 }
 
 // adminArgument is the address of this port, quoted for a shell.
-func (v *visit) adminArgument() string {
+func (v *request) adminArgument() string {
 	return trouble.CommandLine(v.server.Port.Approach(v.request).AdminURL)
 }
 
 // redirect leads to a page. http.Redirect would make the location absolute.
-func (v *visit) redirect(path string) error {
+func (v *request) redirect(path string) error {
 	v.w.Header().Set("Location", relative(v.depth(), path))
 	v.w.WriteHeader(http.StatusSeeOther)
 	return nil
 }
 
-func (v *visit) parseForm(limit int64) error {
+func (v *request) parseForm(limit int64) error {
 	const form = "application/x-www-form-urlencoded"
 	r := v.request
 	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind != form {
