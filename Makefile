@@ -177,7 +177,7 @@ race race-all: test_env = CGO_ENABLED=1
 mostly_sequential := -e /wal$$ -e /internal/cli -e /cluster/clock$$ -e /httpapi/console$$ -e /holdfasttest$$ \
 	-e /internal/testutil/scenarios$$ -e /internal/services$$ -e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
 concurrent_wal := Concurrently|Beside|StartStore|ZerosAhead|ForZeros|DoNotWait|During(WriteLive|A?Snapshot)$$|Overlap|RaftOn|Outlive|StopEnds
-concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|Steering|Member|Backup|DeliveryTrouble|Watchdog|Running
+concurrent_cli := Stories|SDK$$|Tail|Stop|Restart|Reread|Signal|Hangup|ManagingDeliveries|Member|Backup|DeliveryTrouble|Watchdog|Running
 
 ## race: run the concurrent packages and a few crash tests under the race detector
 race:

@@ -158,15 +158,15 @@ func newJob(show *redactor, j *sns.ListedJob) Job {
 
 // retryJob makes one job due now.
 func (s *server) retryJob(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
-	s.steerJob(w, r, "retry", func(job uint64) sns.Command { return sns.RetryJob{Subscription: key, Job: job} })
+	s.manageJob(w, r, "retry", func(job uint64) sns.Command { return sns.RetryJob{Subscription: key, Job: job} })
 }
 
 // dropJob gives one job up, without a dead letter.
 func (s *server) dropJob(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
-	s.steerJob(w, r, "drop", func(job uint64) sns.Command { return sns.DropJob{Subscription: key, Job: job} })
+	s.manageJob(w, r, "drop", func(job uint64) sns.Command { return sns.DropJob{Subscription: key, Job: job} })
 }
 
-func (s *server) steerJob(w http.ResponseWriter, r *http.Request, action string, command func(job uint64) sns.Command) {
+func (s *server) manageJob(w http.ResponseWriter, r *http.Request, action string, command func(job uint64) sns.Command) {
 	job, err := strconv.ParseUint(r.PathValue("number"), 10, 64)
 	if err != nil {
 		s.refuse(w, http.StatusBadRequest, fmt.Sprintf("invalid delivery number %q: expected an integer", r.PathValue("number")))

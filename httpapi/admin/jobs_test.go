@@ -69,7 +69,7 @@ func TestJobs(t *testing.T) {
 	call(t, handler, http.MethodGet, "/jobs?state=running", "", http.StatusConflict)
 }
 
-func TestSteeringIsRefused(t *testing.T) {
+func TestManagingDeliveriesIsRejected(t *testing.T) {
 	const path = "/subscriptions/" + subscriptionARN
 	node := newTopicNode()
 	node.condition = cluster.ErrNoLeader

@@ -11,20 +11,20 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// steering is embedded in the commands that change how a subscription is delivered.
-type steering struct {
+// deliveryArgs is embedded in the commands that change how a subscription is delivered.
+type deliveryArgs struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
 }
 
-func (c *steering) subscriptionURL(arn string) (string, error) {
+func (c *deliveryArgs) subscriptionURL(arn string) (string, error) {
 	if !admin.IsSubscriptionARN(arn) {
 		return "", cmdutil.UsageError("invalid subscription ARN %q: holdfast topic subscriptions TOPIC lists the ARNs, and holdfast bus rules BUS the target IDs", arn)
 	}
 	return adminclient.URL(c.Admin) + "/subscriptions/" + url.PathEscape(arn), nil
 }
 
-func (c *steering) jobURL(id string) (string, error) {
+func (c *deliveryArgs) jobURL(id string) (string, error) {
 	arn, number, ok := admin.ParseJobID(id)
 	if !ok {
 		return "", cmdutil.UsageError("invalid delivery ID %q: expected SUBSCRIPTION-ARN/NUMBER, as listed by holdfast topic jobs", id)
@@ -34,7 +34,7 @@ func (c *steering) jobURL(id string) (string, error) {
 }
 
 type topicRetry struct {
-	steering
+	deliveryArgs
 	Subscription string `placeholder:"ARN" help:"Retry all pending deliveries of this subscription or target."`
 	Job          string `arg:"" optional:"" help:"Delivery ID, as listed by holdfast topic jobs."`
 }
@@ -62,7 +62,7 @@ func (c *topicRetry) url() (string, error) {
 }
 
 type topicDrop struct {
-	steering
+	deliveryArgs
 	Job string `arg:"" help:"Delivery ID, as listed by holdfast topic jobs."`
 }
 
@@ -80,7 +80,7 @@ func (c *topicDrop) Run(out *cmdutil.Console) error {
 
 // oneSubscription is embedded in the commands that take a subscription.
 type oneSubscription struct {
-	steering
+	deliveryArgs
 	Subscription string `arg:"" help:"ARN of the subscription, or the target ID of a rule or schedule."`
 }
 
@@ -103,7 +103,7 @@ func (c *topicPause) Run(out *cmdutil.Console) error {
 }
 
 type topicResume struct {
-	steering
+	deliveryArgs
 	All          bool   `help:"Resume all paused subscriptions, targets, schedules and event source mappings, for example after a restore."`
 	Subscription string `arg:"" optional:"" help:"ARN of the subscription, or the target ID of a rule or schedule."`
 }
@@ -116,7 +116,7 @@ func (c *topicResume) Run(out *cmdutil.Console) error {
 	case c.All == (c.Subscription != ""):
 		return cmdutil.UsageError("specify either a subscription ARN or --all")
 	case !c.All:
-		return (&oneSubscription{c.steering, c.Subscription}).setPaused(out, "/resume", "resumed")
+		return (&oneSubscription{c.deliveryArgs, c.Subscription}).setPaused(out, "/resume", "resumed")
 	}
 	var done admin.Resumed
 	if err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/subscriptions/resume", nil, resumeAllTimeout, &done); err != nil {

@@ -39,7 +39,7 @@ func (c RetryJobs) Target() TopicKey { return c.Subscription.Topic }
 func (RetryJobsResult) snsResult() {}
 
 func (c RetryJobs) apply(s *State, _ Moment) (Result, *Error) {
-	o, err := s.steered(c.Subscription)
+	o, err := s.managedOutbox(c.Subscription)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ type PauseSubscription struct {
 func (c PauseSubscription) Target() TopicKey { return c.Subscription.Topic }
 
 func (c PauseSubscription) apply(s *State, _ Moment) (Result, *Error) {
-	o, err := s.steered(c.Subscription)
+	o, err := s.managedOutbox(c.Subscription)
 	if err != nil {
 		return nil, err
 	}
@@ -108,8 +108,8 @@ func (c PauseSubscription) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// steered returns the outbox of a subscription whose endpoint is called.
-func (s *State) steered(key SubscriptionKey) (*Outbox, *Error) {
+// managedOutbox returns the outbox of a subscription whose endpoint is called.
+func (s *State) managedOutbox(key SubscriptionKey) (*Outbox, *Error) {
 	t, sub, err := s.foundAny(key)
 	if err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ import (
 
 const noSubscription = ":5fea7756-0ea4-451a-a703-a558b933e274"
 
-func TestSteering(t *testing.T) {
+func TestManagingDeliveries(t *testing.T) {
 	t.Parallel()
 	tellStories(t, serveStories(t), map[string]func(*story){
 		"retry and drop":  testRetryAndDrop,
@@ -29,7 +29,7 @@ func TestSteering(t *testing.T) {
 		"paused redrive":  testCancelPausedRedrive,
 		"dropped jobs":    testDroppedJobsAreLogged,
 		"open breaker":    testOpenBreakerIsShown,
-		"refusals":        testSteeringRefusals,
+		"refusals":        testManagingErrors,
 		"own admin port":  testRefusedAddress,
 	})
 }
@@ -173,7 +173,7 @@ func testOpenBreakerIsShown(s *story) {
 	}
 }
 
-func testSteeringRefusals(s *story) {
+func testManagingErrors(s *story) {
 	missing := s.topic + noSubscription
 	for _, args := range [][]string{
 		{"jobs", missing},
