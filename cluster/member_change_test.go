@@ -203,7 +203,7 @@ func TestPollAtRemovedMemberIsAnswered(t *testing.T) {
 	})
 }
 
-func TestRemovalThatIsGivenUp(t *testing.T) {
+func TestAbandonedRemoval(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		i := c.follower()
 		if p, err := c.step(i, RemoveMember, i); err != nil || p.Stage != StageLeaving || c.reasons(i) != "about to be removed" {

@@ -97,7 +97,7 @@ func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 		level = forUrgent
 	}
 	if !ofTarget && (o.jobs.Len() >= s.jobLimits.perSubscription || s.atJobLimit(at, t.key.Account, level)) {
-		f.extra += s.giveUp(at, o, j, TooManyJobs)
+		f.extra += s.failPermanently(at, o, j, TooManyJobs)
 	} else {
 		s.addJob(o, j)
 		f.copies++
@@ -107,9 +107,9 @@ func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	}
 }
 
-// giveUp sends the message of a job that is in no outbox to the dead-letter queue, or
+// failPermanently sends the message of a job that is in no outbox to the dead-letter queue, or
 // counts it as lost. It returns the steps of Outlet.Deliver.
-func (s *State) giveUp(at *Moment, o *Outbox, j Job, why Outcome) (steps int) {
+func (s *State) failPermanently(at *Moment, o *Outbox, j Job, why Outcome) (steps int) {
 	if o.topic.isInternal() {
 		return s.failTarget(at, o.topic, o.subscription(), j, why)
 	}

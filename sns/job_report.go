@@ -90,7 +90,7 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 		why, j.Attempts, j.Status = PermanentFailure, j.Attempts+1, r.Status
 	}
 	s.removeJob(o, j)
-	steps = s.giveUp(at, o, j, why)
+	steps = s.failPermanently(at, o, j, why)
 	s.drainTarget(at, o.topic, o.id)
 	return steps
 }

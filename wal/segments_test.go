@@ -172,7 +172,7 @@ func TestDeadBodyOfALivingSegment(t *testing.T) {
 	}
 }
 
-func TestSnapshotThatIsGivenUpChangesNothing(t *testing.T) {
+func TestAbandonedSnapshotChangesNothing(t *testing.T) {
 	n := mustOpenNode(t, t.TempDir())
 	n.append(100, 100)
 	mustSnapshot(t, n)

@@ -39,7 +39,7 @@ func checkRetries(r *run, v *verdict) {
 					t.checkSchedule(r, v, p, s.posts[p])
 				}
 				if len(s.copies[p]) > 0 {
-					t.checkGivenUp(v, p, s.posts[p], s.copies[p][0].Operation)
+					t.checkPermanentFailures(v, p, s.posts[p], s.copies[p][0].Operation)
 				}
 			}
 		}
@@ -89,9 +89,9 @@ func (t *topic) earlyPosts(posts []*history.Operation) (early []*history.Operati
 	return early
 }
 
-// checkGivenUp goes by time and not by the number of attempts: the endpoint sees neither
+// checkPermanentFailures goes by time and not by the number of attempts: the endpoint sees neither
 // those that fail on the way nor those that a circuit breaker holds back.
-func (t *topic) checkGivenUp(v *verdict, p *publish, posts []*history.Operation, letter *history.Operation) {
+func (t *topic) checkPermanentFailures(v *verdict, p *publish, posts []*history.Operation, letter *history.Operation) {
 	if slices.ContainsFunc(posts, func(o *history.Operation) bool { return postFinal(o) && !postAccepted(o) }) {
 		return
 	}

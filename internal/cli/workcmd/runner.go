@@ -53,7 +53,7 @@ func (r *runner) handle(ctx context.Context, m *work.Message) error {
 	exit, err := r.run(ctx, m)
 	switch {
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.ENOEXEC):
-		return r.giveUp(err)
+		return r.abort(err)
 	case err != nil: // such as too many processes, which is not the message's fault
 		return work.Throttled(startFailurePause, err)
 	case exit.terminated && errors.Is(ctx.Err(), context.DeadlineExceeded):
@@ -72,15 +72,15 @@ func (r *runner) handle(ctx context.Context, m *work.Message) error {
 	case code == exitUnavailable:
 		return work.Throttled(unavailablePause, err)
 	case code == exitNotExecutable, code == exitNotFound:
-		return r.giveUp(err)
+		return r.abort(err)
 	case (code < 0 || code > exitSignalBase) && r.isStopping(): // systemd signals every process of a service
 		return work.Defer(0, err)
 	}
 	return err
 }
 
-// giveUp stops the worker, because a missing program would otherwise dead-letter the whole queue.
-func (r *runner) giveUp(err error) error {
+// abort stops the worker, because a missing program would otherwise dead-letter the whole queue.
+func (r *runner) abort(err error) error {
 	r.stopWorker(fmt.Errorf("%w: %w", errCannotRun, err))
 	return work.Defer(0, err)
 }
