@@ -54,8 +54,8 @@ func (s *story) receive(call, ret float64, visibility time.Duration, messages ..
 	return s.add(history.Operation{Kind: history.Receive, Max: 10, Visibility: visibility, Messages: messages}, call, ret, history.OK)
 }
 
-// handout adds a receive of one message by the queue's visibility timeout, 10 s.
-func (s *story) handout(id, body string, count int, call, ret float64) *history.Operation {
+// delivered adds a receive of one message by the queue's visibility timeout, 10 s.
+func (s *story) delivered(id, body string, count int, call, ret float64) *history.Operation {
 	return s.receive(call, ret, history.QueueDefault, out(id, body, count))
 }
 
@@ -115,8 +115,8 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 	tests := []tale{
 		{"all is well", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
-			s.handout("a", b, 2, 13, 15)
+			s.delivered("a", b, 1, 3, 4)
+			s.delivered("a", b, 2, 13, 15)
 			s.delete("a#2", 16, 17, history.OK)
 			s.drain(30)
 		}, ""},
@@ -126,19 +126,19 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		}, "P1-loss"},
 		{"a message vanishes after a hand-out", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.drain(30)
 		}, "P1-loss"},
 		{"a refused delete excuses no loss", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			d := s.delete("a#1", 5, 6, history.Fail)
 			d.Error = "connection refused"
 			s.drain(30)
 		}, "P1-loss"},
 		{"a delete with an unknown outcome may have worked", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.delete("a#1", 5, 0, history.Info)
 			s.drain(30)
 		}, ""},
@@ -187,110 +187,110 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		}, "P3-copies"},
 		{"a lease that ends early", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
-			s.handout("a", b, 2, 12, 12.9)
+			s.delivered("a", b, 1, 3, 4)
+			s.delivered("a", b, 2, 12, 12.9)
 			s.drain(30, out("a", b, 3))
 		}, "P4-lease"},
 		{"a lease that an answer can just not prove to end early", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
-			s.handout("a", b, 2, 12, 13)
+			s.delivered("a", b, 1, 3, 4)
+			s.delivered("a", b, 2, 12, 13)
 			s.drain(30, out("a", b, 3))
 		}, ""},
 		{"an extension that is forgotten", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.change("a#1", 10*second, 8, 9, history.OK)
-			s.handout("a", b, 2, 16, 17.9)
+			s.delivered("a", b, 2, 16, 17.9)
 			s.drain(40, out("a", b, 3))
 		}, "P4-lease"},
 		{"an extension that may not have worked", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.change("a#1", 10*second, 8, 0, history.Info)
-			s.handout("a", b, 2, 16, 17.9)
+			s.delivered("a", b, 2, 16, 17.9)
 			s.drain(40, out("a", b, 3))
 		}, ""},
 		{"a release", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.change("a#1", 0, 5, 6, history.OK)
-			s.handout("a", b, 2, 6.5, 7)
+			s.delivered("a", b, 2, 6.5, 7)
 			s.drain(40, out("a", b, 3))
 		}, ""},
 		{"a release by an older handle", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
-			s.handout("a", b, 2, 14, 15)
+			s.delivered("a", b, 1, 3, 4)
+			s.delivered("a", b, 2, 14, 15)
 			s.change("a#1", 0, 15.5, 16, history.OK)
-			s.handout("a", b, 3, 17, 18)
+			s.delivered("a", b, 3, 17, 18)
 			s.drain(40, out("a", b, 4))
 		}, ""},
 		{"a message that stays away after its deadline", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.receive(17, 18, second)
 			s.drain(30, out("a", b, 2))
 		}, "P4b-stuck"},
 		{"a long poll that misses a deadline", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.receive(5, 25, second).Wait = 20 * second
 			s.drain(30, out("a", b, 2))
 		}, "P4b-stuck"},
 		{"an empty answer to a long poll that was long on its way", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.receive(13, 25, second).Wait = 2 * second
 			s.drain(30, out("a", b, 2))
 		}, ""},
 		{"nothing there within the slack", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.receive(15.9, 16, second)
 			s.drain(30, out("a", b, 2))
 		}, ""},
 		{"an unknown extension explains that it stays away", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.change("a#1", 20*second, 5, 0, history.Info)
 			s.receive(17, 18, second)
 			s.drain(30, out("a", b, 2))
 		}, ""},
 		{"a delete that is refused", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.delete("a#1", 5, 6, history.Fail).Status = 404
 			s.drain(30, out("a", b, 2))
 		}, "P5-handle"},
 		{"a change of visibility that is refused", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.change("a#1", second, 15, 16, history.Fail).Status = 400
 			s.drain(30, out("a", b, 2))
 		}, "P5-handle"},
 		{"a change of visibility of a message that may be deleted", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.delete("a#1", 5, 6, history.OK)
 			s.change("a#1", second, 7, 8, history.Fail).Status = 400
 			s.drain(30)
 		}, ""},
 		{"a count that starts again", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			d := out("a", b, 1)
 			d.Handle = "again"
 			s.drain(30, d)
 		}, "P6-count"},
 		{"a count that jumps", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.drain(30, out("a", b, 3))
 		}, "P6-count"},
 		{"a count that jumps over an unknown receive", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.add(history.Operation{Kind: history.Receive, Max: 1, Visibility: second}, 15, 0, history.Info)
 			s.drain(30, out("a", b, 3))
 		}, ""},
@@ -308,7 +308,7 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		{"a delayed message that comes early", func(s *story) {
 			b := s.send("a", 1, 2)
 			s.operations[0].Delay = 5 * second
-			s.handout("a", b, 1, 3, 5.9)
+			s.delivered("a", b, 1, 3, 5.9)
 			s.drain(30, out("a", b, 2))
 		}, "P10-delay"},
 		{"a delayed message that comes late", func(s *story) {
@@ -324,15 +324,15 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		}, "P10-delay"},
 		{"a deleted message that comes back", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			s.delete("a#1", 5, 6, history.OK)
-			s.handout("a", b, 2, 14, 15)
+			s.delivered("a", b, 2, 14, 15)
 			s.drain(30)
 		}, "P11-delete"},
 		{"a hand-out beside a delete", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
-			s.handout("a", b, 2, 13, 15)
+			s.delivered("a", b, 1, 3, 4)
+			s.delivered("a", b, 2, 13, 15)
 			s.delete("a#1", 12, 14, history.OK)
 			s.drain(30)
 		}, ""},
@@ -346,7 +346,7 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		}, "P13-residue"},
 		{"a first receive time that changes", func(s *story) {
 			b := s.send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			d := out("a", b, 2)
 			d.FirstAt++
 			s.drain(30, d)

@@ -60,7 +60,7 @@ func talesOfClusters() []tale {
 			b := s.send("a", 1, 2)
 			s.fault(3)
 			s.receive(4, 7, 3*second)
-			s.handout("a", b, 1, 7.5, 8)
+			s.delivered("a", b, 1, 7.5, 8)
 			s.drain(30, out("a", b, 3))
 		}, "P6-count"},
 		{"a receive that began afterwards", func(s *story) {

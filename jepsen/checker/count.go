@@ -14,8 +14,8 @@ func checkCount(r *run, v *verdict) {
 	hiding := map[*history.Operation]int{} // how often receives may have been executed unseen
 	for _, m := range r.messages {
 		count := m.carried(r)
-		var before, latest *handout
-		for _, h := range m.handouts {
+		var before, latest *delivered
+		for _, h := range m.deliveries {
 			n := h.delivery.Count
 			gap := n - count - 1
 			if n <= count {
@@ -63,7 +63,7 @@ func (r *receives) unseenLimit(hiding map[*history.Operation]int) (limit int) {
 // executedUnseen returns how often receives that were answered with success may
 // have handed m out between p and h and been started anew, and notes in hiding
 // which. p is nil if h is the first hand-out that was seen.
-func (r *run) executedUnseen(m *message, p, h *handout, hiding map[*history.Operation]int) int {
+func (r *run) executedUnseen(m *message, p, h *delivered, hiding map[*history.Operation]int) int {
 	sum := 0
 	for _, o := range r.queue(m.queue).anew {
 		if o.Call >= h.Return || p != nil && o.Return <= p.Call {

@@ -79,13 +79,13 @@ func between(faults []history.Operation, from, to *history.Operation) bool {
 func (c *Coverage) coverMessage(r *run, m *message, faults []history.Operation) {
 	between := func(from, to *history.Operation) bool { return between(faults, from, to) }
 	issued := map[string]*history.Operation{}
-	for i, h := range m.handouts {
+	for i, h := range m.deliveries {
 		c.Handouts++
 		issued[h.delivery.Handle] = h.Operation
 		if h.delivery.Count > 1 {
 			c.Redeliveries++
 		}
-		if i > 0 && m.handouts[i-1].delivery.Count+1 == h.delivery.Count && between(m.handouts[i-1].Operation, h.Operation) {
+		if i > 0 && m.deliveries[i-1].delivery.Count+1 == h.delivery.Count && between(m.deliveries[i-1].Operation, h.Operation) {
 			c.LeasesAcross++
 		}
 	}
@@ -102,14 +102,14 @@ func (c *Coverage) coverMessage(r *run, m *message, faults []history.Operation) 
 			continue
 		}
 		c.Deletes++
-		if last := m.handouts[len(m.handouts)-1].Operation; last != from && last.Return < o.Call {
+		if last := m.deliveries[len(m.deliveries)-1].Operation; last != from && last.Return < o.Call {
 			c.Superseded++
 		}
 	}
-	if len(m.handouts) == 0 {
+	if len(m.deliveries) == 0 {
 		return
 	}
-	first := m.handouts[0]
+	first := m.deliveries[0]
 	if s := r.sends[first.delivery.Body]; s != nil && s.Delay > 0 && first.delivery.Count == 1 && s.Outcome == history.OK && between(s, first.Operation) {
 		c.DelaysAcross++
 	}
@@ -134,7 +134,7 @@ func (c *Coverage) coverFIFO(r *run, faults []history.Operation) {
 	groups, _, _ := r.groups()
 	for _, g := range groups {
 		for _, m := range g[1:] {
-			c.InOrder += len(m.handouts)
+			c.InOrder += len(m.deliveries)
 		}
 	}
 	for _, sends := range r.repeats {

@@ -11,7 +11,7 @@ import (
 // deliveries of a message by their counts. They compare them in pairs instead.
 
 // controlsOf returns the deferrals and parks by a delivery's handle that may have taken effect.
-func (m *message) controlsOf(h *handout) (controls []*history.Operation) {
+func (m *message) controlsOf(h *delivered) (controls []*history.Operation) {
 	for _, c := range m.changes {
 		if c.Handle == h.delivery.Handle && c.Outcome != history.Fail {
 			controls = append(controls, c)
@@ -34,7 +34,7 @@ func checkControlledVisibility(r *run, v *verdict) {
 }
 
 func (m *message) checkInvisible(v *verdict) {
-	for _, p := range m.handouts {
+	for _, p := range m.deliveries {
 		controls, end := m.controlsOf(p), p.Call+p.visibility
 		if slices.ContainsFunc(controls, isAcknowledgedDeferral) {
 			end = history.Never
@@ -42,7 +42,7 @@ func (m *message) checkInvisible(v *verdict) {
 		for _, c := range controls {
 			end = min(end, c.Call+c.Visibility)
 		}
-		for _, h := range m.handouts {
+		for _, h := range m.deliveries {
 			if p.Return < h.Call && h.Return < end {
 				v.report(m.shownBy(h.Operation, append(controls, p.Operation)...),
 					"%s was received %s and had to stay invisible until %s s, but was received again %s", m, when(p.Operation), seconds(end), when(h.Operation))
@@ -53,9 +53,9 @@ func (m *message) checkInvisible(v *verdict) {
 
 // countBounds returns the lowest and the highest receive count that the other deliveries of the
 // message explain for h, and the operations that decide them.
-func (m *message) countBounds(h *handout) (least, most int, proof []*history.Operation) {
+func (m *message) countBounds(h *delivered) (least, most int, proof []*history.Operation) {
 	least, most = 1, 1
-	for _, p := range m.handouts {
+	for _, p := range m.deliveries {
 		if p == h || p.Call > h.Return {
 			continue
 		}
@@ -80,7 +80,7 @@ func checkDeferredCounts(r *run, v *verdict) {
 		var last Violation
 		for _, m := range r.messagesOf(queue) {
 			excess := 0
-			for _, h := range m.handouts {
+			for _, h := range m.deliveries {
 				count := h.delivery.Count
 				least, most, proof := m.countBounds(h)
 				switch {
@@ -105,8 +105,8 @@ func checkDeferredCounts(r *run, v *verdict) {
 	}
 }
 
-func (m *message) coverDeferral(v *verdict, h *handout, fifo bool) {
-	returned := slices.ContainsFunc(m.handouts, func(later *handout) bool { return later.Call > h.Return })
+func (m *message) coverDeferral(v *verdict, h *delivered, fifo bool) {
+	returned := slices.ContainsFunc(m.deliveries, func(later *delivered) bool { return later.Call > h.Return })
 	if returned && slices.ContainsFunc(m.controlsOf(h), isAcknowledgedDeferral) {
 		v.counters[deferredReceives]++
 		if fifo {
@@ -119,7 +119,7 @@ func (m *message) coverDeferral(v *verdict, h *handout, fifo bool) {
 func checkInvocationCounts(r *run, v *verdict) {
 	for _, m := range r.messages {
 		timeout := r.options.Queues[m.queue].VisibilityTimeout
-		for _, h := range m.handouts {
+		for _, h := range m.deliveries {
 			sent, arrived := r.received(h)
 			if counted := h.delivery.Count - 1; arrived < sent+time.Duration(counted)*timeout {
 				v.report(r.atLeader(m.shownBy(h.Operation, m.invocations()...)),

@@ -22,10 +22,10 @@ func (r *run) dedupKey(o *history.Operation) dedupKey {
 
 // origin is the send that stored the message, nil if nobody saw its body.
 func (m *message) origin(r *run) *history.Operation {
-	if len(m.handouts) == 0 {
+	if len(m.deliveries) == 0 {
 		return nil
 	}
-	return r.sends[m.handouts[0].delivery.Body]
+	return r.sends[m.deliveries[0].delivery.Body]
 }
 
 // stored returns the interval in which the message was stored. Without a
@@ -37,7 +37,7 @@ func (m *message) stored(r *run) (from, until time.Duration) {
 		from, until = min(from, o.Call), min(until, o.Return)
 	}
 	if origin := m.origin(r); origin != nil {
-		return origin.Call, min(until, origin.Return, m.handouts[0].Return)
+		return origin.Call, min(until, origin.Return, m.deliveries[0].Return)
 	}
 	if len(m.accepts) == 0 {
 		return 0, history.Never
@@ -52,8 +52,8 @@ func (m *message) stored(r *run) (from, until time.Duration) {
 
 // sequence is the message's SequenceNumber, "" if nobody was told.
 func (m *message) sequence() history.Sequence {
-	if len(m.handouts) > 0 {
-		return m.handouts[0].delivery.Sequence
+	if len(m.deliveries) > 0 {
+		return m.deliveries[0].delivery.Sequence
 	}
 	if len(m.accepts) > 0 {
 		return m.accepts[0].Sequence
@@ -100,7 +100,7 @@ func (m *message) checkOneSequence(v *verdict) {
 			v.report(m.shownBy(o, m.firstSeen()), "%s has sequence number %s, but a send %s returned %s", m, want, when(o), o.Sequence)
 		}
 	}
-	for _, h := range m.handouts {
+	for _, h := range m.deliveries {
 		if h.delivery.Sequence != want {
 			v.report(m.shownBy(h.Operation, m.firstSeen()),
 				"%s has sequence number %s, but was received %s with %s", m, want, when(h.Operation), h.delivery.Sequence)
@@ -180,8 +180,8 @@ func (m *message) checkDuplicates(r *run, v *verdict, until time.Duration) {
 }
 
 func (m *message) dedupID() string {
-	if len(m.handouts) > 0 {
-		return m.handouts[0].delivery.DedupID
+	if len(m.deliveries) > 0 {
+		return m.deliveries[0].delivery.DedupID
 	}
 	return m.accepts[0].DedupID
 }
@@ -230,10 +230,10 @@ func (r *run) groups() (groups []group, place map[*message]int, of map[*message]
 	numbers := map[name]int{}
 	of, place = map[*message]int{}, map[*message]int{}
 	for _, m := range r.messages {
-		if !r.options.Queues[m.queue].FIFO || len(m.handouts) == 0 {
+		if !r.options.Queues[m.queue].FIFO || len(m.deliveries) == 0 {
 			continue
 		}
-		n := name{m.queue, m.handouts[0].delivery.Group}
+		n := name{m.queue, m.deliveries[0].delivery.Group}
 		i, known := numbers[n]
 		if !known {
 			i = len(groups)

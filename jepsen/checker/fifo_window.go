@@ -26,7 +26,7 @@ func checkWindows(r *run, v *verdict) {
 		if r.options.Queues[queue].MovesTo != "" || r.sources[queue] != "" || len(r.wipes[queue]) > 0 {
 			continue
 		}
-		what := fmt.Sprintf("group %q of queue %s", g[0].handouts[0].delivery.Group, queue)
+		what := fmt.Sprintf("group %q of queue %s", g[0].deliveries[0].delivery.Group, queue)
 		for window := range slices.Chunk(g, windowSize) {
 			v.counters[FIFOWindows]++
 			transitions := window.transitions(r)
@@ -45,7 +45,7 @@ func (g group) transitions(r *run) []transition[windowState] {
 			all = append(all, transition[windowState]{send, func(s windowState) (windowState, bool) { return s.store(i) }})
 		}
 		counts := map[string]int{} // by handle
-		for _, h := range m.handouts {
+		for _, h := range m.deliveries {
 			if taken[h.Operation] == nil {
 				answer := new([windowSize]int)
 				taken[h.Operation] = answer

@@ -44,8 +44,8 @@ func refused(o *history.Operation) bool {
 // checkLiveHandles looks for handles that were refused while their leases
 // certainly lasted, and for handles that acted after that.
 func (m *message) checkLiveHandles(r *run, v *verdict) {
-	byHandle := map[string]*handout{}
-	for _, h := range m.handouts {
+	byHandle := map[string]*delivered{}
+	for _, h := range m.deliveries {
 		byHandle[h.delivery.Handle] = h
 	}
 	gone := m.gone()
@@ -75,8 +75,8 @@ func (m *message) checkLiveHandles(r *run, v *verdict) {
 }
 
 // superseding returns a later hand-out than h that was answered by t, or nil.
-func (m *message) superseding(h *handout, t time.Duration) *handout {
-	for _, later := range m.handouts {
+func (m *message) superseding(h *delivered, t time.Duration) *delivered {
+	for _, later := range m.deliveries {
 		if later.delivery.Count > h.delivery.Count && later.Return <= t {
 			return later
 		}
@@ -86,8 +86,8 @@ func (m *message) superseding(h *handout, t time.Duration) *handout {
 
 // issuer returns the receive from which a delete or change of m has its handle.
 func (m *message) issuer(o *history.Operation) *history.Operation {
-	i := slices.IndexFunc(m.handouts, func(h *handout) bool { return h.delivery.Handle == o.Handle })
-	return m.handouts[i].Operation
+	i := slices.IndexFunc(m.deliveries, func(h *delivered) bool { return h.delivery.Handle == o.Handle })
+	return m.deliveries[i].Operation
 }
 
 // usesElsewhere counts how often a handle acted on another node than had issued it.

@@ -48,7 +48,7 @@ func (r *run) findHolds(queue, group string, begin, release history.Kind) (h hol
 }
 
 // received returns the interval in which a message was taken from its queue for a delivery.
-func (r *run) received(h *handout) (from, until time.Duration) {
+func (r *run) received(h *delivered) (from, until time.Duration) {
 	if send := r.sends[h.delivery.Body]; send != nil {
 		from = send.Call
 	}
@@ -60,16 +60,16 @@ func (r *run) received(h *handout) (from, until time.Duration) {
 
 // breaches calls report with the first delivery within each hold, among those to which the hold
 // applies. Each release with an unknown outcome excuses one hold.
-func (r *run) breaches(h holds, messages []*message, applies func(hold, *message, *handout) bool, report func(hold, *message, *handout)) {
+func (r *run) breaches(h holds, messages []*message, applies func(hold, *message, *delivered) bool, report func(hold, *message, *delivered)) {
 	type breach struct {
 		*message
-		*handout
+		*delivered
 	}
 	first := make([]breach, len(h.periods))
 	for _, m := range messages {
-		for _, d := range m.handouts {
+		for _, d := range m.deliveries {
 			i := h.containing(r.received(d))
-			if i >= 0 && (first[i].handout == nil || d.Return < first[i].Return) && applies(h.periods[i], m, d) {
+			if i >= 0 && (first[i].delivered == nil || d.Return < first[i].Return) && applies(h.periods[i], m, d) {
 				first[i] = breach{m, d}
 			}
 		}
@@ -77,11 +77,11 @@ func (r *run) breaches(h holds, messages []*message, applies func(hold, *message
 	excused := 0
 	for i, b := range first {
 		switch {
-		case b.handout == nil:
+		case b.delivered == nil:
 		case excused < calledBefore(h.unknown, b.Return):
 			excused++
 		default:
-			report(h.periods[i], b.message, b.handout)
+			report(h.periods[i], b.message, b.delivered)
 		}
 	}
 }
@@ -122,8 +122,8 @@ func (r *run) faultBegan(from, until time.Duration) bool {
 func checkPause(r *run, v *verdict) {
 	for _, queue := range sortedKeys(r.options.Queues) {
 		pauses, messages := r.findHolds(queue, "", history.Pause, history.Resume), r.messagesOf(queue)
-		always := func(hold, *message, *handout) bool { return true }
-		r.breaches(pauses, messages, always, func(p hold, m *message, h *handout) {
+		always := func(hold, *message, *delivered) bool { return true }
+		r.breaches(pauses, messages, always, func(p hold, m *message, h *delivered) {
 			v.report(m.shownBy(h.Operation, p.Operation, m.send),
 				"%s was received %s, although the queue was paused %s and had not been resumed", m, when(h.Operation), when(p.Operation))
 		})
@@ -136,15 +136,15 @@ func checkPause(r *run, v *verdict) {
 func checkPark(r *run, v *verdict) {
 	groups, _, _ := r.groups()
 	for _, g := range groups {
-		queue, name := g[0].queue, g[0].handouts[0].delivery.Group
+		queue, name := g[0].queue, g[0].deliveries[0].delivery.Group
 		parks := r.findHolds(queue, name, history.Park, history.Unpark)
 		var messages []*message
 		for _, m := range g {
 			messages = append(messages, m.message)
 			m.checkParkAfter(r, v)
 		}
-		neverEmpty := func(p hold, m *message, _ *handout) bool { return g.occupied(r, p.Call, m) }
-		r.breaches(parks, messages, neverEmpty, func(p hold, m *message, h *handout) {
+		neverEmpty := func(p hold, m *message, _ *delivered) bool { return g.occupied(r, p.Call, m) }
+		r.breaches(parks, messages, neverEmpty, func(p hold, m *message, h *delivered) {
 			v.report(m.shownBy(h.Operation, p.Operation, m.send),
 				"%s was received %s, although its group %q was parked %s and had not been unparked", m, when(h.Operation), name, when(p.Operation))
 		})
@@ -166,7 +166,7 @@ func (g group) occupied(r *run, from time.Duration, m *message) bool {
 // checkParkAfter skips the drain, which removes the attribute.
 func (m *message) checkParkAfter(r *run, v *verdict) {
 	limit := r.options.Queues[m.queue].ParkAfterReceives
-	for _, h := range m.handouts {
+	for _, h := range m.deliveries {
 		if limit > 0 && h.delivery.Count > limit && h.Phase != history.Drain {
 			v.report(m.shownBy(h.Operation), "%s was received %s with receive count %d, but its group must be parked after %d receives",
 				m, when(h.Operation), h.delivery.Count, limit)

@@ -10,14 +10,14 @@ import (
 // which its visibility deadline lies. Hand-outs that nobody saw (gaps in the
 // counts) can only make a later hand-out later, so they are left out.
 func (m *message) bound() {
-	for i, h := range m.handouts {
+	for i, h := range m.deliveries {
 		h.earliest = h.Call
 		if i > 0 {
-			h.earliest = max(h.Call, m.handouts[i-1].end)
+			h.earliest = max(h.Call, m.deliveries[i-1].end)
 		}
 		nextCall, nextReturn := history.Never, history.Never
-		if i+1 < len(m.handouts) {
-			nextCall, nextReturn = m.handouts[i+1].Call, m.handouts[i+1].Return
+		if i+1 < len(m.deliveries) {
+			nextCall, nextReturn = m.deliveries[i+1].Call, m.deliveries[i+1].Return
 		}
 		base := true
 		h.end, h.latest = history.Never, 0
@@ -67,8 +67,8 @@ func deadline(t, window time.Duration) time.Duration {
 
 func checkLease(r *run, v *verdict) {
 	for _, m := range r.messages {
-		for i := 1; i < len(m.handouts); i++ {
-			p, h := m.handouts[i-1], m.handouts[i]
+		for i := 1; i < len(m.deliveries); i++ {
+			p, h := m.deliveries[i-1], m.deliveries[i]
 			disordered := h.delivery.Count == p.delivery.Count || h.Return < p.Call // checkCount's
 			if !disordered && h.Return < p.end {
 				v.report(m.shownBy(h.Operation, append([]*history.Operation{p.Operation}, m.changes...)...),
@@ -85,8 +85,8 @@ func checkLease(r *run, v *verdict) {
 // message anew. A message that never appears again is checkLoss's.
 func checkStuck(r *run, v *verdict) {
 	for _, m := range r.messages {
-		for i := 1; i < len(m.handouts); i++ {
-			p, h := m.handouts[i-1], m.handouts[i]
+		for i := 1; i < len(m.deliveries); i++ {
+			p, h := m.deliveries[i-1], m.deliveries[i]
 			if p.latest == history.Never || h.delivery.Count != p.delivery.Count+1 {
 				continue
 			}

@@ -59,10 +59,10 @@ func checkWaits(r *run, v *verdict, empty []*history.Operation) {
 
 // checkInFlight looks for a moment at which more leases than the limit certainly lasted.
 func checkInFlight(v *verdict, messages []*message, limit int) {
-	var begins []*handout
+	var begins []*delivered
 	var ends []time.Duration
 	for _, m := range messages {
-		for _, h := range m.handouts {
+		for _, h := range m.deliveries {
 			end := min(h.Call+h.visibility, m.gone())
 			for _, c := range m.changes {
 				if c.Outcome != history.Fail && c.Return >= h.Call {
@@ -74,7 +74,7 @@ func checkInFlight(v *verdict, messages []*message, limit int) {
 			}
 		}
 	}
-	slices.SortFunc(begins, func(a, b *handout) int { return cmp.Compare(a.Return, b.Return) })
+	slices.SortFunc(begins, func(a, b *delivered) int { return cmp.Compare(a.Return, b.Return) })
 	slices.Sort(ends)
 	for i, h := range begins {
 		if ended, _ := slices.BinarySearch(ends, h.Return+1); i+1-ended > limit {
@@ -121,7 +121,7 @@ func (r *run) mayBeInFlight(m *message, o *history.Operation) bool {
 	lasts := func(by *history.Operation) bool {
 		return by.Outcome != history.Fail && by.Call <= o.Return && o.Call <= r.overdue(by.Call, deadline(by.Return, r.visibility(by)))
 	}
-	for _, h := range slices.Backward(m.handouts) {
+	for _, h := range slices.Backward(m.deliveries) {
 		if lasts(h.Operation) {
 			return true
 		}

@@ -7,7 +7,7 @@ func talesOfLimits() []tale {
 	full := func(tell func(*story)) func(*story) {
 		return func(s *story) {
 			b := s.in("strict").send("a", 1, 2)
-			s.handout("a", b, 1, 3, 4)
+			s.delivered("a", b, 1, 3, 4)
 			tell(s)
 			s.drain(30, out("a", b, 2))
 		}

@@ -9,10 +9,10 @@ import (
 )
 
 // succeeded reports whether the function reported success for the message of an invocation.
-func (h *handout) succeeded() bool { return slices.Contains(h.Names, h.delivery.MessageID) }
+func (h *delivered) succeeded() bool { return slices.Contains(h.Names, h.delivery.MessageID) }
 
 func (m *message) invocations() (operations []*history.Operation) {
-	for _, h := range m.handouts {
+	for _, h := range m.deliveries {
 		operations = append(operations, h.Operation)
 	}
 	return operations
@@ -30,24 +30,24 @@ func checkProcessed(r *run, v *verdict) {
 	for _, m := range r.messages {
 		m.coverRetries(v)
 		count := emptied[m.queue]
-		if r.options.Drained && count != nil && !slices.ContainsFunc(m.handouts, (*handout).succeeded) {
+		if r.options.Drained && count != nil && !slices.ContainsFunc(m.deliveries, (*delivered).succeeded) {
 			last := m.send
-			if h := m.lastHandout(); h != nil {
+			if h := m.lastDelivery(); h != nil {
 				last = h.Operation
 			}
 			v.report(r.atLeader(m.shownBy(last, append(m.invocations(), m.send, count)...)),
-				"%s is no longer in the queue, but the function reported success in none of its %d invocations", m, len(m.handouts))
+				"%s is no longer in the queue, but the function reported success in none of its %d invocations", m, len(m.deliveries))
 		}
 	}
 }
 
 // coverRetries counts the invocations without a success after which the message came back.
 func (m *message) coverRetries(v *verdict) {
-	for i := 1; i < len(m.handouts); i++ {
-		switch p := m.handouts[i-1]; {
+	for i := 1; i < len(m.deliveries); i++ {
+		switch p := m.deliveries[i-1]; {
 		case p.succeeded():
 		case p.Status == http.StatusTooManyRequests:
-			if m.handouts[i].delivery.Count == p.delivery.Count {
+			if m.deliveries[i].delivery.Count == p.delivery.Count {
 				v.counters[throttlesUncounted]++
 			}
 		case p.Status == 0:
@@ -64,8 +64,8 @@ func (m *message) coverRetries(v *verdict) {
 // Only the receipt handle of that receive can have deleted a message of a FIFO queue.
 func (m *message) settled() time.Duration {
 	first := history.Never
-	for _, h := range m.handouts {
-		if h.succeeded() && h.delivery.Count == m.lastHandout().delivery.Count {
+	for _, h := range m.deliveries {
+		if h.succeeded() && h.delivery.Count == m.lastDelivery().delivery.Count {
 			first = min(first, h.Return)
 		}
 	}
@@ -78,7 +78,7 @@ func checkInvocationOrder(r *run, v *verdict) {
 		settled := make([]time.Duration, len(g))
 		var all time.Duration // every message before g[i] was settled by then
 		for i, m := range g {
-			for _, h := range m.handouts {
+			for _, h := range m.deliveries {
 				if all >= h.Call {
 					g[:i].checkPrecede(r, v, settled, m.message, h)
 				}
@@ -87,7 +87,7 @@ func checkInvocationOrder(r *run, v *verdict) {
 			all = max(all, settled[i])
 			if i > 0 {
 				v.counters[invokedInOrder]++
-				if r.faultBegan(g[i-1].handouts[0].Call, m.lastHandout().Call) {
+				if r.faultBegan(g[i-1].deliveries[0].Call, m.lastDelivery().Call) {
 					v.counters[invokedAcrossFaults]++
 				}
 			}
@@ -96,7 +96,7 @@ func checkInvocationOrder(r *run, v *verdict) {
 }
 
 // checkPrecede checks that each member was settled before an invocation with m, or precedes m in it.
-func (g group) checkPrecede(r *run, v *verdict, settled []time.Duration, m *message, h *handout) {
+func (g group) checkPrecede(r *run, v *verdict, settled []time.Duration, m *message, h *delivered) {
 	position := func(m *message) int {
 		return slices.IndexFunc(h.Messages, func(d history.Delivery) bool { return d.MessageID == m.id })
 	}

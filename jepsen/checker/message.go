@@ -20,19 +20,19 @@ func checkPhantom(r *run, v *verdict) {
 		}
 	}
 	for _, m := range r.messages {
-		for _, h := range m.handouts {
+		for _, h := range m.deliveries {
 			if fault := r.phantom(m, h); fault != "" {
 				v.report(m.shownBy(h.Operation, r.sends[h.delivery.Body]), "%s was received %s, but %s", m, when(h.Operation), fault)
 			}
-			if first := m.handouts[0].delivery; first.Body != h.delivery.Body {
-				v.report(m.shownBy(h.Operation, m.handouts[0].Operation), "%s was received %s with a different body than on its first receive", m, when(h.Operation))
+			if first := m.deliveries[0].delivery; first.Body != h.delivery.Body {
+				v.report(m.shownBy(h.Operation, m.deliveries[0].Operation), "%s was received %s with a different body than on its first receive", m, when(h.Operation))
 			}
 		}
 	}
 }
 
 // phantom returns what is wrong with one hand-out, or "".
-func (r *run) phantom(m *message, h *handout) string {
+func (r *run) phantom(m *message, h *delivered) string {
 	d := h.delivery
 	if _, err := history.ParseBody(d.Body); err != nil {
 		return "its body is corrupt: " + err.Error()
@@ -69,7 +69,7 @@ func digest(body string) string {
 func checkCopies(r *run, v *verdict) {
 	owner := map[bodyKey]*message{}
 	for _, m := range r.messages {
-		for _, h := range m.handouts {
+		for _, h := range m.deliveries {
 			o := owner[bodyKey{m.queue, h.delivery.Body}]
 			if o != nil && o != m {
 				v.report(m.shownBy(h.Operation, o.firstSeen()), "%s, received %s, is a second copy of message %s", m, when(h.Operation), o.id)
@@ -84,14 +84,14 @@ func checkCopies(r *run, v *verdict) {
 // hand-outs.
 func checkTime(r *run, v *verdict) {
 	for _, m := range r.messages {
-		for i := 1; i < len(m.handouts); i++ {
-			p, h := m.handouts[i-1].delivery, m.handouts[i].delivery
-			where := func() Violation { return m.shownBy(m.handouts[i].Operation, m.handouts[i-1].Operation) }
+		for i := 1; i < len(m.deliveries); i++ {
+			p, h := m.deliveries[i-1].delivery, m.deliveries[i].delivery
+			where := func() Violation { return m.shownBy(m.deliveries[i].Operation, m.deliveries[i-1].Operation) }
 			if p.SentAt != h.SentAt {
-				v.report(where(), "the SentTimestamp of %s changed from %d to %d %s", m, p.SentAt, h.SentAt, when(m.handouts[i].Operation))
+				v.report(where(), "the SentTimestamp of %s changed from %d to %d %s", m, p.SentAt, h.SentAt, when(m.deliveries[i].Operation))
 			}
 			if p.FirstAt != h.FirstAt {
-				v.report(where(), "the ApproximateFirstReceiveTimestamp of %s changed from %d to %d %s", m, p.FirstAt, h.FirstAt, when(m.handouts[i].Operation))
+				v.report(where(), "the ApproximateFirstReceiveTimestamp of %s changed from %d to %d %s", m, p.FirstAt, h.FirstAt, when(m.deliveries[i].Operation))
 			}
 		}
 	}
@@ -125,7 +125,7 @@ func checkLoss(r *run, v *verdict) {
 		summaries[process] = l.summary()
 	}
 	for _, m := range lost {
-		v.report(m.shownBy(cmp.Or(m.final().lastHandout().receive(), m.accepts[0]), m.accepts[0]),
+		v.report(m.shownBy(cmp.Or(m.final().lastDelivery().receive(), m.accepts[0]), m.accepts[0]),
 			"%s was acknowledged %s and is lost: %s; %s", m, when(m.accepts[0]), m.final().lost(), summaries[m.send.Process])
 	}
 }
@@ -135,15 +135,15 @@ func (m *message) lost() string {
 	if min(m.deletable(), m.wiped) != history.Never {
 		return ""
 	}
-	if len(m.handouts) == 0 {
+	if len(m.deliveries) == 0 {
 		return "it was never received, not even in the final drain"
 	}
-	for _, h := range m.handouts {
+	for _, h := range m.deliveries {
 		if h.Phase == history.Drain {
 			return ""
 		}
 	}
-	last := m.lastHandout()
+	last := m.lastDelivery()
 	return fmt.Sprintf("it was last received %s (receive count %d), was not deleted, and never reappeared in any queue",
 		when(last.Operation), last.delivery.Count)
 }
@@ -205,7 +205,7 @@ func checkDelete(r *run, v *verdict) {
 				arrival := m.next.firstSeen()
 				v.report(m.shownBy(arrival, d), "%s was deleted %s, but appeared in queue %s %s", m, when(d), m.next.queue, when(arrival))
 			}
-			for _, h := range m.handouts {
+			for _, h := range m.deliveries {
 				if h.Call > d.Return {
 					v.report(m.shownBy(h.Operation, d), "%s was deleted %s, but was received again %s", m, when(d), when(h.Operation))
 				}
@@ -217,10 +217,10 @@ func checkDelete(r *run, v *verdict) {
 // checkDelay looks for delayed messages that appeared too early or too late.
 func checkDelay(r *run, v *verdict) {
 	for _, m := range r.messages {
-		if len(m.handouts) == 0 {
+		if len(m.deliveries) == 0 {
 			continue
 		}
-		first := m.handouts[0]
+		first := m.deliveries[0]
 		send := r.sends[first.delivery.Body]
 		if send == nil || send.Call > first.Return || send.Queue != m.queue {
 			continue // checkPhantom's, or moved here

@@ -61,8 +61,8 @@ func (r *run) followMoves() {
 }
 
 func (m *message) body() string {
-	if len(m.handouts) > 0 {
-		return m.handouts[0].delivery.Body
+	if len(m.deliveries) > 0 {
+		return m.deliveries[0].delivery.Body
 	}
 	return m.accepts[0].Body
 }
@@ -90,7 +90,7 @@ func (r *run) firstTask(queue string) time.Duration {
 // movable returns when m may first have been moved on: not while a lease lasted.
 func (r *run) movable(m *message, firstTask time.Duration) time.Duration {
 	count, free := 0, time.Duration(0)
-	if last := m.lastHandout(); last != nil {
+	if last := m.lastDelivery(); last != nil {
 		count, free = last.delivery.Count, last.end
 	}
 	most, receives := r.options.Queues[m.queue].MaxReceiveCount, r.queue(m.queue)
@@ -107,13 +107,13 @@ func (r *run) movable(m *message, firstTask time.Duration) time.Duration {
 // is checkMaxReceives's.
 func (m *message) carried(r *run) int {
 	count := r.receivesBefore(m.queue)
-	if count == 0 || len(m.handouts) == 0 {
+	if count == 0 || len(m.deliveries) == 0 {
 		return 0
 	}
-	if m.previous != nil && len(m.previous.handouts) > 0 {
-		count = max(count, m.previous.lastHandout().delivery.Count)
+	if m.previous != nil && len(m.previous.deliveries) > 0 {
+		count = max(count, m.previous.lastDelivery().delivery.Count)
 	}
-	return min(count, m.handouts[0].delivery.Count-1)
+	return min(count, m.deliveries[0].delivery.Count-1)
 }
 
 // checkMaxReceives looks for messages that became dead letters too late or too soon.
@@ -123,7 +123,7 @@ func checkMaxReceives(r *run, v *verdict) {
 		if most == 0 {
 			continue
 		}
-		count, last := 0, m.lastHandout()
+		count, last := 0, m.lastDelivery()
 		if last != nil {
 			count = last.delivery.Count
 		}
@@ -132,7 +132,7 @@ func checkMaxReceives(r *run, v *verdict) {
 				"%s was received %s with receive count %d, but maxReceiveCount is %d: it should have moved to the dead-letter queue",
 				m, when(last.Operation), count, most)
 		}
-		if m.next != nil && len(m.next.handouts) > 0 {
+		if m.next != nil && len(m.next.deliveries) > 0 {
 			m.checkDeadLetter(r, v, count, most)
 		}
 	}
@@ -141,7 +141,7 @@ func checkMaxReceives(r *run, v *verdict) {
 // checkDeadLetter judges the arrival of a message that was seen count times in its queue.
 func (m *message) checkDeadLetter(r *run, v *verdict, count, most int) {
 	v.counters[DeadLetters]++
-	last, arrival := m.lastHandout(), m.next.handouts[0]
+	last, arrival := m.lastDelivery(), m.next.deliveries[0]
 	if count < most {
 		count += r.queue(m.queue).unknownBefore(arrival.Return) + r.executedUnseen(m, last, arrival, map[*history.Operation]int{})
 	}
@@ -159,7 +159,7 @@ func (m *message) checkDeadLetter(r *run, v *verdict, count, most int) {
 // checkMove looks for messages that were in two queues at once, or were moved by nobody.
 func checkMove(r *run, v *verdict) {
 	for _, m := range r.messages {
-		last := m.lastHandout()
+		last := m.lastDelivery()
 		if m.next == nil || last == nil {
 			continue
 		}

@@ -12,7 +12,7 @@ func (s *story) in(queue string) *story {
 func exhausted(tell func(s *story, body string)) func(*story) {
 	return func(s *story) {
 		body := s.in("source").send("a", 1, 2)
-		s.handout("a", body, 1, 3, 4)
+		s.delivered("a", body, 1, 3, 4)
 		tell(s, body)
 		s.in("source").drain(50)
 	}

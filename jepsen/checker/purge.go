@@ -15,7 +15,7 @@ func (r *run) wipeable(m *message) time.Duration {
 		return first
 	}
 	there, _ := m.stored(r)
-	if last := m.lastHandout(); last != nil {
+	if last := m.lastDelivery(); last != nil {
 		there = max(there, last.Call)
 	}
 	for _, w := range r.wipes[m.queue] {
@@ -33,7 +33,7 @@ func checkPurge(r *run, v *verdict) {
 		done := slices.DeleteFunc(slices.Clone(r.wipes[queue]), func(o *history.Operation) bool { return o.Outcome != history.OK })
 		v.counters[Purges] += len(done)
 		for _, m := range r.messagesOf(queue) {
-			seen, last := m.firstSeen(), m.lastHandout()
+			seen, last := m.firstSeen(), m.lastDelivery()
 			if last == nil {
 				continue
 			}

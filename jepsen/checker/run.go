@@ -58,11 +58,11 @@ func calledBefore(operations []*history.Operation, t time.Duration) int {
 // message is everything that a history tells about one message in one queue.
 type message struct {
 	key
-	send     *history.Operation // the acknowledged send; nil if there is none
-	handouts []*handout         // by receive count
-	deletes  []*history.Operation
-	changes  []*history.Operation
-	accepts  []*history.Operation // all acknowledged sends that got its id
+	send       *history.Operation // the acknowledged send; nil if there is none
+	deliveries []*delivered       // by receive count
+	deletes    []*history.Operation
+	changes    []*history.Operation
+	accepts    []*history.Operation // all acknowledged sends that got its id
 
 	wiped    time.Duration // it was not purged before, nor its queue deleted; Never if it cannot have been
 	movable  time.Duration // it was not moved to another queue before; likewise
@@ -78,18 +78,18 @@ func (m *message) gone() time.Duration { return min(m.deletable(), m.wiped, m.mo
 // firstSeen returns the first answer that tells of the message.
 func (m *message) firstSeen() *history.Operation {
 	answers := slices.Clone(m.accepts)
-	for _, h := range m.handouts {
+	for _, h := range m.deliveries {
 		answers = append(answers, h.Operation)
 	}
 	return slices.MinFunc(answers, func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
 }
 
-// lastHandout is nil if there is none.
-func (m *message) lastHandout() *handout {
-	if len(m.handouts) == 0 {
+// lastDelivery is nil if there is none.
+func (m *message) lastDelivery() *delivered {
+	if len(m.deliveries) == 0 {
 		return nil
 	}
-	return m.handouts[len(m.handouts)-1]
+	return m.deliveries[len(m.deliveries)-1]
 }
 
 // deletable returns when a delete may first have taken effect; Never if none can.
@@ -103,8 +103,8 @@ func (m *message) deletable() time.Duration {
 	return first
 }
 
-// handout is one message in one answer.
-type handout struct {
+// delivered is one message in one answer.
+type delivered struct {
 	*history.Operation // the receive
 	delivery           *history.Delivery
 	visibility         time.Duration
@@ -115,7 +115,7 @@ type handout struct {
 }
 
 // receive is nil if h is.
-func (h *handout) receive() *history.Operation {
+func (h *delivered) receive() *history.Operation {
 	if h == nil {
 		return nil
 	}
@@ -154,7 +154,7 @@ func newRun(operations []history.Operation, o Options) *run {
 		return cmp.Or(cmp.Compare(a.queue, b.queue), cmp.Compare(a.id, b.id))
 	})
 	for _, m := range r.messages {
-		slices.SortStableFunc(m.handouts, func(a, b *handout) int {
+		slices.SortStableFunc(m.deliveries, func(a, b *delivered) int {
 			return cmp.Or(cmp.Compare(a.delivery.Count, b.delivery.Count), cmp.Compare(a.Call, b.Call))
 		})
 		m.bound()
@@ -232,9 +232,9 @@ func (r *run) addReceive(o *history.Operation, handles map[string]*message) {
 	}
 	for i := range o.Messages {
 		d := &o.Messages[i]
-		h := &handout{Operation: o, delivery: d, visibility: r.visibility(o), renewable: r.attempts[attemptKey{o.Queue, o.Attempt}]}
+		h := &delivered{Operation: o, delivery: d, visibility: r.visibility(o), renewable: r.attempts[attemptKey{o.Queue, o.Attempt}]}
 		m := r.message(o.Queue, d.MessageID)
-		m.handouts = append(m.handouts, h)
+		m.deliveries = append(m.deliveries, h)
 		handles[d.Handle] = m
 	}
 }

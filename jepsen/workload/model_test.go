@@ -271,7 +271,7 @@ func (b *model) receive(q *modelQueue, in input) output {
 		case m.hidden():
 			locked[m.group] = q.fifo() && (b.flaw != headLock || !begun[m.group])
 		case !b.bury(q, m):
-			messages, begun[m.group] = append(messages, b.handOut(q, m, in)), true
+			messages, begun[m.group] = append(messages, b.deliver(q, m, in)), true
 		}
 	}
 	if messages == nil {
@@ -299,7 +299,7 @@ func (b *model) bury(q *modelQueue, m *modelMessage) bool {
 	return true
 }
 
-func (b *model) handOut(q *modelQueue, m *modelMessage, in input) output {
+func (b *model) deliver(q *modelQueue, m *modelMessage, in input) output {
 	m.count++
 	lease := cmp.Or(in.VisibilityTimeout, q.seconds("VisibilityTimeout")).duration()
 	switch {
