@@ -82,9 +82,9 @@ type bootstrapper struct {
 type stage string
 
 const (
-	blank    stage = "blank"
-	promised stage = "promised"
-	member   stage = "member"
+	stageEmpty stage = "blank"
+	promised   stage = "promised"
+	member     stage = "member"
 )
 
 // standing is what a node tells others of its formation.
@@ -120,7 +120,7 @@ type promise struct {
 func stageOf(id store.Identity) stage {
 	switch {
 	case id.ClusterID == "":
-		return blank
+		return stageEmpty
 	case id.Forming:
 		return promised
 	}
@@ -136,7 +136,7 @@ func (f *bootstrapper) resume(bootstrapped bool) error {
 	switch stage := stageOf(f.identity); {
 	case stage == member && !bootstrapped && !f.identity.Joining:
 		return fmt.Errorf("%w; %s", errDataGone, lostDataAdvice(f.self))
-	case stage == blank && bootstrapped:
+	case stage == stageEmpty && bootstrapped:
 		return fmt.Errorf("%w: the directory contains data, but %s has no cluster ID", store.ErrIdentity, store.IdentityFile)
 	case stage == promised && bootstrapped:
 		return f.settle()
@@ -220,13 +220,13 @@ func (f *bootstrapper) advance(ctx context.Context) (obstacle string, err error)
 		f.enter(a)
 	}
 	mine := f.standing()
-	if mine.Stage == blank {
+	if mine.Stage == stageEmpty {
 		if f.founder != "" {
 			obstacle, err = f.proposeAlone(mine, answers, obstacle)
 		} else if obstacle == "" {
 			obstacle, err = f.propose(mine, answers)
 		}
-		if mine = f.standing(); err != nil || mine.Stage == blank {
+		if mine = f.standing(); err != nil || mine.Stage == stageEmpty {
 			return obstacle, err
 		}
 	}
@@ -331,12 +331,12 @@ func (s standing) obstacle(a standing) string {
 	case !slices.Equal(a.Members, s.Members):
 		return fmt.Sprintf("%s was started with --cluster %s", a.Name, strings.Join(a.Members, ","))
 	case a.Stage == promised && s.ClusterID != a.ClusterID:
-		if s.Stage == blank && isFounder(a.Founders, s.Name, s.RaftID) {
+		if s.Stage == stageEmpty && isFounder(a.Founders, s.Name, s.RaftID) {
 			return "" // its promise is on the way
 		}
 		return fmt.Sprintf("%s is bootstrapping cluster %s without this data directory; remove the data directories of all nodes and start again",
 			a.Name, a.ClusterID)
-	case s.Stage == promised && a.Stage == blank && !isFounder(s.Founders, a.Name, a.RaftID):
+	case s.Stage == promised && a.Stage == stageEmpty && !isFounder(s.Founders, a.Name, a.RaftID):
 		return fmt.Sprintf("%s lost its data directory during bootstrap; remove the data directories of all nodes and start again", a.Name)
 	}
 	return ""
@@ -384,7 +384,7 @@ func isFounder(founders []store.Founder, name, raftID string) bool {
 // It returns what stands in the way.
 func (f *bootstrapper) propose(mine standing, answers []standing) (obstacle string, err error) {
 	for _, a := range answers {
-		if a.Name < mine.Name || a.Stage != blank {
+		if a.Name < mine.Name || a.Stage != stageEmpty {
 			return fmt.Sprintf("waiting for %s to start the bootstrap", a.Name), nil
 		}
 	}
@@ -409,7 +409,7 @@ func (f *bootstrapper) propose(mine standing, answers []standing) (obstacle stri
 func (f *bootstrapper) promise(p promise) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.broken != nil || stageOf(f.identity) != blank {
+	if f.broken != nil || stageOf(f.identity) != stageEmpty {
 		return f.broken
 	}
 	id := f.identity
@@ -520,7 +520,7 @@ func (f *bootstrapper) noteStranger(mine standing, name string) {
 // mayPromise reports whether a blank node may promise what it is asked to: its own
 // members, with its own data folder among the founders.
 func (s standing) mayPromise(r bootstrapRequest) bool {
-	if s.Stage != blank || r.Promise.ClusterID == "" || !isFounder(r.Promise.Founders, s.Name, s.RaftID) {
+	if s.Stage != stageEmpty || r.Promise.ClusterID == "" || !isFounder(r.Promise.Founders, s.Name, s.RaftID) {
 		return false
 	}
 	members := make([]string, 0, len(r.Promise.Founders))

@@ -9,7 +9,7 @@ import (
 // proposeAlone is propose where one node founds the cluster by itself. The others need not
 // answer, but any sign of a cluster stops it. found is what askAll had to say of the answers.
 func (f *bootstrapper) proposeAlone(mine standing, answers []standing, found string) (obstacle string, err error) {
-	knowsCluster := func(s standing) bool { return s.Stage != blank || s.Claim != "" }
+	knowsCluster := func(s standing) bool { return s.Stage != stageEmpty || s.Claim != "" }
 	switch {
 	case knowsCluster(mine) || slices.ContainsFunc(answers, knowsCluster):
 		return cmp.Or(found, "the other nodes are bootstrapping a cluster"), nil

@@ -261,7 +261,7 @@ func TestPromiseIsForGood(t *testing.T) {
 }
 
 func TestPromiseIsRefused(t *testing.T) {
-	own := standing{Stage: blank, Name: "n1", RaftID: "n1/1", Members: []string{"n1=a:1", "n2=b:1"}}
+	own := standing{Stage: stageEmpty, Name: "n1", RaftID: "n1/1", Members: []string{"n1=a:1", "n2=b:1"}}
 	founders := []store.Founder{{Name: "n1", Address: "a:1", RaftID: "n1/1"}, {Name: "n2", Address: "b:1", RaftID: "n2/1"}}
 	for _, test := range []struct {
 		name   string

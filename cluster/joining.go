@@ -34,7 +34,7 @@ func (f *bootstrapper) enter(other standing) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	id := f.identity
-	if f.broken != nil || stageOf(id) != blank || other.Stage != member || !slices.Contains(other.Membership.Nonvoters, raft.ServerID(id.RaftID)) {
+	if f.broken != nil || stageOf(id) != stageEmpty || other.Stage != member || !slices.Contains(other.Membership.Nonvoters, raft.ServerID(id.RaftID)) {
 		return
 	}
 	id.ClusterID, id.JoinedAt, id.Joining = other.ClusterID, other.Membership.Index, true

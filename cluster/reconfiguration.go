@@ -78,7 +78,7 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 		return atStage(StageWaiting, "%s; check that the node is running with an empty data directory and that this is its peer port", notReachable(to, err)), nil
 	case same:
 		return r.progressOf(s), nil
-	case node.Stage != blank:
+	case node.Stage != stageEmpty:
 		return MemberProgress{}, refuseChange(RefusedNotEmpty,
 			"%s has the data of another cluster or of a removed member: start it with an empty data directory and with this cluster's members in --cluster", to)
 	case node.Supports < max(membersVersion, r.machine.Version()):

@@ -70,7 +70,7 @@ func appendValues(buf []byte, values [][]byte) []byte {
 		if i > 0 {
 			buf = append(buf, ',')
 		}
-		if hasSpareBlanks(value) {
+		if hasExtraSpaces(value) {
 			value = bytes.Join(bytes.FieldsFunc(value, func(c rune) bool { return c == ' ' || c == '\t' }), []byte(" "))
 		}
 		buf = append(buf, value...)
@@ -78,7 +78,7 @@ func appendValues(buf []byte, values [][]byte) []byte {
 	return buf
 }
 
-func hasSpareBlanks(value []byte) bool {
+func hasExtraSpaces(value []byte) bool {
 	if bytes.IndexByte(value, '\t') >= 0 {
 		return true
 	}

@@ -242,7 +242,7 @@ func (l *Log) repair(tail segment, t torn) error {
 	if err := l.options.files.truncate(path, t.at); err != nil {
 		return fmt.Errorf("truncate torn tail: %w", err)
 	}
-	if t.blank {
+	if t.zeroed {
 		return nil
 	}
 	l.options.Logger.Warn("truncated the torn tail of the raft log", "path", path, "offset", t.at, "bytes", t.size)

@@ -175,10 +175,10 @@ func (l *layout) settle(f files) error {
 
 // torn is what a crash left behind the last record.
 type torn struct {
-	path  string // before an interrupted truncation is carried out
-	at    int64  // where the last record ends
-	size  int64  // bytes from there to the end of the file
-	blank bool   // they are zeros, written ahead of records that never came
+	path   string // before an interrupted truncation is carried out
+	at     int64  // where the last record ends
+	size   int64  // bytes from there to the end of the file
+	zeroed bool   // they are zeros, written ahead of records that never came
 }
 
 // scanned is what reading the whole log gave.
@@ -282,7 +282,7 @@ func tornTail(path string, data []byte, end int, index uint64, isLast bool) (*to
 	if err := checkTorn(data, end, index); err != nil {
 		return nil, corrupt(path, int64(end), "entry %d: %v: %v", index, reason, err)
 	}
-	return &torn{path: path, at: int64(end), size: int64(len(data) - end), blank: isZero(data[end:])}, nil
+	return &torn{path: path, at: int64(end), size: int64(len(data) - end), zeroed: isZero(data[end:])}, nil
 }
 
 // readFile reads a file whole, into buf if it is large enough.

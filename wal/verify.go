@@ -212,7 +212,7 @@ func (r *Report) verifyLog(dir string, key *encryption.Key) error {
 	if err == nil {
 		r.noteFullTail(layout, found.last+1)
 	}
-	if found.torn != nil && !found.torn.blank {
+	if found.torn != nil && !found.torn.zeroed {
 		r.note("%s: torn tail of %d bytes at offset %d", found.torn.path, found.torn.size, found.torn.at)
 	}
 	return r.problem(err)

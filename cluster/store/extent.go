@@ -19,7 +19,7 @@ var KeyCurrentTerm = []byte("CurrentTerm")
 // whether the group has yet to be bootstrapped. It undoes a bootstrap that a crash cut
 // off: raft writes the term first, then the entry that names the members, and without
 // the entry it would wait for ever.
-func (s *Stores) Check() (blank bool, err error) {
+func (s *Stores) Check() (empty bool, err error) {
 	extent, err := s.extent()
 	if err != nil {
 		return false, err

@@ -45,7 +45,7 @@ func TestSpellingsInFlagsEnvironmentAndFile(t *testing.T) {
 	}
 }
 
-func TestBlanksBetweenMembers(t *testing.T) {
+func TestSpacesBetweenMembers(t *testing.T) {
 	file := writeConfig(t, "node: n2\ninsecure-peers: yes\ncluster: n1=127.0.0.1:1, n2=127.0.0.1:2")
 	expectFlag(t, "cluster", "[n1=127.0.0.1:1 n2=127.0.0.1:2]", "--config", file)
 }

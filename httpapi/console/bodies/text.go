@@ -73,16 +73,16 @@ func Field(text string) string {
 // Preview is the beginning of a text on one line, with the marks of Visible.
 func Preview(text string) string {
 	beginning := fmt.Sprintf("%.*s", PreviewLength, text)
-	line := Visible(strings.Join(strings.FieldsFunc(beginning, isBlank), " "))
+	line := Visible(strings.Join(strings.FieldsFunc(beginning, isWhitespace), " "))
 	if len(beginning) < len(text) {
 		line += "…"
 	}
 	return line
 }
 
-func isBlank(r rune) bool { return r == ' ' || r == '\t' || r == '\n' || r == '\r' }
+func isWhitespace(r rune) bool { return r == ' ' || r == '\t' || r == '\n' || r == '\r' }
 
 // isReadable reports whether bytes that were decoded are text.
 func isReadable(data []byte) bool {
-	return utf8.Valid(data) && !bytes.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !isBlank(r) })
+	return utf8.Valid(data) && !bytes.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !isWhitespace(r) })
 }
