@@ -22,9 +22,9 @@ func (n *Node) Backup(ctx context.Context) (io.ReadCloser, error) {
 		ClusterID: n.clusterID(), Node: n.config.NodeName, Version: n.config.Version, StateVersion: n.machine.Version(),
 		Time: began, Index: meta.Index, Term: meta.Term, Bytes: meta.Size,
 	}
-	mend := func(number uint64) ([]byte, error) { return n.damage.recover(number, wal.ErrDamagedBody) }
+	repair := func(number uint64) ([]byte, error) { return n.damage.recover(number, wal.ErrDamagedBody) }
 	if n.stores.Encrypted {
-		return backup.NewEncryptedStream(header, n.Keyring(), snapshot, mend), nil
+		return backup.NewEncryptedStream(header, n.Keyring(), snapshot, repair), nil
 	}
-	return backup.NewStream(header, snapshot, mend), nil
+	return backup.NewStream(header, snapshot, repair), nil
 }

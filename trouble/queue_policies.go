@@ -29,15 +29,15 @@ func (r *Report) examinePolicy(q *queue) {
 		if q.Policy == "" { // the first policy keeps out those that needed none
 			topics = r.senders[q.Queue]
 		}
-		mended := r.admit(q.Policy, q.Queue, topics)
-		if _, err := policy.QueueAttribute(mended, q.Queue.Account); err != nil {
+		fixed := r.admit(q.Policy, q.Queue, topics)
+		if _, err := policy.QueueAttribute(fixed, q.Queue.Account); err != nil {
 			return fmt.Sprintf("%s. No statement can be added to the policy (%v), so edit it manually.", text, err), sh.queue("show", q)
 		}
-		document := policy.ParseStored(mended, q.LegacyPolicy)
+		document := policy.ParseStored(fixed, q.LegacyPolicy)
 		if slices.ContainsFunc(topics, func(topic sns.TopicKey) bool { return !r.allows(document, q, topic) }) {
 			return text + ". A Deny statement applies and overrides any Allow, so edit the policy manually.", sh.queue("show", q)
 		}
-		if _, refusal := policy.CheckNewForQueue(mended, r.facts.AccessEnforced); refusal != nil {
+		if _, refusal := policy.CheckNewForQueue(fixed, r.facts.AccessEnforced); refusal != nil {
 			return text + ". An existing statement is not valid in a new policy, so edit the policy manually.", sh.queue("show", q)
 		}
 		return text + ". The command adds an Allow statement and keeps the existing statements.", sh.queue("set", q, r.allowFlags(topics)...)

@@ -111,16 +111,16 @@ func (r *Report) examineTarget(t *sns.Checkup, route *sns.Route, to sns.QueueARN
 	}
 }
 
-// maxMended is how many subscriptions one command changes.
-const maxMended = 10
+// maxFixed is how many subscriptions one command changes.
+const maxFixed = 10
 
 // noteUnguarded makes one finding of the subscriptions of a topic that have no dead-letter queue.
 func (r *Report) noteUnguarded(t *sns.Checkup, routes []*sns.Route) {
 	r.seen(noSubscriptionDeadLetterQueue, topicSubject(t), "", func(sh shell) (string, string) {
 		text := fmt.Sprintf("The topic has %s without a dead-letter queue, so messages that cannot be delivered are dropped.",
 			count(len(routes), "subscription"))
-		if len(routes) > maxMended {
-			text += fmt.Sprintf(" The command fixes the first %d.", maxMended)
+		if len(routes) > maxFixed {
+			text += fmt.Sprintf(" The command fixes the first %d.", maxFixed)
 		}
 		key := r.companion(sqs.QueueKey(t.Topic), "-undelivered", sns.IsFIFO(t.Topic.Name), func(other *queue) bool {
 			return r.admits(other, policy.ParseStored(other.Policy, other.LegacyPolicy), t.Topic)
@@ -129,7 +129,7 @@ func (r *Report) noteUnguarded(t *sns.Checkup, routes []*sns.Route) {
 		if r.queues[key] == nil {
 			commands = append(commands, sh.create(key.Name))
 		}
-		for _, route := range routes[:min(len(routes), maxMended)] {
+		for _, route := range routes[:min(len(routes), maxFixed)] {
 			commands = append(commands, sh.on("topic", "set", sh.arnOf(t.Topic, route.Subscription), deadLetterFlag(key)))
 		}
 		return text, inTurn(commands...)

@@ -13,14 +13,14 @@ import (
 
 // CopySnapshot copies the stream that Snapshots.Open gives, with memory for one body. In
 // place of a damaged body it writes what mend returns; if mend fails, it stays damaged.
-func CopySnapshot(w io.Writer, stream io.Reader, mend func(number uint64) ([]byte, error)) error {
+func CopySnapshot(w io.Writer, stream io.Reader, repair func(number uint64) ([]byte, error)) error {
 	r := bufio.NewReaderSize(stream, streamBuffer)
 	if err := passState(io.TeeReader(r, w), func(io.Reader) error { return nil }); err != nil {
 		return err
 	}
 	out := newStreamWriter(w)
 	err := passBodies(r, bodyTaker{intact: out.write, damaged: func(number uint64, frame []byte) error {
-		if body, err := mend(number); err == nil && len(body) == len(frame)-frameHeader {
+		if body, err := repair(number); err == nil && len(body) == len(frame)-frameHeader {
 			return out.write(number, body)
 		}
 		return out.writeFrame(number, frame)

@@ -23,10 +23,10 @@ func streamPurpose(head []byte) string { return string(head) }
 
 // NewEncryptedStream is NewStream for a backup that is encrypted with a new data key. Any one
 // of the master keys decrypts it.
-func NewEncryptedStream(h Header, masterKeys *keyring.Ring, snapshot io.ReadCloser, mend func(number uint64) ([]byte, error)) io.ReadCloser {
+func NewEncryptedStream(h Header, masterKeys *keyring.Ring, snapshot io.ReadCloser, repair func(number uint64) ([]byte, error)) io.ReadCloser {
 	key := encryption.NewKey()
 	h.Format = encryptedFormat
-	plain := mendedSnapshot(snapshot, mend)
+	plain := repairedSnapshot(snapshot, repair)
 	return produce(plain, func(w io.Writer) error {
 		return write(w, storedHeader{h, masterKeys.Wrap(key)}, func(w io.Writer, head []byte) error {
 			encrypted := key.NewWriter(w, streamPurpose(head))
@@ -42,9 +42,9 @@ func NewEncryptedStream(h Header, masterKeys *keyring.Ring, snapshot io.ReadClos
 	})
 }
 
-// mendedSnapshot is the output of wal.CopySnapshot as a stream.
-func mendedSnapshot(snapshot io.ReadCloser, mend func(number uint64) ([]byte, error)) io.ReadCloser {
-	return produce(snapshot, func(w io.Writer) error { return wal.CopySnapshot(w, &pacedReader{r: snapshot}, mend) })
+// repairedSnapshot is the output of wal.CopySnapshot as a stream.
+func repairedSnapshot(snapshot io.ReadCloser, repair func(number uint64) ([]byte, error)) io.ReadCloser {
+	return produce(snapshot, func(w io.Writer) error { return wal.CopySnapshot(w, &pacedReader{r: snapshot}, repair) })
 }
 
 // Unlock supplies the master keys for Read, Verify and Restore. A backup that is not encrypted

@@ -52,11 +52,11 @@ type storedHeader struct {
 
 // NewStream returns a backup of a snapshot; mend is that of wal.CopySnapshot. Closing it
 // closes the snapshot.
-func NewStream(h Header, snapshot io.ReadCloser, mend func(number uint64) ([]byte, error)) io.ReadCloser {
+func NewStream(h Header, snapshot io.ReadCloser, repair func(number uint64) ([]byte, error)) io.ReadCloser {
 	h.Format = plainFormat
 	return produce(snapshot, func(w io.Writer) error {
 		return write(w, storedHeader{Header: h}, func(w io.Writer, _ []byte) error {
-			return wal.CopySnapshot(w, &pacedReader{r: snapshot}, mend)
+			return wal.CopySnapshot(w, &pacedReader{r: snapshot}, repair)
 		})
 	})
 }
