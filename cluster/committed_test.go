@@ -61,7 +61,7 @@ func (c *nodes) expectEnd(i int) chan error {
 	return ended
 }
 
-func TestOlderCopyIsRefused(t *testing.T) {
+func TestStaleDirectoryIsRefused(t *testing.T) {
 	onDisk(t, func(t *testing.T, c *nodes) {
 		leader := c.leader()
 		stale, witness := c.others(leader)

@@ -43,8 +43,8 @@ func (p position) below(notes []store.Note) (store.Note, bool) {
 	return store.Note{}, false
 }
 
-// olderCopyAdvice is what the operator of a node on an older copy must know.
-func olderCopyAdvice(t peer.Target) string {
+// staleDirAdvice is what the operator of a node on an older copy must know.
+func staleDirAdvice(t peer.Target) string {
 	return "stop the node and put its latest data directory back, or " + replaceAdvice(t) + "; until then the other members need a quorum without it"
 }
 
@@ -132,14 +132,14 @@ func (g *group) checkSeats(m peer.Meeting, theirs position) error {
 // older than the position: so noted is what this node said in its hello, and mine is as of now.
 func (t *gate) checkCopies(mine, theirs position, noted []store.Note) error {
 	if note, below := theirs.below(noted); below {
-		return t.group().olderCopy("it", note)
+		return t.group().staleDir("it", note)
 	}
 	note, below := mine.below(theirs.Noted)
 	if !below {
 		return nil
 	}
 	g := t.group()
-	err := g.olderCopy("this node", note)
+	err := g.staleDir("this node", note)
 	// A node that has taken part already is needed for what was acknowledged since.
 	if g.raft.Load().CommitIndex() == 0 && g.outdated() == nil {
 		g.stores.Committed.Hear(note)
@@ -155,16 +155,16 @@ func (g *group) outdated() error {
 	r := g.raft.Load()
 	own := position{RaftID: string(g.id), Term: r.CurrentTerm(), Last: r.LastIndex()}
 	if note, below := own.below(g.stores.Committed.Notes()); below {
-		return g.olderCopy("this node", note)
+		return g.staleDir("this node", note)
 	}
 	return nil
 }
 
-func (g *group) olderCopy(who string, n store.Note) error {
+func (g *group) staleDir(who string, n store.Note) error {
 	name := nameOf(raft.ServerID(n.RaftID))
 	s, _ := g.members.roster().named(name)
 	return fmt.Errorf("%s is running on a stale copy of its data directory (%s had already reported term %d and commit index %d): %s",
-		who, name, n.Term, n.Committed, olderCopyAdvice(peer.Target{Name: name, Address: s.Address}))
+		who, name, n.Term, n.Committed, staleDirAdvice(peer.Target{Name: name, Address: s.Address}))
 }
 
 func checkVersions(mine, theirs position) error {

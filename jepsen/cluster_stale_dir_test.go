@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// olderCopy is what nodes call a folder that has lost what it had.
-const olderCopy = "stale copy"
+// staleDir is what nodes call a folder that has lost what it had.
+const staleDir = "stale copy"
 
 // restoreSnapshotEntries is how many entries lie between two snapshots in these tests.
 const restoreSnapshotEntries = 100
@@ -57,7 +57,7 @@ func (c *restoreTest) moveOn(pastSnapshot bool, nodes ...*fault.Node) {
 
 // A member comes back with an older copy of its folder while the leader is dead. The third
 // knows better, and does not make a majority with it.
-func TestClusterOlderCopy(t *testing.T) {
+func TestClusterStaleDirectory(t *testing.T) {
 	requireAll(t)
 	rounds := 3
 	if testenv.Long() {
@@ -96,9 +96,9 @@ func TestClusterOlderCopy(t *testing.T) {
 func (c *restoreTest) expectRefused(stale, witness *fault.Node) {
 	t := c.t
 	t.Helper()
-	awaitTrue(t, "the reason of the witness", func() bool { return strings.Contains(c.member(witness, stale).Reason, olderCopy) })
-	awaitSaid(t, witness, olderCopy)
-	awaitReason(t, stale, olderCopy)
+	awaitTrue(t, "the reason of the witness", func() bool { return strings.Contains(c.member(witness, stale).Reason, staleDir) })
+	awaitSaid(t, witness, staleDir)
+	awaitReason(t, stale, staleDir)
 	for _, n := range []*fault.Node{stale, witness} {
 		client := c.unrecorded(n)
 		client.Timeout = time.Second // time for an election
@@ -113,7 +113,7 @@ func (c *restoreTest) expectRefused(stale, witness *fault.Node) {
 
 // Only the dead leader knew what the older copy lacks, and the other two have gone on
 // without it. The leader has the last copy of acknowledged messages, and keeps it.
-func TestClusterOlderCopyWithoutWitness(t *testing.T) {
+func TestClusterStaleDirectoryWithoutWitness(t *testing.T) {
 	requireAll(t)
 	for _, test := range []struct {
 		name                      string
@@ -144,7 +144,7 @@ func TestClusterOlderCopyWithoutWitness(t *testing.T) {
 			startAs(t, binary, stale, absent)
 			c.moveOn(test.newSnapshot, stale, absent)
 			for range 2 { // a supervisor starts it again
-				expectEndAs(t, binary, leader, 10, olderCopy)
+				expectEndAs(t, binary, leader, 10, staleDir)
 				expectStoredData(t, leader, before)
 			}
 			expectSound(t, binary, leader)
