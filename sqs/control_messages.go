@@ -117,17 +117,17 @@ func (s *State) deadLetterMessage(now Time, q *queue, receipt Receipt) ([]Event,
 	}
 	s.observe(target)
 	p := q.packInFlight(now, slot, receipt)
-	return s.deliverDead(now, q, target, []parcel{p}, target.roomEvent(true)), nil
+	return s.deliverDead(now, q, target, []movedMessage{p}, target.roomEvent(true)), nil
 }
 
-func (q *standardQueue) packInFlight(now Time, slot uint32, receipt Receipt) parcel {
+func (q *standardQueue) packInFlight(now Time, slot uint32, receipt Receipt) movedMessage {
 	q.messages.finish(slot, receipt, now)
 	q.messages.lift(slot)
 	return q.pack(slot)
 }
 
 // packInFlight may take a message from behind others of its group, whose order stays.
-func (q *fifoQueue) packInFlight(_ Time, slot uint32, _ Receipt) parcel { return q.pack(slot) }
+func (q *fifoQueue) packInFlight(_ Time, slot uint32, _ Receipt) movedMessage { return q.pack(slot) }
 
 func (q *queue) parkMessage(now Time, receipt Receipt) ([]Event, *Error) {
 	p, err := q.parkable()

@@ -29,7 +29,7 @@ func TestDamage(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s, at := damageable(t)
-			test.damage(&s.queues[QueueKey{Name: "q"}].discipline.(*standardQueue).messages)
+			test.damage(&s.queues[QueueKey{Name: "q"}].messageStore.(*standardQueue).messages)
 			s.Damage(QueueKey{Name: "q"})
 			want := Totals{Queues: 1, Damaged: 1, Visible: test.visible, InFlight: test.inFlight, Delayed: test.delayed}
 			if got := s.Totals(at.Now); got != want {
@@ -48,7 +48,7 @@ func TestDamage(t *testing.T) {
 			if got := s.Totals(at.Now); got != (Totals{Queues: 1, Damaged: 1}) {
 				t.Errorf("after its retention it still holds %+v", got)
 			}
-			if got := s.queues[QueueKey{Name: "q"}].discipline.(*standardQueue).messages.groups.entries; len(got) != 0 {
+			if got := s.queues[QueueKey{Name: "q"}].messageStore.(*standardQueue).messages.groups.entries; len(got) != 0 {
 				t.Errorf("names are still in use: %v", got)
 			}
 		})
@@ -64,11 +64,11 @@ func TestTickPanic(t *testing.T) {
 	}{
 		{"in a move task", func(s *State, at *Moment, q *queue) {
 			s.addTask(q, moveTask{id: TaskID{1}, status: TaskRunning, pace: newPace(at.Now, 0)})
-			q.discipline.(*standardQueue).messages.lists = lists{}
+			q.messageStore.(*standardQueue).messages.lists = lists{}
 			at.Now += 1000
 		}},
 		{"at what has expired", func(_ *State, at *Moment, q *queue) {
-			q.discipline.(*standardQueue).messages.leases = order{}
+			q.messageStore.(*standardQueue).messages.leases = order{}
 			at.Now = at.Now.Add(5 * 24 * time.Hour)
 		}},
 	} {

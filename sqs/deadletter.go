@@ -40,7 +40,7 @@ func (s *State) deadLetterQueue(q *queue) (*queue, *Error) {
 // dead-letter queues; AWS recording
 // test_dead_letter_queue_message_attributes.) It returns the message's sequence
 // number here.
-func (q *queue) accept(now Time, p parcel, source QueueKey) uint64 {
+func (q *queue) accept(now Time, p movedMessage, source QueueKey) uint64 {
 	q.countReturn(p.origin)
 	q.lastSequence++
 	r := p.record
@@ -49,13 +49,13 @@ func (q *queue) accept(now Time, p parcel, source QueueKey) uint64 {
 	r.visibleAt = 0
 	r.carried += r.received
 	r.received = 0
-	q.unpack(now, parcel{record: r, group: p.group, origin: p.origin.deadLetterOf(source)})
+	q.unpack(now, movedMessage{record: r, group: p.group, origin: p.origin.deadLetterOf(source)})
 	return r.sequence
 }
 
 // deliverDead puts moved messages into the dead-letter queue of q, and appends
 // the events of that.
-func (s *State) deliverDead(now Time, q, target *queue, moved []parcel, events []Event) []Event {
+func (s *State) deliverDead(now Time, q, target *queue, moved []movedMessage, events []Event) []Event {
 	q.counters.Moved += uint64(len(moved))
 	for _, p := range moved {
 		sequence := target.accept(now, p, q.key)

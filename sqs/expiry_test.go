@@ -37,7 +37,7 @@ func TestDelaysEndInTicks(t *testing.T) {
 		}
 		s.Tick(at)
 	}
-	m := &s.queues[q].discipline.(*standardQueue).messages
+	m := &s.queues[q].messageStore.(*standardQueue).messages
 	if late := m.waiting.below(upTo(at.Now), m.byNext); late > lateDelays {
 		t.Errorf("%d lists are left, want at most %d", late, lateDelays)
 	}

@@ -38,7 +38,7 @@ type picking struct {
 	parkAfter uint32 // receives
 	parked    []Event
 	taken     []uint32
-	moved     []parcel
+	moved     []movedMessage
 	stranded  int      // taken, although received tooOften
 	unfiled   []uint32 // groups
 }

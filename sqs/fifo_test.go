@@ -55,7 +55,7 @@ func TestDamageFIFO(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s, at := fifoState(t)
-			test.damage(s.queues[fifoKey].discipline.(*fifoQueue).fifo)
+			test.damage(s.queues[fifoKey].messageStore.(*fifoQueue).fifo)
 			s.Damage(fifoKey)
 			want := Totals{Queues: 1, Damaged: 1, Visible: test.visible, InFlight: test.inFlight}
 			if got := s.Totals(at.Now); got != want {
@@ -113,7 +113,7 @@ func TestThawRefusesFIFO(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			s, _ := fifoState(t)
 			q := s.queues[fifoKey]
-			test.spoil(s, q, q.discipline.(*fifoQueue).fifo)
+			test.spoil(s, q, q.messageStore.(*fifoQueue).fifo)
 			if _, err := Thaw(s.Freeze().AppendTo(nil), 0); !errors.Is(err, errThaw) {
 				t.Errorf("got %v, want it refused", err)
 			}

@@ -297,8 +297,8 @@ func (s *State) destination(q *queue, t *moveTask, o origin) (*queue, Code) {
 // acceptRedriven adds a new message with the content of p: nothing of its former
 // life stays but its group. The queue's DelaySeconds does not apply, nor do its
 // deduplication ids.
-func (q *queue) acceptRedriven(now Time, p parcel, task TaskID) {
+func (q *queue) acceptRedriven(now Time, p movedMessage, task TaskID) {
 	q.lastSequence++
 	r := record{sequence: q.lastSequence, body: p.body, sentAt: now, movedAt: now}
-	q.unpack(now, parcel{record: r, group: p.group, origin: p.origin.redrivenBy(task)})
+	q.unpack(now, movedMessage{record: r, group: p.group, origin: p.origin.redrivenBy(task)})
 }

@@ -13,7 +13,7 @@ import (
 type queue struct {
 	header
 	schedule.Slot
-	discipline
+	messageStore
 	tasks   *moveTasks // that move messages from here; nil if there were none
 	charged charge
 }

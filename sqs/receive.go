@@ -89,12 +89,12 @@ func (c ReceiveMessage) apply(s *State, at Moment) (Result, []Event, *Error) {
 // delivery is what a receive has done in its queue.
 type delivery struct {
 	messages []Received
-	moved    []parcel // for the dead-letter queue
-	parked   []Event  // one for each group
-	expired  dropped  // also by a receive that is refused
-	stranded int      // messages that were delivered for want of one
-	sooner   bool     // something is available earlier than those who wait know
-	upkeepAt Time     // when the attempt id is to be forgotten; 0: none is kept
+	moved    []movedMessage // for the dead-letter queue
+	parked   []Event        // one for each group
+	expired  dropped        // also by a receive that is refused
+	stranded int            // messages that were delivered for want of one
+	sooner   bool           // something is available earlier than those who wait know
+	upkeepAt Time           // when the attempt id is to be forgotten; 0: none is kept
 }
 
 func (q *standardQueue) receive(at Moment, c ReceiveMessage, left steps, movable bool, tooOften uint32) (d delivery, err *Error) {
@@ -122,7 +122,7 @@ func (q *standardQueue) receive(at Moment, c ReceiveMessage, left steps, movable
 // most of them. What was received tooOften, if there is somewhere to move it, is
 // packed instead, and so is not looked at again in this receive; if there is
 // nowhere, it is taken and counted as stranded.
-func (q *standardQueue) take(now Time, most int, movable bool, tooOften uint32) (taken []uint32, moved []parcel, stranded int) {
+func (q *standardQueue) take(now Time, most int, movable bool, tooOften uint32) (taken []uint32, moved []movedMessage, stranded int) {
 	m, cutoff := &q.messages, q.cutoff(now)
 	for len(taken) < most {
 		slot, ok := m.takeNext(cutoff)

@@ -97,7 +97,7 @@ func (q *standardQueue) send(at Moment, e SendEntry, body uint64, from origin) S
 	if from.isNoted() {
 		// Like a queue's dead letter, it is a record at once, and is not delayed. A list for each of
 		// a million schedules would make finding a message by its sequence number too slow.
-		q.unpack(at.Now, parcel{record: record{sequence: q.lastSequence, body: body, sentAt: at.Now}, group: e.GroupID, origin: from})
+		q.unpack(at.Now, movedMessage{record: record{sequence: q.lastSequence, body: body, sentAt: at.Now}, group: e.GroupID, origin: from})
 	} else {
 		window := Time(0).WindowEnd(timeout(e.Delay, q.settings.delay))
 		q.messages.send(run{sequence: q.lastSequence, body: body, sentAt: at.Now, count: 1}, window, e.GroupID, from)

@@ -14,13 +14,13 @@ func TestThawRefuses(t *testing.T) {
 	}{
 		{"a run behind the last sequence number", func(_ *State, q *queue, _ *messages) { q.lastSequence-- }},
 		{"a record behind the last sequence number", func(_ *State, q *queue, m *messages) {
-			q.discipline.(*standardQueue).messages = messages{records: m.records, sequences: m.sequences}
+			q.messageStore.(*standardQueue).messages = messages{records: m.records, sequences: m.sequences}
 			q.lastSequence = 9
 		}},
 		{"an incarnation to come", func(s *State, _ *queue, _ *messages) { s.lastIncarnation = 0 }},
 		{"a run sent later than now", func(s *State, _ *queue, _ *messages) { s.now = 1002 }},
 		{"a record sent later than now", func(s *State, q *queue, m *messages) {
-			q.discipline.(*standardQueue).messages = messages{records: m.records, sequences: m.sequences}
+			q.messageStore.(*standardQueue).messages = messages{records: m.records, sequences: m.sequences}
 			s.now = 1000
 		}},
 		{"a record without a sequence number of its own", func(_ *State, _ *queue, m *messages) {
@@ -83,7 +83,7 @@ func TestThawRefuses(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			s, _ := damageable(t)
 			q := s.queues[QueueKey{Name: "q"}]
-			test.spoil(s, q, &q.discipline.(*standardQueue).messages)
+			test.spoil(s, q, &q.messageStore.(*standardQueue).messages)
 			if _, err := Thaw(s.Freeze().AppendTo(nil), 0); !errors.Is(err, errThaw) {
 				t.Errorf("got %v, want it refused", err)
 			}

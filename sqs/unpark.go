@@ -97,7 +97,7 @@ type unparking struct {
 	head           HeadAction
 	now            Time
 	removed        int // heads
-	moved          []parcel
+	moved          []movedMessage
 	events         []Event
 }
 

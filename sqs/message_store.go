@@ -2,9 +2,9 @@ package sqs
 
 import "time"
 
-// discipline is the messages of a queue, with all rules in which standard and FIFO queues
+// messageStore is the messages of a queue, with all rules in which standard and FIFO queues
 // differ. Both forms of a method stand in the file of their subject.
-type discipline interface {
+type messageStore interface {
 	traffic
 	controls
 	moves
@@ -41,7 +41,7 @@ type controls interface {
 	// leaveAttempt notes that one request of a receive attempt has failed, and reports whether
 	// another may have got the same receipts.
 	leaveAttempt(c ReleaseMessages) (shared bool)
-	packInFlight(now Time, slot uint32, receipt Receipt) parcel
+	packInFlight(now Time, slot uint32, receipt Receipt) movedMessage
 	// parkable returns the queue if its groups can be parked.
 	parkable() (*fifoQueue, *Error)
 }
@@ -53,12 +53,12 @@ type moves interface {
 	look(now Time, sequence, body uint64) (slot uint32, o origin, err *Error)
 	lookNext(now Time) (slot uint32, o origin, ok bool)
 	leave(now Time, slot uint32)
-	pack(slot uint32) parcel
+	pack(slot uint32) movedMessage
 	// mayOvertake reports whether to move the message could change the order of the dead
 	// letters of a FIFO group.
 	mayOvertake(slot uint32) bool
 	// unpack adds a message from another queue, whatever the delay and deduplication ids.
-	unpack(now Time, p parcel)
+	unpack(now Time, p movedMessage)
 	// knownOrigins are those that any message has.
 	knownOrigins() *names[origin]
 }
@@ -121,8 +121,8 @@ type fifoQueue struct {
 // deduplication and attempt ids, too.
 func (q *queue) empty() {
 	if q.settings.fifo {
-		q.discipline = &fifoQueue{header: &q.header, fifo: &fifo{}}
+		q.messageStore = &fifoQueue{header: &q.header, fifo: &fifo{}}
 	} else {
-		q.discipline = &standardQueue{header: &q.header}
+		q.messageStore = &standardQueue{header: &q.header}
 	}
 }

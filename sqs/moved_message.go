@@ -1,15 +1,15 @@
 package sqs
 
-// parcel is a message on its way from one queue to another.
-type parcel struct {
+// movedMessage is a message on its way from one queue to another.
+type movedMessage struct {
 	record
 	group  string
 	origin origin
 }
 
 // pack removes a lifted message from its queue.
-func (q *standardQueue) pack(slot uint32) parcel {
-	p := parcel{record: *q.messages.records.at(slot)}
+func (q *standardQueue) pack(slot uint32) movedMessage {
+	p := movedMessage{record: *q.messages.records.at(slot)}
 	p.group = q.messages.groups.name(p.record.group)
 	p.origin = q.messages.origins.name(p.record.origin)
 	q.messages.forget(slot)
@@ -18,7 +18,7 @@ func (q *standardQueue) pack(slot uint32) parcel {
 
 // pack takes a message away that was looked for. The next one of its group is
 // the head then; so the order of a FIFO group is kept.
-func (q *fifoQueue) pack(slot uint32) parcel {
+func (q *fifoQueue) pack(slot uint32) movedMessage {
 	f := q.fifo
 	id := f.records.at(slot).group
 	f.unfile(id)
@@ -29,9 +29,9 @@ func (q *fifoQueue) pack(slot uint32) parcel {
 }
 
 // packUnfiled removes a message of a group that is not filed.
-func (q *fifoQueue) packUnfiled(slot uint32) parcel {
+func (q *fifoQueue) packUnfiled(slot uint32) movedMessage {
 	f := q.fifo
-	p := parcel{record: *f.records.at(slot)}
+	p := movedMessage{record: *f.records.at(slot)}
 	p.group = f.groups.names.name(p.record.group)
 	p.origin = f.origins.name(p.record.origin)
 	f.remove(slot)
@@ -42,7 +42,7 @@ func (q *standardQueue) leave(now Time, slot uint32) { q.messages.settle(slot, n
 
 func (q *fifoQueue) leave(Time, uint32) {}
 
-func (q *standardQueue) unpack(now Time, p parcel) {
+func (q *standardQueue) unpack(now Time, p movedMessage) {
 	m, r := &q.messages, p.record
 	r.group, r.origin = m.groups.use(p.group), m.origins.use(p.origin)
 	m.settle(m.enter(r), now, 0)
@@ -51,7 +51,7 @@ func (q *standardQueue) unpack(now Time, p parcel) {
 	}
 }
 
-func (q *fifoQueue) unpack(now Time, p parcel) {
+func (q *fifoQueue) unpack(now Time, p movedMessage) {
 	r := p.record
 	r.sentAt, r.origin = now, q.fifo.origins.use(p.origin)
 	q.fifo.add(r, p.group)
