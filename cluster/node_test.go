@@ -136,7 +136,7 @@ func TestSendReceiveDelete(t *testing.T) {
 	}
 }
 
-func TestRestartKeepsMessagesLeasesAndCounts(t *testing.T) {
+func TestRestartKeepsMessagesDeadlinesAndCounts(t *testing.T) {
 	t.Parallel()
 	for _, snapshots := range []bool{false, true} {
 		t.Run(fmt.Sprintf("snapshots=%v", snapshots), func(t *testing.T) {

@@ -18,10 +18,10 @@ import (
 )
 
 const (
-	simProbedQueue  = "probed"  // is empty most of the time
-	simScratchQueue = "scratch" // comes and goes, and is the dead-letter queue of simProbedQueue
-	simScratchTopic = "scratch"
-	simLeaseQueue   = "lease" // only sendThenPoll uses it
+	simProbedQueue     = "probed"  // is empty most of the time
+	simScratchQueue    = "scratch" // comes and goes, and is the dead-letter queue of simProbedQueue
+	simScratchTopic    = "scratch"
+	simVisibilityQueue = "lease" // only sendThenPoll uses it
 )
 
 // simProbes are clients without a model of their own: the audit judges their responses. They read,
@@ -55,7 +55,7 @@ func simReads(queues, topics []string) []raftfsm.Command {
 }
 
 func (s *simProbes) setUp() error {
-	return s.load.newClient().runAll(sqs.CreateQueue{Queue: simQueueKey(simProbedQueue)}, sqs.CreateQueue{Queue: simQueueKey(simLeaseQueue)})
+	return s.load.newClient().runAll(sqs.CreateQueue{Queue: simQueueKey(simProbedQueue)}, sqs.CreateQueue{Queue: simQueueKey(simVisibilityQueue)})
 }
 
 // run runs the clients until ctx is done, and waits for their last requests.
@@ -196,11 +196,11 @@ func (s *simProbes) poll(c *simClient) {
 
 // sendThenPoll sends a message, and polls another node as soon as no leader lease can excuse an empty response.
 func (s *simProbes) sendThenPoll(c *simClient, polled *Node) {
-	if !c.do(c.sendTo(simLeaseQueue, false)) {
+	if !c.do(c.sendTo(simVisibilityQueue, false)) {
 		return
 	}
 	time.Sleep(leaseLength)
-	p := simPoll(simLeaseQueue, 0)
+	p := simPoll(simVisibilityQueue, 0)
 	p.Command.VisibilityTimeout = time.Hour // leaves the queue empty for the next client
 	c.node = polled
 	s.receive(c, p)

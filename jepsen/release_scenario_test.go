@@ -21,8 +21,8 @@ type scenario struct {
 }
 
 const (
-	recordedLease = 3600 // seconds; longer than any test
-	recordedMoves = 300  // messages of a task that moves one a second
+	recordedVisibility = 3600 // seconds; longer than any test
+	recordedMoves      = 300  // messages of a task that moves one a second
 )
 
 // store stores one of everything, under names that begin with prefix.
@@ -74,10 +74,10 @@ func (s *scenario) standardQueue(q string) {
 	var handles []string
 	for _, body := range []string{"deleted", "to be deleted", "to be released"} {
 		s.call(sendRequest(q, body))
-		handles = append(handles, s.take(q, recordedLease))
+		handles = append(handles, s.take(q, recordedVisibility))
 	}
 	s.call(queueRequest("DeleteMessage", q, "ReceiptHandle", handles[0]))
-	s.call(queueRequest("ChangeMessageVisibility", q, "ReceiptHandle", handles[1], "VisibilityTimeout", 2*recordedLease))
+	s.call(queueRequest("ChangeMessageVisibility", q, "ReceiptHandle", handles[1], "VisibilityTimeout", 2*recordedVisibility))
 	s.call(sendRequest(q, "delayed", "DelaySeconds", 900))
 	s.call(sendRequest(q, "visible <&> ✓", "MessageAttributes", object{
 		"n": object{"DataType": "Number", "StringValue": "1.5"}, "b": object{"DataType": "Binary", "BinaryValue": "AAEC"},
@@ -321,7 +321,7 @@ func receiveRequest(q string, parameters ...any) request {
 		"DeadLetterQueueSourceArn",
 	}
 	return queueRequest("ReceiveMessage", q, append([]any{
-		"MaxNumberOfMessages", 10, "VisibilityTimeout", recordedLease,
+		"MaxNumberOfMessages", 10, "VisibilityTimeout", recordedVisibility,
 		"MessageAttributeNames",
 		[]string{"All"},
 		"MessageSystemAttributeNames", stored,

@@ -30,9 +30,9 @@ type Activity struct {
 // Notes to a nil activity are dropped.
 type activity struct {
 	since           Time
-	observedAt      Time // lapsedLeases and the meter are up to date until then
+	observedAt      Time // expiredTimeouts and the meter are up to date until then
 	lastReceiveAt   Time
-	lapsedLeases    uint64
+	expiredTimeouts uint64
 	outdatedDeletes uint64
 	outdatedChanges uint64
 	meter           meter
@@ -64,17 +64,17 @@ func (s *State) observe(q *queue) {
 
 // advance accounts for the time until now, in which nothing was done to q.
 func (a *activity) advance(q *queue, now Time) {
-	a.lapsedLeases += uint64(q.leasesEnding(a.observedAt, now))
+	a.expiredTimeouts += uint64(q.timeoutsEnding(a.observedAt, now))
 	a.meter.advance(a.observedAt, now, q.reading())
 	a.observedAt = now
 }
 
-func (q *standardQueue) leasesEnding(after, until Time) int {
-	return q.messages.leases.between(after, until, q.messages.byLease)
+func (q *standardQueue) timeoutsEnding(after, until Time) int {
+	return q.messages.deadlines.between(after, until, q.messages.byDeadline)
 }
 
-func (q *fifoQueue) leasesEnding(after, until Time) int {
-	return q.fifo.leases.between(after, until, q.fifo.byLease)
+func (q *fifoQueue) timeoutsEnding(after, until Time) int {
+	return q.fifo.deadlines.between(after, until, q.fifo.byDeadline)
 }
 
 func (a *activity) noteReceive(now Time) {
@@ -117,7 +117,7 @@ func (q *queue) activityAt(now Time) Activity {
 	return Activity{
 		Since:           a.since,
 		LastReceiveAt:   a.lastReceiveAt,
-		LapsedLeases:    a.lapsedLeases,
+		LapsedLeases:    a.expiredTimeouts,
 		OutdatedDeletes: a.outdatedDeletes,
 		OutdatedChanges: a.outdatedChanges,
 		Processing:      a.processing.summary(),
@@ -139,7 +139,7 @@ func (w *queueWalk) activity(f *fields.Walk, a activity) activity {
 	a.since = fields.UpTo(f, a.since, w.now)
 	a.observedAt = fields.Rise(f, a.observedAt, a.since, w.now)
 	a.lastReceiveAt = fields.UpTo(f, a.lastReceiveAt, w.now)
-	a.lapsedLeases = f.U64(a.lapsedLeases)
+	a.expiredTimeouts = f.U64(a.expiredTimeouts)
 	a.outdatedDeletes = f.U64(a.outdatedDeletes)
 	a.outdatedChanges = f.U64(a.outdatedChanges)
 	a.meter = meter{older: readingFields(f, a.meter.older), newer: readingFields(f, a.meter.newer)}

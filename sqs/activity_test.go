@@ -111,7 +111,7 @@ func TestActivityAgainstAWalk(t *testing.T) {
 	}
 }
 
-func TestLapsedLeasesOutliveTheirMessages(t *testing.T) {
+func TestExpiredTimeoutsOutliveTheirMessages(t *testing.T) {
 	p := activePlayer(t)
 	p.send(10)
 	p.receive(10, time.Second)

@@ -249,9 +249,9 @@ func TestRunsExpireAtOnce(t *testing.T) {
 	}
 }
 
-// TestLeasesEndInSteps ends thousands of leases at once. All messages count as
+// TestVisibilityTimeoutsEndInSteps ends thousands of leases at once. All messages count as
 // visible, although one receive makes only a thousand of them ready.
-func TestLeasesEndInSteps(t *testing.T) {
+func TestVisibilityTimeoutsEndInSteps(t *testing.T) {
 	p := newPlayer(t)
 	p.send(2500)
 	p.receive(2500, time.Minute)

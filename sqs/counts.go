@@ -25,15 +25,15 @@ func (m *messages) counts(now, cutoff Time) counts {
 			c.recount(m.lists.at(id), now, cutoff)
 		}
 	}
-	ended := m.leases.below(upTo(now), m.byLease)
-	c.inFlight += m.leases.count - ended
+	ended := m.deadlines.below(upTo(now), m.byDeadline)
+	c.inFlight += m.deadlines.count - ended
 	c.visible += ended
 	for _, o := range m.recordsByAge() {
-		if o != &m.leased {
+		if o != &m.inFlightByAge {
 			c.visible += o.count - o.below(upTo(cutoff), m.byAge)
 		}
 	}
-	for slot := range m.leased.all {
+	for slot := range m.inFlightByAge.all {
 		r := m.records.at(slot)
 		switch {
 		case r.sentAt > cutoff:
@@ -59,7 +59,7 @@ func (c *counts) recount(l *list, now, cutoff Time) {
 // inFlight counts the hidden messages, with those that have expired and were not
 // dropped yet.
 func (m *messages) inFlight(now Time) int {
-	return m.leases.count - m.leases.below(upTo(now), m.byLease)
+	return m.deadlines.count - m.deadlines.below(upTo(now), m.byDeadline)
 }
 
 // oldestArrival is when the oldest message came into the queue that was received
@@ -137,7 +137,7 @@ func (q *standardQueue) wake(now Time, _ int) Time { return q.messages.wake(now)
 func (q *fifoQueue) wake(now Time, limit int) Time {
 	// Whatever the groups of a full queue wait for, nothing is received before a lease ends.
 	if q.atLimit(now, limit) {
-		return q.fifo.nextLease(now)
+		return q.fifo.nextDeadline(now)
 	}
 	return q.fifo.groups.wake(now, q.delayWindow())
 }
@@ -154,8 +154,8 @@ func known(t Time) (Time, bool) {
 // delayed becomes available, or never.
 func (m *messages) wake(now Time) Time {
 	t := never
-	if slot, ok := m.leases.after(upTo(now), m.byLease); ok {
-		t = m.byLease(slot).at
+	if slot, ok := m.deadlines.after(upTo(now), m.byDeadline); ok {
+		t = m.byDeadline(slot).at
 	}
 	for id := range m.waiting.all {
 		l := m.lists.at(id)

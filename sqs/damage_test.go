@@ -17,7 +17,7 @@ func TestDamage(t *testing.T) {
 		visible, inFlight, delayed int
 	}{
 		{"nothing", func(*messages) {}, 30, 10, 10},
-		{"orders are lost", func(m *messages) { m.leases, m.due, m.sequences = order{}, order{}, order{} }, 30, 10, 10},
+		{"orders are lost", func(m *messages) { m.deadlines, m.due, m.sequences = order{}, order{}, order{} }, 30, 10, 10},
 		{"a record is in no order", func(m *messages) { m.lift(3) }, 30, 10, 10},
 		{"a sequence number twice", func(m *messages) { m.records.edit(1).sequence = 3 }, 30, 9, 10},
 		{"a record of a run", func(m *messages) { m.records.edit(1).sequence = 15 }, 30, 9, 10},
@@ -68,7 +68,7 @@ func TestTickPanic(t *testing.T) {
 			at.Now += 1000
 		}},
 		{"at what has expired", func(_ *State, at *Moment, q *queue) {
-			q.messageStore.(*standardQueue).messages.leases = order{}
+			q.messageStore.(*standardQueue).messages.deadlines = order{}
 			at.Now = at.Now.Add(5 * 24 * time.Hour)
 		}},
 	} {

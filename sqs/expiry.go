@@ -42,7 +42,7 @@ func (q *fifoQueue) advance(now Time, left *steps) (expired dropped, freed bool)
 // go: the expired go, leases end, delays end.
 func (m *messages) advance(now, cutoff Time, left *steps) dropped {
 	expired := m.dropExpired(cutoff, left)
-	m.endLeases(now, left)
+	m.endVisibilityTimeouts(now, left)
 	m.endDelays(now, left)
 	return expired
 }
@@ -88,10 +88,10 @@ func (m *messages) dropRecords(o *order, cutoff Time, left *steps, expired *drop
 	}
 }
 
-func (m *messages) endLeases(now Time, left *steps) {
+func (m *messages) endVisibilityTimeouts(now Time, left *steps) {
 	for {
-		slot, ok := m.leases.first()
-		if !ok || m.byLease(slot).at > now || !left.take() {
+		slot, ok := m.deadlines.first()
+		if !ok || m.byDeadline(slot).at > now || !left.take() {
 			return
 		}
 		m.lift(slot)

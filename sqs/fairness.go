@@ -153,9 +153,9 @@ func (m *messages) listsByAge() []*order {
 // recordsByAge are the orders by age of all records; leased comes first.
 func (m *messages) recordsByAge() []*order {
 	if m.fair == nil {
-		return []*order{&m.leased, &m.back, &m.tired}
+		return []*order{&m.inFlightByAge, &m.back, &m.tired}
 	}
-	return []*order{&m.leased, &m.back, &m.tired, &m.fair.back, &m.fair.tired}
+	return []*order{&m.inFlightByAge, &m.back, &m.tired, &m.fair.back, &m.fair.tired}
 }
 
 // dueOrder is the order in which a list is when its head may be received.

@@ -135,7 +135,7 @@ func (m *messages) judge(now Time, delivered []uint32) {
 }
 
 func (m *messages) takesTooMuch(t *tenant, now Time) bool {
-	if n := uint64(t.inFlight); n >= noisyInFlight && n*noisyShare > uint64(m.leases.count) {
+	if n := uint64(t.inFlight); n >= noisyInFlight && n*noisyShare > uint64(m.deadlines.count) {
 		return true
 	}
 	period := periodOf(now)

@@ -16,17 +16,17 @@ import (
 // record.visibleAt stays as it is when the lease has ended, and says since when
 // the message has been visible again.
 type fifo struct {
-	records records
-	chains  chains // of the records
-	fresh   order  // fresh records, by sequence number
-	held    order  // all others, by sequence number
-	leases  order  // records with a visibleAt, by it
-	locks   order  // heads of groups that were received, by when that first happened
-	poison  poison
-	groups  groups   // of the records
-	parking *parking // nil while no group is parked
-	origins names[origin]
-	sooner  bool // a group has become available, or will at an earlier time than before
+	records   records
+	chains    chains // of the records
+	fresh     order  // fresh records, by sequence number
+	held      order  // all others, by sequence number
+	deadlines order  // records with a visibleAt, by it
+	locks     order  // heads of groups that were received, by when that first happened
+	poison    poison
+	groups    groups   // of the records
+	parking   *parking // nil while no group is parked
+	origins   names[origin]
+	sooner    bool // a group has become available, or will at an earlier time than before
 
 	dedup    dedup.Set
 	attempts attempts
@@ -38,7 +38,7 @@ func (r *record) isFresh() bool { return r.received == 0 && r.movedAt == 0 && r.
 
 func (f *fifo) bySequence(slot uint32) rank { return rank{sequence: f.records.at(slot).sequence} }
 
-func (f *fifo) byLease(slot uint32) rank {
+func (f *fifo) byDeadline(slot uint32) rank {
 	r := f.records.at(slot)
 	return rank{at: r.visibleAt, sequence: r.sequence}
 }
@@ -80,7 +80,7 @@ func (f *fifo) enter(r record) {
 	slot := f.records.add(r)
 	f.bySend(&r).add(slot, f.bySequence)
 	if r.visibleAt != 0 {
-		f.leases.add(slot, f.byLease)
+		f.deadlines.add(slot, f.byDeadline)
 	}
 	g := f.groups.at(r.group)
 	f.chains.set(slot, neighbours{prev: g.tail})
@@ -128,7 +128,7 @@ func (f *fifo) file(id uint32) {
 	for slot := range f.everHidden(id) {
 		g.latest = max(g.latest, f.records.at(slot).visibleAt)
 		if g.parked {
-			f.parking.leases.add(slot, f.byLease)
+			f.parking.deadlines.add(slot, f.byDeadline)
 		}
 	}
 	f.heads(g).add(id, f.groups.byFirst)
@@ -150,7 +150,7 @@ func (f *fifo) unfile(id uint32) {
 	}
 	if g.parked {
 		for slot := range f.everHidden(id) {
-			f.parking.leases.remove(slot, f.byLease)
+			f.parking.deadlines.remove(slot, f.byDeadline)
 		}
 	}
 }
@@ -171,7 +171,7 @@ func (f *fifo) remove(slot uint32) {
 	r := f.records.at(slot)
 	f.bySend(r).remove(slot, f.bySequence)
 	if r.visibleAt != 0 {
-		f.leases.remove(slot, f.byLease)
+		f.deadlines.remove(slot, f.byDeadline)
 	}
 	f.attempts.drop(r.sequence)
 	f.removeLock(slot)
@@ -217,22 +217,24 @@ func (f *fifo) tidy() {
 // group must not be filed.
 func (f *fifo) hide(slot uint32, visibleAt Time) {
 	if r := f.records.at(slot); r.visibleAt != 0 {
-		f.leases.remove(slot, f.byLease)
+		f.deadlines.remove(slot, f.byDeadline)
 	}
 	f.records.edit(slot).visibleAt = visibleAt
 	if visibleAt != 0 {
-		f.leases.add(slot, f.byLease)
+		f.deadlines.add(slot, f.byDeadline)
 	}
 }
 
 // inFlight counts the hidden messages, with those that have expired and were not
 // dropped yet.
-func (f *fifo) inFlight(now Time) int { return f.leases.count - f.leases.below(upTo(now), f.byLease) }
+func (f *fifo) inFlight(now Time) int {
+	return f.deadlines.count - f.deadlines.below(upTo(now), f.byDeadline)
+}
 
-// nextLease is the earliest end of a lease after now, or never.
-func (f *fifo) nextLease(now Time) Time {
-	if slot, ok := f.leases.after(upTo(now), f.byLease); ok {
-		return f.byLease(slot).at
+// nextDeadline is the earliest end of a lease after now, or never.
+func (f *fifo) nextDeadline(now Time) Time {
+	if slot, ok := f.deadlines.after(upTo(now), f.byDeadline); ok {
+		return f.byDeadline(slot).at
 	}
 	return never
 }

@@ -42,7 +42,7 @@ func TestDamageFIFO(t *testing.T) {
 		visible, inFlight int
 	}{
 		{"nothing", func(*fifo) {}, 12, 10},
-		{"orders are lost", func(f *fifo) { f.fresh, f.held, f.leases = order{}, order{}, order{} }, 12, 10},
+		{"orders are lost", func(f *fifo) { f.fresh, f.held, f.deadlines = order{}, order{}, order{} }, 12, 10},
 		{"chains are lost", func(f *fifo) { f.chains, f.groups.all = chains{}, nil }, 12, 10},
 		{"a group is not filed", func(f *fifo) { f.unfile(1) }, 12, 10},
 		{"a sequence number twice", func(f *fifo) { f.records.edit(3).sequence = 2 }, 11, 10},

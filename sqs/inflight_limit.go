@@ -14,9 +14,9 @@ func (q *header) inFlightLimit(rules Rules) int {
 func (q *queue) full(at Moment) bool { return q.atLimit(at.Now, q.inFlightLimit(at.Rules)) }
 
 func (q *standardQueue) atLimit(now Time, limit int) bool {
-	return limit > 0 && q.messages.leases.count >= limit && q.counts(now).inFlight >= limit
+	return limit > 0 && q.messages.deadlines.count >= limit && q.counts(now).inFlight >= limit
 }
 
 func (q *fifoQueue) atLimit(now Time, limit int) bool {
-	return limit > 0 && q.fifo.leases.count >= limit && q.fifo.counts(now, q.cutoff(now), q.delayWindow()).inFlight >= limit
+	return limit > 0 && q.fifo.deadlines.count >= limit && q.fifo.counts(now, q.cutoff(now), q.delayWindow()).inFlight >= limit
 }

@@ -98,8 +98,8 @@ type inspection interface {
 	// census fills in ages and groups, given the counts.
 	census(now Time, n counts) QueueCensus
 	describeGroups(d *QueueDescription, now Time)
-	// leasesEnding counts the leases that end after one time, and not after another.
-	leasesEnding(after, until Time) int
+	// timeoutsEnding counts the leases that end after one time, and not after another.
+	timeoutsEnding(after, until Time) int
 	peek(p *peek)
 	// stretches lists all messages that have not expired, in no order.
 	stretches(p *peek) []stretch

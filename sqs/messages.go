@@ -29,13 +29,13 @@ type messages struct {
 	ready   int   // messages in lists that are passed
 	delayed int   // and that are not
 
-	records   records
-	sequences order // all records, first the ones that are not tired, by sequence number
-	leases    order // hidden records, by end of the lease
-	leased    order // hidden records, by age
-	back      order // other records, by age
-	tired     order // other records that were received tiredAfter times, by age
-	poison    poison
+	records       records
+	sequences     order // all records, first the ones that are not tired, by sequence number
+	deadlines     order // hidden records, by end of the lease
+	inFlightByAge order // hidden records, by age
+	back          order // other records, by age
+	tired         order // other records that were received tiredAfter times, by age
+	poison        poison
 
 	fair *fairness // what the messages of groups are in besides; nil without any
 
@@ -75,7 +75,7 @@ func sequenceRank(tired bool, sequence uint64) rank {
 
 func (m *messages) byAge(slot uint32) rank { return m.records.byAge(slot) }
 
-func (m *messages) byLease(slot uint32) rank {
+func (m *messages) byDeadline(slot uint32) rank {
 	r := m.records.at(slot)
 	return rank{at: r.visibleAt, sequence: r.sequence}
 }
@@ -214,8 +214,8 @@ func (m *messages) settle(slot uint32, now, visibleAt Time) {
 	r := m.records.edit(slot)
 	if visibleAt > now {
 		r.visibleAt = visibleAt
-		m.leases.add(slot, m.byLease)
-		m.leased.add(slot, m.byAge)
+		m.deadlines.add(slot, m.byDeadline)
+		m.inFlightByAge.add(slot, m.byAge)
 		if r.group != 0 {
 			m.noteFlight(r.group, 1)
 		}
@@ -233,8 +233,8 @@ func (m *messages) settle(slot uint32, now, visibleAt Time) {
 func (m *messages) lift(slot uint32) {
 	r := m.records.at(slot)
 	if r.hidden() {
-		m.leases.remove(slot, m.byLease)
-		m.leased.remove(slot, m.byAge)
+		m.deadlines.remove(slot, m.byDeadline)
+		m.inFlightByAge.remove(slot, m.byAge)
 		if r.group != 0 {
 			m.noteFlight(r.group, -1)
 		}

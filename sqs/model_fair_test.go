@@ -56,7 +56,7 @@ func (q *modelQueue) population(group string) (all, waiting int) {
 		for _, x := range messages {
 			if x.group == group {
 				all++
-				waiting += btoi(!x.leased)
+				waiting += btoi(!x.inFlightByAge)
 			}
 		}
 	}
@@ -97,7 +97,7 @@ func (m *model) tick(now sqs.Time) {
 func (q *modelQueue) beforeReceive(now sqs.Time) {
 	q.drop()
 	for _, x := range q.messages {
-		x.leased = x.leased && x.visibleAt > now
+		x.inFlightByAge = x.inFlightByAge && x.visibleAt > now
 	}
 	for _, t := range q.fair.tenants {
 		if t.sentAt.Add(5*time.Minute) <= now {
@@ -144,10 +144,10 @@ func (q *modelQueue) inFlight(group string) int {
 func (q *modelQueue) judge(now sqs.Time, delivered []*modelMessage) {
 	total := 0
 	for _, x := range delivered {
-		x.leased = x.visibleAt > now
+		x.inFlightByAge = x.visibleAt > now
 	}
 	for _, x := range q.messages {
-		total += btoi(x.leased)
+		total += btoi(x.inFlightByAge)
 	}
 	for _, x := range delivered {
 		if x.group == "" {

@@ -148,7 +148,7 @@ func (m *model) follow(at sqs.Moment, now sqs.MoveTask, events []sqs.Event) stri
 	t, q := m.task, m.queue(m.task.source)
 	before, moved := t.Status, t.Moved
 	for _, x := range q.messages {
-		x.leased = x.leased && (x.visibleAt > at.Now || now.Moved == t.Moved && now.Status == before)
+		x.inFlightByAge = x.inFlightByAge && (x.visibleAt > at.Now || now.Moved == t.Moved && now.Status == before)
 	}
 	for _, e := range events {
 		if e.Kind != sqs.MessageMoved {

@@ -38,7 +38,7 @@ type modelMessage struct {
 	everReceived, moved bool
 	received, carried   int
 	from                string
-	leased              bool // as the last receive, or change of visibility, left it
+	inFlightByAge       bool // as the last receive, or change of visibility, left it
 	group               string
 
 	id     sqs.MessageID // FIFO only, as is the next one
@@ -369,7 +369,7 @@ func (m *model) receive(at sqs.Moment, q *modelQueue, c sqs.ReceiveMessage) (sqs
 		if q.target != "" && target == nil && x.received >= q.maxReceives {
 			q.stranded++
 		}
-		x.leased = true
+		x.inFlightByAge = true
 		q.calmDrained()
 		delivered = append(delivered, x)
 		x.received, x.counted = x.received+1, true
@@ -470,7 +470,7 @@ func (q *modelQueue) change(now sqs.Time, c sqs.ChangeMessageVisibilityBatch) sq
 				q.finish(now, e.Receipt)
 			}
 			x.visibleAt = windowEnd(now, e.Timeout)
-			x.leased = x.visibleAt > now
+			x.inFlightByAge = x.visibleAt > now
 			q.calmDrained()
 			q.breakAttempts(x)
 		}

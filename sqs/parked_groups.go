@@ -8,9 +8,9 @@ import (
 // parking indexes the parked groups of a FIFO queue. Such a group is in neither order of
 // heads, so receives and move tasks do not find it.
 type parking struct {
-	groups   order // by group.first: the time of parking, and the head's sequence number
-	leases   order // their records that are in fifo.leases, in the same order
-	messages int
+	groups    order // by group.first: the time of parking, and the head's sequence number
+	deadlines order // their records that are in fifo.deadlines, in the same order
+	messages  int
 }
 
 // ParkedGroup is a group of a FIFO queue whose messages are not delivered.
@@ -172,7 +172,7 @@ func (f *fifo) parkedVisible(now, cutoff, window Time) int {
 	if p == nil {
 		return 0
 	}
-	n := p.messages - (p.leases.count - p.leases.below(upTo(now), f.byLease))
+	n := p.messages - (p.deadlines.count - p.deadlines.below(upTo(now), f.byDeadline))
 	for _, o := range [...]*order{&f.fresh, &f.held} {
 		for slot := range o.all {
 			r := f.records.at(slot)

@@ -56,7 +56,7 @@ func (m *messages) noisyCounts(now, cutoff Time) (c counts) {
 
 // recountNoisyFlights corrects what the tenants say of messages in flight.
 func (m *messages) recountNoisyFlights(c *counts, now, cutoff Time) {
-	for slot := range m.leases.all {
+	for slot := range m.deadlines.all {
 		r := m.records.at(slot)
 		if r.visibleAt > now {
 			break
@@ -66,7 +66,7 @@ func (m *messages) recountNoisyFlights(c *counts, now, cutoff Time) {
 			c.visible++
 		}
 	}
-	for slot := range m.leased.all {
+	for slot := range m.inFlightByAge.all {
 		r := m.records.at(slot)
 		switch {
 		case r.sentAt > cutoff:

@@ -26,8 +26,8 @@ const (
 	// messagesPerQueue makes a number of queues of one of messages: they are created one by one.
 	messagesPerQueue = 200
 
-	// longestLease is the longest visibility timeout, in seconds.
-	longestLease = 12 * 60 * 60
+	// longestVisibility is the longest visibility timeout, in seconds.
+	longestVisibility = 12 * 60 * 60
 
 	// settleLook is how often a node is asked whether its snapshot has everything.
 	settleLook = 100 * time.Millisecond
@@ -147,7 +147,7 @@ func fillAndReceive(ctx context.Context, t *target, o Options, messages int64) e
 	defer closeAll(workers)
 	var group sync.WaitGroup
 	for _, w := range workers {
-		w.shape.hide = longestLease
+		w.shape.hide = longestVisibility
 		w.prepare(0)
 		group.Go(func() {
 			for more := true; more; {

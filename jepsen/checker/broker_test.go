@@ -28,13 +28,13 @@ type mistake string
 const (
 	losesAcked      mistake = "loses what it acknowledged just before a kill"
 	revivesDeleted  mistake = "forgets the deletes just before a kill"
-	losesLeases     mistake = "forgets leases in a kill"
+	losesDeadlines  mistake = "forgets leases in a kill"
 	losesCounts     mistake = "forgets receive counts in a kill"
 	losesDelays     mistake = "forgets delays in a kill"
 	losesExtensions mistake = "forgets extensions in a kill"
 	losesFirstTime  mistake = "forgets first receive times in a kill"
-	shortLeases     mistake = "ends leases a tenth early"
-	longLeases      mistake = "ends every fifth lease much too late"
+	shortTimeouts   mistake = "ends leases a tenth early"
+	longTimeouts    mistake = "ends every fifth lease much too late"
 	halfExtensions  mistake = "extends by half"
 	storesTwice     mistake = "stores every twentieth message twice"
 	swapsBodies     mistake = "hands out the body of another message now and then"
@@ -97,9 +97,9 @@ func (b *broker) receive(now time.Duration, o *history.Operation) {
 		}
 		v := visibility
 		switch {
-		case b.mistake == shortLeases:
+		case b.mistake == shortTimeouts:
 			v = v * 9 / 10
-		case b.mistake == longLeases && b.random.IntN(5) == 0:
+		case b.mistake == longTimeouts && b.random.IntN(5) == 0:
 			v *= 4
 		}
 		m.visibleAt, m.extended = now+v+v/1000+tick, 0
@@ -158,7 +158,7 @@ func (b *broker) kill(now time.Duration) {
 			if m.deleted && m.deletedAt > now-50*tick {
 				m.deleted = false
 			}
-		case losesLeases:
+		case losesDeadlines:
 			if !m.delayed {
 				m.visibleAt = min(m.visibleAt, now)
 			}
@@ -388,13 +388,13 @@ func TestACorrectBrokerIsNeverAccused(t *testing.T) {
 var standardMistakes = map[mistake]string{
 	losesAcked:      "P1-loss",
 	revivesDeleted:  "P11-delete",
-	losesLeases:     "P4-lease",
+	losesDeadlines:  "P4-lease",
 	losesCounts:     "P6-count",
 	losesDelays:     "P10-delay",
 	losesExtensions: "P4-lease",
 	losesFirstTime:  "P20-time",
-	shortLeases:     "P4-lease",
-	longLeases:      "P4b-stuck",
+	shortTimeouts:   "P4-lease",
+	longTimeouts:    "P4b-stuck",
 	halfExtensions:  "P4-lease",
 	storesTwice:     "P3-copies",
 	swapsBodies:     "P2-phantom",

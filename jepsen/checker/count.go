@@ -79,9 +79,9 @@ func (r *run) executedUnseen(m *message, p, h *delivered, hiding map[*history.Op
 // timesAnew returns how often o may have handed m out and been started anew. The
 // lease has to end each time, by itself or by what an older handle made of it.
 func (r *run) timesAnew(m *message, o *history.Operation) int {
-	lease := r.visibility(o)
-	times := int((o.Return - o.Call) / max(lease, time.Second))
-	if times > 0 || lease <= o.Return-o.Call {
+	visibility := r.visibility(o)
+	times := int((o.Return - o.Call) / max(visibility, time.Second))
+	if times > 0 || visibility <= o.Return-o.Call {
 		return max(1, times)
 	}
 	for _, c := range m.changes {

@@ -26,7 +26,7 @@ func isAcknowledgedDeferral(o *history.Operation) bool {
 	return isDeferral(o) && o.Outcome == history.OK
 }
 
-// checkControlledVisibility is checkLease for the queues of Options.Controlled.
+// checkControlledVisibility is checkVisibility for the queues of Options.Controlled.
 func checkControlledVisibility(r *run, v *verdict) {
 	for _, m := range r.messages {
 		m.checkInvisible(v)

@@ -257,7 +257,7 @@ func (r *run) groups() (groups []group, place map[*message]int, of map[*message]
 // checkOrder holds every hand-out of a FIFO queue against the messages that come
 // before it in its group: each of them is in the same answer, before it, or may
 // have been deleted by then. That is the lock, too: a message in flight is
-// neither, unless its own lease has ended, which is checkLease's.
+// neither, unless its own lease has ended, which is checkVisibility's.
 func checkOrder(r *run, v *verdict) {
 	groups, place, of := r.groups()
 	for i := range r.all {

@@ -25,7 +25,7 @@ var queueProperties = []Property{
 			"broker. Typical cause: a node forwards a request again after a leader change.",
 	},
 	{
-		Name: "P4-lease", check: checkLease, controlled: checkControlledVisibility,
+		Name: "P4-lease", check: checkVisibility, controlled: checkControlledVisibility,
 		Text: "a message in flight is not delivered again before its visibility timeout expires",
 		Explanation: "A receive hides a message for its visibility timeout, during which one consumer processes it exclusively. " +
 			"The check computes the earliest time at which the timeout can have expired, allowing for every visibility change that " +

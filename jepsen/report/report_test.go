@@ -39,8 +39,8 @@ func receive(node, message string, count int) history.Operation {
 	return history.Operation{Kind: history.Receive, Node: node, Queue: "q", Visibility: 9 * second, Messages: []history.Delivery{d}}
 }
 
-// brokenLease is a run in which n2 hands out a message in flight, after a kill of n1.
-func brokenLease() *scene {
+// brokenVisibility is a run in which n2 hands out a message in flight, after a kill of n1.
+func brokenVisibility() *scene {
 	s := &scene{Report: Report{
 		Verdict: Violation, Seed: 7, Operations: 1234, LeaderChanges: 1, Faults: map[string]int{"kill": 1},
 		Skipped:  map[string]string{"power": "needs root", "clock": "needs root"},
@@ -93,7 +93,7 @@ func inOrder(t *testing.T, text string, parts ...string) string {
 }
 
 func TestText(t *testing.T) {
-	text, _ := brokenLease().write(t)
+	text, _ := brokenVisibility().write(t)
 	rest := inOrder(t, text, "1,234", "1 kill", "clock, power: needs root", "1 redeliveries (TOO FEW: 50 needed)", "1 leader changes (1 needed)",
 		"VIOLATION P4-lease on node n2 at 6.000 s", "in flight", "5 s early", "kill on n1 from 3.000 s to 3.010 s", "2 of this property",
 		"VIOLATION P1-loss at 8.000 s", "\nverdict: violation  seed=7 ops=1234 leader-changes=1\n")
@@ -103,7 +103,7 @@ func TestText(t *testing.T) {
 }
 
 func TestJSONKeepsEverything(t *testing.T) {
-	want := brokenLease().Report
+	want := brokenVisibility().Report
 	var b bytes.Buffer
 	if err := want.WriteJSON(&b); err != nil {
 		t.Fatal(err)
@@ -115,7 +115,7 @@ func TestJSONKeepsEverything(t *testing.T) {
 }
 
 func TestPageBeginsWithNodeTimeAndPromise(t *testing.T) {
-	_, page := brokenLease().write(t)
+	_, page := brokenVisibility().write(t)
 	inOrder(t, page, "<h1>Property P4-lease was violated on node n2 at 6.000 s</h1>", "in flight", "5 s early",
 		"n1: no response; n2: leader, term 2", "kill on n1", "History of message m", "#5 <b>proof</b>", "The whole run")
 	if link := regexp.MustCompile(`<script|src=|href="[^#]|url\(|@import`).FindString(page); link != "" {
@@ -129,14 +129,14 @@ func TestPagesWithoutViolations(t *testing.T) {
 		text, page := s.write(t)
 		inOrder(t, text, "the reason", "verdict: "+string(verdict))
 		inOrder(t, page, "<h1>", headline, "the reason")
-		s.operations = brokenLease().operations
+		s.operations = brokenVisibility().operations
 		_, page = s.write(t)
 		inOrder(t, page, "History of message m<")
 	}
 }
 
 func TestLife(t *testing.T) {
-	s := brokenLease()
+	s := brokenVisibility()
 	steps := func() (ids []int64) {
 		for _, step := range newRecord(s.operations, nil).lifeOf(s.Violations[2]).Steps {
 			ids = append(ids, step.ID)

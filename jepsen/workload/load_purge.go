@@ -33,5 +33,5 @@ func renew(ctx context.Context, a *actor) {
 	if a.random.IntN(3) == 0 {
 		a.client.manage(ctx, history.DeleteQueue, q, "")
 	}
-	a.client.manage(ctx, history.CreateQueue, q, fmt.Sprint(wholeSeconds(shortLease)))
+	a.client.manage(ctx, history.CreateQueue, q, fmt.Sprint(wholeSeconds(shortVisibility)))
 }

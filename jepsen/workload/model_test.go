@@ -26,31 +26,31 @@ const (
 type flaw string
 
 const (
-	losesAcked    flaw = "loses the last sends in a restart"
-	damagesBodies flaw = "damages bodies in a restart"
-	storesTwice   flaw = "stores messages twice"
-	losesLeases   flaw = "forgets leases in a restart"
-	slowLeases    flaw = "ends leases much too late"
-	endlessLeases flaw = "never ends a second lease"
-	localHandles  flaw = "knows a handle only on the node that issued it"
-	staleHandles  flaw = "lets outdated FIFO handles act"
-	losesCounts   flaw = "forgets receive counts in a restart"
-	extraReceive  flaw = "allows one receive more than maxReceiveCount"
-	headLock      flaw = "locks a group by its first message only"
-	shortWindow   flaw = "ends deduplication windows a fifth early"
-	losesIDs      flaw = "forgets deduplication ids in a restart"
-	losesDelays   flaw = "forgets delays in a restart"
-	ignoresDelete flaw = "ignores the delete of a first hand-out"
-	shallowPurge  flaw = "purges only what is visible"
-	copyingTask   flaw = "keeps what a task has moved"
-	dropsDead     flaw = "drops dead letters"
-	staleReads    flaw = "answers reads on one node from what it said before"
-	staleLists    flaw = "answers lists on one node from what it said before"
-	losesSequence flaw = "starts sequence numbers again in a restart"
-	newTimestamps flaw = "stamps messages anew in a restart"
-	stopsBatch    flaw = "ends a batch at its first failure"
-	looseLimit    flaw = "allows one message more in flight"
-	losesQueues   flaw = "forgets everything in a restart"
+	losesAcked      flaw = "loses the last sends in a restart"
+	damagesBodies   flaw = "damages bodies in a restart"
+	storesTwice     flaw = "stores messages twice"
+	losesDeadlines  flaw = "forgets leases in a restart"
+	slowTimeouts    flaw = "ends leases much too late"
+	endlessTimeouts flaw = "never ends a second lease"
+	localHandles    flaw = "knows a handle only on the node that issued it"
+	staleHandles    flaw = "lets outdated FIFO handles act"
+	losesCounts     flaw = "forgets receive counts in a restart"
+	extraReceive    flaw = "allows one receive more than maxReceiveCount"
+	headLock        flaw = "locks a group by its first message only"
+	shortWindow     flaw = "ends deduplication windows a fifth early"
+	losesIDs        flaw = "forgets deduplication ids in a restart"
+	losesDelays     flaw = "forgets delays in a restart"
+	ignoresDelete   flaw = "ignores the delete of a first hand-out"
+	shallowPurge    flaw = "purges only what is visible"
+	copyingTask     flaw = "keeps what a task has moved"
+	dropsDead       flaw = "drops dead letters"
+	staleReads      flaw = "answers reads on one node from what it said before"
+	staleLists      flaw = "answers lists on one node from what it said before"
+	losesSequence   flaw = "starts sequence numbers again in a restart"
+	newTimestamps   flaw = "stamps messages anew in a restart"
+	stopsBatch      flaw = "ends a batch at its first failure"
+	looseLimit      flaw = "allows one message more in flight"
+	losesQueues     flaw = "forgets everything in a restart"
 )
 
 type seconds int
@@ -301,15 +301,15 @@ func (b *model) bury(q *modelQueue, m *modelMessage) bool {
 
 func (b *model) deliver(q *modelQueue, m *modelMessage, in input) output {
 	m.count++
-	lease := cmp.Or(in.VisibilityTimeout, q.seconds("VisibilityTimeout")).duration()
+	visibility := cmp.Or(in.VisibilityTimeout, q.seconds("VisibilityTimeout")).duration()
 	switch {
-	case b.flaw == slowLeases:
-		lease += 20 * time.Second
-	case b.flaw == endlessLeases && m.count == 2:
-		lease = time.Hour
+	case b.flaw == slowTimeouts:
+		visibility += 20 * time.Second
+	case b.flaw == endlessTimeouts && m.count == 2:
+		visibility = time.Hour
 	}
 	handle := b.unique() + "@" + in.node
-	m.due, m.handles = time.Now().Add(lease), append(m.handles, handle)
+	m.due, m.handles = time.Now().Add(visibility), append(m.handles, handle)
 	return output{"MessageId": m.id, "ReceiptHandle": handle, "Body": m.body, "MD5OfBody": md5Of(m.body), "Attributes": output{
 		"ApproximateReceiveCount": fmt.Sprint(m.count), "SentTimestamp": fmt.Sprint(m.sent.UnixMilli()),
 		"MessageGroupId": m.group, "MessageDeduplicationId": m.dedup, "SequenceNumber": fmt.Sprint(m.sequence),
@@ -372,7 +372,7 @@ func (b *model) restart() {
 		}
 		for _, m := range q.messages {
 			switch {
-			case b.flaw == losesLeases && m.count > 0, b.flaw == losesDelays && m.count == 0:
+			case b.flaw == losesDeadlines && m.count > 0, b.flaw == losesDelays && m.count == 0:
 				m.due = time.Now()
 			case b.flaw == losesCounts:
 				m.count = 0

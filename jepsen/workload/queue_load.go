@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// shortLease is the VisibilityTimeout of the queues.
-	shortLease = 2 * time.Second
+	// shortVisibility is the VisibilityTimeout of the queues.
+	shortVisibility = 2 * time.Second
 	// longest is the longest lease or delay, in seconds: it outlasts a restart.
 	longest = 12
 	// drainTimeout is for how long a queue that counts messages may hand out none before
@@ -50,7 +50,7 @@ type role struct {
 
 // addQueue adds a queue of a name under the prefix.
 func (l *queueLoad) addQueue(name string, settings checker.Queue) *ownQueue {
-	settings.VisibilityTimeout, settings.PurgeWait = shortLease, l.env.PurgeWait
+	settings.VisibilityTimeout, settings.PurgeWait = shortVisibility, l.env.PurgeWait
 	if settings.FIFO {
 		name += ".fifo"
 		settings.DedupWindow = cmp.Or(l.env.DedupWindow, 5*time.Minute)

@@ -65,7 +65,7 @@ func deadline(t, window time.Duration) time.Duration {
 	return t + window + window/1000 + time.Millisecond
 }
 
-func checkLease(r *run, v *verdict) {
+func checkVisibility(r *run, v *verdict) {
 	for _, m := range r.messages {
 		for i := 1; i < len(m.deliveries); i++ {
 			p, h := m.deliveries[i-1], m.deliveries[i]
