@@ -202,7 +202,7 @@ func TestOwnBodies(t *testing.T) {
 		}
 	}
 	for _, request := range []string{"", "x", "\x02abcdefgh"} {
-		if got := n.damage.answer(t.Context(), "n2", []byte(request)); string(got) != "\x00" {
+		if got := n.damage.respond(t.Context(), "n2", []byte(request)); string(got) != "\x00" {
 			t.Errorf("request %q: got %q, want unknown", request, got)
 		}
 	}

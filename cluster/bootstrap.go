@@ -215,16 +215,16 @@ func (f *bootstrapper) setObstacle(obstacle string) {
 // advance asks all others and takes the step that their answers allow. Otherwise
 // it tells what stands in the way.
 func (f *bootstrapper) advance(ctx context.Context) (obstacle string, err error) {
-	answers, obstacle := f.askAll(ctx, nil)
-	for _, a := range answers {
+	responses, obstacle := f.askAll(ctx, nil)
+	for _, a := range responses {
 		f.enter(a)
 	}
 	mine := f.standing()
 	if mine.Stage == stageEmpty {
 		if f.founder != "" {
-			obstacle, err = f.proposeAlone(mine, answers, obstacle)
+			obstacle, err = f.proposeAlone(mine, responses, obstacle)
 		} else if obstacle == "" {
-			obstacle, err = f.propose(mine, answers)
+			obstacle, err = f.propose(mine, responses)
 		}
 		if mine = f.standing(); err != nil || mine.Stage == stageEmpty {
 			return obstacle, err
@@ -233,10 +233,10 @@ func (f *bootstrapper) advance(ctx context.Context) (obstacle string, err error)
 	if mine.Stage == member {
 		return "", nil
 	}
-	if !mine.isFounded(answers, len(f.others)) {
-		answers, obstacle = f.askAll(ctx, &promise{mine.ClusterID, mine.Founders})
+	if !mine.isFounded(responses, len(f.others)) {
+		responses, obstacle = f.askAll(ctx, &promise{mine.ClusterID, mine.Founders})
 	}
-	if mine.isFounded(answers, len(f.others)) {
+	if mine.isFounded(responses, len(f.others)) {
 		return "", f.join()
 	}
 	if obstacle == "" {
@@ -247,9 +247,9 @@ func (f *bootstrapper) advance(ctx context.Context) (obstacle string, err error)
 
 // isFounded reports whether all others have made the promise of this node as well,
 // or one already knows that they have.
-func (s standing) isFounded(answers []standing, others int) bool {
+func (s standing) isFounded(responses []standing, others int) bool {
 	same := 0
-	for _, a := range answers {
+	for _, a := range responses {
 		if a.ClusterID != s.ClusterID {
 			continue
 		}
@@ -268,25 +268,25 @@ func (f *bootstrapper) askAll(ctx context.Context, p *promise) ([]standing, stri
 	request := plainJSON(bootstrapRequest{mine, p})
 	ctx, cancel := context.WithTimeout(ctx, formTimeout)
 	defer cancel()
-	answers, obstacles := make([]standing, len(f.others)), make([]string, len(f.others))
+	responses, obstacles := make([]standing, len(f.others)), make([]string, len(f.others))
 	var asked sync.WaitGroup
 	for i, to := range f.others {
-		asked.Go(func() { answers[i], obstacles[i] = f.ask(ctx, to, request, mine) })
+		asked.Go(func() { responses[i], obstacles[i] = f.ask(ctx, to, request, mine) })
 	}
 	asked.Wait()
-	answers = slices.DeleteFunc(answers, func(a standing) bool { return a.Name == "" })
+	responses = slices.DeleteFunc(responses, func(a standing) bool { return a.Name == "" })
 	obstacles = slices.DeleteFunc(obstacles, func(o string) bool { return o == "" })
 	switch {
-	case !slices.ContainsFunc(answers, mine.isLeftOut):
+	case !slices.ContainsFunc(responses, mine.isLeftOut):
 		if mine.Claim != "" {
 			obstacles = append(obstacles, mine.Claim, leftOutAdvice(f.self))
 		}
-	case slices.ContainsFunc(answers, func(a standing) bool { return mine.isLeftOut(a) && a.names(mine.Name) }):
+	case slices.ContainsFunc(responses, func(a standing) bool { return mine.isLeftOut(a) && a.names(mine.Name) }):
 		obstacles = append(obstacles, leftOutAdvice(f.self))
 	default:
 		obstacles = append(obstacles, noMemberAdvice(f.self))
 	}
-	return answers, strings.Join(obstacles, "; ")
+	return responses, strings.Join(obstacles, "; ")
 }
 
 // ask asks one other node. The standing is empty if it did not answer.
@@ -302,9 +302,9 @@ func (f *bootstrapper) ask(ctx context.Context, to peer.Target, request []byte, 
 
 // exchange sends a bootstrapRequest.
 func (f *bootstrapper) exchange(ctx context.Context, to peer.Target, request []byte) (a standing, err error) {
-	answer, err := f.call(ctx, to, peer.MethodBootstrap, request)
+	response, err := f.call(ctx, to, peer.MethodBootstrap, request)
 	if err == nil {
-		err = json.Unmarshal(answer, &a)
+		err = json.Unmarshal(response, &a)
 	}
 	return a, err
 }
@@ -382,8 +382,8 @@ func isFounder(founders []store.Founder, name, raftID string) bool {
 // propose has the node of the lowest name mint a cluster id, and promise first,
 // when all others are blank. A node that is not the lowest waits to be asked.
 // It returns what stands in the way.
-func (f *bootstrapper) propose(mine standing, answers []standing) (obstacle string, err error) {
-	for _, a := range answers {
+func (f *bootstrapper) propose(mine standing, responses []standing) (obstacle string, err error) {
+	for _, a := range responses {
 		if a.Name < mine.Name || a.Stage != stageEmpty {
 			return fmt.Sprintf("waiting for %s to start the bootstrap", a.Name), nil
 		}
@@ -392,7 +392,7 @@ func (f *bootstrapper) propose(mine standing, answers []standing) (obstacle stri
 		return "checking whether these nodes already belong to a cluster", nil
 	}
 	p := promise{ClusterID: uuid.NewString()}
-	for _, s := range append(answers, mine) {
+	for _, s := range append(responses, mine) {
 		text, _ := mine.memberNamed(s.Name)
 		target, err := peer.ParseTarget(text)
 		if err != nil {
@@ -474,9 +474,9 @@ func (f *bootstrapper) standing() standing {
 	return s
 }
 
-// answer is the peer.Handler of formation: it makes the promise that the request
+// respond is the peer.Handler of formation: it makes the promise that the request
 // asks for, if this node may, and tells where the node stands.
-func (f *bootstrapper) answer(_ context.Context, _ string, request []byte) []byte {
+func (f *bootstrapper) respond(_ context.Context, _ string, request []byte) []byte {
 	var r bootstrapRequest
 	if err := json.Unmarshal(request, &r); err != nil {
 		f.log.Warn("malformed bootstrap request", "err", err)

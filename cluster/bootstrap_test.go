@@ -289,7 +289,7 @@ func TestPromiseIsRefused(t *testing.T) {
 
 func TestBootstrapIgnoresWhatItCannotRead(t *testing.T) {
 	f := &bootstrapper{log: slog.New(slog.DiscardHandler)}
-	if got := f.answer(context.Background(), "n2", []byte("{")); got != nil {
+	if got := f.respond(context.Background(), "n2", []byte("{")); got != nil {
 		t.Errorf("got %s, want no answer", got)
 	}
 }

@@ -12,10 +12,10 @@ import (
 // errTenureOver is why a call to a member that leads no more is given up.
 var errTenureOver = errors.New("another leader")
 
-// answerShare is the part of the time that a command may take which another member
+// responseShare is the part of the time that a command may take which another member
 // leaves for its answer: that may say why the command was not executed, where a caller
 // who hears nothing knows nothing.
-const answerShare = 100
+const responseShare = 100
 
 // operation is a command on its way to an answer.
 type operation struct {
@@ -118,7 +118,7 @@ func (o *operation) here(ctx context.Context) (raftfsm.Outcome, error) {
 
 // there has another member propose the command, if there is time for its answer.
 func (o *operation) there(ctx context.Context, r *tenure, to peer.Target) (raftfsm.Outcome, error) {
-	call := proposalCall{left: o.ends - o.elapsed() - o.group.timeout/answerShare, grows: o.grows, relay: to == r.via}
+	call := proposalCall{left: o.ends - o.elapsed() - o.group.timeout/responseShare, grows: o.grows, relay: to == r.via}
 	if call.left <= 0 {
 		o.over = true
 		return raftfsm.Outcome{}, ErrNoLeader
@@ -130,23 +130,23 @@ func (o *operation) there(ctx context.Context, r *tenure, to peer.Target) (raftf
 	if err != nil {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
-	var answer []byte
+	var response []byte
 	select {
 	case reply, ok := <-pending.Reply():
-		answer, err = pending.Result(reply, ok)
+		response, err = pending.Result(reply, ok)
 	case <-r.ctx.Done():
-		answer, err = pending.Cancel(errTenureOver)
+		response, err = pending.Cancel(errTenureOver)
 	case <-o.p.expired.C:
 		o.over = true
-		answer, err = pending.Cancel(context.DeadlineExceeded)
+		response, err = pending.Cancel(context.DeadlineExceeded)
 	case <-ctx.Done():
 		o.over = true
-		answer, err = pending.Cancel(ctx.Err())
+		response, err = pending.Cancel(ctx.Err())
 	}
 	if err != nil {
 		return raftfsm.Outcome{}, callError(err)
 	}
-	outcome, leader, err := o.readAnswer(answer)
+	outcome, leader, err := o.readResponse(response)
 	o.hint = o.hinted(leader, to, r)
 	return outcome, err
 }

@@ -294,8 +294,8 @@ func TestRestartsRaiseNoAlarm(t *testing.T) {
 			c.start(i)
 		}
 		acknowledged := 0
-		for _, answer := range sends {
-			if got := <-answer; got.err == nil && got.outcome.Err == nil {
+		for _, response := range sends {
+			if got := <-response; got.err == nil && got.outcome.Err == nil {
 				acknowledged++
 			}
 		}

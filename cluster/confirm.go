@@ -132,19 +132,19 @@ func (g *gateway) pollTerms(ctx context.Context) {
 func (g *gateway) askTerm(ctx context.Context, name string) uint64 {
 	call, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	var answer []byte
+	var response []byte
 	if to, err := g.members.target(name); err == nil {
-		answer, _ = g.port.Call(call, to, peer.MethodTerm, nil) // the pings tell why
+		response, _ = g.port.Call(call, to, peer.MethodTerm, nil) // the pings tell why
 	}
-	term, _ := binary.Uvarint(answer)
+	term, _ := binary.Uvarint(response)
 	if term != g.group.term.Load() {
 		ctxtime.Sleep(ctx, retryEvery)
 	}
 	return term
 }
 
-// answerTerm is the peer.Handler of askTerm. Raft raises its term before it votes in it.
-func (g *gateway) answerTerm(context.Context, string, []byte) []byte {
+// handleTerm is the peer.Handler of askTerm. Raft raises its term before it votes in it.
+func (g *gateway) handleTerm(context.Context, string, []byte) []byte {
 	return binary.AppendUvarint(nil, g.group.raft.Load().CurrentTerm())
 }
 

@@ -114,27 +114,27 @@ func (g *gateway) askContents(ctx context.Context, queue sqs.QueueKey, o *raftfs
 	defer context.AfterFunc(tenure.ctx, cancel)()
 	request := g.services.AppendOutcome([]byte{forwardFormat}, g.version(), o)
 	request = append(binary.AppendUvarint(request, uint64(len(queue.Account))), queue.Account+queue.Name...)
-	answer, err := g.port.Call(ctx, tenure.to(), peer.MethodContents, request)
+	response, err := g.port.Call(ctx, tenure.to(), peer.MethodContents, request)
 	if err != nil {
 		return raftfsm.Outcome{}, err
 	}
-	reloaded, _, err := g.readAnswer(answer)
+	reloaded, _, err := g.readResponse(response)
 	return reloaded, err
 }
 
-// answerContents is the peer.Handler of askContents.
-func (g *gateway) answerContents(_ context.Context, _ string, request []byte) []byte {
+// handleContents is the peer.Handler of askContents.
+func (g *gateway) handleContents(_ context.Context, _ string, request []byte) []byte {
 	r := callReader{data: request}
 	format := r.byte()
 	o, rest, err := g.services.DecodeOutcome(r.data)
 	r.data = rest
 	account := r.number()
 	if err != nil || r.bad || format != forwardFormat || account > uint64(len(r.data)) {
-		return answerError(errors.Join(errForward, err))
+		return errorResponse(errors.Join(errForward, err))
 	}
 	if g.group.machine.AppliedIndex() < o.Index {
-		return answerError(ErrNoLeader)
+		return errorResponse(ErrNoLeader)
 	}
 	o = g.group.machine.Reload(sqs.QueueKey{Account: string(r.data[:account]), Name: string(r.data[account:])}, o)
-	return g.answer(&o, nil)
+	return g.respond(&o, nil)
 }

@@ -81,7 +81,7 @@ func TestLargeMessageWithoutVisibilityTimeoutIsReceivedOnce(t *testing.T) {
 	})
 }
 
-func TestLeaderLeavesLargeContentsOutOfItsAnswer(t *testing.T) {
+func TestLeaderLeavesLargeContentsOutOfItsResponse(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		n := c.list[c.follower()]
 		send(t, n, largeBody, 0)

@@ -114,26 +114,26 @@ func (d *damage) ask(ctx context.Context, number uint64, each func(bodyState, []
 	ctx, cancel := context.WithTimeout(ctx, bodyTimeout)
 	defer cancel()
 	others := d.others()
-	answers := make(chan []byte, len(others))
+	responses := make(chan []byte, len(others))
 	request := binary.LittleEndian.AppendUint64([]byte{bodyFormat}, number)
 	for _, to := range others {
 		go func() {
-			answer, err := d.call(ctx, to, peer.MethodBody, request)
-			if err != nil || len(answer) == 0 {
-				answer = []byte{byte(bodyUnknown)}
+			response, err := d.call(ctx, to, peer.MethodBody, request)
+			if err != nil || len(response) == 0 {
+				response = []byte{byte(bodyUnknown)}
 			}
-			answers <- answer
+			responses <- response
 		}()
 	}
 	for range others {
-		if answer := <-answers; !each(bodyState(answer[0]), answer[1:]) {
+		if response := <-responses; !each(bodyState(response[0]), response[1:]) {
 			return
 		}
 	}
 }
 
-// answer is the peer.Handler of requests for bodies.
-func (d *damage) answer(_ context.Context, _ string, request []byte) []byte {
+// respond is the peer.Handler of requests for bodies.
+func (d *damage) respond(_ context.Context, _ string, request []byte) []byte {
 	if len(request) != 9 || request[0] != bodyFormat {
 		return []byte{byte(bodyUnknown)}
 	}

@@ -81,8 +81,8 @@ func (n *Node) whyUnfit(ctx context.Context, name string) string {
 		return err.Error()
 	}
 	var p pong
-	switch answer, err := n.pings.call(ctx, to, peer.MethodPing, nil); {
-	case err != nil || json.Unmarshal(answer, &p) != nil:
+	switch response, err := n.pings.call(ctx, to, peer.MethodPing, nil); {
+	case err != nil || json.Unmarshal(response, &p) != nil:
 		return name + " does not respond"
 	case p.Draining:
 		return name + " is draining"

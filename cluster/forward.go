@@ -42,7 +42,7 @@ const (
 type callStatus byte
 
 const (
-	statusAnswered   callStatus = iota + 1 // an outcome follows
+	statusOutcome    callStatus = iota + 1 // an outcome follows
 	statusNotLeader                        // not executed; the name of the leader follows, if it is known
 	statusNotApplied                       // not executed in time
 	statusUnknown                          // may have been executed
@@ -167,13 +167,13 @@ func (r *callReader) operation() (raftfsm.Operation, error) {
 	return raftfsm.DecodeOperation(r.data)
 }
 
-// answerProposal is the peer.Handler of proposals.
-func (g *gateway) answerProposal(ctx context.Context, from string, request []byte) []byte {
+// handleProposal is the peer.Handler of proposals.
+func (g *gateway) handleProposal(ctx context.Context, from string, request []byte) []byte {
 	r := callReader{data: request}
 	call := r.head()
 	op, err := r.operation()
 	if err != nil {
-		return answerError(fmt.Errorf("read proposal: %w", err))
+		return errorResponse(fmt.Errorf("read proposal: %w", err))
 	}
 	switch {
 	case g.group.leading.Load():
@@ -189,26 +189,26 @@ func (g *gateway) answerProposal(ctx context.Context, from string, request []byt
 		size := int64(len(p.command)) + commandOverhead
 		if err := g.group.admission.admit(ctx, p.expired.C, size); err != nil {
 			g.group.groupCommitter.recycle(p)
-			return answerError(err)
+			return errorResponse(err)
 		}
 		p.held = size
 	}
 	if err := g.group.groupCommitter.submit(ctx, p); err != nil {
-		return answerError(err)
+		return errorResponse(err)
 	}
-	answer := g.answer(&p.outcome, p.err)
+	response := g.respond(&p.outcome, p.err)
 	g.group.groupCommitter.recycle(p)
-	return answer
+	return response
 }
 
-// answer encodes what came of an operation. A leader that has lost the leadership
+// respond encodes what came of an operation. A leader that has lost the leadership
 // says who has it.
-func (g *gateway) answer(o *raftfsm.Outcome, err error) []byte {
+func (g *gateway) respond(o *raftfsm.Outcome, err error) []byte {
 	if errors.Is(err, ErrNoLeader) || errors.Is(err, line.ErrMoved) {
 		return g.notLeader()
 	}
 	if err != nil {
-		return answerError(err)
+		return errorResponse(err)
 	}
 	if o.Omitted > 0 {
 		return g.services.AppendOutcome(binary.AppendUvarint([]byte{byte(statusOmitted)}, uint64(o.Omitted)), g.version(), o)
@@ -217,7 +217,7 @@ func (g *gateway) answer(o *raftfsm.Outcome, err error) []byte {
 	if len(o.Bodies) > 0 {
 		size = 4 << 10
 	}
-	b := append(make([]byte, 0, size), byte(statusAnswered))
+	b := append(make([]byte, 0, size), byte(statusOutcome))
 	b = g.services.AppendOutcome(b, g.version(), o)
 	for _, fetch := range o.Bodies {
 		content, err := fetch()
@@ -226,7 +226,7 @@ func (g *gateway) answer(o *raftfsm.Outcome, err error) []byte {
 			b = append(b, 0)
 			continue
 		case err != nil:
-			return answerError(fmt.Errorf("read body: %w", err))
+			return errorResponse(fmt.Errorf("read body: %w", err))
 		}
 		b = binary.AppendUvarint(b, uint64(len(content))+1)
 		b = append(b, content...)
@@ -238,14 +238,14 @@ func (g *gateway) answer(o *raftfsm.Outcome, err error) []byte {
 // word of others about it, in the reign, may be of the time before: whoever follows
 // that to a leader that is cut off waits for nothing.
 func (g *gateway) notLeader() []byte {
-	answer := []byte{byte(statusNotLeader)}
+	response := []byte{byte(statusNotLeader)}
 	if leader, _, known := g.leader(); known && leader.Name != g.node {
-		answer = append(answer, leader.Name...)
+		response = append(response, leader.Name...)
 	}
-	return answer
+	return response
 }
 
-func answerError(err error) []byte {
+func errorResponse(err error) []byte {
 	switch {
 	case errors.Is(err, ErrNoLeader):
 		return []byte{byte(statusNotApplied)}
@@ -257,16 +257,16 @@ func answerError(err error) []byte {
 	return append([]byte{byte(statusFault)}, err.Error()...)
 }
 
-// readAnswer is what the leader has answered. The error is nil, ErrNoLeader, with
+// readResponse is what the leader has answered. The error is nil, ErrNoLeader, with
 // the name of the leader if the other node knows it, ErrOutcomeUnknown,
 // ErrOverloaded, or a fault.
-func (g *gateway) readAnswer(b []byte) (o raftfsm.Outcome, leader string, err error) {
+func (g *gateway) readResponse(b []byte) (o raftfsm.Outcome, leader string, err error) {
 	if len(b) == 0 {
 		return o, "", errForward
 	}
 	rest := b[1:]
 	switch callStatus(b[0]) {
-	case statusAnswered:
+	case statusOutcome:
 		o, err = g.readOutcome(rest)
 		return o, "", err
 	case statusOmitted:

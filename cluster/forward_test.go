@@ -46,7 +46,7 @@ func TestReceiveCallRoundTrip(t *testing.T) {
 	}
 }
 
-func TestAnswerRoundTrip(t *testing.T) {
+func TestResponseRoundTrip(t *testing.T) {
 	g := fakeGateway("")
 	content := func(b []byte, err error) raftfsm.Fetch { return func() ([]byte, error) { return b, err } }
 	outcome := raftfsm.Outcome{
@@ -54,8 +54,8 @@ func TestAnswerRoundTrip(t *testing.T) {
 		Result: sqs.ReceiveMessageResult{Messages: []sqs.Received{{Body: 1}, {Body: 2}, {Body: 3}}},
 		Bodies: []raftfsm.Fetch{content([]byte("one"), nil), content(nil, fmt.Errorf("read: %w", wal.ErrDamagedBody)), content(nil, nil)},
 	}
-	b := g.answer(&outcome, nil)
-	got, _, err := g.readAnswer(b)
+	b := g.respond(&outcome, nil)
+	got, _, err := g.readResponse(b)
 	if err != nil || got.Index != 7 || !reflect.DeepEqual(got.Result, outcome.Result) || len(got.Bodies) != 3 {
 		t.Fatalf("got %+v, %v", got, err)
 	}
@@ -66,12 +66,12 @@ func TestAnswerRoundTrip(t *testing.T) {
 		}
 	}
 	for n := range len(b) {
-		if got, _, err := g.readAnswer(b[:n]); err == nil && len(got.Bodies) == 3 {
+		if got, _, err := g.readResponse(b[:n]); err == nil && len(got.Bodies) == 3 {
 			t.Errorf("%d of %d bytes were read", n, len(b))
 		}
 	}
 	outcome.Bodies[2] = content(nil, raftfsm.ErrNoBody)
-	if _, _, err := g.readAnswer(g.answer(&outcome, nil)); err == nil || errors.Is(err, ErrNoLeader) {
+	if _, _, err := g.readResponse(g.respond(&outcome, nil)); err == nil || errors.Is(err, ErrNoLeader) {
 		t.Errorf("got %v, want a fault", err)
 	}
 }
@@ -84,7 +84,7 @@ func fakeGateway(leader string) *gateway {
 	return g
 }
 
-func TestAnsweredErrors(t *testing.T) {
+func TestErrorResponses(t *testing.T) {
 	g := fakeGateway("n2")
 	for _, test := range []struct {
 		err, want error
@@ -95,20 +95,20 @@ func TestAnsweredErrors(t *testing.T) {
 		{ErrOutcomeUnknown, ErrOutcomeUnknown, ""},
 		{ErrOverloaded, ErrOverloaded, ""},
 	} {
-		if _, leader, err := g.readAnswer(g.answer(nil, test.err)); !errors.Is(err, test.want) || leader != test.leader {
+		if _, leader, err := g.readResponse(g.respond(nil, test.err)); !errors.Is(err, test.want) || leader != test.leader {
 			t.Errorf("%v: got %v, leader %q", test.err, err, leader)
 		}
 	}
 	for _, leader := range []string{"", "n1"} { // none, or itself, which does not serve yet
-		if _, hint, _ := g.readAnswer(fakeGateway(leader).answer(nil, ErrNoLeader)); hint != "" {
+		if _, hint, _ := g.readResponse(fakeGateway(leader).respond(nil, ErrNoLeader)); hint != "" {
 			t.Errorf("raft knows %q as the leader: got hint %q, want none", leader, hint)
 		}
 	}
-	if _, _, err := g.readAnswer(g.answer(nil, errors.New("disk on fire"))); err == nil || err.Error() != "the leader returned an error: disk on fire" {
+	if _, _, err := g.readResponse(g.respond(nil, errors.New("disk on fire"))); err == nil || err.Error() != "the leader returned an error: disk on fire" {
 		t.Errorf("got %v", err)
 	}
-	for _, b := range [][]byte{nil, {0}, {99}, {byte(statusAnswered)}} {
-		if _, _, err := g.readAnswer(b); err == nil {
+	for _, b := range [][]byte{nil, {0}, {99}, {byte(statusOutcome)}} {
+		if _, _, err := g.readResponse(b); err == nil {
 			t.Errorf("%v was read", b)
 		}
 	}
@@ -140,8 +140,8 @@ func TestGrantedTurnThatWasNotUsed(t *testing.T) {
 }
 
 func TestTurnRoundTrip(t *testing.T) {
-	for _, want := range []turnAnswer{{}, {true, someOrigin}} {
-		b := appendTurnAnswer(nil, want)
+	for _, want := range []turnResponse{{}, {true, someOrigin}} {
+		b := appendTurnResponse(nil, want)
 		if got := b[0] == 1; got != want.goOn {
 			t.Errorf("got %v, want %v", got, want.goOn)
 		}

@@ -75,12 +75,12 @@ func newTenure(ctx context.Context, way route) *tenure {
 
 // handle answers the other members. It is called before they are served.
 func (g *gateway) handle() {
-	g.port.Handle(peer.MethodPropose, g.answerProposal)
-	g.port.Handle(peer.MethodReceive, g.answerReceive)
-	g.port.Handle(peer.MethodContents, g.answerContents)
-	g.port.Handle(peer.MethodTurn, g.answerTurn)
+	g.port.Handle(peer.MethodPropose, g.handleProposal)
+	g.port.Handle(peer.MethodReceive, g.handleReceive)
+	g.port.Handle(peer.MethodContents, g.handleContents)
+	g.port.Handle(peer.MethodTurn, g.handleTurn)
 	g.port.Handle(peer.MethodReads, g.handleReads)
-	g.port.Handle(peer.MethodTerm, g.answerTerm)
+	g.port.Handle(peer.MethodTerm, g.handleTerm)
 }
 
 // loops are what has to run for the gateway to work.

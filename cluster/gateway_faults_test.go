@@ -26,13 +26,13 @@ type asked struct {
 func ask(t *testing.T, n *Node, body string) <-chan asked {
 	t.Helper()
 	command, content := sendMessage(body, 0)
-	answer := make(chan asked, 1)
+	response := make(chan asked, 1)
 	began := time.Now()
 	go func() {
 		outcome, err := n.Do(t.Context(), command, content)
-		answer <- asked{outcome, err, time.Since(began)}
+		response <- asked{outcome, err, time.Since(began)}
 	}()
-	return answer
+	return response
 }
 
 // others are the indexes of the nodes but one.
@@ -69,10 +69,10 @@ func TestSendIsStoredOnce(t *testing.T) {
 			name: "leader has committed, and the answer is lost",
 			at: func(t *testing.T, c *nodes, leader, one, _ int) <-chan asked {
 				c.cut(leader, one)
-				answer := ask(t, c.list[one], "m")
+				response := ask(t, c.list[one], "m")
 				time.Sleep(250 * time.Millisecond)
 				c.kill(leader)
-				return answer
+				return response
 			},
 			before: true,
 		},
@@ -80,10 +80,10 @@ func TestSendIsStoredOnce(t *testing.T) {
 			name: "leader is asked by its own client, and cut off at once",
 			at: func(t *testing.T, c *nodes, leader, _, _ int) <-chan asked {
 				c.isolate(leader)
-				answer := ask(t, c.list[leader], "m")
+				response := ask(t, c.list[leader], "m")
 				time.Sleep(3 * time.Second)
 				c.heal()
-				return answer
+				return response
 			},
 		},
 		{
@@ -91,19 +91,19 @@ func TestSendIsStoredOnce(t *testing.T) {
 			at: func(t *testing.T, c *nodes, leader, one, other int) <-chan asked {
 				c.cut(one, leader) // acknowledgements are lost, entries are not
 				c.cut(other, leader)
-				answer := ask(t, c.list[leader], "m")
+				response := ask(t, c.list[leader], "m")
 				time.Sleep(3 * time.Second)
 				c.heal()
-				return answer
+				return response
 			},
 			before: true,
 		},
 		{
 			name: "leader hands over",
 			at: func(t *testing.T, c *nodes, leader, one, _ int) <-chan asked {
-				answer := ask(t, c.list[one], "m")
+				response := ask(t, c.list[one], "m")
 				c.stop(leader)
-				return answer
+				return response
 			},
 		},
 	} {
@@ -141,11 +141,11 @@ func TestOutcomeOfCutOffLeader(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		second := ask(t, c.list[leader], "second")
 		for name, want := range map[string]error{"first": ErrOutcomeUnknown, "second": ErrNoLeader} {
-			answer := first
+			response := first
 			if name == "second" {
-				answer = second
+				response = second
 			}
-			got := <-answer
+			got := <-response
 			if !errors.Is(got.err, want) || got.took > 11*time.Second {
 				t.Errorf("%s: got %v after %v, want %v", name, got.err, got.took, want)
 			}
@@ -196,9 +196,9 @@ func TestPatientCallerHasItsDeadline(t *testing.T) {
 	})
 }
 
-// TestCutOffLeaderGivesNoStaleAnswer: what the others have decided meanwhile is
+// TestCutOffLeaderGivesNoStaleResponse: what the others have decided meanwhile is
 // never denied; an empty answer is at most as old as the lease.
-func TestCutOffLeaderGivesNoStaleAnswer(t *testing.T) {
+func TestCutOffLeaderGivesNoStaleResponse(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		old := c.leader()
 		c.isolate(old)
@@ -360,33 +360,33 @@ func TestContextEndsWaitThroughFollower(t *testing.T) {
 	})
 }
 
-// TestDrainAnswersOwnClients: the clients of the node that ends are answered, those
+// TestDrainRespondsToOwnClients: the clients of the node that ends are answered, those
 // of others go on waiting.
-func TestDrainAnswersOwnClients(t *testing.T) {
+func TestDrainRespondsToOwnClients(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader := c.leader()
 		one, other := c.others(leader)
-		var answered [3]chan Delivery
+		var responded [3]chan Delivery
 		for i := range c.list {
-			answered[i] = make(chan Delivery, 1)
+			responded[i] = make(chan Delivery, 1)
 		}
 		for i := range c.list {
-			go func() { answered[i] <- receive(t, c.list[i], 20*time.Second) }()
+			go func() { responded[i] <- receive(t, c.list[i], 20*time.Second) }()
 		}
 		time.Sleep(3 * time.Second)
 		c.list[one].Drain()
 		c.list[leader].Drain()
 		time.Sleep(10 * time.Millisecond)
-		if len(answered[leader]) != 1 || len(answered[one]) != 1 {
-			t.Errorf("answered: leader %d, follower %d, want both", len(answered[leader]), len(answered[one]))
+		if len(responded[leader]) != 1 || len(responded[one]) != 1 {
+			t.Errorf("answered: leader %d, follower %d, want both", len(responded[leader]), len(responded[one]))
 		}
 		c.stop(leader)
 		time.Sleep(time.Second)
-		if len(answered[other]) != 0 {
+		if len(responded[other]) != 0 {
 			t.Error("the client of a node that does not drain was answered")
 		}
 		send(t, c.list[other], "m", 0)
-		if d := <-answered[other]; len(d.Messages) != 1 {
+		if d := <-responded[other]; len(d.Messages) != 1 {
 			t.Errorf("got %+v, want the message from the new leader", d)
 		}
 	})
@@ -424,23 +424,23 @@ func TestPollMovesFromCutOffLeader(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		old := c.leader()
 		one, other := c.others(old)
-		answered := map[int]chan Delivery{old: make(chan Delivery, 1), one: make(chan Delivery, 1)}
-		for i, answer := range answered {
-			go func() { answer <- receive(t, c.list[i], 20*time.Second) }()
+		responded := map[int]chan Delivery{old: make(chan Delivery, 1), one: make(chan Delivery, 1)}
+		for i, response := range responded {
+			go func() { response <- receive(t, c.list[i], 20*time.Second) }()
 		}
 		time.Sleep(time.Second)
 		c.isolate(old)
 		time.Sleep(2 * time.Second)
 		send(t, c.list[other], "for the follower", 0)
 		time.Sleep(100 * time.Millisecond)
-		if len(answered[one]) != 1 || len((<-answered[one]).Messages) != 1 {
+		if len(responded[one]) != 1 || len((<-responded[one]).Messages) != 1 {
 			t.Error("the follower's poll does not stand in the new leader's line")
 		}
 		c.heal()
 		time.Sleep(5 * time.Second)
 		send(t, c.list[other], "for the old leader", 0)
 		time.Sleep(100 * time.Millisecond)
-		if len(answered[old]) != 1 || len((<-answered[old]).Messages) != 1 {
+		if len(responded[old]) != 1 || len((<-responded[old]).Messages) != 1 {
 			t.Error("the old leader's poll does not stand in the new leader's line")
 		}
 	})
@@ -472,10 +472,10 @@ func TestPollEndsInTimeWithoutLeader(t *testing.T) {
 	})
 }
 
-// TestEmptyAnswerNeedsProof: without a fresh proof of the leadership an empty
+// TestEmptyResponseNeedsProof: without a fresh proof of the leadership an empty
 // answer comes from the log, and a poll waits only after the log has said that
 // there is nothing.
-func TestEmptyAnswerNeedsProof(t *testing.T) {
+func TestEmptyResponseNeedsProof(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		proven := false
 		n.line.Proven = func() bool { return proven }

@@ -89,13 +89,13 @@ func TestStartedMemberAwaitsItsLog(t *testing.T) {
 	})
 }
 
-// TestAnyNodeAnswersWithRefusals: they are the state's, with the index of the
+// TestAnyNodeRespondsWithErrors: they are the state's, with the index of the
 // entry that decided them.
-func TestAnyNodeAnswersWithRefusals(t *testing.T) {
+func TestAnyNodeRespondsWithErrors(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		for _, n := range c.list {
 			outcome, err := n.Do(t.Context(), sqs.DeleteQueue{Queue: sqs.QueueKey{Account: queue.Account, Name: "none"}})
-			if answer, ok := errors.AsType[*sqs.Error](outcome.Err); err != nil || !ok || answer.Code != sqs.QueueDoesNotExist || outcome.Index == 0 {
+			if response, ok := errors.AsType[*sqs.Error](outcome.Err); err != nil || !ok || response.Code != sqs.QueueDoesNotExist || outcome.Index == 0 {
 				t.Errorf("%s: got %+v, %v, want %s", n.config.NodeName, outcome, err, sqs.QueueDoesNotExist)
 			}
 			outcome, err = n.Do(t.Context(), raftfsm.SetSetting{Name: "nonsense", Value: "v"})
@@ -105,7 +105,7 @@ func TestAnyNodeAnswersWithRefusals(t *testing.T) {
 			c := receiveOne(time.Minute)
 			c.Queue.Name = "none"
 			d, err := n.Receive(t.Context(), c, time.Second, nil)
-			if answer, ok := errors.AsType[*sqs.Error](err); !ok || answer.Code != sqs.QueueDoesNotExist || d.Index == 0 {
+			if response, ok := errors.AsType[*sqs.Error](err); !ok || response.Code != sqs.QueueDoesNotExist || d.Index == 0 {
 				t.Errorf("%s: got %+v, %v, want %s", n.config.NodeName, d, err, sqs.QueueDoesNotExist)
 			}
 		}
@@ -290,9 +290,9 @@ func succeeds(t *testing.T, o raftfsm.Outcome) {
 	}
 }
 
-// TestAnswersAreAcknowledged: the state keeps the results of what is in flight, and
+// TestResponsesAreAcknowledged: the state keeps the results of what is in flight, and
 // not more, whatever receives did with the acknowledgements that they carried.
-func TestAnswersAreAcknowledged(t *testing.T) {
+func TestResponsesAreAcknowledged(t *testing.T) {
 	sends := 200
 	if raceEnabled {
 		sends = 50

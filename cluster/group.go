@@ -291,10 +291,10 @@ func (g *group) raftConfig() *raft.Config {
 	return c
 }
 
-// answerTimeout is how long raft may take, when the node ends, to answer what is in
+// responseTimeout is how long raft may take, when the node ends, to answer what is in
 // flight. Then it loses its connections: a leader that reaches too few steps down,
 // and a follower stops to read a snapshot of a leader that is paused.
-const answerTimeout = 700 * time.Millisecond
+const responseTimeout = 700 * time.Millisecond
 
 // close refuses new commands, lets those in flight be answered, and ends raft,
 // which waits for a snapshot that is being written, and would wait for other
@@ -302,7 +302,7 @@ const answerTimeout = 700 * time.Millisecond
 func (g *group) close(cutOff func()) error {
 	g.leading.Store(false)
 	g.admission.close()
-	late := time.AfterFunc(answerTimeout, cutOff)
+	late := time.AfterFunc(responseTimeout, cutOff)
 	defer late.Stop()
 	g.groupCommitter.close()
 	cutOff()

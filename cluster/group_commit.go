@@ -198,7 +198,7 @@ func (c *groupCommitter) lane() {
 		}
 		future := c.apply(c.pack(batch))
 		<-c.packing
-		c.answer(batch, future)
+		c.respond(batch, future)
 		clear(batch)
 	}
 }
@@ -266,10 +266,10 @@ func (c *groupCommitter) pack(batch []*proposal) []byte {
 	return entry
 }
 
-// answer waits for the entry of a batch and hands out its outcomes.
+// respond waits for the entry of a batch and hands out its outcomes.
 //
 //nolint:forbidigo // the time of a commit sets a timer, so it is taken on the clock of timers
-func (c *groupCommitter) answer(batch []*proposal, future raft.ApplyFuture) {
+func (c *groupCommitter) respond(batch []*proposal, future raft.ApplyFuture) {
 	proposed := time.Now()
 	err := future.Error()
 	var outcomes []raftfsm.Outcome

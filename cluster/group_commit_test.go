@@ -94,10 +94,10 @@ func TestGroupCommitBoundsFanOut(t *testing.T) {
 		r := newFakeRaft(time.Second)
 		c := newGroupCommitter(r.apply, fixedTime, func(command []byte) int { return 100 * int(command[0]) }, func(int64) {})
 		defer c.close()
-		var answered sync.WaitGroup
+		var responded sync.WaitGroup
 		offerAll := func(hundreds ...byte) {
 			for _, n := range hundreds {
-				answered.Go(func() {
+				responded.Go(func() {
 					if _, err := offer(t.Context(), c, n, 10); err != nil {
 						t.Error(err)
 					}
@@ -107,7 +107,7 @@ func TestGroupCommitBoundsFanOut(t *testing.T) {
 		}
 		offerAll(0, 0) // these are in flight while the others come
 		offerAll(4, 0, 6, 0, 1, 9, 25, 0, 0, 3)
-		answered.Wait()
+		responded.Wait()
 		var got []string
 		for len(r.entries) > 0 {
 			marks := []int{}
@@ -128,20 +128,20 @@ func TestGroupCommitPacksWhatWaits(t *testing.T) {
 		r := newFakeRaft(time.Second)
 		c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 		defer c.close()
-		answers := make(chan error, 100)
+		responses := make(chan error, 100)
 		for i := range 100 {
 			go func() {
 				got, err := offer(t.Context(), c, byte(i), 10)
 				if err == nil && (len(got) != 10 || got[0] != byte(i)) {
 					err = errors.New("another command's outcome")
 				}
-				answers <- err
+				responses <- err
 			}()
 			synctest.Wait()
 		}
 		begin := time.Now()
 		for range 100 {
-			if err := <-answers; err != nil {
+			if err := <-responses; err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -329,20 +329,20 @@ func TestGroupCommitReleasesEveryByteOnce(t *testing.T) {
 	})
 }
 
-func TestGroupCommitCloseAnswersAll(t *testing.T) {
+func TestGroupCommitCloseRespondsToAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newGroupCommitter(newFakeRaft(time.Second).apply, fixedTime, noFanOut, func(int64) {})
-		answered := make(chan error, 50)
+		responded := make(chan error, 50)
 		for range 50 {
 			go func() {
 				_, err := offer(t.Context(), c, 1, 1)
-				answered <- err
+				responded <- err
 			}()
 		}
 		synctest.Wait()
 		c.close()
 		for range 50 {
-			if err := <-answered; err != nil {
+			if err := <-responded; err != nil {
 				t.Error(err)
 			}
 		}

@@ -20,8 +20,8 @@ const (
 // into groups of which each sits through the other's commit. Nothing tells them from
 // others but a try, so tries become rare while they fail. The zero value waits for nobody.
 type commitDelay struct {
-	answered int // callers that are waited for; 0 between waits
-	early    int // commands that were there when the wait began
+	responded int // callers that are waited for; 0 between waits
+	early     int // commands that were there when the wait began
 
 	skip    int // chances to pass over before the next wait
 	backoff int // skip after the next wait in vain
@@ -29,33 +29,33 @@ type commitDelay struct {
 
 // begin returns how long the commands that are waiting may be held for the callers of an
 // entry whose commit took so long. Unless that is 0, end must follow.
-func (g *commitDelay) begin(answered, waiting int, commit time.Duration) time.Duration {
+func (g *commitDelay) begin(responded, waiting int, commit time.Duration) time.Duration {
 	// Less than a commit: in that time a steady flow would bring as many, too.
 	timeout := min(commit*3/4, maxCommitDelay)
-	if answered < minGathered || timeout == 0 {
+	if responded < minGathered || timeout == 0 {
 		return 0
 	}
 	if g.skip > 0 {
 		g.skip--
 		return 0
 	}
-	g.answered, g.early = answered, waiting
+	g.responded, g.early = responded, waiting
 	return timeout
 }
 
 // holds reports whether so many commands should wait for more.
-func (g *commitDelay) holds(waiting int) bool { return waiting < g.early+g.answered }
+func (g *commitDelay) holds(waiting int) bool { return waiting < g.early+g.responded }
 
 // end ends the wait, if there is one. It has paid if all came back, or most of them and
 // far more than it held up.
 func (g *commitDelay) end(waiting int) {
-	if g.answered == 0 {
+	if g.responded == 0 {
 		return
 	}
-	if came := waiting - g.early; came >= g.answered || came > max(g.answered/2, 2*g.early) {
+	if came := waiting - g.early; came >= g.responded || came > max(g.responded/2, 2*g.early) {
 		g.backoff /= 2
 	} else {
 		g.skip, g.backoff = g.backoff, min(2*g.backoff+1, maxSkipped)
 	}
-	g.answered, g.early = 0, 0
+	g.responded, g.early = 0, 0
 }

@@ -11,7 +11,7 @@ import (
 func TestCommitDelayLimit(t *testing.T) {
 	for _, test := range []struct {
 		name         string
-		answered     int
+		responded    int
 		commit, want time.Duration
 	}{
 		{"a lone client", 1, time.Millisecond, 0},
@@ -21,7 +21,7 @@ func TestCommitDelayLimit(t *testing.T) {
 		{"a commit in no time", 64, 0, 0},
 	} {
 		var g commitDelay
-		if got := g.begin(test.answered, 1, test.commit); got != test.want || g.holds(1) != (got > 0) {
+		if got := g.begin(test.responded, 1, test.commit); got != test.want || g.holds(1) != (got > 0) {
 			t.Errorf("%s: got %v and holds = %v, want %v", test.name, got, g.holds(1), test.want)
 		}
 	}

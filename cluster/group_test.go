@@ -38,7 +38,7 @@ func (l *failingLog) StoreLogs(entries []*raft.Log) error {
 	return l.LogStore.StoreLogs(entries)
 }
 
-func TestFailedWriteIsNoAnswer(t *testing.T) {
+func TestFailedWriteIsNoResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := bubbleConfig()
 		log := &failingLog{LogStore: c.InMemory.Log}

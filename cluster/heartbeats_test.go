@@ -28,18 +28,18 @@ func TestDeposedLeaderStoresNothingInItsSuccessorsTerm(t *testing.T) {
 		}
 		send(t, n, "it leads again", 0)
 		synctest.Wait()
-		r, answer := g.raft.Load(), make(chan raft.RPCResponse, 1)
+		r, response := g.raft.Load(), make(chan raft.RPCResponse, 1)
 		last := r.LastIndex()
 		header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("l"), Addr: []byte("l")}
-		tap.handle(raft.RPC{Command: &raft.AppendEntriesRequest{RPCHeader: header, Term: r.CurrentTerm() + 1}, RespChan: answer})
-		<-answer
+		tap.handle(raft.RPC{Command: &raft.AppendEntriesRequest{RPCHeader: header, Term: r.CurrentTerm() + 1}, RespChan: response})
+		<-response
 		if err := r.Apply(fixedTime(nil), 0).Error(); !errors.Is(err, raft.ErrNotLeader) || r.LastIndex() != last {
 			t.Errorf("got %v and %d new entries, want ErrNotLeader and none", err, r.LastIndex()-last)
 		}
 	})
 }
 
-func TestFollowersAnswerHeartbeatsWhileTheySync(t *testing.T) {
+func TestFollowersRespondToHeartbeatsWhileTheySync(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startCrashRun(t, 3)
 		for _, i := range r.order[1:] {

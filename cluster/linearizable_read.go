@@ -10,9 +10,9 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// errUnanswered says that a question met a fault, which the leader has logged. As with every
+// errReadNotServed says that a question met a fault, which the leader has logged. As with every
 // question, nothing was done.
-var errUnanswered = fmt.Errorf("%w: the read could not be served", ErrNoLeader)
+var errReadNotServed = fmt.Errorf("%w: the read could not be served", ErrNoLeader)
 
 // read has the leader answer from its state, without an entry (raftfsm.Machine.Read). It tries
 // until there is an answer or no time. The error is ErrNoLeader or raftfsm.ErrNeedsLog.
@@ -54,7 +54,7 @@ func (g *group) read(c raftfsm.Command) (raftfsm.Outcome, error) {
 	outcome, err := g.machine.Read(g.clock.Now(), c)
 	if err != nil && !errors.Is(err, raftfsm.ErrNeedsLog) {
 		g.log.Error("linearizable read failed", "err", err)
-		return raftfsm.Outcome{}, errUnanswered
+		return raftfsm.Outcome{}, errReadNotServed
 	}
 	return outcome, err
 }

@@ -57,7 +57,7 @@ func (g *gateway) sendRead(ctx context.Context, c raftfsm.Command) (raftfsm.Outc
 	}
 	command, err := g.services.AppendRead(nil, c)
 	if err != nil {
-		return raftfsm.Outcome{}, fmt.Errorf("%w: %w", errUnanswered, err)
+		return raftfsm.Outcome{}, fmt.Errorf("%w: %w", errReadNotServed, err)
 	}
 	q := &forwardedRead{command: command, done: make(chan struct{}), err: errAskAgain}
 	for queue := g.reads; ; queue = nil {
@@ -106,14 +106,14 @@ func (g *gateway) settle(batch []*forwardedRead) {
 	for i, q := range batch {
 		commands[i] = q.command
 	}
-	var answer []byte
-	answers := true
+	var response []byte
+	responses := true
 	for i, q := range batch {
-		if len(answer) == 0 && answers {
-			answer = g.askLeader(g.tenure.Load(), commands[i:])
+		if len(response) == 0 && responses {
+			response = g.askLeader(g.tenure.Load(), commands[i:])
 		}
-		if answers = len(answer) > 0; answers {
-			q.outcome, answer, q.err = g.decodeReadResponse(answer)
+		if responses = len(response) > 0; responses {
+			q.outcome, response, q.err = g.decodeReadResponse(response)
 		}
 		close(q.done)
 	}
@@ -128,12 +128,12 @@ func (g *gateway) askLeader(r *tenure, commands [][]byte) []byte {
 	defer cancel()
 	var f fields.Walk
 	readBatchFields(&f, readBatch{relay: r.via.Name != "", term: g.group.raft.Load().CurrentTerm(), commands: commands})
-	answer, _ := g.port.Call(ctx, r.to(), peer.MethodReads, f.Data) // the pings tell why
-	return answer
+	response, _ := g.port.Call(ctx, r.to(), peer.MethodReads, f.Data) // the pings tell why
+	return response
 }
 
 // handleReads is the peer.Handler of questions.
-func (g *gateway) handleReads(ctx context.Context, from string, request []byte) (answer []byte) {
+func (g *gateway) handleReads(ctx context.Context, from string, request []byte) (response []byte) {
 	f := fields.Walk{Data: request, Reading: true}
 	batch := readBatchFields(&f, readBatch{})
 	if f.End() != nil {
@@ -146,11 +146,11 @@ func (g *gateway) handleReads(ctx context.Context, from string, request []byte) 
 		return nil
 	}
 	for _, command := range batch.commands {
-		if answer = g.appendReadResponse(answer, command); len(answer) >= maxReadBatchBytes {
+		if response = g.appendReadResponse(response, command); len(response) >= maxReadBatchBytes {
 			break
 		}
 	}
-	return answer
+	return response
 }
 
 func (g *gateway) appendReadResponse(dst, command []byte) []byte {
@@ -161,7 +161,7 @@ func (g *gateway) appendReadResponse(dst, command []byte) []byte {
 	}
 	switch outcome, err := g.group.read(c); {
 	case err == nil:
-		return g.services.AppendOutcome(append(dst, byte(statusAnswered)), g.version(), &outcome)
+		return g.services.AppendOutcome(append(dst, byte(statusOutcome)), g.version(), &outcome)
 	case errors.Is(err, raftfsm.ErrNeedsLog):
 		return append(dst, byte(statusNeedsLog))
 	}
@@ -171,13 +171,13 @@ func (g *gateway) appendReadResponse(dst, command []byte) []byte {
 // decodeReadResponse reads the first answer in b, which is not empty.
 func (g *gateway) decodeReadResponse(b []byte) (o raftfsm.Outcome, rest []byte, err error) {
 	switch callStatus(b[0]) {
-	case statusAnswered:
+	case statusOutcome:
 		if o, rest, err = g.services.DecodeOutcome(b[1:]); err != nil {
-			err = fmt.Errorf("%w: %w", errUnanswered, err)
+			err = fmt.Errorf("%w: %w", errReadNotServed, err)
 		}
 		return o, rest, err
 	case statusNeedsLog:
 		return o, b[1:], raftfsm.ErrNeedsLog
 	}
-	return o, b[1:], errUnanswered
+	return o, b[1:], errReadNotServed
 }

@@ -109,17 +109,17 @@ func TestStoredSendIsNotToldThatItsQueueIsGone(t *testing.T) {
 		leader, follower := c.leader(), c.follower()
 		send(t, c.list[follower], "opens the connection", 0)
 		c.cut(leader, follower)
-		answer := ask(t, c.list[follower], "m")
+		response := ask(t, c.list[follower], "m")
 		c.await("stored", time.Second, func() bool { return c.stored() == 2 })
 		do(t, c.list[leader], sqs.DeleteQueue{Queue: queue})
 		c.kill(leader)
-		if got := <-answer; got.err != nil || got.outcome.Err != nil {
+		if got := <-response; got.err != nil || got.outcome.Err != nil {
 			t.Errorf("got %+v, want success", got)
 		}
 	})
 }
 
-func TestAnswersLargerThanABatch(t *testing.T) {
+func TestResponsesLargerThanABatch(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		want := strings.Repeat("x", maxReadBatchBytes/3)
 		setTag(t, c.list[c.leader()], want)

@@ -16,9 +16,9 @@ const (
 	// for a leader.
 	receiveGrace = 5 * time.Second
 
-	// answerGrace is how long the leader may be late with the answer to a receive
+	// responseGrace is how long the leader may be late with the answer to a receive
 	// whose wait is over, before it is taken for lost.
-	answerGrace = 500 * time.Millisecond
+	responseGrace = 500 * time.Millisecond
 )
 
 // clientReceive is a receive of one of this node's clients, on its way to an answer.
@@ -257,7 +257,7 @@ func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 		case reply, ok := <-v.pending.Reply():
 			return v.result(v.pending.Result(reply, ok))
 		case news := <-v.wait.news:
-			news.answer <- v.hear(news)
+			news.response <- v.hear(news)
 			if v.gone || v.isDrained() && v.idle() {
 				return v.leave(context.Canceled)
 			}
@@ -265,7 +265,7 @@ func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 			if v.Alive != nil && !v.Alive() {
 				return v.leave(context.Canceled)
 			}
-			if late := v.waitedFor() - v.limit; late > receiveGrace || late > answerGrace && v.idle() {
+			if late := v.waitedFor() - v.limit; late > receiveGrace || late > responseGrace && v.idle() {
 				return v.result(v.pending.Cancel(context.DeadlineExceeded))
 			}
 			v.wait.timer.Reset(v.nextLook())
@@ -284,7 +284,7 @@ func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 
 // nextLook is when the client is looked at, or the wait is over.
 func (v *remoteReceive) nextLook() time.Duration {
-	if left := v.limit + answerGrace - v.waitedFor(); left > 0 {
+	if left := v.limit + responseGrace - v.waitedFor(); left > 0 {
 		return min(line.LookEvery, left+time.Millisecond)
 	}
 	return line.LookEvery
@@ -300,14 +300,14 @@ func (v *remoteReceive) leave(reason error) (raftfsm.Outcome, error) {
 }
 
 // result is what came of the call.
-func (v *remoteReceive) result(answer []byte, err error) (raftfsm.Outcome, error) {
+func (v *remoteReceive) result(response []byte, err error) (raftfsm.Outcome, error) {
 	if err != nil {
 		if v.idle() {
 			return raftfsm.Outcome{}, ErrNoLeader
 		}
 		return raftfsm.Outcome{}, callError(err)
 	}
-	outcome, leader, err := v.readAnswer(answer)
+	outcome, leader, err := v.readResponse(response)
 	v.leader = leader
 	if errors.Is(err, ErrOutcomeUnknown) && v.idle() {
 		err = ErrNoLeader // as the member says that passed the receive on
@@ -323,18 +323,18 @@ func (v *remoteReceive) result(answer []byte, err error) (raftfsm.Outcome, error
 
 // hear takes news in. For its turn the receive gets a new number: from then on it
 // may be executed.
-func (v *remoteReceive) hear(news turnCall) turnAnswer {
+func (v *remoteReceive) hear(news turnCall) turnResponse {
 	if news.id != v.id {
-		return turnAnswer{} // of somebody who has left
+		return turnResponse{} // of somebody who has left
 	}
 	v.isParked(news.number)
 	if news.kind == newsParked {
-		return turnAnswer{}
+		return turnResponse{}
 	}
 	v.gone = v.Alive != nil && !v.Alive() || v.isDrained()
 	if v.gone || !v.enlist() {
-		return turnAnswer{}
+		return turnResponse{}
 	}
 	v.granted, v.maybe = true, true
-	return turnAnswer{true, v.origin}
+	return turnResponse{true, v.origin}
 }

@@ -23,33 +23,33 @@ const (
 
 // turnCall is such a telling.
 type turnCall struct {
-	kind   newsKind
-	id     uint64 // of the wait
-	number uint64 // that it had
-	answer chan turnAnswer
+	kind     newsKind
+	id       uint64 // of the wait
+	number   uint64 // that it had
+	response chan turnResponse
 }
 
-// turnAnswer says whether the receive is to be proposed, and as which operation.
-type turnAnswer struct {
+// turnResponse says whether the receive is to be proposed, and as which operation.
+type turnResponse struct {
 	goOn   bool
 	origin raftfsm.Origin
 }
 
-// answerTurn is the peer.Handler of news about receives that wait.
-func (g *gateway) answerTurn(ctx context.Context, _ string, request []byte) []byte {
+// handleTurn is the peer.Handler of news about receives that wait.
+func (g *gateway) handleTurn(ctx context.Context, _ string, request []byte) []byte {
 	r := callReader{data: request}
 	format, kind := r.byte(), newsKind(r.byte())
-	news := turnCall{kind: kind, id: r.number(), number: r.number(), answer: make(chan turnAnswer, 1)}
+	news := turnCall{kind: kind, id: r.number(), number: r.number(), response: make(chan turnResponse, 1)}
 	wait := g.waits.find(news.id)
 	if r.bad || format != forwardFormat || wait == nil {
-		return appendTurnAnswer(nil, turnAnswer{})
+		return appendTurnResponse(nil, turnResponse{})
 	}
 	select {
 	case wait.news <- news:
 	case <-ctx.Done():
 		return nil
 	}
-	return appendTurnAnswer(nil, <-news.answer)
+	return appendTurnResponse(nil, <-news.response)
 }
 
 func appendTurn(dst []byte, news turnCall) []byte {
@@ -58,7 +58,7 @@ func appendTurn(dst []byte, news turnCall) []byte {
 	return binary.AppendUvarint(dst, news.number)
 }
 
-func appendTurnAnswer(dst []byte, a turnAnswer) []byte {
+func appendTurnResponse(dst []byte, a turnResponse) []byte {
 	if !a.goOn {
 		return append(dst, 0)
 	}
@@ -66,13 +66,13 @@ func appendTurnAnswer(dst []byte, a turnAnswer) []byte {
 }
 
 // sendTurn tells a member news of a receive of its client's, and returns what it says.
-func (g *gateway) sendTurn(ctx context.Context, to peer.Target, news turnCall) turnAnswer {
+func (g *gateway) sendTurn(ctx context.Context, to peer.Target, news turnCall) turnResponse {
 	ctx, cancel := context.WithTimeout(ctx, turnTimeout)
 	defer cancel()
-	answer, err := g.port.Call(ctx, to, peer.MethodTurn, appendTurn(nil, news))
-	if err != nil || len(answer) == 0 || answer[0] == 0 {
-		return turnAnswer{}
+	response, err := g.port.Call(ctx, to, peer.MethodTurn, appendTurn(nil, news))
+	if err != nil || len(response) == 0 || response[0] == 0 {
+		return turnResponse{}
 	}
-	op, err := raftfsm.DecodeOperation(answer[1:])
-	return turnAnswer{goOn: err == nil, origin: op.Origin}
+	op, err := raftfsm.DecodeOperation(response[1:])
+	return turnResponse{goOn: err == nil, origin: op.Origin}
 }

@@ -22,14 +22,14 @@ type forwardedReceive struct {
 	began  time.Duration
 }
 
-// answerReceive is the peer.Handler of receives.
-func (g *gateway) answerReceive(ctx context.Context, from string, request []byte) []byte {
+// handleReceive is the peer.Handler of receives.
+func (g *gateway) handleReceive(ctx context.Context, from string, request []byte) []byte {
 	r := callReader{data: request}
 	call := receiveCall{proposalCall: r.head()}
 	call.wait, call.waited, call.id = time.Duration(r.signed())*time.Millisecond, r.millis(), r.number()
 	op, err := r.operation()
 	if err != nil {
-		return answerError(fmt.Errorf("read receive: %w", err))
+		return errorResponse(fmt.Errorf("read receive: %w", err))
 	}
 	command, err := g.services.DecodeGuarded(op.Command)
 	command, premises := raftfsm.Unguard(command)
@@ -38,11 +38,11 @@ func (g *gateway) answerReceive(ctx context.Context, from string, request []byte
 	}
 	c, ok := command.(sqs.ReceiveMessage)
 	if err != nil || !ok {
-		return answerError(fmt.Errorf("read receive: %w", errors.Join(errForward, err)))
+		return errorResponse(fmt.Errorf("read receive: %w", errors.Join(errForward, err)))
 	}
 	target, err := g.members.target(from)
 	if err != nil {
-		return answerError(err)
+		return errorResponse(err)
 	}
 	if call.relay && !g.group.leading.Load() {
 		return g.relayReceive(ctx, target, call, op)
@@ -55,7 +55,7 @@ func (g *gateway) answerReceive(ctx context.Context, from string, request []byte
 	if call.reload {
 		g.sizer.readSmall(&outcome)
 	}
-	return g.answer(&outcome, err)
+	return g.respond(&outcome, err)
 }
 
 func (v *forwardedReceive) propose(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {

@@ -148,10 +148,10 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 	defer cancel()
 	for !n.group.isRemoved() {
 		for _, to := range n.whomToAsk() {
-			if answer := n.askForStep(ctx, to, c); answer.Refusal != nil {
-				return MemberProgress{}, answer.Refusal
-			} else if answer.Progress.Stage != "" {
-				return answer.Progress, nil
+			if response := n.askForStep(ctx, to, c); response.Refusal != nil {
+				return MemberProgress{}, response.Refusal
+			} else if response.Progress.Stage != "" {
+				return response.Progress, nil
 			}
 		}
 		if !ctxtime.Sleep(ctx, pingEvery) {
@@ -173,31 +173,31 @@ func (n *Node) whomToAsk() []peer.Target {
 	return append([]peer.Target{n.members.self}, n.members.others()...)
 }
 
-// stepAnswer is what a member answers to a MemberChange; nothing unless it leads.
-type stepAnswer struct {
+// stepResponse is what a member answers to a MemberChange; nothing unless it leads.
+type stepResponse struct {
 	Progress MemberProgress `json:"progress,omitzero"`
 	Refusal  *MemberError   `json:"refusal,omitempty"`
 }
 
-func (n *Node) askForStep(ctx context.Context, to peer.Target, c MemberChange) (answer stepAnswer) {
+func (n *Node) askForStep(ctx context.Context, to peer.Target, c MemberChange) (response stepResponse) {
 	if to.Name == n.config.NodeName {
 		return n.takeStep(ctx, c)
 	}
 	if r, _ := n.members.newest(to.Name); r.Leads && n.members.isUp(to.Name) && r.Supports < membersVersion {
-		return stepAnswer{Refusal: olderRelease(to.Name)}
+		return stepResponse{Refusal: olderRelease(to.Name)}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(n.gateway.tenure.Load().ctx, cancel)()
 	text, err := n.call(ctx, to, peer.MethodMembers, plainJSON(c))
-	if err != nil || json.Unmarshal(text, &answer) != nil {
-		return stepAnswer{}
+	if err != nil || json.Unmarshal(text, &response) != nil {
+		return stepResponse{}
 	}
-	return answer
+	return response
 }
 
-// answerChange is the peer.Handler of askForStep.
-func (n *Node) answerChange(ctx context.Context, _ string, request []byte) []byte {
+// handleChange is the peer.Handler of askForStep.
+func (n *Node) handleChange(ctx context.Context, _ string, request []byte) []byte {
 	var c MemberChange
 	if json.Unmarshal(request, &c) != nil || c.check() != nil {
 		return nil
@@ -205,7 +205,7 @@ func (n *Node) answerChange(ctx context.Context, _ string, request []byte) []byt
 	return plainJSON(n.takeStep(ctx, c))
 }
 
-func (n *Node) takeStep(ctx context.Context, c MemberChange) stepAnswer {
+func (n *Node) takeStep(ctx context.Context, c MemberChange) stepResponse {
 	if c.Action == MoveMember {
 		n.members.suggest(c.target())
 	}
@@ -217,9 +217,9 @@ func (n *Node) takeStep(ctx context.Context, c MemberChange) stepAnswer {
 	if err != nil {
 		n.config.Logger.Debug("membership change failed", "action", c.Action, "member", c.Name, "err", err)
 		refusal, _ := errors.AsType[*MemberError](err)
-		return stepAnswer{Refusal: refusal}
+		return stepResponse{Refusal: refusal}
 	}
-	return stepAnswer{Progress: progress}
+	return stepResponse{Progress: progress}
 }
 
 // plainJSON encodes a value of numbers and strings, which cannot fail.

@@ -190,7 +190,7 @@ func TestRemoveLeader(t *testing.T) {
 	})
 }
 
-func TestPollAtRemovedMemberIsAnswered(t *testing.T) {
+func TestPollAtRemovedMemberGetsAResponse(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		i, began := c.follower(), time.Now()
 		var poll sync.WaitGroup

@@ -25,7 +25,7 @@ func fakeMembers() (*members, *time.Duration) {
 	return newMembers("n1", all, func() time.Duration { return *now }), now
 }
 
-func TestMembersAreUpWhileTheyAnswer(t *testing.T) {
+func TestMembersAreUpWhileTheyRespond(t *testing.T) {
 	m, now := fakeMembers()
 	if m.alone() || len(m.others()) != 4 || m.others()[0].Name != "n2" || m.self.Address != "n1:1" {
 		t.Fatalf("got %+v, others %+v", m.self, m.others())
@@ -97,7 +97,7 @@ func TestSuccessorHasTheNewestLog(t *testing.T) {
 // has reached it again.
 func TestPauseIsNoUnreachedNode(t *testing.T) {
 	m, now := fakeMembers()
-	answers := func(d time.Duration) {
+	responses := func(d time.Duration) {
 		for end := *now + d; *now <= end; *now += pingEvery {
 			m.record(pong{Name: "n2"}, 0)
 		}
@@ -109,7 +109,7 @@ func TestPauseIsNoUnreachedNode(t *testing.T) {
 	if m.isUnreachedBy("n2") {
 		t.Error("said so at once, after a pause")
 	}
-	answers(deafAfter)
+	responses(deafAfter)
 	if !m.isUnreachedBy("n2") {
 		t.Errorf("not said after %v of answers without a call", deafAfter)
 	}

@@ -276,7 +276,7 @@ func TestSeedIsObeyedOnce(t *testing.T) {
 	}
 }
 
-func TestCloseAnswersEverybody(t *testing.T) {
+func TestCloseRespondsToAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, err := Start(t.Context(), bubbleConfig())
 		if err != nil {

@@ -26,8 +26,8 @@ type crashRun struct {
 	order []int  // the nodes, the leader of the beginning first
 	base  uint64 // index of the last entry at the beginning
 
-	mu       sync.Mutex
-	answered []string // bodies
+	mu        sync.Mutex
+	responded []string // bodies
 }
 
 func startCrashRun(t *testing.T, size int) *crashRun {
@@ -49,7 +49,7 @@ func (r *crashRun) send(i int, body string) {
 		if o, err := g.propose(context.Background(), command, [][]byte{content}); err == nil && o.Err == nil {
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			r.answered = append(r.answered, body)
+			r.responded = append(r.responded, body)
 		}
 	}()
 	letNewsSpread()
@@ -62,10 +62,10 @@ func (r *crashRun) awaitSuccessor(old int) int {
 	return r.leaderAmongOthers(old)
 }
 
-func (r *crashRun) answers() []string {
+func (r *crashRun) responses() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.answered)
+	return slices.Clone(r.responded)
 }
 
 // checkClaims expects that whatever a node has applied, shows or has reported as committed is
@@ -105,7 +105,7 @@ func ofMajority[T cmp.Ordered](values []T) T {
 func (r *crashRun) crashAndRecover(kept func(*modelDisk) uint64) {
 	r.t.Helper()
 	synctest.Wait()
-	answered := append(r.answers(), "after the crash")
+	responded := append(r.responses(), "after the crash")
 	r.crashAll(kept)
 	slices.SortStableFunc(r.order, func(i, j int) int { return cmp.Compare(r.disk(i).written(), r.disk(j).written()) })
 	for started, i := range r.order {
@@ -119,7 +119,7 @@ func (r *crashRun) crashAndRecover(kept func(*modelDisk) uint64) {
 	for range r.stored() {
 		found[bodyOf(r.t, receive(r.t, r.list[r.leader()], 0).Messages[0])]++
 	}
-	for _, body := range answered {
+	for _, body := range responded {
 		if found[body] != 1 {
 			r.t.Errorf("%q was answered, and is there %d times", body, found[body])
 		}
@@ -197,7 +197,7 @@ func TestCrashAtEveryPointOfAnEntry(t *testing.T) {
 						t.Errorf("the point was not reached: node %d of it has synced %d entries", place, got)
 					}
 				}
-				if got, want := r.answers(), max(min(point[0], ofMajority(point)), 0); len(got) != want {
+				if got, want := r.responses(), max(min(point[0], ofMajority(point)), 0); len(got) != want {
 					t.Errorf("got answers for %q, want %d: what the leader and a majority have synced", got, want)
 				}
 			})
@@ -235,7 +235,7 @@ func TestCrashAfterALeaderLeftWithATail(t *testing.T) {
 				leave(r, old, r.order[1], r.order[2])
 				letNewsSpread()
 				r.checkClaims()
-				if slices.Contains(r.answers(), "tail") {
+				if slices.Contains(r.responses(), "tail") {
 					t.Error("the tail was answered before its sync")
 				}
 				if syncs {
@@ -263,12 +263,12 @@ func TestCrashWhileRaftWaitsForTheLeadersSync(t *testing.T) {
 		inCrashes(t, name, 3, func(t *testing.T, r *crashRun) {
 			r.disk(r.order[0]).syncUpTo(r.base)
 			r.isolate(r.order[2])
-			g, answer := r.list[r.order[0]].group, make(chan error, 1)
+			g, response := r.list[r.order[0]].group, make(chan error, 1)
 			future := ask(r, g.raft.Load())
-			go func() { answer <- g.asked.Await(func() raft.Future { return future }) }()
+			go func() { response <- g.asked.Await(func() raft.Future { return future }) }()
 			letNewsSpread()
-			if len(answer) > 0 {
-				t.Errorf("answered before the sync, with error %v", <-answer)
+			if len(response) > 0 {
+				t.Errorf("answered before the sync, with error %v", <-response)
 			}
 		})
 	}

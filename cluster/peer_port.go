@@ -43,14 +43,14 @@ func (n *Node) openPort(id store.Identity) {
 		members: n.members, call: n.call, elapsed: c.Elapsed, log: c.Logger,
 		applied: n.machine.AppliedIndex, heard: n.heard,
 	}
-	n.port.Handle(peer.MethodBootstrap, n.bootstrapper.answer)
-	n.port.Handle(peer.MethodMembers, n.answerChange)
-	n.port.Handle(peer.MethodLeave, n.answerLeave)
+	n.port.Handle(peer.MethodBootstrap, n.bootstrapper.respond)
+	n.port.Handle(peer.MethodMembers, n.handleChange)
+	n.port.Handle(peer.MethodLeave, n.handleLeave)
 	n.port.Handle(peer.MethodPing, n.pong)
-	n.port.Handle(peer.MethodReport, n.answerReport)
+	n.port.Handle(peer.MethodReport, n.handleReport)
 	n.port.Handle(peer.MethodLeaderQuery, n.serveLeaderQuery)
 	n.port.Handle(peer.MethodLocalCounts, n.serveLocalCounts)
-	n.port.Handle(peer.MethodBody, n.damage.answer)
+	n.port.Handle(peer.MethodBody, n.damage.respond)
 }
 
 func (n *Node) call(ctx context.Context, to peer.Target, method byte, request []byte) ([]byte, error) {

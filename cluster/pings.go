@@ -164,13 +164,13 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	sent, applied := p.elapsed(), p.applied()
-	answer, err := p.call(ctx, to, peer.MethodPing, nil)
+	response, err := p.call(ctx, to, peer.MethodPing, nil)
 	if err != nil {
 		return err
 	}
 	received := p.elapsed()
 	var pong pong
-	if err := json.Unmarshal(answer, &pong); err != nil {
+	if err := json.Unmarshal(response, &pong); err != nil {
 		return fmt.Errorf("decode ping response from %s: %w", to.Name, err)
 	}
 	pong.Name = to.Name // the port has checked who answers

@@ -37,10 +37,10 @@ func until(turns int, done func() bool) bool {
 	return done()
 }
 
-// TestRaftThatEndsHasAnsweredAll: two entries are on their way, one in the machine
+// TestStoppedRaftHasRespondedToAll: two entries are on their way, one in the machine
 // and one before it, and so is a barrier, while raft is opened anew. Each gets an
 // answer. A lane or a leader that waited for a lost one would wait for ever.
-func TestRaftThatEndsHasAnsweredAll(t *testing.T) {
+func TestStoppedRaftHasRespondedToAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, bubbleConfig())
 		c := n.group.groupCommitter

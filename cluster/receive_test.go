@@ -216,12 +216,12 @@ func TestASlowReceiveDoesNotDelayOtherMessages(t *testing.T) {
 
 func TestWaitersAreServedInOrder(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
-		answered := make(chan int, 10)
+		responded := make(chan int, 10)
 		var polls sync.WaitGroup
 		for i := range 10 {
 			polls.Go(func() {
 				if len(receive(t, n, 20*time.Second).Messages) == 1 {
-					answered <- i
+					responded <- i
 				}
 			})
 			synctest.Wait()
@@ -231,9 +231,9 @@ func TestWaitersAreServedInOrder(t *testing.T) {
 			synctest.Wait()
 		}
 		polls.Wait()
-		close(answered)
+		close(responded)
 		var order []int
-		for i := range answered {
+		for i := range responded {
 			order = append(order, i)
 		}
 		if len(order) != 10 || !slices.IsSorted(order) {
@@ -311,15 +311,15 @@ func TestContextEndsWait(t *testing.T) {
 	})
 }
 
-func TestUnknownQueueIsAnsweredAtOnce(t *testing.T) {
+func TestUnknownQueueFailsAtOnce(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		c := receiveOne(30 * time.Second)
 		c.Queue.Name = "unknown"
 		for _, wait := range []time.Duration{-1, 0, 20 * time.Second} {
 			begin := time.Now()
 			d, err := n.Receive(t.Context(), c, wait, nil)
-			answer, ok := errors.AsType[*sqs.Error](err)
-			if !ok || answer.Code != sqs.QueueDoesNotExist || d.Index == 0 || time.Since(begin) != 0 {
+			response, ok := errors.AsType[*sqs.Error](err)
+			if !ok || response.Code != sqs.QueueDoesNotExist || d.Index == 0 || time.Since(begin) != 0 {
 				t.Errorf("wait %v: got %+v, %v after %v; want %s", wait, d, err, time.Since(begin), sqs.QueueDoesNotExist)
 			}
 		}
@@ -328,19 +328,19 @@ func TestUnknownQueueIsAnsweredAtOnce(t *testing.T) {
 
 func TestDeletedQueueWakesItsWaiters(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
-		answers := make(chan error, 20)
+		responses := make(chan error, 20)
 		for range 20 {
 			go func() {
 				_, err := n.Receive(t.Context(), receiveOne(30*time.Second), 20*time.Second, nil)
-				answers <- err
+				responses <- err
 			}()
 		}
 		time.Sleep(time.Second)
 		do(t, n, sqs.DeleteQueue{Queue: queue})
 		begin := time.Now()
 		for range 20 {
-			err := <-answers
-			if answer, ok := errors.AsType[*sqs.Error](err); !ok || answer.Code != sqs.QueueDoesNotExist {
+			err := <-responses
+			if response, ok := errors.AsType[*sqs.Error](err); !ok || response.Code != sqs.QueueDoesNotExist {
 				t.Errorf("got %v, want %s", err, sqs.QueueDoesNotExist)
 			}
 		}
@@ -427,11 +427,11 @@ func TestEmptyReceiveKeepsItsPlace(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		send(t, n, "snatched", 0)
 		letGo := holdBack(n)
-		answered := make(chan string, 2)
+		responded := make(chan string, 2)
 		wait := func(name string) {
 			go func() {
 				if len(receive(t, n, 20*time.Second).Messages) == 1 {
-					answered <- name
+					responded <- name
 				}
 			}()
 			synctest.Wait()
@@ -447,7 +447,7 @@ func TestEmptyReceiveKeepsItsPlace(t *testing.T) {
 		send(t, n, "a", 0)
 		synctest.Wait()
 		send(t, n, "b", 0)
-		if one, other := <-answered, <-answered; one != "first" || other != "second" {
+		if one, other := <-responded, <-responded; one != "first" || other != "second" {
 			t.Errorf("got %s before %s", one, other)
 		}
 	})
@@ -502,7 +502,7 @@ func TestFullInFlightWindow(t *testing.T) {
 		first := receive(t, n, 0)
 		receive(t, n, 0)
 		_, err := n.Receive(t.Context(), receiveOne(30*time.Second), 0, nil)
-		if answer, ok := errors.AsType[*sqs.Error](err); !ok || answer.Code != sqs.OverLimit {
+		if response, ok := errors.AsType[*sqs.Error](err); !ok || response.Code != sqs.OverLimit {
 			t.Errorf("short poll: got %v, want %s", err, sqs.OverLimit)
 		}
 		before, begin := n.Metrics().Commands, time.Now()

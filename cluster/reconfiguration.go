@@ -240,10 +240,10 @@ func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 func (r reconfiguration) rollCall(ctx context.Context, of roster, enough func(down roster) bool) (down roster, err error) {
 	for range rollCalls {
 		of := of.without(r.config.NodeName)
-		answered := r.pings.askAll(ctx, of)
+		responded := r.pings.askAll(ctx, of)
 		down = of.where(func(s seat) bool {
 			heard, _ := r.members.newest(s.Name)
-			return !answered.has(s) || !heard.Ready || heard.Draining
+			return !responded.has(s) || !heard.Ready || heard.Draining
 		})
 		if enough(down) || !ctxtime.Sleep(ctx, pingEvery) {
 			break

@@ -45,29 +45,29 @@ func (r *relay) pass(ctx context.Context, method byte, request []byte, news <-ch
 		return r.notLeader()
 	}
 	for {
-		var answer []byte
+		var response []byte
 		select {
 		case n := <-news:
-			n.answer <- r.hear(ctx, n)
+			n.response <- r.hear(ctx, n)
 			continue
 		case reply, ok := <-pending.Reply():
-			answer, err = pending.Result(reply, ok)
+			response, err = pending.Result(reply, ok)
 		case <-tenure.ctx.Done():
-			answer, err = pending.Cancel(errTenureOver)
+			response, err = pending.Cancel(errTenureOver)
 		case <-ctx.Done():
-			answer, err = pending.Cancel(ctx.Err())
+			response, err = pending.Cancel(ctx.Err())
 		}
 		if err != nil {
-			return answerError(callError(err))
+			return errorResponse(callError(err))
 		}
-		return answer
+		return response
 	}
 }
 
 // hear tells the member of the client what the leader tells.
-func (r *relay) hear(ctx context.Context, news turnCall) turnAnswer {
+func (r *relay) hear(ctx context.Context, news turnCall) turnResponse {
 	if news.id != r.id {
-		return turnAnswer{} // of a wait that is over
+		return turnResponse{} // of a wait that is over
 	}
 	news.id = r.there
 	return r.sendTurn(ctx, r.from, news)

@@ -59,12 +59,12 @@ func (d *departure) lasts(now time.Duration) bool {
 func (n *Node) askToLeave(ctx context.Context, to peer.Target) bool {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	answer, err := n.call(ctx, to, peer.MethodLeave, nil)
-	return err == nil && string(answer) == "true"
+	response, err := n.call(ctx, to, peer.MethodLeave, nil)
+	return err == nil && string(response) == "true"
 }
 
-// answerLeave is the peer.Handler of askToLeave.
-func (n *Node) answerLeave(context.Context, string, []byte) []byte {
+// handleLeave is the peer.Handler of askToLeave.
+func (n *Node) handleLeave(context.Context, string, []byte) []byte {
 	return plainJSON(n.departure.extend(n.config.Elapsed()))
 }
 

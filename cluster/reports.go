@@ -39,8 +39,8 @@ func (n *Node) Reports(ctx context.Context) []Report {
 	return reports
 }
 
-// answerReport is the peer.Handler of Reports.
-func (n *Node) answerReport(context.Context, string, []byte) []byte {
+// handleReport is the peer.Handler of Reports.
+func (n *Node) handleReport(context.Context, string, []byte) []byte {
 	if report := n.reporter.Load(); report != nil {
 		return (*report)()
 	}

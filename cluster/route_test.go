@@ -173,10 +173,10 @@ func TestRelayedIsExecutedOnce(t *testing.T) {
 		between := 3 - leader - follower
 		send(t, c.list[follower], "first", 0)
 		c.cut(between, follower)
-		answer := ask(t, c.list[follower], "second")
+		response := ask(t, c.list[follower], "second")
 		time.Sleep(3 * time.Second)
 		c.heal()
-		if got := <-answer; got.err != nil || got.outcome.Err != nil || got.took > 6*time.Second {
+		if got := <-response; got.err != nil || got.outcome.Err != nil || got.took > 6*time.Second {
 			t.Errorf("answer lost: got %v, %v after %v", got.err, got.outcome.Err, got.took)
 		}
 		c.awaitReady()
@@ -186,10 +186,10 @@ func TestRelayedIsExecutedOnce(t *testing.T) {
 		linkCuts[2].cut(c, leader, follower)
 		send(t, c.list[follower], "third", 0)
 		c.cut(leader, between)
-		answer = ask(t, c.list[follower], "fourth")
+		response = ask(t, c.list[follower], "fourth")
 		time.Sleep(100 * time.Millisecond)
 		c.kill(leader)
-		if got := <-answer; got.err != nil || got.outcome.Err != nil || got.took > 4*time.Second {
+		if got := <-response; got.err != nil || got.outcome.Err != nil || got.took > 4*time.Second {
 			t.Errorf("leader dies: got %v, %v after %v", got.err, got.outcome.Err, got.took)
 		}
 		c.heal()
@@ -209,11 +209,11 @@ func TestRelayedOutcomeIsUnknown(t *testing.T) {
 		time.Sleep(4 * time.Second)
 		send(t, c.list[follower], "first", 0)
 		c.disk(leader).syncUpTo(c.disk(leader).written()) // the entry is replicated, and the answer waits
-		answer := ask(t, c.list[follower], "second")
+		response := ask(t, c.list[follower], "second")
 		time.Sleep(50 * time.Millisecond)
 		c.isolate(leader)
 		c.disk(between).syncUpTo(c.disk(between).written()) // no new leader serves in time
-		got := <-answer
+		got := <-response
 		c.releaseDisks()
 		c.heal()
 		c.awaitReady()
@@ -236,9 +236,9 @@ func TestRelayGoesOverOneMember(t *testing.T) {
 		g := fakeGateway("")
 		g.tenure.Store(newTenure(t.Context(), r))
 		p := relay{gateway: g, from: n3}
-		answer := p.pass(t.Context(), peer.MethodPropose, nil, nil)
-		if len(answer) == 0 || callStatus(answer[0]) != statusNotLeader {
-			t.Errorf("%s: got %q, want status %d", name, answer, statusNotLeader)
+		response := p.pass(t.Context(), peer.MethodPropose, nil, nil)
+		if len(response) == 0 || callStatus(response[0]) != statusNotLeader {
+			t.Errorf("%s: got %q, want status %d", name, response, statusNotLeader)
 		}
 	}
 }
@@ -279,15 +279,15 @@ func TestRelayedIsNotRelayedAgain(t *testing.T) {
 	asked := proposalCall{left: time.Minute, grows: true, again: true, relay: true}
 	want := asked
 	want.relay = false
-	for name, answer := range map[string]func() []byte{
+	for name, response := range map[string]func() []byte{
 		"proposal": func() []byte {
-			return g.answerProposal(t.Context(), "n3", appendProposal(nil, asked, someOrigin, command))
+			return g.handleProposal(t.Context(), "n3", appendProposal(nil, asked, someOrigin, command))
 		},
 		"receive": func() []byte {
-			return g.answerReceive(t.Context(), "n3", appendReceive(nil, receiveCall{proposalCall: asked}, someOrigin, command))
+			return g.handleReceive(t.Context(), "n3", appendReceive(nil, receiveCall{proposalCall: asked}, someOrigin, command))
 		},
 	} {
-		if got := answer(); len(got) == 0 || callStatus(got[0]) != statusNotLeader {
+		if got := response(); len(got) == 0 || callStatus(got[0]) != statusNotLeader {
 			t.Fatalf("%s: got %q, want what the leader answered", name, got)
 		}
 		if got := <-heard; got != want {
@@ -397,8 +397,8 @@ func TestFollowersLeaveACutOffLeader(t *testing.T) {
 			one, other := c.others(leader)
 			c.isolate(leader)
 			asked := []<-chan asked{ask(t, c.list[one], "one"), ask(t, c.list[other], "other")}
-			for _, answer := range asked {
-				if got := <-answer; got.err != nil || got.took > 2*time.Second {
+			for _, response := range asked {
+				if got := <-response; got.err != nil || got.took > 2*time.Second {
 					t.Errorf("got %v after %v, want an answer within 2s", got.err, got.took)
 				}
 			}

@@ -27,9 +27,9 @@ var errForgotten = fmt.Errorf("%w: the result is no longer stored", ErrOutcomeUn
 type session struct {
 	id uint64 // 0: operations that need no session, since they may be repeated
 
-	mu       sync.Mutex
-	last     uint64
-	answered raftfsm.NumberRanges // that no operation has told yet
+	mu        sync.Mutex
+	last      uint64
+	responded raftfsm.NumberRanges // that no operation has told yet
 }
 
 func newSession() *session {
@@ -47,9 +47,9 @@ func (s *session) begin(buf []raftfsm.NumberRange) raftfsm.Origin {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.last++
-	told := min(len(s.answered), maxAcks)
-	o := raftfsm.Origin{Session: s.id, Number: s.last, Acks: append(buf[:0], s.answered[:told]...)}
-	s.answered = s.answered[:copy(s.answered, s.answered[told:])]
+	told := min(len(s.responded), maxAcks)
+	o := raftfsm.Origin{Session: s.id, Number: s.last, Acks: append(buf[:0], s.responded[:told]...)}
+	s.responded = s.responded[:copy(s.responded, s.responded[told:])]
 	return o
 }
 
@@ -62,12 +62,12 @@ func (s *session) end(o raftfsm.Origin, told bool) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.answered = s.answered.Add(raftfsm.NumberRange{First: o.Number, Last: o.Number})
+	s.responded = s.responded.Add(raftfsm.NumberRange{First: o.Number, Last: o.Number})
 	if told {
 		return
 	}
 	for _, r := range o.Acks {
-		s.answered = s.answered.Add(r)
+		s.responded = s.responded.Add(r)
 	}
 }
 

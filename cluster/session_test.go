@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-func TestSessionTellsAnswersOnce(t *testing.T) {
+func TestSessionAcknowledgesResponsesOnce(t *testing.T) {
 	s := &session{id: 1}
 	begin := func(number uint64, acks ...raftfsm.NumberRange) raftfsm.Origin {
 		t.Helper()
@@ -52,7 +52,7 @@ func TestNoSessionHasNoNumbers(t *testing.T) {
 	s := &session{}
 	o := s.begin(nil)
 	s.end(o, true)
-	if o.Session != 0 || o.Number != 0 || len(s.answered) != 0 {
+	if o.Session != 0 || o.Number != 0 || len(s.responded) != 0 {
 		t.Errorf("got %+v", o)
 	}
 }

@@ -210,7 +210,7 @@ func (a *simAudit) check(entries []*simEntry) *simAuditCheck {
 			a.w.reach("response: overloaded")
 		case errors.Is(r.err, ErrOutcomeUnknown):
 			a.w.reach("response: outcome unknown, or none")
-		case errors.Is(r.err, ErrNoLeader) && !errors.Is(r.err, errUnanswered):
+		case errors.Is(r.err, ErrNoLeader) && !errors.Is(r.err, errReadNotServed):
 			a.w.reach("response: not applied")
 		case strings.Contains(r.err.Error(), "the cluster has no member with that name"): // the client's node has left
 		default:

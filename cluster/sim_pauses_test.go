@@ -63,8 +63,8 @@ func (f simFSM) ApplyBatch(entries []*raft.Log) []any {
 	return results
 }
 
-// pauseBeforeAnswer stands for the failpoint before-answer.
-func (w *simWorld) pauseBeforeAnswer(n *Node) {
+// pauseBeforeResponse stands for the failpoint before-answer.
+func (w *simWorld) pauseBeforeResponse(n *Node) {
 	if p := w.processOf(n); p != nil {
 		p.pause()
 	}

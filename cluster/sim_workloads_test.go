@@ -45,7 +45,7 @@ func newSimClients(w *simWorld) *simClients {
 	identifiers, audit := newSimIdentifiers(), &simAudit{w: w}
 	newLoad := func(name string) *simLoad {
 		l := newSimLoad(name, w.seed, nodes, identifiers)
-		l.pause, l.audit = w.pauseBeforeAnswer, audit
+		l.pause, l.audit = w.pauseBeforeResponse, audit
 		return l
 	}
 	consumers := newSimConsumers(newSimConsumerPlan(w.seed, w.plan.version), newLoad("consumers"), w.reach)

@@ -159,8 +159,8 @@ func TestCloseLeavesTimeForRaftAfterAStuckTaskAndAFailedTransfer(t *testing.T) {
 		c.list[leader].tasks.Go(func(context.Context) { <-t.Context().Done() })
 		began := c.configs[leader].Elapsed()
 		c.stop(leader)
-		if took := c.configs[leader].Elapsed() - began; took < handOverTimeout || took > closeTimeout-answerTimeout {
-			t.Errorf("Close took %v, want %v to %v", took, handOverTimeout, closeTimeout-answerTimeout)
+		if took := c.configs[leader].Elapsed() - began; took < handOverTimeout || took > closeTimeout-responseTimeout {
+			t.Errorf("Close took %v, want %v to %v", took, handOverTimeout, closeTimeout-responseTimeout)
 		}
 	})
 }

@@ -15,9 +15,9 @@ var basicChallenge = regexp.MustCompile(`(?i)(^|,)\s*Basic($|[\s,])`)
 
 // authorize adds the credentials that the headers of a 401 ask for; false if they ask for none
 // that it can give. Digest comes first, for it does not disclose the password.
-func authorize(request *http.Request, user *url.Userinfo, answered http.Header) bool {
+func authorize(request *http.Request, user *url.Userinfo, responded http.Header) bool {
 	password, _ := user.Password()
-	if challenge, err := digest.FindChallenge(answered); err == nil {
+	if challenge, err := digest.FindChallenge(responded); err == nil {
 		credentials, err := digest.Digest(challenge, digest.Options{
 			Method: request.Method, URI: request.URL.RequestURI(), GetBody: request.GetBody,
 			Username: user.Username(), Password: password,
@@ -27,7 +27,7 @@ func authorize(request *http.Request, user *url.Userinfo, answered http.Header) 
 			return true
 		}
 	}
-	if !slices.ContainsFunc(answered.Values("WWW-Authenticate"), basicChallenge.MatchString) {
+	if !slices.ContainsFunc(responded.Values("WWW-Authenticate"), basicChallenge.MatchString) {
 		return false
 	}
 	request.SetBasicAuth(user.Username(), password)

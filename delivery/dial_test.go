@@ -43,9 +43,9 @@ func startNameServer(t *testing.T) *nameServer {
 			}
 			var m dnsmessage.Message
 			if m.Unpack(packet[:n]) == nil && len(m.Questions) == 1 {
-				s.answer(&m)
-				answer, _ := m.Pack()
-				conn.WriteTo(answer, from)
+				s.respond(&m)
+				response, _ := m.Pack()
+				conn.WriteTo(response, from)
 			}
 		}
 	}()
@@ -54,7 +54,7 @@ func startNameServer(t *testing.T) *nameServer {
 
 func (s *nameServer) set(name string, addresses ...string) { s.names.Store(name+".", addresses) }
 
-func (s *nameServer) answer(m *dnsmessage.Message) {
+func (s *nameServer) respond(m *dnsmessage.Message) {
 	s.asked.Add(1)
 	q := m.Questions[0]
 	m.Response, m.Authoritative = true, true

@@ -78,7 +78,7 @@ func TestBadEndpoints(t *testing.T) {
 }
 
 // Story 19, story 20, story 21.
-func TestClassesOfAnswers(t *testing.T) {
+func TestClassesOfResponses(t *testing.T) {
 	s := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 		status, _ := strconv.Atoi(r.URL.Path[1:])
 		w.Header().Set("Location", "/200")
@@ -122,7 +122,7 @@ func startEndlessServer(t *testing.T, beginning, more string, pause time.Duratio
 	}), written
 }
 
-func TestAnswersAreBounded(t *testing.T) {
+func TestResponsesAreBounded(t *testing.T) {
 	const gibibyte = "HTTP/1.1 200 OK\r\nContent-Length: 1073741824\r\n\r\n"
 	flood := strings.Repeat("x", 32<<10)
 	for _, tt := range []struct {

@@ -37,7 +37,7 @@ func newPool(g *guard, roots *x509.CertPool, proxy *url.URL) *pool {
 		MaxIdleConns:           maxIdleConnections,
 		MaxIdleConnsPerHost:    maxIdleConnections,
 		IdleConnTimeout:        idleTimeout,
-		MaxResponseHeaderBytes: maxAnswer,
+		MaxResponseHeaderBytes: maxResponse,
 	}
 	fresh := kept.Clone()
 	fresh.DisableKeepAlives = true
@@ -59,14 +59,14 @@ func (p *pool) post(ctx context.Context, to *url.URL, header http.Header, body [
 			return io.NopCloser(bytes.NewReader(body)), nil
 		},
 	}
-	result, answered := p.exchange(ctx, request, read)
+	result, responded := p.exchange(ctx, request, read)
 	if to.User == nil || result.Status != http.StatusUnauthorized && result.Status != http.StatusForbidden {
-		return result, answered
+		return result, responded
 	}
 	request = request.Clone(ctx)
-	if result.Status == http.StatusForbidden || !authorize(request, to.User, answered) {
+	if result.Status == http.StatusForbidden || !authorize(request, to.User, responded) {
 		result.Detail = excerpt(missingChallenge + " " + result.Detail)
-		return result, answered
+		return result, responded
 	}
 	return p.exchange(ctx, request, read)
 }
@@ -100,21 +100,21 @@ func (p *pool) exchange(ctx context.Context, request *http.Request, read func(*h
 	if response.ContentLength != 0 {
 		defer time.AfterFunc(bodyTimeout, cancel).Stop()
 	}
-	return readAnswer(response), response.Header
+	return readResponse(response), response.Header
 }
 
 // roundTrip replaces, once, a kept connection that breaks before any answer: the server may have
 // closed it as idle. net/http does so for requests marked idempotent, but through all its idle
 // connections, so a message that crashes its handler would be posted once for each of them.
 func (p *pool) roundTrip(ctx context.Context, request *http.Request) (*http.Response, error) {
-	var reused, answered atomic.Bool
+	var reused, responded atomic.Bool
 	first := request.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn:              func(c httptrace.GotConnInfo) { reused.Store(c.Reused) },
-		GotFirstResponseByte: func() { answered.Store(true) },
+		GotFirstResponseByte: func() { responded.Store(true) },
 	}))
 	first.Body, _ = request.GetBody() // never fails
 	response, err := p.kept.RoundTrip(first)
-	if err == nil || !reused.Load() || answered.Load() || ctx.Err() != nil {
+	if err == nil || !reused.Load() || responded.Load() || ctx.Err() != nil {
 		return response, err
 	}
 	second := request.Clone(ctx)

@@ -73,7 +73,7 @@ func (r *relay) begin(conn net.Conn, config *tls.Config) (*smtp.Client, error) {
 	if r.user != nil {
 		password, _ := r.user.Password()
 		plain := smtp.PlainAuth("", r.user.Username(), password, r.host)
-		if err := client.Auth(&plainOrLogin{plain: plain, answers: []string{r.user.Username(), password}}); err != nil {
+		if err := client.Auth(&plainOrLogin{plain: plain, responses: []string{r.user.Username(), password}}); err != nil {
 			return nil, fmt.Errorf("sign in to relay: %w", err)
 		}
 	}
@@ -104,26 +104,26 @@ func submit(client *smtp.Client, to string, message []byte) Result {
 // plainOrLogin signs in by PLAIN, or by LOGIN where that is not offered, as at Exchange. Both keep
 // the rule of smtp.PlainAuth: no password in the clear, except to localhost.
 type plainOrLogin struct {
-	plain   smtp.Auth
-	answers []string // to the questions of LOGIN
+	plain     smtp.Auth
+	responses []string // to the questions of LOGIN
 }
 
 func (a *plainOrLogin) Start(server *smtp.ServerInfo) (string, []byte, error) {
 	mechanism, response, err := a.plain.Start(server)
 	if err != nil || slices.Contains(server.Auth, mechanism) {
-		a.answers = nil
+		a.responses = nil
 		return mechanism, response, err
 	}
 	return "LOGIN", nil, nil
 }
 
 func (a *plainOrLogin) Next(challenge []byte, more bool) ([]byte, error) {
-	if !more || len(a.answers) == 0 {
+	if !more || len(a.responses) == 0 {
 		return a.plain.Next(challenge, more)
 	}
-	answer := a.answers[0]
-	a.answers = a.answers[1:]
-	return []byte(answer), nil
+	response := a.responses[0]
+	a.responses = a.responses[1:]
+	return []byte(response), nil
 }
 
 func domainOf(a *mail.Address) string { return a.Address[strings.LastIndexByte(a.Address, '@')+1:] }

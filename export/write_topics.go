@@ -66,12 +66,12 @@ func (w *writer) subscriptions(key sns.TopicKey) {
 
 // ask answers a question about a sound topic. A refusal ends the export.
 func ask[R sns.Result](w *writer, q sns.Read) (result R) {
-	answer, refusal := w.view.Topics().Read(w.now, q)
+	response, refusal := w.view.Topics().Read(w.now, q)
 	if refusal != nil {
 		w.err = fmt.Errorf("read topic %s: %w", q.Target().Name, refusal)
 		return result
 	}
-	return answer.(R)
+	return response.(R)
 }
 
 // portable leaves out the attributes that tell of the content of an archive.

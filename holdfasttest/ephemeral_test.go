@@ -41,12 +41,12 @@ func start(t *testing.T, command *exec.Cmd) string {
 func live(t *testing.T, command *exec.Cmd) time.Duration {
 	t.Helper()
 	began := time.Now()
-	answer, err := http.PostForm(start(t, command), url.Values{"Action": {"CreateQueue"}, "QueueName": {"q"}})
+	response, err := http.PostForm(start(t, command), url.Values{"Action": {"CreateQueue"}, "QueueName": {"q"}})
 	must(t, err)
 	took := time.Since(began)
-	answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		t.Errorf("first answer: got %s", answer.Status)
+	response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		t.Errorf("first answer: got %s", response.Status)
 	}
 	must(t, command.Process.Signal(syscall.SIGTERM))
 	must(t, command.Wait())

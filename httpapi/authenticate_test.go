@@ -20,21 +20,21 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// signatureAnswer is an answer in both protocols.
-type signatureAnswer struct {
+// signatureResponse is an answer in both protocols.
+type signatureResponse struct {
 	status      int
 	json, query string
 }
 
 var (
-	goodSignature       = signatureAnswer{status: 200}
-	wrongSignature      = signatureAnswer{403, `#InvalidSignatureException"`, "<Code>SignatureDoesNotMatch<"}
-	incompleteSignature = signatureAnswer{400, `#IncompleteSignatureException"`, "<Code>IncompleteSignature<"}
-	unknownKey          = signatureAnswer{403, `#UnrecognizedClientException"`, "<Code>InvalidClientTokenId<"}
+	goodSignature       = signatureResponse{status: 200}
+	wrongSignature      = signatureResponse{403, `#InvalidSignatureException"`, "<Code>SignatureDoesNotMatch<"}
+	incompleteSignature = signatureResponse{400, `#IncompleteSignatureException"`, "<Code>IncompleteSignature<"}
+	unknownKey          = signatureResponse{403, `#UnrecognizedClientException"`, "<Code>InvalidClientTokenId<"}
 )
 
 // lists lists queues in both protocols, and topics, and holds that all are answered so.
-func (a actor) lists(want signatureAnswer, texts ...string) []response {
+func (a actor) lists(want signatureResponse, texts ...string) []response {
 	t := a.w.t
 	t.Helper()
 	return []response{
@@ -139,7 +139,7 @@ func TestCase19OlderSignatures(t *testing.T) {
 	a.call(sqsQuery, "ListQueues", version2...).expect(t, 403, "<Code>InvalidSecurity<", "must use HTTPS and SigV4.")
 	a.call(snsQuery, "ListTopics", version2...).expect(t, 403, "<Code>InvalidSecurity<")
 	a.proxy = func(r *http.Request) { r.Header.Set("X-Amzn-Authorization", "AWS3 AWSAccessKeyId=x") }
-	a.lists(signatureAnswer{status: 403}, "InvalidSecurity")
+	a.lists(signatureResponse{status: 403}, "InvalidSecurity")
 }
 
 func TestCases20To22ChangedOnTheWay(t *testing.T) {
@@ -277,7 +277,7 @@ func TestNeverOpen(t *testing.T) {
 	w.get("/health/ready").expect(t, 200)
 	w.do(raftfsm.SetSetting{Name: "access", Value: "open"})
 	w.get("/health/ready").expect(t, 503, "--insecure")
-	for _, got := range w.full.lists(signatureAnswer{status: 503}, "--insecure") {
+	for _, got := range w.full.lists(signatureResponse{status: 503}, "--insecure") {
 		if got.header["x-holdfast-outcome"] != "not-applied" {
 			t.Errorf("got headers %v, want the outcome not-applied", got.header)
 		}

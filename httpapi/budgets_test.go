@@ -54,14 +54,14 @@ func TestBodyIsChargedByBytesReceived(t *testing.T) {
 
 func TestOversizedBodyIsRejectedBeforeItArrives(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{MaxBody: 1000})
-	wantAnswer(t, readAnswer(t, e.request("SendMessage", length(1001), "")), 413, "size limit of 1000 bytes")
+	wantResponse(t, readResponse(t, e.request("SendMessage", length(1001), "")), 413, "size limit of 1000 bytes")
 }
 
 func TestTruncatedBodyIsNotServed(t *testing.T) {
 	for framing, body := range map[string]string{length(3): "{}", chunked: chunk("{}")} {
 		client := serve(t, newStateBroker(), httpapi.Config{}).request("ListQueues", framing, body)
 		client.(*net.TCPConn).CloseWrite()
-		wantAnswer(t, readAnswer(t, client), 400, "MalformedInput")
+		wantResponse(t, readResponse(t, client), 400, "MalformedInput")
 	}
 }
 
@@ -72,7 +72,7 @@ func TestBodiesLargerThanTheBudgetAllFinish(t *testing.T) {
 	var clients sync.WaitGroup
 	for range 8 {
 		clients.Go(func() {
-			wantAnswer(t, readAnswer(t, e.request("SendMessage", length(len(body)), body)), 200, "MessageId")
+			wantResponse(t, readResponse(t, e.request("SendMessage", length(len(body)), body)), 200, "MessageId")
 		})
 	}
 	clients.Wait()
@@ -89,18 +89,18 @@ func TestStalledSendersYieldToOtherRequests(t *testing.T) {
 		awaitLeased(t, e.server, (i+1)*128<<10, (i+1)*128<<10)
 	}
 	small := sendOfSize(50_000)
-	wantAnswer(t, readAnswer(t, e.request("SendMessage", length(len(small)), small)), 200, "MessageId")
-	wantAnswer(t, readAnswer(t, e.request("SendMessage", chunked, chunk(small)+chunk(""))), 200, "MessageId")
+	wantResponse(t, readResponse(t, e.request("SendMessage", length(len(small)), small)), 200, "MessageId")
+	wantResponse(t, readResponse(t, e.request("SendMessage", chunked, chunk(small)+chunk(""))), 200, "MessageId")
 	awaitLeased(t, e.server, 256<<10, 256<<10) // the small ones did not need their memory
 
 	large := sendOfSize(100_000)
-	throttled := readAnswer(t, e.request("SendMessage", chunked, chunk(large)+chunk("")))
-	wantAnswer(t, throttled, 403, "Too many large requests")
+	throttled := readResponse(t, e.request("SendMessage", chunked, chunk(large)+chunk("")))
+	wantResponse(t, throttled, 403, "Too many large requests")
 	if got := throttled.header["x-holdfast-outcome"]; got != "not-applied" {
 		t.Errorf("got the outcome %q", got)
 	}
-	wantAnswer(t, readAnswer(t, e.request("SendMessage", length(len(large)), large)), 200, "MessageId")
-	wantAnswer(t, readAnswer(t, stalled[0]), 408, "RequestTimeout")
+	wantResponse(t, readResponse(t, e.request("SendMessage", length(len(large)), large)), 200, "MessageId")
+	wantResponse(t, readResponse(t, stalled[0]), 408, "RequestTimeout")
 }
 
 func TestLongPollHoldsNoLease(t *testing.T) {
@@ -112,11 +112,11 @@ func TestLongPollHoldsNoLease(t *testing.T) {
 		body := poll + padding + "}"
 		client := e.request("ReceiveMessage", length(len(body)), body)
 		client.SetDeadline(time.Now().Add(15 * time.Second))
-		wantAnswer(t, readAnswer(t, client), 200, "{}")
+		wantResponse(t, readResponse(t, client), 200, "{}")
 	}
 	awaitLeased(t, w.server, 0, 0)
 	w.full.call(sqsJSON, "SendMessage", "QueueUrl", worldQueue, "MessageBody", "awaited").expect(t, 200)
-	wantAnswer(t, readAnswer(t, parked), 200, "awaited")
+	wantResponse(t, readResponse(t, parked), 200, "awaited")
 }
 
 func TestStalledReaderYieldsToOtherResponses(t *testing.T) {
@@ -158,11 +158,11 @@ func TestNewConnectionReplacesInactiveOne(t *testing.T) {
 	<-broker.parked
 	defer close(broker.resume)
 	idle := e.request("ListQueues", length(0), "")
-	wantAnswer(t, readAnswer(t, idle), 200, "")
-	wantAnswer(t, readAnswer(t, e.request("ListQueues", length(0), "")), 503, "too many connections")
+	wantResponse(t, readResponse(t, idle), 200, "")
+	wantResponse(t, readResponse(t, e.request("ListQueues", length(0), "")), 503, "too many connections")
 
 	seconds.Store(10)
-	wantAnswer(t, readAnswer(t, e.request("ListQueues", length(0), "")), 200, "")
+	wantResponse(t, readResponse(t, e.request("ListQueues", length(0), "")), 200, "")
 	if _, err := idle.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Errorf("idle connection: got %v, want it closed", err)
 	}
@@ -181,7 +181,7 @@ func TestLivenessProbeSucceedsAtTheConnectionLimit(t *testing.T) {
 	for path, status := range map[string]int{"/health": 200, "/health/live": 200, "/health/ready": 503} {
 		probe := e.dial(false)
 		write(t, probe, "GET "+path+" HTTP/1.1\r\nHost: x\r\n\r\n")
-		wantAnswer(t, readAnswer(t, probe), status, "")
+		wantResponse(t, readResponse(t, probe), status, "")
 		probe.Close()
 	}
 }

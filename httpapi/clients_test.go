@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/httpapi"
 )
 
-func wantAnswer(t *testing.T, r response, status int, part string) {
+func wantResponse(t *testing.T, r response, status int, part string) {
 	t.Helper()
 	if r.status != status || !strings.Contains(r.body, part) {
 		t.Errorf("got %d %s, want %d with %s", r.status, r.body, status, part)
@@ -33,14 +33,14 @@ func TestTooManyConnections(t *testing.T) {
 			conn := e.dial(secure)
 			conn.SetDeadline(time.Now().Add(20 * time.Second))
 			write(t, conn, "GET /?Action=ListQueues HTTP/1.1\r\nHost: x\r\n\r\n")
-			return conn, readAnswer(t, conn)
+			return conn, readResponse(t, conn)
 		}
 		first, _ := ask()
 		for range 30 {
 			defer dial(t, e.addr).Close() // they say nothing
 		}
 		second, refused := ask()
-		wantAnswer(t, refused, 503, "<Type>Receiver</Type><Code>ServiceUnavailable</Code>")
+		wantResponse(t, refused, 503, "<Type>Receiver</Type><Code>ServiceUnavailable</Code>")
 		if got := refused.header["x-amzn-query-error"]; got != "ServiceUnavailable;Receiver" {
 			t.Errorf("got x-amzn-query-error %q", got)
 		}
@@ -66,15 +66,15 @@ func TestLateBodyIsRefusedInItsProtocol(t *testing.T) {
 	}
 	serveOn(t, ln, broker, broker, httpapi.Config{ReadTimeout: 4 * shortTimeout})
 	for want, client := range clients {
-		r := readAnswer(t, client)
-		wantAnswer(t, r, 408, want)
+		r := readResponse(t, client)
+		wantResponse(t, r, 408, want)
 		if got := r.header["x-amzn-query-error"]; got != "RequestTimeout;Sender" {
 			t.Errorf("got x-amzn-query-error %q", got)
 		}
 	}
 }
 
-func TestAnswerDoesNotWaitForPipelinedPoll(t *testing.T) {
+func TestResponseDoesNotWaitForPipelinedPoll(t *testing.T) {
 	e, broker := servePark(t, httpapi.Config{})
 	defer close(broker.resume)
 	for _, target := range []string{"/?Action=ListQueues", "/health"} {
@@ -83,11 +83,11 @@ func TestAnswerDoesNotWaitForPipelinedPoll(t *testing.T) {
 		write(t, client, "GET "+target+" HTTP/1.1\r\nHost: x\r\n\r\n"+longPoll)
 		<-broker.parked
 		client.SetReadDeadline(time.Now().Add(20 * time.Second))
-		wantAnswer(t, readAnswer(t, client), 200, "")
+		wantResponse(t, readResponse(t, client), 200, "")
 	}
 }
 
-func TestQueryAnsweredInJSON(t *testing.T) {
+func TestQueryGetsAJSONResponse(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	for _, step := range []struct {
 		form   string
@@ -108,13 +108,13 @@ func TestQueryAnsweredInJSON(t *testing.T) {
 		{"CreateTopic&Name=%22", 400, `","Type":"Sender"},"RequestId":"`},
 	} {
 		r := e.query("AWSAccessKeyId=key&Action="+step.form, "Accept", "application/json")
-		wantAnswer(t, r, step.status, step.want)
+		wantResponse(t, r, step.status, step.want)
 		if !json.Valid([]byte(r.body)) || r.header["content-type"] != "application/json" {
 			t.Errorf("%s: got %s of type %s", step.form, r.body, r.header["content-type"])
 		}
 	}
-	wantAnswer(t, e.query("", "Accept", "application/json"), 404, "<UnknownOperationException/>")
-	wantAnswer(t, e.query("Action=ListQueues", "Accept", "application/json, text/plain, */*"), 200, "<ListQueuesResponse")
+	wantResponse(t, e.query("", "Accept", "application/json"), 404, "<UnknownOperationException/>")
+	wantResponse(t, e.query("Action=ListQueues", "Accept", "application/json, text/plain, */*"), 200, "<ListQueuesResponse")
 }
 
 func TestQueryWithTheNamesOfJSON(t *testing.T) {
@@ -127,14 +127,14 @@ func TestQueryWithTheNamesOfJSON(t *testing.T) {
 		{"ReceiveMessage&MessageAttributeNames.1=All", "<StringValue>b</StringValue>"},
 		{"SendMessageBatch&Entries.1.Id=x&Entries.1.MessageBody=m", "<Id>x</Id>"},
 	} {
-		wantAnswer(t, e.query("QueueUrl=q&Action="+step.form), 200, step.want)
+		wantResponse(t, e.query("QueueUrl=q&Action="+step.form), 200, step.want)
 	}
 }
 
 func TestFormWithATarget(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	for body, want := range map[string]string{"Action=ListQueues": "<ListQueuesResponse", " {}": "{}"} { // the latter by curl -d
-		wantAnswer(t, e.query(body, "X-Amz-Target", "AmazonSQS.ListQueues"), 200, want)
+		wantResponse(t, e.query(body, "X-Amz-Target", "AmazonSQS.ListQueues"), 200, want)
 	}
 }
 
@@ -150,7 +150,7 @@ func TestOtherRegionIsToldOnce(t *testing.T) {
 	log := make(lines, 10)
 	e := serve(t, newStateBroker(), httpapi.Config{Logger: slog.New(slog.NewTextHandler(log, nil))})
 	for _, region := range []string{"us-east-1", "eu-west-1", "eu-west-1"} {
-		wantAnswer(t, e.json("ListQueues", "{}", "Authorization", signedFor(region, "sqs")), 200, "")
+		wantResponse(t, e.json("ListQueues", "{}", "Authorization", signedFor(region, "sqs")), 200, "")
 	}
 	e.query("Action=ListTopics&X-Amz-Credential=key/20260101/ap-south-1/sns/aws4_request")
 	if got := len(log); got != 2 || !strings.Contains(<-log, "client_region=eu-west-1") || !strings.Contains(<-log, "client_region=ap-south-1") {

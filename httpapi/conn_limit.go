@@ -96,15 +96,15 @@ func (l *limitedListener) refuse(nc net.Conn) {
 	defer end.Stop()
 	start := make([]byte, 32)
 	if _, err := nc.Read(start); err == nil && end.Reset(refusalTime) {
-		_, _ = l.answer(start).WriteTo(nc) // it is closed in any case
+		_, _ = l.respond(start).WriteTo(nc) // it is closed in any case
 		lingerOn(nc)
 	}
 	_ = nc.Close()
 }
 
-// answer returns the response to a request that begins with start. A liveness probe succeeds, or
+// respond returns the response to a request that begins with start. A liveness probe succeeds, or
 // long polls could get the node restarted.
-func (l *limitedListener) answer(start []byte) *fasthttp.Response {
+func (l *limitedListener) respond(start []byte) *fasthttp.Response {
 	var r fasthttp.Response
 	r.SetConnectionClose()
 	if bytes.HasPrefix(start, []byte("GET /health ")) || bytes.HasPrefix(start, []byte("GET /health/live ")) {

@@ -22,8 +22,8 @@ func TestSendAttempts(t *testing.T) {
 	w := newWorld(t)
 	w.do(raftfsm.SetSetting{Name: "send-retry-window", Value: "1h"})
 	ids := func(a actor, action, members string) []string {
-		answer := a.post(sqsJSON, action, `{"QueueUrl":"`+worldQueue+`",`+members+`}`).expect(t, 200, "MessageId")
-		return regexp.MustCompile(`"MessageId":"[^"]+"`).FindAllString(answer.body, -1)
+		response := a.post(sqsJSON, action, `{"QueueUrl":"`+worldQueue+`",`+members+`}`).expect(t, 200, "MessageId")
+		return regexp.MustCompile(`"MessageId":"[^"]+"`).FindAllString(response.body, -1)
 	}
 	const (
 		body   = `"MessageBody":"same"`

@@ -129,10 +129,10 @@ func (e *endpoint) raw(text string) response {
 	conn := e.dial(false)
 	defer conn.Close()
 	write(e.t, conn, text)
-	return readAnswer(e.t, conn)
+	return readResponse(e.t, conn)
 }
 
-func readAnswer(t testing.TB, conn net.Conn) response {
+func readResponse(t testing.TB, conn net.Conn) response {
 	t.Helper()
 	resp, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	if err != nil {
@@ -189,7 +189,7 @@ func TestUnparsedRequests(t *testing.T) {
 	write(t, client, "GET / HTTP/1.1\r\n")
 	serveOn(t, ln, broker, broker, httpapi.Config{ReadTimeout: shortTimeout})
 	want := "408 RequestTimeout: The server timed out waiting for the request."
-	if got := readAnswer(t, client).errorDocument(t); got != want {
+	if got := readResponse(t, client).errorDocument(t); got != want {
 		t.Errorf("a request that does not end: got %s, want %s", got, want)
 	}
 }

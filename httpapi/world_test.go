@@ -184,18 +184,18 @@ func payloadHash(body string) string { return fmt.Sprintf("%x", sha256.Sum256([]
 func (w *world) send(r *http.Request) response {
 	w.t.Helper()
 	r.URL.Scheme, r.URL.Host, _ = strings.Cut(w.url, "://")
-	answer, err := w.client.Do(r)
+	received, err := w.client.Do(r)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(answer.Body)
+	defer received.Body.Close()
+	body, err := io.ReadAll(received.Body)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	got := response{answer.StatusCode, map[string]string{}, string(body)}
-	for name := range answer.Header {
-		got.header[strings.ToLower(name)] = answer.Header.Get(name)
+	got := response{received.StatusCode, map[string]string{}, string(body)}
+	for name := range received.Header {
+		got.header[strings.ToLower(name)] = received.Header.Get(name)
 	}
 	return got
 }

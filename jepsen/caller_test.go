@@ -34,8 +34,8 @@ type request struct {
 	Attempt    int    `json:"attempt,omitempty"`
 }
 
-// answer is what a request is told.
-type answer struct {
+// response is what a request is told.
+type response struct {
 	Status int    `json:"status"`
 	Body   string `json:"body"`
 }
@@ -137,11 +137,11 @@ func (b caller) refused(r request, words string) error {
 }
 
 // do makes a request. It is an error only if there is no answer.
-func (b caller) do(r request) (answer, error) {
+func (b caller) do(r request) (response, error) {
 	method, path, _ := strings.Cut(cmp.Or(r.Route, http.MethodPost), " ")
 	post, err := http.NewRequest(method, b.endpoint+path, strings.NewReader(r.Body))
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	post.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	post.Header.Set("Authorization", "AWS4-HMAC-SHA256 Credential=any/20260101/us-east-1/sns/aws4_request, SignedHeaders=host, Signature=0")
@@ -157,13 +157,13 @@ func (b caller) do(r request) (answer, error) {
 		post.Header.Set("Amz-Sdk-Invocation-Id", r.Invocation)
 		post.Header.Set("Amz-Sdk-Request", fmt.Sprint("attempt=", r.Attempt))
 	}
-	response, err := b.client.Do(post)
+	resp, err := b.client.Do(post)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	return answer{response.StatusCode, string(body)}, err
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	return response{resp.StatusCode, string(body)}, err
 }
 
 // between returns what stands in an answer from the first open to the next end.

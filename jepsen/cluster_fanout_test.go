@@ -26,7 +26,7 @@ func TestClusterKillDuringPublish(t *testing.T) {
 	topic := makeFanOut(t, b, queues)
 	// Without a quota for each kill, a slow restart would add messages that slow the next one further.
 	quota := make(chan struct{}, 40)
-	answered, stop := publishAlways(t, b, topic, func(ctx context.Context) {
+	responded, stop := publishAlways(t, b, topic, func(ctx context.Context) {
 		time.Sleep(200 * time.Millisecond)
 		select {
 		case <-quota:
@@ -39,7 +39,7 @@ func TestClusterKillDuringPublish(t *testing.T) {
 		}
 		time.Sleep(700 * time.Millisecond)
 	}
-	for i := 0; i < kills || i < 4*kills && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
+	for i := 0; i < kills || i < 4*kills && count(responded) < fanOutLeast; i++ { // less happens on a slow machine
 		publish()
 		leader := c.leader()
 		c.kill(leader)
@@ -50,7 +50,7 @@ func TestClusterKillDuringPublish(t *testing.T) {
 	c.kill(c.leader()) // the rest is for another leader
 	b.client.Timeout = time.Minute
 	c.awaitFanOut()
-	checkFanOut(t, b, queues, fanOutLeast, answered)
+	checkFanOut(t, b, queues, fanOutLeast, responded)
 }
 
 // A topic has 20,000 subscriptions, and the leader dies while a publish is on its
@@ -61,14 +61,14 @@ func TestClusterManySubscribers(t *testing.T) {
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "5000")
 	b := caller{"http://cluster", &http.Client{Transport: c.balanced(), Timeout: time.Minute}}
 	topic := makeFanOut(t, b, queues)
-	answered, stop := publishAlways(t, b, topic, func(context.Context) { time.Sleep(time.Second) })
+	responded, stop := publishAlways(t, b, topic, func(context.Context) { time.Sleep(time.Second) })
 	time.Sleep(1500 * time.Millisecond)
 	leader := c.leader()
 	c.kill(leader)
 	c.restart(leader)
 	stop()
 	c.awaitFanOut()
-	checkFanOut(t, b, queues, 5, answered)
+	checkFanOut(t, b, queues, 5, responded)
 }
 
 // awaitFanOut returns when no publish is on its way any more.

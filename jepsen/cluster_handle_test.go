@@ -111,7 +111,7 @@ func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
 
 	transport := c.Transport()
 	transport.MaxIdleConnsPerHost = polls
-	answers := make([]history.Operation, polls)
+	responses := make([]history.Operation, polls)
 	took := make([]time.Duration, polls)
 	var parked sync.WaitGroup
 	firstEnd := time.Now().Add(wait)
@@ -120,7 +120,7 @@ func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
 		client.HTTP = &http.Client{Transport: transport}
 		parked.Go(func() {
 			start := time.Now()
-			answers[i] = client.Receive(t.Context(), q, 1, history.QueueDefault, wait)
+			responses[i] = client.Receive(t.Context(), q, 1, history.QueueDefault, wait)
 			took[i] = time.Since(start)
 		})
 	}
@@ -142,7 +142,7 @@ func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
 	left := time.Until(firstEnd)
 	parked.Wait()
 	seen := map[string]bool{}
-	for i, o := range answers {
+	for i, o := range responses {
 		if o.Outcome != history.OK || took[i] > wait+timeout {
 			t.Fatalf("poll %d: %s, status %d, %s, after %v", i, o.Outcome, o.Status, o.Error, took[i])
 		}

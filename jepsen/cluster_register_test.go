@@ -64,8 +64,8 @@ func (r *register) reads() (values, failed int) {
 	return len(seen), failed
 }
 
-// expectUnanswered ends the load with a read through a node that has no majority.
-func (r *register) expectUnanswered(n *fault.Node) {
+// expectNoResponse ends the load with a read through a node that has no majority.
+func (r *register) expectNoResponse(n *fault.Node) {
 	t := r.c.t
 	t.Helper()
 	go r.stop() // its last calls wait as long as this one

@@ -46,7 +46,7 @@ type revocations struct {
 }
 
 // settle repeats a request, as an SDK does, while the node knows no leader.
-func (v *revocations) settle(n *fault.Node, key aws.Credentials, r request) (a answer, repeated bool) {
+func (v *revocations) settle(n *fault.Node, key aws.Credentials, r request) (a response, repeated bool) {
 	v.t.Helper()
 	holder := keyHolder{v.transport, key, "sqs"}
 	if r.Target == "" {

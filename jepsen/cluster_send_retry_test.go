@@ -31,9 +31,9 @@ import (
 
 const retriedSends = 1000
 
-// answerDropper is a proxy that passes requests to the nodes in turn, and closes the
+// responseDropper is a proxy that passes requests to the nodes in turn, and closes the
 // connection instead of giving a call its first answer.
-type answerDropper struct {
+type responseDropper struct {
 	t       *testing.T
 	nodes   []caller
 	halfway func() // called before the answer in the middle is dropped
@@ -42,12 +42,12 @@ type answerDropper struct {
 	calls         sync.Map // invocation ids that have lost an answer
 }
 
-func (p *answerDropper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	answer, err := p.forward(r)
+func (p *responseDropper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	response, err := p.forward(r)
 	if err != nil {
 		panic(http.ErrAbortHandler)
 	}
-	defer answer.Body.Close()
+	defer response.Body.Close()
 	if _, seen := p.calls.LoadOrStore(r.Header.Get("Amz-Sdk-Invocation-Id"), true); !seen {
 		if p.dropped.Add(1) == retriedSends/2 {
 			p.t.Logf("%.30s sends amz-sdk-request: %s", r.UserAgent(), r.Header.Get("Amz-Sdk-Request"))
@@ -55,13 +55,13 @@ func (p *answerDropper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		panic(http.ErrAbortHandler)
 	}
-	maps.Copy(w.Header(), answer.Header)
-	w.WriteHeader(answer.StatusCode)
-	io.Copy(w, answer.Body)
+	maps.Copy(w.Header(), response.Header)
+	w.WriteHeader(response.StatusCode)
+	io.Copy(w, response.Body)
 }
 
 // forward goes on to the next node only if one refuses the connection, and so has got nothing.
-func (p *answerDropper) forward(r *http.Request) (answer *http.Response, err error) {
+func (p *responseDropper) forward(r *http.Request) (response *http.Response, err error) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return nil, err
@@ -71,11 +71,11 @@ func (p *answerDropper) forward(r *http.Request) (answer *http.Response, err err
 		node := p.nodes[(turn+i)%len(p.nodes)]
 		post, _ := http.NewRequestWithContext(r.Context(), r.Method, node.endpoint, bytes.NewReader(body))
 		post.Header = r.Header
-		if answer, err = node.client.Do(post); !errors.Is(err, syscall.ECONNREFUSED) {
+		if response, err = node.client.Do(post); !errors.Is(err, syscall.ECONNREFUSED) {
 			break
 		}
 	}
-	return answer, err
+	return response, err
 }
 
 // Every call loses its first answer, and the leader is killed halfway. All bodies are equal.
@@ -86,7 +86,7 @@ func TestClusterStoresRetriedSendsOnce(t *testing.T) {
 	c := startTrio(t, "--send-retry-window", "10m")
 	_, err := callersOf(c.leader())[0].call(createRequest("q", object{"VisibilityTimeout": "3600"}))
 	must(t, err)
-	dropper := &answerDropper{t: t, nodes: callersOf(c.Nodes()...), halfway: func() {
+	dropper := &responseDropper{t: t, nodes: callersOf(c.Nodes()...), halfway: func() {
 		leader, err := c.Leader(c.within(time.Minute))
 		if err == nil {
 			err = leader.Kill()

@@ -52,7 +52,7 @@ func (s *pastState) change(n *fault.Node) {
 // ask asks a node for all of it, now, often and on connections of their own, and
 // returns when every question is on its way. The returned function waits for the
 // answers, none of which may be of the past, and counts those that were good.
-func (s *pastState) ask(n *fault.Node, times int) (answered func() int) {
+func (s *pastState) ask(n *fault.Node, times int) (responded func() int) {
 	t := s.c.t
 	var asking, asked sync.WaitGroup
 	var mu sync.Mutex
@@ -161,14 +161,14 @@ func TestClusterPausedLeader(t *testing.T) {
 	c.recorder.Fault("pause leader")
 	start := time.Now()
 	s.change(c.leader(c.Others(leader)...))
-	answered := s.ask(leader, 20)
+	responded := s.ask(leader, 20)
 	time.Sleep(pause - time.Since(start))
 	if err := leader.Resume(); err != nil {
 		t.Fatal(err)
 	}
 	c.recorder.Fault("resume leader")
 	c.recover(probed)
-	if good := answered(); good == 0 {
+	if good := responded(); good == 0 {
 		t.Error("nothing that was asked during the pause was answered")
 	}
 	tags.judge()
@@ -190,11 +190,11 @@ func TestClusterIsolatedLeader(t *testing.T) {
 	c.recorder.Fault("isolate leader")
 	s.change(c.leader(c.Others(leader)...))
 	s.ask(leader, 5)()
-	answered := s.ask(leader, 20)
+	responded := s.ask(leader, 20)
 	network.Heal()
 	c.recorder.Fault("heal")
 	c.recover(probed)
-	if good := answered(); good == 0 {
+	if good := responded(); good == 0 {
 		t.Error("nothing that was asked before the heal was answered")
 	}
 	tags.judge()

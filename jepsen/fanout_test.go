@@ -40,8 +40,8 @@ func TestKillDuringPublish(t *testing.T) {
 	node := startNode(t, "--test-mode", "--test-snapshot-entries", "300")
 	b := caller{node.Endpoint(), http.DefaultClient}
 	topic := makeFanOut(t, b, fanOutQueues)
-	answered, stop := publishAlways(t, b, topic, func(context.Context) {})
-	for i := 0; i < fanOutKills(t) || i < 4*fanOutKills(t) && count(answered) < fanOutLeast; i++ { // less happens on a slow machine
+	responded, stop := publishAlways(t, b, topic, func(context.Context) {})
+	for i := 0; i < fanOutKills(t) || i < 4*fanOutKills(t) && count(responded) < fanOutLeast; i++ { // less happens on a slow machine
 		time.Sleep(100*time.Millisecond + time.Duration(random.Int64N(int64(900*time.Millisecond))))
 		if err := node.Kill(); err != nil {
 			t.Fatal(err)
@@ -53,14 +53,14 @@ func TestKillDuringPublish(t *testing.T) {
 		t.Fatal(err)
 	}
 	restart(t, node)
-	checkFanOut(t, b, fanOutQueues, fanOutLeast, answered)
+	checkFanOut(t, b, fanOutQueues, fanOutLeast, responded)
 }
 
 // publishAlways has four clients publish until stop is called. Each calls pause after a
 // successful publish. It returns the texts that were answered.
-func publishAlways(t *testing.T, b caller, topic string, pause func(context.Context)) (answered *sync.Map, stop func()) {
+func publishAlways(t *testing.T, b caller, topic string, pause func(context.Context)) (responded *sync.Map, stop func()) {
 	t.Helper()
-	answered = &sync.Map{}
+	responded = &sync.Map{}
 	ctx, cancel := context.WithCancel(t.Context())
 	var publishers sync.WaitGroup
 	for p := range 4 {
@@ -68,7 +68,7 @@ func publishAlways(t *testing.T, b caller, topic string, pause func(context.Cont
 			for i := 0; ctx.Err() == nil; i++ {
 				text := fmt.Sprintf("%d-%d", p, i)
 				if _, err := query(b, url.Values{"Action": {"Publish"}, "TopicArn": {topic}, "Message": {text}}); err == nil {
-					answered.Store(text, true)
+					responded.Store(text, true)
 					pause(ctx)
 				} else {
 					time.Sleep(5 * time.Millisecond) // the node is down
@@ -76,15 +76,15 @@ func publishAlways(t *testing.T, b caller, topic string, pause func(context.Cont
 			}
 		})
 	}
-	return answered, func() {
+	return responded, func() {
 		cancel()
 		publishers.Wait()
 	}
 }
 
 // count is the number of texts that were answered.
-func count(answered *sync.Map) (n int) {
-	answered.Range(func(any, any) bool {
+func count(responded *sync.Map) (n int) {
+	responded.Range(func(any, any) bool {
 		n++
 		return true
 	})
@@ -136,7 +136,7 @@ func inParallel(t *testing.T, n int, f func(i int) error) {
 
 // checkFanOut checks that all queues have the same messages, each once, and among
 // them those that were answered, of which there must be so many at least.
-func checkFanOut(t *testing.T, b caller, queues, least int, answered *sync.Map) {
+func checkFanOut(t *testing.T, b caller, queues, least int, responded *sync.Map) {
 	t.Helper()
 	var mu sync.Mutex
 	found := map[string]int{}
@@ -159,13 +159,13 @@ func checkFanOut(t *testing.T, b caller, queues, least int, answered *sync.Map) 
 			t.Errorf("%s is in %d of %d queues", text, n, queues)
 		}
 	}
-	answered.Range(func(text, _ any) bool {
+	responded.Range(func(text, _ any) bool {
 		if found[text.(string)] == 0 {
 			t.Errorf("%s was answered, and is nowhere", text)
 		}
 		return true
 	})
-	n := count(answered)
+	n := count(responded)
 	t.Logf("%d publishes answered, %d found", n, len(found))
 	if n < least {
 		t.Errorf("got %d answered publishes, which prove nothing", n)
@@ -175,12 +175,12 @@ func checkFanOut(t *testing.T, b caller, queues, least int, answered *sync.Map) 
 // drainQueue receives all messages of a queue.
 func drainQueue(b caller, name string) (texts []string, err error) {
 	for {
-		answer, err := sqsCall(b, "ReceiveMessage", map[string]any{"QueueUrl": name, "MaxNumberOfMessages": 10, "VisibilityTimeout": 3600})
+		response, err := sqsCall(b, "ReceiveMessage", map[string]any{"QueueUrl": name, "MaxNumberOfMessages": 10, "VisibilityTimeout": 3600})
 		if err != nil {
 			return texts, err
 		}
 		var received struct{ Messages []struct{ Body string } }
-		if err := json.Unmarshal(answer, &received); err != nil || len(received.Messages) == 0 {
+		if err := json.Unmarshal(response, &received); err != nil || len(received.Messages) == 0 {
 			return texts, err
 		}
 		for _, m := range received.Messages {

@@ -192,14 +192,14 @@ func expectExit(t testing.TB, n *fault.Node, want int, within time.Duration) {
 // fullDigest is a checksum of all of a node's state.
 func fullDigest(t *testing.T, n *fault.Node) string {
 	t.Helper()
-	answer, err := http.Get(n.Admin() + "/digest")
+	response, err := http.Get(n.Admin() + "/digest")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	digest, err := io.ReadAll(answer.Body)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		t.Fatalf("digest: status %d, %v", answer.StatusCode, err)
+	defer response.Body.Close()
+	digest, err := io.ReadAll(response.Body)
+	if err != nil || response.StatusCode != http.StatusOK {
+		t.Fatalf("digest: status %d, %v", response.StatusCode, err)
 	}
 	return string(digest)
 }

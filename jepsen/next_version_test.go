@@ -94,7 +94,7 @@ func tally(t *testing.T, n *fault.Node) int {
 }
 
 // resetTally asks a node of the next version to propose the new kind.
-func resetTally(t *testing.T, n *fault.Node) answer {
+func resetTally(t *testing.T, n *fault.Node) response {
 	t.Helper()
 	a, err := caller{n.Admin() + "/reset-tally", http.DefaultClient}.do(request{})
 	must(t, err)

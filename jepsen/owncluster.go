@@ -130,11 +130,11 @@ func binaryVersion(ctx context.Context, binary string) (string, error) {
 	if err := runBinary(ctx, &output, binary, "version", "--json"); err != nil {
 		return "", err
 	}
-	var answer struct{ Version string }
-	if err := json.Unmarshal(output.Bytes(), &answer); err != nil {
+	var response struct{ Version string }
+	if err := json.Unmarshal(output.Bytes(), &response); err != nil {
 		return "", fmt.Errorf("%s did not report a holdfast version: %w", binary, err)
 	}
-	return answer.Version, nil
+	return response.Version, nil
 }
 
 func runBinary(ctx context.Context, stdout io.Writer, binary string, args ...string) error {

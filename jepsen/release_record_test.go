@@ -36,7 +36,7 @@ func TestRecordRelease(t *testing.T) {
 		t.Run(filepath.Base(r.path("")), func(t *testing.T) {
 			t.Parallel()
 			r.writeDirs(t, executable)
-			r.writeAnswers(t, executable)
+			r.writeResponses(t, executable)
 
 			// What is asked of later programs, the release itself must do.
 			stored := &recording{}
@@ -74,7 +74,7 @@ func (r *recording) writeDirs(t *testing.T, executable string) {
 	tail := lastApplied(t, nodes...) + 1
 	s.store("tail")
 	for _, e := range r.Questions { // entries of the log in format 1
-		lastingAnswer(t, s.next(), e.Request)
+		lastingResponse(t, s.next(), e.Request)
 	}
 	for i, m := range r.Moves {
 		r.Moves[i].Moved = latestTask(t, newClient(t, nodes[0]), queueARN+m.From).Moved
@@ -111,8 +111,8 @@ func setClocks(t *testing.T, to time.Time, nodes ...*fault.Node) {
 	}
 }
 
-// writeAnswers starts the program on the recorded folders, and keeps what it says.
-func (r *recording) writeAnswers(t *testing.T, executable string) {
+// writeResponses starts the program on the recorded folders, and keeps what it says.
+func (r *recording) writeResponses(t *testing.T, executable string) {
 	nodes := r.unpack(t)
 	for _, n := range nodes {
 		r.Logs = append(r.Logs, loggedKinds(t, executable, n, 0, r.keyFlags(t)...))
@@ -121,7 +121,7 @@ func (r *recording) writeAnswers(t *testing.T, executable string) {
 	b := callersOf(nodes...)[0]
 	for _, exchanges := range [][]exchange{r.Metrics, r.Questions, r.Sequel} {
 		for i, e := range exchanges {
-			exchanges[i].Answer = lastingAnswer(t, b, e.Request)
+			exchanges[i].Answer = lastingResponse(t, b, e.Request)
 		}
 	}
 	for i, l := range r.Listings {

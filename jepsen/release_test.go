@@ -82,8 +82,8 @@ type recording struct {
 
 // exchange is a request, and what the release answered.
 type exchange struct {
-	Request request `json:"request"`
-	Answer  answer  `json:"answer"`
+	Request request  `json:"request"`
+	Answer  response `json:"answer"`
 }
 
 // listing is a command line, and what the release printed.
@@ -163,8 +163,8 @@ func (r *recording) unpack(t *testing.T, flags ...string) []*fault.Node {
 // is that of a new publish.
 var fleeting = regexp.MustCompile(`(<RequestId>|<MessageId>|"ReceiptHandle":"|"ApproximateNumberOfMessagesMoved":)[^<",}]+`)
 
-// lastingAnswer is the answer to a request without what is fleeting.
-func lastingAnswer(t *testing.T, b caller, r request) answer {
+// lastingResponse is the answer to a request without what is fleeting.
+func lastingResponse(t *testing.T, b caller, r request) response {
 	t.Helper()
 	a, err := b.do(r)
 	must(t, err)
@@ -177,14 +177,14 @@ func replay(t *testing.T, exchanges []exchange, nodes ...*fault.Node) {
 	t.Helper()
 	callers := callersOf(nodes...)
 	for i, e := range exchanges {
-		if got := lastingAnswer(t, callers[i%len(callers)], e.Request); got != e.Answer {
+		if got := lastingResponse(t, callers[i%len(callers)], e.Request); got != e.Answer {
 			t.Errorf("%v:\n got %v\nwant %v", e.Request, got, e.Answer)
 		}
 	}
 }
 
-// expectAnswers asks each node all questions.
-func (r *recording) expectAnswers(t *testing.T, nodes []*fault.Node) {
+// expectResponses asks each node all questions.
+func (r *recording) expectResponses(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
 		replay(t, r.Questions, n)
@@ -206,7 +206,7 @@ func (r *recording) expectMetricHistory(t *testing.T, nodes []*fault.Node) {
 // expectWhole checks that the nodes have all that was recorded, and uses it up.
 func (r *recording) expectWhole(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
-	r.expectAnswers(t, nodes)
+	r.expectResponses(t, nodes)
 	replay(t, r.Sequel, nodes...)
 	for _, move := range r.Moves {
 		move.expectGoesOn(t, nodes[0])

@@ -99,13 +99,13 @@ func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, node+"/?"+form, nil)
 		must(t, err)
 		request.Header.Set("Authorization", "AWS4-HMAC-SHA256 Credential=tester/20260101/us-east-1/"+service+"/aws4_request, SignedHeaders=host, Signature=0")
-		response, err := http.DefaultClient.Do(request)
+		resp, err := http.DefaultClient.Do(request)
 		must(t, err)
-		defer response.Body.Close()
-		body, err := io.ReadAll(response.Body)
+		defer resp.Body.Close()
+		body, err := io.ReadAll(resp.Body)
 		must(t, err)
-		answer, _, _ := strings.Cut(string(body), "<ResponseMetadata>")
-		return answer
+		response, _, _ := strings.Cut(string(body), "<ResponseMetadata>")
+		return response
 	}
 	list := func() string {
 		return ask("sqs", "Action=ListQueues") + ask("sns", "Version=2010-03-31&Action=ListTopics") + ask("sns", "Version=2010-03-31&Action=ListSubscriptions")

@@ -52,12 +52,12 @@ func TestGracefulStop(t *testing.T) {
 	idle := createQueue(t, client, "idle", "30")
 
 	returned := make([]time.Time, polls)
-	answers := make([]history.Operation, polls)
+	responses := make([]history.Operation, polls)
 	var parked sync.WaitGroup
 	for i := range polls {
 		c := &workload.Client{Endpoint: client.Endpoint, Recorder: client.Recorder, HTTP: &http.Client{Transport: &http.Transport{}}}
 		parked.Go(func() {
-			answers[i] = c.Receive(context.WithoutCancel(t.Context()), idle, 10, history.QueueDefault, 20*time.Second)
+			responses[i] = c.Receive(context.WithoutCancel(t.Context()), idle, 10, history.QueueDefault, 20*time.Second)
 			returned[i] = time.Now()
 			c.HTTP.CloseIdleConnections()
 		})
@@ -70,7 +70,7 @@ func TestGracefulStop(t *testing.T) {
 	if took > timeout {
 		t.Errorf("stopping took %v: it waited for the polls to expire", took)
 	}
-	for i, o := range answers {
+	for i, o := range responses {
 		if o.Outcome != history.OK || len(o.Messages) > 0 {
 			t.Errorf("poll %d: %s, status %d, %s, %d messages", i, o.Outcome, o.Status, o.Error, len(o.Messages))
 		}

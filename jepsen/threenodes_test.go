@@ -166,7 +166,7 @@ func TestLonelyNode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	tags.expectUnanswered(leader)
+	tags.expectNoResponse(leader)
 	tags.judge()
 	awaitTrue(t, "a leader that is none any more", func() bool { return slices.Contains(c.status(leader).Reasons, "no leader") })
 	looks := [][]string{{"queue", "list"}, {"queue", "show", "q"}, {"topic", "list"}, {"settings", "get", "region"}}

@@ -75,8 +75,8 @@ func insist(t *testing.T, b caller, r request) {
 
 // publishText returns the id of the message.
 func publishText(b caller, topic, text string) (string, error) {
-	answer, err := b.call(snsRequest("Publish", "TopicArn", topicARN+topic, "Message", text))
-	return between(answer, "<MessageId>", "<"), err
+	response, err := b.call(snsRequest("Publish", "TopicArn", topicARN+topic, "Message", text))
+	return between(response, "<MessageId>", "<"), err
 }
 
 // collectDeadLetters counts what has come to the queue "dead", by the id of the publish.

@@ -70,7 +70,7 @@ func TestPanicInRepeatedReceiveExecutesItAgain(t *testing.T) {
 	m.must(testSend(receive.Queue, 1))
 	received := m.as(origin, receive).Result
 	withNil(&m.state.queues, func() {
-		if m.answerAgain(new(Outcome), receive, kept{result: received}) {
+		if m.repeatResponse(new(Outcome), receive, kept{result: received}) {
 			t.Error("the kept result was returned")
 		}
 	})

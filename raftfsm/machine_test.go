@@ -62,11 +62,11 @@ func testContents(c Command, index uint64) (contents [][]byte) {
 
 func (m *testMachine) do(c Command) Outcome {
 	m.t.Helper()
-	return m.answered(c, m.Apply(m.entry(c)).(*Applied).Outcomes[0])
+	return m.responded(c, m.Apply(m.entry(c)).(*Applied).Outcomes[0])
 }
 
-// answered adds the answer to the outcome of a question, whose entry has none.
-func (m *testMachine) answered(c Command, o Outcome) Outcome {
+// responded adds the answer to the outcome of a question, whose entry has none.
+func (m *testMachine) responded(c Command, o Outcome) Outcome {
 	if IsQuestion(c) && o.Err == nil {
 		o, _ = m.Read(m.now, c)
 	}

@@ -75,8 +75,8 @@ func TestWhatOutdatesPremises(t *testing.T) {
 	}
 }
 
-// TestRepetitionKeepsItsFirstAnswer: else a request that is decided anew could be executed twice.
-func TestRepetitionKeepsItsFirstAnswer(t *testing.T) {
+// TestRepetitionKeepsItsFirstResponse: else a request that is decided anew could be executed twice.
+func TestRepetitionKeepsItsFirstResponse(t *testing.T) {
 	m := newTestMachine(t)
 	send := &Guarded{m.enforcing(false), testSend(guardedQueue, 1)}
 	m.must(OpenSession{Session: 1, Node: "n1"})

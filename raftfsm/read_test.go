@@ -17,7 +17,7 @@ func TestReadChangesNothing(t *testing.T) {
 		if IsQuestion(c) {
 			reads++
 		}
-		if answerable := IsQuestion(c) || m.Lacks(c); answerable != (err == nil) || answerable && o.Index != m.index {
+		if readable := IsQuestion(c) || m.Lacks(c); readable != (err == nil) || readable && o.Index != m.index {
 			t.Errorf("%T: got %+v, %v", c, o, err)
 		}
 	}

@@ -148,7 +148,7 @@ func (s *sessions) endIdlest() {
 // begin decides what becomes of an operation: refused with an error, answered
 // with what is kept, or, if known is false, executed. Acknowledgements are taken
 // in any case.
-func (s *session) begin(o Origin, now sqs.Time) (answer kept, known bool, err error) {
+func (s *session) begin(o Origin, now sqs.Time) (response kept, known bool, err error) {
 	s.usedAt = now
 	for _, r := range o.Acks {
 		s.finish(r)
@@ -156,11 +156,11 @@ func (s *session) begin(o Origin, now sqs.Time) (answer kept, known bool, err er
 	if s.finished.Has(o.Number) {
 		return kept{}, false, &SessionError{s.id, o.Number, NumberFinished}
 	}
-	answer, known = s.kept[o.Number]
+	response, known = s.kept[o.Number]
 	if !known && len(s.kept) >= maxOpenNumbers {
 		return kept{}, false, &SessionError{s.id, o.Number, SessionFull}
 	}
-	return answer, known, nil
+	return response, known, nil
 }
 
 // finish adds numbers to those that are finished, and forgets their results.
@@ -209,12 +209,12 @@ func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, 
 		o.Err = &SessionError{origin.Session, origin.Number, SessionUnknown}
 		return
 	}
-	answer, known, err := s.begin(origin, m.state.now)
+	response, known, err := s.begin(origin, m.state.now)
 	switch {
 	case err != nil:
 		o.Err = err
 		return
-	case known && m.answerAgain(o, c.value, answer):
+	case known && m.repeatResponse(o, c.value, response):
 		return
 	}
 	delete(s.kept, origin.Number)
@@ -224,13 +224,13 @@ func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, 
 	}
 }
 
-// answerAgain answers a repetition with what is kept. Of a receive that is what
+// repeatResponse answers a repetition with what is kept. Of a receive that is what
 // its client would still have if the first answer had arrived; if nothing is left
 // the answer is false, and the receive is to be executed anew.
-func (m *Machine) answerAgain(o *Outcome, c Command, answer kept) bool {
-	received, ok := answer.result.(sqs.ReceiveMessageResult)
+func (m *Machine) repeatResponse(o *Outcome, c Command, response kept) bool {
+	received, ok := response.result.(sqs.ReceiveMessageResult)
 	if !ok {
-		o.Index, o.Result, o.Err = answer.index, answer.result, answer.err
+		o.Index, o.Result, o.Err = response.index, response.result, response.err
 		return true
 	}
 	var current []sqs.Received
@@ -244,7 +244,7 @@ func (m *Machine) answerAgain(o *Outcome, c Command, answer kept) bool {
 	if len(current) == 0 {
 		return false
 	}
-	o.Index, o.Result = answer.index, sqs.ReceiveMessageResult{Messages: current}
+	o.Index, o.Result = response.index, sqs.ReceiveMessageResult{Messages: current}
 	o.Bodies = m.pin(current)
 	return true
 }

@@ -36,7 +36,7 @@ func (m *testMachine) operationEntry(o Origin, c Command) *raft.Log {
 // as applies a command in an entry of its own.
 func (m *testMachine) as(o Origin, c Command) Outcome {
 	m.t.Helper()
-	return m.answered(c, m.Apply(m.operationEntry(o, c)).(*Applied).Outcomes[0])
+	return m.responded(c, m.Apply(m.operationEntry(o, c)).(*Applied).Outcomes[0])
 }
 
 // TestSessions plays testdata/sessions: a conversation with one Machine that has
@@ -239,7 +239,7 @@ func (m *sessionModel) executed(c Command, entry uint64) Outcome {
 		m.t.Fatal(err)
 	}
 	data := AppendOperation(AppendEntryHeader(nil, StateVersion, m.now), Origin{}, b)
-	return m.answered(c, m.Apply(&raft.Log{Index: m.index, Type: raft.LogCommand, Data: data}).(*Applied).Outcomes[0])
+	return m.responded(c, m.Apply(&raft.Log{Index: m.index, Type: raft.LogCommand, Data: data}).(*Applied).Outcomes[0])
 }
 
 // current leaves of a receive's messages those that are in flight since.

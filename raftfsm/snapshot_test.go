@@ -207,11 +207,11 @@ func TestRestoreAtEveryIndex(t *testing.T) {
 		source := newTestMachine(t)
 		randomLog(source, 100+seed, 120)
 		writer := New(newMemoryBodies(), nil).WithoutRecovery()
-		var answers []string
+		var responses []string
 		var snapshots [][]byte
 		for _, l := range source.log {
 			snapshots = append(snapshots, snapshotOf(t, writer))
-			answers = append(answers, told(t, writer.Apply(l)))
+			responses = append(responses, told(t, writer.Apply(l)))
 		}
 		want := snapshotOf(t, writer)
 		for at, snapshot := range snapshots {
@@ -223,8 +223,8 @@ func TestRestoreAtEveryIndex(t *testing.T) {
 				t.Fatalf("seed %d: the snapshot at %d differs after a restore", seed, at)
 			}
 			for i, l := range source.log[at:] {
-				if got := told(t, m.Apply(l)); got != answers[at+i] {
-					t.Fatalf("seed %d: restored at %d: entry %d: got %x, want %x", seed, at, l.Index, got, answers[at+i])
+				if got := told(t, m.Apply(l)); got != responses[at+i] {
+					t.Fatalf("seed %d: restored at %d: entry %d: got %x, want %x", seed, at, l.Index, got, responses[at+i])
 				}
 			}
 			if !bytes.Equal(snapshotOf(t, m), want) {

@@ -32,10 +32,10 @@ func (g *topicPlayer) compareReads() string {
 	}
 	all := reads(k, id)
 	before := g.state.Freeze().AppendTo(nil)
-	var answers [][2]any
+	var responses [][2]any
 	for _, q := range all {
 		result, err := g.state.Read(g.now, q)
-		answers = append(answers, [2]any{result, err})
+		responses = append(responses, [2]any{result, err})
 	}
 	if !bytes.Equal(before, g.state.Freeze().AppendTo(nil)) {
 		return "an answer has changed the state"
@@ -44,8 +44,8 @@ func (g *topicPlayer) compareReads() string {
 		result, _, err := g.state.Apply(g.moment(g.outlet), q)
 		g.twin.Apply(g.moment(g.other), q)
 		early, earlyErr := g.state.Read(0, q) // time does not go back
-		if want := [2]any{result, err}; !reflect.DeepEqual(answers[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
-			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, answers[i], early, want)
+		if want := [2]any{result, err}; !reflect.DeepEqual(responses[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
+			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, responses[i], early, want)
 		}
 	}
 	return g.compareMissing(k)

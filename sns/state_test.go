@@ -85,7 +85,7 @@ func (s *script) play(t *testing.T, d *datadriven.TestData) string {
 	if refusal != nil {
 		return words.Describe(refusal)
 	}
-	return s.answer(c.Target(), result, events)
+	return s.respond(c.Target(), result, events)
 }
 
 // pairs are the lines of a command's input, cut at the first "=".
@@ -222,7 +222,7 @@ func (s *script) publishCommand(topic sns.TopicKey, d *datadriven.TestData) sns.
 	return c
 }
 
-func (s *script) answer(topic sns.TopicKey, result sns.Result, events []sns.Event) string {
+func (s *script) respond(topic sns.TopicKey, result sns.Result, events []sns.Event) string {
 	var b strings.Builder
 	switch r := result.(type) {
 	case sns.Done:

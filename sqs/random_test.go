@@ -131,7 +131,7 @@ func (g *generator) step(t *testing.T) string {
 	}
 	wanted, refusal := g.model.apply(g.at, c)
 	g.model.expire(g.at.Now) // a lower retention, or a move to a queue of a lower one
-	if problem := compareAnswers(c, result, wanted, err, refusal); problem != "" {
+	if problem := compareResponses(c, result, wanted, err, refusal); problem != "" {
 		return problem
 	}
 	g.remember(c, result)
@@ -159,7 +159,7 @@ func (g *generator) compareRepeats(c sqs.Command) string {
 	return ""
 }
 
-func compareAnswers(c sqs.Command, got, want sqs.Result, err *sqs.Error, refusal string) string {
+func compareResponses(c sqs.Command, got, want sqs.Result, err *sqs.Error, refusal string) string {
 	text := ""
 	if err != nil {
 		text = words.Describe(err)

@@ -27,10 +27,10 @@ func (g *generator) compareReads() string {
 	k := key(names[g.steps%len(names)])
 	all := reads(k)
 	before := g.state.Freeze().AppendTo(nil)
-	var answers [][2]any
+	var responses [][2]any
 	for _, q := range all {
 		result, err := g.state.Read(g.at.Now, q)
-		answers = append(answers, [2]any{result, err})
+		responses = append(responses, [2]any{result, err})
 	}
 	if !bytes.Equal(before, g.state.Freeze().AppendTo(nil)) {
 		return "an answer has changed the state"
@@ -39,8 +39,8 @@ func (g *generator) compareReads() string {
 		result, _, err := g.state.Apply(g.at, q)
 		g.twin.Apply(g.at, q)
 		early, earlyErr := g.state.Read(0, q) // time does not go back
-		if want := [2]any{result, err}; !reflect.DeepEqual(answers[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
-			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, answers[i], early, want)
+		if want := [2]any{result, err}; !reflect.DeepEqual(responses[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
+			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, responses[i], early, want)
 		}
 	}
 	return g.compareMissing(k)

@@ -122,18 +122,18 @@ func (s *script) play(t *testing.T, d *datadriven.TestData) string {
 	}
 	c := s.command(t, d)
 	result, events, err := s.state.Apply(s.at, c)
-	return s.answer(t, c, result, err) + showEvents(events)
+	return s.respond(t, c, result, err) + showEvents(events)
 }
 
-func (s *script) repeat(t *testing.T, d datadriven.TestData) (answer string) {
+func (s *script) repeat(t *testing.T, d datadriven.TestData) (response string) {
 	t.Helper()
 	var n int
 	d.ScanArgs(t, "n", &n)
 	d.Cmd, d.CmdArgs = d.CmdArgs[1].Key, d.CmdArgs[2:]
 	for range n {
-		answer = s.play(t, &d)
+		response = s.play(t, &d)
 	}
-	return answer
+	return response
 }
 
 // thaw returns the state after a round trip, and checks that its encoding is
@@ -317,7 +317,7 @@ func (s *script) receipt(t *testing.T, q sqs.QueueKey, label string) sqs.Receipt
 	return r
 }
 
-func (s *script) answer(t *testing.T, c sqs.Command, result sqs.Result, err *sqs.Error) string {
+func (s *script) respond(t *testing.T, c sqs.Command, result sqs.Result, err *sqs.Error) string {
 	t.Helper()
 	if err != nil {
 		return showError(err)

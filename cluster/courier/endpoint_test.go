@@ -11,7 +11,7 @@ import (
 
 func TestBreaker(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
-		h := l.subscribe("h", answer{404, time.Second}, "")
+		h := l.subscribe("h", response{404, time.Second}, "")
 		burst := func(what string, want int) {
 			t.Helper()
 			h.takePeak()

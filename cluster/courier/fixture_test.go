@@ -140,16 +140,16 @@ func (l *leader) census() (c sns.JobCensus) {
 	return c
 }
 
-// answer is how a hook treats a request. Status 0 is no answer.
-type answer struct {
+// response is how a hook treats a request. Status 0 is no answer.
+type response struct {
 	status int
 	after  time.Duration
 }
 
 var (
-	accepts = answer{200, 5 * time.Millisecond}
-	fails   = answer{500, 5 * time.Millisecond}
-	hangs   = answer{0, timeout}
+	accepts = response{200, 5 * time.Millisecond}
+	fails   = response{500, 5 * time.Millisecond}
+	hangs   = response{0, timeout}
 )
 
 // post is a notification as a hook saw it.
@@ -165,20 +165,20 @@ type hook struct {
 	key sns.SubscriptionKey
 
 	mu            sync.Mutex
-	answer        answer
+	response      response
 	posts         []post
 	running, peak int
 }
 
 // subscribe makes a raw HTTP subscription with the dead-letter queue, and confirms it.
-func (l *leader) subscribe(path string, a answer, policy string) *hook {
+func (l *leader) subscribe(path string, a response, policy string) *hook {
 	return l.subscribeTo(sns.HTTP, "http://127.0.0.1/"+path, a,
 		sns.Attribute{Name: sns.RawMessageDelivery, Value: "true"}, sns.Attribute{Name: sns.DeliveryPolicy, Value: policy})
 }
 
 // subscribeTo makes a subscription of any protocol with the dead-letter queue, and confirms it.
-func (l *leader) subscribeTo(p sns.Protocol, endpoint string, a answer, attributes ...sns.Attribute) *hook {
-	h, id := &hook{key: sns.SubscriptionKey{Topic: topic}, answer: a}, sha256.Sum256([]byte(endpoint))
+func (l *leader) subscribeTo(p sns.Protocol, endpoint string, a response, attributes ...sns.Attribute) *hook {
+	h, id := &hook{key: sns.SubscriptionKey{Topic: topic}, response: a}, sha256.Sum256([]byte(endpoint))
 	copy(h.key.ID[:], id[:])
 	c := sns.Subscribe{Topic: topic, Subscription: h.key.ID, Protocol: p, Endpoint: endpoint, Attributes: append(attributes,
 		sns.Attribute{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"arn:aws:sqs:us-east-1:000000000000:dead"}`},
@@ -200,7 +200,7 @@ func (l *leader) send(ctx context.Context, r delivery.Request) delivery.Result {
 	h := found.(*hook)
 	message, _ := strconv.Atoi(string(r.Body))
 	h.mu.Lock()
-	a := h.answer
+	a := h.response
 	h.posts = append(h.posts, post{message, r.MessageID, time.Now(), a.status})
 	h.running++
 	h.peak = max(h.peak, h.running)
@@ -221,10 +221,10 @@ func (l *leader) send(ctx context.Context, r delivery.Request) delivery.Result {
 	return delivery.Result{Class: delivery.Retryable, Status: a.status}
 }
 
-func (h *hook) set(a answer) {
+func (h *hook) set(a response) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.answer = a
+	h.response = a
 }
 
 func (h *hook) record() []post {

@@ -16,7 +16,7 @@ func withFunction(t *testing.T, test func(t *testing.T, l *leader, f *hook)) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		l.set("lambda", "f=http://127.0.0.1/f")
 		l.set("lambda-concurrency", "1")
-		test(t, l, l.subscribeTo(sns.Lambda, functionARN+"f", answer{200, time.Second}))
+		test(t, l, l.subscribeTo(sns.Lambda, functionARN+"f", response{200, time.Second}))
 	})
 }
 

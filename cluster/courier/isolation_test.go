@@ -104,7 +104,7 @@ func TestEmulatorGetsOneCallAtATime(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		l.set("lambda", "f="+emulatorURL+",g="+emulatorURL)
 		for _, name := range []string{"f", "f:live", "g"} {
-			l.subscribeTo(sns.Lambda, functionARN+name, answer{200, 17 * time.Second})
+			l.subscribeTo(sns.Lambda, functionARN+name, response{200, 17 * time.Second})
 		}
 		l.publish(5)
 		for range 15 * 17 {
@@ -121,8 +121,8 @@ func TestEmulatorGetsOneCallAtATime(t *testing.T) {
 func TestFunctionConcurrencyFollowsTheSettings(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		l.set("lambda", "f=http://127.0.0.1/f")
-		l.subscribeTo(sns.Lambda, functionARN+"f", answer{200, time.Second})
-		l.subscribeTo(sns.Lambda, functionARN+"f:live", answer{200, time.Second})
+		l.subscribeTo(sns.Lambda, functionARN+"f", response{200, time.Second})
+		l.subscribeTo(sns.Lambda, functionARN+"f:live", response{200, time.Second})
 		l.publish(500)
 		time.Sleep(500 * time.Millisecond)
 		for _, tt := range []struct {

@@ -21,7 +21,7 @@ func checkDelays(t *testing.T, posts []post, took time.Duration, delays []time.D
 }
 
 // Story 17: a handler that never answers gets four of each.
-func TestEndpointNeverAnswers(t *testing.T) {
+func TestEndpointNeverResponds(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		h := l.subscribe("h", hangs, "")
 		l.publish(1)
@@ -105,7 +105,7 @@ func TestUnsubscribeWhileRetriesWait(t *testing.T) {
 		h := l.subscribe("h", fails, "")
 		l.publish(3)
 		time.Sleep(time.Second)
-		h.set(answer{404, 10 * time.Second})
+		h.set(response{404, 10 * time.Second})
 		l.publish(1)
 		time.Sleep(time.Second)
 		l.do(sns.Unsubscribe{Topic: topic, Subscription: h.key.ID, Signed: true})

@@ -46,7 +46,7 @@ func (p *Port) welcome(raw net.Conn) {
 		_ = p.drop(raw)
 		return
 	}
-	a := p.answer(conn, h)
+	a := p.respond(conn, h)
 	_, err = conn.Write(a.encode())
 	if err == nil {
 		err = conn.SetDeadline(time.Time{})
@@ -82,10 +82,10 @@ func (p *Port) meet(conn net.Conn) (net.Conn, hello, error) {
 	return conn, h, err
 }
 
-// answer is what is said to a hello. What the gate refuses is not logged here: the hello may be
+// respond is what is said to a hello. What the gate refuses is not logged here: the hello may be
 // older than what it was compared with, and this node's own calls tell for certain.
-func (p *Port) answer(conn net.Conn, h hello) helloAnswer {
-	a := helloAnswer{verdict: p.judge(conn, h), cluster: p.config.ClusterID(), name: p.config.Name}
+func (p *Port) respond(conn net.Conn, h hello) helloResponse {
+	a := helloResponse{verdict: p.judge(conn, h), cluster: p.config.ClusterID(), name: p.config.Name}
 	switch a.verdict {
 	case accepted:
 		p.noteFormat(h.from, false)

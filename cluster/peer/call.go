@@ -34,11 +34,11 @@ func (p *Port) Call(ctx context.Context, to Target, method byte, request []byte)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := pending.await(ctx)
+	response, err := pending.await(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("call %s: %w", to, err)
 	}
-	return answer, nil
+	return response, nil
 }
 
 // callOnce asks on a connection of its own: what may be asked on it ends when
@@ -54,11 +54,11 @@ func (p *Port) callOnce(ctx context.Context, to Target, method byte, request []b
 	if err != nil {
 		return nil, fmt.Errorf("call %s: %w", to, err)
 	}
-	answer, err := pending.await(ctx)
+	response, err := pending.await(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("call %s: %w", to, err)
 	}
-	return answer, nil
+	return response, nil
 }
 
 // link is a link that works, made if need be. Calls that come while it is being

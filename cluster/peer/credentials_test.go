@@ -75,12 +75,12 @@ func TestTLS(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			n2 := start(t, Config{Name: "n2", Credentials: c.n2}, func(p *Port) { p.Handle(MethodPropose, echo) })
 			n1 := start(t, Config{Name: "n1", Credentials: c.n1}, nil)
-			answer, err := n1.Call(t.Context(), n2.Self(), MethodPropose, []byte("x"))
-			if c.ok && (err != nil || string(answer) != "n1:x") {
-				t.Errorf("call: got %q, %v, want n1:x", answer, err)
+			response, err := n1.Call(t.Context(), n2.Self(), MethodPropose, []byte("x"))
+			if c.ok && (err != nil || string(response) != "n1:x") {
+				t.Errorf("call: got %q, %v, want n1:x", response, err)
 			}
 			if !c.ok && !errors.Is(err, ErrNotSent) {
-				t.Errorf("call: got %q, %v, want ErrNotSent", answer, err)
+				t.Errorf("call: got %q, %v, want ErrNotSent", response, err)
 			}
 			if conn, err := n1.Raft(0).Dial(n2.Self().RaftAddress(), timeout); err == nil {
 				conn.Close()
@@ -133,7 +133,7 @@ func TestReason(t *testing.T) {
 		if got, want := Reason(err), `(it is "n2" in cluster c)`; !strings.HasSuffix(got, want) {
 			t.Errorf("got %q, want %q at its end", got, want)
 		}
-		if got, want := (helloAnswer{name: "n2"}).who(), `it is "n2" and has no cluster`; got != want {
+		if got, want := (helloResponse{name: "n2"}).who(), `it is "n2" and has no cluster`; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})

@@ -47,7 +47,7 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to Target, k kind, 
 	if _, err := conn.Write(h.encode()); err != nil {
 		return nil, err
 	}
-	a, err := readAnswer(conn)
+	a, err := readResponse(conn)
 	if err != nil {
 		if p.speaksFormat1(to.Name) {
 			err = errFormat1
@@ -55,7 +55,7 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to Target, k kind, 
 		return nil, err
 	}
 	if a.verdict == accepted || a.verdict == refusedPosition {
-		if v := p.judgeAnswer(conn, to, h, a); v != accepted {
+		if v := p.judgeResponse(conn, to, h, a); v != accepted {
 			a.verdict = v
 		} else if err := p.admit(k, Meeting{With: to.Name, Dialed: true, Mine: h.position, Theirs: a.position}); err != nil {
 			return nil, err
@@ -67,7 +67,7 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to Target, k kind, 
 	return conn, conn.SetDeadline(time.Time{})
 }
 
-func (p *Port) judgeAnswer(conn net.Conn, to Target, h hello, a helloAnswer) verdict {
+func (p *Port) judgeResponse(conn net.Conn, to Target, h hello, a helloResponse) verdict {
 	if a.name != to.Name || !certified(conn, to.Name) {
 		return refusedName
 	}

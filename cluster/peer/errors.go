@@ -23,12 +23,12 @@ var ErrRefused = errors.New("connection rejected by the other node")
 
 // refusedError is an ErrRefused with what the other node said.
 type refusedError struct {
-	verdict verdict
-	answer  helloAnswer
+	verdict  verdict
+	response helloResponse
 }
 
 func (e *refusedError) Error() string {
-	return fmt.Sprintf("%s: %s (%s)", ErrRefused, e.verdict, e.answer.who())
+	return fmt.Sprintf("%s: %s (%s)", ErrRefused, e.verdict, e.response.who())
 }
 
 // Is implements what errors.Is looks for.
@@ -41,7 +41,7 @@ func OtherCluster(err error) (id string, other bool) {
 	if !errors.As(err, &refused) || refused.verdict != refusedCluster && refused.verdict != refusedUnformed {
 		return "", false
 	}
-	return refused.answer.cluster, true
+	return refused.response.cluster, true
 }
 
 // Misfit reports whether a node could not be called because of its format or its position.

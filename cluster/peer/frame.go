@@ -20,12 +20,12 @@ const (
 type frameType byte
 
 const (
-	frameVoid    frameType = iota // is skipped: its caller left before it was written
-	frameRequest                  // payload for the handler of the method
-	frameAnswer                   // what the handler returned
-	frameRefused                  // the request was not executed; the payload says why
-	frameFailed                   // it was, but there is no answer; the payload says why
-	frameCancel                   // whoever asked has left
+	frameVoid     frameType = iota // is skipped: its caller left before it was written
+	frameRequest                   // payload for the handler of the method
+	frameResponse                  // what the handler returned
+	frameRefused                   // the request was not executed; the payload says why
+	frameFailed                    // it was, but there is no answer; the payload says why
+	frameCancel                    // whoever asked has left
 )
 
 // frame is one unit of a connection that carries requests.

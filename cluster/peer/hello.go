@@ -68,8 +68,8 @@ type hello struct {
 	position string // see Gate
 }
 
-// helloAnswer is what the other one says then.
-type helloAnswer struct {
+// helloResponse is what the other one says then.
+type helloResponse struct {
 	verdict  verdict
 	cluster  string
 	name     string
@@ -84,7 +84,7 @@ func (h hello) encode() []byte {
 	return appendPosition(b, h.position)
 }
 
-func (a helloAnswer) encode() []byte {
+func (a helloResponse) encode() []byte {
 	b := append([]byte(magic), helloFormat, byte(a.verdict))
 	return appendPosition(appendString(appendString(b, a.cluster), a.name), a.position)
 }
@@ -106,7 +106,7 @@ func readPosition(r io.Reader) (string, error) {
 }
 
 // who is the node that answers, by its own word.
-func (a helloAnswer) who() string {
+func (a helloResponse) who() string {
 	if a.cluster == "" {
 		return fmt.Sprintf("it is %q and has no cluster", a.name)
 	}
@@ -134,12 +134,12 @@ func readHello(r io.Reader) (hello, error) {
 	return h, err
 }
 
-func readAnswer(r io.Reader) (helloAnswer, error) {
+func readResponse(r io.Reader) (helloResponse, error) {
 	var fixed [len(magic) + 2]byte
 	if err := readPreamble(r, fixed[:]); err != nil {
-		return helloAnswer{}, err
+		return helloResponse{}, err
 	}
-	a := helloAnswer{verdict: verdict(fixed[5])}
+	a := helloResponse{verdict: verdict(fixed[5])}
 	err := readStrings(r, &a.cluster, &a.name)
 	if err == nil {
 		a.position, err = readPosition(r)

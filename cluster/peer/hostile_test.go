@@ -73,7 +73,7 @@ func greet(t *testing.T, network *pipes, k kind) net.Conn {
 	if _, err := conn.Write(hello{kind: k, cluster: "c", from: "n1", to: "n2"}.encode()); err != nil {
 		t.Fatal(err)
 	}
-	if a, err := readAnswer(conn); err != nil || a.verdict != accepted {
+	if a, err := readResponse(conn); err != nil || a.verdict != accepted {
 		t.Fatalf("hello: got %v, %v, want accepted", a.verdict, err)
 	}
 	return conn
@@ -127,7 +127,7 @@ func TestRaftWriteStalls(t *testing.T) {
 		p, network := virtual(t, nil)
 		layer := p.Raft(0)
 		greet(t, network, kindRaft)
-		answering, err := layer.Accept()
+		responding, err := layer.Accept()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -139,7 +139,7 @@ func TestRaftWriteStalls(t *testing.T) {
 			conn     net.Conn
 			deadline time.Duration
 			want     time.Duration
-		}{{answering, 0, stallTimeout}, {asking, time.Hour, stallTimeout}, {asking, time.Second, time.Second}} {
+		}{{responding, 0, stallTimeout}, {asking, time.Hour, stallTimeout}, {asking, time.Second, time.Second}} {
 			if c.deadline > 0 {
 				c.conn.SetDeadline(time.Now().Add(c.deadline))
 			}
@@ -235,7 +235,7 @@ func TestHostileFrames(t *testing.T) {
 		"too large":       {1, 0, 0, 1, byte(frameRequest), MethodPropose, 1, 0, 0, 0, 0, 0, 0, 0},
 		"largest number":  {255, 255, 255, 255, byte(frameRequest), MethodPropose, 1, 0, 0, 0, 0, 0, 0, 0},
 		"unknown type":    appendFrame(nil, frame{kind: 99}),
-		"an answer":       appendFrame(nil, frame{kind: frameAnswer, id: 1}),
+		"an answer":       appendFrame(nil, frame{kind: frameResponse, id: 1}),
 		"a number in use": append(appendFrame(nil, frame{kind: frameRequest, method: MethodReceive, id: 1}), appendFrame(nil, frame{kind: frameRequest, method: MethodReceive, id: 1})...),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -254,21 +254,21 @@ func TestHostileFrames(t *testing.T) {
 }
 
 // A node that answers with what nobody asked for, or asks back, is cut off.
-func TestHostileAnswers(t *testing.T) {
+func TestHostileResponses(t *testing.T) {
 	for name, c := range map[string]struct {
-		answer []byte
-		want   error
+		response []byte
+		want     error
 	}{
 		"a request":   {appendFrame(nil, frame{kind: frameRequest, id: 1}), ErrBroken},
-		"too large":   {[]byte{1, 0, 0, 1, byte(frameAnswer), 0, 1, 0, 0, 0, 0, 0, 0, 0}, ErrBroken},
-		"to nobody":   {append(appendFrame(nil, frame{kind: frameAnswer, id: 7}), appendFrame(nil, frame{kind: frameAnswer, id: 1})...), nil},
-		"half of one": {appendFrame(nil, frame{kind: frameAnswer, id: 1, payload: []byte("x")})[:14], ErrBroken},
+		"too large":   {[]byte{1, 0, 0, 1, byte(frameResponse), 0, 1, 0, 0, 0, 0, 0, 0, 0}, ErrBroken},
+		"to nobody":   {append(appendFrame(nil, frame{kind: frameResponse, id: 7}), appendFrame(nil, frame{kind: frameResponse, id: 1})...), nil},
+		"half of one": {appendFrame(nil, frame{kind: frameResponse, id: 1, payload: []byte("x")})[:14], ErrBroken},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p := callsTo(t, func(conn net.Conn) {
 					newFrameReader(conn, time.Now).next()
-					conn.Write(c.answer)
+					conn.Write(c.response)
 					io.Copy(io.Discard, conn)
 				})
 				if _, err := p.Call(t.Context(), Target{"n2", "x"}, MethodPropose, nil); !errors.Is(err, c.want) {
@@ -318,7 +318,7 @@ func callsTo(t *testing.T, serve func(net.Conn)) *Port {
 	go func() {
 		conn, _ := network.Accept()
 		readHello(conn)
-		conn.Write(helloAnswer{accepted, "c", "n2", ""}.encode())
+		conn.Write(helloResponse{accepted, "c", "n2", ""}.encode())
 		serve(conn)
 	}()
 	return p
@@ -445,7 +445,7 @@ func TestRefusalsAreLogged(t *testing.T) {
 		for range 150 {
 			conn, _ := network.dial(t.Context(), "")
 			conn.Write(hello{kind: kindRaft, cluster: "d", from: "n1", to: "n2"}.encode())
-			if a, err := readAnswer(conn); err != nil || a.verdict != refusedCluster {
+			if a, err := readResponse(conn); err != nil || a.verdict != refusedCluster {
 				t.Fatalf("hello: got %v, %v, want refusedCluster", a.verdict, err)
 			}
 			conn.Close()
@@ -459,14 +459,14 @@ func TestRefusalsAreLogged(t *testing.T) {
 
 func FuzzHello(f *testing.F) {
 	f.Add(hello{kind: kindRaft, group: 3, cluster: "c", from: "n1", to: "n2"}.encode())
-	f.Add(helloAnswer{refusedName, "c", "n1", "position"}.encode())
+	f.Add(helloResponse{refusedName, "c", "n1", "position"}.encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r := bytes.NewReader(b)
 		if h, err := readHello(r); err == nil && !bytes.Equal(h.encode(), b[:len(b)-r.Len()]) {
 			t.Errorf("hello: got %+v, which is encoded otherwise", h)
 		}
 		r = bytes.NewReader(b)
-		if a, err := readAnswer(r); err == nil && !bytes.Equal(a.encode(), b[:len(b)-r.Len()]) {
+		if a, err := readResponse(r); err == nil && !bytes.Equal(a.encode(), b[:len(b)-r.Len()]) {
 			t.Errorf("answer: got %+v, which is encoded otherwise", a)
 		}
 	})

@@ -103,12 +103,12 @@ func (s *inbound) request(f frame) error {
 	}
 	go func() {
 		defer cancel()
-		answer := frame{kind: frameAnswer, id: f.id, payload: handler(ctx, s.from.from, f.payload)}
-		if len(answer.payload) > MaxFrame {
-			answer.kind, answer.payload = frameFailed, []byte("response too large")
+		response := frame{kind: frameResponse, id: f.id, payload: handler(ctx, s.from.from, f.payload)}
+		if len(response.payload) > MaxFrame {
+			response.kind, response.payload = frameFailed, []byte("response too large")
 		}
 		if ctx.Err() == nil {
-			_, _ = s.out.add(ctx, answer) // fails only if nobody waits for it
+			_, _ = s.out.add(ctx, response) // fails only if nobody waits for it
 		}
 		s.mu.Lock()
 		defer s.mu.Unlock()

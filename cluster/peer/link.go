@@ -35,7 +35,7 @@ func (l *link) read() error {
 		if err != nil {
 			return err
 		}
-		if f.kind < frameAnswer || f.kind > frameFailed {
+		if f.kind < frameResponse || f.kind > frameFailed {
 			return fmt.Errorf("read frame: unknown type %d", f.kind)
 		}
 		if c := l.forget(f.id); c != nil {

@@ -64,9 +64,9 @@ func TestCall(t *testing.T) {
 			if i%2 == 0 {
 				method = MethodPing
 			}
-			answer, err := n1.Call(t.Context(), n2.Self(), method, request)
-			if want := append([]byte("n1:"), request...); err != nil || !bytes.Equal(answer, want) {
-				t.Errorf("call %d: got %d bytes, %v, want %d, nil", i, len(answer), err, len(want))
+			response, err := n1.Call(t.Context(), n2.Self(), method, request)
+			if want := append([]byte("n1:"), request...); err != nil || !bytes.Equal(response, want) {
+				t.Errorf("call %d: got %d bytes, %v, want %d, nil", i, len(response), err, len(want))
 			}
 		})
 	}
@@ -80,8 +80,8 @@ func TestCallLargest(t *testing.T) {
 	})
 	n1 := start(t, Config{Name: "n1"}, nil)
 	largest := bytes.Repeat([]byte("0123456789abcdef"), MaxFrame/16)
-	if answer, err := n1.Call(t.Context(), n2.Self(), MethodBody, largest); err != nil || !bytes.Equal(answer, largest) {
-		t.Errorf("largest frame: got %d bytes, %v, want it back", len(answer), err)
+	if response, err := n1.Call(t.Context(), n2.Self(), MethodBody, largest); err != nil || !bytes.Equal(response, largest) {
+		t.Errorf("largest frame: got %d bytes, %v, want it back", len(response), err)
 	}
 	if _, err := n1.Call(t.Context(), n2.Self(), MethodBody, append(largest, 0)); !errors.Is(err, ErrNotSent) {
 		t.Errorf("too large a request: got %v, want ErrNotSent", err)

@@ -21,19 +21,19 @@ var ErrBadSignature = errors.New("SignatureDoesNotMatch")
 // isRefusal reports whether the broker will not take what a request carries, as opposed to
 // not taking requests now, or from this caller.
 func isRefusal(err error) bool {
-	answer, answered := errors.AsType[smithy.APIError](err)
-	if _, retried := errors.AsType[*retry.MaxAttemptsError](err); !answered || retried || isMissingQueue(err) {
+	apiErr, responded := errors.AsType[smithy.APIError](err)
+	if _, retried := errors.AsType[*retry.MaxAttemptsError](err); !responded || retried || isMissingQueue(err) {
 		return false
 	}
 	var response *smithyhttp.ResponseError
 	if !errors.As(err, &response) { // one entry of a batch
-		return answer.ErrorFault() == smithy.FaultClient
+		return apiErr.ErrorFault() == smithy.FaultClient
 	}
 	switch response.HTTPStatusCode() {
 	case http.StatusBadRequest, http.StatusRequestEntityTooLarge:
 		return true
 	}
-	return answer.ErrorCode() == "NotFound" || answer.ErrorCode() == "AuthorizationError" // the topic of a subscription
+	return apiErr.ErrorCode() == "NotFound" || apiErr.ErrorCode() == "AuthorizationError" // the topic of a subscription
 }
 
 func isMissingQueue(err error) bool {
@@ -43,14 +43,14 @@ func isMissingQueue(err error) bool {
 
 // failure says which line a request was for, and what stopped it, without the SDK's layers.
 func failure(line int, what string, err error) error {
-	if answer, ok := errors.AsType[smithy.APIError](err); ok && answer.ErrorCode() == "UnknownError" {
+	if apiErr, ok := errors.AsType[smithy.APIError](err); ok && apiErr.ErrorCode() == "UnknownError" {
 		err = fmt.Errorf("the response is not from an SQS or SNS API; check that the endpoint is the broker's API port: %w", err)
-	} else if ok && answer.ErrorCode() == ErrUnknownKey.Error() {
-		err = fmt.Errorf("%w: %s", ErrUnknownKey, answer.ErrorMessage())
-	} else if ok && answer.ErrorCode() == ErrBadSignature.Error() {
-		err = fmt.Errorf("%w: %s", ErrBadSignature, answer.ErrorMessage())
+	} else if ok && apiErr.ErrorCode() == ErrUnknownKey.Error() {
+		err = fmt.Errorf("%w: %s", ErrUnknownKey, apiErr.ErrorMessage())
+	} else if ok && apiErr.ErrorCode() == ErrBadSignature.Error() {
+		err = fmt.Errorf("%w: %s", ErrBadSignature, apiErr.ErrorMessage())
 	} else if ok {
-		err = fmt.Errorf("%s: %s", answer.ErrorCode(), answer.ErrorMessage())
+		err = fmt.Errorf("%s: %s", apiErr.ErrorCode(), apiErr.ErrorMessage())
 	} else if unreached, ok := errors.AsType[*url.Error](err); ok {
 		err = unreached
 	}

@@ -34,7 +34,7 @@ func (k *keptBody) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // net/http looks for surplus bytes in this way, and may come to it after the answer.
-func TestBodyEndsCleanlyAfterItsAnswer(t *testing.T) {
+func TestBodyEndsCleanlyAfterItsResponse(t *testing.T) {
 	config := Config{Endpoint: "http://holdfast.test", Getenv: func(string) string { return "" }}
 	to, err := newTarget(config, &export.Header{Region: "us-east-1"})
 	if err != nil {

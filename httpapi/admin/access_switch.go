@@ -35,7 +35,7 @@ func (s *server) getAccessEffects(w http.ResponseWriter, r *http.Request) {
 		s.refuseCondition(w, err)
 		return
 	}
-	s.answer(w, effects)
+	s.respond(w, effects)
 }
 
 func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {

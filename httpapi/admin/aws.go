@@ -82,10 +82,10 @@ func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
 
 // Do runs a request of an AWS SDK client as the session's caller. See internal/httpapi/awsclient.
 func (s *Session) Do(in *http.Request) (*http.Response, error) {
-	r, answer := s.adopt(in), newReply()
-	s.port.ServeHTTP(answer, r)
+	r, response := s.adopt(in), newReply()
+	s.port.ServeHTTP(response, r)
 	return &http.Response{
-		StatusCode: answer.status, Header: answer.header, Request: in,
-		Body: io.NopCloser(&answer.body), ContentLength: int64(answer.body.Len()),
+		StatusCode: response.status, Header: response.header, Request: in,
+		Body: io.NopCloser(&response.body), ContentLength: int64(response.body.Len()),
 	}, nil
 }

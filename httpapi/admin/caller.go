@@ -51,7 +51,7 @@ type Caller struct {
 func (c Caller) ARNs() arns.Scope { return arns.Scope{Partition: c.Partition, Region: c.Region} }
 
 func (s *server) getCaller(w http.ResponseWriter, r *http.Request) {
-	s.answer(w, s.describe(callerOf(r)))
+	s.respond(w, s.describe(callerOf(r)))
 }
 
 func (s *server) describe(c caller) Caller {

@@ -52,7 +52,7 @@ func (s *server) getCluster(w http.ResponseWriter, r *http.Request) {
 	c.Findings = report.Select(trouble.Query{
 		About: func(trouble.Subject) bool { return true }, Severities: severities["trouble"], Limit: MaxFindings, Site: s.site(r),
 	}).Findings
-	s.answer(w, c)
+	s.respond(w, c)
 }
 
 func (s *server) surveyMembers(ctx context.Context) (Cluster, *trouble.Report) {

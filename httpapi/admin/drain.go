@@ -23,7 +23,7 @@ func (s *server) postDrain(w http.ResponseWriter, r *http.Request) {
 	conn, _, err := http.NewResponseController(w).Hijack()
 	stopped := s.Stop()
 	if err != nil {
-		s.answer(w, drained)
+		s.respond(w, drained)
 		return
 	}
 	defer conn.Close() //nolint:errcheck // nobody is left to tell

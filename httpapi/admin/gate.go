@@ -84,7 +84,7 @@ func (s *server) screen(r *http.Request, leaderless bool) (trusted bool, err err
 	settings := s.Node.Settings()
 	unenforced := settings.Access != raftfsm.PoliciesEnforce && !stale
 	open := s.Access.Insecure && unenforced
-	if host := hostName(r.Host); !open && !s.answersTo(host, settings) {
+	if host := hostName(r.Host); !open && !s.servesHost(host, settings) {
 		return false, refusef(http.StatusMisdirectedRequest, "the admin port does not accept the host name %.255q: use its IP address, or add the name to --admin-host", host)
 	}
 	if s.origins.Check(r) != nil || s.isFromPlainOrigin(r) {
@@ -100,9 +100,9 @@ func (s *server) isFromPlainOrigin(r *http.Request) bool {
 	return !safe && s.cameByTLS(r) && strings.HasPrefix(r.Header.Get("Origin"), "http://")
 }
 
-// answersTo stops DNS rebinding, by which a web page makes its own name lead to this port.
+// servesHost stops DNS rebinding, by which a web page makes its own name lead to this port.
 // That takes a name, so addresses pass, and so does a client of HTTP/1.0 that names no host.
-func (s *server) answersTo(host string, settings raftfsm.Settings) bool {
+func (s *server) servesHost(host string, settings raftfsm.Settings) bool {
 	if _, err := netip.ParseAddr(host); err == nil || host == "localhost" || host == "" {
 		return true
 	}

@@ -43,7 +43,7 @@ func (s *server) getQueueHistory(w http.ResponseWriter, r *http.Request) {
 		marks = append(marks, Mark{int64(task.StartedAt), "move"})
 	}
 	slices.SortFunc(marks, func(a, b Mark) int { return cmp.Compare(a.AtMS, b.AtMS) })
-	s.answerHistory(w, r, record, marks)
+	s.respondWithHistory(w, r, record, marks)
 }
 
 func (s *server) getTopicHistory(w http.ResponseWriter, r *http.Request) {
@@ -52,11 +52,11 @@ func (s *server) getTopicHistory(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusNotFound, noSuchTopic)
 		return
 	}
-	s.answerHistory(w, r, record, nil)
+	s.respondWithHistory(w, r, record, nil)
 }
 
-// answerHistory cuts a record to ?metric=, ?from= and ?to=.
-func (s *server) answerHistory(w http.ResponseWriter, r *http.Request, record history.Record, marks []Mark) {
+// respondWithHistory cuts a record to ?metric=, ?from= and ?to=.
+func (s *server) respondWithHistory(w http.ResponseWriter, r *http.Request, record history.Record, marks []Mark) {
 	from, badFrom := parseMoment(r, "from", int64(s.Node.Now().Add(-history.Span)))
 	to, badTo := parseMoment(r, "to", math.MaxInt64)
 	if err := cmp.Or(badFrom, badTo); err != nil {
@@ -65,17 +65,17 @@ func (s *server) answerHistory(w http.ResponseWriter, r *http.Request, record hi
 	}
 	outside := func(ms int64) bool { return ms < from || ms > to }
 	record.Points = slices.DeleteFunc(record.Points, func(p history.Point) bool { return outside(int64(p.At)) })
-	answer := newHistory(record)
-	answer.Marks = append(answer.Marks, slices.DeleteFunc(marks, func(m Mark) bool { return outside(m.AtMS) })...)
+	response := newHistory(record)
+	response.Marks = append(response.Marks, slices.DeleteFunc(marks, func(m Mark) bool { return outside(m.AtMS) })...)
 	if name := r.FormValue("metric"); name != "" {
-		values, known := answer.Metrics[name]
+		values, known := response.Metrics[name]
 		if !known {
-			s.fail(w, refusef(http.StatusBadRequest, "invalid metric %q: expected one of %s", name, strings.Join(slices.Sorted(maps.Keys(answer.Metrics)), ", ")))
+			s.fail(w, refusef(http.StatusBadRequest, "invalid metric %q: expected one of %s", name, strings.Join(slices.Sorted(maps.Keys(response.Metrics)), ", ")))
 			return
 		}
-		answer.Metrics = map[string][]*float64{name: values}
+		response.Metrics = map[string][]*float64{name: values}
 	}
-	s.answer(w, answer)
+	s.respond(w, response)
 }
 
 func newHistory(record history.Record) History {

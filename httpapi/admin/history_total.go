@@ -8,5 +8,5 @@ func (s *server) getTotalHistory(w http.ResponseWriter, r *http.Request) {
 	if user := callerOf(r).user; user != nil {
 		account = user.Account
 	}
-	s.answerHistory(w, r, s.History.Total(account), nil)
+	s.respondWithHistory(w, r, s.History.Total(account), nil)
 }

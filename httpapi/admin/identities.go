@@ -8,7 +8,7 @@ import (
 )
 
 // identityHandler answers a request from identities that are as new as the request.
-type identityHandler func(r *http.Request, state *iam.State) (answer any, err error)
+type identityHandler func(r *http.Request, state *iam.State) (response any, err error)
 
 // withIdentities serves a route about identities. The account of its path, if any, exists.
 func (s *server) withIdentities(handle identityHandler) http.HandlerFunc {
@@ -23,7 +23,7 @@ func (s *server) withIdentities(handle identityHandler) http.HandlerFunc {
 		return handle(r, state)
 	}
 	return func(w http.ResponseWriter, r *http.Request) {
-		answer, err := serve(r)
+		response, err := serve(r)
 		if refusal := asRefusal(err); refusal != nil && refusal.status == http.StatusForbidden {
 			requestOf(r).refuse(err)
 			return
@@ -33,7 +33,7 @@ func (s *server) withIdentities(handle identityHandler) http.HandlerFunc {
 			return
 		}
 		w.Header().Set("Cache-Control", "no-store")
-		s.answer(w, answer)
+		s.respond(w, response)
 	}
 }
 

@@ -82,17 +82,17 @@ func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	page := s.jobsFor(callerOf(r), query)
-	answer := JobPage{Jobs: make([]Job, 0, len(page.Jobs))}
+	response := JobPage{Jobs: make([]Job, 0, len(page.Jobs))}
 	for _, j := range page.Jobs {
 		job, topic := newJob(show, &j), j.Subscription.Topic
 		if isInternal(topic) && s.completeTargetJob(r, &job, &j) || !isInternal(topic) && s.Lists(r, trouble.SubjectOfTopic(topic)) {
-			answer.Jobs = append(answer.Jobs, job)
+			response.Jobs = append(response.Jobs, job)
 		}
 	}
 	if page.More {
-		answer.Next = jobID(show, page.Next)
+		response.Next = jobID(show, page.Next)
 	}
-	s.answer(w, answer)
+	s.respond(w, response)
 }
 
 // jobsFor shows a user the stretch of its account: jobs are in the order of their topics' keys.
@@ -174,15 +174,15 @@ func (s *server) manageJob(w http.ResponseWriter, r *http.Request, action string
 	}
 	if _, index, ok := s.do(w, r, command(job)); ok {
 		s.Logger.Info("job steered", "action", action, "subscription", r.PathValue("arn"), "job", job, "index", index)
-		s.answer(w, Steered{Jobs: 1})
+		s.respond(w, Steered{Jobs: 1})
 	}
 }
 
 // retryJobs makes all jobs of a subscription due now.
 func (s *server) retryJobs(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 	jobs, err := s.Node.RetryJobs(r.Context(), key)
-	if _, answered := errors.AsType[*sns.Error](err); answered {
-		s.refuseAnswer(w, err)
+	if _, responded := errors.AsType[*sns.Error](err); responded {
+		s.respondWithError(w, err)
 		return
 	}
 	if err != nil {
@@ -190,5 +190,5 @@ func (s *server) retryJobs(w http.ResponseWriter, r *http.Request, key sns.Subsc
 		return
 	}
 	s.Logger.Info("pending deliveries scheduled for immediate retry", "subscription", r.PathValue("arn"), "jobs", jobs)
-	s.answer(w, Steered{Jobs: jobs})
+	s.respond(w, Steered{Jobs: jobs})
 }

@@ -65,15 +65,15 @@ func (s *server) postMatch(w http.ResponseWriter, r *http.Request) {
 	}
 	dryRun, refusal := s.Node.TryPublish(sns.DryRunQuery{Topic: key, Entry: entry, After: after, Limit: s.fittingSubscriptions(key, after, limit)})
 	if refusal != nil {
-		s.refuseAnswer(w, refusal)
+		s.respondWithError(w, refusal)
 		return
 	}
 	forecasts := dryRun.Forecasts()
-	answer := Matches{Subscriptions: each(forecasts, func(v sns.Forecast) Match { return newMatch(show, &v) })}
+	response := Matches{Subscriptions: each(forecasts, func(v sns.Forecast) Match { return newMatch(show, &v) })}
 	if dryRun.More {
-		answer.Next = placeText(show, sns.PlaceOf(forecasts[len(forecasts)-1].ListedSubscription))
+		response.Next = placeText(show, sns.PlaceOf(forecasts[len(forecasts)-1].ListedSubscription))
 	}
-	s.answer(w, answer)
+	s.respond(w, response)
 }
 
 // makeUnique keeps a test from reporting a duplicate, which would confirm a guess at a published message.

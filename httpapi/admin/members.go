@@ -30,7 +30,7 @@ type MemberProgress struct {
 }
 
 func (s *server) getMembers(w http.ResponseWriter, _ *http.Request) {
-	s.answer(w, each(s.Node.Status().Members, newMember))
+	s.respond(w, each(s.Node.Status().Members, newMember))
 }
 
 // postMember is the handler of a change that has an address.

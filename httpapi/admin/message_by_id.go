@@ -21,13 +21,13 @@ func (s *server) deleteMessage(w http.ResponseWriter, r *http.Request) {
 	}
 	if _, index, ok := s.doOnce(w, r, sqs.DiscardMessage{Queue: queue, Sequence: found.Sequence, Body: found.Body}); ok {
 		s.Logger.Info("message deleted", "account", queue.Account, "queue", queue.Name, "message_id", id, "index", index)
-		s.answer(w, newPlace(queue, found))
+		s.respond(w, newPlace(queue, found))
 	}
 }
 
 func (s *server) getMessage(w http.ResponseWriter, r *http.Request) {
 	if found, ok := s.peekMessage(w, r, r.PathValue("id")); ok {
-		s.answer(w, newMessage(pathKey(r), found))
+		s.respond(w, newMessage(pathKey(r), found))
 	}
 }
 
@@ -69,8 +69,8 @@ func (s *server) peekMessage(w http.ResponseWriter, r *http.Request, text string
 		}
 	}
 	found, err := s.seek(r.Context(), pathKey(r), id)
-	if _, answered := errors.AsType[*sqs.Error](err); answered {
-		s.refuseAnswer(w, err)
+	if _, responded := errors.AsType[*sqs.Error](err); responded {
+		s.respondWithError(w, err)
 		return cluster.PeekedMessage{}, false
 	}
 	if errors.Is(err, errNotThere) || errors.Is(err, errNotFound) {

@@ -16,13 +16,13 @@ func (s *server) listMetadata(w http.ResponseWriter, r *http.Request) {
 	case a.filter.readsContent():
 		s.refuse(w, http.StatusBadRequest, "this route cannot search bodies or attributes: use the messages route, which requires "+actionReceive)
 	default:
-		s.answerPeek(w, r, a, newMetadata)
+		s.respondWithPeek(w, r, a, newMetadata)
 	}
 }
 
 func (s *server) getMetadata(w http.ResponseWriter, r *http.Request) {
 	if found, ok := s.peekMessage(w, r, r.PathValue("id")); ok {
-		s.answer(w, newMetadata(pathKey(r), found))
+		s.respond(w, newMetadata(pathKey(r), found))
 	}
 }
 

@@ -137,7 +137,7 @@ func (s *server) getMessages(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusBadRequest, err.Error())
 		return
 	}
-	s.answerPeek(w, r, a, func(key sqs.QueueKey, m cluster.PeekedMessage) Message {
+	s.respondWithPeek(w, r, a, func(key sqs.QueueKey, m cluster.PeekedMessage) Message {
 		message := newMessage(key, m)
 		if a.preview > 0 {
 			message.Body = fmt.Sprintf("%.*s", a.preview, message.Body) // counts characters
@@ -156,26 +156,26 @@ func (s *server) peek(ctx context.Context, queue sqs.QueueKey, a peekArguments) 
 	return page, &scanned, err
 }
 
-func (s *server) answerPeek(w http.ResponseWriter, r *http.Request, a peekArguments, show func(sqs.QueueKey, cluster.PeekedMessage) Message) {
+func (s *server) respondWithPeek(w http.ResponseWriter, r *http.Request, a peekArguments, show func(sqs.QueueKey, cluster.PeekedMessage) Message) {
 	key := pathKey(r)
 	page, scanned, err := s.peek(r.Context(), key, a)
-	if _, answered := errors.AsType[*sqs.Error](err); answered {
-		s.refuseAnswer(w, err)
+	if _, responded := errors.AsType[*sqs.Error](err); responded {
+		s.respondWithError(w, err)
 		return
 	}
 	if err != nil {
 		s.refuse(w, http.StatusServiceUnavailable, err.Error())
 		return
 	}
-	answer := MessagePage{Messages: each(page.Messages, func(m cluster.PeekedMessage) Message { return show(key, m) }), Scanned: scanned}
+	response := MessagePage{Messages: each(page.Messages, func(m cluster.PeekedMessage) Message { return show(key, m) }), Scanned: scanned}
 	if page.More {
-		answer.Next = strconv.FormatUint(page.Next, 10)
+		response.Next = strconv.FormatUint(page.Next, 10)
 	}
-	s.answer(w, answer)
+	s.respond(w, response)
 }
 
-// refuseAnswer gives an answer of the state that is an error.
-func (s *server) refuseAnswer(w http.ResponseWriter, err error) {
+// respondWithError gives an answer of the state that is an error.
+func (s *server) respondWithError(w http.ResponseWriter, err error) {
 	status, text := http.StatusConflict, err.Error()
 	if e, ok := errors.AsType[*sqs.Error](err); ok {
 		text = words.SQS(e) // operators have no use for the codes of AWS

@@ -159,7 +159,7 @@ func TestPurge(t *testing.T) {
 	call(t, handler, http.MethodPut, path, "", http.StatusMethodNotAllowed)
 }
 
-func TestTraceAnswer(t *testing.T) {
+func TestTraceResponse(t *testing.T) {
 	node := newOrdersNode()
 	node.trace = raftfsm.Trace{
 		First: 1, Exact: 2, Last: 9,

@@ -62,7 +62,7 @@ func (s *server) postPublish(w http.ResponseWriter, r *http.Request) {
 	}
 	id := uuidText(result.(sns.PublishBatchResult).Entries[0].MessageID)
 	s.Logger.Info("message published", "account", key.Account, "topic", key.Name, "message_id", id, "index", index)
-	s.answer(w, Published{MessageID: id, Index: index})
+	s.respond(w, Published{MessageID: id, Index: index})
 }
 
 // readPublication reads the body with the code of the API port, so that both take and refuse the same.

@@ -155,7 +155,7 @@ func (s *server) getQueuePage(w http.ResponseWriter, r *http.Request) {
 	page, total, next := query.page(all)
 	setPageHeaders(w, total, next)
 	metrics := s.Node.Metrics()
-	s.answer(w, each(page, func(q *trouble.Standing) ListedQueue {
+	s.respond(w, each(page, func(q *trouble.Standing) ListedQueue {
 		listed := ListedQueue{newQueue(newReading(*q.QueueCensus, &metrics, at)), q.Worst, q.HoldsDeadLetters, q.DeadLetters}
 		if q.DeadLetters > 0 && !s.Lists(r, queueTarget(q.DeadLetterTarget)) {
 			listed.DeadLetters = 0

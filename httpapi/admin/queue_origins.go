@@ -45,5 +45,5 @@ func (s *server) getOrigins(w http.ResponseWriter, r *http.Request) {
 	}
 	origins.More = total == maxCounted
 	slices.SortFunc(origins.Queues, func(a, b Origin) int { return cmp.Or(b.Messages-a.Messages, cmp.Compare(a.Name, b.Name)) })
-	s.answer(w, origins)
+	s.respond(w, origins)
 }

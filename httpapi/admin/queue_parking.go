@@ -101,7 +101,7 @@ func (s *server) getParked(w http.ResponseWriter, r *http.Request) {
 	if more {
 		page.Next = parkedCursor{ParkedCursor: groups[len(groups)-1].Cursor()}.String()
 	}
-	s.answer(w, page)
+	s.respond(w, page)
 }
 
 func checkGroupID(id string) error {
@@ -121,7 +121,7 @@ func (s *server) postPark(w http.ResponseWriter, r *http.Request) {
 	note(r, "group", park.Group)
 	if _, index, ok := s.doOnce(w, r, sqs.ParkGroup{Queue: key, GroupID: park.Group}); ok {
 		s.Logger.Info("message group parked", "account", key.Account, "queue", key.Name, "index", index)
-		s.answer(w, park)
+		s.respond(w, park)
 	}
 }
 
@@ -158,7 +158,7 @@ func (s *server) postUnpark(w http.ResponseWriter, r *http.Request) {
 	s.Logger.Info("message groups unparked",
 		"account", key.Account, "queue", key.Name, "groups", done.Unparked,
 		"head", unpark.Head, "heads_removed", done.HeadsRemoved, "index", index)
-	s.answer(w, done)
+	s.respond(w, done)
 }
 
 func (u *Unpark) command(queue sqs.QueueKey) (sqs.Command, error) {

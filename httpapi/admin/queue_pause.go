@@ -66,5 +66,5 @@ func (s *server) setPausedUntil(w http.ResponseWriter, r *http.Request, value st
 	note(r, "index", index)
 	w.Header().Set(IndexHeader, strconv.FormatUint(index, 10))
 	s.Logger.Info("queue pause changed", "account", key.Account, "queue", key.Name, "paused_until", value, "index", index)
-	s.answer(w, newPauseState(until))
+	s.respond(w, newPauseState(until))
 }

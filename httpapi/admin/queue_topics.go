@@ -39,7 +39,7 @@ func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 	}
 	key, c, show := pathKey(r), callerOf(r), s.redactor(r)
 	arn := sns.QueueARN{Region: s.Node.Settings().Region, Account: key.Account, Name: key.Name}
-	answer := QueueTopics{Topics: []QueueTopic{}}
+	response := QueueTopics{Topics: []QueueTopic{}}
 	_, topics := s.Node.Checkups()
 	for _, t := range topics {
 		topic := QueueTopic{
@@ -49,18 +49,18 @@ func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 		}
 		switch {
 		case !topic.Delivers && !topic.DeadLetters:
-			answer.Incomplete = answer.Incomplete || c.sees(topic.Account) && len(t.Routes) < t.Confirmed
+			response.Incomplete = response.Incomplete || c.sees(topic.Account) && len(t.Routes) < t.Confirmed
 		case c.user != nil && s.permitUser(r, c, serviceTarget("sns", topic.Account, topic.Name), adminapi.ActionRead) != nil:
-			answer.Withheld++
+			response.Withheld++
 		default:
-			answer.Topics = append(answer.Topics, topic)
+			response.Topics = append(response.Topics, topic)
 			for _, route := range t.Routes {
 				if route.DeadLetters == arn {
 					subscription := show.arn(sns.SubscriptionKey{Topic: t.Topic, ID: route.Subscription})
-					answer.DeadLetterSubscriptions = append(answer.DeadLetterSubscriptions, subscription)
+					response.DeadLetterSubscriptions = append(response.DeadLetterSubscriptions, subscription)
 				}
 			}
 		}
 	}
-	s.answer(w, answer)
+	s.respond(w, response)
 }

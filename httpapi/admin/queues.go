@@ -71,7 +71,7 @@ func (s *server) getQueues(w http.ResponseWriter, r *http.Request) {
 			queues = append(queues, newQueue(q))
 		}
 	}
-	s.answer(w, queues)
+	s.respond(w, queues)
 }
 
 // pathKey is the queue that the path names.
@@ -109,7 +109,7 @@ func (s *server) getQueue(w http.ResponseWriter, r *http.Request) {
 	for _, t := range d.Tags {
 		details.Tags[t.Key] = t.Value
 	}
-	s.answer(w, details)
+	s.respond(w, details)
 }
 
 // getQueueTasks answers as getRedrive does, but from this node's state, so it may be polled.
@@ -119,7 +119,7 @@ func (s *server) getQueueTasks(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusNotFound, noSuchQueue)
 		return
 	}
-	s.answer(w, each(d.Tasks, newMoveTask))
+	s.respond(w, each(d.Tasks, newMoveTask))
 }
 
 // deleteMessages is PurgeQueue, in the log as any other.
@@ -127,7 +127,7 @@ func (s *server) deleteMessages(w http.ResponseWriter, r *http.Request) {
 	key := pathKey(r)
 	if _, index, ok := s.doOnce(w, r, sqs.PurgeQueue{Queue: key}); ok {
 		s.Logger.Info("queue purged", "account", key.Account, "queue", key.Name, "index", index)
-		s.answer(w, map[string]uint64{"index": index})
+		s.respond(w, map[string]uint64{"index": index})
 	}
 }
 

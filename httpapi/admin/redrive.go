@@ -74,7 +74,7 @@ func (s *server) getRedrive(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	s.answer(w, each(result.(sqs.ListMessageMoveTasksResult).Tasks, newMoveTask))
+	s.respond(w, each(result.(sqs.ListMessageMoveTasksResult).Tasks, newMoveTask))
 }
 
 func newMoveTask(t sqs.MoveTask) MoveTask {
@@ -134,7 +134,7 @@ func (s *server) postRedrive(w http.ResponseWriter, r *http.Request) {
 		log = log.With("task", started.TaskID)
 	}
 	log.Info("move task started", "index", index)
-	s.answer(w, started)
+	s.respond(w, started)
 }
 
 // deleteRedrive cancels the active move task of a queue and answers it. What the
@@ -157,7 +157,7 @@ func (s *server) deleteRedrive(w http.ResponseWriter, r *http.Request) {
 	cancelled := tasks[0]
 	cancelled.Status, cancelled.Moved = sqs.TaskCancelling, result.(sqs.CancelMessageMoveTaskResult).Moved
 	s.Logger.Info("move task canceled", "account", source.Account, "queue", source.Name, "task", uuidText(cancelled.ID), "index", index)
-	s.answer(w, newMoveTask(cancelled))
+	s.respond(w, newMoveTask(cancelled))
 }
 
 // checkRedrive checks what the state takes for granted, and returns the
@@ -196,7 +196,7 @@ func (s *server) redriveMessage(w http.ResponseWriter, r *http.Request, text str
 	}
 	moved := result.(sqs.RedriveMessageResult)
 	s.Logger.Info("message redriven", "account", c.Source.Account, "queue", c.Source.Name, "message_id", text, "index", index)
-	s.answer(w, Redriven{MessageID: uuidText(moved.MessageID), To: keyText(moved.To), Sequence: moved.Sequence})
+	s.respond(w, Redriven{MessageID: uuidText(moved.MessageID), To: keyText(moved.To), Sequence: moved.Sequence})
 }
 
 // messageIDOf is the id under which clients know a message now; zero if its
@@ -229,7 +229,7 @@ func (s *server) do(w http.ResponseWriter, r *http.Request, c raftfsm.Command, b
 		return nil, 0, false
 	}
 	if outcome.Err != nil {
-		s.refuseAnswer(w, outcome.Err)
+		s.respondWithError(w, outcome.Err)
 		return nil, 0, false
 	}
 	return outcome.Result, outcome.Index, true

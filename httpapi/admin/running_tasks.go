@@ -28,5 +28,5 @@ func (s *server) getRunningTasks(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 	}
-	s.answer(w, tasks)
+	s.respond(w, tasks)
 }

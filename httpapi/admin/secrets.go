@@ -44,6 +44,6 @@ func (s *server) postReseal(w http.ResponseWriter, r *http.Request) {
 		s.refuseCondition(w, err)
 	default:
 		s.Logger.Info("secrets re-encrypted", "master_key", masterKey, "moved", moved)
-		s.answer(w, Resealed{SealedUnder: masterKey, Moved: moved})
+		s.respond(w, Resealed{SealedUnder: masterKey, Moved: moved})
 	}
 }

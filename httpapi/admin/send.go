@@ -53,7 +53,7 @@ func (s *server) postMessage(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	note(r, "message_id", uuidText(sent.MessageID))
-	s.answer(w, Sent{MessageID: uuidText(sent.MessageID), Duplicate: sent.Body == 0})
+	s.respond(w, Sent{MessageID: uuidText(sent.MessageID), Duplicate: sent.Body == 0})
 }
 
 // content makes a new message.

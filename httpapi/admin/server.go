@@ -225,7 +225,7 @@ func (s *server) wantJSON(next http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-func (s *server) getStatus(w http.ResponseWriter, _ *http.Request) { s.answer(w, s.status()) }
+func (s *server) getStatus(w http.ResponseWriter, _ *http.Request) { s.respond(w, s.status()) }
 
 func (s *server) status() Status {
 	status := newStatus(s.Node.Status())
@@ -240,7 +240,7 @@ func (s *server) status() Status {
 // getDigest answers with the full digest of the state as of now: equal on all nodes
 // that have applied the same entries. It walks over all queues.
 func (s *server) getDigest(w http.ResponseWriter, _ *http.Request) {
-	s.answer(w, newDigest(s.Node.FullDigest()))
+	s.respond(w, newDigest(s.Node.FullDigest()))
 }
 
 // refuseCondition says, as the API does, whether the change may yet happen.
@@ -259,7 +259,7 @@ func (s *server) refuse(w http.ResponseWriter, status int, text string) {
 	s.write(w, map[string]string{"error": text})
 }
 
-func (s *server) answer(w http.ResponseWriter, v any) {
+func (s *server) respond(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	request, guarded := w.(*request)
 	if !guarded || request.recorded { // its header is out

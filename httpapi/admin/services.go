@@ -90,7 +90,7 @@ func (s *server) Allows(r *http.Request, rule adminapi.Rule) bool {
 
 func (s *server) Decode(r *http.Request, v any) error { return decodeInto(r, v) }
 
-func (s *server) Respond(w http.ResponseWriter, v any) { s.answer(w, v) }
+func (s *server) Respond(w http.ResponseWriter, v any) { s.respond(w, v) }
 
 func (s *server) Reject(w http.ResponseWriter, status int, text string) { s.refuse(w, status, text) }
 

@@ -68,27 +68,27 @@ func (s *Session) admit(r *http.Request, route adminapi.Route) error {
 // Call runs a route. Unless they are nil, in is its body and out takes its answer: as JSON, or
 // as it is if out is a *[]byte. A refusal is a *RouteError.
 func (s *Session) Call(method, path string, in, out any) (http.Header, error) {
-	answer := newReply()
-	if err := s.run(s.port, answer, method, path, in); err != nil {
-		return answer.header, err
+	response := newReply()
+	if err := s.run(s.port, response, method, path, in); err != nil {
+		return response.header, err
 	}
 	switch out := out.(type) {
 	case nil:
 	case *[]byte:
-		*out = answer.body.Bytes()
+		*out = response.body.Bytes()
 	default:
-		if err := json.Unmarshal(answer.body.Bytes(), out); err != nil {
-			return answer.header, fmt.Errorf("decode response of %s %s: %w", method, path, err)
+		if err := json.Unmarshal(response.body.Bytes(), out); err != nil {
+			return response.header, fmt.Errorf("decode response of %s %s: %w", method, path, err)
 		}
 	}
-	return answer.header, nil
+	return response.header, nil
 }
 
 // Stream has a GET route answer to w. After an error nothing has been written.
 func (s *Session) Stream(w http.ResponseWriter, path string) error {
-	answer := newReply()
-	answer.stream = w
-	return s.run(s.port, answer, http.MethodGet, path, nil)
+	response := newReply()
+	response.stream = w
+	return s.run(s.port, response, http.MethodGet, path, nil)
 }
 
 // May tells what the rule of a route would say. It runs nothing and records nothing.
@@ -105,7 +105,7 @@ func (s *server) dryRun(route adminapi.Route) http.HandlerFunc {
 	}
 }
 
-func (s *Session) run(routes http.Handler, answer *reply, method, path string, in any) error {
+func (s *Session) run(routes http.Handler, response *reply, method, path string, in any) error {
 	var body io.Reader = http.NoBody
 	if in != nil {
 		var encoded bytes.Buffer
@@ -119,8 +119,8 @@ func (s *Session) run(routes http.Handler, answer *reply, method, path string, i
 		return &RouteError{Status: http.StatusBadRequest, Text: err.Error()}
 	}
 	r.Header.Set("Content-Type", "application/json")
-	routes.ServeHTTP(answer, s.adopt(r))
-	return answer.err()
+	routes.ServeHTTP(response, s.adopt(r))
+	return response.err()
 }
 
 // adopt makes a request the session's own. Policies and the audit log use the browser's address.
@@ -141,11 +141,11 @@ func isForwarding(header string) bool {
 
 // conclude audits a step of the console that is no route, and makes a *RouteError of its denial.
 func (s *server) conclude(r *http.Request, name string, c caller, denial error) error {
-	answer := newReply()
-	v := &request{ResponseWriter: answer, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, request: r, caller: c}
+	response := newReply()
+	v := &request{ResponseWriter: response, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, request: r, caller: c}
 	if denial != nil {
 		v.refuse(denial)
 	}
 	v.record(http.StatusOK)
-	return answer.err()
+	return response.err()
 }

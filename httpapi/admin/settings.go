@@ -10,7 +10,7 @@ import (
 )
 
 func (s *server) getSettings(w http.ResponseWriter, _ *http.Request) {
-	s.answer(w, settingValues(s.Node.Settings()))
+	s.respond(w, settingValues(s.Node.Settings()))
 }
 
 // putSetting changes a setting on all nodes and answers with all settings as
@@ -43,7 +43,7 @@ func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 	values := settingValues(settings)
 	note(r, "value", redact.URLs(values[name]))
 	s.Logger.Info("setting changed", "name", name, "value", values[name], "index", outcome.Index)
-	s.answer(w, values)
+	s.respond(w, values)
 }
 
 // checkDeliverySetting makes the checks that apply cannot (raftfsm.DeliverySettings).

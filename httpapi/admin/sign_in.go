@@ -93,7 +93,7 @@ func (s *server) postSignInCode(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if c.trusted {
-		s.answer(w, SignInCode{})
+		s.respond(w, SignInCode{})
 		return
 	}
 	if _, err := s.credentialOf(r.Context(), c.claim()); err != nil {
@@ -105,5 +105,5 @@ func (s *server) postSignInCode(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusTooManyRequests, "you have too many unused sign-in links: try again in a minute")
 		return
 	}
-	s.answer(w, SignInCode{code})
+	s.respond(w, SignInCode{code})
 }

@@ -9,5 +9,5 @@ func (s *server) getSigningCertificates(w http.ResponseWriter, _ *http.Request) 
 	for _, key := range s.Node.Settings().SigningKeys {
 		certificates[key.CertificateName()] = string(key.CertificatePEM())
 	}
-	s.answer(w, certificates)
+	s.respond(w, certificates)
 }

@@ -67,7 +67,7 @@ func (s *server) getTrace(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		s.refuse(w, http.StatusInternalServerError, err.Error())
 	default:
-		s.answer(w, NewTrace(s.traceFor(r, trace)))
+		s.respond(w, NewTrace(s.traceFor(r, trace)))
 	}
 }
 

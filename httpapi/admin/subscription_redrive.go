@@ -66,7 +66,7 @@ func (s *server) getSubscriptionRedrive(w http.ResponseWriter, _ *http.Request, 
 	if d.Redrive.Failure != 0 {
 		p.Failure = d.Redrive.Failure.String()
 	}
-	s.answer(w, p)
+	s.respond(w, p)
 }
 
 func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
@@ -101,7 +101,7 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 	}
 	if _, index, ok := s.do(w, r, command); ok {
 		s.Logger.Info("redrive started", "subscription", r.PathValue("arn"), "former", wanted.Former, "rate", wanted.Rate, "index", index)
-		s.answer(w, Committed{Index: index})
+		s.respond(w, Committed{Index: index})
 	}
 }
 
@@ -168,6 +168,6 @@ func destinationOf(arn string) adminapi.Target {
 func (s *server) deleteSubscriptionRedrive(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 	if _, index, ok := s.do(w, r, sns.StopRedrive{Subscription: key}); ok {
 		s.Logger.Info("redrive canceled", "subscription", r.PathValue("arn"), "index", index)
-		s.answer(w, Committed{Index: index})
+		s.respond(w, Committed{Index: index})
 	}
 }

@@ -132,7 +132,7 @@ func (s *server) setPaused(paused bool) subscriptionHandler {
 	return func(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 		if _, index, ok := s.do(w, r, sns.PauseSubscription{Subscription: key, Paused: paused}); ok {
 			s.Logger.Info("subscription changed", "subscription", r.PathValue("arn"), "paused", paused, "index", index)
-			s.answer(w, Paused{Paused: paused})
+			s.respond(w, Paused{Paused: paused})
 		}
 	}
 }
@@ -151,5 +151,5 @@ func (s *server) resumeAll(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusServiceUnavailable, fmt.Sprintf("%d resumed; repeat the request to resume the rest: %v", resumed, err))
 		return
 	}
-	s.answer(w, Resumed{Subscriptions: resumed})
+	s.respond(w, Resumed{Subscriptions: resumed})
 }

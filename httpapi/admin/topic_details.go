@@ -41,7 +41,7 @@ func (s *server) getTopic(w http.ResponseWriter, r *http.Request) {
 	for _, t := range askTopics[sns.ListTagsForResourceResult](s.Node, sns.ListTagsForResource{Topic: key}).Tags {
 		details.Tags[t.Key] = t.Value
 	}
-	s.answer(w, details)
+	s.respond(w, details)
 }
 
 func (s *server) subscriptionSettings(key sns.SubscriptionKey) SubscriptionSettings {
@@ -63,6 +63,6 @@ func (s *server) subscriptionSettings(key sns.SubscriptionKey) SubscriptionSetti
 // askTopics gives an empty answer about what is damaged, or has gone since it was found.
 func askTopics[R sns.Result](node Node, q sns.Read) R {
 	result, _ := node.AskTopics(q)
-	answer, _ := result.(R)
-	return answer
+	response, _ := result.(R)
+	return response
 }

@@ -63,7 +63,7 @@ func (s *server) getTopics(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	setPageHeaders(w, total, next)
-	s.answer(w, topics)
+	s.respond(w, topics)
 }
 
 // jobsByTopic adds up the protocols of each topic.
@@ -125,18 +125,18 @@ func (s *server) getSubscriptions(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	settings := s.Node.Settings()
-	answer := TopicSubscriptions{Topic: newTopic(show, census, s.jobsByTopic()[key]), Subscriptions: []Subscription{}}
+	response := TopicSubscriptions{Topic: newTopic(show, census, s.jobsByTopic()[key]), Subscriptions: []Subscription{}}
 	for _, sub := range page.Subscriptions {
 		shown := s.newSubscription(show, &settings, sub)
 		if !callerOf(r).isOperator() {
 			shown.Token = "" // it would confirm in the name of the endpoint's owner
 		}
-		answer.Subscriptions = append(answer.Subscriptions, shown)
+		response.Subscriptions = append(response.Subscriptions, shown)
 	}
 	if page.More {
-		answer.Next = placeText(show, sns.PlaceOf(page.Subscriptions[len(page.Subscriptions)-1]))
+		response.Next = placeText(show, sns.PlaceOf(page.Subscriptions[len(page.Subscriptions)-1]))
 	}
-	s.answer(w, answer)
+	s.respond(w, response)
 }
 
 // placeText is what a page of subscriptions goes on behind.
@@ -167,5 +167,5 @@ func (s *server) postSigningKey(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.Logger.Info("signing key added", "certificate", name)
-	s.answer(w, map[string]string{"certificate": name})
+	s.respond(w, map[string]string{"certificate": name})
 }

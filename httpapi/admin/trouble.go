@@ -34,16 +34,16 @@ func (s *server) getTrouble(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusBadRequest, err.Error())
 		return
 	}
-	answer := func(w http.ResponseWriter, r *http.Request) {
+	response := func(w http.ResponseWriter, r *http.Request) {
 		selection := s.examine(r.FormValue("fresh") == "true").Select(query)
 		s.withholdDetails(r, selection.Findings)
-		s.answer(w, selection)
+		s.respond(w, selection)
 	}
 	if query.About(trouble.Subject{Type: trouble.NodeSubject}) && r.FormValue("only") != "advice" {
-		answer(w, r)
+		response(w, r)
 		return
 	}
-	s.whenReady(answer)(w, r)
+	s.whenReady(response)(w, r)
 }
 
 func (s *server) troubleQuery(r *http.Request) (q trouble.Query, err error) {

@@ -36,9 +36,9 @@ func (s *site) askForCode() *page {
 
 func (s *site) signInLink() string {
 	s.t.Helper()
-	var answer admin.SignInCode
-	s.must(json.Unmarshal([]byte(s.askForCode().want(200).HTML), &answer))
-	return "/sign-in?code=" + answer.Code
+	var response admin.SignInCode
+	s.must(json.Unmarshal([]byte(s.askForCode().want(200).HTML), &response))
+	return "/sign-in?code=" + response.Code
 }
 
 func TestSignInLeadsBackToTheLink(t *testing.T) {

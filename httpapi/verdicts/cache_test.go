@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/policy"
 )
 
-// TestCacheChangesNoAnswer has enough subjects for many to share a slot.
-func TestCacheChangesNoAnswer(t *testing.T) {
+// TestCacheChangesNoResponse has enough subjects for many to share a slot.
+func TestCacheChangesNoResponse(t *testing.T) {
 	d, err := policy.Parse(`{"Statement":[
 		{"Effect":"Allow","Principal":"*","Action":"sqs:Send*","Resource":["*1","*2"]},
 		{"Effect":"Deny","Principal":"*","Action":"*","Condition":{"StringEquals":{"a:a":"1","a:b":"1"}}}]}`)

@@ -172,9 +172,9 @@ func TestDoctorWithoutASubcommandRunsAllChecks(t *testing.T) {
 
 func TestStatusOfOtherNodes(t *testing.T) {
 	for _, tt := range []struct {
-		name, answer string
-		status, exit int
-		want         []string
+		name, response string
+		status, exit   int
+		want           []string
 	}{
 		{"older", `{"node":"n1","ready":true,"members":[{"name":"n2"}]}`, 200, 0, []string{"node n2: member-down", "older version"}},
 		{"not ready", `{"node":"n1"}`, 200, cmdutil.ExitNo, []string{"node n1: not-ready", "not checked: none of the queried nodes is ready"}},
@@ -183,7 +183,7 @@ func TestStatusOfOtherNodes(t *testing.T) {
 		mux := http.NewServeMux()
 		mux.HandleFunc("/status", func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(tt.status)
-			fmt.Fprint(w, tt.answer)
+			fmt.Fprint(w, tt.response)
 		})
 		node := httptest.NewServer(mux)
 		got := command(t, tt.exit, "status", "--admin", node.URL)

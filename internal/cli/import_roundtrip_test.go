@@ -173,13 +173,13 @@ func TestOnlyAnImportMaySendWhatATopicCanDeliver(t *testing.T) {
 		}
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, queue, strings.NewReader(form.Encode()))
 		request.Header.Set(export.ImportHeader, tt.header)
-		response, err := http.DefaultClient.Do(request)
+		resp, err := http.DefaultClient.Do(request)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var answer strings.Builder
-		response.Write(&answer)
-		expectMentions(t, answer.String(), tt.want)
+		var response strings.Builder
+		resp.Write(&response)
+		expectMentions(t, response.String(), tt.want)
 	}
 }
 

@@ -61,13 +61,13 @@ func expectStoredBodies(t *testing.T, s *served, want ...string) {
 }
 
 // watchBatches returns the URL of a proxy that shows f each answer to a batch, counted from 1.
-func watchBatches(t *testing.T, s *served, f func(n int32, answer *http.Response)) string {
+func watchBatches(t *testing.T, s *served, f func(n int32, response *http.Response)) string {
 	api, _ := url.Parse(s.API)
 	proxy := httputil.NewSingleHostReverseProxy(api)
 	var batches atomic.Int32
-	proxy.ModifyResponse = func(answer *http.Response) error {
-		if answer.Request.Header.Get("X-Amz-Target") == "AmazonSQS.SendMessageBatch" {
-			f(batches.Add(1), answer)
+	proxy.ModifyResponse = func(response *http.Response) error {
+		if response.Request.Header.Get("X-Amz-Target") == "AmazonSQS.SendMessageBatch" {
+			f(batches.Add(1), response)
 		}
 		return nil
 	}
@@ -88,12 +88,12 @@ func TestImportGoesOn(t *testing.T) {
 	file := saveExport(t, exportHead+first+queueLines("b.fifo", bodies...)+exportEnd)
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	proxy := watchBatches(t, s, func(n int32, answer *http.Response) {
+	proxy := watchBatches(t, s, func(n int32, response *http.Response) {
 		switch n {
 		case 2:
 			interrupt()
 		case 5: // the FIFO queue has taken it, and the import never learns that
-			answer.StatusCode = http.StatusForbidden
+			response.StatusCode = http.StatusForbidden
 		}
 	})
 	var said strings.Builder
@@ -156,7 +156,7 @@ func TestImportSignsAsTheEnvironmentSays(t *testing.T) {
 	s := serve(t, t.TempDir())
 	lines := exportHead + queueLines("own", "one") + strings.ReplaceAll(queueLines("guest", "two"), "000000000000", "111111111111") + exportEnd
 	var signed lockedBuffer
-	proxy := watchBatches(t, s, func(_ int32, answer *http.Response) { answer.Request.Header.Write(&signed) })
+	proxy := watchBatches(t, s, func(_ int32, response *http.Response) { response.Request.Header.Write(&signed) })
 	t.Setenv("AWS_REGION", "eu-north-1")
 	setAWSKey(t, "222222222222")
 	command(t, 0, "import", saveExport(t, lines), "--endpoint", proxy)

@@ -32,7 +32,7 @@ func TestDeliveryTroubleIsReported(t *testing.T) {
 func storyLostDeliveries(s *story) {
 	h, arn := s.confirmedWebhook("RedrivePolicy", "{}")
 	s.doctor(0)
-	h.answer(http.StatusNotFound, "")
+	h.respond(http.StatusNotFound, "")
 	for range 20 {
 		s.publish("m")
 	}
@@ -51,7 +51,7 @@ func storyLostDeliveries(s *story) {
 
 func storyOpenBreaker(s *story) {
 	h, arn := s.confirmedWebhook()
-	h.answer(http.StatusServiceUnavailable, "")
+	h.respond(http.StatusServiceUnavailable, "")
 	for range 5 {
 		s.publish("m")
 	}

@@ -29,7 +29,7 @@ func TestMemberAndDrainCommands(t *testing.T) {
 	)
 	for _, tt := range []struct {
 		line, status, request string
-		answers               []string // the last is repeated
+		responses             []string // the last is repeated
 		code                  int
 		want                  string
 	}{
@@ -71,14 +71,14 @@ func TestMemberAndDrainCommands(t *testing.T) {
 					t.Errorf("got request %q, want %q", got, tt.request)
 					return
 				}
-				answer := tt.answers[min(int(asked.Add(1)), len(tt.answers))-1]
-				if answer == interrupt {
+				response := tt.responses[min(int(asked.Add(1)), len(tt.responses))-1]
+				if response == interrupt {
 					cancel()
-					answer = waiting
+					response = waiting
 				}
-				status, _ := strconv.Atoi(answer[:3])
+				status, _ := strconv.Atoi(response[:3])
 				w.WriteHeader(status)
-				fmt.Fprint(w, answer[4:])
+				fmt.Fprint(w, response[4:])
 			}))
 			defer server.Close()
 			var said strings.Builder

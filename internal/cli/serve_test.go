@@ -241,12 +241,12 @@ func TestPortInUse(t *testing.T) {
 }
 
 // At a stop, parked polls get an empty answer, soon, and their connections end.
-func TestStopAnswersParkedPolls(t *testing.T) {
+func TestStopRespondsToWaitingPolls(t *testing.T) {
 	t.Parallel()
 	const polls = 50
 	s := serve(t, t.TempDir())
 	queue := createQueue(t, s, "quiet", nil)
-	answers := make(chan error, polls)
+	responses := make(chan error, polls)
 	for range polls {
 		go func() {
 			out, err := s.SQS.ReceiveMessage(context.Background(),
@@ -254,7 +254,7 @@ func TestStopAnswersParkedPolls(t *testing.T) {
 			if err == nil && len(out.Messages) > 0 {
 				t.Errorf("got %d messages, want none", len(out.Messages))
 			}
-			answers <- err
+			responses <- err
 		}()
 	}
 	waitForPolls(t, s, polls)
@@ -262,7 +262,7 @@ func TestStopAnswersParkedPolls(t *testing.T) {
 		t.Errorf("got exit %d, want 0", code)
 	}
 	for range polls {
-		if err := <-answers; err != nil {
+		if err := <-responses; err != nil {
 			t.Errorf("parked poll: got %v, want an empty answer", err)
 		}
 	}

@@ -40,7 +40,7 @@ func testRestoredCopy(s *story) {
 	hook.handle(func(http.ResponseWriter, *http.Request) { <-release })
 	s.publish("undelivered")
 	next(s, hook.posts)
-	hook.answer(http.StatusOK, "")
+	hook.respond(http.StatusOK, "")
 
 	file, data := filepath.Join(t.TempDir(), "a backup"), filepath.Join(t.TempDir(), "new", "my data")
 	command(t, 0, "snapshot", "save", file, "--admin", old.Admin)

@@ -76,7 +76,7 @@ func storyConfirmedInHandler(s *story) {
 	})
 	arn := s.subscribe("http", h.URL)
 	s.equal("confirmed", s.confirm(next(s, h.posts).envelope.Token), arn)
-	h.answer(http.StatusOK, "")
+	h.respond(http.StatusOK, "")
 	close(confirmed)
 	s.settle()
 	s.publish("m")
@@ -86,7 +86,7 @@ func storyConfirmedInHandler(s *story) {
 
 func storyOneConfirms(s *story) {
 	bad := newWebhook(s.T)
-	bad.answer(http.StatusInternalServerError, "")
+	bad.respond(http.StatusInternalServerError, "")
 	s.subscribe("http", bad.URL, "DeliveryPolicy", retries(1, 1))
 	good, _ := s.confirmedWebhook()
 	s.publish("one")
@@ -104,7 +104,7 @@ func retries(n, seconds int) string {
 func storyLateServer(s *story) {
 	h := newWebhook(s.T)
 	h.handle(func(w http.ResponseWriter, r *http.Request) {
-		h.answer(http.StatusOK, "")
+		h.respond(http.StatusOK, "")
 		breakOff(w, r)
 	})
 	arn := s.subscribe("http", h.URL)
@@ -165,7 +165,7 @@ func storyCredentials(s *story) {
 
 func storyNoChallenge(s *story) {
 	h := newWebhook(s.T)
-	h.answer(http.StatusUnauthorized, "")
+	h.respond(http.StatusUnauthorized, "")
 	s.subscribe("http", withUser(h.URL, "user:sesame"))
 	s.settle()
 	s.equal("attempts", len(h.posts), 1)
@@ -201,7 +201,7 @@ func storyFiltered(s *story) {
 func storyFailsOnPurpose(s *story) {
 	h, _ := s.confirmedWebhook()
 	h.handle(func(w http.ResponseWriter, _ *http.Request) {
-		h.answer(http.StatusOK, "")
+		h.respond(http.StatusOK, "")
 		w.WriteHeader(http.StatusInternalServerError)
 	})
 	s.publish("m")
@@ -213,7 +213,7 @@ func storyFailsOnPurpose(s *story) {
 
 func storyForbidden(s *story) {
 	h, _ := s.confirmedWebhook()
-	h.answer(http.StatusForbidden, "CSRF token missing")
+	h.respond(http.StatusForbidden, "CSRF token missing")
 	s.publish("m")
 	s.equal("dead letters", s.deadLetters(), 1)
 	s.equal("attempts", h.notifications(), 1)
@@ -238,7 +238,7 @@ func storyEndpointGone(s *story) {
 
 func storyMissingDeadLetterQueue(s *story) {
 	h, _ := s.confirmedWebhook("RedrivePolicy", redrivePolicy("missing"))
-	h.answer(http.StatusNotFound, "")
+	h.respond(http.StatusNotFound, "")
 	for range 4 {
 		s.publish("m")
 	}
@@ -250,7 +250,7 @@ func storyMissingDeadLetterQueue(s *story) {
 
 func storyDeadLetter(s *story) {
 	h, _ := s.confirmedWebhook()
-	h.answer(http.StatusGone, "")
+	h.respond(http.StatusGone, "")
 	s.publishInput(&sns.PublishInput{
 		Message: new(`{"default":"d","http":"for the hook","sqs":"for queues"}`), MessageStructure: new("json"), Subject: new("s"),
 	})

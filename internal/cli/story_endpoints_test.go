@@ -33,7 +33,7 @@ type posted struct {
 
 func newWebhook(t *testing.T) *webhook {
 	h := &webhook{posts: make(chan posted, maxArrivals)}
-	h.answer(http.StatusOK, "")
+	h.respond(http.StatusOK, "")
 	h.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		handler := *h.handler.Load() // first: whoever sees the post may change the next answer
 		body, _ := io.ReadAll(r.Body)
@@ -48,7 +48,7 @@ func newWebhook(t *testing.T) *webhook {
 
 func (h *webhook) handle(f http.HandlerFunc) { h.handler.Store(&f) }
 
-func (h *webhook) answer(status int, body string) {
+func (h *webhook) respond(status int, body string) {
 	h.handle(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)
 		_, _ = io.WriteString(w, body)

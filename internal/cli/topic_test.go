@@ -24,16 +24,16 @@ func snsCall(t *testing.T, s *served, action string, pairs ...string) string {
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	request.Header.Set("Authorization", "AWS4-HMAC-SHA256 Credential=any/20260101/us-east-1/sns/aws4_request, SignedHeaders=host, Signature=0")
-	response, err := http.DefaultClient.Do(request)
+	resp, err := http.DefaultClient.Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		t.Fatalf("%s: %s, %v: %s", action, response.Status, err, answer)
+	defer resp.Body.Close()
+	response, err := io.ReadAll(resp.Body)
+	if err != nil || resp.StatusCode != http.StatusOK {
+		t.Fatalf("%s: %s, %v: %s", action, resp.Status, err, response)
 	}
-	return string(answer)
+	return string(response)
 }
 
 const testTopicARN = "arn:aws:sns:us-east-1:000000000000:orders"

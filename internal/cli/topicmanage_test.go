@@ -36,7 +36,7 @@ func TestManagingDeliveries(t *testing.T) {
 
 func testRetryAndDrop(s *story) {
 	h, arn := s.confirmedWebhook("DeliveryPolicy", retries(1, 3000))
-	h.answer(http.StatusServiceUnavailable, "back soon")
+	h.respond(http.StatusServiceUnavailable, "back soon")
 	for i := range 4 {
 		s.publish(fmt.Sprint(i))
 	}
@@ -48,7 +48,7 @@ func testRetryAndDrop(s *story) {
 	s.equal("metric", s.metric("jobs"), "4")
 	s.equal("counted in /status", decode[admin.Status](s, s.look("/status")).Totals.JobsWaiting >= 4, true)
 
-	h.answer(http.StatusOK, "")
+	h.respond(http.StatusOK, "")
 	s.run(0, "drop", jobs[0].ID)
 	s.contains(s.run(1, "drop", jobs[0].ID), "there is no such pending delivery")
 	s.run(0, "retry", jobs[2].ID)
@@ -91,7 +91,7 @@ func testRunningJob(s *story) {
 
 func testSubscriptionRedrive(s *story) {
 	h, arn := s.confirmedWebhook()
-	h.answer(http.StatusNotFound, "")
+	h.respond(http.StatusNotFound, "")
 	refused := map[string]bool{}
 	for range 4 {
 		s.publish("m")
@@ -99,7 +99,7 @@ func testSubscriptionRedrive(s *story) {
 	}
 	s.settle()
 	send(s.T, s.broker, s.name, "somebody else's")
-	h.answer(http.StatusOK, "")
+	h.respond(http.StatusOK, "")
 	began := time.Now()
 	s.contains(s.run(0, "redrive", arn, "--rate", "2"), "4 moved\n")
 	s.equal("slowed by the rate", time.Since(began) > 900*time.Millisecond, true)
@@ -112,7 +112,7 @@ func testSubscriptionRedrive(s *story) {
 
 func testCancelledRedrive(s *story) {
 	h, arn := s.confirmedWebhook()
-	h.answer(http.StatusNotFound, "")
+	h.respond(http.StatusNotFound, "")
 	s.publish("m")
 	s.settle()
 	s.run(0, "pause", arn) // which keeps the redrive from ending
@@ -127,8 +127,8 @@ func testCancelledRedrive(s *story) {
 func testRedriveFromPredecessor(s *story) {
 	wrong, old := s.confirmedWebhook()
 	neighbour, _ := s.confirmedWebhook()
-	wrong.answer(http.StatusNotFound, "")
-	neighbour.answer(http.StatusNotFound, "")
+	wrong.respond(http.StatusNotFound, "")
+	neighbour.respond(http.StatusNotFound, "")
 	s.publish("m")
 	s.settle()
 	right, arn := s.confirmedWebhook()
@@ -165,7 +165,7 @@ func testDroppedJobsAreLogged(s *story) {
 
 func testOpenBreakerIsShown(s *story) {
 	h, arn := s.confirmedWebhook("DeliveryPolicy", retries(1, 3000))
-	h.answer(http.StatusServiceUnavailable, "")
+	h.respond(http.StatusServiceUnavailable, "")
 	for n := uint32(1); n <= 5; n++ {
 		s.publish("m")
 		s.await("the failure", func() bool { return s.subscription(arn).Failures == n })
@@ -212,14 +212,14 @@ func testRefusedAddress(s *story) {
 
 // A follower that has not applied the start yet still tells of the redrive before.
 func TestRedriveAtNodeThatIsBehind(t *testing.T) {
-	answers := []string{`{"index":7}`, `{"applied":6,"moved":99}`, `{"applied":7,"running":true}`, `{"applied":8,"moved":2,"failure":"gone"}`}
+	responses := []string{`{"index":7}`, `{"applied":6,"moved":99}`, `{"applied":7,"running":true}`, `{"applied":8,"moved":2,"failure":"gone"}`}
 	var asked atomic.Int32
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !strings.HasSuffix(r.URL.Path, "/redrive") {
 			http.NotFound(w, r)
 			return
 		}
-		_, _ = fmt.Fprint(w, answers[asked.Add(1)-1])
+		_, _ = fmt.Fprint(w, responses[asked.Add(1)-1])
 	}))
 	defer node.Close()
 	got := command(t, 1, "topic", "redrive", testTopicARN+noSubscription, "--admin", node.URL)

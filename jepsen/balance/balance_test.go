@@ -75,17 +75,17 @@ func ask(t *testing.T, url string, n int) map[string]int {
 	t.Helper()
 	counts := map[string]int{}
 	for range n {
-		response, err := http.Post(url, "text/plain", strings.NewReader("body"))
+		resp, err := http.Post(url, "text/plain", strings.NewReader("body"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		answer, err := io.ReadAll(response.Body)
+		response, err := io.ReadAll(resp.Body)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = response.Body.Close()
-		name, rest, _ := strings.Cut(string(answer), " ")
-		if response.StatusCode == http.StatusOK && rest != strings.TrimPrefix(url, "http://")+" body" {
+		_ = resp.Body.Close()
+		name, rest, _ := strings.Cut(string(response), " ")
+		if resp.StatusCode == http.StatusOK && rest != strings.TrimPrefix(url, "http://")+" body" {
 			t.Errorf("got %q, want the host that the client asked and its body", rest)
 		}
 		counts[name]++
@@ -116,16 +116,16 @@ func TestRequestsGoAround(t *testing.T) {
 // gateway.
 func expectRefusal(t *testing.T, url string, status int) {
 	t.Helper()
-	response, err := http.Get(url)
+	resp, err := http.Get(url)
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer, err := io.ReadAll(response.Body)
-	if err = errors.Join(err, response.Body.Close()); err != nil {
+	response, err := io.ReadAll(resp.Body)
+	if err = errors.Join(err, resp.Body.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if response.StatusCode != status || !strings.HasPrefix(string(answer), "<html>") {
-		t.Errorf("got %s %q, want %d in HTML", response.Status, answer, status)
+	if resp.StatusCode != status || !strings.HasPrefix(string(response), "<html>") {
+		t.Errorf("got %s %q, want %d in HTML", resp.Status, response, status)
 	}
 }
 
@@ -160,7 +160,7 @@ func TestOtherPortsOfTheNodes(t *testing.T) {
 	}
 }
 
-func TestOtherPortsAnswerWhileNoneIsReady(t *testing.T) {
+func TestOtherPortsRespondWhileNoneIsReady(t *testing.T) {
 	a, otherA := newBackend(t, "a"), newBackend(t, "other")
 	a.unready.Store(true)
 	balancer, _ := serveBalancer(t, 0, a.URL)

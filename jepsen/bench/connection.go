@@ -11,12 +11,12 @@ import (
 	"time"
 )
 
-// errAnswer says that the other side does not speak the part of HTTP/1.1 that
+// errResponse says that the other side does not speak the part of HTTP/1.1 that
 // this client knows: answers with a Content-Length.
-var errAnswer = errors.New("malformed response")
+var errResponse = errors.New("malformed response")
 
-// maxAnswer bounds the answers that are accepted, in bytes.
-const maxAnswer = 16 << 20
+// maxResponse bounds the answers that are accepted, in bytes.
+const maxResponse = 16 << 20
 
 // client sends requests to one endpoint, one at a time.
 type client interface {
@@ -95,16 +95,16 @@ func (c *connection) roundTrip(ctx context.Context, request []byte) (status int,
 		c.close()
 		return 0, nil, fmt.Errorf("write request: %w", err)
 	}
-	status, body, last, err := c.readAnswer()
+	status, body, last, err := c.readResponse()
 	if err != nil || last {
 		c.close()
 	}
 	return status, body, err
 }
 
-// readAnswer reads one answer. last says that the other side closes the
+// readResponse reads one answer. last says that the other side closes the
 // connection after it.
-func (c *connection) readAnswer() (status int, body []byte, last bool, err error) {
+func (c *connection) readResponse() (status int, body []byte, last bool, err error) {
 	filled, headEnd := 0, -1
 	for headEnd < 0 {
 		n, err := c.read(filled)
@@ -130,7 +130,7 @@ func (c *connection) readAnswer() (status int, body []byte, last bool, err error
 		filled += n
 	}
 	if filled > end {
-		return 0, nil, true, fmt.Errorf("%w: %d bytes too many", errAnswer, filled-end)
+		return 0, nil, true, fmt.Errorf("%w: %d bytes too many", errResponse, filled-end)
 	}
 	c.head = c.buffer[:headEnd]
 	return status, c.buffer[headEnd:end], last, nil
@@ -140,8 +140,8 @@ func (c *connection) readAnswer() (status int, body []byte, last bool, err error
 // full.
 func (c *connection) read(filled int) (int, error) {
 	if filled == len(c.buffer) {
-		if filled >= maxAnswer {
-			return 0, fmt.Errorf("%w: more than %d bytes", errAnswer, maxAnswer)
+		if filled >= maxResponse {
+			return 0, fmt.Errorf("%w: more than %d bytes", errResponse, maxResponse)
 		}
 		c.buffer = append(c.buffer, make([]byte, filled)...)
 	}
@@ -159,7 +159,7 @@ func (c *connection) read(filled int) (int, error) {
 func parseHead(head []byte) (status, length int, last bool, err error) {
 	const statusAt = len("HTTP/1.1 ")
 	if len(head) < statusAt+3 || !bytes.HasPrefix(head, []byte("HTTP/1.1 ")) {
-		return 0, 0, false, fmt.Errorf("%w: no status line", errAnswer)
+		return 0, 0, false, fmt.Errorf("%w: no status line", errResponse)
 	}
 	if status, err = number(head[statusAt : statusAt+3]); err != nil {
 		return 0, 0, false, err
@@ -183,7 +183,7 @@ func parseHead(head []byte) (status, length int, last bool, err error) {
 		}
 	}
 	if length < 0 {
-		return 0, 0, false, fmt.Errorf("%w: no Content-Length", errAnswer)
+		return 0, 0, false, fmt.Errorf("%w: no Content-Length", errResponse)
 	}
 	return status, length, last, nil
 }
@@ -203,12 +203,12 @@ func header(b []byte, name string) ([]byte, bool) {
 
 func number(b []byte) (int, error) {
 	if len(b) == 0 || len(b) > 9 {
-		return 0, fmt.Errorf("%w: bad number", errAnswer)
+		return 0, fmt.Errorf("%w: bad number", errResponse)
 	}
 	n := 0
 	for _, c := range b {
 		if c < '0' || c > '9' {
-			return 0, fmt.Errorf("%w: bad number", errAnswer)
+			return 0, fmt.Errorf("%w: bad number", errResponse)
 		}
 		n = 10*n + int(c-'0')
 	}

@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// answering serves one connection at a time: each request gets the next of the
+// responding serves one connection at a time: each request gets the next of the
 // answers, written in the given pieces.
-func answering(t *testing.T, answers ...[]string) *connection {
+func responding(t *testing.T, responses ...[]string) *connection {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -27,16 +27,16 @@ func answering(t *testing.T, answers ...[]string) *connection {
 				return
 			}
 			in := bufio.NewReader(conn)
-			for len(answers) > 0 {
+			for len(responses) > 0 {
 				if _, err := http.ReadRequest(in); err != nil {
 					break
 				}
-				for _, piece := range answers[0] {
+				for _, piece := range responses[0] {
 					conn.Write([]byte(piece))
 					time.Sleep(time.Millisecond) // so that the pieces arrive apart
 				}
-				last := strings.Contains(strings.Join(answers[0], ""), "close")
-				answers = answers[1:]
+				last := strings.Contains(strings.Join(responses[0], ""), "close")
+				responses = responses[1:]
 				if last {
 					break
 				}
@@ -51,9 +51,9 @@ func answering(t *testing.T, answers ...[]string) *connection {
 
 var get = []byte("GET / HTTP/1.1\r\nHost: x\r\n\r\n")
 
-func TestRoundTripReadsAnswersInPieces(t *testing.T) {
+func TestRoundTripReadsResponsesInPieces(t *testing.T) {
 	long := strings.Repeat("y", 100_000)
-	c := answering(t,
+	c := responding(t,
 		[]string{"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello"},
 		[]string{"HTTP/1.1 40", "3 Forbidden\r\ncontent-length:  2 \r\nX: y\r\n\r", "\nn", "o"},
 		[]string{"HTTP/1.1 200 OK\r\nA: b\r\nContent-Length: 100000\r\nConnection: keep-alive\r\n\r\n", long[:5], long[5:]},
@@ -72,25 +72,25 @@ func TestRoundTripReadsAnswersInPieces(t *testing.T) {
 }
 
 func TestRoundTripRefusesWhatItCannotFrame(t *testing.T) {
-	for _, answer := range []string{
+	for _, response := range []string{
 		"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
 		"SSH-2.0-server\r\n\r\n",
 		"HTTP/1.1 20x OK\r\nContent-Length: 0\r\n\r\n",
 		"HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",
 		"HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nab",
 	} {
-		c := answering(t, []string{answer})
-		if _, _, err := c.roundTrip(t.Context(), get); !errors.Is(err, errAnswer) {
-			t.Errorf("%q: got %v", answer, err)
+		c := responding(t, []string{response})
+		if _, _, err := c.roundTrip(t.Context(), get); !errors.Is(err, errResponse) {
+			t.Errorf("%q: got %v", response, err)
 		}
 		if c.conn != nil {
-			t.Errorf("%q: the connection is kept", answer)
+			t.Errorf("%q: the connection is kept", response)
 		}
 	}
 }
 
 func TestRoundTripDialsAgainAfterTheConnectionBroke(t *testing.T) {
-	c := answering(t,
+	c := responding(t,
 		[]string{"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nclose"}, // and breaks
 		[]string{"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"},
 	)

@@ -15,8 +15,8 @@ import (
 // EchoCommand is the hidden subcommand of holdfast that calls Echo.
 const EchoCommand = "bench-echo"
 
-// echoAnswer is what the echo server says to one call.
-type echoAnswer struct {
+// echoResponse is what the echo server says to one call.
+type echoResponse struct {
 	contentType []byte
 	headers     [][2][]byte
 	body        []byte
@@ -24,7 +24,7 @@ type echoAnswer struct {
 
 // echoServer answers each call with what it was told to.
 type echoServer struct {
-	answers [calls]atomic.Pointer[echoAnswer]
+	responses [calls]atomic.Pointer[echoResponse]
 }
 
 // Echo serves the floor on a free port of the loopback until ctx ends. The first
@@ -61,11 +61,11 @@ func (e *echoServer) handle(ctx *fasthttp.RequestCtx) {
 	if len(agent) > 0 {
 		n = int(agent[len(agent)-1]) - firstCall
 	}
-	if n < 0 || n >= len(e.answers) || e.answers[n].Load() == nil {
+	if n < 0 || n >= len(e.responses) || e.responses[n].Load() == nil {
 		ctx.SetStatusCode(fasthttp.StatusNotFound)
 		return
 	}
-	a := e.answers[n].Load()
+	a := e.responses[n].Load()
 	ctx.Response.Header.SetContentTypeBytes(a.contentType)
 	for _, h := range a.headers {
 		ctx.Response.Header.SetBytesKV(h[0], h[1])
@@ -77,11 +77,11 @@ func (e *echoServer) handle(ctx *fasthttp.RequestCtx) {
 func (e *echoServer) learn(ctx *fasthttp.RequestCtx) {
 	path := ctx.Path()
 	head, body, ok := bytes.Cut(ctx.PostBody(), []byte("\r\n\r\n"))
-	if len(path) != 2 || path[1] < firstCall || int(path[1]-firstCall) >= len(e.answers) || !ok {
+	if len(path) != 2 || path[1] < firstCall || int(path[1]-firstCall) >= len(e.responses) || !ok {
 		ctx.SetStatusCode(fasthttp.StatusBadRequest)
 		return
 	}
-	a := &echoAnswer{body: bytes.Clone(body)}
+	a := &echoResponse{body: bytes.Clone(body)}
 	for line := range bytes.SplitSeq(head, []byte("\r\n")) {
 		name, value, ok := bytes.Cut(line, []byte(": "))
 		switch {
@@ -94,5 +94,5 @@ func (e *echoServer) learn(ctx *fasthttp.RequestCtx) {
 			a.headers = append(a.headers, [2][]byte{bytes.Clone(name), bytes.Clone(value)})
 		}
 	}
-	e.answers[path[1]-firstCall].Store(a)
+	e.responses[path[1]-firstCall].Store(a)
 }

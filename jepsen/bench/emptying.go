@@ -47,11 +47,11 @@ func (r *BacklogRun) empty(ctx context.Context, t *target, node *fault.Node, o O
 		return err
 	}
 	watched, took, err := probe(ctx, other, o, func() error {
-		answered, err := t.call(ctx, o, c)
+		responded, err := t.call(ctx, o, c)
 		if err != nil {
 			return err
 		}
-		e.Answer = milliseconds(answered)
+		e.Answer = milliseconds(responded)
 		e.Left, err = awaitSpace(ctx, segments, before/10)
 		return err
 	})
@@ -99,9 +99,9 @@ func (t *target) call(ctx context.Context, o Options, c call) (time.Duration, er
 	r := newRequest(t.endpoints[0].Host, o.Protocol, c)
 	s := shape{protocol: o.Protocol, queueURL: t.queues[0]}
 	start := time.Now()
-	status, answer, err := conn.roundTrip(ctx, s.fill(r, c))
+	status, response, err := conn.roundTrip(ctx, s.fill(r, c))
 	if err == nil && status != http.StatusOK {
-		err = fmt.Errorf("status %d: %s", status, answer)
+		err = fmt.Errorf("status %d: %s", status, response)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w", actions[c], err)

@@ -57,11 +57,11 @@ func (w *worker) tripSending(ctx context.Context, stop *atomic.Bool, start time.
 
 func (w *worker) tripPolling(ctx context.Context, done <-chan struct{}, start time.Time, free chan<- struct{}) {
 	for ctx.Err() == nil {
-		answer := w.do(ctx, w.requests[callReceive].bytes)
+		response := w.do(ctx, w.requests[callReceive].bytes)
 		arrived := time.Since(start)
-		w.handles = w.fields.handles(w.handles[:0], answer)
+		w.handles = w.fields.handles(w.handles[:0], response)
 		if len(w.handles) > 0 {
-			if sent, ok := w.fields.stamp(answer); ok {
+			if sent, ok := w.fields.stamp(response); ok {
 				w.latency.record(arrived - time.Duration(sent))
 			}
 			w.messages++
@@ -103,15 +103,15 @@ func wakes(ctx context.Context, stop *atomic.Bool, sender, poller *worker) {
 		time.Sleep(parkPause + sender.commit.quantile(0.5))
 		start := time.Now()
 		sent := sender.send(ctx, callSend)
-		answered := time.Now()
+		responded := time.Now()
 		a := <-arrivals
 		for sent > 0 && len(a.handles) == 0 && ctx.Err() == nil { // the poll ended before the send
 			a.handles = poller.receive(ctx, callReceive)
 			sent = -1 // not a measurement
 		}
 		if sent > 0 {
-			sender.commit.record(answered.Sub(start))
-			sender.latency.record(a.at.Sub(answered))
+			sender.commit.record(responded.Sub(start))
+			sender.latency.record(a.at.Sub(responded))
 			sender.messages++
 		}
 		if len(a.handles) > 0 {

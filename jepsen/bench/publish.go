@@ -19,14 +19,14 @@ const snsVersion = "&Version=2010-03-31"
 // answer.
 func (t *target) ask(ctx context.Context, c *connection, parameters, open, end string) (string, error) {
 	r := newRequest(t.endpoints[0].Host, Query, callPublish)
-	status, answer, err := c.roundTrip(ctx, r.text(parameters+snsVersion).finish())
+	status, response, err := c.roundTrip(ctx, r.text(parameters+snsVersion).finish())
 	if err != nil {
 		return "", err
 	}
-	_, rest, ok := bytes.Cut(answer, []byte(open))
+	_, rest, ok := bytes.Cut(response, []byte(open))
 	found, _, _ := bytes.Cut(rest, []byte(end))
 	if status != http.StatusOK || !ok {
-		return "", fmt.Errorf("status %d: %s", status, answer)
+		return "", fmt.Errorf("status %d: %s", status, response)
 	}
 	return string(found), nil
 }
@@ -69,9 +69,9 @@ func (t *target) admitTopic(ctx context.Context, c *connection, queueURL, queueA
 		`"Resource":%q,"Condition":{"ArnEquals":{"aws:SourceArn":%q}}}]}`, queueARN, t.topic)
 	r := newRequest(c.endpoint.Host, Query, callExpire)
 	r.text("Action=SetQueueAttributes&Version=2012-11-05&QueueUrl="+queueURL+"&Attribute.1.Name=Policy&Attribute.1.Value=").value(Query, policy)
-	status, answer, err := c.roundTrip(ctx, r.finish())
+	status, response, err := c.roundTrip(ctx, r.finish())
 	if err == nil && status != http.StatusOK {
-		return fmt.Errorf("status %d: %s", status, answer)
+		return fmt.Errorf("status %d: %s", status, response)
 	}
 	return err
 }

@@ -120,19 +120,19 @@ func TestRequestsOfOneCallHaveOneLength(t *testing.T) {
 	}
 }
 
-func TestAnswersAreRead(t *testing.T) {
+func TestResponsesAreRead(t *testing.T) {
 	for name, test := range map[string]struct {
-		protocol, answer string
+		protocol, response string
 	}{
 		"JSON":             {JSON, `{"Messages":[{"Body":"00000000000000ffxx","ReceiptHandle":"h1"},{"ReceiptHandle":"h2"}]}`},
 		"JSON with spaces": {JSON, `{"Messages": [{"Body": "00000000000000ff", "ReceiptHandle": "h1"}, {"ReceiptHandle": "h2"}]}`},
 		"XML":              {Query, `<Message><ReceiptHandle>h1</ReceiptHandle><Body>00000000000000ffx</Body></Message><Message><ReceiptHandle>h2</ReceiptHandle></Message>`},
 	} {
 		f := fieldsOf(test.protocol)
-		if got := f.handles(nil, []byte(test.answer)); len(got) != 2 || string(got[0]) != "h1" || string(got[1]) != "h2" {
+		if got := f.handles(nil, []byte(test.response)); len(got) != 2 || string(got[0]) != "h1" || string(got[1]) != "h2" {
 			t.Errorf("%s: handles %q", name, got)
 		}
-		if n, ok := f.stamp([]byte(test.answer)); n != 255 || !ok {
+		if n, ok := f.stamp([]byte(test.response)); n != 255 || !ok {
 			t.Errorf("%s: stamp %d %v", name, n, ok)
 		}
 	}

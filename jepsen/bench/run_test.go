@@ -66,9 +66,9 @@ func (f *fakeSQS) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("x-amzn-RequestId", "1")
-	answer := f.answer(action, q, query)
-	w.Header().Set("Content-Length", fmt.Sprint(len(answer)))
-	fmt.Fprint(w, answer)
+	response := f.respond(action, q, query)
+	w.Header().Set("Content-Length", fmt.Sprint(len(response)))
+	fmt.Fprint(w, response)
 }
 
 func (q *fakeRequest) parseForm(r *http.Request) (action string) {
@@ -84,7 +84,7 @@ func (q *fakeRequest) parseForm(r *http.Request) (action string) {
 	return r.PostForm.Get("Action")
 }
 
-func (f *fakeSQS) answer(action string, q fakeRequest, query bool) string {
+func (f *fakeSQS) respond(action string, q fakeRequest, query bool) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch action {
@@ -130,19 +130,19 @@ func (f *fakeSQS) receive(q fakeRequest, query bool) string {
 	for len(f.queues[q.QueueURL]) == 0 && time.Now().Before(deadline) {
 		f.changed.Wait()
 	}
-	var answer strings.Builder
+	var response strings.Builder
 	queue := f.queues[q.QueueURL]
 	n := min(len(queue), q.MaxNumberOfMessages)
 	for _, body := range queue[:n] {
 		f.handed++
 		if query {
-			fmt.Fprintf(&answer, "<Message><ReceiptHandle>h%d</ReceiptHandle><Body>%s</Body></Message>", f.handed, body)
+			fmt.Fprintf(&response, "<Message><ReceiptHandle>h%d</ReceiptHandle><Body>%s</Body></Message>", f.handed, body)
 		} else {
-			fmt.Fprintf(&answer, `{"ReceiptHandle":"h%d","Body":"%s"}`, f.handed, body)
+			fmt.Fprintf(&response, `{"ReceiptHandle":"h%d","Body":"%s"}`, f.handed, body)
 		}
 	}
 	f.queues[q.QueueURL] = queue[n:]
-	return answer.String()
+	return response.String()
 }
 
 func TestRunMeasuresEveryPhaseAgainstItsFloor(t *testing.T) {
@@ -287,9 +287,9 @@ func TestSendingDoesNotAllocate(t *testing.T) {
 	head := []byte("HTTP/1.1 200 OK\r\nDate: x\r\nContent-Type: y\r\nContent-Length: 2\r\nx-amzn-RequestId: z\r\n\r\n")
 	own += testing.AllocsPerRun(200, func() { _, _, _, _ = parseHead(head) })
 	handles := make([][]byte, 0, 10)
-	answer := []byte(`{"Messages":[{"ReceiptHandle":"abc","Body":"x"}]}`)
+	response := []byte(`{"Messages":[{"ReceiptHandle":"abc","Body":"x"}]}`)
 	own += testing.AllocsPerRun(200, func() {
-		handles = w.fields.handles(handles[:0], answer)
+		handles = w.fields.handles(handles[:0], response)
 		w.shape.fillDelete(w.requests[callDelete], callDelete, handles)
 	})
 	if own != 0 {

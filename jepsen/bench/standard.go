@@ -19,7 +19,7 @@ type standardClient struct {
 	deadline  time.Time // of every request; zero for none
 	transport http.Transport
 	heads     map[string]*http.Request // what the headers of a request mean
-	answer    bytes.Buffer
+	response  bytes.Buffer
 }
 
 // transportBuffer holds a batch of ten 1 KiB messages. With the default of 4 KiB, net/http
@@ -60,16 +60,16 @@ func (s *standardClient) roundTrip(ctx context.Context, request []byte) (status 
 	if err != nil {
 		return 0, nil, fmt.Errorf("build request: %w", err)
 	}
-	answer, err := s.transport.RoundTrip(r.WithContext(ctx))
+	response, err := s.transport.RoundTrip(r.WithContext(ctx))
 	if err != nil {
 		return 0, nil, fmt.Errorf("send request: %w", err)
 	}
-	s.answer.Reset()
-	_, err = io.Copy(&s.answer, answer.Body)
-	if err := errors.Join(err, answer.Body.Close()); err != nil {
+	s.response.Reset()
+	_, err = io.Copy(&s.response, response.Body)
+	if err := errors.Join(err, response.Body.Close()); err != nil {
 		return 0, nil, fmt.Errorf("read response: %w", err)
 	}
-	return answer.StatusCode, s.answer.Bytes(), nil
+	return response.StatusCode, s.response.Bytes(), nil
 }
 
 // build makes a request of bytes. What its headers mean is known from the second

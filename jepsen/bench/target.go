@@ -45,14 +45,14 @@ func (t *target) createQueues(ctx context.Context, o Options) (cleanup func(), e
 	for i := range o.Queues {
 		r := newRequest(t.endpoints[0].Host, o.Protocol, callCreateQueue)
 		createQueueBody(r, o, fmt.Sprintf("bench-%d-%s-%d", os.Getpid(), run, i))
-		status, answer, err := c.roundTrip(ctx, r.finish())
+		status, response, err := c.roundTrip(ctx, r.finish())
 		if err != nil {
 			return nil, fmt.Errorf("create queue: %w", err)
 		}
 		f := fieldsOf(o.Protocol)
-		queue, _ := f.find(answer, f.queueURL)
+		queue, _ := f.find(response, f.queueURL)
 		if status != http.StatusOK || queue == nil {
-			return nil, fmt.Errorf("create queue: status %d: %s", status, answer)
+			return nil, fmt.Errorf("create queue: status %d: %s", status, response)
 		}
 		t.queues = append(t.queues, string(queue))
 	}

@@ -134,8 +134,8 @@ func (w *worker) send(ctx context.Context, c call) int {
 // receive returns the handles that one receive yields, valid until the next
 // request.
 func (w *worker) receive(ctx context.Context, c call) [][]byte {
-	answer := w.do(ctx, w.requests[c].bytes)
-	w.handles = w.fields.handles(w.handles[:0], answer)
+	response := w.do(ctx, w.requests[c].bytes)
+	w.handles = w.fields.handles(w.handles[:0], response)
 	return w.handles
 }
 
@@ -186,8 +186,8 @@ func (w *worker) draining(ctx context.Context, stop *atomic.Bool) {
 // are deleted. What it does not delete it leaves hidden.
 func (w *worker) halving(ctx context.Context, left *atomic.Int64) {
 	for left.Load() > 0 && w.errors == 0 && ctx.Err() == nil {
-		answer := w.do(ctx, w.requests[callReceiveBatch].bytes)
-		w.handles = w.fields.oddHandles(w.handles[:0], answer)
+		response := w.do(ctx, w.requests[callReceiveBatch].bytes)
+		w.handles = w.fields.oddHandles(w.handles[:0], response)
 		switch {
 		case len(w.handles) == 0:
 			time.Sleep(retryPause)

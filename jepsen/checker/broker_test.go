@@ -192,7 +192,7 @@ type simulation struct {
 type client struct {
 	idleUntil time.Duration
 	asked     *history.Operation // nil if idle
-	answer    *history.Operation // nil until it took effect
+	response  *history.Operation // nil until it took effect
 	effectAt  time.Duration
 	backAt    time.Duration
 	handles   []string
@@ -240,7 +240,7 @@ func (s *simulation) kill() {
 	s.broker.kill(s.now)
 	for i := range s.clients {
 		c := &s.clients[i]
-		c.asked, c.answer, c.idleUntil = nil, nil, s.now+100*tick // what it asked stays unknown
+		c.asked, c.response, c.idleUntil = nil, nil, s.now+100*tick // what it asked stays unknown
 	}
 }
 
@@ -257,22 +257,22 @@ func (s *simulation) step(c *client) {
 		c.asked = s.ask(c)
 		c.asked.Call, c.asked.Return, c.asked.Outcome = s.now, history.Never, history.Info
 		c.effectAt = s.now + s.within(1, s.lag)
-	case c.answer == nil && s.now >= c.effectAt && (s.now-c.effectAt)%look == 0:
-		answer := s.execute(*c.asked)
-		if len(answer.Messages) > 0 || s.now >= c.effectAt+c.asked.Wait {
-			c.answer, c.backAt = answer, s.now+s.within(0, s.lag)
+	case c.response == nil && s.now >= c.effectAt && (s.now-c.effectAt)%look == 0:
+		response := s.execute(*c.asked)
+		if len(response.Messages) > 0 || s.now >= c.effectAt+c.asked.Wait {
+			c.response, c.backAt = response, s.now+s.within(0, s.lag)
 		}
-	case c.answer != nil && s.now >= c.backAt:
-		*c.asked = *c.answer
+	case c.response != nil && s.now >= c.backAt:
+		*c.asked = *c.response
 		c.asked.Return = s.now
-		for _, m := range c.answer.Messages {
+		for _, m := range c.response.Messages {
 			if s.broker.fifo && s.random.IntN(8) == 0 {
 				c.late = append(c.late, m.Handle)
 			} else {
 				c.handles = append(c.handles, m.Handle)
 			}
 		}
-		c.asked, c.answer, c.idleUntil = nil, nil, s.now+s.within(0, 20)
+		c.asked, c.response, c.idleUntil = nil, nil, s.now+s.within(0, 20)
 	}
 }
 
@@ -330,10 +330,10 @@ func (s *simulation) drain() {
 	call := func(o history.Operation) *history.Operation {
 		o.Call, o.Phase = s.now, history.Drain
 		s.now += tick
-		answer := s.execute(o)
+		response := s.execute(o)
 		s.now += tick
-		answer.Return = s.now
-		return s.add(answer)
+		response.Return = s.now
+		return s.add(response)
 	}
 	for end := s.now + 20*time.Second; s.now < end; s.now += 10 * tick {
 		for _, m := range call(history.Operation{Kind: history.Receive, Max: 10, Visibility: history.QueueDefault}).Messages {

@@ -27,7 +27,7 @@ func (s *story) repost(d history.Delivery, call, ret float64) *history.Operation
 	}, call, ret, history.OK)
 }
 
-func (s *story) unanswer(o *history.Operation) {
+func (s *story) dropResponse(o *history.Operation) {
 	o.Outcome, o.Return, o.MessageID, o.Sequence = history.Info, history.Never, "", ""
 }
 
@@ -104,13 +104,13 @@ func talesOfFIFO() []tale {
 		}), ""},
 		{"two messages of an id, one of them of an unknown send", fifo(func(s *story) {
 			a := s.post("1a", "g", 1, 1, 2)
-			s.unanswer(&s.operations[0])
+			s.dropResponse(&s.operations[0])
 			b := s.post("2a", "g", 2, 20, 20.9)
 			s.drain(30, a, b)
 		}), "P9-dedup"},
 		{"an unknown send may have come late", fifo(func(s *story) {
 			a := s.post("1a", "g", 2, 1, 2)
-			s.unanswer(&s.operations[0])
+			s.dropResponse(&s.operations[0])
 			b := s.post("2a", "g", 1, 5, 6)
 			s.drain(30, b, a)
 		}), ""},
@@ -175,7 +175,7 @@ func talesOfFIFO() []tale {
 		}), ""},
 		{"a repeated send that an unknown one came before", fifo(func(s *story) {
 			a := s.post("1a", "g", 1, 1, 2)
-			s.unanswer(&s.operations[0])
+			s.dropResponse(&s.operations[0])
 			b := s.post("1b", "g", 2, 3, 4)
 			s.repost(a, 5, 6)
 			s.drain(30, a, b)

@@ -47,9 +47,9 @@ func (g group) transitions(r *run) []transition[windowState] {
 		counts := map[string]int{} // by handle
 		for _, h := range m.deliveries {
 			if taken[h.Operation] == nil {
-				answer := new([windowSize]int)
-				taken[h.Operation] = answer
-				all = append(all, transition[windowState]{h.Operation, func(s windowState) (windowState, bool) { return s.receive(answer) }})
+				response := new([windowSize]int)
+				taken[h.Operation] = response
+				all = append(all, transition[windowState]{h.Operation, func(s windowState) (windowState, bool) { return s.receive(response) }})
 			}
 			taken[h.Operation][i], counts[h.delivery.Handle] = h.delivery.Count, h.delivery.Count
 		}

@@ -24,11 +24,11 @@ func talesOfLimits() []tale {
 		{"OverLimit at the limit", full(func(s *story) { s.ask(history.Receive, 5, history.OverLimit) }), ""},
 		{"OverLimit after the lease", full(func(s *story) { s.ask(history.Receive, 20, history.OverLimit) }), "P22-limits"},
 		{"OverLimit after a receive without an answer", full(func(s *story) {
-			s.unanswer(s.receive(18, 19, 5*second))
+			s.dropResponse(s.receive(18, 19, 5*second))
 			s.ask(history.Receive, 20, history.OverLimit)
 		}), ""},
 		{"such a receive fills no empty queue", func(s *story) {
-			s.unanswer(s.in("strict").receive(18, 19, 5*second))
+			s.dropResponse(s.in("strict").receive(18, 19, 5*second))
 			s.ask(history.Receive, 20, history.OverLimit)
 			s.drain(30)
 		}, "P22-limits"},

@@ -29,7 +29,7 @@ func talesOfMoves() []tale {
 		}, "P7-receives"},
 		{"a dead letter after a receive without an answer", func(s *story) {
 			b := s.in("source").send("a", 1, 2)
-			s.unanswer(s.receive(3, 4, second))
+			s.dropResponse(s.receive(3, 4, second))
 			s.drain(20)
 			s.in("dead").drain(30, out("a", b, 2))
 		}, ""},

@@ -37,7 +37,7 @@ func talesOfQueues() []tale {
 	}
 }
 
-func TestSearchNamesTheFirstImpossibleAnswer(t *testing.T) {
+func TestSearchNamesTheFirstImpossibleResponse(t *testing.T) {
 	s := story{queue: "new-1"}
 	s.ask(history.CreateQueue, 1, "")
 	s.ask(history.Get, 3, history.NoSuchQueue).Node = "n2"

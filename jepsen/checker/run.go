@@ -77,11 +77,11 @@ func (m *message) gone() time.Duration { return min(m.deletable(), m.wiped, m.mo
 
 // firstSeen returns the first answer that tells of the message.
 func (m *message) firstSeen() *history.Operation {
-	answers := slices.Clone(m.accepts)
+	responses := slices.Clone(m.accepts)
 	for _, h := range m.deliveries {
-		answers = append(answers, h.Operation)
+		responses = append(responses, h.Operation)
 	}
-	return slices.MinFunc(answers, func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
+	return slices.MinFunc(responses, func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
 }
 
 // lastDelivery is nil if there is none.

@@ -32,10 +32,10 @@ func firstImpossible[S comparable](v *verdict, what string, transitions []transi
 		v.undecided = append(v.undecided, fmt.Sprintf("%s: linearizability of the operations on %s could not be decided in %s", v.property, what, searchLimit))
 		return nil
 	}
-	answered := slices.DeleteFunc(slices.Clone(transitions), func(t transition[S]) bool { return t.Return == history.Never })
-	slices.SortFunc(answered, func(a, b transition[S]) int { return cmp.Compare(a.Return, b.Return) })
-	first := sort.Search(len(answered)-1, func(i int) bool { return linearizableUntil(answered[i].Return, transitions) == porcupine.Illegal })
-	return answered[first].Operation
+	responded := slices.DeleteFunc(slices.Clone(transitions), func(t transition[S]) bool { return t.Return == history.Never })
+	slices.SortFunc(responded, func(a, b transition[S]) int { return cmp.Compare(a.Return, b.Return) })
+	first := sort.Search(len(responded)-1, func(i int) bool { return linearizableUntil(responded[i].Return, transitions) == porcupine.Illegal })
+	return responded[first].Operation
 }
 
 // linearizableUntil judges the history as it was at a time. An operation without an answer

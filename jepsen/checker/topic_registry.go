@@ -125,11 +125,11 @@ func checkTopicLife(v *verdict, calls []topicCall) {
 	}
 	if o := firstImpossible(v, "topic "+calls[0].Topic, calls); o != nil {
 		v.report(shownBy(o, leadingTo(o, calls)...), "%s of topic %s returned %s %s, which no order of the preceding operations explains: the response is stale, or a write was lost",
-			o.Kind, o.Topic, describeTopicAnswer(o), when(o))
+			o.Kind, o.Topic, describeTopicResponse(o), when(o))
 	}
 }
 
-func describeTopicAnswer(o *history.Operation) string {
+func describeTopicResponse(o *history.Operation) string {
 	switch {
 	case o.Outcome == history.Fail:
 		return o.Error

@@ -170,21 +170,21 @@ func (w *topicWorld) call(o history.Operation, effect func(*history.Operation), 
 	o.Outcome, o.Return = history.Info, history.Never
 	o = w.note(o)
 	there := w.upTo(100)
-	answered := true
+	responded := true
 	switch w.random.IntN(30) {
 	case 0:
 		o.Outcome = history.Fail
 	case 1:
-		answered = false
+		responded = false
 	case 2, 3:
-		answered = false
+		responded = false
 		w.after(w.upTo(4000), func() { effect(&o) })
 	default:
 		o.Outcome = history.OK
 		w.after(there, func() { effect(&o) })
 	}
 	w.after(there+w.upTo(100), func() {
-		if answered {
+		if responded {
 			o.Return = w.now
 			w.operations[o.ID] = o
 		}

@@ -37,7 +37,7 @@ func checkWitness(r *run, v *verdict) {
 	logs := map[string]logEntries{}
 	for _, node := range sortedKeys(r.options.Logs) {
 		log := r.committed(node)
-		log.checkAnswers(v, node, logged)
+		log.checkResponses(v, node, logged)
 		for _, other := range sortedKeys(logs) {
 			if index, differ := log.firstDifference(logs[other]); differ {
 				v.report(r.cluster.whenApplied(node, index), "committed entry %d is %s in the log of node %s, and %s in the log of node %s",
@@ -51,12 +51,12 @@ func checkWitness(r *run, v *verdict) {
 // checkIndexOrder reports the first call that is in the log no later than one which was
 // answered before it began.
 func checkIndexOrder(v *verdict, logged []*history.Operation) {
-	answered := slices.SortedFunc(slices.Values(logged), func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
+	responded := slices.SortedFunc(slices.Values(logged), func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
 	highest := &history.Operation{}
 	for _, o := range logged {
-		for ; answered[0].Return < o.Call; answered = answered[1:] {
-			if answered[0].Index > highest.Index {
-				highest = answered[0]
+		for ; responded[0].Return < o.Call; responded = responded[1:] {
+			if responded[0].Index > highest.Index {
+				highest = responded[0]
 			}
 		}
 		if o.Index <= highest.Index {
@@ -83,8 +83,8 @@ func (r *run) committed(node string) logEntries {
 	return log
 }
 
-// checkAnswers reports the first answer that the entry which it names does not bear out.
-func (log logEntries) checkAnswers(v *verdict, node string, logged []*history.Operation) {
+// checkResponses reports the first answer that the entry which it names does not bear out.
+func (log logEntries) checkResponses(v *verdict, node string, logged []*history.Operation) {
 	for _, o := range logged {
 		entry, kept := log[o.Index]
 		if !kept {

@@ -121,9 +121,9 @@ func sameIDInTwoGroups(name, first, second string, attributes ...string) func(*s
 		q := s.fifo(attributes...)
 		for i, body := range []string{first, second} {
 			s.send(q, body, in{"MessageGroupId": []string{"g1", "g2"}[i]}, dedup("id"))
-			answer := s.call("ReceiveMessage", in{"QueueUrl": q, "WaitTimeSeconds": 1})
-			g.is([]string{"same-dedup-different-grp-1", "same-dedup-different-grp-2"}[i], answer)
-			for _, m := range answer.out.list("Messages") {
+			response := s.call("ReceiveMessage", in{"QueueUrl": q, "WaitTimeSeconds": 1})
+			g.is([]string{"same-dedup-different-grp-1", "same-dedup-different-grp-2"}[i], response)
+			for _, m := range response.out.list("Messages") {
 				s.delete(q, handle(m))
 			}
 		}

@@ -107,7 +107,7 @@ func (g *golden) finish() {
 
 // is compares an answer with a step. A whole answer carries its status; some
 // steps recorded only a message or a list.
-func (g *golden) is(step string, a answer) {
+func (g *golden) is(step string, a response) {
 	g.Helper()
 	got := map[string]any{"ResponseMetadata": map[string]any{"HTTPStatusCode": float64(a.status)}}
 	if a.status < 300 {

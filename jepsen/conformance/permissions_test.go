@@ -148,7 +148,7 @@ func TestPermissions(t *testing.T) {
 		}},
 		{id: "concurrent", title: "no permission is lost when many are added at a time", play: func(s *scene) {
 			q := s.queue()
-			added := make(chan answer, 6)
+			added := make(chan response, 6)
 			for i := range cap(added) {
 				go func() {
 					a, _ := s.wire.do(client, s.endpoint, s.wire.render("AddPermission", in{
@@ -181,10 +181,10 @@ func TestRecordingsPermissions(t *testing.T) {
 		q := s.queue()
 		const label, other, stranger = "crossaccountpermission", "crossaccountpermission2", "668614515564"
 		own := account(q)
-		add := func(label string, accounts ...string) answer {
+		add := func(label string, accounts ...string) response {
 			return s.call("AddPermission", in{"QueueUrl": q, "Label": label, "AWSAccountIds": accounts, "Actions": []string{"ReceiveMessage"}})
 		}
-		remove := func(label string) answer { return s.call("RemovePermission", in{"QueueUrl": q, "Label": label}) }
+		remove := func(label string) response { return s.call("RemovePermission", in{"QueueUrl": q, "Label": label}) }
 		shows := func(step string) {
 			s.Helper()
 			g.is(step, parsedPolicy(s, s.call("GetQueueAttributes", in{"QueueUrl": q, "AttributeNames": []string{"Policy"}})))
@@ -207,7 +207,7 @@ func TestRecordingsPermissions(t *testing.T) {
 }
 
 // parsedPolicy is an answer with its Policy as the recording has it: parsed.
-func parsedPolicy(s *scene, a answer) answer {
+func parsedPolicy(s *scene, a response) response {
 	attributes, ok := a.out.at("Attributes").(map[string]any)
 	if !ok {
 		return a

@@ -264,7 +264,7 @@ func nonExistentQueue(s *scene) {
 	g := s.recorded("test_non_existent_queue")
 	q := s.queue()
 	s.ok("DeleteQueue", in{"QueueUrl": q})
-	for step, a := range map[string]answer{
+	for step, a := range map[string]response{
 		"queue-does-not-exist":       must(jsonWire.do(client, s.endpoint, jsonWire.render("GetQueueUrl", in{"QueueName": queueName(q)}))),
 		"queue-does-not-exist-url":   must(jsonWire.do(client, s.endpoint, jsonWire.render("GetQueueAttributes", in{"QueueUrl": q}))),
 		"queue-does-not-exist-query": must(queryWire.do(client, s.endpoint, queryWire.render("GetQueueAttributes", in{"QueueUrl": q}))),
@@ -273,7 +273,7 @@ func nonExistentQueue(s *scene) {
 	}
 }
 
-func must(a answer, err error) answer {
+func must(a response, err error) response {
 	if err != nil {
 		panic(err)
 	}
@@ -286,7 +286,7 @@ func messageAttributeFilters(s *scene) {
 	g.is("send_message_response", s.call("SendMessage", in{"QueueUrl": q, "MessageBody": "msg"}.with(messageAttributes(in{
 		"Help.Me": text("Me"), "Hello": text("There"), "General": text("Kenobi"),
 	}))))
-	receive := func(names ...string) answer {
+	receive := func(names ...string) response {
 		a := s.call("ReceiveMessage", in{"QueueUrl": q, "VisibilityTimeout": 0, "MessageAttributeNames": names})
 		s.succeeded("ReceiveMessage", a)
 		return a
@@ -310,7 +310,7 @@ func messageAttributeFilters(s *scene) {
 func systemAttributeFilters(s *scene, g *golden, member string) {
 	q := s.queue("VisibilityTimeout", "0")
 	s.send(q, "msg", messageAttributes(in{"Foo": text("Bar")}))
-	receive := func(more in, names ...string) answer {
+	receive := func(more in, names ...string) response {
 		return s.call("ReceiveMessage", in{"QueueUrl": q, member: names}.with(more))
 	}
 	g.is("all_attributes", receive(nil, "All"))

@@ -65,12 +65,12 @@ var client = &http.Client{
 }
 
 // do sends a request as it stands.
-func (s *scene) do(r request) answer {
+func (s *scene) do(r request) response {
 	s.Helper()
 	return s.ask(s.wire, r)
 }
 
-func (s *scene) ask(w wire, r request) answer {
+func (s *scene) ask(w wire, r request) response {
 	s.Helper()
 	a, err := w.do(client, s.endpoint, r)
 	if err != nil {
@@ -83,7 +83,7 @@ func (s *scene) ask(w wire, r request) answer {
 }
 
 // call plays an action.
-func (s *scene) call(action string, members in) answer {
+func (s *scene) call(action string, members in) response {
 	s.Helper()
 	return s.do(s.wire.render(action, members))
 }
@@ -97,7 +97,7 @@ func (s *scene) ok(action string, members in) tree {
 }
 
 // succeeded checks that an answer of SQS or SNS is what an SDK takes for success.
-func (s *scene) succeeded(action string, a answer) {
+func (s *scene) succeeded(action string, a response) {
 	s.Helper()
 	if a.status != http.StatusOK {
 		s.Fatalf("%s: got %d %s %q, want 200", action, a.status, a.code, a.message)
@@ -109,7 +109,7 @@ func (s *scene) succeeded(action string, a answer) {
 	}
 }
 
-func (s *scene) hasContentType(a answer) {
+func (s *scene) hasContentType(a response) {
 	s.Helper()
 	got, _, _ := strings.Cut(a.header.Get("Content-Type"), ";")
 	want := "text/xml"
@@ -122,7 +122,7 @@ func (s *scene) hasContentType(a answer) {
 }
 
 // hasRequestID checks that XML has the id that the header has.
-func (s *scene) hasRequestID(action string, a answer) {
+func (s *scene) hasRequestID(action string, a response) {
 	s.Helper()
 	if id := a.header.Get("x-amzn-RequestId"); a.wire != jsonWire && a.requestID != id {
 		s.Errorf("%s: RequestId is %q in the body and %q in the header", action, a.requestID, id)
@@ -155,7 +155,7 @@ func fails(code string, texts ...string) failure {
 }
 
 // refused plays an action that must fail in exactly this way.
-func (s *scene) refused(action string, members in, want failure) answer {
+func (s *scene) refused(action string, members in, want failure) response {
 	s.Helper()
 	a := s.call(action, members)
 	s.failed(action, a, want)
@@ -163,7 +163,7 @@ func (s *scene) refused(action string, members in, want failure) answer {
 }
 
 // failed checks all that an SDK reads from an error.
-func (s *scene) failed(action string, a answer, want failure) {
+func (s *scene) failed(action string, a response, want failure) {
 	s.Helper()
 	known, ok := faults[want.code]
 	if !ok {

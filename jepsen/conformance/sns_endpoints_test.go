@@ -67,16 +67,16 @@ func TestHTTPDelivery(t *testing.T) {
 				s.Errorf("got %v %q", p.header, p.body)
 			}
 		}},
-		{id: "C74 404", title: "permanent", play: answeredWith(404, 1)},
-		{id: "C74-C76 429", title: "tried again, alike", play: answeredWith(429, 3)},
-		{id: "C74-C76 503", title: "tried again, alike", play: answeredWith(503, 3)},
-		{id: "C75", title: "a redirect is permanent", play: answeredWith(301, 1)},
+		{id: "C74 404", title: "permanent", play: respondedWith(404, 1)},
+		{id: "C74-C76 429", title: "tried again, alike", play: respondedWith(429, 3)},
+		{id: "C74-C76 503", title: "tried again, alike", play: respondedWith(503, 3)},
+		{id: "C75", title: "a redirect is permanent", play: respondedWith(301, 1)},
 		{id: "C79", title: "unsubscribed before the retry", play: unsubscribedBeforeRetry},
 		{id: "C81", title: "a message that waits holds up no other", play: func(s *stage) {
 			topic := s.topic()
 			h := s.hook(topic, "DeliveryPolicy", `{"healthyRetryPolicy":{"minDelayTarget":3000,"maxDelayTarget":3000,"numRetries":1}}`)
 			s.publish(topic, "first")
-			h.answer(500)
+			h.respond(500)
 			s.publish(topic, "second")
 			s.has(texts(h.next().envelope), "Message", "second")
 			s.done("DeleteTopic", in{"TopicArn": topic})
@@ -96,7 +96,7 @@ func (s *stage) deadLetterQueue() (queueURL, policy string) {
 
 var longestWait = in{"WaitTimeSeconds": 20}
 
-func answeredWith(status, attempts int) func(*stage) {
+func respondedWith(status, attempts int) func(*stage) {
 	return func(s *stage) {
 		topic := s.topic()
 		dead, policy := s.deadLetterQueue()
@@ -104,7 +104,7 @@ func answeredWith(status, attempts int) func(*stage) {
 		id := s.publish(topic, "é").text("MessageId")
 		bodies := map[string]bool{}
 		for range attempts {
-			p := h.answer(status)
+			p := h.respond(status)
 			s.has(p.header, "x-amz-sns-message-type", "Notification", "x-amz-sns-message-id", id, "x-amz-sns-subscription-arn", h.subscription)
 			bodies[p.body] = true
 		}
@@ -167,7 +167,7 @@ func TestFunctionDelivery(t *testing.T) {
 			"Attributes": pairs("RedrivePolicy", policy),
 		})
 		id := s.publish(topic, "m").text("MessageId")
-		body := h.answer(http.StatusNotFound).body
+		body := h.respond(http.StatusNotFound).body
 		var event struct{ Records []struct{ SNS tree } }
 		if err := json.Unmarshal([]byte(body), &event); err != nil || len(event.Records) != 1 {
 			s.Fatalf("got %s: %v", body, err)

@@ -56,11 +56,11 @@ func (g *snsGolden) sns(step, action string, members in) tree {
 func (g *snsGolden) received(step, queueURL string, members in) {
 	g.Helper()
 	got := g.receivedAll(queueURL, 1, members)
-	answer := map[string]any{"ResponseMetadata": map[string]any{"HTTPStatusCode": float64(200)}}
+	response := map[string]any{"ResponseMetadata": map[string]any{"HTTPStatusCode": float64(200)}}
 	if len(got) > 0 {
-		answer["Messages"] = got
+		response["Messages"] = got
 	}
-	g.same(step, answer)
+	g.same(step, response)
 }
 
 // messages compares n messages of a queue, of which the recording has no answer

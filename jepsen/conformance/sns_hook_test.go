@@ -91,7 +91,7 @@ func (h *hook) hold() (p hookPost) {
 	return p
 }
 
-func (h *hook) answer(status int) hookPost {
+func (h *hook) respond(status int) hookPost {
 	h.stage.Helper()
 	p := h.hold()
 	p.status <- status
@@ -100,7 +100,7 @@ func (h *hook) answer(status int) hookPost {
 
 func (h *hook) next() hookPost {
 	h.stage.Helper()
-	return h.answer(http.StatusOK)
+	return h.respond(http.StatusOK)
 }
 
 // silent checks that no further request has come after so long.

@@ -37,7 +37,7 @@ func TestSNSProtocol(t *testing.T) {
 			}
 		}},
 		{id: "version", title: "told apart by version, action and signature", play: func(s *stage) {
-			form := func(query string, service string) answer {
+			form := func(query string, service string) response {
 				return s.request(request{header: signature(service), body: []byte(query)})
 			}
 			s.succeeded("CreateTopic", form("Action=CreateTopic&Name="+s.name(), "sqs"))
@@ -84,7 +84,7 @@ func TestSNSProtocol(t *testing.T) {
 		}},
 		{id: "unsigned", title: "while access is open, unsigned requests act for the default account, unlike at AWS", play: func(s *stage) {
 			topic := s.topic()
-			unsigned := func(action string, members in) answer {
+			unsigned := func(action string, members in) response {
 				return s.request(request{
 					header: map[string]string{"Content-Type": "application/x-www-form-urlencoded"},
 					body:   []byte(snsForm(action, members).Encode()),

@@ -30,13 +30,13 @@ func perform(t *testing.T, acts []act) {
 }
 
 // request sends a request to SNS as it stands.
-func (s *stage) request(r request) answer {
+func (s *stage) request(r request) response {
 	s.Helper()
 	return s.ask(snsWire, r)
 }
 
 // sns plays an action of SNS.
-func (s *stage) sns(action string, members in) answer {
+func (s *stage) sns(action string, members in) response {
 	s.Helper()
 	return s.request(snsRequest(action, members))
 }
@@ -74,7 +74,7 @@ func (s *stage) invalid(action string, members in, reason string) {
 	s.bad(action, members, "InvalidParameter", "Invalid parameter: "+reason)
 }
 
-func (s *stage) wentWrong(action string, a answer, code, text string) {
+func (s *stage) wentWrong(action string, a response, code, text string) {
 	s.Helper()
 	status := snsFaults[code]
 	if status == 0 {

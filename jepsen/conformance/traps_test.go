@@ -193,7 +193,7 @@ func TestTraps(t *testing.T) {
 		}},
 		{id: "deleted-poll", title: "deleting a queue ends its polls", play: func(s *scene) {
 			q := s.queue()
-			ended := make(chan answer)
+			ended := make(chan response)
 			go func() {
 				a, err := s.wire.do(client, s.endpoint, s.wire.render("ReceiveMessage", in{"QueueUrl": q}.with(waitLong)))
 				if err != nil {

@@ -41,8 +41,8 @@ type request struct {
 	body   []byte
 }
 
-// answer is one HTTP response, read into the form that both protocols share.
-type answer struct {
+// response is one HTTP response, read into the form that both protocols share.
+type response struct {
 	wire   wire
 	status int
 	header http.Header
@@ -170,7 +170,7 @@ func addForm(form url.Values, prefix, name, flat string, value any) {
 }
 
 // do sends r to the broker at endpoint and reads the answer as one of w.
-func (w wire) do(client *http.Client, endpoint string, r request) (answer, error) {
+func (w wire) do(client *http.Client, endpoint string, r request) (response, error) {
 	path := r.path
 	if path == "" {
 		path = "/"
@@ -181,7 +181,7 @@ func (w wire) do(client *http.Client, endpoint string, r request) (answer, error
 	}
 	httpRequest, err := http.NewRequest(method, endpoint+path, bytes.NewReader(r.body))
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	for name, value := range r.header {
 		httpRequest.Header.Set(name, value)
@@ -189,21 +189,21 @@ func (w wire) do(client *http.Client, endpoint string, r request) (answer, error
 	if r.host != "" {
 		httpRequest.Host = r.host
 	}
-	response, err := client.Do(httpRequest)
+	resp, err := client.Do(httpRequest)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(response.Body)
+	defer func() { _ = resp.Body.Close() }()
+	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return w.parse(response.StatusCode, response.Header, body)
+	return w.parse(resp.StatusCode, resp.Header, body)
 }
 
 // parse reads an answer. An error means that no SDK could read it either.
-func (w wire) parse(status int, header http.Header, body []byte) (answer, error) {
-	a := answer{wire: w, status: status, header: header, body: body}
+func (w wire) parse(status int, header http.Header, body []byte) (response, error) {
+	a := response{wire: w, status: status, header: header, body: body}
 	var err error
 	switch {
 	case w == jsonWire:
@@ -220,7 +220,7 @@ func (w wire) parse(status int, header http.Header, body []byte) (answer, error)
 	return a, nil
 }
 
-func (a *answer) parseJSON() error {
+func (a *response) parseJSON() error {
 	if len(a.body) > 0 {
 		if err := json.Unmarshal(a.body, &a.out); err != nil {
 			return err
@@ -262,7 +262,7 @@ func (e element) textOf(name string) string {
 const queryNamespace = "http://queue.amazonaws.com/doc/2012-11-05/"
 
 // parseXML reads an answer in one of the namespaces; fold makes a tree of its output.
-func (a *answer) parseXML(namespace string, fold func(element) tree) error {
+func (a *response) parseXML(namespace string, fold func(element) tree) error {
 	root, err := parseElement(a.body)
 	if err != nil {
 		return err
@@ -286,7 +286,7 @@ func (a *answer) parseXML(namespace string, fold func(element) tree) error {
 	return nil
 }
 
-func (a *answer) parseError(root element) error {
+func (a *response) parseError(root element) error {
 	e, ok := root.child("Error")
 	if !ok {
 		return errors.New("an ErrorResponse without Error")

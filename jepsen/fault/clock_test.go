@@ -64,9 +64,9 @@ func TestSkewClockOfBusyProcess(t *testing.T) {
 	testenv.RequireAll(t) // needs ptrace
 	n := start(t)
 	stop := make(chan struct{})
-	var answered [4]atomic.Int64
+	var responded [4]atomic.Int64
 	var asking sync.WaitGroup
-	for i := range answered {
+	for i := range responded {
 		asking.Go(func() {
 			for {
 				select {
@@ -76,14 +76,14 @@ func TestSkewClockOfBusyProcess(t *testing.T) {
 				}
 				if response, err := http.Get(n.Endpoint()); err == nil {
 					response.Body.Close()
-					answered[i].Add(1)
+					responded[i].Add(1)
 				}
 			}
 		})
 	}
 	defer asking.Wait()
 	defer close(stop)
-	awaitAll(t, answered[:], 1)
+	awaitAll(t, responded[:], 1)
 	for i := range 30 {
 		if err := n.SkewClock(time.Duration(i%3-1) * time.Hour); errors.Is(err, fault.ErrUnavailable) {
 			t.Skip(err)
@@ -91,10 +91,10 @@ func TestSkewClockOfBusyProcess(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for i := range answered {
-		answered[i].Store(0)
+	for i := range responded {
+		responded[i].Store(0)
 	}
-	awaitAll(t, answered[:], 2) // the first may be one from before
+	awaitAll(t, responded[:], 2) // the first may be one from before
 	if !n.Running() {
 		t.Errorf("the process has ended: %s", n.Output())
 	}

@@ -123,7 +123,7 @@ func TestStopTellsTheExitCode(t *testing.T) {
 	}
 }
 
-func TestPausedNodeAnswersNothingUntilResumed(t *testing.T) {
+func TestPausedNodeIsSilentUntilResumed(t *testing.T) {
 	n := start(t)
 	if err := n.Pause(); err != nil {
 		t.Fatal(err)

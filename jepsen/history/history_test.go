@@ -52,7 +52,7 @@ func TestReadReturnsWhatWasRecorded(t *testing.T) {
 	}
 }
 
-func TestUnansweredOperationsAreUnknown(t *testing.T) {
+func TestOperationsWithoutResponseAreUnknown(t *testing.T) {
 	r := history.NewRecorder(&bytes.Buffer{})
 	record(r)
 	for _, o := range r.Operations() {

@@ -71,8 +71,8 @@ func TestDirectoryWithoutSync(t *testing.T) {
 	if !isolated(t) {
 		return
 	}
-	for _, answer := range []fuse.Status{fuse.EINVAL, fuse.ENOTSUP} {
-		dir := (&sharedDir{syncDir: answer}).mount(t)
+	for _, response := range []fuse.Status{fuse.EINVAL, fuse.ENOTSUP} {
+		dir := (&sharedDir{syncDir: response}).mount(t)
 		for _, data := range []string{dir, filepath.Join(dir, "new")} {
 			n := newNode(t, fault.Options{DataDir: data})
 			if err := n.Restart(t.Context()); !errors.Is(err, fault.ErrEnded) {
@@ -80,7 +80,7 @@ func TestDirectoryWithoutSync(t *testing.T) {
 			}
 			for _, want := range []string{"fuse.shared at ", "could lose acknowledged messages", "--data"} {
 				if !strings.Contains(n.Output(), want) {
-					t.Errorf("%v: the node does not say %q", answer, want)
+					t.Errorf("%v: the node does not say %q", response, want)
 				}
 			}
 		}

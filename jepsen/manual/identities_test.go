@@ -65,11 +65,11 @@ func signedCall(p *manual.Page, key, service, action string) string {
 
 const rootKey = "root:$(cat /etc/holdfast/root.secret)"
 
-func madeKey(t *testing.T, answer string) (id, secret string) {
+func madeKey(t *testing.T, response string) (id, secret string) {
 	t.Helper()
-	match := regexp.MustCompile(`<AccessKeyId>(\w+)<.*<SecretAccessKey>(.{40})<`).FindStringSubmatch(answer)
+	match := regexp.MustCompile(`<AccessKeyId>(\w+)<.*<SecretAccessKey>(.{40})<`).FindStringSubmatch(response)
 	if match == nil {
-		t.Fatalf("no key in %s", answer)
+		t.Fatalf("no key in %s", response)
 	}
 	return match[1], match[2]
 }
@@ -99,9 +99,9 @@ func filesWith(t *testing.T, directory, text string) (names []string) {
 // keepTraces uses a key well and badly, leaves all that the node tells in /var, and stops it.
 func keepTraces(t *testing.T, p *manual.Page, key string) {
 	t.Helper()
-	answers := signedCall(p, key, "sqs", "CreateQueue&QueueName=q") + signedCall(p, key, "iam", "ListUsers") +
+	responses := signedCall(p, key, "sqs", "CreateQueue&QueueName=q") + signedCall(p, key, "iam", "ListUsers") +
 		signedCall(p, key+"x", "sqs", "ListQueues") + signedCall(p, rootKey, "iam", "ListAccessKeys&UserName=app")
-	contains(t, answers, "<QueueUrl>", "AccessDenied", "SignatureDoesNotMatch", "<AccessKeyMetadata>")
+	contains(t, responses, "<QueueUrl>", "AccessDenied", "SignatureDoesNotMatch", "<AccessKeyMetadata>")
 	contains(t, p.Shell(`for page in status settings metrics identities debug/pprof/{cmdline,heap?debug=1,goroutine?debug=2}; do
   curl -sf "http://127.0.0.1:4567/$page" >> /var/pages
 done
@@ -111,7 +111,7 @@ holdfast export --output /var/export`), "tokens are not exported")
 	server.Stop()
 	dump := p.Shell("holdfast wal dump /var/lib/holdfast")
 	contains(t, dump, `"AddKey"`)
-	must(t, os.WriteFile(p.Path("/var/told"), []byte(answers+dump+server.Output()), 0o600))
+	must(t, os.WriteFile(p.Path("/var/told"), []byte(responses+dump+server.Output()), 0o600))
 }
 
 func testMasterKey(t *testing.T, p *manual.Page) {

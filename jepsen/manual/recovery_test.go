@@ -21,14 +21,14 @@ func recoveryServe(p *manual.Page, i int, data string) *manual.Server {
 // recoveryGet returns the answer to a GET, which must succeed.
 func recoveryGet(t *testing.T, target string) string {
 	t.Helper()
-	response, err := http.Get(target)
+	resp, err := http.Get(target)
 	must(t, err)
-	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		t.Fatalf("%s: got %s, %v: %s", target, response.Status, err, answer)
+	defer resp.Body.Close()
+	response, err := io.ReadAll(resp.Body)
+	if err != nil || resp.StatusCode != http.StatusOK {
+		t.Fatalf("%s: got %s, %v: %s", target, resp.Status, err, response)
 	}
-	return string(answer)
+	return string(response)
 }
 
 // recoverFromQuorumLoss runs that section of backup.md after the loss of two of three disks.

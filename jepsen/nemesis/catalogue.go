@@ -202,7 +202,7 @@ var networkFaults = family("network", []Fault{
 	},
 	{
 		Name: "cut-answers", Summary: "requests reach one node, but its responses are lost",
-		roles: one, inject: (*injection).cutAnswers, needs: []*need{packets}, shortest: 6 * time.Second,
+		roles: one, inject: (*injection).cutResponses, needs: []*need{packets}, shortest: 6 * time.Second,
 	},
 })
 

@@ -93,8 +93,8 @@ func (in *injection) bandwidth(ctx context.Context) error {
 	return in.hold(ctx)
 }
 
-// cutAnswers hits the connections that clients have open; new ones do not come about.
-func (in *injection) cutAnswers(ctx context.Context) error {
+// cutResponses hits the connections that clients have open; new ones do not come about.
+func (in *injection) cutResponses(ctx context.Context) error {
 	in.setLink(in.index(in.target), clientHost, severed)
 	return in.hold(ctx)
 }

@@ -49,7 +49,7 @@ func (h *record) lifeOf(v checker.Violation) *life {
 		proof := slices.Contains(v.Operations, o.ID)
 		delivered := slices.ContainsFunc(o.Messages, func(d history.Delivery) bool { return bodies[d.Body] })
 		if proof || handled || bodies[o.Body] || delivered {
-			l.Steps = append(l.Steps, step{o, proof, describeCall(o, count), describeAnswer(o, v.Message)})
+			l.Steps = append(l.Steps, step{o, proof, describeCall(o, count), describeResponse(o, v.Message)})
 		}
 	}
 	l.shorten(v.Time)
@@ -164,8 +164,8 @@ func describeCall(o *history.Operation, count int) string {
 	return strings.Join(p, ", ")
 }
 
-// describeAnswer tells the answer, as far as it is about a message.
-func describeAnswer(o *history.Operation, message string) string {
+// describeResponse tells the answer, as far as it is about a message.
+func describeResponse(o *history.Operation, message string) string {
 	switch {
 	case o.Kind == history.Post:
 		p := phrases{"endpoint: " + o.Text}

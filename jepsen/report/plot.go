@@ -52,7 +52,7 @@ func drawRates(c *chart, intervals []interval) {
 	}
 	top = roundUp(top)
 	p := newPlot(c, intervals, "0", fmt.Sprintf("%g/s", top/2), fmt.Sprintf("%g/s", top))
-	for _, s := range []shade{unanswered, unserved, answered} {
+	for _, s := range []shade{noResponse, unserved, responded} {
 		p.curve(shadeClasses[s], func(in interval) (float64, bool) { return in.rates[s] / top, true })
 	}
 }

@@ -173,7 +173,7 @@ func TestPlotsCount(t *testing.T) {
 	s.add(0, history.Operation{Kind: history.Send, Outcome: history.Fail, Status: 503})
 	s.add(0, history.Operation{Kind: history.Send, Outcome: history.Info, Return: history.Never})
 	in := newRecord(s.operations, nil).intervals()[0]
-	got := fmt.Sprint(in.rates[answered], in.rates[unserved], in.rates[unanswered], in.percentile(50), in.percentile(99))
+	got := fmt.Sprint(in.rates[responded], in.rates[unserved], in.rates[noResponse], in.percentile(50), in.percentile(99))
 	if want := "102 1 1 50ms 99ms"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -121,24 +121,24 @@ func (h *record) drawClients(c *chart) {
 type shade int
 
 const (
-	answered shade = iota + 1
+	responded shade = iota + 1
 	unserved
-	unanswered
+	noResponse
 	faulted
 	stalled
 )
 
-var shadeClasses = [...]string{answered: "answered", unserved: "unserved", unanswered: "unanswered", faulted: "fault", stalled: "stalled"}
+var shadeClasses = [...]string{responded: "answered", unserved: "unserved", noResponse: "unanswered", faulted: "fault", stalled: "stalled"}
 
 // shadeOf counts a 4xx as an answer: workloads ask for refusals all the time.
 func shadeOf(o *history.Operation) shade {
 	switch {
 	case o.Outcome == history.Info:
-		return unanswered
+		return noResponse
 	case o.Outcome == history.Fail && (o.Status == 0 || o.Status >= http.StatusInternalServerError):
 		return unserved
 	}
-	return answered
+	return responded
 }
 
 // strip is a thin lane without text.

@@ -40,8 +40,8 @@ type Client struct {
 	router *router // chooses in place of Endpoint, if set
 }
 
-// answer is what is known after a call.
-type answer struct {
+// response is what is known after a call.
+type response struct {
 	outcome history.Outcome
 	status  int
 	code    string // error code, or what went wrong
@@ -49,16 +49,16 @@ type answer struct {
 	node    string
 }
 
-// unanswered judges a call without an answer: only one that never reached a
+// noResponse judges a call without an answer: only one that never reached a
 // connection certainly did nothing.
-func unanswered(err error) answer {
+func noResponse(err error) response {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
-		return answer{outcome: history.Fail, code: err.Error()}
+		return response{outcome: history.Fail, code: err.Error()}
 	}
-	return answer{outcome: history.Info, code: err.Error()}
+	return response{outcome: history.Info, code: err.Error()}
 }
 
-func (a answer) put(o *history.Operation) {
+func (a response) put(o *history.Operation) {
 	o.Outcome, o.Status, o.Error, o.Index = a.outcome, a.status, a.code, a.index
 	o.Node = a.node
 }

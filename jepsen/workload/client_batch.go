@@ -36,7 +36,7 @@ func (b *batchResults) succeeded(id *string) *history.Operation {
 }
 
 // of returns what is known of one entry, if a is the answer to the whole.
-func (b *batchResults) of(id string, a answer) answer {
+func (b *batchResults) of(id string, a response) response {
 	if a.outcome != history.OK {
 		return a
 	}

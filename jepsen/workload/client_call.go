@@ -16,8 +16,8 @@ import (
 	"github.com/aws/smithy-go"
 )
 
-// maxAnswer bounds the answers that are read, in bytes.
-const maxAnswer = 16 << 20
+// maxResponse bounds the answers that are read, in bytes.
+const maxResponse = 16 << 20
 
 // Call makes any call of SQS, with JSON as the caller shapes it, and does not record
 // it. The error is a *RefusedError.
@@ -33,18 +33,18 @@ var (
 	eventsAPI = jsonAPI{"events", "AWSEvents", "1.1"}
 )
 
-func (c *Client) callJSON(ctx context.Context, api jsonAPI, action string, in, out any) answer {
+func (c *Client) callJSON(ctx context.Context, api jsonAPI, action string, in, out any) response {
 	return c.do(ctx, 0, func(ctx context.Context, config aws.Config) error {
 		request, err := api.request(ctx, config, action, in)
 		if err != nil {
 			return err
 		}
-		response, err := config.HTTPClient.Do(request)
+		resp, err := config.HTTPClient.Do(request)
 		if err != nil {
 			return err
 		}
-		defer func() { _ = response.Body.Close() }()
-		return readJSON(response, out)
+		defer func() { _ = resp.Body.Close() }()
+		return readJSON(resp, out)
 	})
 }
 
@@ -71,7 +71,7 @@ func (api jsonAPI) request(ctx context.Context, config aws.Config, action string
 }
 
 func readJSON(response *http.Response, out any) error {
-	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
 	if err != nil {
 		return err
 	}

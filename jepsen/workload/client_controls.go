@@ -71,7 +71,7 @@ func callREST(ctx context.Context, client aws.HTTPClient, method, url string, in
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	switch body, err = io.ReadAll(io.LimitReader(response.Body, maxAnswer)); {
+	switch body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse)); {
 	case err != nil:
 		return err
 	case response.StatusCode >= http.StatusMultipleChoices:

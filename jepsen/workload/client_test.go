@@ -17,9 +17,9 @@ import (
 
 var queue = workload.Queue{Name: "q", URL: "http://h/0/q"}
 
-// answering returns a client of a server that answers every call alike, and what
+// responding returns a client of a server that answers every call alike, and what
 // the calls asked.
-func answering(t *testing.T, status int, header http.Header, body string) (*workload.Client, *[]string) {
+func responding(t *testing.T, status int, header http.Header, body string) (*workload.Client, *[]string) {
 	t.Helper()
 	var asked []string
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -54,7 +54,7 @@ func TestOutcomes(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			c, _ := answering(t, test.status, test.header, test.body)
+			c, _ := responding(t, test.status, test.header, test.body)
 			o := c.Send(t.Context(), queue, "b", 0)
 			if o.Outcome != test.want || o.Error != test.code || o.Status != test.status {
 				t.Errorf("got %s, %d %q; want %s, %q", o.Outcome, o.Status, o.Error, test.want, test.code)
@@ -64,7 +64,7 @@ func TestOutcomes(t *testing.T) {
 }
 
 // Only a call that reached no connection certainly did nothing.
-func TestOutcomesWithoutAnswer(t *testing.T) {
+func TestOutcomesWithoutResponse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func TestOutcomesWithoutAnswer(t *testing.T) {
 	}
 }
 
-func TestSlowAnswerIsUnknown(t *testing.T) {
+func TestSlowResponseIsUnknown(t *testing.T) {
 	release := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release }))
 	defer server.Close()
@@ -101,7 +101,7 @@ func TestSlowAnswerIsUnknown(t *testing.T) {
 }
 
 func TestBatchEntriesHaveTheirOwnOutcomes(t *testing.T) {
-	c, asked := answering(t, 200, http.Header{"X-Holdfast-Index": {"41"}}, `{
+	c, asked := responding(t, 200, http.Header{"X-Holdfast-Index": {"41"}}, `{
 		"Successful":[{"Id":"2","MessageId":"m2","MD5OfMessageBody":"x"}],
 		"Failed":[{"Id":"0","Code":"InvalidMessageContents","SenderFault":true},{"Id":"1","Code":"InternalError","SenderFault":false}]}`)
 	got := c.SendBatch(t.Context(), queue, []string{"a", "b", "c", "d"})
@@ -119,7 +119,7 @@ func TestBatchEntriesHaveTheirOwnOutcomes(t *testing.T) {
 }
 
 func TestReceiveKeepsAllThatChecksNeed(t *testing.T) {
-	c, asked := answering(t, 200, nil, `{"Messages":[{"MessageId":"m","ReceiptHandle":"h","Body":"b","MD5OfBody":"x",
+	c, asked := responding(t, 200, nil, `{"Messages":[{"MessageId":"m","ReceiptHandle":"h","Body":"b","MD5OfBody":"x",
 		"Attributes":{"ApproximateReceiveCount":"3","SentTimestamp":"5","ApproximateFirstReceiveTimestamp":"6"}}]}`)
 	o := c.Receive(t.Context(), queue, 10, 4*time.Second, time.Second)
 	want := history.Delivery{MessageID: "m", Handle: "h", Body: "b", MD5: "x", Count: 3, SentAt: 5, FirstAt: 6}
@@ -132,11 +132,11 @@ func TestReceiveKeepsAllThatChecksNeed(t *testing.T) {
 }
 
 func TestCountNeedsAllThreeCounters(t *testing.T) {
-	c, _ := answering(t, 200, nil, `{"Attributes":{"ApproximateNumberOfMessages":"1","ApproximateNumberOfMessagesNotVisible":"2","ApproximateNumberOfMessagesDelayed":"3"}}`)
+	c, _ := responding(t, 200, nil, `{"Attributes":{"ApproximateNumberOfMessages":"1","ApproximateNumberOfMessagesNotVisible":"2","ApproximateNumberOfMessagesDelayed":"3"}}`)
 	if o := c.Count(t.Context(), queue); o.Outcome != history.OK || o.Visible != 1 || o.InFlight != 2 || o.Delayed != 3 {
 		t.Errorf("got %+v", o)
 	}
-	c, _ = answering(t, 200, nil, `{"Attributes":{"ApproximateNumberOfMessages":"1"}}`)
+	c, _ = responding(t, 200, nil, `{"Attributes":{"ApproximateNumberOfMessages":"1"}}`)
 	if o := c.Count(t.Context(), queue); o.Outcome == history.OK {
 		t.Errorf("got %+v", o)
 	}

@@ -23,7 +23,7 @@ import (
 const levelAttribute = "level"
 
 // callSNS makes one call, given as a method of the SDK's client. The output is never nil.
-func callSNS[In, Out any](ctx context.Context, c *Client, method func(*sns.Client, context.Context, *In, ...func(*sns.Options)) (*Out, error), in *In) (*Out, answer) {
+func callSNS[In, Out any](ctx context.Context, c *Client, method func(*sns.Client, context.Context, *In, ...func(*sns.Options)) (*Out, error), in *In) (*Out, response) {
 	out := new(Out)
 	a := c.do(ctx, 0, func(ctx context.Context, config aws.Config) error {
 		if config.Credentials == nil { // SNS wants a signature even where any key will do
@@ -42,7 +42,7 @@ func callSNS[In, Out any](ctx context.Context, c *Client, method func(*sns.Clien
 func nameIn(arn string) string { return arn[strings.LastIndexByte(arn, ':')+1:] }
 
 // onTopic records one operation on a topic, which call makes.
-func (c *Client) onTopic(topic string, o history.Operation, call func(*history.Operation) answer) (a answer) {
+func (c *Client) onTopic(topic string, o history.Operation, call func(*history.Operation) response) (a response) {
 	o.Topic = nameIn(topic)
 	c.record([]history.Operation{o}, func(o []history.Operation) {
 		a = call(&o[0])
@@ -110,10 +110,10 @@ func filterPolicy(f history.Filter) string {
 	return fmt.Sprintf(`{%q:[{"numeric":[">=",%d,"<",%d]}]}`, levelAttribute, f.From, f.To)
 }
 
-func (c *Client) subscribe(ctx context.Context, s *subscriber, f history.Filter) answer {
+func (c *Client) subscribe(ctx context.Context, s *subscriber, f history.Filter) response {
 	attributes := map[string]string{"FilterPolicy": filterPolicy(f)}
 	maps.Copy(attributes, s.attributes)
-	return c.onTopic(s.topic, history.Operation{Kind: history.Subscribe, Subscription: s.name, Filter: f}, func(o *history.Operation) answer {
+	return c.onTopic(s.topic, history.Operation{Kind: history.Subscribe, Subscription: s.name, Filter: f}, func(o *history.Operation) response {
 		out, a := callSNS(ctx, c, (*sns.Client).Subscribe, &sns.SubscribeInput{
 			TopicArn: &s.topic, Protocol: &s.protocol, Endpoint: &s.endpoint, Attributes: attributes, ReturnSubscriptionArn: true,
 		})
@@ -124,7 +124,7 @@ func (c *Client) subscribe(ctx context.Context, s *subscriber, f history.Filter)
 }
 
 func (c *Client) setFilter(ctx context.Context, s *subscriber, f history.Filter) {
-	c.onTopic(s.topic, history.Operation{Kind: history.SetFilter, Subscription: s.name, Handle: s.arn, Filter: f}, func(*history.Operation) answer {
+	c.onTopic(s.topic, history.Operation{Kind: history.SetFilter, Subscription: s.name, Handle: s.arn, Filter: f}, func(*history.Operation) response {
 		_, a := callSNS(ctx, c, (*sns.Client).SetSubscriptionAttributes, &sns.SetSubscriptionAttributesInput{
 			SubscriptionArn: &s.arn, AttributeName: new("FilterPolicy"), AttributeValue: new(filterPolicy(f)),
 		})
@@ -133,7 +133,7 @@ func (c *Client) setFilter(ctx context.Context, s *subscriber, f history.Filter)
 }
 
 func (c *Client) unsubscribe(ctx context.Context, s *subscriber) {
-	c.onTopic(s.topic, history.Operation{Kind: history.Unsubscribe, Subscription: s.name, Handle: s.arn}, func(*history.Operation) answer {
+	c.onTopic(s.topic, history.Operation{Kind: history.Unsubscribe, Subscription: s.name, Handle: s.arn}, func(*history.Operation) response {
 		_, a := callSNS(ctx, c, (*sns.Client).Unsubscribe, &sns.UnsubscribeInput{SubscriptionArn: &s.arn})
 		if a.outcome == history.OK || a.status == http.StatusNotFound {
 			s.arn = ""
@@ -175,7 +175,7 @@ func (c *Client) collect(ctx context.Context, s *subscriber) history.Operation {
 }
 
 // topics returns the ARNs on all pages of ListTopics. It is not recorded.
-func (c *Client) topics(ctx context.Context) (arns []string, _ answer) {
+func (c *Client) topics(ctx context.Context) (arns []string, _ response) {
 	for in := (&sns.ListTopicsInput{}); ; {
 		out, a := callSNS(ctx, c, (*sns.Client).ListTopics, in)
 		for _, t := range out.Topics {

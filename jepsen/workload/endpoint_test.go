@@ -42,8 +42,8 @@ func postTo(t *testing.T, e *endpoint, topic string, counter int) int {
 	return response.StatusCode
 }
 
-func TestEndpointAnswersBySeedAndRecordsWhatItAnswered(t *testing.T) {
-	answers := func(seed uint64) (got []int) {
+func TestEndpointRespondsBySeedAndRecordsItsResponses(t *testing.T) {
+	responses := func(seed uint64) (got []int) {
 		e := testEndpoint(t, seed)
 		for i := range 16 * (1 + endpointRetries) {
 			got = append(got, postTo(t, e, "run-posts", i%16))
@@ -53,8 +53,8 @@ func TestEndpointAnswersBySeedAndRecordsWhatItAnswered(t *testing.T) {
 		}
 		return got
 	}
-	first := answers(1)
-	if !slices.Equal(first, answers(1)) || slices.Equal(first, answers(2)) {
+	first := responses(1)
+	if !slices.Equal(first, responses(1)) || slices.Equal(first, responses(2)) {
 		t.Error("the answers do not follow the seed")
 	}
 	for _, status := range []int{0, http.StatusOK, http.StatusTooManyRequests} {

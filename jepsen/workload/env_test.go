@@ -52,7 +52,7 @@ func TestStickyClientsSettleOnANodeThatServes(t *testing.T) {
 	}
 }
 
-func TestRequestCanBeReadAfterItsAnswer(t *testing.T) {
+func TestRequestCanBeReadAfterItsResponse(t *testing.T) {
 	env, transport := hastyEnv()
 	env.NewClient().Delete(t.Context(), queue, "h")
 	if n, err := io.Copy(io.Discard, transport.last.Body); err != nil || n != transport.last.ContentLength {

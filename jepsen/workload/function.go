@@ -75,7 +75,7 @@ func (f *function) close() error {
 }
 
 func (f *function) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	queue, messages := readEvent(http.MaxBytesReader(w, r.Body, maxAnswer))
+	queue, messages := readEvent(http.MaxBytesReader(w, r.Body, maxResponse))
 	if !strings.HasPrefix(queue, f.env.Prefix) {
 		panic(http.ErrAbortHandler)
 	}

@@ -30,7 +30,7 @@ func (l *busLoad) Setup(ctx context.Context, options *checker.Options) ([]checke
 	}
 	options.Buses = map[string]checker.Topic{l.name: l.settings}
 	c := l.env.NewClient()
-	err = untilAnswered(ctx, func() error {
+	err = untilResponse(ctx, func() error {
 		a := c.callJSON(ctx, eventsAPI, "CreateEventBus", map[string]string{"Name": l.name}, nil)
 		if a.code == "ResourceAlreadyExistsException" { // an earlier response was lost
 			return nil
@@ -42,7 +42,7 @@ func (l *busLoad) Setup(ctx context.Context, options *checker.Options) ([]checke
 	}
 	for _, s := range l.subscribers {
 		s.topic = l.name
-		if err := untilAnswered(ctx, func() error { return c.putRule(ctx, s).err("PutRule and PutTargets") }); err != nil {
+		if err := untilResponse(ctx, func() error { return c.putRule(ctx, s).err("PutRule and PutTargets") }); err != nil {
 			return nil, fmt.Errorf("create rule %s: %w", s.name, err)
 		}
 	}
@@ -50,8 +50,8 @@ func (l *busLoad) Setup(ctx context.Context, options *checker.Options) ([]checke
 }
 
 // putRule creates a rule with the subscriber's filter, and its queue as the target.
-func (c *Client) putRule(ctx context.Context, s *subscriber) answer {
-	return c.onTopic(s.topic, history.Operation{Kind: history.Subscribe, Subscription: s.name, Filter: s.filter}, func(*history.Operation) answer {
+func (c *Client) putRule(ctx context.Context, s *subscriber) response {
+	return c.onTopic(s.topic, history.Operation{Kind: history.Subscribe, Subscription: s.name, Filter: s.filter}, func(*history.Operation) response {
 		rule := map[string]string{"EventBusName": s.topic, "Name": s.name, "EventPattern": `{"detail":` + filterPolicy(s.filter) + `}`}
 		if a := c.callJSON(ctx, eventsAPI, "PutRule", rule, nil); a.outcome != history.OK {
 			return a

@@ -108,11 +108,11 @@ func (l *controlsLoad) Drain(ctx context.Context) error {
 	}
 	c := l.operator
 	c.Phase = history.Drain
-	err := untilAnswered(ctx, func() error {
+	err := untilResponse(ctx, func() error {
 		return c.Call(ctx, "SetQueueAttributes", map[string]any{"QueueUrl": l.fifo.URL, "Attributes": map[string]string{"ParkAfterReceives": "0"}}, nil)
 	})
 	for i := 0; i < parkedGroups && err == nil; i++ {
-		err = untilAnswered(ctx, func() error {
+		err = untilResponse(ctx, func() error {
 			if o := c.operate(ctx, history.Unpark, l.fifo.Queue, parkedGroup(i)); o.Status != http.StatusNotFound { // not parked
 				return errorOf(o)
 			}
@@ -129,7 +129,7 @@ func (l *queueLoad) resumeAll(ctx context.Context) error {
 	c := l.env.NewClient()
 	c.Phase = history.Drain
 	for _, q := range l.queues {
-		if err := untilAnswered(ctx, func() error { return errorOf(c.setPaused(ctx, q.Queue, false)) }); err != nil {
+		if err := untilResponse(ctx, func() error { return errorOf(c.setPaused(ctx, q.Queue, false)) }); err != nil {
 			return fmt.Errorf("resume queue %s: %w", q.Name, err)
 		}
 	}
@@ -138,5 +138,5 @@ func (l *queueLoad) resumeAll(ctx context.Context) error {
 
 // errorOf returns nil if a recorded operation succeeded, and otherwise a *RefusedError.
 func errorOf(o history.Operation) error {
-	return answer{outcome: o.Outcome, status: o.Status, code: o.Error}.err(string(o.Kind))
+	return response{outcome: o.Outcome, status: o.Status, code: o.Error}.err(string(o.Kind))
 }

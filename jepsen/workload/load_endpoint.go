@@ -81,7 +81,7 @@ func (l *endpointLoad) confirm(ctx context.Context, s *subscriber) error {
 		return fmt.Errorf("no confirmation token arrived within %s: the nodes cannot reach the address, or their settings deny it", confirmationTime)
 	case token := <-l.endpoint.tokens[s.name]:
 		c := l.env.NewClient()
-		return untilAnswered(ctx, func() error {
+		return untilResponse(ctx, func() error {
 			_, a := callSNS(ctx, c, (*sns.Client).ConfirmSubscription, &sns.ConfirmSubscriptionInput{TopicArn: &l.arn, Token: &token})
 			return a.err("ConfirmSubscription")
 		})

@@ -65,12 +65,12 @@ func (a *actor) neighbours() []FIFOMessage {
 // answer, or else soon, just before the end of its window, or after it.
 func (l *fifoLoad) produce(ctx context.Context, a *actor) {
 	q, messages := a.queue(), a.neighbours()
-	answers := a.client.SendFIFO(ctx, q, messages...)
+	responses := a.client.SendFIFO(ctx, q, messages...)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, m := range messages {
 		var after time.Duration
-		if answers[i].Outcome == history.OK {
+		if responses[i].Outcome == history.OK {
 			ages := []time.Duration{a.seconds(0, 3), a.seconds(3, 8), l.window() * 82 / 100, l.window() + a.seconds(0, 5)}
 			after = ages[a.random.IntN(len(ages))]
 		}

@@ -78,7 +78,7 @@ func (l *mappingLoad) Setup(ctx context.Context, options *checker.Options) ([]ch
 	}
 	c := l.env.NewClient()
 	for _, m := range l.mappings {
-		if err := untilAnswered(ctx, func() error { return m.create(ctx, c) }); err != nil {
+		if err := untilResponse(ctx, func() error { return m.create(ctx, c) }); err != nil {
 			return nil, fmt.Errorf("map queue %s: %w", m.queue.Name, err)
 		}
 	}

@@ -62,11 +62,11 @@ func (l *topicRegistryLoad) use(ctx context.Context, a *actor, s *subscriber) {
 	case o.Kind == history.SetTopic:
 		o.Body = fmt.Sprint("name-", call)
 	}
-	a.client.onTopic(topic, o, func(o *history.Operation) answer { return a.client.manageTopic(ctx, topic, o) })
+	a.client.onTopic(topic, o, func(o *history.Operation) response { return a.client.manageTopic(ctx, topic, o) })
 }
 
 // manageTopic makes the call that o stands for, and notes its result there.
-func (c *Client) manageTopic(ctx context.Context, topic string, o *history.Operation) answer {
+func (c *Client) manageTopic(ctx context.Context, topic string, o *history.Operation) response {
 	const attribute = "DisplayName"
 	switch o.Kind {
 	case history.CreateTopic:

@@ -49,11 +49,11 @@ func (e *Env) ProbeNodes(ctx context.Context) (err error) {
 	return nil
 }
 
-// toTheEnd is untilAnswered for a call that an interruption must not leave in doubt.
+// toTheEnd is untilResponse for a call that an interruption must not leave in doubt.
 func toTheEnd(ctx context.Context, call func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), probeTime)
 	defer cancel()
-	return untilAnswered(ctx, func() error { return call(ctx) })
+	return untilResponse(ctx, func() error { return call(ctx) })
 }
 
 // clientOf returns a client of one node, for calls that are not recorded.
@@ -64,7 +64,7 @@ func (e *Env) clientOf(n Node) *Client {
 func (c *Client) hasQueue(ctx context.Context, name string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTime)
 	defer cancel()
-	err := untilAnswered(ctx, func() error { return c.Call(ctx, "GetQueueUrl", map[string]any{"QueueName": name}, nil) })
+	err := untilResponse(ctx, func() error { return c.Call(ctx, "GetQueueUrl", map[string]any{"QueueName": name}, nil) })
 	if refusal, ok := errors.AsType[*RefusedError](err); ok && refusal.Code == history.NoSuchQueue {
 		return false, nil
 	}

@@ -78,7 +78,7 @@ func (l *queueLoad) Setup(ctx context.Context, options *checker.Options) ([]chec
 	c := l.env.NewClient()
 	arns := map[string]string{}
 	for _, q := range l.queues {
-		err := untilAnswered(ctx, func() (err error) {
+		err := untilResponse(ctx, func() (err error) {
 			if q.Queue, err = c.CreateQueue(ctx, q.Name, q.attributes(arns)); err == nil {
 				q.arn, err = c.ARN(ctx, q.Queue)
 			}
@@ -113,8 +113,8 @@ func (q *ownQueue) attributes(arns map[string]string) map[string]string {
 	return attributes
 }
 
-// untilAnswered repeats a call, for some seconds, while the broker cannot serve it.
-func untilAnswered(ctx context.Context, call func() error) error {
+// untilResponse repeats a call, for some seconds, while the broker cannot serve it.
+func untilResponse(ctx context.Context, call func() error) error {
 	for try := 1; ; try++ {
 		err := call()
 		refusal, ok := errors.AsType[*RefusedError](err)
@@ -201,7 +201,7 @@ func (l *queueLoad) Remove(ctx context.Context) error {
 func (c *Client) removeQueues(ctx context.Context, names []string) error {
 	var errs []error
 	for _, name := range names {
-		if err := untilAnswered(ctx, func() error { return c.removeQueue(ctx, name) }); err != nil {
+		if err := untilResponse(ctx, func() error { return c.removeQueue(ctx, name) }); err != nil {
 			errs = append(errs, fmt.Errorf("delete queue %s: %w", name, err))
 		}
 	}

@@ -25,9 +25,9 @@ func (r *router) choose() string {
 	return r.chosen.Endpoint
 }
 
-// answered takes note of the response to the call, nil if there was none, and returns
+// responded takes note of the response to the call, nil if there was none, and returns
 // the name of the node that was asked.
-func (r *router) answered(response *http.Response) string {
+func (r *router) responded(response *http.Response) string {
 	name := r.chosen.Name
 	if response == nil || response.StatusCode >= http.StatusInternalServerError {
 		r.chosen = Node{}

@@ -20,7 +20,7 @@ import (
 
 // do lets call make one call with a client of the AWS SDK, which it makes from the
 // configuration, and says what came of it. wait is how long the broker may hold it.
-func (c *Client) do(ctx context.Context, wait time.Duration, call func(context.Context, aws.Config) error) answer {
+func (c *Client) do(ctx context.Context, wait time.Duration, call func(context.Context, aws.Config) error) response {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, DefaultTimeout)+wait)
 	defer cancel()
 	endpoint := c.Endpoint
@@ -33,13 +33,13 @@ func (c *Client) do(ctx context.Context, wait time.Duration, call func(context.C
 		Retryer: func() aws.Retryer { return aws.NopRetryer{} },
 	}))
 	if c.router != nil {
-		a.node = c.router.answered(x.response)
+		a.node = c.router.responded(x.response)
 	}
 	return a
 }
 
 // doSQS is do with a client of SQS. Wrong checksums are left for the checks to find.
-func (c *Client) doSQS(ctx context.Context, wait time.Duration, call func(context.Context, *sqs.Client) error) answer {
+func (c *Client) doSQS(ctx context.Context, wait time.Duration, call func(context.Context, *sqs.Client) error) response {
 	return c.do(ctx, wait, func(ctx context.Context, config aws.Config) error {
 		return call(ctx, sqs.NewFromConfig(config, func(o *sqs.Options) { o.DisableMessageChecksumValidation = true }))
 	})
@@ -71,14 +71,14 @@ func (x *exchange) Do(request *http.Request) (*http.Response, error) {
 }
 
 // judge says what is known of a call that ended with err.
-func (x *exchange) judge(err error) answer {
+func (x *exchange) judge(err error) response {
 	switch {
 	case x.err != nil:
-		return unanswered(x.err)
+		return noResponse(x.err)
 	case x.response == nil: // it was never sent
-		return answer{outcome: history.Fail, code: err.Error()}
+		return response{outcome: history.Fail, code: err.Error()}
 	}
-	a := answer{outcome: history.OK, status: x.response.StatusCode}
+	a := response{outcome: history.OK, status: x.response.StatusCode}
 	a.index, _ = strconv.ParseUint(x.response.Header.Get("x-holdfast-index"), 10, 64)
 	if err == nil {
 		return a
@@ -98,7 +98,7 @@ func (x *exchange) judge(err error) answer {
 }
 
 // err is the error of a call that is not recorded: nil or a *RefusedError.
-func (a answer) err(action string) error {
+func (a response) err(action string) error {
 	if a.outcome == history.OK {
 		return nil
 	}

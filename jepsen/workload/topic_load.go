@@ -65,11 +65,11 @@ func (l *topicLoad) Setup(ctx context.Context, options *checker.Options) ([]chec
 	}
 	options.Topics[l.name] = l.settings
 	c := l.env.NewClient()
-	if err := untilAnswered(ctx, func() error { return l.createTopic(ctx, c) }); err != nil {
+	if err := untilResponse(ctx, func() error { return l.createTopic(ctx, c) }); err != nil {
 		return nil, fmt.Errorf("create topic %s: %w", l.name, err)
 	}
 	for _, s := range l.subscribers {
-		if err := untilAnswered(ctx, func() error { return l.connect(ctx, c, s) }); err != nil {
+		if err := untilResponse(ctx, func() error { return l.connect(ctx, c, s) }); err != nil {
 			return nil, fmt.Errorf("subscribe %s: %w", s.name, err)
 		}
 	}
@@ -157,7 +157,7 @@ func (l *topicLoad) awaitDeliveries(ctx context.Context, undelivered func([]hist
 // Remove finds the topics by their names, since an answer with an ARN may have been lost.
 func (l *topicLoad) Remove(ctx context.Context) error {
 	c := l.env.NewClient()
-	err := untilAnswered(ctx, func() error {
+	err := untilResponse(ctx, func() error {
 		arns, listed := c.topics(ctx)
 		for _, arn := range arns {
 			if !strings.HasPrefix(nameIn(arn), l.name) {

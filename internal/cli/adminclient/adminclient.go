@@ -39,7 +39,7 @@ func URL(address string) string {
 // Call does one request on an admin port and decodes the JSON response into answer, unless
 // that is nil. The body of a POST is JSON. An error response becomes an error with the server's
 // text. The timeout applies to each address that is tried.
-func Call(ctx context.Context, method, url string, body io.Reader, timeout time.Duration, answer any) error {
+func Call(ctx context.Context, method, url string, body io.Reader, timeout time.Duration, result any) error {
 	request, err := http.NewRequestWithContext(ctx, method, url, body)
 	if err != nil {
 		return fmt.Errorf("address %s: %w", url, err)
@@ -47,7 +47,7 @@ func Call(ctx context.Context, method, url string, body io.Reader, timeout time.
 	if method == http.MethodPost {
 		request.Header.Set("Content-Type", "application/json")
 	}
-	return WithFailover(request, func(request *http.Request) error { return CallNode(request, timeout, answer) })
+	return WithFailover(request, func(request *http.Request) error { return CallNode(request, timeout, result) })
 }
 
 // Send is Call for a caller that reads the response itself.
@@ -70,7 +70,7 @@ func Send(request *http.Request) (response *http.Response, err error) {
 }
 
 // CallNode is Call for one node, without failover.
-func CallNode(request *http.Request, timeout time.Duration, answer any) error {
+func CallNode(request *http.Request, timeout time.Duration, result any) error {
 	ctx, cancel := context.WithTimeout(request.Context(), timeout)
 	defer cancel()
 	response, err := sendToNode(request.WithContext(ctx))
@@ -85,10 +85,10 @@ func CallNode(request *http.Request, timeout time.Duration, answer any) error {
 	if response.StatusCode >= 400 {
 		return &StatusError{ResponseError(response, data), response.StatusCode}
 	}
-	if answer == nil {
+	if result == nil {
 		return nil
 	}
-	if err := json.Unmarshal(data, answer); err != nil {
+	if err := json.Unmarshal(data, result); err != nil {
 		return fmt.Errorf("decode response from %s: %w", request.URL.Redacted(), err)
 	}
 	return nil

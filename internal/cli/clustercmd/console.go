@@ -20,8 +20,8 @@ type ConsoleCommand struct {
 // Run prints nothing but the link, so that it can be handed to a browser. The link goes the way
 // that the command went, not by console-url: that may not lead to the node which has the code.
 func (c *ConsoleCommand) Run(out *cmdutil.Console) error {
-	var answer admin.SignInCode
-	err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/sign-in-codes", nil, adminclient.ReadTimeout, &answer)
+	var response admin.SignInCode
+	err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/sign-in-codes", nil, adminclient.ReadTimeout, &response)
 	if adminclient.HasStatus(err, http.StatusNotFound) {
 		return errors.New("no console found: check that --admin is an admin port and that the node runs a version with a console")
 	}
@@ -29,8 +29,8 @@ func (c *ConsoleCommand) Run(out *cmdutil.Console) error {
 		return err
 	}
 	link := adminclient.WithoutUser(adminclient.CurrentAdmin(out.Ctx, c.Admin)) + "/console/"
-	if answer.Code != "" {
-		link += "sign-in?code=" + url.QueryEscape(answer.Code)
+	if response.Code != "" {
+		link += "sign-in?code=" + url.QueryEscape(response.Code)
 	}
 	if c.JSON {
 		return cmdutil.WriteJSON(out.Stdout, map[string]string{"url": link})

@@ -55,9 +55,9 @@ func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*
 }
 
 // tell writes the answer, or the text for people.
-func (c *backupFile) tell(out *cmdutil.Console, answer any, text string) error {
+func (c *backupFile) tell(out *cmdutil.Console, response any, text string) error {
 	if c.JSON {
-		return cmdutil.WriteJSON(out.Stdout, answer)
+		return cmdutil.WriteJSON(out.Stdout, response)
 	}
 	_, err := fmt.Fprintln(out.Stdout, text)
 	return err
@@ -119,7 +119,7 @@ func (c *snapshotVerify) Run(out *cmdutil.Console) error {
 			problem = errors.Join(problem,
 				fmt.Errorf("the bodies of %d messages were damaged before the backup was taken; everything else can be restored", found.Lost))
 		}
-		answer := struct {
+		response := struct {
 			OK bool `json:"ok"`
 			backup.Header
 			backup.Contents
@@ -131,10 +131,10 @@ func (c *snapshotVerify) Run(out *cmdutil.Console) error {
 		if secretsKey != "" {
 			text += "\na restored node needs master key " + secretsKey + " for its secret access keys"
 		}
-		if answer.OK {
-			return c.tell(out, answer, text+"\nok")
+		if response.OK {
+			return c.tell(out, response, text+"\nok")
 		}
-		return errors.Join(c.tell(out, answer, text), problem)
+		return errors.Join(c.tell(out, response, text), problem)
 	})
 }
 
@@ -168,7 +168,7 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 		if keys != nil && lacksKey(keys, made.Needs.MasterKey) {
 			_, _ = fmt.Fprintln(out.Stderr, "Warning: "+lackingKeyText(made.Needs.MasterKey)+".")
 		}
-		answer := struct {
+		response := struct {
 			ClusterID string        `json:"cluster_id"`
 			Node      string        `json:"node"`
 			Paused    int           `json:"paused"`    // subscriptions, targets, schedules and event source mappings
@@ -176,14 +176,14 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 			Backup    backup.Header `json:"backup"`
 		}{made.Identity.ClusterID, c.Node, made.Paused, made.Needs.Encrypted, r.Header}
 		text := fmt.Sprintf("Restored %s.\n", backupOrigin(r.Header))
-		if !answer.Encrypted { // otherwise startCommand says that it is
+		if !response.Encrypted { // otherwise startCommand says that it is
 			text += "The directory is not encrypted. To encrypt it, restore to a new directory with --encrypt.\n"
 		}
-		text += fmt.Sprintf("Start the new cluster %s with:\n%s", answer.ClusterID, startCommand(c.Node, c.Data, made.Needs))
+		text += fmt.Sprintf("Start the new cluster %s with:\n%s", response.ClusterID, startCommand(c.Node, c.Data, made.Needs))
 		if made.Paused > 0 {
 			text += fmt.Sprintf("Deliveries of %d subscriptions, targets, schedules and event source mappings are paused. Once the old cluster has stopped, resume them with:\n"+
 				"  holdfast topic resume --all%s\n", made.Paused, localAdminFlag())
 		}
-		return c.tell(out, answer, strings.TrimSuffix(text, "\n"))
+		return c.tell(out, response, strings.TrimSuffix(text, "\n"))
 	})
 }

@@ -44,7 +44,7 @@ type adminRequest struct {
 	body   any // sent as JSON; bytes as they are
 }
 
-func (c *identityClient) call(out *cmdutil.Console, r adminRequest, answer any) error {
+func (c *identityClient) call(out *cmdutil.Console, r adminRequest, response any) error {
 	target, err := c.url(r.path)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func (c *identityClient) call(out *cmdutil.Console, r adminRequest, answer any) 
 			return err
 		}
 	}
-	return adminclient.Call(out.Ctx, r.method, target, &body, adminclient.SettingTimeout, answer)
+	return adminclient.Call(out.Ctx, r.method, target, &body, adminclient.SettingTimeout, response)
 }
 
 // change sends a request whose answer says only that it is done.
@@ -75,9 +75,9 @@ func (c *identityClient) change(out *cmdutil.Console, r adminRequest, done strin
 }
 
 // print writes the answer in JSON, or else the lines.
-func (c *identityClient) print(out *cmdutil.Console, answer any, lines ...string) error {
+func (c *identityClient) print(out *cmdutil.Console, response any, lines ...string) error {
 	if c.JSON {
-		return cmdutil.WriteJSON(out.Stdout, answer)
+		return cmdutil.WriteJSON(out.Stdout, response)
 	}
 	table := tabwriter.NewWriter(out.Stdout, 0, 0, 2, ' ', 0)
 	if _, err := io.WriteString(table, strings.Join(lines, "\n")+"\n"); err != nil {
@@ -110,11 +110,11 @@ type accountClient struct {
 	Account string `placeholder:"ID" help:"Account ID (default: the caller's account, or the cluster's default account)."`
 }
 
-func (c *accountClient) call(out *cmdutil.Console, r adminRequest, answer any) (err error) {
+func (c *accountClient) call(out *cmdutil.Console, r adminRequest, response any) (err error) {
 	if r.path, err = c.inAccount(out, r.path); err != nil {
 		return err
 	}
-	return c.identityClient.call(out, r, answer)
+	return c.identityClient.call(out, r, response)
 }
 
 func (c *accountClient) change(out *cmdutil.Console, r adminRequest, done string) (err error) {

@@ -114,12 +114,12 @@ type queueLook struct {
 }
 
 // look asks for what is at path below the queue.
-func (c *queueLook) look(out *cmdutil.Console, path string, query url.Values, answer any) error {
+func (c *queueLook) look(out *cmdutil.Console, path string, query url.Values, response any) error {
 	target, err := c.url(out, c.StaleFlag)
 	if err != nil {
 		return err
 	}
-	if err := adminclient.Call(out.Ctx, http.MethodGet, target+path+c.Query(query), nil, adminclient.ReadTimeout, answer); err != nil {
+	if err := adminclient.Call(out.Ctx, http.MethodGet, target+path+c.Query(query), nil, adminclient.ReadTimeout, response); err != nil {
 		return fmt.Errorf("queue %s: %w", c.Name, err)
 	}
 	return nil
@@ -264,12 +264,12 @@ func (c *queuePurge) Run(out *cmdutil.Console) error {
 	if err != nil {
 		return err
 	}
-	var answer map[string]uint64
-	if err := adminclient.Call(out.Ctx, http.MethodDelete, target+"/messages", nil, adminclient.QueueTimeout, &answer); err != nil {
+	var response map[string]uint64
+	if err := adminclient.Call(out.Ctx, http.MethodDelete, target+"/messages", nil, adminclient.QueueTimeout, &response); err != nil {
 		return fmt.Errorf("queue %s: %w", c.Name, err)
 	}
 	if c.JSON {
-		return cmdutil.WriteJSON(out.Stdout, answer)
+		return cmdutil.WriteJSON(out.Stdout, response)
 	}
 	_, err = fmt.Fprintf(out.Stdout, "purged queue %s\n", c.Name)
 	return err

@@ -156,13 +156,13 @@ type topicRotateKey struct {
 }
 
 func (c *topicRotateKey) Run(out *cmdutil.Console) error {
-	var answer map[string]string
-	if err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/signing-keys", nil, adminclient.QueueTimeout, &answer); err != nil {
+	var response map[string]string
+	if err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/signing-keys", nil, adminclient.QueueTimeout, &response); err != nil {
 		return err
 	}
 	if c.JSON {
-		return cmdutil.WriteJSON(out.Stdout, answer)
+		return cmdutil.WriteJSON(out.Stdout, response)
 	}
-	_, err := fmt.Fprintf(out.Stdout, "the new signing certificate is %s\n", answer["certificate"])
+	_, err := fmt.Fprintf(out.Stdout, "the new signing certificate is %s\n", response["certificate"])
 	return err
 }

@@ -68,9 +68,9 @@ func (c *topicRedrive) Run(out *cmdutil.Console) error {
 	return nil
 }
 
-func (c *topicRedrive) startOrCancel(out *cmdutil.Console, target string, answer *admin.Committed) error {
+func (c *topicRedrive) startOrCancel(out *cmdutil.Console, target string, response *admin.Committed) error {
 	if c.Cancel {
-		return adminclient.Call(out.Ctx, http.MethodDelete, target, nil, adminclient.QueueTimeout, answer)
+		return adminclient.Call(out.Ctx, http.MethodDelete, target, nil, adminclient.QueueTimeout, response)
 	}
 	wanted := admin.SubscriptionRedrive{Former: c.Former}
 	if c.Rate != nil {
@@ -80,7 +80,7 @@ func (c *topicRedrive) startOrCancel(out *cmdutil.Console, target string, answer
 	if err != nil {
 		return fmt.Errorf("encode request: %w", err)
 	}
-	return adminclient.Call(out.Ctx, http.MethodPost, target, bytes.NewReader(body), adminclient.QueueTimeout, answer)
+	return adminclient.Call(out.Ctx, http.MethodPost, target, bytes.NewReader(body), adminclient.QueueTimeout, response)
 }
 
 // followRedrive looks at a redrive until it has ended. It passes over the answers of

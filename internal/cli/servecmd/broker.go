@@ -31,9 +31,9 @@ import (
 
 const (
 	// A stop takes at most stopTimeout, of which answers under way get
-	// answerTimeout.
-	stopTimeout   = 4 * time.Second
-	answerTimeout = 2 * time.Second
+	// responseTimeout.
+	stopTimeout     = 4 * time.Second
+	responseTimeout = 2 * time.Second
 
 	// noticeTime is how long a member that stops goes on answering, each time with
 	// Connection: close, so that load balancers notice that it is not ready. Closed
@@ -311,9 +311,9 @@ func (b *broker) stop() {
 		}
 	}
 
-	answers, cancelAnswers := context.WithTimeout(ctx, answerTimeout)
-	defer cancelAnswers()
-	if err := errors.Join(b.api.Shutdown(answers), b.admin.Shutdown(answers)); err != nil {
+	responses, cancelResponses := context.WithTimeout(ctx, responseTimeout)
+	defer cancelResponses()
+	if err := errors.Join(b.api.Shutdown(responses), b.admin.Shutdown(responses)); err != nil {
 		b.log.Warn("shutdown closed connections with requests still in progress", "err", err)
 	}
 	b.breakConnections()

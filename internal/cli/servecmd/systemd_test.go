@@ -14,12 +14,12 @@ import (
 	"holdfast.internal/cluster"
 )
 
-func TestWatchdogHearsOnlyOfANodeThatAnswers(t *testing.T) {
+func TestWatchdogIsNotifiedOnlyWhileTheNodeResponds(t *testing.T) {
 	next := playSystemd(t)
 	t.Setenv("WATCHDOG_USEC", "2000")
-	s, answers := findSystemd(slog.New(slog.DiscardHandler)), make(chan cluster.Status)
-	defer close(answers)
-	go s.report(t.Context().Done(), func() cluster.Status { return <-answers })
+	s, responses := findSystemd(slog.New(slog.DiscardHandler)), make(chan cluster.Status)
+	defer close(responses)
+	go s.report(t.Context().Done(), func() cluster.Status { return <-responses })
 	for _, step := range []struct {
 		status cluster.Status
 		want   string
@@ -27,7 +27,7 @@ func TestWatchdogHearsOnlyOfANodeThatAnswers(t *testing.T) {
 		{cluster.Status{Reasons: []string{"a", "b\nc"}}, "READY=1\nWATCHDOG=1\nSTATUS=not ready: a; b c"},
 		{cluster.Status{Ready: true, Role: "leader"}, "WATCHDOG=1\nSTATUS=ready, leader"},
 	} {
-		answers <- step.status
+		responses <- step.status
 		if got := next(); got != step.want {
 			t.Errorf("got %q, want %q", got, step.want)
 		}

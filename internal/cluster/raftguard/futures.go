@@ -35,7 +35,7 @@ func (o *Outstanding) Ask() (began time.Duration, ok bool) {
 	return began, true
 }
 
-func (o *Outstanding) answered(began time.Duration) {
+func (o *Outstanding) responded(began time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	i := slices.Index(o.since, began)
@@ -76,7 +76,7 @@ func (o *Outstanding) Await(ask func() raft.Future) error {
 	if !ok {
 		return raft.ErrRaftShutdown
 	}
-	defer o.answered(began)
+	defer o.responded(began)
 	return ask().Error()
 }
 
@@ -94,6 +94,6 @@ type entryFuture struct {
 
 // Error implements raft.Future.
 func (f *entryFuture) Error() error {
-	defer f.outstanding.answered(f.began)
+	defer f.outstanding.responded(f.began)
 	return f.ApplyFuture.Error()
 }

@@ -30,17 +30,17 @@ type abortingPipeline struct {
 	raft.AppendPipeline
 	// The last two requests. A send returns only after raft has taken the response to the request
 	// before, so that of answered is complete.
-	answered, inFlight raft.AppendFuture
+	responded, inFlight raft.AppendFuture
 }
 
 // AppendEntries implements raft.AppendPipeline.
 func (p *abortingPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	if f := p.answered; f != nil && (!f.Response().Success || f.Response().Term > f.Request().Term) {
+	if f := p.responded; f != nil && (!f.Response().Success || f.Response().Term > f.Request().Term) {
 		return nil, errPipelineAborted
 	}
 	future, err := p.AppendPipeline.AppendEntries(args, resp)
 	if err == nil {
-		p.answered, p.inFlight = p.inFlight, future
+		p.responded, p.inFlight = p.inFlight, future
 	}
 	return future, err
 }

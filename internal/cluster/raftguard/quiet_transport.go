@@ -19,11 +19,11 @@ const maxRepeatsLeftOut = 12
 // It must see requests as they go on the wire, so wrappers that change them go around it.
 type quietTransport struct {
 	Transport
-	answered sync.Map // raft.ServerID to *atomic.Bool: since the pipeline last looked
+	responded sync.Map // raft.ServerID to *atomic.Bool: since the pipeline last looked
 }
 
-func (t *quietTransport) answeredBy(id raft.ServerID) *atomic.Bool {
-	flag, _ := t.answered.LoadOrStore(id, new(atomic.Bool))
+func (t *quietTransport) respondedFlag(id raft.ServerID) *atomic.Bool {
+	flag, _ := t.responded.LoadOrStore(id, new(atomic.Bool))
 	return flag.(*atomic.Bool)
 }
 
@@ -33,7 +33,7 @@ func (t *quietTransport) AppendEntries(
 ) error {
 	err := t.Transport.AppendEntries(id, target, args, resp)
 	// Raft ignores the newer term in the refusal of a heartbeat, and learns of it by a repeat.
-	t.answeredBy(id).Store(err == nil && resp.Success)
+	t.respondedFlag(id).Store(err == nil && resp.Success)
 	return err
 }
 
@@ -43,21 +43,21 @@ func (t *quietTransport) AppendEntriesPipeline(id raft.ServerID, target raft.Ser
 	if err != nil {
 		return nil, err
 	}
-	return &quietPipeline{AppendPipeline: p, answered: t.answeredBy(id)}, nil
+	return &quietPipeline{AppendPipeline: p, responded: t.respondedFlag(id)}, nil
 }
 
 // quietPipeline is the pipeline to one follower in one term. One goroutine sends on it.
 type quietPipeline struct {
 	raft.AppendPipeline
-	answered *atomic.Bool
-	last     raft.AppendFuture // of the last request sent; nil if that had entries
-	leftOut  int               // since then
+	responded *atomic.Bool
+	last      raft.AppendFuture // of the last request sent; nil if that had entries
+	leftOut   int               // since then
 }
 
 // AppendEntries implements raft.AppendPipeline. The future of a repeat that is left out is
 // that of the original. No answer is made up, so raft's lease counts real ones only.
 func (p *quietPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	if p.answered.Swap(false) && p.isRepeat(args) && p.leftOut < maxRepeatsLeftOut {
+	if p.responded.Swap(false) && p.isRepeat(args) && p.leftOut < maxRepeatsLeftOut {
 		p.leftOut++
 		return p.last, nil
 	}

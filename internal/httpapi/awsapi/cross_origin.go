@@ -37,8 +37,8 @@ func (s *Server) allowedOrigin(h *fasthttp.RequestHeader) []byte {
 	return nil
 }
 
-// shareAnswer lets a page of an allowed origin read the answer.
-func (s *Server) shareAnswer(ctx *fasthttp.RequestCtx) {
+// shareResponse lets a page of an allowed origin read the answer.
+func (s *Server) shareResponse(ctx *fasthttp.RequestCtx) {
 	if origin := s.allowedOrigin(&ctx.Request.Header); origin != nil {
 		h := &ctx.Response.Header
 		h.SetBytesV("Access-Control-Allow-Origin", origin)
@@ -55,7 +55,7 @@ func (s *Server) ServePreflight(ctx *fasthttp.RequestCtx) bool {
 	}
 	h := &ctx.Response.Header
 	s.SetCommonHeaders(h)
-	s.shareAnswer(ctx)
+	s.shareResponse(ctx)
 	h.Set("Access-Control-Allow-Methods", "GET, POST, PUT, DELETE")
 	h.SetBytesV("Access-Control-Allow-Headers", ctx.Request.Header.Peek("Access-Control-Request-Headers"))
 	h.Set("Access-Control-Max-Age", "600")

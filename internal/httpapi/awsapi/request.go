@@ -232,7 +232,7 @@ func (r *Request) finish() {
 		var digits [20]byte
 		h.SetBytesV("x-holdfast-index", strconv.AppendUint(digits[:0], r.index, 10))
 	}
-	r.server.shareAnswer(r.HTTP)
+	r.server.shareResponse(r.HTTP)
 	r.observe(response.StatusCode())
 	r.audit(response.StatusCode())
 }

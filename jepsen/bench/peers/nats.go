@@ -150,16 +150,16 @@ func (s *natsStream) newPublisher() (publisher, error) {
 }
 
 func (s *natsStream) publish(ctx context.Context, js jetstream.JetStream, bodies [][]byte) (err error) {
-	answers := make([]jetstream.PubAckFuture, len(bodies))
+	responses := make([]jetstream.PubAckFuture, len(bodies))
 	for i, body := range bodies {
-		if answers[i], err = js.PublishAsync(s.name, body); err != nil {
+		if responses[i], err = js.PublishAsync(s.name, body); err != nil {
 			return err
 		}
 	}
-	for _, answer := range answers {
+	for _, response := range responses {
 		select {
-		case <-answer.Ok():
-		case err := <-answer.Err():
+		case <-response.Ok():
+		case err := <-response.Err():
 			return err
 		case <-ctx.Done():
 			return ctx.Err()

@@ -57,18 +57,18 @@ current-context: test`, apiServer, p.Path("plane/ca.pem"))),
 	return c
 }
 
-func (c *controlPlane) call(method, path, patch string) (answer object, ok bool) {
+func (c *controlPlane) call(method, path, patch string) (response object, ok bool) {
 	request, err := http.NewRequestWithContext(c.t.Context(), method, apiServer+path, strings.NewReader(patch))
 	must(c.t, err)
 	request.Header.Set("Authorization", "Bearer test")
 	request.Header.Set("Content-Type", "application/merge-patch+json")
-	response, err := c.client.Do(request)
+	resp, err := c.client.Do(request)
 	if err != nil {
-		return answer, false
+		return response, false
 	}
-	defer response.Body.Close()
-	json.NewDecoder(response.Body).Decode(&answer.value)
-	return answer, response.StatusCode == http.StatusOK
+	defer resp.Body.Close()
+	json.NewDecoder(resp.Body).Decode(&response.value)
+	return response, resp.StatusCode == http.StatusOK
 }
 
 // startKubelet runs the pods of the default namespace, and reports on them, until stop is called.

@@ -191,7 +191,7 @@ func (r *release) expectCluster(replicas int) {
 
 // ask sends a request about the queue, again after errors of the server as an SDK does.
 func (r *release) ask(pod string, key sigv4.Credentials, action, want string) {
-	var answer []byte
+	var response []byte
 	endpoint := "http://" + r.addresses[pod] + ":4566/"
 	body := "Action=" + action + "&QueueUrl=" + endpoint + "000000000000/orders"
 	await(r.t, action, func() bool {
@@ -200,12 +200,12 @@ func (r *release) ask(pod string, key sigv4.Credentials, action, want string) {
 		request.Close = true
 		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		sigv4.Sign(request, []byte(body), key, "us-east-1", "sqs", time.Now())
-		response, err := http.DefaultClient.Do(request)
+		resp, err := http.DefaultClient.Do(request)
 		must(r.t, err)
-		defer response.Body.Close()
-		answer, err = io.ReadAll(response.Body)
+		defer resp.Body.Close()
+		response, err = io.ReadAll(resp.Body)
 		must(r.t, err)
-		return response.StatusCode < http.StatusInternalServerError
+		return resp.StatusCode < http.StatusInternalServerError
 	})
-	contains(r.t, string(answer), want)
+	contains(r.t, string(response), want)
 }

@@ -131,18 +131,18 @@ func startPrometheus(t *testing.T, p *manual.Page) prometheus {
 
 // count is the number of series that a query gives.
 func (p prometheus) count(query string) int {
-	response, err := http.PostForm(p.url+"/api/v1/query", url.Values{"query": {query}})
+	resp, err := http.PostForm(p.url+"/api/v1/query", url.Values{"query": {query}})
 	must(p.t, err)
-	defer response.Body.Close()
-	var answer struct {
+	defer resp.Body.Close()
+	var response struct {
 		Error string
 		Data  struct{ Result []any }
 	}
-	must(p.t, json.NewDecoder(response.Body).Decode(&answer))
-	if answer.Error != "" {
-		p.t.Fatalf("%s: %s", query, answer.Error)
+	must(p.t, json.NewDecoder(resp.Body).Decode(&response))
+	if response.Error != "" {
+		p.t.Fatalf("%s: %s", query, response.Error)
 	}
-	return len(answer.Data.Result)
+	return len(response.Data.Result)
 }
 
 func (p prometheus) awaitSeries(query string) {

@@ -34,9 +34,9 @@ func TestCompletion(t *testing.T) {
 	must(t, err)
 	t.Setenv("HOLDFAST_BIN", binary)
 	broker := holdfasttest.Start(t)
-	answer, err := http.PostForm(broker.URL, url.Values{"Action": {"CreateQueue"}, "QueueName": {"orders"}})
+	response, err := http.PostForm(broker.URL, url.Values{"Action": {"CreateQueue"}, "QueueName": {"orders"}})
 	must(t, err)
-	answer.Body.Close()
+	response.Body.Close()
 	noNode := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
 	defer noNode.Close()
 

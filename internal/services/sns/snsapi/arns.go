@@ -95,7 +95,7 @@ func mayManage(r *request, topic sns.TopicKey, id sns.SubscriptionID, arn string
 	if err == nil && found.Owner == r.Caller.Account {
 		return nil
 	}
-	if answer, ok := errors.AsType[*sns.Error](err); err != nil && (!ok || answer.Code != sns.NotFound) {
+	if response, ok := errors.AsType[*sns.Error](err); err != nil && (!ok || response.Code != sns.NotFound) {
 		return err
 	}
 	return notAuthorized(r, arn) // whether there is such a subscription is nobody's business

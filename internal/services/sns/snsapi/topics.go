@@ -64,7 +64,7 @@ func asAttributes(pairs []wire.Pair) []sns.Attribute {
 
 func deleteTopic(r *request) error {
 	topic, err := topicParameter(r, "TopicArn")
-	if answer, ok := errors.AsType[*sns.Error](err); ok && answer.Code == sns.NotFound {
+	if response, ok := errors.AsType[*sns.Error](err); ok && response.Code == sns.NotFound {
 		return notAuthorized(r, topicARN(r, topic)) // of somebody else, and without a policy that permits it
 	}
 	if err != nil {

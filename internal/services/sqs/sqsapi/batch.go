@@ -88,9 +88,9 @@ func (b *batch) spread(results int, each func(i, n int)) []int {
 	return numbers
 }
 
-// answerFailed answers a batch of which no entry came as far as the state,
+// respondWithFailures answers a batch of which no entry came as far as the state,
 // which must then be asked whether there is such a queue.
-func answerFailed(r *request, queue sqs.QueueKey, b *batch) error {
+func respondWithFailures(r *request, queue sqs.QueueKey, b *batch) error {
 	if _, err := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
 		return err
 	}

@@ -138,7 +138,7 @@ func changeMessageVisibilityBatch(r *request) error {
 // them, and answers for all.
 func settleBatch(r *request, b *batch, c sqs.Command, count int, successful wire.List) error {
 	if count == 0 {
-		return answerFailed(r, c.Target(), b)
+		return respondWithFailures(r, c.Target(), b)
 	}
 	result, err := awsapi.Do[sqs.BatchResult](r, c)
 	if err != nil {

@@ -342,7 +342,7 @@ func sendMessageBatch(r *request) error {
 		}
 	}
 	if len(c.Entries) == 0 {
-		return answerFailed(r, queue, &b)
+		return respondWithFailures(r, queue, &b)
 	}
 	if imported {
 		if err := exemptFromSizeLimit(r, c); err != nil {

@@ -20,53 +20,53 @@ func fieldsOf(protocol string) *fields {
 
 // find returns the first value of the field in an answer and the rest behind it;
 // nil if there is none.
-func (f *fields) find(answer, field []byte) (value, rest []byte) {
-	i := bytes.Index(answer, field)
+func (f *fields) find(response, field []byte) (value, rest []byte) {
+	i := bytes.Index(response, field)
 	if i < 0 {
 		return nil, nil
 	}
-	answer = bytes.TrimLeft(answer[i+len(field):], " ")
-	if !bytes.HasPrefix(answer, f.open) {
+	response = bytes.TrimLeft(response[i+len(field):], " ")
+	if !bytes.HasPrefix(response, f.open) {
 		return nil, nil
 	}
-	answer = answer[len(f.open):]
-	end := bytes.Index(answer, f.end)
+	response = response[len(f.open):]
+	end := bytes.Index(response, f.end)
 	if end < 0 {
 		return nil, nil
 	}
-	return answer[:end], answer[end:]
+	return response[:end], response[end:]
 }
 
 // handles appends the receipt handles of an answer to into, which it returns.
-func (f *fields) handles(into [][]byte, answer []byte) [][]byte {
+func (f *fields) handles(into [][]byte, response []byte) [][]byte {
 	for {
-		handle, rest := f.find(answer, f.handle)
+		handle, rest := f.find(response, f.handle)
 		if handle == nil {
 			return into
 		}
 		into = append(into, handle)
-		answer = rest
+		response = rest
 	}
 }
 
 // oddHandles is handles for those messages only whose body begins with an odd
 // number.
-func (f *fields) oddHandles(into [][]byte, answer []byte) [][]byte {
+func (f *fields) oddHandles(into [][]byte, response []byte) [][]byte {
 	for {
-		handle, rest := f.find(answer, f.handle)
+		handle, rest := f.find(response, f.handle)
 		if handle == nil {
 			return into
 		}
 		if n, ok := f.stamp(rest); ok && n%2 == 1 {
 			into = append(into, handle)
 		}
-		answer = rest
+		response = rest
 	}
 }
 
 // stamp returns the number at the start of the first message body of an answer.
-func (f *fields) stamp(answer []byte) (uint64, bool) {
-	body, _ := f.find(answer, f.body)
+func (f *fields) stamp(response []byte) (uint64, bool) {
+	body, _ := f.find(response, f.body)
 	return parseStamp(body)
 }
 

@@ -11,7 +11,7 @@ import (
 // The status of an answer decides. Its body is read only to tell why, and to keep the
 // connection: one that is longer or slower than this costs the connection and nothing else.
 const (
-	maxAnswer   = 64 << 10 // of the head, and of the body
+	maxResponse = 64 << 10 // of the head, and of the body
 	bodyTimeout = time.Second
 )
 
@@ -25,12 +25,12 @@ func classOf(status int) Class {
 	return Permanent
 }
 
-func readAnswer(response *http.Response) Result {
+func readResponse(response *http.Response) Result {
 	result := Result{Class: classOf(response.StatusCode), Cause: Answered, Status: response.StatusCode}
 	if result.Status == http.StatusSwitchingProtocols {
 		return result // its body is the bare connection, which no context ends
 	}
-	body := io.LimitReader(response.Body, maxAnswer)
+	body := io.LimitReader(response.Body, maxResponse)
 	if location, err := response.Location(); err == nil && result.Status/100 == 3 {
 		result.Detail = excerpt("redirect to " + location.Redacted() + " not followed")
 	} else if result.Class != Delivered {
