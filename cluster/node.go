@@ -223,3 +223,6 @@ func (n *Node) Settings() raftfsm.Settings { return n.machine.Settings() }
 // Now is cluster time as this node knows it, for Date headers and metrics. While the
 // node leads it never goes back; else it may, when the leader is heard.
 func (n *Node) Now() sqs.Time { return n.clock.Now() }
+
+// Joined reports whether the node was added to a running cluster, as opposed to having bootstrapped it.
+func (n *Node) Joined() bool { return n.stores.Identity().JoinedAt != 0 }

@@ -3,6 +3,7 @@ package iam
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/semantics"
@@ -126,5 +127,48 @@ func (c DeletePolicy) apply(d *draft) *Error {
 		return refuse(DeleteConflict, ReasonPolicyAttached)
 	}
 	d.policies = d.policies.remove(p.key())
+	return nil
+}
+
+// BuiltInAccount stands in the ARNs of the policies that every account has.
+const BuiltInAccount = "aws"
+
+// builtIn are AWS's managed policies of the same names, as far as they concern the services
+// here. Apply knows their names, so another one needs a new state version.
+var builtIn = table[*Policy]{
+	allowing("AdministratorAccess", "ANPABUILTINADMINISTRA", "*"),
+	allowing("AmazonSNSFullAccess", "ANPABUILTINSNSFULLACC", "sns:*"),
+	allowing("AmazonSNSReadOnlyAccess", "ANPABUILTINSNSREADONL", "sns:Get*", "sns:List*", "sns:CheckIfPhoneNumberIsOptedOut"),
+	allowing("AmazonSQSFullAccess", "ANPABUILTINSQSFULLACC", "sqs:*"),
+	allowing("AmazonSQSReadOnlyAccess", "ANPABUILTINSQSREADONL", "sqs:GetQueueAttributes", "sqs:GetQueueUrl",
+		"sqs:ListDeadLetterSourceQueues", "sqs:ListQueues", "sqs:ListMessageMoveTasks", "sqs:ListQueueTags"),
+}
+
+// BuiltInPolicies are in the order of their names. Nobody may change them.
+func BuiltInPolicies() []*Policy { return builtIn }
+
+func allowing(name, id string, actions ...string) *Policy {
+	document := `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["` + strings.Join(actions, `","`) + `"],"Resource":"*"}]}`
+	return &Policy{Account: BuiltInAccount, Name: name, Path: "/", ID: id, Document: document, Version: 1}
+}
+
+// CheckPolicySize rejects the document of a named policy that is too large. Whoever proposes one
+// calls it before parsing.
+func CheckPolicySize(document string) *Error {
+	if documentSize(document) > maxPolicySize {
+		return overQuota("PolicySize", maxPolicySize)
+	}
+	return checkLength("policyDocument", document, 1, maxDocument)
+}
+
+// CheckInlineSize is CheckPolicySize for an inline policy of a user.
+func CheckInlineSize(user, document string) *Error {
+	return cmp.Or(checkLength("policyDocument", document, 1, maxDocument), checkInlineTotal(user, documentSize(document)))
+}
+
+func checkInlineTotal(user string, size int) *Error {
+	if size > maxInlineSize {
+		return refuse(LimitExceeded, ReasonInlineTooLarge, maxInlineSize, user)
+	}
 	return nil
 }

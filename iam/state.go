@@ -45,3 +45,11 @@ func (s *State) clone() *State {
 	next.owners = maps.Clone(s.owners)
 	return &next
 }
+
+// SkipIdentifiers returns s with its revision advanced by gap. The ids of new users and policies
+// are derived from the revision.
+func (s *State) SkipIdentifiers(gap uint64) *State {
+	next := *s
+	next.revision += gap
+	return &next
+}

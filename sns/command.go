@@ -25,3 +25,14 @@ type SubscriptionID [16]byte
 
 // MessageID is the UUID of a publish, in binary.
 type MessageID [16]byte
+
+// Result is what a command gives back to the caller who sent it.
+//
+//sumtype:decl
+type Result interface{ snsResult() }
+
+// Done is the result of every command whose action has no output, and of
+// CreateTopic: what was asked for holds now.
+type Done struct{}
+
+func (Done) snsResult() {}

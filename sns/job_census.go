@@ -1,5 +1,7 @@
 package sns
 
+import "holdfast.internal/internal/pure/target"
+
 // JobCounters count what has happened to the jobs of one topic and protocol.
 type JobCounters struct {
 	Attempts       uint64 // of confirmations, too
@@ -97,3 +99,20 @@ func (s *State) Deliveries(now Time, key SubscriptionKey) (d Deliveries, ok bool
 
 // JobCount is the number of all jobs. It only reads.
 func (s *State) JobCount() int { return s.jobs }
+
+// Backlogs describes the unfinished fan-outs of each topic that has any. It only reads.
+func (s *State) Backlogs() (list []target.Backlog) {
+	for _, t := range s.unfinished {
+		oldest := t.fanOuts[0]
+		stored, _ := ParseStored(oldest.record) // as in fanOut.parse, which would write
+		b := target.Backlog{Account: t.key.Account, Topic: t.key.Name, Count: len(t.fanOuts), Oldest: stored.At}
+		for sub := range t.receivers.From(&subscription{number: oldest.waitsFor}) {
+			if state := sub.target(); state != nil && sub.number == oldest.waitsFor {
+				b.WaitsFor = state.Target
+			}
+			break
+		}
+		list = append(list, b)
+	}
+	return list
+}

@@ -147,3 +147,13 @@ func (s *State) WaitTime(key QueueKey) (time.Duration, bool) {
 	}
 	return time.Duration(q.settings.wait) * time.Second, true
 }
+
+// SkipIdentifiers advances the incarnation counter and the sequence number of every queue by
+// gap. Existing queues and messages keep their numbers. The work is not bounded: it is for a
+// state that is being restored.
+func (s *State) SkipIdentifiers(gap uint64) {
+	s.lastIncarnation += gap
+	for _, q := range s.directory {
+		q.lastSequence += gap
+	}
+}

@@ -131,3 +131,48 @@ func (r *Report) noteCertificate(node string, c Certificate) {
 	}
 	r.seen(certificateExpiring, nodeSubject(node), c.Name, w)
 }
+
+// examineAdminPort gives advice, not a warning: the network may be private, or encrypted by a VPN.
+func (r *Report) examineAdminPort(n Node) {
+	if !n.PlainAdminPort {
+		return
+	}
+	r.seen(adminPortUnencrypted, nodeSubject(n.Name), "", func(shell) (string, string) {
+		return "The admin port serves plain HTTP on a non-loopback address, so tokens, new secret keys, messages and backups cross the network " +
+			"unencrypted. Start the node with --admin-tls-cert and --admin-tls-key. If a proxy terminates TLS for this port, " +
+			"list the proxy in --trusted-proxy and set console-url to its https:// URL.", ""
+	})
+}
+
+// backupGrace is how much longer than two intervals a backup may take to appear.
+const backupGrace = 10 * time.Minute
+
+// examineBackups also finds an attempt that hangs, and so reports no error.
+func (r *Report) examineBackups(node string, b *Backups) {
+	var text string
+	switch {
+	case b.Error != "":
+		text = "The node's last scheduled backup failed: " + b.Error + "."
+	case b.Waited > 2*b.Every+backupGrace:
+		text = fmt.Sprintf("The node has not completed a backup for %s, although backups are scheduled every %v.", span(b.Waited), b.Every)
+	default:
+		return
+	}
+	r.seen(backupFailing, nodeSubject(node), "", func(shell) (string, string) {
+		return text + " Check that the --backup-dir directory is mounted, is writable and has free space.", ""
+	})
+}
+
+// examineResources reports the part of a node's resources file that is not applied.
+func (r *Report) examineResources(n Node) {
+	if len(n.ResourceErrors) == 0 {
+		return
+	}
+	r.seen(resourceRejected, nodeSubject(n.Name), "", func(shell) (string, string) {
+		text := fmt.Sprintf("The node could not apply its resources file (%s).", n.ResourceErrors[0])
+		if len(n.ResourceErrors) > 1 {
+			text += " The node's log lists the lines of further errors."
+		}
+		return text + " Fix the file or the cause; the node rereads the file and retries at least every 30 seconds.", ""
+	})
+}

@@ -2,6 +2,7 @@ package courier
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -203,4 +204,20 @@ func (s *endpoints) end(q *line) {
 	q.share.running--
 	q.endpoint.lineUp()
 	s.dropIfUnused(q.endpoint)
+}
+
+// queue is first in, first out.
+type queue[T comparable] []T
+
+func (q *queue[T]) push(item T) { *q = append(*q, item) }
+
+func (q *queue[T]) pop() T {
+	item := (*q)[0]
+	clear((*q)[:1])
+	*q = (*q)[1:]
+	return item
+}
+
+func (q *queue[T]) remove(item T) {
+	*q = slices.DeleteFunc(*q, func(other T) bool { return other == item })
 }

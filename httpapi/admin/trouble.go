@@ -2,10 +2,12 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"holdfast.internal/internal/httpapi/adminapi"
@@ -132,4 +134,20 @@ func (s *server) apiURL(r *http.Request) string {
 func isAmazon(text string) bool {
 	u, err := url.Parse(strings.ToLower(text))
 	return err == nil && arns.IsAWSHost(u.Hostname())
+}
+
+// Findings implements adminapi.Port. Like the console's overview, it combines what the members say
+// of themselves with this node's examination of the state.
+func (s *server) Findings(ctx context.Context) (findings []trouble.Finding, complete bool) {
+	c := newCluster(s.status(), s.Node.Reports(ctx))
+	if !c.Self.Ready {
+		return nil, false
+	}
+	findings = slices.Collect(trouble.Examine(trouble.Facts{Now: s.Node.Now(), Nodes: c.nodeFacts()}, nil).Summaries())
+	for f := range s.examine(true).Summaries() {
+		if f.Subject.Type != trouble.NodeSubject {
+			findings = append(findings, f)
+		}
+	}
+	return findings, !slices.ContainsFunc(c.Members, func(m ClusterMember) bool { return m.Status == nil })
 }

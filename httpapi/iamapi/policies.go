@@ -2,10 +2,12 @@ package iamapi
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 	"strings"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/policy"
 )
 
 // policy returns the one that the request names, if the caller may do the action to it.
@@ -113,4 +115,21 @@ func (c *call) writePolicySummary(p *iam.Policy) {
 	c.Out.Bool("IsAttachable", true)
 	c.writeTime("CreateDate", p.Created)
 	c.writeTime("UpdateDate", p.Updated)
+}
+
+// checkDocument makes the checks that apply leaves to whoever proposes a policy. tooLarge is the
+// result of the size check, and old is the policy that is replaced, or nil.
+func checkDocument(document string, tooLarge *iam.Error, old *iam.Policy) error {
+	if tooLarge != nil {
+		return tooLarge
+	}
+	if _, err := policy.ParseNewIdentity(document, old); err != nil {
+		return &Error{malformedPolicy, err.Error()}
+	}
+	return nil
+}
+
+// writeDocument percent-encodes by RFC 3986, as AWS does: botocore does not take + for a blank.
+func (c *call) writeDocument(name, document string) {
+	c.Out.Text(name, strings.ReplaceAll(url.QueryEscape(document), "+", "%20"))
 }

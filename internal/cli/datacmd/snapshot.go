@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -186,4 +187,14 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 		}
 		return c.tell(out, response, strings.TrimSuffix(text, "\n"))
 	})
+}
+
+// lacksKey reports whether keys lack the master key of the secret access keys. That can differ from
+// the key that opens a backup or a data directory, between a restart with a new key and a reseal.
+func lacksKey(keys *keyring.Ring, needed string) bool {
+	return needed != "" && !slices.Contains(keys.Fingerprints(), needed)
+}
+
+func lackingKeyText(needed string) string {
+	return fmt.Sprintf("secret access keys are encrypted with master key %s, which is not in --master-key-file; a node is not ready without it", needed)
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"net/netip"
 	"strconv"
 	"time"
 
@@ -294,4 +295,20 @@ func (r *Request) release() {
 	r.parsed, r.response = nil, nil
 	r.HTTP, r.In, r.Out, r.Action, r.Format = nil, nil, nil, nil, nil
 	r.Caller, r.index, r.Settings = Caller{}, 0, raftfsm.Settings{}
+}
+
+// SourceIP is what policies and the audit log take for the source of a request.
+func (r *Request) SourceIP() string {
+	if r.call != nil {
+		return r.call.SourceIP
+	}
+	forwardedFor := bytes.Join(r.HTTP.Request.Header.PeekAll("X-Forwarded-For"), []byte(","))
+	return r.Config.TrustedProxies.Client(r.peer(), string(forwardedFor))
+}
+
+func (r *Request) fromTrustedProxy() bool { return r.Config.TrustedProxies.Contains(r.peer()) }
+
+func (r *Request) peer() netip.Addr {
+	address, _ := netip.AddrFromSlice(r.HTTP.RemoteIP())
+	return address.Unmap()
 }

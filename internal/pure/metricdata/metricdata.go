@@ -5,6 +5,8 @@ package metricdata
 import (
 	"cmp"
 	"slices"
+
+	"holdfast.internal/pure/clustertime"
 )
 
 // Dimension is a name-value pair that is part of the identity of a metric.
@@ -47,4 +49,19 @@ type Query struct {
 	ReturnData bool
 	Period     int    // in seconds; 0 if not set
 	AccountID  string // empty, or the caller's own account
+}
+
+// Batch is metric data of one account. If a service emits one (fsm.Entry.Emit), every node adds it
+// to its metric history.
+type Batch struct {
+	Account string
+	Data    []Datum
+}
+
+// Datum summarizes values of a metric at one time.
+type Datum struct {
+	Metric               Metric // with sorted dimensions
+	Unit                 string
+	At                   clustertime.Time // 0 for the time of the log entry
+	Count, Sum, Min, Max float64
 }

@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/policy"
+	"holdfast.internal/pure/fields"
 )
 
 // MergeTags sets and then removes tags. It returns a new slice, sorted by key, because snapshots and
@@ -23,4 +24,14 @@ func TagsMemory(tags []policy.Tag) (n int) {
 		n += usage.TagMemory(t.Key, t.Value)
 	}
 	return n
+}
+
+// TextsFields is the codec of a list of strings.
+func TextsFields(f *fields.Walk, texts []string) []string {
+	return fields.Slice(f, texts, (*fields.Walk).Text)
+}
+
+// TagsFields is the codec of a list of tags.
+func TagsFields(f *fields.Walk, tags []policy.Tag) []policy.Tag {
+	return fields.Slice(f, tags, fields.Tag)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/httpapi/awsjson"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/httpapi/awsshape"
 	"holdfast.internal/internal/pure/arns"
@@ -166,4 +167,14 @@ func topicsOf(r *awsapi.Request, c *cloudwatch.Config) (topics []sns.TopicKey, _
 		topics = append(topics, sns.TopicKey{Account: a.Account, Name: a.Resource})
 	}
 	return topics, nil
+}
+
+// CheckAlarm validates a PutMetricAlarm request in JSON, as far as that is possible without a cluster.
+func CheckAlarm(request []byte) error {
+	members, err := new(awsjson.Document).Parse(request)
+	if err != nil {
+		return awsapi.Malformed(err)
+	}
+	_, err = readAlarm(awsshape.Read(members, errValidation))
+	return err
 }

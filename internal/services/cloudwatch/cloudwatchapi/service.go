@@ -5,6 +5,7 @@ package cloudwatchapi
 import (
 	"slices"
 
+	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/httpapi/awsshape"
 )
@@ -26,3 +27,34 @@ func Service() *awsapi.Service {
 }
 
 func inputOf(r *awsapi.Request) awsshape.Input { return awsshape.Read(r.In, errValidation) }
+
+// actions are the supported operations.
+var actions = []awsapi.Action{
+	{Name: "GetMetricData", Rule: awsapi.OnAccount, Run: getMetricData, Output: true},
+	{Name: "GetMetricStatistics", Rule: awsapi.OnAccount, Run: getMetricStatistics, Output: true},
+	{Name: "ListMetrics", Rule: awsapi.OnAccount, Run: listMetrics, Output: true},
+	{Name: "PutMetricData", Rule: awsapi.OnAccount, Run: putMetricData, Data: true},
+
+	{Name: "PutMetricAlarm", Rule: mayPutAlarm, Run: putMetricAlarm},
+	{Name: "DeleteAlarms", Rule: onEachAlarm, Run: deleteAlarms},
+	{Name: "EnableAlarmActions", Rule: onEachAlarm, Run: setActionsEnabled(true)},
+	{Name: "DisableAlarmActions", Rule: onEachAlarm, Run: setActionsEnabled(false)},
+	{Name: "SetAlarmState", Rule: onAlarm, Run: setAlarmState},
+	{Name: "DescribeAlarms", Rule: mayDescribeAlarms, Run: describeAlarms, Output: true, ReadOnly: true},
+	{Name: "DescribeAlarmsForMetric", Rule: onAllAlarms, Run: describeAlarmsForMetric, Output: true, ReadOnly: true},
+	{Name: "DescribeAlarmHistory", Rule: mayDescribeHistory, Run: describeAlarmHistory, Output: true, ReadOnly: true},
+	{Name: "ListTagsForResource", Rule: onTaggedAlarm, Run: listTagsForResource, Output: true},
+	{Name: "TagResource", Rule: mayTag, Run: tagResource, Output: true},
+	{Name: "UntagResource", Rule: mayUntag, Run: untagResource, Output: true},
+}
+
+// auditResources logs the parameters that say what a request is about, and whom an alarm notifies.
+func auditResources(r *awsapi.Request, p awsapi.Parameters, account string) []audit.Resource {
+	p.Texts("AlarmName", "StateValue", "Namespace", "MetricName", "ResourceARN")
+	p.List("alarmNames", awsshape.ListOf("AlarmNames"))
+	p.List("alarmActions", awsshape.ListOf("AlarmActions"))
+	p.List("oKActions", awsshape.ListOf("OKActions"))
+	p.List("insufficientDataActions", awsshape.ListOf("InsufficientDataActions"))
+	p.List("tagKeys", awsshape.ListOf("TagKeys"))
+	return auditAlarms(r, p, account)
+}

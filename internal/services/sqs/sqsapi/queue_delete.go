@@ -13,3 +13,12 @@ func deleteQueue(r *request) error {
 	_, err := awsapi.Do[any](r, sqs.DeleteQueue{Queue: queue})
 	return err
 }
+
+func purgeQueue(r *request) error {
+	queue := requestQueue(r)
+	if err := checkRead(r, queue); err != nil {
+		return err
+	}
+	_, err := awsapi.Do[any](r, sqs.PurgeQueue{Queue: queue})
+	return err
+}

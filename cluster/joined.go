@@ -1,4 +1,0 @@
-package cluster
-
-// Joined reports whether the node was added to a running cluster, as opposed to having bootstrapped it.
-func (n *Node) Joined() bool { return n.stores.Identity().JoinedAt != 0 }
