@@ -74,15 +74,6 @@ func (a *Alarm) newEvaluation(store *metricstore.Store, account string) *evaluat
 // Period returns the period of the alarm, in seconds.
 func (a *Alarm) Period() int { return a.result.period }
 
-// Metrics returns the metrics that the alarm names, with sorted dimensions.
-func (a *Alarm) Metrics() []metricdata.Metric {
-	var result []metricdata.Metric
-	for q := range a.plan.metrics("") {
-		result = append(result, q.MetricStat.Metric.Sorted())
-	}
-	return result
-}
-
 // Evaluate returns the n periods before the minute end, oldest first. A period is unknown if one of
 // its minutes is. That includes a period that is older than [metricstore.FineMinutes] and does not
 // consist of whole blocks.

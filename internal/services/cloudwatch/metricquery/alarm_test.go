@@ -25,8 +25,8 @@ func TestAlarmWindowEndsAtAnyMinute(t *testing.T) {
 			t.Errorf("before minute %d: got %s, want %s", end, got, want)
 		}
 	}
-	if got := a.Metrics(); a.Period() != 180 || len(got) != 1 || got[0].Name != "A" {
-		t.Errorf("got period %d and metrics %v", a.Period(), got)
+	if got := a.Period(); got != 180 {
+		t.Errorf("got period %d, want 180", got)
 	}
 }
 

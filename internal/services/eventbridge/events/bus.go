@@ -34,12 +34,6 @@ func (k BusKey) Topic() sns.TopicKey {
 	return sns.TopicKey{Account: k.Account, Name: target.TopicName(Name, k.Name)}
 }
 
-// BusOfTopic is the inverse of BusKey.Topic.
-func BusOfTopic(topic sns.TopicKey) (BusKey, bool) {
-	service, name, ok := target.ParseTopicName(topic.Name)
-	return BusKey{topic.Account, name}, ok && service == Name
-}
-
 func (k BusKey) compare(other BusKey) int {
 	return cmp.Or(cmp.Compare(k.Account, other.Account), cmp.Compare(k.Name, other.Name))
 }

@@ -39,12 +39,6 @@ func (k GroupKey) Topic() sns.TopicKey {
 	return sns.TopicKey{Account: k.Account, Name: target.TopicName(Name, k.Name)}
 }
 
-// GroupOfTopic is the inverse of GroupKey.Topic.
-func GroupOfTopic(k sns.TopicKey) (GroupKey, bool) {
-	service, name, ok := target.ParseTopicName(k.Name)
-	return GroupKey{k.Account, name}, ok && service == Name
-}
-
 // Group describes a schedule group at one moment.
 type Group struct {
 	GroupKey
