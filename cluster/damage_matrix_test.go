@@ -188,7 +188,7 @@ func (c *damageNodes) awaitRepair(i int) {
 func TestDamageMatrix(t *testing.T) {
 	t.Parallel()
 	stride := 23 // a sample of the cells; make test-long runs all
-	if !raceEnabled {
+	if !testenv.Race {
 		stride = testenv.Size(t, stride, 3, 1)
 	}
 	count := 0

@@ -138,7 +138,7 @@ func TestLongPollThroughFollower(t *testing.T) {
 // afterwards, or an empty answer in time.
 func TestThousandPollsWhileLeaderDies(t *testing.T) {
 	polls, messages := 1000, 300
-	if raceEnabled {
+	if testenv.Race {
 		polls, messages = 300, 100
 	}
 	inCluster(t, func(t *testing.T, c *nodes) {
@@ -294,7 +294,7 @@ func succeeds(t *testing.T, o raftfsm.Outcome) {
 // not more, whatever receives did with the acknowledgements that they carried.
 func TestResponsesAreAcknowledged(t *testing.T) {
 	sends := 200
-	if raceEnabled {
+	if testenv.Race {
 		sends = 50
 	}
 	inCluster(t, func(t *testing.T, c *nodes) {

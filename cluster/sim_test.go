@@ -56,7 +56,7 @@ func TestSimulation(t *testing.T) {
 	}
 	if count == 0 {
 		count = testenv.Size(t, 8, 32, 500)
-		if raceEnabled {
+		if testenv.Race {
 			count /= 16
 		}
 	}

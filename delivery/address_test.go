@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // No connection is made in this file, and no name is looked up.
@@ -11,7 +13,7 @@ import (
 func TestAddressRule(t *testing.T) {
 	networks := func(list string) []netip.Prefix {
 		parsed, err := parseNetworks(list)
-		must(t, err)
+		testenv.Must(t, err)
 		return parsed
 	}
 	const (

@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // timeout is what a busy machine may take over anything.
@@ -39,7 +41,7 @@ func newResolvingClient(t *testing.T, rules Rules, site Site) (*Client, *nameSer
 func configure(t *testing.T, c *Client, rules Rules, site Site) {
 	t.Helper()
 	rules.Timeout = cmp.Or(rules.Timeout, timeout)
-	must(t, c.Configure(rules, site))
+	testenv.Must(t, c.Configure(rules, site))
 }
 
 func notification(url string) Request {
@@ -75,13 +77,6 @@ func equal[T comparable](t *testing.T, what string, got, want T) {
 	t.Helper()
 	if got != want {
 		t.Errorf("%s: got %#v, want %#v", what, got, want)
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 
@@ -160,7 +155,7 @@ func (s *server) awaitClosed(t *testing.T) {
 func listen(t *testing.T) net.Listener {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { l.Close() })
 	return l
 }

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"golang.org/x/net/dns/dnsmessage"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // nameServer is a DNS server on loopback.
@@ -26,7 +28,7 @@ type nameServer struct {
 func startNameServer(t *testing.T) *nameServer {
 	t.Helper()
 	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { conn.Close() })
 	s := &nameServer{resolver: &net.Resolver{
 		PreferGo: true,
@@ -81,10 +83,10 @@ func (s *nameServer) respond(m *dnsmessage.Message) {
 func closedPort(t *testing.T) netip.AddrPort {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { listener.Close() })
 	conn, err := net.DialTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, listener.Addr().(*net.TCPAddr))
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { conn.Close() })
 	return netip.MustParseAddrPort(conn.LocalAddr().String())
 }
@@ -119,7 +121,7 @@ func TestNameWithSeveralAddresses(t *testing.T) {
 	if errors.Is(err, syscall.EADDRNOTAVAIL) {
 		t.Skip("needs loopback addresses other than 127.0.0.1")
 	}
-	must(t, err)
+	testenv.Must(t, err)
 	s := newServer(t, func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Connection", "close") })
 	s.Listener.Close()
 	s.Listener = up
@@ -150,12 +152,12 @@ func TestNamesThatDoNotResolve(t *testing.T) {
 
 func TestListenerPorts(t *testing.T) {
 	ports, err := ListenerPorts("127.0.0.1:4567")
-	must(t, err)
+	testenv.Must(t, err)
 	equal(t, "of one address", strings.Join(ports, " "), "127.0.0.1:4567")
 	ports, err = ListenerPorts("[::]:4567")
-	must(t, err)
+	testenv.Must(t, err)
 	interfaces, err := net.InterfaceAddrs()
-	must(t, err)
+	testenv.Must(t, err)
 	for _, a := range interfaces {
 		if ip := a.(*net.IPNet).IP; ip.IsGlobalUnicast() && !slices.Contains(Site{Ports: ports}.hostsWith(4567), ip.String()) {
 			t.Errorf("got %v, want %v among them", ports, ip)

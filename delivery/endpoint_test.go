@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // Story 9, story 12: the request, byte for byte.
@@ -34,7 +36,7 @@ func TestRequestOnTheWire(t *testing.T) {
 	}, "\r\n")
 	go newClient(t, Rules{}, local).Send(t.Context(), r)
 	conn, err := l.Accept()
-	must(t, err)
+	testenv.Must(t, err)
 	defer conn.Close()
 	got, _ := io.ReadAll(io.LimitReader(conn, int64(len(want))))
 	equal(t, "request", string(got), want)

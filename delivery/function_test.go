@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func invocation(name string) Request {
@@ -93,7 +95,7 @@ func TestFunctionLimits(t *testing.T) {
 		Functions: "f=http://a/f,f:live=http://a/live,f:next=http://a/next,g=http://a/g,short=http://a/s," +
 			"one=http://b" + emulatorPath + ",two=http://B" + emulatorPath + ",many=http://c" + emulatorPath,
 	}.ParseFunctions()
-	must(t, err)
+	testenv.Must(t, err)
 	for name, want := range map[string]FunctionLimits{
 		"g":      {"g", 8, 20 * time.Second, 20 * time.Second},
 		"f:7":    {"f", 2, 2 * time.Minute, 2 * time.Minute},

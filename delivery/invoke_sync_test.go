@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func syncCall(name string) Invocation {
@@ -188,7 +190,7 @@ func TestLongResponsesAreNotBuffered(t *testing.T) {
 	} {
 		response := &http.Response{Body: io.NopCloser(strings.NewReader(body))}
 		functions, err := Rules{Functions: "f=http://127.0.0.1/f"}.ParseFunctions()
-		must(t, err)
+		testenv.Must(t, err)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		got := functions.byName["f"].readResponse(response, 1000)

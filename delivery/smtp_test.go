@@ -17,6 +17,8 @@ import (
 
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 var mailed = Result{Class: Delivered, Cause: Answered, Status: smtpOK}
@@ -136,12 +138,12 @@ func TestMailReadsBack(t *testing.T) {
 			}
 		}
 		message, err := mail.ReadMessage(bytes.NewReader(got.data))
-		must(t, err)
+		testenv.Must(t, err)
 		subject, subjectErr := new(mime.WordDecoder).DecodeHeader(message.Header.Get("Subject"))
 		from, fromErr := mail.ParseAddress(message.Header.Get("From"))
 		date, dateErr := message.Header.Date()
 		body, bodyErr := io.ReadAll(base64.NewDecoder(base64.StdEncoding, message.Body))
-		must(t, errors.Join(subjectErr, fromErr, dateErr, bodyErr))
+		testenv.Must(t, errors.Join(subjectErr, fromErr, dateErr, bodyErr))
 		equal(t, "subject", subject, text)
 		equal(t, "sender", *from, mail.Address{Name: text, Address: "sns@a.test"})
 		equal(t, "date", date.Unix(), r.Time.Unix())

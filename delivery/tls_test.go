@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // ca signs certificates; the zero value lets them sign themselves.
@@ -29,7 +31,7 @@ func (a ca) pem() string {
 func (a ca) issue(t *testing.T, changes ...func(*x509.Certificate)) tls.Certificate {
 	t.Helper()
 	public, key, err := ed25519.GenerateKey(nil)
-	must(t, err)
+	testenv.Must(t, err)
 	template := &x509.Certificate{
 		Subject: pkix.Name{CommonName: rand.Text()}, NotAfter: time.Now().Add(time.Hour),
 		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, DNSNames: []string{"hook.test"},
@@ -41,9 +43,9 @@ func (a ca) issue(t *testing.T, changes ...func(*x509.Certificate)) tls.Certific
 		a.Leaf, a.PrivateKey = template, key
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.Leaf, public, a.PrivateKey)
-	must(t, err)
+	testenv.Must(t, err)
 	leaf, err := x509.ParseCertificate(der)
-	must(t, err)
+	testenv.Must(t, err)
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}
 }
 

@@ -38,13 +38,6 @@ func buildAndRun(m *testing.M) error {
 	return nil
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func await(t *testing.T, what string, done func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(time.Millisecond) {
@@ -61,10 +54,10 @@ func TestEachBrokerIsItsOwn(t *testing.T) {
 		t.Errorf("got regions %q and %q", first.Config.Region, second.Config.Region)
 	}
 	_, err := sns.NewFromConfig(first.Config).CreateTopic(t.Context(), &sns.CreateTopicInput{Name: new("news")})
-	must(t, err)
+	testenv.Must(t, err)
 	for broker, want := range map[*holdfasttest.Broker]int{first: 1, second: 0} {
 		list, err := sns.NewFromConfig(broker.Config).ListTopics(t.Context(), nil)
-		must(t, err)
+		testenv.Must(t, err)
 		if len(list.Topics) != want {
 			t.Errorf("%s: got %d topics, want %d", broker.Config.Region, len(list.Topics), want)
 		}
@@ -75,15 +68,15 @@ func TestMessageOutlastsASnapshot(t *testing.T) {
 	broker := holdfasttest.Start(t)
 	client := sqs.NewFromConfig(broker.Config)
 	queue, err := client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: new("orders")})
-	must(t, err)
+	testenv.Must(t, err)
 	_, err = client.SendMessage(t.Context(), &sqs.SendMessageInput{QueueUrl: queue.QueueUrl, MessageBody: new("one")})
-	must(t, err)
+	testenv.Must(t, err)
 	save := exec.Command(os.Getenv("HOLDFAST_BIN"), "snapshot", "save", filepath.Join(t.TempDir(), "backup"), "--admin", broker.AdminURL)
 	if output, err := save.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
 	got, err := client.ReceiveMessage(t.Context(), &sqs.ReceiveMessageInput{QueueUrl: queue.QueueUrl})
-	must(t, err)
+	testenv.Must(t, err)
 	if len(got.Messages) != 1 || *got.Messages[0].Body != "one" {
 		t.Errorf("got %v, want the message", got.Messages)
 	}
@@ -116,7 +109,7 @@ func TestBrokerEndsWithACrashedTest(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "port")
 		holdfasttest.Start(t, "--port-file", path)
 		_, err := os.Stat(path)
-		must(t, err)
+		testenv.Must(t, err)
 		fmt.Print(path)
 		os.Exit(1)
 	})

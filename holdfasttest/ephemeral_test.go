@@ -27,7 +27,7 @@ func ephemeral(t *testing.T, dir string, flags ...string) *exec.Cmd {
 // start starts a broker and returns its URL.
 func start(t *testing.T, command *exec.Cmd) string {
 	t.Helper()
-	must(t, command.Start())
+	testenv.Must(t, command.Start())
 	var port []byte
 	await(t, "the port file", func() bool {
 		var err error
@@ -42,21 +42,21 @@ func live(t *testing.T, command *exec.Cmd) time.Duration {
 	t.Helper()
 	began := time.Now()
 	response, err := http.PostForm(start(t, command), url.Values{"Action": {"CreateQueue"}, "QueueName": {"q"}})
-	must(t, err)
+	testenv.Must(t, err)
 	took := time.Since(began)
 	response.Body.Close()
 	if response.StatusCode != http.StatusOK {
 		t.Errorf("first answer: got %s", response.Status)
 	}
-	must(t, command.Process.Signal(syscall.SIGTERM))
-	must(t, command.Wait())
+	testenv.Must(t, command.Process.Signal(syscall.SIGTERM))
+	testenv.Must(t, command.Wait())
 	return took
 }
 
 func checkHolds(t *testing.T, dir string, want ...string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
-	must(t, err)
+	testenv.Must(t, err)
 	if !slices.EqualFunc(entries, want, func(entry os.DirEntry, name string) bool { return entry.Name() == name }) {
 		t.Fatalf("%s: got %v, want %v", dir, entries, want)
 	}
@@ -77,7 +77,7 @@ func TestStartsInARow(t *testing.T) {
 func TestUsersDataAreLeftAlone(t *testing.T) {
 	dir := t.TempDir()
 	data := filepath.Join(dir, "holdfast-data")
-	must(t, os.MkdirAll(filepath.Join(data, "mine"), 0o700))
+	testenv.Must(t, os.MkdirAll(filepath.Join(data, "mine"), 0o700))
 	for _, variables := range [][]string{nil, {"HOLDFAST_DATA=" + data}, {"TMPDIR=" + data}} {
 		command := ephemeral(t, dir)
 		command.Env = append(command.Env, variables...)
@@ -98,7 +98,7 @@ func TestRepeatedSignalsLeaveNothing(t *testing.T) {
 
 func TestFailedStartLeavesNothing(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testenv.Must(t, err)
 	defer taken.Close()
 	dir := t.TempDir()
 	if output, err := ephemeral(t, dir, "--listen", taken.Addr().String()).CombinedOutput(); !strings.Contains(string(output), "in use") {

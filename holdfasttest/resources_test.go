@@ -9,12 +9,13 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/holdfasttest"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestResourcesExistWhenStartReturns(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "resources.yaml")
-	must(t, os.WriteFile(path, []byte("queues: {orders: {}}"), 0o600))
+	testenv.Must(t, os.WriteFile(path, []byte("queues: {orders: {}}"), 0o600))
 	broker := holdfasttest.Start(t, holdfasttest.Resources(path))
 	_, err := sqs.NewFromConfig(broker.Config).GetQueueUrl(t.Context(), &sqs.GetQueueUrlInput{QueueName: aws.String("orders")})
-	must(t, err)
+	testenv.Must(t, err)
 }

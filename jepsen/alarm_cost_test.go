@@ -15,6 +15,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/bench"
 	"holdfast.internal/jepsen/fault"
 )
@@ -106,21 +107,21 @@ func createWaitingQueues(t testing.TB, node *fault.Node, count int) {
 func callCloudWatch(t testing.TB, node *fault.Node, action string, in object, out any) {
 	t.Helper()
 	body, err := json.Marshal(in)
-	must(t, err)
+	testenv.Must(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, node.Endpoint(), bytes.NewReader(body))
-	must(t, err)
+	testenv.Must(t, err)
 	request.Header.Set("Content-Type", "application/x-amz-json-1.0")
 	request.Header.Set("X-Amz-Target", "GraniteServiceVersion20100801."+action)
 	response, err := http.DefaultClient.Do(request)
-	must(t, err)
+	testenv.Must(t, err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	must(t, err)
+	testenv.Must(t, err)
 	if response.StatusCode != http.StatusOK {
 		t.Fatalf("%s: status %d: %s", action, response.StatusCode, text)
 	}
 	if len(text) > 0 {
-		must(t, json.Unmarshal(text, out))
+		testenv.Must(t, json.Unmarshal(text, out))
 	}
 }
 
@@ -137,6 +138,6 @@ func profileShare(t testing.TB, node *fault.Node, d time.Duration, focus string)
 	}
 	t.Logf("%s", summary[0])
 	share, err := strconv.ParseFloat(string(summary[1]), 64)
-	must(t, err)
+	testenv.Must(t, err)
 	return share
 }

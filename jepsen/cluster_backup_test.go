@@ -46,10 +46,10 @@ func TestClusterBackupThroughEveryMember(t *testing.T) {
 	}
 	n := c.Nodes()[2]
 	segment, err := fault.NewestFile(filepath.Join(n.DataDir(), "segments"))
-	must(t, err)
+	testenv.Must(t, err)
 	stored, err := os.ReadFile(segment)
-	must(t, err)
-	must(t, fault.FlipBit(segment, int64(bytes.Index(stored, []byte(body))), 0))
+	testenv.Must(t, err)
+	testenv.Must(t, fault.FlipBit(segment, int64(bytes.Index(stored, []byte(body))), 0))
 	runSnapshot(t, "save", file, "--admin", n.Admin())
 	runSnapshot(t, "verify", file)
 	awaitSaid(t, n, "fetched a copy of a damaged message body from another member")
@@ -139,10 +139,10 @@ func fsyncP99(t *testing.T, n *fault.Node, during func()) time.Duration {
 func fsyncBuckets(t *testing.T, n *fault.Node) (bounds, counts []float64) {
 	t.Helper()
 	response, err := http.Get(n.Admin() + "/metrics")
-	must(t, err)
+	testenv.Must(t, err)
 	defer response.Body.Close()
 	page, err := io.ReadAll(response.Body)
-	must(t, err)
+	testenv.Must(t, err)
 	bounds, counts = []float64{0}, []float64{0}
 	for line := range strings.Lines(string(page)) {
 		var bound, count float64

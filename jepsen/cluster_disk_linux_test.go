@@ -137,8 +137,8 @@ func TestClusterLeadershipLeavesALowDisk(t *testing.T) {
 	client := c.client(low)
 	q := createQueue(t, client, "q", "30")
 	ballast, err := os.Create(filepath.Join(disks[slices.Index(c.Nodes(), low)].Path(), "ballast"))
-	must(t, err)
-	must(t, errors.Join(syscall.Fallocate(int(ballast.Fd()), 0, 0, c.status(low).Disk.FreeBytes-24<<20), ballast.Close()))
+	testenv.Must(t, err)
+	testenv.Must(t, errors.Join(syscall.Fallocate(int(ballast.Fd()), 0, 0, c.status(low).Disk.FreeBytes-24<<20), ballast.Close()))
 	awaitTrue(t, "another leader", func() bool {
 		send(t, client, q, "meanwhile")
 		return c.leader() != low

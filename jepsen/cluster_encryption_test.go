@@ -8,13 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
 // masterKeyFlags writes the keys to a file, and returns the flags that name it.
 func masterKeyFlags(t *testing.T, path string, keys ...string) []string {
 	t.Helper()
-	must(t, os.WriteFile(path, []byte(strings.Join(keys, "")), 0o600))
+	testenv.Must(t, os.WriteFile(path, []byte(strings.Join(keys, "")), 0o600))
 	return []string{"--master-key-file", path}
 }
 
@@ -64,7 +65,7 @@ func TestClusterIsEncryptedAndRotatesItsMasterKey(t *testing.T) {
 
 	backup, restored := filepath.Join(t.TempDir(), "backup"), t.TempDir()
 	runSnapshot(t, "save", backup, "--admin", n1.Admin())
-	must(t, c.Kill())
+	testenv.Must(t, c.Kill())
 	oldKeyFlags := masterKeyFlags(t, keyFile+".old", oldKey)
 	for _, n := range c.Nodes() {
 		_, output := execute(t, binary, append([]string{"export", n.DataDir()}, oldKeyFlags...)...)

@@ -45,7 +45,7 @@ func TestClusterKillWhileSchedulesFire(t *testing.T) {
 	queues := sqs.NewFromConfig(config)
 	for _, name := range []string{"fired", "events"} {
 		_, err := queues.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &name, Attributes: map[string]string{"VisibilityTimeout": "30"}})
-		must(t, err)
+		testenv.Must(t, err)
 	}
 	timers, buses := scheduler.NewFromConfig(config), eventbridge.NewFromConfig(config)
 	routeEvents(t, buses, "events")
@@ -63,7 +63,7 @@ func TestClusterKillWhileSchedulesFire(t *testing.T) {
 	// Schedules delete themselves, so nothing can fire after the last has gone.
 	awaitTrue(t, "the completion of all schedules", func() bool {
 		left, err := timers.ListSchedules(t.Context(), &scheduler.ListSchedulesInput{})
-		must(t, err)
+		testenv.Must(t, err)
 		return len(left.Schedules) == 0
 	})
 
@@ -94,15 +94,15 @@ func TestClusterKillWhileSchedulesFire(t *testing.T) {
 // routeEvents sends the events of putEvents to a queue.
 func routeEvents(t *testing.T, client *eventbridge.Client, queue string) {
 	_, err := client.CreateEventBus(t.Context(), &eventbridge.CreateEventBusInput{Name: new("shop")})
-	must(t, err)
+	testenv.Must(t, err)
 	_, err = client.PutRule(t.Context(), &eventbridge.PutRuleInput{
 		EventBusName: new("shop"), Name: new("orders"), EventPattern: new(`{"source":["shop"]}`),
 	})
-	must(t, err)
+	testenv.Must(t, err)
 	_, err = client.PutTargets(t.Context(), &eventbridge.PutTargetsInput{
 		EventBusName: new("shop"), Rule: new("orders"), Targets: []eventtypes.Target{{Id: new("queue"), Arn: new(queueARN + queue)}},
 	})
-	must(t, err)
+	testenv.Must(t, err)
 }
 
 // putEvents keeps putting events. stop returns their IDs.
@@ -179,7 +179,7 @@ func queueLength(t *testing.T, client *sqs.Client, queue string) int {
 	out, err := client.GetQueueAttributes(t.Context(), &sqs.GetQueueAttributesInput{
 		QueueUrl: new(queueURL + queue), AttributeNames: []sqstypes.QueueAttributeName{visible},
 	})
-	must(t, err)
+	testenv.Must(t, err)
 	n, _ := strconv.Atoi(out.Attributes[string(visible)])
 	return n
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -31,7 +32,7 @@ func TestLinksLeadToALiveMemberWithoutPublicURL(t *testing.T) {
 	insist(t, b, snsRequest("Publish", "TopicArn", topicARN+"t", "Message", "before the failure"))
 
 	seeded, err := c.leader().Ask(t.Context(), "settings", "get", "sns-url")
-	must(t, err)
+	testenv.Must(t, err)
 	live := slices.Clone(c.Nodes())
 	first := slices.IndexFunc(live, func(n *fault.Node) bool { return n.Endpoint() == strings.TrimSpace(seeded) })
 	if first < 0 {
@@ -48,7 +49,7 @@ func TestLinksLeadToALiveMemberWithoutPublicURL(t *testing.T) {
 		t.Fatalf("got %d messages, %v", len(bodies), err)
 	}
 	var queued links
-	must(t, json.Unmarshal([]byte(bodies[0]), &queued))
+	testenv.Must(t, json.Unmarshal([]byte(bodies[0]), &queued))
 	confirmation := <-confirmations
 	for _, link := range []string{confirmation.SigningCertURL, confirmation.SubscribeURL, queued.SigningCertURL, queued.UnsubscribeURL} {
 		if !slices.ContainsFunc(live, func(n *fault.Node) bool { return strings.HasPrefix(link, n.Endpoint()+"/") }) {
@@ -58,7 +59,7 @@ func TestLinksLeadToALiveMemberWithoutPublicURL(t *testing.T) {
 			continue // unsubscribing a queue needs a signature
 		}
 		response, err := http.Get(link)
-		must(t, err)
+		testenv.Must(t, err)
 		if response.Body.Close(); response.StatusCode != http.StatusOK {
 			t.Errorf("%s: got %s", link, response.Status)
 		}

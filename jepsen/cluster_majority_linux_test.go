@@ -20,7 +20,7 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	skipUnderRace(t)
 	executable := failpointBinary(t)
 	sockets, err := os.MkdirTemp("", "failpoints") //nolint:usetesting // the path of a socket must be short
-	must(t, err)
+	testenv.Must(t, err)
 	defer os.RemoveAll(sockets)
 	proxy := fault.NewProxy(1)
 	defer proxy.Close()
@@ -32,8 +32,8 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	})
 	founders := c.Nodes()
 	spare, err := c.Spare(t.Context())
-	must(t, err)
-	must(t, spare.Launch(t.Context())) // the balancer needs its port
+	testenv.Must(t, err)
+	testenv.Must(t, spare.Launch(t.Context())) // the balancer needs its port
 	load := c.drive(timeout)
 
 	leader := c.leader(founders...)
@@ -66,7 +66,7 @@ func failpointBinary(t *testing.T) string {
 		return binary
 	}
 	executable, err := testenv.Broker(t.TempDir(), "-tags", "failpoint")
-	must(t, err)
+	testenv.Must(t, err)
 	return executable
 }
 
@@ -87,14 +87,14 @@ func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, fol
 		awaitTrue(c.t, "the compaction of the log", func() bool {
 			c.pour(c.t.Context(), filler, []*fault.Node{n}, 5<<20, 1<<40)
 			_, err := n.Ask(c.t.Context(), "snapshot", "save", filepath.Join(c.t.TempDir(), "backup"))
-			must(c.t, err)
+			testenv.Must(c.t, err)
 			return c.status(n).Groups[0].First > lacks
 		})
 	}
 	setLinks(fault.Link{Cut: true})
-	must(c.t, follower.Launch(c.t.Context()))
+	testenv.Must(c.t, follower.Launch(c.t.Context()))
 	point, err := fault.ArmFailpoint(c.t.Context(), socket, "before-log-sync", "wait")
-	must(c.t, err)
+	testenv.Must(c.t, err)
 	setLinks(fault.Link{})
 	select {
 	case <-point.Reached():
@@ -106,7 +106,7 @@ func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, fol
 		c.t.Fatalf("the follower has a snapshot of entry %d, want the leader's", got)
 	}
 	time.Sleep(3500 * time.Millisecond)
-	must(c.t, point.Close())
+	testenv.Must(c.t, point.Close())
 }
 
 // expectFullCycle waits until the load has sent, received and deleted more messages.

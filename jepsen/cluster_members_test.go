@@ -110,7 +110,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 func (c *trio) change(what string, do func(ctx context.Context, n, via *fault.Node) error, n, via *fault.Node) {
 	c.t.Helper()
 	c.recorder.Fault(what + " " + c.Name(n))
-	must(c.t, do(c.within(2*time.Minute), n, via))
+	testenv.Must(c.t, do(c.within(2*time.Minute), n, via))
 }
 
 // awaitVoters waits until each of the nodes knows just these as members, all voting, and at

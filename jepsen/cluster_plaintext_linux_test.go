@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -54,9 +55,9 @@ func TestClusterPlaintextOnRawVolumes(t *testing.T) {
 	insist(t, client, sendRequest("marker-queue-transferred", "x"+damagedBody))
 	backup(plain)
 	segment, offset := findInSegments(t, plain, damagedBody)
-	must(t, fault.FlipBit(segment, offset-1, 0)) // the x, so that the marker stays intact
+	testenv.Must(t, fault.FlipBit(segment, offset-1, 0)) // the x, so that the marker stays intact
 	c.change("add", c.Add, encrypted, plain)
-	must(t, fault.FlipBit(segment, offset-1, 0)) // the original is the source of the repair
+	testenv.Must(t, fault.FlipBit(segment, offset-1, 0)) // the original is the source of the repair
 	awaitSaid(t, encrypted, "damaged data repaired")
 
 	// The next snapshot merges the segment of the repaired body with the new bodies.
@@ -64,14 +65,14 @@ func TestClusterPlaintextOnRawVolumes(t *testing.T) {
 	storeMarkers(t, client, "replicated", endpoint.URL)
 	backups := []string{backup(plain), backup(encrypted)}
 	awaitTrue(t, "a merge", func() bool { return !slices.Contains(segmentFiles(t, encrypted), segments[0]) })
-	must(t, c.Kill())
+	testenv.Must(t, c.Kill())
 	runOK(t, append([]string{"wal", "verify", encrypted.DataDir()}, keyFlags...)...)
 
 	for i, want := range [][]string{plaintextMarkers, nil} {
-		must(t, disks[i].Remount()) // writes the page cache to the image
+		testenv.Must(t, disks[i].Remount()) // writes the page cache to the image
 		for _, path := range []string{disks[i].Image(), backups[i]} {
 			data, err := os.ReadFile(path)
-			must(t, err)
+			testenv.Must(t, err)
 			got := slices.DeleteFunc(slices.Clone(plaintextMarkers), func(m string) bool { return !bytes.Contains(data, []byte(m)) })
 			if !slices.Equal(got, want) {
 				t.Errorf("n%d: got %q in %s, want %q", i+1, got, filepath.Base(path), want)
@@ -95,7 +96,7 @@ func storeMarkers(t *testing.T, b caller, suffix, endpoint string) {
 func segmentFiles(t *testing.T, n *fault.Node) []string {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join(n.DataDir(), "segments", "*.seg"))
-	must(t, err)
+	testenv.Must(t, err)
 	return paths
 }
 
@@ -103,7 +104,7 @@ func findInSegments(t *testing.T, n *fault.Node, text string) (path string, offs
 	t.Helper()
 	for _, path := range segmentFiles(t, n) {
 		data, err := os.ReadFile(path)
-		must(t, err)
+		testenv.Must(t, err)
 		if i := bytes.Index(data, []byte(text)); i >= 0 {
 			return path, int64(i)
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/bench"
 )
 
@@ -44,7 +45,7 @@ func (c *trio) post(subscriptions, connections int, duration time.Duration) benc
 	report, err := bench.Run(c.t.Context(), bench.Options{
 		Endpoints: c.Endpoints(), Phases: []string{"post"}, Queues: subscriptions, Connections: connections, Duration: duration,
 	}, io.Discard)
-	must(c.t, err)
+	testenv.Must(c.t, err)
 	run := report.Runs[0]
 	if run.Errors > 0 || run.Messages == 0 {
 		c.t.Errorf("%d subscriptions: %d deliveries, %d errors: %s", subscriptions, run.Messages, run.Errors, run.FirstError)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -51,7 +52,7 @@ func TestClusterRecoversFromItsBestDirectory(t *testing.T) {
 	expectRecover(t, 1, "a node is running", older.DataDir(), best.DataDir())
 	client = c.client(lost)
 	sendSome(5)
-	must(t, c.Kill())
+	testenv.Must(t, c.Kill())
 	replaceDir(t, lost, os.DirFS(t.TempDir()))
 
 	bestData, olderData := storedData(t, best), storedData(t, older)
@@ -80,7 +81,7 @@ func TestClusterRecoversFromItsBestDirectory(t *testing.T) {
 		t.Errorf("got %q, %v, want %q", got, err, sent)
 	}
 	_, err = sqsCall(b, "ChangeMessageVisibility", object{"QueueUrl": "q", "ReceiptHandle": leased.Handle, "VisibilityTimeout": 0})
-	must(t, err)
+	testenv.Must(t, err)
 	if got, err := drainQueue(b, "q"); err != nil || !slices.Equal(got, []string{"leased"}) {
 		t.Errorf("got %q, %v, want the message whose lease was ended by its old handle", got, err)
 	}
@@ -90,7 +91,7 @@ func TestClusterRecoversFromItsBestDirectory(t *testing.T) {
 func TestClusterOfAReleaseRecovers(t *testing.T) {
 	requireAll(t)
 	releases, err := os.ReadDir(releasesDir)
-	must(t, err)
+	testenv.Must(t, err)
 	for _, release := range releases {
 		t.Run(release.Name(), func(t *testing.T) {
 			r := readRecording(t, release.Name(), 3)
@@ -128,7 +129,7 @@ func killRecover(t *testing.T, dir, file string) bool {
 		return at
 	}
 	before, process := changed(file), exec.CommandContext(t.Context(), binary, "recover", dir)
-	must(t, process.Start())
+	testenv.Must(t, process.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- process.Wait() }()
 	for len(ended) == 0 && changed(file).Equal(before) {
@@ -136,7 +137,7 @@ func killRecover(t *testing.T, dir, file string) bool {
 	}
 	_ = process.Process.Kill() // it may have been faster
 	if err := <-ended; process.ProcessState.Exited() {
-		must(t, err)
+		testenv.Must(t, err)
 	}
 	t.Logf("at the change of %s: %v", file, process.ProcessState)
 	return !changed("unfinished").IsZero()
@@ -148,11 +149,11 @@ func TestClusterRecoversBesideDamage(t *testing.T) {
 	members := readRecording(t, format1Release, 3).unpack(t)
 	for i, pattern := range []string{"segments/*", "snapshots/*/state.bin"} {
 		files, err := filepath.Glob(filepath.Join(members[i].DataDir(), pattern))
-		must(t, err)
+		testenv.Must(t, err)
 		data, err := os.ReadFile(files[0])
-		must(t, err)
+		testenv.Must(t, err)
 		data[len(data)/4] ^= 1
-		must(t, os.WriteFile(files[0], data, 0o600))
+		testenv.Must(t, os.WriteFile(files[0], data, 0o600))
 	}
 	expectRecover(t, 1, "is damaged, so omit it", members[0].DataDir(), members[1].DataDir())
 	expectRecover(t, 0, "Damaged bodies: 1.", members[0].DataDir())

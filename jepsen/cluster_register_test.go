@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/checker"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
@@ -28,7 +29,7 @@ func (c *trio) driveRegister() *register {
 	t := c.t
 	t.Helper()
 	file, err := os.Create(filepath.Join(t.ArtifactDir(), "register.jsonl"))
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { file.Close() })
 	r := &register{c: c, queue: createQueue(t, c.unrecorded(c.leader()), "register", "30"), recorder: history.NewRecorder(file)}
 	load := workload.Register{Queue: r.queue, Pause: 50 * time.Millisecond}
@@ -79,7 +80,7 @@ func (r *register) judge() {
 	t := r.c.t
 	t.Helper()
 	r.stop()
-	must(t, r.recorder.Err())
+	testenv.Must(t, r.recorder.Err())
 	operations := r.recorder.Operations()
 	values, failed := r.reads()
 	t.Logf("register: %d calls, %d values read, %d reads failed", len(operations), values, failed)

@@ -79,7 +79,7 @@ func (l *replayLoad) insist(r request) (body []byte, err error) {
 func (l *replayLoad) call(r request) []byte {
 	l.t.Helper()
 	body, err := l.insist(r)
-	must(l.t, err)
+	testenv.Must(l.t, err)
 	return body
 }
 
@@ -161,13 +161,13 @@ func awaitReplayed(t *testing.T, admin string, done int) (left int) {
 	t.Helper()
 	for deadline := time.Now().Add(3 * time.Minute); time.Now().Before(deadline); time.Sleep(2 * time.Millisecond) {
 		response, err := http.Get(admin + "/topics?stale=true&prefix=t")
-		must(t, err)
+		testenv.Must(t, err)
 		var topics []struct {
 			Archive struct{ Replays []struct{ Done, Left int } }
 		}
 		err = json.NewDecoder(response.Body).Decode(&topics)
 		response.Body.Close()
-		must(t, err)
+		testenv.Must(t, err)
 		for _, topic := range topics {
 			for _, r := range topic.Archive.Replays {
 				if r.Done >= done {

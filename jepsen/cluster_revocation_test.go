@@ -54,7 +54,7 @@ func (v *revocations) settle(n *fault.Node, key aws.Credentials, r request) (a r
 	}
 	for end := time.Now().Add(time.Minute); ; repeated = true {
 		a, err := caller{n.Endpoint(), &http.Client{Transport: holder, Timeout: time.Minute}}.do(r)
-		must(v.t, err)
+		testenv.Must(v.t, err)
 		if a.Status != http.StatusServiceUnavailable || time.Now().After(end) {
 			return a, repeated
 		}
@@ -118,7 +118,7 @@ func TestClusterRevocation(t *testing.T) {
 	}
 	root := aws.Credentials{AccessKeyID: "AKIAROOT", SecretAccessKey: "secret-of-the-root-key"}
 	secret := filepath.Join(t.TempDir(), "secret")
-	must(t, os.WriteFile(secret, []byte(root.SecretAccessKey), 0o600))
+	testenv.Must(t, os.WriteFile(secret, []byte(root.SecretAccessKey), 0o600))
 	c := startTrio(t, "--root-access-key", root.AccessKeyID, "--root-secret-key-file", secret)
 	v, nodes := revocations{t, &http.Transport{DisableKeepAlives: true}, root}, c.Nodes()
 	for _, r := range []request{createRequest("work", object{}), createRequest("kept", object{"VisibilityTimeout": "43200"}), sendRequest("kept", "m")} {

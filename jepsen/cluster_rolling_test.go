@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 )
@@ -82,11 +83,11 @@ func (ts *timers) start(n *fault.Node) {
 	insist(ts.t, b, createRequest("timed.fifo", object{"FifoQueue": "true", "VisibilityTimeout": "3600"}))
 	insist(ts.t, b, timedSend("first"))
 	received, err := b.call(queueRequest("ReceiveMessage", "timed.fifo"))
-	must(ts.t, err)
+	testenv.Must(ts.t, err)
 	ts.handle = between(received, `"ReceiptHandle":"`, `"`)
 	ts.hook.subscribe(ts.t, b, "timed", "/timed", object{"numRetries": 100, "minDelayTarget": 1, "maxDelayTarget": 10})
 	_, err = publishText(b, "timed", "text")
-	must(ts.t, err)
+	testenv.Must(ts.t, err)
 }
 
 func (ts *timers) expectRunning(n *fault.Node) {

@@ -26,6 +26,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -85,7 +86,7 @@ func TestClusterStoresRetriedSendsOnce(t *testing.T) {
 	skipUnderRace(t)
 	c := startTrio(t, "--send-retry-window", "10m")
 	_, err := callersOf(c.leader())[0].call(createRequest("q", object{"VisibilityTimeout": "3600"}))
-	must(t, err)
+	testenv.Must(t, err)
 	dropper := &responseDropper{t: t, nodes: callersOf(c.Nodes()...), halfway: func() {
 		leader, err := c.Leader(c.within(time.Minute))
 		if err == nil {
@@ -154,7 +155,7 @@ func sendWithCommand(t *testing.T, endpoint string) []string {
 	}
 	client.Stderr = os.Stderr
 	printed, err := client.Output()
-	must(t, err)
+	testenv.Must(t, err)
 	return strings.Fields(string(printed))
 }
 
@@ -164,9 +165,9 @@ func receiveIDs(t *testing.T, n *fault.Node, queue string) (ids []string) {
 	node := callersOf(n)[0]
 	for {
 		body, err := node.call(queueRequest("ReceiveMessage", queue, "MaxNumberOfMessages", 10))
-		must(t, err)
+		testenv.Must(t, err)
 		var received struct{ Messages []struct{ MessageID string } }
-		must(t, json.Unmarshal(body, &received))
+		testenv.Must(t, json.Unmarshal(body, &received))
 		if len(received.Messages) == 0 {
 			return ids
 		}

@@ -37,9 +37,9 @@ func newRestoreTest(t *testing.T) *restoreTest {
 // backUp copies the folder of a running node, as a snapshot of its disk would.
 func (c *restoreTest) backUp(n *fault.Node) fs.FS {
 	c.t.Helper()
-	must(c.t, n.Pause())
+	testenv.Must(c.t, n.Pause())
 	directory := copyDir(c.t, n)
-	must(c.t, n.Resume())
+	testenv.Must(c.t, n.Resume())
 	return directory
 }
 

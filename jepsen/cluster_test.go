@@ -96,7 +96,7 @@ func newTrio(t testing.TB, o fault.ClusterOptions) *trio {
 // nodes do, others do as well.
 func skipUnderRace(t *testing.T) {
 	t.Helper()
-	if raceEnabled {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test-all")
 	}
 }

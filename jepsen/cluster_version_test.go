@@ -136,7 +136,7 @@ func expectTooOld(t *testing.T, n *fault.Node, version int) {
 	t.Helper()
 	n.SetBinary(binary)
 	if err := n.Launch(t.Context()); !errors.Is(err, fault.ErrEnded) {
-		must(t, err)
+		testenv.Must(t, err)
 	}
 	words := fmt.Sprintf("state version %d", version)
 	awaitTrue(t, "the refusal of the older program", func() bool {
@@ -147,5 +147,5 @@ func expectTooOld(t *testing.T, n *fault.Node, version int) {
 		expectExit(t, n, 7, time.Minute)
 		awaitSaid(t, n, words)
 	}
-	must(t, n.Kill())
+	testenv.Must(t, n.Kill())
 }

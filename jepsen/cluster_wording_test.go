@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -37,16 +38,16 @@ func TestClusterRewordedRefusals(t *testing.T) {
 	callers := callersOf(c.Nodes()...)
 	refuse := func() {
 		for _, r := range rewordings {
-			must(t, callers[0].refused(r.request, r.other))
-			must(t, callers[1].refused(r.request, r.usual))
-			must(t, callers[2].refused(r.request, r.usual))
+			testenv.Must(t, callers[0].refused(r.request, r.other))
+			testenv.Must(t, callers[1].refused(r.request, r.usual))
+			testenv.Must(t, callers[2].refused(r.request, r.usual))
 		}
 	}
 	leader := callersOf(c.leader())[0]
 	for slices.ContainsFunc(c.Nodes(), func(n *fault.Node) bool { return len(c.status(n).Groups[0].Digests) == 0 }) {
 		refuse()
 		for range 100 { // the quickest way to the next digest
-			must(t, leader.refused(rewordings[1].request, "QueueNameExists"))
+			testenv.Must(t, leader.refused(rewordings[1].request, "QueueNameExists"))
 		}
 	}
 	c.expectSameState()
@@ -68,7 +69,7 @@ func rewordedBinary(t *testing.T) string {
 		t.Skip("a program whose bytes were changed does not match its signature")
 	}
 	executable, err := os.ReadFile(binary)
-	must(t, err)
+	testenv.Must(t, err)
 	for _, r := range rewordings {
 		executable = bytes.ReplaceAll(executable, []byte(r.usual), []byte(r.other))
 	}
@@ -76,6 +77,6 @@ func rewordedBinary(t *testing.T) string {
 	// A child forked meanwhile would hold the file open for writing, and exec would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	must(t, os.WriteFile(path, executable, 0o700))
+	testenv.Must(t, os.WriteFile(path, executable, 0o700))
 	return path
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/jepsen/workload"
@@ -134,7 +135,7 @@ func lastListedSegment(t *testing.T, data string) string {
 		t.Fatalf("got the manifests %v, error %v; want one", manifests, err)
 	}
 	text, err := os.ReadFile(manifests[0])
-	must(t, err)
+	testenv.Must(t, err)
 	var manifest struct {
 		Segments []struct{ First, Serial uint64 }
 	}
@@ -241,16 +242,16 @@ func TestShortenedLogRefused(t *testing.T) {
 	kill(t, node, client.Recorder)
 	path, _ := newestSegment(t, node)
 	log, err := os.ReadFile(path)
-	must(t, err)
+	testenv.Must(t, err)
 	whole, _ := lastRecord(log)
-	must(t, os.WriteFile(path, log[:whole], 0o600))
+	testenv.Must(t, os.WriteFile(path, log[:whole], 0o600))
 
 	if code, said := execute(t, binary, "wal", "verify", node.DataDir()); code != 1 {
 		t.Errorf("wal verify: got exit code %d, want 1:\n%s", code, said)
 	}
 	notePath := filepath.Join(node.DataDir(), "committed")
 	expectEndAs(t, binary, node, 10, "remove "+notePath)
-	must(t, os.Remove(notePath))
+	testenv.Must(t, os.Remove(notePath))
 	restart(t, node)
 	expectAll(t, client, q, bodies)
 }
@@ -266,7 +267,7 @@ func TestTornTailIsRepaired(t *testing.T) {
 	bodies := fill(t, client, q, 20)
 	notePath := filepath.Join(node.DataDir(), "committed")
 	note, err := os.ReadFile(notePath)
-	must(t, err)
+	testenv.Must(t, err)
 	send(t, client, q, history.Body(history.Name{Run: "torn"}, 3000))
 	kill(t, node, client.Recorder)
 	path, _ := newestSegment(t, node)
@@ -294,7 +295,7 @@ func TestTornTailIsRepaired(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			must(t, os.WriteFile(notePath, note, 0o600))
+			testenv.Must(t, os.WriteFile(notePath, note, 0o600))
 			if err := os.WriteFile(path, test.log, 0o600); err != nil {
 				t.Fatal(err)
 			}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -25,23 +26,23 @@ func dirFormat(t *testing.T, n *fault.Node) int {
 func readJSON(t *testing.T, path string, v any) {
 	t.Helper()
 	data, err := os.ReadFile(path)
-	must(t, err)
-	must(t, json.Unmarshal(data, v))
+	testenv.Must(t, err)
+	testenv.Must(t, json.Unmarshal(data, v))
 }
 
 // copyDir copies the data folder of a node whose process is gone or paused.
 func copyDir(t testing.TB, n *fault.Node) fs.FS {
 	t.Helper()
 	dir := t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS(n.DataDir())))
+	testenv.Must(t, os.CopyFS(dir, os.DirFS(n.DataDir())))
 	return os.DirFS(dir)
 }
 
 // replaceDir gives a stopped node another data folder.
 func replaceDir(t *testing.T, n *fault.Node, directory fs.FS) {
 	t.Helper()
-	must(t, os.RemoveAll(n.DataDir()))
-	must(t, os.CopyFS(n.DataDir(), directory))
+	testenv.Must(t, os.RemoveAll(n.DataDir()))
+	testenv.Must(t, os.CopyFS(n.DataDir(), directory))
 }
 
 // checksums are those of files, by path.
@@ -52,7 +53,7 @@ type checksums map[string]uint32
 func storedData(t *testing.T, n *fault.Node) checksums {
 	t.Helper()
 	directory, sums := os.DirFS(n.DataDir()), checksums{}
-	must(t, fs.WalkDir(directory, ".", func(path string, entry fs.DirEntry, err error) error {
+	testenv.Must(t, fs.WalkDir(directory, ".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || !strings.Contains(path, "/") {
 			return err
 		}
@@ -92,7 +93,7 @@ func loggedKinds(t *testing.T, executable string, n *fault.Node, after uint64, f
 			Index uint64
 			Kind  string
 		}
-		must(t, json.Unmarshal([]byte(text), &line))
+		testenv.Must(t, json.Unmarshal([]byte(text), &line))
 		if line.Index > after {
 			kinds[line.Kind]++
 		}

@@ -76,7 +76,7 @@ func TestBadEndpointsBesideHealthyOnes(t *testing.T) {
 		for range publishes {
 			<-tick
 			_, err := publishText(b, "t", time.Since(epoch).String())
-			must(t, err)
+			testenv.Must(t, err)
 		}
 		latencies := make([]time.Duration, healthy*publishes)
 		awaitTrue(t, "every copy for the healthy endpoints", func() bool { return len(arrivals) >= len(latencies) })

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -80,7 +81,7 @@ func TestClusterOnANetworkRefusesLoopback(t *testing.T) {
 	t.Cleanup(func() { server.Close() })
 	for i := range 3 {
 		l, err := network.Host(i).Listen("tcp", address)
-		must(t, err)
+		testenv.Must(t, err)
 		go server.Serve(l)
 	}
 	c := startTrioWith(t, fault.ClusterOptions{Network: network})

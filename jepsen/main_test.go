@@ -22,7 +22,7 @@ import (
 // tolerance is the error allowed in the broker's timers and clock. It is strict in the long tier,
 // where one test runs at a time; the other tiers must pass on a busy machine.
 func tolerance(strict, generous time.Duration) time.Duration {
-	if testenv.Long() && !raceEnabled {
+	if testenv.Long() && !testenv.Race {
 		return strict
 	}
 	return generous
@@ -44,7 +44,7 @@ func requireAll(t *testing.T) {
 
 // shortened reports whether a test should run its shortest form: in make test, with -short or with -race.
 func shortened(t *testing.T) bool {
-	return raceEnabled || testing.Short() || !testenv.All(t)
+	return testenv.Race || testing.Short() || !testenv.All(t)
 }
 
 // binary is the broker under test: HOLDFAST_BIN, or built by TestMain.
@@ -71,7 +71,7 @@ func buildAndRun(m *testing.M) (code int, err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(binaries)) }()
 	var flags []string
-	if raceEnabled { // then it is the broker's races that matter
+	if testenv.Race { // then it is the broker's races that matter
 		flags = []string{"-race"}
 	}
 	if binary, err = testenv.Broker(binaries, flags...); err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
 	"holdfast.internal/internal/lib/sdkhttp"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/bench/turn"
 	"holdfast.internal/jepsen/fault"
 )
@@ -124,7 +125,7 @@ func measureDrain(t testing.TB, messages, concurrency int, start func(*drainTurn
 func (d *drainTurn) inFlight() string {
 	const name = types.QueueAttributeNameApproximateNumberOfMessagesNotVisible
 	out, err := d.client.GetQueueAttributes(d.ctx, &sqs.GetQueueAttributesInput{QueueUrl: new(queueURL + "q"), AttributeNames: []types.QueueAttributeName{name}})
-	must(d.t, err)
+	testenv.Must(d.t, err)
 	return out.Attributes[string(name)]
 }
 
@@ -204,7 +205,7 @@ func newSQSClient(n *fault.Node) *sqs.Client {
 func fillQueue(t testing.TB, client *sqs.Client, batches int, bodies []string) {
 	t.Helper()
 	q, err := client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: new("q"), Attributes: map[string]string{"VisibilityTimeout": "3600"}})
-	must(t, err)
+	testenv.Must(t, err)
 	in := &sqs.SendMessageBatchInput{QueueUrl: q.QueueUrl}
 	for i, body := range bodies {
 		in.Entries = append(in.Entries, types.SendMessageBatchRequestEntry{Id: new(fmt.Sprint(i)), MessageBody: &body})
@@ -228,9 +229,9 @@ func createMapping(t testing.TB, n *fault.Node, parameters object) {
 	t.Helper()
 	parameters["EventSourceArn"], parameters["FunctionName"] = queueARN+"q", "f"
 	body, err := json.Marshal(parameters)
-	must(t, err)
+	testenv.Must(t, err)
 	response, err := http.Post(n.Endpoint()+"/2015-03-31/event-source-mappings", "application/json", bytes.NewReader(body))
-	must(t, err)
+	testenv.Must(t, err)
 	defer response.Body.Close()
 	if text, _ := io.ReadAll(response.Body); response.StatusCode != http.StatusAccepted {
 		t.Fatalf("create mapping: status %d: %s", response.StatusCode, text)

@@ -19,10 +19,10 @@ import (
 func peakResident(t *testing.T, n *fault.Node) (bytes int64) {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	must(t, err)
+	testenv.Must(t, err)
 	_, rest, _ := strings.Cut(string(status), "VmHWM:")
 	_, err = fmt.Sscan(rest, &bytes)
-	must(t, err)
+	testenv.Must(t, err)
 	return bytes << 10
 }
 
@@ -54,7 +54,7 @@ func TestMappingMemoryWithAHangingFunction(t *testing.T) {
 		"--test-mode", "--test-snapshot-entries", "1")
 	fillQueue(t, newSQSClient(filler), int(backlog>>20), []string{strings.Repeat("x", 1<<20)})
 	filled, err := filler.Status(t.Context())
-	must(t, err)
+	testenv.Must(t, err)
 	awaitTrue(t, "a snapshot", func() bool {
 		s, err := filler.Status(t.Context())
 		return err == nil && s.Groups[0].Snapshot >= filled.Groups[0].Applied

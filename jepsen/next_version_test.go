@@ -52,9 +52,9 @@ var nextVersion = []struct{ file, after, insert string }{
 func presentVersion(t *testing.T) int {
 	t.Helper()
 	source, err := os.ReadFile("../raftfsm/version.go")
-	must(t, err)
+	testenv.Must(t, err)
 	version, err := strconv.Atoi(between(source, versionDeclaration, "\n"))
-	must(t, err)
+	testenv.Must(t, err)
 	return version
 }
 
@@ -65,22 +65,22 @@ func nextVersionBinary(t *testing.T) (executable string) {
 	replaced := map[string]string{}
 	for i, edit := range nextVersion {
 		path, err := filepath.Abs(filepath.Join("..", edit.file))
-		must(t, err)
+		testenv.Must(t, err)
 		source, err := os.ReadFile(cmp.Or(replaced[path], path))
-		must(t, err)
+		testenv.Must(t, err)
 		before, rest, found := strings.Cut(string(source), edit.after)
 		if !found {
 			t.Fatalf("%s has no %q any more: adapt nextVersion", edit.file, edit.after)
 		}
 		replaced[path] = filepath.Join(dir, strconv.Itoa(i)+".go")
-		must(t, os.WriteFile(replaced[path], []byte(before+edit.after+edit.insert+rest), 0o600))
+		testenv.Must(t, os.WriteFile(replaced[path], []byte(before+edit.after+edit.insert+rest), 0o600))
 	}
 	replacements, err := json.Marshal(object{"Replace": replaced})
-	must(t, err)
+	testenv.Must(t, err)
 	overlay := filepath.Join(dir, "overlay.json")
-	must(t, os.WriteFile(overlay, replacements, 0o600))
+	testenv.Must(t, os.WriteFile(overlay, replacements, 0o600))
 	executable, err = testenv.Broker(dir, "-overlay", overlay)
-	must(t, err)
+	testenv.Must(t, err)
 	return executable
 }
 
@@ -89,7 +89,7 @@ func tally(t *testing.T, n *fault.Node) int {
 	t.Helper()
 	_, said := command(t, n, "settings", "get", "tally", "--stale")
 	count, err := strconv.Atoi(strings.TrimSpace(said))
-	must(t, err)
+	testenv.Must(t, err)
 	return count
 }
 
@@ -97,6 +97,6 @@ func tally(t *testing.T, n *fault.Node) int {
 func resetTally(t *testing.T, n *fault.Node) response {
 	t.Helper()
 	a, err := caller{n.Admin() + "/reset-tally", http.DefaultClient}.do(request{})
-	must(t, err)
+	testenv.Must(t, err)
 	return a
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -26,7 +27,7 @@ func launchAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
 		n.SetBinary(executable)
-		must(t, n.Launch(t.Context()))
+		testenv.Must(t, n.Launch(t.Context()))
 	}
 }
 
@@ -35,7 +36,7 @@ func startAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	t.Helper()
 	launchAs(t, executable, nodes...)
 	for _, n := range nodes {
-		must(t, n.AwaitReady(t.Context()))
+		testenv.Must(t, n.AwaitReady(t.Context()))
 	}
 }
 
@@ -45,7 +46,7 @@ func expectEndAs(t *testing.T, executable string, n *fault.Node, code int, words
 	t.Helper()
 	n.SetBinary(executable)
 	if err := n.Launch(t.Context()); !errors.Is(err, fault.ErrEnded) {
-		must(t, err)
+		testenv.Must(t, err)
 	}
 	expectExit(t, n, code, time.Minute)
 	awaitSaid(t, n, words)
@@ -58,7 +59,7 @@ func killAll(t testing.TB, nodes ...*fault.Node) {
 		if !n.Running() {
 			t.Fatalf("the node in %s has ended by itself", n.DataDir())
 		}
-		must(t, n.Kill())
+		testenv.Must(t, n.Kill())
 	}
 }
 
@@ -66,7 +67,7 @@ func killAll(t testing.TB, nodes ...*fault.Node) {
 func status(t testing.TB, n *fault.Node) fault.Status {
 	t.Helper()
 	s, err := n.Status(t.Context())
-	must(t, err)
+	testenv.Must(t, err)
 	return s
 }
 
@@ -107,11 +108,4 @@ func awaitReason(t testing.TB, n *fault.Node, words string) {
 		s := status(t, n)
 		return !s.Ready && strings.Contains(strings.Join(s.Reasons, "\n"), words)
 	})
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

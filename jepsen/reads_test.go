@@ -24,7 +24,7 @@ func testReadsStayOffTheLog(t *testing.T, size int) {
 	callers := callersOf(nodes...)
 	prepare := func(r request) []byte {
 		body, err := callers[0].call(r)
-		must(t, err)
+		testenv.Must(t, err)
 		return body
 	}
 	prepare(createRequest("q", object{}))

@@ -94,17 +94,17 @@ func writeZip(t *testing.T, path, dir string) {
 	t.Helper()
 	var packed bytes.Buffer
 	archive := zip.NewWriter(&packed)
-	must(t, archive.AddFS(os.DirFS(dir)))
-	must(t, archive.Close())
-	must(t, os.MkdirAll(filepath.Dir(path), 0o755))
-	must(t, os.WriteFile(path, packed.Bytes(), 0o644))
+	testenv.Must(t, archive.AddFS(os.DirFS(dir)))
+	testenv.Must(t, archive.Close())
+	testenv.Must(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	testenv.Must(t, os.WriteFile(path, packed.Bytes(), 0o644))
 }
 
 // setClocks sets the wall clocks forward, and waits until cluster time follows.
 func setClocks(t *testing.T, to time.Time, nodes ...*fault.Node) {
 	ahead := time.Until(to)
 	for _, n := range nodes {
-		must(t, n.SkewClock(ahead))
+		testenv.Must(t, n.SkewClock(ahead))
 	}
 	for _, n := range nodes {
 		awaitTrue(t, "the step of cluster time", func() bool { return status(t, n).Time.Cluster >= to.UnixMilli() })
@@ -137,6 +137,6 @@ func writeJSON(t *testing.T, path string, v any) {
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "\t")
-	must(t, encoder.Encode(v))
-	must(t, os.WriteFile(path, text.Bytes(), 0o644))
+	testenv.Must(t, encoder.Encode(v))
+	testenv.Must(t, os.WriteFile(path, text.Bytes(), 0o644))
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -56,7 +57,7 @@ func (s *scenario) store(prefix string) {
 func (s *scenario) settings() {
 	s.operate("settings", "set", "delete-wait", "15m")
 	response, err := http.Post(s.nodes[0].Admin()+"/signing-keys", "application/json", strings.NewReader("{}"))
-	must(s.t, err)
+	testenv.Must(s.t, err)
 	defer response.Body.Close()
 	if response.StatusCode/100 != 2 {
 		s.t.Fatalf("add a signing key: %s", response.Status)
@@ -237,9 +238,9 @@ func (s *scenario) moveTask(from, to string) {
 func (s *scenario) refuse() {
 	const q = "snapshot-standard"
 	on := func(i int) caller { return s.callers[i%len(s.callers)] }
-	must(s.t, on(0).refused(createRequest(q, object{"VisibilityTimeout": "1"}), "QueueNameExists"))
-	must(s.t, on(1).refused(snsRequest("CreateTopic", "Name", "snapshot-topic", "Tags.member.1.Key", "k", "Tags.member.1.Value", "v"), "already exists"))
-	must(s.t, on(2).refused(sendRequest("snapshot.fifo", "without an id", "MessageGroupId", "g"), "ContentBasedDeduplication"))
+	testenv.Must(s.t, on(0).refused(createRequest(q, object{"VisibilityTimeout": "1"}), "QueueNameExists"))
+	testenv.Must(s.t, on(1).refused(snsRequest("CreateTopic", "Name", "snapshot-topic", "Tags.member.1.Key", "k", "Tags.member.1.Value", "v"), "already exists"))
+	testenv.Must(s.t, on(2).refused(sendRequest("snapshot.fifo", "without an id", "MessageGroupId", "g"), "ContentBasedDeduplication"))
 }
 
 // refuseUntil fills the log with refusals, so that a snapshot finds some in the sessions.
@@ -272,7 +273,7 @@ func (s *scenario) take(q string, seconds int) string {
 func (s *scenario) call(r request) []byte {
 	s.t.Helper()
 	body, err := s.next().call(r)
-	must(s.t, err)
+	testenv.Must(s.t, err)
 	return body
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -49,7 +50,7 @@ func releasedBinary(t *testing.T, commit string) string {
 	if said, err := exec.CommandContext(t.Context(), "git", "-C", "..", "archive", "-o", archive, commit).CombinedOutput(); err != nil {
 		t.Skipf("needs commit %s of the git history: %v: %s", commit, err, said)
 	}
-	must(t, os.CopyFS(sources, openZip(t, archive)))
+	testenv.Must(t, os.CopyFS(sources, openZip(t, archive)))
 	// With -trimpath the build cache serves, although the sources lie elsewhere each time.
 	// Without cgo it shares that of make build.
 	if code, said := execute(t, "env", "CGO_ENABLED=0", "go", "build", "-C", sources, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", executable, "./cmd/holdfast"); code != 0 {
@@ -61,7 +62,7 @@ func releasedBinary(t *testing.T, commit string) string {
 func openZip(t *testing.T, path string) fs.FS {
 	t.Helper()
 	archive, err := zip.OpenReader(path)
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { archive.Close() })
 	return archive
 }
@@ -153,7 +154,7 @@ func (r *recording) unpack(t *testing.T, flags ...string) []*fault.Node {
 	nodes, directories := newNodes(t, r.Nodes, append(r.keyFlags(t), flags...)...), openZip(t, r.path(".zip"))
 	for _, n := range nodes {
 		directory, err := fs.Sub(directories, filepath.Base(n.DataDir()))
-		must(t, err)
+		testenv.Must(t, err)
 		replaceDir(t, n, directory)
 	}
 	return nodes
@@ -167,7 +168,7 @@ var fleeting = regexp.MustCompile(`(<RequestId>|<MessageId>|"ReceiptHandle":"|"A
 func lastingResponse(t *testing.T, b caller, r request) response {
 	t.Helper()
 	a, err := b.do(r)
-	must(t, err)
+	testenv.Must(t, err)
 	a.Body = fleeting.ReplaceAllString(a.Body, "${1}0")
 	return a
 }
@@ -221,11 +222,11 @@ func (m recordedMove) expectGoesOn(t *testing.T, n *fault.Node) {
 	client, b := newClient(t, n), callersOf(n)[0]
 	awaitTrue(t, "the next step of the move task", func() bool { return latestTask(t, client, queueARN+m.From).Moved > m.Moved })
 	_, err := sqsCall(b, "CancelMessageMoveTask", object{"TaskHandle": m.Handle})
-	must(t, err)
+	testenv.Must(t, err)
 	left, err := drainQueue(b, m.From)
-	must(t, err)
+	testenv.Must(t, err)
 	moved, err := drainQueue(b, m.To)
-	must(t, err)
+	testenv.Must(t, err)
 	if task := latestTask(t, client, queueARN+m.From); len(moved) != task.Moved {
 		t.Errorf("%s has %d messages after %+v", m.To, len(moved), task)
 	}

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/workload"
 )
@@ -44,8 +45,8 @@ func (h tool) expect(verdict, line string) (stdout, stderr string) {
 	var report, progress strings.Builder
 	cmd.Stdout = &report
 	pipe, err := cmd.StderrPipe()
-	must(h.t, err)
-	must(h.t, cmd.Start())
+	testenv.Must(h.t, err)
+	testenv.Must(h.t, cmd.Start())
 	for lines, presses := bufio.NewScanner(pipe), 0; lines.Scan(); {
 		fmt.Fprintln(&progress, lines.Text())
 		if h.interruptAt != "" && presses < 2 && strings.Contains(progress.String(), h.interruptAt) {
@@ -73,10 +74,10 @@ func expectText(t *testing.T, text, want string) {
 func startBehind(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) (node, proxy string) {
 	t.Helper()
 	n, err := fault.Start(t.Context(), fault.Options{Binary: binary, DataDir: t.TempDir(), Flags: []string{"--disk-reserve", "1MiB"}})
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { n.Kill() })
 	target, err := url.Parse(n.Endpoint())
-	must(t, err)
+	testenv.Must(t, err)
 	forward := httputil.NewSingleHostReverseProxy(target)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !intercept(w, r) {
@@ -97,13 +98,13 @@ func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
 	})
 	ask := func(service, form string) string {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, node+"/?"+form, nil)
-		must(t, err)
+		testenv.Must(t, err)
 		request.Header.Set("Authorization", "AWS4-HMAC-SHA256 Credential=tester/20260101/us-east-1/"+service+"/aws4_request, SignedHeaders=host, Signature=0")
 		resp, err := http.DefaultClient.Do(request)
-		must(t, err)
+		testenv.Must(t, err)
 		defer resp.Body.Close()
 		body, err := io.ReadAll(resp.Body)
-		must(t, err)
+		testenv.Must(t, err)
 		response, _, _ := strings.Cut(string(body), "<ResponseMetadata>")
 		return response
 	}
@@ -122,7 +123,7 @@ func TestRunLeavesAnExistingClusterAsItWas(t *testing.T) {
 		t.Errorf("got %s, want %s", after, before)
 	}
 	files, err := filepath.Glob(filepath.Join(h.dir, "run", "*"))
-	must(t, err)
+	testenv.Must(t, err)
 	for _, file := range files {
 		if text, err := os.ReadFile(file); err != nil || strings.Contains(string(text), toolSecret) {
 			t.Errorf("%s: has the secret key, or %v", file, err)
@@ -135,7 +136,7 @@ func passOn(http.ResponseWriter, *http.Request) bool { return false }
 func expectNoQueues(t *testing.T, endpoint string) {
 	t.Helper()
 	var list struct{ QueueUrls []string }
-	must(t, (&workload.Client{Endpoint: endpoint, Timeout: time.Minute}).Call(t.Context(), "ListQueues", struct{}{}, &list))
+	testenv.Must(t, (&workload.Client{Endpoint: endpoint, Timeout: time.Minute}).Call(t.Context(), "ListQueues", struct{}{}, &list))
 	if len(list.QueueUrls) > 0 {
 		t.Errorf("queues are left: %v", list.QueueUrls)
 	}
@@ -182,7 +183,7 @@ func TestRunStopsAtTheFirstViolation(t *testing.T) {
 	checked, _ := h.expect("violation", "check seed-7")
 	expectText(t, soaked, checked)
 	ledger, err := os.ReadFile(filepath.Join(h.dir, "ledger"))
-	must(t, err)
+	testenv.Must(t, err)
 	expectText(t, string(ledger), `"violation"`)
 
 	h.expect("usage", "run --mode loopback --out seed-7")
@@ -190,7 +191,7 @@ func TestRunStopsAtTheFirstViolation(t *testing.T) {
 	replayed, _ := h.expect("violation", "replay seed-7 --endpoint "+endpoint)
 	expectText(t, replayed, "violation: 1 of 1")
 
-	must(t, os.Truncate(filepath.Join(h.dir, "seed-7", "history.jsonl"), 0))
+	testenv.Must(t, os.Truncate(filepath.Join(h.dir, "seed-7", "history.jsonl"), 0))
 	h.expect("error", "check seed-7")
 }
 

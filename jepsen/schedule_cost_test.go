@@ -17,6 +17,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/valyala/fasthttp"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/bench/turn"
 	"holdfast.internal/jepsen/fault"
 )
@@ -67,7 +68,7 @@ func BenchmarkScheduleCost(b *testing.B) {
 	}
 	for _, node := range nodes { // schedules have fired meanwhile
 		_, err := newSQSClient(node).PurgeQueue(b.Context(), &sqs.PurgeQueueInput{QueueUrl: new(queueURL + firedQueue)})
-		must(b, err)
+		testenv.Must(b, err)
 	}
 	heap := (liveHeap(b, nodes[large]) - liveHeap(b, nodes[empty])) / float64(sizes[large])
 
@@ -103,7 +104,7 @@ func BenchmarkScheduleCost(b *testing.B) {
 func createSchedules(b *testing.B, node *fault.Node, n, recurring int, first time.Time) {
 	const connections = 64
 	_, err := newSQSClient(node).CreateQueue(b.Context(), &sqs.CreateQueueInput{QueueName: new(firedQueue)})
-	must(b, err)
+	testenv.Must(b, err)
 	target := fmt.Sprintf(`{"Arn":%q,"RoleArn":"arn:aws:iam::000000000000:role/any","Input":%q}`,
 		queueARN+firedQueue, strings.Repeat("x", *scheduleInput))
 	// The SDK would use more CPU time than the node.
@@ -159,7 +160,7 @@ func measureRounds(b *testing.B, nodes []*fault.Node, origin time.Time) (firing,
 	}
 	for r := range rounds {
 		usage, err := turn.Idle(b.Context(), pids, untilRound(r+1))
-		must(b, err)
+		testenv.Must(b, err)
 		kind, totals := "firing", firing
 		if isIdle(r) {
 			kind, totals = "idle", idle
@@ -195,7 +196,7 @@ func measureRounds(b *testing.B, nodes []*fault.Node, origin time.Time) (firing,
 // snapshotNames lists a node's snapshots. The name of an unfinished one ends in .tmp.
 func snapshotNames(b *testing.B, node *fault.Node) string {
 	paths, err := fs.Glob(os.DirFS(node.DataDir()), "snapshots/*")
-	must(b, err)
+	testenv.Must(b, err)
 	return strings.Join(paths, " ")
 }
 
@@ -208,7 +209,7 @@ func liveHeap(b *testing.B, node *fault.Node) float64 {
 
 func adminText(b *testing.B, node *fault.Node, path string) string {
 	body, err := turn.Holdfast{Admins: []string{node.Admin()}}.Get(b.Context(), 0, path)
-	must(b, err)
+	testenv.Must(b, err)
 	return string(body)
 }
 
@@ -222,6 +223,6 @@ func sampleValue(b *testing.B, metrics, name string) float64 {
 		return 0
 	}
 	value, err := strconv.ParseFloat(sample[1], 64)
-	must(b, err)
+	testenv.Must(b, err)
 	return value
 }

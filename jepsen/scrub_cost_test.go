@@ -10,6 +10,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -48,7 +49,7 @@ func storeBacklog(t testing.TB, node *fault.Node, bytes int) {
 	const senders, size = 8, 16 << 10
 	client := newSQSClient(node)
 	q, err := client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: new("backlog")})
-	must(t, err)
+	testenv.Must(t, err)
 	batch := &sqs.SendMessageBatchInput{QueueUrl: q.QueueUrl}
 	for _, id := range "abcdefghij" {
 		batch.Entries = append(batch.Entries, types.SendMessageBatchRequestEntry{Id: new(string(id)), MessageBody: new(strings.Repeat("x", size))})
@@ -72,7 +73,7 @@ func sendP99(t testing.TB, node *fault.Node, d time.Duration) time.Duration {
 	const senders = 8
 	client := newSQSClient(node)
 	q, err := client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: new("load")})
-	must(t, err)
+	testenv.Must(t, err)
 	message := &sqs.SendMessageInput{QueueUrl: q.QueueUrl, MessageBody: new(strings.Repeat("x", 100))}
 	latencies := make([][]time.Duration, senders)
 	ticks, end := time.Tick(time.Millisecond), time.Now().Add(d)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/bench"
 )
 
@@ -42,7 +43,7 @@ func rateWithWindow(t testing.TB, size int, phase, window string) float64 {
 		o.Endpoints = append(o.Endpoints, n.Endpoint())
 	}
 	report, err := bench.Run(t.Context(), o, io.Discard)
-	must(t, err)
+	testenv.Must(t, err)
 	run := report.Runs[0]
 	if run.Errors > 0 {
 		t.Errorf("%d requests failed: %s", run.Errors, run.FirstError)

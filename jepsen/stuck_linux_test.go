@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -91,7 +92,7 @@ func (d stuckDirectory) unpack(t *testing.T) *fault.Node {
 	replaceDir(t, n, openZip(t, stuckPath(d.Name, ".zip")))
 	if disk != nil {
 		syscall.Sync() // the file system reserves more for unwritten files than they take
-		must(t, disk.Fill(d.FreeDisk))
+		testenv.Must(t, disk.Fill(d.FreeDisk))
 	}
 	return n
 }
@@ -132,7 +133,7 @@ func consume(t *testing.T, b caller, total *messageTotal) bool {
 func throttled(t *testing.T, b caller, r request) bool {
 	t.Helper()
 	a, err := b.do(r)
-	must(t, err)
+	testenv.Must(t, err)
 	if a.Status != http.StatusOK && a.Status != http.StatusTooManyRequests && !strings.Contains(a.Body, "Throttl") {
 		t.Fatalf("%.200v: got %v", r, a)
 	}

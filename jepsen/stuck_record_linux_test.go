@@ -48,7 +48,7 @@ func TestRecordStuckDirectories(t *testing.T) {
 			dir := t.TempDir()
 			if recipe.room > 0 {
 				disk := newDisk(t, stuckDiskSize)
-				must(t, disk.Fill(stuckReserve+recipe.room))
+				testenv.Must(t, disk.Fill(stuckReserve+recipe.room))
 				dir, d.Flags = disk.Path(), []string{"--disk-reserve", fmt.Sprint(stuckReserve>>20, "MiB"), "--request-timeout", "5s"}
 			}
 			n := newNode(t, filepath.Join(dir, "data"), d.Flags...)
@@ -60,7 +60,7 @@ func TestRecordStuckDirectories(t *testing.T) {
 			if recipe.room > 0 {
 				var stat syscall.Statfs_t
 				syscall.Sync()
-				must(t, syscall.Statfs(dir, &stat))
+				testenv.Must(t, syscall.Statfs(dir, &stat))
 				d.FreeDisk = int64(stat.Bavail) * stat.Frsize
 			}
 			writeZip(t, stuckPath(d.Name, ".zip"), n.DataDir())

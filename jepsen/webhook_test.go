@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -47,7 +48,7 @@ func startWebhook(t *testing.T, notified func(http.ResponseWriter, *http.Request
 func (h *webhook) subscribe(t *testing.T, b caller, topic, path string, retryPolicy object) {
 	t.Helper()
 	policy, err := json.Marshal(object{"healthyRetryPolicy": retryPolicy})
-	must(t, err)
+	testenv.Must(t, err)
 	insist(t, b, createRequest("dead", object{}))
 	insist(t, b, snsRequest("CreateTopic", "Name", topic))
 	insist(t, b, snsRequest("Subscribe", "TopicArn", topicARN+topic, "Protocol", "http", "Endpoint", h.URL+path,
@@ -83,10 +84,10 @@ func publishText(b caller, topic, text string) (string, error) {
 func collectDeadLetters(t *testing.T, b caller, counts map[string]int) {
 	t.Helper()
 	bodies, err := drainQueue(b, "dead")
-	must(t, err)
+	testenv.Must(t, err)
 	for _, body := range bodies {
 		var e envelope
-		must(t, json.Unmarshal([]byte(body), &e))
+		testenv.Must(t, json.Unmarshal([]byte(body), &e))
 		counts[e.MessageID]++
 	}
 }
@@ -96,14 +97,14 @@ func sumMetric(t testing.TB, name string, nodes ...*fault.Node) (sum float64) {
 	t.Helper()
 	for _, n := range nodes {
 		response, err := http.Get(n.Admin() + "/metrics")
-		must(t, err)
+		testenv.Must(t, err)
 		page, err := io.ReadAll(response.Body)
 		response.Body.Close()
-		must(t, err)
+		testenv.Must(t, err)
 		for line := range strings.SplitSeq(string(page), "\n") {
 			if strings.HasPrefix(line, name+" ") || strings.HasPrefix(line, name+"{") {
 				value, err := strconv.ParseFloat(line[strings.LastIndexByte(line, ' ')+1:], 64)
-				must(t, err)
+				testenv.Must(t, err)
 				sum += value
 			}
 		}

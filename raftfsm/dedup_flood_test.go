@@ -38,7 +38,7 @@ func TestDedupFlood(t *testing.T) {
 	if testing.Short() {
 		t.Skip("short: it takes seconds")
 	}
-	if raceEnabled {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test") // one goroutine, so the race detector only slows it down
 	}
 	sent := cmp.Or(*floodIDs, testenv.Size(t, 120_000, 1_000_000, 1_000_000))

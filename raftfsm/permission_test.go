@@ -19,7 +19,7 @@ func sendPolicy(queue, topic string) string {
 // TestPoliciesAreParsedBefore: a publish finds the policies of its queues parsed,
 // also after a restart.
 func TestPoliciesAreParsedBefore(t *testing.T) {
-	if raceEnabled {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector allocates, too
 	}
 	const queues = 21

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sns"
 )
 
@@ -59,7 +60,7 @@ func TestParsedMessageTakesAtMost13TimesItsText(t *testing.T) {
 // Both sides include the text, which the owner of a pattern or a policy counts. Long strings are
 // estimated a little more than twice too high, because most of them are not copied.
 func TestEstimatedSizesAreWithinAboutAFactorOfTwo(t *testing.T) {
-	if raceEnabled {
+	if testenv.Race {
 		t.Skip("the race detector pads small allocations")
 	}
 	check := func(name, text string, compile func(text string) interface{ Size() int }) {

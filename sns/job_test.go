@@ -70,7 +70,7 @@ func (f *forgetful) Store([]byte) uint64 {
 
 // TestJobMemory measures a full outbox, and one in which every third job is left.
 func TestJobMemory(t *testing.T) {
-	if raceEnabled {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector changes the sizes
 	}
 	heap := func() int {

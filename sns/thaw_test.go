@@ -125,7 +125,7 @@ func TestDamage(t *testing.T) {
 
 // TestMemory limits the memory of a subscription, and checks that a snapshot does not copy it.
 func TestMemory(t *testing.T) {
-	if raceEnabled {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector takes memory of its own
 	}
 	const topics, each = 10, 10_000

@@ -150,7 +150,7 @@ func TestDeferralDoesNotChangeAFrozenState(t *testing.T) {
 }
 
 func TestMemoryOfDeferredMessages(t *testing.T) {
-	if underRace {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector changes the sizes
 	}
 	const messages = 50_000

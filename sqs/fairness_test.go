@@ -18,7 +18,7 @@ import (
 // time from send to receive, p95 is at most 1.5 times what it is without the
 // noisy tenant, and the mean time until one of the consumers comes free.
 func TestFairQueueDwell(t *testing.T) {
-	if underRace {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test") // one goroutine, so the race detector only slows it down
 	}
 	for _, test := range []struct {

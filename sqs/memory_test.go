@@ -13,7 +13,7 @@ import (
 // TestMemory holds the index to the bytes of heap that each message or queue may
 // take. The figures are in docs/performance.md.
 func TestMemory(t *testing.T) {
-	if underRace {
+	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector changes the sizes
 	}
 	if testing.Short() {

@@ -20,6 +20,7 @@ import (
 
 	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/internal/testutil/testbroker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/work"
 )
 
@@ -53,30 +54,23 @@ type attempt struct {
 // inBubble runs a test with a queue of that name. A maxReceiveCount of 0 gives it no redrive policy.
 func inBubble(t *testing.T, queue string, maxReceiveCount int, test func(*fixture)) {
 	synctest.Test(t, func(t *testing.T) {
-		f := &fixture{T: t, Broker: must(testbroker.Start()), queue: queue, dead: "dead-" + queue}
+		f := &fixture{T: t, Broker: testenv.Value(testbroker.Start()), queue: queue, dead: "dead-" + queue}
 		defer f.Close()
 		attributes := map[string]string{}
 		if strings.HasSuffix(queue, ".fifo") {
 			attributes["FifoQueue"] = "true"
 		}
-		must(f.SQS.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &f.dead, Attributes: attributes}))
+		testenv.Value(f.SQS.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &f.dead, Attributes: attributes}))
 		if maxReceiveCount > 0 {
 			attributes["RedrivePolicy"] = fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%d}`, f.QueueARN(f.dead), maxReceiveCount)
 		}
-		must(f.SQS.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &queue, Attributes: attributes}))
+		testenv.Value(f.SQS.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &queue, Attributes: attributes}))
 		f.began = time.Now()
 		test(f)
 		if t.Failed() {
 			t.Log(f.log.String())
 		}
 	})
-}
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
 }
 
 func (f *fixture) Write(line []byte) (int, error) {
@@ -104,7 +98,7 @@ func (f *fixture) send(bodies ...string) (lastID string) {
 		if f.sent++; strings.HasSuffix(f.queue, ".fifo") {
 			in.MessageGroupId, in.MessageDeduplicationId = aws.String(body[:1]), aws.String(strconv.Itoa(f.sent))
 		}
-		lastID = *must(f.SQS.SendMessage(f.Context(), in)).MessageId
+		lastID = *testenv.Value(f.SQS.SendMessage(f.Context(), in)).MessageId
 	}
 	return lastID
 }
@@ -117,7 +111,7 @@ func (f *fixture) sendMany(n int) {
 
 // receive is another consumer.
 func (f *fixture) receive(queue string) []types.Message {
-	return must(f.SQS.ReceiveMessage(f.Context(), &sqs.ReceiveMessageInput{
+	return testenv.Value(f.SQS.ReceiveMessage(f.Context(), &sqs.ReceiveMessageInput{
 		QueueUrl: &queue, MaxNumberOfMessages: 10, VisibilityTimeout: 600,
 		MessageAttributeNames: []string{"All"}, MessageSystemAttributeNames: []types.MessageSystemAttributeName{"All"},
 	})).Messages
@@ -127,8 +121,8 @@ type counts struct{ visible, hidden, dead int }
 
 func (f *fixture) counts() counts {
 	count := func(queue string, name types.QueueAttributeName) int {
-		out := must(f.SQS.GetQueueAttributes(f.Context(), &sqs.GetQueueAttributesInput{QueueUrl: &queue, AttributeNames: []types.QueueAttributeName{name}}))
-		return must(strconv.Atoi(out.Attributes[string(name)]))
+		out := testenv.Value(f.SQS.GetQueueAttributes(f.Context(), &sqs.GetQueueAttributesInput{QueueUrl: &queue, AttributeNames: []types.QueueAttributeName{name}}))
+		return testenv.Value(strconv.Atoi(out.Attributes[string(name)]))
 	}
 	const visible, hidden = "ApproximateNumberOfMessages", "ApproximateNumberOfMessagesNotVisible"
 	return counts{count(f.queue, visible), count(f.queue, hidden), count(f.dead, visible)}
@@ -229,10 +223,10 @@ func takes(d time.Duration) work.Handler {
 
 // exampleQueue returns a client and a queue that has the given messages.
 func exampleQueue(bodies ...string) (client *sqs.Client, queueURL string, cleanup func()) {
-	broker, ctx := must(testbroker.StartNode()), context.Background()
-	queue := must(broker.SQS.CreateQueue(ctx, &sqs.CreateQueueInput{QueueName: aws.String("payments")}))
+	broker, ctx := testenv.Value(testbroker.StartNode()), context.Background()
+	queue := testenv.Value(broker.SQS.CreateQueue(ctx, &sqs.CreateQueueInput{QueueName: aws.String("payments")}))
 	for _, body := range bodies {
-		must(broker.SQS.SendMessage(ctx, &sqs.SendMessageInput{QueueUrl: queue.QueueUrl, MessageBody: &body}))
+		testenv.Value(broker.SQS.SendMessage(ctx, &sqs.SendMessageInput{QueueUrl: queue.QueueUrl, MessageBody: &body}))
 	}
 	return broker.SQS, *queue.QueueUrl, func() { broker.Close() }
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/work"
 )
 
@@ -14,7 +15,7 @@ func TestKeyOfAForgedEnvelopeIsSafeAsAFileName(t *testing.T) {
 	inBubble(t, "q", 0, func(f *fixture) {
 		ids := []string{"../../x", "a\n", "a\x00b", "\x1b[31m", "-rf", ".", `a\b`, "$(x)", "é", strings.Repeat("x", 300)}
 		for _, id := range ids {
-			envelope := string(must(json.Marshal(map[string]string{"Type": "Notification", "TopicArn": "t", "MessageId": id})))
+			envelope := string(testenv.Value(json.Marshal(map[string]string{"Type": "Notification", "TopicArn": "t", "MessageId": id})))
 			f.send(envelope, envelope)
 		}
 		f.runFor(time.Second, work.Options{}, returns(nil))

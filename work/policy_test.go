@@ -8,11 +8,12 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/work"
 )
 
 func (f *fixture) setAttribute(name, value string) {
-	must(f.SQS.SetQueueAttributes(f.Context(), &sqs.SetQueueAttributesInput{QueueUrl: &f.queue, Attributes: map[string]string{name: value}}))
+	testenv.Value(f.SQS.SetQueueAttributes(f.Context(), &sqs.SetQueueAttributesInput{QueueUrl: &f.queue, Attributes: map[string]string{name: value}}))
 }
 
 func (f *fixture) setRedrivePolicy(target string, maxReceiveCount int) {
@@ -51,7 +52,7 @@ func TestFIFOMessageIsNotDeadLetteredByACachedPolicy(t *testing.T) {
 func TestDeadLetterIsCopiedToTheCurrentQueue(t *testing.T) {
 	inBubble(t, "q", 10, func(f *fixture) {
 		current := "current"
-		must(f.SQS.CreateQueue(f.Context(), &sqs.CreateQueueInput{QueueName: &current}))
+		testenv.Value(f.SQS.CreateQueue(f.Context(), &sqs.CreateQueueInput{QueueName: &current}))
 		f.withoutExtensions()
 		f.send("m")
 		f.runFor(time.Second, work.Options{}, func(context.Context, *work.Message) error {

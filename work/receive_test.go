@@ -16,6 +16,7 @@ import (
 	"github.com/aws/smithy-go"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/work"
 )
 
@@ -71,7 +72,7 @@ func TestRunEndsByItself(t *testing.T) {
 }
 
 func (f *fixture) pauseUntil(end string) {
-	must(f.SQS.SetQueueAttributes(f.Context(), &sqs.SetQueueAttributesInput{QueueUrl: &f.queue, Attributes: map[string]string{"PausedUntil": end}}))
+	testenv.Value(f.SQS.SetQueueAttributes(f.Context(), &sqs.SetQueueAttributesInput{QueueUrl: &f.queue, Attributes: map[string]string{"PausedUntil": end}}))
 }
 
 func TestPausedQueueIsEmptyOnlyWithoutVisibleMessages(t *testing.T) {
@@ -83,7 +84,7 @@ func TestPausedQueueIsEmptyOnlyWithoutVisibleMessages(t *testing.T) {
 		})
 		expect(f, "Run", fmt.Sprint(w.Run(f.Context())), "queue q is paused and still has visible messages")
 
-		must(f.SQS.PurgeQueue(f.Context(), &sqs.PurgeQueueInput{QueueUrl: &f.queue}))
+		testenv.Value(f.SQS.PurgeQueue(f.Context(), &sqs.PurgeQueueInput{QueueUrl: &f.queue}))
 		expect(f, "Run without messages", w.Run(f.Context()), nil)
 	})
 }
@@ -102,7 +103,7 @@ func TestEachPauseIsLoggedOnce(t *testing.T) {
 
 func TestRunReturnsWhenTheQueueIsDeleted(t *testing.T) {
 	inBubble(t, "q", 0, func(f *fixture) {
-		time.AfterFunc(time.Second, func() { must(f.SQS.DeleteQueue(f.Context(), &sqs.DeleteQueueInput{QueueUrl: &f.queue})) })
+		time.AfterFunc(time.Second, func() { testenv.Value(f.SQS.DeleteQueue(f.Context(), &sqs.DeleteQueueInput{QueueUrl: &f.queue})) })
 		_, gone := errors.AsType[*types.QueueDoesNotExist](f.worker(work.Options{}, returns(nil)).Run(f.Context()))
 		expect(f, "QueueDoesNotExist", gone, true)
 		expect(f, "retries", f.logged("receive failed"), 0)
@@ -236,15 +237,15 @@ func TestInboxErrorDeletesNothing(t *testing.T) {
 
 func TestDefaultKeys(t *testing.T) {
 	inBubble(t, "q", 0, func(f *fixture) {
-		topic := must(f.SNS.CreateTopic(f.Context(), &sns.CreateTopicInput{Name: aws.String("t")})).TopicArn
-		must(f.SNS.Subscribe(f.Context(), &sns.SubscribeInput{TopicArn: topic, Protocol: aws.String("sqs"), Endpoint: aws.String(f.QueueARN("q"))}))
-		published := *must(f.SNS.Publish(f.Context(), &sns.PublishInput{TopicArn: topic, Message: aws.String("hello")})).MessageId
+		topic := testenv.Value(f.SNS.CreateTopic(f.Context(), &sns.CreateTopicInput{Name: aws.String("t")})).TopicArn
+		testenv.Value(f.SNS.Subscribe(f.Context(), &sns.SubscribeInput{TopicArn: topic, Protocol: aws.String("sqs"), Endpoint: aws.String(f.QueueARN("q"))}))
+		published := *testenv.Value(f.SNS.Publish(f.Context(), &sns.PublishInput{TopicArn: topic, Message: aws.String("hello")})).MessageId
 		plain := f.send(`{"MessageId": "mine", "TopicArn": "t"}`)
 		f.runFor(time.Second, work.Options{Concurrency: 1, Key: func(*work.Message) string { return "" }}, returns(nil))
 		var keys []string
 		for _, call := range f.calls() {
 			keys = append(keys, call.Key)
 		}
-		expect(f, "keys", fmt.Sprint(keys), fmt.Sprint([]string{published + "@q", plain}))
+		expect(f, "keys", fmt.Sprint(keys), fmt.Sprint([]string{published + "holdfast.internal/q", plain}))
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/work"
 )
 
@@ -117,8 +118,8 @@ func TestPermanentKeepsIDAndSource(t *testing.T) {
 		f.runFor(time.Second, work.Options{}, returns(work.Permanent(errors.New("bad"))))
 		dead := f.receive(f.dead)[0]
 		expect(f, "ID", *dead.MessageId, id)
-		must(f.SQS.ChangeMessageVisibility(f.Context(), &sqs.ChangeMessageVisibilityInput{QueueUrl: &f.dead, ReceiptHandle: dead.ReceiptHandle}))
-		must(f.SQS.StartMessageMoveTask(f.Context(), &sqs.StartMessageMoveTaskInput{SourceArn: aws.String(f.QueueARN(f.dead))}))
+		testenv.Value(f.SQS.ChangeMessageVisibility(f.Context(), &sqs.ChangeMessageVisibilityInput{QueueUrl: &f.dead, ReceiptHandle: dead.ReceiptHandle}))
+		testenv.Value(f.SQS.StartMessageMoveTask(f.Context(), &sqs.StartMessageMoveTaskInput{SourceArn: aws.String(f.QueueARN(f.dead))}))
 		time.Sleep(5 * time.Second)
 		expect(f, "after the redrive", f.counts(), counts{visible: 1})
 	})
@@ -126,7 +127,7 @@ func TestPermanentKeepsIDAndSource(t *testing.T) {
 
 func TestPermanentWithoutExtensionsCopiesTheMessage(t *testing.T) {
 	inBubble(t, "q.fifo", 5, func(f *fixture) {
-		sent := must(f.SQS.SendMessage(f.Context(), &sqs.SendMessageInput{
+		sent := testenv.Value(f.SQS.SendMessage(f.Context(), &sqs.SendMessageInput{
 			QueueUrl: &f.queue, MessageBody: aws.String("m"), MessageGroupId: aws.String("g"), MessageDeduplicationId: aws.String("d"),
 			MessageAttributes: map[string]types.MessageAttributeValue{
 				"n": {DataType: aws.String("Number.int"), StringValue: aws.String("7")},
@@ -169,7 +170,7 @@ func TestFailedCopyKeepsTheOriginal(t *testing.T) {
 
 func TestPermanentParksTheGroup(t *testing.T) {
 	inBubble(t, "q.fifo", 5, func(f *fixture) {
-		must(f.SQS.SetQueueAttributes(f.Context(), &sqs.SetQueueAttributesInput{QueueUrl: &f.queue, Attributes: map[string]string{"ParkAfterReceives": "3"}}))
+		testenv.Value(f.SQS.SetQueueAttributes(f.Context(), &sqs.SetQueueAttributesInput{QueueUrl: &f.queue, Attributes: map[string]string{"ParkAfterReceives": "3"}}))
 		f.send("a1", "a2", "b1", "b2")
 		stats := f.runFor(2*time.Minute, work.Options{}, func(_ context.Context, m *work.Message) error {
 			if m.GroupID == "a" {

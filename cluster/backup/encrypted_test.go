@@ -16,6 +16,7 @@ import (
 
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/cluster/keyring"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/wal"
 )
 
@@ -28,14 +29,14 @@ const (
 func masterKeys(t *testing.T, lines ...string) *keyring.Ring {
 	t.Helper()
 	ring, err := keyring.Parse(strings.Join(lines, "\n"))
-	must(t, err)
+	testenv.Must(t, err)
 	return ring
 }
 
 func unlocked(t *testing.T, data []byte) *backup.Reader {
 	t.Helper()
 	r := open(t, data)
-	must(t, r.Unlock(masterKeys(t, zeroKey)))
+	testenv.Must(t, r.Unlock(masterKeys(t, zeroKey)))
 	return r
 }
 
@@ -43,7 +44,7 @@ func recordedSnapshot(t *testing.T) (backup.Header, []byte) {
 	t.Helper()
 	r := open(t, recorded(t))
 	snapshot, err := io.ReadAll(r)
-	must(t, err)
+	testenv.Must(t, err)
 	return r.Header, snapshot
 }
 
@@ -54,7 +55,7 @@ func encrypt(t *testing.T, h backup.Header, snapshot []byte, keys ...string) []b
 		func(uint64) ([]byte, error) { return nil, wal.ErrDamagedBody })
 	defer stream.Close()
 	data, err := io.ReadAll(stream)
-	must(t, err)
+	testenv.Must(t, err)
 	return data
 }
 
@@ -69,7 +70,7 @@ func TestEncryptedBackupOpensWithAnyOfItsKeys(t *testing.T) {
 	data := encrypt(t, h, snapshot, otherKey, zeroKey)
 	for _, key := range []string{zeroKey, otherKey} {
 		r := open(t, data)
-		must(t, r.Unlock(masterKeys(t, key)))
+		testenv.Must(t, r.Unlock(masterKeys(t, key)))
 		if got, err := io.ReadAll(r); err != nil || !bytes.Equal(got, snapshot) {
 			t.Errorf("got %d bytes, %v; want the snapshot of %d bytes", len(got), err, len(snapshot))
 		}
@@ -90,7 +91,7 @@ func TestEncryptedBackupIsSavedWithoutAKey(t *testing.T) {
 		t.Errorf("got %d damaged, %v; want 1", damaged, err)
 	}
 	saved, err := os.ReadFile(path)
-	must(t, err)
+	testenv.Must(t, err)
 	if got, err := verify(t, saved); err != nil || got.Lost != 1 {
 		t.Errorf("verify: got %+v, %v; want 1 lost", got, err)
 	}
@@ -129,7 +130,7 @@ func (c *closeRecorder) Close() error {
 func TestAbandonedEncryptedStreamClosesTheSnapshot(t *testing.T) {
 	h, snapshot := recordedSnapshot(t)
 	source := &closeRecorder{Reader: bytes.NewReader(snapshot)}
-	must(t, backup.NewEncryptedStream(h, masterKeys(t, zeroKey), source, nil).Close())
+	testenv.Must(t, backup.NewEncryptedStream(h, masterKeys(t, zeroKey), source, nil).Close())
 	if !source.closed {
 		t.Error("the snapshot is still open")
 	}

@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"holdfast.internal/cluster/backup"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func save(t *testing.T, path string, data []byte, reserve int64) (damaged uint64, err error) {
 	t.Helper()
 	f, err := backup.Create(path)
-	must(t, err)
+	testenv.Must(t, err)
 	defer f.Close()
 	return f.Save(open(t, data), reserve)
 }
@@ -23,7 +24,7 @@ func save(t *testing.T, path string, data []byte, reserve int64) (damaged uint64
 func expectFiles(t *testing.T, dir string, want ...string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
-	must(t, err)
+	testenv.Must(t, err)
 	var got []string
 	for _, e := range entries {
 		got = append(got, e.Name())
@@ -36,9 +37,9 @@ func expectFiles(t *testing.T, dir string, want ...string) {
 func TestFailedSaveKeepsTheOlderBackup(t *testing.T) {
 	good, dir := recorded(t), t.TempDir()
 	path := filepath.Join(dir, "b")
-	must(t, os.WriteFile(path, nil, 0o644))
+	testenv.Must(t, os.WriteFile(path, nil, 0o644))
 	_, err := save(t, path, good, 0)
-	must(t, err)
+	testenv.Must(t, err)
 	if _, err := save(t, path, good[:len(good)-1], 0); !errors.Is(err, backup.ErrCutOff) {
 		t.Errorf("got %v, want %v", err, backup.ErrCutOff)
 	}
@@ -47,9 +48,9 @@ func TestFailedSaveKeepsTheOlderBackup(t *testing.T) {
 	}
 	expectFiles(t, dir, "b")
 	got, err := os.ReadFile(path)
-	must(t, err)
+	testenv.Must(t, err)
 	info, err := os.Stat(path)
-	must(t, err)
+	testenv.Must(t, err)
 	if !bytes.Equal(got, good) || info.Mode() != 0o600 {
 		t.Errorf("got %d bytes of mode %v, want the first backup and 0600", len(got), info.Mode())
 	}

@@ -15,24 +15,17 @@ import (
 	"holdfast.internal/wal"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func recorded(t *testing.T) []byte {
 	t.Helper()
 	data, err := os.ReadFile("testdata/format1-state3.backup")
-	must(t, err)
+	testenv.Must(t, err)
 	return data
 }
 
 func open(t *testing.T, data []byte) *backup.Reader {
 	t.Helper()
 	r, err := backup.NewReader(bytes.NewReader(data))
-	must(t, err)
+	testenv.Must(t, err)
 	return r
 }
 
@@ -58,14 +51,14 @@ func TestRecordedBackups(t *testing.T) {
 	}
 	for _, path := range paths {
 		data, err := os.ReadFile(path)
-		must(t, err)
+		testenv.Must(t, err)
 		want := backup.Contents{Queues: 2, Messages: 2, Topics: 2, Subscriptions: 1, Jobs: 1, Archived: 1}
 		if got, err := verify(t, data); err != nil || got != want {
 			t.Errorf("%s: got %+v, %v; want %+v", path, got, err, want)
 		}
 		dir := t.TempDir()
 		made, err := backup.Restore(t.Context(), unlocked(t, data), dir, "n1")
-		must(t, err)
+		testenv.Must(t, err)
 		expectRestored(t, dir, made)
 	}
 }
@@ -76,7 +69,7 @@ func expectRestored(t *testing.T, dir string, made store.NewCluster) {
 	if err != nil || !report.OK() || report.Segments.Bodies != 4 || made.Paused != 1 {
 		t.Errorf("got %+v, %v, %d paused; want a sound folder with 4 bodies, and 1 paused", report, err, made.Paused)
 	}
-	must(t, openAsNode(t, dir))
+	testenv.Must(t, openAsNode(t, dir))
 }
 
 func TestEveryChangeIsFound(t *testing.T) {
@@ -116,14 +109,14 @@ func TestNewerBackupsAreRefused(t *testing.T) {
 func TestDamagedBody(t *testing.T) {
 	r := open(t, recorded(t))
 	snapshot, err := io.ReadAll(r)
-	must(t, err)
+	testenv.Must(t, err)
 	snapshot[bytes.Index(snapshot, []byte("waiting"))]++
 	stream := backup.NewStream(r.Header, io.NopCloser(bytes.NewReader(snapshot)), func(uint64) ([]byte, error) {
 		return []byte("of another size"), nil
 	})
 	defer stream.Close()
 	data, err := io.ReadAll(stream)
-	must(t, err)
+	testenv.Must(t, err)
 	if damaged, err := save(t, filepath.Join(t.TempDir(), "b"), data, 0); err != nil || damaged != 1 {
 		t.Errorf("save: got %d damaged, %v; want 1", damaged, err)
 	}
@@ -131,5 +124,5 @@ func TestDamagedBody(t *testing.T) {
 		t.Errorf("verify: got %+v, %v; want 1 lost", got, err)
 	}
 	_, err = backup.Restore(t.Context(), open(t, data), t.TempDir(), "n1")
-	must(t, err)
+	testenv.Must(t, err)
 }

@@ -42,9 +42,9 @@ func FuzzVerifyBackup(f *testing.F) {
 		if r.Header.Encrypted() && !authentic[string(unsummed[:len(unsummed)-trailerSize])] {
 			t.Error("a modified encrypted backup was accepted")
 		}
-		must(t, r.Unlock(masterKeys(t, zeroKey)))
+		testenv.Must(t, r.Unlock(masterKeys(t, zeroKey)))
 		snapshot, err := io.ReadAll(r)
-		must(t, err)
+		testenv.Must(t, err)
 		if again, err := verify(t, encrypt(t, r.Header, snapshot, zeroKey)); err != nil || again != contents {
 			t.Errorf("got %+v, %v; want %+v", again, err, contents)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func openAsNode(t *testing.T, dir string) error {
@@ -47,7 +48,7 @@ func TestRestoreCutOffAtEveryStep(t *testing.T) {
 func testRestoreCutOff(t *testing.T, good []byte) {
 	dir := t.TempDir()
 	foreign := filepath.Join(dir, "lost+found")
-	must(t, os.Mkdir(foreign, 0o700))
+	testenv.Must(t, os.Mkdir(foreign, 0o700))
 	made, err := backup.Restore(t.Context(), unlocked(t, good[:len(good)-1]), dir, "n1")
 	if !errors.Is(err, backup.ErrCutOff) {
 		t.Fatalf("got %v, want %v", err, backup.ErrCutOff)
@@ -60,14 +61,14 @@ func testRestoreCutOff(t *testing.T, good []byte) {
 			t.Fatalf("a recovery after %d steps: got %v, want a refusal", steps, err)
 		}
 		if made, err = backup.Restore(&fuse{t.Context(), steps}, unlocked(t, good), dir, "n1"); !errors.Is(err, context.Canceled) {
-			must(t, err)
+			testenv.Must(t, err)
 		}
 	}
 	if _, err := backup.Restore(t.Context(), unlocked(t, good), dir, "n2"); err == nil {
 		t.Error("a finished restore was replaced")
 	}
 	expectRestored(t, dir, made)
-	must(t, os.Remove(foreign))
+	testenv.Must(t, os.Remove(foreign))
 }
 
 func TestRestoreBesideAnother(t *testing.T) {
@@ -79,6 +80,6 @@ func TestRestoreBesideAnother(t *testing.T) {
 		return nil
 	}
 	made, err := backup.Restore(t.Context(), first, dir, "n1")
-	must(t, err)
+	testenv.Must(t, err)
 	expectRestored(t, dir, made)
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/backup"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // runSchedule is one life of a node that saves data every hour and keeps two.
@@ -42,7 +43,7 @@ func TestSchedule(t *testing.T) {
 			"holdfast-ffffffff-n1-19990101T000000Z.backup",
 		}
 		for _, name := range append(foreign, "holdfast-0123abcd-n1-19990101T000000Z.backup.partial-1") {
-			must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
+			testenv.Must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 		}
 		want := append(foreign, "holdfast-0123abcd-n1-20000101T020000Z.backup", "holdfast-0123abcd-n1-20000101T030000Z.backup")
 		runSchedule(t, dir, good, 0, 3*time.Hour+10*time.Minute)

@@ -11,16 +11,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func openAsNode(dir string) (*store.Stores, store.Identity, error) {
 	return store.Open(store.Config{
@@ -33,13 +27,13 @@ func formedDir(t *testing.T, region string) (dir string, id store.Identity) {
 	t.Helper()
 	dir = t.TempDir()
 	s, id, err := openAsNode(dir)
-	must(t, err)
+	testenv.Must(t, err)
 	settings := raftfsm.DefaultSettings()
 	settings.HandleKeys = []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
 	for i, c := range []raftfsm.Command{raftfsm.Form{ClusterID: id.ClusterID, Settings: settings}, raftfsm.SetSetting{Name: "region", Value: region}} {
 		appendCommand(t, s, uint64(i+1), c)
 	}
-	must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Committed.SetMark(raftfsm.Mark{Index: 1}), s.Close()))
+	testenv.Must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Committed.SetMark(raftfsm.Mark{Index: 1}), s.Close()))
 	return dir, id
 }
 
@@ -62,16 +56,16 @@ func TestForceNewCutOffAtEveryStep(t *testing.T) {
 	for steps := 0; ; steps++ {
 		dir, old := formedDir(t, region)
 		if _, err := store.ForceNew(&fuse{t.Context(), steps}, dir, store.ForceNewOptions{}); !errors.Is(err, context.Canceled) {
-			must(t, err)
+			testenv.Must(t, err)
 			return
 		}
 		if id, settings, _, err := replay(t, dir); !errors.Is(err, store.ErrIdentity) && (id.RaftID != old.RaftID || settings.ClusterID != old.ClusterID) {
 			t.Errorf("after %d steps: got %+v, %v; want the old folder or a refusal", steps, id, err)
 		}
 		_, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{})
-		must(t, err)
+		testenv.Must(t, err)
 		id, settings, oldest, err := replay(t, dir)
-		must(t, err)
+		testenv.Must(t, err)
 		if id.ClusterID == old.ClusterID || settings.ClusterID != id.ClusterID || settings.Region != region || oldest != 0 {
 			t.Errorf("again after %d steps: got %+v, a state of %s in %s, a log from %d", steps, id, settings.ClusterID, settings.Region, oldest)
 		}
@@ -97,7 +91,7 @@ func TestRecoveryRenumbersMessagesThatMayHaveBeenReplaced(t *testing.T) {
 		for _, minority := range []bool{false, true} {
 			dir, _ := formedDir(t, "eu-west-1")
 			s, _, err := openAsNode(dir)
-			must(t, err)
+			testenv.Must(t, err)
 			queue := sqs.QueueKey{Account: "000000000000", Name: name}
 			create := sqs.CreateQueue{Queue: queue}
 			if sqs.IsFIFO(name) {
@@ -111,10 +105,10 @@ func TestRecoveryRenumbersMessagesThatMayHaveBeenReplaced(t *testing.T) {
 				}
 				appendCommand(t, s, 4+i, sqs.SendMessageBatch{Queue: queue, Entries: []sqs.SendEntry{entry}}, []byte("m"))
 			}
-			must(t, errors.Join(s.Committed.SetMark(raftfsm.Mark{Index: 4}), s.Close()))
+			testenv.Must(t, errors.Join(s.Committed.SetMark(raftfsm.Mark{Index: 4}), s.Close()))
 
 			_, err = store.ForceNew(t.Context(), dir, store.ForceNewOptions{Minority: minority})
-			must(t, err)
+			testenv.Must(t, err)
 			got := sequenceNumbers(t, dir, queue)
 			if len(got) != 3 || got[0] != 1 || (got[1] > 1<<40) != minority || got[2] != got[1]+1 {
 				t.Errorf("%s, minority %v: got sequence numbers %v", name, minority, got)
@@ -126,20 +120,20 @@ func TestRecoveryRenumbersMessagesThatMayHaveBeenReplaced(t *testing.T) {
 func appendCommand(t *testing.T, s *store.Stores, index uint64, c raftfsm.Command, bodies ...[]byte) {
 	t.Helper()
 	command, err := raftfsm.AppendCommand(nil, c, bodies)
-	must(t, err)
+	testenv.Must(t, err)
 	entry := raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, raftfsm.RollingVersion, 1), raftfsm.Origin{}, command)
-	must(t, s.Log.StoreLog(&raft.Log{Index: index, Term: 1, Data: entry}))
+	testenv.Must(t, s.Log.StoreLog(&raft.Log{Index: index, Term: 1, Data: entry}))
 }
 
 // sequenceNumbers are those of the messages that a node would find in a queue.
 func sequenceNumbers(t *testing.T, dir string, queue sqs.QueueKey) (numbers []uint64) {
 	t.Helper()
 	s, _, err := openAsNode(dir)
-	must(t, err)
+	testenv.Must(t, err)
 	defer s.Close()
 	machine := raftfsm.New(s.Bodies, nil)
 	_, err = s.Replay(t.Context(), machine)
-	must(t, err)
+	testenv.Must(t, err)
 	machine.View(func(v raftfsm.View) {
 		page, _ := v.Queues().Peek(queue, v.Now(), sqs.AnyState, 0, 10)
 		for _, m := range page.Messages {

@@ -33,7 +33,7 @@ func ringOf(t *testing.T, letters string) *keyring.Ring {
 		text.WriteString(base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{letter}, 32)) + "\n")
 	}
 	ring, err := keyring.Parse(text.String())
-	must(t, err)
+	testenv.Must(t, err)
 	return ring
 }
 
@@ -50,9 +50,9 @@ func openWithKeys(t *testing.T, dir, letters string, encrypt bool) (*store.Store
 func createEncrypted(t *testing.T, dir, letters string) {
 	t.Helper()
 	s, err := openWithKeys(t, dir, letters, true)
-	must(t, err)
+	testenv.Must(t, err)
 	appendCommand(t, s, 1, raftfsm.Tick{})
-	must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Close()))
+	testenv.Must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Close()))
 }
 
 // expectOpeners checks which of the master keys a, b and c decrypt the log on their own.
@@ -64,8 +64,8 @@ func expectOpeners(t *testing.T, dir, want string) {
 		if errors.Is(err, keyring.ErrKeyMissing) {
 			continue
 		}
-		must(t, err)
-		must(t, wal.ScanWithKey(filepath.Join(dir, wal.LogDir), key, 1, 1, func(*raft.Log) error {
+		testenv.Must(t, err)
+		testenv.Must(t, wal.ScanWithKey(filepath.Join(dir, wal.LogDir), key, 1, 1, func(*raft.Log) error {
 			got += letter
 			return nil
 		}))
@@ -91,12 +91,12 @@ func TestOnlyEncryptedDirectoriesHaveFormat3(t *testing.T) {
 		dir := t.TempDir()
 		for _, flag := range []bool{encrypt, false} {
 			s, err := openWithKeys(t, dir, "a", flag)
-			must(t, err)
-			must(t, s.Upgrade())
+			testenv.Must(t, err)
+			testenv.Must(t, s.Upgrade())
 			if got := s.Identity().Format; got != want || s.Encrypted != encrypt {
 				t.Errorf("created with %v, opened with %v: got format %d, encrypted %v", encrypt, flag, got, s.Encrypted)
 			}
-			must(t, s.Close())
+			testenv.Must(t, s.Close())
 		}
 	}
 }
@@ -109,9 +109,9 @@ func TestEphemeralNodeEncrypts(t *testing.T) {
 	}
 	c.MasterKeys = ringOf(t, "a")
 	s, _, err := store.OpenEphemeral(c)
-	must(t, err)
+	testenv.Must(t, err)
 	appendCommand(t, s, 1, raftfsm.Tick{})
-	must(t, s.Close())
+	testenv.Must(t, s.Close())
 	if err := wal.Scan(filepath.Join(dir, wal.LogDir), 1, 1, func(*raft.Log) error { return nil }); !errors.Is(err, wal.ErrFormat) || !s.Encrypted {
 		t.Errorf("got %v, encrypted %v; want a log that needs a key", err, s.Encrypted)
 	}
@@ -121,12 +121,12 @@ func TestRotationKeepsTheDataKey(t *testing.T) {
 	dir := t.TempDir()
 	createEncrypted(t, dir, "a")
 	for _, step := range []struct{ file, want string }{{"aa", "a"}, {"ba", "ab"}, {"cb", "bc"}, {"c", "c"}} {
-		must(t, rotate(t, dir, step.file))
+		testenv.Must(t, rotate(t, dir, step.file))
 		expectOpeners(t, dir, step.want)
 	}
 	// A start without changes must not write, since the disk may be full.
-	must(t, os.Mkdir(filepath.Join(dir, keysFile+".tmp"), 0o700))
-	must(t, rotate(t, dir, "c"))
+	testenv.Must(t, os.Mkdir(filepath.Join(dir, keysFile+".tmp"), 0o700))
+	testenv.Must(t, rotate(t, dir, "c"))
 }
 
 func TestStartReplacesACorruptCopyOfTheDataKey(t *testing.T) {
@@ -134,10 +134,10 @@ func TestStartReplacesACorruptCopyOfTheDataKey(t *testing.T) {
 	createEncrypted(t, dir, "ba")
 	path := filepath.Join(dir, keysFile)
 	data, err := os.ReadFile(path)
-	must(t, err)
-	must(t, os.WriteFile(path, bytes.Replace(data, []byte(`"data": "`), []byte(`"data": "AAAA`), 1), 0o600))
+	testenv.Must(t, err)
+	testenv.Must(t, os.WriteFile(path, bytes.Replace(data, []byte(`"data": "`), []byte(`"data": "AAAA`), 1), 0o600))
 	expectOpeners(t, dir, "a")
-	must(t, rotate(t, dir, "ba"))
+	testenv.Must(t, rotate(t, dir, "ba"))
 	expectOpeners(t, dir, "ab")
 }
 
@@ -146,9 +146,9 @@ func TestLostDataKeyIsNeverReplaced(t *testing.T) {
 		dir := t.TempDir()
 		createEncrypted(t, dir, "a")
 		path := filepath.Join(dir, keysFile)
-		must(t, os.WriteFile(path, []byte(contents), 0o600))
+		testenv.Must(t, os.WriteFile(path, []byte(contents), 0o600))
 		if contents == "missing" {
-			must(t, os.Remove(path))
+			testenv.Must(t, os.Remove(path))
 		}
 		if _, err := openWithKeys(t, dir, "a", true); !errors.Is(err, wal.ErrCorrupt) {
 			t.Errorf("%q: got %v, want %v", contents, err, wal.ErrCorrupt)
@@ -162,7 +162,7 @@ func TestLostDataKeyIsNeverReplaced(t *testing.T) {
 func TestDataKeyOutlivesTheIdentity(t *testing.T) {
 	dir := t.TempDir()
 	createEncrypted(t, dir, "a")
-	must(t, os.Remove(filepath.Join(dir, store.IdentityFile)))
+	testenv.Must(t, os.Remove(filepath.Join(dir, store.IdentityFile)))
 	if _, err := openWithKeys(t, dir, "a", true); !errors.Is(err, store.ErrIdentity) {
 		t.Errorf("got %v, want %v", err, store.ErrIdentity)
 	}
@@ -173,14 +173,14 @@ func TestCreationKeepsAnUnrelatedKeysFile(t *testing.T) {
 	for _, contents := range []string{"a master key\n", `{"keys":[{"id":"AKIA"}]}`, `{"accounts":[]}`} {
 		dir := t.TempDir()
 		path := filepath.Join(dir, keysFile)
-		must(t, os.WriteFile(path, []byte(contents), 0o600))
+		testenv.Must(t, os.WriteFile(path, []byte(contents), 0o600))
 		if s, err := openWithKeys(t, dir, "a", true); err == nil {
 			t.Errorf("%q: the directory was encrypted, want an error", contents)
-			must(t, s.Close())
+			testenv.Must(t, s.Close())
 		}
 		s, err := openWithKeys(t, dir, "a", false)
-		must(t, err)
-		must(t, s.Close())
+		testenv.Must(t, err)
+		testenv.Must(t, s.Close())
 		if got, err := os.ReadFile(path); string(got) != contents {
 			t.Errorf("got %q, %v; want %q", got, err, contents)
 		}
@@ -198,23 +198,23 @@ type crasher struct {
 func (c crasher) crashAt(t *testing.T, dir, name string, write func() error) {
 	t.Helper()
 	if name == "" {
-		must(t, write())
+		testenv.Must(t, write())
 		c.cutPower()
 		return
 	}
 	temporary := filepath.Join(dir, name+".tmp")
-	must(t, os.MkdirAll(temporary, 0o700))
+	testenv.Must(t, os.MkdirAll(temporary, 0o700))
 	if err := write(); err == nil || !strings.Contains(err.Error(), temporary) {
 		t.Fatalf("got %v, want a failure at %s", err, temporary)
 	}
 	c.cutPower()
-	must(t, errors.Join(os.RemoveAll(temporary), os.WriteFile(temporary, []byte(`{"keys":[{"ma`), 0o600)))
+	testenv.Must(t, errors.Join(os.RemoveAll(temporary), os.WriteFile(temporary, []byte(`{"keys":[{"ma`), 0o600)))
 }
 
 func (c crasher) newDir(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp(c.root, "") //nolint:usetesting // it must be on the disk that loses power
-	must(t, err)
+	testenv.Must(t, err)
 	return filepath.Join(dir, "data")
 }
 
@@ -231,8 +231,8 @@ func (c crasher) testCreation(t *testing.T) {
 				return s.Close()
 			})
 			s, err := openWithKeys(t, dir, "a", encrypt)
-			must(t, err)
-			must(t, s.Close())
+			testenv.Must(t, err)
+			testenv.Must(t, s.Close())
 			_, err = os.Stat(filepath.Join(dir, keysFile))
 			want := encrypt || i > slices.Index(steps, store.IdentityFile)
 			if s.Encrypted != want || errors.Is(err, fs.ErrNotExist) == want {
@@ -273,9 +273,9 @@ func TestDataKeySurvivesPowerCuts(t *testing.T) {
 	if errors.Is(err, fault.ErrUnavailable) {
 		t.Skip(err)
 	}
-	must(t, err)
-	t.Cleanup(func() { must(t, disk.Close()) })
-	c := crasher{disk.Path(), func() { must(t, errors.Join(disk.Break(), disk.Remount())) }}
+	testenv.Must(t, err)
+	t.Cleanup(func() { testenv.Must(t, disk.Close()) })
+	c := crasher{disk.Path(), func() { testenv.Must(t, errors.Join(disk.Break(), disk.Remount())) }}
 	c.testCreation(t)
 	c.testRotation(t)
 }

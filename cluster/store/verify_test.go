@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/wal"
 )
@@ -16,13 +17,13 @@ func TestTermWithoutEntriesIsSoundOnlyWhileJoining(t *testing.T) {
 	for _, joining := range []bool{true, false} {
 		dir := t.TempDir()
 		s, _, err := openAsNode(dir)
-		must(t, err)
-		must(t, s.Amend(func(id *store.Identity) { id.Joining = joining }))
-		must(t, s.Stable.SetUint64(store.KeyCurrentTerm, 4))
+		testenv.Must(t, err)
+		testenv.Must(t, s.Amend(func(id *store.Identity) { id.Joining = joining }))
+		testenv.Must(t, s.Stable.SetUint64(store.KeyCurrentTerm, 4))
 		if _, err := s.Check(); (err == nil) != joining {
 			t.Errorf("joining %v: a start got %v", joining, err)
 		}
-		must(t, s.Close())
+		testenv.Must(t, s.Close())
 		if report, err := store.Verify(dir); err != nil || report.OK() != joining || report.Stable.Term != 4 {
 			t.Errorf("joining %v: got %+v, %v", joining, report, err)
 		}
@@ -39,8 +40,8 @@ func TestLostVoteOfANodeWithoutEntriesIsReported(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		s, _, err := openAsNode(dir)
-		must(t, err)
-		must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Close(), lose(filepath.Join(dir, wal.StableFile))))
+		testenv.Must(t, err)
+		testenv.Must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Close(), lose(filepath.Join(dir, wal.StableFile))))
 		for start := range 2 { // the first must not leave a new store behind
 			if _, _, err := openAsNode(dir); !errors.Is(err, wal.ErrCorrupt) {
 				t.Errorf("%s: start %d got %v, want %v", name, start, err, wal.ErrCorrupt)
@@ -55,10 +56,10 @@ func TestLostVoteOfANodeWithoutEntriesIsReported(t *testing.T) {
 // Deleting every file of a node leaves its directories behind.
 func TestEmptyLogDirectoryNeedsNoStableStore(t *testing.T) {
 	dir := t.TempDir()
-	must(t, os.Mkdir(filepath.Join(dir, wal.LogDir), 0o700))
+	testenv.Must(t, os.Mkdir(filepath.Join(dir, wal.LogDir), 0o700))
 	s, _, err := openAsNode(dir)
-	must(t, err)
-	must(t, s.Close())
+	testenv.Must(t, err)
+	testenv.Must(t, s.Close())
 }
 
 func TestReadersNameAnUnfinishedCommand(t *testing.T) {
@@ -67,7 +68,7 @@ func TestReadersNameAnUnfinishedCommand(t *testing.T) {
 			return errors.Is(err, store.ErrIdentity) && strings.Contains(err.Error(), command+" has not finished")
 		}
 		dir, _ := formedDir(t, "eu-west-1")
-		must(t, os.WriteFile(filepath.Join(dir, store.UnfinishedFile), []byte(command+"\n"), 0o600))
+		testenv.Must(t, os.WriteFile(filepath.Join(dir, store.UnfinishedFile), []byte(command+"\n"), 0o600))
 		if _, err := store.Verify(dir); !named(err) {
 			t.Errorf("Verify during %s: got %v", command, err)
 		}

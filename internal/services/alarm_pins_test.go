@@ -10,13 +10,14 @@ import (
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchworker"
 	"holdfast.internal/internal/testutil/testbroker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 )
 
 func TestAlarmOnTheQuietestOfManyQueuesFires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, err := testbroker.Start(cloudwatchworker.New)
-		must(t, err)
+		testenv.Must(t, err)
 		defer b.Close()
 		r := &recorded{Broker: b, t: t}
 		for i := range 1100 { // more than have a history
@@ -34,7 +35,7 @@ func TestAlarmOnTheQuietestOfManyQueuesFires(t *testing.T) {
 				Namespace: "AWS/SQS", Name: "ApproximateNumberOfMessagesVisible", Dimensions: []metricdata.Dimension{{Name: "QueueName", Value: "quiet"}},
 			}},
 		}})
-		must(t, err)
+		testenv.Must(t, err)
 		time.Sleep(3*time.Minute + 10*time.Second)
 		b.Machine.View(func(v raftfsm.View) {
 			if a, _ := cloudwatch.Lookup(v, key); a.Status.Value != cloudwatch.StateAlarm {

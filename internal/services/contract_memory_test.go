@@ -24,7 +24,7 @@ const (
 func runMachine(t *testing.T, test func(c *tenant, reported func() int64)) {
 	synctest.Test(t, func(t *testing.T) {
 		b, err := testbroker.Start()
-		must(t, err)
+		testenv.Must(t, err)
 		defer b.Close()
 		c := newTenant(t, b, largeAccount)
 		c.must(c.do(raftfsm.SetSetting{Name: "lambda", Value: "f=http://127.0.0.1/f"}))

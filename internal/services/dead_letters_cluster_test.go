@@ -19,6 +19,7 @@ import (
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/export"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -65,7 +66,7 @@ func TestFunctionTargetSurvivesFailoverAndRestore(t *testing.T) {
 	c.putEvent(`{}`)
 
 	var key sns.SubscriptionKey
-	must(t, members[0].node.CatchUp(t.Context()))
+	testenv.Must(t, members[0].node.CatchUp(t.Context()))
 	members[0].node.View(func(v raftfsm.View) { key = targetKey(v, "r") })
 	var leader int
 	await(t, "the first failure", func() bool {
@@ -73,7 +74,7 @@ func TestFunctionTargetSurvivesFailoverAndRestore(t *testing.T) {
 		leader = slices.IndexFunc(members, func(m *member) bool { return m.node.Status().Role == "leader" })
 		return d.Failures > 0 && leader >= 0
 	})
-	must(t, members[leader].node.Close())
+	testenv.Must(t, members[leader].node.Close())
 	survivor := members[(leader+1)%3]
 	want := c.ruleFailure("r", destination, "ERROR_FROM_TARGET", "retries exhausted (last HTTP status: 500)",
 		"EXHAUSTED_RETRY_CONDITION", "MaximumRetryAttempts", "RETRY_ATTEMPTS", "2")
@@ -84,20 +85,20 @@ func TestFunctionTargetSurvivesFailoverAndRestore(t *testing.T) {
 	}
 
 	stream, err := survivor.node.Backup(t.Context())
-	must(t, err)
+	testenv.Must(t, err)
 	defer stream.Close()
 	reader, err := backup.NewReader(stream)
-	must(t, err)
+	testenv.Must(t, err)
 	reader.Services = list.Registry()
 	dir := t.TempDir()
 	_, err = backup.Restore(t.Context(), reader, dir, "n1")
-	must(t, err)
+	testenv.Must(t, err)
 	restored := startMember(t, list, cluster.Config{DataDir: dir})
 	c = restored.ruleClient()
 	c.wantAttributes(c.awaitOne("dead"), want)
 	var exported strings.Builder
 	restored.node.View(func(v raftfsm.View) { err = export.Write(&exported, v, v.Now(), nil) })
-	if must(t, err); !strings.Contains(exported.String(), "MaximumRetryAttempts") {
+	if testenv.Must(t, err); !strings.Contains(exported.String(), "MaximumRetryAttempts") {
 		t.Errorf("the export lacks the attributes: %s", &exported)
 	}
 

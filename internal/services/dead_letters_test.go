@@ -33,6 +33,7 @@ import (
 	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/internal/services/eventbridge/timerworker"
 	"holdfast.internal/internal/testutil/testbroker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -48,7 +49,7 @@ type ruleClient struct {
 
 func (c *ruleClient) ok(_ any, err error) {
 	c.t.Helper()
-	must(c.t, err)
+	testenv.Must(c.t, err)
 }
 
 func (c *ruleClient) arn(service, resource string) string {
@@ -77,7 +78,7 @@ func (c *ruleClient) putRuleOn(bus, name string, t eventtypes.Target) {
 	t.Id = new("t")
 	c.ok(c.events.PutRule(c.t.Context(), &eventbridge.PutRuleInput{EventBusName: &bus, Name: &name, EventPattern: new(`{"source":["shop"]}`)}))
 	out, err := c.events.PutTargets(c.t.Context(), &eventbridge.PutTargetsInput{EventBusName: &bus, Rule: &name, Targets: []eventtypes.Target{t}})
-	if must(c.t, err); out.FailedEntryCount != 0 {
+	if testenv.Must(c.t, err); out.FailedEntryCount != 0 {
 		c.t.Fatalf("PutTargets: %s", *out.FailedEntries[0].ErrorMessage)
 	}
 }
@@ -86,7 +87,7 @@ func (c *ruleClient) putEvent(detail string) (id string) {
 	c.t.Helper()
 	entry := eventtypes.PutEventsRequestEntry{Source: new("shop"), DetailType: new("order"), Detail: &detail}
 	out, err := c.events.PutEvents(c.t.Context(), &eventbridge.PutEventsInput{Entries: []eventtypes.PutEventsRequestEntry{entry}})
-	if must(c.t, err); out.FailedEntryCount != 0 {
+	if testenv.Must(c.t, err); out.FailedEntryCount != 0 {
 		c.t.Fatalf("PutEvents: %s", *out.Entries[0].ErrorMessage)
 	}
 	return *out.Entries[0].EventId
@@ -98,7 +99,7 @@ func (c *ruleClient) receive(queue string) []sqstypes.Message {
 		QueueUrl: c.url(queue), MaxNumberOfMessages: 10, MessageAttributeNames: []string{"All"},
 		MessageSystemAttributeNames: []sqstypes.MessageSystemAttributeName{"All"},
 	})
-	must(c.t, err)
+	testenv.Must(c.t, err)
 	return out.Messages
 }
 
@@ -188,7 +189,7 @@ func withTargets(t *testing.T, test func(b *targetBroker)) {
 		}
 		var err error
 		b.Broker, err = testbroker.Start(workers...)
-		must(t, err)
+		testenv.Must(t, err)
 		defer b.Close()
 		b.ruleClient = ruleClient{t: t, account: b.Machine.Settings().Account, events: b.Events, sqs: b.SQS}
 		b.createQueue("dead", nil)
@@ -236,7 +237,7 @@ func (b *targetBroker) respond(status int) (calls []functionCall) {
 func (b *targetBroker) apply(c raftfsm.Command) {
 	b.t.Helper()
 	outcome, err := b.Machine.Execute(c)
-	must(b.t, cmp.Or(err, outcome.Err))
+	testenv.Must(b.t, cmp.Or(err, outcome.Err))
 }
 
 func (b *targetBroker) setQuotas(quotas iam.StorageQuotas) {
@@ -556,7 +557,7 @@ func TestDeadLetterBehindThoseOfManyOtherSchedulesIsRedriven(t *testing.T) {
 			other := target.Target{ID: target.NewID(fmt.Sprint(i)), Spec: target.Spec{ARN: queue, DeadLetterARN: b.arn("sqs", "dead")}}
 			group := sns.TopicKey{Account: b.account, Name: target.TopicName(target.Scheduler, "default")}
 			outcome, err := b.Machine.Execute(sns.DeliverToTargets{Topic: group, Entries: []sns.TargetEntry{{Target: other}}}, []byte("other"))
-			must(b.t, cmp.Or(err, outcome.Err))
+			testenv.Must(b.t, cmp.Or(err, outcome.Err))
 		}
 		b.scheduleInAMinute(queue, "due")
 		time.Sleep(2 * time.Minute)

@@ -20,6 +20,7 @@ import (
 	"holdfast.internal/internal/pure/metricdata"
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/trouble"
 )
 
@@ -39,7 +40,7 @@ func TestPortKnowsTheFindingsOfOtherMembers(t *testing.T) {
 		return []byte(`{"node":"n3","ready":true,"sends_held":["disk"]}`)
 	})
 	awaitFinding("sends-held", true)
-	must(t, members[2].node.Close())
+	testenv.Must(t, members[2].node.Close())
 	awaitFinding("member-down", false)
 }
 
@@ -65,7 +66,7 @@ func TestUserSeesOnlyPermittedAlarms(t *testing.T) {
 		r, response := httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil), httptest.NewRecorder()
 		r.Header.Set("X-Forwarded-For", "192.0.2.1") // a local caller would be the operator
 		credentials := aws.Credentials{AccessKeyID: userKey.ID, SecretAccessKey: userKey.Secret}
-		must(t, v4.NewSigner().SignHTTP(t.Context(), credentials, r, fmt.Sprintf("%x", sha256.Sum256(nil)), admin.Service, "us-east-1", time.Now()))
+		testenv.Must(t, v4.NewSigner().SignHTTP(t.Context(), credentials, r, fmt.Sprintf("%x", sha256.Sum256(nil)), admin.Service, "us-east-1", time.Now()))
 		m.admin.ServeHTTP(response, r)
 		if body := response.Body.String(); response.Code != want || strings.Contains(body, "theirs") || want == 200 && !strings.Contains(body, "mine") {
 			t.Errorf("%s: got %d %s, want %d and only the user's own alarms", path, response.Code, body, want)

@@ -22,6 +22,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/testutil/testbroker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -41,10 +42,10 @@ func newReplica(t *testing.T) replica {
 func (r replica) apply(c raftfsm.Command, bodies ...[]byte) {
 	r.t.Helper()
 	command, err := r.Services().AppendCommand(nil, c, bodies)
-	must(r.t, err)
+	testenv.Must(r.t, err)
 	index := r.AppliedIndex() + 1
 	entry := raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, raftfsm.StateVersion, sqs.Time(index)), raftfsm.Origin{}, command)
-	must(r.t, r.Apply(&raft.Log{Index: index, Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0].Err)
+	testenv.Must(r.t, r.Apply(&raft.Log{Index: index, Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0].Err)
 }
 
 type bufferSink struct {
@@ -59,10 +60,10 @@ func (r replica) restored() replica {
 	r.t.Helper()
 	var stored bytes.Buffer
 	snapshot, err := r.Snapshot()
-	must(r.t, err)
-	must(r.t, snapshot.Persist(bufferSink{buffer: &stored}))
+	testenv.Must(r.t, err)
+	testenv.Must(r.t, snapshot.Persist(bufferSink{buffer: &stored}))
 	next := newReplica(r.t)
-	must(r.t, next.Restore(io.NopCloser(&stored)))
+	testenv.Must(r.t, next.Restore(io.NopCloser(&stored)))
 	return next
 }
 
@@ -70,7 +71,7 @@ func (r replica) restored() replica {
 func exported(t *testing.T, m *raftfsm.Machine) string {
 	t.Helper()
 	var text strings.Builder
-	m.View(func(v raftfsm.View) { must(t, export.Write(&text, v, v.Now(), nil)) })
+	m.View(func(v raftfsm.View) { testenv.Must(t, export.Write(&text, v, v.Now(), nil)) })
 	return text.String()
 }
 
@@ -142,12 +143,12 @@ func waitingEvents(r replica) (n int) {
 func TestBusIsHiddenFromSNSAndOmittedFromExports(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, err := testbroker.Start()
-		must(t, err)
+		testenv.Must(t, err)
 		defer b.Close()
 		r, ctx, bus := &recorded{Broker: b, t: t}, t.Context(), events.BusKey{Account: b.Account, Name: events.DefaultBus}
 		do := func(c raftfsm.Command, bodies ...[]byte) {
 			outcome, err := b.Machine.Execute(c, bodies...)
-			must(t, cmp.Or(err, outcome.Err))
+			testenv.Must(t, cmp.Or(err, outcome.Err))
 		}
 		r.closeMinute()
 		r.createQueue("q", nil)
@@ -158,7 +159,7 @@ func TestBusIsHiddenFromSNSAndOmittedFromExports(t *testing.T) {
 		do(sns.PublishEvents{Topic: bus.Topic(), Events: make([]sns.EventEntry, 1)}, []byte(`{"source":"shop"}`))
 
 		_, err = r.Scheduler.CreateScheduleGroup(ctx, &awsscheduler.CreateScheduleGroupInput{Name: aws.String("group")})
-		must(t, err)
+		testenv.Must(t, err)
 
 		arn := aws.String(r.TopicARN(bus.Topic().Name))
 		if _, err := r.SNS.Publish(ctx, &awssns.PublishInput{TopicArn: arn, Message: aws.String(`{"source":"shop"}`)}); err == nil {
@@ -167,9 +168,9 @@ func TestBusIsHiddenFromSNSAndOmittedFromExports(t *testing.T) {
 		_, _ = r.SNS.DeleteTopic(ctx, &awssns.DeleteTopicInput{TopicArn: arn})
 		do(sns.PublishEvents{Topic: bus.Topic(), Events: make([]sns.EventEntry, 1)}, []byte(`{"source":"shop"}`))
 		topics, err := r.SNS.ListTopics(ctx, &awssns.ListTopicsInput{})
-		must(t, err)
+		testenv.Must(t, err)
 		subscriptions, err := r.SNS.ListSubscriptions(ctx, &awssns.ListSubscriptionsInput{})
-		must(t, err)
+		testenv.Must(t, err)
 		r.closeMinute()
 		metrics, _ := r.Metrics.List(metricstore.Filter{Account: r.Account, Namespace: "AWS/SNS"}, "", 1)
 		if len(topics.Topics)+len(subscriptions.Subscriptions)+len(metrics) > 0 {
@@ -178,7 +179,7 @@ func TestBusIsHiddenFromSNSAndOmittedFromExports(t *testing.T) {
 		got := exported(t, b.Machine.Machine)
 		omitted := `{"type":"omitted","what":"event buses: 1"}` + "\n" + `{"type":"omitted","what":"rules: 1"}` + "\n" +
 			`{"type":"omitted","what":"schedule groups: 1"}`
-		if strings.Count(got, `"type":"message"`) != 2 || !strings.Contains(got, omitted) || strings.Contains(got, "@") {
+		if strings.Count(got, `"type":"message"`) != 2 || !strings.Contains(got, omitted) || strings.Contains(got, "holdfast.internal/") {
 			t.Errorf("got the export %s", got)
 		}
 	})

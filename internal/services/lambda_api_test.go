@@ -26,6 +26,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sqs"
@@ -54,7 +55,7 @@ func (m *member) apply(commands ...raftfsm.Command) {
 	m.t.Helper()
 	for _, c := range commands {
 		outcome, err := m.node.Do(m.t.Context(), c)
-		must(m.t, cmp.Or(err, outcome.Err))
+		testenv.Must(m.t, cmp.Or(err, outcome.Err))
 	}
 }
 
@@ -81,7 +82,7 @@ func startLambda(t *testing.T) *member {
 }
 
 func (m *member) mappings() (all []lambda.Mapping) {
-	must(m.t, m.node.CatchUp(m.t.Context()))
+	testenv.Must(m.t, m.node.CatchUp(m.t.Context()))
 	m.node.View(func(v raftfsm.View) { all = lambda.Mappings(v) })
 	return all
 }
@@ -97,20 +98,20 @@ func (m *member) settle() {
 func (m *member) send(key sigv4.Credentials, service, method, path, body, want string, header ...string) (document map[string]any) {
 	m.t.Helper()
 	r, err := http.NewRequestWithContext(m.t.Context(), method, m.api+path, strings.NewReader(body))
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	r.Header.Set("Content-Type", "application/json")
 	for pair := range slices.Chunk(header, 2) {
 		r.Header.Set(pair[0], pair[1])
 	}
 	if key.ID != "" {
 		credentials, hash := aws.Credentials{AccessKeyID: key.ID, SecretAccessKey: key.Secret}, fmt.Sprintf("%x", sha256.Sum256([]byte(body)))
-		must(m.t, v4.NewSigner().SignHTTP(m.t.Context(), credentials, r, hash, service, "us-east-1", time.Now()))
+		testenv.Must(m.t, v4.NewSigner().SignHTTP(m.t.Context(), credentials, r, hash, service, "us-east-1", time.Now()))
 	}
 	response, err := http.DefaultClient.Do(r)
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	if got := fmt.Sprintf("%d %s %s", response.StatusCode, response.Header.Get("x-amzn-ErrorType"), text); !regexp.MustCompile(want).MatchString(got) {
 		m.t.Errorf("%s %s %.200s: got %.600s, want a match of %s", method, path, body, got, want)
 	}
@@ -388,7 +389,7 @@ func TestMappingRequestsAreAuthorizedAndAudited(t *testing.T) {
 	asUser("DELETE", tagsPath(other)+"?tagKeys=team", "", `^204 `)
 	asUser("GET", other, "", `^403 `)
 
-	must(t, m.audit.Close(t.Context()))
+	testenv.Must(t, m.audit.Close(t.Context()))
 	for _, want := range []string{
 		`"CreateEventSourceMapping".*"userName":"u".*"eventSourceArn":"` + queuePrefix + `long","filterCriteria":.*"functionName":"f".*event-source-mapping:`,
 		`"UpdateEventSourceMapping".*"userName":"u".*"enabled":false.*` + strings.TrimPrefix(path, mappingsPath+"/"),
@@ -426,7 +427,7 @@ func TestEnforcingAccessDisablesMappingsOfOtherAccounts(t *testing.T) {
 	path := fmt.Sprint(mappingsPath, "/", created["UUID"])
 	m.settle()
 	effects, err := m.node.Enforcement(t.Context())
-	must(t, err)
+	testenv.Must(t, err)
 	if want := []string{fmt.Sprint(created["EventSourceMappingArn"])}; !slices.Equal(effects.Disabled, want) {
 		t.Errorf("got the preview %v, want %v", effects.Disabled, want)
 	}
@@ -466,14 +467,14 @@ func TestMappingsSurviveFailoverAndRestore(t *testing.T) {
 	want := members[0].rest("GET", mappingsPath, "", `^200 `)
 
 	stream, err := members[0].node.Backup(t.Context())
-	must(t, err)
+	testenv.Must(t, err)
 	defer stream.Close()
 	reader, err := backup.NewReader(stream)
-	must(t, err)
+	testenv.Must(t, err)
 	reader.Services = list.Registry()
 	dir := t.TempDir()
 	made, err := backup.Restore(t.Context(), reader, dir, "n1")
-	must(t, err)
+	testenv.Must(t, err)
 	restored := startMember(t, list, cluster.Config{DataDir: dir})
 	restored.rest("GET", paths[1], "", `"State":"Enabled","StateTransitionReason":"PAUSED_AFTER_RESTORE"`)
 	if made.Paused != 2 || slices.ContainsFunc(restored.mappings(), lambda.Mapping.Active) {
@@ -488,7 +489,7 @@ func TestMappingsSurviveFailoverAndRestore(t *testing.T) {
 		i = slices.IndexFunc(members, func(m *member) bool { return m.node.Status().Role == "leader" })
 		return i >= 0
 	})
-	must(t, members[i].node.Close())
+	testenv.Must(t, members[i].node.Close())
 	for _, m := range []*member{restored, members[(i+1)%3]} {
 		if got := m.rest("GET", mappingsPath, "", `^200 `); !maps.EqualFunc(got, want, func(a, b any) bool { return fmt.Sprint(a) == fmt.Sprint(b) }) {
 			t.Errorf("got %v, want %v", got, want)
@@ -498,7 +499,7 @@ func TestMappingsSurviveFailoverAndRestore(t *testing.T) {
 	}
 
 	var exported strings.Builder
-	must(t, store.Directory{Path: members[i].dir, Services: list.Registry()}.ReadState(t.Context(), func(v raftfsm.View, loss error) error {
+	testenv.Must(t, store.Directory{Path: members[i].dir, Services: list.Registry()}.ReadState(t.Context(), func(v raftfsm.View, loss error) error {
 		return export.Write(&exported, v, v.Now(), loss)
 	}))
 	if want := `{"type":"omitted","what":"event source mappings: 3"}`; !strings.Contains(exported.String(), want) {

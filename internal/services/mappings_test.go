@@ -16,6 +16,7 @@ import (
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -24,7 +25,7 @@ import (
 func (m *member) do(c raftfsm.Command, bodies ...[]byte) {
 	m.t.Helper()
 	outcome, err := m.node.Do(m.t.Context(), c, bodies...)
-	must(m.t, cmp.Or(err, outcome.Err))
+	testenv.Must(m.t, cmp.Or(err, outcome.Err))
 }
 
 // mapQueue maps a queue with some messages to the function f, and returns a view of its statistics.

@@ -22,6 +22,7 @@ import (
 	"holdfast.internal/internal/cluster/metricstore"
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/testutil/testbroker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 )
 
@@ -41,7 +42,7 @@ func withRecorder(t *testing.T, test func(*testing.T, *recorded)) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				b, err := start()
-				must(t, err)
+				testenv.Must(t, err)
 				defer b.Close()
 				r := &recorded{Broker: b, t: t}
 				r.closeMinute()
@@ -78,19 +79,19 @@ func (r *recorded) expect(namespace, resource string, want map[string]string) {
 func (r *recorded) createQueue(name string, attributes map[string]string) {
 	r.t.Helper()
 	_, err := r.SQS.CreateQueue(r.t.Context(), &sqs.CreateQueueInput{QueueName: &name, Attributes: attributes})
-	must(r.t, err)
+	testenv.Must(r.t, err)
 }
 
 func (r *recorded) send(queue string) {
 	r.t.Helper()
 	_, err := r.SQS.SendMessage(r.t.Context(), &sqs.SendMessageInput{QueueUrl: &queue, MessageBody: aws.String("Hello")})
-	must(r.t, err)
+	testenv.Must(r.t, err)
 }
 
 func (r *recorded) receive(queue string) []types.Message {
 	r.t.Helper()
 	out, err := r.SQS.ReceiveMessage(r.t.Context(), &sqs.ReceiveMessageInput{QueueUrl: &queue})
-	must(r.t, err)
+	testenv.Must(r.t, err)
 	return out.Messages
 }
 
@@ -102,7 +103,7 @@ func TestMessageThatComesAndGoesWithinAMinute(t *testing.T) {
 		r.receive("q")
 		r.send("q")
 		_, err := r.SQS.DeleteMessage(t.Context(), &sqs.DeleteMessageInput{QueueUrl: aws.String("q"), ReceiptHandle: r.receive("q")[0].ReceiptHandle})
-		must(t, err)
+		testenv.Must(t, err)
 		r.closeMinute()
 		r.expect("AWS/SQS", "QueueName=q", map[string]string{
 			"NumberOfMessagesSent": "1 Count", "SentMessageSize": "5 Bytes", "NumberOfEmptyReceives": "1 Count",
@@ -151,16 +152,16 @@ func TestMetricsDependOnTheTypeOfQueue(t *testing.T) {
 func TestTopicMetrics(t *testing.T) {
 	withRecorder(t, func(t *testing.T, r *recorded) {
 		topic, err := r.SNS.CreateTopic(t.Context(), &sns.CreateTopicInput{Name: aws.String("t")})
-		must(t, err)
+		testenv.Must(t, err)
 		for queue, attributes := range map[string]map[string]string{"all": nil, "some": {"FilterPolicy": `{"color":["red"]}`}} {
 			r.createQueue(queue, nil)
 			_, err = r.SNS.Subscribe(t.Context(), &sns.SubscribeInput{
 				TopicArn: topic.TopicArn, Protocol: aws.String("sqs"), Endpoint: aws.String(localQueueARN + queue), Attributes: attributes,
 			})
-			must(t, err)
+			testenv.Must(t, err)
 		}
 		_, err = r.SNS.Publish(t.Context(), &sns.PublishInput{TopicArn: topic.TopicArn, Message: aws.String("Hello")})
-		must(t, err)
+		testenv.Must(t, err)
 		r.closeMinute()
 		r.expect("AWS/SNS", "TopicName=t", map[string]string{
 			"NumberOfMessagesPublished": "1 Count", "PublishSize": "5 Bytes", "NumberOfNotificationsDelivered": "1 Count",
@@ -172,7 +173,7 @@ func TestTopicMetrics(t *testing.T) {
 
 func TestEveryDocumentedCloudWatchNameIsRecorded(t *testing.T) {
 	page, err := os.ReadFile("../../docs/metrics.md")
-	must(t, err)
+	testenv.Must(t, err)
 	var columns []metricstore.Column
 	for _, schema := range metricrecorder.Schemas(services.All().Metrics()) {
 		columns = append(columns, schema.Columns...)
@@ -195,13 +196,13 @@ func TestAddedServiceIsRecordedInShortMinutes(t *testing.T) {
 		config := cluster.Config{InMemory: store.NewInMemory(), Ephemeral: true, Seed: raftfsm.DefaultSettings()}
 		config.Seed.TestMode, config.Seed.Minute = true, 2*time.Second
 		node, err := append(services.All(), counters()).StartNode(context.Background(), config)
-		must(t, err)
+		testenv.Must(t, err)
 		defer node.Close()
 		r := &recorded{Broker: &testbroker.Broker{Metrics: node.MetricStore(), AwaitMinute: node.AwaitMinute}, t: t}
 		r.closeMinute()
 		for range 3 {
 			_, err := node.Do(t.Context(), increment{config.Seed.Account, "a"})
-			must(t, err)
+			testenv.Must(t, err)
 		}
 		began := time.Now()
 		r.closeMinute()

@@ -12,6 +12,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )
@@ -72,7 +73,7 @@ func TestSchedulerRequestsAreAuthorizedAndAudited(t *testing.T) {
 	m.scheduler(userKey, "DELETE", tagged+"?TagKeys=team", "", allowed)
 	m.scheduler(userKey, "GET", "/schedules/t?groupName=g", "", `^403 `)
 
-	must(t, m.audit.Close(t.Context()))
+	testenv.Must(t, m.audit.Close(t.Context()))
 	for _, want := range []string{
 		`"CreateSchedule".*"userName":"u".*"scheduleExpression":"at.*"arn":"` + queuePrefix + `q".*"scheduleArn":"` + schedulerPrefix + `schedule/g/s"`,
 		`"DeleteScheduleGroup".*"errorCode":"AccessDenied".*` + schedulerPrefix + `schedule-group/h"`,
@@ -137,14 +138,14 @@ func TestSchedulesSurviveFailoverAndRestore(t *testing.T) {
 	}
 
 	stream, err := members[0].node.Backup(t.Context())
-	must(t, err)
+	testenv.Must(t, err)
 	defer stream.Close()
 	reader, err := backup.NewReader(stream)
-	must(t, err)
+	testenv.Must(t, err)
 	reader.Services = list.Registry()
 	dir := t.TempDir()
 	made, err := backup.Restore(t.Context(), reader, dir, "n1")
-	must(t, err)
+	testenv.Must(t, err)
 	restored := startMember(t, list, cluster.Config{DataDir: dir})
 	restored.scheduler(rootKey, "GET", "/schedules/s?groupName=g", "", want)
 	if resumed, err := restored.node.ResumeAll(t.Context()); made.Paused != 1 || resumed != 1 || err != nil {
@@ -156,6 +157,6 @@ func TestSchedulesSurviveFailoverAndRestore(t *testing.T) {
 		leader = slices.IndexFunc(members, func(m *member) bool { return m.node.Status().Role == "leader" })
 		return leader >= 0
 	})
-	must(t, members[leader].node.Close())
+	testenv.Must(t, members[leader].node.Close())
 	members[(leader+1)%3].scheduler(rootKey, "GET", "/schedules/s?groupName=g", "", want)
 }

@@ -27,6 +27,7 @@ import (
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )
@@ -49,17 +50,10 @@ type member struct {
 	trail bytes.Buffer // complete once audit is closed
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func listen(t *testing.T) net.Listener {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testenv.Must(t, err)
 	return l
 }
 
@@ -77,13 +71,13 @@ func startMember(t *testing.T, list services.List, c cluster.Config) *member {
 	c.Memory, c.DiskReserve, c.RequestTimeout, c.Seed = cmp.Or(c.Memory, 1<<40), 1, time.Minute, raftfsm.DefaultSettings()
 	c.Seed.Account, c.Seed.Access = account, raftfsm.PoliciesEnforce
 	node, err := list.StartNode(t.Context(), c)
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { node.Close() })
 
 	m, port := &member{t: t, dir: c.DataDir, node: node}, listen(t)
 	m.api, m.audit = "http://"+port.Addr().String(), audit.New(&m.trail, audit.Config{})
 	api, err := list.NewAPI(node, httpapi.Config{RootKey: rootKey, Audit: m.audit})
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(api.Abort)
 	go api.Serve(port)
 	m.admin = list.NewAdmin(node, admin.Config{
@@ -120,15 +114,15 @@ func (m *member) expect(key sigv4.Credentials, action, name, want string) {
 	m.t.Helper()
 	body := `{"Name":"` + name + `"}`
 	r, err := http.NewRequestWithContext(m.t.Context(), http.MethodPost, m.api, strings.NewReader(body))
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	r.Header.Set("X-Amz-Target", "Counters."+action)
 	credentials, hash := aws.Credentials{AccessKeyID: key.ID, SecretAccessKey: key.Secret}, fmt.Sprintf("%x", sha256.Sum256([]byte(body)))
-	must(m.t, v4.NewSigner().SignHTTP(m.t.Context(), credentials, r, hash, counterService, "us-east-1", time.Now()))
+	testenv.Must(m.t, v4.NewSigner().SignHTTP(m.t.Context(), credentials, r, hash, counterService, "us-east-1", time.Now()))
 	response, err := http.DefaultClient.Do(r)
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	if got := fmt.Sprintf("%d %s", response.StatusCode, text); !regexp.MustCompile(want).MatchString(got) {
 		m.t.Errorf("%s %s: got %s, want a match of %s", action, name, got, want)
 	}
@@ -153,19 +147,19 @@ func TestAddedServiceIsReplicated(t *testing.T) {
 
 	// A backup is a snapshot. The restored node has no log to replay.
 	stream, err := members[0].node.Backup(t.Context())
-	must(t, err)
+	testenv.Must(t, err)
 	defer stream.Close()
 	reader, err := backup.NewReader(stream)
-	must(t, err)
+	testenv.Must(t, err)
 	reader.Services = list.Registry()
 	restored := t.TempDir()
 	_, err = backup.Restore(t.Context(), reader, restored, "n1")
-	must(t, err)
+	testenv.Must(t, err)
 	startMember(t, list, cluster.Config{DataDir: restored}).expect(rootKey, "Increment", "a", `^200 {"Value":"4"}`)
 
-	must(t, members[0].node.Close())
+	testenv.Must(t, members[0].node.Close())
 	members[1].expect(rootKey, "Increment", "a", `^200 {"Value":"4"}`)
-	must(t, store.Directory{Path: members[0].dir, Services: list.Registry()}.ReadState(t.Context(), func(v raftfsm.View, loss error) error {
+	testenv.Must(t, store.Directory{Path: members[0].dir, Services: list.Registry()}.ReadState(t.Context(), func(v raftfsm.View, loss error) error {
 		if got := listCounters(v); len(got) != 1 || got[0].Value != 3 {
 			t.Errorf("offline: got %+v, want one counter of 3", got)
 		}
@@ -185,7 +179,7 @@ func TestAddedServiceIsAuthorizedAndAudited(t *testing.T) {
 			{"Effect":"Allow","Action":"counters:Increment","Resource":"arn:aws:counters:*:*:mine"},
 			{"Effect":"Allow","Action":"counters:IncrementWithWrongRule","Resource":"*"}]}`},
 	}})
-	must(t, cmp.Or(err, outcome.Err))
+	testenv.Must(t, cmp.Or(err, outcome.Err))
 
 	m.expect(userKey, "Increment", "mine", `^200 {"Value":"1"}`)
 	m.expect(userKey, "Increment", "other", `^403 .*counters:Increment on resource: arn:aws:counters:us-east-1:`+account+`:other`)
@@ -196,7 +190,7 @@ func TestAddedServiceIsAuthorizedAndAudited(t *testing.T) {
 	m.expect(rootKey, "GetCounter", "other", `^404 `)
 	m.expect(rootKey, "Increment", `a","Name":5,"Other":"`, `^400 .*Serialization`)
 
-	must(t, m.audit.Close(t.Context()))
+	testenv.Must(t, m.audit.Close(t.Context()))
 	for _, want := range []string{`"name":"mine"`, `"errorCode":"AccessDenied.*"name":"other"`} {
 		if !regexp.MustCompile(`"eventSource":"counters.amazonaws.com","eventName":"Increment".*"userName":"u".*` + want).Match(m.trail.Bytes()) {
 			t.Errorf("got no event with %s in the audit log:\n%s", want, &m.trail)

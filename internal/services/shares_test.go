@@ -16,6 +16,7 @@ import (
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/testutil/admintest"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // tinyMemory lets definitions take 0.75 MiB, and unfinished fan-outs 0.5 MiB. The heap does not count.
@@ -112,7 +113,7 @@ func TestEveryMemberNamesTheAccountsDefinitions(t *testing.T) {
 		key := events.RuleKey{Bus: events.BusKey{Account: account, Name: events.DefaultBus}, Name: name}
 		config := events.RuleConfig{Pattern: jsonText(object{"source": []string{strings.Repeat("s", 4000)}}), State: events.Enabled}
 		outcome, err := m.node.Do(t.Context(), events.PutRule{RuleKey: key, Config: config})
-		must(t, outcome.Err)
+		testenv.Must(t, outcome.Err)
 		return err
 	}
 	for i, m := range members { // two of them are followers

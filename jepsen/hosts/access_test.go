@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -22,12 +23,12 @@ const exposedMembers = "n1=127.0.0.1:21,n2=127.0.0.1:22,n3=127.0.0.1:23"
 func exposedMember(t *testing.T, i int, directories string, flags ...string) node {
 	t.Helper()
 	name, secret := fmt.Sprint("n", i), filepath.Join(t.TempDir(), "root.secret")
-	must(t, os.WriteFile(secret, []byte(exposedSecret), 0o600))
+	testenv.Must(t, os.WriteFile(secret, []byte(exposedSecret), 0o600))
 	n := newNode(t, fault.Options{DataDir: filepath.Join(directories, name), Flags: append([]string{
 		"--node", name, "--cluster", exposedMembers, "--insecure-peers", "--listen", fmt.Sprint("0.0.0.0:", i), "--admin", fmt.Sprint("0.0.0.0:1", i),
 		"--root-access-key", "root", "--root-secret-key-file", secret,
 	}, flags...)})
-	must(t, n.Launch(t.Context()))
+	testenv.Must(t, n.Launch(t.Context()))
 	return n
 }
 
@@ -38,7 +39,7 @@ func expectUnsigned(t *testing.T, url string, statuses ...int) int {
 	t.Helper()
 	client := http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Get(url)
-	must(t, err)
+	testenv.Must(t, err)
 	defer response.Body.Close()
 	if !slices.Contains(statuses, response.StatusCode) {
 		t.Fatalf("%s: got %s, want one of %v", url, response.Status, statuses)
@@ -72,10 +73,10 @@ func TestInsecureClusterUpgraded(t *testing.T) {
 		return
 	}
 	archive, err := zip.OpenReader("../testdata/releases/c823ed7/nodes-3.zip")
-	must(t, err)
+	testenv.Must(t, err)
 	defer archive.Close()
 	directories := t.TempDir()
-	must(t, os.CopyFS(directories, archive))
+	testenv.Must(t, os.CopyFS(directories, archive))
 	first, second := exposedMember(t, 1, directories, "--insecure", "--request-timeout", "1m"), exposedMember(t, 2, directories, "--insecure")
 
 	third := exposedMember(t, 3, directories)
@@ -104,7 +105,7 @@ func TestInsecureClusterUpgraded(t *testing.T) {
 		n.awaitRefusal()
 	}
 
-	must(t, third.Kill()) // its snapshot still says open
+	testenv.Must(t, third.Kill()) // its snapshot still says open
 	third = exposedMember(t, 3, directories)
 	third.awaitRefusal()
 	await(t, "that the way back is refused", func() bool {

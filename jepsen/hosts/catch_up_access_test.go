@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -21,7 +22,7 @@ func insecureMember(t *testing.T, i int, dir string) node {
 		"--node", name, "--cluster", exposedMembers, "--insecure", "--insecure-peers", "--request-timeout", "2s",
 		"--listen", fmt.Sprint("0.0.0.0:", i), "--admin", fmt.Sprint("0.0.0.0:1", i),
 	}})
-	must(t, n.Launch(t.Context()))
+	testenv.Must(t, n.Launch(t.Context()))
 	return n
 }
 
@@ -61,7 +62,7 @@ func TestMemberIsClosedWhileItCatchesUpWithAnEnforcingCluster(t *testing.T) {
 	all := []string{"/status", "/metrics", "/debug/pprof/cmdline", "/queues?stale=true"}
 
 	// A restarted member replays a past in which access was open.
-	must(t, n3.Kill())
+	testenv.Must(t, n3.Kill())
 	n3 = insecureMember(t, 3, dir)
 	await(t, "n3", func() bool {
 		n3.expectClosed(all...)
@@ -69,7 +70,7 @@ func TestMemberIsClosedWhileItCatchesUpWithAnEnforcingCluster(t *testing.T) {
 	})
 
 	// A member that has lost its data has no settings until it is replaced.
-	must(t, n3.Wipe())
+	testenv.Must(t, n3.Wipe())
 	n3 = insecureMember(t, 3, dir)
 	n3.expectClosed(all...)
 	expectUnsigned(t, n3.Endpoint()+"/health/ready", http.StatusServiceUnavailable)
@@ -79,7 +80,7 @@ func TestMemberIsClosedWhileItCatchesUpWithAnEnforcingCluster(t *testing.T) {
 
 	// A node that reaches no other cannot know, and serves only the diagnostic routes.
 	for _, n := range []node{n1, n2, n3} {
-		must(t, n.Kill())
+		testenv.Must(t, n.Kill())
 	}
 	n3 = insecureMember(t, 3, t.TempDir())
 	n3.expectClosed("/debug/pprof/cmdline")

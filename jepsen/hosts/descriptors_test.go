@@ -26,14 +26,14 @@ func TestOutputWithoutReader(t *testing.T) {
 	}
 	for _, line := range []string{"true", "exec <&- >&- 2>&-"} { // a broken pipe; no descriptors at all
 		reader, writer, err := os.Pipe()
-		must(t, err)
-		must(t, reader.Close())
+		testenv.Must(t, err)
+		testenv.Must(t, reader.Close())
 		words := append(after(line), broker(t), "serve", "--json", "--data", t.TempDir(), "--disk-reserve", "16MiB",
 			"--listen", "127.0.0.1:1", "--admin", "127.0.0.1:2")
 		cmd := exec.CommandContext(t.Context(), words[0], words[1:]...)
 		cmd.Stdout, cmd.Stderr = writer, writer
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: unix.SIGKILL}
-		must(t, errors.Join(cmd.Start(), writer.Close()))
+		testenv.Must(t, errors.Join(cmd.Start(), writer.Close()))
 		ended := make(chan error, 1)
 		go func() { ended <- cmd.Wait() }()
 
@@ -45,8 +45,8 @@ func TestOutputWithoutReader(t *testing.T) {
 			return client.Call(t.Context(), "ListQueues", arguments{}, nil) == nil
 		})
 		sendOne(t, client.Endpoint)
-		must(t, cmd.Process.Signal(unix.SIGTERM))
-		must(t, <-ended)
+		testenv.Must(t, cmd.Process.Signal(unix.SIGTERM))
+		testenv.Must(t, <-ended)
 	}
 }
 
@@ -59,7 +59,7 @@ func TestFewDescriptors(t *testing.T) {
 	var crowd []net.Conn
 	connect := func() {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(n.Endpoint(), "http://"))
-		must(t, err)
+		testenv.Must(t, err)
 		t.Cleanup(func() { conn.Close() })
 		crowd = append(crowd, conn)
 	}
@@ -80,7 +80,7 @@ func TestFewDescriptors(t *testing.T) {
 
 	const sent = 6 // more than a segment of the log holds
 	for range sent {
-		must(t, q.send(strings.Repeat("x", 1<<20)))
+		testenv.Must(t, q.send(strings.Repeat("x", 1<<20)))
 	}
 	n.awaitSnapshot()
 

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -20,7 +21,7 @@ func overlay(t *testing.T, image string) string {
 	t.Helper()
 	layers, merged := memoryDir(t), t.TempDir()
 	upper, work := filepath.Join(layers, "upper"), filepath.Join(layers, "work")
-	must(t, errors.Join(os.Mkdir(upper, 0o700), os.Mkdir(work, 0o700)))
+	testenv.Must(t, errors.Join(os.Mkdir(upper, 0o700), os.Mkdir(work, 0o700)))
 	mount(t, "overlay", merged, "overlay", 0, fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s,redirect_dir=off", image, upper, work))
 	return merged
 }
@@ -38,7 +39,7 @@ func TestDataInLowerLayer(t *testing.T) {
 	sendOne(t, n.Endpoint())
 	n.awaitSnapshot()
 	n.stop()
-	must(t, n.Restart(t.Context()))
+	testenv.Must(t, n.Restart(t.Context()))
 	n.expectMessages(2)
 }
 
@@ -62,7 +63,7 @@ func TestLogInLowerLayerIsReset(t *testing.T) {
 	for _, n := range nodes[:2] {
 		for n.status().Groups[0].First <= missed+1 {
 			for range 5 {
-				must(t, q.send(body))
+				testenv.Must(t, q.send(body))
 				sent++
 			}
 			n.awaitSnapshot()
@@ -71,10 +72,10 @@ func TestLogInLowerLayerIsReset(t *testing.T) {
 
 	late := launchMember(t, 2, members, overlay(t, nodes[2].DataDir()))
 	late.expectMessages(sent)
-	must(t, q.send("behind the snapshot"))
+	testenv.Must(t, q.send("behind the snapshot"))
 	late.expectMessages(sent + 1)
 	late.stop()
-	must(t, late.Restart(t.Context()))
+	testenv.Must(t, late.Restart(t.Context()))
 	late.expectMessages(sent + 1)
 }
 
@@ -87,13 +88,13 @@ func TestReadOnlyRoot(t *testing.T) {
 	if err := unix.Mount("", "/", "", thisMount|unix.MS_RDONLY, ""); err != nil {
 		t.Skipf("cannot make the root read-only: %v", err)
 	}
-	t.Cleanup(func() { must(t, unix.Mount("", "/", "", thisMount, "")) })
+	t.Cleanup(func() { testenv.Must(t, unix.Mount("", "/", "", thisMount, "")) })
 	t.Chdir("/")
 
 	n := start(t, fault.Options{DataDir: data, Env: []string{"HOME=/", "TMPDIR=/"}, Flags: snapshotOften})
 	sendOne(t, n.Endpoint())
 	n.awaitSnapshot()
 	n.stop()
-	must(t, n.Restart(t.Context()))
+	testenv.Must(t, n.Restart(t.Context()))
 	n.expectMessages(1)
 }

@@ -35,15 +35,8 @@ func TestMain(m *testing.M) {
 func broker(t *testing.T) string {
 	t.Helper()
 	binary, err := build()
-	must(t, err)
+	testenv.Must(t, err)
 	return binary
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func await(t *testing.T, what string, done func() bool) {

@@ -24,7 +24,7 @@ func tellMemory(t *testing.T, limit uint64) {
 	t.Helper()
 	t.Setenv("GOMEMLIMIT", "")
 	mounts, err := os.ReadFile("/proc/self/mounts")
-	must(t, err)
+	testenv.Must(t, err)
 	told := false
 	for line := range strings.Lines(string(mounts)) {
 		fields := strings.Split(line, " ")
@@ -36,7 +36,7 @@ func tellMemory(t *testing.T, limit uint64) {
 			continue
 		}
 		madeUp := t.TempDir()
-		must(t, os.WriteFile(filepath.Join(madeUp, file), fmt.Appendln(nil, limit), 0o600))
+		testenv.Must(t, os.WriteFile(filepath.Join(madeUp, file), fmt.Appendln(nil, limit), 0o600))
 		mount(t, madeUp, point, "", unix.MS_BIND, "")
 		told = true
 	}
@@ -121,7 +121,7 @@ func (q queue) drain(connections int) int {
 func (q queue) empty(taken, connections int) {
 	q.t.Helper()
 	if !testenv.Long() {
-		must(q.t, q.call("PurgeQueue", arguments{}, nil))
+		testenv.Must(q.t, q.call("PurgeQueue", arguments{}, nil))
 	} else if got := q.drain(connections); got < taken {
 		q.t.Errorf("received %d messages of %d", got, taken)
 	}
@@ -180,7 +180,7 @@ func TestStateAboveLimitAtStart(t *testing.T) {
 	sendOne(t, n.Endpoint())
 	n.stop()
 	tellMemory(t, 1<<20)
-	must(t, n.Launch(t.Context()))
+	testenv.Must(t, n.Launch(t.Context()))
 	n.awaitOutput("raise --memory")
 	if got := openQueue(t, n.Endpoint(), "q").drain(1); got != 1 {
 		t.Errorf("received %d messages, want 1", got)

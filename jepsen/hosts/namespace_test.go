@@ -24,7 +24,7 @@ func isolated(t *testing.T) bool {
 	t.Helper()
 	testenv.RequireAll(t)
 	mounts, err := os.Readlink("/proc/self/ns/mnt")
-	must(t, err)
+	testenv.Must(t, err)
 	if outer := os.Getenv(outerMounts); outer != "" && outer != mounts {
 		raiseLoopback(t)
 		return true
@@ -45,7 +45,7 @@ func isolated(t *testing.T) bool {
 			fmt.Fprint(t.Output(), line)
 		}
 	}
-	must(t, err)
+	testenv.Must(t, err)
 	if strings.Contains(output.String(), "--- SKIP") {
 		t.SkipNow()
 	}
@@ -55,10 +55,10 @@ func isolated(t *testing.T) bool {
 func raiseLoopback(t *testing.T) {
 	t.Helper()
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
-	must(t, err)
+	testenv.Must(t, err)
 	defer unix.Close(socket)
 	request, err := unix.NewIfreq("lo")
-	must(t, err)
+	testenv.Must(t, err)
 	request.SetUint16(unix.IFF_UP)
 	if err := unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, request); err != nil {
 		t.Skipf("cannot set up a network: %v", err)
@@ -74,7 +74,7 @@ func mount(t *testing.T, source, target, fsType string, flags uintptr, options s
 	if err := unix.Mount(source, target, fsType, flags, options); err != nil {
 		t.Skipf("cannot mount %s at %s: %v", source, target, err)
 	}
-	t.Cleanup(func() { must(t, unix.Unmount(target, unix.MNT_DETACH)) })
+	t.Cleanup(func() { testenv.Must(t, unix.Unmount(target, unix.MNT_DETACH)) })
 }
 
 // memoryDir returns a folder that is a file system of its own.

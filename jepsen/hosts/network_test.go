@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -20,7 +21,7 @@ func needIPv6(t *testing.T) {
 	if err != nil {
 		t.Skipf("no IPv6: %v", err)
 	}
-	must(t, l.Close())
+	testenv.Must(t, l.Close())
 }
 
 func TestIPv6AndDualStack(t *testing.T) {
@@ -39,7 +40,7 @@ func TestIPv6AndDualStack(t *testing.T) {
 			if !strings.HasPrefix(q.url, endpoint+"/") {
 				t.Errorf("--listen %s: got queue URL %s, want one at %s", listen, q.url, endpoint)
 			}
-			must(t, q.send("hello"))
+			testenv.Must(t, q.send("hello"))
 		}
 		n.expectMessages(len(endpoints))
 	}
@@ -64,7 +65,7 @@ func TestMemberAtNewAddress(t *testing.T) {
 	}
 	names := filepath.Join(t.TempDir(), "hosts")
 	place := func(third string) {
-		must(t, os.WriteFile(names, []byte("127.0.1.1 n1.test\n127.0.1.2 n2.test\n"+third+" n3.test\n"), 0o600))
+		testenv.Must(t, os.WriteFile(names, []byte("127.0.1.1 n1.test\n127.0.1.2 n2.test\n"+third+" n3.test\n"), 0o600))
 	}
 	place("127.0.1.3")
 	mount(t, names, "/etc/hosts", "", unix.MS_BIND, "")
@@ -79,7 +80,7 @@ func TestMemberAtNewAddress(t *testing.T) {
 	moved.stop()
 	place("127.0.2.33")
 	sendOne(t, nodes[0].Endpoint())
-	must(t, moved.Restart(t.Context()))
+	testenv.Must(t, moved.Restart(t.Context()))
 	moved.awaitOutput("127.0.2.33:4568")
 	sendOne(t, moved.Endpoint())
 	for _, n := range nodes {

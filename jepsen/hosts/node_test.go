@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/workload"
 )
@@ -35,7 +36,7 @@ func newNode(t *testing.T, o fault.Options) node {
 	o.Flags = append([]string{"--disk-reserve", "16MiB"}, o.Flags...)
 	n := node{fault.NewNode(o), t}
 	t.Cleanup(func() {
-		must(t, n.Kill())
+		testenv.Must(t, n.Kill())
 		if t.Failed() {
 			t.Logf("output of the node:\n%s", n.Output())
 		}
@@ -46,7 +47,7 @@ func newNode(t *testing.T, o fault.Options) node {
 func start(t *testing.T, o fault.Options) node {
 	t.Helper()
 	n := newNode(t, o)
-	must(t, n.Restart(t.Context()))
+	testenv.Must(t, n.Restart(t.Context()))
 	return n
 }
 
@@ -55,7 +56,7 @@ func after(line string) []string { return []string{"bash", "-ec", line + `; exec
 
 func (n node) stop() {
 	n.t.Helper()
-	must(n.t, n.Terminate())
+	testenv.Must(n.t, n.Terminate())
 	n.expectCleanExit()
 }
 
@@ -104,10 +105,10 @@ func (n node) expectMessages(want int) {
 func (n node) process(key string, base int) uint64 {
 	n.t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	must(n.t, err)
+	testenv.Must(n.t, err)
 	_, rest, _ := strings.Cut(string(status), key+":")
 	value, err := strconv.ParseUint(strings.Fields(rest)[0], base, 64)
-	must(n.t, err)
+	testenv.Must(n.t, err)
 	return value
 }
 
@@ -136,7 +137,7 @@ func openQueue(t *testing.T, endpoint, name string) queue {
 	}
 	client := newClient(t, endpoint)
 	q, err := client.CreateQueue(t.Context(), name, attributes)
-	must(t, err)
+	testenv.Must(t, err)
 	return queue{t, client, q.URL}
 }
 
@@ -152,7 +153,7 @@ func (q queue) send(body string) error {
 // sendOne has a node take a message.
 func sendOne(t *testing.T, endpoint string) {
 	t.Helper()
-	must(t, openQueue(t, endpoint, "q").send("hello"))
+	testenv.Must(t, openQueue(t, endpoint, "q").send("hello"))
 }
 
 func isThrottled(err error) bool {
@@ -165,12 +166,12 @@ func launchMember(t *testing.T, i int, members, data string) node {
 	t.Helper()
 	flags := []string{"--node", fmt.Sprint("n", i+1), "--cluster", members, "--insecure-peers", "--insecure", "--request-timeout", "1m"}
 	n := newNode(t, fault.Options{DataDir: data, Flags: append(flags, snapshotOften...)})
-	must(t, n.Launch(t.Context()))
+	testenv.Must(t, n.Launch(t.Context()))
 	return n
 }
 
 func awaitReady(nodes ...node) {
 	for _, n := range nodes {
-		must(n.t, n.AwaitReady(n.t.Context()))
+		testenv.Must(n.t, n.AwaitReady(n.t.Context()))
 	}
 }

@@ -84,7 +84,7 @@ var overloads = []struct {
 			io.WriteString(w, strings.Repeat("\u00ad", hyphens))
 			w.Close()
 			var sent struct{ MessageID string }
-			must(o.t, json.Unmarshal(o.mustCall(o.owner, "SendMessage", arguments{"QueueUrl": "load", "MessageBody": base64.StdEncoding.EncodeToString(packed.Bytes())}), &sent))
+			testenv.Must(o.t, json.Unmarshal(o.mustCall(o.owner, "SendMessage", arguments{"QueueUrl": "load", "MessageBody": base64.StdEncoding.EncodeToString(packed.Bytes())}), &sent))
 			o.repeat(func() *http.Request {
 				return o.request("GET", o.Admin()+"/console/queues"+loadQueue+"/messages/"+sent.MessageID, nil)
 			}, 200, 503)
@@ -144,8 +144,8 @@ func startOverload(t *testing.T, enforce bool) *overload {
 	if enforce {
 		o.owner.ID, o.other.ID = "AKIAOWNER00000000000", "AKIAOTHER00000000000"
 		secretFile, identities := filepath.Join(t.TempDir(), "secret"), filepath.Join(t.TempDir(), "identities.json")
-		must(t, os.WriteFile(secretFile, []byte(secret), 0o600))
-		must(t, os.WriteFile(identities, fmt.Appendf(nil, `{"accounts": [{"id": %q, "name": "other", "users": [
+		testenv.Must(t, os.WriteFile(secretFile, []byte(secret), 0o600))
+		testenv.Must(t, os.WriteFile(identities, fmt.Appendf(nil, `{"accounts": [{"id": %q, "name": "other", "users": [
 			{"name": "sender", "attach": ["AmazonSQSFullAccess"], "keys": [{"id": %q, "secret": %q}]}]}]}`, otherAccount, o.other.ID, secret), 0o600))
 		flags = append(flags, "--root-access-key", o.owner.ID, "--root-secret-key-file", secretFile, "--identities", identities)
 	}
@@ -263,7 +263,7 @@ func (o *overload) stall(clients int, endpoint, text string) {
 	defer writers.Wait()
 	for range clients * overloadScale {
 		conn, err := net.DialTimeout("tcp", address.Host, timeout)
-		must(o.t, err)
+		testenv.Must(o.t, err)
 		defer conn.Close()
 		conn.(*net.TCPConn).SetWriteBuffer(64 << 10) // thousands of full buffers would exhaust the kernel's memory for TCP
 		writers.Go(func() { conn.Write(request) })   // the node may close the connection

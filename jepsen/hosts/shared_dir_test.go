@@ -14,6 +14,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 )
 
@@ -39,7 +40,7 @@ func (s *sharedDir) FsyncDir(<-chan struct{}, *fuse.FsyncIn) fuse.Status { retur
 func (s *sharedDir) mount(t *testing.T) string {
 	t.Helper()
 	root, err := fs.NewLoopbackRoot(memoryDir(t))
-	must(t, err)
+	testenv.Must(t, err)
 	s.RawFileSystem = fs.NewNodeFS(root, &fs.Options{})
 	dir := t.TempDir()
 	server, err := fuse.NewServer(s, dir, &fuse.MountOptions{Name: "shared", DirectMountStrict: true})
@@ -47,7 +48,7 @@ func (s *sharedDir) mount(t *testing.T) string {
 		t.Skipf("cannot mount FUSE: %v", err)
 	}
 	go server.Serve()
-	t.Cleanup(func() { must(t, unix.Unmount(dir, unix.MNT_DETACH)) })
+	t.Cleanup(func() { testenv.Must(t, unix.Unmount(dir, unix.MNT_DETACH)) })
 	return dir
 }
 

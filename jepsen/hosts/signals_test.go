@@ -24,9 +24,9 @@ func startInTerminal(t *testing.T, line string) (node, *os.File) {
 		t.Skipf("cannot make a terminal: %v", err)
 	}
 	t.Cleanup(func() { terminal.Close() })
-	must(t, unix.IoctlSetPointerInt(int(terminal.Fd()), unix.TIOCSPTLCK, 0))
+	testenv.Must(t, unix.IoctlSetPointerInt(int(terminal.Fd()), unix.TIOCSPTLCK, 0))
 	number, err := unix.IoctlGetUint32(int(terminal.Fd()), unix.TIOCGPTN)
-	must(t, err)
+	testenv.Must(t, err)
 	wrapper := append(after(fmt.Sprintf("%s; exec <>/dev/pts/%d", line, number)), program(t, "setsid"), "--ctty")
 	return start(t, fault.Options{Wrapper: wrapper}), terminal
 }
@@ -41,13 +41,13 @@ func unignore(s os.Signal) {
 func TestClosedTerminalEndsNode(t *testing.T) {
 	unignore(unix.SIGHUP)
 	n, terminal := startInTerminal(t, "true")
-	must(t, terminal.Close())
+	testenv.Must(t, terminal.Close())
 	n.expectCleanExit()
 }
 
 func TestNohupOutlivesTerminal(t *testing.T) {
 	n, terminal := startInTerminal(t, `trap "" HUP`)
-	must(t, terminal.Close())
+	testenv.Must(t, terminal.Close())
 	n.awaitOutput("no certificates to reload")
 	sendOne(t, n.Endpoint())
 }
@@ -56,7 +56,7 @@ func TestHangupWithoutTerminal(t *testing.T) {
 	testenv.RequireAll(t)
 	unignore(unix.SIGHUP)
 	n := start(t, fault.Options{Wrapper: []string{program(t, "setsid")}})
-	must(t, unix.Kill(n.PID(), unix.SIGHUP))
+	testenv.Must(t, unix.Kill(n.PID(), unix.SIGHUP))
 	n.awaitOutput("no certificates to reload")
 	sendOne(t, n.Endpoint())
 }
@@ -64,7 +64,7 @@ func TestHangupWithoutTerminal(t *testing.T) {
 func TestInterruptEndsNode(t *testing.T) {
 	unignore(unix.SIGINT)
 	n := start(t, fault.Options{})
-	must(t, unix.Kill(n.PID(), unix.SIGINT))
+	testenv.Must(t, unix.Kill(n.PID(), unix.SIGINT))
 	n.expectCleanExit()
 }
 
@@ -74,7 +74,7 @@ func TestIgnoredInterrupt(t *testing.T) {
 	if n.process("SigIgn", 16)&(1<<(unix.SIGINT-1)) == 0 {
 		t.Fatal("SIGINT is no longer ignored")
 	}
-	must(t, unix.Kill(n.PID(), unix.SIGINT))
+	testenv.Must(t, unix.Kill(n.PID(), unix.SIGINT))
 	sendOne(t, n.Endpoint())
 	n.stop()
 }

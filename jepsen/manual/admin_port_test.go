@@ -3,6 +3,8 @@ package manual_test
 import (
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestAdminPortPage(t *testing.T) {
@@ -16,8 +18,8 @@ func TestAdminPortPage(t *testing.T) {
 	p.Replace("--host 10.0.0.2", "--host "+host)
 	p.Run("--admin-tls-cert")
 	awaitOutput(p, "curl -sS http://127.0.0.1:4576/health/ready", `"ready":true`)
-	contains(t, p.Run("AWS_CA_BUNDLE"), "n2", "leader")
-	contains(t, p.Run("token add"), "removed token")
-	contains(t, p.Shell("! HOLDFAST_TOKEN_FILE=monitor.token holdfast status"), "was removed")
-	contains(t, p.Run("/aws/"), "/000000000000/orders")
+	testenv.Contains(t, p.Run("AWS_CA_BUNDLE"), "n2", "leader")
+	testenv.Contains(t, p.Run("token add"), "removed token")
+	testenv.Contains(t, p.Shell("! HOLDFAST_TOKEN_FILE=monitor.token holdfast status"), "was removed")
+	testenv.Contains(t, p.Run("/aws/"), "/000000000000/orders")
 }

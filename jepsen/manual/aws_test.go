@@ -18,11 +18,11 @@ func TestAWSPage(t *testing.T) {
 		p.Replace("1000000", "2000")
 	}
 	p.Replace("holdfast bench", "env -u HOLDFAST_ENDPOINT holdfast bench")
-	contains(t, p.Run("--capacity"), "per GiB", "message in flight")
+	testenv.Contains(t, p.Run("--capacity"), "per GiB", "message in flight")
 	data, err := os.ReadFile(p.Path("capacity.json"))
-	must(t, err)
+	testenv.Must(t, err)
 	var report bench.CapacityReport
-	must(t, json.Unmarshal(data, &report))
+	testenv.Must(t, json.Unmarshal(data, &report))
 	for _, message := range report.Costs[:3] {
 		if message.Disk < 1024 || message.Disk > 1536 {
 			t.Errorf("got %+v, want a little more disk than its body", message)
@@ -30,10 +30,10 @@ func TestAWSPage(t *testing.T) {
 	}
 
 	var disk syscall.Statfs_t
-	must(t, syscall.Statfs(p.Path("."), &disk))
+	testenv.Must(t, syscall.Statfs(p.Path("."), &disk))
 	p.Shell(fmt.Sprint("holdfast serve --disk-reserve ", disk.Bavail*uint64(disk.Bsize)/10*9))
 	if status := p.Run("status"); !regexp.MustCompile(`near limit +disk\n`).MatchString(status) {
 		t.Errorf("no warning in:\n%s", status)
 	}
-	contains(t, p.Server("n1").Output(), "disk space is running out")
+	testenv.Contains(t, p.Server("n1").Output(), "disk space is running out")
 }

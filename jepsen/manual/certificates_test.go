@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
@@ -33,7 +34,7 @@ func testCertificates(t *testing.T, p *manual.Page) {
 		}
 		p.Shell("holdfast cert renew ca --valid-for 1s; cp ca.pem /etc/holdfast")
 		c.awaitLog("n1", `(holdfast cert renew)","certificate":"peer-ca"`)
-		contains(t, p.Shell("holdfast cert renew n1"), "the CA expires at")
+		testenv.Contains(t, p.Shell("holdfast cert renew n1"), "the CA expires at")
 		p.Run("cert renew ca")
 	})
 
@@ -43,7 +44,7 @@ func testCertificates(t *testing.T, p *manual.Page) {
 		p.Shell("node=" + leader + "; holdfast cert renew $node --valid-for 2s; cp $node.pem /etc/holdfast")
 		c.awaitLog(leader, `"level":"ERROR","msg":"certificate has expired: renew it before the grace period ends (holdfast cert renew)","certificate":"peer"`)
 	})
-	contains(t, p.RunExit("holdfast status", 1), "the peer certificate of "+leader+" expired at", "holdfast cert renew "+leader)
+	testenv.Contains(t, p.RunExit("holdfast status", 1), "the peer certificate of "+leader+" expired at", "holdfast cert renew "+leader)
 	for _, node := range append(c.others(leader), leader) {
 		c.restart(node)
 	}
@@ -86,7 +87,7 @@ func (c *certifiedCluster) start() {
 		c.page.Server(node).AwaitReady()
 	}
 	_, err := c.get(c.page.Server("n1").API + "/?Action=CreateQueue&QueueName=load")
-	must(c.t, err)
+	testenv.Must(c.t, err)
 }
 
 func (c *certifiedCluster) others(node string) []string {
@@ -146,8 +147,8 @@ type certifiedStatus struct {
 
 func (c *certifiedCluster) status(node string) (s certifiedStatus) {
 	body, err := c.get(c.page.Server(node).Admin + "/status")
-	must(c.t, err)
-	must(c.t, json.Unmarshal(body, &s))
+	testenv.Must(c.t, err)
+	testenv.Must(c.t, json.Unmarshal(body, &s))
 	return s
 }
 

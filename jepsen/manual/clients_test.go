@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -17,14 +18,14 @@ func TestClientsPage(t *testing.T) {
 
 	p.UseAWS(aws)
 	p.Run("holdfast serve")
-	contains(t, p.Run("create-queue"), "/hello")
+	testenv.Contains(t, p.Run("create-queue"), "/hello")
 	p.StandIn("python", fmt.Sprintf("exec %q", filepath.Join(filepath.Dir(aws), "python"))) // which has boto3
-	contains(t, p.Shell("python <<'END'\n"+sampleProgram(t, "clients.md", "python")+"END"), "world")
+	testenv.Contains(t, p.Shell("python <<'END'\n"+sampleProgram(t, "clients.md", "python")+"END"), "world")
 
 	p.Server("n1").Stop() // the environment gives the next one the same ports
 	host, _, _ := strings.Cut(p.Address("127.0.0.1:4566"), ":")
 	p.Replace("http://127.0.0.1:$", "http://"+host+":$")
-	contains(t, p.Run("--ephemeral"), "/test")
+	testenv.Contains(t, p.Run("--ephemeral"), "/test")
 	p.Shell("test ! -e holdfast.port")
 
 	// The user's module has the checkout's requirements already, so that nothing is downloaded.
@@ -41,14 +42,14 @@ go() { [[ $* == "mod tidy" ]] || command go "$@"; }
 
 	p.Run("--cors-origin")
 	p.Server("n1").AwaitReady()
-	contains(t, p.Run("curl"), "Access-Control-Allow-Origin: http://", "ListQueuesResponse")
-	contains(t, p.Shell("curl -sS http://127.0.0.1:4566 -H 'Origin: null' -d Action=ListQueues"), "AccessDenied")
+	testenv.Contains(t, p.Run("curl"), "Access-Control-Allow-Origin: http://", "ListQueuesResponse")
+	testenv.Contains(t, p.Shell("curl -sS http://127.0.0.1:4566 -H 'Origin: null' -d Action=ListQueues"), "AccessDenied")
 }
 
 // sampleProgram returns the first block of a page that is fenced as the language.
 func sampleProgram(t *testing.T, page, language string) string {
 	t.Helper()
 	markdown, err := os.ReadFile(filepath.Join(tool.Checkout(t), "docs", page))
-	must(t, err)
+	testenv.Must(t, err)
 	return submatch(t, "(?s)```"+language+"\n(.*?)```", string(markdown))
 }

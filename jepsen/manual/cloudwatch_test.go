@@ -6,6 +6,8 @@ import (
 	"net/http/httptest"
 	"sync"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestCloudWatchPage(t *testing.T) {
@@ -36,9 +38,9 @@ func TestCloudWatchPage(t *testing.T) {
 		p.Await("a page with "+want, func() bool { got, _ := states.Load("warning-findings"); return got == want })
 	}
 
-	contains(t, p.Run("holdfast apply"), "create alarm warning-findings")
+	testenv.Contains(t, p.Run("holdfast apply"), "create alarm warning-findings")
 	awaitOutput(p, "curl -sS http://127.0.0.1:4567/topics/000000000000/pager", `"confirmed":1`)
-	contains(t, p.Shell("holdfast apply paging.yaml"), "4 unchanged")
+	testenv.Contains(t, p.Shell("holdfast apply paging.yaml"), "4 unchanged")
 	p.Run("set-alarm-state")
 	p.Await("the test page", func() bool { _, ok := reasons.Load("Test page"); return ok })
 
@@ -48,5 +50,5 @@ func TestCloudWatchPage(t *testing.T) {
 	call(p, "PurgeQueue&QueueUrl=orders")
 	awaitWarningPage("OK")
 
-	contains(t, p.Run("list-metrics"), "NumberOfMessagesPublished")
+	testenv.Contains(t, p.Run("list-metrics"), "NumberOfMessagesPublished")
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
@@ -28,8 +29,8 @@ func runSecureCluster(t *testing.T, p *manual.Page) {
 	p.Run("cert ca")
 	p.Run("--config cluster.yaml")
 	awaitOutput(p, "holdfast status --admin 127.0.0.1:4567,127.0.0.2:4567,127.0.0.3:4567", "leader")
-	contains(t, p.Run("create-queue"), "/000000000000/orders")
-	contains(t, p.Shell("curl -sS -w '%{http_code}' http://127.0.0.3:4566 -d Action=ListQueues"), "</ErrorResponse>", "403")
+	testenv.Contains(t, p.Run("create-queue"), "/000000000000/orders")
+	testenv.Contains(t, p.Shell("curl -sS -w '%{http_code}' http://127.0.0.3:4566 -d Action=ListQueues"), "</ErrorResponse>", "403")
 	p.Server("n3").Kill()
 	p.Shell("rm -r n3-data")
 	p.Server("n3").Start()
@@ -41,7 +42,7 @@ func runSecureCluster(t *testing.T, p *manual.Page) {
 	p.Server("n2").Kill()
 	p.Server("n3").Kill()
 
-	contains(t, p.Run("--listen 10.0.0.1"), p.Address("10.0.0.1:4566"))
+	testenv.Contains(t, p.Run("--listen 10.0.0.1"), p.Address("10.0.0.1:4566"))
 	awaitOutput(p, "curl -sS http://10.0.0.1:4567/status", "no cluster yet")
 	p.Server("n1").Kill()
 	p.Shell("unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY; export HOLDFAST_ADMIN=127.0.0.1:4567")

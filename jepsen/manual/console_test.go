@@ -3,20 +3,22 @@ package manual_test
 import (
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestConsolePage(t *testing.T) {
 	p := open(t, "console.md")
 	serve(p)
 	address := submatch(t, `(http://\S+/console/)`, p.Run("holdfast console"))
-	contains(t, p.Shell("curl -fsS "+address), "Authentication disabled")
+	testenv.Contains(t, p.Shell("curl -fsS "+address), "Authentication disabled")
 
 	p.Server("n1").Stop()
 	p.Run("--console read")
 	p.Server("n1").AwaitReady()
-	contains(t, p.Shell("curl -fsS "+address), "Read-only")
+	testenv.Contains(t, p.Shell("curl -fsS "+address), "Read-only")
 
 	p.Replace("https://ops.example.com", strings.TrimSuffix(address, "/console/"))
 	p.Run("console-url")
-	contains(t, p.Shell("holdfast status"), "/mq/console/")
+	testenv.Contains(t, p.Shell("holdfast status"), "/mq/console/")
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
@@ -17,32 +18,32 @@ func TestConsumersPage(t *testing.T) {
 	useAWS(t, p)
 	p.StandIn("python3", fmt.Sprintf(`exec %q "$@"`, tool.Path(t, "python3")))
 	serve(p)
-	contains(t, p.Run("SQS_RECEIVE_COUNT"), "attempt 1: hello")
+	testenv.Contains(t, p.Run("SQS_RECEIVE_COUNT"), "attempt 1: hello")
 
 	saveProgram(t, p, "credit.py")
-	contains(t, p.Run("credit.py"), "credited p1", "skipped p1", "invalid payment")
-	contains(t, p.Shell("holdfast queue peek payments-dlq"), "p2")
+	testenv.Contains(t, p.Run("credit.py"), "credited p1", "skipped p1", "invalid payment")
+	testenv.Contains(t, p.Shell("holdfast queue peek payments-dlq"), "p2")
 	followMappingExample(t, p)
 	followGoExample(t, p)
 
 	parked := p.Run("queue parked")
-	contains(t, parked, "bob: order", "\nann ")
+	testenv.Contains(t, parked, "bob: order", "\nann ")
 	if strings.Contains(parked, "next order") {
 		t.Errorf("a message overtook the head of its group:\n%s", parked)
 	}
-	contains(t, p.Run("queue unpark"), "billed ann: bad order\nbilled ann: next order\n", "\nann: bad order\n")
+	testenv.Contains(t, p.Run("queue unpark"), "billed ann: bad order\nbilled ann: next order\n", "\nann: bad order\n")
 }
 
 // saveProgram saves the block that follows the name of a file in consumers.md, with the test's addresses.
 func saveProgram(t *testing.T, p *manual.Page, name string) {
 	t.Helper()
 	markdown, err := os.ReadFile(tool.Checkout(t) + "/docs/consumers.md")
-	must(t, err)
+	testenv.Must(t, err)
 	host, port, err := net.SplitHostPort(p.Address("127.0.0.1:8080"))
-	must(t, err)
+	testenv.Must(t, err)
 	local := strings.NewReplacer("127.0.0.1:4566", p.Address("127.0.0.1:4566"), `"127.0.0.1", 8080`, fmt.Sprintf("%q, %s", host, port))
 	program := submatch(t, "(?s) as `"+name+"`.*?```\\w+\n(.*?)```", string(markdown))
-	must(t, os.WriteFile(p.Path(name), []byte(local.Replace(program)), 0o600))
+	testenv.Must(t, os.WriteFile(p.Path(name), []byte(local.Replace(program)), 0o600))
 }
 
 func followMappingExample(t *testing.T, p *manual.Page) {
@@ -50,7 +51,7 @@ func followMappingExample(t *testing.T, p *manual.Page) {
 	saveProgram(t, p, "function.py")
 	function := p.Start("function.py")
 	defer function.Stop()
-	contains(t, p.Run("create-event-source-mapping"), "ReportBatchItemFailures", "credit", "payments")
+	testenv.Contains(t, p.Run("create-event-source-mapping"), "ReportBatchItemFailures", "credit", "payments")
 
 	// The invalid p2 has left no key behind. Of a batch with a bad record, only that one stays.
 	p.Shell(`holdfast queue pause payments
@@ -72,13 +73,13 @@ holdfast queue send ordered.fifo '{"id": "p5", "account": "dee", "cents": 3}' --
 aws --endpoint-url http://127.0.0.1:4566 lambda create-event-source-mapping --function-name credit \
   --event-source-arn arn:aws:sqs:us-east-1:000000000000:ordered.fifo --function-response-types ReportBatchItemFailures`)
 	p.Await("the other group to be deleted", func() bool { return !strings.Contains(p.Shell("holdfast queue peek ordered.fifo"), "p5") })
-	contains(t, p.Shell("holdfast queue peek ordered.fifo --state inflight"), "not JSON", "p4")
+	testenv.Contains(t, p.Shell("holdfast queue peek ordered.fifo --state inflight"), "not JSON", "p4")
 	if output := function.Output(); strings.Contains(output, "credited p4") {
 		t.Errorf("a message overtook the head of its group:\n%s", output)
 	}
 
 	p.StandIn("docker", `[[ $1 == run ]]`) // the tested clients run the emulator
-	contains(t, p.Run("docker run"), "ship=http://"+p.Address("127.0.0.1:9000"))
+	testenv.Contains(t, p.Run("docker run"), "ship=http://"+p.Address("127.0.0.1:9000"))
 }
 
 func followGoExample(t *testing.T, p *manual.Page) {

@@ -4,16 +4,18 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestDeadLettersPage(t *testing.T) {
 	p := open(t, "dead-letters.md")
 	serve(p, "other")
 	readme, err := os.ReadFile("../../README.md")
-	must(t, err)
+	testenv.Must(t, err)
 	p.Shell(submatch(t, "bin/(holdfast queue create .+)", string(readme))) // readers have run the quick start
 	p.Run("--dead-letter-queue")
-	contains(t, p.Run("order-17"), "1 of 1 moved", "Received and deleted 1 message.")
+	testenv.Contains(t, p.Run("order-17"), "1 of 1 moved", "Received and deleted 1 message.")
 	send := func(queue, body string) (id string) {
 		return submatch(t, "<MessageId>(.+)</MessageId>", call(p, "SendMessage&QueueUrl="+queue+"&MessageBody="+body))
 	}
@@ -23,10 +25,10 @@ func TestDeadLettersPage(t *testing.T) {
 		call(p, "ReceiveMessage&QueueUrl=orders&VisibilityTimeout=0")
 		return strings.Contains(p.Shell("holdfast queue show dead"), "2 visible")
 	})
-	contains(t, p.Run("peek"), id, "second")
-	contains(t, p.Run("find"), "second")
+	testenv.Contains(t, p.Run("peek"), id, "second")
+	testenv.Contains(t, p.Run("find"), "second")
 	p.Replace("5fea7756-0ea4-451a-a703-a558b933e274", id)
-	contains(t, p.Run("trace"), "sent", "received", "moved")
+	testenv.Contains(t, p.Run("trace"), "sent", "received", "moved")
 
 	tail := p.Start("tail")
 	p.Await("an event", func() bool {
@@ -37,9 +39,9 @@ func TestDeadLettersPage(t *testing.T) {
 	p.Shell("holdfast queue purge orders")
 
 	p.Run("redrive")
-	contains(t, p.Shell("holdfast queue peek orders"), "first", "second")
+	testenv.Contains(t, p.Shell("holdfast queue peek orders"), "first", "second")
 	send("dead", "stray")
 	p.Run("--to")
-	contains(t, p.Shell("holdfast queue peek other"), "stray")
-	contains(t, p.Run("purge"), "purged queue dead")
+	testenv.Contains(t, p.Shell("holdfast queue peek other"), "stray")
+	testenv.Contains(t, p.Run("purge"), "purged queue dead")
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestDevelopmentPage(t *testing.T) {
@@ -12,11 +14,11 @@ func TestDevelopmentPage(t *testing.T) {
 	linkMakefile(t, p)
 	help := p.Run("make help")
 	page, err := os.ReadFile("../../docs/development.md")
-	must(t, err)
+	testenv.Must(t, err)
 	targets, _, _ := strings.Cut(string(page), "\n| Violation |")
 	for _, row := range regexp.MustCompile("(?m)^\\| `(?:make )?([a-z`, -]+)` \\|").FindAllStringSubmatch(targets, -1) {
 		for target := range strings.SplitSeq(row[1], "`, `") {
-			contains(t, help, "\n"+target+" ")
+			testenv.Contains(t, help, "\n"+target+" ")
 		}
 	}
 }
@@ -24,5 +26,5 @@ func TestDevelopmentPage(t *testing.T) {
 func TestExtendingPage(t *testing.T) {
 	p := open(t, "extending.md")
 	checkGoTest(t, p)
-	contains(t, p.Run("-record-log"), "func TestReplayOldLogs")
+	testenv.Contains(t, p.Run("-record-log"), "func TestReplayOldLogs")
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
@@ -19,13 +20,13 @@ func TestEndpointsPage(t *testing.T) {
 	followWebhookExample(t, p)
 	confirmByToken(t, p)
 
-	contains(t, p.Run("sns-deny"), "sns-deny is 10.0.0.0/8")
+	testenv.Contains(t, p.Run("sns-deny"), "sns-deny is 10.0.0.0/8")
 	p.Server("n1").Stop()
 
 	p.Shell("rm -r holdfast-data")
 	p.Run("--lambda")
 	awaitOutput(p, "holdfast settings get lambda", "resize=http://"+p.Address("127.0.0.1:9000"))
-	contains(t, p.Run("lambda-timeout"), "lambda-timeout is 30s,resize=2m")
+	testenv.Contains(t, p.Run("lambda-timeout"), "lambda-timeout is 30s,resize=2m")
 }
 
 const webhookTopic = "arn:aws:sns:us-east-1:000000000000:orders"
@@ -33,7 +34,7 @@ const webhookTopic = "arn:aws:sns:us-east-1:000000000000:orders"
 func followWebhookExample(t *testing.T, p *manual.Page) {
 	t.Helper()
 	p.StandIn("node", fmt.Sprintf(`exec %q "$@"`, tool.Path(t, "node")))
-	must(t, os.WriteFile(p.Path("receiver.mjs"), []byte(sampleProgram(t, "endpoints.md", "js")), 0o600))
+	testenv.Must(t, os.WriteFile(p.Path("receiver.mjs"), []byte(sampleProgram(t, "endpoints.md", "js")), 0o600))
 	receiver := p.Start("node receiver.mjs")
 	defer receiver.Stop()
 	await := func(text string) {
@@ -61,7 +62,7 @@ holdfast topic publish orders 'größer' --subject size`)
 		"forged":              {strings.Replace(envelope, "größer", "forged", 1), http.StatusForbidden},
 		"foreign certificate": {strings.ReplaceAll(envelope, p.Address("127.0.0.1:4566"), p.Address("127.0.0.1:4567")), http.StatusForbidden},
 	} {
-		must(t, os.WriteFile(p.Path("envelope.json"), []byte(c.body), 0o600))
+		testenv.Must(t, os.WriteFile(p.Path("envelope.json"), []byte(c.body), 0o600))
 		if got := p.Shell(`curl -sS -w '%{http_code}' --data-binary @envelope.json http://127.0.0.1:8080`); got != fmt.Sprint(c.want) {
 			t.Errorf("%s envelope: got status %s, want %d", name, got, c.want)
 		}
@@ -77,5 +78,5 @@ func confirmByToken(t *testing.T, p *manual.Page) {
 	p.Replace("WEBHOOK", endpoint.URL)
 	call(p, "Subscribe&TopicArn="+webhookTopic+"&Protocol=http&Endpoint=WEBHOOK")
 	p.Replace("2336412f37…", submatch(t, "([0-9a-f]{40,})", p.Shell("holdfast topic subscriptions orders")))
-	contains(t, p.Run("confirm-subscription"), webhookTopic+":")
+	testenv.Contains(t, p.Run("confirm-subscription"), webhookTopic+":")
 }

@@ -1,11 +1,15 @@
 package manual_test
 
-import "testing"
+import (
+	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
+)
 
 func TestGuaranteesPage(t *testing.T) {
 	p := open(t, "guarantees.md")
 	serve(p)
-	contains(t, p.Run("settings set"), "send-retry-window is 30s")
+	testenv.Contains(t, p.Run("settings set"), "send-retry-window is 30s")
 	checkGoTest(t, p)
-	contains(t, p.Run("go test"), "func BenchmarkSendRetryCost")
+	testenv.Contains(t, p.Run("go test"), "func BenchmarkSendRetryCost")
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
@@ -33,29 +34,29 @@ holdfast serve --admin-auth always --root-access-key $AWS_ACCESS_KEY_ID --root-s
 
 func testUsers(t *testing.T, p *manual.Page) {
 	serveWithRootKey(p)
-	contains(t, p.Run("user add"), "allowed by statement 1 of policy send-orders")
-	contains(t, p.Shell("! env $(cat checkout.env) holdfast queue list"), "user/checkout is not authorized to perform: holdfast:Read")
-	contains(t, p.Run("identities apply"), "changes made: 5", "remove user 000000000000/checkout", `"name": "checkout"`)
+	testenv.Contains(t, p.Run("user add"), "allowed by statement 1 of policy send-orders")
+	testenv.Contains(t, p.Shell("! env $(cat checkout.env) holdfast queue list"), "user/checkout is not authorized to perform: holdfast:Read")
+	testenv.Contains(t, p.Run("identities apply"), "changes made: 5", "remove user 000000000000/checkout", `"name": "checkout"`)
 }
 
 func testPolicies(t *testing.T, p *manual.Page) {
 	p.Shell("holdfast serve")
-	contains(t, p.Run("policy check"), "allowed by statement 1", "SendToOwn")
-	contains(t, p.Shell("holdfast policy check shop sqs:SendMessage shop-orders || echo ended with $?"), "no identity-based policy", "ended with 1")
+	testenv.Contains(t, p.Run("policy check"), "allowed by statement 1", "SendToOwn")
+	testenv.Contains(t, p.Shell("holdfast policy check shop sqs:SendMessage shop-orders || echo ended with $?"), "no identity-based policy", "ended with 1")
 }
 
 func testAccounts(t *testing.T, p *manual.Page) {
 	serve(p)
 	p.Run("account set")
 	const create = "curl -sS http://127.0.0.1:4566 -d AWSAccessKeyId=111111111111 -d Action=CreateQueue -d QueueName="
-	contains(t, p.Shell(create+"a; "+create+"b; "+create+"c"), "/111111111111/b", "OverLimit")
-	contains(t, p.Shell("curl -fsS http://127.0.0.1:4567/metrics"), `holdfast_quota_refusals_total{account="111111111111",quota="queues"} 1`)
+	testenv.Contains(t, p.Shell(create+"a; "+create+"b; "+create+"c"), "/111111111111/b", "OverLimit")
+	testenv.Contains(t, p.Shell("curl -fsS http://127.0.0.1:4567/metrics"), `holdfast_quota_refusals_total{account="111111111111",quota="queues"} 1`)
 }
 
 func testIAMAPI(t *testing.T, p *manual.Page) {
 	serveWithRootKey(p)
 	id, secret := madeKey(t, p.Run("CreateAccessKey"))
-	contains(t, signedCall(p, id+":"+secret, "sqs", "CreateQueue&QueueName=q"), "<QueueUrl>")
+	testenv.Contains(t, signedCall(p, id+":"+secret, "sqs", "CreateQueue&QueueName=q"), "<QueueUrl>")
 }
 
 // signedCall sends a Query request with a key, given as ID:SECRET, and returns the answer.
@@ -81,7 +82,7 @@ func filesWith(t *testing.T, directory, text string) (names []string) {
 	for shift := range 3 {
 		spellings = append(spellings, base64.StdEncoding.EncodeToString([]byte(text[shift:shift+18])))
 	}
-	must(t, filepath.WalkDir(directory, func(name string, entry fs.DirEntry, err error) error {
+	testenv.Must(t, filepath.WalkDir(directory, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
@@ -101,8 +102,8 @@ func keepTraces(t *testing.T, p *manual.Page, key string) {
 	t.Helper()
 	responses := signedCall(p, key, "sqs", "CreateQueue&QueueName=q") + signedCall(p, key, "iam", "ListUsers") +
 		signedCall(p, key+"x", "sqs", "ListQueues") + signedCall(p, rootKey, "iam", "ListAccessKeys&UserName=app")
-	contains(t, responses, "<QueueUrl>", "AccessDenied", "SignatureDoesNotMatch", "<AccessKeyMetadata>")
-	contains(t, p.Shell(`for page in status settings metrics identities debug/pprof/{cmdline,heap?debug=1,goroutine?debug=2}; do
+	testenv.Contains(t, responses, "<QueueUrl>", "AccessDenied", "SignatureDoesNotMatch", "<AccessKeyMetadata>")
+	testenv.Contains(t, p.Shell(`for page in status settings metrics identities debug/pprof/{cmdline,heap?debug=1,goroutine?debug=2}; do
   curl -sf "http://127.0.0.1:4567/$page" >> /var/pages
 done
 holdfast snapshot save /var/first.backup
@@ -110,8 +111,8 @@ holdfast export --output /var/export`), "tokens are not exported")
 	server := p.Server("n1")
 	server.Stop()
 	dump := p.Shell("holdfast wal dump /var/lib/holdfast")
-	contains(t, dump, `"AddKey"`)
-	must(t, os.WriteFile(p.Path("/var/told"), []byte(responses+dump+server.Output()), 0o600))
+	testenv.Contains(t, dump, `"AddKey"`)
+	testenv.Must(t, os.WriteFile(p.Path("/var/told"), []byte(responses+dump+server.Output()), 0o600))
 }
 
 func testMasterKey(t *testing.T, p *manual.Page) {
@@ -126,7 +127,7 @@ func testMasterKey(t *testing.T, p *manual.Page) {
 
 	keepTraces(t, p, key)
 	t.Run("case 60: no secret is found", func(t *testing.T) {
-		contains(t, fmt.Sprint(filesWith(t, p.Path("/var"), id)), "lib/holdfast", "first.backup", "audit.log", "pages", "told")
+		testenv.Contains(t, fmt.Sprint(filesWith(t, p.Path("/var"), id)), "lib/holdfast", "first.backup", "audit.log", "pages", "told")
 		for _, text := range append(strings.Fields(p.Shell("cat /etc/holdfast/*")), secret) {
 			if found := filesWith(t, p.Path("/var"), text); found != nil {
 				t.Errorf("%s is in %q", text, found)
@@ -138,25 +139,25 @@ func testMasterKey(t *testing.T, p *manual.Page) {
 	p.Run("master.next")
 	server.Start()
 	server.AwaitReady()
-	contains(t, p.Shell("holdfast status"), "not yet re-encrypted with")
-	contains(t, p.Run("settings reseal"), "re-encrypted: 1")
+	testenv.Contains(t, p.Shell("holdfast status"), "not yet re-encrypted with")
+	testenv.Contains(t, p.Run("settings reseal"), "re-encrypted: 1")
 	p.Run("sed -i")
-	contains(t, p.Shell("cat /etc/holdfast/master.retired"), oldKey)
-	contains(t, p.Shell("ls -l /etc/holdfast/master.key"), "-rw-r-----") // the mode stands in for the owner, which only root can change
+	testenv.Contains(t, p.Shell("cat /etc/holdfast/master.retired"), oldKey)
+	testenv.Contains(t, p.Shell("ls -l /etc/holdfast/master.key"), "-rw-r-----") // the mode stands in for the owner, which only root can change
 	server.Stop()
 	server.Start()
 	server.AwaitReady()
-	contains(t, signedCall(p, key, "sqs", "ListQueues"), "<QueueUrl>")
+	testenv.Contains(t, signedCall(p, key, "sqs", "ListQueues"), "<QueueUrl>")
 
 	// The backup needs the master key that is now lost.
 	server.Stop()
 	p.Shell("rm -r /var/lib/holdfast; holdfast snapshot restore /var/first.backup --data /var/lib/holdfast")
 	server.Start()
 	p.Await("the warning", func() bool { return strings.Contains(server.Output(), "secrets are encrypted with master key") })
-	contains(t, signedCall(p, key, "sqs", "ListQueues"), "503", "lacks the master key")
-	contains(t, p.Shell("curl -s -i http://127.0.0.1:4566/health/ready"), "503", "and this node has")
+	testenv.Contains(t, signedCall(p, key, "sqs", "ListQueues"), "503", "lacks the master key")
+	testenv.Contains(t, p.Shell("curl -s -i http://127.0.0.1:4566/health/ready"), "503", "and this node has")
 	p.Shell("holdfast key remove " + id)
 	server.AwaitReady()
 	id, secret = madeKey(t, signedCall(p, rootKey, "iam", "CreateAccessKey&UserName=app"))
-	contains(t, signedCall(p, id+":"+secret, "sqs", "ListQueues"), "<QueueUrl>")
+	testenv.Contains(t, signedCall(p, id+":"+secret, "sqs", "ListQueues"), "<QueueUrl>")
 }

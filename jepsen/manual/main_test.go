@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 
@@ -31,15 +30,8 @@ func TestMain(m *testing.M) {
 func broker(t *testing.T) string {
 	t.Helper()
 	binary, err := build()
-	must(t, err)
+	testenv.Must(t, err)
 	return binary
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // open opens a page of docs/, and makes the test parallel. Pages need bash, curl and other programs.
@@ -48,14 +40,4 @@ func open(t *testing.T, name string) *manual.Page {
 	testenv.RequireAll(t)
 	t.Parallel()
 	return manual.Open(t, filepath.Join("..", "..", "docs", name), broker(t))
-}
-
-// contains checks that the output has all the texts.
-func contains(t *testing.T, output string, texts ...string) {
-	t.Helper()
-	for _, text := range texts {
-		if !strings.Contains(output, text) {
-			t.Errorf("want %q in:\n%s", text, output)
-		}
-	}
 }

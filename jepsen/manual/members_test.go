@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
@@ -23,11 +24,11 @@ func changeMembership(t *testing.T, p *manual.Page) {
 
 	p.Server("n1").Stop()
 	p.Run("--cluster")
-	contains(t, p.Run("member add"), "n1/", "n2/", "n3/")
+	testenv.Contains(t, p.Run("member add"), "n1/", "n2/", "n3/")
 
 	n3 := p.Server("n3")
 	n3.Kill()
-	must(t, os.RemoveAll(p.Path("/srv/n3")))
+	testenv.Must(t, os.RemoveAll(p.Path("/srv/n3")))
 	n3.Start()
 	p.Await("the advice of the empty node", func() bool {
 		return strings.Contains(n3.Output(), "holdfast member replace n3="+p.Address("10.0.0.3:4568"))
@@ -36,15 +37,15 @@ func changeMembership(t *testing.T, p *manual.Page) {
 	expectRefusal("holdfast member remove n2", "n3")
 	p.Run("member replace")
 	n3.AwaitReady()
-	contains(t, p.Shell("holdfast settings get inflight-limit --stale --admin 10.0.0.3:4567"), "777")
+	testenv.Contains(t, p.Shell("holdfast settings get inflight-limit --stale --admin 10.0.0.3:4567"), "777")
 
 	p.Run("member move")
 	p.Server("n2").AwaitReady()
-	contains(t, p.Shell("holdfast member list --admin 10.0.0.9:4567"), p.Address("10.0.0.9:4568"))
+	testenv.Contains(t, p.Shell("holdfast member list --admin 10.0.0.9:4567"), p.Address("10.0.0.9:4568"))
 
 	p.Run("member remove")
 	p.Server("n1").Stop()
 	p.Run("holdfast serve")
 	p.Server("n1").AwaitReady()
-	contains(t, p.Shell("holdfast settings get inflight-limit"), "777")
+	testenv.Contains(t, p.Shell("holdfast settings get inflight-limit"), "777")
 }

@@ -3,6 +3,7 @@ package manual_test
 import (
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
@@ -16,13 +17,13 @@ func TestMigratingPage(t *testing.T) {
 	p.Run("--account")
 	p.Run("get-queue-attributes")
 	const storedURL = "https%3A%2F%2Fsqs.eu-west-1.amazonaws.com%2F123456789012%2Forders"
-	contains(t, call(p, "GetQueueAttributes&AttributeName.1=All&QueueUrl="+storedURL), ">77<", "arn:aws:sqs:eu-west-1:123456789012:orders")
+	testenv.Contains(t, call(p, "GetQueueAttributes&AttributeName.1=All&QueueUrl="+storedURL), ">77<", "arn:aws:sqs:eu-west-1:123456789012:orders")
 	p.Server("n1").Stop()
 
 	p.Run("--region elasticmq")
 	p.Shell("curl -fsS http://127.0.0.1:9324 -d Action=CreateQueue -d QueueName=orders")
 	attributes := p.Shell("curl -fsS http://127.0.0.1:9324/000000000000/orders -d Action=GetQueueAttributes -d AttributeName.1=All")
-	contains(t, attributes, "arn:aws:sqs:elasticmq:000000000000:orders")
+	testenv.Contains(t, attributes, "arn:aws:sqs:elasticmq:000000000000:orders")
 	p.Server("n1").Stop()
 
 	exportAndImport(t, p)
@@ -45,10 +46,10 @@ holdfast serve --node target --data /var/lib/target --listen 10.0.0.2:4566 --adm
 END
 holdfast import seed.jsonl`)
 
-	contains(t, p.Run("export --admin"), "exported queues: 2, messages: 2")
+	testenv.Contains(t, p.Run("export --admin"), "exported queues: 2, messages: 2")
 	p.Server("n1").Kill()
-	contains(t, p.Run("rescued.jsonl"), "exported queues: 2, messages: 2")
-	contains(t, p.Run("import wanted.jsonl"), "the file was edited", "imported queues: 1, messages: 1")
+	testenv.Contains(t, p.Run("rescued.jsonl"), "exported queues: 2, messages: 2")
+	testenv.Contains(t, p.Run("import wanted.jsonl"), "the file was edited", "imported queues: 1, messages: 1")
 	p.Run("import small.jsonl")
-	contains(t, p.Shell("holdfast export --admin 10.0.0.2:4567"), "two pizzas", `"base64":"AAEC"`, "queues: 2, messages: 2")
+	testenv.Contains(t, p.Shell("holdfast export --admin 10.0.0.2:4567"), "two pizzas", `"base64":"AAEC"`, "queues: 2, messages: 2")
 }

@@ -18,7 +18,7 @@ import (
 func writePage(t *testing.T, markdown string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "page.md")
-	must(t, os.WriteFile(file, []byte(strings.ReplaceAll(markdown, "~~~", "```")), 0o600))
+	testenv.Must(t, os.WriteFile(file, []byte(strings.ReplaceAll(markdown, "~~~", "```")), 0o600))
 	return file
 }
 
@@ -51,14 +51,14 @@ holdfast serve --no-such-flag
 	p := manual.Open(t, file, broker(t))
 	p.Run("serve")
 	server := p.Server("solo")
-	contains(t, server.Output(), p.Path("/var/lib/holdfast"), p.Address("127.0.0.1:4566"))
+	testenv.Contains(t, server.Output(), p.Path("/var/lib/holdfast"), p.Address("127.0.0.1:4566"))
 	server.Kill()
 	server.Start()
 	server.AwaitReady()
 	pid = server.PID()
 	p.Replace("FOLDER", "/kept")
-	contains(t, p.Run("status"), fmt.Sprintf("solo in %s at %s /kept/file", p.Path("srv"), strings.TrimPrefix(server.Admin, "http://")))
-	contains(t, p.RunExit("serve", 2), "unknown flag")
+	testenv.Contains(t, p.Run("status"), fmt.Sprintf("solo in %s at %s /kept/file", p.Path("srv"), strings.TrimPrefix(server.Admin, "http://")))
+	testenv.Contains(t, p.RunExit("serve", 2), "unknown flag")
 }
 
 // failures is a test that notes its failures instead of failing.
@@ -95,6 +95,6 @@ func TestRunnerFails(t *testing.T) {
 			page.Go(func() { manual.Open(&got, file, binary).Run("echo") })
 			page.Wait()
 		})
-		contains(t, got.text, want)
+		testenv.Contains(t, got.text, want)
 	}
 }

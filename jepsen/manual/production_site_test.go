@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
@@ -85,7 +86,7 @@ mkdir -p "$root/etc/holdfast" "$examples"; cp -r %q/packaging/prometheus "$examp
 
 	// Like systemd, pass none of the shell's variables to a node: only its configuration file counts.
 	binary, err := filepath.Abs(broker(s.t))
-	must(s.t, err)
+	testenv.Must(s.t, err)
 	s.StandIn("holdfast", fmt.Sprintf(`[[ $1 != serve ]] || exec env -i HOLDFAST_DISK_RESERVE=1MiB %[1]q "$@"
 exec %[1]q "$@"`, binary))
 }
@@ -97,7 +98,7 @@ func (s *site) checkPermissions(node string) {
 	owned := func(path string) bool { return strings.Contains(owners, "holdfast "+path+"\n") }
 	for _, match := range regexp.MustCompile(`(?m)^([\w-]+): (\S*/etc/\S+)$`).FindAllStringSubmatch(config, -1) {
 		info, err := os.Stat(match[2])
-		must(s.t, err)
+		testenv.Must(s.t, err)
 		secret, mode := strings.Contains(match[1], "key"), info.Mode().Perm()
 		if secret && (mode != 0o600 || !owned(match[2])) || !secret && mode != 0o644 {
 			s.t.Errorf("%s: %s has mode %v; owned by the service: %t", node, match[1], mode, owned(match[2]))
@@ -129,6 +130,6 @@ func (s *site) awaitSeries(query string) {
 
 func (s *site) read(path string) string {
 	text, err := os.ReadFile(path)
-	must(s.t, err)
+	testenv.Must(s.t, err)
 	return string(text)
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // TestProductionPage follows the guide with real nodes, HAProxy, Prometheus and the AWS CLI.
@@ -13,34 +15,34 @@ func TestProductionPage(t *testing.T) {
 	s.Run("cert ca")
 	s.Run("key generate")
 	s.startNodes()
-	contains(t, s.on("admin").Run("status --ready"), "leader", "follower", "encrypted with")
+	testenv.Contains(t, s.on("admin").Run("status --ready"), "leader", "follower", "encrypted with")
 
 	s.Run("lb-bundle.pem")
 	s.on("lb").Run("haproxy.cfg")
 	balancer := s.startHAProxy()
 	s.on("admin").Run("holdfast apply")
 	s.Run("send-message")
-	contains(t, s.Shell("holdfast queue show orders --json"), `"visible":0,"in_flight":0`)
+	testenv.Contains(t, s.Shell("holdfast queue show orders --json"), `"visible":0,"in_flight":0`)
 	s.checkAccessControl()
 
 	s.Run("promtool")
 	s.startPrometheus()
-	contains(t, s.on("n1").Run("snapshot verify"), "\nok")
-	contains(t, s.on("admin").Run("snapshot save"), ", encrypted\n", "\nok")
+	testenv.Contains(t, s.on("n1").Run("snapshot verify"), "\nok")
+	testenv.Contains(t, s.on("admin").Run("snapshot save"), ", encrypted\n", "\nok")
 	s.awaitSeries(`count(up{job="holdfast"} == 1) == 3`)
 
-	contains(t, s.Run("before-failover"), "MessageId")
+	testenv.Contains(t, s.Run("before-failover"), "MessageId")
 	leader := submatch(t, `"leader":"(n\d)"`, s.Shell("holdfast status --json"))
 	s.Take("systemctl kill")
 	s.Server(leader).Kill()
-	contains(t, s.Run("after-failover"), "before-failover\tafter-failover")
+	testenv.Contains(t, s.Run("after-failover"), "before-failover\tafter-failover")
 	s.Await("the health check to fail", func() bool { return strings.Contains(balancer.Output(), "nodes/"+leader+" is DOWN") })
 	s.awaitSeries(fmt.Sprintf(`ALERTS{alertname="HoldfastMemberDown",member=%q}`, leader))
 
 	s.on(leader).Run("systemctl start")
-	contains(t, s.on("admin").Run("queue purge"), "leader", "follower")
+	testenv.Contains(t, s.on("admin").Run("queue purge"), "leader", "follower")
 	s.Await("the health check to pass", func() bool { return strings.Contains(balancer.Output(), "nodes/"+leader+" is UP") })
-	contains(t, s.Shell("holdfast drain --wait 1m"), "n1 has stopped")
+	testenv.Contains(t, s.Shell("holdfast drain --wait 1m"), "n1 has stopped")
 }
 
 // startNodes runs the page's block on each node, and checks that the service could use the files that it names.
@@ -58,15 +60,15 @@ func (s *site) checkAccessControl() {
 	const curl = "curl -sS --cacert tls/ca.pem "
 	const signed = `set -a; . ./producer.env; ` + curl + `--aws-sigv4 aws:amz:us-east-1:sqs --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" `
 	denied := s.Shell("(" + signed + "$queue -d Action=ReceiveMessage)")
-	contains(s.t, denied, "user/producer is not authorized to perform: sqs:receivemessage")
-	contains(s.t, s.Shell("("+signed+"$queue -d Action=GetQueueUrl -d QueueName=orders)"), s.Shell("printf '<QueueUrl>%s<' $queue"))
-	contains(s.t, s.Shell(curl+"-w '%{http_code}' -H 'X-Forwarded-For: 192.0.2.1' $queue -d Action=PurgeQueue"), "</ErrorResponse>", "403")
-	contains(s.t, s.Shell("! curl -sS --cacert peer/ca.pem $queue"), "(60)")
-	contains(s.t, s.Shell(curl+"-w '%{http_code}' https://10.0.0.1:4567/status"), "401")
-	contains(s.t, s.Shell("curl -sS http://10.0.0.1:4567/status"), "requires TLS")
+	testenv.Contains(s.t, denied, "user/producer is not authorized to perform: sqs:receivemessage")
+	testenv.Contains(s.t, s.Shell("("+signed+"$queue -d Action=GetQueueUrl -d QueueName=orders)"), s.Shell("printf '<QueueUrl>%s<' $queue"))
+	testenv.Contains(s.t, s.Shell(curl+"-w '%{http_code}' -H 'X-Forwarded-For: 192.0.2.1' $queue -d Action=PurgeQueue"), "</ErrorResponse>", "403")
+	testenv.Contains(s.t, s.Shell("! curl -sS --cacert peer/ca.pem $queue"), "(60)")
+	testenv.Contains(s.t, s.Shell(curl+"-w '%{http_code}' https://10.0.0.1:4567/status"), "401")
+	testenv.Contains(s.t, s.Shell("curl -sS http://10.0.0.1:4567/status"), "requires TLS")
 
 	members := curl + `--aws-sigv4 aws:amz:us-east-1:holdfast --user "$(cat root.id):$(cat root.secret)" https://10.0.0.1:4567/cluster`
-	contains(s.t, s.Shell(members), `"console_url":"https://`+s.network+"2:")
+	testenv.Contains(s.t, s.Shell(members), `"console_url":"https://`+s.network+"2:")
 
 	// Clients connect from 127.0.0.1, and the load balancer from its own address. The client's header must not count.
 	audit := "cat " + s.Path("hosts") + "/*/var/log/*/audit.log | grep PurgeQueue"

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -14,8 +15,8 @@ func TestReadme(t *testing.T) {
 
 	node := p.Start("make run")
 	awaitOutput(p, "holdfast status", "n1")
-	contains(t, p.Run("queue receive"), "my first message")
-	contains(t, p.Run("send-message"), `"Body": "world"`)
+	testenv.Contains(t, p.Run("queue receive"), "my first message")
+	testenv.Contains(t, p.Run("send-message"), `"Body": "world"`)
 	node.Stop()
 	p.Shell("test -d holdfast-data")
 
@@ -25,5 +26,5 @@ func TestReadme(t *testing.T) {
 	awaitOutput(p, "curl -fsS http://127.0.0.1:4566 -d Action=CreateQueue -d QueueName=hello", "/000000000000/hello")
 
 	p.Shell("ARGS= MAKEFLAGS=--dry-run") // this test is a part of it
-	contains(t, p.Run("make test"), " test -json ", " ./...")
+	testenv.Contains(t, p.Run("make test"), " test -json ", " ./...")
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
@@ -22,7 +23,7 @@ func recoveryServe(p *manual.Page, i int, data string) *manual.Server {
 func recoveryGet(t *testing.T, target string) string {
 	t.Helper()
 	resp, err := http.Get(target)
-	must(t, err)
+	testenv.Must(t, err)
 	defer resp.Body.Close()
 	response, err := io.ReadAll(resp.Body)
 	if err != nil || resp.StatusCode != http.StatusOK {
@@ -52,8 +53,8 @@ func recoverFromQuorumLoss(t *testing.T, p *manual.Page) {
 	p.Server("n1").Kill()
 	p.Shell("mv /var/lib/holdfast/n2 /mnt/old-n2; mv /var/lib/holdfast/n3 /mnt/old-n3")
 
-	contains(t, p.Run("--dry-run"), "May be missing: writes that n2, n3 acknowledged", "can be recovered")
-	contains(t, p.Run("recover"), "Recovered as the new cluster")
+	testenv.Contains(t, p.Run("--dry-run"), "May be missing: writes that n2, n3 acknowledged", "can be recovered")
+	testenv.Contains(t, p.Run("recover"), "Recovered as the new cluster")
 	p.Run("--node n1")
 	send("n1", "alone")
 
@@ -77,5 +78,5 @@ func recoverFromQuorumLoss(t *testing.T, p *manual.Page) {
 	p.Await("equal states", func() bool { return digest("n1") == digest("n2") && digest("n1") == digest("n3") })
 	p.Server("n1").Kill()
 	send("n2", "without the survivor")
-	contains(t, recoveryGet(t, p.Server("n2").API+"/000000000000/q?Action=ReceiveMessage&MaxNumberOfMessages=10"), sent...)
+	testenv.Contains(t, recoveryGet(t, p.Server("n2").API+"/000000000000/q?Action=ReceiveMessage&MaxNumberOfMessages=10"), sent...)
 }

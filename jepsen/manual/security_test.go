@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 )
 
@@ -24,28 +25,28 @@ func testAuthentication(t *testing.T, p *manual.Page) {
 	p.Run("--secret-file root.secret")
 	// A reader's shell does not export variables by default, as the test's shell does.
 	created := p.Shell("umask 022; set +a\n" + p.Take("user add") + "printenv AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY")
-	contains(t, created, "/000000000000/orders")
-	contains(t, p.Shell("ls -l app.env"), "-rw-------")
-	contains(t, listAs(root), "/orders")
+	testenv.Contains(t, created, "/000000000000/orders")
+	testenv.Contains(t, p.Shell("ls -l app.env"), "-rw-------")
+	testenv.Contains(t, listAs(root), "/orders")
 
 	p.Shell("old=" + root)
 	p.Server("n1").Stop()
 	p.Run("new-root.secret")
-	contains(t, listAs("$old"), "InvalidClientTokenId")
-	contains(t, listAs("$root:$(cat new-root.secret)"), "/orders")
-	contains(t, listAs(app), "/orders")
+	testenv.Contains(t, listAs("$old"), "InvalidClientTokenId")
+	testenv.Contains(t, listAs("$root:$(cat new-root.secret)"), "/orders")
+	testenv.Contains(t, listAs(app), "/orders")
 
 	p.Shell("holdfast settings set access open")
-	contains(t, listAs("any:any"), "/orders")
-	contains(t, p.Run("--dry-run"), "access is enforce")
-	contains(t, listAs("any:any"), "InvalidClientTokenId")
+	testenv.Contains(t, listAs("any:any"), "/orders")
+	testenv.Contains(t, p.Run("--dry-run"), "access is enforce")
+	testenv.Contains(t, listAs("any:any"), "InvalidClientTokenId")
 }
 
 func testEncryptionAtRest(t *testing.T, p *manual.Page) {
 	const metrics = "curl -fsS http://127.0.0.1:4567/metrics"
 	p.Run("/srv/encrypted")
 	p.Server("n1").AwaitReady()
-	contains(t, p.Shell(metrics), "\nholdfast_encrypted 1")
+	testenv.Contains(t, p.Shell(metrics), "\nholdfast_encrypted 1")
 	p.Server("n1").Stop()
 
 	p.Shell("holdfast serve --data /srv/plain")
@@ -55,8 +56,8 @@ func testEncryptionAtRest(t *testing.T, p *manual.Page) {
 	p.Server("n1").Stop()
 	p.Run("snapshot restore")
 	p.Server("n1").AwaitReady()
-	contains(t, p.Shell(metrics), "\nholdfast_encrypted 1")
-	contains(t, p.Shell("holdfast queue list"), "orders")
+	testenv.Contains(t, p.Shell(metrics), "\nholdfast_encrypted 1")
+	testenv.Contains(t, p.Shell("holdfast queue list"), "orders")
 }
 
 func testAuditLog(t *testing.T, p *manual.Page) {
@@ -68,16 +69,16 @@ func testAuditLog(t *testing.T, p *manual.Page) {
 	}
 	p.Run("curl")
 	awaitStatus("1 written, 0 lost")
-	contains(t, p.Run("grep"), `"queueName":"orders"`)
+	testenv.Contains(t, p.Run("grep"), `"queueName":"orders"`)
 
 	p.Shell("mv audit.log old.log; mkdir audit.log")
-	must(t, syscall.Kill(node.PID(), syscall.SIGHUP))
+	testenv.Must(t, syscall.Kill(node.PID(), syscall.SIGHUP))
 	p.Shell("curl -fsS http://127.0.0.1:4566 -d Action=DeleteQueue -d QueueUrl=orders")
 	awaitStatus("is a directory")
-	contains(t, p.Shell("curl -fsS http://127.0.0.1:4567/metrics"), "\nholdfast_audit_failing 1", `holdfast_audit_events_total{outcome="written"} 1`)
+	testenv.Contains(t, p.Shell("curl -fsS http://127.0.0.1:4567/metrics"), "\nholdfast_audit_failing 1", `holdfast_audit_events_total{outcome="written"} 1`)
 	p.Shell("rmdir audit.log")
 	awaitStatus("2 written, 0 lost")
-	contains(t, p.Shell("cat audit.log"), "DeleteQueue")
+	testenv.Contains(t, p.Shell("cat audit.log"), "DeleteQueue")
 
 	node.Stop()
 	p.Shell("holdfast serve --audit-log -")

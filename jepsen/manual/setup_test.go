@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
@@ -71,7 +72,7 @@ func checkOut(t *testing.T, p *manual.Page) (program string) {
 
 func linkMakefile(t *testing.T, p *manual.Page) {
 	t.Helper()
-	must(t, os.Symlink(filepath.Join(tool.Checkout(t), "Makefile"), p.Path("Makefile")))
+	testenv.Must(t, os.Symlink(filepath.Join(tool.Checkout(t), "Makefile"), p.Path("Makefile")))
 }
 
 // checkGoTest stands in for a go test that would take minutes or change the checkout: the

@@ -3,6 +3,8 @@ package manual_test
 import (
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestTopicsPage(t *testing.T) {
@@ -10,12 +12,12 @@ func TestTopicsPage(t *testing.T) {
 	useAWS(t, p)
 	serve(p)
 	shown := p.Run("topic publish")
-	contains(t, shown, "news", "goal")
+	testenv.Contains(t, shown, "news", "goal")
 	if strings.Contains(shown, "rain") {
 		t.Errorf("the filtered message arrived:\n%s", shown)
 	}
-	contains(t, p.Run("topic match"), "filtered", `no match: the message has "weather"`)
+	testenv.Contains(t, p.Run("topic match"), "filtered", `no match: the message has "weather"`)
 
-	contains(t, p.Run("ReplayPolicy"), "orders.fifo")
-	contains(t, call(p, "ReceiveMessage&QueueUrl=audit.fifo&WaitTimeSeconds=20"), "first", "Replayed")
+	testenv.Contains(t, p.Run("ReplayPolicy"), "orders.fifo")
+	testenv.Contains(t, call(p, "ReceiveMessage&QueueUrl=audit.fifo&WaitTimeSeconds=20"), "first", "Replayed")
 }

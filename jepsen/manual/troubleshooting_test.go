@@ -1,13 +1,17 @@
 package manual_test
 
-import "testing"
+import (
+	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
+)
 
 func TestTroubleshootingPage(t *testing.T) {
 	p := open(t, "troubleshooting.md")
-	contains(t, p.RunExit("holdfast doctor", 1), "advice: queue 000000000000/orders: no-dead-letter-queue", "0 critical, 0 warning, 1 advice")
+	testenv.Contains(t, p.RunExit("holdfast doctor", 1), "advice: queue 000000000000/orders: no-dead-letter-queue", "0 critical, 0 warning, 1 advice")
 	call(p, "SendMessage&QueueUrl=orders&MessageBody=hello")
-	contains(t, p.Run("status"), "leader", "1 visible")
-	contains(t, p.Run("/trouble"), `"subject":{"type":"queue","account":"000000000000","name":"orders"}`)
+	testenv.Contains(t, p.Run("status"), "leader", "1 visible")
+	testenv.Contains(t, p.Run("/trouble"), `"subject":{"type":"queue","account":"000000000000","name":"orders"}`)
 	p.Server("n1").Stop()
-	contains(t, p.Run("wal verify"), "CreateQueue")
+	testenv.Contains(t, p.Run("wal verify"), "CreateQueue")
 }

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/fault"
 	"holdfast.internal/jepsen/manual"
 )
@@ -36,7 +37,7 @@ func TestUpgrading(t *testing.T) {
 		p.Server(name).AwaitReady()
 	}
 	p.Replace("restart() {", serviceManager+"restart() {")
-	contains(t, p.Run("holdfast drain"), "n1 has stopped", "n2 has stopped", "n3 has stopped")
+	testenv.Contains(t, p.Run("holdfast drain"), "n1 has stopped", "n2 has stopped", "n3 has stopped")
 	for _, name := range names {
 		if code := p.Server(name).Wait(); code != 0 {
 			t.Errorf("%s: got exit code %d after its drain", name, code)
@@ -44,9 +45,9 @@ func TestUpgrading(t *testing.T) {
 	}
 
 	program := startTrial(t, p)
-	contains(t, p.Run("make rolling"), "n1 has stopped\nn1 is ready\n", "n2 has stopped\nn2 is ready\n", "n3 has stopped\nn3 is ready\n")
-	contains(t, p.Run("settings get"), "state-version-limit is "+p.Shell("holdfast settings get state-version"))
-	contains(t, p.Run("limit 0"), "state-version-limit is 0")
+	testenv.Contains(t, p.Run("make rolling"), "n1 has stopped\nn1 is ready\n", "n2 has stopped\nn2 is ready\n", "n3 has stopped\nn3 is ready\n")
+	testenv.Contains(t, p.Run("settings get"), "state-version-limit is "+p.Shell("holdfast settings get state-version"))
+	testenv.Contains(t, p.Run("limit 0"), "state-version-limit is 0")
 
 	// A program that does not serve costs one node, which the next roll brings back first.
 	install(t, program, `[ "$1" != serve ] &&`)
@@ -55,13 +56,13 @@ func TestUpgrading(t *testing.T) {
 		t.Errorf("a roll of a broken program: got exit code %d and:\n%s", code, said)
 	}
 	install(t, program, "")
-	contains(t, p.Shell("make rolling"), "n1 is ready\n", "n3 has stopped\nn3 is ready\n")
+	testenv.Contains(t, p.Shell("make rolling"), "n1 is ready\n", "n3 has stopped\nn3 is ready\n")
 }
 
 // install puts the broker at path, behind a condition of the shell.
 func install(t *testing.T, path, condition string) {
 	t.Helper()
-	must(t, os.WriteFile(path, fmt.Appendf(nil, "#!/bin/sh\n%s exec %q \"$@\"\n", condition, broker(t)), 0o700))
+	testenv.Must(t, os.WriteFile(path, fmt.Appendf(nil, "#!/bin/sh\n%s exec %q \"$@\"\n", condition, broker(t)), 0o700))
 }
 
 // startTrial runs make cluster in the folder of the page. It returns the path of the broker.
@@ -75,7 +76,7 @@ func startTrial(t *testing.T, p *manual.Page) (program string) {
 	trial.Dir, trial.Env = p.Path(""), []string{"PATH=" + os.Getenv("PATH"), "HOLDFAST_DISK_RESERVE=1MiB"}
 	trial.Stdout, trial.Stderr, trial.SysProcAttr = t.Output(), t.Output(), fault.ProcessAttributes()
 	trial.Cancel = func() error { return trial.Process.Signal(syscall.SIGTERM) }
-	must(t, trial.Start())
+	testenv.Must(t, trial.Start())
 	t.Cleanup(func() { _ = trial.Wait() })
 	p.Await("the trial", func() bool {
 		_, code := p.Try("holdfast status")
@@ -103,7 +104,7 @@ func freeTrialBase(t *testing.T) int {
 			base = port
 			continue
 		}
-		must(t, listener.Close())
+		testenv.Must(t, listener.Close())
 		if port == base+span {
 			trialPorts.last = port
 			return base

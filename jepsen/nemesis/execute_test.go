@@ -104,8 +104,8 @@ func TestFaultsShowAndHeal(t *testing.T) {
 						test.shows = onAnyNode(c, test.shows)
 					}
 					n := interrupt(t, c, test.fault, test.role, test.shows)
-					must(t, c.Heal(t.Context()))
-					must(t, c.withRetries(t.Context(), func(ctx context.Context) error {
+					testenv.Must(t, c.Heal(t.Context()))
+					testenv.Must(t, c.withRetries(t.Context(), func(ctx context.Context) error {
 						return await(ctx, func() bool { return !test.shows(ctx, n) })
 					}))
 				})
@@ -120,7 +120,7 @@ func TestPlainMemberOfAnEncryptedClusterIsReplaced(t *testing.T) {
 	o.EncryptedNodes = 2
 	c := start(t, o)
 	n := c.Nodes()
-	must(t, c.Replace(t.Context(), n[2], n[0]))
+	testenv.Must(t, c.Replace(t.Context(), n[2], n[0]))
 	for i, want := range []bool{true, true, false} {
 		if s, err := n[i].Status(t.Context()); err != nil || s.Encrypted != want {
 			t.Errorf("n%d: got encrypted %v, %v; want %v", i+1, s.Encrypted, err, want)
@@ -134,7 +134,7 @@ func TestSnapshotInstall(t *testing.T) {
 	var last Event
 	o.OnFault = func(e Event) { last = e }
 	o.Flags = []string{"--log-level", "debug"}
-	must(t, start(t, o).Execute(t.Context(), Step{Fault: "snapshot-install", Role: Follower}))
+	testenv.Must(t, start(t, o).Execute(t.Context(), Step{Fault: "snapshot-install", Role: Follower}))
 	log := filepath.Join(o.Dir, last.Nodes[0]+".log")
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
@@ -156,7 +156,7 @@ func TestCloseAfterInterruption(t *testing.T) {
 		return strings.Contains(string(groups), "holdfast-fault-")
 	})
 	interrupt(t, c, "disk-stall", Follower, func(context.Context, *fault.Node) bool { return true })
-	must(t, c.Close())
+	testenv.Must(t, c.Close())
 	for line := range strings.Lines(string(groups)) {
 		dir := filepath.Join(strings.SplitN(strings.TrimSpace(line), ":", 3)[1:]...)
 		if _, err := os.Stat(filepath.Join("/sys/fs/cgroup", dir)); err == nil && strings.Contains(dir, "holdfast-fault-") {
@@ -185,9 +185,9 @@ func TestOnlyUnexplainedExitsAreTold(t *testing.T) {
 	o.OnExit = func(e Exit) { exits <- e }
 	c := start(t, o)
 	n := c.Nodes()[1]
-	must(t, syscall.Kill(n.PID(), syscall.SIGKILL))
+	testenv.Must(t, syscall.Kill(n.PID(), syscall.SIGKILL))
 	_, err := n.Wait(t.Context())
-	must(t, errors.Join(err, c.Close()))
+	testenv.Must(t, errors.Join(err, c.Close()))
 	if len(exits) != 1 {
 		t.Fatalf("%d exits, want 1", len(exits))
 	}

@@ -15,7 +15,7 @@ import (
 func eachStep(t *testing.T, seed uint64, play func(*testing.T, *Cluster, Step)) {
 	testenv.RequireLong(t)
 	plan, err := NewPlan(PlanOptions{Seed: seed, Faults: []string{"all"}, Length: time.Hour, Hold: 2 * time.Second})
-	must(t, err)
+	testenv.Must(t, err)
 	for _, mode := range []Mode{Netns, Loopback} {
 		t.Run(string(mode), func(t *testing.T) {
 			o := options(t, mode)
@@ -41,7 +41,7 @@ func TestEveryFault(t *testing.T) {
 		var last Event
 		c.options.OnFault = func(e Event) { last = e }
 		before, _ := c.Nodes()[0].Status(t.Context())
-		must(t, c.Execute(t.Context(), s))
+		testenv.Must(t, c.Execute(t.Context(), s))
 		after, _ := c.Nodes()[0].Status(t.Context())
 		t.Logf("%s %v: %s; term %d to %d", last.Fault, last.Nodes, last.Detail, before.Term, after.Term)
 		if !last.End || last.Missed {
@@ -56,8 +56,8 @@ func TestEveryFaultInterrupted(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), between(rand.New(rand.NewPCG(s.Seed, 1)), 0, 3*s.Hold))
 		defer cancel()
 		if err := c.Execute(ctx, s); !errors.Is(err, context.DeadlineExceeded) {
-			must(t, err)
+			testenv.Must(t, err)
 		}
-		must(t, c.Heal(t.Context()))
+		testenv.Must(t, c.Heal(t.Context()))
 	})
 }

@@ -34,13 +34,6 @@ func TestMain(m *testing.M) {
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // options are those of a cluster of which no node may end unexplained, and nothing may stay.
 func options(t *testing.T, mode Mode) Options {
 	t.Helper()
@@ -51,7 +44,7 @@ func options(t *testing.T, mode Mode) Options {
 		t.Skip(err)
 	}
 	binary, err := build()
-	must(t, err)
+	testenv.Must(t, err)
 	dir := t.TempDir()
 	t.Cleanup(func() { expectNothingLeft(t, dir) })
 	return Options{
@@ -63,8 +56,8 @@ func options(t *testing.T, mode Mode) Options {
 func start(t *testing.T, o Options) *Cluster {
 	t.Helper()
 	c, err := Start(t.Context(), o)
-	must(t, err)
-	t.Cleanup(func() { must(t, c.Close()) })
+	testenv.Must(t, err)
+	t.Cleanup(func() { testenv.Must(t, c.Close()) })
 	return c
 }
 

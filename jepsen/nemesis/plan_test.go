@@ -5,12 +5,14 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func deal(t *testing.T, seed uint64, length time.Duration) []Step {
 	t.Helper()
 	plan, err := NewPlan(PlanOptions{Seed: seed, Faults: []string{"all", "kill"}, Length: length})
-	must(t, err)
+	testenv.Must(t, err)
 	return plan.Steps
 }
 
@@ -21,7 +23,7 @@ func TestPlanDealsWholeDecks(t *testing.T) {
 		seen := map[string]bool{}
 		for _, s := range deck {
 			f, err := s.fault()
-			must(t, err)
+			testenv.Must(t, err)
 			if seen[s.Fault] || s.Hold < f.shortest {
 				t.Errorf("%+v comes twice in a deck, or is too short", s)
 			}
@@ -46,9 +48,9 @@ func TestPlanFollowsFromTheSeed(t *testing.T) {
 		t.Error("another seed deals the same faults")
 	}
 	text, err := json.Marshal(steps)
-	must(t, err)
+	testenv.Must(t, err)
 	var read []Step
-	must(t, json.Unmarshal(text, &read))
+	testenv.Must(t, json.Unmarshal(text, &read))
 	if !slices.Equal(read, steps) {
 		t.Error("the plan does not survive JSON")
 	}
@@ -56,7 +58,7 @@ func TestPlanFollowsFromTheSeed(t *testing.T) {
 
 func TestSelect(t *testing.T) {
 	got, err := Select([]string{"load", " kill ", "backlog"})
-	must(t, err)
+	testenv.Must(t, err)
 	if want := []string{"kill", "connection-flood", "poll-flood", "slow-consumers", "backlog"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -74,8 +74,8 @@ func TestQuorumCheckFailsIfTheMajorityIsPartitioned(t *testing.T) {
 	c := start(t, options(t, Loopback))
 	n := c.Nodes()
 	in := &injection{Cluster: c, target: n[0]}
-	must(t, n[2].Kill())
-	must(t, in.expectCommit(t.Context(), n[1]))
+	testenv.Must(t, n[2].Kill())
+	testenv.Must(t, in.expectCommit(t.Context(), n[1]))
 	in.setPeerLinks(severed, severed)
 	if err := in.expectCommit(t.Context(), n[1]); !errors.Is(err, ErrNoCommit) {
 		t.Errorf("got %v, want %v", err, ErrNoCommit)
@@ -90,7 +90,7 @@ func TestQuorumAndRestoreFaultsPass(t *testing.T) {
 	o.OnFault = func(e Event) { last = e }
 	c := start(t, o)
 	for _, s := range []Step{{Fault: "quorum-kill", Role: Majority}, {Fault: "quorum-members", Role: Leader}, {Fault: "restore", Role: Follower}} {
-		must(t, c.Execute(t.Context(), s))
+		testenv.Must(t, c.Execute(t.Context(), s))
 		if last.Missed {
 			t.Errorf("%s had no effect: %s", s.Fault, last.Detail)
 		}

@@ -16,7 +16,7 @@ import (
 func expectBadRestore(t *testing.T, err error, want string) {
 	t.Helper()
 	if want == "" {
-		must(t, err)
+		testenv.Must(t, err)
 	} else if !errors.Is(err, ErrBadRestore) || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want an incorrect restore with %q", err, want)
 	}
@@ -53,28 +53,28 @@ func TestExpectNoReuse(t *testing.T) {
 func TestRestoreCheckFindsFaultyRestores(t *testing.T) {
 	testenv.RequireAll(t)
 	binary, err := build()
-	must(t, err)
+	testenv.Must(t, err)
 	startNode := func(dir string) (*fault.Node, restoreClient) {
 		n, err := fault.Start(t.Context(), fault.Options{Binary: binary, DataDir: dir, Flags: []string{"--disk-reserve", "1MiB"}})
-		must(t, err)
-		t.Cleanup(func() { must(t, n.Kill()) })
+		testenv.Must(t, err)
+		t.Cleanup(func() { testenv.Must(t, n.Kill()) })
 		return n, newRestoreClient(n.Endpoint(), &http.Transport{DisableKeepAlives: true})
 	}
 	copied, empty := t.TempDir(), t.TempDir()
 	origin, client := startNode(t.TempDir())
 	var check restoreCheck
-	must(t, check.prepare(t.Context(), client, func() error {
+	testenv.Must(t, check.prepare(t.Context(), client, func() error {
 		return errors.Join(origin.Kill(), os.CopyFS(copied, os.DirFS(origin.DataDir())), origin.Restart(t.Context()))
 	}))
 
 	_, client = startNode(empty)
 	expectBadRestore(t, check.verify(t.Context(), client, "empty"), "a queue or topic of the backup is missing")
-	must(t, client.create(t.Context()))
+	testenv.Must(t, client.create(t.Context()))
 	expectBadRestore(t, check.verify(t.Context(), client, "empty"), `("visible in the backup: standard") is missing`)
 	_, err = client.sns.DeleteTopic(t.Context(), &sns.DeleteTopicInput{TopicArn: new(restoreTopic)})
-	must(t, err)
+	testenv.Must(t, err)
 	_, err = client.sns.CreateTopic(t.Context(), &sns.CreateTopicInput{Name: new(restoreName)})
-	must(t, err)
+	testenv.Must(t, err)
 	expectBadRestore(t, new(restoreCheck).verify(t.Context(), client, "unsubscribed"), "received 2 of 3")
 
 	_, client = startNode(copied)

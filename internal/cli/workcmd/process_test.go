@@ -26,7 +26,7 @@ import (
 
 // TestProcess runs the real binary as broker and as worker.
 func TestProcess(t *testing.T) {
-	binary := must(testenv.Broker(t.TempDir()))
+	binary := testenv.Value(testenv.Broker(t.TempDir()))
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") || strings.HasPrefix(name, "HOLDFAST_WORK_") {
 			t.Setenv(name, "")
@@ -42,8 +42,8 @@ func TestProcess(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			q := &queue{T: t, binary: binary, endpoint: broker.URL, client: sqs.NewFromConfig(broker.Config), name: name}
-			q.dead = *must(q.client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: aws.String(name + "-dead")})).QueueUrl
-			q.url = *must(q.client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &name, Attributes: map[string]string{
+			q.dead = *testenv.Value(q.client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: aws.String(name + "-dead")})).QueueUrl
+			q.url = *testenv.Value(q.client.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &name, Attributes: map[string]string{
 				"RedrivePolicy": fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":2}`, q.attributes(q.dead)["QueueArn"]),
 			}})).QueueUrl
 			test(q)
@@ -70,8 +70,8 @@ func testResults(q *queue) {
 	w.await("retried")
 	want := fmt.Sprintf(`holdfast_work_messages_total{outcome="failed",queue=%q} 2`, q.name)
 	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
-		response := must(http.Get("http://" + address + "/metrics"))
-		metrics := string(must(io.ReadAll(response.Body)))
+		response := testenv.Value(http.Get("http://" + address + "/metrics"))
+		metrics := string(testenv.Value(io.ReadAll(response.Body)))
 		if response.Body.Close(); strings.Contains(metrics, want) {
 			break
 		} else if time.Now().After(deadline) {
@@ -180,7 +180,7 @@ func testSuspendedWorker(q *queue) {
 func testRestarts(q *queue) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range testenv.Size(q.T, 5, 20, 200) {
-		for waiting := must(strconv.Atoi(q.attributes(q.url)["ApproximateNumberOfMessages"])); waiting < 100; waiting++ {
+		for waiting := testenv.Value(strconv.Atoi(q.attributes(q.url)["ApproximateNumberOfMessages"])); waiting < 100; waiting++ {
 			q.send("m")
 		}
 		w := q.start("--stop-timeout=0", "--exec", `test "$SQS_RECEIVE_COUNT" = 1 || exit 65; sleep 0.02`)
@@ -188,15 +188,8 @@ func testRestarts(q *queue) {
 		time.Sleep(time.Duration(random.IntN(100)) * time.Millisecond)
 		w.signal(syscall.SIGTERM)
 		w.wait()
-		q.expectCounts(must(strconv.Atoi(q.attributes(q.url)["ApproximateNumberOfMessages"])), 0, 0)
+		q.expectCounts(testenv.Value(strconv.Atoi(q.attributes(q.url)["ApproximateNumberOfMessages"])), 0, 0)
 	}
-}
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
 }
 
 // queue is a queue with a maxReceiveCount of 2.
@@ -209,19 +202,19 @@ type queue struct {
 
 func (q *queue) send(bodies ...string) {
 	for _, body := range bodies {
-		must(q.client.SendMessage(q.Context(), &sqs.SendMessageInput{QueueUrl: &q.url, MessageBody: &body}))
+		testenv.Value(q.client.SendMessage(q.Context(), &sqs.SendMessageInput{QueueUrl: &q.url, MessageBody: &body}))
 	}
 }
 
 func (q *queue) receive(wait int32) []types.Message {
-	return must(q.client.ReceiveMessage(q.Context(), &sqs.ReceiveMessageInput{
+	return testenv.Value(q.client.ReceiveMessage(q.Context(), &sqs.ReceiveMessageInput{
 		QueueUrl: &q.url, MaxNumberOfMessages: 10, VisibilityTimeout: 600, WaitTimeSeconds: wait,
 		MessageSystemAttributeNames: []types.MessageSystemAttributeName{"All"},
 	})).Messages
 }
 
 func (q *queue) attributes(url string) map[string]string {
-	return must(q.client.GetQueueAttributes(q.Context(), &sqs.GetQueueAttributesInput{QueueUrl: &url, AttributeNames: []types.QueueAttributeName{"All"}})).Attributes
+	return testenv.Value(q.client.GetQueueAttributes(q.Context(), &sqs.GetQueueAttributesInput{QueueUrl: &url, AttributeNames: []types.QueueAttributeName{"All"}})).Attributes
 }
 
 func (q *queue) expectCounts(visible, hidden, dead int) {

@@ -102,7 +102,7 @@ func outputAfterCancel(t *testing.T, r *runner, output *os.File) string {
 		t.Errorf("got %v, want context.Canceled", err)
 	}
 	r.stdout.(*os.File).Close()
-	return string(must(io.ReadAll(output)))
+	return string(testenv.Value(io.ReadAll(output)))
 }
 
 func TestChildOfAShellHasTimeToCleanUp(t *testing.T) {

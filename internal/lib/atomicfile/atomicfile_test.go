@@ -6,14 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-)
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+	"holdfast.internal/internal/testutil/testenv"
+)
 
 func expectOnly(t *testing.T, path string) {
 	t.Helper()
@@ -24,12 +19,12 @@ func expectOnly(t *testing.T, path string) {
 
 func TestWriteReplacesTheFileAndAStrayTemporaryFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
-	must(t, errors.Join(os.WriteFile(path, []byte("old"), 0o644), os.WriteFile(path+".tmp", []byte("left by a crash"), 0o600)))
+	testenv.Must(t, errors.Join(os.WriteFile(path, []byte("old"), 0o644), os.WriteFile(path+".tmp", []byte("left by a crash"), 0o600)))
 	reader, err := os.Open(path)
-	must(t, err)
+	testenv.Must(t, err)
 	defer reader.Close()
 
-	must(t, Write(path, []byte("new"), 0o600))
+	testenv.Must(t, Write(path, []byte("new"), 0o600))
 	if got, err := os.ReadFile(path); string(got) != "new" {
 		t.Errorf("got %q, %v; want new", got, err)
 	}
@@ -41,9 +36,9 @@ func TestWriteReplacesTheFileAndAStrayTemporaryFile(t *testing.T) {
 
 func TestWriteSetsTheMode(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
-	must(t, errors.Join(os.WriteFile(path, nil, 0o644), Write(path, nil, 0o600)))
+	testenv.Must(t, errors.Join(os.WriteFile(path, nil, 0o644), Write(path, nil, 0o600)))
 	info, err := os.Stat(path)
-	must(t, err)
+	testenv.Must(t, err)
 	if info.Mode() != 0o600 {
 		t.Errorf("got mode %v, want 0600", info.Mode())
 	}
@@ -51,7 +46,7 @@ func TestWriteSetsTheMode(t *testing.T) {
 
 func TestFailedWriteLeavesNoTemporaryFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "directory")
-	must(t, os.Mkdir(path, 0o700))
+	testenv.Must(t, os.Mkdir(path, 0o700))
 	if Write(path, []byte("new"), 0o600) == nil {
 		t.Error("replacing a directory: got no error")
 	}

@@ -6,21 +6,16 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 const childVariable = "ORPHAN_TEST_CHILD"
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func startChild(t *testing.T) *exec.Cmd {
 	t.Helper()
 	child := exec.CommandContext(t.Context(), "sleep", "120")
-	must(t, child.Start())
+	testenv.Must(t, child.Start())
 	return child
 }
 
@@ -35,16 +30,16 @@ func expectEndBy(t *testing.T, child *exec.Cmd, want syscall.Signal) {
 func TestSignalIsSentWhenTheCallerIsKilled(t *testing.T) {
 	if pid, err := strconv.Atoi(os.Getenv(childVariable)); err == nil {
 		release, err := startWatcher(pid, syscall.SIGTERM)
-		must(t, err)
+		testenv.Must(t, err)
 		defer release()
-		must(t, syscall.Kill(-os.Getpid(), syscall.SIGKILL)) // the whole group, as a terminal does
+		testenv.Must(t, syscall.Kill(-os.Getpid(), syscall.SIGKILL)) // the whole group, as a terminal does
 		select {}
 	}
 	child := startChild(t)
 	caller := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
 	caller.Env = append(caller.Environ(), childVariable+"="+strconv.Itoa(child.Process.Pid))
 	caller.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	must(t, caller.Start())
+	testenv.Must(t, caller.Start())
 	expectEndBy(t, caller, syscall.SIGKILL)
 	expectEndBy(t, child, syscall.SIGTERM)
 }
@@ -52,8 +47,8 @@ func TestSignalIsSentWhenTheCallerIsKilled(t *testing.T) {
 func TestNoSignalIsSentAfterRelease(t *testing.T) {
 	child := startChild(t)
 	release, err := startWatcher(child.Process.Pid, syscall.SIGKILL)
-	must(t, err)
+	testenv.Must(t, err)
 	release()
-	must(t, child.Process.Signal(syscall.SIGTERM))
+	testenv.Must(t, child.Process.Signal(syscall.SIGTERM))
 	expectEndBy(t, child, syscall.SIGTERM)
 }

@@ -25,9 +25,9 @@ type pager struct {
 const pagerName = "on-call"
 
 func newPager(t *testing.T, b *testbroker.Broker) pager {
-	must(b.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: new(pagerName)}))
-	topic := must(b.SNS.CreateTopic(t.Context(), &awssns.CreateTopicInput{Name: new(pagerName)}))
-	must(b.SNS.Subscribe(t.Context(), &awssns.SubscribeInput{
+	testenv.Value(b.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: new(pagerName)}))
+	topic := testenv.Value(b.SNS.CreateTopic(t.Context(), &awssns.CreateTopicInput{Name: new(pagerName)}))
+	testenv.Value(b.SNS.Subscribe(t.Context(), &awssns.SubscribeInput{
 		TopicArn: topic.TopicArn, Protocol: new("sqs"), Endpoint: new(b.QueueARN(pagerName)), Attributes: map[string]string{"RawMessageDelivery": "true"},
 	}))
 	return pager{b, t}
@@ -55,13 +55,13 @@ func (p pager) expectPages(when string, want ...string) {
 	p.t.Helper()
 	var got []string
 	in := &awssqs.ReceiveMessageInput{QueueUrl: new(pagerName), MaxNumberOfMessages: 10}
-	for _, m := range must(p.SQS.ReceiveMessage(p.t.Context(), in)).Messages {
+	for _, m := range testenv.Value(p.SQS.ReceiveMessage(p.t.Context(), in)).Messages {
 		var notification struct{ AlarmName string }
 		if err := json.Unmarshal([]byte(*m.Body), &notification); err != nil {
 			p.t.Fatal(err)
 		}
 		got = append(got, notification.AlarmName)
-		must(p.SQS.DeleteMessage(p.t.Context(), &awssqs.DeleteMessageInput{QueueUrl: in.QueueUrl, ReceiptHandle: m.ReceiptHandle}))
+		testenv.Value(p.SQS.DeleteMessage(p.t.Context(), &awssqs.DeleteMessageInput{QueueUrl: in.QueueUrl, ReceiptHandle: m.ReceiptHandle}))
 	}
 	slices.Sort(got)
 	expectExactly(p.t, "pages "+when, fmt.Sprint(got), fmt.Sprint(want))
@@ -86,22 +86,22 @@ func TestAlarmsOnAnOrderThatKeepsFailing(t *testing.T) {
 	)
 	during := testenv.Size(t, time.Hour, time.Hour, day)
 	synctest.Test(t, func(t *testing.T) {
-		b := must(testbroker.Start(cloudwatchworker.New))
+		b := testenv.Value(testbroker.Start(cloudwatchworker.New))
 		defer b.Close()
 		p := newPager(t, b)
 		send := func(queue string) {
-			must(b.SQS.SendMessage(t.Context(), &awssqs.SendMessageInput{QueueUrl: &queue, MessageBody: new(badOrder)}))
+			testenv.Value(b.SQS.SendMessage(t.Context(), &awssqs.SendMessageInput{QueueUrl: &queue, MessageBody: new(badOrder)}))
 		}
 		receive := func() int {
 			in := &awssqs.ReceiveMessageInput{QueueUrl: new(orders), VisibilityTimeout: int32(visibility.Seconds())}
-			return len(must(b.SQS.ReceiveMessage(t.Context(), in)).Messages)
+			return len(testenv.Value(b.SQS.ReceiveMessage(t.Context(), in)).Messages)
 		}
 		failFor := func(d time.Duration) {
 			for end := time.Now().Add(d); time.Until(end) > 0; time.Sleep(min(redelivery, time.Until(end))) {
 				receive()
 			}
 		}
-		must(b.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: new(orders)}))
+		testenv.Value(b.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: new(orders)}))
 		p.watch("age", "AWS/SQS", "ApproximateAgeOfOldestMessage", orders, maxAge.Seconds())
 		p.watch("poison", "Holdfast/SQS", "PoisonMessages", orders, 0)
 
@@ -114,10 +114,10 @@ func TestAlarmsOnAnOrderThatKeepsFailing(t *testing.T) {
 		p.expectPages("while the order keeps failing")
 		p.expectOK("age")
 
-		must(b.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: new(dead)}))
+		testenv.Value(b.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: new(dead)}))
 		p.watch("sent", "AWS/SQS", "NumberOfMessagesSent", dead, 0)
 		p.watch("depth", "AWS/SQS", "ApproximateNumberOfMessagesVisible", dead, 0)
-		must(b.SQS.SetQueueAttributes(t.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: new(orders), Attributes: map[string]string{
+		testenv.Value(b.SQS.SetQueueAttributes(t.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: new(orders), Attributes: map[string]string{
 			"RedrivePolicy": fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%d}`, b.QueueARN(dead), maxReceiveCount),
 		}}))
 		time.Sleep(redelivery)

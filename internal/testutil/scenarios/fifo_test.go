@@ -12,6 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/sqs"
 	"holdfast.internal/work"
 )
@@ -41,13 +42,15 @@ func TestFailingHeadOfAMessageGroup(t *testing.T) {
 		},
 		"dead-letter": {
 			afterFix: func(s *shop) {
-				must(s.SQS.StartMessageMoveTask(s.t.Context(), &awssqs.StartMessageMoveTaskInput{SourceArn: aws.String(s.QueueARN(s.dead.Name))}))
+				testenv.Value(s.SQS.StartMessageMoveTask(s.t.Context(), &awssqs.StartMessageMoveTaskInput{SourceArn: aws.String(s.QueueARN(s.dead.Name))}))
 			},
 			minAttempts: maxReceiveCount, maxAttempts: maxReceiveCount, picked: "slot-change o-7802 " + badOrder,
 		},
 		"park": {
-			attributes:  map[string]string{"ParkAfterReceives": strconv.Itoa(maxReceiveCount)},
-			afterFix:    func(s *shop) { must(s.Machine.Execute(sqs.UnparkGroup{Queue: s.orders, GroupID: blockedCustomer})) },
+			attributes: map[string]string{"ParkAfterReceives": strconv.Itoa(maxReceiveCount)},
+			afterFix: func(s *shop) {
+				testenv.Value(s.Machine.Execute(sqs.UnparkGroup{Queue: s.orders, GroupID: blockedCustomer}))
+			},
 			minAttempts: maxReceiveCount, maxAttempts: maxReceiveCount, picked: inOrder,
 		},
 	} {

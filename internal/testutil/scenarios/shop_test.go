@@ -79,13 +79,6 @@ func expectExactly[T comparable](t *testing.T, what string, got, want T) {
 	}
 }
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
 // shop is a broker with an order queue, which package work consumes through the AWS SDK.
 type shop struct {
 	*testbroker.Broker
@@ -98,7 +91,7 @@ type shop struct {
 // runShop runs a test in virtual time. The queue has a dead-letter queue and the given attributes.
 func runShop(t *testing.T, queue string, attributes map[string]string, test func(*testing.T, *shop)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &shop{Broker: must(testbroker.Start()), t: t, stop: func() {}}
+		s := &shop{Broker: testenv.Value(testbroker.Start()), t: t, stop: func() {}}
 		defer func() {
 			s.stop()
 			s.workers.Wait()
@@ -109,10 +102,10 @@ func runShop(t *testing.T, queue string, attributes map[string]string, test func
 		if strings.HasSuffix(queue, ".fifo") {
 			all["FifoQueue"], all["ContentBasedDeduplication"] = "true", "true"
 		}
-		must(s.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: &s.dead.Name, Attributes: all}))
+		testenv.Value(s.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: &s.dead.Name, Attributes: all}))
 		all["RedrivePolicy"] = fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%d}`, s.QueueARN(s.dead.Name), maxReceiveCount)
 		maps.Copy(all, attributes)
-		must(s.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: &queue, Attributes: all}))
+		testenv.Value(s.SQS.CreateQueue(t.Context(), &awssqs.CreateQueueInput{QueueName: &queue, Attributes: all}))
 		test(t, s)
 	})
 }
@@ -136,7 +129,7 @@ func (s *shop) send(order, customer string) {
 	if customer != "" {
 		in.MessageGroupId = &customer
 	}
-	must(s.SQS.SendMessage(s.t.Context(), in))
+	testenv.Value(s.SQS.SendMessage(s.t.Context(), in))
 }
 
 func (s *shop) describe(queue sqs.QueueKey) sqs.QueueDescription {

@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual/table"
 )
 
@@ -87,14 +88,14 @@ func TestObjects(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", tt[0], got, tt[1])
 		}
 	}
-	contains(t, all["StatefulSet/holdfast"].text(""), "HOLDFAST_MEMORY value:921MiB", domain+",a,b]", "secretName:holdfast-peer-tls")
+	testenv.Contains(t, all["StatefulSet/holdfast"].text(""), "HOLDFAST_MEMORY value:921MiB", domain+",a,b]", "secretName:holdfast-peer-tls")
 }
 
 func TestDeclaredResources(t *testing.T) {
 	const text = "queues:\n  007: {MessageRetentionPeriod: 1209600}\n"
 	dir := t.TempDir()
-	must(t, os.WriteFile(dir+"/resources.yaml", []byte(text), 0o600))
-	must(t, os.WriteFile(dir+"/values.yaml", []byte("declaredResources: {queues: {a: {MessageRetentionPeriod: 1209600}, b: {}}}"), 0o600))
+	testenv.Must(t, os.WriteFile(dir+"/resources.yaml", []byte(text), 0o600))
+	testenv.Must(t, os.WriteFile(dir+"/values.yaml", []byte("declaredResources: {queues: {a: {MessageRetentionPeriod: 1209600}, b: {}}}"), 0o600))
 	checksums := map[string]bool{}
 	for flag, want := range map[string]string{
 		"--set-file=declaredResources=" + dir + "/resources.yaml": text,
@@ -118,9 +119,9 @@ func TestDeclaredResources(t *testing.T) {
 
 func TestDocsValues(t *testing.T) {
 	text, err := os.ReadFile(chart + "/values.yaml")
-	must(t, err)
+	testenv.Must(t, err)
 	var document yaml.Node
-	must(t, yaml.Unmarshal(text, &document))
+	testenv.Must(t, yaml.Unmarshal(text, &document))
 	rows := append([][]string{{"value", "default", "meaning"}}, valueRows(t, "", document.Content[0])...)
 	table.Check(t, "../../../docs/containers.md", "values", rows)
 }
@@ -137,7 +138,7 @@ func valueRows(t *testing.T, prefix string, mapping *yaml.Node) (rows [][]string
 			continue
 		}
 		text, err := yaml.Marshal(value)
-		must(t, err)
+		testenv.Must(t, err)
 		rows = append(rows, []string{table.Code(prefix + key.Value), table.Code(strings.TrimSpace(string(text))), strings.TrimPrefix(key.HeadComment, "# ")})
 	}
 	return rows

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -26,15 +27,15 @@ esac
 DOCKER_HOST=unix://$HOME/no-engine exec %q --file %q "${@:2}"`,
 		h.execScript(), tool.Path(t, "docker-compose"), filepath.Join(tool.Checkout(t), "packaging", "compose.yaml")))
 	var project object
-	contains(t, p.Shell("docker compose config"), "file: /dev/null")
-	must(t, json.Unmarshal([]byte(p.Shell("HOLDFAST_RESOURCES=$PWD/resources.yaml docker compose config --format json")), &project.value))
+	testenv.Contains(t, p.Shell("docker compose config"), "file: /dev/null")
+	testenv.Must(t, json.Unmarshal([]byte(p.Shell("HOLDFAST_RESOURCES=$PWD/resources.yaml docker compose config --format json")), &project.value))
 
 	names := []string{"n1", "n2", "n3"}
 	h.assign(0, "", names...)
 	for _, name := range names {
 		service := project.at("services " + name)
 		for _, port := range service.at("ports").list() {
-			contains(t, port.text("host_ip"), "127.0.0.1")
+			testenv.Contains(t, port.text("host_ip"), "127.0.0.1")
 		}
 		env := service.at("environment").fields()
 		env["HOLDFAST_ADMIN"] = h.addresses[name] + ":4567" // here they share 127.0.0.1
@@ -48,7 +49,7 @@ DOCKER_HOST=unix://$HOME/no-engine exec %q --file %q "${@:2}"`,
 		_, err := h.exec("n2", project.at("services n2 healthcheck test").texts()[1:]...)
 		return err == nil
 	})
-	contains(t, p.Run("compose up"), "n3:4568")
-	contains(t, p.Shell("docker compose exec n3 holdfast queue list"), "declared")
+	testenv.Contains(t, p.Run("compose up"), "n3:4568")
+	testenv.Contains(t, p.Shell("docker compose exec n3 holdfast queue list"), "declared")
 	p.Run("compose down")
 }

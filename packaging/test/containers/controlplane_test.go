@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
@@ -59,7 +60,7 @@ current-context: test`, apiServer, p.Path("plane/ca.pem"))),
 
 func (c *controlPlane) call(method, path, patch string) (response object, ok bool) {
 	request, err := http.NewRequestWithContext(c.t.Context(), method, apiServer+path, strings.NewReader(patch))
-	must(c.t, err)
+	testenv.Must(c.t, err)
 	request.Header.Set("Authorization", "Bearer test")
 	request.Header.Set("Content-Type", "application/merge-patch+json")
 	resp, err := c.client.Do(request)

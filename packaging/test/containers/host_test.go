@@ -39,13 +39,13 @@ type host struct {
 func isolate(t *testing.T, binaries ...string) *host {
 	testenv.RequireAll(t)
 	mounts, err := os.Readlink("/proc/self/ns/mnt")
-	must(t, err)
+	testenv.Must(t, err)
 	if outer := os.Getenv(outerMounts); outer != "" && outer != mounts {
 		return newHost(t)
 	}
 	t.Parallel()
 	binary, err := testenv.Broker(t.TempDir())
-	must(t, err)
+	testenv.Must(t, err)
 	for _, executable := range binaries {
 		tool.Path(t, executable)
 	}
@@ -57,29 +57,29 @@ func isolate(t *testing.T, binaries ...string) *host {
 	if err := again.Start(); err != nil {
 		tool.Missing(t, "cannot make namespaces, which takes root: %v", err)
 	}
-	must(t, again.Wait())
+	testenv.Must(t, again.Wait())
 	return nil
 }
 
 func newHost(t *testing.T) *host {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
-	must(t, err)
+	testenv.Must(t, err)
 	defer unix.Close(socket)
 	loopback, err := unix.NewIfreq("lo")
-	must(t, err)
+	testenv.Must(t, err)
 	loopback.SetUint16(unix.IFF_UP)
-	must(t, unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback))
+	testenv.Must(t, unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback))
 
 	h := &host{t: t, binary: os.Getenv("HOLDFAST_BIN"), dir: t.TempDir(), addresses: map[string]string{}}
-	must(t, unix.Mount(h.write("hosts", ""), "/etc/hosts", "", unix.MS_BIND, ""))
+	testenv.Must(t, unix.Mount(h.write("hosts", ""), "/etc/hosts", "", unix.MS_BIND, ""))
 	return h
 }
 
 // write writes a file in the host's folder, and returns its path.
 func (h *host) write(name, text string) string {
 	path := filepath.Join(h.dir, name)
-	must(h.t, os.MkdirAll(filepath.Dir(path), 0o700))
-	must(h.t, os.WriteFile(path, []byte(text), 0o600))
+	testenv.Must(h.t, os.MkdirAll(filepath.Dir(path), 0o700))
+	testenv.Must(h.t, os.WriteFile(path, []byte(text), 0o600))
 	return path
 }
 
@@ -140,12 +140,12 @@ type process struct {
 // start starts a process that ends with the test at the latest.
 func (h *host) start(name string, env []string, executable string, args ...string) *process {
 	log, err := os.CreateTemp(h.dir, "log-")
-	must(h.t, err)
+	testenv.Must(h.t, err)
 	defer log.Close()
 	p := &process{exec.CommandContext(h.t.Context(), executable, args...), log.Name(), make(chan struct{})}
 	p.Dir, p.Env, p.Stdout, p.Stderr = h.dir, env, log, log
 	p.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: unix.SIGKILL}
-	must(h.t, p.Start())
+	testenv.Must(h.t, p.Start())
 	go func() {
 		p.Wait()
 		close(p.ended)
@@ -183,22 +183,6 @@ func await(t *testing.T, what string, done func() bool) {
 	for deadline := time.Now().Add(timeout); !done(); time.Sleep(200 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func contains(t *testing.T, output string, texts ...string) {
-	t.Helper()
-	for _, text := range texts {
-		if !strings.Contains(output, text) {
-			t.Fatalf("want %q in:\n%s", text, output)
 		}
 	}
 }

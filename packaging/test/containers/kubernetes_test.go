@@ -34,13 +34,13 @@ kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restri
 	}
 
 	p.Run("create secret")
-	contains(t, p.Run("helm install"), "http://holdfast.default.svc:4566", "AWS_SECRET_ACCESS_KEY")
-	contains(t, p.Shell("kubectl exec holdfast-1 -- holdfast queue list"), "declared")
+	testenv.Contains(t, p.Run("helm install"), "http://holdfast.default.svc:4566", "AWS_SECRET_ACCESS_KEY")
+	testenv.Contains(t, p.Shell("kubectl exec holdfast-1 -- holdfast queue list"), "declared")
 	const identity = `kubectl exec holdfast-0 -- holdfast settings get cluster-id; kubectl get pod holdfast-0 -o 'jsonpath={.metadata.uid}'`
 	first := p.Shell(identity)
 	p.Run("replicas=5")
 	h.awaitVoters(podNames)
-	contains(t, p.Run("replicas=3"), "data-holdfast-4 is kept")
+	testenv.Contains(t, p.Run("replicas=3"), "data-holdfast-4 is kept")
 	h.awaitVoters(podNames[:3])
 	p.Run("delete pvc")
 	// Without a real kubelet, kubectl returns while the old node is still draining, and replacing that one does nothing.
@@ -59,7 +59,7 @@ kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restri
 	// The old volumes keep the cluster from growing, and the Job that tries keeps it from shrinking.
 	p.Shell(upgrade + "3")
 	refusal, _ := p.Try(upgrade + "1")
-	contains(t, refusal, "may still add a member")
+	testenv.Contains(t, refusal, "may still add a member")
 	p.Shell("kubectl delete pvc/data-holdfast-{1,2} pod/holdfast-{1,2}; " + upgrade + "3 --wait --wait-for-jobs")
 	h.awaitVoters(podNames[:3])
 

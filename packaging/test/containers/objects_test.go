@@ -93,7 +93,7 @@ func render(t *testing.T, values string, flags ...string) objects {
 		if errors.Is(err, io.EOF) {
 			return all
 		}
-		must(t, err)
+		testenv.Must(t, err)
 		all[o.text("kind")+"/"+o.text("metadata name")] = o
 	}
 }

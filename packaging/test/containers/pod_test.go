@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 const domain = ".holdfast-peers.default.svc"
@@ -57,7 +58,7 @@ func (h *host) secret(all objects, name string) map[string]string {
 	values := secret.at("stringData").fields()
 	for key, encoded := range secret.at("data").fields() {
 		value, err := base64.StdEncoding.DecodeString(encoded)
-		must(h.t, err)
+		testenv.Must(h.t, err)
 		values[key] = string(value)
 	}
 	return values

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/sigv4"
 )
@@ -74,14 +75,14 @@ func TestEncryptReplacesAPlainVolume(t *testing.T) {
 	r.pods[last].stop()
 	recreate("cannot be converted in place")
 	await(t, "the pod to exit", r.pods[last].hasEnded)
-	must(t, os.RemoveAll(filepath.Join(h.dir, "data-"+last)))
+	testenv.Must(t, os.RemoveAll(filepath.Join(h.dir, "data-"+last)))
 	recreate("holdfast member replace")
 	if output, err := h.exec("holdfast-0", "holdfast", "member", "replace", last+"="+last+domain+":4568", "--wait", "1m"); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
 	r.expectCluster(3)
 	_, err := os.Stat(filepath.Join(h.dir, "data-"+last, "data", "keys.json"))
-	must(t, err)
+	testenv.Must(t, err)
 }
 
 var rootKey = sigv4.Credentials{ID: "ROOT", Secret: "the-secret-of-the-test"}
@@ -196,16 +197,16 @@ func (r *release) ask(pod string, key sigv4.Credentials, action, want string) {
 	body := "Action=" + action + "&QueueUrl=" + endpoint + "000000000000/orders"
 	await(r.t, action, func() bool {
 		request, err := http.NewRequestWithContext(r.t.Context(), http.MethodPost, endpoint, strings.NewReader(body))
-		must(r.t, err)
+		testenv.Must(r.t, err)
 		request.Close = true
 		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		sigv4.Sign(request, []byte(body), key, "us-east-1", "sqs", time.Now())
 		resp, err := http.DefaultClient.Do(request)
-		must(r.t, err)
+		testenv.Must(r.t, err)
 		defer resp.Body.Close()
 		response, err = io.ReadAll(resp.Body)
-		must(r.t, err)
+		testenv.Must(r.t, err)
 		return resp.StatusCode < http.StatusInternalServerError
 	})
-	contains(r.t, string(response), want)
+	testenv.Contains(r.t, string(response), want)
 }

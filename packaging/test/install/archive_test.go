@@ -35,11 +35,11 @@ func TestArchiveHolds(t *testing.T) {
 
 	t.Run("notices of all modules", func(t *testing.T) {
 		info, err := buildinfo.ReadFile(filepath.Join(dir, "holdfast"))
-		must(t, err)
+		testenv.Must(t, err)
 		notices := read(t, dir, "THIRD_PARTY_NOTICES")
-		contains(t, notices, "Mozilla Public License", "The Go standard library, "+info.GoVersion)
+		testenv.Contains(t, notices, "Mozilla Public License", "The Go standard library, "+info.GoVersion)
 		for _, module := range info.Deps {
-			contains(t, notices, module.Path+"@"+module.Version)
+			testenv.Contains(t, notices, module.Path+"holdfast.internal/"+module.Version)
 		}
 	})
 	t.Run("valid man pages", func(t *testing.T) {
@@ -57,14 +57,14 @@ func TestOtherArchitecture(t *testing.T) {
 	testenv.RequireLong(t) // compiles for minutes
 	t.Parallel()
 	other := map[string]string{"amd64": "arm64", "arm64": "amd64"}[runtime.GOARCH]
-	contains(t, bash(t, unpack(t, other), `"$1" holdfast version`, tool.Path(t, "qemu-"+unameOf[other])), "holdfast 1.2.3\n")
+	testenv.Contains(t, bash(t, unpack(t, other), `"$1" holdfast version`, tool.Path(t, "qemu-"+unameOf[other])), "holdfast 1.2.3\n")
 	bash(t, dist(t), `ls "holdfast_1.2.3_$1.deb" "holdfast-1.2.3-1.$2.rpm" "holdfast-1.2.3-image-$1.tar"`, other, unameOf[other])
 }
 
 func TestChartAndComposeFileNameTheImage(t *testing.T) {
 	t.Parallel()
-	contains(t, read(t, dist(t), "compose.yaml"), "holdfast:1.2.3")
+	testenv.Contains(t, read(t, dist(t), "compose.yaml"), "holdfast:1.2.3")
 	helm := tool.Path(t, "helm")
-	contains(t, bash(t, dist(t), `"$1" show chart holdfast-chart-1.2.3.tgz`, helm), "\nversion: 1.2.3\n")
-	contains(t, bash(t, dist(t), `"$1" template holdfast-chart-1.2.3.tgz --set replicas=1,insecure=true`, helm), "holdfast:1.2.3")
+	testenv.Contains(t, bash(t, dist(t), `"$1" show chart holdfast-chart-1.2.3.tgz`, helm), "\nversion: 1.2.3\n")
+	testenv.Contains(t, bash(t, dist(t), `"$1" template holdfast-chart-1.2.3.tgz --set replicas=1,insecure=true`, helm), "holdfast:1.2.3")
 }

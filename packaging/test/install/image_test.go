@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // imageConfig is what an engine reads.
@@ -32,7 +34,7 @@ func (m *machine) pull(source, architecture string) imageConfig {
 	m.t.Helper()
 	m.run(`rm -rf image root; skopeo --insecure-policy --override-arch "$2" copy "$1" dir:image`, source, architecture)
 	var image imageConfig
-	must(m.t, json.Unmarshal([]byte(m.run("skopeo inspect --config --raw dir:image")), &image))
+	testenv.Must(m.t, json.Unmarshal([]byte(m.run("skopeo inspect --config --raw dir:image")), &image))
 	equal(m.t, image.Architecture, architecture)
 	equal(m.t, m.run(`
 		layer=$(skopeo inspect --format '{{index .Layers 0}}' dir:image)
@@ -63,7 +65,7 @@ func TestImageGoesThroughARegistry(t *testing.T) {
 		const label = "org.opencontainers.image."
 		equal(t, config.Labels[label+"version"], "1.2.3")
 		equal(t, config.Labels[label+"revision"], bash(t, repository(), "git rev-parse HEAD"))
-		contains(t, fmt.Sprint(config.Labels), label+"title", label+"source", label+"licenses")
+		testenv.Contains(t, fmt.Sprint(config.Labels), label+"title", label+"source", label+"licenses")
 
 		equal(t, m.run("stat -c '%a %u:%g' root/var/lib/holdfast root/tmp"), "700 65532:65532\n1777 0:0")
 		m.run(`ls root/usr/share/doc/holdfast/{LICENSE,THIRD_PARTY_NOTICES}
@@ -99,7 +101,7 @@ func TestImageRuns(t *testing.T) {
 	}
 	healthCheck := inside(variable, config.Healthcheck.Test[1:])
 
-	contains(t, m.run(inside("", config.Entrypoint, config.Cmd)+` || echo "exit code $?"`), "no root key", "insecure", "exit code 2")
+	testenv.Contains(t, m.run(inside("", config.Entrypoint, config.Cmd)+` || echo "exit code $?"`), "no root key", "insecure", "exit code 2")
 	m.run("! " + healthCheck)
 	m.run(inside(variable, config.Entrypoint, config.Cmd)+` &
 		await $! "http://127.0.0.2:$1/health/ready"

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -41,7 +42,7 @@ func newMachine(t *testing.T, tools ...string) *machine {
 	goEnv := strings.Split(bash(t, ".", "go env GOCACHE GOMODCACHE GOROOT"), "\n")
 	cache, modules, goRoot := goEnv[0], goEnv[1], goEnv[2]
 	toolDir, err := filepath.EvalSymlinks(filepath.Join(tool.Checkout(t), ".tools"))
-	must(t, err)
+	testenv.Must(t, err)
 
 	m := &machine{t: t, pid: boot(t, cache, shared, toolDir, modules, goRoot), environment: []string{
 		"HOME=/home/tester", "PATH=/home/tester/bin:" + goRoot + "/bin:/usr/sbin:/usr/bin:/sbin:/bin:" + os.Getenv("PATH"),
@@ -67,9 +68,9 @@ func boot(t *testing.T, directories ...string) (pid int) {
 	// With Unshareflags, unlike Cloneflags, Go makes all mounts private.
 	command.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNET, Unshareflags: syscall.CLONE_NEWNS}
 	_, err := command.StdinPipe() // closes even if this process is killed
-	must(t, err)
+	testenv.Must(t, err)
 	stdout, err := command.StdoutPipe()
-	must(t, err)
+	testenv.Must(t, err)
 	if err := command.Start(); err != nil {
 		tool.Missing(t, "cannot make namespaces, which takes root: %v", err)
 	}

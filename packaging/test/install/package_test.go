@@ -5,6 +5,7 @@ package install_test
 import (
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -28,7 +29,7 @@ func TestDeb(t *testing.T) {
 	m.run("test ! -e /etc/holdfast; test ! -L /etc/systemd/system/multi-user.target.wants/holdfast.service")
 
 	m.install(blocks.installDeb)
-	contains(t, m.run("holdfast queue list"), "hello")
+	testenv.Contains(t, m.run("holdfast queue list"), "hello")
 }
 
 func TestDebWithoutSystemd(t *testing.T) {
@@ -51,7 +52,7 @@ func TestRPM(t *testing.T) {
 	const noDependencies = `rpm() { command rpm --nodeps "$@"; }; ` // on Debian, rpm knows of no other package
 	m.install(noDependencies + blocks.installRPM)
 	m.run("ls /usr/share/zsh/site-functions/_holdfast /usr/share/licenses/holdfast/{LICENSE,THIRD_PARTY_NOTICES}")
-	contains(t, m.run(`rpm --query --queryformat '[%{FILENAMES} %{FILEFLAGS:fflags}\n]' holdfast`), "/etc/holdfast/holdfast.yaml cn\n")
+	testenv.Contains(t, m.run(`rpm --query --queryformat '[%{FILENAMES} %{FILEFLAGS:fflags}\n]' holdfast`), "/etc/holdfast/holdfast.yaml cn\n")
 	m.upgrade(native("rpm --nodeps --reinstall dist/holdfast-1.2.3-1.x86_64.rpm")) // runs the scripts as an upgrade does
 	m.remove(noDependencies + blocks.removeRPM)
 	equal(t, m.run("ls /etc/holdfast"), "holdfast.yaml.rpmsave")
@@ -61,14 +62,14 @@ func TestRPM(t *testing.T) {
 func (m *machine) install(command string) {
 	t := m.t
 	t.Helper()
-	contains(t, m.run("rm -f /run/systemctl.log; "+command), "systemctl enable --now holdfast")
+	testenv.Contains(t, m.run("rm -f /run/systemctl.log; "+command), "systemctl enable --now holdfast")
 	equal(t, m.run("sort -u /run/systemctl.log"), "--system daemon-reload")
 	equal(t, m.run("stat -c '%a %U:%G' /usr/bin/holdfast /etc/holdfast | uniq"), "755 root:root")
 	equal(t, m.run(`stat -c '%a %U:%G' /etc/holdfast/holdfast.yaml /lib/systemd/system/holdfast.service \
 		/usr/share/man/{man1/holdfast.1,man5/holdfast.yaml.5}.gz /usr/share/doc/holdfast/examples/{prometheus,grafana}/* \
 		/usr/share/{bash-completion/completions/holdfast,fish/vendor_completions.d/holdfast.fish} | uniq`), "644 root:root")
-	contains(t, m.run("holdfast version"), "holdfast 1.2.3\n")
-	contains(t, m.run(page(t).service), `"/var/lib/holdfast"`)
+	testenv.Contains(t, m.run("holdfast version"), "holdfast 1.2.3\n")
+	testenv.Contains(t, m.run(page(t).service), `"/var/lib/holdfast"`)
 	m.run("systemctl reload holdfast")
 }
 
@@ -76,7 +77,7 @@ func (m *machine) install(command string) {
 func (m *machine) upgrade(command string) {
 	m.t.Helper()
 	m.run("echo 'log-level: warn' >> /etc/holdfast/holdfast.yaml; rm /run/systemctl.log")
-	contains(m.t, m.run(command), "systemctl restart holdfast")
+	testenv.Contains(m.t, m.run(command), "systemctl restart holdfast")
 	equal(m.t, m.run("sort -u /run/systemctl.log"), "--system daemon-reload")
 	m.run("grep 'log-level: warn' /etc/holdfast/holdfast.yaml; systemctl is-active holdfast; systemctl restart holdfast")
 }
@@ -84,7 +85,7 @@ func (m *machine) upgrade(command string) {
 // remove checks that a command stops the node and leaves its data.
 func (m *machine) remove(command string) {
 	m.t.Helper()
-	contains(m.t, m.run(command), "the data directory /var/lib/holdfast was not removed")
+	testenv.Contains(m.t, m.run(command), "the data directory /var/lib/holdfast was not removed")
 	m.run("test ! -e /usr/bin/holdfast; ! curl -s http://127.0.0.1:4566/health/live")
 	equal(m.t, m.run("stat -c '%a %U:%G' /var/lib/holdfast"), "700 holdfast:holdfast")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
 	"holdfast.internal/packaging/tool"
 )
@@ -39,7 +40,7 @@ func (m *machine) quickStart() {
 	m.provide("aws")
 	for text := range strings.SplitSeq(read(m.t, tool.Checkout(m.t), "README.md"), "```") {
 		if _, block, _ := strings.Cut(text, "\n"); strings.Contains(block, "sqs receive-message") {
-			contains(m.t, m.run(block), `"Body": "world"`)
+			testenv.Contains(m.t, m.run(block), `"Body": "world"`)
 			return
 		}
 	}

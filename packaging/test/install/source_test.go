@@ -15,7 +15,7 @@ func TestCloneRuns(t *testing.T) {
 	m := newMachine(t)
 	m.environment = append(m.environment, "repository=file://"+repository())
 	m.serve(page(t).source)
-	contains(t, m.run("holdfast/bin/holdfast version"), "holdfast 1.2.3\n")
+	testenv.Contains(t, m.run("holdfast/bin/holdfast version"), "holdfast 1.2.3\n")
 	m.quickStart()
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/packaging/tool"
 )
 
@@ -43,7 +44,7 @@ func TestEachExitCodeRestartsOrWaits(t *testing.T) {
 	}
 	source := read(t, tool.Checkout(t), "internal/cli/cmdutil/console.go")
 	files, err := filepath.Glob(filepath.Join(tool.Checkout(t), "cluster", "*.go"))
-	must(t, err)
+	testenv.Must(t, err)
 	for _, file := range files {
 		source += read(t, file)
 	}
@@ -62,7 +63,7 @@ func TestAbortIsNotTakenForAUsageError(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	m.environment = append(m.environment, unitSetting(t, "Environment")...)
-	contains(t, m.run(native(`
+	testenv.Contains(t, m.run(native(`
 		tar -xzf dist/holdfast-1.2.3-linux-amd64.tar.gz --strip-components 1
 		ulimit -c 0
 		./holdfast serve &> node.log &
@@ -87,7 +88,7 @@ func allowedSystemCalls(t *testing.T) map[string]bool {
 	apply = func(names []string, deny bool) {
 		for _, name := range names {
 			switch {
-			case strings.HasPrefix(name, "@"):
+			case strings.HasPrefix(name, "holdfast.internal/"):
 				apply(groups[name], deny)
 			case deny:
 				delete(allowed, name)
@@ -138,7 +139,7 @@ func TestNodesKeepToTheFilters(t *testing.T) {
 	// Only what needs a look is traced, so that the nodes run at their usual speed.
 	untraced := slices.DeleteFunc(slices.Sorted(maps.Keys(allowed)), func(name string) bool { return name == "socket" })
 	trace := m.run(native(tracedCluster), "!?"+strings.Join(untraced, ",?"))
-	contains(t, trace, "socket(AF_INET", "socket(AF_NETLINK")
+	testenv.Contains(t, trace, "socket(AF_INET", "socket(AF_NETLINK")
 	for _, call := range regexp.MustCompile(`(?m)^\d+ +(\w+)\((\w*).*`).FindAllStringSubmatch(trace, -1) {
 		name, family := call[1], call[2]
 		if strings.HasPrefix(name, "syscall_0x") {

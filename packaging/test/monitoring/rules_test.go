@@ -30,8 +30,8 @@ func TestRules(t *testing.T) {
 func TestChangedRulesFail(t *testing.T) {
 	dir := t.TempDir()
 	changed := strings.NewReplacer("> 10000", "> 9999", "14 * 86400", "13 * 86400", `{role=""}`, "").Replace(read(t, rulesFile))
-	must(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), []byte(changed), 0o600))
-	must(t, os.WriteFile(filepath.Join(dir, "cases.yaml"), []byte(read(t, casesFile)), 0o600))
+	testenv.Must(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), []byte(changed), 0o600))
+	testenv.Must(t, os.WriteFile(filepath.Join(dir, "cases.yaml"), []byte(read(t, casesFile)), 0o600))
 	output, err := promtool(t, "test", "rules", filepath.Join(dir, "cases.yaml"))
 	for _, alert := range []string{"HoldfastMemberLags", "HoldfastCertificateExpires", "HoldfastDeliveriesFailed"} {
 		if err == nil || !strings.Contains(output, alert) {
@@ -65,7 +65,7 @@ type rule struct {
 
 func rules(t *testing.T) (all []rule) {
 	var file struct{ Groups []struct{ Rules []rule } }
-	must(t, yaml.Unmarshal([]byte(read(t, rulesFile)), &file))
+	testenv.Must(t, yaml.Unmarshal([]byte(read(t, rulesFile)), &file))
 	for _, group := range file.Groups {
 		all = append(all, group.Rules...)
 	}
@@ -81,13 +81,6 @@ func promtool(t *testing.T, args ...string) (string, error) {
 func read(t *testing.T, file string) string {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	must(t, err)
+	testenv.Must(t, err)
 	return string(text)
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

@@ -42,10 +42,10 @@ func TestPrometheusScrapesANode(t *testing.T) {
 	testenv.RequireAll(t)
 	t.Parallel()
 	binary, err := testenv.Broker(t.TempDir())
-	must(t, err)
+	testenv.Must(t, err)
 	p := manual.Open(t, "../../../docs/metrics.md", binary)
 	p.StandIn("promtool", fmt.Sprintf(`exec %q "$@"`, tool.Path(t, "promtool")))
-	must(t, os.CopyFS(p.Path("prometheus"), os.DirFS("../../prometheus")))
+	testenv.Must(t, os.CopyFS(p.Path("prometheus"), os.DirFS("../../prometheus")))
 	if output := p.Run("/metrics"); !strings.Contains(output, "holdfast_ready 1") {
 		t.Errorf("got %q, want holdfast_ready 1", output)
 	}
@@ -88,7 +88,7 @@ func dashboardQueries(t *testing.T) (queries []string) {
 		}
 	}
 	fill := strings.NewReplacer("$cluster", "holdfast", "$account", "000000000000", "$queue", ".*", "$__rate_interval", "5m")
-	must(t, json.Unmarshal([]byte(fill.Replace(read(t, "../../grafana/holdfast.json"))), &dashboard))
+	testenv.Must(t, json.Unmarshal([]byte(fill.Replace(read(t, "../../grafana/holdfast.json"))), &dashboard))
 	source := dashboard.Templating.List[0]
 	if dashboard.ID != nil || dashboard.UID != "holdfast" || source.Type != "datasource" {
 		t.Error("to be provisioned, the dashboard needs no id, its uid, and a variable for the data source")
@@ -119,7 +119,7 @@ func startPrometheus(t *testing.T, p *manual.Page) prometheus {
 	args := strings.Fields(strings.Replace(p.Take(written), written, p.Address(written), 1))
 	command := exec.CommandContext(t.Context(), tool.Path(t, args[0]), append(args[1:], "--log.level=error")...)
 	command.Dir, command.Stderr, command.SysProcAttr = p.Path("."), t.Output(), fault.ProcessAttributes()
-	must(t, command.Start())
+	testenv.Must(t, command.Start())
 	t.Cleanup(func() { command.Wait() })
 	server := prometheus{t, p, "http://" + p.Address(written)}
 	p.Await("Prometheus", func() bool {
@@ -132,13 +132,13 @@ func startPrometheus(t *testing.T, p *manual.Page) prometheus {
 // count is the number of series that a query gives.
 func (p prometheus) count(query string) int {
 	resp, err := http.PostForm(p.url+"/api/v1/query", url.Values{"query": {query}})
-	must(p.t, err)
+	testenv.Must(p.t, err)
 	defer resp.Body.Close()
 	var response struct {
 		Error string
 		Data  struct{ Result []any }
 	}
-	must(p.t, json.NewDecoder(resp.Body).Decode(&response))
+	testenv.Must(p.t, json.NewDecoder(resp.Body).Decode(&response))
 	if response.Error != "" {
 		p.t.Fatalf("%s: %s", query, response.Error)
 	}

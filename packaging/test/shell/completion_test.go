@@ -21,21 +21,14 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestCompletion(t *testing.T) {
 	testenv.RequireAll(t)
 	binary, err := testenv.Broker(t.TempDir())
-	must(t, err)
+	testenv.Must(t, err)
 	t.Setenv("HOLDFAST_BIN", binary)
 	broker := holdfasttest.Start(t)
 	response, err := http.PostForm(broker.URL, url.Values{"Action": {"CreateQueue"}, "QueueName": {"orders"}})
-	must(t, err)
+	testenv.Must(t, err)
 	response.Body.Close()
 	noNode := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
 	defer noNode.Close()
@@ -59,8 +52,8 @@ func TestCompletion(t *testing.T) {
 			}
 			home := t.TempDir()
 			t.Chdir(home)
-			must(t, os.Symlink(binary, "holdfast"))
-			must(t, os.WriteFile("ordinary.yaml", nil, 0o600))
+			testenv.Must(t, os.Symlink(binary, "holdfast"))
+			testenv.Must(t, os.WriteFile("ordinary.yaml", nil, 0o600))
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
 			args, keys := complete(shell, lines)
@@ -70,7 +63,7 @@ func TestCompletion(t *testing.T) {
 				"HOLDFAST_ADMIN=" + broker.AdminURL, "HOLDFAST_COMPLETE_TIMEOUT=1m",
 			}
 			keyboard, err := command.StdinPipe() // stays open, as a terminal does
-			must(t, err)
+			testenv.Must(t, err)
 			fmt.Fprint(keyboard, keys)
 			screen, err := command.CombinedOutput()
 			text, _ := os.ReadFile("completed")

@@ -10,6 +10,7 @@ import (
 	"holdfast.internal/httpapi"
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )
@@ -114,7 +115,7 @@ func TestChangesOfAlarmsAreAudited(t *testing.T) {
 	f.expect("TagResource", `{"ResourceARN":"`+alarmPrefix+`a","Tags":[]}`, "")
 	f.expect("DeleteAlarms", `{"AlarmNames":["b","a"]}`, "")
 	f.send("PutMetricAlarm", []byte("not CBOR"))
-	must(t, log.Close(t.Context()))
+	testenv.Must(t, log.Close(t.Context()))
 	for _, want := range []string{`"PutMetricAlarm".*"alarmActions":\["` + topicPrefix + `t"\].*"threshold":"2.5"`, `"TagResource"`, `"DeleteAlarms"`} {
 		if !regexp.MustCompile(`"eventName":` + want + `.*"resources":.*` + alarmPrefix + `a"`).Match(trail.Bytes()) {
 			t.Errorf("got no event with %s in\n%s", want, &trail)

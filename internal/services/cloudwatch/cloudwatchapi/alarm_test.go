@@ -16,6 +16,7 @@ import (
 	"holdfast.internal/internal/pure/metricdata"
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/services/cloudwatch"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"
@@ -49,7 +50,7 @@ type alarmResponse struct {
 
 func (f *fixture) describe(action, input string) (r alarmResponse) {
 	f.t.Helper()
-	must(f.t, json.Unmarshal([]byte(f.expect(action, input, "").json), &r))
+	testenv.Must(f.t, json.Unmarshal([]byte(f.expect(action, input, "").json), &r))
 	return r
 }
 
@@ -90,7 +91,7 @@ func (f *fixture) notifications() (messages []sns.Message) {
 	var all []sqs.Received
 	for more := true; more; {
 		o, err := f.node.Do(f.t.Context(), sqs.ReceiveMessage{Queue: sqs.QueueKey{Account: account, Name: "t"}, MaxMessages: 10, VisibilityTimeout: 12 * time.Hour})
-		must(f.t, cmp.Or(err, o.Err))
+		testenv.Must(f.t, cmp.Or(err, o.Err))
 		received := o.Result.(sqs.ReceiveMessageResult).Messages
 		all, more = append(all, received...), len(received) > 0
 	}
@@ -99,9 +100,9 @@ func (f *fixture) notifications() (messages []sns.Message) {
 		var fetch raftfsm.Fetch
 		f.node.View(func(v raftfsm.View) { fetch, _ = v.Body(received.Body, sqs.Copy{}) })
 		record, err := fetch()
-		must(f.t, err)
+		testenv.Must(f.t, err)
 		stored, err := sns.ParseStored(record)
-		must(f.t, err)
+		testenv.Must(f.t, err)
 		messages = append(messages, stored.Message)
 	}
 	return messages
@@ -299,7 +300,7 @@ func TestConcurrentStateChangesNameTheRightOldState(t *testing.T) {
 	state := "INSUFFICIENT_DATA"
 	for _, message := range f.notifications() {
 		var change struct{ OldStateValue, NewStateValue string }
-		must(t, json.Unmarshal(message.Text, &change))
+		testenv.Must(t, json.Unmarshal(message.Text, &change))
 		if change.OldStateValue != state {
 			t.Errorf("got %+v after %s", change, state)
 		}

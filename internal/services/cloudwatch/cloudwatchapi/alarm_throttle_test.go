@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestAlarmNotifiesWhileSendsAreThrottled(t *testing.T) {
@@ -25,7 +26,7 @@ func TestAlarmNotifiesWhileSendsAreThrottled(t *testing.T) {
 			f := start(t, configure)
 			f.subscribeQueue()
 			f.expect("PutMetricAlarm", input("GreaterThanThreshold"), "")
-			must(t, f.node.Close())
+			testenv.Must(t, f.node.Close())
 
 			runtime.GC() // a node measures the heap as of the last collection
 			f = start(t, configure, exhaust)

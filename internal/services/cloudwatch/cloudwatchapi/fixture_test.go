@@ -27,6 +27,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )
@@ -56,13 +57,6 @@ type fixture struct {
 	do       func(*http.Request) (*http.Response, error)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func start(t *testing.T, options ...func(*cluster.Config)) *fixture {
 	t.Helper()
 	return startWith(t, services.All(), options...)
@@ -76,7 +70,7 @@ func startWith(t *testing.T, list services.List, options ...func(*cluster.Config
 		option(&c)
 	}
 	node, err := list.StartNode(t.Context(), c)
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { node.Close() })
 	return serve(t, node, httpapi.Config{RootKey: rootKey})
 }
@@ -85,9 +79,9 @@ func startWith(t *testing.T, list services.List, options ...func(*cluster.Config
 func serve(t *testing.T, node *cluster.Node, c httpapi.Config) *fixture {
 	t.Helper()
 	port, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	testenv.Must(t, err)
 	api, err := services.All().NewAPI(node, c)
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(api.Abort)
 	go api.Serve(port)
 	return &fixture{t, node, "http://" + port.Addr().String(), rootKey, jsonProtocol, http.DefaultClient.Do}
@@ -110,7 +104,7 @@ func (f *fixture) apply(commands ...raftfsm.Command) {
 	f.t.Helper()
 	for _, c := range commands {
 		outcome, err := f.node.Do(f.t.Context(), c)
-		must(f.t, cmp.Or(err, outcome.Err))
+		testenv.Must(f.t, cmp.Or(err, outcome.Err))
 	}
 }
 
@@ -170,7 +164,7 @@ func (f *fixture) encode(action, input string) []byte {
 	switch f.protocol {
 	case cborProtocol:
 		body, err := cbor.Marshal(document)
-		must(f.t, err)
+		testenv.Must(f.t, err)
 		return body
 	case queryProtocol:
 		form := url.Values{"Action": {action}, "Version": {"2010-08-01"}}
@@ -211,19 +205,19 @@ func (f *fixture) send(action string, body []byte, header ...string) response {
 func (f *fixture) post(service, path string, body []byte, header ...string) response {
 	f.t.Helper()
 	r, err := http.NewRequestWithContext(f.t.Context(), http.MethodPost, f.url+path, bytes.NewReader(body))
-	must(f.t, err)
+	testenv.Must(f.t, err)
 	for pair := range slices.Chunk(header, 2) {
 		r.Header.Set(pair[0], pair[1])
 	}
 	if f.key.ID != "" {
 		credentials, hash := aws.Credentials{AccessKeyID: f.key.ID, SecretAccessKey: f.key.Secret}, fmt.Sprintf("%x", sha256.Sum256(body))
-		must(f.t, v4.NewSigner().SignHTTP(f.t.Context(), credentials, r, hash, service, "us-east-1", time.Now()))
+		testenv.Must(f.t, v4.NewSigner().SignHTTP(f.t.Context(), credentials, r, hash, service, "us-east-1", time.Now()))
 	}
 	got, err := f.do(r)
-	must(f.t, err)
+	testenv.Must(f.t, err)
 	defer got.Body.Close()
 	body, err = io.ReadAll(got.Body)
-	must(f.t, err)
+	testenv.Must(f.t, err)
 	return response{status: got.StatusCode, header: got.Header, body: body}
 }
 
@@ -232,13 +226,13 @@ func (f *fixture) decode(body []byte) (document map[string]any) {
 	switch {
 	case len(body) == 0:
 	case f.protocol == jsonProtocol:
-		must(f.t, json.Unmarshal(body, &document))
+		testenv.Must(f.t, json.Unmarshal(body, &document))
 	case f.protocol == cborProtocol:
 		mode, _ := cbor.DecOptions{DefaultMapType: reflect.TypeOf(document)}.DecMode()
-		must(f.t, mode.Unmarshal(body, &document))
+		testenv.Must(f.t, mode.Unmarshal(body, &document))
 	default:
 		var root element
-		must(f.t, xml.Unmarshal(body, &root))
+		testenv.Must(f.t, xml.Unmarshal(body, &root))
 		document = root.value().(map[string]any)
 	}
 	return document
@@ -246,7 +240,7 @@ func (f *fixture) decode(body []byte) (document map[string]any) {
 
 func (f *fixture) parseJSON(text string) (document any) {
 	f.t.Helper()
-	must(f.t, json.Unmarshal([]byte(text), &document))
+	testenv.Must(f.t, json.Unmarshal([]byte(text), &document))
 	return document
 }
 
@@ -254,7 +248,7 @@ func (f *fixture) formatJSON(document any) string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
-	must(f.t, encoder.Encode(document))
+	testenv.Must(f.t, encoder.Encode(document))
 	return strings.TrimSpace(text.String())
 }
 

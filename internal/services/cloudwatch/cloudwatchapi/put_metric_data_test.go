@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )
@@ -159,9 +160,9 @@ func TestCustomMetricsSurviveRestartsWithoutCountingTwice(t *testing.T) {
 		f.expectStored("m", fmt.Sprint("None ", i, i, 1, 1))
 		if i == 2 { // later starts do not replay the first two
 			_, snapshot, err := f.node.OpenSnapshot(t.Context())
-			must(t, err)
-			must(t, snapshot.Close())
+			testenv.Must(t, err)
+			testenv.Must(t, snapshot.Close())
 		}
-		must(t, f.node.Close())
+		testenv.Must(t, f.node.Close())
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/internal/services"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 )
 
@@ -19,10 +20,10 @@ func startInBubble(t *testing.T) *fixture {
 	c := cluster.Config{InMemory: store.NewInMemory(), Ephemeral: true, Memory: 1 << 40, Seed: raftfsm.DefaultSettings()}
 	c.Seed.Account = account
 	node, err := services.All().StartNode(t.Context(), c)
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(func() { node.Close() })
 	api, err := services.All().NewAPI(node, httpapi.Config{})
-	must(t, err)
+	testenv.Must(t, err)
 	t.Cleanup(api.Abort)
 	const url = "http://holdfast.invalid"
 	return &fixture{t: t, node: node, url: url, protocol: jsonProtocol, do: func(r *http.Request) (*http.Response, error) {

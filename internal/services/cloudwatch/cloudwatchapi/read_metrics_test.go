@@ -12,6 +12,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )
@@ -69,7 +70,7 @@ type dataResponse struct {
 
 func (f *fixture) getMetricData(input string) (got dataResponse) {
 	f.t.Helper()
-	must(f.t, json.Unmarshal([]byte(f.expect("GetMetricData", input, "").json), &got))
+	testenv.Must(f.t, json.Unmarshal([]byte(f.expect("GetMetricData", input, "").json), &got))
 	return got
 }
 
@@ -227,8 +228,8 @@ func TestListMetrics(t *testing.T) {
 			OwningAccounts []any
 			NextToken      string
 		}
-		must(f.t, json.Unmarshal([]byte(f.expect(action, `{"MetricName":"Many"}`, "").json), &first))
-		must(f.t, json.Unmarshal([]byte(f.expect(action, `{"MetricName":"Many","IncludeLinkedAccounts":true,"NextToken":"`+first.NextToken+`"}`, "").json), &second))
+		testenv.Must(f.t, json.Unmarshal([]byte(f.expect(action, `{"MetricName":"Many"}`, "").json), &first))
+		testenv.Must(f.t, json.Unmarshal([]byte(f.expect(action, `{"MetricName":"Many","IncludeLinkedAccounts":true,"NextToken":"`+first.NextToken+`"}`, "").json), &second))
 		if len(first.Metrics) != 500 || len(second.Metrics) != 1 || len(second.OwningAccounts) != 1 || second.NextToken != "" {
 			f.t.Errorf("got %d metrics, and then %+v", len(first.Metrics), second)
 		}

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -35,7 +36,7 @@ func TestFullBusDeliversOnceToEachTargetInBoundedEntries(t *testing.T) {
 		m.must(patternRule(ruleKey(fmt.Sprint(i))))
 		m.must(toQueues(ruleKey(fmt.Sprint(i)), queues...))
 	}
-	must(t, m.publish(defaultBus).Err)
+	testenv.Must(t, m.publish(defaultBus).Err)
 	for before := uint64(0); ; m.must(raftfsm.Tick{}) {
 		stats := m.stats(defaultBus)
 		if n := stats.Delivered - before; n == 0 || n > sns.MaxSteps {

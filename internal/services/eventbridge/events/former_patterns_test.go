@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -38,7 +39,7 @@ func TestEventIsMatchedAgainstTheRuleAsItWasWhenAccepted(t *testing.T) {
 		{16, events.SetRuleState{RuleKey: rule.RuleKey, State: events.Disabled}},
 	} {
 		for range step.events {
-			must(t, m.publish(defaultBus).Err)
+			testenv.Must(t, m.publish(defaultBus).Err)
 		}
 		m.must(step.change)
 		m = m.restored(m.snapshot())

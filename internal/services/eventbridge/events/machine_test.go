@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -36,17 +37,10 @@ type machine struct {
 	log [][]byte
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func emptyMachine(t *testing.T, service *fsm.Service) *machine {
 	t.Helper()
 	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, service)
-	must(t, err)
+	testenv.Must(t, err)
 	m := &machine{Machine: registry.NewMachine(wal.NewBodies(), nil), t: t, now: 1_700_000_000_000}
 	if service == events.Service {
 		m.WithoutRecovery()
@@ -80,7 +74,7 @@ func (m *machine) apply(entry []byte) raftfsm.Outcome {
 func (m *machine) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 	m.t.Helper()
 	encoded, err := m.Services().AppendCommand(nil, c, bodies)
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	return m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded))
 }
 
@@ -139,7 +133,7 @@ func (m *machine) createQueue(name string) {
 func (m *machine) wantMessages(queue string, want int) {
 	m.t.Helper()
 	outcome, err := m.Read(m.now, sqs.GetQueueAttributes{Queue: sqs.QueueKey{Account: own, Name: queue}})
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	if got := outcome.Result.(sqs.GetQueueAttributesResult).Visible; got != want {
 		m.t.Fatalf("queue %s: got %d messages, want %d", queue, got, want)
 	}

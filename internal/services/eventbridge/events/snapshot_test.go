@@ -19,6 +19,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
@@ -51,9 +52,9 @@ func everyField(m *machine) {
 	m.must(events.UpdateBus{BusKey: fullBus.BusKey, Config: events.BusConfig{KMSKey: "key"}, KeepDescription: true, KeepDeadLetter: true, KeepLog: true})
 	m.must(fullRule)
 	m.must(events.PutTargets{RuleKey: fullRule.RuleKey, Targets: []events.TargetConfig{fullTarget}})
-	must(m.t, m.fire(m.firings(timer.Deliver)))
+	testenv.Must(m.t, m.fire(m.firings(timer.Deliver)))
 	m.now += minute
-	must(m.t, m.fire(m.firings(timer.Invalid)))
+	testenv.Must(m.t, m.fire(m.firings(timer.Invalid)))
 }
 
 func TestSnapshotRestoresEveryField(t *testing.T) {
@@ -91,7 +92,7 @@ func (*sink) Close() error                  { return nil }
 
 func (m *machine) snapshot() raft.FSMSnapshot {
 	snapshot, err := m.Snapshot()
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	return snapshot
 }
 
@@ -99,8 +100,8 @@ func (m *machine) restored(snapshot raft.FSMSnapshot) *machine {
 	m.t.Helper()
 	defer snapshot.Release()
 	restored, s := emptyMachine(m.t, events.Service), new(sink)
-	must(m.t, snapshot.Persist(s))
-	must(m.t, restored.Restore(io.NopCloser(&s.data)))
+	testenv.Must(m.t, snapshot.Persist(s))
+	testenv.Must(m.t, restored.Restore(io.NopCloser(&s.data)))
 	return restored
 }
 
@@ -152,7 +153,7 @@ func (m *machine) applyRandomCommand(random *rand.Rand) {
 	case n%2 == 0:
 		m.publish(bus)
 	default:
-		must(m.t, m.fire(m.firings(timer.Action(random.IntN(3)))))
+		testenv.Must(m.t, m.fire(m.firings(timer.Action(random.IntN(3)))))
 	}
 }
 
@@ -195,14 +196,14 @@ func TestReplayRecordedLog(t *testing.T) {
 		for _, entry := range everyCommand(t) {
 			text += m.replay(entry)
 		}
-		must(t, os.WriteFile(file, []byte(text), 0o600))
+		testenv.Must(t, os.WriteFile(file, []byte(text), 0o600))
 	}
 	recorded, err := os.ReadFile(file)
-	must(t, err)
+	testenv.Must(t, err)
 	m := emptyMachine(t, events.Service)
 	for want := range strings.Lines(string(recorded)) {
 		entry, err := hex.DecodeString(strings.Fields(want)[0])
-		must(t, err)
+		testenv.Must(t, err)
 		if got := m.replay(entry); got != want {
 			t.Fatalf("line %d: got\n%swant\n%s", len(m.log), got, want)
 		}

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -37,7 +38,7 @@ func timerLifecycle(m *machine) {
 	m.now += minute
 	m.must(toQueues(key, "q"))
 	m.wantTimer(m.now)
-	must(m.t, m.fire(m.firings(timer.Deliver)))
+	testenv.Must(m.t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 1)
 
 	due := m.now + minute
@@ -56,10 +57,10 @@ func timerLifecycle(m *machine) {
 	m.must(events.SetRuleState{RuleKey: key, State: events.Enabled})
 	m.now++ // an occurrence may have fired in the millisecond of the change
 	m.wantTimer(m.now)
-	must(m.t, m.fire(m.firings(timer.Invalid)))
+	testenv.Must(m.t, m.fire(m.firings(timer.Invalid)))
 	m.wantTimer(m.now + 1000)
 	m.now += 1000
-	must(m.t, m.fire(m.firings(timer.Reschedule)))
+	testenv.Must(m.t, m.fire(m.firings(timer.Reschedule)))
 	m.wantTimer(m.now + minute)
 	m.wantMessages("q", 1)
 }
@@ -86,7 +87,7 @@ func TestStaleFiringDoesNothing(t *testing.T) {
 			for _, c := range changes {
 				m.must(c)
 			}
-			must(t, m.fire(stale))
+			testenv.Must(t, m.fire(stale))
 			m.wantMessages("q", 0)
 		})
 	}
@@ -96,15 +97,15 @@ func TestOccurrenceFiresOnceAndNeverEarly(t *testing.T) {
 	m := newMachine(t)
 	m.schedule("r", "q")
 	first := m.firings(timer.Deliver)
-	must(t, m.fire(first))
+	testenv.Must(t, m.fire(first))
 	m.now += minute
 	second := m.firings(timer.Deliver)
 	m.now--
-	must(t, m.fire(second))
+	testenv.Must(t, m.fire(second))
 	m.now++
-	must(t, m.fire(first))
+	testenv.Must(t, m.fire(first))
 	m.wantMessages("q", 1)
-	must(t, m.fire(second))
+	testenv.Must(t, m.fire(second))
 	m.wantMessages("q", 2)
 }
 
@@ -114,19 +115,19 @@ func TestFullQueuePostponesOnlyItsRule(t *testing.T) {
 	m.createQueue("sibling")
 	m.must(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: own, Quotas: iam.StorageQuotas{QueueMessages: 1}}}})
 	m.must(toQueues(m.schedule("a", "full"), "sibling"))
-	must(t, m.fire(m.firings(timer.Deliver)))
+	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.must(sqs.PurgeQueue{Queue: sqs.QueueKey{Account: own, Name: "sibling"}})
 
 	m.now += minute
 	m.schedule("b", "q")
-	must(t, m.fire(m.firings(timer.Deliver)))
+	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 1)
 	m.wantMessages("sibling", 0)
 	m.wantTimer(m.now + 1000)
 
 	m.now += 1000
 	m.must(sqs.PurgeQueue{Queue: sqs.QueueKey{Account: own, Name: "full"}})
-	must(t, m.fire(m.firings(timer.Deliver)))
+	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("full", 1)
 	m.wantMessages("sibling", 1)
 }
@@ -144,7 +145,7 @@ func TestExpensiveTransformationsEndABatchEarly(t *testing.T) {
 	}
 	entries := 0
 	for c := m.firings(timer.Deliver); len(c.Firings) > 0; c = m.firings(timer.Deliver) {
-		must(t, m.fire(c))
+		testenv.Must(t, m.fire(c))
 		entries++
 	}
 	if m.wantMessages("q", 256); entries == 1 {
@@ -178,7 +179,7 @@ func TestPanicInAFiringDisablesOnlyThatRule(t *testing.T) {
 	if err := m.fire(m.firings(timer.Deliver)); !errors.Is(err, service.PanicError) {
 		t.Fatalf("got %v, want %v", err, service.PanicError)
 	}
-	must(t, m.fire(m.firings(timer.Deliver)))
+	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 2)
 	if outcome, err := m.Read(m.now, events.GetRule{RuleKey: bad}); err != nil || outcome.Result.(events.Rule).Enabled() {
 		t.Fatalf("got %+v, %v; want a disabled rule", outcome.Result, err)
@@ -188,6 +189,6 @@ func TestPanicInAFiringDisablesOnlyThatRule(t *testing.T) {
 	m.must(toQueues(bad, "q"))
 	m.must(events.SetRuleState{RuleKey: bad, State: events.Enabled})
 	m.now++
-	must(t, m.fire(m.firings(timer.Deliver)))
+	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 3)
 }

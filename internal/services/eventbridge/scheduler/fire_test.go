@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 )
@@ -18,7 +19,7 @@ func TestEarliestTimeExcludesOccurrencesThatAreDone(t *testing.T) {
 	want := func(earliest, due clustertime.Time) {
 		t.Helper()
 		snapshot, err := m.Snapshot()
-		must(t, err)
+		testenv.Must(t, err)
 		for _, replica := range []*machine{m, m.restored(snapshot)} {
 			if got := slices.Collect(replica.state().DueTimers(start + 10*day))[0]; got.Earliest != start+earliest || got.Due != start+due {
 				t.Fatalf("got %d to %d, want %d to %d", got.Earliest-start, got.Due-start, earliest, due)

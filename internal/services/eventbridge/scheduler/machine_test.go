@@ -12,6 +12,7 @@ import (
 
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -29,17 +30,10 @@ type machine struct {
 	log [][]byte
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func emptyMachine(t *testing.T, bodies raftfsm.Bodies) *machine {
 	t.Helper()
 	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, Service)
-	must(t, err)
+	testenv.Must(t, err)
 	return &machine{Machine: registry.NewMachine(bodies, nil).WithoutRecovery(), t: t, now: 1_700_000_000_000}
 }
 
@@ -75,7 +69,7 @@ func (m *machine) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 		bodies = [][]byte{AppendDetails(nil, Details{ARN: put.ARN(m.Settings().ARNs())})}
 	}
 	encoded, err := m.Services().AppendCommand(nil, c, bodies)
-	must(m.t, err)
+	testenv.Must(m.t, err)
 	return m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded))
 }
 
@@ -220,8 +214,8 @@ func (m *machine) restored(snapshot raft.FSMSnapshot) *machine {
 	m.t.Helper()
 	defer snapshot.Release()
 	var sink memorySink
-	must(m.t, snapshot.Persist(&sink))
+	testenv.Must(m.t, snapshot.Persist(&sink))
 	other := emptyMachine(m.t, wal.NewBodies())
-	must(m.t, other.Restore(io.NopCloser(&sink.Buffer)))
+	testenv.Must(m.t, other.Restore(io.NopCloser(&sink.Buffer)))
 	return other
 }

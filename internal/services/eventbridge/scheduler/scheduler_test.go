@@ -8,6 +8,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
@@ -313,7 +314,7 @@ func TestGroupIsDeletedInBoundedSteps(t *testing.T) {
 	m.wantMessages(0)
 
 	snapshot, err := m.Snapshot()
-	must(t, err)
+	testenv.Must(t, err)
 	m = m.restored(snapshot)
 	for range 2 {
 		if at, ok := m.state().NextTick(); !ok || at > m.now {

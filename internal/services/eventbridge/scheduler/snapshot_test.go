@@ -47,10 +47,10 @@ func TestReplayRecordedLog(t *testing.T) {
 				text = append(text, line(replica, entry)...)
 			}
 		}
-		must(t, os.WriteFile(file, text, 0o600))
+		testenv.Must(t, os.WriteFile(file, text, 0o600))
 	}
 	text, err := os.ReadFile(file)
-	must(t, err)
+	testenv.Must(t, err)
 	var m *machine
 	for want := range strings.Lines(string(text)) {
 		if want == "\n" {
@@ -58,7 +58,7 @@ func TestReplayRecordedLog(t *testing.T) {
 			continue
 		}
 		entry, err := hex.DecodeString(strings.Fields(want)[0])
-		must(t, err)
+		testenv.Must(t, err)
 		if got := line(m, entry); got != want {
 			t.Fatalf("got\n%swant\n%s", got, want)
 		}
@@ -174,7 +174,7 @@ func TestSnapshotAndLaterEntriesEqualTheWholeLog(t *testing.T) {
 		r, m := rand.New(rand.NewPCG(seed, 0)), newMachine(t)
 		for range 20 {
 			snapshot, err := m.Snapshot()
-			must(t, err)
+			testenv.Must(t, err)
 			m.log = nil
 			for range 25 { // before the snapshot is written
 				m.randomStep(r)
@@ -199,18 +199,18 @@ func TestSnapshotAndLaterEntriesEqualTheWholeLog(t *testing.T) {
 func TestScheduleTakesAtMost400Bytes(t *testing.T) {
 	dir := t.TempDir()
 	segments, err := wal.OpenSegments(filepath.Join(dir, wal.SegmentDir), wal.SegmentOptions{Pause: func(time.Duration) {}})
-	must(t, err)
+	testenv.Must(t, err)
 	defer segments.Close()
 	snapshots, err := wal.OpenSnapshots(filepath.Join(dir, wal.SnapshotDir), wal.SnapshotOptions{Segments: segments, NoSync: true})
-	must(t, err)
+	testenv.Must(t, err)
 	m, r := emptyMachine(t, segments).bootstrap(), rand.New(rand.NewPCG(1, 0))
 	heapAfterSnapshot := func() int {
 		snapshot, err := m.Snapshot()
-		must(t, err)
+		testenv.Must(t, err)
 		sink, err := snapshots.Create(raft.SnapshotVersionMax, m.AppliedIndex(), 1, raft.Configuration{}, 0, nil)
-		must(t, err)
-		must(t, snapshot.Persist(sink))
-		must(t, sink.Close())
+		testenv.Must(t, err)
+		testenv.Must(t, snapshot.Persist(sink))
+		testenv.Must(t, sink.Close())
 		snapshot.Release()
 		m.log = nil
 		var stats runtime.MemStats

@@ -22,6 +22,7 @@ import (
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/timerworker"
 	"holdfast.internal/internal/testutil/testbroker"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 )
 
@@ -42,14 +43,7 @@ type fixture struct {
 	lowDisk  bool // from the next start of the node
 }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
-func utc(text string) time.Time { return must(time.Parse(time.DateTime, text)) }
+func utc(text string) time.Time { return testenv.Value(time.Parse(time.DateTime, text)) }
 
 func sleepUntil(text string) { time.Sleep(time.Until(utc(text))) }
 
@@ -60,7 +54,7 @@ type interceptor func(bodies [][]byte, propose func() error) error
 func withBroker(t *testing.T, from string, intercept interceptor, test func(*fixture)) {
 	synctest.Test(t, func(t *testing.T) {
 		sleepUntil(from)
-		b := must(testbroker.Start(intercepted(target.Scheduler, intercept), intercepted(target.Events, intercept)))
+		b := testenv.Value(testbroker.Start(intercepted(target.Scheduler, intercept), intercepted(target.Events, intercept)))
 		defer b.Close()
 		f := &fixture{Broker: b, t: t}
 		f.createQueue()
@@ -96,7 +90,7 @@ func withNode(t *testing.T, test func(*fixture)) {
 
 func (f *fixture) startNode() {
 	began := time.Now()
-	f.Broker = must(testbroker.StartNode(func(c *cluster.Config) {
+	f.Broker = testenv.Value(testbroker.StartNode(func(c *cluster.Config) {
 		c.InMemory, c.Ephemeral, c.DataDir, c.DiskReserve, c.Memory = nil, false, f.dataDir, 1, 1<<40
 		c.Elapsed = func() time.Duration { return time.Since(began) }
 		if f.lowDisk {
@@ -115,8 +109,8 @@ func (f *fixture) downUntil(text string) {
 }
 
 func (f *fixture) createQueue() {
-	must(f.SQS.CreateQueue(f.t.Context(), &sqs.CreateQueueInput{QueueName: aws.String(queueName)}))
-	f.queueARN = aws.String(must(f.SQS.GetQueueAttributes(f.t.Context(), &sqs.GetQueueAttributesInput{
+	testenv.Value(f.SQS.CreateQueue(f.t.Context(), &sqs.CreateQueueInput{QueueName: aws.String(queueName)}))
+	f.queueARN = aws.String(testenv.Value(f.SQS.GetQueueAttributes(f.t.Context(), &sqs.GetQueueAttributesInput{
 		QueueUrl: aws.String(queueName), AttributeNames: []sqstypes.QueueAttributeName{"QueueArn"},
 	})).Attributes["QueueArn"])
 }
@@ -129,11 +123,11 @@ func (f *fixture) createSchedule(name, expression string, change func(*scheduler
 	if change != nil {
 		change(in)
 	}
-	must(f.Scheduler.CreateSchedule(f.t.Context(), in))
+	testenv.Value(f.Scheduler.CreateSchedule(f.t.Context(), in))
 }
 
 func (f *fixture) updateSchedule(name, expression, input string, state schedulertypes.ScheduleState) {
-	must(f.Scheduler.UpdateSchedule(f.t.Context(), &scheduler.UpdateScheduleInput{
+	testenv.Value(f.Scheduler.UpdateSchedule(f.t.Context(), &scheduler.UpdateScheduleInput{
 		Name: &name, ScheduleExpression: &expression, FlexibleTimeWindow: &schedulertypes.FlexibleTimeWindow{Mode: "OFF"}, Target: f.target(input), State: state,
 	}))
 }
@@ -144,8 +138,8 @@ func (f *fixture) target(input string) *schedulertypes.Target {
 
 // putRule creates or updates a scheduled rule whose target is the queue. An input may be nil.
 func (f *fixture) putRule(name, expression string, input *string) {
-	must(f.Events.PutRule(f.t.Context(), &eventbridge.PutRuleInput{Name: &name, ScheduleExpression: &expression}))
-	must(f.Events.PutTargets(f.t.Context(), &eventbridge.PutTargetsInput{
+	testenv.Value(f.Events.PutRule(f.t.Context(), &eventbridge.PutRuleInput{Name: &name, ScheduleExpression: &expression}))
+	testenv.Value(f.Events.PutTargets(f.t.Context(), &eventbridge.PutTargetsInput{
 		Rule: &name, Targets: []eventtypes.Target{{Id: aws.String("queue"), Arn: f.queueARN, RoleArn: aws.String(role), Input: input}},
 	}))
 }
@@ -164,7 +158,7 @@ type message struct {
 // drain empties the queue, and returns its messages in the order in which they were sent.
 func (f *fixture) drain() (messages []message) {
 	for {
-		received := must(f.SQS.ReceiveMessage(f.t.Context(), &sqs.ReceiveMessageInput{
+		received := testenv.Value(f.SQS.ReceiveMessage(f.t.Context(), &sqs.ReceiveMessageInput{
 			QueueUrl: aws.String(queueName), MaxNumberOfMessages: 10, MessageSystemAttributeNames: []sqstypes.MessageSystemAttributeName{"SentTimestamp"},
 		})).Messages
 		if len(received) == 0 {
@@ -172,8 +166,8 @@ func (f *fixture) drain() (messages []message) {
 			return messages
 		}
 		for _, m := range received {
-			messages = append(messages, message{*m.Body, time.UnixMilli(must(strconv.ParseInt(m.Attributes["SentTimestamp"], 10, 64))).UTC()})
-			must(f.SQS.DeleteMessage(f.t.Context(), &sqs.DeleteMessageInput{QueueUrl: aws.String(queueName), ReceiptHandle: m.ReceiptHandle}))
+			messages = append(messages, message{*m.Body, time.UnixMilli(testenv.Value(strconv.ParseInt(m.Attributes["SentTimestamp"], 10, 64))).UTC()})
+			testenv.Value(f.SQS.DeleteMessage(f.t.Context(), &sqs.DeleteMessageInput{QueueUrl: aws.String(queueName), ReceiptHandle: m.ReceiptHandle}))
 		}
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/scheduler"
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 )
@@ -99,7 +100,7 @@ func TestOldDefinitionDoesNotFireAfterAChange(t *testing.T) {
 	const expression, later = "cron(10 0 * * ? *)", "cron(20 0 * * ? *)"
 	name := aws.String("timer")
 	deleteSchedule := func(f *fixture) {
-		must(f.Scheduler.DeleteSchedule(f.t.Context(), &awsscheduler.DeleteScheduleInput{Name: name}))
+		testenv.Value(f.Scheduler.DeleteSchedule(f.t.Context(), &awsscheduler.DeleteScheduleInput{Name: name}))
 	}
 	for _, c := range []struct {
 		kind, name string
@@ -116,10 +117,12 @@ func TestOldDefinitionDoesNotFireAfterAChange(t *testing.T) {
 		}, []string{"10 1"}},
 		{"rule", "new input", func(f *fixture) { f.putRule(*name, expression, aws.String("1")) }, []string{"10 1"}},
 		{"rule", "new time", func(f *fixture) { f.putRule(*name, later, aws.String("1")) }, []string{"20 1"}},
-		{"rule", "disabled", func(f *fixture) { must(f.Events.DisableRule(f.t.Context(), &eventbridge.DisableRuleInput{Name: name})) }, nil},
+		{"rule", "disabled", func(f *fixture) {
+			testenv.Value(f.Events.DisableRule(f.t.Context(), &eventbridge.DisableRuleInput{Name: name}))
+		}, nil},
 		{"rule", "deleted", func(f *fixture) {
-			must(f.Events.RemoveTargets(f.t.Context(), &eventbridge.RemoveTargetsInput{Rule: name, Ids: []string{"queue"}}))
-			must(f.Events.DeleteRule(f.t.Context(), &eventbridge.DeleteRuleInput{Name: name}))
+			testenv.Value(f.Events.RemoveTargets(f.t.Context(), &eventbridge.RemoveTargetsInput{Rule: name, Ids: []string{"queue"}}))
+			testenv.Value(f.Events.DeleteRule(f.t.Context(), &eventbridge.DeleteRuleInput{Name: name}))
 		}, nil},
 	} {
 		slowCommit := func(_ [][]byte, propose func() error) error {
@@ -219,7 +222,7 @@ func TestScheduleThatCannotFireDelaysNoOther(t *testing.T) {
 		withBroker(t, epoch, count, func(f *fixture) {
 			key := scheduler.Key{Group: scheduler.GroupKey{Account: f.Machine.Settings().Account, Name: scheduler.DefaultGroup}, Name: "broken"}
 			config := scheduler.Config{Timing: scheduler.Timing{Expression: "rate(1 minute)", Zone: c.zone}, Target: target.Spec{ARN: *f.queueARN}}
-			must(f.Machine.Execute(scheduler.PutSchedule{Key: key, Config: config, Enabled: true}, c.details))
+			testenv.Value(f.Machine.Execute(scheduler.PutSchedule{Key: key, Config: config, Enabled: true}, c.details))
 			f.createSchedule("healthy", "at(2000-01-01T00:10:00)", nil)
 			time.Sleep(time.Hour)
 			f.expectOccurrences("2000-01-01 00:10:00")
@@ -241,7 +244,7 @@ func TestManyPostponedSchedulesDelayNoOther(t *testing.T) {
 		group := scheduler.GroupKey{Account: f.Machine.Settings().Account, Name: scheduler.DefaultGroup}
 		config := scheduler.Config{Timing: scheduler.Timing{Expression: "rate(1 minute)"}, Target: target.Spec{ARN: *f.queueARN}}
 		for i := range 12 * timer.MaxBatch { // retrying all of them takes longer than their backoff
-			must(f.Machine.Execute(scheduler.PutSchedule{Key: scheduler.Key{Group: group, Name: fmt.Sprint(i)}, Config: config, Enabled: true}, []byte("damaged")))
+			testenv.Value(f.Machine.Execute(scheduler.PutSchedule{Key: scheduler.Key{Group: group, Name: fmt.Sprint(i)}, Config: config, Enabled: true}, []byte("damaged")))
 		}
 		f.createSchedule("first", "at(2000-01-01T00:00:06)", nil)
 		f.createSchedule("second", "at(2000-01-01T00:00:08)", nil)
@@ -284,17 +287,17 @@ func TestVariablesAreReplacedInEachOccurrence(t *testing.T) {
 func TestWaitingForCapacityProposesNoPayloads(t *testing.T) {
 	queue := func(f *fixture) *string { return f.queueARN }
 	topic := func(f *fixture) *string {
-		arn := must(f.SNS.CreateTopic(f.t.Context(), &sns.CreateTopicInput{Name: aws.String("t")})).TopicArn
-		must(f.SNS.Subscribe(f.t.Context(), &sns.SubscribeInput{
+		arn := testenv.Value(f.SNS.CreateTopic(f.t.Context(), &sns.CreateTopicInput{Name: aws.String("t")})).TopicArn
+		testenv.Value(f.SNS.Subscribe(f.t.Context(), &sns.SubscribeInput{
 			TopicArn: arn, Protocol: aws.String("sqs"), Endpoint: f.queueARN, Attributes: map[string]string{"RawMessageDelivery": "true"},
 		}))
 		return arn
 	}
 	bus := func(f *fixture) *string {
 		name := aws.String("bus")
-		arn := must(f.Events.CreateEventBus(f.t.Context(), &eventbridge.CreateEventBusInput{Name: name})).EventBusArn
-		must(f.Events.PutRule(f.t.Context(), &eventbridge.PutRuleInput{Name: name, EventBusName: name, EventPattern: aws.String(`{"source":["shop","aws.events"]}`)}))
-		must(f.Events.PutTargets(f.t.Context(), &eventbridge.PutTargetsInput{
+		arn := testenv.Value(f.Events.CreateEventBus(f.t.Context(), &eventbridge.CreateEventBusInput{Name: name})).EventBusArn
+		testenv.Value(f.Events.PutRule(f.t.Context(), &eventbridge.PutRuleInput{Name: name, EventBusName: name, EventPattern: aws.String(`{"source":["shop","aws.events"]}`)}))
+		testenv.Value(f.Events.PutTargets(f.t.Context(), &eventbridge.PutTargetsInput{
 			Rule: name, EventBusName: name, Targets: []eventtypes.Target{{Id: name, Arn: f.queueARN}},
 		}))
 		return arn
@@ -310,7 +313,7 @@ func TestWaitingForCapacityProposesNoPayloads(t *testing.T) {
 				withBroker(t, epoch, count, func(f *fixture) {
 					const expression = "cron(10,20 0 * * ? *)"
 					quota := iam.SetStorageQuotas{ID: f.Machine.Settings().Account, Quotas: iam.StorageQuotas{QueueMessages: 1}}
-					must(f.Machine.Execute(iam.Update{Changes: []iam.Change{quota}}))
+					testenv.Value(f.Machine.Execute(iam.Update{Changes: []iam.Change{quota}}))
 					f.queueARN = destination(f)
 					if kind == "rule" {
 						f.putRule("timer", expression, nil)
@@ -351,7 +354,7 @@ func TestOccurrenceFiresOnceIfZoneDataMovesIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withBroker(t, epoch, nil, func(f *fixture) {
 				key := scheduler.Key{Group: scheduler.GroupKey{Account: f.Machine.Settings().Account, Name: scheduler.DefaultGroup}, Name: "s"}
-				must(f.Machine.Execute(scheduler.PutSchedule{
+				testenv.Value(f.Machine.Execute(scheduler.PutSchedule{
 					Key: key, Config: scheduler.Config{Timing: scheduler.Timing{Expression: c.expression}, Target: target.Spec{ARN: *f.queueARN}},
 					Enabled: true, First: clustertime.Time(utc(c.planned).UnixMilli()),
 				}, scheduler.AppendDetails(nil, scheduler.Details{Input: scheduledInput})))

@@ -1,5 +1,0 @@
-//go:build !race
-
-package sns_test
-
-const raceEnabled = false

@@ -1,5 +1,0 @@
-//go:build !race
-
-package sqs_test
-
-const underRace = false
