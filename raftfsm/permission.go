@@ -73,10 +73,15 @@ func (v View) AllowsRule(policies *policy.Cache, now sns.Time, bus sns.TopicKey,
 // while they are enforced, as in AWS.
 func (s *state) maySend(policies *policy.Cache, now sns.Time, topic sns.TopicKey, rule string, queue sqs.QueueKey, text string) (allowed bool, steps int) {
 	if text == "" {
-		return s.settings.QueuePolicies == PoliciesOpen && s.settings.Access == PoliciesOpen, 0
+		return !s.settings.RequiresQueuePolicy(), 0
 	}
 	return policies.Allows(text, s.queues.HasLegacyPolicy(queue), policy.Delivery{
 		Partition: s.settings.Partition, Region: s.settings.Region,
 		Topic: topic, Rule: rule, Queue: queue, QueueTags: s.queues.Tags(queue), Now: now, Version: s.settings.Version,
 	})
+}
+
+// RequiresQueuePolicy reports whether a queue without a policy rejects the topics and rules of its own account, as in AWS.
+func (s Settings) RequiresQueuePolicy() bool {
+	return s.QueuePolicies == PoliciesEnforce || s.Access == PoliciesEnforce
 }

@@ -5,7 +5,6 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/arns"
-	"holdfast.internal/raftfsm"
 )
 
 // caller is who has sent a request: one of the four, or nobody.
@@ -58,7 +57,7 @@ func (s *server) describe(c caller) Caller {
 	settings := s.Node.Settings()
 	described := Caller{
 		Account: settings.Account, Operator: c.isOperator(), Region: settings.Region, Partition: settings.Partition,
-		QueuePoliciesEnforced: settings.Access == raftfsm.PoliciesEnforce || settings.QueuePolicies == raftfsm.PoliciesEnforce,
+		QueuePoliciesEnforced: settings.RequiresQueuePolicy(),
 	}
 	if c.user != nil {
 		described.Account, described.User = c.user.Account, c.user.Name
