@@ -15,6 +15,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/sigv4"
 )
@@ -55,11 +56,11 @@ func TestAdminCredentials(t *testing.T) {
 	command(t, 0, "export")
 	command(t, 0, "snapshot", "save", filepath.Join(directory, "backup"))
 	t.Chdir(directory)
-	writeFile(t, "token", token)
-	writeFile(t, "credentials", "; mine\r\n[ann]\r\n"+strings.ReplaceAll(key, "=", " = "))
-	writeFile(t, "config", "[profile too]\ns3 =\n  use_dualstack_endpoint = true\n"+key+"[profile sso]\nsso_session = work\n")
-	writeFile(t, "default", "[default]\n"+key)
-	writeFile(t, "broken", "[default\n")
+	clitest.WriteFile(t, "token", token)
+	clitest.WriteFile(t, "credentials", "; mine\r\n[ann]\r\n"+strings.ReplaceAll(key, "=", " = "))
+	clitest.WriteFile(t, "config", "[profile too]\ns3 =\n  use_dualstack_endpoint = true\n"+key+"[profile sso]\nsso_session = work\n")
+	clitest.WriteFile(t, "default", "[default]\n"+key)
+	clitest.WriteFile(t, "broken", "[default\n")
 	t.Setenv("HOLDFAST_ROOT_ACCESS_KEY", "")
 	for _, test := range []struct{ name, variables, refusal string }{
 		{"key", key, ""},

@@ -16,6 +16,7 @@ import (
 
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // deadAdmin returns the URL of an admin port that has stopped. Its loopback port is not one that
@@ -43,12 +44,12 @@ func TestCommandsSkipADeadAdminAddress(t *testing.T) {
 		"console":                    s.Admin + "/console/",
 		"snapshot save " + filepath.Join(t.TempDir(), "backup"): "saved",
 	} {
-		expectMentions(t, command(t, 0, append(strings.Fields(line), "--admin", list)...), want)
+		testenv.Contains(t, command(t, 0, append(strings.Fields(line), "--admin", list)...), want)
 	}
 	if got := command(t, cmdutil.ExitNo, "doctor", "--admin", list); !strings.Contains(got, "no-dead-letter-queue") || strings.Contains(got, deadAdmin()+" ") {
 		t.Errorf("doctor: got %q, want findings with commands for the node that responded", got)
 	}
-	expectMentions(t, command(t, cmdutil.ExitNo, "queue", "list", "--admin", deadAdmin()+",127.0.0.1:2"), "127.0.0.1:1: ", "127.0.0.1:2: ")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "queue", "list", "--admin", deadAdmin()+",127.0.0.1:2"), "127.0.0.1:1: ", "127.0.0.1:2: ")
 
 	ctx := withAdmins(t, deadAdmin(), s.Admin)
 	clients, err := adminclient.AWSClients(&cmdutil.Console{Ctx: ctx}, list, "")
@@ -64,7 +65,7 @@ func TestDrainUsesOnlyTheFirstAddress(t *testing.T) {
 	t.Parallel()
 	second := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("second node got %s", r.URL) }))
 	defer second.Close()
-	expectMentions(t, command(t, cmdutil.ExitNo, "drain", "--admin", deadAdmin()+","+second.URL), "connection refused")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "drain", "--admin", deadAdmin()+","+second.URL), "connection refused")
 }
 
 func TestEveryClusterWideCommandFailsOver(t *testing.T) {
@@ -116,5 +117,5 @@ func TestFailoverKeepsRouteAndBodyAndSignsAgain(t *testing.T) {
 	t.Setenv("AWS_SECRET_ACCESS_KEY", testRootSecret)
 	s := serve(t, t.TempDir(), rootKeyArgs(t, "root", testRootSecret)...)
 	command(t, 0, "settings", "set", "purge-wait", "7s", "--admin", deadAdmin()+"/behind/a/proxy,"+s.Admin)
-	expectMentions(t, command(t, 0, "settings", "get", "purge-wait", "--admin", s.Admin), "7s")
+	testenv.Contains(t, command(t, 0, "settings", "get", "purge-wait", "--admin", s.Admin), "7s")
 }

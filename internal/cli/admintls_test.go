@@ -13,8 +13,10 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/servecmd"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // adminTLSFlags issues a certificate for n1 and hosts, and makes the CLI trust its CA.
@@ -33,7 +35,7 @@ func TestCommandsUseAdminTLS(t *testing.T) {
 		t.Fatalf("got admin port %s and API %s, want TLS only on the first", s.Admin, s.API)
 	}
 	resources := filepath.Join(dir, "resources.yaml")
-	writeFile(t, resources, "queues: {orders: {}}")
+	clitest.WriteFile(t, resources, "queues: {orders: {}}")
 	list := "https://127.0.0.1:1," + s.Admin
 	for _, tt := range []struct{ line, admin, want string }{
 		{"apply " + resources, list, "orders"},
@@ -45,7 +47,7 @@ func TestCommandsUseAdminTLS(t *testing.T) {
 		{"status", s.Admin, "holdfast doctor --admin " + cmdutil.ShellQuote(s.Admin)},
 		{"status --json", s.Admin, `"certificates":[{"name":"admin"`},
 	} {
-		expectMentions(t, command(t, 0, append(strings.Fields(tt.line), "--admin", tt.admin)...), tt.want)
+		testenv.Contains(t, command(t, 0, append(strings.Fields(tt.line), "--admin", tt.admin)...), tt.want)
 	}
 }
 
@@ -61,16 +63,16 @@ func TestAdminTLSMistakesAreExplained(t *testing.T) {
 			return command(t, cmdutil.ExitNo, append(strings.Fields(line), "--admin", address)...)
 		}
 		t.Setenv("AWS_CA_BUNDLE", filepath.Join(dir, "ca.pem"))
-		expectMentions(t, try(strings.TrimPrefix(secure.Admin, "https://")), "https://", "requires TLS")
-		expectMentions(t, try(strings.Replace(plain.Admin, "http:", "https:", 1)), "http://", "--admin-tls-cert")
+		testenv.Contains(t, try(strings.TrimPrefix(secure.Admin, "https://")), "https://", "requires TLS")
+		testenv.Contains(t, try(strings.Replace(plain.Admin, "http:", "https:", 1)), "http://", "--admin-tls-cert")
 		t.Setenv("AWS_CA_BUNDLE", "")
-		expectMentions(t, try(secure.Admin), "AWS_CA_BUNDLE")
+		testenv.Contains(t, try(secure.Admin), "AWS_CA_BUNDLE")
 	}
 
 	data := filepath.Join(dir, "data")
 	start := []string{"serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", flags[0], flags[1]}
-	expectMentions(t, command(t, cmdutil.ExitUsage, start...), "must be set together")
-	expectMentions(t, command(t, cmdutil.ExitNo, append(start, flags[2], filepath.Join(dir, "ca-key.pem"))...), "does not match")
+	testenv.Contains(t, command(t, cmdutil.ExitUsage, start...), "must be set together")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, append(start, flags[2], filepath.Join(dir, "ca-key.pem"))...), "does not match")
 	if _, err := os.Stat(data); !os.IsNotExist(err) {
 		t.Errorf("the data directory was touched: %v", err)
 	}
@@ -84,10 +86,10 @@ func TestRedirectFromHTTPSToHTTPIsNotFollowed(t *testing.T) {
 	proxy := httptest.NewTLSServer(http.RedirectHandler(plain.URL, http.StatusTemporaryRedirect))
 	defer proxy.Close()
 	bundle := filepath.Join(t.TempDir(), "ca.pem")
-	writeFile(t, bundle, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw})))
+	clitest.WriteFile(t, bundle, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw})))
 	t.Setenv("AWS_CA_BUNDLE", bundle)
 	t.Setenv(adminclient.TokenVariable, "secret")
-	expectMentions(t, command(t, cmdutil.ExitNo, "token", "list", "--admin", proxy.URL), "redirect from HTTPS")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "token", "list", "--admin", proxy.URL), "redirect from HTTPS")
 }
 
 func TestAdminCertificateIsReloaded(t *testing.T) {
@@ -108,8 +110,8 @@ func TestAdminCertificateIsReloaded(t *testing.T) {
 		}
 	}
 
-	writeFile(t, certFile, "no certificate")
-	hangUp(t)
+	clitest.WriteFile(t, certFile, "no certificate")
+	clitest.HangUp(t)
 	waitForLog(t, s, `"msg":"certificate reload failed; keeping the previous certificate","certificate":"admin"`)
 	expectSerial(1)
 
@@ -117,7 +119,7 @@ func TestAdminCertificateIsReloaded(t *testing.T) {
 	waitForLog(t, s, `"msg":"certificate reloaded","certificate":"admin"`)
 	expectSerial(2)
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
-	expectMentions(t, get(t, client, s.Admin+"/metrics", http.StatusOK), `holdfast_certificate_not_after_seconds{certificate="admin"}`)
+	testenv.Contains(t, get(t, client, s.Admin+"/metrics", http.StatusOK), `holdfast_certificate_not_after_seconds{certificate="admin"}`)
 }
 
 func TestUnfinishedHandshakesCountAgainstTheConnectionLimit(t *testing.T) {
@@ -138,7 +140,7 @@ func TestUnfinishedHandshakesCountAgainstTheConnectionLimit(t *testing.T) {
 func TestConsoleCookieIsSecureOverTLS(t *testing.T) {
 	dir := t.TempDir()
 	const secret = "the-secret-of-the-root"
-	writeFile(t, filepath.Join(dir, "root.secret"), secret)
+	clitest.WriteFile(t, filepath.Join(dir, "root.secret"), secret)
 	s := serve(t, t.TempDir(), append(adminTLSFlags(t, dir, "127.0.0.1,n1.example"),
 		"--admin-auth", "always", "--root-access-key", "root", "--root-secret-key-file", filepath.Join(dir, "root.secret"))...)
 	form := url.Values{"key": {"root"}, "secret": {secret}}.Encode()

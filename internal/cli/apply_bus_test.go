@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
+
+	"holdfast.internal/internal/cli/clitest"
 )
 
 const busFile = `queues: {reports: {}}
@@ -20,7 +22,7 @@ scheduleGroups:
 `
 
 func TestNodeCreatesItsBusesAndSchedules(t *testing.T) {
-	setAWSKey(t, testRootSecret)
+	clitest.SetAWSKey(t, testRootSecret)
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")
 	s := serve(t, t.TempDir(), append(rootKeyArgs(t, "root", testRootSecret), "--resources", resourcesFile(t, busFile))...)
 	s.expectApply(busFile, "0 created, 0 updated, 5 unchanged\n")

@@ -16,6 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/httpapi/awsclient"
 	"holdfast.internal/internal/resources"
@@ -32,7 +33,7 @@ topics:
 func resourcesFile(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "resources.yaml")
-	writeFile(t, path, text)
+	clitest.WriteFile(t, path, text)
 	return path
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
 	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/httpapi/awsclient"
 )
@@ -28,8 +29,8 @@ func serveWithUser(t *testing.T, flags ...string) (s *served, auditFile string, 
 	auditFile = filepath.Join(directory, "audit.log")
 	t.Setenv("HOLDFAST_ROOT_ACCESS_KEY", strings.TrimSpace(command(t, 0, "key", "generate", "--secret-file", secret)))
 	t.Setenv("HOLDFAST_ROOT_SECRET_KEY_FILE", secret)
-	writeFile(t, filepath.Join(directory, "secret"), "the secret of app\n")
-	writeFile(t, identities, `{"accounts":[{"id":"000000000000",
+	clitest.WriteFile(t, filepath.Join(directory, "secret"), "the secret of app\n")
+	clitest.WriteFile(t, identities, `{"accounts":[{"id":"000000000000",
 "policies":{"send":{"Statement":{"Effect":"Allow","Action":"sqs:SendMessage","Resource":"arn:aws:sqs:*:*:orders",
   "Condition":{"IpAddress":{"aws:SourceIp":"127.0.0.0/8"},"Bool":{"aws:SecureTransport":"false"}}}}},
 "users":[{"name":"app","attach":["send"],"keys":[{"id":"app","secret_file":"secret"}]}]}]}`)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -52,7 +53,7 @@ func TestCertReplacesNothing(t *testing.T) {
 	if !before.Equal(certificate(t, filepath.Join(dir, "ca.pem"))) {
 		t.Error("ca.pem: got another certificate, want the first")
 	}
-	writeFile(t, filepath.Join(dir, "n1.pem"), "mine")
+	clitest.WriteFile(t, filepath.Join(dir, "n1.pem"), "mine")
 	command(t, cmdutil.ExitNo, "cert", "node", "n1", "--dir", dir)
 	if _, err := os.Stat(filepath.Join(dir, "n1-key.pem")); err == nil {
 		t.Error("after a failure: got n1-key.pem, want no file")

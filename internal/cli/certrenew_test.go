@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -46,7 +47,7 @@ func TestCertNamesTheWayOut(t *testing.T) {
 	command(t, 0, "cert", "ca")
 	command(t, 0, "cert", "ca", "--dir", "other")
 	command(t, 0, "cert", "node", "n1")
-	writeFile(t, "n3-key.pem", "")
+	clitest.WriteFile(t, "n3-key.pem", "")
 	for _, test := range []struct {
 		line string
 		code int

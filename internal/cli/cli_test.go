@@ -15,6 +15,7 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/cockroachdb/datadriven"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -107,7 +108,7 @@ func TestConfigPrecedence(t *testing.T) {
 		inLine    = "13s"
 	)
 	file := filepath.Join(t.TempDir(), "holdfast.yaml")
-	writeFile(t, file, "purge-wait: "+inFile+"\n")
+	clitest.WriteFile(t, file, "purge-wait: "+inFile+"\n")
 	tests := []struct {
 		name string
 		env  string
@@ -138,7 +139,7 @@ func TestConfigPrecedence(t *testing.T) {
 
 func TestConfigFileFromEnvironment(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "holdfast.json")
-	writeFile(t, file, `{"account": "012345678901", "trusted-proxy": ["10.0.0.0/8", "::1/128"], "insecure": true, "inflight-limit": 7}`)
+	clitest.WriteFile(t, file, `{"account": "012345678901", "trusted-proxy": ["10.0.0.0/8", "::1/128"], "insecure": true, "inflight-limit": 7}`)
 	t.Setenv("HOLDFAST_CONFIG", file)
 	parser, g := newTestParser(t)
 	if _, err := parser.Parse([]string{"serve"}); err != nil {
@@ -172,7 +173,7 @@ func TestConfigFileErrors(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "holdfast.yaml")
-			writeFile(t, file, test.text)
+			clitest.WriteFile(t, file, test.text)
 			parser, _ := newTestParser(t)
 			_, err := parser.Parse([]string{"serve", "--config", file})
 			if err == nil || !strings.Contains(err.Error(), test.want) {
@@ -191,7 +192,7 @@ func TestConfigFileKeepsText(t *testing.T) {
 func TestPrintConfigIsAConfigFile(t *testing.T) {
 	first := printConfig(t, "--memory", "3GiB", "--trusted-proxy", "10.0.0.0/8,::1/128", "--insecure", "--listen", ":1")
 	file := filepath.Join(t.TempDir(), "holdfast.json")
-	writeFile(t, file, first)
+	clitest.WriteFile(t, file, first)
 	if second := printConfig(t, "--config", file); second != first {
 		t.Errorf("got %s, want %s", second, first)
 	}
@@ -240,12 +241,5 @@ func TestByteSize(t *testing.T) {
 		if again, err := cmdutil.ParseByteSize(got.String()); got >= 0 && (err != nil || again != got) {
 			t.Errorf("%q: String is %q, which reads as %d (%v)", test.text, got, again, err)
 		}
-	}
-}
-
-func writeFile(t *testing.T, path, text string) {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
 	}
 }

@@ -10,13 +10,15 @@ import (
 	"testing"
 	"unicode/utf16"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func writeConfig(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "holdfast.yaml")
-	writeFile(t, path, text)
+	clitest.WriteFile(t, path, text)
 	return path
 }
 
@@ -29,15 +31,6 @@ func expectFlag(t *testing.T, name, want string, args ...string) {
 	}
 	if got := fmt.Sprint(flags[name]); got != want {
 		t.Errorf("%q: got %s %q, want %q", args, name, got, want)
-	}
-}
-
-func expectMentions(t *testing.T, text string, parts ...string) {
-	t.Helper()
-	for _, part := range parts {
-		if !strings.Contains(text, part) {
-			t.Errorf("want %q in:\n%s", part, text)
-		}
 	}
 }
 
@@ -108,12 +101,12 @@ func TestConfigFileRejectionsNameFileAndLine(t *testing.T) {
 	} {
 		for _, lineEnd := range []string{"\n", "\r\n", "\r"} {
 			path := writeConfig(t, "node: n1"+lineEnd+line+lineEnd)
-			expectMentions(t, command(t, cmdutil.ExitUsage, "serve", "--print-config", "--config", path), path, "line 2", reason)
+			testenv.Contains(t, command(t, cmdutil.ExitUsage, "serve", "--print-config", "--config", path), path, "line 2", reason)
 		}
 	}
 	for text, reason := range map[string]string{"a: b: c": "mapping values", "memory=1g": "expected NAME: VALUE"} {
 		path := writeConfig(t, text)
-		expectMentions(t, command(t, cmdutil.ExitUsage, "serve", "--print-config", "--config", path), path, "line 1", reason)
+		testenv.Contains(t, command(t, cmdutil.ExitUsage, "serve", "--print-config", "--config", path), path, "line 1", reason)
 	}
 }
 
@@ -128,15 +121,15 @@ func TestConfigFileWithASecondDocument(t *testing.T) {
 	t.Parallel()
 	path := writeConfig(t, "node: first\n---\nnode: second\n")
 	expectFlag(t, "node", "first", "--config", path)
-	expectMentions(t, serve(t, t.TempDir(), "--config", path).log.String(), path, "line 3", "key node", "first YAML document")
+	testenv.Contains(t, serve(t, t.TempDir(), "--config", path).log.String(), path, "line 3", "key node", "first YAML document")
 
 	path = writeConfig(t, "node: first\n---\na: b: c\n")
-	expectMentions(t, command(t, 0, "serve", "--print-config", "--config", path), path, "line 3", `"node":"first"`)
+	testenv.Contains(t, command(t, 0, "serve", "--print-config", "--config", path), path, "line 3", `"node":"first"`)
 }
 
 func TestConfigFileIsEmpty(t *testing.T) {
 	for _, text := range []string{"", "# nothing\n", "---\n", "{}"} {
-		expectMentions(t, command(t, 0, "serve", "--print-config", "--config", writeConfig(t, text)), "config file contains no keys")
+		testenv.Contains(t, command(t, 0, "serve", "--print-config", "--config", writeConfig(t, text)), "config file contains no keys")
 	}
 }
 
@@ -156,7 +149,7 @@ func TestDoubtfulPathsAreKeptWithAWarning(t *testing.T) {
 	for path, warning := range map[string]string{"$HOME/x": "variables and ~user are not", "~/x": "a directory named ~", "“x”": "space or quote", "x\u00a0": "space or quote"} {
 		file := writeConfig(t, "data: "+path)
 		expectFlag(t, "data", path, "--config", file)
-		expectMentions(t, command(t, 0, "serve", "--print-config", "--config", file), warning, file, "line 1")
+		testenv.Contains(t, command(t, 0, "serve", "--print-config", "--config", file), warning, file, "line 1")
 	}
 }
 

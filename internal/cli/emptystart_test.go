@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestEmptyStartIsTheFirstLine(t *testing.T) {
@@ -17,7 +18,7 @@ func TestEmptyStartIsTheFirstLine(t *testing.T) {
 		s := serve(t, "my data", flags...)
 		s.stop()
 		first, _, _ := strings.Cut(s.log.String(), "\n")
-		expectMentions(t, first, "new, empty", filepath.Join(here, "my data"))
+		testenv.Contains(t, first, "new, empty", filepath.Join(here, "my data"))
 
 		for _, again := range [][]string{nil, {"--expect-data"}} {
 			s = serve(t, "my data", again...)
@@ -32,7 +33,7 @@ func TestExpectDataRefuses(t *testing.T) {
 	refused := func(data string, flags ...string) {
 		t.Helper()
 		args := append([]string{"serve", "--expect-data", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"}, flags...)
-		expectMentions(t, command(t, cluster.ExitIdentity, args...), "--expect-data", data, "mount")
+		testenv.Contains(t, command(t, cluster.ExitIdentity, args...), "--expect-data", data, "mount")
 	}
 	mountPoint := t.TempDir()
 	refused(mountPoint)

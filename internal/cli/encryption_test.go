@@ -18,7 +18,9 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // Fingerprints of the master keys 0 and 1 of masterKeyArgs.
@@ -34,7 +36,7 @@ func masterKeyArgs(t *testing.T, keys ...byte) []string {
 	for _, key := range keys {
 		text += base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{key}, 32)) + "\n"
 	}
-	writeFile(t, path, text)
+	clitest.WriteFile(t, path, text)
 	return []string{"--master-key-file", path}
 }
 
@@ -92,7 +94,7 @@ func markersBelow(t *testing.T, root string) []string {
 
 func expectMarkerMessage(t *testing.T, s *served) {
 	t.Helper()
-	expectMentions(t, command(t, 0, "queue", "peek", "marker-queue", "--admin", s.Admin), "marker-body")
+	testenv.Contains(t, command(t, 0, "queue", "peek", "marker-queue", "--admin", s.Admin), "marker-body")
 }
 
 func TestOnlyEncryptedBackupsHideTheirContents(t *testing.T) {
@@ -118,7 +120,7 @@ func TestOnlyEncryptedBackupsHideTheirContents(t *testing.T) {
 			}
 		}
 		for path := range filesBelow(t, scheduled) {
-			expectMentions(t, command(t, 0, append([]string{"snapshot", "verify", path}, keys...)...), "queues with 2 messages")
+			testenv.Contains(t, command(t, 0, append([]string{"snapshot", "verify", path}, keys...)...), "queues with 2 messages")
 		}
 	}
 }
@@ -136,9 +138,9 @@ func TestOfflineCommandsNeedTheMasterKey(t *testing.T) {
 
 	const missing = "needs master key " + fingerprint0 + ", but --master-key-file provides "
 	wrong := masterKeyArgs(t, 1)
-	expectMentions(t, failedStart(t, cluster.ExitIdentity, data), missing+"none")
-	expectMentions(t, failedStart(t, cluster.ExitIdentity, data, append(wrong, "--encrypt")...), missing+fingerprint1)
-	expectMentions(t, command(t, 0, "wal", "verify", data, "--json"), `"ok":true`, `"checksums_only":true`)
+	testenv.Contains(t, failedStart(t, cluster.ExitIdentity, data), missing+"none")
+	testenv.Contains(t, failedStart(t, cluster.ExitIdentity, data, append(wrong, "--encrypt")...), missing+fingerprint1)
+	testenv.Contains(t, command(t, 0, "wal", "verify", data, "--json"), `"ok":true`, `"checksums_only":true`)
 	commands := []struct {
 		args []string
 		want string
@@ -152,27 +154,27 @@ func TestOfflineCommandsNeedTheMasterKey(t *testing.T) {
 		{[]string{"snapshot", "restore", file, "--data", filepath.Join(root, "restored")}, "Restored"},
 	}
 	for i, c := range commands {
-		expectMentions(t, command(t, cmdutil.ExitNo, append(c.args, wrong...)...), missing+fingerprint1)
+		testenv.Contains(t, command(t, cmdutil.ExitNo, append(c.args, wrong...)...), missing+fingerprint1)
 		if i > 0 {
-			expectMentions(t, command(t, cmdutil.ExitNo, c.args...), missing+"none")
+			testenv.Contains(t, command(t, cmdutil.ExitNo, c.args...), missing+"none")
 		}
 	}
 	if !maps.Equal(filesBelow(t, root), before) {
 		t.Error("files were changed without the key")
 	}
 	for _, c := range commands {
-		expectMentions(t, command(t, 0, append(c.args, masterKeyArgs(t, 1, 0)...)...), c.want)
+		testenv.Contains(t, command(t, 0, append(c.args, masterKeyArgs(t, 1, 0)...)...), c.want)
 	}
 }
 
 func TestEncryptRejectsAnUnencryptedDirectory(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
-	expectMentions(t, failedStart(t, cmdutil.ExitUsage, data, "--encrypt"), "--encrypt requires --master-key-file")
-	expectMentions(t, command(t, cmdutil.ExitUsage, "snapshot", "restore", "backup", "--data", data, "--encrypt"), "--encrypt requires --master-key-file")
+	testenv.Contains(t, failedStart(t, cmdutil.ExitUsage, data, "--encrypt"), "--encrypt requires --master-key-file")
+	testenv.Contains(t, command(t, cmdutil.ExitUsage, "snapshot", "restore", "backup", "--data", data, "--encrypt"), "--encrypt requires --master-key-file")
 	serve(t, data).stop()
 	before := filesBelow(t, data)
-	expectMentions(t, failedStart(t, cluster.ExitIdentity, data, append(masterKeyArgs(t, 0), "--encrypt")...), "cannot be converted in place")
+	testenv.Contains(t, failedStart(t, cluster.ExitIdentity, data, append(masterKeyArgs(t, 0), "--encrypt")...), "cannot be converted in place")
 	if !maps.Equal(filesBelow(t, data), before) {
 		t.Error("the directory was changed")
 	}
@@ -192,7 +194,7 @@ func TestRestoredAndRecoveredDirectoriesAreEncrypted(t *testing.T) {
 		path("restored"):       command(t, 0, "snapshot", "restore", path("encrypted.backup"), "--data", path("restored")),
 		path("restored") + "/": command(t, 0, "recover", path("restored")),
 	}
-	writeFile(t, filepath.Join(path("encrypted"), store.UnfinishedFile), "recover\n")
+	clitest.WriteFile(t, filepath.Join(path("encrypted"), store.UnfinishedFile), "recover\n")
 	outputs[path("encrypted")] = command(t, 0, "recover", path("encrypted"))
 	for data, output := range outputs {
 		args, err := printedArgs(t, output, "serve")
@@ -233,5 +235,5 @@ func TestMasterKeyRotationOfAnEncryptedNode(t *testing.T) {
 	command(t, 0, "status", "--ready", "--admin", s.Admin)
 	expectMarkerMessage(t, s)
 	s.stop()
-	expectMentions(t, failedStart(t, cluster.ExitIdentity, data, masterKeyArgs(t, 0)...), "needs master key "+fingerprint1)
+	testenv.Contains(t, failedStart(t, cluster.ExitIdentity, data, masterKeyArgs(t, 0)...), "needs master key "+fingerprint1)
 }

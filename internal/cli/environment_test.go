@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestVariablesOfKubernetesServices(t *testing.T) {
@@ -48,7 +49,7 @@ func TestEmptyVariableIsNamed(t *testing.T) {
 	for _, name := range []string{"HOLDFAST_CONFIG", "HOLDFAST_DATA", "HOLDFAST_LISTEN"} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv(name, "")
-			expectMentions(t, command(t, cmdutil.ExitUsage, "serve", "--print-config"), name+" is set to an empty value")
+			testenv.Contains(t, command(t, cmdutil.ExitUsage, "serve", "--print-config"), name+" is set to an empty value")
 		})
 	}
 }
@@ -56,5 +57,5 @@ func TestEmptyVariableIsNamed(t *testing.T) {
 func TestCommandForOneNodeAsksTheFirstOfAList(t *testing.T) {
 	admin := serve(t, t.TempDir()).Admin
 	t.Setenv("HOLDFAST_ADMIN", admin+", "+admin+"/elsewhere")
-	expectMentions(t, command(t, 0, "settings", "get", "region"), "us-east-1")
+	testenv.Contains(t, command(t, 0, "settings", "get", "region"), "us-east-1")
 }

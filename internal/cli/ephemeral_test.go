@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -12,7 +13,7 @@ import (
 
 func TestEphemeralRefusesWhatIsMeantToLast(t *testing.T) {
 	t.Chdir(t.TempDir())
-	writeFile(t, "node.yaml", "data: mine\n")
+	clitest.WriteFile(t, "node.yaml", "data: mine\n")
 	for _, test := range []struct{ env, args, want string }{
 		{"", "--ephemeral --data mine", "--data (from the command line)"},
 		{"", "--ephemeral --data ./holdfast-data", "--data (from the command line)"},

@@ -21,6 +21,7 @@ import (
 	scheduletypes "github.com/aws/aws-sdk-go-v2/service/scheduler/types"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -161,7 +162,7 @@ func TestErrorResponseOfATargetIsWithheldFromReaders(t *testing.T) {
 	b.await("cannot ship", "bus", "rules", "default")
 	b.await("cannot ship", "schedule", "list")
 	document := filepath.Join(directory, "policy.json")
-	writeFile(t, document, `{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},{"Effect":"Deny","Action":"*","Resource":"arn:aws:events:*:*:rule/shipping"}]}`)
+	clitest.WriteFile(t, document, `{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},{"Effect":"Deny","Action":"*","Resource":"arn:aws:events:*:*:rule/shipping"}]}`)
 	b.run(0, "policy", "put", "p", document)
 	b.run(0, "user", "add", "ann", "--policy", "p")
 	key, token := b.run(0, "key", "add", "ann"), b.run(0, "token", "add", "--scope", "read")

@@ -20,7 +20,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // exported runs export and returns the lines.
@@ -95,10 +97,10 @@ func TestExportRoundTrip(t *testing.T) {
 	snsCall(t, source, "Subscribe", "TopicArn", testTopicARN, "Protocol", "http", "Endpoint", hook.URL)
 
 	lines := exported(t, 0, "--admin", source.Admin)
-	expectMentions(t, lines, `"state":"inflight"`, `"base64":"AP8="`, `"value":"7"`, "Root=1-", `"group_id":"tenant"`, `"team":"blue"`, `"team":"red"`,
+	testenv.Contains(t, lines, `"state":"inflight"`, `"base64":"AP8="`, `"value":"7"`, "Root=1-", `"group_id":"tenant"`, `"team":"blue"`, `"team":"red"`,
 		"guest", "denyAll", `"RawMessageDelivery":"true"`, `"body":"published"`, "unconfirmed subscriptions: 1",
 		`"queues":3,"messages":16,"topics":1,"subscriptions":1`)
-	expectMentions(t, command(t, cmdutil.ExitNo, "export", source.data), "a running node is using", "--admin")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "export", source.data), "a running node is using", "--admin")
 	source.stop()
 	expectSameContent(t, exported(t, 0, source.data), lines)
 
@@ -145,13 +147,13 @@ func TestExportOfReleasedDirectories(t *testing.T) {
 	} {
 		t.Run(archive, func(t *testing.T) {
 			dir := releasedDirs(t, archive)[0]
-			writeFile(t, filepath.Join(dir, "segments", "00000000000000000009-99.seg"), "a start would remove this")
+			clitest.WriteFile(t, filepath.Join(dir, "segments", "00000000000000000009-99.seg"), "a start would remove this")
 			before := contentsOf(dir)
 			lines := exported(t, 0, dir)
 			if !maps.Equal(contentsOf(dir), before) {
 				t.Error("the folder was changed")
 			}
-			expectMentions(t, lines, `"type":"message"`, `"type":"subscription"`)
+			testenv.Contains(t, lines, `"type":"message"`, `"type":"subscription"`)
 			if strings.HasSuffix(archive, "-3") {
 				return
 			}
@@ -173,14 +175,14 @@ func TestExportTellsDamage(t *testing.T) {
 	flip := func(name string, percent int) {
 		data, _ := os.ReadFile(filepath.Join(dir, name))
 		data[len(bytes.TrimRight(data, "\x00"))*percent/100] ^= 1
-		writeFile(t, filepath.Join(dir, name), string(data))
+		clitest.WriteFile(t, filepath.Join(dir, name), string(data))
 	}
 	flip("segments/00000000000000000002-1.seg", 50)
 	if got := count(exported(t, cmdutil.ExitNo, dir)); got != sound-1 {
 		t.Errorf("got %d messages, want all %d but one", got, sound)
 	}
 	flip("wal/00000000000000000001", 90)
-	expectMentions(t, command(t, cmdutil.ExitNo, "export", dir), "damaged: queue ", "damaged body", "damaged: all that happened after entry", `"damaged":2}`)
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "export", dir), "damaged: queue ", "damaged body", "damaged: all that happened after entry", `"damaged":2}`)
 }
 
 func TestExportSalvagesASegmentThatCannotBeOpened(t *testing.T) {
@@ -222,20 +224,20 @@ func TestExportRejectsASegmentOfAnotherDirectory(t *testing.T) {
 	if err := os.Rename(others[0], filepath.Join(dir, "segments", "00000000000000000002-1.seg")); err != nil {
 		t.Fatal(err)
 	}
-	expectMentions(t, command(t, cmdutil.ExitNo, "export", dir), "00000000000000000002-1.seg", "belongs to another data directory")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "export", dir), "00000000000000000002-1.seg", "belongs to another data directory")
 }
 
 func TestExportThatFailsLeavesNoFile(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, exportHead) }))
 	defer node.Close()
 	path := filepath.Join(t.TempDir(), "all.jsonl")
-	expectMentions(t, command(t, cmdutil.ExitNo, "export", t.TempDir(), "-o", path), "not a Holdfast data directory")
-	expectMentions(t, command(t, cmdutil.ExitNo, "export", "--admin", node.URL, "-o", path), "truncated")
-	expectMentions(t, command(t, cmdutil.ExitUsage, "export", "--admin", node.URL, path), "not both")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "export", t.TempDir(), "-o", path), "not a Holdfast data directory")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "export", "--admin", node.URL, "-o", path), "truncated")
+	testenv.Contains(t, command(t, cmdutil.ExitUsage, "export", "--admin", node.URL, path), "not both")
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("got %v, want no file", err)
 	}
-	writeFile(t, path, "mine")
-	expectMentions(t, command(t, cmdutil.ExitNo, "export", "--admin", node.URL, "-o", path), "file exists")
-	expectMentions(t, contentsOf(path)[path], "mine")
+	clitest.WriteFile(t, path, "mine")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "export", "--admin", node.URL, "-o", path), "file exists")
+	testenv.Contains(t, contentsOf(path)[path], "mine")
 }

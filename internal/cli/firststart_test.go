@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestVersionFlag(t *testing.T) {
@@ -53,7 +54,7 @@ func TestTakenPortNamesItsFlag(t *testing.T) {
 		{"--peer", taken, "--cluster", "n1=127.0.0.2:1,n2=127.0.0.1:2", "--insecure-peers"},
 	} {
 		args := append([]string{"serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"}, flags...)
-		expectMentions(t, command(t, cmdutil.ExitNo, args...), "address already in use", "choose another address with "+flags[0])
+		testenv.Contains(t, command(t, cmdutil.ExitNo, args...), "address already in use", "choose another address with "+flags[0])
 	}
 }
 
@@ -63,7 +64,7 @@ func TestChangedPublicURLNamesTheCommand(t *testing.T) {
 	serve(t, data, "--public-url", "http://old.test").stop()
 	s := serve(t, data, "--public-url", "http://new.test")
 	waitForLog(t, s, "setting differs")
-	expectMentions(t, s.log.String(), "holdfast settings set public-url 'http://new.test' --admin "+s.Admin)
+	testenv.Contains(t, s.log.String(), "holdfast settings set public-url 'http://new.test' --admin "+s.Admin)
 }
 
 func TestDocumentedClusterListensOnTheNetwork(t *testing.T) {

@@ -5,16 +5,17 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestLambdaTimeoutTakesEverySpellingOfATime(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir(), "--lambda-timeout", "45, resize = 2M")
-	expectMentions(t, command(t, 0, "settings", "get", "lambda-timeout", "--admin", s.Admin), "45s,resize=2m0s")
+	testenv.Contains(t, command(t, 0, "settings", "get", "lambda-timeout", "--admin", s.Admin), "45s,resize=2m0s")
 	for typed, want := range map[string]string{"60": "1m0s", "1m 30s": "1m30s", "30s,resize=120": "30s,resize=2m0s", "2m": "2m"} {
-		expectMentions(t, command(t, 0, "settings", "set", "lambda-timeout", typed, "--admin", s.Admin), "lambda-timeout is "+want+"\n")
+		testenv.Contains(t, command(t, 0, "settings", "set", "lambda-timeout", typed, "--admin", s.Admin), "lambda-timeout is "+want+"\n")
 	}
-	expectMentions(t, command(t, cmdutil.ExitNo, "settings", "set", "lambda-timeout", "resize=soon", "--admin", s.Admin), `"resize=soon": expected a duration`)
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "settings", "set", "lambda-timeout", "resize=soon", "--admin", s.Admin), `"resize=soon": expected a duration`)
 }
 
 func TestFunctionLimitsWithoutEffectAreNamed(t *testing.T) {

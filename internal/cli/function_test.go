@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
@@ -112,12 +113,12 @@ func TestCallersSeeOnlyTheirPartOfFunctions(t *testing.T) {
 	release()
 	s, directory := serveGuarded(t)
 	command(t, 0, "settings", "set", "lambda", "ship="+strings.Replace(function, "//", "//u:hunter2@", 1)+"/hook")
-	writeFile(t, filepath.Join(directory, "secret"), "the secret of all users\n")
+	clitest.WriteFile(t, filepath.Join(directory, "secret"), "the secret of all users\n")
 	user := func(name, policy string) string {
 		return fmt.Sprintf(`{"name":%q,"attach":[%q],"keys":[{"id":%[1]q,"secret_file":"secret"}]}`, name, policy)
 	}
 	identities := filepath.Join(directory, "identities.json")
-	writeFile(t, identities, `{"accounts":[{"id":"000000000000","policies":{
+	clitest.WriteFile(t, identities, `{"accounts":[{"id":"000000000000","policies":{
 "view":{"Statement":{"Effect":"Allow","Action":"holdfast:Read","Resource":"*"}},
 "queue":{"Statement":{"Effect":"Allow","Action":"holdfast:Read","Resource":"arn:aws:sqs:*:*:orders"}},
 "deploy":{"Statement":{"Effect":"Allow","Action":["lambda:*","sqs:GetQueueAttributes"],"Resource":"*"}}},
@@ -163,7 +164,7 @@ func TestPolicyCheckAndBackupsKnowMappings(t *testing.T) {
 	s.apply(0, mappedFile)
 	const prefix = "arn:aws:lambda:us-east-1:000000000000:"
 	arn, document := prefix+"event-source-mapping:"+s.onlyMapping().UUID, filepath.Join(directory, "policy.json")
-	writeFile(t, document, `{"Statement":[{"Effect":"Allow","Action":"lambda:*","Resource":"`+prefix+`*"},
+	clitest.WriteFile(t, document, `{"Statement":[{"Effect":"Allow","Action":"lambda:*","Resource":"`+prefix+`*"},
 {"Effect":"Deny","Action":"*","Resource":"*","Condition":{"StringEquals":{"aws:ResourceTag/team":"b"}}}]}`)
 	run(0, "policy", "put", "p", document)
 	run(0, "user", "add", "u", "--policy", "p")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -30,7 +31,7 @@ func TestIdentityCommands(t *testing.T) {
 		}
 		datadriven.RunTest(t, script, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd == "write" { // as Notepad would
-				writeFile(t, filepath.Join(directory, d.CmdArgs[0].Key), "\ufeff"+strings.ReplaceAll(d.Input+"\n", "\n", "\r\n"))
+				clitest.WriteFile(t, filepath.Join(directory, d.CmdArgs[0].Key), "\ufeff"+strings.ReplaceAll(d.Input+"\n", "\n", "\r\n"))
 				return ""
 			}
 			var out, previous bytes.Buffer
@@ -50,19 +51,19 @@ func TestIdentitiesAtStart(t *testing.T) {
 	file, data := filepath.Join(directory, "identities.json"), filepath.Join(directory, "data")
 	const text = `{"accounts":[{"id":"111111111111","users":[
 {"name":"ann","attach":["AdministratorAccess"],"keys":[{"id":"ann","secret_file":"secret"}]}]}]}`
-	writeFile(t, file, text)
+	clitest.WriteFile(t, file, text)
 	checkSaid(t, command(t, cmdutil.ExitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--identities", file), "secret: no such file")
 	if _, err := os.Stat(data); err == nil {
 		t.Error("a start that was refused has made the data folder")
 	}
 
-	writeFile(t, filepath.Join(directory, "secret"), "ann's secret\n")
+	clitest.WriteFile(t, filepath.Join(directory, "secret"), "ann's secret\n")
 	t.Setenv("AWS_ACCESS_KEY_ID", "ann")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "ann's secret")
 	for _, start := range []struct{ text, logged string }{
 		{text, `"changes":4`}, {text, `"changes":0`}, {strings.Replace(text, "Administrator", "No", 1), "NoAccess was not found"},
 	} {
-		writeFile(t, file, start.text)
+		clitest.WriteFile(t, file, start.text)
 		s := serve(t, data, "--identities", file, "--admin-auth", "always")
 		checkSaid(t, command(t, 0, "user", "show", "ann", "--admin", s.Admin), "111111111111:user/ann")
 		s.stop()

@@ -11,6 +11,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/export"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/testutil/testenv"
 )
@@ -82,7 +83,7 @@ func TestImportTakesEveryMessageOfATopic(t *testing.T) {
 		send(t, source, queue, "after")
 	}
 	lines := exported(t, 0, "--admin", source.Admin)
-	expectMentions(t, lines[strings.LastIndex(lines, "{"):], fmt.Sprintf(`"messages":%d,`, 3*len(cases)))
+	testenv.Contains(t, lines[strings.LastIndex(lines, "{"):], fmt.Sprintf(`"messages":%d,`, 3*len(cases)))
 	target, _ := expectImportedAsExported(t, lines)
 	if got := receive(t, target, target.API+"/000000000000/largest-envelope", 3); len(got) != 3 || len(*got[1].Body) < 6*size {
 		t.Errorf("got %d messages, want three with the envelope in the middle", len(got))
@@ -100,9 +101,9 @@ func TestImportTakesWhatLaterChangesLeftBehind(t *testing.T) {
 	snsCall(t, source, "CreateTopic", "Name", "orders")
 	snsCall(t, source, "RemovePermission", "TopicArn", testTopicARN, "Label", "__default_statement_ID")
 	lines := exported(t, 0, "--admin", source.Admin)
-	expectMentions(t, lines, `\"Statement\":[]`)
+	testenv.Contains(t, lines, `\"Statement\":[]`)
 	target, said := expectImportedAsExported(t, lines)
-	expectMentions(t, said, "imported although the API normally rejects it: line 2: RedrivePolicy", "does not exist")
+	testenv.Contains(t, said, "imported although the API normally rejects it: line 2: RedrivePolicy", "does not exist")
 
 	// The policy works again once its dead-letter queue exists.
 	gone, dangling := createQueue(t, target, "gone", nil), target.API+"/000000000000/dangling"
@@ -149,7 +150,7 @@ func TestImportTakesWhatTheAPINoLongerDoes(t *testing.T) {
 	target := serve(t, t.TempDir())
 	createQueue(t, target, "lowered", map[string]string{"MaximumMessageSize": "1024"})
 	command(t, 0, "import", saveExport(t, lines+exportEnd), "--endpoint", target.API)
-	expectMentions(t, exported(t, 0, "--admin", target.Admin), append(want, `"messages":1,"topics":2,"subscriptions":3`)...)
+	testenv.Contains(t, exported(t, 0, "--admin", target.Admin), append(want, `"messages":1,"topics":2,"subscriptions":3`)...)
 }
 
 func TestOnlyAnImportMaySendWhatATopicCanDeliver(t *testing.T) {
@@ -179,15 +180,15 @@ func TestOnlyAnImportMaySendWhatATopicCanDeliver(t *testing.T) {
 		}
 		var response strings.Builder
 		resp.Write(&response)
-		expectMentions(t, response.String(), tt.want)
+		testenv.Contains(t, response.String(), tt.want)
 	}
 }
 
 func TestImportNeedsPermissionsToExceedTheAPI(t *testing.T) {
 	directory := withoutCredentials(t)
 	file := filepath.Join(directory, "identities.json")
-	writeFile(t, filepath.Join(directory, "secret"), "a secret of the test\n")
-	writeFile(t, file, `{"accounts":[{"id":"000000000000",
+	clitest.WriteFile(t, filepath.Join(directory, "secret"), "a secret of the test\n")
+	clitest.WriteFile(t, file, `{"accounts":[{"id":"000000000000",
 "policies":{"limited":{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sqs:*","Resource":"*"},
 {"Effect":"Deny","Action":"sqs:SetQueueAttributes","Resource":"arn:aws:sqs:*:*:fixed"},
 {"Effect":"Deny","Action":"sqs:CreateQueue","Resource":"arn:aws:sqs:*:*:foreign"}]}},
@@ -216,10 +217,10 @@ func TestImportNeedsPermissionsToExceedTheAPI(t *testing.T) {
 		{dangling("a", "foreign"), cmdutil.ExitNo, "rejected: line 2: RedrivePolicy"},
 		{dangling("b", "gone"), 0, "imported although the API normally rejects it"},
 	} {
-		expectMentions(t, command(t, tt.code, "import", saveExport(t, exportHead+tt.lines+exportEnd), "--endpoint", s.API), tt.want)
+		testenv.Contains(t, command(t, tt.code, "import", saveExport(t, exportHead+tt.lines+exportEnd), "--endpoint", s.API), tt.want)
 	}
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", testRootSecret)
 	byRoot := saveExport(t, exportHead+strings.Replace(wildcard, `"c"`, `"d"`, 1)+exportEnd)
-	expectMentions(t, command(t, 0, "import", byRoot, "--endpoint", s.API), "imported although the API normally rejects it")
+	testenv.Contains(t, command(t, 0, "import", byRoot, "--endpoint", s.API), "imported although the API normally rejects it")
 }

@@ -15,7 +15,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 const (
@@ -23,16 +25,9 @@ const (
 	exportEnd  = `{"type":"end"}` + "\n"
 )
 
-// setAWSKey gives the environment credentials.
-func setAWSKey(t *testing.T, key string) {
-	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"} {
-		t.Setenv(name, key)
-	}
-}
-
 func saveExport(t *testing.T, lines string) string {
 	path := filepath.Join(t.TempDir(), "all.jsonl")
-	writeFile(t, path, lines)
+	clitest.WriteFile(t, path, lines)
 	return path
 }
 
@@ -98,17 +93,17 @@ func TestImportGoesOn(t *testing.T) {
 	})
 	var said strings.Builder
 	Run(ctx, []string{"import", file, "--endpoint", proxy}, nil, &said, &said)
-	expectMentions(t, said.String(), "sent so far: 20. Run the same command again")
-	expectMentions(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", proxy), "line 40: ", "sent so far: 36.")
-	expectMentions(t, command(t, 0, "import", file, "--endpoint", s.API), "imported queues: 2, messages: 16,")
-	expectMentions(t, command(t, 0, "import", file, "--endpoint", s.API), "imported queues: 2, messages: 0,", ".progress: 52")
+	testenv.Contains(t, said.String(), "sent so far: 20. Run the same command again")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", proxy), "line 40: ", "sent so far: 36.")
+	testenv.Contains(t, command(t, 0, "import", file, "--endpoint", s.API), "imported queues: 2, messages: 16,")
+	testenv.Contains(t, command(t, 0, "import", file, "--endpoint", s.API), "imported queues: 2, messages: 0,", ".progress: 52")
 	expectStoredBodies(t, s, slices.Repeat(bodies, 2)...)
-	expectMentions(t, getAttributes(t, s, "a")["DelaySeconds"], "7")
+	testenv.Contains(t, getAttributes(t, s, "a")["DelaySeconds"], "7")
 
 	other := serve(t, t.TempDir(), "--region", "eu-west-1")
-	expectMentions(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", other.API), "line 2: ", "another broker", "--progress-file")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", other.API), "line 2: ", "another broker", "--progress-file")
 	createQueue(t, other, "a", nil)
-	expectMentions(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", other.API), "line 2: ", "another broker")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", other.API), "line 2: ", "another broker")
 
 	command(t, 0, "import", file, "--endpoint", s.API, "--progress-file", file+".again")
 	expectStoredBodies(t, s, slices.Repeat(bodies, 4)...)
@@ -124,10 +119,10 @@ func TestImportChecksBeforeItSends(t *testing.T) {
 		"line 5: queue 000000000000/q is already defined on line 2": lines + queueLines("q") + exportEnd,
 		"line 3: queue 000000000000/q has no line":                  strings.Replace(lines, `"q"`, `"renamed"`, 1) + exportEnd,
 	} {
-		expectMentions(t, command(t, cmdutil.ExitNo, "import", saveExport(t, text), "--endpoint", s.API), want, "Nothing was sent")
+		testenv.Contains(t, command(t, cmdutil.ExitNo, "import", saveExport(t, text), "--endpoint", s.API), want, "Nothing was sent")
 	}
-	expectMentions(t, command(t, cmdutil.ExitUsage, "import", "-", "--endpoint", s.API), "save it to a file first")
-	expectMentions(t, exported(t, 0, "--admin", s.Admin), `"queues":0`)
+	testenv.Contains(t, command(t, cmdutil.ExitUsage, "import", "-", "--endpoint", s.API), "save it to a file first")
+	testenv.Contains(t, exported(t, 0, "--admin", s.Admin), `"queues":0`)
 	command(t, 0, "import", saveExport(t, cut), "--partial", "--endpoint", s.API)
 	expectStoredBodies(t, s, "one")
 }
@@ -143,13 +138,13 @@ func TestImportTellsWhatIsRefused(t *testing.T) {
 		strings.Replace(queueLines("a", "one", largest[:2000], `\u0000`, "two"), "{}", `{"MaximumMessageSize":"4096"}`, 1)+
 		strings.Replace(queueLines("b", strings.Repeat(largest, 7)[1<<19:], largest, "three"), "{}", forbidden, 1)+
 		strings.Replace(queueLines("c.fifo", "bad group", "four"), `"g"`, `"g g"`, 1)+exportEnd)
-	expectMentions(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", s.API), "000000000000/a already exists",
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", s.API), "000000000000/a already exists",
 		"rejected: line 4: ", "rejected: line 5: ", "rejected: line 7: RedrivePolicy", "rejected: line 8: ", "rejected: line 12: ", "rejected by the broker: 5")
 	setQueueAttribute(t, s, closed, "RedriveAllowPolicy", "")
-	expectMentions(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", s.API), "in an earlier run", "rejected by the broker: 4")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", s.API), "in an earlier run", "rejected by the broker: 4")
 	expectStoredBodies(t, s, "one", "two", largest, "three", "four")
-	expectMentions(t, getAttributes(t, s, "a")["MaximumMessageSize"], "1024")
-	expectMentions(t, getAttributes(t, s, "b")["RedrivePolicy"], "closed")
+	testenv.Contains(t, getAttributes(t, s, "a")["MaximumMessageSize"], "1024")
+	testenv.Contains(t, getAttributes(t, s, "b")["RedrivePolicy"], "closed")
 }
 
 func TestImportSignsAsTheEnvironmentSays(t *testing.T) {
@@ -158,18 +153,18 @@ func TestImportSignsAsTheEnvironmentSays(t *testing.T) {
 	var signed lockedBuffer
 	proxy := watchBatches(t, s, func(_ int32, response *http.Response) { response.Request.Header.Write(&signed) })
 	t.Setenv("AWS_REGION", "eu-north-1")
-	setAWSKey(t, "222222222222")
+	clitest.SetAWSKey(t, "222222222222")
 	command(t, 0, "import", saveExport(t, lines), "--endpoint", proxy)
-	expectMentions(t, signed.String(), "Credential=222222222222/", "/eu-north-1/sqs/", "X-Amz-Security-Token: 222222222222")
-	setAWSKey(t, "333333333333")
+	testenv.Contains(t, signed.String(), "Credential=222222222222/", "/eu-north-1/sqs/", "X-Amz-Security-Token: 222222222222")
+	clitest.SetAWSKey(t, "333333333333")
 	command(t, 0, "import", saveExport(t, lines), "--endpoint", s.API, "--only-account", "111111111111")
-	expectMentions(t, exported(t, 0, "--admin", s.Admin), `"queues":3,"messages":3`,
+	testenv.Contains(t, exported(t, 0, "--admin", s.Admin), `"queues":3,"messages":3`,
 		`"111111111111","queue":"guest"`, `"222222222222","queue":"own"`, `"333333333333","queue":"guest"`)
 }
 
 func TestImportOfAnAccountWithoutAKey(t *testing.T) {
 	s := serveAsRoot(t)
 	file := saveExport(t, exportHead+strings.ReplaceAll(queueLines("a", "1"), "000000000000", "111111111111")+exportEnd)
-	expectMentions(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", s.API), "InvalidClientTokenId", "--only-account")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "import", file, "--endpoint", s.API), "InvalidClientTokenId", "--only-account")
 	command(t, 0, "import", file, "--endpoint", s.API, "--only-account", "111111111111")
 }

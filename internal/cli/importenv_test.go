@@ -13,7 +13,9 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // behindTLS returns the URL of a TLS proxy for a port of a node, and the PEM file of its CA.
@@ -33,7 +35,7 @@ func behindTLS(t *testing.T, port string) (address, bundle string) {
 	server.StartTLS()
 	t.Cleanup(server.Close)
 	bundle = filepath.Join(t.TempDir(), "ca.pem")
-	writeFile(t, bundle, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
+	clitest.WriteFile(t, bundle, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
 	return server.URL, bundle
 }
 
@@ -55,14 +57,14 @@ func TestImportAndExportTrustTheCABundle(t *testing.T) {
 				return command(t, code, append(c.args, address)...)
 			}
 			missing, notPEM := filepath.Join(dir, "missing.pem"), filepath.Join(dir, "text.pem")
-			writeFile(t, notPEM, "text")
-			expectMentions(t, withBundle("", cmdutil.ExitNo, address), "unknown authority", "set AWS_CA_BUNDLE")
-			expectMentions(t, withBundle(missing, cmdutil.ExitNo, address), "AWS_CA_BUNDLE", "missing.pem: no such file")
-			expectMentions(t, withBundle(notPEM, cmdutil.ExitNo, address), "text.pem contains no PEM-encoded certificate")
+			clitest.WriteFile(t, notPEM, "text")
+			testenv.Contains(t, withBundle("", cmdutil.ExitNo, address), "unknown authority", "set AWS_CA_BUNDLE")
+			testenv.Contains(t, withBundle(missing, cmdutil.ExitNo, address), "AWS_CA_BUNDLE", "missing.pem: no such file")
+			testenv.Contains(t, withBundle(notPEM, cmdutil.ExitNo, address), "text.pem contains no PEM-encoded certificate")
 			withBundle(missing, 0, c.port) // plain HTTP does not need it
 			withBundle(bundle, 0, address)
 
-			writeFile(t, filepath.Join(dir, "config"), "[profile site]\nca_bundle = "+bundle+"\n")
+			clitest.WriteFile(t, filepath.Join(dir, "config"), "[profile site]\nca_bundle = "+bundle+"\n")
 			t.Setenv("AWS_PROFILE", "site")
 			withBundle("", 0, address)
 		})
@@ -73,11 +75,11 @@ func TestImportAndExportTrustTheCABundle(t *testing.T) {
 func TestImportIgnoresTheKeyAndRegionOfAProfile(t *testing.T) {
 	dir := withoutCredentials(t)
 	s := serve(t, t.TempDir())
-	writeFile(t, filepath.Join(dir, "credentials"), "[site]\naws_access_key_id = 111111111111\naws_secret_access_key = secret\n")
+	clitest.WriteFile(t, filepath.Join(dir, "credentials"), "[site]\naws_access_key_id = 111111111111\naws_secret_access_key = secret\n")
 	t.Setenv("AWS_PROFILE", "site")
 	said := command(t, 0, "import", saveExport(t, exportHead+queueLines("q", "one")+exportEnd), "--endpoint", s.API)
 	command(t, 0, "queue", "show", "q", "--account", "000000000000", "--admin", s.Admin)
-	expectMentions(t, said, "ignoring the key and region of AWS_PROFILE")
+	testenv.Contains(t, said, "ignoring the key and region of AWS_PROFILE")
 }
 
 func TestImportExplainsAnotherRegion(t *testing.T) {
@@ -87,7 +89,7 @@ func TestImportExplainsAnotherRegion(t *testing.T) {
 	t.Setenv("AWS_SECRET_ACCESS_KEY", testRootSecret)
 	t.Setenv("AWS_REGION", "us-west-1")
 	said := command(t, cmdutil.ExitNo, "import", saveExport(t, exportHead+queueLines("q", "one")+exportEnd), "--endpoint", s.API)
-	expectMentions(t, said, "us-west-1", "eu-west-2", "AWS_REGION")
+	testenv.Contains(t, said, "us-west-1", "eu-west-2", "AWS_REGION")
 }
 
 func TestImportWarnsOfIgnoredEndpointVariables(t *testing.T) {
@@ -95,7 +97,7 @@ func TestImportWarnsOfIgnoredEndpointVariables(t *testing.T) {
 	t.Setenv("AWS_ENDPOINT_URL", s.API+"/")
 	t.Setenv("AWS_ENDPOINT_URL_SQS", old.API)
 	said := command(t, 0, "import", saveExport(t, exportHead+queueLines("q", "one")+exportEnd), "--endpoint", s.API)
-	expectMentions(t, said, "ignoring AWS_ENDPOINT_URL_SQS")
+	testenv.Contains(t, said, "ignoring AWS_ENDPOINT_URL_SQS")
 	if strings.Contains(said, "ignoring AWS_ENDPOINT_URL:") {
 		t.Errorf("warned of a variable that names the target:\n%s", said)
 	}

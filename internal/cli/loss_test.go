@@ -11,6 +11,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // doctor runs `doctor queues` for the trouble of the story's topic and queue.
@@ -94,6 +95,6 @@ func TestDoctorReportsFailingBackups(t *testing.T) {
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	expectMentions(t, command(t, cmdutil.ExitNo, "doctor", "--admin", s.Admin), "warning: node n1: backup-failing")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "doctor", "--admin", s.Admin), "warning: node n1: backup-failing")
 	command(t, 0, "doctor", "queues", "--admin", s.Admin)
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/cli/adminclient"
+	"holdfast.internal/internal/cli/clitest"
+	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/trouble"
 )
 
@@ -34,16 +36,16 @@ func TestRunningNodeReportsAChangedKeyFile(t *testing.T) {
 	}
 
 	replaceKeys(1, 0)
-	expectMentions(t, command(t, 1, "settings", "reseal", "--admin", s.Admin), "has changed since startup on n1")
+	testenv.Contains(t, command(t, 1, "settings", "reseal", "--admin", s.Admin), "has changed since startup on n1")
 
 	replaceKeys(1)
 	awaitFinding(true)
-	expectMentions(t, command(t, 1, "doctor", "--admin", s.Admin),
+	testenv.Contains(t, command(t, 1, "doctor", "--admin", s.Admin),
 		"critical: node n1: master-key-file-unusable", "needs master key "+fingerprint0, "holdfast export --output")
 	if got := command(t, 0, "status", "--admin", s.Admin+","+s.Admin); strings.Count(got, "master-key-file-unusable") != 1 {
 		t.Errorf("got %q, want the finding once", got)
 	}
-	expectMentions(t, command(t, 0, "export", "--admin", s.Admin), "marker-body")
+	testenv.Contains(t, command(t, 0, "export", "--admin", s.Admin), "marker-body")
 
 	replaceKeys(0)
 	awaitFinding(false)
@@ -59,7 +61,7 @@ func TestGeneratingAKeyIsSuggestedOnlyWithoutData(t *testing.T) {
 	t.Parallel()
 	used := t.TempDir()
 	keyFile := filepath.Join(t.TempDir(), "master.key")
-	writeFile(t, keyFile, "truncated")
+	clitest.WriteFile(t, keyFile, "truncated")
 	serveEncrypted(t, used).stop()
 	for data, want := range map[string]bool{used: false, t.TempDir(): true} {
 		if got := failedStart(t, 2, data, "--master-key-file", keyFile); strings.Contains(got, "generate") != want {
@@ -76,7 +78,7 @@ func TestRestoreSaysWhetherTheDirectoryIsEncrypted(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "backup")
 	command(t, 0, "snapshot", "save", file, "--admin", serve(t, t.TempDir()).Admin)
 	for flag, want := range map[string]string{"--encrypt=false": "directory is not encrypted", "--encrypt": "directory is encrypted"} {
-		expectMentions(t, command(t, 0, append([]string{"snapshot", "restore", file, "--data", t.TempDir(), flag}, masterKeyArgs(t, 0)...)...), want)
+		testenv.Contains(t, command(t, 0, append([]string{"snapshot", "restore", file, "--data", t.TempDir(), flag}, masterKeyArgs(t, 0)...)...), want)
 	}
 }
 
@@ -94,10 +96,10 @@ func TestVerifyNamesTheMasterKeyOfTheSecrets(t *testing.T) {
 	s.stop()
 
 	const lacking = "master key " + fingerprint0 + ", which is not in --master-key-file"
-	expectMentions(t, command(t, 0, append([]string{"snapshot", "verify", file}, both...)...), "needs master key "+fingerprint0)
-	expectMentions(t, command(t, 1, append([]string{"snapshot", "verify", file}, newKey...)...), lacking)
-	expectMentions(t, command(t, 0, append([]string{"snapshot", "restore", file, "--data", t.TempDir()}, newKey...)...), lacking)
-	expectMentions(t, command(t, 0, append([]string{"wal", "verify", data}, newKey...)...), lacking)
+	testenv.Contains(t, command(t, 0, append([]string{"snapshot", "verify", file}, both...)...), "needs master key "+fingerprint0)
+	testenv.Contains(t, command(t, 1, append([]string{"snapshot", "verify", file}, newKey...)...), lacking)
+	testenv.Contains(t, command(t, 0, append([]string{"snapshot", "restore", file, "--data", t.TempDir()}, newKey...)...), lacking)
+	testenv.Contains(t, command(t, 0, append([]string{"wal", "verify", data}, newKey...)...), lacking)
 
 	s = serve(t, data, both...)
 	command(t, 0, "settings", "reseal", "--admin", s.Admin)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
+
+	"holdfast.internal/internal/cli/clitest"
 )
 
 const (
@@ -40,7 +42,7 @@ func TestNewClusterUsesThePartitionOfItsRegion(t *testing.T) {
 
 	// An import into another partition rewrites the policy, or the queue would reject the topic's messages.
 	file := filepath.Join(t.TempDir(), "export.jsonl")
-	writeFile(t, file, get(t, http.DefaultClient, s.Admin+"/export", 200))
+	clitest.WriteFile(t, file, get(t, http.DefaultClient, s.Admin+"/export", 200))
 	target := serve(t, t.TempDir(), "--queue-policies", "enforce")
 	command(t, 0, "import", file, "--endpoint", target.API)
 	target.expectDelivery("events", "orders")

@@ -18,6 +18,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 // queueCommand runs a subcommand of holdfast queue, and returns its output.
@@ -209,7 +210,7 @@ func TestCommandsThatAnOlderNodeLacksSaySo(t *testing.T) {
 	defer older.Close()
 	for _, line := range []string{"queue pause q", "queue parked q", "queue unpark q --all", "function list"} {
 		args := append(strings.Fields(line), "--account", "000000000000", "--admin", older.URL)
-		expectMentions(t, command(t, cmdutil.ExitNo, args...), "older version")
+		testenv.Contains(t, command(t, cmdutil.ExitNo, args...), "older version")
 	}
 }
 
@@ -218,7 +219,7 @@ func TestResourcesFileKeepsAPause(t *testing.T) {
 	s := serve(t, t.TempDir())
 	expect := func(attributes, want string) {
 		t.Helper()
-		expectMentions(t, s.apply(0, "queues:\n  q.fifo: {"+attributes+"}\n"), want)
+		testenv.Contains(t, s.apply(0, "queues:\n  q.fifo: {"+attributes+"}\n"), want)
 	}
 	expect("PausedUntil: 0, ParkAfterReceives: 0", "1 created")
 	expect("PausedUntil: 0, ParkAfterReceives: 0", "1 unchanged")
@@ -238,7 +239,7 @@ func TestExportCarriesTheAttributesOfQueueControls(t *testing.T) {
 	s.sendToGroup(queue, "ann", "parked message")
 	s.queueCommand(0, "park", "q.fifo", "--group", "ann")
 	lines := exported(t, 0, "--admin", s.Admin)
-	expectMentions(t, lines, `"ParkAfterReceives":"3"`, `"PausedUntil":"forever"`, "parked message")
+	testenv.Contains(t, lines, `"ParkAfterReceives":"3"`, `"PausedUntil":"forever"`, "parked message")
 	_, said := expectImportedAsExported(t, lines)
-	expectMentions(t, said, "omitted: queue 000000000000/q.fifo: parked")
+	testenv.Contains(t, said, "omitted: queue 000000000000/q.fifo: parked")
 }

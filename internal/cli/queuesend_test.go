@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/queuecmd"
 )
@@ -97,7 +98,7 @@ func TestBodiesArriveUnchanged(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "body")
 	for _, send := range []string{"queue send q", "topic publish t"} {
 		for _, body := range []string{"\ufeff {a,b} + é📦 <&>\\,\t\r\n\n", " ", strings.Repeat("\n", 1<<18)} {
-			writeFile(t, file, body)
+			clitest.WriteFile(t, file, body)
 			p.cli(0, send, body)
 			p.cli(0, send+" --file", file)
 			p.pipe(body, io.Discard, send+" -")

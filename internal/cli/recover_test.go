@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestRecoverTakesPathsAsTheyAre(t *testing.T) {
@@ -14,9 +15,9 @@ func TestRecoverTakesPathsAsTheyAre(t *testing.T) {
 	t.Chdir(here)
 	const data = "Ann's data, old"
 	serve(t, data).stop()
-	expectMentions(t, command(t, 0, "recover", data, "./"+data+"/", "--dry-run"), "already a single-node cluster", "--data '"+here+`/Ann'\''s data, old'`)
-	expectMentions(t, command(t, cmdutil.ExitUsage, "recover", data, ""), "directory 2 is an empty string")
-	expectMentions(t, command(t, cmdutil.ExitNo, "recover", filepath.Join(data, store.IdentityFile)), "not a directory")
+	testenv.Contains(t, command(t, 0, "recover", data, "./"+data+"/", "--dry-run"), "already a single-node cluster", "--data '"+here+`/Ann'\''s data, old'`)
+	testenv.Contains(t, command(t, cmdutil.ExitUsage, "recover", data, ""), "directory 2 is an empty string")
+	testenv.Contains(t, command(t, cmdutil.ExitNo, "recover", filepath.Join(data, store.IdentityFile)), "not a directory")
 }
 
 // One that was cut off before its last step looks like a cluster of one, but does not start.
@@ -27,6 +28,6 @@ func TestRecoverFinishesWhatWasCutOff(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(data, store.UnfinishedFile), []byte("recover\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	expectMentions(t, command(t, 0, "recover", data), "was interrupted", "Recovered")
+	testenv.Contains(t, command(t, 0, "recover", data), "was interrupted", "Recovered")
 	serve(t, data, "--expect-data")
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/testutil/testenv"
 )
@@ -34,7 +35,7 @@ func awaitPage(t *testing.T, url, text string) {
 }
 
 func TestNodeServesItsResourcesFromTheFirstRequest(t *testing.T) {
-	setAWSKey(t, testRootSecret)
+	clitest.SetAWSKey(t, testRootSecret)
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")
 	s := serve(t, t.TempDir(), append(rootKeyArgs(t, "root", testRootSecret), "--resources", resourcesFile(t, ordersFile))...)
 	checkSaid(t, get(t, http.DefaultClient, s.API+"/_localstack/init/ready", http.StatusOK), `"completed": true`, `"state": "SUCCESSFUL"`)
@@ -85,14 +86,14 @@ func TestLaterStartServesDespiteItsResourcesFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			data, path := t.TempDir(), resourcesFile(t, ordersFile)
 			serve(t, data, "--resources", path).stop()
-			writeFile(t, path, text)
+			clitest.WriteFile(t, path, text)
 			s := serve(t, data, "--resources", path)
 			get(t, http.DefaultClient, s.API+"/health/ready", http.StatusOK)
 			s.expectDelivery("events", "orders")
 			checkSaid(t, command(t, cmdutil.ExitNo, "doctor", "--admin", s.Admin), "warning: node n1: resource-rejected", "line 8")
 			checkSaid(t, s.log.String(), map[string]string{"rejected": "cannot apply part of", "invalid": "none of it is applied"}[name])
 
-			writeFile(t, path, strings.Replace(ordersFile, "60", "61", 1))
+			clitest.WriteFile(t, path, strings.Replace(ordersFile, "60", "61", 1))
 			awaitPage(t, s.API+"/_localstack/init/ready", "SUCCESSFUL")
 			checkSaid(t, s.apply(0, ordersFile, "--dry-run"), `VisibilityTimeout "61" -> "60"`)
 		})

@@ -12,6 +12,7 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/cli/clitest"
 )
 
 // Four clusters continue from the same state: the original, two restores of its backup, and a
@@ -39,7 +40,7 @@ func TestRestoreAndRecoverReuseNoIdentifier(t *testing.T) {
 		command(t, 0, "snapshot", "restore", file, "--data", dir)
 		return dir
 	}
-	writeFile(t, filepath.Join(lagging, store.UnfinishedFile), "recover\n") // or a single node needs no recovery
+	clitest.WriteFile(t, filepath.Join(lagging, store.UnfinishedFile), "recover\n") // or a single node needs no recovery
 	command(t, 0, "recover", lagging)
 
 	issuedBy := map[[2]string]string{}

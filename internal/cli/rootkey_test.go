@@ -9,6 +9,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -79,7 +80,7 @@ func TestRootKeyFlags(t *testing.T) {
 
 // serveAsRoot starts a node that enforces access, and gives the environment its root key.
 func serveAsRoot(t *testing.T) *served {
-	setAWSKey(t, testRootSecret)
+	clitest.SetAWSKey(t, testRootSecret)
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")
 	t.Setenv("AWS_REGION", "us-east-1")
 	return serve(t, t.TempDir(), rootKeyArgs(t, "root", testRootSecret)...)

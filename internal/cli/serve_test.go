@@ -10,11 +10,9 @@ import (
 	"io"
 	"io/fs"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -23,6 +21,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/clustercmd"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/wal"
@@ -82,22 +81,10 @@ func (s *served) stop() int {
 	s.cancel()
 	code := <-s.code
 	s.code <- code
-	if err := awaitUnlocked(filepath.Join(s.data, wal.StableFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := clitest.AwaitUnlocked(filepath.Join(s.data, wal.StableFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		s.t.Errorf("wait for the end of the node: %v", err)
 	}
 	return code
-}
-
-// awaitUnlocked returns when nobody has the file's lock, which a node gives back last.
-func awaitUnlocked(path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	for err = syscall.EINTR; errors.Is(err, syscall.EINTR); {
-		err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX)
-	}
-	return errors.Join(err, f.Close())
 }
 
 // checkNothingHeldUp holds that the stop did not give up waiting for an answer.
@@ -365,7 +352,7 @@ func TestAnnouncedRegion(t *testing.T) {
 	if got := <-code; got != 0 || !strings.Contains(try, " --region eu-west-1 ") {
 		t.Errorf("got exit %d and %q, want the region in force", got, try)
 	}
-	if err := awaitUnlocked(filepath.Join(data, wal.StableFile)); err != nil {
+	if err := clitest.AwaitUnlocked(filepath.Join(data, wal.StableFile)); err != nil {
 		t.Error(err)
 	}
 }

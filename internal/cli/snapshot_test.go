@@ -12,6 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/queuecmd"
 )
@@ -84,7 +85,7 @@ func testRestoredCopy(s *story) {
 func TestSnapshotRefusals(t *testing.T) {
 	s := serve(t, t.TempDir())
 	t.Chdir(t.TempDir())
-	writeFile(t, "notes", "mine")
+	clitest.WriteFile(t, "notes", "mine")
 	for range 2 {
 		command(t, 0, "snapshot", "save", "good", "--admin", s.Admin)
 	}
@@ -126,7 +127,7 @@ func TestBackupScheduleIsShown(t *testing.T) {
 		s.await(until, func() bool { return strings.Contains(command(t, 0, "status", "--admin", s.broker.Admin), until) })
 		return s
 	}
-	writeFile(t, dir, "in the way")
+	clitest.WriteFile(t, dir, "in the way")
 	s := start("the last backup of n1 failed: mkdir")
 	s.contains(s.look("/metrics"), "holdfast_backup_age_seconds +Inf", "holdfast_backup_failures_total 1")
 	s.broker.stop()

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"holdfast.internal/cluster/store"
+	"holdfast.internal/internal/cli/clitest"
 )
 
 // printedArgs has a shell expand the command that output prints on an indented line.
@@ -26,7 +27,7 @@ func TestPrintedStartCommandsHaveTheKeys(t *testing.T) {
 	dir := t.TempDir()
 	data, restored, file := filepath.Join(dir, "data"), filepath.Join(dir, "Ann's copy"), filepath.Join(dir, "backup")
 	masterKey, rootKey := filepath.Join(dir, "master key"), rootKeyArgs(t, "root", testRootSecret)
-	writeFile(t, masterKey, strings.Repeat("A", 43)+"=")
+	clitest.WriteFile(t, masterKey, strings.Repeat("A", 43)+"=")
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", testRootSecret)
 	s := serve(t, data, append(rootKey, "--master-key-file", masterKey)...)
@@ -41,7 +42,7 @@ func TestPrintedStartCommandsHaveTheKeys(t *testing.T) {
 		restored + "2": command(t, 0, "snapshot", "restore", file+"-without-users", "--data", restored+"2"),
 		data:           command(t, 0, "recover", data),
 	}
-	writeFile(t, filepath.Join(restored, store.UnfinishedFile), "recover\n")
+	clitest.WriteFile(t, filepath.Join(restored, store.UnfinishedFile), "recover\n")
 	outputs[restored+"/"] = command(t, 0, "recover", restored)
 	variables := map[string]string{"HOLDFAST_MASTER_KEY_FILE": masterKey, "HOLDFAST_ROOT_ACCESS_KEY": "root", "HOLDFAST_ROOT_SECRET_KEY_FILE": rootKey[3]}
 	for data, output := range outputs {

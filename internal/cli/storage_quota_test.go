@@ -13,6 +13,7 @@ import (
 	"github.com/aws/smithy-go"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestStorageQuotaStopsAnAbandonedQueue(t *testing.T) {
@@ -47,7 +48,7 @@ func TestStorageQuotaStopsAnAbandonedQueue(t *testing.T) {
 	if err := errors.Join(send(), send(), publish(), publish()); err != nil {
 		t.Fatal(err)
 	}
-	expectMentions(t, doctor(), `"kind":"storage-quota-near"`, "stores 4 messages")
+	testenv.Contains(t, doctor(), `"kind":"storage-quota-near"`, "stores 4 messages")
 	if err := publish(); err != nil {
 		t.Fatal(err)
 	}
@@ -57,14 +58,14 @@ func TestStorageQuotaStopsAnAbandonedQueue(t *testing.T) {
 			t.Errorf("got %v, want an OverLimit that names the queue and is not retried", err)
 		}
 	}
-	expectMentions(t, run(cmdutil.ExitNo, "doctor"), "critical: queue "+account+"/abandoned: storage-quota-reached",
+	testenv.Contains(t, run(cmdutil.ExitNo, "doctor"), "critical: queue "+account+"/abandoned: storage-quota-reached",
 		"critical: topic "+account+"/events: storage-quota-reached", "warning: account "+account+": storage-quota-near")
-	expectMentions(t, run(0, "queue", "show", "abandoned"), "5 of 5 messages", "5 of 6 messages")
-	expectMentions(t, page("/accounts"), `"messages":5`, `"max_messages":6,"max_queue_messages":5`)
-	expectMentions(t, page("/identities"), `"max_messages":6,"max_queue_messages":5`)
-	expectMentions(t, page("/console/queues/"+account+"/abandoned"), ">5 of 5<", ">5 of 6<")
-	expectMentions(t, page("/console/"), "1 queue and 1 topic, and with 1 account", "queues?account="+account)
-	expectMentions(t, page("/metrics"),
+	testenv.Contains(t, run(0, "queue", "show", "abandoned"), "5 of 5 messages", "5 of 6 messages")
+	testenv.Contains(t, page("/accounts"), `"messages":5`, `"max_messages":6,"max_queue_messages":5`)
+	testenv.Contains(t, page("/identities"), `"max_messages":6,"max_queue_messages":5`)
+	testenv.Contains(t, page("/console/queues/"+account+"/abandoned"), ">5 of 5<", ">5 of 6<")
+	testenv.Contains(t, page("/console/"), "1 queue and 1 topic, and with 1 account", "queues?account="+account)
+	testenv.Contains(t, page("/metrics"),
 		`holdfast_account_stored_messages{account="`+account+`"} 5`,
 		`holdfast_storage_quota_messages{account="`+account+`",scope="account"} 6`,
 		`holdfast_quota_refusals_total{account="`+account+`",quota="storage"} 2`)

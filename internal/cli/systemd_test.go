@@ -3,43 +3,15 @@
 package cli
 
 import (
-	"crypto/rand"
-	"net"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// playSystemd returns what waits for the next notice.
-func playSystemd(t *testing.T) (next func() string) {
-	t.Helper()
-	name := "@holdfast-test-" + rand.Text()
-	socket, err := net.ListenPacket("unixgram", name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { socket.Close() })
-	t.Setenv("NOTIFY_SOCKET", name)
-	t.Setenv("WATCHDOG_PID", strconv.Itoa(os.Getpid()))
-	t.Setenv("WATCHDOG_USEC", "")
-	return func() string {
-		t.Helper()
-		socket.SetReadDeadline(time.Now().Add(timeout))
-		buffer := make([]byte, 4096)
-		n, _, err := socket.ReadFrom(buffer)
-		if err != nil {
-			t.Fatalf("wait for a notice: %v", err)
-		}
-		return string(buffer[:n])
-	}
-}
-
 func TestWaitingMemberIsReadyForSystemdOnly(t *testing.T) {
-	next := playSystemd(t)
+	next := clitest.PlaySystemd(t)
 	other := silentPort(t)
 	own := strings.Replace(other, "127.0.0.1", "127.19.0.1", 1)
 	s := serve(t, t.TempDir(), "--insecure-peers", "--cluster", "n1="+own+",n2="+other)

@@ -14,10 +14,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -34,15 +34,15 @@ func TestCertificateIsReread(t *testing.T) {
 		t.Errorf("got certificate %d, want 1", got)
 	}
 
-	writeFile(t, certFile, "no certificate")
-	hangUp(t)
+	clitest.WriteFile(t, certFile, "no certificate")
+	clitest.HangUp(t)
 	waitForLog(t, s, `"level":"WARN","msg":"certificate reload failed; keeping the previous certificate","certificate":"api","not_after":"`)
 	if got := servedSerial(t, s); got != 1 {
 		t.Errorf("after a bad file: got certificate %d, want 1", got)
 	}
 
 	writeCertificate(t, certFile, keyFile, 2)
-	hangUp(t)
+	clitest.HangUp(t)
 	waitForLog(t, s, "certificate reloaded")
 	if got := servedSerial(t, s); got != 2 {
 		t.Errorf("got certificate %d, want 2", got)
@@ -58,10 +58,10 @@ func TestPeerCertificateIsReread(t *testing.T) {
 	own := certificate(t, path("n1.pem"))
 	s := serve(t, t.TempDir(), "--cluster", "n1=127.0.0.2:1,n2=127.0.0.1:2", "--peer", "127.0.0.1:0",
 		"--peer-ca", path("ca.pem"), "--peer-cert", path("n1.pem"), "--peer-key", path("n1-key.pem"))
-	hangUp(t)
+	clitest.HangUp(t)
 	waitForLog(t, s, "certificate reloaded")
-	writeFile(t, path("n1.pem"), "no certificate")
-	hangUp(t)
+	clitest.WriteFile(t, path("n1.pem"), "no certificate")
+	clitest.HangUp(t)
 	waitForLog(t, s, `"level":"WARN","msg":"certificate reload failed; keeping the previous certificate","certificate":"peer","not_after":"`)
 	metrics := get(t, http.DefaultClient, s.Admin+"/metrics", http.StatusOK)
 	for name, cert := range map[string]*x509.Certificate{"peer": own, "peer-ca": certificate(t, path("ca.pem"))} {
@@ -81,13 +81,6 @@ func TestCertificateIsMissing(t *testing.T) {
 	}
 	if _, err := os.Stat(data); !os.IsNotExist(err) {
 		t.Errorf("the data folder was touched: %v", err)
-	}
-}
-
-func hangUp(t *testing.T) {
-	t.Helper()
-	if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
-		t.Fatal(err)
 	}
 }
 
@@ -131,8 +124,8 @@ func writeCertificate(t *testing.T, certFile, keyFile string, serial int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, certFile, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})))
-	writeFile(t, keyFile, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyBytes})))
+	clitest.WriteFile(t, certFile, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})))
+	clitest.WriteFile(t, keyFile, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyBytes})))
 }
 
 func TestAPICertificateIsTakenUpWithoutASignal(t *testing.T) {

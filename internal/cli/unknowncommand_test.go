@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestUnknownCommandsLeadToTheRightOne(t *testing.T) {
@@ -21,7 +22,7 @@ func TestUnknownCommandsLeadToTheRightOne(t *testing.T) {
 		"snapshot create backup": "save, verify, restore",
 		"stauts":                 `"status"`,
 	} {
-		expectMentions(t, command(t, cmdutil.ExitUsage, strings.Fields(line)...), want)
+		testenv.Contains(t, command(t, cmdutil.ExitUsage, strings.Fields(line)...), want)
 	}
 }
 

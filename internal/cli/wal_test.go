@@ -16,6 +16,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/datacmd"
 )
@@ -127,7 +128,7 @@ func TestVerify(t *testing.T) {
 		t.Errorf("got %q, want intact", got)
 	}
 	stray := t.TempDir()
-	writeFile(t, filepath.Join(stray, "photo.jpg"), "x")
+	clitest.WriteFile(t, filepath.Join(stray, "photo.jpg"), "x")
 	for _, args := range [][]string{
 		{"wal", "verify", stray},
 		{"wal", "dump", stray},
@@ -174,7 +175,7 @@ func TestVerifyFindsWhatServeRefuses(t *testing.T) {
 		}
 	}
 	write := func(name, content string) func(t *testing.T, data string) {
-		return func(t *testing.T, data string) { writeFile(t, filepath.Join(data, name), content) }
+		return func(t *testing.T, data string) { clitest.WriteFile(t, filepath.Join(data, name), content) }
 	}
 	for _, test := range []struct {
 		name   string
@@ -223,7 +224,7 @@ func flipBit(t *testing.T, data string) {
 		t.Fatal(err)
 	}
 	content[len(content)/2] ^= 4
-	writeFile(t, segments[0], string(content))
+	clitest.WriteFile(t, segments[0], string(content))
 }
 
 func dump(t *testing.T, data string, args ...string) []datacmd.DumpLine {

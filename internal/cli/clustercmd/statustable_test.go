@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestStatusTableFitsTheTerminal(t *testing.T) {
@@ -33,16 +34,7 @@ func TestStatusTableFitsTheTerminal(t *testing.T) {
 			if got, want := strings.Count(table.String(), "ü"), 70*count+count*(count-1)/2; got != want {
 				t.Errorf("%d nodes in %d columns: got %d characters of the versions, want %d", count, width, got, want)
 			}
-			expectMentions(t, table.String(), fmt.Sprint("node", count-1), fmt.Sprintf("%d.0 GiB", 99+count))
-		}
-	}
-}
-
-func expectMentions(t *testing.T, text string, parts ...string) {
-	t.Helper()
-	for _, part := range parts {
-		if !strings.Contains(text, part) {
-			t.Errorf("want %q in:\n%s", part, text)
+			testenv.Contains(t, table.String(), fmt.Sprint("node", count-1), fmt.Sprintf("%d.0 GiB", 99+count))
 		}
 	}
 }

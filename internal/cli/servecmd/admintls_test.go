@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
@@ -42,7 +43,7 @@ func issueAdminCertificate(t *testing.T, hosts ...string) []string {
 		t.Fatal(err)
 	}
 	certFile, keyFile := filepath.Join(t.TempDir(), "n1.pem"), filepath.Join(t.TempDir(), "n1-key.pem")
-	writeFile(t, certFile, string(pair.Certificate))
-	writeFile(t, keyFile, string(pair.Key))
+	clitest.WriteFile(t, certFile, string(pair.Certificate))
+	clitest.WriteFile(t, keyFile, string(pair.Key))
 	return []string{"--admin-tls-cert", certFile, "--admin-tls-key", keyFile}
 }

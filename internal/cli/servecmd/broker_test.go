@@ -20,6 +20,7 @@ import (
 
 	"holdfast.internal/cluster/host"
 	"holdfast.internal/httpapi"
+	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"
@@ -194,18 +195,6 @@ func TestGCPercent(t *testing.T) {
 	}
 }
 
-// awaitUnlocked returns when nobody has the file's lock, which a node gives back last.
-func awaitUnlocked(path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	for err = syscall.EINTR; errors.Is(err, syscall.EINTR); {
-		err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX)
-	}
-	return errors.Join(err, f.Close())
-}
-
 // A hangup while the node starts waits until it has: it does not end the process.
 func TestHangupDuringStart(t *testing.T) {
 	seen := make(chan os.Signal, 1) // keeps a hangup from ending the tests
@@ -213,7 +202,7 @@ func TestHangupDuringStart(t *testing.T) {
 	defer signal.Stop(seen)
 	hangsUp := writerFunc(func(line []byte) {
 		if strings.Contains(string(line), "node started") {
-			hangUp(t)
+			clitest.HangUp(t)
 			<-seen
 		}
 	})
@@ -229,7 +218,7 @@ func TestHangupDuringStart(t *testing.T) {
 		t.Error("the hangup was lost")
 	}
 	b.stop()
-	if err := awaitUnlocked(filepath.Join(data, wal.StableFile)); err != nil {
+	if err := clitest.AwaitUnlocked(filepath.Join(data, wal.StableFile)); err != nil {
 		t.Errorf("wait for the end of the node: %v", err)
 	}
 }
@@ -240,11 +229,4 @@ type writerFunc func(line []byte)
 func (w writerFunc) Write(line []byte) (int, error) {
 	w(line)
 	return len(line), nil
-}
-
-func hangUp(t *testing.T) {
-	t.Helper()
-	if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
-		t.Fatal(err)
-	}
 }

@@ -1,7 +1,6 @@
 package servecmd
 
 import (
-	"os"
 	"testing"
 	"time"
 
@@ -14,13 +13,6 @@ import (
 func TestMain(m *testing.M) {
 	testenv.ClearEnvironment()
 	m.Run()
-}
-
-func writeFile(t *testing.T, path, text string) {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // timeout is how long a test waits for what should come at once: a machine that has

@@ -5,12 +5,14 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"holdfast.internal/internal/cli/clitest"
 )
 
 func TestPortFileReplacesOnlyItsLike(t *testing.T) {
 	for text, replaced := range map[string]bool{"": true, "4566\n": true, "mine\n": false, "a longer text\n": false} {
 		path := filepath.Join(t.TempDir(), "port")
-		writeFile(t, path, text)
+		clitest.WriteFile(t, path, text)
 		err := clearPortFile(path)
 		if _, gone := os.Stat(path); (err == nil) != replaced || (gone != nil) != replaced {
 			t.Errorf("%q: got %v, then %v; want it replaced: %v", text, err, gone, replaced)
@@ -33,7 +35,7 @@ func TestPortFileBelongsToOneNode(t *testing.T) {
 		t.Error("a second node took the file")
 	}
 	os.Remove(path)
-	writeFile(t, path, "2\n")
+	clitest.WriteFile(t, path, "2\n")
 	err = remove()
 	if text, _ := os.ReadFile(path); err != nil || string(text) != "2\n" {
 		t.Errorf("the next node's file: got %q, %v, want it left alone", text, err)

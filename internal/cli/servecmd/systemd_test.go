@@ -3,19 +3,18 @@
 package servecmd
 
 import (
-	"crypto/rand"
 	"log/slog"
-	"net"
 	"os"
 	"strconv"
 	"testing"
 	"time"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/cli/clitest"
 )
 
 func TestWatchdogIsNotifiedOnlyWhileTheNodeResponds(t *testing.T) {
-	next := playSystemd(t)
+	next := clitest.PlaySystemd(t)
 	t.Setenv("WATCHDOG_USEC", "2000")
 	s, responses := findSystemd(slog.New(slog.DiscardHandler)), make(chan cluster.Status)
 	defer close(responses)
@@ -35,29 +34,5 @@ func TestWatchdogIsNotifiedOnlyWhileTheNodeResponds(t *testing.T) {
 	t.Setenv("WATCHDOG_PID", strconv.Itoa(os.Getppid()))
 	if other := findSystemd(s.log); s.watchdog != 2*time.Millisecond || other.watchdog != 0 {
 		t.Errorf("got %v, and %v for another process; want 2ms and 0s", s.watchdog, other.watchdog)
-	}
-}
-
-// playSystemd returns what waits for the next notice.
-func playSystemd(t *testing.T) (next func() string) {
-	t.Helper()
-	name := "@holdfast-test-" + rand.Text()
-	socket, err := net.ListenPacket("unixgram", name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { socket.Close() })
-	t.Setenv("NOTIFY_SOCKET", name)
-	t.Setenv("WATCHDOG_PID", strconv.Itoa(os.Getpid()))
-	t.Setenv("WATCHDOG_USEC", "")
-	return func() string {
-		t.Helper()
-		socket.SetReadDeadline(time.Now().Add(timeout))
-		buffer := make([]byte, 4096)
-		n, _, err := socket.ReadFrom(buffer)
-		if err != nil {
-			t.Fatalf("wait for a notice: %v", err)
-		}
-		return string(buffer[:n])
 	}
 }
