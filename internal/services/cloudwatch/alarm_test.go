@@ -41,7 +41,7 @@ func TestTransitionNotifiesOnceInItsOwnEntry(t *testing.T) {
 
 func TestTransitionAppliesOnlyToTheRevisionThatWasRead(t *testing.T) {
 	setState := func(m *machine, state cloudwatch.StateValue) {
-		m.must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", state)})
+		m.Must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", state)})
 	}
 	for name, change := range map[string]func(*machine){
 		"configuration": func(m *machine) { m.put("x", "other") },
@@ -51,9 +51,9 @@ func TestTransitionAppliesOnlyToTheRevisionThatWasRead(t *testing.T) {
 			setState(m, cloudwatch.StateInsufficientData)
 		},
 		"evaluation": func(m *machine) { m.record(m.evaluate("x", ok)) },
-		"actions":    func(m *machine) { m.must(cloudwatch.SetActionsEnabled{Account: own, Names: []string{"x"}}) },
+		"actions":    func(m *machine) { m.Must(cloudwatch.SetActionsEnabled{Account: own, Names: []string{"x"}}) },
 		"recreated": func(m *machine) {
-			m.must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"x"}})
+			m.Must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"x"}})
 			m.put("x")
 		},
 	} {
@@ -62,11 +62,11 @@ func TestTransitionAppliesOnlyToTheRevisionThatWasRead(t *testing.T) {
 			m.put("x")
 			stale := m.evaluate("x", alarm)
 			change(m)
-			before := m.section()
-			stale.WindowEnd = m.now + 1
+			before := m.Section()
+			stale.WindowEnd = m.Now + 1
 			equal(t, m.record(stale), 0)
-			m.expect(cloudwatch.SetAlarmState{Transition: stale}, cloudwatch.Stale)
-			equal(t, bytes.Equal(m.section(), before), true)
+			m.Expect(cloudwatch.SetAlarmState{Transition: stale}, cloudwatch.Stale)
+			equal(t, bytes.Equal(m.Section(), before), true)
 		})
 	}
 }
@@ -75,9 +75,9 @@ func TestWindowCausesAtMostOneTransition(t *testing.T) {
 	m := newMachine(t)
 	m.put("x")
 	first := m.evaluate("x", alarm)
-	m.must(cloudwatch.TagAlarm{Key: key("x"), Set: []policy.Tag{{Key: "k"}}}) // no notification has tags
+	m.Must(cloudwatch.TagAlarm{Key: key("x"), Set: []policy.Tag{{Key: "k"}}}) // no notification has tags
 	equal(t, m.record(first), 1)
-	m.must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", ok)})
+	m.Must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", ok)})
 	again := m.evaluate("x", alarm)
 	again.WindowEnd = first.WindowEnd
 	equal(t, m.record(again), 0)
@@ -102,12 +102,12 @@ func TestFIFOTopicGetsEveryTransitionInOneGroup(t *testing.T) {
 func TestOnlyEvaluationsAreExemptFromBackpressureAndStorageQuotas(t *testing.T) {
 	m := newMachine(t)
 	m.subscribe("queue")
-	m.must(sns.CreateTopic{Topic: sns.TopicKey(key("pager"))})
+	m.Must(sns.CreateTopic{Topic: sns.TopicKey(key("pager"))})
 	m.put("x", "queue", "pager")
-	m.must(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: own, Quotas: iam.StorageQuotas{Messages: 1}}}})
+	m.Must(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: own, Quotas: iam.StorageQuotas{Messages: 1}}}})
 	m.record(m.evaluate("x", alarm)) // its first message fills the account
 	m.record(m.evaluate("x", ok))
-	m.must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", alarm)})
+	m.Must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", alarm)})
 	equal(t, m.events("x"), "Created StateChanged ActionSucceeded ActionSucceeded "+
 		"StateChanged ActionSucceeded ActionSucceeded StateChanged ActionFailed:OverLimit ActionFailed:OverLimit")
 
@@ -125,7 +125,7 @@ func TestAllAlarmsChangeInBoundedBatches(t *testing.T) {
 		m.put(strconv.Itoa(i), "t")
 		transitions = append(transitions, m.evaluate(strconv.Itoa(i), alarm))
 	}
-	m.expect(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}}, cloudwatch.TooManyAlarms)
+	m.Expect(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}}, cloudwatch.TooManyAlarms)
 	m.put("999", "t") // an update is accepted, and makes its transition stale
 	for i := range 10 {
 		transitions[i].Notification.Message = strings.Repeat("x", 100<<10)
@@ -133,7 +133,7 @@ func TestAllAlarmsChangeInBoundedBatches(t *testing.T) {
 	var sizes []int
 	for batch := range cloudwatch.Batches(transitions) {
 		sizes = append(sizes, len(batch.Transitions))
-		m.must(batch)
+		m.Must(batch)
 	}
 	equal(t, sizes[0], 3)
 	equal(t, slices.Max(sizes), 32)
@@ -155,7 +155,7 @@ func TestHistoryIsBounded(t *testing.T) {
 		m.put(names[i])
 	}
 	for i := range 50 {
-		m.must(cloudwatch.SetActionsEnabled{Account: own, Names: names, Enabled: i%2 == 1})
+		m.Must(cloudwatch.SetActionsEnabled{Account: own, Names: names, Enabled: i%2 == 1})
 	}
 	equal(t, len(m.history("")), 10_000)
 	equal(t, m.events("quiet"), "")
@@ -176,33 +176,33 @@ func TestHistoryIsBounded(t *testing.T) {
 
 func TestAlarmKeepsItsAccountAndRegion(t *testing.T) {
 	m := newMachine(t)
-	m.must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
-	m.must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}})
+	m.Must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
+	m.Must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}})
 	commands := []raftfsm.Command{raftfsm.SetSetting{Name: "region", Value: "eu-west-1"}, iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}}}}
 	for _, c := range commands {
-		m.expect(c, " ") // any error
+		m.Expect(c, " ") // any error
 	}
-	m.must(cloudwatch.DeleteAlarms{Account: other, Names: []string{"unknown", "x"}})
+	m.Must(cloudwatch.DeleteAlarms{Account: other, Names: []string{"unknown", "x"}})
 	for _, c := range commands {
-		m.must(c)
+		m.Must(c)
 	}
 }
 
 func TestHistoryIsDeletedWithItsAccount(t *testing.T) {
 	m := newMachine(t)
 	m.put("x")
-	m.must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
-	m.must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}})
-	m.must(cloudwatch.DeleteAlarms{Account: other, Names: []string{"x"}})
+	m.Must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
+	m.Must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}})
+	m.Must(cloudwatch.DeleteAlarms{Account: other, Names: []string{"x"}})
 	items := func() (n int) {
 		m.View(func(v raftfsm.View) {
 			n = len(cloudwatch.History(v, cloudwatch.ListHistory{Account: other, Limit: 10}).Items)
 		})
 		return n
 	}
-	m.expect(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: "invalid"}}}, " ") // any error
+	m.Expect(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: "invalid"}}}, " ") // any error
 	equal(t, items(), 2)
-	m.must(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: other}}})
+	m.Must(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: other}}})
 	equal(t, items(), 0)
 	m.put("x")
 	equal(t, m.events("x"), "Created Updated")
@@ -214,9 +214,9 @@ func TestAuthorizationSeesTagChangesAndDeletion(t *testing.T) {
 	resource := func() *raftfsm.Resource { return m.Resource(raftfsm.KeyOf(key("x").ResourceID())) }
 	m.put("x")
 	equal(t, len(resource().Parsed().Tags), 0)
-	m.must(cloudwatch.TagAlarm{Key: key("x"), Set: []policy.Tag{{Key: "team", Value: "shop"}}})
+	m.Must(cloudwatch.TagAlarm{Key: key("x"), Set: []policy.Tag{{Key: "team", Value: "shop"}}})
 	equal(t, len(resource().Parsed().Tags), 1)
-	m.must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"x"}})
+	m.Must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"x"}})
 	m.put("x")
 	equal(t, len(resource().Parsed().Tags), 0)
 }

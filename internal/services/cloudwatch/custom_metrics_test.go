@@ -22,17 +22,17 @@ func putSeries(account, unit string, first, end int) cloudwatch.PutMetricData {
 func TestSeriesLimitIsExactAndFreesItself(t *testing.T) {
 	const limit = cloudwatch.MaxSeries
 	m := newMachine(t)
-	m.must(putSeries(own, "None", 0, limit-1))
-	before := string(m.section())
-	m.expect(putSeries(own, "None", 0, limit+1), cloudwatch.TooManySeries)
-	equal(t, string(m.section()) == before, true)
+	m.Must(putSeries(own, "None", 0, limit-1))
+	before := string(m.Section())
+	m.Expect(putSeries(own, "None", 0, limit+1), cloudwatch.TooManySeries)
+	equal(t, string(m.Section()) == before, true)
 
-	m.now = m.now.Add(time.Hour - time.Millisecond)
-	m.must(putSeries(own, "None", limit-2, limit)) // one is renewed, and one is new
-	m.expect(putSeries(own, "Count", 0, 1), cloudwatch.TooManySeries)
-	m.expect(putSeries(other, "None", 0, 1), cloudwatch.TooManySeries)
+	m.Now = m.Now.Add(time.Hour - time.Millisecond)
+	m.Must(putSeries(own, "None", limit-2, limit)) // one is renewed, and one is new
+	m.Expect(putSeries(own, "Count", 0, 1), cloudwatch.TooManySeries)
+	m.Expect(putSeries(other, "None", 0, 1), cloudwatch.TooManySeries)
 
-	m.now = m.now.Add(time.Millisecond)
-	m.expect(putSeries(other, "None", 0, limit-1), cloudwatch.TooManySeries)
-	m.must(putSeries(other, "None", 0, limit-2))
+	m.Now = m.Now.Add(time.Millisecond)
+	m.Expect(putSeries(other, "None", 0, limit-1), cloudwatch.TooManySeries)
+	m.Must(putSeries(other, "None", 0, limit-2))
 }

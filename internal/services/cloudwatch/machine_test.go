@@ -5,11 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/raft"
-
 	"holdfast.internal/internal/pure/metricdata"
 	"holdfast.internal/internal/services/cloudwatch"
-	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/internal/testutil/testmachine"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -19,61 +17,21 @@ import (
 const own, other = "000000000000", "222222222222"
 
 // machine is a state machine whose test writes the log.
-type machine struct {
-	*raftfsm.Machine
-	t   *testing.T
-	now clustertime.Time
-	log [][]byte
-}
+type machine struct{ *testmachine.Replica }
 
 func emptyMachine(t *testing.T) *machine {
 	t.Helper()
-	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, cloudwatch.Service)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &machine{Machine: registry.NewMachine(wal.NewBodies(), nil).WithoutRecovery(), t: t, now: 1_700_000_000_000}
+	m := &machine{testmachine.NewReplica(t, cloudwatch.Service, wal.NewBodies())}
+	m.WithoutRecovery()
+	return m
 }
 
 func newMachine(t *testing.T) *machine {
 	t.Helper()
-	m, settings := emptyMachine(t), raftfsm.DefaultSettings()
-	// The first entry has all settings, and their encoding in version 4 is final.
-	settings.Version, settings.HandleKeys = 4, []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
-	m.must(raftfsm.Form{ClusterID: "c", Settings: settings})
-	m.must(raftfsm.SetVersion{Version: 5})
+	m := emptyMachine(t)
+	m.Bootstrap(4)
+	m.Must(raftfsm.SetVersion{Version: 5})
 	return m
-}
-
-func (m *machine) apply(entry []byte) raftfsm.Outcome {
-	m.log = append(m.log, entry)
-	return m.Apply(&raft.Log{Index: uint64(len(m.log)), Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0]
-}
-
-// expect applies a command, whose error must contain want, or be nil if want is empty.
-func (m *machine) expect(c raftfsm.Command, want string) raftfsm.Outcome {
-	m.t.Helper()
-	encoded, err := m.Services().AppendCommand(nil, c, nil)
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	o := m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded))
-	if (o.Err == nil) != (want == "") || o.Err != nil && !strings.Contains(o.Err.Error(), want) {
-		m.t.Fatalf("%T: got error %v, want %q", c, o.Err, want)
-	}
-	return o
-}
-
-func (m *machine) must(c raftfsm.Command) raftfsm.Outcome {
-	m.t.Helper()
-	return m.expect(c, "")
-}
-
-func (m *machine) section() (data []byte) {
-	m.View(func(v raftfsm.View) {
-		v.State(cloudwatch.Name).Snapshot().Encode(5, func(part []byte) { data = append(data, part...) })
-	})
-	return data
 }
 
 // bodies returns all stored bodies, which are numbered from 1.
@@ -97,13 +55,13 @@ func topicARN(name string) string { return "arn:aws:sns:us-east-1:" + own + ":" 
 
 // put puts an alarm that notifies the topics of ALARM and OK.
 func (m *machine) put(name string, topics ...string) {
-	m.t.Helper()
+	m.T.Helper()
 	config := cloudwatch.Config{ActionsEnabled: true, Stat: metricdata.MetricStat{Metric: metricdata.Metric{Namespace: "n", Name: "m"}}}
 	for _, topic := range topics {
 		config.AlarmActions = append(config.AlarmActions, topicARN(topic))
 	}
 	config.OKActions = config.AlarmActions
-	m.must(cloudwatch.PutAlarm{Key: key(name), Config: config})
+	m.Must(cloudwatch.PutAlarm{Key: key(name), Config: config})
 }
 
 func (m *machine) get(name string) (a *cloudwatch.Alarm) {
@@ -114,17 +72,17 @@ func (m *machine) get(name string) (a *cloudwatch.Alarm) {
 // evaluate returns the transition of an evaluation in the next minute. Its message is "OLD>NEW".
 func (m *machine) evaluate(name string, state cloudwatch.StateValue) cloudwatch.Transition {
 	a := m.get(name)
-	m.now = m.now.Add(time.Minute)
+	m.Now = m.Now.Add(time.Minute)
 	return cloudwatch.Transition{
-		Key: a.Key, Revision: a.Revision, WindowEnd: m.now, Status: cloudwatch.Status{Value: state, Reason: "reason", ReasonData: "{}"},
+		Key: a.Key, Revision: a.Revision, WindowEnd: m.Now, Status: cloudwatch.Status{Value: state, Reason: "reason", ReasonData: "{}"},
 		Notification: cloudwatch.Notification{Subject: "subject", Message: string(a.Status.Value + ">" + state)},
 	}
 }
 
 // record returns how many of the transitions were applied.
 func (m *machine) record(transitions ...cloudwatch.Transition) int {
-	m.t.Helper()
-	return m.must(cloudwatch.RecordTransitions{Transitions: transitions}).Result.(cloudwatch.Recorded).Applied
+	m.T.Helper()
+	return m.Must(cloudwatch.RecordTransitions{Transitions: transitions}).Result.(cloudwatch.Recorded).Applied
 }
 
 // history returns all items of an alarm, or of all alarms if the name is empty, oldest first.
@@ -150,33 +108,33 @@ func (m *machine) events(name string) string {
 
 // subscribe creates a topic, and subscribes a queue of the same name with raw delivery.
 func (m *machine) subscribe(name string) {
-	m.t.Helper()
+	m.T.Helper()
 	topic, queue := sns.CreateTopic{Topic: sns.TopicKey(key(name))}, sqs.CreateQueue{Queue: sqs.QueueKey(key(name))}
 	if sns.IsFIFO(name) {
 		topic.Attributes, queue.Attributes = []sns.Attribute{{Name: "FifoTopic", Value: "true"}}, []sqs.Attribute{{Name: "FifoQueue", Value: "true"}}
 	}
-	m.must(topic)
-	m.must(queue)
-	m.must(sns.Subscribe{
-		Topic: topic.Topic, Subscription: sns.SubscriptionID{byte(len(m.log))}, Protocol: sns.SQS, Owner: own,
+	m.Must(topic)
+	m.Must(queue)
+	m.Must(sns.Subscribe{
+		Topic: topic.Topic, Subscription: sns.SubscriptionID{byte(len(m.Log))}, Protocol: sns.SQS, Owner: own,
 		Endpoint: "arn:aws:sqs:us-east-1:" + own + ":" + name, Attributes: []sns.Attribute{{Name: "RawMessageDelivery", Value: "true"}},
 	})
 }
 
 // receive returns the publishes that a queue has newly received.
 func (m *machine) receive(name string) (messages []sns.Message) {
-	m.t.Helper()
-	o := m.must(sqs.ReceiveMessage{Queue: sqs.QueueKey(key(name)), MaxMessages: 10, VisibilityTimeout: 12 * time.Hour})
+	m.T.Helper()
+	o := m.Must(sqs.ReceiveMessage{Queue: sqs.QueueKey(key(name)), MaxMessages: 10, VisibilityTimeout: 12 * time.Hour})
 	for _, received := range o.Result.(sqs.ReceiveMessageResult).Messages {
 		var fetch raftfsm.Fetch
 		m.View(func(v raftfsm.View) { fetch, _ = v.Body(received.Body, sqs.Copy{}) })
 		record, err := fetch()
 		if err != nil {
-			m.t.Fatal(err)
+			m.T.Fatal(err)
 		}
 		stored, err := sns.ParseStored(record)
 		if err != nil {
-			m.t.Fatal(err)
+			m.T.Fatal(err)
 		}
 		messages = append(messages, stored.Message)
 	}
@@ -184,12 +142,12 @@ func (m *machine) receive(name string) (messages []sns.Message) {
 }
 
 func (m *machine) expectMessages(queue, want string) {
-	m.t.Helper()
+	m.T.Helper()
 	var texts []string
 	for _, message := range m.receive(queue) {
 		texts = append(texts, string(message.Text))
 	}
-	equal(m.t, strings.Join(texts, " "), want)
+	equal(m.T, strings.Join(texts, " "), want)
 }
 
 func equal[T comparable](t *testing.T, got, want T) {

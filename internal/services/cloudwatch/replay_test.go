@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"holdfast.internal/internal/pure/metricdata"
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/policy"
-	"holdfast.internal/pure/fields"
 	"holdfast.internal/raftfsm"
 )
 
@@ -38,23 +36,23 @@ func everyCommand(t *testing.T) *machine {
 	m := newMachine(t)
 	m.subscribe("t")
 	m.subscribe("t.fifo")
-	m.must(full)
+	m.Must(full)
 	m.put("x", "t")
 	m.put("x")
-	m.must(cloudwatch.TagAlarm{Key: full.Key, Set: []policy.Tag{{Key: "b", Value: "2"}}, Remove: []string{"a"}})
-	m.expect(cloudwatch.TagAlarm{Key: key("unknown")}, cloudwatch.NotFound)
-	m.must(cloudwatch.SetActionsEnabled{Account: own, Names: []string{"x", "unknown"}})
+	m.Must(cloudwatch.TagAlarm{Key: full.Key, Set: []policy.Tag{{Key: "b", Value: "2"}}, Remove: []string{"a"}})
+	m.Expect(cloudwatch.TagAlarm{Key: key("unknown")}, cloudwatch.NotFound)
+	m.Must(cloudwatch.SetActionsEnabled{Account: own, Names: []string{"x", "unknown"}})
 	transition := m.evaluate("full", alarm)
 	m.record(transition, m.evaluate("x", ok), transition)
-	m.expect(cloudwatch.SetAlarmState{Transition: transition}, cloudwatch.Stale)
-	m.must(cloudwatch.SetAlarmState{Transition: m.evaluate("full", ok)})
-	m.must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"x"}})
-	datum := metricdata.Datum{Metric: metric, Unit: "Count", At: m.now, Count: 2, Sum: 3, Min: 1, Max: 2}
-	m.must(cloudwatch.PutMetricData{Batch: metricdata.Batch{Account: own, Data: []metricdata.Datum{datum}}, Retention: time.Hour})
+	m.Expect(cloudwatch.SetAlarmState{Transition: transition}, cloudwatch.Stale)
+	m.Must(cloudwatch.SetAlarmState{Transition: m.evaluate("full", ok)})
+	m.Must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"x"}})
+	datum := metricdata.Datum{Metric: metric, Unit: "Count", At: m.Now, Count: 2, Sum: 3, Min: 1, Max: 2}
+	m.Must(cloudwatch.PutMetricData{Batch: metricdata.Batch{Account: own, Data: []metricdata.Datum{datum}}, Retention: time.Hour})
 	// Reads are never in a real log, but nodes forward them in the same encoding.
-	m.must(cloudwatch.GetAlarm{Key: full.Key})
-	m.must(cloudwatch.ListAlarms{Account: own, Names: []string{"full"}, Prefix: "f", State: ok, ActionPrefix: "arn:", Metric: &metric, After: "a", Limit: 1})
-	m.must(cloudwatch.ListHistory{Account: own, Name: "full", Type: cloudwatch.Action, Start: 1, End: m.now, Ascending: true, After: 1, Limit: 2})
+	m.Must(cloudwatch.GetAlarm{Key: full.Key})
+	m.Must(cloudwatch.ListAlarms{Account: own, Names: []string{"full"}, Prefix: "f", State: ok, ActionPrefix: "arn:", Metric: &metric, After: "a", Limit: 1})
+	m.Must(cloudwatch.ListHistory{Account: own, Name: "full", Type: cloudwatch.Action, Start: 1, End: m.Now, Ascending: true, After: 1, Limit: 2})
 	return m
 }
 
@@ -63,7 +61,7 @@ func TestSnapshotRestoresTheWholeState(t *testing.T) {
 	if got := m.get("full").Config; !reflect.DeepEqual(got, full.Config) {
 		t.Errorf("got %+v, want %+v", got, full.Config)
 	}
-	section := m.section()
+	section := m.Section()
 	restored, err := cloudwatch.Service.Restore(section, 5)
 	m.View(func(v raftfsm.View) {
 		if state := v.State(cloudwatch.Name); err != nil || !reflect.DeepEqual(restored, state) {
@@ -82,7 +80,7 @@ func TestSnapshotRestoresTheWholeState(t *testing.T) {
 func TestReplayRecordedLog(t *testing.T) {
 	const file = "testdata/v5.log"
 	if *record {
-		if err := os.WriteFile(file, replay(t, everyCommand(t).log), 0o600); err != nil {
+		if err := os.WriteFile(file, replay(t, everyCommand(t).Log), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -111,22 +109,8 @@ func TestReplayRecordedLog(t *testing.T) {
 func replay(t *testing.T, entries [][]byte) (text []byte) {
 	m := emptyMachine(t)
 	for _, entry := range entries {
-		outcome := m.apply(entry)
-		_, operations, _ := raftfsm.DecodeEntry(entry)
-		if c, _, _ := m.Services().DecodeCommand(operations[0].Command); m.Services().IsRead(c) {
-			outcome, _ = m.Read(0, c)
-		}
-		f := fields.Walk{Version: 5}
-		f.Bool(outcome.Err != nil)
-		for _, kind := range slices.Concat(cloudwatch.Service.Results, cloudwatch.Service.Errors) {
-			for _, v := range []any{outcome.Result, outcome.Err} {
-				if reflect.TypeOf(v) == reflect.TypeOf(kind.Zero) {
-					f.Byte(kind.Number)
-					kind.Write(&f, v)
-				}
-			}
-		}
-		text = fmt.Appendf(text, "%x %x %x\n", entry, f.Data, sha256.Sum256(append(m.section(), m.bodies()...)))
+		result := m.Replay(entry)
+		text = fmt.Appendf(text, "%x %x %x\n", entry, result, sha256.Sum256(append(m.Section(), m.bodies()...)))
 	}
 	return text
 }

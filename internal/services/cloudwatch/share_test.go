@@ -11,18 +11,18 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-func (m *machine) activateShares() { m.must(raftfsm.SetVersion{Version: share.Version}) }
+func (m *machine) activateShares() { m.Must(raftfsm.SetVersion{Version: share.Version}) }
 
 func TestAccountKeepsItsShareOfSeries(t *testing.T) {
 	m := newMachine(t)
-	m.must(putSeries(own, "None", 0, cloudwatch.MaxSeries)) // the state does not know whose these are
+	m.Must(putSeries(own, "None", 0, cloudwatch.MaxSeries)) // the state does not know whose these are
 	m.activateShares()
-	m.must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
-	m.expect(putSeries(other, "None", 0, 51), cloudwatch.TooManySeries)
-	m.must(putSeries(other, "None", 0, 50))
-	m.must(putSeries(own, "None", 0, cloudwatch.MaxSeries))
-	m.expect(putSeries(own, "Count", 0, 1), cloudwatch.TooManySeries)
-	m.expect(putSeries(other, "Count", 0, 1), cloudwatch.TooManySeries)
+	m.Must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
+	m.Expect(putSeries(other, "None", 0, 51), cloudwatch.TooManySeries)
+	m.Must(putSeries(other, "None", 0, 50))
+	m.Must(putSeries(own, "None", 0, cloudwatch.MaxSeries))
+	m.Expect(putSeries(own, "Count", 0, 1), cloudwatch.TooManySeries)
+	m.Expect(putSeries(other, "Count", 0, 1), cloudwatch.TooManySeries)
 
 	m.View(func(v raftfsm.View) {
 		var section []byte
@@ -33,8 +33,8 @@ func TestAccountKeepsItsShareOfSeries(t *testing.T) {
 		}
 	})
 
-	m.must(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: other}}})
-	m.must(putSeries(other, "Count", 0, 50))
+	m.Must(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: other}}})
+	m.Must(putSeries(other, "Count", 0, 50))
 }
 
 func TestAccountKeepsItsShareOfAlarms(t *testing.T) {
@@ -44,18 +44,18 @@ func TestAccountKeepsItsShareOfAlarms(t *testing.T) {
 		m.put(strconv.Itoa(i))
 	}
 	for i := range 50 {
-		m.must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: strconv.Itoa(i)}})
+		m.Must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: strconv.Itoa(i)}})
 	}
-	m.expect(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}}, cloudwatch.TooManyAlarms)
-	m.expect(cloudwatch.PutAlarm{Key: key("x")}, cloudwatch.TooManyAlarms)
-	m.must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"0"}})
+	m.Expect(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}}, cloudwatch.TooManyAlarms)
+	m.Expect(cloudwatch.PutAlarm{Key: key("x")}, cloudwatch.TooManyAlarms)
+	m.Must(cloudwatch.DeleteAlarms{Account: own, Names: []string{"0"}})
 	m.put("x")
 }
 
 func TestAccountKeepsItsShareOfHistory(t *testing.T) {
 	m := newMachine(t)
 	m.activateShares()
-	m.must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "quiet"}})
+	m.Must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "quiet"}})
 	othersItems := func() (n int) {
 		m.View(func(v raftfsm.View) {
 			n = len(cloudwatch.History(v, cloudwatch.ListHistory{Account: other, Limit: 10}).Items)
@@ -68,7 +68,7 @@ func TestAccountKeepsItsShareOfHistory(t *testing.T) {
 		m.put(names[i])
 	}
 	for i := range 51 {
-		m.must(cloudwatch.SetActionsEnabled{Account: own, Names: names, Enabled: i%2 == 1})
+		m.Must(cloudwatch.SetActionsEnabled{Account: own, Names: names, Enabled: i%2 == 1})
 	}
 	equal(t, len(m.history("")), 10_000)
 	equal(t, othersItems(), 1)

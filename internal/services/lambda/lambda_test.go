@@ -12,60 +12,32 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/raft"
-
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/testutil/testmachine"
 	"holdfast.internal/policy"
-	"holdfast.internal/pure/clustertime"
-	"holdfast.internal/pure/fields"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/wal"
 )
 
 var record = flag.Bool("record", false, "write the log of TestReplayRecordedLog; only for an unreleased state version")
 
 const own, other = "000000000000", "222222222222"
 
-type machine struct {
-	*raftfsm.Machine
-	t   *testing.T
-	now clustertime.Time
-	log [][]byte
-}
+type machine struct{ *testmachine.Replica }
 
 func emptyMachine(t *testing.T) *machine {
 	t.Helper()
-	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, lambda.Service)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &machine{Machine: registry.NewShadow().WithoutRecovery(), t: t, now: 1_700_000_000_000}
+	m := &machine{testmachine.NewReplica(t, lambda.Service, wal.NewBodies())}
+	m.WithoutRecovery()
+	return m
 }
 
 func newMachine(t *testing.T, version uint32) *machine {
 	t.Helper()
-	m, settings := emptyMachine(t), raftfsm.DefaultSettings()
-	settings.Version, settings.HandleKeys = version, []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
-	m.expect(raftfsm.Form{ClusterID: "c", Settings: settings}, "")
+	m := emptyMachine(t)
+	m.Bootstrap(version)
 	return m
-}
-
-func (m *machine) apply(entry []byte) raftfsm.Outcome {
-	m.log = append(m.log, entry)
-	return m.Apply(&raft.Log{Index: uint64(len(m.log)), Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0]
-}
-
-// expect applies a command, whose error must contain want, or be nil if want is empty.
-func (m *machine) expect(c raftfsm.Command, want string) {
-	m.t.Helper()
-	encoded, err := m.Services().AppendCommand(nil, c, nil)
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	err = m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded)).Err
-	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-		m.t.Fatalf("%T%+v: got error %v, want %q", c, c, err, want)
-	}
 }
 
 func (m *machine) get(key lambda.Key) (found lambda.Mapping) {
@@ -74,40 +46,33 @@ func (m *machine) get(key lambda.Key) (found lambda.Mapping) {
 }
 
 func (m *machine) create(key lambda.Key) lambda.Key {
-	m.t.Helper()
-	m.expect(lambda.CreateMapping{Key: key, QueueName: key.UUID, Config: lambda.Config{Function: "f", Enabled: true}}, "")
+	m.T.Helper()
+	m.Expect(lambda.CreateMapping{Key: key, QueueName: key.UUID, Config: lambda.Config{Function: "f", Enabled: true}}, "")
 	return key
 }
 
 func (m *machine) setEnabled(key lambda.Key, enabled bool, want string) {
-	m.t.Helper()
-	m.expect(lambda.UpdateMapping{Key: key, Revision: m.get(key).Revision, Config: lambda.Config{Function: "f", Enabled: enabled}}, want)
+	m.T.Helper()
+	m.Expect(lambda.UpdateMapping{Key: key, Revision: m.get(key).Revision, Config: lambda.Config{Function: "f", Enabled: enabled}}, want)
 }
 
 func (m *machine) complete(key lambda.Key) {
-	m.t.Helper()
-	m.expect(lambda.CompleteTransition{Key: key, Revision: m.get(key).Revision}, "")
+	m.T.Helper()
+	m.Expect(lambda.CompleteTransition{Key: key, Revision: m.get(key).Revision}, "")
 }
 
 func (m *machine) expectStatus(key lambda.Key, status lambda.Status, active bool) {
-	m.t.Helper()
+	m.T.Helper()
 	if got := m.get(key); got.Status != status || got.Active() != active {
-		m.t.Fatalf("got %q, active %t; want %q, active %t", got.Status, got.Active(), status, active)
+		m.T.Fatalf("got %q, active %t; want %q, active %t", got.Status, got.Active(), status, active)
 	}
-}
-
-func (m *machine) section() (data []byte) {
-	m.View(func(v raftfsm.View) {
-		v.State(lambda.Name).Snapshot().Encode(5, func(part []byte) { data = append(data, part...) })
-	})
-	return data
 }
 
 func transitions(m *machine) {
 	key := m.create(lambda.Key{Account: own, UUID: "a"})
 	m.expectStatus(key, lambda.Creating, true)
 	m.setEnabled(key, false, lambda.InUse)
-	m.expect(lambda.DeleteMapping{Key: key}, lambda.InUse)
+	m.Expect(lambda.DeleteMapping{Key: key}, lambda.InUse)
 	m.complete(key)
 	for _, step := range []struct {
 		enabled       bool
@@ -120,13 +85,13 @@ func transitions(m *machine) {
 	} {
 		stale := m.get(key).Revision
 		m.setEnabled(key, step.enabled, "")
-		m.expect(lambda.CompleteTransition{Key: key, Revision: stale}, "")
+		m.Expect(lambda.CompleteTransition{Key: key, Revision: stale}, "")
 		m.expectStatus(key, step.during, step.enabled)
 		m.complete(key)
-		m.expect(lambda.UpdateMapping{Key: key, Revision: stale}, lambda.InUse)
+		m.Expect(lambda.UpdateMapping{Key: key, Revision: stale}, lambda.InUse)
 		m.expectStatus(key, step.after, step.enabled)
 	}
-	m.expect(lambda.DeleteMapping{Key: key}, "")
+	m.Expect(lambda.DeleteMapping{Key: key}, "")
 	m.expectStatus(key, lambda.Deleting, false)
 	m.complete(key)
 	m.complete(key)
@@ -138,20 +103,20 @@ func TestTransitions(t *testing.T) { transitions(newMachine(t, 5)) }
 func timeouts(m *machine) {
 	kept, deleted := m.create(lambda.Key{Account: own, UUID: "kept"}), m.create(lambda.Key{Account: own, UUID: "deleted"})
 	m.complete(deleted)
-	m.expect(lambda.DeleteMapping{Key: deleted}, "")
+	m.Expect(lambda.DeleteMapping{Key: deleted}, "")
 	deadline, due := m.NextTick()
-	if !due || deadline.Sub(m.now) <= 15*time.Minute {
-		m.t.Fatalf("got a tick after %v, %t; want one after the longest invocation", deadline.Sub(m.now), due)
+	if !due || deadline.Sub(m.Now) <= 15*time.Minute {
+		m.T.Fatalf("got a tick after %v, %t; want one after the longest invocation", deadline.Sub(m.Now), due)
 	}
-	m.now = deadline - 1
-	m.expect(raftfsm.Tick{}, "")
+	m.Now = deadline - 1
+	m.Expect(raftfsm.Tick{}, "")
 	m.expectStatus(deleted, lambda.Deleting, false)
-	m.now++
-	m.expect(raftfsm.Tick{}, "")
+	m.Now++
+	m.Expect(raftfsm.Tick{}, "")
 	m.expectStatus(kept, lambda.Enabled, true)
 	m.expectStatus(deleted, "", false)
 	if _, due := m.NextTick(); due {
-		m.t.Error("a tick is due without a transition")
+		m.T.Error("a tick is due without a transition")
 	}
 }
 
@@ -159,7 +124,7 @@ func TestTransitionsEndWithoutAPoller(t *testing.T) { timeouts(newMachine(t, 5))
 
 func pauses(m *machine) {
 	a, b := m.create(lambda.Key{Account: own, UUID: "paused"}), m.create(lambda.Key{Account: own, UUID: "toggled"})
-	m.expect(raftfsm.ForceNew{ClusterID: "restored", PauseEndpoints: true}, "")
+	m.Expect(raftfsm.ForceNew{ClusterID: "restored", PauseEndpoints: true}, "")
 	m.complete(a)
 	m.complete(b)
 	m.setEnabled(a, true, "")
@@ -168,24 +133,24 @@ func pauses(m *machine) {
 	m.setEnabled(b, false, "")
 	m.setEnabled(b, true, "")
 	m.expectStatus(b, lambda.Enabling, true)
-	m.expect(lambda.ResumeMappings{}, "")
+	m.Expect(lambda.ResumeMappings{}, "")
 	m.expectStatus(a, lambda.Enabled, true)
 }
 
 func TestOnlyResumingOrDisablingEndsAPause(t *testing.T) { pauses(newMachine(t, 5)) }
 
 func accounts(m *machine) {
-	m.expect(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}}, "")
+	m.Expect(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}}, "")
 	key := m.create(lambda.Key{Account: other, UUID: "foreign"})
 	deleteAccount := iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}}}
-	m.expect(deleteAccount, string(iam.DeleteConflict))
-	m.expect(raftfsm.SetSetting{Name: "region", Value: "eu-west-1"}, "event source mappings")
-	m.expect(raftfsm.SetSetting{Name: "account", Value: other}, "event source mappings")
-	m.expect(raftfsm.SetSetting{Name: "access", Value: "enforce"}, "")
+	m.Expect(deleteAccount, string(iam.DeleteConflict))
+	m.Expect(raftfsm.SetSetting{Name: "region", Value: "eu-west-1"}, "event source mappings")
+	m.Expect(raftfsm.SetSetting{Name: "account", Value: other}, "event source mappings")
+	m.Expect(raftfsm.SetSetting{Name: "access", Value: "enforce"}, "")
 	m.expectStatus(key, lambda.Disabling, false)
-	m.expect(lambda.DeleteMapping{Key: key}, "")
+	m.Expect(lambda.DeleteMapping{Key: key}, "")
 	m.complete(key)
-	m.expect(deleteAccount, "")
+	m.Expect(deleteAccount, "")
 }
 
 func TestMappingsPinTheirAccountAndRegion(t *testing.T) { accounts(newMachine(t, 5)) }
@@ -195,23 +160,23 @@ func TestMappingLimit(t *testing.T) {
 	for i := range lambda.MaxMappings {
 		m.create(lambda.Key{Account: own, UUID: fmt.Sprint(i)})
 	}
-	m.expect(lambda.CreateMapping{Key: lambda.Key{Account: other, UUID: "a"}}, lambda.TooManyMappings)
+	m.Expect(lambda.CreateMapping{Key: lambda.Key{Account: other, UUID: "a"}}, lambda.TooManyMappings)
 
-	m.expect(raftfsm.SetVersion{Version: 6}, "")
+	m.Expect(raftfsm.SetVersion{Version: 6}, "")
 	for i := range 50 {
 		m.create(lambda.Key{Account: other, UUID: fmt.Sprint(i)})
 	}
-	m.expect(lambda.CreateMapping{Key: lambda.Key{Account: other, UUID: "a"}}, lambda.TooManyMappings)
-	m.expect(lambda.CreateMapping{Key: lambda.Key{Account: own, UUID: "a"}}, lambda.TooManyMappings)
+	m.Expect(lambda.CreateMapping{Key: lambda.Key{Account: other, UUID: "a"}}, lambda.TooManyMappings)
+	m.Expect(lambda.CreateMapping{Key: lambda.Key{Account: own, UUID: "a"}}, lambda.TooManyMappings)
 }
 
 func TestPageEndsEarlyForLargeFilters(t *testing.T) {
 	m := newMachine(t, 5)
 	for _, name := range []string{"a", "b", "c"} {
 		config := lambda.Config{Filters: []string{strings.Repeat("x", 150<<10)}}
-		m.expect(lambda.CreateMapping{Key: lambda.Key{Account: own, UUID: name}, QueueName: name, Config: config}, "")
+		m.Expect(lambda.CreateMapping{Key: lambda.Key{Account: own, UUID: name}, QueueName: name, Config: config}, "")
 	}
-	outcome, err := m.Read(m.now, lambda.ListMappings{Account: own, Limit: 100})
+	outcome, err := m.Read(m.Now, lambda.ListMappings{Account: own, Limit: 100})
 	if page, _ := outcome.Result.(lambda.Page); err != nil || len(page.Mappings) != 2 || !page.More {
 		t.Errorf("got %d mappings, more %t, %v; want 2 and more", len(page.Mappings), page.More, err)
 	}
@@ -219,8 +184,8 @@ func TestPageEndsEarlyForLargeFilters(t *testing.T) {
 
 func TestPageHasNoTags(t *testing.T) {
 	m := newMachine(t, 5)
-	m.expect(full, "")
-	outcome, err := m.Read(m.now, lambda.ListMappings{Account: own, Limit: 1})
+	m.Expect(full, "")
+	outcome, err := m.Read(m.Now, lambda.ListMappings{Account: own, Limit: 1})
 	if page, _ := outcome.Result.(lambda.Page); err != nil || len(page.Mappings) != 1 || page.Mappings[0].Tags != nil {
 		t.Errorf("got %+v, %v; want a mapping without tags", page, err)
 	}
@@ -248,11 +213,11 @@ func TestChangedIsSignaledOnlyByRelevantEntries(t *testing.T) {
 	expect("new settings", 1)
 	m.create(lambda.Key{Account: own, UUID: "a"})
 	expect("a command", 1)
-	m.expect(raftfsm.Tick{}, "")
-	m.expect(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}}, "")
+	m.Expect(raftfsm.Tick{}, "")
+	m.Expect(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}}, "")
 	expect("unrelated entries", 0)
-	m.now, _ = m.NextTick()
-	m.expect(raftfsm.Tick{}, "")
+	m.Now, _ = m.NextTick()
+	m.Expect(raftfsm.Tick{}, "")
 	expect("a due tick", 1)
 }
 
@@ -267,13 +232,13 @@ var full = lambda.CreateMapping{
 
 func TestSnapshotRestoresEveryField(t *testing.T) {
 	m := newMachine(t, 5)
-	m.expect(full, "")
-	m.expect(raftfsm.ForceNew{ClusterID: "restored", PauseEndpoints: true}, "")
+	m.Expect(full, "")
+	m.Expect(raftfsm.ForceNew{ClusterID: "restored", PauseEndpoints: true}, "")
 	want := m.get(full.Key)
 	if !reflect.DeepEqual(want.Config, full.Config) {
 		t.Errorf("got %+v from the log, want %+v", want.Config, full.Config)
 	}
-	section := m.section()
+	section := m.Section()
 	restored, err := lambda.Service.Restore(section, 5)
 	m.View(func(v raftfsm.View) {
 		if err != nil || !reflect.DeepEqual(restored, v.State(lambda.Name)) {
@@ -318,41 +283,26 @@ func TestReplayRecordedLog(t *testing.T) {
 
 func everyCommand(t *testing.T) [][]byte {
 	m := newMachine(t, 4) // the first entry has all settings, and their encoding in version 4 is final
-	m.expect(raftfsm.SetVersion{Version: 5}, "")
+	m.Expect(raftfsm.SetVersion{Version: 5}, "")
 	for _, scenario := range []func(*machine){transitions, accounts, timeouts, pauses} {
 		scenario(m)
 	}
-	m.expect(full, "")
+	m.Expect(full, "")
 	duplicate := full
 	duplicate.UUID = "duplicate"
-	m.expect(duplicate, lambda.Conflict)
-	m.expect(lambda.TagMapping{Key: full.Key, Set: []policy.Tag{{Key: "b", Value: "3"}}, Remove: []string{"a"}}, "")
+	m.Expect(duplicate, lambda.Conflict)
+	m.Expect(lambda.TagMapping{Key: full.Key, Set: []policy.Tag{{Key: "b", Value: "3"}}, Remove: []string{"a"}}, "")
 	// Reads are never in a real log, but nodes forward them in the same encoding.
-	m.expect(lambda.GetMapping{Key: full.Key}, "")
-	m.expect(lambda.ListMappings{Account: own, QueueName: "q", Function: "f:live", After: "a", Limit: 1}, "")
-	return m.log
+	m.Expect(lambda.GetMapping{Key: full.Key}, "")
+	m.Expect(lambda.ListMappings{Account: own, QueueName: "q", Function: "f:live", After: "a", Limit: 1}, "")
+	return m.Log
 }
 
 func replay(t *testing.T, entries [][]byte) (text []byte) {
 	m := emptyMachine(t)
 	for _, entry := range entries {
-		outcome := m.apply(entry)
-		if _, operations, _ := raftfsm.DecodeEntry(entry); outcome.Result == nil && outcome.Err == nil {
-			if c, _, _ := m.Services().DecodeCommand(operations[0].Command); m.Services().IsRead(c) {
-				outcome, _ = m.Read(0, c)
-			}
-		}
-		f := fields.Walk{Version: 5}
-		f.Bool(outcome.Err != nil)
-		for _, kind := range append(lambda.Service.Results, lambda.Service.Errors...) {
-			for _, v := range []any{outcome.Result, outcome.Err} {
-				if reflect.TypeOf(v) == reflect.TypeOf(kind.Zero) {
-					f.Byte(kind.Number)
-					kind.Write(&f, v)
-				}
-			}
-		}
-		text = fmt.Appendf(text, "%x %x %x\n", entry, f.Data, m.section())
+		result := m.Replay(entry)
+		text = fmt.Appendf(text, "%x %x %x\n", entry, result, m.Section())
 	}
 	return text
 }

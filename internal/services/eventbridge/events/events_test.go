@@ -33,11 +33,11 @@ func TestFullBusDeliversOnceToEachTargetInBoundedEntries(t *testing.T) {
 		m.createQueue(name)
 	}
 	for i := range events.MaxRules {
-		m.must(patternRule(ruleKey(fmt.Sprint(i))))
-		m.must(toQueues(ruleKey(fmt.Sprint(i)), queues...))
+		m.Must(patternRule(ruleKey(fmt.Sprint(i))))
+		m.Must(toQueues(ruleKey(fmt.Sprint(i)), queues...))
 	}
 	testenv.Must(t, m.publish(defaultBus).Err)
-	for before := uint64(0); ; m.must(raftfsm.Tick{}) {
+	for before := uint64(0); ; m.Must(raftfsm.Tick{}) {
 		stats := m.stats(defaultBus)
 		if n := stats.Delivered - before; n == 0 || n > sns.MaxSteps {
 			t.Fatalf("one entry made %d deliveries, want 1 to %d", n, sns.MaxSteps)
@@ -58,12 +58,12 @@ func TestFullBusDeliversOnceToEachTargetInBoundedEntries(t *testing.T) {
 
 func TestParsingABacklogOfLargeEventsTakesManyEntries(t *testing.T) {
 	m, key := newMachine(t), ruleKey("r")
-	m.must(patternRule(key))
-	m.must(toQueues(key, "q"))
+	m.Must(patternRule(key))
+	m.Must(toQueues(key, "q"))
 	const count = 10
 	large := []byte(`{"source":"bank","detail":"` + strings.Repeat("x", 700<<10) + `"}`)
-	m.must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, count)}, slices.Repeat([][]byte{large}, count)...)
-	for before := count; before > 0; m.must(raftfsm.Tick{}) {
+	m.Must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, count)}, slices.Repeat([][]byte{large}, count)...)
+	for before := count; before > 0; m.Must(raftfsm.Tick{}) {
 		waiting := m.stats(defaultBus).Waiting
 		if n := before - waiting; n == 0 || n > 3 {
 			t.Fatalf("one entry matched %d events, want 1 to 3", n)
@@ -80,24 +80,24 @@ func TestRuleCountsItsDeliveriesUntilItIsDeleted(t *testing.T) {
 			t.Errorf("got %+v, want %+v", got, counters)
 		}
 	}
-	m.must(patternRule(key))
-	m.must(toQueues(key, "q", "missing"))
+	m.Must(patternRule(key))
+	m.Must(toQueues(key, "q", "missing"))
 	m.publish(defaultBus)
-	m.must(patternRule(key))
-	m.must(events.RemoveTargets{RuleKey: key, IDs: []string{"q", "missing"}})
+	m.Must(patternRule(key))
+	m.Must(events.RemoveTargets{RuleKey: key, IDs: []string{"q", "missing"}})
 	want(events.RuleCounters{Invocations: 2, FailedInvocations: 1})
-	m.must(events.DeleteRule{RuleKey: key})
-	m.must(patternRule(key))
+	m.Must(events.DeleteRule{RuleKey: key})
+	m.Must(patternRule(key))
 	want(events.RuleCounters{})
 }
 
 func accounts(m *machine) {
-	m.must(sqs.DeleteQueue{Queue: sqs.QueueKey{Account: own, Name: "q"}})
+	m.Must(sqs.DeleteQueue{Queue: sqs.QueueKey{Account: own, Name: "q"}})
 	defer m.createQueue("q")
 	bus := events.BusKey{Account: other, Name: events.DefaultBus}
 	custom, rule := events.BusKey{Account: other, Name: "custom"}, events.RuleKey{Bus: bus, Name: "r"}
 	deleteAccount := iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}}}
-	m.must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
+	m.Must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
 	for _, use := range [][2]raftfsm.Command{
 		{events.CreateBus{BusKey: custom}, events.DeleteBus{BusKey: custom}},
 		{patternRule(rule), events.DeleteRule{RuleKey: rule}},
@@ -107,12 +107,12 @@ func accounts(m *machine) {
 			events.TagBus{BusKey: bus, TagChange: events.TagChange{Remove: []string{"k"}}},
 		},
 	} {
-		m.must(use[0])
+		m.Must(use[0])
 		m.reject(deleteAccount, string(iam.DeleteConflict))
 		m.reject(raftfsm.SetSetting{Name: "region", Value: "eu-west-1"}, "event buses already exist, and their ARNs would change")
-		m.must(use[1])
+		m.Must(use[1])
 	}
-	m.must(deleteAccount)
+	m.Must(deleteAccount)
 }
 
 func TestBusInUsePinsItsAccountAndTheRegion(t *testing.T) { accounts(newMachine(t)) }
@@ -120,15 +120,15 @@ func TestBusInUsePinsItsAccountAndTheRegion(t *testing.T) { accounts(newMachine(
 func TestDeletingABusOrAccountRemovesTheInternalTopic(t *testing.T) {
 	m := newMachine(t)
 	custom, foreign := events.BusKey{Account: own, Name: "custom"}, events.BusKey{Account: other, Name: events.DefaultBus}
-	m.must(events.CreateBus{BusKey: custom})
-	m.must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
+	m.Must(events.CreateBus{BusKey: custom})
+	m.Must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
 	for bus, remove := range map[events.BusKey]raftfsm.Command{
 		custom:  events.DeleteBus{BusKey: custom},
 		foreign: iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}}},
 	} {
 		m.publish(bus)
 		before := m.stats(bus).Events
-		if m.must(remove); before != 1 || m.stats(bus).Name != "" {
+		if m.Must(remove); before != 1 || m.stats(bus).Name != "" {
 			t.Errorf("%v: got %d events, and then %+v", bus, before, m.stats(bus))
 		}
 	}
@@ -141,10 +141,10 @@ func TestEnforcingAccessDisablesFunctionRulesOfOtherAccounts(t *testing.T) {
 		if key.Name == "function" {
 			c.Targets[0].ARN = "arn:aws:lambda:us-east-1:" + key.Bus.Account + ":function:f"
 		}
-		m.must(patternRule(key))
-		m.must(c)
+		m.Must(patternRule(key))
+		m.Must(c)
 	}
-	m.must(raftfsm.SetSetting{Name: "access", Value: "enforce"})
+	m.Must(raftfsm.SetSetting{Name: "access", Value: "enforce"})
 	var got []bool
 	for _, r := range slices.Concat(m.rules(defaultBus), m.rules(foreign)) {
 		got = append(got, r.Enabled())
@@ -159,9 +159,9 @@ func TestPageEndsEarlyForLargePatterns(t *testing.T) {
 	for i := range 100 {
 		c := patternRule(ruleKey(fmt.Sprint(i)))
 		c.Config.Pattern = `{"a":["` + strings.Repeat("€", 4000) + `"]}`
-		m.must(c)
+		m.Must(c)
 	}
-	outcome, err := m.Read(m.now, events.ListRules{Bus: defaultBus, Range: events.Range{Limit: 100}})
+	outcome, err := m.Read(m.Now, events.ListRules{Bus: defaultBus, Range: events.Range{Limit: 100}})
 	if page, _ := outcome.Result.(events.RulePage); err != nil || len(page.Rules) != 22 || !page.More {
 		t.Errorf("got %d rules, more %t, %v; want 22 and more", len(page.Rules), page.More, err)
 	}
@@ -169,8 +169,8 @@ func TestPageEndsEarlyForLargePatterns(t *testing.T) {
 
 func TestMemoryLimitRejectsOnlyGrowthOfThatAccount(t *testing.T) {
 	m, key := newMachine(t), ruleKey("r")
-	m.must(patternRule(key))
-	m.must(toQueues(key, "q"))
+	m.Must(patternRule(key))
+	m.Must(toQueues(key, "q"))
 	m.state().UseMemory(own, events.MaxMemory-m.state().Memory(own))
 
 	longer := patternRule(key)
@@ -181,12 +181,12 @@ func TestMemoryLimitRejectsOnlyGrowthOfThatAccount(t *testing.T) {
 	} {
 		m.reject(c, events.TooMuchMemory)
 	}
-	m.must(patternRule(key))
-	m.must(toQueues(key, "q"))
-	m.must(events.SetRuleState{RuleKey: key, State: events.Disabled})
-	m.must(patternRule(events.RuleKey{Bus: events.BusKey{Account: other, Name: events.DefaultBus}, Name: "r"}))
-	m.must(events.RemoveTargets{RuleKey: key, IDs: []string{"q"}})
-	m.must(longer)
+	m.Must(patternRule(key))
+	m.Must(toQueues(key, "q"))
+	m.Must(events.SetRuleState{RuleKey: key, State: events.Disabled})
+	m.Must(patternRule(events.RuleKey{Bus: events.BusKey{Account: other, Name: events.DefaultBus}, Name: "r"}))
+	m.Must(events.RemoveTargets{RuleKey: key, IDs: []string{"q"}})
+	m.Must(longer)
 }
 
 func liveHeap() int {
@@ -220,10 +220,10 @@ func TestMemoryEstimateCoversTheHeap(t *testing.T) {
 			for i := range targets.Targets {
 				targets.Targets[i].Input = c.input
 			}
-			m.must(c.rule(key))
-			m.must(targets)
+			m.Must(c.rule(key))
+			m.Must(targets)
 		}
-		m.log = nil
+		m.Log = nil
 		heap, estimate := (liveHeap()-before)/rules, m.state().Memory(own)/rules
 		if t.Logf("%s: %d bytes, estimated %d", c.name, heap, estimate); estimate < heap || estimate > 2*heap {
 			t.Errorf("%s: want an estimate of one to two times the heap", c.name)

@@ -12,16 +12,16 @@ import (
 
 func TestEventIsMatchedAgainstTheRuleAsItWasWhenAccepted(t *testing.T) {
 	m := newMachine(t)
-	m.must(raftfsm.SetVersion{Version: 6})
+	m.Must(raftfsm.SetVersion{Version: 6})
 	m.createQueue("bulk")
 	for i := range sns.MaxSteps { // so that the rule's turn comes in a later entry
 		key := ruleKey(fmt.Sprint("bulk", i))
-		m.must(patternRule(key))
-		m.must(toQueues(key, "bulk"))
+		m.Must(patternRule(key))
+		m.Must(toQueues(key, "bulk"))
 	}
 	rule := patternRule(ruleKey("orders"))
-	m.must(rule)
-	m.must(toQueues(rule.RuleKey, "q"))
+	m.Must(rule)
+	m.Must(toQueues(rule.RuleKey, "q"))
 	memory := m.state().Usage().Total().Sum().Memory
 	otherPattern := rule
 	otherPattern.Config.Pattern = `{"source":["billing"]}`
@@ -41,13 +41,13 @@ func TestEventIsMatchedAgainstTheRuleAsItWasWhenAccepted(t *testing.T) {
 		for range step.events {
 			testenv.Must(t, m.publish(defaultBus).Err)
 		}
-		m.must(step.change)
+		m.Must(step.change)
 		m = m.restored(m.snapshot())
 	}
 	m.wantMessages("q", 0)
-	for at, due := m.NextTick(); due && at < m.now+minute; at, due = m.NextTick() {
-		m.now = max(m.now, at)
-		m.must(raftfsm.Tick{})
+	for at, due := m.NextTick(); due && at < m.Now+minute; at, due = m.NextTick() {
+		m.Now = max(m.Now, at)
+		m.Must(raftfsm.Tick{})
 	}
 	m.wantMessages("q", 1+4+16)
 	if got := m.state().Usage().Total().Sum().Memory; got > memory || m.state().FormerPatterns() > 0 {

@@ -5,14 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/raft"
-
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/timer"
 	"holdfast.internal/internal/testutil/testenv"
-	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/internal/testutil/testmachine"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -30,18 +28,11 @@ const (
 var defaultBus = events.BusKey{Account: own, Name: events.DefaultBus}
 
 // machine is a replica with the real services that deliver. It keeps its log.
-type machine struct {
-	*raftfsm.Machine
-	t   *testing.T
-	now clustertime.Time
-	log [][]byte
-}
+type machine struct{ *testmachine.Replica }
 
 func emptyMachine(t *testing.T, service *fsm.Service) *machine {
 	t.Helper()
-	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, service)
-	testenv.Must(t, err)
-	m := &machine{Machine: registry.NewMachine(wal.NewBodies(), nil), t: t, now: 1_700_000_000_000}
+	m := &machine{testmachine.NewReplica(t, service, wal.NewBodies())}
 	if service == events.Service {
 		m.WithoutRecovery()
 	}
@@ -50,9 +41,7 @@ func emptyMachine(t *testing.T, service *fsm.Service) *machine {
 
 // bootstrap starts at state version 4, because the encoding of its settings is final.
 func (m *machine) bootstrap() *machine {
-	settings := raftfsm.DefaultSettings()
-	settings.Version, settings.HandleKeys = 4, []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
-	m.must(raftfsm.Form{ClusterID: "c", Settings: settings})
+	m.Bootstrap(4)
 	return m
 }
 
@@ -61,47 +50,21 @@ func newMachine(t *testing.T) *machine { return newMachineWith(t, events.Service
 
 func newMachineWith(t *testing.T, service *fsm.Service) *machine {
 	m := emptyMachine(t, service).bootstrap()
-	m.must(raftfsm.SetVersion{Version: 5})
+	m.Must(raftfsm.SetVersion{Version: 5})
 	m.createQueue("q")
 	return m
 }
 
-func (m *machine) apply(entry []byte) raftfsm.Outcome {
-	m.log = append(m.log, entry)
-	return m.Apply(&raft.Log{Index: m.AppliedIndex() + 1, Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0]
-}
-
-func (m *machine) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
-	m.t.Helper()
-	encoded, err := m.Services().AppendCommand(nil, c, bodies)
-	testenv.Must(m.t, err)
-	return m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded))
-}
-
-func (m *machine) must(c raftfsm.Command, bodies ...[]byte) {
-	m.t.Helper()
-	if err := m.do(c, bodies...).Err; err != nil {
-		m.t.Fatalf("%T: %v", c, err)
-	}
-}
-
 // reject requires an error that contains want, and an unchanged state.
 func (m *machine) reject(c raftfsm.Command, want string) {
-	m.t.Helper()
-	before, targets := m.section(), m.stats(defaultBus).Targets
-	if err := m.do(c).Err; err == nil || !strings.Contains(err.Error(), want) {
-		m.t.Fatalf("%T: got error %v, want %q", c, err, want)
+	m.T.Helper()
+	before, targets := m.Section(), m.stats(defaultBus).Targets
+	if err := m.Do(c).Err; err == nil || !strings.Contains(err.Error(), want) {
+		m.T.Fatalf("%T: got error %v, want %q", c, err, want)
 	}
-	if !slices.Equal(before, m.section()) || targets != m.stats(defaultBus).Targets {
-		m.t.Fatalf("%T failed, but changed the state", c)
+	if !slices.Equal(before, m.Section()) || targets != m.stats(defaultBus).Targets {
+		m.T.Fatalf("%T failed, but changed the state", c)
 	}
-}
-
-func (m *machine) section() (data []byte) {
-	m.View(func(v raftfsm.View) {
-		v.State(events.Name).Snapshot().Encode(5, func(part []byte) { data = append(data, part...) })
-	})
-	return data
 }
 
 // state must not be used while an entry is applied.
@@ -127,15 +90,15 @@ func (m *machine) rules(bus events.BusKey) (rules []events.Rule) {
 }
 
 func (m *machine) createQueue(name string) {
-	m.must(sqs.CreateQueue{Queue: sqs.QueueKey{Account: own, Name: name}})
+	m.Must(sqs.CreateQueue{Queue: sqs.QueueKey{Account: own, Name: name}})
 }
 
 func (m *machine) wantMessages(queue string, want int) {
-	m.t.Helper()
-	outcome, err := m.Read(m.now, sqs.GetQueueAttributes{Queue: sqs.QueueKey{Account: own, Name: queue}})
-	testenv.Must(m.t, err)
+	m.T.Helper()
+	outcome, err := m.Read(m.Now, sqs.GetQueueAttributes{Queue: sqs.QueueKey{Account: own, Name: queue}})
+	testenv.Must(m.T, err)
 	if got := outcome.Result.(sqs.GetQueueAttributesResult).Visible; got != want {
-		m.t.Fatalf("queue %s: got %d messages, want %d", queue, got, want)
+		m.T.Fatalf("queue %s: got %d messages, want %d", queue, got, want)
 	}
 }
 
@@ -159,19 +122,19 @@ func toQueues(key events.RuleKey, queues ...string) events.PutTargets {
 }
 
 func (m *machine) publish(bus events.BusKey) raftfsm.Outcome {
-	return m.do(sns.PublishEvents{Topic: bus.Topic(), Events: make([]sns.EventEntry, 1)}, []byte(shopEvent))
+	return m.Do(sns.PublishEvents{Topic: bus.Topic(), Events: make([]sns.EventEntry, 1)}, []byte(shopEvent))
 }
 
 // firings returns what the worker would propose now, if all rules were due every minute.
 func (m *machine) firings(action timer.Action) (c events.Fire) {
 	m.View(func(v raftfsm.View) {
-		for t := range v.State(events.Name).(timer.Owner).DueTimers(m.now) {
-			c.Firings = append(c.Firings, timer.Firing{ID: t.ID, Revision: t.Revision, Due: t.Due, Action: action, Next: m.now + minute})
+		for t := range v.State(events.Name).(timer.Owner).DueTimers(m.Now) {
+			c.Firings = append(c.Firings, timer.Firing{ID: t.ID, Revision: t.Revision, Due: t.Due, Action: action, Next: m.Now + minute})
 		}
 	})
 	return c
 }
 
 func (m *machine) fire(c events.Fire) error {
-	return m.do(c, slices.Repeat([][]byte{[]byte(shopEvent)}, timer.Batch(c).Bodies())...).Err
+	return m.Do(c, slices.Repeat([][]byte{[]byte(shopEvent)}, timer.Batch(c).Bodies())...).Err
 }

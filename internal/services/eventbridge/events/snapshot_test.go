@@ -22,7 +22,6 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
-	"holdfast.internal/pure/fields"
 	"holdfast.internal/raftfsm"
 )
 
@@ -47,14 +46,14 @@ var (
 
 // everyField leaves a rule that has fired once, and is postponed.
 func everyField(m *machine) {
-	m.must(fullBus)
-	m.now++
-	m.must(events.UpdateBus{BusKey: fullBus.BusKey, Config: events.BusConfig{KMSKey: "key"}, KeepDescription: true, KeepDeadLetter: true, KeepLog: true})
-	m.must(fullRule)
-	m.must(events.PutTargets{RuleKey: fullRule.RuleKey, Targets: []events.TargetConfig{fullTarget}})
-	testenv.Must(m.t, m.fire(m.firings(timer.Deliver)))
-	m.now += minute
-	testenv.Must(m.t, m.fire(m.firings(timer.Invalid)))
+	m.Must(fullBus)
+	m.Now++
+	m.Must(events.UpdateBus{BusKey: fullBus.BusKey, Config: events.BusConfig{KMSKey: "key"}, KeepDescription: true, KeepDeadLetter: true, KeepLog: true})
+	m.Must(fullRule)
+	m.Must(events.PutTargets{RuleKey: fullRule.RuleKey, Targets: []events.TargetConfig{fullTarget}})
+	testenv.Must(m.T, m.fire(m.firings(timer.Deliver)))
+	m.Now += minute
+	testenv.Must(m.T, m.fire(m.firings(timer.Invalid)))
 }
 
 func TestSnapshotRestoresEveryField(t *testing.T) {
@@ -66,7 +65,7 @@ func TestSnapshotRestoresEveryField(t *testing.T) {
 	}
 	wantSameState(t, m.restored(m.snapshot()), m)
 
-	section := m.section()
+	section := m.Section()
 	for n := range section {
 		if _, err := events.Service.Restore(section[:n], 5); err == nil {
 			t.Errorf("restored the first %d of %d bytes", n, len(section))
@@ -92,16 +91,16 @@ func (*sink) Close() error                  { return nil }
 
 func (m *machine) snapshot() raft.FSMSnapshot {
 	snapshot, err := m.Snapshot()
-	testenv.Must(m.t, err)
+	testenv.Must(m.T, err)
 	return snapshot
 }
 
 func (m *machine) restored(snapshot raft.FSMSnapshot) *machine {
-	m.t.Helper()
+	m.T.Helper()
 	defer snapshot.Release()
-	restored, s := emptyMachine(m.t, events.Service), new(sink)
-	testenv.Must(m.t, snapshot.Persist(s))
-	testenv.Must(m.t, restored.Restore(io.NopCloser(&s.data)))
+	restored, s := emptyMachine(m.T, events.Service), new(sink)
+	testenv.Must(m.T, snapshot.Persist(s))
+	testenv.Must(m.T, restored.Restore(io.NopCloser(&s.data)))
 	return restored
 }
 
@@ -146,14 +145,14 @@ func (m *machine) applyRandomCommand(random *rand.Rand) {
 		events.RemoveTargets{RuleKey: rule, IDs: []string{id}},
 		events.RemoveTargets{RuleKey: rule, IDs: []string{"q", "missing", "full"}},
 	}
-	m.now += clustertime.Time(random.IntN(minute / 4))
+	m.Now += clustertime.Time(random.IntN(minute / 4))
 	switch n := random.IntN(len(commands) + 4); {
 	case n < len(commands):
-		m.do(commands[n])
+		m.Do(commands[n])
 	case n%2 == 0:
 		m.publish(bus)
 	default:
-		testenv.Must(m.t, m.fire(m.firings(timer.Action(random.IntN(3)))))
+		testenv.Must(m.T, m.fire(m.firings(timer.Action(random.IntN(3)))))
 	}
 }
 
@@ -161,13 +160,13 @@ func TestRestoredReplicaStaysEqualToOneThatReplays(t *testing.T) {
 	m, random := newMachine(t), rand.New(rand.NewPCG(1, 2))
 	for range 100 {
 		snapshot := m.snapshot() // written only after further changes
-		m.log = nil
+		m.Log = nil
 		for range 20 {
 			m.applyRandomCommand(random)
 		}
 		restored := m.restored(snapshot)
-		for _, entry := range m.log {
-			restored.apply(entry)
+		for _, entry := range m.Log {
+			restored.ApplyEntry(entry)
 		}
 		wantSameState(t, restored, m)
 
@@ -205,7 +204,7 @@ func TestReplayRecordedLog(t *testing.T) {
 		entry, err := hex.DecodeString(strings.Fields(want)[0])
 		testenv.Must(t, err)
 		if got := m.replay(entry); got != want {
-			t.Fatalf("line %d: got\n%swant\n%s", len(m.log), got, want)
+			t.Fatalf("line %d: got\n%swant\n%s", len(m.Log), got, want)
 		}
 	}
 }
@@ -215,31 +214,17 @@ func everyCommand(t *testing.T) [][]byte {
 	accounts(m)
 	timerLifecycle(m)
 	everyField(m)
-	m.must(events.TagRule{RuleKey: fullRule.RuleKey, TagChange: events.TagChange{Set: []policy.Tag{{Key: "b", Value: "3"}}, Remove: []string{"a"}}})
+	m.Must(events.TagRule{RuleKey: fullRule.RuleKey, TagChange: events.TagChange{Set: []policy.Tag{{Key: "b", Value: "3"}}, Remove: []string{"a"}}})
 	m.reject(events.DeleteRule{RuleKey: fullRule.RuleKey}, events.RuleHasTargets)
 	// Reads are never in a real log, but nodes forward them in the same encoding.
-	m.must(events.GetBus{BusKey: fullBus.BusKey})
-	m.must(events.GetRule{RuleKey: fullRule.RuleKey})
-	m.must(events.ListBuses{Account: own, Range: events.Range{After: "a", Limit: 1}})
-	m.must(events.ListRules{Bus: fullBus.BusKey, TargetARN: fullTarget.ARN, Range: events.Range{Prefix: "f", Limit: 1}})
-	return m.log
+	m.Must(events.GetBus{BusKey: fullBus.BusKey})
+	m.Must(events.GetRule{RuleKey: fullRule.RuleKey})
+	m.Must(events.ListBuses{Account: own, Range: events.Range{After: "a", Limit: 1}})
+	m.Must(events.ListRules{Bus: fullBus.BusKey, TargetARN: fullTarget.ARN, Range: events.Range{Prefix: "f", Limit: 1}})
+	return m.Log
 }
 
 func (m *machine) replay(entry []byte) (line string) {
-	outcome := m.apply(entry)
-	_, operations, _ := raftfsm.DecodeEntry(entry)
-	if c, _, _ := m.Services().DecodeCommand(operations[0].Command); m.Services().IsRead(c) {
-		outcome, _ = m.Read(0, c)
-	}
-	f := fields.Walk{Version: 5}
-	f.Bool(outcome.Err != nil)
-	for _, kind := range slices.Concat(events.Service.Results, events.Service.Errors) {
-		for _, v := range []any{outcome.Result, outcome.Err} {
-			if reflect.TypeOf(v) == reflect.TypeOf(kind.Zero) {
-				f.Byte(kind.Number)
-				kind.Write(&f, v)
-			}
-		}
-	}
-	return fmt.Sprintf("%x %x %x\n", entry, f.Data, m.section())
+	result := m.Replay(entry)
+	return fmt.Sprintf("%x %x %x\n", entry, result, m.Section())
 }

@@ -19,49 +19,49 @@ import (
 )
 
 func (m *machine) wantTimer(want clustertime.Time) {
-	m.t.Helper()
+	m.T.Helper()
 	if got := m.state().NextTimer(); got != want {
-		m.t.Fatalf("got the next timer in %d ms, want %d", got-m.now, want-m.now)
+		m.T.Fatalf("got the next timer in %d ms, want %d", got-m.Now, want-m.Now)
 	}
 }
 
 func (m *machine) schedule(name, queue string) events.RuleKey {
-	m.must(scheduledRule(ruleKey(name)))
-	m.must(toQueues(ruleKey(name), queue))
+	m.Must(scheduledRule(ruleKey(name)))
+	m.Must(toQueues(ruleKey(name), queue))
 	return ruleKey(name)
 }
 
 func timerLifecycle(m *machine) {
 	key := ruleKey("lifecycle")
-	m.must(scheduledRule(key))
+	m.Must(scheduledRule(key))
 	m.wantTimer(clustertime.Never)
-	m.now += minute
-	m.must(toQueues(key, "q"))
-	m.wantTimer(m.now)
-	testenv.Must(m.t, m.fire(m.firings(timer.Deliver)))
+	m.Now += minute
+	m.Must(toQueues(key, "q"))
+	m.wantTimer(m.Now)
+	testenv.Must(m.T, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 1)
 
-	due := m.now + minute
-	m.now++
+	due := m.Now + minute
+	m.Now++
 	for _, unchanged := range []raftfsm.Command{scheduledRule(key), toQueues(key, "q"), events.SetRuleState{RuleKey: key, State: events.Enabled}} {
-		m.must(unchanged)
+		m.Must(unchanged)
 		m.wantTimer(due)
 	}
-	m.must(events.RemoveTargets{RuleKey: key, IDs: []string{"q"}})
+	m.Must(events.RemoveTargets{RuleKey: key, IDs: []string{"q"}})
 	m.wantTimer(clustertime.Never)
-	m.must(toQueues(key, "q"))
+	m.Must(toQueues(key, "q"))
 	m.wantTimer(due)
 
-	m.must(events.SetRuleState{RuleKey: key, State: events.Disabled})
+	m.Must(events.SetRuleState{RuleKey: key, State: events.Disabled})
 	m.wantTimer(clustertime.Never)
-	m.must(events.SetRuleState{RuleKey: key, State: events.Enabled})
-	m.now++ // an occurrence may have fired in the millisecond of the change
-	m.wantTimer(m.now)
-	testenv.Must(m.t, m.fire(m.firings(timer.Invalid)))
-	m.wantTimer(m.now + 1000)
-	m.now += 1000
-	testenv.Must(m.t, m.fire(m.firings(timer.Reschedule)))
-	m.wantTimer(m.now + minute)
+	m.Must(events.SetRuleState{RuleKey: key, State: events.Enabled})
+	m.Now++ // an occurrence may have fired in the millisecond of the change
+	m.wantTimer(m.Now)
+	testenv.Must(m.T, m.fire(m.firings(timer.Invalid)))
+	m.wantTimer(m.Now + 1000)
+	m.Now += 1000
+	testenv.Must(m.T, m.fire(m.firings(timer.Reschedule)))
+	m.wantTimer(m.Now + minute)
 	m.wantMessages("q", 1)
 }
 
@@ -85,7 +85,7 @@ func TestStaleFiringDoesNothing(t *testing.T) {
 			m.schedule("r", "q")
 			stale := m.firings(timer.Deliver)
 			for _, c := range changes {
-				m.must(c)
+				m.Must(c)
 			}
 			testenv.Must(t, m.fire(stale))
 			m.wantMessages("q", 0)
@@ -98,11 +98,11 @@ func TestOccurrenceFiresOnceAndNeverEarly(t *testing.T) {
 	m.schedule("r", "q")
 	first := m.firings(timer.Deliver)
 	testenv.Must(t, m.fire(first))
-	m.now += minute
+	m.Now += minute
 	second := m.firings(timer.Deliver)
-	m.now--
+	m.Now--
 	testenv.Must(t, m.fire(second))
-	m.now++
+	m.Now++
 	testenv.Must(t, m.fire(first))
 	m.wantMessages("q", 1)
 	testenv.Must(t, m.fire(second))
@@ -113,20 +113,20 @@ func TestFullQueuePostponesOnlyItsRule(t *testing.T) {
 	m := newMachine(t)
 	m.createQueue("full")
 	m.createQueue("sibling")
-	m.must(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: own, Quotas: iam.StorageQuotas{QueueMessages: 1}}}})
-	m.must(toQueues(m.schedule("a", "full"), "sibling"))
+	m.Must(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: own, Quotas: iam.StorageQuotas{QueueMessages: 1}}}})
+	m.Must(toQueues(m.schedule("a", "full"), "sibling"))
 	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
-	m.must(sqs.PurgeQueue{Queue: sqs.QueueKey{Account: own, Name: "sibling"}})
+	m.Must(sqs.PurgeQueue{Queue: sqs.QueueKey{Account: own, Name: "sibling"}})
 
-	m.now += minute
+	m.Now += minute
 	m.schedule("b", "q")
 	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 1)
 	m.wantMessages("sibling", 0)
-	m.wantTimer(m.now + 1000)
+	m.wantTimer(m.Now + 1000)
 
-	m.now += 1000
-	m.must(sqs.PurgeQueue{Queue: sqs.QueueKey{Account: own, Name: "full"}})
+	m.Now += 1000
+	m.Must(sqs.PurgeQueue{Queue: sqs.QueueKey{Account: own, Name: "full"}})
 	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("full", 1)
 	m.wantMessages("sibling", 1)
@@ -140,8 +140,8 @@ func TestExpensiveTransformationsEndABatchEarly(t *testing.T) {
 		for i := range c.Targets {
 			c.Targets[i].Input = eventrule.InputConfig{Kind: eventrule.Template, Text: `"` + strings.Repeat("<n>", 500) + `"`, Paths: []eventrule.NamedPath{{Name: "n", Path: "$.detail"}}}
 		}
-		m.must(scheduledRule(key))
-		m.must(c)
+		m.Must(scheduledRule(key))
+		m.Must(c)
 	}
 	entries := 0
 	for c := m.firings(timer.Deliver); len(c.Firings) > 0; c = m.firings(timer.Deliver) {
@@ -181,14 +181,14 @@ func TestPanicInAFiringDisablesOnlyThatRule(t *testing.T) {
 	}
 	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 2)
-	if outcome, err := m.Read(m.now, events.GetRule{RuleKey: bad}); err != nil || outcome.Result.(events.Rule).Enabled() {
+	if outcome, err := m.Read(m.Now, events.GetRule{RuleKey: bad}); err != nil || outcome.Result.(events.Rule).Enabled() {
 		t.Fatalf("got %+v, %v; want a disabled rule", outcome.Result, err)
 	}
 
-	m.must(events.RemoveTargets{RuleKey: bad, IDs: []string{"bad"}})
-	m.must(toQueues(bad, "q"))
-	m.must(events.SetRuleState{RuleKey: bad, State: events.Enabled})
-	m.now++
+	m.Must(events.RemoveTargets{RuleKey: bad, IDs: []string{"bad"}})
+	m.Must(toQueues(bad, "q"))
+	m.Must(events.SetRuleState{RuleKey: bad, State: events.Enabled})
+	m.Now++
 	testenv.Must(t, m.fire(m.firings(timer.Deliver)))
 	m.wantMessages("q", 3)
 }

@@ -38,7 +38,7 @@ func TestBytesThatOneEntryReadsAreBounded(t *testing.T) {
 		mostBytes := func(version uint32) (most int) {
 			m := newMachine(t)
 			if version > 5 {
-				m.must(raftfsm.SetVersion{Version: version})
+				m.Must(raftfsm.SetVersion{Version: version})
 			}
 			for i := range rules {
 				rule, targets := patternRule(ruleKey(fmt.Sprint(i))), toQueues(ruleKey(fmt.Sprint(i)), "q")
@@ -48,11 +48,11 @@ func TestBytesThatOneEntryReadsAreBounded(t *testing.T) {
 					input.Paths = append(input.Paths, eventrule.NamedPath{Name: p.Name, Path: strings.ReplaceAll(p.Path, "#", rule.Name)})
 				}
 				targets.Targets[0].Input = input
-				m.must(rule)
-				m.must(targets)
+				m.Must(rule)
+				m.Must(targets)
 			}
-			m.must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, 1)}, event)
-			for before := 0; before < rules; m.must(raftfsm.Tick{}) {
+			m.Must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, 1)}, event)
+			for before := 0; before < rules; m.Must(raftfsm.Tick{}) {
 				delivered := int(m.stats(defaultBus).Delivered)
 				if delivered == before {
 					t.Fatalf("%s: an entry delivered nothing after %d of %d", tt.name, before, rules)

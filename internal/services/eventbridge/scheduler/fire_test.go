@@ -15,7 +15,7 @@ func TestEarliestTimeExcludesOccurrencesThatAreDone(t *testing.T) {
 	const hour, day clustertime.Time = 3_600_000, 24 * 3_600_000
 	m := newMachine(t)
 	m.expect(raftfsm.SetVersion{Version: 6}, "")
-	start, c := m.now, creation(keyIn(DefaultGroup, "s"))
+	start, c := m.Now, creation(keyIn(DefaultGroup, "s"))
 	want := func(earliest, due clustertime.Time) {
 		t.Helper()
 		snapshot, err := m.Snapshot()
@@ -28,7 +28,7 @@ func TestEarliestTimeExcludesOccurrencesThatAreDone(t *testing.T) {
 	}
 	fire := func(at clustertime.Time, action timer.Action, next clustertime.Time, missed uint64) {
 		t.Helper()
-		m.now = start + at
+		m.Now = start + at
 		c, payloads := m.dueFirings(action, start+next)
 		c.Firings[0].Missed = missed
 		m.expect(c, "", payloads...)

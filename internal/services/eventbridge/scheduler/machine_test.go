@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"io"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/timer"
 	"holdfast.internal/internal/testutil/testenv"
+	"holdfast.internal/internal/testutil/testmachine"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -23,26 +23,19 @@ import (
 const own, other = "000000000000", "222222222222"
 
 // machine is a real state machine that a test drives as the API and the timer worker would.
-type machine struct {
-	*raftfsm.Machine
-	t   *testing.T
-	now clustertime.Time
-	log [][]byte
-}
+type machine struct{ *testmachine.Replica }
 
 func emptyMachine(t *testing.T, bodies raftfsm.Bodies) *machine {
 	t.Helper()
-	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, Service)
-	testenv.Must(t, err)
-	return &machine{Machine: registry.NewMachine(bodies, nil).WithoutRecovery(), t: t, now: 1_700_000_000_000}
+	m := &machine{testmachine.NewReplica(t, Service, bodies)}
+	m.WithoutRecovery()
+	return m
 }
 
 // bootstrap creates the queue "q". It begins in version 4, in which the encoding of settings is final.
 func (m *machine) bootstrap() *machine {
-	m.t.Helper()
-	settings := raftfsm.DefaultSettings()
-	settings.Version, settings.HandleKeys = 4, []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}
-	m.expect(raftfsm.Form{ClusterID: "c", Settings: settings}, "")
+	m.T.Helper()
+	m.Bootstrap(4)
 	m.expect(raftfsm.SetVersion{Version: 5}, "")
 	m.expect(sqs.CreateQueue{Queue: sqs.QueueKey{Account: own, Name: "q"}}, "")
 	return m
@@ -53,35 +46,26 @@ func newMachine(t *testing.T) *machine {
 	return emptyMachine(t, wal.NewBodies()).bootstrap()
 }
 
-func (m *machine) apply(entry []byte) raftfsm.Outcome {
-	m.log = append(m.log, entry)
-	outcome := m.Apply(&raft.Log{Index: m.AppliedIndex() + 1, Type: raft.LogCommand, Data: entry}).(*raftfsm.Applied).Outcomes[0]
-	_, operations, _ := raftfsm.DecodeEntry(entry)
-	if c, _, _ := m.Services().DecodeCommand(operations[0].Command); m.Services().IsRead(c) {
-		outcome, _ = m.Read(0, c)
-	}
-	return outcome
-}
-
+// do is Do, and adds the details of a schedule.
 func (m *machine) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
-	m.t.Helper()
-	if put, ok := c.(PutSchedule); ok {
-		bodies = [][]byte{AppendDetails(nil, Details{ARN: put.ARN(m.Settings().ARNs())})}
-	}
-	encoded, err := m.Services().AppendCommand(nil, c, bodies)
-	testenv.Must(m.t, err)
-	return m.apply(raftfsm.AppendOperation(raftfsm.AppendEntryHeader(nil, m.Version(), m.now), raftfsm.Origin{}, encoded))
+	m.T.Helper()
+	return m.Do(c, m.bodiesOf(c, bodies)...)
 }
 
-// expect applies a command, whose error must contain want, or be nil if want is empty.
+// expect is Expect, and adds the details of a schedule.
 func (m *machine) expect(c raftfsm.Command, want string, bodies ...[]byte) {
-	m.t.Helper()
-	if err := m.do(c, bodies...).Err; (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-		m.t.Fatalf("%T%+v: got error %v, want %q", c, c, err, want)
-	}
+	m.T.Helper()
+	m.Expect(c, want, m.bodiesOf(c, bodies)...)
 }
 
-func (m *machine) pass(d time.Duration) { m.now = m.now.Add(d) }
+func (m *machine) bodiesOf(c raftfsm.Command, bodies [][]byte) [][]byte {
+	if put, ok := c.(PutSchedule); ok {
+		return [][]byte{AppendDetails(nil, Details{ARN: put.ARN(m.Settings().ARNs())})}
+	}
+	return bodies
+}
+
+func (m *machine) pass(d time.Duration) { m.Now = m.Now.Add(d) }
 
 // state may be used outside a view, because a test has one goroutine.
 func (m *machine) state() (s *State) {
@@ -95,31 +79,31 @@ func (m *machine) get(key Key) (s Schedule, exists bool) {
 }
 
 func (m *machine) wantExists(key Key, want bool) {
-	m.t.Helper()
+	m.T.Helper()
 	if s, got := m.get(key); got != want {
-		m.t.Fatalf("%v: got %+v, want it to exist: %t", key, s, want)
+		m.T.Fatalf("%v: got %+v, want it to exist: %t", key, s, want)
 	}
 }
 
 func (m *machine) wantDue(key Key, want clustertime.Time) {
-	m.t.Helper()
+	m.T.Helper()
 	if s, _ := m.get(key); s.Due != want {
-		m.t.Fatalf("got %+v at %d, want it due at %d", s, m.now, want)
+		m.T.Fatalf("got %+v at %d, want it due at %d", s, m.Now, want)
 	}
 }
 
 func (m *machine) wantResult(key Key, want Result) {
-	m.t.Helper()
+	m.T.Helper()
 	if s, _ := m.get(key); s.Last.Result != want {
-		m.t.Fatalf("got %+v, want the result %q", s, want)
+		m.T.Fatalf("got %+v, want the result %q", s, want)
 	}
 }
 
 func (m *machine) wantMessages(want uint64) {
-	m.t.Helper()
+	m.T.Helper()
 	var got uint64
 	if m.View(func(v raftfsm.View) { got = v.Queues().Messages() }); got != want {
-		m.t.Fatalf("got %d messages, want %d", got, want)
+		m.T.Fatalf("got %d messages, want %d", got, want)
 	}
 }
 
@@ -146,7 +130,7 @@ func functionCreation(key Key) PutSchedule {
 }
 
 func (m *machine) create(c PutSchedule) PutSchedule {
-	m.t.Helper()
+	m.T.Helper()
 	m.expect(c, "")
 	c.Update, c.Token = true, 0
 	return c
@@ -154,7 +138,7 @@ func (m *machine) create(c PutSchedule) PutSchedule {
 
 // dueFirings returns the command that fires the due schedules, and its payloads.
 func (m *machine) dueFirings(action timer.Action, next clustertime.Time) (c Fire, payloads [][]byte) {
-	for t := range m.state().DueTimers(m.now) {
+	for t := range m.state().DueTimers(m.Now) {
 		if len(c.Firings) == timer.MaxBatch {
 			break
 		}
@@ -167,7 +151,7 @@ func (m *machine) dueFirings(action timer.Action, next clustertime.Time) (c Fire
 }
 
 func (m *machine) fireDue(next clustertime.Time) {
-	m.t.Helper()
+	m.T.Helper()
 	c, payloads := m.dueFirings(timer.Deliver, next)
 	m.expect(c, "", payloads...)
 }
@@ -183,7 +167,7 @@ func (m *machine) jobs(key Key) (jobs []sns.Job) {
 }
 
 func (m *machine) report(key Key, j sns.Job, verdict sns.Verdict) {
-	m.t.Helper()
+	m.T.Helper()
 	m.expect(sns.ReportAttempts{Reports: []sns.Report{{Subscription: key.Subscription(), Job: j.Number, Attempt: j.Attempts, Verdict: verdict}}}, "")
 }
 
@@ -211,11 +195,11 @@ func (*memorySink) Close() error                  { return nil }
 
 // restored returns a machine that has only a snapshot, and so only the bodies that were live.
 func (m *machine) restored(snapshot raft.FSMSnapshot) *machine {
-	m.t.Helper()
+	m.T.Helper()
 	defer snapshot.Release()
 	var sink memorySink
-	testenv.Must(m.t, snapshot.Persist(&sink))
-	other := emptyMachine(m.t, wal.NewBodies())
-	testenv.Must(m.t, other.Restore(io.NopCloser(&sink.Buffer)))
+	testenv.Must(m.T, snapshot.Persist(&sink))
+	other := emptyMachine(m.T, wal.NewBodies())
+	testenv.Must(m.T, other.Restore(io.NopCloser(&sink.Buffer)))
 	return other
 }

@@ -41,7 +41,7 @@ func TestScenarios(t *testing.T) {
 }
 
 func deliversOnce(m *machine) {
-	key, next := m.create(creation(keyIn(DefaultGroup, "s"))).Key, m.now.Add(time.Minute)
+	key, next := m.create(creation(keyIn(DefaultGroup, "s"))).Key, m.Now.Add(time.Minute)
 	c, payloads := m.dueFirings(timer.Deliver, next)
 	c.Firings[0].Missed = 3
 	m.expect(c, "", payloads...)
@@ -51,7 +51,7 @@ func deliversOnce(m *machine) {
 	m.wantDue(key, next)
 	m.wantResult(key, Delivered)
 	if got := m.state().counters[own]; got.Fired != 1 || got.Missed != 3 || got.Failed != 0 || len(m.subscriptions()) != 0 {
-		m.t.Errorf("got %+v and the subscriptions %v", got, m.subscriptions())
+		m.T.Errorf("got %+v and the subscriptions %v", got, m.subscriptions())
 	}
 }
 
@@ -67,14 +67,14 @@ func ignoresStaleFirings(m *machine) {
 		}
 		m.expect(c, "", payloads[0])
 	}
-	update.PlannedAt, update.First = m.now, m.now+10
+	update.PlannedAt, update.First = m.Now, m.Now+10
 	m.expect(update, "")
-	m.now += 10
+	m.Now += 10
 	c, payloads := m.dueFirings(timer.Deliver, clustertime.Never)
-	m.now--
+	m.Now--
 	m.expect(c, "", payloads[0])
 	m.wantMessages(0)
-	m.now++
+	m.Now++
 	m.expect(c, "", payloads[0])
 	m.wantMessages(1)
 }
@@ -86,17 +86,17 @@ func startsWithoutTheProposersClock(m *machine) {
 		{-9, -5, 0}, // the commit was slow
 	} {
 		put := creation(keyIn(DefaultGroup, fmt.Sprint(i)))
-		put.PlannedAt, put.First = m.now+c.plannedAt, m.now+c.first
-		m.wantDue(m.create(put).Key, m.now+c.want)
+		put.PlannedAt, put.First = m.Now+c.plannedAt, m.Now+c.first
+		m.wantDue(m.create(put).Key, m.Now+c.want)
 	}
-	c, _ := m.dueFirings(timer.Reschedule, m.now+60)
+	c, _ := m.dueFirings(timer.Reschedule, m.Now+60)
 	m.expect(c, "")
-	m.wantDue(keyIn(DefaultGroup, "1"), m.now+60)
+	m.wantDue(keyIn(DefaultGroup, "1"), m.Now+60)
 	m.wantMessages(0)
 }
 
 func updates(m *machine) {
-	c, due := m.create(creation(keyIn(DefaultGroup, "s"))), m.now
+	c, due := m.create(creation(keyIn(DefaultGroup, "s"))), m.Now
 	m.pass(time.Hour)
 	c.Target.GroupID = "g"
 	m.expect(c, "")
@@ -107,7 +107,7 @@ func updates(m *machine) {
 	m.wantDue(c.Key, clustertime.Never)
 	c.Enabled = true
 	m.expect(c, "")
-	m.wantDue(c.Key, m.now+1)
+	m.wantDue(c.Key, m.Now+1)
 
 	m.pass(time.Hour)
 	m.fireDue(clustertime.Never)
@@ -117,7 +117,7 @@ func updates(m *machine) {
 	}
 	c.Zone, c.Start, c.End = "Europe/Berlin", 1, 2
 	m.expect(c, "")
-	m.wantDue(c.Key, m.now+1)
+	m.wantDue(c.Key, m.Now+1)
 	c.Name = "missing"
 	m.expect(c, ScheduleNotFound)
 }
@@ -128,7 +128,7 @@ func postpones(m *machine) {
 	last := creation(keyIn(DefaultGroup, "last"))
 	last.Target.ARN = queueARN(own, "empty")
 	m.create(creation(keyIn(DefaultGroup, "first")))
-	key, due := m.create(creation(keyIn(DefaultGroup, "blocked"))).Key, m.now
+	key, due := m.create(creation(keyIn(DefaultGroup, "blocked"))).Key, m.Now
 	m.create(last)
 	m.fireDue(clustertime.Never)
 	m.wantResult(key, Throttled)
@@ -138,21 +138,21 @@ func postpones(m *machine) {
 		action timer.Action
 		want   Result
 	}{{timer.Unreadable, Unreadable}, {timer.Invalid, Invalid}} {
-		if m.state().NextTimer() <= m.now {
-			m.t.Fatal("the schedule was not postponed")
+		if m.state().NextTimer() <= m.Now {
+			m.T.Fatal("the schedule was not postponed")
 		}
-		m.now = m.state().NextTimer()
+		m.Now = m.state().NextTimer()
 		fire, _ := m.dueFirings(c.action, 0)
 		m.expect(fire, "")
 		m.wantResult(key, c.want)
 		m.wantDue(key, due)
 	}
 	m.expect(sqs.PurgeQueue{Queue: sqs.QueueKey{Account: own, Name: "q"}}, "")
-	m.now = m.state().NextTimer()
+	m.Now = m.state().NextTimer()
 	m.fireDue(clustertime.Never)
 	m.wantResult(key, Delivered)
 	if got := m.state().counters[own].Fired; got != 3 {
-		m.t.Errorf("got %d fired, want 3", got)
+		m.T.Errorf("got %d fired, want 3", got)
 	}
 }
 
@@ -161,17 +161,17 @@ func countsFailures(m *machine) {
 	lost.Target.ARN, kept.Target.ARN, kept.Target.DeadLetterARN = queueARN(own, "missing"), queueARN(own, "missing"), queueARN(own, "q")
 	m.create(lost)
 	m.create(kept)
-	m.fireDue(m.now.Add(time.Minute))
+	m.fireDue(m.Now.Add(time.Minute))
 	m.wantResult(lost.Key, Lost)
 	m.wantResult(kept.Key, DeadLettered)
 	m.wantMessages(1)
 	s := m.state()
 	if got := s.lookupGroup(kept.Group).LastFailure; got.Schedule != "kept" || got.Cause == 0 || s.counters[own].Failed != 2 {
-		m.t.Errorf("got %+v and %+v", got, s.counters[own])
+		m.T.Errorf("got %+v and %+v", got, s.counters[own])
 	}
 	m.expect(DeleteSchedule{Key: kept.Key}, "")
 	if got := m.subscriptions(); len(got) != 0 {
-		m.t.Errorf("got the subscriptions %v after the deletion", got)
+		m.T.Errorf("got the subscriptions %v after the deletion", got)
 	}
 }
 
@@ -180,7 +180,7 @@ func deletesAfterCompletion(m *machine) {
 	queue.DeleteAfterCompletion, function.DeleteAfterCompletion = true, true
 	m.create(queue)
 	m.create(function)
-	m.fireDue(m.now.Add(time.Minute))
+	m.fireDue(m.Now.Add(time.Minute))
 	m.wantExists(queue.Key, true)
 	m.pass(time.Minute)
 	m.fireDue(clustertime.Never)
@@ -195,7 +195,7 @@ func deletesAfterCompletion(m *machine) {
 	m.report(function.Key, m.jobs(function.Key)[0], sns.Succeeded)
 	m.wantExists(function.Key, false)
 	if got := m.subscriptions(); len(got) != 0 {
-		m.t.Errorf("got the subscriptions %v after the deletion", got)
+		m.T.Errorf("got the subscriptions %v after the deletion", got)
 	}
 }
 
@@ -241,7 +241,7 @@ func pausesFunctions(m *machine) {
 
 	ids, resume := m.state().Paused()
 	if len(ids) != 1 || ids[0] != paused.ResourceID() {
-		m.t.Errorf("got %v paused", ids)
+		m.T.Errorf("got %v paused", ids)
 	}
 	m.expect(resume, "")
 	m.fireDue(clustertime.Never)
@@ -252,7 +252,7 @@ func accounts(m *machine) {
 	m.expect(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}}, "")
 	foreign := m.create(functionCreation(Key{GroupKey{other, DefaultGroup}, "s"}))
 	m.expect(TagGroup{GroupKey: foreign.Group, Set: []policy.Tag{{Key: "a", Value: "1"}}}, "")
-	ours, next := m.create(functionCreation(keyIn(DefaultGroup, "s"))), m.now.Add(time.Minute)
+	ours, next := m.create(functionCreation(keyIn(DefaultGroup, "s"))), m.Now.Add(time.Minute)
 	m.fireDue(next)
 	deleteAccount := iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}}}
 	m.expect(deleteAccount, string(iam.DeleteConflict))
@@ -266,7 +266,7 @@ func accounts(m *machine) {
 	m.expect(DeleteSchedule{Key: foreign.Key}, "")
 	m.expect(deleteAccount, "")
 	if s := m.state(); len(before) != 1 || len(tags()) != 0 || s.groups.Len() != 1 || len(s.counters) != 1 {
-		m.t.Errorf("got the tags %v and then %v, %d groups and %v", before, tags(), s.groups.Len(), s.counters)
+		m.T.Errorf("got the tags %v and then %v, %d groups and %v", before, tags(), s.groups.Len(), s.counters)
 	}
 }
 
@@ -281,19 +281,19 @@ func groups(m *machine) {
 
 	// Reads are never in a real log, but nodes forward them in the same encoding.
 	if got := m.do(GetGroup{GroupKey{own, "a"}}).Result.(Group); !slices.Equal(got.Tags, []policy.Tag{{Key: "l", Value: "2"}}) || got.Schedules != 1 {
-		m.t.Errorf("got %+v", got)
+		m.T.Errorf("got %+v", got)
 	}
 	if got := m.do(ListGroups{Account: own, From: "b", Limit: 1}).Result.(GroupPage); got.Groups[0].Name != DefaultGroup || got.Next != "z" {
-		m.t.Errorf("got %+v", got)
+		m.T.Errorf("got %+v", got)
 	}
 	if got := m.do(ListSchedules{Account: own, Prefix: "s", Enabled: new(true), Limit: 1}).Result.(Page); got.Schedules[0].Key != keyIn("a", "s") || got.Next != "z/s" {
-		m.t.Errorf("got %+v", got)
+		m.T.Errorf("got %+v", got)
 	}
 }
 
 // fill creates a group with n schedules.
 func (m *machine) fill(name string, n int) GroupKey {
-	m.t.Helper()
+	m.T.Helper()
 	m.expect(CreateGroup{GroupKey: GroupKey{own, name}}, "")
 	for i := range n {
 		m.create(creation(keyIn(name, fmt.Sprintf("%05d", i))))
@@ -317,7 +317,7 @@ func TestGroupIsDeletedInBoundedSteps(t *testing.T) {
 	testenv.Must(t, err)
 	m = m.restored(snapshot)
 	for range 2 {
-		if at, ok := m.state().NextTick(); !ok || at > m.now {
+		if at, ok := m.state().NextTick(); !ok || at > m.Now {
 			t.Fatalf("got the next tick %d, %t during the deletion", at, ok)
 		}
 		m.expect(raftfsm.Tick{}, "")
@@ -339,7 +339,7 @@ func TestPostponedSchedulesGoLastButDoNotStarve(t *testing.T) {
 		m.create(creation(keyIn(DefaultGroup, name)))
 	}
 	var got []string
-	for due := range m.state().DueTimers(m.now) {
+	for due := range m.state().DueTimers(m.Now) {
 		got = append(got, keyOf(due.ID).Name)
 	}
 	if want := []string{"soon", "postponed", "later"}; !slices.Equal(got, want) || m.state().NextTimer() != wake {
@@ -350,11 +350,11 @@ func TestPostponedSchedulesGoLastButDoNotStarve(t *testing.T) {
 func TestPendingSchedulesNeedNoTicks(t *testing.T) {
 	m := newMachine(t)
 	m.fill("g", 10)
-	m.fireDue(m.now.Add(time.Hour))
+	m.fireDue(m.Now.Add(time.Hour))
 	if at, ok := m.state().NextTick(); ok {
 		t.Errorf("got a tick at %d", at)
 	}
-	for due := range m.state().DueTimers(m.now) {
+	for due := range m.state().DueTimers(m.Now) {
 		t.Errorf("got %+v", due)
 	}
 }

@@ -34,7 +34,7 @@ var record = flag.Bool("record", false, "write the log of TestReplayRecordedLog;
 func TestReplayRecordedLog(t *testing.T) {
 	const file = "testdata/v5.log"
 	line := func(m *machine, entry []byte) string {
-		outcome := m.apply(entry)
+		outcome := m.ApplyEntry(entry)
 		return fmt.Sprintf("%x %x %.8x\n", entry, m.Services().AppendOutcome(nil, 5, &outcome), sha256.Sum256(encode(m.state())))
 	}
 	if *record {
@@ -43,7 +43,7 @@ func TestReplayRecordedLog(t *testing.T) {
 			m, replica := newMachine(t), emptyMachine(t, wal.NewBodies())
 			s.run(m)
 			text = append(text, '\n')
-			for _, entry := range m.log {
+			for _, entry := range m.Log {
 				text = append(text, line(replica, entry)...)
 			}
 		}
@@ -87,7 +87,7 @@ func TestTruncatedSectionIsRejected(t *testing.T) {
 
 // checkIndexes compares what the state derives from its schedules with the schedules.
 func (m *machine) checkIndexes() {
-	m.t.Helper()
+	m.T.Helper()
 	s, count := m.state(), 0
 	var active []*schedule
 	for g := range s.groups.All {
@@ -98,19 +98,19 @@ func (m *machine) checkIndexes() {
 			}
 		}
 		if counted.Schedules != g.Schedules || counted.paused != g.paused || counted.enabledFunctions != g.enabledFunctions {
-			m.t.Fatalf("got %+v, want the counts of %+v", g, counted)
+			m.T.Fatalf("got %+v, want the counts of %+v", g, counted)
 		}
 		count += g.Schedules
 	}
 	slices.SortFunc(active, compareTimers)
 	if count != s.count || !slices.Equal(active, slices.Collect(s.timers.All)) {
-		m.t.Fatalf("got %d schedules and %d timers, want %d and %d", s.count, s.timers.Len(), count, len(active))
+		m.T.Fatalf("got %d schedules and %d timers, want %d and %d", s.count, s.timers.Len(), count, len(active))
 	}
 }
 
 // checkReferences checks that exactly the bodies of the schedules are live, and that only schedules have subscriptions.
 func (m *machine) checkReferences() {
-	m.t.Helper()
+	m.T.Helper()
 	var want, live []uint64
 	subscriptions := m.subscriptions()
 	for _, sc := range m.state().selectSchedules(func(*group) bool { return true }, func(*schedule) bool { return true }) {
@@ -119,14 +119,14 @@ func (m *machine) checkReferences() {
 		var fetch raftfsm.Fetch
 		var found bool
 		if m.View(func(v raftfsm.View) { fetch, found = v.Body(sc.revision, sqs.Copy{}) }); !found {
-			m.t.Fatalf("%v has no body", sc.key())
+			m.T.Fatalf("%v has no body", sc.key())
 		}
 		body, _ := fetch()
 		if d, err := sc.definition(body); err != nil || d.ARN != sc.key().ARN(m.Settings().ARNs()) {
-			m.t.Fatalf("%v has the definition %+v, %v", sc.key(), d, err)
+			m.T.Fatalf("%v has the definition %+v, %v", sc.key(), d, err)
 		}
 		if sc.awaitsDeletion() && !sc.group.Deleting && len(m.jobs(sc.key())) == 0 {
-			m.t.Fatalf("%v was not deleted", sc.key())
+			m.T.Fatalf("%v was not deleted", sc.key())
 		}
 	}
 	for first, count := range m.state().Snapshot().Bodies() {
@@ -135,7 +135,7 @@ func (m *machine) checkReferences() {
 		}
 	}
 	if slices.Sort(want); !slices.Equal(live, want) || len(subscriptions) > 0 {
-		m.t.Fatalf("got the live bodies %v, want %v; subscriptions without a schedule: %v", live, want, subscriptions)
+		m.T.Fatalf("got the live bodies %v, want %v; subscriptions without a schedule: %v", live, want, subscriptions)
 	}
 }
 
@@ -150,7 +150,7 @@ func (m *machine) randomStep(r *rand.Rand) {
 		c.Target.DeadLetterARN = []string{"", queueARN(own, "q")}[r.IntN(2)]
 		m.do(c)
 	case n < 22:
-		c, payloads := m.dueFirings(timer.Action(max(0, r.IntN(10)-6)), []clustertime.Time{m.now.Add(time.Minute), clustertime.Never}[r.IntN(3)/2])
+		c, payloads := m.dueFirings(timer.Action(max(0, r.IntN(10)-6)), []clustertime.Time{m.Now.Add(time.Minute), clustertime.Never}[r.IntN(3)/2])
 		m.expect(c, "", payloads...)
 	case n < 33:
 		for _, j := range m.jobs(key) {
@@ -162,7 +162,7 @@ func (m *machine) randomStep(r *rand.Rand) {
 			CreateGroup{GroupKey: key.Group, Token: token},
 			CreateGroup{GroupKey: key.Group},
 			DeleteGroup{GroupKey: key.Group, Token: token},
-			raftfsm.ForceNew{ClusterID: fmt.Sprint(m.now), PauseEndpoints: true},
+			raftfsm.ForceNew{ClusterID: fmt.Sprint(m.Now), PauseEndpoints: true},
 			ResumeSchedules{},
 			raftfsm.Tick{},
 		}[n-33])
@@ -175,14 +175,14 @@ func TestSnapshotAndLaterEntriesEqualTheWholeLog(t *testing.T) {
 		for range 20 {
 			snapshot, err := m.Snapshot()
 			testenv.Must(t, err)
-			m.log = nil
+			m.Log = nil
 			for range 25 { // before the snapshot is written
 				m.randomStep(r)
 			}
 			replica := m.restored(snapshot)
 			replica.checkReferences()
-			for _, entry := range m.log {
-				replica.apply(entry)
+			for _, entry := range m.Log {
+				replica.ApplyEntry(entry)
 			}
 			for _, one := range []*machine{m, replica} {
 				one.checkIndexes()
@@ -212,7 +212,7 @@ func TestScheduleTakesAtMost400Bytes(t *testing.T) {
 		testenv.Must(t, snapshot.Persist(sink))
 		testenv.Must(t, sink.Close())
 		snapshot.Release()
-		m.log = nil
+		m.Log = nil
 		var stats runtime.MemStats
 		runtime.GC()
 		runtime.GC()
@@ -225,7 +225,7 @@ func TestScheduleTakesAtMost400Bytes(t *testing.T) {
 		c := creation(keyIn(DefaultGroup, fmt.Sprintf("%020x%016x", r.Uint64(), r.Uint64())))
 		c.Expression, c.Zone, c.Token = "at(2030-01-02T03:04:05)", "America/Los_Angeles", Token(r.Uint64())
 		c.Target.ARN, c.Target.DeadLetterARN = queueARN(own, "payment-reminders"), queueARN(own, "payment-reminders-dlq")
-		c.First = m.now + clustertime.Time(r.Uint32())
+		c.First = m.Now + clustertime.Time(r.Uint32())
 		m.create(c)
 	}
 	each := (heapAfterSnapshot() - before) / n
