@@ -21,7 +21,7 @@ import (
 )
 
 // alarmCostFocus matches the stacks that record metrics and evaluate alarms.
-const alarmCostFocus = `internal/(metric[a-z]+|cloudwatch[a-z]*)\.`
+const alarmCostFocus = `internal/[a-z/]+/(metric[a-z]+|cloudwatch[a-z]*)\.`
 
 // BenchmarkAlarmCost reports which share of a node's CPU profile under send load goes to the metric
 // history and to alarms. Every queue holds a message, so that none is skipped as idle. The profile

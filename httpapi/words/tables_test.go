@@ -112,19 +112,17 @@ func qualified(file *ast.File, e ast.Expr) (owner, name string) {
 // parseSource reads the top-level packages of the module, the AWS APIs and the JSON scanner, without their tests.
 func parseSource(t *testing.T) (files []*ast.File) {
 	t.Helper()
-	paths, err := filepath.Glob("../../*/*.go")
-	if err != nil {
-		t.Fatal(err)
+	var paths []string
+	for _, pattern := range []string{
+		"*/*.go", "httpapi/draft/*.go", "internal/httpapi/*api/*.go", "internal/services/*/*api/*.go", "internal/pure/jsonscan/scanner.go",
+	} {
+		matches, err := filepath.Glob("../../" + pattern)
+		if err != nil || len(matches) == 0 {
+			t.Fatalf("%s: got no file, and error %v", pattern, err)
+		}
+		paths = append(paths, matches...)
 	}
-	drafts, err := filepath.Glob("../draft/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	apis, err := filepath.Glob("../../internal/*api/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, path := range slices.Concat(paths, drafts, apis, []string{"../../internal/pure/jsonscan/scanner.go"}) {
+	for _, path := range paths {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}

@@ -110,7 +110,7 @@ func (n *Node) CheckMetricsTable(name string) {
 		labels := regexp.MustCompile(`="[^"]*"`).ReplaceAllString(match[4], "")
 		rows = append(rows, []string{table.Code(match[1]), match[3], strings.ReplaceAll(labels, ",", ", "), match[2]})
 	}
-	table.Check(n.T, "../../../docs/metrics.md", name, rows)
+	table.Check(n.T, "../../../../docs/metrics.md", name, rows)
 }
 
 // User creates a user whose policy has the statements, and returns it as the caller.
