@@ -32,11 +32,13 @@ timed = @TIMEFORMAT='$@: %0R s'; time
 # Fetches by the given command, and tries again for a minute when a registry does not answer.
 fetch = for pause in 2 10 20 30; do $(1) && exit; sleep $$pause; done; $(1)
 
+##@ Build
+
 ## help: list the targets
 help:
-	@awk '/^## / { i = index($$0, ":"); printf "%-13s %s\n", substr($$0, 4, i - 4), substr($$0, i + 2) }' $(MAKEFILE_LIST)
+	@awk '/^##@ / { printf "%s%s:\n", groups++ ? "\n" : "", substr($$0, 5) } \
+		/^## / { i = index($$0, ":"); printf "%-16s %s\n", substr($$0, 4, i - 4), substr($$0, i + 2) }' $(MAKEFILE_LIST)
 
-.PHONY: need-go
 need-go:
 	@command -v $(firstword $(GO)) > /dev/null || { echo '$(firstword $(GO)) is not on PATH. Install Go 1.26 or later: https://go.dev/dl/' >&2; exit 1; }
 
@@ -59,6 +61,25 @@ rolling: build
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	exec bin/holdfast-trial -roll $(ARGS)
 
+## fmt: format the code
+fmt: $(LINTER)
+	$(LINTER) fmt ./...
+	cd $(peers) && ../../../$(LINTER) fmt ./...
+	cd $(gohandler) && ../../../../$(LINTER) fmt ./...
+	cd $(gosdk) && ../../../../$(LINTER) fmt ./...
+	jepsen/console/run.sh fmt
+
+## docs: regenerate the generated tables in docs/
+docs:
+	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin ./internal/services/lambda/lambdaadmin \
+		./internal/services/cloudwatch/cloudwatchadmin ./internal/services/eventbridge/eventsadmin ./internal/services/eventbridge/scheduleradmin
+
+## packages: build the archives, deb, rpm, image and chart in dist/ (subset: ARGS='-arch amd64 -only deb')
+packages:
+	$(GO) run ./packaging/build $(ARGS)
+
+##@ Test
+
 # Where the output of go test -json is kept for the summary.
 RESULTS = bin/test-results
 
@@ -75,7 +96,6 @@ go_test = $(timed) { status=0; $(test_env) HOLDFAST_BIN="$$PWD/bin/holdfast" $(G
 	$(GO) test -json -count=1 -p $(JOBS) -parallel $(JOBS) -timeout $(TIMEOUT) $(2) || status=$$?; \
 	$(report) '$(RESULTS)/$(1).json' && exit $$status; }
 report = $(GO) run ./internal/testutil/testenv/report
-.PHONY: test-tools
 test-tools: modules build $(GOTESTSUM)
 
 ## test: test every package, AWS conformance, recorded data directories and a leader failover (needs only Go)
@@ -85,7 +105,6 @@ test: test-tools
 	$(call go_test,$@,./...)
 
 ## test-all: run everything in CI: test, race, linters, privileged faults, harness, browser, packages, manual, fuzz
-.PHONY: test-all prerequisites test-rest system-lane compute-lane deferred
 test-all: prerequisites test test-rest
 
 prerequisites:
@@ -121,7 +140,6 @@ gohandler := jepsen/clients/consumers/gohandler
 gosdk := jepsen/clients/cloudwatch/gosdk
 
 ## api: compare the exported Go API with the newest release (needs the git history)
-.PHONY: api darwin test-peers
 api: $(APIDIFF)
 	$(timed) .ci/api $(APIDIFF) $(API_RELEASE)
 
@@ -145,14 +163,6 @@ lint: $(LINTER) lint-console
 	cd $(gosdk) && ../../../../$(LINTER) run ./...
 	@$(call fetch,jepsen/clients/webhook/lint.sh install)
 	$(timed) jepsen/clients/webhook/lint.sh
-
-## fmt: format the code
-fmt: $(LINTER)
-	$(LINTER) fmt ./...
-	cd $(peers) && ../../../$(LINTER) fmt ./...
-	cd $(gohandler) && ../../../../$(LINTER) fmt ./...
-	cd $(gosdk) && ../../../../$(LINTER) fmt ./...
-	jepsen/console/run.sh fmt
 
 # The packages whose tests run in this process, without some; the others start brokers.
 packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -e /jepsen/hosts$$ -e /jepsen/manual$$ -e /packaging/test/ $(1))
@@ -188,7 +198,6 @@ race:
 	$(call go_test,race-kills,-race -run '^Test(Kill|ClusterKill)' ./jepsen)
 
 ## race-all: run race, plus the slow packages that it skips or only partly covers
-.PHONY: race-all
 race-all: race
 	$(call go_test,$@,-race $$($(GO) list ./... | grep $(mostly_sequential)))
 
@@ -196,20 +205,11 @@ race-all: race
 conformance:
 	$(call go_test,$@,./jepsen/conformance)
 
-## kills: test kill -9 under load, shutdowns, corrupt logs and client disconnects
-kills:
-	$(call go_test,$@,-skip '$(three)' ./jepsen)
-
-## hosts: test overlay and shared file systems, signals, memory limits and IPv6
-hosts:
-	$(call go_test,$@,./jepsen/hosts)
-
 ## manual: run the commands in docs/ against real processes
 manual:
 	$(call go_test,$@,./jepsen/manual)
 
 ## test-console: test the console in Chromium, downloading it if necessary (Playwright arguments in ARGS)
-.PHONY: test-console lint-console
 test-console: build lint-console
 	$(GO) build -o bin/holdfast-trial ./jepsen/trial
 	$(timed) jepsen/console/run.sh $(ARGS)
@@ -218,59 +218,9 @@ lint-console:
 	@$(call fetch,jepsen/console/run.sh install)
 	$(timed) jepsen/console/run.sh lint
 
-## docs: regenerate the generated tables in docs/
-.PHONY: docs
-docs:
-	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin ./internal/services/lambda/lambdaadmin \
-		./internal/services/cloudwatch/cloudwatchadmin ./internal/services/eventbridge/eventsadmin ./internal/services/eventbridge/scheduleradmin
-
-## packages: build the archives, deb, rpm, image and chart in dist/ (subset: ARGS='-arch amd64 -only deb')
-.PHONY: packages
-packages:
-	$(GO) run ./packaging/build $(ARGS)
-
 ## test-packages: install and run the packages that make packages builds
-.PHONY: test-packages
 test-packages:
 	$(call go_test,$@,./packaging/test/...)
-
-# The tests of three nodes.
-three := ^(TestCluster|TestThreeNodes|TestRollingRestart|TestStopOutlastsAPause|TestWipedNodes)
-
-## cluster-tests: test three nodes with crashes, partitions, disk and clock faults, long polls and snapshots
-cluster-tests:
-	$(call go_test,$@,-run '$(three)' ./jepsen)
-
-## test-cluster: run the long version of cluster-tests (about two hours on two cores)
-test-cluster: export HOLDFAST_LONG := 1
-test-cluster: TIMEOUT = 3h
-test-cluster: test-tools
-	$(call go_test,$@,-run '$(three)' ./jepsen)
-
-## sim: simulate clusters under random faults for SEEDS seeds (default 200), beginning with SEED (flags in ARGS)
-SEED ?= 1
-SEEDS ?= 200
-REPEAT ?= 1
-.PHONY: sim
-sim: need-go
-	@[[ '$(SEED) $(SEEDS) $(REPEAT)' =~ ^(0|[1-9][0-9]*)(\ [1-9][0-9]*){2}$$ ]] || { echo 'SEED must be a whole number, and SEEDS and REPEAT at least 1.' >&2; exit 2; }
-	$(GO) test ./cluster -count=1 -timeout 0 -v -run '^TestSimulation$$' -sim.seed $(SEED) -sim.seeds $(SEEDS) -sim.repeat $(REPEAT) $(ARGS)
-
-## harness: run the ci profile of holdfast jepsen with the faults that this user can inject (flags in ARGS)
-harness: build
-	rm -rf holdfast-runs/ci
-	$(timed) bin/holdfast jepsen run --profile ci --encrypted-nodes 2 --seed 1 --out holdfast-runs/ci $(if $(filter true,$(CI)),--mode netns) $(ARGS)
-	@if [[ $${CI-} == true ]] && grep -q '"skipped"' holdfast-runs/ci/report.json; then echo 'A skipped fault is a failure in CI.' >&2; exit 1; fi
-
-## soak: inject all faults and failpoints for HOURS (default 1), and record the run in the ledger (flags in ARGS)
-HOURS ?= 1
-soak:
-	$(GO) build -tags failpoint -ldflags '-X main.version=$(VERSION)' -o bin/holdfast-failpoints ./cmd/holdfast
-	exec bin/holdfast-failpoints jepsen soak --hours $(HOURS) --ledger jepsen/ledger.jsonl $(ARGS)
-
-## elasticmq: run the harness against in-memory ElasticMQ, with and without restarts (needs Java and Maven)
-elasticmq: build
-	$(timed) jepsen/elasticmq/run.sh
 
 ## fuzz: run each fuzz target for FUZZTIME (default 5s)
 FUZZTIME = 5s
@@ -292,58 +242,6 @@ fuzz:
 		done; \
 	done
 
-## bench: benchmark one node against disk and network baselines (text and bench.json), and measure access control overhead
-bench: build
-	$(GO) test ./internal/httpapi/awsapi -run '^$$' -bench VerifyAndDecide
-	bin/holdfast bench --floor --json bench.json
-
-## bench-bars: measure the cost of a message on one node and on three (compare with another build: ARGS='-older BINARY')
-.PHONY: bench-bars
-bench-bars: build
-	$(GO) build -o bin/holdfast-bars ./jepsen/bench/bars
-	exec bin/holdfast-bars $(ARGS)
-
-## bench-peers: compare with the brokers and emulators in PEERS (needs micromamba, Java and Maven; flags in ARGS)
-PEERS ?= rabbitmq nats elasticmq fauxqs goaws
-.PHONY: bench-peers
-bench-peers: build
-	GO='$(GO)' jepsen/bench/peers/install.sh '$(TOOLS)/peers' $(PEERS)
-	$(GO) build -C $(peers) -o "$$PWD/bin/holdfast-peers" .
-	exec bin/holdfast-peers -tools '$(TOOLS)/peers' $(ARGS) $(PEERS)
-
-## bench-cluster: measure failover time, delivery throughput and retry window overhead on three nodes
-.PHONY: bench-cluster
-bench-cluster: build
-	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench Failover -benchtime 50x
-	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench 'PostRate|SendRetryCost' -benchtime 1x
-
-## bench-mapping: compare an event source mapping with SDK pollers (flags of go test in ARGS), and measure its peak memory
-.PHONY: bench-mapping
-bench-mapping: build
-	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -timeout 0 -run '^$$' -bench MappingDrain -benchtime 5x $(ARGS)
-	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -count=1 -v -run '^TestMappingMemory' -long
-
-## bench-alarms: measure the share of metrics and alarms in a CPU profile under send load
-.PHONY: bench-alarms
-bench-alarms: build
-	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench AlarmCost -benchtime 1x
-
-## bench-schedules: compare the cost of firing and of idling with 100,000 and a million schedules (flags of go test in ARGS)
-.PHONY: bench-schedules
-bench-schedules: build
-	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -timeout 0 -run '^$$' -bench ScheduleCost -benchtime 1x $(ARGS)
-
-## bench-backlog: send BACKLOG messages (default 10 million), restart, and receive them
-BACKLOG ?= 10000000
-bench-backlog: build
-	bin/holdfast bench --backlog $(BACKLOG) --json bench-backlog.json
-
-## bench-scale: measure the cost of ten times the usual load; SCALE (default all): busy,queues,connections,backlog,groups,body
-SCALE ?= all
-.PHONY: bench-scale
-bench-scale: build
-	bin/holdfast bench --scale '$(SCALE)' --duration 10s --json bench-scale.json $(ARGS)
-
 ## test-long: run the long tests: slow cases, 100 kills, 10 power losses, and 10 minutes per fuzz target
 test-long: export HOLDFAST_LONG := 1
 test-long: FUZZTIME = 10m
@@ -360,7 +258,6 @@ test-clients: build
 clients = PATH=$$(packaging/tools node python3 | sed -n 's|\(/conda/.*\)/.*|\1:|p' | tr -d '\n')$$PATH jepsen/clients/run.sh
 
 ## test-consumers: test queue controls, event source mappings, buses, schedules and CloudWatch with real clients (needs Linux)
-.PHONY: test-consumers test-opentofu
 test-consumers: build
 	@$(call fetch,$(clients) install_consumers > /dev/null)
 	$(timed) $(clients) controls parking mappings buses functions cloudwatch-boto3 cloudwatch-go
@@ -370,24 +267,6 @@ test-opentofu: build
 	@$(call fetch,$(clients) install_opentofu > /dev/null)
 	$(timed) $(clients) mappings-opentofu
 
-## record: save data directories and responses of the commit RELEASE in jepsen/testdata (needs root)
-record:
-	$(timed) $(GO) test -count=1 -v -run '^TestRecordRelease$$' ./jepsen -record $(RELEASE)
-
-## mutate: mutation-test the package ROOM (default sqs) with MUTANTS (default 400) random mutations
-ROOM ?= sqs
-MUTANTS ?= 400
-mutate:
-	$(timed) $(GO) run ./jepsen/mutate -mutants $(MUTANTS) ./$(ROOM)
-
-## mutants: check that the fault harness detects each bug in jepsen/mutants (needs root; numbers and flags in ARGS)
-mutants:
-	$(timed) $(GO) run ./jepsen/mutants $(ARGS)
-
-## ledger: regenerate the table in docs/ledger.md from jepsen/ledger.jsonl
-ledger:
-	$(GO) run ./cmd/holdfast jepsen ledger jepsen/ledger.jsonl --write docs/ledger.md
-
 go_install = @$(call fetch,GOBIN='$(TOOLS)' $(GO) install $(1))
 $(LINTER):
 	$(call go_install,github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINTER_VERSION))
@@ -396,5 +275,8 @@ $(GOTESTSUM):
 $(APIDIFF):
 	$(call go_install,golang.org/x/exp/cmd/apidiff@$(APIDIFF_VERSION))
 
-.PHONY: harness soak elasticmq
-.PHONY: help build run cluster rolling cluster-tests test modules test-cluster test-long test-clients bench bench-backlog lint fmt unit race conformance kills hosts manual fuzz record mutate mutants ledger
+.PHONY: help need-go build run cluster rolling fmt docs packages test-tools test test-all prerequisites test-rest system-lane
+.PHONY: compute-lane deferred modules api darwin test-peers lint kills hosts manual test-packages cluster-tests test-cluster unit
+.PHONY: race race-all conformance test-console lint-console fuzz test-long test-clients test-consumers test-opentofu
+
+include jepsen/harness.mk jepsen/bench.mk

@@ -72,7 +72,10 @@ func checkOut(t *testing.T, p *manual.Page) (program string) {
 
 func linkMakefile(t *testing.T, p *manual.Page) {
 	t.Helper()
-	testenv.Must(t, os.Symlink(filepath.Join(tool.Checkout(t), "Makefile"), p.Path("Makefile")))
+	testenv.Must(t, os.MkdirAll(p.Path("jepsen"), 0o700))
+	for _, name := range []string{"Makefile", "jepsen/harness.mk", "jepsen/bench.mk"} {
+		testenv.Must(t, os.Symlink(filepath.Join(tool.Checkout(t), name), p.Path(name)))
+	}
 }
 
 // checkGoTest stands in for a go test that would take minutes or change the checkout: the
