@@ -30,7 +30,7 @@ linters:
     - usetesting
     - wastedassign
   settings:
-    depguard: # the rooms, for the editor; internal/cli/layers_test.go checks the same
+    depguard: # rules within a layer, and for libraries; internal/testutil/layers checks the layers
       rules:
         cores: # sqs, sns and iam are pure: a list of the standard library
           list-mode: strict
