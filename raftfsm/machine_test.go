@@ -346,11 +346,11 @@ func TestTickPanicIsIsolated(t *testing.T) {
 }
 
 // spoil breaks the index of a queue, as no command can: its leases are lost.
-func (m *testMachine) spoil(q sqs.QueueKey) { m.spoilField(q, "leases") }
+func (m *testMachine) spoil(q sqs.QueueKey) { m.spoilField(q, "deadlines") }
 
 func (m *testMachine) spoilField(q sqs.QueueKey, name string) {
 	queue := reflect.ValueOf(m.state.queues).Elem().FieldByName("queues").MapIndex(reflect.ValueOf(q)).Elem()
-	field := queue.FieldByName("discipline").Elem().Elem().FieldByName("messages").FieldByName(name)
+	field := queue.FieldByName("messageStore").Elem().Elem().FieldByName("messages").FieldByName(name)
 	reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().SetZero()
 }
 

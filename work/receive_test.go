@@ -246,6 +246,6 @@ func TestDefaultKeys(t *testing.T) {
 		for _, call := range f.calls() {
 			keys = append(keys, call.Key)
 		}
-		expect(f, "keys", fmt.Sprint(keys), fmt.Sprint([]string{published + "holdfast.internal/q", plain}))
+		expect(f, "keys", fmt.Sprint(keys), fmt.Sprint([]string{published + "@q", plain}))
 	})
 }

@@ -179,7 +179,7 @@ func TestBusIsHiddenFromSNSAndOmittedFromExports(t *testing.T) {
 		got := exported(t, b.Machine.Machine)
 		omitted := `{"type":"omitted","what":"event buses: 1"}` + "\n" + `{"type":"omitted","what":"rules: 1"}` + "\n" +
 			`{"type":"omitted","what":"schedule groups: 1"}`
-		if strings.Count(got, `"type":"message"`) != 2 || !strings.Contains(got, omitted) || strings.Contains(got, "holdfast.internal/") {
+		if strings.Count(got, `"type":"message"`) != 2 || !strings.Contains(got, omitted) || strings.Contains(got, "@") {
 			t.Errorf("got the export %s", got)
 		}
 	})

@@ -35,7 +35,7 @@ func HangUp(t *testing.T) {
 // PlaySystemd acts as systemd for this process. The returned function waits for the next notification.
 func PlaySystemd(t *testing.T) (next func() string) {
 	t.Helper()
-	name := "holdfast.internal/holdfast-test-" + rand.Text()
+	name := "@holdfast-test-" + rand.Text()
 	socket, err := net.ListenPacket("unixgram", name)
 	if err != nil {
 		t.Fatal(err)

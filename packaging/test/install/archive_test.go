@@ -39,7 +39,7 @@ func TestArchiveHolds(t *testing.T) {
 		notices := read(t, dir, "THIRD_PARTY_NOTICES")
 		testenv.Contains(t, notices, "Mozilla Public License", "The Go standard library, "+info.GoVersion)
 		for _, module := range info.Deps {
-			testenv.Contains(t, notices, module.Path+"holdfast.internal/"+module.Version)
+			testenv.Contains(t, notices, module.Path+"@"+module.Version)
 		}
 	})
 	t.Run("valid man pages", func(t *testing.T) {

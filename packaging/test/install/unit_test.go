@@ -88,7 +88,7 @@ func allowedSystemCalls(t *testing.T) map[string]bool {
 	apply = func(names []string, deny bool) {
 		for _, name := range names {
 			switch {
-			case strings.HasPrefix(name, "holdfast.internal/"):
+			case strings.HasPrefix(name, "@"):
 				apply(groups[name], deny)
 			case deny:
 				delete(allowed, name)
