@@ -32,7 +32,7 @@ linters:
   settings:
     depguard: # rules within a layer, and for libraries; internal/testutil/layers checks the layers
       rules:
-        cores: # sqs, sns and iam are pure: a list of the standard library
+        state_machines: # sqs, sns and iam are pure, so they import only these
           list-mode: strict
           files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go", "!$test"]
           allow:
@@ -65,22 +65,22 @@ linters:
             - time
             - unicode/utf8
           deny:
-            - {pkg: math/rand, desc: identifiers come in with the command}
-        rooms_below: # tests of the cores included
+            - {pkg: math/rand, desc: identifiers are generated before a command is proposed}
+        state_machine_tests: # covers their tests, too
           list-mode: lax
-          allow: [holdfast.internal/httpapi/words] # their scripts show refusals as clients read them
+          allow: [holdfast.internal/httpapi/words] # their scripts show errors as clients see them
           files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go"]
           deny:
-            - {pkg: holdfast.internal/raftfsm, desc: the cores are below raftfsm}
-            - {pkg: holdfast.internal/cluster, desc: the cores are below cluster}
-            - {pkg: holdfast.internal/httpapi, desc: the cores are below httpapi}
-            - {pkg: holdfast.internal/wal, desc: the cores do no I/O}
+            - {pkg: holdfast.internal/raftfsm, desc: the state machines are below raftfsm}
+            - {pkg: holdfast.internal/cluster, desc: the state machines are below cluster}
+            - {pkg: holdfast.internal/httpapi, desc: the state machines are below httpapi}
+            - {pkg: holdfast.internal/wal, desc: the state machines do no I/O}
         raftfsm:
           files: ["**/raftfsm/**/*.go", "!$test"]
           deny:
             - {pkg: holdfast.internal/cluster, desc: raftfsm is below cluster}
             - {pkg: holdfast.internal/httpapi, desc: raftfsm is below httpapi}
-            - {pkg: holdfast.internal/wal, desc: the machine does not know where its log is kept}
+            - {pkg: holdfast.internal/wal, desc: the state machine does not know where its log is stored}
             - {pkg: net$, desc: no I/O below cluster}
             - {pkg: os, desc: no I/O below cluster}
         wal:
@@ -94,7 +94,7 @@ linters:
         cluster:
           files: ["**/cluster/**/*.go"]
           deny:
-            - {pkg: holdfast.internal/httpapi, desc: cluster knows no wire shape of AWS}
+            - {pkg: holdfast.internal/httpapi, desc: cluster does not know the AWS wire formats}
         httpapi:
           files: ["**/httpapi/**/*.go"]
           deny:

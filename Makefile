@@ -110,7 +110,7 @@ test-all: prerequisites test test-rest
 prerequisites:
 	@.ci/prerequisites
 
-# What test-all adds. The tests of real processes mostly wait, so the CPU-bound stages run beside them.
+# The stages that test-all adds to test. The tests of real processes mostly wait, so the CPU-bound stages run beside them.
 test-rest: test-tools lint-console
 	$(timed) { status=0; $(MAKE) -k -j2 SIDE_BY_SIDE=1 system-lane compute-lane || status=$$?; \
 		$(report) -all '$(RESULTS)'/*.json && exit $$status; }
@@ -126,7 +126,7 @@ deferred: export HOLDFAST_TEST_ALL := 1
 deferred: test-tools
 	$(call go_test,$@,$$($(report) -more '$(RESULTS)/test.json'))
 
-# What the other steps would fetch in passing.
+# Downloads the modules first, with retries, so that no later step has to.
 modules: need-go
 	@$(call fetch,$(GO) list -deps -test ./... > /dev/null)
 
@@ -164,7 +164,7 @@ lint: $(LINTER) lint-console
 	@$(call fetch,jepsen/clients/webhook/lint.sh install)
 	$(timed) jepsen/clients/webhook/lint.sh
 
-# The packages whose tests run in this process, without some; the others start brokers.
+# $(call packages,GREP_ARGUMENTS) lists the packages whose tests start no broker process, less the given ones.
 packages = $$($(GO) list ./... | grep -v -e /jepsen$$ -e /jepsen/conformance$$ -e /jepsen/hosts$$ -e /jepsen/manual$$ -e /packaging/test/ $(1))
 
 # These targets run one part of the tests, in the form that make test-all runs.
@@ -177,12 +177,12 @@ kills hosts manual test-packages cluster-tests test-cluster: FORMAT = testname
 unit:
 	$(call go_test,$@,$(call packages))
 
-# What has one goroutine gives the race detector nothing to find, and takes minutes under it.
+# These packages are single-threaded, so the race detector would find nothing and take minutes.
 sequential := -e /jepsen/checker$$ -e /sqs$$ -e /sns$$ -e /iam$$ -e /policy$$ -e /trouble$$ -e /pure/ -e /console/ -e /packaging/ \
 	-e /internal/services/eventbridge/calendar$$
 race race-all: test_env = CGO_ENABLED=1
 
-# These packages take minutes under the race detector, mostly for one input after the other.
+# These packages take minutes under the race detector, mostly in sequential tests.
 # race runs the concurrent tests of wal and internal/cli, and race-all runs all of them.
 mostly_sequential := -e /wal$$ -e /internal/cli -e /cluster/clock$$ -e /httpapi/console$$ -e /holdfasttest$$ \
 	-e /internal/testutil/scenarios$$ -e /internal/services$$ -e /jepsen/bench -e /jepsen/mutate$$ -e /jepsen/nemesis$$ -e /jepsen/workload$$
@@ -224,7 +224,7 @@ test-packages:
 
 ## fuzz: run each fuzz target for FUZZTIME (default 5s)
 FUZZTIME = 5s
-# One worker leaves a core to the tests of faults, beside which CI fuzzes.
+# CI fuzzes beside the fault tests, so one worker leaves a core for them.
 FUZZWORKERS = 1
 # An interrupt ends a target, not -fuzztime: until go1.27 the end of that time
 # fails a healthy target now and then (golang/go#75804).
