@@ -10,17 +10,17 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Site is where the reader of a command reaches the node: two URLs. Commands use only Admin.
+// Site holds the URLs at which the user reaches the node. Suggested commands use only Admin.
 type Site struct{ API, Admin string }
 
-// shell writes commands on the things of one account.
+// shell builds suggested holdfast command lines for the resources of one account.
 type shell struct {
 	Site
 	account         string
 	subscriptionARN func(sns.SubscriptionKey) string
 }
 
-// arnOf is the only way to name a subscription, because not every reader may see its ID.
+// arnOf returns a subscription's ARN. Always use it, because some users may not see the subscription's ID.
 func (sh shell) arnOf(topic sns.TopicKey, id sns.SubscriptionID) string {
 	return sh.subscriptionARN(sns.SubscriptionKey{Topic: topic, ID: id})
 }
@@ -29,7 +29,7 @@ func (sh shell) set(q *queue, name sqs.AttributeName, value string) string {
 	return sh.queue("set", q) + " " + quote(string(name)+"="+value)
 }
 
-// create makes a queue that keeps messages as long as any can.
+// create returns the command that creates a queue with the maximum retention period.
 func (sh shell) create(name string, flags ...string) string {
 	return sh.on("queue", "create", name, flags...) + " " + string(sqs.MessageRetentionPeriod) + "=" + seconds(maxRetention)
 }
@@ -38,12 +38,12 @@ func (sh shell) holdfast(args ...string) string {
 	return CommandLine(slices.Concat([]string{"holdfast"}, args, []string{"--admin", sh.Admin})...)
 }
 
-// on is a subcommand of holdfast queue or holdfast topic for one named resource.
+// on returns the command "holdfast NOUN VERB" for one named resource, such as a queue or topic.
 func (sh shell) on(noun, verb, name string, flags ...string) string {
 	return sh.holdfast(append([]string{noun, verb, "--account", sh.account}, flags...)...) + " " + Operand(name)
 }
 
-// queue is a subcommand of holdfast queue.
+// queue returns the command "holdfast queue VERB" for q.
 func (sh shell) queue(verb string, q *queue, flags ...string) string {
 	return sh.on("queue", verb, q.Queue.Name, flags...)
 }
@@ -63,8 +63,8 @@ func (sh shell) peek(q *queue) string {
 	return sh.queue("peek", q)
 }
 
-// PrintableJSON puts compact JSON into printable ASCII, so that a user's text comes through
-// terminal and clipboard unchanged.
+// PrintableJSON escapes compact JSON to printable ASCII, so that user text survives a terminal and the clipboard
+// unchanged.
 func PrintableJSON(data []byte) string {
 	var text []byte
 	for _, unit := range utf16.Encode([]rune(string(data))) {
@@ -77,12 +77,12 @@ func PrintableJSON(data []byte) string {
 	return string(text)
 }
 
-// inTurn joins commands, of which the first that fails is the last. Empty ones are left out.
+// inTurn joins the non-empty commands with &&, so that the shell stops at the first failure.
 func inTurn(commands ...string) string {
 	return strings.Join(slices.DeleteFunc(commands, func(c string) bool { return c == "" }), " && ")
 }
 
-// CommandLine is one line for a POSIX shell, on which each argument stays one word.
+// CommandLine joins args into a POSIX shell command, quoted so that each argument stays one word.
 func CommandLine(args ...string) string {
 	quoted := make([]string, len(args))
 	for i, arg := range args {
@@ -91,7 +91,7 @@ func CommandLine(args ...string) string {
 	return strings.Join(quoted, " ")
 }
 
-// Operand ends a command line with a name, which is not taken for a flag if it begins with a hyphen.
+// Operand quotes name as the last argument of a command. A name that begins with a hyphen is preceded by "--".
 func Operand(name string) string {
 	if strings.HasPrefix(name, "-") {
 		return CommandLine("--", name)
@@ -99,7 +99,7 @@ func Operand(name string) string {
 	return quote(name)
 }
 
-// quote makes text one word, with quotes only where a shell needs them.
+// quote returns text as one shell word, adding quotes only if they are needed.
 func quote(text string) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:="
 	if text != "" && strings.Trim(text, plain) == "" {

@@ -2,16 +2,16 @@ package trouble
 
 import "holdfast.internal/sqs"
 
-// Standing is a queue as an examination has found it.
+// Standing is the health summary of one queue: its statistics and its worst finding.
 type Standing struct {
 	*sqs.QueueCensus
-	Worst            Severity // of its findings; empty if it has none but advice
-	HoldsDeadLetters bool     // a queue or a subscription names it for that
+	Worst            Severity // highest severity among the queue's findings; empty if all are advice
+	HoldsDeadLetters bool     // a queue or subscription uses this queue as its dead-letter queue
 	DeadLetters      int      // messages in its dead-letter queue, which others may share
 }
 
-// Standings lists all queues in the order of the facts, and tells when those were read.
-// The caller must not change the list.
+// Standings returns the summary of every queue, in the order of the input facts, and the time when the facts were read.
+// The caller must not modify the slice.
 func (r *Report) Standings() ([]Standing, sqs.Time) { return r.standings, r.facts.Now }
 
 func (r *Report) standingsOf(queues []queue) []Standing {

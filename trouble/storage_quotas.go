@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// quotaPercent of a storage quota is where its warning begins.
+// quotaPercent is the usage, as a percentage of a storage quota, at which the warning begins.
 const quotaPercent = 80
 
 // Storage is an account's usage and storage quotas, in messages. A quota of 0 means no limit.
@@ -16,7 +16,7 @@ type Storage struct {
 
 func isReached(used, quota int) bool { return quota > 0 && used >= quota }
 
-// quotaKind returns the finding that a usage deserves, if any.
+// quotaKind returns the kind of finding to report if used is near or at the quota.
 func quotaKind(used, quota int) (k kind, found bool) {
 	if isReached(used, quota) {
 		return quotaReached, true
@@ -44,7 +44,7 @@ func (r *Report) examineQueueQuota(q *queue) {
 	if !found {
 		return
 	}
-	if q.holdsDeadLetters { // it still accepts them
+	if q.holdsDeadLetters { // a full dead-letter queue still accepts dead letters
 		k = quotaNear
 	}
 	r.seen(k, q.subject(), "", func(sh shell) (string, string) {
@@ -53,8 +53,8 @@ func (r *Report) examineQueueQuota(q *queue) {
 	})
 }
 
-// examineSubscribedQuotas names the first subscription whose queue makes a topic reject publishes.
-// That the topic's own account is full is a finding of the account.
+// examineSubscribedQuotas reports the first subscribed queue whose quota makes the topic reject publishes. If the
+// topic's own account is full, that is reported for the account instead.
 func (r *Report) examineSubscribedQuotas(t *sns.Checkup) {
 	if len(r.facts.Storage) == 0 {
 		return

@@ -2,8 +2,8 @@ package trouble
 
 import "iter"
 
-// Trouble yields kind and subject of each finding that is more than advice, in the order of
-// Select and without the cost of its words. A topic may have several of one kind.
+// Trouble yields the kind and subject of each finding more severe than advice, in the same order as Select, without the
+// cost of formatting its text. A topic may have several findings of one kind.
 func (r *Report) Trouble() iter.Seq2[string, Subject] {
 	return func(yield func(string, Subject) bool) {
 		for f := range r.Summaries() {
@@ -14,7 +14,7 @@ func (r *Report) Trouble() iter.Seq2[string, Subject] {
 	}
 }
 
-// Summaries yields the findings of Trouble with their kind, severity and subject.
+// Summaries yields the same findings as Trouble, with only Kind, Severity and Subject set.
 func (r *Report) Summaries() iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
 		for _, kind := range r.groups {

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// The types of subjects that have targets.
+// Subject types for the EventBridge and Scheduler resources that have targets.
 const (
 	BusSubject           SubjectType = "bus"
 	RuleSubject          SubjectType = "rule" // named BUS/RULE
@@ -16,7 +16,8 @@ const (
 	ScheduleSubject      SubjectType = "schedule" // named GROUP/SCHEDULE
 )
 
-// SubjectOfTopic returns a topic, or the event bus or schedule group that an internal topic stands for.
+// SubjectOfTopic returns the Subject for a topic. For an internal topic, it returns the event bus or schedule group
+// that the topic implements.
 func SubjectOfTopic(key sns.TopicKey) Subject {
 	switch service, name, internal := target.ParseTopicName(key.Name); {
 	case !internal:
@@ -28,7 +29,7 @@ func SubjectOfTopic(key sns.TopicKey) Subject {
 	}
 }
 
-// SubjectOfSource returns the rule or schedule that has an ARN.
+// SubjectOfSource returns the Subject for the ARN of a rule or schedule.
 func SubjectOfSource(text string) Subject {
 	arn, _ := arns.Parse(text)
 	kind, name, _ := strings.Cut(arn.Resource, "/")
@@ -38,7 +39,7 @@ func SubjectOfSource(text string) Subject {
 	return Subject{SubjectType(kind), arn.Account, name}
 }
 
-// listTargets is the command that shows the targets of a bus, rule, schedule group or schedule.
+// listTargets returns the command that shows the targets of a bus, rule, schedule group or schedule.
 func (sh shell) listTargets(s Subject) string {
 	group, name, single := strings.Cut(s.Name, "/")
 	var flags []string

@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// failingAttempts is how many attempts must fail in a row for a finding. With the retry delays of
-// a single event, that lets a function restart for 15 seconds.
+// failingAttempts is the number of consecutive failures after which a target is reported as failing. With the retry
+// delays of a single event, this gives a function 15 seconds to restart.
 const failingAttempts = 5
 
 func queueOf(arn string) sqs.QueueKey {
@@ -35,8 +35,8 @@ func (r *Report) linkTargets() {
 	}
 }
 
-// targetRules are the findings about targets. The targets of one bus or group that share a cause are
-// one finding, because thousands of schedules can have the same queue.
+// targetRules are the checks that run on each target. Targets of one bus or group that share a cause produce a single
+// finding, because thousands of schedules can send to the same queue.
 var targetRules = []struct {
 	kind     kind
 	cause    func(t *targetfacts.Target) (key string, applies bool)
@@ -66,7 +66,7 @@ func (r *Report) examineTargets(g targetfacts.Group) {
 		})
 	}
 	for _, rule := range targetRules {
-		affected := map[string]int{} // by cause
+		affected := map[string]int{} // number of affected targets, by cause
 		for i := range g.Targets {
 			t := &g.Targets[i]
 			cause, applies := rule.cause(t)
@@ -93,7 +93,8 @@ func (*Report) describeDenied(sh shell, _ sns.TopicKey, t *targetfacts.Target) (
 		"Allow sqs:SendMessage for the service events.amazonaws.com with the aws:SourceArn %s.", queue, t.SourceARN), sh.on("queue", "show", queue)
 }
 
-// deniedBy returns the ARN of the destination, or else of the dead-letter queue, whose Deny has that effect.
+// deniedBy returns the ARN of the destination, or else of the dead-letter queue, whose policy has a Deny with the given
+// effect. It returns "" if neither has one.
 func deniedBy(t *targetfacts.Target, effect target.Denial) string {
 	switch effect {
 	case t.Denial:

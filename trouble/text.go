@@ -8,7 +8,7 @@ import (
 
 const day = 24 * time.Hour
 
-// count is "1 message" or "2 messages".
+// count formats n with its noun, as in "1 message" or "2 messages".
 func count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
@@ -16,7 +16,7 @@ func count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// span is a duration in the largest unit of which it has two, rounded down.
+// span formats d, rounded down, in the largest unit that gives a count of at least two.
 func span(d time.Duration) string {
 	switch {
 	case d >= 2*day:
@@ -29,5 +29,5 @@ func span(d time.Duration) string {
 	return count(int(max(0, d)/time.Second), "second")
 }
 
-// seconds is a duration as the value of an attribute, rounded up.
+// seconds formats d as an attribute value: whole seconds, rounded up.
 func seconds(d time.Duration) string { return strconv.Itoa(int((d + time.Second - 1) / time.Second)) }

@@ -29,8 +29,8 @@ func (r *Report) linkTopics() {
 	}
 }
 
-// linkTopic believes only a subscription of the queue's own account. Anybody can name a queue,
-// and its owner must not be advised to let a stranger in.
+// linkTopic records that the topic sends to a queue, but only if the queue's account owns the subscription. Any account
+// can name a queue in a subscription, and the queue's owner must not be advised to grant it access.
 func (r *Report) linkTopic(t *sns.Checkup, route sns.Route, to sns.QueueARN, deadLetters bool) {
 	if to.Region != r.facts.Region || to.Account != route.Owner {
 		return
@@ -75,7 +75,7 @@ func (r *Report) examineTopic(t *sns.Checkup) {
 		route := &t.Routes[i]
 		r.examineTarget(t, route, route.Queue, subscribedQueueGone, "queue")
 		r.examineTarget(t, route, route.DeadLetters, deadLetterQueueGone, "dead-letter queue")
-		if route.DeadLetters == (sns.QueueARN{}) && route.Owner == t.Topic.Account { // only its owner can change it
+		if route.DeadLetters == (sns.QueueARN{}) && route.Owner == t.Topic.Account { // only a subscription's owner can add one
 			unguarded = append(unguarded, route)
 		}
 	}
@@ -84,7 +84,7 @@ func (r *Report) examineTopic(t *sns.Checkup) {
 	}
 }
 
-// examineTarget looks whether a queue that a subscription names, if it does, is there for the topic.
+// examineTarget checks that a queue named by a subscription exists and accepts messages from the topic.
 func (r *Report) examineTarget(t *sns.Checkup, route *sns.Route, to sns.QueueARN, gone kind, role string) {
 	if to == (sns.QueueARN{}) {
 		return
@@ -102,7 +102,7 @@ func (r *Report) examineTarget(t *sns.Checkup, route *sns.Route, to sns.QueueARN
 		note(gone, fmt.Sprintf("is in region %q, but this cluster's region (--region) is %q. Use an ARN in the cluster's region",
 			to.Region, r.facts.Region), false)
 	case to.Account != t.Topic.Account || to.Account != route.Owner:
-		// Whether it exists is not for another account to learn.
+		// Do not reveal to another account whether the queue exists.
 		if q == nil || !r.admits(q, r.policyOf(q), t.Topic) {
 			note(topicKeptOut, "does not accept messages from the topic. Ask the queue's owner to check the queue and its policy", false)
 		}
@@ -111,10 +111,10 @@ func (r *Report) examineTarget(t *sns.Checkup, route *sns.Route, to sns.QueueARN
 	}
 }
 
-// maxFixed is how many subscriptions one command changes.
+// maxFixed is the maximum number of subscriptions that one suggested command changes.
 const maxFixed = 10
 
-// noteUnguarded makes one finding of the subscriptions of a topic that have no dead-letter queue.
+// noteUnguarded records a single finding for all of a topic's subscriptions that have no dead-letter queue.
 func (r *Report) noteUnguarded(t *sns.Checkup, routes []*sns.Route) {
 	r.seen(noSubscriptionDeadLetterQueue, topicSubject(t), "", func(sh shell) (string, string) {
 		text := fmt.Sprintf("The topic has %s without a dead-letter queue, so messages that cannot be delivered are dropped.",

@@ -7,38 +7,33 @@ import (
 )
 
 const (
-	// aheadChunk is how many zeros are written at a time, in bytes: one commit of the
-	// file system's journal serves that many bytes of records.
+	// aheadChunk is the number of zero bytes written at a time. One file system journal commit then serves that many
+	// bytes of records.
 	aheadChunk = 1 << 20
 
-	// aheadLow is how many zeros are left, in bytes, when more are written.
+	// aheadLow is the low-water mark: more zeros are written when fewer than this many bytes of them remain.
 	aheadLow = 512 << 10
 )
 
-// zeros are written again and again, and never changed.
+// zeros is the shared, read-only source buffer for zero-filling.
 var zeros [64 << 10]byte
 
-// ahead keeps zeros behind the records of the segment that is written, and syncs
-// it. A record that replaces zeros changes neither the length of the file nor
-// where it lies, so that its sync is one of data alone; behind the end of a file
-// each sync is a commit of the file system's journal as well, and nodes that share
-// a disk wait for each other's.
+// ahead zero-fills the active log segment ahead of its records, and syncs the segment. Overwriting zeros changes
+// neither the file's length nor its block allocation, so the sync writes only data. Syncing a file that has grown also
+// commits the file system's journal, which makes nodes that share a disk wait for each other.
 //
-// It opens the file for itself: tidwall keeps its own descriptor, and writes at
-// its own position. Zeros never reach behind limit, where tidwall begins the next
-// segment, so that a complete segment has none. Its methods are called by one
-// goroutine at a time.
+// ahead opens its own descriptor, because tidwall keeps a private one and writes at its own offset. Zeros never extend
+// past limit, where tidwall starts the next segment, so a complete segment has none. It is not safe for concurrent use.
 type ahead struct {
 	file  *os.File
 	limit int64
-	end   int64         // the length of the file, if no record is behind it
-	next  int64         // where the zeros begin that are being written
-	done  chan struct{} // closed when they are on the disk; nil if none are written
-	err   error         // of the sync of zeros, once done is closed
-	full  bool          // zeros could not be written: the file grows with its records
+	end   int64         // file length, unless records have grown past it
+	next  int64         // offset at which the running zero-fill begins
+	done  chan struct{} // closed when the running zero-fill ends; nil if none is running
+	err   error         // sync error of the zero-fill; valid once done is closed
+	full  bool          // zeros could not be written, so the file grows with its records
 }
 
-// openAhead opens the segment at path.
 func openAhead(path string, limit int64) (*ahead, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY, filePermissions)
 	if err != nil {
@@ -51,8 +46,7 @@ func openAhead(path string, limit int64) (*ahead, error) {
 	return &ahead{file: f, limit: limit, end: info.Size()}, nil
 }
 
-// makeWay waits, if need be, until records may be written up to size: zeros that
-// are on their way must not come later.
+// makeWay blocks until records can be written up to offset size without a running zero-fill overwriting them.
 func (a *ahead) makeWay(size int64) error {
 	if a.done == nil || size <= a.next {
 		return nil
@@ -60,7 +54,7 @@ func (a *ahead) makeWay(size int64) error {
 	return a.wait()
 }
 
-// wait waits until no zeros are written any more, and says what became of them.
+// wait waits for the running zero-fill, if any, and returns its error.
 func (a *ahead) wait() error {
 	if a.done == nil {
 		return nil
@@ -70,8 +64,8 @@ func (a *ahead) wait() error {
 	return a.err
 }
 
-// sync makes durable what is in the file, of which size bytes are records, and has
-// more zeros written if few are left.
+// sync makes the file durable, and starts another zero-fill if few zeros remain. size is the offset at which the
+// records end.
 func (a *ahead) sync(size int64) error {
 	if err := syncData(a.file); err != nil {
 		return err
@@ -89,7 +83,7 @@ func (a *ahead) sync(size int64) error {
 	return nil
 }
 
-// extend begins to write a chunk of zeros from an offset on.
+// extend starts writing one chunk of zeros at offset from, in the background.
 func (a *ahead) extend(from int64) {
 	to := min(from+aheadChunk, a.limit)
 	if from >= to {
@@ -104,10 +98,9 @@ func (a *ahead) extend(from int64) {
 	}()
 }
 
-// writeZeros writes zeros and syncs them. full says that there is no room for
-// them, or no descriptor, which is no error: records may have more luck. The
-// descriptor is a new one, because the kernel tells an error of the disk to each
-// descriptor once, and that of sync must not miss it.
+// writeZeros writes and syncs zeros in the range [from, to). full reports a lack of disk space or descriptors, which is
+// not an error because writing records may still succeed. It opens a new descriptor because the kernel reports a disk
+// error once per descriptor, and ahead.sync must not miss that error.
 func writeZeros(path string, from, to int64) (full bool, err error) {
 	f, err := os.OpenFile(path, os.O_WRONLY, filePermissions)
 	if err != nil {
@@ -127,7 +120,7 @@ func writeZeros(path string, from, to int64) (full bool, err error) {
 	return false, nil
 }
 
-// leave forgets a segment that is complete.
+// leave waits for any zero-fill and closes the file of a complete segment.
 func (a *ahead) leave() error {
 	if err := a.wait(); err != nil {
 		return err
@@ -135,7 +128,7 @@ func (a *ahead) leave() error {
 	return a.file.Close()
 }
 
-// close takes the zeros behind size off the file, and forgets it.
+// close truncates the file to size, which removes the trailing zeros, and closes it.
 func (a *ahead) close(size int64) error {
 	err := a.wait()
 	if err == nil {

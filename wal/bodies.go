@@ -7,46 +7,43 @@ import (
 	"sync"
 )
 
-// Bodies is a body store in memory: the contents of messages by their numbers,
-// which rise by one for the life of a cluster and are never used again. A
-// snapshot carries every live body. A node with a disk has Segments instead.
+// Bodies is the in-memory store of message bodies. Bodies are keyed by number; numbers increase by one for the life of
+// a cluster and are never reused. A snapshot contains every live body. A node with a disk uses Segments instead.
 //
-// Bodies lie in chunks of consecutive numbers. The open chunk takes what is
-// appended and only refers to it, so a short body keeps the whole log entry
-// that it came with in memory. CloseChunk ends it; WriteLive then copies what
-// is live in closed chunks into packed ones, and lets go of the rest.
+// Bodies are grouped in chunks of consecutive numbers. The open chunk references appended bodies without copying them,
+// so a short body keeps its whole log entry in memory. CloseChunk closes that chunk. WriteLive then copies the live
+// bodies of closed chunks into packed chunks, and frees the rest.
 //
-// Safe for concurrent use; one WriteLive runs at a time.
+// It is safe for concurrent use. Only one WriteLive runs at a time.
 type Bodies struct {
 	writing sync.Mutex // serialises WriteLive; taken before mu
 
 	mu         sync.RWMutex
 	closed     []chunk // ascending, without overlap
 	open       *openChunk
-	generation uint64 // rises when OpenGeneration's commit replaces everything
+	generation uint64 // incremented when OpenGeneration's commit replaces all bodies
 	unsaved    int64  // bytes in closed chunks that no WriteLive has written
 }
 
-// chunk is an immutable set of bodies with numbers of one interval.
+// chunk is an immutable set of bodies whose numbers lie in one range.
 type chunk interface {
-	// span is the interval of numbers, limit excluded.
+	// span returns the range of body numbers, [first, limit).
 	span() (first, limit uint64)
-	// find returns the body of a number within the span, false if it is gone.
+	// find returns the body with a number in the span, or false if that body was freed.
 	find(number uint64) ([]byte, bool)
-	// size is the sum of the sizes of its bodies.
+	// size returns the total size of the chunk's bodies in bytes.
 	size() int64
 }
 
-// NewBodies returns an empty store. The first number appended may be any.
+// NewBodies returns an empty store. The first appended body may have any number.
 func NewBodies() *Bodies { return &Bodies{open: &openChunk{}} }
 
-// openChunk holds bodies with consecutive numbers as they came. Append is the
-// only change, and a chunk that was closed sees none.
+// openChunk holds consecutively numbered bodies without copying them. It is append-only, and immutable once closed.
 type openChunk struct {
 	first   uint64
 	records [][]byte
 	bytes   int64
-	fixed   bool // first is decided, though there may be no record
+	fixed   bool // first has been set, even if records is still empty
 }
 
 func (c *openChunk) span() (first, limit uint64) { return c.first, c.first + uint64(len(c.records)) }
@@ -57,7 +54,7 @@ func (c *openChunk) find(number uint64) ([]byte, bool) {
 	return c.records[number-c.first], true
 }
 
-// add takes the next body.
+// add appends a body. It panics unless number is the next in sequence.
 func (c *openChunk) add(number uint64, record []byte) {
 	if !c.fixed {
 		c.first, c.fixed = number, true
@@ -69,10 +66,10 @@ func (c *openChunk) add(number uint64, record []byte) {
 	c.bytes += int64(len(record))
 }
 
-// packedChunk holds the live bodies of an interval in one piece of memory.
+// packedChunk holds the live bodies of a number range in one contiguous allocation.
 type packedChunk struct {
 	first, limit uint64
-	offsets      []uint32 // of the numbers, from first; ascending
+	offsets      []uint32 // each body's number minus first; ascending
 	ends         []uint32 // where each body ends in slab
 	slab         []byte
 }
@@ -89,7 +86,7 @@ func (c *packedChunk) find(number uint64) ([]byte, bool) {
 	return c.at(i), true
 }
 
-// at returns the i-th body, capped so that nobody can append into the next.
+// at returns the i-th body, with its capacity limited so that an append cannot overwrite the next body.
 func (c *packedChunk) at(i int) []byte {
 	var start uint32
 	if i > 0 {
@@ -98,17 +95,16 @@ func (c *packedChunk) at(i int) []byte {
 	return c.slab[start:c.ends[i]:c.ends[i]]
 }
 
-// Append keeps record, which must never change, under number, which must be
-// one more than that of the call before.
+// Append stores record under number, which must be one more than in the previous call. The record is not copied and
+// must never be modified.
 func (b *Bodies) Append(number uint64, record []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.open.add(number, record)
 }
 
-// Pin returns a function that gives the body of that number, at any time and
-// from any goroutine, whatever happens to the body meanwhile; its error is nil
-// as long as bodies are in memory. False: there is no such body.
+// Pin returns a function that returns the body with that number, or false if there is no such body. The function may be
+// called at any time and from any goroutine, even after the body is freed. In this in-memory store it never fails.
 func (b *Bodies) Pin(number uint64) (func() ([]byte, error), bool) {
 	b.mu.RLock()
 	record, found := b.find(number)
@@ -141,10 +137,9 @@ func findIn(chunks []chunk, number uint64) ([]byte, bool) {
 	return chunks[i].find(number)
 }
 
-// CloseChunk marks the moment of a snapshot: the next WriteLive must be given
-// all numbers below the next one that are live now. At most one snapshot may
-// be between its CloseChunk and its WriteLive, as it is with raft; one that is
-// given up needs no WriteLive.
+// CloseChunk marks the point of a snapshot. The next WriteLive must be given every body number that is live at this
+// point. At most one snapshot may be between its CloseChunk and its WriteLive, which Raft guarantees. An abandoned
+// snapshot needs no WriteLive.
 func (b *Bodies) CloseChunk() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -158,9 +153,7 @@ func (b *Bodies) CloseChunk() {
 	b.open = &openChunk{first: limit, fixed: true}
 }
 
-// Pending is the size of the bodies appended since the last CloseChunk, and of
-// those in closed chunks that no WriteLive has written yet, whether they are
-// still live or not.
+// Pending returns the total size of the bodies, live or dead, that no WriteLive has processed yet.
 func (b *Bodies) Pending() int64 {
 	b.mu.RLock()
 	defer b.mu.RUnlock()

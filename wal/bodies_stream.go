@@ -12,8 +12,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// A stream of bodies is a sequence of frames with ascending numbers, ended by
-// a frame of number endOfStream that holds the count of those before it.
+// A body stream is a sequence of frames with ascending numbers. Its last frame has the number endOfStream and holds the
+// count of the preceding frames.
 const (
 	frameHeader   = 8 + 4 + 8 // number, length, xxhash64 of both and the body; little-endian
 	atFrameLength = 8
@@ -21,8 +21,7 @@ const (
 
 	endOfStream = ^uint64(0)
 
-	// maxBody is the size, in bytes, above which a frame is taken for damage:
-	// a message is at most 1 MiB.
+	// maxBody is the largest valid body in bytes; a larger frame is treated as corrupt. A message is at most 1 MiB.
 	maxBody = 16 << 20
 
 	streamBuffer = 64 << 10
@@ -44,7 +43,7 @@ func frameSum(header, body []byte) uint64 {
 	return d.Sum64()
 }
 
-// streamWriter writes frames.
+// streamWriter writes the frames of a body stream.
 type streamWriter struct {
 	w      *bufio.Writer
 	header [frameHeader]byte
@@ -63,7 +62,7 @@ func (s *streamWriter) write(number uint64, body []byte) error {
 	return s.writeFrame(number, body)
 }
 
-// writeFrame writes a frame that is complete, or what is left of it.
+// writeFrame writes and counts an encoded frame, or the remainder of one whose header is already written.
 func (s *streamWriter) writeFrame(number uint64, frame []byte) error {
 	if _, err := s.w.Write(frame); err != nil {
 		return fmt.Errorf("write body %d: %w", number, err)
@@ -82,18 +81,16 @@ func (s *streamWriter) end() error {
 	return nil
 }
 
-// endFrame is the last frame of a stream of count bodies.
+// endFrame returns the terminating frame for a stream of count bodies.
 func endFrame(count uint64) []byte {
 	frame := binary.LittleEndian.AppendUint64(make([]byte, frameHeader), count)
 	putFrameHeader(frame, endOfStream, frame[frameHeader:])
 	return frame
 }
 
-// WriteLive writes the live bodies, given as ranges of numbers (first, count)
-// in ascending order, all of which lie in closed chunks, and frees the others
-// of these chunks: a body that is dead stays dead. It runs beside all other
-// calls. After an error of w some of the dead bodies are freed, and what is
-// live is as it was.
+// WriteLive writes the live bodies to w, and frees the other bodies in closed chunks, since a dead body never becomes
+// live again. live yields ascending ranges (first, count), all within closed chunks. WriteLive may run concurrently
+// with all other methods. If w fails, some dead bodies may have been freed, but live bodies are unaffected.
 func (b *Bodies) WriteLive(w io.Writer, live iter.Seq2[uint64, uint64]) error {
 	b.writing.Lock()
 	defer b.writing.Unlock()
@@ -129,17 +126,17 @@ func (b *Bodies) markSaved(generation uint64, bytes int64) {
 	}
 }
 
-// repacking is one WriteLive: it writes closed chunks and puts others with
-// only the live bodies in their place, a few megabytes at a time.
+// repacking is the state of one WriteLive call. It writes the closed chunks and replaces them, a few megabytes at a
+// time, with chunks that hold only the live bodies.
 type repacking struct {
 	bodies     *Bodies
 	generation uint64
 	packer     packer
-	at         int // place in bodies.closed of the first chunk not yet replaced
-	taken      int // chunks from there on whose live bodies are in packer
+	at         int // index in bodies.closed of the first chunk not yet replaced
+	taken      int // number of chunks, starting there, whose live bodies are in packer
 }
 
-// write writes the live bodies of c, and keeps c if that frees little.
+// write writes the live bodies of c to out and repacks them, unless repacking would free little memory.
 func (p *repacking) write(c chunk, live *liveCursor, out *streamWriter) error {
 	packed, isPacked := c.(*packedChunk)
 	if !isPacked {
@@ -172,8 +169,7 @@ func (p *repacking) write(c chunk, live *liveCursor, out *streamWriter) error {
 	return nil
 }
 
-// isWorthKeeping reports whether a packed chunk, of which count bodies of so
-// many bytes are live, is neither small nor more than a quarter dead.
+// isWorthKeeping reports whether c is large enough and at most a quarter dead. count and bytes measure its live bodies.
 func isWorthKeeping(c *packedChunk, count int, bytes int64) bool {
 	if count == len(c.offsets) && bytes >= packBytes/2 {
 		return true
@@ -203,9 +199,8 @@ func eachLive(c chunk, live *liveCursor, visit func(number uint64, body []byte) 
 	}
 }
 
-// take notes that the live bodies of one more chunk are in the packer, and
-// replaces chunks once there is enough for one. After an error the packer has
-// not all of them, and nothing more is replaced.
+// take records that one more chunk has been copied into the packer, and swaps chunks once the packer holds enough. If
+// err is set, the copy is incomplete, so nothing is swapped.
 func (p *repacking) take(err error) {
 	if err != nil {
 		return
@@ -216,7 +211,7 @@ func (p *repacking) take(err error) {
 	}
 }
 
-// swap puts the packed chunks into the place of those they were made from.
+// swap replaces the source chunks with the packed chunks that were made from them.
 func (p *repacking) swap() {
 	made := p.packer.take()
 	b := p.bodies
@@ -229,11 +224,9 @@ func (p *repacking) swap() {
 	p.taken = 0
 }
 
-// OpenGeneration reads what WriteLive wrote, not a byte beyond it and in small
-// reads, so r should be buffered. The bodies are held aside until commit
-// replaces all others by them; next is the next number to be appended, above
-// all that are read. Without commit nothing changes. Bytes that WriteLive did
-// not write are an error, ErrCorrupt.
+// OpenGeneration reads a stream that WriteLive wrote. It makes small reads and none past the stream's end, so r should
+// be buffered. Nothing changes until commit replaces all bodies with those read. next is the next number to be
+// appended, and must exceed every number in the stream. An invalid stream is ErrCorrupt.
 func (b *Bodies) OpenGeneration(r io.Reader, next uint64) (commit func(), err error) {
 	chunks, err := readBodies(r, next)
 	if err != nil {
@@ -254,15 +247,15 @@ func readBodies(r io.Reader, next uint64) ([]chunk, error) {
 	return p.take(), err
 }
 
-// bodyTaker gets what is read from a stream: bodies that are intact, and the frames
-// of others. Without damaged these are an error.
+// bodyTaker holds the callbacks of readStream. intact receives each valid body, and damaged each frame with a wrong
+// checksum. If damaged is nil, such a frame is an error.
 type bodyTaker struct {
 	intact  func(number uint64, body []byte) error
 	damaged func(number uint64, frame []byte) error
 }
 
-// readStream reads a stream of bodies with numbers below next, not a byte beyond
-// it. Memory for each body comes from reserve.
+// readStream reads a body stream whose numbers are below next, and reads nothing past its end. reserve supplies the
+// buffer for each body.
 func readStream(r io.Reader, next uint64, reserve func(number uint64, size int) []byte, take bodyTaker) error {
 	var header [frameHeader]byte
 	var lowest, count uint64
@@ -299,7 +292,7 @@ func readStream(r io.Reader, next uint64, reserve func(number uint64, size int) 
 	}
 }
 
-// readEnd reads the rest of the last frame.
+// readEnd reads the payload of the terminating frame and checks it against count.
 func readEnd(r io.Reader, header []byte, count uint64) error {
 	var body [8]byte
 	if size := binary.LittleEndian.Uint32(header[atFrameLength:]); size != uint32(len(body)) {
@@ -324,7 +317,7 @@ func readBody(r io.Reader, header, body []byte) error {
 	return nil
 }
 
-// readFull reads all of p; a stream that ends before is damaged.
+// readFull fills p, and returns ErrCorrupt if the stream ends early.
 func readFull(r io.Reader, p []byte) error {
 	_, err := io.ReadFull(r, p)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {

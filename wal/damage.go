@@ -8,17 +8,17 @@ import (
 	"syscall"
 )
 
-// Damage describes what readers and Scrub have found wrong with the newest snapshot and its segments.
-// It ends when a later snapshot has replaced the files, and is forgotten at a restart.
+// Damage describes the corruption that reads and Scrub have found in the newest snapshot and its segments. It is
+// cleared when a later snapshot replaces the files, and is not remembered across restarts.
 type Damage struct {
-	Files    int    // how many are damaged
-	Example  string // what is wrong with one of them
-	State    bool   // one of them is the state, its metadata or its manifest, which any new snapshot replaces
-	Blocking bool   // there is a read error, or damage outside the bodies: the snapshot may be unfit for another node
-	Bytes    int64  // about how much of the damaged segments one snapshot rewrites
+	Files    int    // number of damaged files
+	Example  string // error text for one of the damaged files
+	State    bool   // the state, metadata or manifest is damaged; any new snapshot replaces these
+	Blocking bool   // a read error or damage outside the bodies may prevent sending the snapshot to a peer
+	Bytes    int64  // approximate size of the damaged segments that one snapshot rewrites
 }
 
-// Damage returns what is known now. It does not wait for the disk.
+// Damage returns the damage found so far. It does not read the disk.
 func (s *Snapshots) Damage() (d Damage) {
 	if err := s.damage.Load(); err != nil {
 		d = Damage{Files: 1, Example: withoutAdvice(*err), State: true, Blocking: true}
@@ -38,7 +38,7 @@ func (s *Snapshots) Damage() (d Damage) {
 	return d
 }
 
-// noteDamage records err if it is damage to a file in the directory of a snapshot that is still the newest.
+// noteDamage records err if it indicates a damaged file in snapshot id, and that snapshot is still the newest.
 func (s *Snapshots) noteDamage(id string, err error) {
 	if err = asDamage(s.statePath(id), err); !errors.Is(err, ErrCorrupt) {
 		return
@@ -50,16 +50,16 @@ func (s *Snapshots) noteDamage(id string, err error) {
 	}
 }
 
-// segmentDamage is what is known about damage to a segment, and what the next snapshot does about it.
+// segmentDamage tracks the known damage to a segment and how the next snapshot will handle it.
 type segmentDamage struct {
-	damage   atomic.Pointer[error] // the first that was found
-	blocking atomic.Bool           // some of it is ErrCorrupt: a read error, or damage outside the frames
+	damage   atomic.Pointer[error] // first damage found
+	blocking atomic.Bool           // an ErrCorrupt was seen: a read error, or damage outside the frames
 
 	rewrite     atomic.Bool // the next snapshot replaces the segment
-	substituted atomic.Bool // the newest snapshot has a substituteIndex for it
+	substituted atomic.Bool // the newest snapshot has a substituteIndex for this segment
 }
 
-// noteDamage records err if it is damage, and returns it.
+// noteDamage records err if it indicates damage, and returns err unchanged.
 func (d *segmentDamage) noteDamage(err error) error {
 	blocking := errors.Is(err, ErrCorrupt)
 	if blocking {
@@ -71,18 +71,18 @@ func (d *segmentDamage) noteDamage(err error) error {
 	return err
 }
 
-// isPermanent reports whether err is damage that another read would find again: the disk has returned
-// the wrong bytes or too few, as opposed to an error.
+// isPermanent reports whether err is damage that a retry would find again: the disk returned wrong or too few bytes,
+// rather than an I/O error.
 func isPermanent(err error) bool {
 	return (errors.Is(err, ErrCorrupt) || errors.Is(err, ErrDamagedBody)) && !errors.As(err, new(*fs.PathError))
 }
 
-// damagedBody is the error for a frame that was read but is not intact.
+// damagedBody returns the error for a frame that was read but failed verification.
 func damagedBody(path string, number uint64, offset int64, cause error) error {
 	return fmt.Errorf("%w: %s at offset %d: body %d: %w", ErrDamagedBody, path, offset, number, cause)
 }
 
-// holdDamaged returns the damaged segments in ascending order, for the caller to release.
+// holdDamaged takes a reference to each damaged segment and returns them in order. The caller must release them.
 func (s *Segments) holdDamaged() (damaged []*bodySegment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -95,8 +95,8 @@ func (s *Segments) holdDamaged() (damaged []*bodySegment) {
 	return damaged
 }
 
-// asDamage makes err an ErrCorrupt if it says that the file is gone or unreadable, as opposed to
-// the process lacking descriptors or memory.
+// asDamage wraps err in ErrCorrupt if the file is missing or unreadable. Other errors, such as a lack of descriptors or
+// memory, are returned unchanged.
 func asDamage(path string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EIO) {
 		return fmt.Errorf("%w: %w", corrupt(path, 0, "it cannot be read"), err)

@@ -6,8 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// syncData makes the bytes of a file durable, and of its metadata what is needed
-// to read them, which its times are not.
+// syncData makes a file's data durable, along with the metadata needed to read it. Timestamps are not synced.
 func syncData(f *os.File) error {
 	for {
 		err := unix.Fdatasync(int(f.Fd()))
@@ -17,7 +16,6 @@ func syncData(f *os.File) error {
 	}
 }
 
-// dropPages takes a file that was synced out of memory, so that it is read from the
-// disk: after a write to the disk has failed, memory holds what the disk does not.
-// A kernel without that call keeps the pages, and is trusted.
+// dropPages evicts a synced file from the page cache, so that later reads come from the disk. After a failed write, the
+// cache can hold data that the disk does not. If the kernel lacks fadvise, the cached pages are trusted.
 func dropPages(f *os.File) { _ = unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED) }

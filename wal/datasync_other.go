@@ -7,6 +7,5 @@ import "os"
 // syncData makes a file durable.
 func syncData(f *os.File) error { return f.Sync() }
 
-// dropPages does nothing: a file may be read from memory after a write to the disk
-// has failed.
+// dropPages does nothing on this platform, so reads after a failed disk write may come from the page cache.
 func dropPages(*os.File) {}

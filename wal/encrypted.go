@@ -25,7 +25,7 @@ const (
 
 var errNoKey = errors.New("it is encrypted, but no key was given")
 
-// checkKey returns ErrFormat unless there is a key if, and only if, path is encrypted.
+// checkKey returns ErrFormat if path is encrypted and key is nil, or if path is not encrypted and key is set.
 func checkKey(path string, encrypted bool, key *encryption.Key) error {
 	switch {
 	case encrypted && key == nil:
@@ -43,7 +43,7 @@ type entryCipher struct {
 	encrypted raft.Log // the result of encrypt, whose buffers are reused
 }
 
-// The fields of an entry, as part of the context that each is bound to.
+// Field IDs that are bound into the encryption context of an entry's Data and Extensions.
 const (
 	fieldData = iota
 	fieldExtensions
@@ -56,7 +56,7 @@ func newEntryCipher(key *encryption.Key) *entryCipher {
 	return &entryCipher{items: key.Items(purposeLog)}
 }
 
-// encrypt returns e as it is stored. The result is valid until the next call.
+// encrypt returns e in its stored form. The result is valid until the next call.
 func (c *entryCipher) encrypt(e *raft.Log) *raft.Log {
 	if c == nil {
 		return e
@@ -103,7 +103,7 @@ func newBodyCipher(key *encryption.Key) bodyCipher {
 	return bodyCipher{key.Items(purposeBodies)}
 }
 
-// overhead is how many bytes longer a frame is in a segment than in a stream.
+// overhead returns how many bytes encryption adds to a frame. Frames in streams are never encrypted.
 func (c bodyCipher) overhead() int {
 	if c.items == nil {
 		return 0
@@ -111,7 +111,7 @@ func (c bodyCipher) overhead() int {
 	return encryption.Overhead
 }
 
-// frame returns the stored frame of a body, in buffer if that is large enough.
+// frame encodes a body as a segment frame, reusing buffer if it is large enough.
 func (c bodyCipher) frame(buffer []byte, number uint64, body []byte) []byte {
 	frame := slices.Grow(buffer[:0], frameHeader+len(body)+c.overhead())[:frameHeader]
 	if c.items == nil {
@@ -135,7 +135,7 @@ func (c bodyCipher) body(number uint64, frame []byte) (body []byte, err error) {
 	return slices.Clip(body), err
 }
 
-// toStream converts a stored frame, in place, to the frame of a stream.
+// toStream converts a segment frame, in place, to the plaintext frame of a body stream.
 func (c bodyCipher) toStream(number uint64, frame []byte) []byte {
 	if c.items == nil {
 		return frame
@@ -192,15 +192,15 @@ func (e *stateEncrypter) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// encryptedMeta returns the value of snapshotMeta.Encrypted. It is bound to the checksum
-// of state.bin, so that verifying that checksum is enough to detect a changed file.
+// encryptedMeta returns the value of snapshotMeta.Encrypted. The value is bound to the checksum of state.bin, so
+// verifying that checksum is enough to detect a changed file.
 func (e *stateEncrypter) encryptedMeta(index, storedSum uint64) []byte {
 	plain := binary.LittleEndian.AppendUint64(nil, uint64(e.size))
 	plain = binary.LittleEndian.AppendUint64(plain, e.sum.Sum64())
 	return e.key.Items(purposeMeta).Encrypt(nil, plain, index, storedSum)
 }
 
-// plainState describes the state of a snapshot in dir, after it checked the key.
+// plainState checks key against the snapshot in dir, and returns the size and checksum of its plaintext state.
 func (m snapshotMeta) plainState(dir string, key *encryption.Key) (plainState, error) {
 	path := filepath.Join(dir, m.ID, metaFile)
 	if err := checkKey(path, m.isEncrypted(), key); err != nil {
@@ -220,7 +220,7 @@ func (m snapshotMeta) plainState(dir string, key *encryption.Key) (plainState, e
 	return plainState{int64(binary.LittleEndian.Uint64(plain)), binary.LittleEndian.Uint64(plain[8:])}, nil
 }
 
-// decryptState returns a reader of the state in the state.bin of a snapshot.
+// decryptState wraps a snapshot's state.bin in a decrypting reader, unless key is nil.
 func decryptState(stored io.ReadCloser, id string, key *encryption.Key) io.ReadCloser {
 	if key == nil {
 		return stored

@@ -1,47 +1,42 @@
 package wal
 
-// engine is what Log needs of the thing that keeps records in files. One stands
-// behind it, tidwall/wal, and tests fail its calls. Calls are serialised by Log,
-// but for remove. After an error of any call but read the engine is in no state to
-// be used again, but for rest.
+// engine stores the records of a Log in files. The implementation is tidwall/wal; tests wrap it to inject failures. Log
+// serializes all calls except remove. After any method except read has failed, only rest may be called.
 type engine interface {
-	// bounds gives the indexes of the oldest and newest record; last is
-	// first-1 if there is none, and first is then the next index.
+	// bounds returns the indexes of the oldest and newest record. If the log is empty, first is the next index and last
+	// is first-1.
 	bounds() (first, last uint64)
 
 	// stage adds a record to the batch. It copies the record.
 	stage(index uint64, record []byte)
 	// flush writes the batch, whose first index is last+1.
 	flush() error
-	// sync makes all that was flushed durable, names of files included.
+	// sync makes all flushed records durable, including the directory entries of new files.
 	sync() error
 
-	// read returns the record at index, which is within bounds. The caller
-	// may keep it.
+	// read returns the record at index, which must be within bounds. The caller may keep the slice.
 	read(index uint64) ([]byte, error)
 
-	// forget takes whole segments with no entry above limit off the front, as
-	// long as retain bytes of whole segments with no entry above target stay.
-	// Their files are left to remove, which may run beside the other calls.
+	// forget drops leading segments that have no entry above limit, but keeps at least retain bytes of the whole
+	// segments that have no entry above target. It returns the dropped segments. remove deletes their files, and may
+	// run concurrently with other calls.
 	forget(limit, target uint64, retain int64) ([]segment, error)
 	remove(forgotten []segment) error
 
-	// truncateBack removes the records after last, which is within bounds,
-	// and makes that durable.
+	// truncateBack durably removes the records after last, which must be within bounds.
 	truncateBack(last uint64) error
 
-	// size is what the segments occupy, in bytes.
+	// size returns the total size of the segments in bytes.
 	size() int64
 
-	// rest waits until nothing is written beside the calls. It stands for close
-	// after an error.
+	// rest waits for background writes to finish. After an error, it is called instead of close.
 	rest()
 	close() error
 }
 
-// segment is a file of consecutive records.
+// segment describes one log file of consecutive records.
 type segment struct {
-	name  string // in the log's directory
+	name  string // file name within the log directory
 	first uint64 // index of its first record
 	size  int64  // bytes
 }

@@ -7,23 +7,24 @@ import (
 	"path/filepath"
 )
 
-// Extent is how far log, newest snapshot and stable store of a data directory reach.
-// 0 stands for what is not there.
+// Extent holds the indexes and terms that must be consistent across the log, the newest snapshot and the stable store
+// of a data directory. A value of 0 means absent.
 type Extent struct {
-	First, LastTerm        uint64 // of the log
+	First, LastTerm        uint64 // first index and last term of the log
 	Snapshot, SnapshotTerm uint64 // index and term of the newest snapshot
-	Term                   uint64 // of the stable store
-	// Joining: the node joins a cluster, and so has the leader's term before it has an entry.
+	Term                   uint64 // current term in the stable store
+	// Joining is set while the node joins a cluster, when it can have the leader's term but no entries yet.
 	Joining bool
 }
 
 // IsBlank reports whether there is neither log nor snapshot.
 func (e Extent) IsBlank() bool { return e.First == 0 && e.Snapshot == 0 }
 
-// Check finds what raft would start on and should not, and returns ErrCorrupt for it:
-// a term without any entry, for unless it is joining, a node that has one was bootstrapped, in
-// term 1, and lost its data; a term that is behind that of an entry, so that the node could
-// vote twice in it; and entries that are neither in the log nor in a snapshot.
+// Check returns ErrCorrupt for inconsistencies that Raft would accept at startup but should not:
+//
+//   - A term above 1, the bootstrap term, without a log or snapshot. Unless the node is joining, it has lost its data.
+//   - A term lower than that of an entry, which could let the node vote twice in one term.
+//   - A gap between the snapshot and the log.
 func (e Extent) Check() error {
 	reached := max(e.LastTerm, e.SnapshotTerm)
 	switch {
@@ -38,12 +39,11 @@ func (e Extent) Check() error {
 	return nil
 }
 
-// CheckLogThere returns ErrCorrupt if a data directory has snapshots but no log, or
-// one without a file of entries, which every log has that was opened once: OpenLog
-// would begin an empty one, without the entries behind the snapshot.
+// CheckLogThere returns ErrCorrupt if a data directory has snapshots but no log segment. Every log that was ever opened
+// has a segment. OpenLog would otherwise start an empty log, losing the entries after the snapshot.
 func CheckLogThere(dataDir string) error {
 	dir := filepath.Join(dataDir, LogDir)
-	if exists(dir+newSuffix) || exists(dir+oldSuffix) { // a replacement was interrupted
+	if exists(dir+newSuffix) || exists(dir+oldSuffix) { // a log reset was interrupted
 		return nil
 	}
 	log, err := readLayout(dir)
@@ -63,7 +63,7 @@ func CheckLogThere(dataDir string) error {
 	return corrupt(dir, 0, "there are snapshots, but no log")
 }
 
-// CheckCommitted returns ErrCommitted if a log ends before an entry that was applied.
+// CheckCommitted returns ErrCommitted if the log's last index is below an index that the node has applied.
 func CheckCommitted(last, committed uint64) error {
 	if last < committed {
 		return fmt.Errorf("%w: the log ends with entry %d, but this node has applied entry %d: "+

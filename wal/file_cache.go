@@ -7,8 +7,7 @@ import (
 	"sync"
 )
 
-// maxOpenSegments bounds the files that are open for reading, but for those of
-// removed segments that are still pinned.
+// maxOpenSegments limits the segment files open for reading, not counting removed segments that are still pinned.
 const maxOpenSegments = 200
 
 // fileCache keeps segment files open for reading.
@@ -18,14 +17,14 @@ type fileCache struct {
 	closed bool
 }
 
-// openFile is a file with a count of those who read it now.
+// openFile is an open segment file with a count of its active readers.
 type openFile struct {
 	*os.File
 	readers int
-	evicted bool // the last reader closes it
+	evicted bool // dropped from the cache; the last reader closes the file
 }
 
-// acquire opens the file of s, if it is not open; release follows.
+// acquire returns the file of s, opening it if necessary. The caller must call release.
 func (c *fileCache) acquire(s *bodySegment) (*openFile, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -57,8 +56,7 @@ func (c *fileCache) open(s *bodySegment) error {
 	return nil
 }
 
-// evict closes the file that has been open for longest, if they are too many.
-// The caller holds mu.
+// evict closes the oldest open files while more than maxOpenSegments are open. The caller holds mu.
 func (c *fileCache) evict() {
 	for len(c.opened) > maxOpenSegments {
 		oldest := c.opened[0]
@@ -66,7 +64,7 @@ func (c *fileCache) evict() {
 		f := oldest.file
 		oldest.file = nil
 		if f.evicted = true; f.readers == 0 {
-			_ = f.Close() // nothing was written to it
+			_ = f.Close() // read-only file
 		}
 	}
 }
@@ -75,13 +73,12 @@ func (c *fileCache) release(f *openFile) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if f.readers--; f.readers == 0 && f.evicted {
-		_ = f.Close() // nothing was written to it
+		_ = f.Close() // read-only file
 	}
 }
 
-// detach readies s for the removal of its file, which nobody pins any more: it is
-// open from now on until the last pin is read. The file of a pin that is dropped
-// unread is closed by the garbage collector.
+// detach prepares for unlinking the file of s, which can get no new pins. If pins remain, the file is kept open until
+// the last one is read. If a pin is dropped unread, the garbage collector closes the file.
 func (c *fileCache) detach(s *bodySegment) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -96,7 +93,7 @@ func (c *fileCache) detach(s *bodySegment) error {
 	return nil
 }
 
-// unpinned closes the file of s if it is removed.
+// unpinned is called when the last pin of s ends. It closes the file if the segment has been removed.
 func (c *fileCache) unpinned(s *bodySegment) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -105,8 +102,7 @@ func (c *fileCache) unpinned(s *bodySegment) {
 	}
 }
 
-// closeUnpinned lets go of the file of s, which is removed, unless it is pinned.
-// The caller holds mu.
+// closeUnpinned closes the file of the removed segment s, unless it is still pinned. The caller holds mu.
 func (c *fileCache) closeUnpinned(s *bodySegment) {
 	if s.file == nil || s.pins.Load() > 0 {
 		return
@@ -114,11 +110,11 @@ func (c *fileCache) closeUnpinned(s *bodySegment) {
 	f := s.file
 	s.file = nil
 	if f.evicted = true; f.readers == 0 {
-		_ = f.Close() // nothing was written to it
+		_ = f.Close() // read-only file
 	}
 }
 
-// close closes all files; nothing can be read then.
+// close closes all files. Later reads fail with ErrClosed.
 func (c *fileCache) close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

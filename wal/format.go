@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// CheckFormat returns ErrFormat unless what, a file or directory, has a format that
-// this program reads: oldest to newest.
+// CheckFormat returns ErrFormat unless format is between oldest and newest, the versions that this release can read.
+// what names the file or directory in the error.
 func CheckFormat(what string, format, oldest, newest int) error {
 	age := "a newer"
 	switch {
@@ -23,16 +23,16 @@ func CheckFormat(what string, format, oldest, newest int) error {
 		what, ErrFormat, format, age, oldest, newest)
 }
 
-// unmarked is the ErrFormat of data without a number.
+// unmarked returns the ErrFormat for data that has no format number.
 func unmarked(what string) error {
 	return fmt.Errorf("%s: %w: it has no format number, so it predates the first release and cannot be read", what, ErrFormat)
 }
 
-// formatFile names the file in a log's directory that says how its segments are to be
-// read. It is there, durably, before the first record is.
+// formatFile is the file in the log directory that holds the log's format number. It is made durable before the first
+// record is written.
 const formatFile = "FORMAT"
 
-// The numbers in that file. The records of both formats have the same layout.
+// The format numbers in formatFile. Records have the same layout in both formats.
 const (
 	plainLogFormat     = 1
 	encryptedLogFormat = 2
@@ -45,10 +45,10 @@ func logFormatFor(key *encryption.Key) int {
 	return encryptedLogFormat
 }
 
-// formatText is what the file holds.
+// formatText is the template for the contents of formatFile.
 const formatText = "holdfast raft log, format %d\n"
 
-// readLogFormat returns the format of the log in dir, which is one that this program reads.
+// readLogFormat returns the format number of the log in dir, or ErrFormat if this release cannot read it.
 func readLogFormat(dir string) (format int, err error) {
 	path := filepath.Join(dir, formatFile)
 	text, err := os.ReadFile(path)
@@ -61,7 +61,7 @@ func readLogFormat(dir string) (format int, err error) {
 	return format, CheckFormat(dir, format, plainLogFormat, encryptedLogFormat)
 }
 
-// checkFormat looks at the format of a log that holds records, and changes nothing.
+// checkFormat checks that the log's format is supported and matches key. An empty log needs no format file.
 func (l *layout) checkFormat(key *encryption.Key) error {
 	format, err := readLogFormat(l.dir)
 	switch {
@@ -75,8 +75,8 @@ func (l *layout) checkFormat(key *encryption.Key) error {
 	return checkKey(l.dir, format == encryptedLogFormat, key)
 }
 
-// checkKeyBeforeReset is checkKey for a log whose reset may still have to be finished, which
-// changes files. A format that is missing or unreadable is left to checkFormat.
+// checkKeyBeforeReset checks the key before finishReset modifies any files. A missing or unreadable format file is left
+// for checkFormat to report.
 func checkKeyBeforeReset(dir string, key *encryption.Key) error {
 	for _, dir := range []string{dir, dir + oldSuffix} {
 		if format, err := readLogFormat(dir); err == nil {
@@ -86,8 +86,7 @@ func checkKeyBeforeReset(dir string, key *encryption.Key) error {
 	return nil
 }
 
-// isEmpty reports whether the segments hold nothing: the directory is new, or a crash
-// ended its creation.
+// isEmpty reports whether no segment has any data, as in a new directory or one whose creation a crash interrupted.
 func (l *layout) isEmpty() bool {
 	for _, s := range l.segments {
 		if info, err := os.Stat(filepath.Join(l.dir, s.name)); err == nil && info.Size() > 0 {
@@ -97,14 +96,13 @@ func (l *layout) isEmpty() bool {
 	return true
 }
 
-// markFormat writes the format of an empty log into its directory, for good, if it is
-// not there yet.
+// markFormat durably writes the format file of an empty log, unless the file exists.
 func markFormat(f files, dir string, format int) error {
 	path := filepath.Join(dir, formatFile)
 	if exists(path) {
 		return nil
 	}
-	if exists(path + tmpSuffix) { // of a start that a crash ended
+	if exists(path + tmpSuffix) { // left by a crash during an earlier start
 		if err := f.removeAll(path + tmpSuffix); err != nil {
 			return fmt.Errorf("mark format of log: %w", err)
 		}

@@ -9,11 +9,10 @@ import (
 	"syscall"
 )
 
-// files is every change that this room makes to a file system by itself;
-// reading goes to os directly. Tests put a file system behind it that loses
-// what was not synced and fails where it is told to.
+// files abstracts every file system change that this package makes directly; reads use package os. Tests substitute a
+// file system that loses unsynced data and injects failures.
 type files interface {
-	// create makes a new file; one of that name must not exist.
+	// create creates a file, and fails if it already exists.
 	create(path string) (file, error)
 	mkdir(path string) error
 	rename(from, to string) error
@@ -21,10 +20,9 @@ type files interface {
 	removeAll(path string) error
 	// truncate cuts a file to size and syncs it.
 	truncate(path string, size int64) error
-	// settle makes what is in a file durable, so that what is read from it
-	// afterwards was on the disk.
+	// settle syncs a file and drops its cached pages, so that later reads return what is on the disk.
 	settle(path string) error
-	// syncDir makes the names in a directory durable.
+	// syncDir makes a directory's entries durable.
 	syncDir(path string) error
 }
 
@@ -34,7 +32,7 @@ type file interface {
 	Sync() error
 }
 
-// Data is for the node alone: entries hold messages, settings hold keys.
+// Only the node's user may access the data, because log entries hold messages and settings hold keys.
 const (
 	filePermissions = 0o600
 	dirPermissions  = 0o700
@@ -86,8 +84,7 @@ func (osFiles) syncDir(path string) (err error) {
 	return d.Sync()
 }
 
-// immovable reports whether a rename failed because the directory must stay where it
-// is: it comes from a lower layer of an overlay, or is a mount point.
+// immovable reports whether a rename failed because the directory is in a lower overlay layer or is a mount point.
 func immovable(err error) bool {
 	return errors.Is(err, syscall.EXDEV) || errors.Is(err, syscall.EBUSY)
 }
@@ -114,7 +111,7 @@ func writeAndRename(f files, temp, path string, data []byte) error {
 	return f.rename(temp, path)
 }
 
-// makeDir makes dir if it is missing, and its name durable.
+// makeDir creates dir if it is missing, and then syncs the parent directory.
 func makeDir(f files, dir string) error {
 	switch info, err := os.Stat(dir); {
 	case err == nil && info.IsDir():

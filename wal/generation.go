@@ -8,17 +8,13 @@ import (
 	"holdfast.internal/failpoint"
 )
 
-// OpenGeneration replaces all bodies by those of a snapshot, when commit is
-// called; next is the next number to be appended, above all others. Without
-// commit nothing changes.
+// OpenGeneration prepares to replace all bodies with those of a snapshot. Nothing changes until commit is called. next
+// is the next number to be appended, and must exceed every number in the snapshot.
 //
-// If r is the state of a snapshot of a store that was opened with these
-// segments (see Snapshots.Open), the bodies stay where they are, and r must not
-// be closed before commit. Any other r is a stream as WriteLive writes it; it is
-// read to its end and not beyond, in small reads, and what it holds is written
-// to segments, which become durable with the next snapshot; without commit, the
-// next start removes them. Bytes that WriteLive
-// did not write are an error, ErrCorrupt.
+// If r is the StateReader of a local snapshot backed by this store (see Snapshots.Open), the existing segments are
+// adopted without copying, and r must stay open until commit. Any other r must be a stream from WriteLive. It is read
+// in small reads, exactly to its end, and written to new segments that become durable with the next snapshot. Without
+// commit, the next start removes them. An invalid stream is ErrCorrupt.
 func (s *Segments) OpenGeneration(r io.Reader, next uint64) (commit func(), err error) {
 	failpoint.Pass(failpoint.Restore)
 	if own, ok := r.(*stateReader); ok && own.snapshot.store == s {
@@ -41,7 +37,7 @@ func (s *Segments) openOwn(segments []*bodySegment, next uint64) (commit func(),
 	return func() { s.replace(segments, next) }, nil
 }
 
-// replace makes segments, which somebody else holds, all there is.
+// replace makes segments the store's entire contents. The caller must hold references to them.
 func (s *Segments) replace(segments []*bodySegment, next uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -54,7 +50,7 @@ func (s *Segments) replace(segments []*bodySegment, next uint64) {
 	s.version++
 }
 
-// drop lets go of segments that others hold as well.
+// drop releases references to segments that have other holders, so no file is removed.
 func (s *Segments) drop(held []*bodySegment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -63,8 +59,8 @@ func (s *Segments) drop(held []*bodySegment) {
 	}
 }
 
-// readBodies writes a stream of bodies to segments, each held once. A frame that is
-// not intact goes to damaged; without that it is an error.
+// readBodies writes a body stream to new segments, and returns them with one reference each. A corrupt frame is passed
+// to damaged, or is an error if damaged is nil.
 func (s *Segments) readBodies(r io.Reader, next uint64, damaged func(*segmentRoll, uint64, []byte) error) ([]*bodySegment, error) {
 	out := &segmentRoll{store: s}
 	var body []byte

@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// Held are the bodies of one moment, which snapshots do not free until Release. It is
-// safe for concurrent use.
+// Held is a point-in-time view of a body store. Snapshots do not free its bodies until Release is called. It is safe
+// for concurrent use.
 type Held struct {
 	pin     func(number uint64) (func() ([]byte, error), bool)
 	release func()
 }
 
-// Hold keeps all bodies that there are now, on disk and in memory. It copies none.
+// Hold returns a view of all current bodies, on disk and in memory, without copying them.
 func (s *Segments) Hold() *Held {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -25,7 +25,7 @@ func (s *Segments) Hold() *Held {
 	return &Held{pin: now.Pin, release: func() { s.release(now.list) }}
 }
 
-// Hold keeps all bodies that there are now. It copies none.
+// Hold returns a view of all current bodies, without copying them.
 func (b *Bodies) Hold() *Held {
 	b.mu.RLock()
 	defer b.mu.RUnlock()
@@ -33,7 +33,7 @@ func (b *Bodies) Hold() *Held {
 	return &Held{pin: now.Pin, release: func() {}}
 }
 
-// Read returns a body; the error is ErrDamagedBody if it is not as it was written.
+// Read returns the body with that number, or ErrDamagedBody if it is corrupt.
 func (h *Held) Read(number uint64) ([]byte, error) {
 	read, found := h.pin(number)
 	if !found {
@@ -42,5 +42,5 @@ func (h *Held) Read(number uint64) ([]byte, error) {
 	return read()
 }
 
-// Release lets go of the bodies. It is called once, after the last Read.
+// Release allows the bodies to be freed. Call it once, after the last Read.
 func (h *Held) Release() { h.release() }

@@ -28,64 +28,61 @@ const (
 	DefaultRetainLimit = 4 << 30
 )
 
-// Needed says which entries must stay on disk although raft has deleted them.
+// Needed describes which entries must stay on disk after Raft has deleted them. In both fields, 0 keeps every entry and
+// Nothing keeps none.
 type Needed struct {
-	// Wanted is the first index that a member may ask for: it and all after it stay
-	// up to LogOptions.RetainLimit. 0: all; Nothing: none.
+	// Wanted is the first index that a member may still request. Entries from there on are kept, up to
+	// LogOptions.RetainLimit.
 	Wanted uint64
-	// Pinned is the first index that stays whatever the size. 0: all; Nothing: none.
+	// Pinned is the first index that is kept regardless of size.
 	Pinned uint64
 }
 
-// Nothing is no index at all.
+// Nothing is the value for a field of Needed that keeps no entries.
 const Nothing = ^uint64(0)
 
-// maxEncodeKept is the size of the encoding buffer, in bytes, up to which it
-// is kept from one StoreLogs to the next.
+// maxEncodeKept is the largest encoding buffer, in bytes, that is reused between StoreLogs calls.
 const maxEncodeKept = 4 << 20
 
 // LogOptions is the configuration of a Log; the zero value is usable.
 type LogOptions struct {
-	// SegmentSize is the size in bytes at which a file is complete; the record
-	// that reaches it is in it. Default DefaultSegmentSize.
+	// SegmentSize is the size in bytes at which a log file is complete. The record that crosses this size stays in the
+	// file. Default DefaultSegmentSize.
 	SegmentSize int
 	// RingBytes bounds the memory for the newest entries, which GetLog serves
 	// without reading the disk. Default DefaultRingBytes.
 	RingBytes int
-	// RetainBytes is how much of what DeleteRange takes off the front stays on
-	// disk, at least, so that a follower that lags can be served from the log.
-	// Default DefaultRetainBytes.
+	// RetainBytes is how many bytes of entries stay on disk after DeleteRange removes them from the front, so that a
+	// lagging follower can catch up from the log. Default DefaultRetainBytes.
 	RetainBytes int
-	// RetainLimit is how much of it stays, in bytes, at most, as long as Needed
-	// wants it. Default DefaultRetainLimit.
+	// RetainLimit is the most bytes of deleted entries that are kept for Needed.Wanted. Default DefaultRetainLimit.
 	RetainLimit int
-	// Needed tells what others need of the log. It is asked when DeleteRange takes
-	// something off the front, and must not call the Log. Default: nothing.
+	// Needed returns the entries that other members still need. DeleteRange and Trim call it, and it must not call the
+	// Log. By default no entries are needed.
 	Needed func() Needed
-	// Scarce reports whether disk space is short. Nothing then stays unless Needed wants it, and that
-	// only up to RetainBytes. It is asked when Needed is. Default: never.
+	// Scarce reports whether disk space is low. If so, deleted entries are kept only as Needed requires, and
+	// Needed.Wanted is limited to RetainBytes. It is called when the front of the log is truncated. Default: never.
 	Scarce func() bool
-	// Committed is an index that the log is known to have reached for good. One that ends
-	// before it is not opened (ErrCommitted), and its tail not cut, however torn it looks.
+	// Committed is an index that the log is known to have reached durably. If the log ends before it, OpenLog returns
+	// ErrCommitted and truncates nothing, even if the tail looks torn.
 	Committed uint64
-	// Fatal is called once, with the first error of a write, a sync, a
-	// truncation or a read of the disk (ErrCorrupt among them). The log refuses
-	// everything from then on, so the process must end. Fatal is called by the
-	// goroutine that met the error, before its call returns, without a lock.
+	// Fatal is called once, with the first error from a write, sync, truncation or disk read, including ErrCorrupt. The
+	// log then rejects further operations, so the process must exit. Fatal runs on the goroutine that hit the error,
+	// before the failed call returns, with no lock held.
 	Fatal func(error)
 	// Observe is called with the duration of each fsync of entries.
 	Observe func(fsync time.Duration)
-	// Logger is told of repairs. Default: none.
+	// Logger receives warnings about repairs. Default: none.
 	Logger *slog.Logger
 	// Now is the clock for Observe and Busy. Default time.Now.
 	Now func() time.Time
-	// NoSync gives up durability, for a directory that is never opened again.
+	// NoSync disables fsync. Use it only for a directory that is never opened again.
 	NoSync bool
-	// Key encrypts the entries. A log is encrypted from its creation or never: opening it
-	// the other way is ErrFormat, and with another key ErrCorrupt. Default: not encrypted.
+	// Key encrypts the entries. Encryption is fixed when the log is created: a missing or unexpected key is ErrFormat,
+	// and a wrong key is ErrCorrupt. Default: not encrypted.
 	Key *encryption.Key
 
-	files  files // tests
+	files  files // replaced by tests
 	engine func(dir string, segments []segment, last uint64, segmentSize int, f files) (engine, error)
 }
 
@@ -129,41 +126,60 @@ func (o LogOptions) withDefaults() LogOptions {
 	return o
 }
 
-// Log is the raft log. It is safe for concurrent use, and readers of recent
-// entries do not wait for a write.
+// Log is the Raft log. It is safe for concurrent use.
 //
-// Its locks are taken in the order truncating, writing, reading.
+// A batch of entries is stored in three steps, all under the writing lock:
+//
+//  1. append encrypts and checksums each entry, and writes the batch to the last segment through the engine.
+//  2. sync fsyncs that segment, and the directory if the batch started a new segment. The segment is zero-filled in
+//     advance (see ahead), so the fsync rarely has to commit the file system's journal.
+//  3. publish adds the entries to the ring buffer and advances the bounds, which makes them visible to readers.
+//
+// StoreLogs runs the steps in this order, so readers see only durable entries. StartStore, which the leader uses,
+// publishes first and syncs in a goroutine that inherits the writing lock, so replication overlaps the fsync.
+//
+// The invariants are:
+//
+//   - Success is reported only after the sync.
+//   - At most one batch is unsynced, because writing is held until its sync ends. Recovery depends on this: a bad
+//     record that is followed by an intact record of a later batch is corruption, not a torn write.
+//   - The first disk error poisons the log: nothing more is written, and Fatal is called once. An fsync is never
+//     retried, because the kernel reports its error only once, and a retry could succeed although the data is lost.
+//   - The ring buffer stays readable after a failure, because Raft panics if it cannot read an entry to apply.
+//
+// The lock order is truncating, writing, reading. writing serializes the engine, which has internal data races. reading
+// is never held during I/O, so replication and apply can read recent entries during an fsync; only a read that misses
+// the ring buffer takes writing. Truncated segments are unlinked under truncating alone, so that does not block
+// StoreLogs.
 type Log struct {
 	dir     string
 	options LogOptions
-	opened  time.Time // the origin of the stopwatches
+	opened  time.Time // reference time for the stopwatches
 	bytes   atomic.Int64
 	oldest  atomic.Uint64
 	written atomic.Uint64
 	raised  atomic.Bool // Fatal was called
 
-	storing, syncing, deleting stopwatch // of StoreLogs, the sync after StartStore, and DeleteRange
+	storing, syncing, deleting stopwatch // for StoreLogs, StartStore's sync and DeleteRange; read by Busy
 
-	truncating sync.Mutex // one DeleteRange at a time, its removal of files included
+	truncating sync.Mutex // serializes DeleteRange and Trim, including their file removal
 
 	writing sync.Mutex // serialises the engine
 	engine  engine
-	failed  error // the first error; sticky
+	failed  error // first error, which all later calls return
 	encoded []byte
 	cipher  *entryCipher
 
-	// reading guards what readers see without the engine. It changes only
-	// after what it says is durable, but for StartStore.
+	// reading guards the fields that readers use without the engine. New entries appear in them only once they are
+	// durable, except with StartStore.
 	reading     sync.RWMutex
 	ring        *ring
-	first, last uint64 // 0, 0: empty. The engine may hold entries before first
+	first, last uint64 // both 0 if the log is empty; the engine may hold entries before first
 }
 
-// OpenLog opens the log in dir, which it creates if it is missing, after it
-// verified every record: a record that a crash cut off at the very end is
-// removed, any other damage is ErrCorrupt, another format is ErrFormat, and nothing
-// is changed. The parent of dir must exist, and no other process may use dir (see
-// OpenStable).
+// OpenLog opens the log in dir, creating dir if necessary, and verifies every record. A tail torn by a crash is
+// truncated. Any other damage is ErrCorrupt and an unsupported format is ErrFormat; in both cases nothing is changed.
+// The parent of dir must exist, and no other process may use dir (see OpenStable).
 func OpenLog(dir string, o LogOptions) (*Log, error) {
 	o = o.withDefaults()
 	l := &Log{dir: dir, options: o, opened: o.Now(), ring: newRing(o.RingBytes), cipher: newEntryCipher(o.Key)}
@@ -225,8 +241,7 @@ func (l *Log) open() error {
 	return nil
 }
 
-// measure notes what the engine has on disk, for those who must not wait for it. The
-// caller holds writing.
+// measure caches the engine's size and oldest index, so that Bytes and Oldest need no lock. The caller holds writing.
 func (l *Log) measure() {
 	l.bytes.Store(l.engine.size())
 	first, last := l.engine.bounds()
@@ -236,7 +251,7 @@ func (l *Log) measure() {
 	l.oldest.Store(first)
 }
 
-// repair cuts off what is behind the last record.
+// repair truncates the torn tail or zero-fill that follows the last intact record.
 func (l *Log) repair(tail segment, t torn) error {
 	path := filepath.Join(l.dir, tail.name)
 	if err := l.options.files.truncate(path, t.at); err != nil {
@@ -249,39 +264,36 @@ func (l *Log) repair(tail segment, t torn) error {
 	return nil
 }
 
-// IsMonotonic tells raft that the log has no gaps, so that it deletes all of
-// it when a snapshot is installed.
+// IsMonotonic reports that the log cannot have gaps, which makes Raft delete all of it when a snapshot is installed.
 func (l *Log) IsMonotonic() bool { return true }
 
-// FirstIndex is the index of the oldest entry as raft has it, 0 if the log is empty.
-// GetLog may still find older ones (Oldest).
+// FirstIndex returns the oldest index that Raft has not deleted, or 0 if the log is empty. GetLog may still find older
+// entries (see Oldest).
 func (l *Log) FirstIndex() (uint64, error) {
 	l.reading.RLock()
 	defer l.reading.RUnlock()
 	return l.first, nil
 }
 
-// LastIndex is the index of the newest entry, 0 if the log is empty.
+// LastIndex returns the index of the newest entry, or 0 if the log is empty.
 func (l *Log) LastIndex() (uint64, error) {
 	l.reading.RLock()
 	defer l.reading.RUnlock()
 	return l.last, nil
 }
 
-// Oldest is the index of the oldest entry on disk, 0 if there is none. It is below
-// FirstIndex as long as others may need what DeleteRange took off the front.
+// Oldest returns the index of the oldest entry on disk, or 0 if there is none. It is below FirstIndex while deleted
+// entries are retained for other members.
 func (l *Log) Oldest() uint64 { return l.oldest.Load() }
 
-// Bytes is what the log occupies on disk, in bytes.
+// Bytes returns the size of the log on disk.
 func (l *Log) Bytes() int64 { return l.bytes.Load() }
 
-// Written is how many bytes of entries were given to the disk since the log was
-// opened.
+// Written returns the number of record bytes written since the log was opened.
 func (l *Log) Written() uint64 { return l.written.Load() }
 
-// Busy is how long the store, sync or DeleteRange now running has been running,
-// the wait for its turn included, or the removal of one of its files; 0 if none is.
-// A disk that hangs makes it grow.
+// Busy returns how long the current store, sync or DeleteRange has been running, including its wait for the writing
+// lock, or 0 if none is running. Each file removal is timed separately. The value keeps growing if the disk hangs.
 func (l *Log) Busy() time.Duration {
 	now := l.sinceOpened()
 	return max(l.storing.read(now), l.syncing.read(now), l.deleting.read(now))
@@ -289,13 +301,13 @@ func (l *Log) Busy() time.Duration {
 
 func (l *Log) sinceOpened() time.Duration { return l.options.Now().Sub(l.opened) }
 
-// stopwatch tells other goroutines when a call began.
-type stopwatch struct{ began atomic.Int64 } // plus 1; 0: no call runs
+// stopwatch lets other goroutines read how long a call has been running.
+type stopwatch struct{ began atomic.Int64 } // start time in nanoseconds plus 1, or 0 when stopped
 
 func (s *stopwatch) start(now time.Duration) { s.began.Store(int64(now) + 1) }
 func (s *stopwatch) stop()                   { s.began.Store(0) }
 
-// read is at least a nanosecond while a call runs.
+// read returns the elapsed time, which is at least 1 ns while running and 0 when stopped.
 func (s *stopwatch) read(now time.Duration) time.Duration {
 	began := s.began.Load()
 	if began == 0 {
@@ -304,10 +316,9 @@ func (s *stopwatch) read(now time.Duration) time.Duration {
 	return max(now-time.Duration(began-1), 1)
 }
 
-// GetLog reads the entry at index into e, whose Data and Extensions must not
-// be changed. It returns raft.ErrLogNotFound for an entry that is not there,
-// and ErrCorrupt for one whose bytes are not those that were stored. Recent
-// entries come from memory even after the log has failed.
+// GetLog reads the entry at index into e. The caller must not modify its Data or Extensions. It returns
+// raft.ErrLogNotFound for a missing entry and ErrCorrupt for a damaged one. Recent entries are served from memory, even
+// after the log has failed.
 func (l *Log) GetLog(index uint64, e *raft.Log) error {
 	l.reading.RLock()
 	found := l.ring.get(index, e)
@@ -348,14 +359,13 @@ func (l *Log) readEngine(index uint64, e *raft.Log) error {
 	return nil
 }
 
-// StoreLog is StoreLogs for one entry.
+// StoreLog calls StoreLogs with a single entry.
 func (l *Log) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
-// StoreLogs appends entries, which are consecutive, and returns when they are
-// durable. It keeps their Data and Extensions. If the first one leaves a gap
-// after the newest entry, all entries before it are dropped: raft does so only
-// when a snapshot covers them. After an error the entries may or may not be on
-// disk, and the log refuses everything.
+// StoreLogs appends consecutive entries and returns once they are durable. It retains their Data and Extensions. If the
+// first entry leaves a gap after the newest stored one, all earlier entries are dropped; Raft does this only when a
+// snapshot covers them. After a disk error the entries may or may not be stored, and the log rejects further
+// operations.
 func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 0 {
 		return nil
@@ -382,7 +392,7 @@ func (l *Log) store(entries []*raft.Log) error {
 	return nil
 }
 
-// append writes entries behind the newest one, without a sync. The caller holds writing.
+// append writes entries to the end of the log without syncing. The caller holds writing.
 func (l *Log) append(entries []*raft.Log) error {
 	if l.failed != nil {
 		return l.failed
@@ -408,7 +418,8 @@ func checkConsecutive(entries []*raft.Log) error {
 	return nil
 }
 
-// makeRoom makes index the next index of the engine. The caller holds writing.
+// makeRoom ensures that index is the engine's next index, resetting the log if there is a gap. The caller holds
+// writing.
 func (l *Log) makeRoom(index uint64) error {
 	first, last := l.engine.bounds()
 	switch {
@@ -432,7 +443,7 @@ func (l *Log) write(entries []*raft.Log) error {
 	return l.engine.flush()
 }
 
-// sync makes durable what was appended. The caller holds writing.
+// sync makes the appended entries durable. The caller holds writing.
 func (l *Log) sync() error {
 	if err := failpoint.Try(failpoint.BeforeLogSync); err != nil {
 		return l.fail(err)
@@ -446,7 +457,7 @@ func (l *Log) sync() error {
 	return nil
 }
 
-// publish shows entries to readers. The caller holds writing.
+// publish makes entries visible to readers. The caller holds writing.
 func (l *Log) publish(entries []*raft.Log) {
 	l.measure()
 	l.reading.Lock()
@@ -460,8 +471,8 @@ func (l *Log) publish(entries []*raft.Log) {
 	l.last = entries[len(entries)-1].Index
 }
 
-// fail makes err the answer to all later calls, if it is the first one. The
-// caller holds writing, and calls raise when it no longer does.
+// fail poisons the log with err, unless it has already failed, and returns the first error. The caller holds writing,
+// and must call raise after unlocking it.
 func (l *Log) fail(err error) error {
 	if l.failed == nil {
 		l.failed = fmt.Errorf("raft log: %w", err)
@@ -480,9 +491,8 @@ func (l *Log) raise() {
 	l.options.Fatal(err)
 }
 
-// Close releases the files, after the calls that run now. All that StoreLogs
-// returned for is durable already. Nothing is written once it returns, after a
-// failure neither: somebody else may open the directory.
+// Close waits for running calls and closes the files. Everything that StoreLogs acknowledged is already durable.
+// Nothing is written after Close returns, even if the log has failed, so another process may then open the directory.
 func (l *Log) Close() error {
 	l.truncating.Lock()
 	defer l.truncating.Unlock()
@@ -491,7 +501,7 @@ func (l *Log) Close() error {
 	if errors.Is(l.failed, ErrClosed) {
 		return nil
 	}
-	if l.failed != nil { // the engine would sync again, and a sync is never retried
+	if l.failed != nil { // closing the engine would retry the fsync, which is unsafe
 		l.engine.rest()
 		return nil
 	}

@@ -9,13 +9,12 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// manifestFile is the third file of a snapshot whose bodies are in segments.
+// manifestFile lists a snapshot's segments. It exists only if the snapshot's bodies are in segments.
 const manifestFile = "bodies.json"
 
 const manifestFormat = 1
 
-// manifest names the segments of a snapshot, in ascending order. Its xxhash64
-// is in the snapshot's meta.
+// manifest lists the segments of a snapshot in ascending order. Its xxhash64 is stored in meta.json.
 type manifest struct {
 	Format   int            `json:"format"`
 	Segments []segmentFacts `json:"segments"`
@@ -39,7 +38,7 @@ func (m manifest) encode() (data []byte, sum string, err error) {
 	return data, formatChecksum(xxhash.Sum64(data)), nil
 }
 
-// readManifest reads the manifest of the snapshot in dir, whose checksum is sum.
+// readManifest reads the manifest of the snapshot in dir, and verifies it against the checksum sum.
 func readManifest(dir, sum string) (manifest, error) {
 	var m manifest
 	path := filepath.Join(dir, manifestFile)

@@ -6,8 +6,7 @@ import (
 	"slices"
 )
 
-// The limits of a packed chunk as WriteLive makes it. A larger body has a chunk
-// to itself.
+// Size limits of a packed chunk. A body larger than packBytes gets its own chunk.
 const (
 	packBytes   = 4 << 20
 	packRecords = 64 << 10
@@ -18,13 +17,12 @@ const (
 type packer struct {
 	done  []chunk
 	open  *packedChunk
-	spare []byte // empty, for the next chunk: a chunk that was full is seldom the last
+	spare []byte // buffer preallocated for the next chunk, since a full chunk is rarely the last
 }
 
-// add copies a body.
 func (p *packer) add(number uint64, record []byte) { copy(p.reserve(number, len(record)), record) }
 
-// reserve makes room for a body and returns it for the caller to fill.
+// reserve allocates size bytes for a body, and returns them for the caller to fill.
 func (p *packer) reserve(number uint64, size int) []byte {
 	if p.open != nil && !p.fits(number, size) {
 		p.seal()
@@ -47,7 +45,7 @@ func (p *packer) fits(number uint64, size int) bool {
 	return len(c.slab)+size <= packBytes && len(c.offsets) < packRecords && number-c.first < 1<<32
 }
 
-// size is how much was added since take.
+// size returns the number of bytes added since the last take.
 func (p *packer) size() int64 {
 	sum := sumSizes(p.done)
 	if p.open != nil {
@@ -56,7 +54,7 @@ func (p *packer) size() int64 {
 	return sum
 }
 
-// seal completes the chunk being filled, in memory of about the right size.
+// seal completes the open chunk and trims its excess capacity.
 func (p *packer) seal() {
 	c := p.open
 	if len(c.slab) > packBytes/2 && p.spare == nil {
@@ -87,13 +85,13 @@ func sumSizes(chunks []chunk) int64 {
 	return sum
 }
 
-// liveCursor walks numbers that are given as ranges (first, count), ascending.
+// liveCursor iterates over live body numbers, which are supplied as ascending ranges (first, count).
 type liveCursor struct {
 	pull  func() (first, count uint64, ok bool)
 	next  uint64
-	limit uint64 // of the range in which next is; next == limit: it is used up
+	limit uint64 // exclusive end of the current range, which is exhausted when next == limit
 	ended bool
-	err   error // the ranges do not ascend; the cursor is at its end then
+	err   error // set if the ranges are not ascending, which also ends the cursor
 }
 
 func newLiveCursor(live iter.Seq2[uint64, uint64]) (c *liveCursor, stop func()) {
@@ -101,7 +99,7 @@ func newLiveCursor(live iter.Seq2[uint64, uint64]) (c *liveCursor, stop func()) 
 	return &liveCursor{pull: pull}, stop
 }
 
-// peek returns the next number; false at the end, or if there is an err.
+// peek returns the next number without consuming it. ok is false at the end or after an error.
 func (c *liveCursor) peek() (number uint64, ok bool) {
 	for c.next == c.limit && !c.ended {
 		first, count, ok := c.pull()
@@ -116,8 +114,7 @@ func (c *liveCursor) peek() (number uint64, ok bool) {
 
 func (c *liveCursor) advance() { c.next++ }
 
-// below takes the next numbers that are in one piece and below limit; false if
-// the next number is not below it.
+// below consumes and returns the next run of consecutive numbers below limit. ok is false if there is none.
 func (c *liveCursor) below(limit uint64) (first, count uint64, ok bool) {
 	first, more := c.peek()
 	if !more || first >= limit {
@@ -128,7 +125,7 @@ func (c *liveCursor) below(limit uint64) (first, count uint64, ok bool) {
 	return first, count, true
 }
 
-// end is the error of a cursor that should have nothing left.
+// end returns an error if the cursor has numbers left or has failed.
 func (c *liveCursor) end() error {
 	if number, more := c.peek(); more {
 		return fmt.Errorf("write body %d: it is not in a closed chunk", number)

@@ -2,5 +2,5 @@
 
 package wal
 
-// dropFromCache does nothing: only Linux has a call for it.
+// dropFromCache does nothing: evicting a file from the page cache is supported only on Linux.
 func dropFromCache(string) {}

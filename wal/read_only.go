@@ -9,16 +9,14 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// OpenReadOnly opens the newest snapshot of a data directory, if it has one, and its
-// bodies. Nothing on disk is made, repaired or removed; bodies that are appended stay in
-// memory. A missing or damaged segment fails only the reads of the bodies that are lost. No
-// node may run on the directory (LockStable).
+// OpenReadOnly opens the newest snapshot of a data directory, if any, and its bodies. It never modifies the disk;
+// appended bodies stay in memory. A missing or damaged segment fails only the reads of the lost bodies. No node may be
+// running on the directory (see LockStable).
 func OpenReadOnly(dataDir string) (*Snapshots, *Segments, error) {
 	return OpenReadOnlyWithKey(dataDir, nil)
 }
 
-// OpenReadOnlyWithKey is OpenReadOnly for a directory that is encrypted with key, unless
-// that is nil.
+// OpenReadOnlyWithKey is like OpenReadOnly, but decrypts with key. A nil key means no encryption.
 func OpenReadOnlyWithKey(dataDir string, key *encryption.Key) (*Snapshots, *Segments, error) {
 	segments := &Segments{
 		dir: filepath.Join(dataDir, SegmentDir), options: SegmentOptions{Key: key, salvage: true, files: readOnlyFiles{}}.withDefaults(),
@@ -41,7 +39,7 @@ func OpenReadOnlyWithKey(dataDir string, key *encryption.Key) (*Snapshots, *Segm
 
 var errReadOnly = errors.New("the data directory is open read-only")
 
-// readOnlyFiles refuses every change.
+// readOnlyFiles implements files by rejecting every change.
 type readOnlyFiles struct{}
 
 func (readOnlyFiles) create(string) (file, error)  { return nil, errReadOnly }

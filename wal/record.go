@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	// recordHeader is what precedes extensions and data.
+	// recordHeader is the size in bytes of the fixed fields that precede a record's extensions and data.
 	recordHeader = 8 + 8 + 8 + 1 + 8 + 4 + 4 + 4
 
-	// recordEnd is the last byte of each record. It is not zero, so that zeros at
-	// the end of a record are what a crash left, whatever is stored.
+	// recordEnd is the last byte of every record. It is nonzero so that trailing zeros always indicate a torn write,
+	// whatever the payload.
 	recordEnd = 0xED
 
 	// emptyRecord is the size of a record without extensions and data. A record
@@ -22,16 +22,16 @@ const (
 	emptyRecord = recordHeader + 1
 )
 
-// The places of the header's fields; all integers are little-endian.
+// Offsets of the header fields. All integers are little-endian.
 const (
-	atChecksum   = 0 // xxhash64 of all that follows
+	atChecksum   = 0 // xxhash64 of the rest of the record
 	atIndex      = 8
 	atTerm       = 16
 	atType       = 24
-	atAppendedAt = 25 // nanoseconds since the Unix epoch; 0 stands for none
-	atExtensions = 33 // their length in bytes
-	atData       = 37 // its length in bytes; with it a record is found without its frame
-	atPosition   = 41 // how many records of the same StoreLogs are before it
+	atAppendedAt = 25 // nanoseconds since the Unix epoch, or 0 if unset
+	atExtensions = 33 // length of the extensions in bytes
+	atData       = 37 // length of the data in bytes; locates the record's end without its length prefix
+	atPosition   = 41 // number of earlier records in the same StoreLogs batch
 )
 
 var (
@@ -40,8 +40,8 @@ var (
 	errRecordSize  = errors.New("record length does not match its header")
 )
 
-// appendRecord appends the encoding of e to dst. position is its place in the
-// batch that is made durable at once, from 0 on.
+// appendRecord appends the encoding of e to dst. position is the entry's zero-based position in the batch that is
+// synced together.
 func appendRecord(dst []byte, e *raft.Log, position int) []byte {
 	var header [recordHeader]byte
 	binary.LittleEndian.PutUint64(header[atIndex:], e.Index)
@@ -62,8 +62,7 @@ func appendRecord(dst []byte, e *raft.Log, position int) []byte {
 	return dst
 }
 
-// decodeRecord verifies b and reads it into e, whose Extensions and Data alias
-// b afterwards; empty ones become nil.
+// decodeRecord verifies b and decodes it into e. Extensions and Data alias b, or are nil if empty.
 func decodeRecord(b []byte, e *raft.Log) error {
 	if len(b) < emptyRecord {
 		return errShortRecord
@@ -88,17 +87,16 @@ func decodeRecord(b []byte, e *raft.Log) error {
 	return nil
 }
 
-// recordIndex reads the index of a record that has a whole header.
+// recordIndex returns the Raft index from the record header at the start of b.
 func recordIndex(b []byte) uint64 { return binary.LittleEndian.Uint64(b[atIndex:]) }
 
-// recordSize reads the length of a record that has a whole header, in bytes.
+// recordSize returns a record's total size in bytes, according to the header at the start of b.
 func recordSize(b []byte) int64 {
 	return emptyRecord + int64(binary.LittleEndian.Uint32(b[atExtensions:])) + int64(binary.LittleEndian.Uint32(b[atData:]))
 }
 
-// batchIndex reads the index of the first record of the batch in which a record
-// that has a whole header was stored: all before that one were durable when it was
-// written.
+// batchIndex returns the first index of the batch that a record was stored in. All earlier entries were durable when
+// the record was written. b must hold a complete header.
 func batchIndex(b []byte) uint64 {
 	return recordIndex(b) - uint64(binary.LittleEndian.Uint32(b[atPosition:]))
 }

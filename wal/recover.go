@@ -13,27 +13,26 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The names that a replacement of the whole log uses beside its directory.
+// Suffixes of the sibling directories that a log reset uses for the new and the old log.
 const (
 	newSuffix = ".new"
 	oldSuffix = ".old"
 )
 
-// resetSuffix marks an empty file that stands for all segments; see emptyInPlace.
+// resetSuffix marks an empty file that supersedes all segments; see emptyInPlace.
 const resetSuffix = ".RESET"
 
-// layout is what the files in a log's directory mean, with a truncation that
-// was interrupted already carried out in thought.
+// layout describes the files in a log directory as they will be once any interrupted truncation is completed. carryOut
+// makes the changes on disk.
 type layout struct {
 	dir      string
-	segments []segment // ascending; name is the name now
-	remove   []string  // names to be removed
+	segments []segment // ascending, under their current file names
+	remove   []string  // files to delete
 	finish   string    // name of a .START, .END or .RESET file that becomes a segment
 }
 
-// The suffixes of the files that tidwall leaves when it is interrupted: a
-// START file stands for all segments with indexes up to its own, an END file
-// for all from its own on; a TEMP file is not complete.
+// Suffixes of the files that an interrupted truncation leaves. A START file supersedes all segments that begin at or
+// before its index, and an END file all that begin at or after its index. A TEMP file is incomplete.
 const (
 	startSuffix = ".START"
 	endSuffix   = ".END"
@@ -42,8 +41,7 @@ const (
 	segmentDigits = 20
 )
 
-// readLayout lists dir and changes nothing. Names that are none of ours are
-// left alone.
+// readLayout returns the layout of dir without modifying it. Unrecognized files are ignored.
 func readLayout(dir string) (layout, error) {
 	l := layout{dir: dir}
 	entries, err := os.ReadDir(dir) // sorted, so ascending by index
@@ -87,7 +85,7 @@ func parseSegmentName(name string) (first uint64, suffix string, ok bool) {
 	return first, name[segmentDigits:], err == nil && first > 0
 }
 
-// applyStart puts an interrupted truncation of the front into effect.
+// applyStart updates the layout for an interrupted truncation of the front of the log.
 func (l *layout) applyStart(start *segment) {
 	if start == nil {
 		return
@@ -103,7 +101,7 @@ func (l *layout) applyStart(start *segment) {
 	l.segments, l.finish = kept, start.name
 }
 
-// applyEnd puts an interrupted truncation of the back into effect.
+// applyEnd updates the layout for an interrupted truncation of the back of the log.
 func (l *layout) applyEnd(end *segment) {
 	if end == nil {
 		return
@@ -119,7 +117,7 @@ func (l *layout) applyEnd(end *segment) {
 	l.segments, l.finish = append(kept, *end), end.name
 }
 
-// applyReset puts a reset in place into effect.
+// applyReset updates the layout for an interrupted in-place reset, which discards all segments.
 func (l *layout) applyReset(reset *segment) {
 	if reset == nil {
 		return
@@ -130,8 +128,8 @@ func (l *layout) applyReset(reset *segment) {
 	l.segments, l.finish = []segment{*reset}, reset.name
 }
 
-// carryOut makes the directory what the layout says. The file that stands for others
-// is durable before they go, and keeps its name until they are gone for good.
+// carryOut changes the directory to match the layout. For crash safety, the START, END or RESET file is made durable
+// before the segments it supersedes are removed, and is renamed only after their removal is durable.
 func (l *layout) carryOut(f files) error {
 	if len(l.remove) == 0 && l.finish == "" {
 		return nil
@@ -160,9 +158,8 @@ func (l *layout) carryOut(f files) error {
 	return f.syncDir(l.dir)
 }
 
-// settle makes the last segment durable as it will be read. The process that wrote
-// its last records may have been killed before their sync, or by its error; raft
-// takes what OpenLog finds for durable.
+// settle syncs the last segment before it is read. The previous process may have been killed before its last sync, or
+// that sync may have failed, yet Raft treats everything that OpenLog finds as durable.
 func (l *layout) settle(f files) error {
 	if len(l.segments) == 0 {
 		return nil
@@ -173,17 +170,17 @@ func (l *layout) settle(f files) error {
 	return nil
 }
 
-// torn is what a crash left behind the last record.
+// torn describes the bytes that a crash left after the last intact record.
 type torn struct {
-	path   string // before an interrupted truncation is carried out
-	at     int64  // where the last record ends
-	size   int64  // bytes from there to the end of the file
-	zeroed bool   // they are zeros, written ahead of records that never came
+	path   string // segment's path before any interrupted truncation is completed
+	at     int64  // offset at which the last intact record ends
+	size   int64  // number of bytes after the last intact record
+	zeroed bool   // the bytes are all zeros, i.e. unused zero-fill
 }
 
-// scanned is what reading the whole log gave.
+// scanned is the result of scanning the whole log.
 type scanned struct {
-	first, last uint64 // last is first-1 for an empty log; both 0 without a segment
+	first, last uint64 // last is first-1 for an empty log; both are 0 if there are no segments
 	torn        *torn
 }
 
@@ -212,20 +209,19 @@ func (l *layout) scan(visit func(*raft.Log) error) (scanned, error) {
 	return result, nil
 }
 
-// reading is how far the scan of one segment has come.
+// reading tracks the progress of scanning one segment.
 type reading struct {
 	path   string
 	isLast bool
 	buf    []byte
-	end    int    // of the intact records
-	next   uint64 // the index behind them
+	end    int    // offset at which the intact records end
+	next   uint64 // Raft index expected next
 	torn   *torn
 }
 
-// read reads the segment, and again from where it seems damaged as long as there are
-// more intact records: a node may be writing the last one in place of zeros, so that
-// what was read first is older than what was read last. The second look begins when
-// all is written that precedes what the first one has seen.
+// read scans the segment. After apparent damage it rereads from that point, for as long as it finds more intact
+// records. A running node may be overwriting zeros in the last segment, so one pass can see stale zeros followed by
+// newer records. When the next pass begins, everything before those records has been written.
 func (r *reading) read(visit func(*raft.Log) error) error {
 	for seen := -1; ; seen = r.end {
 		r.torn = nil
@@ -252,14 +248,13 @@ func (r *reading) read(visit func(*raft.Log) error) error {
 	}
 }
 
-// visitError carries an error of the visitor through the scan, so that it is
-// not taken for damage.
+// visitError wraps an error from the visit callback, so that it is not mistaken for damage.
 type visitError struct{ err error }
 
 func (e *visitError) Error() string { return e.err.Error() }
 func (e *visitError) Unwrap() error { return e.err }
 
-// scanSegment is scanRecords, whose error it returns only if it is visit's.
+// scanSegment calls scanRecords, but returns only errors from visit. The caller detects damage from end.
 func scanSegment(data []byte, first uint64, visit func(*raft.Log) error, path string) (end int, next uint64, err error) {
 	end, next, err = scanRecords(data, first, func(e *raft.Log) error {
 		if err := visit(e); err != nil {
@@ -273,7 +268,7 @@ func scanSegment(data []byte, first uint64, visit func(*raft.Log) error, path st
 	return end, next, nil
 }
 
-// tornTail says whether the damage at end is the torn tail of the log.
+// tornTail returns the torn tail that starts at offset end, or ErrCorrupt if a crash cannot explain the damage.
 func tornTail(path string, data []byte, end int, index uint64, isLast bool) (*torn, error) {
 	_, _, reason := scanRecords(data[end:], index, func(*raft.Log) error { return nil })
 	if !isLast {
@@ -285,7 +280,7 @@ func tornTail(path string, data []byte, end int, index uint64, isLast bool) (*to
 	return &torn{path: path, at: int64(end), size: int64(len(data) - end), zeroed: isZero(data[end:])}, nil
 }
 
-// readFile reads a file whole, into buf if it is large enough.
+// readFile reads a whole file, reusing buf if it is large enough.
 func readFile(path string, buf []byte) (data []byte, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -302,7 +297,7 @@ func readFile(path string, buf []byte) (data []byte, err error) {
 	data = buf[:info.Size()]
 	for n := 0; n < len(data); {
 		m, err := f.Read(data[n:])
-		if errors.Is(err, io.EOF) { // a node that stops took its zeros off
+		if errors.Is(err, io.EOF) { // a stopping node has just truncated its zero-fill
 			return data[:n], nil
 		}
 		if err != nil {
@@ -313,15 +308,15 @@ func readFile(path string, buf []byte) (data []byte, err error) {
 	return data, nil
 }
 
-// finishReset completes a replacement of the whole log that was interrupted:
-// forward if the old directory was already moved away, else back.
+// finishReset recovers from an interrupted log reset. It rolls forward if the old directory was already moved away, and
+// rolls back otherwise.
 func finishReset(f files, dir string, format int) error {
 	replacement, old := dir+newSuffix, dir+oldSuffix
 	_, err := os.Stat(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && exists(replacement) && exists(old):
 		err := f.rename(replacement, dir)
-		if immovable(err) { // any empty log will do: it takes whichever index comes next
+		if immovable(err) { // an empty log accepts any next index, so the one used here does not matter
 			err = buildEmpty(f, dir, segment{name: segmentName(1), first: 1}, format)
 		}
 		if err != nil {

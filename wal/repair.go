@@ -7,18 +7,17 @@ import (
 	"slices"
 )
 
-// maxRepaired is how many bytes of repaired bodies Repair keeps in memory until a snapshot has written
-// them. PrepareRepair has its own limit, since it needs room for whole segments.
+// maxRepaired limits the bytes of repaired bodies that Repair keeps in memory until a snapshot writes them.
+// PrepareRepair has its own limit, because it needs space for whole segments.
 const maxRepaired = 64 << 20
 
-// repairs are bodies, got from elsewhere, that are damaged in their segments.
+// repairs holds good copies, fetched from other nodes, of bodies that are damaged on disk.
 type repairs struct {
 	bodies map[uint64][]byte
 	bytes  int
 }
 
-// drop forgets those that a round has written, and the dead ones. The caller holds
-// the lock of the store.
+// drop discards the copies that the finished round has written, and those of dead bodies. The caller holds Segments.mu.
 func (r *repairs) drop(done *round) {
 	for number, body := range r.bodies {
 		_, in := done.store.find(number)
@@ -30,7 +29,7 @@ func (r *repairs) drop(done *round) {
 	}
 }
 
-// add keeps a copy of a body. The caller holds the lock of the store.
+// add stores a good copy of a body. The caller holds Segments.mu.
 func (r *repairs) add(number uint64, body []byte) {
 	if r.bodies == nil {
 		r.bodies = map[uint64][]byte{}
@@ -39,11 +38,10 @@ func (r *repairs) add(number uint64, body []byte) {
 	r.bodies[number] = body
 }
 
-// Repair replaces a body that is damaged on disk, for those who pin it from now on.
-// The next snapshot writes its segment anew. The bytes must be those that were
-// appended under the number and never change; if they cannot be, because the size
-// is another or there is no such body, that is an error. False: too many are being
-// kept already, and this one is not.
+// Repair supplies a good copy of a body that is damaged on disk. Later pins return the copy, and the next snapshot
+// rewrites the segment. body must be the bytes originally appended under number, and must never be modified. Repair
+// returns an error if there is no such body or its size differs. kept is false if the copy was discarded because of
+// maxRepaired.
 func (s *Segments) Repair(number uint64, body []byte) (kept bool, err error) {
 	s.mu.RLock()
 	_, in := s.find(number)
@@ -60,11 +58,11 @@ func (s *Segments) Repair(number uint64, body []byte) (kept bool, err error) {
 		return again, nil
 	}
 	s.repaired.add(number, body)
-	in.unmergeable.Store(false) // it may be what could not be read
+	in.unmergeable.Store(false) // this body may have been what blocked a merge
 	return true, nil
 }
 
-// checkCopy returns an error if body cannot be the one that was stored under the number.
+// checkCopy returns an error if the index shows that body cannot be the one stored under number.
 func (s *bodySegment) checkCopy(number uint64, body []byte) error {
 	at, err := s.locate(number)
 	if err != nil && !errors.Is(err, ErrCorrupt) {
@@ -77,12 +75,12 @@ func (s *bodySegment) checkCopy(number uint64, body []byte) error {
 	return nil
 }
 
-// PrepareRepair readies damaged segments to be written anew by the next snapshot, and reports whether
-// that snapshot would reduce the damage. It handles about 64 MiB in one call.
+// PrepareRepair schedules damaged segments to be rewritten by the next snapshot, and reports whether that snapshot
+// would reduce the damage. It handles about 64 MiB per call.
 //
-// live are the bodies that the state refers to. Those that are damaged here come from fetch; without a
-// copy they stay damaged. A segment is never replaced while the disk returns an error for such a body,
-// since a later read may succeed. The next snapshot then gives it a substituteIndex.
+// live yields the bodies that the state refers to. Damaged ones are requested from fetch, and stay damaged if it has no
+// copy. A segment is never replaced while the disk returns an I/O error for such a body, because a later read may
+// succeed. The next snapshot then gives the segment a substituteIndex.
 func (s *Segments) PrepareRepair(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) (helps bool) {
 	damaged := s.holdDamaged()
 	defer s.release(damaged)
@@ -94,7 +92,7 @@ func (s *Segments) PrepareRepair(live iter.Seq2[uint64, uint64], fetch func(numb
 			_, _, more = cursor.below(g.First)
 		}
 		p, err := gather(g, cursor)
-		if err != nil || budget <= 0 { // an error: a snapshot has replaced the segments meanwhile
+		if err != nil || budget <= 0 { // gather fails if a snapshot has replaced the segments meanwhile
 			break
 		}
 		switch copies, missing, replaceable := s.fetchDamaged(p, fetch); {
@@ -109,8 +107,8 @@ func (s *Segments) PrepareRepair(live iter.Seq2[uint64, uint64], fetch func(numb
 	return helps
 }
 
-// fetchDamaged reads the live bodies of a segment, and returns copies of those that are damaged, and the
-// count of those without one. It gives up at a body that has no copy and may be readable later.
+// fetchDamaged reads the live bodies of a segment, and returns good copies of the damaged ones and the number that have
+// no copy. replaceable is false if a body has no copy but may become readable later.
 func (s *Segments) fetchDamaged(p span, fetch func(number uint64) ([]byte, error)) (copies map[uint64][]byte, missing int, replaceable bool) {
 	p.segment.salvaged.retry()
 	copies = map[uint64][]byte{}
@@ -148,7 +146,7 @@ func (s *Segments) scheduleRewrite(g *bodySegment, copies map[uint64][]byte) {
 	g.rewrite.Store(true)
 }
 
-// isRepaired reports whether a body of the segment was.
+// isRepaired reports whether the round has a repaired copy of any body in s.
 func (r *round) isRepaired(s *bodySegment) bool {
 	for number := range r.repaired {
 		if number >= s.First && number < s.Limit {

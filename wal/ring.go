@@ -2,17 +2,16 @@ package wal
 
 import "github.com/hashicorp/raft"
 
-// ringEntryCost is what an entry costs besides its data: the raft.Log itself.
+// ringEntryCost is the memory, in bytes, charged for each raft.Log in addition to its data.
 const ringEntryCost = 128
 
-// ring holds the newest entries of the log, consecutive and bounded by bytes,
-// so that replication and apply do not read the disk. It keeps the slices of
-// the entries it is given: raft never changes an entry. Not safe for
+// ring is a size-limited buffer of the newest consecutive log entries, so that replication and apply do not read the
+// disk. It retains the entries' slices without copying, because Raft never modifies an entry. It is not safe for
 // concurrent use.
 type ring struct {
-	limit int        // bytes
-	bytes int        // of the entries held, with their cost
-	slots []raft.Log // a power of two
+	limit int        // maximum value of bytes
+	bytes int        // sum of entryCost over the held entries
+	slots []raft.Log // length is a power of two
 	first uint64     // index of the oldest entry held
 	count int
 }
@@ -23,8 +22,8 @@ func (r *ring) slot(index uint64) *raft.Log { return &r.slots[index&uint64(len(r
 
 func entryCost(e *raft.Log) int { return ringEntryCost + len(e.Data) + len(e.Extensions) }
 
-// push adds the entry after the newest one and drops the oldest ones that no
-// longer fit, e itself if it is larger than the ring.
+// push appends e and evicts the oldest entries until the ring is within its limit. An e that exceeds the limit is
+// itself evicted.
 func (r *ring) push(e *raft.Log) {
 	if r.count > 0 && e.Index != r.first+uint64(r.count) {
 		r.clear()
@@ -52,7 +51,7 @@ func (r *ring) grow() {
 	}
 }
 
-// drop frees the slot of an entry at either end.
+// drop frees the slot of the entry at index, which must be the oldest or the newest.
 func (r *ring) drop(index uint64) {
 	s := r.slot(index)
 	r.bytes -= entryCost(s)

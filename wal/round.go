@@ -9,36 +9,32 @@ import (
 	"slices"
 )
 
-// round is what one snapshot does to the body store: it writes the live bodies
-// of the closed chunks, and of the segments that it merges, as new segments.
-// Nothing that is read changes before commit. Either commit or abandon is called
-// once, and is the end of it.
+// round is the segment work of one snapshot. It writes the live bodies of the closed chunks, and of the segments that
+// it merges, to new segments. Readers see no change until commit. Exactly one call of commit or abandon ends the round.
+// See Segments for the whole mechanism.
 type round struct {
 	store   *Segments
 	version uint64
 	chunks  []*openChunk
-	sources []*bodySegment // as they were
-	next    []*bodySegment // as they will be
-	made    []*bodySegment // the new ones among them
-	held    []*bodySegment // by the round
+	sources []*bodySegment // segment list when the round began
+	next    []*bodySegment // segment list after commit
+	made    []*bodySegment // segments in next that this round wrote
+	held    []*bodySegment // references that the round releases when it ends
 	budget  int64          // bytes that may still be merged
-	// repaired are the bodies that replace those on disk: their segments are
-	// written anew.
+	// repaired holds good copies of damaged bodies. Their segments are rewritten.
 	repaired map[uint64][]byte
 	indexes  substitutes
 	buffer   []byte
 }
 
-// WriteLive writes the live bodies, given as ranges of numbers (first, count)
-// in ascending order, all of which lie below the last CloseChunk.
+// WriteLive writes the live bodies. live yields ascending ranges (first, count) of bodies that were appended before the
+// last CloseChunk.
 //
-// If w is the sink of a store of snapshots that was opened with these segments,
-// bodies go to segment files that belong to the snapshot: once its sink is
-// closed they are read from there, and dead bodies are freed. If that fails,
-// nothing has changed.
+// If w is a sink of the Snapshots that uses this store, the bodies go to segment files that belong to the snapshot.
+// Once the sink is closed, they are read from those files, and dead bodies are freed. If the snapshot fails, nothing
+// changes.
 //
-// To any other writer the live bodies are written as a stream, and nothing is
-// freed.
+// Any other writer receives the live bodies as a stream, and nothing is freed.
 func (s *Segments) WriteLive(w io.Writer, live iter.Seq2[uint64, uint64]) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -70,8 +66,8 @@ func (s *Segments) begin() *round {
 	return r
 }
 
-// commit makes the round's segments those that are read, unless the bodies were
-// replaced meanwhile. The snapshot that names them is durable.
+// commit switches readers to the round's segments, unless a restore has replaced the bodies meanwhile. It is called
+// once the snapshot that lists the segments is durable.
 func (r *round) commit() {
 	for g := range r.indexes {
 		g.substituted.Store(true)
@@ -94,25 +90,25 @@ func (r *round) commit() {
 	s.release(r.held)
 }
 
-// abandon removes what was written.
+// abandon releases the round's references, which deletes the segments that it wrote.
 func (r *round) abandon() { r.store.release(r.held) }
 
 // A segment is sparse if fewer than one in sparseSegment of its bodies is live.
 const sparseSegment = 4
 
-// span is what is live in a segment.
+// span describes the live bodies of one segment.
 type span struct {
 	segment  *bodySegment
-	repaired bool        // it is written anew, whatever its size
-	ranges   [][2]uint64 // first and count
+	repaired bool        // the segment must be rewritten regardless of its size
+	ranges   [][2]uint64 // live body numbers as (first, count) pairs
 	count    uint64
-	bytes    int64 // about
+	bytes    int64 // estimated size of the live bodies
 }
 
-// sparse: few bodies of the segment are live.
+// sparse reports whether few of the segment's bodies are live.
 func (p *span) sparse() bool { return p.count*sparseSegment < p.segment.Count }
 
-// numbers yields those of the live bodies in ascending order.
+// numbers yields the live body numbers in ascending order.
 func (p *span) numbers(yield func(uint64) bool) {
 	for _, live := range p.ranges {
 		for number := live[0]; number < live[0]+live[1]; number++ {
@@ -123,9 +119,9 @@ func (p *span) numbers(yield func(uint64) bool) {
 	}
 }
 
-// write writes the segments of the snapshot.
+// write drops, merges or keeps each existing segment, and then writes the closed chunks to new segments.
 func (r *round) write(live *liveCursor) error {
-	var run []span // neighbours to be merged
+	var run []span // adjacent segments to be merged
 	for _, source := range r.sources {
 		p, err := gather(source, live)
 		if err != nil {
@@ -136,7 +132,7 @@ func (r *round) write(live *liveCursor) error {
 		}
 		p.repaired = r.isRepaired(source) || source.rewrite.Load()
 		switch {
-		case p.count == 0: // nothing is left of it
+		case p.count == 0: // no live bodies, so the segment is dropped
 		case r.merges(&p):
 			r.budget -= p.bytes
 			run = append(run, p)
@@ -159,7 +155,7 @@ func (r *round) merges(p *span) bool {
 	return (worth && p.bytes <= r.budget || p.repaired) && !p.segment.unmergeable.Load()
 }
 
-// gather takes the numbers within a segment from live.
+// gather consumes from live the numbers that fall within source, and returns them as a span.
 func gather(source *bodySegment, live *liveCursor) (span, error) {
 	p := span{segment: source}
 	for {
@@ -183,7 +179,7 @@ func gather(source *bodySegment, live *liveCursor) (span, error) {
 	return p, nil
 }
 
-// endRun merges neighbours, if that makes fewer or smaller files of them.
+// endRun merges a run of adjacent segments. A single segment is kept unless it is sparse or repaired.
 func (r *round) endRun(run []span) error {
 	if len(run) == 1 && !run[0].sparse() && !run[0].repaired {
 		r.keep(run)
@@ -202,7 +198,7 @@ func (r *round) keep(run []span) {
 	}
 }
 
-// take adds finished segments.
+// take finishes out and adds its segments to the round.
 func (r *round) take(out *segmentRoll) error {
 	made, err := out.end()
 	if err != nil {
@@ -215,9 +211,8 @@ func (r *round) take(out *segmentRoll) error {
 	return nil
 }
 
-// merge copies the live bodies of neighbours into new segments. If one of them
-// has a body that cannot be found or read, all of them stay as they
-// are.
+// merge copies the live bodies of adjacent segments into new segments. If any body cannot be located or read, the whole
+// run is kept unchanged.
 func (r *round) merge(run []span) (*segmentRoll, error) {
 	out := &segmentRoll{store: r.store}
 	for _, p := range run {
@@ -237,8 +232,7 @@ func (r *round) merge(run []span) (*segmentRoll, error) {
 	return out, nil
 }
 
-// eachFrame calls visit with the frames of p, unverified, in memory that is used
-// again.
+// eachFrame calls visit with the unverified frame of each live body in p. The frame's buffer is reused between calls.
 func (r *round) eachFrame(p span, visit func(number uint64, frame []byte) error) error {
 	for number := range p.numbers {
 		if err := r.readFrame(p.segment, number); err != nil {
@@ -251,7 +245,8 @@ func (r *round) eachFrame(p span, visit func(number uint64, frame []byte) error)
 	return nil
 }
 
-// readFrame reads the frame of a body into buffer, or makes that of a repaired one, or a placeholder.
+// readFrame puts a body's frame in r.buffer. It prefers a repaired copy, and uses a placeholder for a body that is
+// permanently lost from a segment marked for rewrite.
 func (r *round) readFrame(s *bodySegment, number uint64) error {
 	if body, ok := r.repaired[number]; ok {
 		r.buffer = r.store.cipher.frame(r.buffer, number, body)
@@ -267,8 +262,7 @@ func (r *round) readFrame(s *bodySegment, number uint64) error {
 	return err
 }
 
-// writeChunks writes what is live in the closed chunks, together with the run
-// of segments before it.
+// writeChunks merges the last run of segments, and appends the live bodies of the closed chunks to the same output.
 func (r *round) writeChunks(run []span, live *liveCursor) error {
 	if _, more := live.peek(); !more {
 		if live.err != nil {

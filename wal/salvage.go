@@ -9,26 +9,26 @@ import (
 	"sync"
 )
 
-// salvaged are the intact frames of a segment whose index pages are damaged. Frames describe
-// themselves, so they can be found by following the lengths in their headers.
+// salvaged holds the locations of intact frames in a segment whose index pages are damaged. Frames describe themselves,
+// so they can be found by following the lengths in their headers.
 type salvaged struct {
 	mu     sync.Mutex
-	pages  map[int]bool // that were damaged at the last search
+	pages  map[int]bool // index pages that were damaged at the last search
 	places map[uint64]place
-	failed error // of a read in that search, which may succeed later
+	failed error // read error from the last search; a retry may succeed
 }
 
 // segmentWithoutIndex returns a segment whose footer is unreadable. No body has the number 0, so every
 // index page counts as damaged, and reads find their frames by salvage.
 func segmentWithoutIndex(dir string, facts segmentFacts) (*bodySegment, error) {
 	path, pages := filepath.Join(dir, facts.name()), pageCount(facts.Count)
-	if sum, intact := footerChecksum(readFooter(path)); intact && sum != facts.Checksum { // it may have other bodies with equal numbers
+	if sum, intact := footerChecksum(readFooter(path)); intact && sum != facts.Checksum { // another node's file may use the same body numbers
 		return nil, corrupt(path, 0, "the file belongs to another data directory; move it away to read the rest")
 	}
 	return &bodySegment{segmentFacts: facts, path: path, end: facts.Size - segmentFooter - pages*(pageSize+8), pages: make([]uint64, pages)}, nil
 }
 
-// readFooter returns the last bytes of a file, as far as they can be read.
+// readFooter returns the footer bytes of a segment file. Bytes that cannot be read are left zero.
 func readFooter(path string) (footer [segmentFooter]byte) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -41,7 +41,7 @@ func readFooter(path string) (footer [segmentFooter]byte) {
 	return footer
 }
 
-// salvage is locate for a number whose index page is damaged; damage is the error of that page.
+// salvage locates a body whose index page is damaged, by scanning frames. damage is the error from reading that page.
 func (s *bodySegment) salvage(page int, number uint64, damage error) (place, error) {
 	s.salvaged.mu.Lock()
 	defer s.salvaged.mu.Unlock()
@@ -54,13 +54,13 @@ func (s *bodySegment) salvage(page int, number uint64, damage error) (place, err
 	return place{}, cmp.Or(s.salvaged.failed, damage)
 }
 
-// searchFrames fills salvaged, whose lock the caller holds.
+// searchFrames scans the frames of every damaged index page into s.salvaged. The caller holds s.salvaged.mu.
 func (s *bodySegment) searchFrames() {
 	s.salvaged.pages, s.salvaged.failed = map[int]bool{}, nil
-	if s.salvaged.places == nil { // earlier finds stay valid, since a segment never changes
+	if s.salvaged.places == nil { // earlier results stay valid, since a segment is immutable
 		s.salvaged.places = map[uint64]place{}
 	}
-	offset := segmentHeader // of the first frame of the next page
+	offset := segmentHeader // where the frames of the next page begin
 	for i := range s.pages {
 		if p, err := s.page(i); err == nil {
 			last := p.place(s.pageLength(i) - 1)
@@ -72,7 +72,8 @@ func (s *bodySegment) searchFrames() {
 	}
 }
 
-// followFrames adds up to count frames to salvaged, and returns the offset behind the last that it read.
+// followFrames reads up to count frames from offset, records the intact ones in s.salvaged, and returns the offset
+// after the last frame read.
 func (s *bodySegment) followFrames(offset int64, count int) int64 {
 	var frame []byte
 	for range count {
@@ -91,7 +92,7 @@ func (s *bodySegment) followFrames(offset int64, count int) int64 {
 	return offset
 }
 
-// note records the error of a read, and returns it.
+// note records err if it is a read error that may be transient, and returns err unchanged.
 func (v *salvaged) note(err error) error {
 	if err != nil && !isPermanent(err) {
 		v.failed = err
@@ -99,8 +100,8 @@ func (v *salvaged) note(err error) error {
 	return err
 }
 
-// retry forgets a search in which a read has failed. Each repair and snapshot calls it, rather than
-// each read, since a failing disk is slow.
+// retry discards the last search if it had a read error, so that the next lookup searches again. It is called once per
+// repair or snapshot rather than per read, because a failing disk is slow.
 func (v *salvaged) retry() {
 	v.mu.Lock()
 	defer v.mu.Unlock()

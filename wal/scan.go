@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// sectorSize is what a disk writes whole or not at all.
+// sectorSize is the number of bytes that a disk writes atomically.
 const sectorSize = 512
 
 var (
@@ -21,7 +21,7 @@ var (
 	errLengthBefore = errors.New("record is intact, but its length is damaged")
 )
 
-// nextFrame splits the first record and its length off data.
+// nextFrame returns the first length-prefixed record in data, and its size including the prefix.
 func nextFrame(data []byte) (record []byte, size int, err error) {
 	length, n := binary.Uvarint(data)
 	switch {
@@ -35,10 +35,9 @@ func nextFrame(data []byte) (record []byte, size int, err error) {
 	return data[n : n+int(length)], n + int(length), nil
 }
 
-// scanRecords reads the records at the start of data, whose indexes begin with
-// first, and calls visit for each; the entry aliases data. It returns where the
-// intact records end and the index that would be next. The error is nil if they
-// end where data ends; it is visit's, or says what is wrong at end.
+// scanRecords calls visit for each record at the start of data, expecting consecutive indexes from first. The entry
+// aliases data. It returns the offset at which the intact records end, and the next index. The error is nil if all of
+// data was consumed; otherwise it comes from visit or describes the damage at end.
 func scanRecords(data []byte, first uint64, visit func(*raft.Log) error) (end int, next uint64, err error) {
 	var e raft.Log
 	for next = first; end < len(data); next++ {
@@ -60,11 +59,9 @@ func scanRecords(data []byte, first uint64, visit func(*raft.Log) error) (end in
 	return end, next, nil
 }
 
-// checkTorn returns nil if a crash while record index was appended explains
-// what data holds from end on, so that cutting it off loses nothing that was
-// acknowledged. A crash leaves a part of what was written, and sectors that never
-// reached the disk read as zeros, as does all behind what was written. Later
-// records of the same batch may be there although this one is not.
+// checkTorn returns nil if a crash while appending the record with this index explains data[end:], so that truncating
+// there loses nothing acknowledged. A crash leaves part of a write; sectors that never reached the disk read as zeros,
+// as does everything after the write. Later records of the same batch may be intact although this one is not.
 func checkTorn(data []byte, end int, index uint64) error {
 	rest := data[end:]
 	if recordFollows(rest, index) {
@@ -75,7 +72,7 @@ func checkTorn(data []byte, end int, index uint64) error {
 	}
 	_, size, err := nextFrame(rest)
 	switch {
-	case errors.Is(err, errFrameLength): // zeros would have ended it
+	case errors.Is(err, errFrameLength): // zeros would have terminated the varint, so this is not a torn write
 		return errNotTorn
 	case err != nil:
 		size = len(rest)
@@ -92,8 +89,8 @@ func checkTorn(data []byte, end int, index uint64) error {
 	return checkCutRecord(rest, index)
 }
 
-// lengthBefore is how many bytes there are before record index, if it is intact;
-// else 0.
+// lengthBefore looks for an intact record with this index just after the length prefix in rest. It returns the size of
+// the prefix, or 0 if there is no such record.
 func lengthBefore(rest []byte, index uint64) int {
 	for n := 1; n <= binary.MaxVarintLen64 && n < len(rest); n++ {
 		if beginsRecord(rest[n:], index) {
@@ -103,15 +100,15 @@ func lengthBefore(rest []byte, index uint64) int {
 	return 0
 }
 
-// isLengthLost reports whether the n bytes at end, before an intact record, lie
-// in two sectors of which the first did not reach the disk.
+// isLengthLost reports whether the n-byte length prefix at offset end begins in a sector that never reached the disk,
+// while the record after it lies in later sectors.
 func isLengthLost(data []byte, end, n int) bool {
 	boundary := sectorEnd(end)
 	return boundary <= end+n && isZero(data[end:boundary])
 }
 
-// checkHeader looks whether the header at end can be that of record index, if all
-// of its sectors reached the disk, and something behind it.
+// checkHeader returns an error if the header at offset end contradicts the expected index or the length prefix. It
+// checks only if all of the header's sectors, and some data after it, reached the disk.
 func checkHeader(data []byte, end int, index uint64) error {
 	length, n := binary.Uvarint(data[end:])
 	after := end + n + recordHeader
@@ -133,8 +130,7 @@ func checkHeader(data []byte, end int, index uint64) error {
 	return nil
 }
 
-// checkCutRecord looks whether a record of which the end is missing can be
-// record index.
+// checkCutRecord returns an error if a record that the end of the file cuts off has an unexpected index.
 func checkCutRecord(rest []byte, index uint64) error {
 	_, n := binary.Uvarint(rest)
 	if record := rest[n:]; len(record) >= atTerm && recordIndex(record) != index {
@@ -143,10 +139,10 @@ func checkCutRecord(rest []byte, index uint64) error {
 	return nil
 }
 
-// recordFollows looks for an intact record that was written when record index
-// was durable, at any place in rest.
+// recordFollows reports whether rest contains, at any offset, an intact record from a later batch. Such a record proves
+// that the entry at index was already durable.
 func recordFollows(rest []byte, index uint64) bool {
-	most := uint64(len(rest)/emptyRecord) + 1 // records that rest has room for
+	most := uint64(len(rest)/emptyRecord) + 1 // upper bound on the number of records in rest
 	for at := range rest {
 		record, _, err := nextFrame(rest[at:])
 		if err != nil || len(record) < emptyRecord {
@@ -162,7 +158,7 @@ func recordFollows(rest []byte, index uint64) bool {
 	return false
 }
 
-// isRecord reports whether b is an intact record of that index, whole.
+// isRecord reports whether b is exactly one intact record with that index.
 func isRecord(b []byte, index uint64) bool {
 	var e raft.Log
 	return len(b) >= emptyRecord && recordIndex(b) == index && decodeRecord(b, &e) == nil
@@ -173,8 +169,7 @@ func beginsRecord(b []byte, index uint64) bool {
 	return len(b) >= emptyRecord && recordSize(b) <= int64(len(b)) && isRecord(b[:recordSize(b)], index)
 }
 
-// hasZeroSector reports whether data from end on ends in a zero byte, or
-// contains a sector whose bytes are all zero.
+// hasZeroSector reports whether data[end:] ends in a zero byte or contains an all-zero sector.
 func hasZeroSector(data []byte, end int) bool {
 	if len(data) > end && data[len(data)-1] == 0 {
 		return true
@@ -187,7 +182,7 @@ func hasZeroSector(data []byte, end int) bool {
 	return false
 }
 
-// sectorEnd is where the sector ends in which the byte at an offset is.
+// sectorEnd returns the first sector boundary after offset at.
 func sectorEnd(at int) int { return (at/sectorSize + 1) * sectorSize }
 
 func isZero(b []byte) bool { return len(bytes.TrimLeft(b, "\x00")) == 0 }

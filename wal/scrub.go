@@ -8,10 +8,9 @@ import (
 	"slices"
 )
 
-// Scrub reads the newest snapshot and its segments from the disk, and verifies them. What it finds is
-// in Damage. It calls pause with the size of each read, and returns the first error of pause, or one
-// that kept it from reading and is no damage. It keeps no file from being removed for longer than
-// it reads that file.
+// Scrub reads the newest snapshot and its segments from disk and verifies them. Damage reports the results. Scrub calls
+// pause with the size of each read. It returns the first error from pause, or an error that prevented reading and does
+// not indicate damage. It delays the removal of a file only while it reads that file.
 func (s *Snapshots) Scrub(pause func(bytes int) error) error {
 	s.mu.Lock()
 	newest := s.newest
@@ -39,7 +38,7 @@ func (s *Snapshots) scrubState(m snapshotMeta, pause func(bytes int) error) (err
 		dropFromCache(filepath.Join(dir, name))
 	}
 	name, _ := parseSnapshotName(m.ID)
-	if _, err = readMeta(s.dir, name); errors.Is(err, ErrFormat) { // this process has read or written the file
+	if _, err = readMeta(s.dir, name); errors.Is(err, ErrFormat) { // the format was valid when this process last read or wrote it
 		return corrupt(filepath.Join(dir, metaFile), 0, "%v", errChecksum)
 	}
 	if err == nil && m.Manifest != "" {
@@ -70,27 +69,27 @@ func (s *Segments) scrub(g *bodySegment, pause func(bytes int) error) error {
 	err := verifySegmentFile(s.dir, g.segmentFacts, s.cipher,
 		func(_ uint64, size int) error { return pause(size) },
 		func(_ uint64, err error) { _ = g.noteDamage(err) })
-	// If the segment was removed meanwhile, nobody looks at this.
+	// If the segment was removed meanwhile, the damage recorded here is never reported.
 	if err = g.noteDamage(asDamage(g.path, err)); errors.Is(err, ErrCorrupt) {
 		return nil
 	}
 	return err
 }
 
-// CheckIndexes reads the index of each segment, so that Damage has the placeholders and any damaged index.
+// CheckIndexes reads every segment's index, so that Damage reports damaged index pages and placeholder bodies.
 func (s *Segments) CheckIndexes() {
 	s.mu.RLock()
 	segments := slices.Clone(s.list)
 	s.mu.RUnlock()
 	for _, g := range segments {
 		for i := range g.pages {
-			p, err := g.page(i) // records the damage
+			p, err := g.page(i) // records any damage as a side effect
 			if err != nil {
 				break
 			}
 			for j := range g.pageLength(i) {
 				if p.place(j).size == g.placeholderSize() {
-					_, _ = g.body(g.pages[i] + uint64(p.delta(j))) // records the damage
+					_, _ = g.body(g.pages[i] + uint64(p.delta(j))) // reading a placeholder records it as damage
 				}
 			}
 		}

@@ -19,18 +19,16 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// A segment is a file of bodies whose numbers lie in one interval: a magic,
-// frames as in a stream of bodies, index pages, the first numbers of the pages,
-// and a footer. It is never changed once it is complete.
+// A body segment is an immutable file of bodies whose numbers lie in one range. It consists of magic bytes, frames as
+// in a body stream, index pages, the first number of each page, and a footer.
 const (
 	segmentMagic  = "HFSEG\x00\x00\x01" // the last byte is the version of the format
 	segmentHeader = int64(len(segmentMagic))
 	segmentSuffix = ".seg"
 
-	// An index page is for pageBodies bodies, fewer in the last one: xxhash64 of
-	// the rest, the first number, the offset of its frame; then, for each body,
-	// by how much its number is above the first, and where its frame ends,
-	// counted from that offset.
+	// An index page covers pageBodies bodies; the last page may cover fewer. Its header holds the xxhash64 of the rest
+	// of the page, the first body number, and the offset of the first frame. Each entry holds a body's number and the
+	// end of its frame, both relative to the header's values.
 	pageBodies    = 64
 	pageEntry     = 4 + 4
 	pageHeader    = 8 + 8 + 8
@@ -39,43 +37,43 @@ const (
 	atPageOffset  = 16
 	maxPageNumber = 1<<32 - 1
 
-	// The footer: first number, limit, count, end of the frames, xxhash64 of the
-	// first numbers of the pages, xxhash64 of the footer so far, magic.
+	// The footer holds the first number, the limit, the count, the offset at which the frames end, the xxhash64 of the
+	// pages' first numbers, the xxhash64 of the preceding footer fields, and the magic bytes.
 	segmentFooter  = 7 * 8
 	atFooterSum    = 5 * 8
 	atFooterMagic  = 6 * 8
-	maxSegmentSize = 1 << 40 // above it a size is taken for damage
+	maxSegmentSize = 1 << 40 // a larger size is treated as corruption
 	maxFrame       = frameHeader + maxBody + encryption.Overhead
 )
 
 var (
-	// errNotStored says that a number has no body in the segment of its interval.
+	// errNotStored means that the segment whose range covers a number has no body with that number.
 	errNotStored = errors.New("it is not stored")
 
-	// errCannotOpen says nothing about the bodies in a segment: the file may come back.
+	// errCannotOpen means that the file could not be opened. That may be temporary, so its bodies are not lost.
 	errCannotOpen = errors.New("open segment")
 
 	errFrame = errors.New("the frame belongs to another body")
 )
 
-// segmentFacts are what a manifest says of a segment.
+// segmentFacts is a segment's entry in a manifest.
 type segmentFacts struct {
-	Serial   uint64 `json:"serial"` // names the file; never used twice
-	First    uint64 `json:"first"`  // the lowest number
-	Limit    uint64 `json:"limit"`  // above the highest number
-	Count    uint64 `json:"count"`  // of bodies
-	Size     int64  `json:"size"`   // of the file, bytes
+	Serial   uint64 `json:"serial"` // part of the file name; never reused
+	First    uint64 `json:"first"`  // lowest body number
+	Limit    uint64 `json:"limit"`  // highest body number plus one
+	Count    uint64 `json:"count"`  // number of bodies
+	Size     int64  `json:"size"`   // file size in bytes
 	Checksum string `json:"checksum"`
 }
 
 func (f segmentFacts) name() string { return segmentFileName(f.First, f.Serial) }
 
-// segmentFileName begins with the first number, for whoever looks at the files.
+// segmentFileName returns a segment's file name, which begins with the first body number to help operators.
 func segmentFileName(first, serial uint64) string {
 	return fmt.Sprintf("%020d-%d%s", first, serial, segmentSuffix)
 }
 
-// parseSegmentFileName returns the serial in a name; false for another file.
+// parseSegmentFileName returns the serial in a segment's file name. ok is false for any other name.
 func parseSegmentFileName(name string) (serial uint64, ok bool) {
 	numbers, ok := strings.CutSuffix(name, segmentSuffix)
 	if !ok {
@@ -89,36 +87,36 @@ func parseSegmentFileName(name string) (serial uint64, ok bool) {
 	return serial, err == nil
 }
 
-// bodySegment is a complete segment file. Of its index only the first numbers of
-// the pages are in memory: 8 bytes for 64 bodies.
+// bodySegment is a complete segment file. Only the first number of each index page is kept in memory, which is 8 bytes
+// per 64 bodies.
 type bodySegment struct {
 	segmentFacts
 	path   string
-	end    int64    // offset behind the frames
-	pages  []uint64 // first number of each
+	end    int64    // offset at which the frames end
+	pages  []uint64 // first body number of each index page
 	files  *fileCache
 	index  *pageCache
 	cipher bodyCipher
 
-	refs        int          // guarded by Segments.mu; at 0 the file is removed
-	pins        atomic.Int64 // made, and not yet read; they rise under Segments.mu while it is in the list
-	unmergeable atomic.Bool  // a live body in it cannot be found or read
+	refs        int          // reference count, guarded by Segments.mu; at 0 the file is removed
+	pins        atomic.Int64 // unread pins; incremented under Segments.mu while the segment is in the list
+	unmergeable atomic.Bool  // one of its live bodies cannot be located or read
 
 	segmentDamage
 	salvaged salvaged
 
 	file    *openFile // guarded by fileCache.mu
-	removed bool      // the same; only pins read it
+	removed bool      // guarded by fileCache.mu; once set, only existing pins can read the file
 }
 
-// pageCount is how many pages the index of count bodies has.
+// pageCount returns the number of index pages needed for count bodies.
 func pageCount(count uint64) int64 { return int64((count + pageBodies - 1) / pageBodies) }
 
-// data is the size of the frames in bytes.
+// data returns the total size of the frames in bytes.
 func (s *bodySegment) data() int64 { return s.end - segmentHeader }
 
-// openSegment reads the footer and the first numbers of the pages, and
-// compares them with facts: ErrCorrupt if they differ.
+// openSegment reads a segment's footer and the first number of each index page. It returns ErrCorrupt if the file does
+// not match facts.
 func openSegment(dir string, facts segmentFacts) (_ *bodySegment, err error) {
 	s := &bodySegment{segmentFacts: facts, path: filepath.Join(dir, facts.name())}
 	f, err := os.Open(s.path)
@@ -192,13 +190,13 @@ func (s *bodySegment) loadPages(r io.ReaderAt, at int64, sum uint64) error {
 	return nil
 }
 
-// place is where a frame lies in a segment.
+// place is the location of a frame in a segment file.
 type place struct {
 	offset int64
-	size   int // of the frame
+	size   int // frame size in bytes, including its header
 }
 
-// locate finds the frame of a number; errNotStored if there is none.
+// locate returns the location of a body's frame, or errNotStored.
 func (s *bodySegment) locate(number uint64) (place, error) {
 	i := sort.Search(len(s.pages), func(i int) bool { return s.pages[i] > number }) - 1
 	if i < 0 {
@@ -220,7 +218,7 @@ func (s *bodySegment) locate(number uint64) (place, error) {
 	return p.place(j), nil
 }
 
-// pageLength is how many bodies page i has.
+// pageLength returns the number of bodies in index page i.
 func (s *bodySegment) pageLength(i int) int {
 	return int(min(s.Count-uint64(i)*pageBodies, pageBodies))
 }
@@ -242,7 +240,7 @@ func (s *bodySegment) page(i int) (*page, error) {
 	return p, nil
 }
 
-// readAt fills b from the file. What the disk cannot read is ErrCorrupt, too.
+// readAt fills b from the segment file. A read error is reported as ErrCorrupt.
 func (s *bodySegment) readAt(b []byte, at int64) error {
 	f, err := s.files.acquire(s)
 	if err != nil {
@@ -255,8 +253,7 @@ func (s *bodySegment) readAt(b []byte, at int64) error {
 	return nil
 }
 
-// body reads and verifies the body of a number. ErrDamagedBody: it is there,
-// but not as it was written.
+// body reads and verifies the body with that number. It returns ErrDamagedBody if the body is corrupt.
 func (s *bodySegment) body(number uint64) ([]byte, error) {
 	p, err := s.locate(number)
 	if err == nil {
@@ -275,8 +272,8 @@ func (s *bodySegment) body(number uint64) ([]byte, error) {
 	return nil, fmt.Errorf("read body %d: %w", number, err)
 }
 
-// pin returns a function that reads the body of a number. Until its first call
-// has returned, the file stays open even if it is removed.
+// pin returns a function that reads the body with that number. The file stays readable, even if it is unlinked, until
+// the function's first call returns.
 func (s *bodySegment) pin(number uint64) func() ([]byte, error) {
 	s.pins.Add(1)
 	var read atomic.Bool
@@ -289,14 +286,14 @@ func (s *bodySegment) pin(number uint64) func() ([]byte, error) {
 	}
 }
 
-// frame reads a frame, unverified, into memory that it may take from buffer. After
-// ErrCorrupt that has the right length.
+// frame reads a frame without verifying it, reusing buffer if possible. The result has the frame's length even on
+// ErrCorrupt.
 func (s *bodySegment) frame(p place, buffer []byte) ([]byte, error) {
 	buffer = slices.Grow(buffer[:0], p.size)[:p.size]
 	return buffer, s.readAt(buffer, p.offset)
 }
 
-// verifyFrame checks that a frame is that of number and intact.
+// verifyFrame checks that frame is intact and has the given body number.
 func verifyFrame(frame []byte, number uint64) error {
 	header, body := frame[:frameHeader], frame[frameHeader:]
 	switch {
@@ -309,8 +306,8 @@ func verifyFrame(frame []byte, number uint64) error {
 	return nil
 }
 
-// verify reads all of the segment, and calls found with each number and the size of its frame.
-// Damage of single bodies goes to damaged. Any other is the error, as is an error of found.
+// verify reads the whole segment, and calls found with each body's number and frame size. Corrupt bodies are reported
+// to damaged. Any other damage, or an error from found, is returned.
 func (s *bodySegment) verify(found func(number uint64, size int) error, damaged func(number uint64, err error)) error {
 	var buffer []byte
 	var header [segmentHeader]byte
@@ -343,7 +340,7 @@ func (s *bodySegment) verify(found func(number uint64, size int) error, damaged 
 
 // page is one index page of a segment.
 type page struct {
-	serial uint64 // of the segment
+	serial uint64 // Serial of the segment that the page belongs to
 	number int
 	bytes  [pageSize]byte
 }
@@ -365,15 +362,15 @@ func (p *page) place(i int) place {
 	return place{offset: base + int64(start), size: int(p.frameEnd(i) - start)}
 }
 
-// seal writes the header of a page that has its entries.
+// seal fills in the page's header and checksum, after its entries have been written.
 func (p *page) seal(first uint64, offset int64) {
 	binary.LittleEndian.PutUint64(p.bytes[atPageFirst:], first)
 	binary.LittleEndian.PutUint64(p.bytes[atPageOffset:], uint64(offset))
 	binary.LittleEndian.PutUint64(p.bytes[:], xxhash.Sum64(p.bytes[8:]))
 }
 
-// verify checks a page of count bodies, of a segment whose frames end at end and have
-// the given encryption overhead.
+// verify checks a page that should index count bodies starting at first. end is the offset at which the segment's
+// frames end, and overhead is the encryption overhead per frame.
 func (p *page) verify(first uint64, count int, end int64, overhead int) error {
 	if binary.LittleEndian.Uint64(p.bytes[:]) != xxhash.Sum64(p.bytes[8:]) {
 		return errChecksum
@@ -393,8 +390,8 @@ func (p *page) verify(first uint64, count int, end int64, overhead int) error {
 	return nil
 }
 
-// pageCache keeps the index pages that were read last: receives of a queue read
-// the bodies of one page after the other. Its size is about half a MiB.
+// pageCache caches recently read index pages, because receives from a queue read the bodies of one page in sequence. It
+// holds about half a MiB.
 type pageCache struct{ slots [1024]atomic.Pointer[page] }
 
 func (c *pageCache) slot(serial uint64, number int) *atomic.Pointer[page] {

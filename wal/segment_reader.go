@@ -8,17 +8,17 @@ import (
 	"slices"
 )
 
-// segmentReader reads the frames of a segment for a stream of bodies, with the numbers and sizes that the
-// index has: so damage to a frame affects that body only, and the stream can be read past it.
+// segmentReader reads a segment's frames as part of a body stream. It takes numbers and sizes from the index rather
+// than the frame headers, so a damaged frame affects only its own body and the rest of the stream stays readable.
 type segmentReader struct {
 	segment    *bodySegment
 	substitute substituteIndex // nil: the segment's own index is used
 	next       int             // position of the next frame in the index
 	buffer     []byte
-	unread     []byte // of the frame in buffer
+	unread     []byte // part of buffer that Read has not yet returned
 }
 
-// count is the number of frames.
+// count returns the number of frames that the reader produces.
 func (r *segmentReader) count() int {
 	if r.substitute != nil {
 		return len(r.substitute)
@@ -26,7 +26,7 @@ func (r *segmentReader) count() int {
 	return int(r.segment.Count)
 }
 
-// size is the number of bytes that Read gives.
+// size returns the total number of bytes that Read produces.
 func (r *segmentReader) size() int64 {
 	var stored int64
 	if r.substitute == nil {
@@ -79,7 +79,7 @@ func (r *segmentReader) advance() error {
 	return nil
 }
 
-// entry locates the next frame.
+// entry returns the number and location of the next frame.
 func (r *segmentReader) entry() (indexEntry, error) {
 	if r.substitute != nil {
 		return r.substitute[r.next], nil

@@ -9,31 +9,29 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// segmentWriter writes one segment, in pieces that are synced one by one. After
-// an error only drop may be called.
+// segmentWriter writes one segment file, syncing after every pieceSize bytes. After an error, only drop may be called.
 type segmentWriter struct {
 	store  *Segments
 	facts  segmentFacts
 	path   string
 	out    file
-	piece  []byte // not yet written
+	piece  []byte // buffered bytes not yet written
 	frame  []byte // buffer for encrypting a body
-	offset int64  // behind the last frame
-	page   page   // being filled
-	filled int    // bodies in it
-	first  uint64 // its first number
-	base   int64  // the offset of its first frame
-	index  []byte // complete pages
-	firsts []byte // first numbers of the pages
-	damage error  // of the first frame that was added damaged
+	offset int64  // file offset at which the last frame ends
+	page   page   // index page being filled
+	filled int    // number of entries in page
+	first  uint64 // first body number in page
+	base   int64  // file offset of the first frame in page
+	index  []byte // completed index pages, encoded
+	firsts []byte // first body number of each page, encoded
+	damage error  // error for the first damaged frame that was added
 }
 
-// newSegmentWriter begins a segment with first as its lowest number. piece is
-// memory that it may use.
+// newSegmentWriter creates a segment whose lowest body number is first. It reuses piece as its write buffer.
 func newSegmentWriter(store *Segments, first uint64, piece []byte) (*segmentWriter, error) {
 	w := &segmentWriter{store: store, facts: segmentFacts{Serial: store.nextSerial(), First: first, Limit: first}}
 	w.path = filepath.Join(store.dir, w.facts.name())
-	if err := makeDir(store.options.files, store.dir); err != nil { // it may have been deleted
+	if err := makeDir(store.options.files, store.dir); err != nil { // the directory may have been deleted
 		return nil, err
 	}
 	out, err := store.options.files.create(w.path)
@@ -46,16 +44,16 @@ func newSegmentWriter(store *Segments, first uint64, piece []byte) (*segmentWrit
 	return w, nil
 }
 
-// fits reports whether a body of that number may be added: a segment has a
-// size, and its numbers an interval, that its index can express.
+// fits reports whether the body with that number may be added: the segment must be below its size limits, and the
+// number within the range that the index can encode.
 func (w *segmentWriter) fits(number uint64) bool {
 	l := &w.store.options.limits
 	return w.offset < l.bytes && w.facts.Count < l.bodies && number-w.facts.First <= maxPageNumber
 }
 
-// add writes a body; numbers ascend.
+// add appends a body. Numbers must be ascending.
 func (w *segmentWriter) add(number uint64, body []byte) error {
-	if cipher := w.store.cipher; cipher.items != nil { // a plain body needs no copy
+	if cipher := w.store.cipher; cipher.items != nil { // only encryption needs a copy of the body
 		w.frame = cipher.frame(w.frame, number, body)
 		if err := w.enter(number, len(w.frame)); err != nil {
 			return err
@@ -70,8 +68,7 @@ func (w *segmentWriter) add(number uint64, body []byte) error {
 	return errors.Join(w.write(header[:]), w.write(body))
 }
 
-// addFrame writes a body by its stored frame, which may be damaged: it is copied as it
-// is, so that it is found damaged wherever it goes.
+// addFrame appends an encoded frame. A damaged frame is copied unchanged, so that the damage stays detectable.
 func (w *segmentWriter) addFrame(number uint64, frame []byte) error {
 	if err := verifyFrame(frame, number); err != nil && w.damage == nil {
 		w.damage = damagedBody(w.path, number, w.offset, err)
@@ -82,7 +79,7 @@ func (w *segmentWriter) addFrame(number uint64, frame []byte) error {
 	return w.write(frame)
 }
 
-// enter puts a frame into the index.
+// enter adds an index entry for the next frame.
 func (w *segmentWriter) enter(number uint64, size int) error {
 	if number < w.facts.Limit {
 		return fmt.Errorf("write body %d: %w", number, errBodyNumber)
@@ -112,7 +109,7 @@ func (w *segmentWriter) endPage() {
 	w.page, w.filled = page{}, 0
 }
 
-// write appends to the file, and syncs every full piece.
+// write buffers p, and writes and syncs the buffer whenever it reaches pieceSize.
 func (w *segmentWriter) write(p []byte) error {
 	for len(p) > 0 {
 		n := min(len(p), pieceSize-len(w.piece))
@@ -138,7 +135,7 @@ func (w *segmentWriter) writePiece() error {
 	return err
 }
 
-// finish completes the file and syncs it; its name is not durable yet.
+// finish writes the index and footer, and syncs and closes the file. The caller must sync the directory.
 func (w *segmentWriter) finish() (*bodySegment, error) {
 	w.endPage()
 	footer := binary.LittleEndian.AppendUint64(nil, w.facts.First)
@@ -168,7 +165,7 @@ func (w *segmentWriter) finish() (*bodySegment, error) {
 	return w.segment(), nil
 }
 
-// segment is what was written, without reading it again.
+// segment builds the bodySegment from the writer's state, without rereading the file.
 func (w *segmentWriter) segment() *bodySegment {
 	s := &bodySegment{segmentFacts: w.facts, path: w.path, end: w.offset}
 	s.pages = make([]uint64, len(w.firsts)/8)
@@ -179,7 +176,7 @@ func (w *segmentWriter) segment() *bodySegment {
 	return s
 }
 
-// drop removes what was written.
+// drop closes and deletes the unfinished file.
 func (w *segmentWriter) drop() error {
 	var err error
 	if w.out != nil {
@@ -189,14 +186,14 @@ func (w *segmentWriter) drop() error {
 	return errors.Join(err, w.store.options.files.removeAll(w.path))
 }
 
-// segmentRoll writes bodies to one segment after the other.
+// segmentRoll writes bodies to a series of segments, starting a new one whenever the current one is full.
 type segmentRoll struct {
 	store *Segments
 	open  *segmentWriter
-	made  []*bodySegment // each is held once
+	made  []*bodySegment // finished segments, with one reference each
 }
 
-// next is the segment that takes the body of that number.
+// next returns the writer for the body with that number, starting a new segment if necessary.
 func (r *segmentRoll) next(number uint64) (*segmentWriter, error) {
 	var piece []byte
 	if r.open != nil {
@@ -232,8 +229,8 @@ func (r *segmentRoll) addFrame(number uint64, frame []byte) error {
 	return w.addFrame(number, frame)
 }
 
-// addDamaged adds a frame of a stream whose checksum is wrong, or else this node's own copy of the
-// body, which the snapshot will replace and which may be the last intact one.
+// addDamaged handles a received frame with a wrong checksum. It stores this node's own copy of the body if that is
+// readable, since the snapshot will replace what may be the last intact copy. Otherwise it stores the damaged frame.
 func (r *segmentRoll) addDamaged(number uint64, frame []byte) error {
 	if read, found := r.store.Pin(number); found {
 		if body, err := read(); err == nil {
@@ -253,7 +250,7 @@ func (r *segmentRoll) seal() error {
 	return nil
 }
 
-// end completes the last segment, and returns all of them.
+// end finishes the current segment and returns all segments written.
 func (r *segmentRoll) end() ([]*bodySegment, error) {
 	if r.open != nil {
 		if err := r.seal(); err != nil {
@@ -263,7 +260,7 @@ func (r *segmentRoll) end() ([]*bodySegment, error) {
 	return r.made, nil
 }
 
-// drop removes all that was written.
+// drop deletes every segment that r has written.
 func (r *segmentRoll) drop() {
 	if r.open != nil {
 		if err := r.open.drop(); err != nil {

@@ -17,32 +17,30 @@ import (
 
 // SegmentOptions is the configuration of Segments; the zero value is usable.
 type SegmentOptions struct {
-	// Logger is told what is removed at open, and what could not be removed or
-	// merged. Default: none.
+	// Logger reports files removed at startup, and segments that cannot be removed or merged. Default: none.
 	Logger *slog.Logger
-	// Now is the clock that measures how long the disk takes. Default time.Now.
+	// Now is the clock that times disk writes for pacing. Default time.Now.
 	Now func() time.Time
-	// Pause is called between two writes of at most 1 MiB, with the time that the
-	// disk should be left to others. Default time.Sleep.
+	// Pause is called after each write of at most 1 MiB, with the time to leave the disk to the log. Default
+	// time.Sleep.
 	Pause func(time.Duration)
-	// NoSync gives up durability, for a directory that is never opened again.
+	// NoSync disables fsync. Use it only for a directory that is never opened again.
 	NoSync bool
-	// Key encrypts the bodies on disk. It must be the Key of the SnapshotOptions, which
-	// check it against the data. Default: not encrypted.
+	// Key encrypts the bodies on disk. It must equal SnapshotOptions.Key, which OpenSnapshots checks against the data.
+	// Default: not encrypted.
 	Key *encryption.Key
 
 	salvage bool  // a segment that cannot be opened fails only the reads of its lost bodies
-	files   files // tests
+	files   files // replaced by tests
 	limits  segmentLimits
 }
 
-// segmentLimits are about the size of segments; other than the defaults in tests
-// only.
+// segmentLimits control the size and merging of segments. Only tests change the defaults.
 type segmentLimits struct {
-	bytes  int64  // of frames, from which on a segment is full
-	bodies uint64 // the same
-	small  int64  // bytes of live bodies, below which a segment is merged with its neighbours
-	merge  int64  // bytes of live bodies that one snapshot merges at most
+	bytes  int64  // a segment is full at this many bytes of frames
+	bodies uint64 // a segment is full at this many bodies
+	small  int64  // a segment with fewer live bytes is merged with its neighbors
+	merge  int64  // maximum live bytes that one snapshot merges
 }
 
 func (o SegmentOptions) withDefaults() SegmentOptions {
@@ -67,16 +65,35 @@ func (o SegmentOptions) withDefaults() SegmentOptions {
 	return o
 }
 
-// Segments is the body store on disk. What is appended is in memory, in chunks
-// of consecutive numbers, until a snapshot has written what is live of it to
-// segment files; from then on it is read from there.
+// Segments is the on-disk store of message bodies, keyed by body number. It is safe for concurrent use.
 //
-// A segment holds bodies of one interval of numbers; intervals never overlap.
-// Snapshots are the only writers. A file is removed when neither the bodies as
-// they are now, nor a kept snapshot, nor an open reader of one refers to it;
-// whoever pinned a body of it before can still read it.
+// Append keeps a body in memory, in the open chunk; until the next snapshot, the Raft log is its durable copy. Only
+// snapshots write segment files, so a body that is deleted before then is never written a second time. A snapshot moves
+// bodies to disk in four steps:
 //
-// Safe for concurrent use.
+//  1. CloseChunk closes the open chunk at the snapshot's index. Later bodies go to a new chunk.
+//  2. WriteLive starts a round, which runs concurrently with apply. The round drops segments without live bodies,
+//     merges small or sparse ones up to a byte budget, rewrites repaired ones, and keeps the rest unread. It then
+//     writes the live bodies of the closed chunks to new segments. Writes are paced so that they do not delay the log's
+//     fsyncs.
+//  3. The sink's Close writes the manifest that lists the segments, and makes the snapshot durable with a rename.
+//  4. round.commit then installs the new segment list, frees the closed chunks and releases the old segments.
+//
+// If the snapshot fails, its new segments are deleted, and the chunks stay in memory for the next one. If it may be
+// durable because only the last sync failed, the segments of both snapshots are kept until the next start.
+//
+// The invariants are:
+//
+//   - Segments are immutable. Their number ranges do not overlap, and are below all chunks in memory.
+//   - A live body can always be found by its number, because step 4 swaps chunks for segments atomically under mu.
+//   - A file is unlinked only when its reference count reaches zero. References are held by the current list, the
+//     retained snapshot, snapshot readers, Held views and a running round, so the newest durable snapshot always has
+//     its segments.
+//   - A pinned body stays readable, because its file is opened before the unlink and closed after the last pin is read.
+//   - Append, Pin and CloseChunk do no disk I/O, because apply calls them. For the same reason, mu is never held during
+//     I/O.
+//
+// The lock order is writing, sink.mu, Snapshots.mu, mu, fileCache.mu.
 type Segments struct {
 	dir     string
 	options SegmentOptions
@@ -89,22 +106,21 @@ type Segments struct {
 
 	mu       sync.RWMutex
 	open     *openChunk
-	closed   []*openChunk   // ascending; above all segments
-	list     []*bodySegment // ascending
-	version  uint64         // of list and closed, but for what CloseChunk adds
-	unsaved  int64          // bytes in closed
+	closed   []*openChunk   // ascending; their body numbers are above those of all segments
+	list     []*bodySegment // current segments, ascending by body number
+	version  uint64         // incremented when list and closed change, except by CloseChunk
+	unsaved  int64          // total size of the bodies in closed
 	known    map[uint64]*bodySegment
-	serial   uint64 // the last one used in a name
+	serial   uint64 // last serial used in a file name
 	repaired repairs
-	// replaced are those of the generation before, held until the next snapshot:
-	// apply waits for the change of generations, and must not wait for a disk.
+	// replaced holds the segments that a restore has superseded. The next snapshot releases them, because apply waits
+	// for the restore and must not wait for files to be unlinked.
 	replaced []*bodySegment
 }
 
-// OpenSegments opens the store in dir, which it creates if it is missing; the
-// parent of dir must exist. It is empty until a snapshot is restored:
-// OpenSnapshots, given the store, opens the segments that snapshots refer to
-// and removes the others.
+// OpenSegments opens the store in dir, creating dir if necessary; its parent must exist. The store is empty until a
+// snapshot is restored. Pass it to OpenSnapshots, which opens the segments that the snapshot lists and removes the
+// others.
 func OpenSegments(dir string, o SegmentOptions) (*Segments, error) {
 	s := &Segments{dir: dir, options: o.withDefaults(), cipher: newBodyCipher(o.Key), open: &openChunk{}, known: map[uint64]*bodySegment{}}
 	if err := makeDir(s.options.files, dir); err != nil {
@@ -120,7 +136,7 @@ func OpenSegments(dir string, o SegmentOptions) (*Segments, error) {
 	return s, nil
 }
 
-// segmentFiles are the names of the segment files in dir, by serial.
+// segmentFiles returns the names of the segment files in dir, keyed by serial.
 func segmentFiles(dir string) (map[uint64]string, error) {
 	found, err := os.ReadDir(dir)
 	if err != nil {
@@ -135,21 +151,19 @@ func segmentFiles(dir string) (map[uint64]string, error) {
 	return names, nil
 }
 
-// Append keeps record, which must never change, under number, which must be
-// one more than that of the call before.
+// Append stores record under number, which must be one more than in the previous call. The record is not copied and
+// must never be modified.
 func (s *Segments) Append(number uint64, record []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open.add(number, record)
 }
 
-// Pin returns a function that gives the body of that number, at any time and
-// from any goroutine, whatever happens to the body meanwhile. It reads the disk,
-// if the body is not in memory; the error is ErrDamagedBody if what was read is
-// not what was written. Its first call lets go of the body: later ones fail if
-// the body was removed. False: there is no such body. True may be wrong for one
-// that died before the last snapshot; the function then has an error. Pin itself
-// reads nothing.
+// Pin returns a function that reads the body with that number, or false if there is no such body. Pin itself does no
+// I/O. The function may be called at any time and from any goroutine, even after the body is deleted. It reads the disk
+// unless the body is in memory, and returns ErrDamagedBody if the body is corrupt. Its first call releases the pin, so
+// later calls fail if the body has been removed. Pin may return true for a body that was deleted before the last
+// snapshot; the function then returns an error.
 func (s *Segments) Pin(number uint64) (func() ([]byte, error), bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -167,14 +181,13 @@ func (s *Segments) Pin(number uint64) (func() ([]byte, error), bool) {
 	return nil, false
 }
 
-// find returns the chunk or the segment whose interval has the number, or
-// neither. The caller holds mu.
+// find returns the chunk or segment whose range contains number, or nil for both. The caller holds mu.
 func (s *Segments) find(number uint64) (*openChunk, *bodySegment) {
 	if first, limit := s.open.span(); number >= first && number < limit {
 		return s.open, nil
 	}
 	if len(s.closed) > 0 && number >= s.closed[0].first {
-		for _, c := range s.closed { // one or two
+		for _, c := range s.closed { // typically one or two chunks, so a linear search is enough
 			if first, limit := c.span(); number >= first && number < limit {
 				return c, nil
 			}
@@ -187,10 +200,9 @@ func (s *Segments) find(number uint64) (*openChunk, *bodySegment) {
 	return nil, nil
 }
 
-// CloseChunk marks the moment of a snapshot: the next WriteLive must be given
-// all numbers below the next one that are live now. At most one snapshot may
-// be between its CloseChunk and the end of its sink, as it is with raft; one
-// that is given up needs no WriteLive.
+// CloseChunk marks the point of a snapshot. The next WriteLive must be given every body number that is live at this
+// point. At most one snapshot may be between its CloseChunk and the end of its sink, which Raft guarantees. An
+// abandoned snapshot needs no WriteLive.
 func (s *Segments) CloseChunk() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -204,22 +216,21 @@ func (s *Segments) CloseChunk() {
 	s.open = &openChunk{first: limit, fixed: true}
 }
 
-// Pending is the size of the bodies in memory, which no snapshot has yet,
-// whether they are still live or not.
+// Pending returns the total size of the bodies, live or dead, that are in memory awaiting a snapshot.
 func (s *Segments) Pending() int64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.open.bytes + s.unsaved
 }
 
-// SegmentStats counts what is on disk of the bodies as they are now.
+// SegmentStats holds totals for the current segment files.
 type SegmentStats struct {
 	Segments int
-	Bodies   uint64 // dead ones that are still there included
-	Bytes    int64  // of the files
+	Bodies   uint64 // includes dead bodies that are still on disk
+	Bytes    int64  // total file size
 }
 
-// Stats describes the segments as of now.
+// Stats returns totals for the current segments.
 func (s *Segments) Stats() SegmentStats {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -231,17 +242,16 @@ func (s *Segments) Stats() SegmentStats {
 	return t
 }
 
-// Stop makes a snapshot that is being written give up, so that the node can
-// end; reading goes on.
+// Stop aborts any snapshot that is being written, so that the node can exit. Reads continue to work.
 func (s *Segments) Stop() { s.stopped.Store(true) }
 
-// Close stops, and closes all files; nothing can be read from disk then.
+// Close calls Stop and closes all files. Later reads from disk fail.
 func (s *Segments) Close() error {
 	s.Stop()
 	return s.files.close()
 }
 
-// nextSerial is a serial that no file has had.
+// nextSerial returns an unused serial for a segment's file name.
 func (s *Segments) nextSerial() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -249,7 +259,7 @@ func (s *Segments) nextSerial() uint64 {
 	return s.serial
 }
 
-// register makes a segment known, held once.
+// register adds a segment to s.known with a reference count of one.
 func (s *Segments) register(made *bodySegment) *bodySegment {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -259,8 +269,8 @@ func (s *Segments) register(made *bodySegment) *bodySegment {
 	return made
 }
 
-// adopt opens the segments that a manifest names, and holds each once more:
-// ErrCorrupt if one is missing or damaged.
+// adopt opens the segments that a manifest lists, and takes a reference to each. It returns ErrCorrupt if one is
+// missing or damaged.
 func (s *Segments) adopt(facts []segmentFacts) ([]*bodySegment, error) {
 	adopted := make([]*bodySegment, 0, len(facts))
 	for _, f := range facts {
@@ -286,7 +296,7 @@ func (s *Segments) adopt(facts []segmentFacts) ([]*bodySegment, error) {
 	return adopted, nil
 }
 
-// forget lets go of segments whose files stay.
+// forget releases references to segments without ever deleting their files.
 func (s *Segments) forget(held []*bodySegment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -297,7 +307,7 @@ func (s *Segments) forget(held []*bodySegment) {
 	}
 }
 
-// hold keeps the files of segments that are held already until release.
+// hold takes another reference to segments that are already referenced. Their files are kept until release.
 func (s *Segments) hold(held []*bodySegment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -310,8 +320,7 @@ func (s *Segments) holdLocked(held []*bodySegment) {
 	}
 }
 
-// release lets go of segments, and removes the files of those that nobody
-// holds any more.
+// release drops one reference to each segment, and deletes the files that are no longer referenced.
 func (s *Segments) release(held []*bodySegment) {
 	var unused []*bodySegment
 	s.mu.Lock()
@@ -328,13 +337,13 @@ func (s *Segments) release(held []*bodySegment) {
 			err = s.pace(func() error { return s.options.files.removeAll(g.path) })
 		}
 		if err != nil && !errors.Is(err, ErrClosed) {
-			s.options.Logger.Warn("cannot remove segment", "err", err) // the next start does it
+			s.options.Logger.Warn("cannot remove segment", "err", err) // the next start removes the file
 		}
 	}
 }
 
-// removeOrphans removes the files that no snapshot refers to: they are of one
-// that did not become durable, or of an older one.
+// removeOrphans deletes segment files that the newest snapshot does not list. They belong to an older snapshot, or to
+// one that never became durable.
 func (s *Segments) removeOrphans() error {
 	names, err := segmentFiles(s.dir)
 	if err != nil {
@@ -352,15 +361,14 @@ func (s *Segments) removeOrphans() error {
 	return nil
 }
 
-// The pause after a write is as long as the write, within these bounds: the log
-// has the disk for half of the time.
+// The pause after a snapshot write lasts as long as the write did, within these bounds. That leaves the disk to the log
+// half of the time.
 const (
 	minPause = time.Millisecond
 	maxPause = 20 * time.Millisecond
 )
 
-// pace calls write, which writes at most pieceSize bytes and syncs them, and
-// leaves the disk to others for a while.
+// pace calls write, which writes and syncs at most pieceSize bytes, and then pauses to leave the disk to the log.
 func (s *Segments) pace(write func() error) error {
 	if s.stopped.Load() {
 		return ErrClosed

@@ -14,49 +14,45 @@ import (
 	"holdfast.internal/failpoint"
 )
 
-// pieceSize is how much of a snapshot is written between two syncs, in bytes:
-// a burst of 32 MiB raised the p99 of the log's fsync from 0.35 to 7.5 ms,
-// pieces to 1.3 ms.
+// pieceSize is the number of snapshot bytes written between syncs. A single 32 MiB write raised the p99 of the log's
+// fsync from 0.35 ms to 7.5 ms; writing in pieces raised it only to 1.3 ms.
 const pieceSize = 1 << 20
 
 var (
 	errCancelled = errors.New("snapshot was canceled")
 
-	// errUnsettled says that a snapshot may or may not be there at the next start.
+	// errUnsettled means that a snapshot may or may not exist at the next start.
 	errUnsettled = errors.New("the snapshot was renamed, but the rename may not be durable")
 )
 
-// sink writes one snapshot. What comes through Write is the state of this
-// node's machine, or a snapshot of another node as its store streams it. Write
-// is for one goroutine; Close and Cancel may be called again and do nothing
-// then.
+// sink writes one snapshot. Write receives either the local state machine's state or a snapshot stream from another
+// node, and must be called from one goroutine. After the first Close or Cancel, further calls of either do nothing.
 type sink struct {
 	store *Snapshots
-	dir   string // with tmpSuffix
+	dir   string // snapshot directory, ending in tmpSuffix
 
 	mu       sync.Mutex
 	meta     snapshotMeta
-	head     []byte // the first bytes, until they tell what is coming
+	head     []byte // first bytes written, buffered until they show whether this is a transfer stream
 	state    *stateWriter
-	bodies   bodySet // nil: bodies are in the state, if there are any
+	bodies   bodySet // nil if the snapshot has no segments; any bodies are then in the state
 	incoming *incoming
 	done     bool
-	result   error // of the first Close or Cancel
+	result   error // result of the first Close or Cancel
 }
 
-// bodySet is the part of a snapshot that is in segments. Exactly one of commit
-// and abandon is called.
+// bodySet is the part of a snapshot that is stored in segments. Exactly one of commit and abandon is called.
 type bodySet interface {
-	segments() []*bodySegment // which it holds
+	segments() []*bodySegment // the segments that the snapshot's manifest lists
 	substitutes() substitutes
-	commit()  // the snapshot is durable
-	abandon() // it is not, and never will be
+	commit()  // called once the snapshot is durable
+	abandon() // called if the snapshot will never be durable
 }
 
 func newSink(s *Snapshots, m snapshotMeta) (*sink, error) {
 	k := &sink{store: s, dir: filepath.Join(s.dir, m.ID+tmpSuffix), meta: m}
 	f := s.options.files
-	if err := makeDir(f, s.dir); err != nil { // it may have been deleted
+	if err := makeDir(f, s.dir); err != nil { // the directory may have been deleted
 		return nil, err
 	}
 	if err := f.mkdir(k.dir); err != nil {
@@ -73,7 +69,7 @@ func newSink(s *Snapshots, m snapshotMeta) (*sink, error) {
 	return k, nil
 }
 
-// ID is the name of the snapshot.
+// ID returns the name of the snapshot.
 func (k *sink) ID() string { return k.meta.ID }
 
 // Write adds p to the snapshot.
@@ -107,7 +103,7 @@ func (k *sink) Write(p []byte) (int, error) {
 	return len(p), err
 }
 
-// attach makes the segments of r a part of the snapshot. The sink ends r.
+// attach makes the segments of r part of the snapshot. The sink becomes responsible for committing or abandoning r.
 func (k *sink) attach(r *round) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -119,8 +115,8 @@ func (k *sink) attach(r *round) error {
 	return nil
 }
 
-// Close makes the snapshot durable and visible, or removes it and returns an
-// error; ErrStaleSnapshot if a newer one is there.
+// Close makes the snapshot durable and visible. On failure it removes the snapshot and returns the error, which is
+// ErrStaleSnapshot if a newer snapshot exists.
 func (k *sink) Close() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -135,7 +131,7 @@ func (k *sink) Close() error {
 	switch {
 	case err == nil:
 		k.endBodies(true)
-	case errors.Is(err, errUnsettled): // its segments stay for the case that it is there
+	case errors.Is(err, errUnsettled): // keep the segments, because the snapshot may be durable
 	default:
 		k.result = errors.Join(k.result, k.store.options.files.removeAll(k.dir))
 		k.endBodies(false)
@@ -146,7 +142,8 @@ func (k *sink) Close() error {
 	return k.result
 }
 
-// publish returns the segments of snapshots that are gone, to be released.
+// publish finishes the snapshot and makes it the newest. It returns the previous snapshot's segments, which the caller
+// must release.
 func (k *sink) publish() (freed []*bodySegment, err error) {
 	if err := k.finish(); err != nil {
 		return nil, err
@@ -173,7 +170,7 @@ func (k *sink) endBodies(durable bool) {
 	k.bodies = nil
 }
 
-// finish makes the files durable under the temporary name.
+// finish writes and syncs the snapshot's files in its temporary directory.
 func (k *sink) finish() error {
 	var err error
 	if k.incoming != nil {
@@ -234,7 +231,7 @@ func (k *sink) writeFile(name string, data []byte) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// Cancel removes what was written.
+// Cancel aborts the snapshot and removes its files.
 func (k *sink) Cancel() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -253,14 +250,14 @@ func (k *sink) Cancel() error {
 	return nil
 }
 
-// stateWriter writes the state file in pieces that are synced one by one.
+// stateWriter writes state.bin, syncing after every pieceSize bytes.
 type stateWriter struct {
 	out       file
 	pace      func(write func() error) error
-	encrypter *stateEncrypter // nil: the state is stored as it is
-	begun     bool            // Write was given at least one byte
-	checksum  *xxhash.Digest  // of the file
-	piece     []byte          // not yet written
+	encrypter *stateEncrypter // nil if the state is not encrypted
+	begun     bool            // Write has received at least one byte
+	checksum  *xxhash.Digest  // running checksum of the file's bytes
+	piece     []byte          // buffered bytes not yet written
 	written   int64
 	failed    error
 }
@@ -270,7 +267,7 @@ type writerFunc func(p []byte) (int, error)
 // Write implements io.Writer.
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
-// Write adds p.
+// Write appends p to the state, encrypting it if there is a key.
 func (w *stateWriter) Write(p []byte) (n int, err error) {
 	defer failpoint.Pass(failpoint.SnapshotWrite)
 	w.begun = w.begun || len(p) > 0
@@ -280,7 +277,7 @@ func (w *stateWriter) Write(p []byte) (n int, err error) {
 	return w.store(p)
 }
 
-// store adds p to the file.
+// store appends p to the file without encrypting it.
 func (w *stateWriter) store(p []byte) (n int, err error) {
 	for len(p) > 0 && w.failed == nil {
 		m := min(len(p), pieceSize-len(w.piece))
@@ -309,7 +306,7 @@ func (w *stateWriter) writePiece() error {
 	return nil
 }
 
-// finish writes the rest and closes the file.
+// finish flushes the buffered bytes and closes the file.
 func (w *stateWriter) finish() error {
 	if w.failed == nil && w.encrypter != nil {
 		w.failed = w.encrypter.stream.Close()
@@ -320,8 +317,8 @@ func (w *stateWriter) finish() error {
 	return errors.Join(w.failed, w.out.Close())
 }
 
-// incoming takes a snapshot of another node apart, in a goroutine of its own
-// that reads what is written.
+// incoming splits a snapshot stream from another node into a state file and segments. A goroutine reads the stream from
+// a pipe.
 type incoming struct {
 	*io.PipeWriter
 	store  *Segments
@@ -336,7 +333,7 @@ func receive(store *Segments, state *stateWriter) *incoming {
 	go func() {
 		defer close(i.ended)
 		i.failed = i.read(r, state)
-		_ = r.CloseWithError(i.failed) // never fails
+		_ = r.CloseWithError(i.failed) // always returns nil
 	}()
 	return i
 }
@@ -370,10 +367,9 @@ func (i *incoming) read(r io.Reader, state *stateWriter) error {
 	return nil
 }
 
-// end ends the input, with io.EOF if it is complete, and waits for what becomes
-// of it.
+// end closes the pipe with cause, which is io.EOF for a complete stream, and waits for the reading goroutine's result.
 func (i *incoming) end(cause error) (bodySet, error) {
-	_ = i.CloseWithError(cause) // never fails
+	_ = i.CloseWithError(cause) // always returns nil
 	<-i.ended
 	if i.failed != nil {
 		return nil, i.failed
@@ -385,7 +381,7 @@ func (i *incoming) segments() []*bodySegment { return i.made }
 
 func (i *incoming) substitutes() substitutes { return nil }
 
-// commit leaves the segments to the snapshot: raft restores it now.
+// commit drops the receiver's references. The snapshot, which Raft restores next, holds its own.
 func (i *incoming) commit() { i.store.release(i.made) }
 
 func (i *incoming) abandon() { i.store.release(i.made) }

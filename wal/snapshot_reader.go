@@ -9,9 +9,8 @@ import (
 	"sync"
 )
 
-// A snapshot whose bodies are in segments travels to another node as one
-// stream: a magic, the size of the state and its xxhash64, 8 bytes each, the state,
-// and the bodies of all its segments as a stream of bodies.
+// A snapshot with segments is sent to another node as one transfer stream: the magic bytes, the state's size and its
+// xxhash64 (8 bytes each), the state, and a body stream of all its segments.
 const (
 	transferMagic  = transferName + "\x01" // the last byte is the version
 	transferName   = "HFSNAP\x00"
@@ -20,8 +19,8 @@ const (
 
 var errNoSegments = errors.New("the snapshot store was opened without the segments")
 
-// checkTransfer reports whether what begins with head is such a stream. One of
-// another version is ErrFormat: it must not be taken for a state.
+// checkTransfer reports whether head is the start of a transfer stream. An unknown version is ErrFormat, so that the
+// stream is not mistaken for a plain state.
 func checkTransfer(head []byte) (bool, error) {
 	if string(head[:len(transferName)]) != transferName {
 		return false, nil
@@ -30,7 +29,7 @@ func checkTransfer(head []byte) (bool, error) {
 	return true, CheckFormat("snapshot stream", int(head[len(transferName)]), version, version)
 }
 
-// transferSize is the exact size of the stream.
+// transferSize returns the exact size of the snapshot's transfer stream in bytes.
 func (f finishedSnapshot) transferSize() int64 {
 	size := transferHeader + f.plain.size + int64(len(endFrame(0)))
 	for _, s := range f.segments {
@@ -43,13 +42,13 @@ func (f finishedSnapshot) readerOf(s *bodySegment) *segmentReader {
 	return &segmentReader{segment: s, substitute: f.substitutes[s]}
 }
 
-// snapshotReader is an open snapshot. Read gives the stream for another node;
-// the files are held until Close.
+// snapshotReader is an open snapshot. Read produces the transfer stream for another node. The snapshot's files are kept
+// until Close.
 type snapshotReader struct {
-	store    *Segments // nil: there are only the state and the manifest
+	store    *Segments // nil if opened without Segments; only StateReader works then
 	segments []*bodySegment
 	state    io.ReadCloser
-	size     int64 // of the state
+	size     int64 // size of the state in bytes
 	stream   io.Reader
 	closing  sync.Once
 	closed   error
@@ -75,10 +74,10 @@ func newSnapshotReader(store *Segments, f finishedSnapshot, state io.ReadCloser)
 	return r
 }
 
-// Read gives the next bytes of the stream.
+// Read reads from the transfer stream.
 func (r *snapshotReader) Read(p []byte) (int, error) { return r.stream.Read(p) }
 
-// Close lets go of the files.
+// Close closes the state file and releases the segments.
 func (r *snapshotReader) Close() error {
 	r.closing.Do(func() {
 		r.closed = r.state.Close()
@@ -89,9 +88,8 @@ func (r *snapshotReader) Close() error {
 	return r.closed
 }
 
-// StateReader returns a reader of the state alone, for a node that restores its
-// own snapshot: Segments.OpenGeneration takes it in place of a stream of bodies.
-// It shares its place with Read; closing either closes both.
+// StateReader returns a reader of the state alone, for a node that restores its own snapshot. Segments.OpenGeneration
+// accepts it in place of a body stream. It shares its read position with r, and closing either closes both.
 func (r *snapshotReader) StateReader() io.ReadCloser {
 	return &stateReader{Reader: io.LimitReader(r.state, r.size), snapshot: r}
 }
@@ -107,7 +105,8 @@ type failingReader struct{ err error }
 
 func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
 
-// StateOf returns a reader that begins with the state in a snapshot as another node sends it.
+// StateOf skips the transfer header, if any, of a snapshot sent by another node, and returns a reader positioned at the
+// state.
 func StateOf(stream io.Reader) (io.Reader, error) {
 	head := make([]byte, transferHeader)
 	if _, err := io.ReadFull(stream, head); err != nil {

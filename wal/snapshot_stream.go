@@ -11,8 +11,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// CopySnapshot copies the stream that Snapshots.Open gives, with memory for one body. In
-// place of a damaged body it writes what mend returns; if mend fails, it stays damaged.
+// CopySnapshot copies a stream from Snapshots.Open to w, buffering one body at a time. It replaces each damaged body
+// with the result of repair. If repair fails, the body is copied as it is.
 func CopySnapshot(w io.Writer, stream io.Reader, repair func(number uint64) ([]byte, error)) error {
 	r := bufio.NewReaderSize(stream, streamBuffer)
 	if err := passState(io.TeeReader(r, w), func(io.Reader) error { return nil }); err != nil {
@@ -31,9 +31,8 @@ func CopySnapshot(w io.Writer, stream io.Reader, repair func(number uint64) ([]b
 	return out.end()
 }
 
-// VerifySnapshot reads such a stream to its end, and counts the bodies that the state needs
-// and that are damaged or missing. decode is that of Verify; if it is nil, all damaged
-// bodies count, needed or not.
+// VerifySnapshot reads a whole stream from Snapshots.Open, and counts the bodies that the state needs but that are
+// damaged or missing. decode is a DecodeState. If it is nil, every damaged body counts, whether needed or not.
 func VerifySnapshot(stream io.Reader, decode func(io.Reader) (iter.Seq2[uint64, uint64], error)) (lost uint64, err error) {
 	r := bufio.NewReaderSize(stream, streamBuffer)
 	live := func(func(first, count uint64) bool) {}
@@ -71,7 +70,7 @@ func VerifySnapshot(stream io.Reader, decode func(io.Reader) (iter.Seq2[uint64, 
 	return lost, needed.end()
 }
 
-// passState reads a stream up to its bodies. visit may read as much of the state as it likes.
+// passState reads and verifies the header and state of a transfer stream. visit may read any part of the state.
 func passState(r io.Reader, visit func(state io.Reader) error) error {
 	var header [transferHeader]byte
 	if err := readFull(r, header[:]); err != nil {
@@ -85,7 +84,7 @@ func passState(r io.Reader, visit func(state io.Reader) error) error {
 	}
 	sum := xxhash.New()
 	state := io.LimitReader(io.TeeReader(r, sum), int64(binary.LittleEndian.Uint64(header[len(transferMagic):])))
-	refused := visit(state) // damage explains that best, so it is looked for first
+	refused := visit(state) // returned last, because a checksum error would explain this error
 	if _, err := io.Copy(io.Discard, state); err != nil {
 		return err
 	}
@@ -95,7 +94,7 @@ func passState(r io.Reader, visit func(state io.Reader) error) error {
 	return refused
 }
 
-// passBodies reads the rest of a stream. A body is valid during the call that takes it.
+// passBodies reads the bodies that end a transfer stream. Each body is valid only during its callback.
 func passBodies(r io.Reader, take bodyTaker) error {
 	var body []byte
 	if err := readStream(r, endOfStream, func(_ uint64, size int) []byte {

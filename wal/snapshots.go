@@ -24,9 +24,8 @@ import (
 
 var _ raft.SnapshotStore = (*Snapshots)(nil)
 
-// The names in the directory of snapshots: each snapshot is a directory
-// <term>-<index>-<unique> with two files, or three (manifestFile), and has
-// tmpSuffix until it is whole.
+// Each snapshot is a directory named <term>-<index>-<unique> that contains metaFile, stateFile and optionally
+// manifestFile. The directory's name ends in tmpSuffix until the snapshot is complete.
 const (
 	metaFile  = "meta.json"
 	stateFile = "state.bin"
@@ -41,18 +40,18 @@ const (
 
 // SnapshotOptions is the configuration of Snapshots; the zero value is usable.
 type SnapshotOptions struct {
-	// Logger is told what is removed, and what could not be. Default: none.
+	// Logger reports snapshots that were removed or could not be removed. Default: none.
 	Logger *slog.Logger
-	// Segments is where the bodies are to which snapshots refer. It must be fresh.
-	// Without it only the state of such a snapshot can be read (see Open).
+	// Segments stores the bodies that snapshots refer to, and must be newly opened. If it is nil, only the state of
+	// such a snapshot can be read (see Open).
 	Segments *Segments
-	// NoSync gives up durability, for a directory that is never opened again.
+	// NoSync disables fsync. Use it only for a directory that is never opened again.
 	NoSync bool
-	// Key encrypts the state, and must be the Key of Segments. An encrypted snapshot without
-	// a key, or the reverse, is ErrFormat, and another key ErrCorrupt. Default: not encrypted.
+	// Key encrypts the state, and must equal the Key of Segments. A missing or unexpected key is ErrFormat, and a wrong
+	// key is ErrCorrupt. Default: not encrypted.
 	Key *encryption.Key
 
-	files files // tests
+	files files // replaced by tests
 }
 
 func (o SnapshotOptions) withDefaults() SnapshotOptions {
@@ -68,7 +67,7 @@ func (o SnapshotOptions) withDefaults() SnapshotOptions {
 	return o
 }
 
-// snapshotMeta is meta.json. Checksums are xxhash64 in hexadecimal.
+// snapshotMeta is the content of meta.json. Checksums are xxhash64 in hexadecimal.
 type snapshotMeta struct {
 	Format             int                `json:"format"`
 	Version            int                `json:"version"` // raft.SnapshotVersion
@@ -77,16 +76,16 @@ type snapshotMeta struct {
 	Term               uint64             `json:"term"`
 	Configuration      raft.Configuration `json:"configuration"`
 	ConfigurationIndex uint64             `json:"configuration_index"`
-	Size               int64              `json:"size"`                // of state.bin, bytes
-	Checksum           string             `json:"checksum"`            // of state.bin
-	Manifest           string             `json:"manifest,omitempty"`  // checksum of it; empty: there is none
-	Encrypted          []byte             `json:"encrypted,omitempty"` // the plainState, if the snapshot is encrypted
-	MetaChecksum       string             `json:"meta_checksum"`       // of this with an empty MetaChecksum
+	Size               int64              `json:"size"`                // size of state.bin in bytes
+	Checksum           string             `json:"checksum"`            // checksum of state.bin
+	Manifest           string             `json:"manifest,omitempty"`  // checksum of the manifest, if there is one
+	Encrypted          []byte             `json:"encrypted,omitempty"` // encrypted plainState, if the snapshot is encrypted
+	MetaChecksum       string             `json:"meta_checksum"`       // checksum of this struct with this field empty
 }
 
 func (m snapshotMeta) isEncrypted() bool { return len(m.Encrypted) > 0 }
 
-// format is the value that Format must have, given the other fields.
+// format returns the value that Format must have, given the other fields.
 func (m snapshotMeta) format() int {
 	if m.isEncrypted() {
 		return encryptedMetaFormat
@@ -108,16 +107,16 @@ func (m snapshotMeta) encode() ([]byte, error) {
 
 func formatChecksum(sum uint64) string { return fmt.Sprintf("%016x", sum) }
 
-// finishedSnapshot is a durable one.
+// finishedSnapshot is a snapshot that is complete and durable.
 type finishedSnapshot struct {
 	snapshotMeta
 	plain    plainState
-	segments []*bodySegment // held; of those in the manifest
+	segments []*bodySegment // segments in the manifest; the snapshot holds a reference to each
 
 	substitutes substitutes
 }
 
-// raftMeta has the size of the stream that Open gives.
+// raftMeta returns the metadata for Raft. Its Size is that of the stream that Open returns.
 func (f finishedSnapshot) raftMeta() *raft.SnapshotMeta {
 	size := f.plain.size
 	if f.Manifest != "" {
@@ -129,31 +128,29 @@ func (f finishedSnapshot) raftMeta() *raft.SnapshotMeta {
 	}
 }
 
-// older reports whether m is of an earlier state than n.
+// older reports whether m precedes n, by index and then by term.
 func (m snapshotMeta) older(n snapshotMeta) bool {
 	return m.Index < n.Index || m.Index == n.Index && m.Term < n.Term
 }
 
-// Snapshots is the store of raft snapshots. It is safe for concurrent use.
+// Snapshots is the Raft snapshot store. It is safe for concurrent use.
 //
-// Only the newest one is kept. It is never passed over for an older one, if it is
-// damaged or the machine refuses it: raft would then start from a state that the
-// log no longer reaches back to. Once damage was found, List and Open return
+// Only the newest snapshot is kept. There is no fallback to an older one if the newest is damaged or the state machine
+// rejects it, because the log no longer reaches back to the older state. Once damage is found, List and Open return
 // ErrCorrupt until a new snapshot replaces the damaged one.
 type Snapshots struct {
 	dir     string
 	options SnapshotOptions
 
 	mu     sync.Mutex
-	newest *finishedSnapshot // nil: there is none
-	serial uint64            // the last one used in a name
+	newest *finishedSnapshot // nil if there is no snapshot
+	serial uint64            // last serial used in a snapshot's name
 
-	damage atomic.Pointer[error] // of the newest one; written under mu
+	damage atomic.Pointer[error] // damage found in the newest snapshot; written under mu
 }
 
-// OpenSnapshots opens the store in dir, which it creates if it is missing; the
-// parent of dir must exist. It verifies the newest snapshot whole (ErrCorrupt if it
-// is damaged), and then removes older ones and what unfinished ones left.
+// OpenSnapshots opens the store in dir, creating dir if necessary; its parent must exist. It fully verifies the newest
+// snapshot, and returns ErrCorrupt if that is damaged. It then removes older and unfinished snapshots.
 func OpenSnapshots(dir string, o SnapshotOptions) (*Snapshots, error) {
 	s := &Snapshots{dir: dir, options: o.withDefaults()}
 	if err := s.open(); err != nil {
@@ -228,9 +225,9 @@ func (s *Snapshots) openManifest(m snapshotMeta) ([]*bodySegment, error) {
 	return s.options.Segments.adopt(bodies.Segments)
 }
 
-// remove removes a snapshot, finished or not. One that is removed only in part does
-// not look like one, or, if it cannot be renamed, stands behind a newer one that is
-// durable, and so is never read.
+// remove deletes a finished or unfinished snapshot. It first adds tmpSuffix, so that a partly deleted snapshot never
+// looks complete. If the directory cannot be renamed, a sync ensures that the newer snapshot is durable, so the remains
+// are never read.
 func (s *Snapshots) remove(name string) error {
 	path := filepath.Join(s.dir, name)
 	if unfinished := strings.TrimSuffix(path, tmpSuffix) + tmpSuffix; unfinished != path {
@@ -250,8 +247,7 @@ func (s *Snapshots) remove(name string) error {
 	return nil
 }
 
-// pace calls write as Segments.pace does: states share the disk with the log as well,
-// and Stop ends them.
+// pace runs write through Segments.pace, because state writes also share the disk with the log and must end on Stop.
 func (s *Snapshots) pace(write func() error) error {
 	if s.options.Segments == nil {
 		return write()
@@ -268,8 +264,7 @@ type snapshotName struct {
 	tmp                 bool
 }
 
-// snapshotNames lists the snapshots in dir, unfinished ones too. Other names
-// are left alone.
+// snapshotNames lists the snapshots in dir, including unfinished ones. Other files are ignored.
 func snapshotNames(dir string) ([]snapshotName, error) {
 	found, err := os.ReadDir(dir)
 	if err != nil {
@@ -305,7 +300,7 @@ func snapshotID(term, index, serial uint64) string {
 	return fmt.Sprintf("%d-%d-%d", term, index, serial)
 }
 
-// sortedSnapshots are the finished ones, newest first.
+// sortedSnapshots returns the finished snapshots, newest first.
 func sortedSnapshots(names []snapshotName) []snapshotName {
 	finished := slices.DeleteFunc(slices.Clone(names), func(n snapshotName) bool { return n.tmp })
 	slices.SortFunc(finished, newestFirst)
@@ -329,7 +324,7 @@ func compareDown(a, b uint64) int {
 	return 1
 }
 
-// readMeta reads and verifies a meta file, and the size of the state.
+// readMeta reads and verifies a snapshot's meta.json, and checks the size of its state file.
 func readMeta(dir string, name snapshotName) (snapshotMeta, error) {
 	var m snapshotMeta
 	path := filepath.Join(dir, name.text, metaFile)
@@ -347,15 +342,15 @@ func readMeta(dir string, name snapshotName) (snapshotMeta, error) {
 	m.Format = m.format()
 	if sum, err := m.checksum(); err != nil || sum != m.MetaChecksum {
 		if err := CheckFormat(path, format, plainMetaFormat, encryptedMetaFormat); err != nil {
-			return m, err // what another format has besides, and where its checksum is, nobody knows
+			return m, err // an unknown format may have other fields or a different checksum
 		}
 		return m, corrupt(path, 0, "%v", errChecksum)
 	}
 	if format != m.Format {
 		return m, corrupt(path, 0, "format %d in a file of format %d", format, m.Format)
 	}
-	// The checksum is of what was read: a name that is damaged is not missed where
-	// the value is 0, nor the case of a letter anywhere.
+	// The checksum covers only the decoded values, so compare the bytes too. Decoding would hide a damaged key whose
+	// value is 0, or a change of letter case.
 	if written, err := m.encode(); err != nil || !bytes.Equal(written, b) {
 		return m, corrupt(path, 0, "%v", errChecksum)
 	}
@@ -379,7 +374,7 @@ func checkSize(path string, size int64) error {
 	return nil
 }
 
-// verifyState reads a state file whole and compares it with its meta.
+// verifyState reads a whole state file, and checks its size and checksum against m.
 func verifyState(path string, m snapshotMeta) (err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -417,14 +412,12 @@ func (s *Snapshots) List() ([]*raft.SnapshotMeta, error) {
 	return []*raft.SnapshotMeta{s.newest.raftMeta()}, nil
 }
 
-// Open returns a reader of exactly Size bytes, after it verified the state. The
-// reader stays good if the snapshot is removed meanwhile.
+// Open verifies a snapshot's state, and returns a reader of exactly Size bytes. The reader stays valid even if the
+// snapshot is removed.
 //
-// It gives what was written to the snapshot. If bodies of it are in segments, it
-// gives a stream of state and bodies, which another node's sink takes apart
-// again; for a node that restores its own snapshot, the reader then has the
-// method StateReader() io.ReadCloser, which gives what was written, without the
-// bodies.
+// Without segments, the reader returns the bytes that were written to the sink. With segments, it returns a transfer
+// stream of the state and bodies for another node's sink. It then also has the method StateReader() io.ReadCloser,
+// which returns only the state, for a node that restores its own snapshot.
 func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	finished, f, err := s.openState(id)
 	if err != nil {
@@ -448,8 +441,8 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return finished.raftMeta(), newSnapshotReader(s.options.Segments, finished, state), nil
 }
 
-// openState opens the file, and holds the segments, before a newer snapshot can
-// remove them.
+// openState opens the state file and takes references to the segments under mu, so that a newer snapshot cannot remove
+// them first.
 func (s *Snapshots) openState(id string) (finishedSnapshot, *os.File, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -461,7 +454,7 @@ func (s *Snapshots) openState(id string) (finishedSnapshot, *os.File, error) {
 	}
 	f, err := os.Open(s.statePath(id))
 	if errors.Is(asDamage(s.statePath(id), err), ErrCorrupt) {
-		err = corrupt(s.statePath(id), 0, "%v", errors.Unwrap(err)) // not ErrNotExist, which says that it was replaced
+		err = corrupt(s.statePath(id), 0, "%v", errors.Unwrap(err)) // hide ErrNotExist, which means a replaced snapshot
 		s.damage.Store(&err)
 		return finishedSnapshot{}, nil, err
 	}
@@ -471,8 +464,7 @@ func (s *Snapshots) openState(id string) (finishedSnapshot, *os.File, error) {
 	return *s.newest, f, err
 }
 
-// Create begins a snapshot. It becomes visible, and durable, when the sink is
-// closed.
+// Create starts a snapshot, which becomes durable and visible when the sink is closed.
 func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, configuration raft.Configuration,
 	configurationIndex uint64, _ raft.Transport,
 ) (raft.SnapshotSink, error) {
@@ -493,9 +485,8 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 	return k, nil
 }
 
-// publish gives a finished snapshot its name, unless a newer one is there, and
-// removes the one before. It returns the segments that this has held, for the
-// caller to release.
+// publish renames a finished snapshot to its final name, unless a newer one exists, and removes the previous snapshot.
+// It returns the previous snapshot's segments, which the caller must release.
 func (s *Snapshots) publish(finished finishedSnapshot) (freed []*bodySegment, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -520,7 +511,7 @@ func (s *Snapshots) publish(finished finishedSnapshot) (freed []*bodySegment, er
 	if before == nil {
 		return nil, nil
 	}
-	if err := s.remove(before.ID); err != nil { // the next start tries again
+	if err := s.remove(before.ID); err != nil { // the next start retries the removal
 		s.options.Logger.Warn("cannot remove old snapshot", "err", err)
 	}
 	return before.segments, nil

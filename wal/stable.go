@@ -23,11 +23,11 @@ import (
 
 var _ raft.StableStore = (*Stable)(nil)
 
-// lockTimeout is how long OpenStable waits for another process to go.
+// lockTimeout is how long OpenStable waits for another process to release the file lock.
 const lockTimeout = time.Second
 
-// raft's keys: its term, and the two under which it keeps one fact, its last
-// vote; and the key of the record that holds both.
+// The first three keys are Raft's: its current term and the two halves of its last vote. keyVote is the record in which
+// Stable stores both halves together.
 var (
 	keyTerm          = []byte("CurrentTerm")
 	keyVoteTerm      = []byte("LastVoteTerm")
@@ -35,39 +35,34 @@ var (
 	keyVote          = []byte("vote")
 )
 
-// keyFormat is the key of the store's format, and stableFormat the number there that
-// this program writes, and the only one it reads.
+// keyFormat is the key of the store's format number. This release reads and writes only stableFormat.
 var keyFormat = []byte("format")
 
 const stableFormat = 1
 
-// errNotFound is what raft expects for a key that was never set: it compares
-// the text.
+// errNotFound is returned for a key that was never set. Raft compares the error's text, so it must not change.
 var errNotFound = errors.New("not found")
 
-// Stable keeps raft's term and vote. It is safe for concurrent use. Each value
-// has a checksum; after an error of a write it refuses all others.
+// Stable stores Raft's term and vote. It is safe for concurrent use. Each value has a checksum. After a failed write,
+// all later writes are rejected.
 //
-// raft writes a vote as its term, then its candidate. A crash between the two
-// would leave the new term with the old candidate, and that candidate could
-// then be voted for in a term in which it never won the vote. So the term is
-// only staged in memory, and the candidate writes both as one record.
+// Raft writes a vote in two steps: the term, then the candidate. A crash between them would pair the new term with the
+// old candidate, which could then be granted a vote that it never won in that term. Stable therefore stages the term in
+// memory, and writes both as one record when the candidate is set.
 type Stable struct {
 	file   *os.File
-	bolt   *raftboltdb.BoltStore        // only writes, and only to a verified file; it closes file
-	values atomic.Pointer[stableValues] // what is durable; each write replaces the map
+	bolt   *raftboltdb.BoltStore        // used only for writes, after the file is verified; owns file
+	values atomic.Pointer[stableValues] // the durable values; each write replaces the map
 
 	mu     sync.Mutex
-	image  []byte // the file after the last write
-	staged []byte // 8 bytes of LastVoteTerm, until LastVoteCand comes
+	image  []byte // contents of the file after the last write
+	staged []byte // LastVoteTerm (8 bytes), held until LastVoteCand is set
 	failed error
 }
 
-// OpenStable opens or creates the store at path, whose directory must exist,
-// and holds a file lock on it until Close: one process has a data directory.
-// It returns ErrLocked if the lock is not free within a second, ErrFormat for the
-// store of another version, and ErrCorrupt if the file is damaged. Damage to one
-// meta page is repaired instead.
+// OpenStable opens or creates the store at path, whose directory must exist. It holds a file lock until Close, so that
+// only one process uses a data directory. It returns ErrLocked if the lock is not free within a second, ErrFormat for
+// an unsupported format, and ErrCorrupt if the file is damaged. Damage to a single meta page is repaired instead.
 func OpenStable(path string) (*Stable, error) {
 	f, err := lockStableFile(path, true, lockTimeout)
 	if err != nil {
@@ -84,7 +79,7 @@ func OpenStable(path string) (*Stable, error) {
 		})
 	}
 	if err != nil {
-		_ = f.Close() // unless bbolt has
+		_ = f.Close() // bbolt may have closed the file already
 		return nil, fmt.Errorf("open stable store: %w", err)
 	}
 	if s.image, err = readWhole(s.file); err == nil && f.values[string(keyFormat)] == nil { // a new store
@@ -98,8 +93,8 @@ func OpenStable(path string) (*Stable, error) {
 	return s, nil
 }
 
-// LockStable keeps a node from starting on the store at path until Close, and changes nothing:
-// OpenStable writes at each call. It returns ErrLocked if a node runs.
+// LockStable prevents a node from starting on the store at path until the result is closed. Unlike OpenStable, it never
+// writes to the file. It returns ErrLocked if a node is running.
 func LockStable(path string) (io.Closer, error) {
 	f, err := lockStableFile(path, false, lockTimeout)
 	if err != nil {
@@ -114,14 +109,14 @@ type stableFile struct {
 	stableContents
 }
 
-// rollForward commits the write that a damaged meta page has lost, before raft-boltdb opens the file:
-// its first transaction would reuse the pages of that write. Only the damaged page is overwritten,
-// so after a crash the next start finds the same values.
+// rollForward recommits the write that a damaged meta page lost. It must run before raft-boltdb opens the file, whose
+// first transaction would reuse that write's pages. Only the damaged page is overwritten, so after a crash the next
+// start finds the same values.
 func (f stableFile) rollForward() error {
 	if f.lost == nil {
 		return nil
 	}
-	if err := f.Sync(); err != nil { // as in any commit, the data pages are durable first
+	if err := f.Sync(); err != nil { // as in any commit, the data pages must be durable before the meta page
 		return err
 	}
 	if _, err := f.WriteAt(f.lost.encode()); err != nil {
@@ -130,7 +125,7 @@ func (f stableFile) rollForward() error {
 	return f.Sync()
 }
 
-// lockStableFile takes the lock that bbolt would, shared for a reader, and then reads the file.
+// lockStableFile opens the file, takes the same lock as bbolt (shared unless write is set), and verifies the contents.
 func lockStableFile(path string, write bool, timeout time.Duration) (f stableFile, err error) {
 	flag, lock := os.O_RDONLY, unix.LOCK_SH
 	if write {
@@ -170,8 +165,8 @@ func readWhole(f *os.File) ([]byte, error) {
 	return io.ReadAll(io.NewSectionReader(f, 0, math.MaxInt64))
 }
 
-// guarded calls bbolt, which maps the file: a read error is a memory fault. It becomes ErrCorrupt,
-// as does a panic.
+// guarded runs a bbolt call, and converts a panic or memory fault into ErrCorrupt. bbolt memory-maps the file, so a
+// disk read error surfaces as a fault.
 func guarded(path string, call func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
@@ -185,8 +180,8 @@ func guarded(path string, call func() error) (err error) {
 // Close releases the file and its lock.
 func (s *Stable) Close() error { return s.bolt.Close() }
 
-// Set stores value under key, durably; but LastVoteTerm is durable only when
-// LastVoteCand is set.
+// Set durably stores value under key. The exception is LastVoteTerm, which becomes durable only when LastVoteCand is
+// set.
 func (s *Stable) Set(key, value []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -216,7 +211,7 @@ func (s *Stable) setVote(candidate []byte) error {
 	return nil
 }
 
-// put makes value durable. The caller holds mu.
+// put durably stores value under key. The caller holds mu.
 func (s *Stable) put(key, value []byte) error {
 	if s.failed != nil {
 		return s.failed
@@ -243,7 +238,7 @@ func (s *Stable) commit(key, value []byte) error {
 	return err
 }
 
-// restoreImage undoes any damage since the last write, on which bbolt would otherwise build.
+// restoreImage rewrites the file if it has changed since the last write, so that bbolt never builds on damaged pages.
 func (s *Stable) restoreImage() error {
 	if current, err := readWhole(s.file); err == nil && bytes.HasPrefix(current, s.image) {
 		return nil
@@ -254,8 +249,8 @@ func (s *Stable) restoreImage() error {
 	return s.file.Sync()
 }
 
-// Get returns the durable value of key. The error of a key that was never set
-// has the text "not found", which raft looks for.
+// Get returns the durable value of key. For a key that was never set, the error has the text "not found", which Raft
+// checks for.
 func (s *Stable) Get(key []byte) ([]byte, error) {
 	switch {
 	case bytes.Equal(key, keyVoteTerm):
@@ -282,12 +277,12 @@ func (s *Stable) get(key []byte) ([]byte, error) {
 	return bytes.Clone(value), nil
 }
 
-// SetUint64 is Set of a number.
+// SetUint64 is like Set, for an integer value.
 func (s *Stable) SetUint64(key []byte, value uint64) error {
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, value))
 }
 
-// GetUint64 is Get of a number.
+// GetUint64 is like Get, for an integer value.
 func (s *Stable) GetUint64(key []byte) (uint64, error) {
 	value, err := s.Get(key)
 	if err != nil {

@@ -14,9 +14,9 @@ const (
 	boltMagic   = 0xED0CDAED
 	boltVersion = 2
 
-	boltHeaderSize  = 16 // of a page: ID (8), flags (2), count (2), overflow pages (4)
+	boltHeaderSize  = 16 // page header: ID (8), flags (2), count (2), overflow pages (4)
 	boltElementSize = 16 // leaf: flags, offset, key size, value size (4 each); branch: offset, key size (4 each), page (8)
-	boltBucketSize  = 16 // root page (8) and sequence (8); with root page 0, the bucket's only page follows
+	boltBucketSize  = 16 // root page (8), sequence (8); if the root page is 0, an inline page follows
 	boltMetaSize    = 64 // including its checksum (8)
 
 	boltBranch   = 0x01
@@ -24,7 +24,7 @@ const (
 	boltMetaPage = 0x04
 	boltFreelist = 0x10
 
-	boltNoFreelist = math.MaxUint64 // in place of its page: bbolt rebuilds it when it opens the file
+	boltNoFreelist = math.MaxUint64 // freelist page ID that makes bbolt rebuild the freelist on open
 
 	boltFirstDataPage = 2 // after the two meta pages
 )
@@ -106,14 +106,14 @@ func newBoltReader(file []byte, pageSize uint64) *boltReader {
 	return &boltReader{file: file, pageSize: pageSize, used: map[uint64]bool{}}
 }
 
-// boltEntry is an element of a leaf, or of a branch if it has a child.
+// boltEntry is an element of a leaf or branch page. child is set only for a branch.
 type boltEntry struct {
 	key, value []byte
 	bucket     bool
 	child      uint64
 }
 
-// claim notes that a page has a use. A second use is an error, which also ends any cycle.
+// claim marks a page as used. Claiming a page twice is an error, which also stops cycles.
 func (r *boltReader) claim(id uint64) error {
 	if id < boltFirstDataPage || id >= uint64(len(r.file))/r.pageSize || r.used[id] {
 		return fmt.Errorf("page %d does not exist or is used twice", id)
@@ -141,8 +141,8 @@ func (r *boltReader) page(id uint64) ([]byte, error) {
 	return p[:(1+overflow)*r.pageSize], nil
 }
 
-// freelist claims the free pages, so that the next transaction cannot overwrite one that is in use.
-// It is read last: a page that is then unclaimed was cut off from its tree.
+// freelist claims the free pages, which verifies that the next transaction cannot overwrite a page in use. It must be
+// called last, because it reports any page that is still unclaimed as detached from its tree.
 func (r *boltReader) freelist(id uint64) error {
 	p, err := r.page(id)
 	if err != nil {
@@ -163,7 +163,7 @@ func (r *boltReader) freelist(id uint64) error {
 	return nil
 }
 
-// tree returns the leaf elements below a page, in the order of their keys.
+// tree returns the leaf elements of the subtree rooted at page id, in key order.
 func (r *boltReader) tree(id uint64) ([]boltEntry, error) {
 	p, err := r.page(id)
 	if err != nil {
@@ -195,7 +195,7 @@ func (r *boltReader) bucket(e boltEntry) ([]boltEntry, error) {
 	root, inline := native.Uint64(e.value), e.value[boltBucketSize:]
 	if root != 0 && len(inline) == 0 {
 		elements, err := r.tree(root)
-		if err == nil && len(elements) == 0 { // an empty bucket is inline
+		if err == nil && len(elements) == 0 { // bbolt stores an empty bucket inline, never in its own page
 			err = fmt.Errorf("the page of bucket %q is empty", e.key)
 		}
 		return elements, err

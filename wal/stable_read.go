@@ -16,7 +16,7 @@ var stableBucket = []byte("conf")
 // stableValues are the contents of a stable store by key, without their checksums.
 type stableValues map[string][]byte
 
-// facts is what raft keeps; 0 and "" stand for what was never set.
+// facts holds Raft's term and last vote. Values that were never set are zero.
 type facts struct {
 	term, voteTerm uint64
 	candidate      string
@@ -32,11 +32,11 @@ func (v stableValues) facts() (f facts) {
 	return f
 }
 
-// stableContents is what the file of a stable store holds.
+// stableContents is the decoded content of a stable store file.
 type stableContents struct {
 	values    stableValues
-	recovered bool      // from a damaged meta page, which the next start repairs
-	lost      *boltMeta // commits the values, if the intact meta page has older ones
+	recovered bool      // one meta page is damaged; the next start repairs it
+	lost      *boltMeta // meta page to write if the intact one points to older values; otherwise nil
 }
 
 // decodeStable verifies the bytes of a stable store. An empty file is a new store.
@@ -53,7 +53,7 @@ func decodeStable(path string, file []byte) (c stableContents, err error) {
 	}
 	r := newBoltReader(file[:meta.pages*meta.pageSize], meta.pageSize)
 	c.values, err = readStableValues(path, r, meta.root)
-	if errors.Is(err, errNoBucket) && meta.txid <= 1 { // as bbolt initializes a file
+	if errors.Is(err, errNoBucket) && meta.txid <= 1 { // a file that bbolt has just initialized has no bucket
 		c.values, err = stableValues{}, nil
 	}
 	if err == nil && meta.freelist != boltNoFreelist {
@@ -68,16 +68,16 @@ func decodeStable(path string, file []byte) (c stableContents, err error) {
 	if err != nil {
 		return stableContents{}, corrupt(path, r.offset, "%v", err)
 	}
-	if f := c.values.facts(); f.voteTerm > f.term { // raft raises its term before it votes in it
+	if f := c.values.facts(); f.voteTerm > f.term { // Raft stores a term before it votes in that term
 		return stableContents{}, corrupt(path, r.offset, "a vote in term %d, but the term is %d", f.voteTerm, f.term)
 	}
 	return c, nil
 }
 
-// findLostWrite finds the write that a damaged meta page may have committed. bbolt syncs the
-// pages of a transaction before it writes the meta page, so they are in the file, although the
-// intact meta page calls them free. Term and vote only advance, which tells them from older pages.
-// If a crash tore the meta page instead, this finds the write that was in progress.
+// findLostWrite finds the write that a damaged meta page may have committed. bbolt syncs a transaction's pages before
+// it writes the meta page, so they are in the file even though the intact meta page lists them as free. The term and
+// vote only advance, which distinguishes these pages from older ones. If a crash tore the meta page instead, this finds
+// the write that was in progress.
 func (c *stableContents) findLostWrite(path string, file []byte, intact boltMeta) error {
 	pages := uint64(len(file)) / intact.pageSize
 	for id := range pages {
@@ -99,7 +99,7 @@ func (c *stableContents) findLostWrite(path string, file []byte, intact boltMeta
 
 var errNoBucket = errors.New("the bucket of the term and vote is missing")
 
-// readStableValues reads the values below a root page.
+// readStableValues reads and verifies the values in the tree that starts at page root.
 func readStableValues(path string, r *boltReader, root uint64) (stableValues, error) {
 	buckets, err := r.tree(root)
 	if err != nil {
@@ -137,8 +137,9 @@ func readStableValues(path string, r *boltReader, root uint64) (stableValues, er
 	return values, nil
 }
 
-// checkStableFormat comes before the other checksums, which another format may compute differently.
-// A store without a format is new if it is empty, and older than any release if it has only raft's keys.
+// checkStableFormat checks the format number. It runs before the other checksums are verified, because another format
+// may compute them differently. A store without a number is new if it is empty, and predates the first release if it
+// has only Raft's keys.
 func checkStableFormat(path string, stored map[string][]byte) error {
 	if value, ok := stored[string(keyFormat)]; ok {
 		format, err := checkedValue(string(keyFormat), value)
@@ -160,7 +161,7 @@ func checkStableFormat(path string, stored map[string][]byte) error {
 	return nil
 }
 
-// withChecksum returns a value as it is stored.
+// withChecksum returns value prefixed with its checksum, which is the stored form.
 func withChecksum(key string, value []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(nil, valueChecksum(key, value)), value...)
 }
@@ -171,7 +172,7 @@ func checkedValue(key string, stored []byte) ([]byte, error) {
 		return nil, fmt.Errorf("value of %q: %w", key, errChecksum)
 	}
 	switch key {
-	case string(keyFormat), string(keyTerm), string(keyVote): // each starts with a number
+	case string(keyFormat), string(keyTerm), string(keyVote): // these values start with an 8-byte integer
 		if len(stored) < 16 {
 			return nil, fmt.Errorf("value of %q is too short", key)
 		}

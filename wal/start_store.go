@@ -2,12 +2,12 @@ package wal
 
 import "github.com/hashicorp/raft"
 
-// StartStore is StoreLogs for one entry or more, but returns when they are written: readers see
-// them from then on, although a power cut may still take them away. Unless it returns an error,
-// another goroutine syncs them and then calls synced, with nil if they are durable.
+// StartStore is like StoreLogs, but returns as soon as the entries are written, before they are synced. Readers see
+// them immediately, although a power loss could still remove them. Unless it returns an error, a goroutine syncs the
+// entries and then calls synced, with nil if they are durable. entries must not be empty.
 //
-// Until the sync has ended, all that changes or closes the log waits. So no more than one batch
-// is ever torn, which is how OpenLog tells a power cut from damage.
+// Calls that modify or close the log wait until the sync ends. At most one batch can therefore be torn, which is how
+// OpenLog distinguishes a power loss from corruption.
 func (l *Log) StartStore(entries []*raft.Log, synced func(error)) error {
 	l.storing.start(l.sinceOpened())
 	defer l.storing.stop()
@@ -23,7 +23,7 @@ func (l *Log) StartStore(entries []*raft.Log, synced func(error)) error {
 	return nil
 }
 
-// finishStore syncs what StartStore has written, and releases writing, which it inherits.
+// finishStore syncs the entries that StartStore wrote, and unlocks l.writing, which StartStore left locked.
 func (l *Log) finishStore() error {
 	err := l.sync()
 	l.syncing.stop()

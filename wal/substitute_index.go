@@ -6,20 +6,20 @@ import "errors"
 // bodies that are live in that snapshot, and is only in memory.
 type substituteIndex []indexEntry
 
-// indexEntry says where a body is in its segment. An offset of 0 marks a placeholder: a damaged frame
-// without content, for a body that cannot be located.
+// indexEntry locates a body in its segment. An offset of 0 marks a placeholder: an empty, damaged frame that is sent
+// for a body that cannot be located.
 type indexEntry struct {
 	number uint64
 	place
 }
 
-// placeholderSize is the size of a stored frame without content.
+// placeholderSize returns the stored size of a frame with an empty body.
 func (s *bodySegment) placeholderSize() int { return frameHeader + s.cipher.overhead() }
 
-// substitutes are the substitute indexes of a snapshot.
+// substitutes holds a snapshot's substitute indexes, by segment.
 type substitutes map[*bodySegment]substituteIndex
 
-// add gives the segment a substitute index if its own may be unreadable.
+// add builds a substitute index for p's segment if the segment's own index may be unreadable.
 func (all substitutes) add(p span) error {
 	s := p.segment
 	if !s.blocking.Load() || p.count == 0 {
@@ -30,7 +30,7 @@ func (all substitutes) add(p span) error {
 	var err error
 	for number := range p.numbers {
 		var at place
-		if !errors.Is(err, errCannotOpen) || len(index)%pageBodies == 0 { // a missing file costs one open for 64 bodies
+		if !errors.Is(err, errCannotOpen) || len(index)%pageBodies == 0 { // retry a failed open only once per 64 bodies
 			at, err = s.locate(number)
 		}
 		if errors.Is(err, ErrCorrupt) {

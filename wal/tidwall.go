@@ -14,23 +14,20 @@ import (
 )
 
 const (
-	// maxBatchKept is the size of batch, in bytes, whose buffer is kept for
-	// the next one.
+	// maxBatchKept is the largest batch, in bytes, whose buffer is reused for the next batch.
 	maxBatchKept = 4 << 20
 
-	// reopenAfter is the number of segments that are forgotten before tidwall
-	// is opened anew: it keeps a few hundred bytes for each it has ever seen.
+	// reopenAfter is the number of dropped segments after which tidwall is reopened. Until then it keeps a few hundred
+	// bytes for every segment that it has seen.
 	reopenAfter = 1024
 )
 
-// tidwall is the engine on tidwall/wal. It knows the segments by repeating the
-// arithmetic by which tidwall begins a new one, for tidwall tells nobody and
-// does not sync the directory.
+// tidwall implements engine with tidwall/wal. The library neither reports new segments nor syncs the directory, so this
+// type tracks segments by repeating the library's size calculation.
 //
-// Segments are taken off the front by removing their files, without telling
-// tidwall: its own TruncateFront writes the segment that stays anew, which
-// held up StoreLogs for 8 ms. That is safe because nothing below bounds is
-// ever read. The back is truncated while tidwall is closed.
+// The front is truncated by deleting segment files without telling the library, whose TruncateFront rewrites the first
+// remaining segment and blocked StoreLogs for 8 ms. This is safe because nothing below bounds is ever read. The back is
+// truncated while the library is closed.
 type tidwall struct {
 	dir         string
 	segmentSize int
@@ -41,16 +38,16 @@ type tidwall struct {
 	staged    []int // sizes of the records in batch
 	stagedSum int
 
-	segments  []segment // ascending; the last one is written
+	segments  []segment // ascending; the last is the active segment
 	last      uint64
 	bytes     int64
-	ahead     *ahead // of the segment that is written, once it was synced; else of an older one, or nil
-	rolled    bool   // a segment began since the last sync
-	forgotten int    // segments, since tidwall was opened
+	ahead     *ahead // zero-filler of the segment that was active at the last sync, or nil
+	rolled    bool   // a new segment was started since the last sync
+	forgotten int    // number of segments dropped since the library was opened
 }
 
-// openTidwall opens the engine on a directory that has been scanned and
-// repaired: segments are what the scan found, last is the newest index.
+// openTidwall opens the engine on a directory that has been scanned and repaired. segments and last, the newest index,
+// come from that scan.
 func openTidwall(dir string, segments []segment, last uint64, segmentSize int, f files) (engine, error) {
 	t := &tidwall{dir: dir, segmentSize: segmentSize, files: f, segments: segments, last: last}
 	if len(segments) == 0 {
@@ -67,7 +64,7 @@ func openTidwall(dir string, segments []segment, last uint64, segmentSize int, f
 
 func (t *tidwall) open() error {
 	log, err := twal.Open(t.dir, &twal.Options{
-		NoSync:           true, // sync does it
+		NoSync:           true, // tidwall.sync syncs the file instead
 		SegmentSize:      t.segmentSize,
 		SegmentCacheSize: 2,
 		AllowEmpty:       true,
@@ -128,7 +125,7 @@ func (t *tidwall) flush() error {
 	return nil
 }
 
-// frameSize is the size of a record of n bytes with its length before it.
+// frameSize returns the size of an n-byte record including its length prefix.
 func frameSize(n int) int64 {
 	var length [binary.MaxVarintLen64]byte
 	return int64(binary.PutUvarint(length[:], uint64(n)) + n)
@@ -170,7 +167,7 @@ func (t *tidwall) sync() error {
 	return nil
 }
 
-// endAhead leaves of the segment that is written its records.
+// endAhead stops zero-filling, and truncates the active segment to the end of its records.
 func (t *tidwall) endAhead() error {
 	if t.ahead == nil {
 		return nil
@@ -183,7 +180,7 @@ func (t *tidwall) endAhead() error {
 	return nil
 }
 
-// read catches the panic of tidwall over a segment that has fewer records than it had.
+// read returns the record at index. The library panics if a segment has lost records; read returns ErrCorrupt instead.
 func (t *tidwall) read(index uint64) (record []byte, err error) {
 	defer func() {
 		if p := recover(); p != nil || errors.Is(err, twal.ErrCorrupt) {
@@ -216,8 +213,7 @@ func (t *tidwall) forget(limit, target uint64, retain int64) ([]segment, error) 
 	return forgotten, nil
 }
 
-// wholeSegments is the number of segments with no entry above index, but for the
-// one that is written.
+// wholeSegments returns the number of leading segments with no entry above index, excluding the active segment.
 func (t *tidwall) wholeSegments(index uint64) int {
 	return sort.Search(len(t.segments)-1, func(i int) bool { return t.segments[i+1].first-1 > index })
 }
@@ -232,8 +228,8 @@ func (t *tidwall) reopen() error {
 	return nil
 }
 
-// remove deletes the oldest file first, and each for good before the next, so that a
-// crash leaves no hole. It reads no field that changes.
+// remove deletes the files oldest first, and syncs the directory after each, so that a crash leaves no gap. It reads
+// only immutable fields, so it needs no lock.
 func (t *tidwall) remove(forgotten []segment) error {
 	for _, s := range forgotten {
 		if err := t.files.removeAll(filepath.Join(t.dir, s.name)); err != nil {
@@ -247,8 +243,8 @@ func (t *tidwall) remove(forgotten []segment) error {
 	return nil
 }
 
-// truncateBack takes the steps of tidwall's TruncateBack, which syncs the directory after none
-// of them: a power cut could keep the removal of a segment and lose the file that replaces it.
+// truncateBack follows the steps of the library's TruncateBack, but syncs the directory between them. Otherwise a power
+// loss could persist the removal of a segment but lose the file that replaces it.
 func (t *tidwall) truncateBack(last uint64) error {
 	if last == t.last {
 		return nil
@@ -269,7 +265,7 @@ func (t *tidwall) truncateBack(last uint64) error {
 	return t.open()
 }
 
-// endAt replaces s and all later segments by the records of s up to last, and returns their size.
+// endAt replaces s and all later segments with the records of s up to index last, and returns their size in bytes.
 func (t *tidwall) endAt(s segment, last uint64) (int64, error) {
 	path := filepath.Join(t.dir, s.name)
 	data, err := readFile(path, nil)
@@ -304,6 +300,6 @@ func (t *tidwall) close() error {
 
 func (t *tidwall) rest() {
 	if t.ahead != nil {
-		_ = t.ahead.wait() // of a log that has failed already
+		_ = t.ahead.wait() // the log has already failed, so this error adds nothing
 	}
 }

@@ -6,25 +6,22 @@ import (
 	"slices"
 )
 
-// DeleteRange removes the entries from min to max, both included; indexes that
-// are not there are ignored.
+// DeleteRange removes the entries in [from, to], ignoring indexes that are not in the log.
 //
-// At the front it moves FirstIndex at once, and removes files only as whole
-// segments, only beyond RetainBytes, and not what is Needed; after a restart the
-// entries that are still on disk are there again. At the back it is exact and durable on return.
-// A range that covers the whole log empties it, and the next entry may have any
-// index. A range in the middle is refused.
+// At the front, FirstIndex advances immediately, but only whole segments beyond RetainBytes that are not Needed are
+// deleted. Entries that remain on disk reappear after a restart. At the back, the deletion is exact, and durable on
+// return. A range that covers the whole log empties it, and the next entry may have any index. A range in the middle is
+// rejected.
 //
-// raft calls it at the front beside a running StoreLogs.
+// Raft may delete at the front concurrently with StoreLogs.
 func (l *Log) DeleteRange(from, to uint64) error {
 	return l.takeOff(func(n Needed) ([]segment, error) { return l.deleteRange(from, to, n) })
 }
 
-// Trim removes the files of what DeleteRange has taken off the front, as far as it
-// is not needed any more: Needed is asked again.
+// Trim calls LogOptions.Needed again, and deletes the retained segments that are no longer needed.
 func (l *Log) Trim() error { return l.takeOff(l.trim) }
 
-// takeOff calls forget, and removes the files of the segments that it returns.
+// takeOff runs forget under the truncating lock, and deletes the files of the segments that it returns.
 func (l *Log) takeOff(forget func(Needed) ([]segment, error)) error {
 	l.truncating.Lock()
 	l.deleting.start(l.sinceOpened())
@@ -52,14 +49,14 @@ func (l *Log) trim(needed Needed) ([]segment, error) {
 	return l.deleteFront(l.first-1, needed)
 }
 
-// deleteRange does all but remove the files that it returns.
+// deleteRange implements DeleteRange, but returns the dropped segments instead of deleting their files.
 func (l *Log) deleteRange(from, to uint64, needed Needed) ([]segment, error) {
 	l.writing.Lock()
 	defer l.writing.Unlock()
 	if l.failed != nil {
 		return nil, l.failed
 	}
-	first, last := l.first, l.last // only changed under writing
+	first, last := l.first, l.last // safe without l.reading, since writers also hold l.writing
 	switch {
 	case last == 0 || from > to || to < first || from > last:
 		return nil, nil
@@ -73,8 +70,8 @@ func (l *Log) deleteRange(from, to uint64, needed Needed) ([]segment, error) {
 	return nil, fmt.Errorf("delete entries %d to %d from the middle of %d to %d", from, to, first, last)
 }
 
-// deleteFront hides the entries up to target and forgets the segments that
-// need not be retained. The caller holds writing.
+// deleteFront advances FirstIndex past target, and returns the segments that need not be retained, which the engine has
+// dropped. The caller holds writing.
 func (l *Log) deleteFront(target uint64, needed Needed) ([]segment, error) {
 	l.reading.Lock()
 	l.first = target + 1
@@ -96,19 +93,18 @@ func (l *Log) deleteFront(target uint64, needed Needed) ([]segment, error) {
 	return slices.Concat(unwanted, excess), nil
 }
 
-// before is the index before one, 0 for 0.
+// before returns index-1, or 0 if index is 0.
 func before(index uint64) uint64 { return max(index, 1) - 1 }
 
-// remove deletes the files of forgotten segments, without holding up a
-// StoreLogs. Such a StoreLogs may reset the log and so replace the directory,
-// but only by one that begins after the newest entry, so that no file of a
-// forgotten name is in it.
+// remove deletes the files of dropped segments without blocking StoreLogs. A concurrent StoreLogs may reset the log and
+// replace the directory. That is safe, because the new log starts after the newest entry and so reuses none of these
+// file names.
 func (l *Log) remove(forgotten []segment) error {
 	l.writing.Lock()
 	e := l.engine
 	l.writing.Unlock()
 	for i := range forgotten {
-		l.deleting.start(l.sinceOpened()) // each has its own fsync, and a slow disk does not hang
+		l.deleting.start(l.sinceOpened()) // time each file separately, so that a slow disk does not look hung
 		if err := e.remove(forgotten[i : i+1]); err != nil {
 			l.writing.Lock()
 			defer l.writing.Unlock()
@@ -118,8 +114,7 @@ func (l *Log) remove(forgotten []segment) error {
 	return nil
 }
 
-// deleteBack removes the entries after last. Readers lose them first. The
-// caller holds writing.
+// deleteBack removes the entries after last, hiding them from readers first. The caller holds writing.
 func (l *Log) deleteBack(last uint64) error {
 	l.reading.Lock()
 	l.ring.truncate(last)
@@ -146,7 +141,7 @@ func (l *Log) reset(next uint64) error {
 	return nil
 }
 
-// replace puts an empty log in the place of this one, and opens it.
+// replace closes the engine, swaps in an empty log that starts at index next, and opens a new engine.
 func (l *Log) replace(next uint64) error {
 	if err := l.engine.close(); err != nil {
 		return err
@@ -163,8 +158,8 @@ func (l *Log) replace(next uint64) error {
 	return nil
 }
 
-// replaceDir builds an empty log aside and moves it into place. finishReset
-// explains every state that a crash can leave.
+// replaceDir builds an empty log in a sibling directory and renames it into place. finishReset recovers from a crash at
+// any step.
 func replaceDir(f files, dir string, seed segment, format int) error {
 	parent, replacement, old := filepath.Dir(dir), dir+newSuffix, dir+oldSuffix
 	if err := buildEmpty(f, replacement, seed, format); err != nil {
@@ -204,7 +199,7 @@ func emptyInPlace(f files, dir string, seed segment) error {
 	return layout.carryOut(f)
 }
 
-// buildEmpty makes a durable log directory with one empty segment.
+// buildEmpty creates a durable log directory with one empty segment.
 func buildEmpty(f files, dir string, seed segment, format int) error {
 	if err := f.mkdir(dir); err != nil {
 		return err
@@ -212,7 +207,7 @@ func buildEmpty(f files, dir string, seed segment, format int) error {
 	if err := createEmpty(f, filepath.Join(dir, seed.name)); err != nil {
 		return err
 	}
-	if err := markFormat(f, dir, format); err != nil { // which makes the segment's name durable as well
+	if err := markFormat(f, dir, format); err != nil { // also syncs dir, which makes the segment's name durable
 		return err
 	}
 	return f.syncDir(filepath.Dir(dir))

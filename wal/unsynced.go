@@ -1,7 +1,7 @@
 package wal
 
-// unsyncedFiles is for data that end with their process: what is written is not waited for.
-// Truncating and settling, which repair an earlier life's data, sync as always.
+// unsyncedFiles skips fsyncs, for data that does not outlive its process. truncate and settle still sync, because they
+// repair data from an earlier process.
 type unsyncedFiles struct{ files }
 
 func (u unsyncedFiles) create(path string) (file, error) {
@@ -18,8 +18,8 @@ type unsyncedFile struct{ file }
 
 func (unsyncedFile) Sync() error { return nil }
 
-// unsyncedEngine neither syncs records nor keeps zeros ahead of them. tidwall still syncs a
-// segment when it closes one, which has no switch.
+// unsyncedEngine neither syncs nor zero-fills the log. tidwall still syncs a segment when it closes one, which cannot
+// be disabled.
 type unsyncedEngine struct{ engine }
 
 func openUnsynced(dir string, segments []segment, last uint64, segmentSize int, f files) (engine, error) {

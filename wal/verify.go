@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// The names of what this room keeps in a data directory.
+// Names of this package's files and directories within a data directory.
 const (
 	LogDir      = "wal"
 	StableFile  = "stable.db"
@@ -23,44 +23,42 @@ const (
 	SegmentDir  = "segments"
 )
 
-// Report is what Verify found.
+// Report is the result of Verify.
 type Report struct {
 	Log       LogReport
 	Stable    StableReport
 	Snapshots []SnapshotReport // newest first
 	Segments  SegmentReport
-	// Problems name a file and what is wrong. All but the damage of single bodies
-	// are in the way of a start.
+	// Problems lists each damaged file and what is wrong with it. Every problem prevents startup, except damage to
+	// individual bodies.
 	Problems []string
-	// Notes are remarkable and harmless, such as a torn tail, which the next
-	// start repairs.
+	// Notes lists harmless observations, such as a torn tail that the next start repairs.
 	Notes []string
-	// ChecksumsOnly says that the data is encrypted and no key was given, so that
-	// nothing was decrypted or decoded.
+	// ChecksumsOnly is set if the data is encrypted and no key was given, so nothing was decrypted or decoded.
 	ChecksumsOnly bool
 
-	ofBodies []string // those of Problems that are about single bodies
+	ofBodies []string // the Problems that concern individual bodies
 }
 
-// OK reports whether all is intact, so that a node would start on it.
+// OK reports whether Verify found no problems.
 func (r *Report) OK() bool { return len(r.Problems) == 0 }
 
-// Obstacles are the problems that are in the way of a start.
+// Obstacles returns the problems that prevent a node from starting.
 func (r *Report) Obstacles() []string {
 	return slices.DeleteFunc(slices.Clone(r.Problems), func(p string) bool { return slices.Contains(r.ofBodies, p) })
 }
 
-// LogReport counts the raft log. First and Last are 0 if it is empty.
+// LogReport summarizes the Raft log. First and Last are 0 if the log is empty.
 type LogReport struct {
 	Segments    int
 	Entries     uint64
-	Bytes       int64 // of intact records
+	Bytes       int64 // total size of the intact records
 	First, Last uint64
 	LastTerm    uint64
 }
 
-// StableReport is raft's term and its last vote, 0 and "" if there is none.
-// Locked: a running node has the file, and nothing else is known.
+// StableReport holds Raft's term and last vote, which are zero if unset. If Locked is set, a running node holds the
+// file and the other fields are unknown.
 type StableReport struct {
 	Locked   bool
 	Term     uint64
@@ -68,45 +66,44 @@ type StableReport struct {
 	VotedFor string // the candidate as raft encodes it
 }
 
-// SnapshotReport is one snapshot that was read whole.
+// SnapshotReport describes a snapshot that was fully read and verified.
 type SnapshotReport struct {
 	ID          string
 	Index, Term uint64
-	Size        int64 // bytes
+	Size        int64 // size of state.bin in bytes
 }
 
-// Members reads raft's configuration in this snapshot of a data directory.
+// Members reads the Raft configuration that this snapshot stores in dataDir.
 func (s SnapshotReport) Members(dataDir string) (raft.Configuration, error) {
 	m, err := readMeta(filepath.Join(dataDir, SnapshotDir), snapshotName{text: s.ID, index: s.Index, term: s.Term})
 	return m.Configuration, err
 }
 
-// SegmentReport counts the segments of the newest snapshot.
+// SegmentReport holds totals for the segments of the newest snapshot.
 type SegmentReport struct {
 	Segments int
-	Bodies   uint64 // dead ones that are still there included
-	Damaged  uint64 // bodies that are not as they were written
+	Bodies   uint64 // includes dead bodies that are still on disk
+	Damaged  uint64 // number of corrupt bodies
 	Missing  uint64 // bodies that the state refers to and no segment has
-	Bytes    int64  // of the files
+	Bytes    int64  // total file size
 }
 
 // DecodeState reads the state of a snapshot and returns the numbers of the bodies
 // that it refers to, as ranges (first, count) in ascending order.
 type DecodeState func(state io.Reader) (live iter.Seq2[uint64, uint64], err error)
 
-// VerifyOptions are what Verify cannot learn from the files of this room.
+// VerifyOptions supplies the information that Verify cannot get from this package's files.
 type VerifyOptions struct {
 	Decode  DecodeState
-	Joining bool // as in Extent
+	Joining bool // see Extent.Joining
 	// Key decrypts an encrypted directory. Without it, only checksums are verified.
 	Key *encryption.Key
 }
 
-// Verify reads all that this room keeps in a data directory and changes
-// nothing, so it may run beside a node, or beside its files after an accident.
-// The state of the newest snapshot is given to o.Decode, if that is not nil; each
-// body that it refers to must be there. The error is for what could not be read,
-// and ErrNoData; what is wrong with the data is in the report.
+// Verify checks all of this package's files in a data directory. It changes nothing, so it can run while a node is
+// running, or after a failure. If o.Decode is set, it decodes the newest snapshot's state, and every body that the
+// state refers to must exist. Damage is listed in the report. The error is only for files that could not be read, and
+// for ErrNoData.
 func Verify(dataDir string, o VerifyOptions) (Report, error) {
 	var r Report
 	if err := CheckDataDir(dataDir); err != nil {
@@ -142,8 +139,8 @@ func Verify(dataDir string, o VerifyOptions) (Report, error) {
 	return r, r.compare(o.Joining)
 }
 
-// CheckDataDir returns ErrNoData if a directory has nothing that this room has made, and
-// an error of os.Stat if there is none.
+// CheckDataDir returns ErrNoData if dataDir contains none of this package's files, or the error from os.Stat if it does
+// not exist.
 func CheckDataDir(dataDir string) error {
 	if _, err := os.Stat(dataDir); err != nil {
 		return err
@@ -156,7 +153,7 @@ func CheckDataDir(dataDir string) error {
 	return fmt.Errorf("%s: %w", dataDir, ErrNoData)
 }
 
-// problem takes err into the report if it is about damage, else returns it.
+// problem adds err to the report if it is ErrCorrupt, and returns any other error.
 func (r *Report) problem(err error) error {
 	if !errors.Is(err, ErrCorrupt) {
 		return err
@@ -165,7 +162,7 @@ func (r *Report) problem(err error) error {
 	return nil
 }
 
-// allowNoKey takes err into the report if it is about a missing key, else returns it.
+// allowNoKey sets ChecksumsOnly if err reports a missing key, and returns any other error.
 func (r *Report) allowNoKey(err error) error {
 	if !errors.Is(err, errNoKey) {
 		return err
@@ -218,8 +215,8 @@ func (r *Report) verifyLog(dir string, key *encryption.Key) error {
 	return r.problem(err)
 }
 
-// noteFullTail tells of a log that seems to have lost newer files. A start cannot refuse
-// it: a crash between two files, or a truncation there, leaves the same.
+// noteFullTail adds a note if the last log file is full, which suggests that newer files were deleted. Startup cannot
+// reject such a log, because a crash or truncation at a file boundary looks the same.
 func (r *Report) noteFullTail(l layout, next uint64) {
 	n := len(l.segments)
 	if n == 0 || l.segments[n-1].size < DefaultSegmentSize || exists(filepath.Join(l.dir, segmentName(next))) {
@@ -235,7 +232,7 @@ func (r *Report) verifyStable(path string) error {
 		r.note("%s: there is no stable store", path)
 		return nil
 	}
-	if info, err := os.Stat(path); err == nil && info.Size() == 0 { // a start takes it for a new one
+	if info, err := os.Stat(path); err == nil && info.Size() == 0 { // startup treats an empty file as a new store
 		r.note("%s: the stable store is empty", path)
 		return nil
 	}
@@ -256,7 +253,7 @@ func (r *Report) verifyStable(path string) error {
 	return stable.Close()
 }
 
-// verifySnapshots returns the segments of the newest snapshot.
+// verifySnapshots verifies every finished snapshot, and returns the segments of the newest.
 func (r *Report) verifySnapshots(dir string, key *encryption.Key) (newest []segmentFacts, err error) {
 	if !exists(dir) {
 		r.note("%s: there are no snapshots", dir)
@@ -278,8 +275,8 @@ func (r *Report) verifySnapshots(dir string, key *encryption.Key) (newest []segm
 				newest = segments
 			}
 			r.Snapshots = append(r.Snapshots, SnapshotReport{ID: m.ID, Index: m.Index, Term: m.Term, Size: m.Size})
-		case !exists(filepath.Join(dir, name.text)): // a newer one took its place meanwhile
-		case i > 0 && errors.Is(err, ErrCorrupt): // nobody reads it
+		case !exists(filepath.Join(dir, name.text)): // a newer snapshot replaced it during the check
+		case i > 0 && errors.Is(err, ErrCorrupt): // startup never reads an older snapshot
 			r.note("%v", err)
 		default:
 			if err := r.problem(err); err != nil {
@@ -302,8 +299,8 @@ func verifySnapshot(dir string, name snapshotName) (snapshotMeta, []segmentFacts
 	return m, bodies.Segments, err
 }
 
-// compare does what a start does with what the parts say of each other. The term of
-// a node that runs is unknown, and was compared when it started.
+// compare runs the startup consistency check across the log, snapshot and stable store. The term of a running node
+// cannot be read, but was checked when that node started.
 func (r *Report) compare(joining bool) error {
 	if !r.OK() {
 		return nil
@@ -318,16 +315,15 @@ func (r *Report) compare(joining bool) error {
 	return r.problem(e.Check())
 }
 
-// Scan calls visit for each entry from from to to, both included, of the log in
-// dir (the directory given to OpenLog); to 0 stands for the end. It changes
-// nothing, so it may run beside a node; entries that come or go meanwhile may or
-// may not be seen. A torn tail ends it, damage is ErrCorrupt. The entry is valid
-// during the call; an error of visit ends the scan and is returned, wrapped.
+// Scan calls visit for each entry in [from, to] of the log in dir, the directory given to OpenLog. If to is 0, it scans
+// to the end. It changes nothing, so it can run while a node is running, but may miss entries that are added or removed
+// meanwhile. A torn tail ends the scan, and other damage is ErrCorrupt. The entry is valid only during the call. An
+// error from visit ends the scan and is returned wrapped.
 func Scan(dir string, from, to uint64, visit func(*raft.Log) error) error {
 	return ScanWithKey(dir, nil, from, to, visit)
 }
 
-// ScanWithKey is Scan for a log that is encrypted with key, unless that is nil.
+// ScanWithKey is like Scan, but decrypts with key. A nil key means no encryption.
 func ScanWithKey(dir string, key *encryption.Key, from, to uint64, visit func(*raft.Log) error) error {
 	layout, err := readLayout(dir)
 	if err != nil {
@@ -353,7 +349,7 @@ func ScanWithKey(dir string, key *encryption.Key, from, to uint64, visit func(*r
 	return nil
 }
 
-// narrow leaves out segments with no entry from from to to.
+// narrow drops the segments that have no entry in [from, to] from the layout.
 func (l *layout) narrow(from, to uint64) {
 	for len(l.segments) > 1 && l.segments[1].first <= from {
 		l.segments = l.segments[1:]
@@ -363,8 +359,7 @@ func (l *layout) narrow(from, to uint64) {
 	}
 }
 
-// scanRunning is scan for a log that a node may be writing: the oldest segments
-// may be gone by now.
+// scanRunning scans a log that a node may be writing, and skips leading segments that have since been deleted.
 func scanRunning(l layout, visit func(*raft.Log) error) (scanned, error) {
 	for len(l.segments) > 0 && !exists(filepath.Join(l.dir, l.segments[0].name)) {
 		l.segments = l.segments[1:]

@@ -9,11 +9,10 @@ import (
 	"path/filepath"
 )
 
-// maxDamagedBodies is how many damaged bodies of a segment are told one by one.
+// maxDamagedBodies is the number of damaged bodies per segment that are reported individually.
 const maxDamagedBodies = 10
 
-// verifySegments reads the segments of a snapshot, every body of them, and looks
-// for the live ones.
+// verifySegments verifies every body in a snapshot's segments, and checks that all live bodies are present.
 func (r *Report) verifySegments(dir, snapshot string, facts []segmentFacts, live iter.Seq2[uint64, uint64], cipher bodyCipher) error {
 	named := map[uint64]bool{}
 	wanted := newWantedBodies(live)
@@ -74,7 +73,7 @@ func (r *Report) verifySegment(dir string, f segmentFacts, wanted *wantedBodies,
 	return err
 }
 
-// verifySegmentFile is bodySegment.verify for the file as it is now, without shared descriptors or caches.
+// verifySegmentFile runs bodySegment.verify on a newly opened file, bypassing shared descriptors and caches.
 func verifySegmentFile(dir string, f segmentFacts, cipher bodyCipher, found func(uint64, int) error, damaged func(uint64, error)) error {
 	s, err := openSegment(dir, f)
 	if err != nil {
@@ -84,11 +83,10 @@ func verifySegmentFile(dir string, f segmentFacts, cipher bodyCipher, found func
 	return errors.Join(s.verify(found, damaged), s.files.close())
 }
 
-// noBodies are those of a state that refers to none.
+// noBodies is the empty sequence of live body ranges.
 func noBodies(func(first, count uint64) bool) {}
 
-// decode reads the state of a snapshot with o.Decode; an error of it is
-// a problem.
+// decode returns the live bodies of a snapshot, as decoded by o.Decode. A decoding error is added to r.Problems.
 func (r *Report) decode(path, id string, o VerifyOptions) iter.Seq2[uint64, uint64] {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -107,15 +105,15 @@ func (r *Report) decode(path, id string, o VerifyOptions) iter.Seq2[uint64, uint
 	return live
 }
 
-// wantedBodies goes through the numbers that a state refers to, beside those that
-// are there; both ascend.
+// wantedBodies finds missing bodies by comparing two ascending sequences: the numbers that a state refers to, and the
+// numbers found in segments.
 type wantedBodies struct {
 	next    func() (first, count uint64, ok bool)
 	stop    func()
-	first   uint64 // of the range at hand
-	count   uint64 // 0: there is none left
+	first   uint64 // next wanted number in the current range
+	count   uint64 // numbers left in the current range; 0 once all ranges are consumed
 	missing uint64
-	example uint64 // one that is missing
+	example uint64 // number of one missing body, for the report
 }
 
 func newWantedBodies(live iter.Seq2[uint64, uint64]) *wantedBodies {
@@ -127,7 +125,7 @@ func newWantedBodies(live iter.Seq2[uint64, uint64]) *wantedBodies {
 
 func (w *wantedBodies) advance() { w.first, w.count, _ = w.next() }
 
-// found says that a body is there, and none between it and the one before.
+// found records that the body with this number exists, and counts any skipped wanted numbers as missing.
 func (w *wantedBodies) found(number uint64) {
 	for w.count > 0 && w.first+w.count <= number {
 		w.miss(w.count)
@@ -143,7 +141,7 @@ func (w *wantedBodies) found(number uint64) {
 	}
 }
 
-// end says that there are no more bodies.
+// end counts all remaining wanted numbers as missing.
 func (w *wantedBodies) end() {
 	for w.count > 0 {
 		w.miss(w.count)

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	maxBatch    = 10 // the limit of SQS
+	maxBatch    = 10 // SQS limit on entries per batch
 	batchLinger = 10 * time.Millisecond
 )
 
@@ -25,9 +25,10 @@ var errNoResult = errors.New("the response has no result for this batch entry")
 // batcher combines the requests of concurrent deliveries into batch calls.
 type batcher struct {
 	ctx context.Context
-	// send makes one call. The ID of an entry is its index.
+	// send makes one batch call. Results are keyed by entry ID, which is the entry's index in decimal.
 	send func(context.Context, []*entry) (results map[string]error, err error)
-	// senders is the number of deliveries. A batch that all of them have joined does not linger.
+	// senders is the number of active deliveries. Once all of them have joined a batch, it is sent without waiting for
+	// batchLinger.
 	senders *atomic.Int64
 
 	mu   sync.Mutex

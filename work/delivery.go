@@ -24,21 +24,23 @@ type delivery struct {
 	policy queuePolicy
 	log    *slog.Logger
 
-	// Both times are taken before a request is sent, so they are never later than the server's.
+	// receivedAt and deadline are based on the time before a request is sent, so they are never later than the
+	// corresponding times on the server.
 	receivedAt time.Time
 	// deadline is shortly before the visibility timeout expires. No request is sent after it, because
 	// a standard queue would accept the old receipt handle and change another consumer's message.
 	deadline time.Time
 }
 
-// result is the end of a call of the handler.
+// result is the outcome of one handler call.
 type result struct {
 	message   *Message // nil if the handler has not returned
 	duplicate bool
 	err       error
 }
 
-// start processes messages whose receive was sent at the given time. Each of them has a slot.
+// start starts a delivery for each message, which must already hold a concurrency slot. sent is when the receive
+// request was sent.
 func (r *run) start(messages []types.Message, policy queuePolicy, sent time.Time) {
 	n := int64(len(messages))
 	r.add(&r.stats.Received, n)
@@ -68,8 +70,8 @@ func (w *Worker) finish() {
 	w.releaseSlots(1)
 }
 
-// process calls the handler and reports its result. If it gives up on a handler, it returns a
-// channel that tells when that has returned.
+// process calls the handler and reports its result to the queue. If it abandons a handler that is still running, it
+// returns a channel that receives when the handler returns.
 func (d *delivery) process() (running <-chan result) {
 	switch {
 	case d.expired():
@@ -82,7 +84,7 @@ func (d *delivery) process() (running <-chan result) {
 	ctx, cancel := context.WithCancelCause(d.handlers)
 	defer cancel(nil)
 	stopHeartbeats := d.startHeartbeats(cancel)
-	if d.policy.isLastAttempt(receiveCount(d.raw)) { // the handler may give up on the message for that reason
+	if d.policy.isLastAttempt(receiveCount(d.raw)) { // recheck, because a handler may act on LastAttempt
 		d.policy = d.policies.get(ctx, d.Worker, lastAttemptAge)
 	}
 	if d.options.Timeout > 0 {

@@ -16,10 +16,10 @@ var (
 	ErrUnfinished = errors.New("the worker stopped before all messages in progress were finished")
 )
 
-// RetryAfter returns an error that has the message retried after d instead of the usual backoff.
+// RetryAfter returns an error that makes the worker retry the message after d instead of the usual backoff.
 //
-// Here and in [Defer] and [Throttled], d is rounded up to whole seconds and ends at most 12 hours
-// after the receive. The cause may be nil, and the result may be wrapped.
+// Here and in [Defer] and [Throttled], d is rounded up to whole seconds and ends at most 12 hours after the receive.
+// The cause may be nil, and the result may be wrapped.
 func RetryAfter(d time.Duration, cause error) error {
 	return &classError{classRetryAfter, clampDelay(d), cause}
 }
@@ -51,7 +51,7 @@ const (
 	classPermanent
 )
 
-// classError is an error with its class.
+// classError is a handler error whose class determines what happens to the message.
 type classError struct {
 	class class
 	delay time.Duration
@@ -84,7 +84,7 @@ func (e *classError) Error() string {
 
 func (e *classError) Unwrap() error { return e.cause }
 
-// clampDelay returns the nearest visibility timeout that is not shorter than d, if there is one.
+// clampDelay rounds d up to whole seconds, and limits it to the valid range of a visibility timeout.
 func clampDelay(d time.Duration) time.Duration {
 	return (min(max(d, 0), maxVisibility) + time.Second - 1).Truncate(time.Second)
 }

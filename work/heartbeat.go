@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	minVisibility = 3 * time.Second // a third of it is the shortest long poll
+	minVisibility = 3 * time.Second // a long poll waits at most a third of the timeout, and at least 1 s
 	maxVisibility = 12 * time.Hour  // the limit of SQS, counted from the receive
 )
 
@@ -21,26 +21,27 @@ var (
 
 func (w *Worker) visibility() time.Duration { return clampDelay(w.options.VisibilityTimeout) }
 
-// hiddenFor records that a request, sent at that time, has set the visibility timeout.
+// hiddenFor updates the deadline after a request, sent at time sent, has set the visibility timeout.
 func (d *delivery) hiddenFor(sent time.Time, timeout time.Duration) {
 	margin := min(d.visibility()/6, 5*time.Second)
 	d.deadline = sent.Add(timeout - margin)
 }
 
-// expired also asks the wall clock, because the monotonic clock stops while a machine is suspended.
+// expired reports whether the deadline has passed. It also checks the wall clock, because the monotonic clock stops
+// while a machine is suspended.
 func (d *delivery) expired() bool {
 	now := time.Now()
 	return !now.Before(d.deadline) || !now.Round(0).Before(d.deadline)
 }
 
-// capped shortens a visibility timeout to what the 12-hour limit leaves.
+// capped shortens a visibility timeout so that it ends within 12 hours of the receive, as SQS requires.
 func (d *delivery) capped(timeout time.Duration) time.Duration {
 	left := maxVisibility - time.Since(d.receivedAt) - time.Second
 	return max(0, min(timeout, left.Truncate(time.Second)))
 }
 
-// startHeartbeats keeps the message hidden, and cancels the handler if that fails. The function that
-// it returns waits for a heartbeat in flight, and returns why the message was lost, if it was.
+// startHeartbeats keeps extending the visibility timeout, and cancels the handler if that fails. stop waits for any
+// heartbeat in flight, and returns an error if the message may have become visible.
 func (d *delivery) startHeartbeats(cancelHandler context.CancelCauseFunc) (stop func() error) {
 	ctx, cancel := context.WithCancel(d.requests)
 	done := make(chan error, 1)

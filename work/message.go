@@ -66,10 +66,10 @@ func receiveCount(raw *types.Message) int {
 	return max(n, 1)
 }
 
-// plainID matches the IDs that SNS gives, and nothing that is special in a file name or an argument.
+// plainID matches the message IDs that SNS generates, and no character that is special in a file name or argument.
 var plainID = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z_.-]{0,127}$`)
 
-// safeID replaces any other ID by its SHA-256, so that duplicates still have the same key.
+// safeID returns id if it matches plainID, and otherwise its SHA-256, so that duplicates still have the same key.
 func safeID(id string) string {
 	if plainID.MatchString(id) {
 		return id

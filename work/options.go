@@ -24,9 +24,9 @@ type Client interface {
 
 // Handler processes one message. It is called concurrently.
 //
-// Its context is canceled with the cause [ErrStopping], [ErrVisibilityLost] or, after
-// [Options.Timeout], [context.DeadlineExceeded]. If the handler does not return then, the worker
-// gives the message up, but the call counts against [Options.Concurrency] until it returns.
+// Its context is canceled with the cause [ErrStopping], [ErrVisibilityLost] or, after [Options.Timeout],
+// [context.DeadlineExceeded]. If the handler does not return then, the worker abandons the message, but the call counts
+// against [Options.Concurrency] until it returns.
 type Handler func(ctx context.Context, m *Message) error
 
 // Inbox knows which messages have been processed. The worker only reads it: the handler must store
@@ -67,7 +67,7 @@ type Options struct {
 	// queue is paused and has visible messages.
 	UntilEmpty bool
 
-	// Inbox, if set, is asked before the handler is called. A message that it has seen is deleted.
+	// Inbox, if set, is checked before the handler is called. A message that it has seen is deleted.
 	Inbox Inbox
 	// Key, if set, computes [Message.Key], for example from an order number in the body. If it
 	// returns "", the message keeps its default key.

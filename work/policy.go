@@ -15,11 +15,12 @@ import (
 const (
 	policyRefresh = 5 * time.Minute
 	policyRetry   = 5 * time.Second
-	// lastAttemptAge is the age of the oldest policy by which a handler is told of a last attempt.
+	// lastAttemptAge is the maximum age of the cached policy that may set Message.LastAttempt.
 	lastAttemptAge = time.Second
 )
 
-// queuePolicy is what a queue does with messages that keep failing, and whether it delivers any.
+// queuePolicy holds a queue's settings for messages that keep failing, and whether it is paused or has visible
+// messages.
 type queuePolicy struct {
 	deadLetterARN   string
 	maxReceiveCount int // 0 without a dead-letter queue
@@ -32,17 +33,17 @@ func (p queuePolicy) isLastAttempt(receives int) bool {
 	return p.maxReceiveCount > 0 && receives >= p.maxReceiveCount || p.parkAfter > 0 && receives >= p.parkAfter
 }
 
-// policyCache has the last policy that could be read. It may be stale, so a step that cannot be
-// undone must not depend on get.
+// policyCache holds the last queuePolicy that was read successfully. It may be stale, so irreversible steps must use
+// refresh rather than get.
 type policyCache struct {
 	mu      sync.Mutex
 	policy  queuePolicy
-	readAt  time.Time // of the last read, even if that failed
+	readAt  time.Time // time of the last read, even if it failed
 	expires time.Time
 	failing bool
 }
 
-// get returns the policy as of at most maxAge ago. If that cannot be read, it returns the last one that could.
+// get returns the policy, refreshing it if it is older than maxAge. If that fails, it returns the last known policy.
 func (c *policyCache) get(ctx context.Context, w *Worker, maxAge time.Duration) queuePolicy {
 	c.mu.Lock()
 	policy, valid := c.policy, time.Now().Before(c.expires) && time.Since(c.readAt) < maxAge
@@ -53,7 +54,7 @@ func (c *policyCache) get(ctx context.Context, w *Worker, maxAge time.Duration) 
 	return policy
 }
 
-// refresh reads the policy. With an error, it returns the last one that could be read.
+// refresh reads the policy from the queue. On failure, it returns the last known policy along with the error.
 func (c *policyCache) refresh(ctx context.Context, w *Worker) (queuePolicy, error) {
 	policy, err := w.readPolicy(ctx)
 	c.mu.Lock()
@@ -73,8 +74,8 @@ func (c *policyCache) refresh(ctx context.Context, w *Worker) (queuePolicy, erro
 	return c.policy, err
 }
 
-// forgetFailure makes the next get repeat a read that has failed. What failed a receive has probably
-// failed the read too, and the first messages after it need the policy.
+// forgetFailure makes the next get retry a failed policy read. Whatever made a receive fail probably broke that read
+// too, and the first messages after recovery need the policy.
 func (c *policyCache) forgetFailure() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

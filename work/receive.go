@@ -14,16 +14,16 @@ import (
 )
 
 const (
-	// pollWait is short so that a shutdown can wait for the open long poll. Aborting it instead would
-	// lose a response that is on its way, whose messages would stay hidden with one receive more.
+	// pollWait is short so that a shutdown can wait for the open long poll. Aborting the poll could lose a response in
+	// flight, whose messages would stay hidden and be charged an extra receive.
 	pollWait = 2 * time.Second
 
 	maxReceiveFailures = 10
 )
 
-// receiveLoop starts a delivery for each message, until the worker is to receive no more.
+// receiveLoop receives messages and starts a delivery for each, until the worker should stop receiving.
 func (r *run) receiveLoop() error {
-	received, failures, rejections := 0, 0, 0 // the last two are consecutive
+	received, failures, rejections := 0, 0, 0 // failures and rejections count consecutive errors
 	reached := false                          // a receive has succeeded
 	for r.options.MaxMessages == 0 || received < r.options.MaxMessages {
 		slots := r.acquireSlots(r.batchSize(received))
@@ -47,7 +47,7 @@ func (r *run) receiveLoop() error {
 		if r.receiving.Err() != nil {
 			return nil
 		}
-		if !reached && isPlainNotFound(err) { // later, it is more likely a proxy that has lost its backends
+		if !reached && isPlainNotFound(err) { // after a success, a 404 more likely means a proxy without backends
 			return fmt.Errorf("receive from queue %s: the endpoint does not serve SQS (use Holdfast's API port, not the admin port): %w", r.queue, err)
 		}
 		failures++
@@ -74,7 +74,7 @@ func (r *run) checkEmpty() error {
 	return nil
 }
 
-// batchSize is the most messages that the next receive may ask for.
+// batchSize returns the maximum number of messages for the next receive.
 func (r *run) batchSize(received int) int {
 	switch {
 	case r.isFIFO(): // a larger batch could hold two messages of one group
@@ -85,8 +85,8 @@ func (r *run) batchSize(received int) int {
 	return maxBatch
 }
 
-// acquireSlots waits for a free slot and for the end of a pause, and takes up to limit slots. It
-// returns 0 if the worker is stopping.
+// acquireSlots waits for a free concurrency slot and for any pause to end, then takes up to limit slots. It returns the
+// number taken, or 0 if the worker is stopping.
 func (r *run) acquireSlots(limit int) int {
 	select {
 	case r.slots <- struct{}{}:
@@ -143,7 +143,7 @@ func (r *run) receive(limit int) ([]types.Message, error) {
 		QueueUrl: &r.queueURL, MaxNumberOfMessages: int32(limit), WaitTimeSeconds: seconds(wait), VisibilityTimeout: seconds(r.visibility()),
 		MessageAttributeNames:       []string{"All"},
 		MessageSystemAttributeNames: []types.MessageSystemAttributeName{types.MessageSystemAttributeNameAll},
-	}, func(o *sqs.Options) { o.HTTPClient = sdkhttp.PlainBodies{Client: o.HTTPClient} }) // a lost response would count as an attempt
+	}, func(o *sqs.Options) { o.HTTPClient = sdkhttp.PlainBodies{Client: o.HTTPClient} }) // prevents lost responses, which would use up an attempt
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 )
 
-// Prefixes of receipt handles, with which ChangeMessageVisibility reaches Holdfast's extensions.
+// Receipt handle prefixes that select Holdfast's extensions to ChangeMessageVisibility.
 const (
 	prefixDefer      = "defer:"
 	prefixDeadLetter = "dead-letter:"
@@ -34,7 +34,7 @@ func (d *delivery) succeed(duplicate bool) {
 	d.check("delete", d.delete())
 }
 
-// release hands back a message that the worker will not finish.
+// release makes a message that the worker will not finish visible again immediately.
 func (d *delivery) release() { d.deferBy(0) }
 
 func (d *delivery) fail(res result) {
@@ -106,7 +106,7 @@ func (d *delivery) setAside(cause error) error {
 	return err
 }
 
-// currentPolicy bypasses the cache, for a step that cannot be undone.
+// currentPolicy reads the queue's policy without using the cache, for steps that cannot be undone.
 func (d *delivery) currentPolicy() (policy queuePolicy, _ error) {
 	err := d.retry(d.requests, func(ctx context.Context) (err error) {
 		policy, err = d.policies.refresh(ctx, d.Worker)
@@ -118,8 +118,8 @@ func (d *delivery) currentPolicy() (policy queuePolicy, _ error) {
 	return policy, nil
 }
 
-// lacksExtension reports whether the server did not understand a prefixed handle. That is not
-// remembered, because a cluster can be upgraded while the worker runs.
+// lacksExtension reports whether the server rejected a prefixed receipt handle as invalid. The result is not cached,
+// because a cluster can be upgraded while the worker runs.
 func (d *delivery) lacksExtension(err error) bool {
 	if !hasCode(err, "ReceiptHandleIsInvalid") {
 		return false
@@ -144,8 +144,8 @@ func (d *delivery) copyToDeadLetterQueue() error {
 		in.MessageGroupId = &group
 	}
 	if d.isFIFO() {
-		// SQS does the same. The sender's ID could match that of a different dead letter, and this
-		// one would then be dropped as its duplicate.
+		// Deduplicate by message ID, as SQS does. The sender's deduplication ID could match that of a different dead
+		// letter, and this message would then be dropped as a duplicate.
 		in.MessageDeduplicationId = d.raw.MessageId
 	}
 	if trace := d.raw.Attributes["AWSTraceHeader"]; trace != "" {
@@ -164,8 +164,8 @@ func (d *delivery) copyToDeadLetterQueue() error {
 	})
 }
 
-// changeVisibility does not use a batch, where an expired handle has the same error code as an
-// unknown prefix.
+// changeVisibility sets the visibility timeout with a single request. In a batch, an expired handle would have the same
+// error code as an unknown prefix.
 func (d *delivery) changeVisibility(prefix string, timeout time.Duration) error {
 	return d.retry(d.requests, func(ctx context.Context) error {
 		_, err := d.client.ChangeMessageVisibility(ctx, &sqs.ChangeMessageVisibilityInput{
@@ -179,7 +179,7 @@ func (d *delivery) delete() error {
 	return d.retry(d.requests, func(ctx context.Context) error { return d.deletes.do(ctx, *d.raw.ReceiptHandle, 0) })
 }
 
-// check records the failure of the request that reports a result.
+// check counts and logs err, if set, as a failure to report a handler's result to the queue.
 func (d *delivery) check(action string, err error) {
 	if err != nil {
 		d.add(&d.stats.ReportErrors, 1)

@@ -14,9 +14,9 @@ type Stats struct {
 	Failed int64
 	// Deferred counts the messages that were deferred, throttled or released by a shutdown.
 	Deferred int64
-	// VisibilityLost counts the messages that were given up with [ErrVisibilityLost].
+	// VisibilityLost counts the messages that were abandoned with [ErrVisibilityLost].
 	VisibilityLost int64
-	// LastAttemptsFailed counts those of Failed that had [Message.LastAttempt].
+	// LastAttemptsFailed counts the failed attempts that had [Message.LastAttempt] set.
 	LastAttemptsFailed int64
 	// ReportErrors counts the results that could not be reported to the queue, such as failed
 	// deletes. Those messages return when their visibility timeout expires.
@@ -30,7 +30,7 @@ func (w *Worker) Stats() Stats {
 	return w.stats
 }
 
-// add changes a field of w.stats.
+// add adds n to counter, which must point to a field of w.stats.
 func (w *Worker) add(counter *int64, n int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -16,7 +16,7 @@ import (
 const (
 	// stopGrace is how long a handler has to return after ErrStopping.
 	stopGrace = 2 * time.Second
-	// releaseTimeout is how long a shutdown waits after that for the last requests.
+	// releaseTimeout is how long a shutdown waits for the last requests after stopGrace has passed.
 	releaseTimeout = 2 * time.Second
 )
 
@@ -24,7 +24,7 @@ const (
 type Worker struct {
 	client   Client
 	queueURL string
-	queue    string // the name
+	queue    string // queue name
 	handler  Handler
 	options  Options
 	log      *slog.Logger
@@ -58,7 +58,7 @@ type run struct {
 	policies            policyCache
 	heartbeats, deletes *batcher
 	deliveries          sync.WaitGroup
-	held                atomic.Int64 // the number of deliveries
+	held                atomic.Int64 // number of active deliveries
 	unfinished          atomic.Bool
 }
 
@@ -76,7 +76,7 @@ type run struct {
 // SQS, or the server rejects ten receives in a row. It retries other errors indefinitely, or ten
 // times with [Options.UntilEmpty].
 func (w *Worker) Run(ctx context.Context) error {
-	if w.handler == nil { // its panics would dead-letter the whole queue
+	if w.handler == nil { // calling it would panic for every message and dead-letter the whole queue
 		return errors.New("work: the handler is nil")
 	}
 	if err := w.options.validate(); err != nil {
