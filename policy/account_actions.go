@@ -33,7 +33,7 @@ func AccountResource(scope arns.Scope, account, action string) *Resource {
 	return &Resource{ARN: arn, LegacyARN: "*", Account: account}
 }
 
-// AccountRequests are the value of Use.AccountActions for an account's identity policies.
+// AccountRequests returns the value of Use.AccountActions for an account's identity policies.
 func AccountRequests(scope arns.Scope, account string) []Request {
 	requests := make([]Request, len(accountActions))
 	for i, action := range accountActions {

@@ -2,25 +2,25 @@ package policy
 
 import "slices"
 
-// The limits of one decision, over all the policies that take part in it. A decision that
-// exceeds them denies. A step is about one byte that is copied or compared.
+// The limits of one authorization decision, across all the policies involved. A request that exceeds them is denied. A
+// step is roughly one byte copied or compared.
 const (
 	maxSteps     = 2_000_000
-	compareSteps = 32  // of a comparison, beside its bytes
-	lookupSteps  = 256 // of looking up a condition key
+	compareSteps = 32  // fixed cost of a comparison, in addition to its bytes
+	lookupSteps  = 256 // cost of looking up a condition key
 
-	maxValueSize = 8192 // bytes of a value of a condition key
-	maxValues    = 256  // of one condition key
+	maxValueSize = 8192 // maximum bytes in one value of a condition key
+	maxValues    = 256  // maximum number of values of one condition key
 )
 
-// budget counts the steps of a decision. The count depends on the policies and the request
-// alone, so all replicas run out at the same point.
+// budget counts the steps spent on a decision. The count depends only on the policies and the request, so all replicas
+// exceed the limit at the same point.
 type budget struct {
 	spent     int
 	unlimited bool
 }
 
-// spend reports whether the decision can afford that many more steps.
+// spend charges steps to the budget and reports whether it is still within the limit.
 func (b *budget) spend(steps int) bool {
 	b.spent += steps
 	return !b.exceeded()

@@ -6,38 +6,39 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Cache decides whether queues take what topics and rules send. It remembers parsed policies and
-// decisions, which changes no answer. It is for one goroutine.
+// Cache decides whether queue policies allow deliveries from topics and rules. It caches parsed policies and decisions,
+// which never changes a result. It is not safe for concurrent use.
 type Cache struct{ queues map[sqs.QueueKey]*cached }
 
 // NewCache returns an empty cache.
 func NewCache() *Cache { return &Cache{queues: make(map[sqs.QueueKey]*cached)} }
 
-// Set parses the policy of a queue ahead of its use; an empty one forgets the queue.
+// Set parses and caches a queue's policy before its first use. An empty text removes the queue from the cache.
 func (c *Cache) Set(queue sqs.QueueKey, text string) { c.of(queue, text) }
 
-// Len is the number of queues whose policy is kept.
+// Len returns the number of queues with a cached policy.
 func (c *Cache) Len() int { return len(c.queues) }
 
-// cached is what is known of the access policy of a queue.
+// cached is the cache entry for one queue's policy.
 type cached struct {
 	text     string
-	document *Document // nil: the text is malformed, which allows nothing
+	document *Document // nil if text is malformed, in which case nothing is allowed
 	latest   decision
 }
 
-// decision holds for the deliveries of one topic or rule, as long as the queue has the policy.
+// decision is a cached result for deliveries from one topic or rule. It is valid until the queue's policy changes.
 type decision struct {
 	topic   sns.TopicKey
 	rule    string
-	scope   arns.Scope // zero: nothing was decided yet
-	version uint32     // of the state
+	scope   arns.Scope // zero if no decision is cached yet
+	version uint32     // state version
 	legacy  bool
 	allowed bool
 	steps   int
 }
 
-// of is what is known of the policy of a queue; nil if the text is empty.
+// of returns the queue's cache entry, parsing text if it has changed. If text is empty, it removes the entry and
+// returns nil.
 func (c *Cache) of(queue sqs.QueueKey, text string) *cached {
 	known := c.queues[queue]
 	switch {
@@ -52,8 +53,8 @@ func (c *Cache) of(queue sqs.QueueKey, text string) *cached {
 	return known
 }
 
-// A decision takes a step more for every workOfStep that the policy takes beyond
-// freeWork, which is more than those take that users write.
+// Evaluating a policy costs an entry one extra step for every workOfStep units of work beyond freeWork. Typical
+// policies stay within freeWork.
 const (
 	workOfStep = 4
 	freeWork   = 8
@@ -61,8 +62,8 @@ const (
 
 func stepsOf(work int) int { return max(0, work-freeWork) / workOfStep }
 
-// Allows reports whether a queue with that policy, which is not empty, takes a delivery, and how
-// many steps the decision counts, whether it was remembered or not.
+// Allows reports whether the queue policy text, which must not be empty, allows the delivery. It also returns the steps
+// to charge to the log entry, which are the same whether or not the decision was cached.
 func (c *Cache) Allows(text string, legacy bool, v Delivery) (allowed bool, steps int) {
 	known := c.of(v.Queue, text)
 	if d := &known.latest; d.scope == v.scope() && d.topic == v.Topic && d.rule == v.Rule && d.version == v.Version && d.legacy == legacy {

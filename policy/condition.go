@@ -9,34 +9,34 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// Condition is a test of one key of the request's context.
+// Condition tests one condition key of the request context.
 type Condition struct {
-	Operator string // as written, for people
-	Key      string // case does not count
+	Operator string // as written in the policy, for display
+	Key      string // case-insensitive
 	Values   []string
 
-	canonical []string // Values as the test reads them
+	canonical []string // Values, normalized for test
 	test      test
 	valueType *valueType
 	pattern   bool   // the values may have wildcards
-	negated   bool   // it holds if no value is as tested
-	ifExists  bool   // it holds if the key is not there
-	of        sortOf // which of the key's values are tested
+	negated   bool   // the condition holds if no value passes test
+	ifExists  bool   // the condition holds if the request lacks the key
+	of        sortOf // set operator: whether any or all of the key's values must match
 }
 
-// sortOf says how the values of a key that has several are tested.
+// sortOf is a condition's set operator, which determines how a key with several values is tested.
 type sortOf byte
 
 const (
-	oneValue sortOf = iota // without a prefix: one value; of several, any
+	oneValue sortOf = iota // no set operator; if the key has several values, any may match
 	forAnyValue
 	forAllValues
 )
 
-// operators are the operators of conditions, without their prefixes and suffix
-// (IAM user guide, "IAM JSON policy elements: Condition operators").
+// operators lists the condition operators by name, without the ForAnyValue or ForAllValues prefix and the IfExists
+// suffix (IAM user guide, "IAM JSON policy elements: Condition operators").
 var operators = map[string]struct {
-	test             test // nil: is the key there at all?
+	test             test // nil for Null, which only checks whether the key is present
 	valueType        *valueType
 	negated, pattern bool
 }{
@@ -62,19 +62,19 @@ var operators = map[string]struct {
 	"BinaryEquals":              {test: stringEquals},
 	"IpAddress":                 {test: addressIn, valueType: addressType},
 	"NotIpAddress":              {test: addressIn, valueType: addressType, negated: true},
-	"ArnEquals":                 {test: arnLike, valueType: arnType, pattern: true}, // the two do the same
+	"ArnEquals":                 {test: arnLike, valueType: arnType, pattern: true}, // ArnEquals and ArnLike behave identically
 	"ArnLike":                   {test: arnLike, valueType: arnType, pattern: true},
 	"ArnNotEquals":              {test: arnLike, valueType: arnType, negated: true, pattern: true},
 	"ArnNotLike":                {test: arnLike, valueType: arnType, negated: true, pattern: true},
 	"Null":                      {valueType: boolType},
 }
 
-// timed reports whether the condition looks at the time.
+// timed reports whether the condition depends on the current time.
 func (c Condition) timed() bool {
 	return unicode15.EqualFold(c.Key, currentTime) || unicode15.EqualFold(c.Key, epochTime)
 }
 
-// parseConditions reads an object of operators to objects of keys to values.
+// parseConditions parses a Condition element, which has the form {operator: {key: values}}.
 func parseConditions(raw json.RawMessage) ([]Condition, error) {
 	if len(raw) == 0 {
 		return nil, nil
@@ -124,7 +124,7 @@ func parseOperator(name string) (c Condition, ok bool) {
 	return c, ok
 }
 
-// scalars reads a string, number or boolean, or a list of at least one, as texts.
+// scalars parses a JSON string, number or boolean, or a non-empty list of them, into strings.
 func scalars(raw json.RawMessage) ([]string, bool) {
 	var texts []string
 	for _, value := range listOf(raw) {
@@ -141,8 +141,8 @@ func scalars(raw json.RawMessage) ([]string, bool) {
 	return texts, len(texts) > 0
 }
 
-// holds reports whether the condition is true for the request. known is false if
-// a value of a legacy policy has a variable that the request has no value for.
+// holds reports whether the condition is true for the request. known is false if the policy is a legacy policy and the
+// condition uses a variable that has no value in the request.
 func (c *Condition) holds(r *Request, variables bool) (holds, known bool) {
 	values := c.canonical
 	if r.legacy {

@@ -10,57 +10,58 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// Resource is what an action is done to.
+// Resource is the target of an action, such as a queue or topic.
 type Resource struct {
 	ARN     string
 	Account string
 	Tags    []Tag
-	Policy  *Document // nil: it has none
-	// LegacyARN, unless it is empty, takes the place of ARN for legacy policies.
+	Policy  *Document // nil if the resource has no policy
+	// LegacyARN, if not empty, is used instead of ARN when evaluating legacy policies.
 	LegacyARN string
 }
 
-// Query asks whether a caller may do something.
+// Query is the input to Decide: a caller, an action and a resource.
 type Query struct {
 	Caller   *Identity
-	Action   string // such as sqs:SendMessage; case does not count
+	Action   string // such as sqs:SendMessage; case-insensitive
 	Resource *Resource
 	Facts    Facts // may be nil
-	// Entitled says that the resource's account has consented in another way than by its
-	// policy, as to the owner of a subscription. Then the caller's own policies decide alone.
+	// Entitled means that the resource's account has granted access by other means than the resource policy, for
+	// example to the owner of a subscription. Only the caller's own policies are then evaluated.
 	Entitled bool
 }
 
-// Reason is why a query was decided as it was.
+// Reason explains why a Query was allowed or denied.
 type Reason byte
 
-// The reasons. The zero one denies.
+// The reasons for a verdict. The zero value is a denial.
 const (
 	NoIdentityAllow Reason = iota
 	NoResourceAllow
 	IdentityDeny
 	ResourceDeny
 	RootAllow
-	IdentityAllow // and, for another account, the resource's policy too
+	IdentityAllow // for cross-account access, the resource policy allows it too
 	ResourceAllow
 )
 
-// Verdict is the answer to a Query.
+// Verdict is the result of Decide.
 type Verdict struct {
 	Reason    Reason
-	Policy    string // of the caller, that has the deciding statement; empty for the resource's
-	Statement int    // counted from 1; 0 if none decided
+	Policy    string // name of the deciding identity policy; empty for the resource policy
+	Statement int    // 1-based number of the deciding statement; 0 if there is none
 	Sid       string
-	OverLimit bool // it denies because the request or the policies are too large to evaluate
+	OverLimit bool // denied because the request or the policies are too large to evaluate
 
-	ReadTags  bool // other tags of the resource could have changed it
-	ReadClock bool // and so could another time
+	ReadTags  bool // the verdict may depend on the resource's tags
+	ReadClock bool // the verdict may depend on the current time
 }
 
-// Allowed reports whether the caller may go on.
+// Allowed reports whether the request is authorized.
 func (v Verdict) Allowed() bool { return v.Reason >= RootAllow }
 
-// Why ends a sentence that says whether the action is authorized. Denials have the words of AWS.
+// Why returns a clause that explains the verdict, to append to a sentence such as "… is not authorized". Denials use
+// AWS's wording.
 func (v Verdict) Why(action string) string {
 	if v.OverLimit {
 		return fmt.Sprintf(" because evaluating the policies exceeds a limit (%d steps, %d bytes in a value, %d values of a key)",
@@ -83,11 +84,11 @@ func (v Verdict) Why(action string) string {
 	return " because no identity-based policy allows the " + action + " action"
 }
 
-// Decide holds a query against the policies of its caller and of its resource (IAM user guide,
-// "Policy evaluation logic" and "Cross-account policy evaluation logic").
+// Decide evaluates a query against the caller's identity policies and the resource policy (IAM user guide, "Policy
+// evaluation logic" and "Cross-account policy evaluation logic").
 func Decide(q Query) Verdict { return (&inquiry{Query: q}).decide() }
 
-// inquiry is a query while it is decided, with what the policies have asked about.
+// inquiry is a Query under evaluation. It records which condition keys the policies have read.
 type inquiry struct {
 	Query
 	read                []fact
@@ -97,7 +98,7 @@ type inquiry struct {
 func (q *inquiry) decide() Verdict {
 	r := &Request{Action: q.Action, facts: q}
 	v := q.weigh(r)
-	if r.budget.exceeded() { // a Deny may have been missed
+	if r.budget.exceeded() { // evaluation was cut short and may have missed a Deny
 		v = Verdict{OverLimit: true}
 	}
 	v.ReadTags, v.ReadClock = q.readTags, q.readClock
@@ -122,7 +123,7 @@ func (q *inquiry) weigh(r *Request) Verdict {
 	return resource
 }
 
-// askIdentity is what the caller's side says.
+// askIdentity evaluates the caller's identity policies. An account's root is always allowed.
 func (q *inquiry) askIdentity(r *Request) Verdict {
 	if !q.Caller.isUser() && !q.Caller.isAnonymous() {
 		return Verdict{Reason: RootAllow}
@@ -140,16 +141,16 @@ func (q *inquiry) askIdentity(r *Request) Verdict {
 	return v
 }
 
-// askResource is what the resource's side says, to a caller of its own account or not.
+// askResource evaluates the resource policy. own is true if the caller belongs to the resource's account.
 func (q *inquiry) askResource(r *Request, own bool) Verdict {
 	n, s := q.deciding(q.Resource.Policy, r, func(s *Statement) bool {
 		everybody, account, self := s.names(&r.budget, q.Caller)
 		switch {
-		case s.NotPrincipal: // exempt is who is listed by every name that it has
+		case s.NotPrincipal: // a user is exempt only if both it and its account are listed
 			return !everybody && (!account || q.Caller.isUser() && !self)
 		case s.Deny:
 			return everybody || account || self
-		case own: // to name the account leaves its users to their own policies
+		case own: // listing the resource's own account defers to its users' identity policies
 			return everybody || self
 		}
 		return (everybody || account || self) && isSharable(q.Action)
@@ -163,8 +164,8 @@ func (q *inquiry) askResource(r *Request, own bool) Verdict {
 	return Verdict{Reason: ResourceAllow, Statement: n, Sid: s.Sid}
 }
 
-// names says in which ways the statement lists a caller. Patterns are refused in new
-// policies; one that was stored before can still keep a caller out, and never lets one in.
+// names reports whether the statement lists the caller through "*", its account, or its own ARN. New policies may not
+// have wildcard patterns as principals. In an older policy, a pattern can deny access but never grant it.
 func (s *Statement) names(b *budget, caller *Identity) (everybody, account, self bool) {
 	for _, p := range s.Principals {
 		switch {
@@ -180,8 +181,8 @@ func (s *Statement) names(b *budget, caller *Identity) (everybody, account, self
 	return everybody, account, self
 }
 
-// deciding finds, among the statements that count, the first Deny that covers the request, or
-// else the first Allow, and its number. A nil document has none.
+// deciding returns the first Deny that covers the request, or else the first Allow, with its 1-based number. It
+// considers only statements for which counts returns true. A nil document has no statements.
 func (q *inquiry) deciding(d *Document, r *Request, counts func(*Statement) bool) (number int, found *Statement) {
 	if d == nil {
 		return 0, nil
@@ -199,8 +200,8 @@ func (q *inquiry) deciding(d *Document, r *Request, counts func(*Statement) bool
 	return number, found
 }
 
-// covers reports whether action, resource and conditions match. In a legacy policy, one that has a
-// variable without a value matches in a Deny, and does not in an Allow.
+// covers reports whether the statement's action, resource and conditions match the request. In a legacy policy, an
+// element with an unresolved variable matches in a Deny, but not in an Allow.
 func (s *Statement) covers(r *Request, variables bool) bool {
 	if !s.coversAction(r) || !s.coversResource(r, variables) {
 		return false
@@ -227,14 +228,14 @@ func (s *Statement) coversResource(r *Request, variables bool) bool {
 	})
 }
 
-// rescueActions are left to root whatever the policy of its resource says, or a mistake in it
-// could never be mended.
+// rescueActions are always allowed to the root of the owning account, regardless of the resource policy. Otherwise a
+// mistake in that policy could never be repaired.
 var rescueActions = []string{
 	"sqs:GetQueueAttributes", "sqs:SetQueueAttributes", "sqs:RemovePermission", "sqs:DeleteQueue",
 	"sns:GetTopicAttributes", "sns:SetTopicAttributes", "sns:RemovePermission", "sns:DeleteTopic",
 }
 
-// isSharable reports whether a resource's policy can give the action to those outside its account.
+// isSharable reports whether a resource policy can grant the action to other accounts.
 func isSharable(action string) bool {
 	service, name, _ := strings.Cut(action, ":")
 	return unicode15.EqualFold(service, "sqs") && containsFold(grantable, name) || unicode15.EqualFold(service, "sns") && isTopicAction(name)

@@ -13,15 +13,15 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// SNS is the principal that topics send as.
+// SNS is the service principal of deliveries from topics.
 const SNS = "sns.amazonaws.com"
 
-// eventBridge is the principal that rules send as.
+// eventBridge is the service principal of deliveries from EventBridge rules.
 const eventBridge = "events.amazonaws.com"
 
-// isAlias reports whether a principal is another name of a service in the partition of a resource: one with a
-// region, such as sns.us-east-1.amazonaws.com, or with the partition's domain, such as sns.amazonaws.com.cn.
-// Any region will do, as it does in a client's signature.
+// isAlias reports whether p is an alternative name of service in the partition of resource: a regional name, such as
+// sns.us-east-1.amazonaws.com, or one with the partition's domain, such as sns.amazonaws.com.cn. Any region is
+// accepted, as it is in a client's signature.
 func isAlias(p Principal, service, resource string) bool {
 	if p.Kind != Service {
 		return false
@@ -32,10 +32,10 @@ func isAlias(p Principal, service, resource string) bool {
 	return ok && (region != "" && (domain == common || domain == own) || rest == own && own != common)
 }
 
-// servicePrefix is the first label of a service principal, with its dot.
+// servicePrefix returns the first label of a service principal, including the dot, such as "sns.".
 func servicePrefix(service string) string { return service[:strings.IndexByte(service, '.')+1] }
 
-// Condition keys that are looked for in policies.
+// Condition keys that this package treats specially.
 const (
 	currentTime = "aws:CurrentTime"
 	epochTime   = "aws:EpochTime"
@@ -51,7 +51,7 @@ type Delivery struct {
 	Queue     sqs.QueueKey
 	QueueTags []sqs.Tag
 	Now       sqs.Time
-	Version   uint32 // of the state
+	Version   uint32 // active state version
 	// Rule is the ARN of an EventBridge rule of the topic's account. If it is set, the rule is the
 	// source, and the principal is events.amazonaws.com.
 	Rule string
@@ -59,7 +59,7 @@ type Delivery struct {
 
 func (v *Delivery) scope() arns.Scope { return arns.Scope{Partition: v.Partition, Region: v.Region} }
 
-// AllowsDelivery is AllowsSend for a queue that may have tags.
+// AllowsDelivery is like AllowsSend, but also supports queue tags and deliveries from rules.
 func (d *Document) AllowsDelivery(v Delivery) (allowed bool, work int) {
 	from := source{eventBridge, v.Rule, v.Topic.Account}
 	if v.Rule == "" {
@@ -71,12 +71,11 @@ func (d *Document) AllowsDelivery(v Delivery) (allowed bool, work int) {
 // source is the resource on whose behalf a service sends.
 type source struct{ service, arn, account string }
 
-// AllowsSend reports whether the policy of a queue lets a topic send to it, as
-// SQS asks before it takes a message of SNS: the principal is the service, and
-// what it sends for is the source. now is cluster time, in milliseconds since
-// 1970. A nil document allows nothing. work is about how many texts of the policy
-// were looked at, one for each microsecond at most; it is the same each time.
-// version is the state version in force.
+// AllowsSend reports whether a queue's policy allows a topic to send to it. As in SQS, the principal is the SNS
+// service, and the topic is the source (aws:SourceArn). A nil document allows nothing. now is cluster time in Unix
+// milliseconds, and version is the active state version.
+//
+// work is a deterministic cost estimate: roughly the number of policy strings examined, each taking at most 1 µs.
 func (d *Document) AllowsSend(queueARN, topicARN, topicAccount string, now int64, version uint32) (allowed bool, work int) {
 	return d.allowsSend(queueARN, source{SNS, topicARN, topicAccount}, nil, now, version)
 }
@@ -93,8 +92,8 @@ func (d *Document) allowsSend(queueARN string, from source, tags []sqs.Tag, now 
 func (d *Document) decideDelivery(r *Request, from source, tags []sqs.Tag, now int64, version uint32) Decision {
 	r.Principal.Name = from.service
 	r.regional, r.legacy = version >= 2, d.legacy || semantics.IsLegacy(version)
-	// A legacy policy must not start to drop messages. Its cost is bounded all the same, by the size
-	// of a queue's policy and of the two ARNs: no value of a legacy delivery is longer.
+	// A legacy policy is exempt from the budget, so that an upgrade does not make it drop messages. Its cost is still
+	// bounded by the policy size limit and the two ARNs, which are the longest values in a legacy delivery.
 	r.budget.unlimited = r.legacy
 	r.Context = Context{
 		{"aws:SourceArn", from.arn},
@@ -102,7 +101,7 @@ func (d *Document) decideDelivery(r *Request, from source, tags []sqs.Tag, now i
 		{"aws:SourceOwner", from.account},
 		{"aws:PrincipalIsAWSService", "true"},
 		{"aws:PrincipalServiceName", from.service},
-		{"aws:SecureTransport", "true"}, // it is the broker's own
+		{"aws:SecureTransport", "true"}, // deliveries are internal to the broker
 	}
 	if d.timed {
 		at := time.UnixMilli(now).UTC()
@@ -115,9 +114,9 @@ func (d *Document) decideDelivery(r *Request, from source, tags []sqs.Tag, now i
 	return d.evaluate(r)
 }
 
-// DeniesService reports whether the policy of a queue or topic explicitly denies an action to the
-// service that acts for the source, such as scheduler.amazonaws.com for a schedule. Allow statements
-// are not evaluated. steps are those of Cache.Allows.
+// DeniesService reports whether the policy of a queue or topic explicitly denies an action to the service that acts for
+// the source, such as scheduler.amazonaws.com for a schedule. Allow statements are not evaluated. steps has the same
+// meaning as in Cache.Allows.
 func (r *Resource) DeniesService(action, sourceARN string, now sqs.Time) (denied bool, steps int) {
 	if !slices.ContainsFunc(r.Policy.statements(), func(s Statement) bool { return s.Deny }) {
 		return false, 0
@@ -166,15 +165,14 @@ func isResourceTag(key string) bool {
 	return len(key) >= len(resourceTag) && unicode15.EqualFold(key[:len(resourceTag)], resourceTag)
 }
 
-// DependsOnTime reports whether the same request may get another answer later. A
-// nil document always answers the same.
+// DependsOnTime reports whether the decision for a request may change over time. It is false for a nil document.
 func (d *Document) DependsOnTime() bool { return d != nil && d.timed }
 
-// DependsOnTags reports whether the tags of the resource may change a decision. For a nil document they do not.
+// DependsOnTags reports whether a decision may depend on the resource's tags. It is false for a nil document.
 func (d *Document) DependsOnTags() bool { return d != nil && d.tagged }
 
-// DeniesRegionalSNS reports whether a policy has a statement that lets topics in before state
-// version 2 and may keep them out from then on.
+// DeniesRegionalSNS reports whether a policy may start to block topics at state version 2, from which regional
+// principals such as sns.us-east-1.amazonaws.com match SNS.
 func DeniesRegionalSNS(text string) bool {
 	d, err := Parse(text)
 	return err == nil && slices.ContainsFunc(d.Statements, func(s Statement) bool {

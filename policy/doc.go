@@ -1,29 +1,28 @@
-// Package policy has the rules of access policies in the language of IAM: who may do
-// what to a queue or topic. It is pure: the answer depends on the document and
-// the request alone, so it can be used while log entries are applied.
+// Package policy parses and evaluates access policies in the IAM policy language, which control who may do what to a
+// queue or topic. It is pure: a decision depends only on the document and the request, so policies can be evaluated
+// while log entries are applied.
 //
-// What is not understood never allows: Parse refuses a document with an unknown
-// member, operator or version as a whole, and whoever has no Document treats the
-// policy as one that allows nothing.
+// The package fails closed. Parse rejects the whole document if it has an unknown element, operator or version, and
+// callers treat a policy that does not parse as allowing nothing.
 //
-// Decide is for clients while access is enforced, and runs at the edge. Document.Evaluate knows
-// accounts only; it decides the deliveries of topics in apply, so it, Parse and the operators
-// change only behind a state version. A stored policy also keeps the semantics under which it
-// was set: see Document.Legacy.
+// Decide authorizes client requests in the API layer while access control is enforced. Document.Evaluate distinguishes
+// accounts but not users, and decides topic deliveries during apply. Any change to it, to Parse or to the operators
+// must therefore be gated on a state version. A stored policy also keeps the semantics under which it was set: see
+// Document.Legacy.
 //
 //	document.go                            parsing
-//	evaluate.go condition.go operators.go  what one document says
-//	values.go variables.go                 the values of conditions; policy variables
+//	evaluate.go condition.go operators.go  evaluating one document
+//	values.go variables.go                 condition values; policy variables
 //	budget.go                              the cost limit of a decision
 //	legacy.go                              the semantics of earlier releases, and how they differ
-//	warnings.go names.go                   what in a policy cannot match
-//	identity.go                            callers, and the policies of users
-//	decide.go facts.go                     what all policies say together; condition keys
-//	endpoint.go                            a Deny of an sns:Endpoint covers its other spellings
-//	strict.go                              what is refused of new policies only
-//	queue.go topic.go                      what each service accepts, AddPermission and RemovePermission
-//	edit.go                                changing statements, with the rest left as it was written
-//	delivery.go cache.go                   whether a queue takes what a topic sends
+//	warnings.go names.go                   finding parts of a policy that can never match
+//	identity.go                            callers and identity-based policies
+//	decide.go facts.go                     combining all applicable policies; condition keys
+//	endpoint.go                            applying a Deny on sns:Endpoint to equivalent spellings
+//	strict.go                              checks that apply only to new policies
+//	queue.go topic.go                      each service's validation, AddPermission and RemovePermission
+//	edit.go                                changing statements while preserving the rest of the text
+//	delivery.go cache.go                   whether a queue accepts a delivery from a topic
 //
-// To sqs and sns a policy is a text, which they store and replace by comparison.
+// Packages sqs and sns treat a policy as an opaque string, which they store and update by compare-and-swap.
 package policy

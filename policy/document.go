@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// ErrMalformed says that a text is no access policy, ErrPrincipal that a statement
-// of one names an AWS principal that cannot exist.
+// ErrMalformed means that a text is not a valid policy. ErrPrincipal means that a statement names an AWS principal that
+// cannot exist.
 var (
 	ErrMalformed = errors.New("malformed access policy")
 	ErrPrincipal = errors.New("no such principal")
@@ -23,60 +23,58 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-// The versions of the language. A document without one is of the older, which
-// has no policy variables.
+// The versions of the policy language. The default is oldVersion, which has no policy variables.
 const (
 	oldVersion = "2008-10-17"
 	newVersion = "2012-10-17"
 )
 
-// Document is a parsed access policy. It is not changed by use.
+// Document is a parsed access policy. Evaluation does not modify it.
 type Document struct {
 	Statements []Statement
 
-	variables bool // ${…} in resources and conditions stands for a value of the request
-	timed     bool // a condition may look at the time
-	tagged    bool // a condition or a variable looks at the tags of the resource
-	legacy    bool // see Legacy
+	variables bool // resources or conditions contain ${…} variables to substitute
+	timed     bool // a decision may depend on the current time
+	tagged    bool // a condition or variable reads the resource's tags
+	legacy    bool // use the semantics from before state version 5; see Legacy
 }
 
-// Statement is one rule of a policy. Names with Not apply to all but those that
-// are listed.
+// Statement is one rule of a policy. Each Not flag inverts its list: the statement then applies to everything that is
+// not listed.
 type Statement struct {
 	Sid          string
 	Deny         bool
 	Principals   []Principal
 	NotPrincipal bool
-	Actions      []string // with wildcards
+	Actions      []string // may contain wildcards
 	NotAction    bool
-	Resources    []string // with wildcards; none: the resource that the policy is attached to
+	Resources    []string // may contain wildcards; empty means the resource that has the policy
 	NotResource  bool
 	Conditions   []Condition // all must hold
 }
 
-// PrincipalKind says what the name of a principal is.
+// PrincipalKind is the type of a principal, which is its key in the Principal element.
 type PrincipalKind string
 
 // The kinds of principals.
 const (
-	AWS       PrincipalKind = "AWS" // an account id, an ARN, or * for everybody
+	AWS       PrincipalKind = "AWS" // an account ID, an ARN, or * for everyone
 	Service   PrincipalKind = "Service"
 	Federated PrincipalKind = "Federated"
 )
 
-// Principal is somebody who makes requests, or to whom a statement applies.
+// Principal identifies the sender of a request, or an identity that a statement applies to.
 type Principal struct {
 	Kind PrincipalKind
 	Name string
 }
 
-// Parse reads a policy (IAM user guide, "Grammar of the IAM JSON policy
-// language"; SQS developer guide, "Custom Amazon SQS access policy language"). A
-// policy without statements is malformed: SNS refuses one with "Policy Error: null"
-// (cloud-custodian issue 1779). An error wraps ErrMalformed or ErrPrincipal, and says why.
+// Parse parses a resource policy (IAM user guide, "Grammar of the IAM JSON policy language"; SQS developer guide,
+// "Custom Amazon SQS access policy language"). A policy without statements is malformed: SNS rejects one with "Policy
+// Error: null" (cloud-custodian issue 1779). Errors wrap ErrMalformed or ErrPrincipal.
 func Parse(text string) (*Document, error) { return parse(text, (*Statement).readPrincipals) }
 
-// parse reads a policy whose statements say in the given way whom they are about.
+// parse parses a resource or identity policy. It calls whom to read or reject each statement's principals.
 func parse(text string, whom func(*Statement, object) error) (*Document, error) {
 	o, err := parseObjectOf(text, "Version", "Id", "Statement")
 	if err != nil {
@@ -148,14 +146,14 @@ func parseStatement(text string, whom func(*Statement, object) error) (s Stateme
 
 func (s *Statement) readPrincipals(o object) (err error) {
 	principal, ok := o.either("Principal", &s.NotPrincipal)
-	if !ok || s.NotPrincipal && !s.Deny { // to allow all but one is never meant
+	if !ok || s.NotPrincipal && !s.Deny { // an Allow with NotPrincipal is never intended
 		return malformed("exactly one of Principal and NotPrincipal is required, and NotPrincipal requires Effect Deny")
 	}
 	s.Principals, err = parsePrincipals(principal)
 	return err
 }
 
-// texts are the resources and condition values of the statement, which may have variables.
+// texts returns the statement's resources and condition values, the strings that may contain variables.
 func (s *Statement) texts() []string {
 	texts := slices.Clone(s.Resources)
 	for _, c := range s.Conditions {
@@ -173,7 +171,7 @@ func (s *Statement) readsTags() bool {
 		})
 }
 
-// parsePrincipals reads "*", or an object of kinds of principals to some of each.
+// parsePrincipals parses a Principal element: "*", or an object that maps principal kinds to one or more names.
 func parsePrincipals(raw json.RawMessage) ([]Principal, error) {
 	var everybody string
 	if json.Unmarshal(raw, &everybody) == nil && everybody == "*" {
@@ -202,8 +200,7 @@ func parsePrincipals(raw json.RawMessage) ([]Principal, error) {
 	return principals, nil
 }
 
-// isPrincipal reports whether a name may be that of an AWS principal: anybody, an
-// account, or the ARN of somebody in one.
+// isPrincipal reports whether name is a well-formed AWS principal: "*", an account ID, or an IAM or STS ARN.
 func isPrincipal(name string) bool {
 	if name == "*" || arns.IsAccountID(name) {
 		return true
@@ -212,7 +209,7 @@ func isPrincipal(name string) bool {
 	return ok && (a.Service == "iam" || a.Service == "sts") && a.Account != "" && a.Resource != ""
 }
 
-// Account returns the account of an AWS principal; empty if it is of no account.
+// Account returns the account ID of an AWS principal, or "" if the principal has none.
 func (p Principal) Account() string {
 	if p.Kind != AWS {
 		return ""
@@ -226,11 +223,10 @@ func (p Principal) Account() string {
 	return ""
 }
 
-// object is a JSON object whose members are looked at one by one.
+// object is a JSON object whose member values are not yet decoded.
 type object map[string]json.RawMessage
 
-// parseObject reads an object. A member that is null is not there; no member may
-// be there twice, since it would be a matter of taste which one counts.
+// parseObject parses a JSON object, treating null members as absent. It rejects duplicate keys as ambiguous.
 func parseObject(text string) (object, bool) {
 	d := json.NewDecoder(strings.NewReader(text))
 	if t, err := d.Token(); err != nil || t != json.Delim('{') {
@@ -244,7 +240,7 @@ func parseObject(text string) (object, bool) {
 			return nil, false
 		}
 		var value json.RawMessage
-		if err := d.Decode(&value); err != nil || seen[name.(string)] { // the name of a member is a string
+		if err := d.Decode(&value); err != nil || seen[name.(string)] { // object keys are always strings
 			return nil, false
 		}
 		seen[name.(string)] = true
@@ -258,7 +254,7 @@ func parseObject(text string) (object, bool) {
 
 func (o object) has(name string) bool { return len(o[name]) > 0 }
 
-// parseObjectOf reads an object that has no members but these.
+// parseObjectOf parses a JSON object, and rejects any member that is not in names.
 func parseObjectOf(text string, names ...string) (object, error) {
 	o, ok := parseObject(text)
 	if !ok {
@@ -278,8 +274,8 @@ func (o object) text(name string) (string, bool) {
 	return s, err == nil && o.has(name)
 }
 
-// either returns the one of two members, of which one has Not before its name,
-// that the object has.
+// either returns the member name or "Not"+name, and sets *not if it is the latter. The boolean result is false unless
+// exactly one of the two is present.
 func (o object) either(name string, not *bool) (json.RawMessage, bool) {
 	*not = o.has("Not" + name)
 	if *not {
@@ -288,7 +284,7 @@ func (o object) either(name string, not *bool) (json.RawMessage, bool) {
 	return o[name], o.has(name)
 }
 
-// listOf returns the elements of an array, or the value if it is none.
+// listOf returns the elements of a JSON array. Any other value is returned as a one-element list.
 func listOf(raw json.RawMessage) []json.RawMessage {
 	var list []json.RawMessage
 	if json.Unmarshal(raw, &list) != nil {
@@ -297,7 +293,7 @@ func listOf(raw json.RawMessage) []json.RawMessage {
 	return list
 }
 
-// oneOrMore reads a text or a list of at least one. None may be empty.
+// oneOrMore parses a JSON string or a non-empty list of strings. It rejects empty strings.
 func oneOrMore(raw json.RawMessage) ([]string, bool) {
 	var one string
 	if json.Unmarshal(raw, &one) == nil {

@@ -10,11 +10,10 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// policyText is an access policy in parts, each as it was written and in its
-// place: what AddPermission and RemovePermission do not change reads back as it
-// was given.
+// policyText is a policy split into raw JSON members and statements, in their original order. Whatever AddPermission
+// and RemovePermission do not change therefore reads back as the client wrote it.
 type policyText struct {
-	members    []policyMember // in order; the value of Statement is in statements
+	members    []policyMember // top-level members; the value of Statement is kept in statements
 	statements []json.RawMessage
 }
 
@@ -23,8 +22,7 @@ type policyMember struct {
 	value json.RawMessage
 }
 
-// splitPolicy takes a policy apart that Parse has accepted; an empty
-// one has no members.
+// splitPolicy splits a policy that Parse has accepted. An empty text gives a policyText without members.
 func splitPolicy(text string) (p policyText) {
 	d := json.NewDecoder(strings.NewReader(text))
 	if _, err := d.Token(); err != nil {
@@ -35,7 +33,7 @@ func splitPolicy(text string) (p policyText) {
 		if err != nil {
 			return policyText{}
 		}
-		m := policyMember{name: name.(string)} // the key of an object is a text
+		m := policyMember{name: name.(string)} // object keys are always strings
 		if err := d.Decode(&m.value); err != nil {
 			return policyText{}
 		}
@@ -47,7 +45,7 @@ func splitPolicy(text string) (p policyText) {
 	return p
 }
 
-// statementsOf returns the statements of a policy, which may be one alone.
+// statementsOf returns the statements in a Statement element, which is an array or a single statement.
 func statementsOf(value json.RawMessage) []json.RawMessage {
 	var statements []json.RawMessage
 	if json.Unmarshal(value, &statements) != nil {
@@ -56,8 +54,8 @@ func statementsOf(value json.RawMessage) []json.RawMessage {
 	return statements
 }
 
-// newPolicy is the policy without statements that AddPermission starts from (AWS
-// recording test_sqs_permission_lifecycle).
+// newPolicy returns the policy without statements that AddPermission starts from (AWS recording
+// test_sqs_permission_lifecycle).
 func newPolicy(arn string) policyText {
 	return policyText{members: []policyMember{
 		{name: "Version", value: json.RawMessage(`"2008-10-17"`)},
@@ -66,14 +64,14 @@ func newPolicy(arn string) policyText {
 	}}
 }
 
-// Permission is what an AddPermission asks for.
+// Permission holds the parameters of an AddPermission request.
 type Permission struct {
 	Label             string
 	Accounts, Actions []string
 }
 
-// statement is the statement that permits actions of a service to the accounts, in
-// the form of AWS: one is a text, several are a list. The account * is everybody.
+// statement returns the statement that grants p's actions to its accounts. As in AWS, a single value is written as a
+// string and several as a list. The account "*" means everyone.
 func (p *Permission) statement(service, arn string) json.RawMessage {
 	principals := make([]string, len(p.Accounts))
 	for i, account := range p.Accounts {
@@ -112,24 +110,24 @@ func hasLabel(statement json.RawMessage, label string) bool {
 	return label != "" && json.Unmarshal(statement, &s) == nil && s.Sid == label
 }
 
-// find reports whether a statement has the label.
+// find reports whether any statement has label as its Sid.
 func (p policyText) find(label string) bool {
 	return slices.ContainsFunc(p.statements, func(s json.RawMessage) bool { return hasLabel(s, label) })
 }
 
-// with is the policy with one more statement.
+// with returns a copy of the policy with statement appended.
 func (p policyText) with(statement json.RawMessage) policyText {
 	p.statements = append(slices.Clip(p.statements), statement)
 	return p
 }
 
-// without is the policy without the statements of the label, which may leave none.
+// without returns a copy of the policy without the statements whose Sid is label. No statements may be left.
 func (p policyText) without(label string) policyText {
 	p.statements = slices.DeleteFunc(slices.Clone(p.statements), func(s json.RawMessage) bool { return hasLabel(s, label) })
 	return p
 }
 
-// String is the text of the policy, without white space; empty if there is none.
+// String returns the policy as compact JSON, or "" if it has no members.
 func (p policyText) String() string {
 	if len(p.members) == 0 {
 		return ""
@@ -156,7 +154,7 @@ func (p policyText) String() string {
 	return string(append(text, '}'))
 }
 
-// compactJSON takes the white space out of a document.
+// compactJSON removes insignificant white space from text. It returns invalid JSON unchanged.
 func compactJSON(text string) string {
 	var compact bytes.Buffer
 	if json.Compact(&compact, []byte(text)) != nil {
@@ -165,8 +163,8 @@ func compactJSON(text string) string {
 	return compact.String()
 }
 
-// appendString appends a JSON string. Unlike encoding/json it escapes only what must
-// be, for clients read the text of a policy as it is stored.
+// appendString appends s as a JSON string. Unlike encoding/json, it escapes only what JSON requires, because clients
+// see a policy's text exactly as it is stored.
 func appendString(dst []byte, s string) []byte {
 	dst = append(dst, '"')
 	for _, c := range []byte(strings.ToValidUTF8(s, "\uFFFD")) {
@@ -182,9 +180,9 @@ func appendString(dst []byte, s string) []byte {
 	return append(dst, '"')
 }
 
-// AdmitTopics is the policy of a queue, which may be empty, with one more statement: it
-// lets the topics send. All else stays as it was written, a Deny that keeps them out too.
-// QueueAttribute tells whether the result is within the limits.
+// AdmitTopics returns the queue policy text, which may be empty, with an added statement that allows the topics to
+// send. Everything else is preserved, including any Deny that blocks those topics. Use QueueAttribute to check that the
+// result is within the limits.
 func AdmitTopics(text, queueARN string, topicARNs []string) string {
 	old := splitPolicy(text)
 	if len(old.members) == 0 {

@@ -8,22 +8,20 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// Decision is what a policy says to a request.
+// Decision is the result of evaluating one policy for a request.
 type Decision byte
 
-// The decisions. An explicit Deny counts more than any Allow.
+// The possible decisions. An explicit Deny overrides any Allow.
 const (
-	NoMatch Decision = iota // nothing is said: denied unless something else allows
+	NoMatch Decision = iota // no statement applies; denied unless something else allows the request
 	Allow
 	Deny
 )
 
-// Context has the values of a request's condition keys, as aws:SourceArn. Case
-// does not count in the keys.
+// Context holds the values of a request's condition keys, such as aws:SourceArn. Keys are case-insensitive.
 type Context []ContextValue
 
-// ContextValue is a key with a value; a key that has several is there several
-// times.
+// ContextValue is one value of a condition key. A key with several values appears once for each.
 type ContextValue struct{ Key, Value string }
 
 // Values implements Facts.
@@ -37,22 +35,22 @@ func (c Context) Values(key string) []string {
 	return values
 }
 
-// Request is a question to a policy.
+// Request is the input to the evaluation of one policy.
 type Request struct {
-	Principal Principal // an AWS one as an account id or an ARN; empty: nobody knows who it is
-	Action    string    // such as sqs:SendMessage; case does not count
-	Resource  string    // ARN
+	Principal Principal // an AWS principal is an account ID or an ARN; zero if anonymous
+	Action    string    // such as sqs:SendMessage; case-insensitive
+	Resource  string    // ARN of the resource
 	Context   Context
 
-	regional bool // the principal is a service, and goes by its other names too
-	legacy   bool // the document at hand has the legacy semantics
+	regional bool // Principal is a service that also matches its aliases; see isAlias
+	legacy   bool // the document being evaluated is a legacy policy
 	onlyDeny bool // Allow statements are skipped
 	budget   budget
-	work     int   // see AllowsSend
-	facts    Facts // if there are any, they take the place of Context
+	work     int   // cost estimate so far; see AllowsSend
+	facts    Facts // if not nil, used instead of Context
 }
 
-// values are those of a condition key; none once the budget is exceeded.
+// values returns the request's values for a condition key, or nil once the budget is exceeded.
 func (r *Request) values(key string) (values []string) {
 	switch {
 	case !r.budget.spend(lookupSteps), r.legacy && unicode15.EqualFold(key, viaService):
@@ -68,7 +66,7 @@ func (r *Request) values(key string) (values []string) {
 	return values
 }
 
-// Evaluate decides by the statements of the document alone. It denies a request that takes too many steps.
+// Evaluate decides a request using only this document. It returns Deny if evaluation exceeds the step limit.
 func (d *Document) Evaluate(r Request) Decision {
 	r.legacy = d.legacy
 	return d.evaluate(&r)
@@ -91,7 +89,7 @@ func (d *Document) evaluate(r *Request) Decision {
 	return decision
 }
 
-// isAbout reports whether principal and action match.
+// isAbout reports whether the statement's principals and actions match the request.
 func (s *Statement) isAbout(r *Request) bool {
 	r.work += len(s.Principals)
 	named := slices.ContainsFunc(s.Principals, func(p Principal) bool {
@@ -132,10 +130,10 @@ func (s *Statement) applies(r *Request, variables bool) bool {
 	return true
 }
 
-// workUnit is how many pairs of characters are compared in the time of a simple test.
+// workUnit is the number of character comparisons that count as one unit of Request.work.
 const workUnit = 1024
 
-// compare is a test, and counts what it may take.
+// compare runs test t and charges its cost to the request. It returns false if the budget is exceeded.
 func (r *Request) compare(t test, given, wanted string) bool {
 	if !r.budget.spend(compareSteps + len(given) + len(wanted)) {
 		return false
@@ -147,8 +145,8 @@ func (r *Request) compare(t test, given, wanted string) bool {
 	return t(&r.budget, given, wanted)
 }
 
-// is reports whether the principal is one that a statement names: everybody, an
-// account for all in it, a role for all of its sessions, or itself.
+// is reports whether p matches named, a principal in a statement. "*" matches everyone, an account matches all its
+// principals, and a role matches all its sessions.
 func (p Principal) is(b *budget, named Principal) bool {
 	if named.Kind == AWS && named.Name == "*" {
 		return true
@@ -165,8 +163,7 @@ func (p Principal) is(b *budget, named Principal) bool {
 	return like(b, p.Name, named.Name) || like(b, p.role(), named.Name)
 }
 
-// role returns the ARN of the role whose session the principal is; empty if it is
-// none.
+// role returns the role's ARN if p is an assumed-role session, and "" otherwise.
 func (p Principal) role() string {
 	parts := strings.SplitN(p.Name, ":", arnParts)
 	if len(parts) != arnParts || parts[2] != "sts" {

@@ -7,21 +7,20 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// Facts has the condition keys that differ from one request to the next, such as aws:SourceIp.
-// Those of the caller and of the resource come from the Query, and cannot be overridden.
+// Facts supplies the condition keys that vary between requests, such as aws:SourceIp. Keys that describe the caller or
+// the resource come from the Query, and cannot be overridden.
 type Facts interface {
-	// Values are those of a key in lower case; none if the request lacks it.
+	// Values returns the values of key, which is in lower case, or none if the request lacks the key.
 	Values(key string) []string
 }
 
-// fact is a key of Facts with the values that it had. They hold for the whole decision, though
-// the clock goes on.
+// fact caches the values that Facts returned for a key, so that time keys stay constant during a decision.
 type fact struct {
 	key    string
 	values []string
 }
 
-// Values are those of any condition key (IAM user guide, "AWS global condition context keys").
+// Values returns the values of any condition key (IAM user guide, "AWS global condition context keys").
 func (q *inquiry) Values(key string) []string {
 	key = unicode15.ToLower(key)
 	if name, ok := strings.CutPrefix(key, "aws:principaltag/"); ok {
@@ -53,7 +52,8 @@ func (q *Query) fact(key string) []string {
 	return q.Facts.Values(key)
 }
 
-// property is the value of a key that follows from caller or resource; empty if they have none.
+// property returns the value of a key that describes the caller or resource, or "" if it is not set. ok is false for
+// all other keys.
 func (q *Query) property(key string) (value string, ok bool) {
 	switch key {
 	case "aws:principalarn":
@@ -85,8 +85,7 @@ func (q *Query) property(key string) (value string, ok bool) {
 	return "", false
 }
 
-// TagValues are the values of the tags that a condition key means. Case does not count in its
-// name, so there may be several.
+// TagValues returns the values of the tags whose key is name. The match is case-insensitive, so several tags may match.
 func TagValues(tags []Tag, name string) (values []string) {
 	name = unicode15.ToLower(name)
 	for _, t := range tags {

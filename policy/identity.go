@@ -8,20 +8,20 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// Identity is a caller: a user, the root of an account or, if it is zero, nobody.
+// Identity is a caller: a user or the root of an account. The zero value is an anonymous caller.
 type Identity struct {
 	Account  string
 	ARN      string
 	ID       string
-	Name     string // of a user; empty for root
+	Name     string // user name; empty for root
 	Tags     []Tag
 	Policies []Named
 }
 
-// Tag is one of a user, a queue or a topic.
+// Tag is a tag on a user, queue or topic.
 type Tag struct{ Key, Value string }
 
-// Tags converts the tags of a service.
+// Tags converts a slice of a service's own tag type to []Tag.
 func Tags[T ~struct{ Key, Value string }](tags []T) []Tag {
 	converted := make([]Tag, len(tags))
 	for i, t := range tags {
@@ -30,27 +30,27 @@ func Tags[T ~struct{ Key, Value string }](tags []T) []Tag {
 	return converted
 }
 
-// Named is a policy of a user.
+// Named is an identity policy with its name.
 type Named struct {
 	Name     string
 	Document *Document
 }
 
-// Root is RootIn for the partition aws.
+// Root calls RootIn with the default partition, "aws".
 func Root(account string) *Identity { return RootIn(arns.Default, account) }
 
-// RootIn is the identity of an account as such.
+// RootIn returns the identity of an account's root user.
 func RootIn(partition arns.Partition, account string) *Identity {
 	return &Identity{Account: account, ARN: partition.Root(account), ID: account}
 }
 
-// denyAll stands in for a user's policy that cannot be read: it may have been meant to deny.
+// denyAll replaces an identity policy that cannot be parsed, because that policy may have contained a Deny.
 var denyAll = &Document{Statements: []Statement{{Deny: true, Actions: []string{"*"}}}}
 
-// User is UserIn for the partition aws.
+// User calls UserIn with the default partition, "aws".
 func User(state *iam.State, u *iam.User) *Identity { return UserIn(arns.Default, state, u) }
 
-// UserIn is the identity of a user of the state, with its policies parsed.
+// UserIn returns the identity of u, with its policies from state parsed.
 func UserIn(partition arns.Partition, state *iam.State, u *iam.User) *Identity {
 	identity := &Identity{Account: u.Account, ARN: u.ARNIn(partition), ID: u.ID, Name: u.Name, Tags: Tags(u.Tags)}
 	for _, p := range state.PoliciesOf(u) {
@@ -68,8 +68,8 @@ func UserIn(partition arns.Partition, state *iam.State, u *iam.User) *Identity {
 func (i *Identity) isUser() bool      { return i.Name != "" }
 func (i *Identity) isAnonymous() bool { return i.Account == "" }
 
-// ParseIdentity reads a policy that is given to users. Its statements name resources and no
-// principals. An error wraps ErrMalformed, and says why.
+// ParseIdentity parses an identity policy, whose statements must have resources and no principals. Errors wrap
+// ErrMalformed.
 func ParseIdentity(text string) (*Document, error) {
 	if err := checkSyntax(text); err != nil {
 		return nil, malformed("%v", err)
@@ -91,8 +91,8 @@ func ParseIdentity(text string) (*Document, error) {
 	return d, nil
 }
 
-// ParseNewIdentity is ParseIdentity for a document that is about to take the place of old, which
-// may be nil. It also makes the check of CheckValues.
+// ParseNewIdentity parses an identity policy that is about to replace old, which may be nil. It combines ParseIdentity
+// and CheckValues.
 func ParseNewIdentity(text string, old *iam.Policy) (*Document, error) {
 	d, err := ParseIdentity(text)
 	if err != nil {
@@ -108,7 +108,7 @@ func ParseNewIdentity(text string, old *iam.Policy) (*Document, error) {
 	return d, nil
 }
 
-// checkForIdentity refuses what can match nothing: in a Deny, that would go unnoticed.
+// checkForIdentity rejects actions and resources that can never match, a mistake that would go unnoticed in a Deny.
 func (s *Statement) checkForIdentity() error {
 	if len(s.Resources) == 0 {
 		return malformed("either Resource or NotResource is required")

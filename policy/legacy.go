@@ -8,15 +8,15 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// Legacy is the document as releases before state version 5 evaluated it:
+// Legacy returns a copy of the document that is evaluated as it was before state version 5:
 //
-//   - condition values count as they were written, without values.go;
-//   - a variable without a value makes an Allow fail and a Deny apply;
-//   - requests lack aws:ViaAWSService, and deliveries lack the keys of isDeliveryKey too;
-//   - Resource.LegacyARN takes the place of the ARN;
-//   - deliveries have no budget.
+//   - condition values are compared as written, without the normalization in values.go;
+//   - an unresolved variable makes an Allow fail and a Deny apply;
+//   - requests lack aws:ViaAWSService, and deliveries also lack the keys of isDeliveryKey;
+//   - Resource.LegacyARN is used instead of the ARN;
+//   - deliveries have no step limit.
 //
-// A policy that was stored before that version is evaluated so until it is set again.
+// A policy that was stored before that version keeps these semantics until it is set again.
 func (d *Document) Legacy() *Document {
 	if d == nil {
 		return nil
@@ -26,7 +26,7 @@ func (d *Document) Legacy() *Document {
 	return &legacy
 }
 
-// ParseStored reads the policy of a queue or topic. One that is malformed is nil, which allows nothing.
+// ParseStored parses the stored policy of a queue or topic. For a malformed one it returns nil, which allows nothing.
 func ParseStored(text string, legacy bool) *Document {
 	d, _ := Parse(text)
 	if legacy {
@@ -38,19 +38,19 @@ func ParseStored(text string, legacy bool) *Document {
 // Change is a way in which a legacy policy may decide differently once it is set again.
 type Change struct {
 	Text    string
-	MayDeny bool // what it allows now; otherwise it can only allow more
+	MayDeny bool // the change may deny requests that are allowed now; if false, it only allows more
 }
 
-// Use says what a policy is evaluated for, beside requests about queues and topics.
+// Use describes what a policy is evaluated for, in addition to requests on queues and topics.
 type Use struct {
-	Deliveries bool // it is the policy of a queue
-	// Actions that have no resource of their own, with the ARN that they are evaluated against
-	// in place of *. Only identity policies have a say in them.
+	Deliveries bool // the policy belongs to a queue, so it also decides deliveries
+	// AccountActions lists the actions that have no resource, each with the ARN that it is evaluated against instead of
+	// "*". Only identity policies apply to them.
 	AccountActions []Request
 }
 
-// Changes compares the legacy semantics of the document with the current ones. It looks at the
-// text alone, so it may report a change that no actual request would see.
+// Changes lists the differences between the document's legacy and current semantics. It inspects only the text, so it
+// may report a change that would affect no actual request.
 func (d *Document) Changes(use Use) (changes []Change) {
 	for i := range d.statements() {
 		s := &d.Statements[i]
@@ -71,7 +71,7 @@ func (d *Document) Changes(use Use) (changes []Change) {
 	return changes
 }
 
-// comparison finds the changes of one statement.
+// comparison finds where the legacy and current semantics of one statement differ.
 type comparison struct {
 	*Statement
 	delivers bool
@@ -98,9 +98,10 @@ func (c comparison) condition(condition *Condition) {
 	}
 }
 
-// variables reports those that get a value, and those whose lack of one has another effect.
+// variables reports the variables that gain a value under the current semantics, and those that have a different effect
+// when unresolved.
 func (c comparison) variables() {
-	// In a resource policy, an unresolved variable used to decide the whole statement.
+	// In a legacy resource policy, an unresolved variable decides the whole statement.
 	whole := len(c.Principals) > 0
 	same := c.Deny == c.NotResource && (!whole || !c.Deny && len(c.Resources) == 1)
 	c.variablesOf(c.Resources, same)
@@ -112,7 +113,7 @@ func (c comparison) variables() {
 	}
 }
 
-// keysOfUsers have a value in every request that an identity policy decides.
+// keysOfUsers are the condition keys that have a value in every request evaluated by an identity policy.
 var keysOfUsers = []string{"aws:username", "aws:userid", "aws:PrincipalAccount", "aws:PrincipalArn", "aws:PrincipalType"}
 
 func (c comparison) variablesOf(texts []string, sameIfUnresolved bool) {
@@ -142,9 +143,9 @@ func (c comparison) accountActions(requests []Request) {
 // mayMatchAccount reports whether some values of a pattern's variables make it match the ARN of an AccountResource.
 func mayMatchAccount(arn, pattern string) bool {
 	if prefix, _, found := strings.Cut(pattern, "${"); found && strings.Count(prefix, ":") < arnParts-1 {
-		return like(new(budget), arn, prefix+"*") // before the name, a variable may stand for anything
+		return like(new(budget), arn, prefix+"*") // a variable before the ARN's resource name may expand to anything
 	}
-	// The ARN names nothing, so a variable in the name matches only if it is empty or takes its default.
+	// The ARN has no resource name, so a variable there matches only if it is empty or takes its default.
 	var empty Context
 	for _, v := range variablesIn(pattern) {
 		if !containsFold(keysOfUsers, v.key) && empty.Values(v.key) == nil {

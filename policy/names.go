@@ -7,8 +7,8 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// actionsOf has the actions of the services whose mistyped actions are reported (service
-// authorization reference, "Actions, resources, and condition keys").
+// actionsOf lists, by service, the valid actions, so that mistyped ones can be reported (service authorization
+// reference, "Actions, resources, and condition keys").
 var actionsOf = map[string][]string{
 	"sqs": slices.Concat(grantable, ownersOnly),
 	"sns": slices.Concat(topicScope, []string{
@@ -23,7 +23,8 @@ var actionsOf = map[string][]string{
 	"holdfast": {"Admin", "Read"},
 }
 
-// lambdaActions are those that Holdfast serves. Lambda has many more, so only near misses of these are reported.
+// lambdaActions are the Lambda actions that Holdfast serves. AWS has many more, so an unknown Lambda action is reported
+// only if it looks like a typo of one of these.
 var lambdaActions = []string{
 	"CreateEventSourceMapping", "DeleteEventSourceMapping", "GetEventSourceMapping", "ListEventSourceMappings",
 	"UpdateEventSourceMapping", "GetFunction", "GetFunctionConfiguration", "ListTags", "TagResource", "UntagResource",
@@ -35,10 +36,10 @@ func isMistypedLambdaAction(action string) bool {
 		slices.ContainsFunc(lambdaActions, func(served string) bool { return isTypoOf(name, unicode15.ToLower(served)) })
 }
 
-// batchCalls are calls of the API that no policy knows by their own name.
+// batchCalls are API calls that are not policy actions. Each is authorized as its non-batch action.
 var batchCalls = []string{"sqs:SendMessageBatch", "sqs:DeleteMessageBatch", "sqs:ChangeMessageVisibilityBatch", "sns:PublishBatch"}
 
-// isUnknownAction reports whether an action, which may have wildcards, matches none of its service.
+// isUnknownAction reports whether action, which may have wildcards, matches no action of its service.
 func isUnknownAction(action string) bool {
 	service, pattern, _ := strings.Cut(action, ":")
 	names, known := actionsOf[unicode15.ToLower(service)]
@@ -46,8 +47,8 @@ func isUnknownAction(action string) bool {
 		known && !slices.ContainsFunc(names, func(name string) bool { return likeFold(new(budget), name, pattern) })
 }
 
-// keysOf has the condition keys by their prefix, whether or not a request here can have them
-// (IAM user guide, "AWS global condition context keys").
+// keysOf lists the valid condition keys by prefix, including keys that Holdfast never sets (IAM user guide, "AWS global
+// condition context keys").
 var keysOf = map[string][]string{
 	"aws": {
 		"AssumedRoot", "CalledVia*", "ChatbotSourceArn", "CurrentTime", "Ec2InstanceSourcePrivateIPv4", "Ec2InstanceSourceVpc",

@@ -9,24 +9,24 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// test holds a value of the request against one of the policy. The caller pays for one pass over
-// both; a test that takes more pays for the rest.
+// test compares a request value (given) with a policy value (wanted). The caller charges the budget for one pass over
+// both strings. A test that does more work must charge b for the rest.
 type test func(b *budget, given, wanted string) bool
 
 func stringEquals(_ *budget, given, wanted string) bool { return given == wanted }
 func equalsFold(_ *budget, given, wanted string) bool   { return unicode15.EqualFold(given, wanted) }
 
-// In a pattern, these stand for characters that are no wildcards. No policy and
-// no request has them: JSON and ARNs have no control characters in clear.
+// In a pattern, these bytes stand for a literal * and ?. They cannot occur in a policy or request, because JSON and
+// ARNs contain no unescaped control characters.
 const (
 	literalStar     = '\x01'
 	literalQuestion = '\x02'
 )
 
-// literal makes a text a pattern for itself.
+// literal escapes the wildcards in a string, giving a pattern that matches only that string.
 var literal = strings.NewReplacer("*", string(literalStar), "?", string(literalQuestion))
 
-// matches reports whether the character of the pattern is the one of the text.
+// matches reports whether one byte of a pattern matches one byte of text.
 func matches(text, pattern byte) bool {
 	switch pattern {
 	case '?':
@@ -39,13 +39,13 @@ func matches(text, pattern byte) bool {
 	return pattern == text
 }
 
-// like reports whether a text is the pattern, in which * is any characters and ?
-// is any one. It is false once the budget is exceeded.
+// like reports whether text matches pattern, in which * matches any run of characters and ? any single character. It
+// returns false once the budget is exceeded.
 func like(b *budget, text, pattern string) bool {
 	return text == pattern || isLike(b, text, pattern, matches) // most patterns have no wildcards
 }
 
-// likeFold is like, but for the case of ASCII letters.
+// likeFold is the same as like, but ignores the case of ASCII letters.
 func likeFold(b *budget, text, pattern string) bool {
 	return isLike(b, text, pattern, func(text, pattern byte) bool { return matches(lower(text), lower(pattern)) })
 }
@@ -59,7 +59,7 @@ func lower(c byte) byte {
 
 func isLike(b *budget, text, pattern string, matches func(text, pattern byte) bool) bool {
 	t, p := 0, 0
-	star, after := -1, 0 // the last * and the place in the text that it is tried up to
+	star, after := -1, 0 // backtracking state: index of the last *, and the end of its match in text
 	for t < len(text) {
 		switch {
 		case p < len(pattern) && pattern[p] == '*':
@@ -68,7 +68,7 @@ func isLike(b *budget, text, pattern string, matches func(text, pattern byte) bo
 		case p < len(pattern) && matches(text[t], pattern[p]):
 			t += width(text[t:], pattern[p])
 			p++
-		case star < 0, !b.spend(p - star): // what is matched again
+		case star < 0, !b.spend(p - star): // backtracking is charged for the part that must be matched again
 			return false
 		default:
 			after += width(text[after:], '?')
@@ -78,7 +78,7 @@ func isLike(b *budget, text, pattern string, matches func(text, pattern byte) bo
 	return strings.Trim(pattern[p:], "*") == ""
 }
 
-// width is how many bytes of the text a character of the pattern takes.
+// width returns how many bytes of text a pattern byte consumes: a whole rune for ?, otherwise one.
 func width(text string, pattern byte) int {
 	if pattern != '?' {
 		return 1
@@ -91,11 +91,10 @@ func width(text string, pattern byte) int {
 	return len(text)
 }
 
-// arnParts is how many parts an ARN has; the last may have colons in it.
+// arnParts is the number of colon-separated parts in an ARN. The last part may itself contain colons.
 const arnParts = 6
 
-// arnLike compares the parts of two ARNs one by one, so a * does not go over a
-// colon.
+// arnLike matches an ARN against a pattern part by part, so a * does not extend into the next part.
 func arnLike(b *budget, given, wanted string) bool {
 	if wanted == "*" {
 		return true
@@ -115,7 +114,7 @@ func arnLike(b *budget, given, wanted string) bool {
 	return true
 }
 
-// numeric makes a test of numbers.
+// numeric returns a test that parses both values as numbers and compares them with fits.
 func numeric(fits func(given, wanted float64) bool) test {
 	return func(_ *budget, given, wanted string) bool {
 		g, err := strconv.ParseFloat(given, 64)
@@ -140,8 +139,7 @@ var dateForms = []string{
 	time.RFC3339Nano, "2006-01-02T15:04Z07:00", "2006-01-02", "2006-01", "2006",
 }
 
-// parseDate reads a date, or a number of seconds since 1970 of more digits than a
-// year has.
+// parseDate parses a date in one of dateForms, or Unix seconds. A four-digit number is read as a year.
 func parseDate(text string) (time.Time, bool) {
 	for _, form := range dateForms {
 		if t, err := time.Parse(form, text); err == nil {
@@ -152,8 +150,7 @@ func parseDate(text string) (time.Time, bool) {
 	return time.Unix(seconds, 0), err == nil
 }
 
-// date makes a test of dates; order is -1, 0 or 1 if the given one is earlier
-// than, the same as or later than the wanted one.
+// date returns a test that parses both values as dates and calls fits with given.Compare(wanted).
 func date(fits func(order int) bool) test {
 	return func(_ *budget, given, wanted string) bool {
 		g, ok := parseDate(given)
@@ -173,7 +170,7 @@ var (
 	dateGreaterOrEqual = date(func(order int) bool { return order >= 0 })
 )
 
-// addressIn reports whether an address is in a block, or is the wanted address.
+// addressIn reports whether the IP address given is in the CIDR block wanted, or equals the address wanted.
 func addressIn(_ *budget, given, wanted string) bool {
 	a, err := netip.ParseAddr(given)
 	if err != nil {

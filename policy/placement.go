@@ -12,12 +12,12 @@ import (
 type Placement struct {
 	Scope      arns.Scope
 	Resource   string     // the ARN of the queue or topic; empty for an identity policy
-	Account    string     // owns Resource
+	Account    string     // ID of the account that owns Resource
 	Identities *iam.State // may be nil
 }
 
-// WarningsAt says what cannot match where the policy is stored, in addition to Warnings. It reports
-// resources only in a Deny: a shared policy has Allows for other resources, and a mistyped Allow is noticed.
+// WarningsAt supplements Warnings with the elements that can never match where the policy is stored. It checks
+// resources only in a Deny, because a shared policy has Allows for other resources, and users notice a mistyped Allow.
 func (d *Document) WarningsAt(at Placement) []string {
 	if at.Resource == "" {
 		return d.check(at.foreignResources)
@@ -25,8 +25,8 @@ func (d *Document) WarningsAt(at Placement) []string {
 	return d.check(at.uncoveredResource, at.misspelledPrincipals)
 }
 
-// foreignResources finds queues and topics of another partition or region, unless the statement
-// has the same name for this cluster too.
+// foreignResources warns about queues and topics in another partition or region, unless the statement also lists the
+// same name in this cluster.
 func (at Placement) foreignResources(_ *Document, s *Statement) (found []string) {
 	if !s.Deny || s.NotResource {
 		return nil
@@ -57,8 +57,8 @@ func (at Placement) isForeign(resource string) bool {
 	return !like(new(budget), at.Scope.Partition.String(), parts[1]) || !like(new(budget), at.Scope.Region, parts[3])
 }
 
-// uncoveredResource finds a Deny that is not about the policy's own queue or topic. A policy
-// that several of them share may repeat the statement for each.
+// uncoveredResource warns about a Deny that does not cover the policy's own queue or topic, unless an equivalent Deny
+// does. A policy shared by several resources may repeat the statement for each.
 func (at Placement) uncoveredResource(d *Document, s *Statement) []string {
 	if !s.Deny || s.NotResource || len(s.Resources) == 0 {
 		return nil
@@ -74,8 +74,9 @@ func (at Placement) uncoveredResource(d *Document, s *Statement) []string {
 	return []string{"the resource " + quote(s.Resources[0]) + " does not match " + at.Resource}
 }
 
-// misspelledPrincipals finds the root or a user of the policy's account under an ARN with another case,
-// path or partition. A user that does not exist may be created later, and those of other accounts are not disclosed.
+// misspelledPrincipals warns about ARNs that name the account's root or one of its users with the wrong case, path or
+// partition. It ignores unknown users, which may be created later, and other accounts, whose users must not be
+// revealed.
 func (at Placement) misspelledPrincipals(_ *Document, s *Statement) (found []string) {
 	for _, p := range s.Principals {
 		if p.Account() != at.Account || strings.ContainsAny(p.Name, "*?") {

@@ -12,23 +12,21 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// The limits of the policy of a queue (SQS developer guide, "Quotas related to policies"). The
-// guide does not say that two of them count by statement; the errors of SQS do.
+// The limits of a queue policy (SQS developer guide, "Quotas related to policies"). The guide does not say that
+// principals and conditions are counted per statement, but SQS's error messages do.
 const (
 	maxStatements = 20
-	maxPrincipals = 50 // different ones, in a statement
-	maxConditions = 10 // in a statement
+	maxPrincipals = 50 // distinct principals per statement
+	maxConditions = 10 // per statement
 
-	maxPaddedSize = 128 << 10 // bytes with white space; this limit is Holdfast's own
+	maxPaddedSize = 128 << 10 // bytes, including white space; not an AWS limit
 )
 
-// maxActions is the most actions of an AddPermission (SQS developer guide,
-// "Quotas related to policies").
+// maxActions is the maximum number of actions in an AddPermission (SQS developer guide, "Quotas related to policies").
 const maxActions = 7
 
-// grantable are the actions that an owner may permit to others, ownersOnly those
-// that he may not (SQS API reference, AddPermission; SQS developer guide,
-// "Limitations of the access policy language").
+// grantable lists the actions that a queue's owner may grant to others, and ownersOnly those that cannot be granted
+// (SQS API reference, AddPermission; SQS developer guide, "Limitations of the access policy language").
 var (
 	grantable = []string{
 		"*", "ChangeMessageVisibility", "DeleteMessage", "GetQueueAttributes", "GetQueueUrl", "ListDeadLetterSourceQueues",
@@ -40,10 +38,10 @@ var (
 	}
 )
 
-// QueueAttribute checks the grammar of the access policy of a queue that the account
-// owns (SQS developer guide, "Custom Amazon SQS access policy language"). It is
-// kept and measured without its white space. An error says what is wrong, which AWS
-// tells a client only of limits: such an error wraps the *sqs.Error.
+// QueueAttribute validates the policy of a queue owned by account, and returns it as a queue attribute (SQS developer
+// guide, "Custom Amazon SQS access policy language"). The policy is measured and stored without white space. Every
+// error describes the problem, but AWS gives clients details only for exceeded limits. Those errors wrap the *sqs.Error
+// to send.
 func QueueAttribute(text, account string) (sqs.Attribute, error) {
 	tooLarge := sqs.Refuse(sqs.OverLimit, sqs.ReasonPolicyTooLarge)
 	if len(text) > maxPaddedSize {
@@ -66,7 +64,7 @@ func QueueAttribute(text, account string) (sqs.Attribute, error) {
 	return sqs.Attribute{Name: sqs.Policy, Value: text}, nil
 }
 
-// compactSize is the length of compactJSON(text) for valid JSON, found without parsing it.
+// compactSize returns len(compactJSON(text)) for valid JSON, without parsing it.
 func compactSize(text string) (n int) {
 	quoted, escaped := false, false
 	for _, c := range []byte(text) {
@@ -81,7 +79,7 @@ func compactSize(text string) (n int) {
 	return n
 }
 
-// checkSyntax says in which line a text stops being JSON.
+// checkSyntax returns an error with a line number if text is not valid JSON.
 func checkSyntax(text string) error {
 	if strings.HasPrefix(text, "\uFEFF") {
 		return errors.New("line 1: byte order mark; save the policy as UTF-8 without one")
@@ -93,7 +91,7 @@ func checkSyntax(text string) error {
 	return err
 }
 
-// checkQueuePolicy says why a policy may not be one of a queue that the account owns.
+// checkQueuePolicy returns an error if d is not a valid policy for a queue owned by account.
 func checkQueuePolicy(d *Document, account string) error {
 	for i := range d.Statements {
 		s := &d.Statements[i]
@@ -127,7 +125,7 @@ func checkQueueLimits(d *Document) error {
 	return nil
 }
 
-// mostPrincipals is the largest number of different principals in one statement.
+// mostPrincipals returns the largest number of distinct principals in any one statement.
 func mostPrincipals(d *Document) (most int) {
 	for _, s := range d.Statements {
 		different := map[Principal]bool{}
@@ -139,7 +137,7 @@ func mostPrincipals(d *Document) (most int) {
 	return most
 }
 
-// limitError says that a policy has too much of something.
+// limitError is the error for a policy that exceeds a limit. It wraps the SQS error for the client.
 type limitError struct {
 	n        int
 	what     string
@@ -153,8 +151,8 @@ func (e *limitError) Error() string {
 
 func (e *limitError) Unwrap() error { return e.response }
 
-// isQueueAction reports whether a statement may have the action. To others, an
-// Allow cannot give what only the owner may do.
+// isQueueAction reports whether a queue policy may name the action. If toOthers is set, the statement grants access to
+// other accounts, so owner-only actions are invalid.
 func isQueueAction(name string, toOthers bool) bool {
 	if name == "*" {
 		return true
@@ -165,8 +163,8 @@ func isQueueAction(name string, toOthers bool) bool {
 	return !toOthers || !slices.ContainsFunc(ownersOnly, func(n string) bool { return unicode15.EqualFold(n, name[4:]) })
 }
 
-// CheckForQueue makes the checks in the order of AWS; actionsName is what the protocol
-// of the request calls the list of actions.
+// CheckForQueue validates an SQS AddPermission request, in the same order as AWS. actionsName is the name of the
+// actions parameter in the request's protocol.
 func (p *Permission) CheckForQueue(actionsName string) *sqs.Error {
 	switch {
 	case p.Label == "":
@@ -177,7 +175,7 @@ func (p *Permission) CheckForQueue(actionsName string) *sqs.Error {
 		return sqs.Invalid(sqs.ReasonBadPrincipal, strings.Join(p.Accounts, ", "))
 	case len(p.Actions) > maxActions:
 		return sqs.Refuse(sqs.OverLimit, sqs.ReasonTooManyActions, len(p.Actions), maxActions)
-	case !sqs.ValidBatchEntryID(p.Label): // the same alphabet and length
+	case !sqs.ValidBatchEntryID(p.Label): // labels have the same alphabet and length limit as batch entry IDs
 		return sqs.Invalid(sqs.ReasonBadLabel, p.Label)
 	}
 	for _, name := range p.Actions {
@@ -191,7 +189,7 @@ func (p *Permission) CheckForQueue(actionsName string) *sqs.Error {
 	return nil
 }
 
-// AddToQueue is the policy of the queue with that ARN, with a valid permission added.
+// AddToQueue returns the policy text of the queue arn with p added. p must already be validated.
 func AddToQueue(text, arn string, p Permission) (string, *sqs.Error) {
 	old := splitPolicy(text)
 	if old.find(p.Label) {
@@ -206,8 +204,8 @@ func AddToQueue(text, arn string, p Permission) (string, *sqs.Error) {
 	return old.with(p.statement("SQS", arn)).forQueue()
 }
 
-// RemoveFromQueue is the policy of a queue without the statements of a label. With
-// its last statement the policy is gone.
+// RemoveFromQueue returns the queue policy text without the statements whose Sid is label. Removing the last statement
+// deletes the policy, and the result is "".
 func RemoveFromQueue(text, label string) (string, *sqs.Error) {
 	old := splitPolicy(text)
 	switch {
@@ -222,7 +220,7 @@ func RemoveFromQueue(text, label string) (string, *sqs.Error) {
 	return "", nil
 }
 
-// forQueue is the text of an edited policy, unless it is over a limit of queues.
+// forQueue returns the text of an edited policy, or an error if it exceeds the limits of a queue policy.
 func (p policyText) forQueue() (string, *sqs.Error) {
 	text := p.String()
 	if len(text) > sqs.MaxPolicySize {

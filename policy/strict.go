@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// The checks of this file are for policies that are about to be set. One that is stored may fail
-// them and is evaluated all the same, so Parse must not make them.
+// The checks in this file apply only when a policy is set. A stored policy that fails them must still be evaluated, so
+// Parse must not run them.
 
-// CheckNewForQueue refuses what SQS does beyond QueueAttribute, in its order. Why is the cause,
-// where AWS's error does not say it. Patterns in principals work while access is not enforced.
+// CheckNewForQueue runs SQS's checks that QueueAttribute omits, in the same order as SQS. why gives the cause when
+// AWS's error message does not. Wildcards in principals are accepted unless access control is enforced.
 func CheckNewForQueue(text string, enforced bool) (why string, refusal *sqs.Error) {
 	d, err := Parse(text)
 	if err != nil {
@@ -37,7 +37,7 @@ func CheckNewForQueue(text string, enforced bool) (why string, refusal *sqs.Erro
 	return "", nil
 }
 
-// CheckNewForTopic refuses what SNS does beyond CheckTopic.
+// CheckNewForTopic runs SNS's checks that CheckTopic omits.
 func CheckNewForTopic(text string, enforced bool) *sns.Error {
 	d, err := Parse(text)
 	switch {
@@ -50,7 +50,7 @@ func CheckNewForTopic(text string, enforced bool) *sns.Error {
 	}
 	seen := map[string]bool{}
 	for _, s := range d.Statements {
-		if seen[s.Sid] { // also two without any
+		if seen[s.Sid] { // two statements without a Sid also count as duplicates
 			return sns.Invalid(sns.ReasonRepeatedSid)
 		}
 		seen[s.Sid] = true

@@ -11,25 +11,23 @@ import (
 	"holdfast.internal/sns"
 )
 
-// The most of each that the policy of a topic may have (SNS endpoints and quotas).
+// The limits of a topic policy (SNS endpoints and quotas).
 const (
 	maxTopicStatements = 100
 	maxTopicPrincipals = 200
 )
 
-// topicScope has the actions that the policy of a topic may name, in lower case.
+// topicScope lists, in lower case, the actions that a topic policy may name.
 var topicScope = []string{
 	"addpermission", "deletetopic", "getdataprotectionpolicy", "gettopicattributes", "listsubscriptionsbytopic",
 	"listtagsforresource", "publish", "putdataprotectionpolicy", "receive", "removepermission", "settopicattributes",
 	"subscribe", "tagresource", "untagresource",
 }
 
-// isTopicAction reports whether the policy of a topic may name the action, without
-// its prefix.
+// isTopicAction reports whether a topic policy may name the action, given without the "sns:" prefix.
 func isTopicAction(name string) bool { return slices.Contains(topicScope, unicode15.ToLower(name)) }
 
-// CheckTopic says what is wrong with the access policy of a topic. What would be
-// evaluated as a policy that allows nothing is not stored in the first place.
+// CheckTopic validates a topic policy, so that a malformed one, which would allow nothing, is never stored.
 func CheckTopic(text string) *sns.Error {
 	d, err := Parse(text)
 	switch {
@@ -51,14 +49,13 @@ func CheckTopic(text string) *sns.Error {
 	return nil
 }
 
-// inTopicScope reports whether an action of a statement, which may have wildcards,
-// is one of SNS.
+// inTopicScope reports whether action, which may have wildcards, is an SNS action valid in a topic policy.
 func inTopicScope(action string) bool {
 	service, name, ok := strings.Cut(action, ":")
 	return action == "*" || ok && unicode15.EqualFold(service, "sns") && (strings.ContainsAny(name, "*?") || isTopicAction(name))
 }
 
-// CheckForTopic says why no topic can be given the permission.
+// CheckForTopic validates an SNS AddPermission request.
 func (p *Permission) CheckForTopic() *sns.Error {
 	switch {
 	case p.Label == "":
@@ -71,7 +68,7 @@ func (p *Permission) CheckForTopic() *sns.Error {
 	return nil
 }
 
-// AddToTopic is the policy of the topic with that ARN, with a valid permission added.
+// AddToTopic returns the policy text of the topic arn with p added. p must already be validated.
 func AddToTopic(text, arn string, p Permission) (string, *sns.Error) {
 	old := splitPolicy(compactJSON(text))
 	if old.find(p.Label) {
@@ -80,13 +77,13 @@ func AddToTopic(text, arn string, p Permission) (string, *sns.Error) {
 	return old.with(p.statement("SNS", arn)).forTopic()
 }
 
-// RemoveFromTopic is the policy of a topic without the statements of a label. There
-// need not be any, and none need be left.
+// RemoveFromTopic returns the topic policy text without the statements whose Sid is label. It is not an error if no
+// statement matches, or if none remains.
 func RemoveFromTopic(text, label string) (string, *sns.Error) {
 	return splitPolicy(compactJSON(text)).without(label).forTopic()
 }
 
-// forTopic is the text of an edited policy, if a topic may have it.
+// forTopic returns the text of an edited policy, or an error if it is not a valid topic policy.
 func (p policyText) forTopic() (string, *sns.Error) {
 	text := p.String()
 	if len(text) > sns.MaxPolicySize {
@@ -98,15 +95,15 @@ func (p policyText) forTopic() (string, *sns.Error) {
 	return text, nil
 }
 
-// Caller is who calls an action of SNS, and how.
+// Caller describes the client of an SNS request and its connection.
 type Caller struct {
-	Account string // empty: the request is not signed
-	Address string // IP
-	Secure  bool   // over TLS
+	Account string // empty if the request is unsigned
+	Address string // client IP address
+	Secure  bool   // the request arrived over TLS
 }
 
-// TopicAllows reports whether the policy of the topic with that ARN lets somebody call
-// an action. To a policy, a PublishBatch is a Publish.
+// TopicAllows reports whether the policy text of the topic arn allows a caller to perform action. PublishBatch is
+// authorized as Publish.
 func TopicAllows(text, arn, action string, by Caller) bool {
 	return ParseStored(text, false).AllowsCaller(arn, action, by)
 }

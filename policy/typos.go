@@ -24,7 +24,7 @@ func (*Document) misspelledServices(s *Statement) (found []string) {
 	return found
 }
 
-// isTypoOf reports whether two texts differ by one added, missing or replaced byte, or by two swapped ones.
+// isTypoOf reports whether a and b differ by one inserted, deleted or replaced byte, or by two adjacent bytes swapped.
 func isTypoOf(a, b string) bool {
 	if a == b {
 		return false
@@ -38,13 +38,13 @@ func isTypoOf(a, b string) bool {
 	return len(a) <= 1 && len(b) <= 1 || len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
 }
 
-// identifierKeys are the condition keys whose values have no * or ? in them.
+// identifierKeys are the condition keys whose values never contain * or ?.
 var identifierKeys = []string{
 	"aws:PrincipalAccount", "aws:PrincipalArn", "aws:ResourceAccount", "aws:SourceAccount", "aws:SourceArn", "aws:SourceIp",
 	"aws:SourceOwner", "aws:userid", "aws:username",
 }
 
-// wrongOperators finds values that a string operator takes literally, though they are meant as a range.
+// wrongOperators warns about CIDR blocks and wildcards used with a string operator that compares them literally.
 func (*Document) wrongOperators(s *Statement) (found []string) {
 	for _, c := range s.Conditions {
 		if c.valueType != nil || !containsFold(identifierKeys, c.Key) {

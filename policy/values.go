@@ -10,10 +10,10 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// valueType is what a condition operator compares.
+// valueType is the type of value that a condition operator compares, such as number or date.
 type valueType struct {
-	expected string // for error messages
-	// canonical spells a value as the operator's test reads it; false if it is not of this type.
+	expected string // description of a valid value, for error messages
+	// canonical normalizes a value for the operator's test. It returns false if the value is not of this type.
 	canonical func(text string) (string, bool)
 }
 
@@ -25,8 +25,8 @@ var (
 	arnType     = &valueType{"an ARN with six parts, such as arn:aws:sns:*:111122223333:*", canonicalARN}
 )
 
-// read returns the value that a test is given. One that is not valid stays as it was written.
-// A nil type is that of strings, in which every character counts.
+// read returns the normalized form of text, or text unchanged if it is invalid. A nil *valueType stands for strings,
+// which are not trimmed or normalized.
 func (t *valueType) read(text string) (value string, valid bool) {
 	if t == nil {
 		return text, true
@@ -48,10 +48,11 @@ func canonicalBool(text string) (string, bool) {
 
 var upperDate = strings.NewReplacer("t", "T", " ", "T", "z", "Z")
 
-// canonicalDate accepts the ISO 8601 forms that name one instant, so a time needs its zone.
+// canonicalDate accepts the ISO 8601 forms that identify one instant, so a time of day requires a time zone.
 func canonicalDate(text string) (string, bool) {
 	if _, err := strconv.ParseUint(text, 10, 64); err == nil {
-		// Eight digits are meant as YYYYMMDD and twelve or more as milliseconds, but would be read as seconds.
+		// Reject 8 digits (probably YYYYMMDD) and 12 or more (probably milliseconds), which would be misread as
+		// seconds.
 		return text, len(text) != 8 && len(text) < 12
 	}
 	if _, ok := parseDate(text); ok {
@@ -68,7 +69,7 @@ func canonicalDate(text string) (string, bool) {
 	return "", false
 }
 
-// canonicalAddress writes an IPv4-mapped block as IPv4, which is how addresses are compared.
+// canonicalAddress converts an IPv4-mapped CIDR block to IPv4, the form in which addresses are compared.
 func canonicalAddress(text string) (string, bool) {
 	const mappedBits = 96
 	block, err := netip.ParsePrefix(text)
@@ -81,7 +82,7 @@ func canonicalAddress(text string) (string, bool) {
 	return text, err == nil
 }
 
-// canonicalARN lets a final * stand for the parts that are left out.
+// canonicalARN expands a trailing * to cover any missing parts of an ARN pattern.
 func canonicalARN(text string) (string, bool) {
 	if text == "*" {
 		return text, true

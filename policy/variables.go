@@ -7,15 +7,14 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// workOfVariable is how many simple tests take the time in which a variable is
-// resolved.
+// workOfVariable is the cost of resolving one variable, in units of Request.work.
 const workOfVariable = 4
 
 func hasVariable(text string) bool { return strings.Contains(text, "${") }
 
-// resolveAll puts the values of variables into texts. A text with a variable that has no value
-// matches nothing, so it is left out (IAM user guide, "Policy variables with no value"); in a
-// legacy policy, it makes the result false. In patterns, a wildcard of a value is none.
+// resolveAll substitutes the variables in texts. A text with an unresolved variable matches nothing, so it is omitted
+// (IAM user guide, "Policy variables with no value"). For a legacy policy, resolveAll returns false instead. If
+// patterns is set, wildcards in substituted values are escaped.
 func (r *Request) resolveAll(texts []string, patterns bool) ([]string, bool) {
 	if !slices.ContainsFunc(texts, hasVariable) {
 		return texts, true
@@ -31,7 +30,7 @@ func (r *Request) resolveAll(texts []string, patterns bool) ([]string, bool) {
 	return resolved, true
 }
 
-// resolve puts the values of variables into a text (IAM user guide, "IAM policy
+// resolve substitutes the variables in text, and reports whether all of them had a value (IAM user guide, "IAM policy
 // elements: Variables and tags").
 func (r *Request) resolve(text string, pattern bool) (string, bool) {
 	var b strings.Builder
@@ -60,12 +59,12 @@ func (r *Request) resolve(text string, pattern bool) (string, bool) {
 
 // variable is ${key} or ${key, 'default'}.
 type variable struct {
-	key        string // empty: the variable is a character that stands for itself
+	key        string // empty for the escapes ${*}, ${?} and ${$}
 	fallback   string
 	hasDefault bool
 }
 
-// parseVariable reads what stands between the braces.
+// parseVariable parses the text between "${" and "}".
 func parseVariable(name string) variable {
 	if name == "*" || name == "?" || name == "$" {
 		return variable{fallback: name, hasDefault: true}
@@ -83,8 +82,8 @@ func (r *Request) valueOf(v variable) (value string, ok bool) {
 	return v.fallback, v.hasDefault
 }
 
-// variablesIn lists the variables of a text. One that lacks its closing brace is the zero
-// variable, which never has a value.
+// variablesIn returns the variables in text. A variable without a closing brace is returned as the zero variable, which
+// never resolves.
 func variablesIn(text string) (variables []variable) {
 	for {
 		_, rest, found := strings.Cut(text, "${")

@@ -9,10 +9,10 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// CheckValues rejects a Deny with a condition that no value can satisfy, because its operator can compare none of
-// the condition's values. Other invalid values are accepted, as at AWS, and are Warnings. The policy is about to
-// replace old, which may be nil. Values that old has too are accepted: programs set their policies again, or read
-// them and add a statement.
+// CheckValues rejects a Deny that can never apply because all values of one of its conditions are invalid for the
+// operator. Other invalid values are accepted, as in AWS, and reported by Warnings. d is about to replace old, which
+// may be nil. Invalid values that old already has are accepted too, because applications set the same policy again, or
+// read it and add a statement.
 func (d *Document) CheckValues(old *Document) error {
 	var known []string
 	for i := range old.statements() {
@@ -56,13 +56,13 @@ func (d *Document) invalidValuesOf(c Condition) (invalid []string) {
 	return invalid
 }
 
-// Warnings says what in a policy cannot match what it is meant to. In a Deny, that would go unnoticed.
+// Warnings lists the elements of a policy that cannot match as intended. In a Deny, such mistakes would go unnoticed.
 func (d *Document) Warnings() []string {
 	return d.check((*Document).invalidValues, (*Document).unknownNames, (*Document).brokenVariables,
 		(*Document).misspelledServices, (*Document).wrongOperators)
 }
 
-// check runs each check on each statement, and numbers what they find.
+// check runs each check on each statement, and prefixes each warning with the statement's number.
 func (d *Document) check(checks ...func(*Document, *Statement) []string) (warnings []string) {
 	for i := range d.statements() {
 		for _, check := range checks {
@@ -114,5 +114,5 @@ func (d *Document) brokenVariables(s *Statement) (broken []string) {
 	return broken
 }
 
-// quote shortens a text of a policy for a message.
+// quote truncates and quotes a string from a policy, for use in an error or warning.
 func quote(text string) string { return fmt.Sprintf("%.100q", text) }

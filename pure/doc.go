@@ -1,4 +1,3 @@
-// Package pure holds, in packages of their own, the structures that both cores and
-// raftfsm are built from. The rules of the cores hold here: no clock, no goroutine, no
-// I/O, no order of a map.
+// Package pure groups the packages that the state machines and raftfsm share. Like the state machines, they must be
+// deterministic: no clock, no goroutines, no I/O and no dependence on map iteration order.
 package pure

@@ -11,29 +11,29 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Applied is what ApplyBatch and Apply give back for an entry.
+// Applied is the result of applying one log entry, as returned by Apply and ApplyBatch.
 type Applied struct {
-	Index    uint64    // of the entry
-	Outcomes []Outcome // one for each operation, in their order
+	Index    uint64    // log index of the entry
+	Outcomes []Outcome // one per operation, in order
 }
 
-// Outcome is what became of one operation.
+// Outcome is the result or error of one operation.
 type Outcome struct {
-	Index  uint64  // of the entry that executed it, also if this was a repetition
-	Result Result  // nil for this package's own commands and on error
-	Err    error   // nil, ErrOutdated, *SettingError, *SessionError or an error of a service, such as *sqs.Error: an answer, not a fault
-	Bodies []Fetch // of a ReceiveMessageResult: one for each message, in order
+	Index  uint64  // log index at which the operation was executed; a retry gets the original index
+	Result Result  // nil on error, and for the machine's own commands
+	Err    error   // a response, not a node fault: ErrOutdated, *SettingError, *SessionError, or a service's error such as *sqs.Error
+	Bodies []Fetch // for a ReceiveMessageResult, the content of each message, in order
 
-	// Omitted is the size in bytes of the contents, if a node has left Bodies out. The machine never sets it.
+	// Omitted is the total size in bytes of Bodies, if a node left them out of its response. Machine never sets it.
 	Omitted int
 }
 
-// Fetch reads the content of a message, as it was given with the SendEntry. It
-// may be called at any time, from any goroutine; nobody may change the bytes.
+// Fetch reads the content of a message, as it was supplied with the SendEntry. It may be called at any time, from any
+// goroutine. The caller must not modify the bytes.
 type Fetch func() ([]byte, error)
 
-// ErrNoBody says that the node has no body of that number. The state is right,
-// and other nodes may have it.
+// ErrNoBody means that this node lacks the message body with a given number. The replicated state is intact, and other
+// nodes may have the body.
 var ErrNoBody = errors.New("no such body")
 
 // Apply implements raft.FSM. It returns an *Applied.
@@ -41,9 +41,8 @@ func (m *Machine) Apply(entry *raft.Log) any {
 	return m.ApplyBatch([]*raft.Log{entry})[0]
 }
 
-// ApplyBatch implements raft.BatchingFSM. It returns an *Applied for every
-// command entry and nil for every configuration. An entry that this program
-// cannot read makes it panic: the other replicas would go on without it.
+// ApplyBatch implements raft.BatchingFSM. It returns an *Applied for each command entry and nil for each configuration
+// entry. It panics on an entry that this binary cannot decode, because skipping it would diverge from other replicas.
 func (m *Machine) ApplyBatch(entries []*raft.Log) []any {
 	applied := make([]any, len(entries))
 	m.applyAll(entries, applied)
@@ -101,12 +100,12 @@ func (m *Machine) applyEntry(e *raft.Log) *Applied {
 	m.state.digest.finish(&out)
 	if m.state.isRolling() {
 		if out.Version < RollingVersion {
-			m.state.digest = runningDigest{} // in version 1 it is over words, which differ from program to program
+			m.state.digest = runningDigest{} // the version 1 digest covers error texts, which differ between releases
 		}
 		m.state.history.add(e.Index, e.Term, t)
 	}
 	m.encoded = out.Data
-	clear(operations) // or they would hold the entry's memory
+	clear(operations) // do not retain the entry's memory
 	return applied
 }
 
@@ -148,7 +147,7 @@ func (m *Machine) applyCommand(o *Outcome, command *command) {
 	default:
 		m.applyToService(o, command)
 	}
-	if command.Read { // of a log of version 1: it has moved time and its session, and nobody waits for it
+	if command.Read { // reads in a version 1 log only advance time and the session; no client is waiting
 		*o = Outcome{Index: o.Index}
 	}
 }
@@ -165,8 +164,7 @@ func (m *Machine) store(number uint64, content []byte) {
 	m.state.nextBody++
 }
 
-// pin takes hold of the messages' bodies while the lock makes sure that they
-// are there.
+// pin returns a Fetch for each message's body. The caller holds mu, which guarantees that the bodies still exist.
 func (m *Machine) pin(messages []sqs.Received) []Fetch {
 	if len(messages) == 0 {
 		return nil
@@ -183,12 +181,12 @@ func (m *Machine) pin(messages []sqs.Received) []Fetch {
 	return fetches
 }
 
-// mergeWindow is how far addEvents looks back for an event's equal. To merge is
-// only a saving, and most batches are about few queues.
+// mergeWindow is how many recent events addEvents searches for a duplicate. Merging is only an optimization, and most
+// batches involve few queues.
 const mergeWindow = 16
 
-// addEvents adds to the batch's events those that it does not have yet. The
-// order of different events of a queue stays. Moves are for the watcher alone.
+// addEvents appends queue events to the batch's events, dropping duplicates but keeping the order of each queue's
+// distinct events. MessageMoved events go only to the watcher.
 func (m *Machine) addEvents(index uint64, events []sqs.Event) {
 	if m.state.keepsLosses() {
 		m.state.losses.AddQueueEvents(m.state.now, events)
@@ -199,7 +197,7 @@ func (m *Machine) addEvents(index uint64, events []sqs.Event) {
 			m.moved(index, e)
 		case e.Group != nil:
 			m.groupChanged(index, e)
-		case e.Kind == sqs.MessagesRemoved: // each has numbers of its own
+		case e.Kind == sqs.MessagesRemoved: // never merged, because each event has its own Removal details
 			m.removed(index, e)
 			m.events = append(m.events, e)
 		case !m.hasEvent(e):
@@ -218,9 +216,8 @@ func (m *Machine) hasEvent(e sqs.Event) bool {
 	return false
 }
 
-// setSetting changes a setting. The region stays while there are queues: the
-// redrive policies that their owners wrote name queues with it. So does the account,
-// in which clients look for what they have made.
+// setSetting applies a SetSetting. The region cannot change while queues exist, because their redrive policies contain
+// it. The default account cannot change while resources exist, because clients look for them in that account.
 func (m *Machine) setSetting(index uint64, c SetSetting) error {
 	before := *m.state.settings
 	s := before

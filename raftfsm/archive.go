@@ -18,8 +18,8 @@ func replayStepFields(f *fields.Walk, c sns.ReplayStep) sns.ReplayStep {
 	return c
 }
 
-// withReplayed adds the attribute that marks a raw copy as replayed, unless the publisher
-// has used up its name or its place.
+// withReplayed adds the Replayed attribute to a raw copy's attributes, unless the publisher already used that name or
+// the list is full.
 func withReplayed(list []sns.MessageAttribute) []sns.MessageAttribute {
 	mark := sns.MessageAttribute{Name: "Replayed", DataType: "String", Value: []byte("true")}
 	if len(list) >= sns.MaxQueueAttributes || slices.ContainsFunc(list, func(a sns.MessageAttribute) bool { return a.Name == mark.Name }) {
@@ -28,8 +28,7 @@ func withReplayed(list []sns.MessageAttribute) []sns.MessageAttribute {
 	return append(list, mark)
 }
 
-// unionOf is the union of one or more series. They are joined by halves, since there is one
-// for each archive.
+// unionOf merges one or more sequences of ranges. It merges by halves, because there can be many, one per archive.
 func unionOf(all []iter.Seq2[uint64, uint64]) iter.Seq2[uint64, uint64] {
 	if len(all) == 1 {
 		return all[0]

@@ -5,8 +5,7 @@ import (
 	"iter"
 )
 
-// union yields the numbers of two series of ranges (first, count), each ascending
-// and apart, as one such series.
+// union merges two sequences of ascending, disjoint ranges (first, count) into one such sequence.
 func union(a, b iter.Seq2[uint64, uint64]) iter.Seq2[uint64, uint64] {
 	return func(yield func(first, count uint64) bool) {
 		next, stop := iter.Pull2(b)
@@ -24,7 +23,7 @@ func union(a, b iter.Seq2[uint64, uint64]) iter.Seq2[uint64, uint64] {
 				}
 				first, count, more = next()
 			}
-			for more && first < f+n { // what both have
+			for more && first < f+n { // skip the part of b that overlaps this range of a
 				skip := min(count, f+n-first)
 				if count -= skip; count > 0 {
 					first += skip
@@ -44,38 +43,31 @@ func union(a, b iter.Seq2[uint64, uint64]) iter.Seq2[uint64, uint64] {
 	}
 }
 
-// Bodies keeps the contents of messages by their numbers. Its signatures have
-// builtin types only, so that an implementation need not know this package.
-// All methods but Pin, WriteLive and Pending are called by one goroutine, under
-// the lock of the Machine; those three may be called concurrently with the others.
+// Bodies stores message contents by body number. It uses only standard types, so an implementation need not import this
+// package. Pin, WriteLive and Pending may be called concurrently with other methods. The rest are called from one
+// goroutine, and all but OpenGeneration under the Machine's lock.
 type Bodies interface {
-	// Append keeps record under number, which is one more than that of the
-	// call before. The record may be kept as it is, for nobody changes it; but
-	// it is a part of the memory of a whole log entry.
+	// Append stores record under number, which is one more than in the previous call. record is never modified, so it
+	// may be retained without copying, but it shares memory with a whole log entry.
 	Append(number uint64, record []byte)
 
-	// Pin returns a function that reads the body of that number, at any time
-	// and from any goroutine, whatever happens to the body meanwhile. It
-	// reports false if there is no such body; of one that is dead it may report
-	// true, and reading is then an error. Pin does not wait for a disk.
+	// Pin returns a function that reads the body at any later time and from any goroutine, even if the body is deleted
+	// in the meantime. It returns false if there is no such body. For a body that is no longer live it may return true,
+	// and the read then fails. Pin does not wait for the disk.
 	Pin(number uint64) (func() ([]byte, error), bool)
 
-	// CloseChunk marks the moment of a snapshot: the next WriteLive writes
-	// what was appended before it.
+	// CloseChunk marks the point of a snapshot. The next WriteLive covers the bodies appended before this call.
 	CloseChunk()
 
-	// WriteLive writes the live bodies, given as ranges of numbers (first,
-	// count) in ascending order, and may forget all others that were appended
-	// before CloseChunk.
+	// WriteLive writes the live bodies, given as ascending ranges (first, count), to w. It may discard all other bodies
+	// appended before CloseChunk.
 	WriteLive(w io.Writer, live iter.Seq2[uint64, uint64]) error
 
-	// OpenGeneration reads what WriteLive wrote, up to the end of r, without
-	// changing what Pin finds. If r is the StateReader of a snapshot of this
-	// node, the bodies are where WriteLive has put them. Calling commit replaces the old bodies by the
-	// new ones; the next number to be appended is next. Without that call the
-	// new ones are dropped.
+	// OpenGeneration reads the output of WriteLive from r, to its end. If r is the StateReader of one of this node's
+	// snapshots, the bodies are still where WriteLive put them. Pin is unaffected until commit is called, which
+	// replaces the old bodies and makes next the next number to append. Without commit, the new bodies are dropped.
 	OpenGeneration(r io.Reader, next uint64) (commit func(), err error)
 
-	// Pending is the number of bytes that are in memory and in no snapshot.
+	// Pending returns the size in bytes of the bodies that are in memory and not yet in a snapshot.
 	Pending() int64
 }

@@ -2,12 +2,12 @@ package raftfsm
 
 import "fmt"
 
-// ReadBody returns the body of a number.
+// ReadBody returns the message body with the given number.
 type ReadBody func(number uint64) ([]byte, error)
 
-// Clone returns a machine with the state as it is now, to be viewed at leisure while m
-// goes on. hold is called once, while no entry is applied, and gives the bodies of that
-// moment. The clone costs the memory of the state without bodies; it is built beside apply.
+// Clone returns a copy of the machine that can be viewed for a long time without blocking m. hold is called once, under
+// the lock, and returns a reader for the bodies at that point. The copy is built concurrently with apply, and takes as
+// much memory as the state without bodies.
 func (m *Machine) Clone(hold func() ReadBody) (*Machine, error) {
 	m.mu.Lock()
 	frozen, read := m.copyState(), hold()
@@ -26,7 +26,7 @@ func (m *Machine) Clone(hold func() ReadBody) (*Machine, error) {
 	return clone, nil
 }
 
-// heldBodies can only be read.
+// heldBodies is the read-only Bodies of a cloned machine.
 type heldBodies struct {
 	shadowBodies
 	read ReadBody

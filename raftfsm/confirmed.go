@@ -13,27 +13,27 @@ import (
 )
 
 const (
-	// ConfirmedVersion is the state version that has brought Confirmed.
+	// ConfirmedVersion is the state version that introduced Confirmed.
 	ConfirmedVersion = 4
 
-	// confirmationWindow is how long a key is known.
+	// confirmationWindow is how long the idempotency key of a Confirmed is remembered.
 	confirmationWindow = time.Minute
 
-	// maxConfirmations is how many keys are known; beyond that the oldest are forgotten early.
+	// maxConfirmations limits the remembered idempotency keys. Beyond it, the oldest are dropped early.
 	maxConfirmations = 4_096
 )
 
-// Confirmed is a command that a person has decided on. It is executed only if its queue is still
-// as that person saw it, and once however often it is submitted, at whichever nodes.
+// Confirmed wraps a command that an operator has confirmed. It is executed only if the queue is still as the operator
+// saw it, and only once, even if it is submitted repeatedly or to several nodes.
 type Confirmed struct {
-	// Key names the decision; zero: none. For a minute after a success, the same key gets its
-	// result and index again.
+	// Key is the idempotency key, or zero for none. For a minute after a success, a command with the same key returns
+	// the original result and index.
 	Key     [16]byte
 	Seen    sqs.Seen
 	Command Command // one of confirmableKinds
 }
 
-// Unconfirm is the command in c if that is a Confirmed, else c.
+// Unconfirm returns the wrapped command if c is a Confirmed, and otherwise c.
 func Unconfirm(c Command) Command {
 	if confirmed, ok := c.(Confirmed); ok {
 		return confirmed.Command
@@ -41,7 +41,7 @@ func Unconfirm(c Command) Command {
 	return c
 }
 
-// confirmableKinds are the commands that may stand in a Confirmed.
+// confirmableKinds are the commands that a Confirmed may wrap.
 var confirmableKinds = slices.DeleteFunc(slices.Concat(SQS.Commands, SNS.Commands), func(k fsm.Kind) bool {
 	switch k.Zero.(type) {
 	case sqs.SendMessageBatch, sqs.DeleteQueue, sqs.PurgeQueue, sqs.StartMessageMoveTask, sqs.StartCarefulMoveTask,
@@ -51,7 +51,7 @@ var confirmableKinds = slices.DeleteFunc(slices.Concat(SQS.Commands, SNS.Command
 	return true
 })
 
-// confirmation is what is kept of a Confirmed that has succeeded.
+// confirmation is the cached outcome of a successful Confirmed.
 type confirmation struct {
 	key     [16]byte
 	until   sqs.Time
@@ -105,7 +105,7 @@ func confirmedFields(f *fields.Walk, c Confirmed) Confirmed {
 	return c
 }
 
-// conditionFields are those before the command.
+// conditionFields walks the fields of a Confirmed that precede the wrapped command.
 func conditionFields(f *fields.Walk, c Confirmed) Confirmed {
 	f.Fixed(c.Key[:])
 	c.Seen.Incarnation = f.U64(c.Seen.Incarnation)

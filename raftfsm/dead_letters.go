@@ -45,7 +45,7 @@ func (o outlet) Admits(topic sns.TopicKey, queue sns.QueueARN) (sns.Outcome, int
 // returns to the dead-letter queue if the send panics.
 func (o outlet) Move(from, to sns.QueueARN, l sns.DeadLetter) bool {
 	legacy := o.state.settings.Version < sqs.CopyDeduplicationVersion
-	if !legacy && o.state.queues.Damaged(queueKeyOf(to)) { // since Admits, by an earlier dead letter
+	if !legacy && o.state.queues.Damaged(queueKeyOf(to)) { // an earlier dead letter damaged it after Admits
 		return false
 	}
 	page, _ := o.state.queues.Peek(queueKeyOf(from), o.state.now, sqs.AnyState, l.Sequence-1, 1)

@@ -6,11 +6,11 @@ import (
 	"holdfast.internal/sns"
 )
 
-// policyBytesPerStep charges for the parsing of a policy, which only its first use does.
+// policyBytesPerStep sets the steps charged for parsing a policy. Every use is charged, though only the first parses.
 const policyBytesPerStep = 1024
 
-// denies reports whether the policy of a queue or topic stops a sender while an entry is applied.
-// No verdict is cached, and the steps are the same whether or not the policy had been parsed.
+// denies reports whether the policy of a queue or topic explicitly denies a sender during apply. Verdicts are not
+// cached, and steps is the same whether or not the policy was already parsed.
 func (m *Machine) denies(from target.Sender, to fsm.ResourceID) (denied bool, steps int) {
 	if m.state.settings.Access != PoliciesEnforce {
 		return false, 0

@@ -17,18 +17,18 @@ type IndexedDigest struct {
 }
 
 const (
-	digestInterval = 4_096 // entries between two digests that are kept
+	digestInterval = 4_096 // log entries between two retained digests
 	digestsKept    = 16
 )
 
-// runningDigest is a chain of hashes over index, time and outcomes of every
-// command entry: sum = xxhash64(sum before · index · t · outcomes).
+// runningDigest is a hash chain over the index, time and outcomes of every command entry: sum = xxhash64(previous sum
+// · index · time · outcomes).
 type runningDigest struct {
 	sum  uint64
-	kept []IndexedDigest // at multiples of digestInterval, oldest first
+	kept []IndexedDigest // digests at multiples of digestInterval, oldest first
 }
 
-// begin writes what an entry's digest begins with into buf's room.
+// begin starts an entry's hash input in buf, with the previous sum, the index and the time.
 func (d *runningDigest) begin(buf []byte, index uint64, t sqs.Time) fields.Walk {
 	out := fields.Walk{Data: binary.BigEndian.AppendUint64(buf, d.sum)}
 	out.U64(index)
@@ -36,11 +36,11 @@ func (d *runningDigest) begin(buf []byte, index uint64, t sqs.Time) fields.Walk 
 	return out
 }
 
-// finish takes in what was written since begin.
+// finish hashes everything written since begin, and makes that the new sum.
 func (d *runningDigest) finish(out *fields.Walk) { d.sum = xxhash.Sum64(out.Data) }
 
-// pass keeps the digest for the multiples between the entry before and the
-// next one, if raft used those indexes for itself.
+// pass retains the current digest for each multiple of digestInterval strictly between the indexes before and next.
+// Raft uses such indexes for entries that never reach the FSM.
 func (d *runningDigest) pass(before, next uint64) {
 	first := (before/digestInterval + 1) * digestInterval
 	if next > digestInterval*digestsKept {
@@ -51,7 +51,7 @@ func (d *runningDigest) pass(before, next uint64) {
 	}
 }
 
-// reach keeps the digest if the entry just applied is at a multiple.
+// reach retains the digest if index, the entry just applied, is a multiple of digestInterval.
 func (d *runningDigest) reach(index uint64) {
 	if index%digestInterval == 0 {
 		d.keep(index)

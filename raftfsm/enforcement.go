@@ -10,19 +10,19 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Enforcement is what may stop working when the setting access goes from open to enforce.
+// Enforcement lists what may stop working when the "access" setting changes from open to enforce.
 type Enforcement struct {
-	// Targets have no policy, so they take messages of topics and rules now and would take none.
+	// Targets are queues without a policy. They accept messages from topics and rules now, but would accept none.
 	Targets []sns.QueueTarget
-	// Accounts have queues or topics, but no user with an active key.
+	// Accounts are the accounts that have queues or topics, but no user with an active access key.
 	Accounts []string
-	// Policies are the queues whose policies hold for topics alone now, and would for every caller.
+	// Policies are the queues whose policies now apply only to topics, but would apply to every caller.
 	Policies []sqs.QueueKey
 	// Disabled has the ARNs of the resources that would be disabled, such as other accounts' event source mappings.
 	Disabled []string
 }
 
-// Enforcement looks ahead; it finds nothing if access is enforced already.
+// Enforcement previews the effect of enforcing access control. The result is empty if it is already enforced.
 func (v View) Enforcement() (e Enforcement) {
 	settings := v.state.settings
 	if settings.Access == PoliciesEnforce {
@@ -48,7 +48,7 @@ func (v View) Enforcement() (e Enforcement) {
 	return e
 }
 
-// owners are the accounts that have queues or topics, sorted.
+// owners returns the sorted IDs of the accounts that have queues or topics.
 func (v View) owners() []string {
 	accounts := map[string]bool{}
 	for _, q := range v.Queues().Census(v.Now()) {

@@ -9,24 +9,24 @@ import (
 	"holdfast.internal/sqs"
 )
 
-const entryHeaderSize = 1 + 8 // version, time
+const entryHeaderSize = 1 + 8 // 1 byte of version, 8 bytes of time
 
-// maxAcks is the number of ranges in an origin's Acks: a session has at most so
-// many numbers open, so there cannot be more gaps between acknowledged ones.
+// maxAcks limits the ranges in Origin.Acks. A session has at most this many open operation numbers, so there cannot be
+// more gaps between acknowledged ones.
 const maxAcks = 16_384
 
-// ErrFormat says that an entry or a snapshot is of a format, or of a behaviour
-// (Settings.Version), that this program does not know. It is not damaged.
+// ErrFormat means that an entry or snapshot has a format or state version (Settings.Version) that this binary does not
+// support. The data is not corrupt.
 var ErrFormat = errors.New("unsupported format")
 
 var errOrigin = errors.New("unknown kind of origin")
 
-// Origin says who wants an operation, so that a repeated one is known as such.
-// The zero value stands for an operation outside of any session.
+// Origin identifies an operation within a client session, so that retries can be recognized. The zero value is an
+// operation outside any session.
 type Origin struct {
-	Session uint64        // 0: none
-	Number  uint64        // of the operation in its session
-	Acks    []NumberRange // numbers whose answers have arrived, ascending
+	Session uint64        // session ID; 0 for none
+	Number  uint64        // operation number within the session
+	Acks    []NumberRange // operation numbers whose responses have arrived, in ascending order
 }
 
 // Operation is one command of an entry, still encoded, with its origin.
@@ -35,14 +35,13 @@ type Operation struct {
 	Command []byte
 }
 
-// AppendEntryHeader begins an entry of a version (Machine.Version) whose time is t.
+// AppendEntryHeader appends the header of a log entry with the given state version (Machine.Version) and time.
 func AppendEntryHeader(dst []byte, version uint32, t sqs.Time) []byte {
 	return binary.BigEndian.AppendUint64(append(dst, byte(version)), uint64(t))
 }
 
-// AppendOperation adds an operation to an entry; command is from AppendCommand.
-// An entry may have any number of operations. They are applied in their order,
-// each on its own.
+// AppendOperation appends an operation to an entry. command is the output of AppendCommand. An entry may have any
+// number of operations, which are applied in order and independently.
 func AppendOperation(dst []byte, o Origin, command []byte) []byte {
 	f := fields.Walk{Data: dst}
 	originFields(&f, o, nil)
@@ -73,7 +72,7 @@ func originFields(f *fields.Walk, o Origin, room *[]NumberRange) Origin {
 	return o
 }
 
-// acksFields is a list that is read into room, if there is any: most operations have one.
+// acksFields walks Origin.Acks. If room is not nil, it decodes into room to avoid an allocation per operation.
 func acksFields(f *fields.Walk, acks []NumberRange, room *[]NumberRange) []NumberRange {
 	if room == nil {
 		return fields.List(f, acks, maxAcks, numberRangeFields)
@@ -94,8 +93,7 @@ func numberRangeFields(f *fields.Walk, r NumberRange) NumberRange {
 	return r
 }
 
-// DecodeOperation reads what AppendOperation wrote, up to the end of b. The
-// command aliases b.
+// DecodeOperation decodes the output of AppendOperation, which must fill all of b. The command aliases b.
 func DecodeOperation(b []byte) (Operation, error) {
 	f := fields.Walk{Data: b, Reading: true}
 	o := Operation{Origin: originFields(&f, Origin{}, nil)}
@@ -116,13 +114,13 @@ func DecodeEntry(b []byte) (sqs.Time, []Operation, error) {
 	return t, r.operations, nil
 }
 
-// entryRoom is where the operations of one entry after the other are decoded to.
+// entryRoom holds reusable buffers for decoding one entry after another.
 type entryRoom struct {
 	operations []Operation
-	ranges     []NumberRange // of their acknowledgements
+	ranges     []NumberRange // backing storage for the operations' Acks
 }
 
-// decode is DecodeEntry in place of what was decoded before.
+// decode is like DecodeEntry, but stores the operations in r, overwriting those of the previous entry.
 func (r *entryRoom) decode(b []byte) (sqs.Time, error) {
 	if len(b) < entryHeaderSize {
 		return 0, fmt.Errorf("decode entry: %w", fields.ErrShort)

@@ -7,14 +7,13 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// ForceNew makes the state that of another cluster, and ends the sessions of the old one.
-// The keys of receipt handles and of signatures stay.
+// ForceNew gives the state a new cluster ID, and ends the old cluster's sessions. Receipt handle keys and signing keys
+// are kept.
 //
-// It is never proposed. It is applied while no node runs, and only a snapshot keeps what
-// it did, so it needs no version in force.
+// It is never proposed. It is applied offline and persisted only by a snapshot, so it works in any state version.
 type ForceNew struct {
 	ClusterID      string
-	PauseEndpoints bool // sns.State.PauseEndpoints, and fsm.Pauser
+	PauseEndpoints bool // also call sns.State.PauseEndpoints and pause every fsm.Pauser
 }
 
 func forceNewFields(f *fields.Walk, c ForceNew) ForceNew {

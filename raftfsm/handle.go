@@ -11,11 +11,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// A receipt handle in binary:
+// The binary layout of a receipt handle, with sizes in bytes:
 //
 //	format 1 · key id 1 · incarnation 8 · sequence 8 · receive number 4 · received at 8 · MAC 16
 //
-// The MAC is HMAC-SHA-256 over all before it, cut to its first 16 bytes.
+// The MAC is the HMAC-SHA-256 of the preceding fields, truncated to 16 bytes.
 const (
 	handleFormat    = 1
 	handleFieldSize = 1 + 1 + 8 + 8 + 4 + 8
@@ -25,10 +25,9 @@ const (
 
 var handleEncoding = base64.RawURLEncoding.Strict()
 
-// MintHandle gives a receipt the form in which clients hold it: at most 62
-// characters, safe in URLs. It is a function of the receipt and the keys, so
-// every node mints the same text. Settings without keys, which no formed
-// cluster has, make it panic.
+// MintHandle encodes a receipt as a receipt handle of at most 62 URL-safe characters. The handle depends only on the
+// receipt and the keys, so it is the same on every node. MintHandle panics if s has no keys, which cannot happen after
+// bootstrap.
 func (s *Settings) MintHandle(r sqs.Receipt) string {
 	key := s.signingKey(r.ReceivedAt)
 	var b [handleSize]byte
@@ -42,11 +41,10 @@ func (s *Settings) MintHandle(r sqs.Receipt) string {
 	return handleEncoding.EncodeToString(b[:])
 }
 
-// ParseHandle is the inverse of MintHandle. It reports false for every text
-// that no node of this cluster has minted.
+// ParseHandle is the inverse of MintHandle. It returns false for any handle that this cluster did not issue.
 func (s *Settings) ParseHandle(text string) (sqs.Receipt, bool) {
 	var b [handleSize]byte
-	// The decoder skips line breaks, so the length is checked on both sides.
+	// The base64 decoder skips line breaks, so check the length both before and after decoding.
 	if len(text) != handleEncoding.EncodedLen(handleSize) {
 		return sqs.Receipt{}, false
 	}
@@ -69,7 +67,7 @@ func (s *Settings) ParseHandle(text string) (sqs.Receipt, bool) {
 	}, true
 }
 
-// signingKey is the newest key that held at t, or else the oldest.
+// signingKey returns the newest handle key that was in effect at t, or the oldest key if none was.
 func (s *Settings) signingKey(t sqs.Time) *HandleKey {
 	for i := len(s.HandleKeys) - 1; i > 0; i-- {
 		if s.HandleKeys[i].From <= t {
@@ -88,8 +86,8 @@ func (s *Settings) keyByID(id byte) *HandleKey {
 	return nil
 }
 
-// handleMAC is a keyed hash with the room for what goes in and out, kept
-// together because a call through hash.Hash would move them to the heap.
+// handleMAC bundles an HMAC with its input and output buffers. Local buffers would escape to the heap when passed
+// through the hash.Hash interface.
 type handleMAC struct {
 	hash hash.Hash
 	in   [handleFieldSize]byte
@@ -104,7 +102,7 @@ func newMACPool(key [32]byte) *sync.Pool {
 	return &sync.Pool{New: func() any { return newHandleMAC(key) }}
 }
 
-// sum is the MAC of a handle's fields.
+// sum returns the MAC of a receipt handle's fields.
 func (k *HandleKey) sum(in [handleFieldSize]byte) [handleMACSize]byte {
 	var m *handleMAC
 	if k.macs != nil {

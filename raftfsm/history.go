@@ -10,32 +10,31 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxTermStarts is how many terms a History reaches back.
+// maxTermStarts is the number of most recent terms that a History retains.
 const maxTermStarts = 256
 
-// TermStart is the first command entry of a term. Its time tells apart two terms of one
-// number, which there can be when a member has forgotten its vote.
+// TermStart identifies the first command entry of a term. Its time distinguishes two terms with the same number, which
+// can occur if a member has lost the record of its vote.
 type TermStart struct {
 	Term  uint64   `json:"term"`
 	Index uint64   `json:"index"`
 	At    sqs.Time `json:"at"`
 }
 
-// Mark is a committed entry, with the start of its term. The zero value stands for none.
+// Mark identifies a committed entry by its index and the start of its term. The zero value means no entry.
 type Mark struct {
 	Index uint64    `json:"index"`
 	Start TermStart `json:"start"`
 }
 
-// History is the outline of a committed log. Raft promises that of two such logs one is
-// the beginning of the other; it holds no longer when a member comes back on an older copy
-// of its data, and Contradicts notices that.
+// History summarizes a committed log by the start of each term. Raft guarantees that of two committed logs, one is a
+// prefix of the other. A member that restarts from a stale data directory can break that, which Contradicts detects.
 type History struct {
-	Starts []TermStart `json:"starts,omitempty"` // oldest first; replaced, never changed
+	Starts []TermStart `json:"starts,omitempty"` // oldest first; copied on write
 	Last   uint64      `json:"last"`             // index of the newest command entry
 }
 
-// History is as much of one as the mark tells.
+// History returns the partial History that consists of only the mark's term.
 func (m Mark) History() History {
 	if m.Index == 0 {
 		return History{}
@@ -43,7 +42,7 @@ func (m Mark) History() History {
 	return History{Starts: []TermStart{m.Start}, Last: m.Index}
 }
 
-// Mark is the newest entry.
+// Mark returns the mark of the newest entry in h.
 func (h History) Mark() Mark {
 	if len(h.Starts) == 0 {
 		return Mark{}
@@ -51,7 +50,7 @@ func (h History) Mark() Mark {
 	return Mark{Index: h.Last, Start: h.Starts[len(h.Starts)-1]}
 }
 
-// Contradicts reports whether the two cannot be outlines of one log.
+// Contradicts reports whether h and other cannot describe the same log.
 func (h History) Contradicts(other History) bool {
 	if len(h.Starts) == 0 || len(other.Starts) == 0 {
 		return false
@@ -59,7 +58,7 @@ func (h History) Contradicts(other History) bool {
 	return h.excludes(other.Mark()) || other.excludes(h.Mark())
 }
 
-// excludes reports whether m is neither in h nor could lie before or behind it.
+// excludes reports whether m cannot belong to h's log, whether before, within or after the range that h covers.
 func (h History) excludes(m Mark) bool {
 	if newest := h.Mark().Start; m.Index > h.Last {
 		return m.Start != newest && (m.Start.Term <= newest.Term || m.Start.Index <= h.Last)
@@ -79,10 +78,10 @@ func (h *History) add(index, term uint64, at sqs.Time) {
 	}
 }
 
-// History is that of the entries applied since RollingVersion came in force. It takes no lock.
+// History returns the history of the entries applied since RollingVersion became active. It takes no lock.
 func (m *Machine) History() History { return *m.history.Load() }
 
-// SnapshotHistory reads a snapshot as far as its History.
+// SnapshotHistory returns the History in a snapshot, reading only the first section.
 func (r *Registry) SnapshotHistory(from io.Reader) (History, error) {
 	l, err := readMagic(from)
 	if err != nil {

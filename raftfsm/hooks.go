@@ -11,9 +11,9 @@ import (
 // States yields the states of all services, for reading.
 func (v View) States() iter.Seq[fsm.State] { return slices.Values(v.state.services) }
 
-// Changed receives a value after anything that may concern the worker of an added service: one of
-// its commands or due ticks, a change of settings, or a restored snapshot. It is for one receiver,
-// and is nil for a built-in or unknown service.
+// Changed returns a channel that is signaled after anything that may concern the worker of a service: one of its
+// commands or due ticks, a settings change, or a snapshot restore. The channel supports one receiver, and is nil for a
+// built-in or unknown service.
 func (m *Machine) Changed(service string) <-chan struct{} {
 	if i := m.services.index(service) - builtinCount; i >= 0 {
 		return m.changed[i]
@@ -21,7 +21,7 @@ func (m *Machine) Changed(service string) <-chan struct{} {
 	return nil
 }
 
-// notifyChanged signals Changed for the service at a position. The caller holds the lock, so the
+// notifyChanged signals the Changed channel of the service with the given registry index. The caller holds mu, so the
 // receiver's next view includes the whole batch.
 func (m *Machine) notifyChanged(index int) {
 	if index < builtinCount {
@@ -36,8 +36,8 @@ func (m *Machine) notifyChanged(index int) {
 // forgetAccountVersion is the state version from which the losses and metrics of an account are deleted with it.
 const forgetAccountVersion = 6
 
-// cleanDeletedAccounts follows a successful update of the identities. It emits each
-// iam.DeleteAccount, because nodes also keep data about an account outside the state.
+// cleanDeletedAccounts removes the data of the accounts that a successful IAM update deleted. It also emits each
+// iam.DeleteAccount, because nodes keep data about an account outside the state too.
 func (s *state) cleanDeletedAccounts(e fsm.Entry, u iam.Update) {
 	for _, change := range u.Changes {
 		if deleted, ok := change.(iam.DeleteAccount); ok {
@@ -52,7 +52,7 @@ func (s *state) cleanDeletedAccounts(e fsm.Entry, u iam.Update) {
 	}
 }
 
-// disableUnauthorized stops what must not continue now that access is enforced.
+// disableUnauthorized disables the resources that are no longer authorized once access control is enforced.
 func (m *Machine) disableUnauthorized() {
 	for enforcer := range fsm.Implementing[fsm.Enforcer](slices.Values(m.state.services)) {
 		for _, id := range enforcer.Unauthorized(m.state.settings.Account) {

@@ -22,9 +22,8 @@ func (m *Machine) catch(f func()) (report *PanicReport) {
 	return nil
 }
 
-// isolateResource runs f, and reports a panic in it under that name instead of ending the process.
-// It then calls damage, which takes the affected resource out of service. Apply is deterministic,
-// so all replicas do the same.
+// isolateResource runs f. If f panics, it calls damage to take the affected resource out of service, and records the
+// panic under name instead of exiting. Apply is deterministic, so all replicas do the same.
 func (m *Machine) isolateResource(index uint64, name string, f func(), damage func() fsm.ResourceID) (panicked bool) {
 	report := m.catch(f)
 	if report == nil {
@@ -38,12 +37,12 @@ func (m *Machine) isolateResource(index uint64, name string, f func(), damage fu
 	return true
 }
 
-// isolate is isolateResource for work that leaves no resource half changed.
+// isolate is like isolateResource, for work that cannot leave a resource inconsistent.
 func (m *Machine) isolate(index uint64, name string, f func()) (panicked bool) {
 	return m.isolateResource(index, name, f, func() fsm.ResourceID { return fsm.ResourceID{} })
 }
 
-// isolateQueue is isolateResource for a call into a queue that is not a command.
+// isolateQueue is like isolateResource, for a call into a queue outside a command. A panic marks the queue damaged.
 func (m *Machine) isolateQueue(name string, queue sqs.QueueKey, f func() *sqs.Error) (err *sqs.Error) {
 	if m.isolateResource(m.entryIndex, name, func() { err = f() }, func() fsm.ResourceID { return queueState{m.state.queues}.damage(queue) }) {
 		return &errPanicked

@@ -13,7 +13,7 @@ func subscriptionKeyFields(f *fields.Walk, k sns.SubscriptionKey) sns.Subscripti
 	return k
 }
 
-// reportAttemptsFields leaves out a topic or a detail that is as in the report before.
+// reportAttemptsFields walks a ReportAttempts. A topic or detail that equals the previous report's is omitted.
 func reportAttemptsFields(f *fields.Walk, c sns.ReportAttempts) sns.ReportAttempts {
 	var last sns.Report
 	c.Reports = fields.List(f, c.Reports, sns.MaxReports, func(f *fields.Walk, r sns.Report) sns.Report {

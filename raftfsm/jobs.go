@@ -6,11 +6,10 @@ import (
 	"holdfast.internal/sns"
 )
 
-// JobsChanged gets a value after entries that raised sns.State.Revision. It is for one
-// receiver.
+// JobsChanged returns a channel, for one receiver, that is signaled after a batch increases sns.State.Revision.
 func (m *Machine) JobsChanged() <-chan struct{} { return m.jobsChanged }
 
-// announceJobs wakes that receiver if the revision is no longer the given one.
+// announceJobs signals JobsChanged if the SNS state's revision differs from revision.
 func (m *Machine) announceJobs(revision uint64) {
 	if m.state.topics.Revision() == revision {
 		return
@@ -21,14 +20,14 @@ func (m *Machine) announceJobs(revision uint64) {
 	}
 }
 
-// Rendered is the message of a job.
+// Rendered is the rendered message of a pending delivery.
 type Rendered struct {
 	sns.Stored
-	Content []byte // as the endpoint gets it; the same at every attempt
+	Content []byte // the payload sent to the endpoint; identical on every attempt
 }
 
-// Render takes hold of the record of a job. The function that it returns reads and signs,
-// at any time and on any goroutine.
+// Render pins the stored record of a pending delivery, and returns a function that reads, renders and signs it. The
+// function may be called at any time, from any goroutine.
 func (v View) Render(c *sns.Call) func() (Rendered, error) {
 	m, settings := v.machine, v.state.settings
 	if c.Kind != sns.Notification {

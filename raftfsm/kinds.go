@@ -10,34 +10,31 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Command is what an operation asks for: a command of a service, such as a sqs.Command, or one of
-// this package's own, such as Form or Pulse.
+// Command is a service's command, such as a sqs.Command, or one of the machine's own, such as Form or Tick.
 type Command any
 
-// Result is what a command of a service gives back, such as a sqs.Result.
+// Result is the result of a service's command, such as a sqs.Result.
 type Result any
 
 type (
-	// Form is the first command of a cluster: it seeds the settings, handle
-	// keys included. Once there is a cluster, a Form with another ClusterID is
-	// refused with a *SettingError, and one with the same does nothing.
+	// Form bootstraps a cluster by storing its initial settings, including the receipt handle keys. After that, a Form
+	// with the same ClusterID does nothing, and one with another is rejected with a *SettingError.
 	Form struct {
 		ClusterID string
 		Settings  Settings
 	}
-	// Tick is a tick: each service does a bounded amount of the work that is due by now,
-	// such as expiring messages or publishing to many subscriptions.
+	// Tick makes each service do a bounded amount of the work that is due, such as expiring messages or continuing a
+	// fan-out to many subscriptions.
 	Tick struct{}
-	// ThrottledTick is a Pulse under backpressure. It does not continue unfinished fan-outs, except
-	// those of SNS topics before state version 6.
+	// ThrottledTick is a Tick under backpressure. It does not continue unfinished fan-outs, except those of SNS topics
+	// before state version 6.
 	ThrottledTick struct{}
-	// SetSetting changes one replicated setting (Settings.List has the names),
-	// or is refused with a *SettingError.
+	// SetSetting changes one replicated setting (see Settings.List for the names), or fails with a *SettingError.
 	SetSetting struct{ Name, Value string }
 )
 
 const (
-	kindGuard     = 120 // not a command: Premises and a command follow it
+	kindGuard     = 120 // not a command, but a prefix: Premises and a command follow
 	kindConfirmed = 144
 )
 
@@ -68,7 +65,7 @@ var (
 	errBodies     = errors.New("the number of bodies differs from the number of entries to send")
 )
 
-// command is a Command without a guard, and what the registry knows about it.
+// command is an unguarded Command together with its kind, description and message bodies.
 type command struct {
 	fsm.CommandInfo
 	value  Command
@@ -76,7 +73,7 @@ type command struct {
 	bodies [][]byte
 }
 
-// describe looks c up.
+// describe looks up the kind and CommandInfo of c.
 func (r *Registry) describe(c Command) command { return r.describeAs(r.orBuiltin().commands.of(c), c) }
 
 func (r *Registry) describeAs(k *kind, c Command) command {
@@ -93,10 +90,9 @@ func (r *Registry) describeAs(k *kind, c Command) command {
 	return d
 }
 
-// AppendCommand encodes a command. A SendMessageBatch needs one body for each
-// entry (sqs.AppendContent), and so does a PublishBatch (sns.AppendMessage); the other
-// built-in commands have none. It fails for what is
-// not a command and for lists that are longer than any valid request's.
+// AppendCommand encodes a command. SendMessageBatch needs one body per entry (sqs.AppendContent), as does PublishBatch
+// (sns.AppendMessage); in general the number is fsm.CommandInfo.Bodies. It fails if c is not a known command, or has a
+// list longer than any valid request's.
 func (r *Registry) AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte, error) {
 	c, premises := Unguard(c)
 	d := r.describe(c)
@@ -128,21 +124,21 @@ func (r *Registry) AppendCommand(dst []byte, c Command, bodies [][]byte) ([]byte
 	return f.Data, nil
 }
 
-// DecodeCommand is the inverse of AppendCommand. The bodies alias b, which must
-// not change afterwards. A guard is dropped.
+// DecodeCommand is the inverse of AppendCommand, except that it drops any preconditions (see Guarded). The bodies alias
+// b, which must not change afterwards.
 func (r *Registry) DecodeCommand(b []byte) (Command, [][]byte, error) {
 	c, _, err := r.decodeCommand(nil, b, nil, new(Premises))
 	return c.value, c.bodies, err
 }
 
-// decodeCommand is DecodeCommand with the bodies in the spare room of dst, names out of
-// an interner, and the premises, if there are any, in room.
+// decodeCommand is like DecodeCommand, but reuses memory. It appends the bodies to dst, interns strings with names, and
+// decodes any preconditions into room.
 func (r *Registry) decodeCommand(dst [][]byte, b []byte, names *interner, room *Premises) (command, *Premises, error) {
 	f := fields.Walk{Data: b, Reading: true, Names: names}
 	premises := r.readGuard(&f, room)
 	number := f.Byte(0)
 	k := r.orBuiltin().commands.byNumber[number]
-	if k == nil { // an empty command has number 0, which no kind has
+	if k == nil { // also covers empty input, which reads as the unused number 0
 		return command{}, nil, fmt.Errorf("decode command: %w %d", errKind, number)
 	}
 	c := r.describeAs(k, k.Read(&f))
@@ -156,8 +152,8 @@ func (r *Registry) decodeCommand(dst [][]byte, b []byte, names *interner, room *
 	return c, premises, nil
 }
 
-// CommandName is the name of a command as the log's readers print it: the AWS
-// action for those of sqs and sns. It is empty for what is not a command.
+// CommandName returns a command's name for tools that print the log, or "" if c is not a command. For SQS and SNS
+// commands it is the AWS action.
 func (r *Registry) CommandName(c Command) string {
 	if k := r.orBuiltin().commands.of(c); k != nil {
 		return k.Name
@@ -165,11 +161,11 @@ func (r *Registry) CommandName(c Command) string {
 	return ""
 }
 
-// Grows reports whether a command makes the state larger, so that backpressure applies to it.
-// Creating a resource that exists does not, because many consumers begin with that.
+// Grows reports whether a command makes the state larger, and so is subject to backpressure. Creating a resource that
+// already exists does not count, because many consumers do that at startup.
 func (m *Machine) Grows(c Command) bool { return m.Describe(c).Grows }
 
-// Describe returns what a command's service says about it, with Creates resolved against the state.
+// Describe returns a command's CommandInfo. A create counts as growth only if its resource does not exist yet.
 func (m *Machine) Describe(c Command) fsm.CommandInfo {
 	c, _ = Unguard(c)
 	info := m.services.describe(c).CommandInfo

@@ -6,8 +6,8 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// NoteLag records how far cluster time is behind the wall clocks. Apply has no use for
-// it: it is kept for the first leader after all nodes have stopped.
+// NoteLag records how far cluster time is behind the wall clock. Apply only stores the value, for the first leader
+// after a restart of the whole cluster.
 type NoteLag struct{ Milliseconds uint32 }
 
 func noteLagFields(f *fields.Walk, c NoteLag) NoteLag {
@@ -15,5 +15,5 @@ func noteLagFields(f *fields.Walk, c NoteLag) NoteLag {
 	return c
 }
 
-// Lag is that of the newest NoteLag.
+// Lag returns the value of the most recent NoteLag command.
 func (v View) Lag() time.Duration { return time.Duration(v.state.lag.Milliseconds) * time.Millisecond }

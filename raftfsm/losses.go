@@ -7,7 +7,7 @@ import (
 
 func (s *state) keepsLosses() bool { return s.settings.Version >= loss.Version }
 
-// addTopicEvents adds events to those of the batch, and counts the drops among them.
+// addTopicEvents appends events to the batch's topic events, and counts the dropped deliveries that they report.
 func (m *Machine) addTopicEvents(events []sns.Event) {
 	m.topicEvents = append(m.topicEvents, events...)
 	if m.state.keepsLosses() {
@@ -26,5 +26,5 @@ func (s *state) dropTotals() loss.Totals {
 	return loss.Estimate(s.now, s.queues, s.topics)
 }
 
-// Losses returns a copy of the ledger, which may be kept beyond the view. It is empty before loss.Version.
+// Losses returns a copy of the ledger of dropped messages, which outlives the view. It is empty before loss.Version.
 func (v View) Losses() loss.Ledger { return v.state.losses.Clone() }

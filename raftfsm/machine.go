@@ -17,9 +17,32 @@ import (
 
 var _ raft.BatchingFSM = (*Machine)(nil)
 
-// Machine is the replicated state of one raft group. Raft calls ApplyBatch,
-// Apply, Snapshot and Restore from one goroutine; everything else may be called
-// from anywhere.
+// Machine is the replicated state machine of one Raft group. Raft calls ApplyBatch, Apply, Snapshot and Restore from
+// one goroutine. Other methods may be called from any goroutine.
+//
+// ApplyBatch takes mu once for a whole batch, and does the following for each entry:
+//
+//  1. It advances cluster time to the entry's time, unless that is earlier.
+//  2. For each operation, it checks the session for a retry (see sessions), checks the preconditions (see Premises),
+//     and runs the command. A failed operation does not affect the others.
+//  3. It appends the bodies of a send to Bodies, and pins those of a receive. Callers fetch pinned bodies later,
+//     outside the lock, so apply never reads from disk.
+//  4. It adds the outcomes to the running digest. They contain codes and values but no error texts, which may differ
+//     between releases.
+//
+// After releasing mu, it passes the batch's merged events to notify, which wakes long polls.
+//
+// Invariants: the same entries produce the same state, outcomes and digests on every replica, so no clock, flag, cache
+// or map order may affect them, and new behavior is gated on the state version. Entries are applied in index order,
+// cluster time never decreases, and body numbers increase by one.
+//
+// A panic in a service is deterministic, so exiting would stop every replica at the same entry. Instead, the command
+// fails and its resource is taken out of service. An undecodable entry, or a panic in the machine's own bookkeeping,
+// does exit the process, because no later state could be trusted.
+//
+// Lock order: mu comes before usage.mu and any lock inside Bodies. signatures.mu is a leaf. The Observer and View
+// callbacks run under mu, and must not call the Machine. The atomic fields copy parts of the state for readers that
+// must not wait for apply.
 type Machine struct {
 	services *Registry
 	bodies   Bodies
@@ -29,75 +52,73 @@ type Machine struct {
 	notifyTopics func([]sns.Event) // may be nil
 	observer     Observer          // may be nil
 	jobsChanged  chan struct{}
-	changed      []chan struct{} // one for each added service
+	changed      []chan struct{} // one per service that is not built in; see Changed
 
-	published atomic.Pointer[Settings] // == state.settings
-	formed    chan struct{}            // closed when they are those of a cluster
+	published atomic.Pointer[Settings] // copy of state.settings
+	formed    chan struct{}            // closed once the settings have a cluster ID
 	formedAt  atomic.Int64             // see BootstrapTime
-	applied   atomic.Uint64            // == state.applied
-	history   atomic.Pointer[History]  // == state.history, between batches
+	applied   atomic.Uint64            // copy of state.applied
+	history   atomic.Pointer[History]  // copy of state.history, updated after each batch
 	panics    atomic.Uint64
 	lastPanic atomic.Pointer[PanicReport]
 	watcher   atomic.Pointer[func(Step)]
 
-	digests    atomic.Pointer[[]IndexedDigest] // see Digests; between batches
-	identities atomic.Pointer[iam.State]       // == state.identities
+	digests    atomic.Pointer[[]IndexedDigest] // result of Digests, updated after each batch
+	identities atomic.Pointer[iam.State]       // copy of state.identities
 	usage      totalUsage
 
 	letPanic bool          // do not recover the panics of commands
-	planted  func(Command) // for tests of the recovery; called where a command is applied
+	planted  func(Command) // test hook, called before a service's command to inject a panic
 
 	receivers   receivers
-	resources   sync.Map // of ResourceKey, *Resource: those that exist and were asked for; written only under mu
+	resources   sync.Map // ResourceKey to *Resource; caches existing resources; written only under mu
 	signatures  signatures
-	permissions permissions // only while an entry is applied
+	permissions permissions // used only by apply
 
 	mu    sync.RWMutex
 	state state
 
-	// Room that is used again with every entry. Only the goroutine of raft's
-	// calls touches it.
+	// Scratch space that is reused for every entry. Only Raft's FSM goroutine uses it.
 	entryIndex  uint64
-	denialSteps int  // see fsm.Entry
-	throttled   bool // the tick is a ThrottledTick
+	denialSteps int  // see fsm.Entry.DenialSteps
+	throttled   bool // the current tick is a ThrottledTick
 	names       interner
 	entry       entryRoom
 	premises    Premises
 	contents    [][]byte
 	events      []sqs.Event
-	told        map[sqs.QueueKey]struct{} // queues that have an event of a publish
+	told        map[sqs.QueueKey]struct{} // queues for which a publish has already added an event in this batch
 	topicEvents []sns.Event
-	emitted     []any  // for the observer
-	encoded     []byte // results, for the digest
+	emitted     []any  // the current entry's events for the observer
+	encoded     []byte // the current entry's encoded outcomes, the input to the digest
 }
 
-// state is what a snapshot holds, bodies apart.
+// state is everything that a snapshot contains, except message bodies.
 type state struct {
-	applied  uint64   // index of the newest entry
-	now      sqs.Time // of the newest entry; it never goes back
+	applied  uint64   // index of the last applied entry
+	now      sqs.Time // cluster time of the last applied entry; never decreases
 	lag      NoteLag
-	nextBody uint64 // numbers begin at 1
+	nextBody uint64 // number of the next message body, starting at 1
 	settings *Settings
 	digest   runningDigest
 	sessions sessions
 	history  History
 
-	services []fsm.State // in the order of the registry
-	// The built-in ones among them, set by install.
+	services []fsm.State // in registry order
+	// Shortcuts to the built-in elements of services, set by install.
 	queues     *sqs.State
 	topics     *sns.State
 	identities *identityState
 
-	confirmations []confirmation // the oldest first
+	confirmations []confirmation // outcomes of recent Confirmed commands, oldest first
 	losses        loss.Ledger
 }
 
-// New is Registry.NewMachine for SQS, SNS and IAM.
+// New calls Registry.NewMachine with the built-in services: SQS, SNS and IAM.
 func New(bodies Bodies, notify func([]sqs.Event)) *Machine { return builtin.NewMachine(bodies, notify) }
 
-// NewMachine returns a Machine without queues, and with DefaultSettings until Form
-// comes. It calls notify, if there is one, without its lock after every batch
-// that had events; notify must not keep the slice.
+// NewMachine returns an empty Machine, which has DefaultSettings until Form is applied. If notify is not nil, it is
+// called outside the lock after each batch that produced queue events. It must not retain the slice.
 func (r *Registry) NewMachine(bodies Bodies, notify func([]sqs.Event)) *Machine {
 	m := &Machine{services: r.orBuiltin(), bodies: bodies, notify: notify, formed: make(chan struct{}), jobsChanged: make(chan struct{}, 1)}
 	for range m.services.services[builtinCount:] {
@@ -107,18 +128,18 @@ func (r *Registry) NewMachine(bodies Bodies, notify func([]sqs.Event)) *Machine 
 	return m
 }
 
-// NotifyTopics has f called, as notify of New is, after every batch that had
-// events of topics. It comes before the first entry.
+// NotifyTopics sets a callback for topic events, which works like NewMachine's notify. Call it before the first entry
+// is applied.
 func (m *Machine) NotifyTopics(f func([]sns.Event)) { m.notifyTopics = f }
 
-// WithoutRecovery makes the panics of commands end the process, and returns m.
-// It is for tests, which want to see them, and comes before all other calls.
+// WithoutRecovery disables the recovery of panics in commands, so that tests see them, and returns m. Call it before
+// any other method.
 func (m *Machine) WithoutRecovery() *Machine {
 	m.letPanic = true
 	return m
 }
 
-// install makes s the state. The caller holds the lock or is alone.
+// install replaces the state with s. The caller holds mu or has exclusive access to m.
 func (m *Machine) install(s state) {
 	s.linkBuiltins()
 	m.state = s
@@ -138,10 +159,9 @@ func (s *state) linkBuiltins() {
 	s.identities = s.services[iamIndex].(*identityState)
 }
 
-// announce makes the settings of the state those that Settings returns. The caller
-// holds the lock or is alone.
+// announce publishes the state's settings to Settings. The caller holds mu or has exclusive access to m.
 func (m *Machine) announce() {
-	m.resources.Clear() // of another state, or with another region in their ARNs
+	m.resources.Clear() // cached resources may be from another state, or have the old region in their ARNs
 	m.published.Store(m.state.settings)
 	for i := range m.state.services {
 		m.notifyChanged(i)
@@ -155,33 +175,32 @@ func (m *Machine) announce() {
 	}
 }
 
-// View is the state as it is during a call of Machine.View.
+// View gives read-only access to the state for the duration of a call to Machine.View.
 type View struct {
 	state   *state
 	machine *Machine
 }
 
-// Queues may be used for its reading methods only.
+// Queues returns the SQS state, which the caller must not modify.
 func (v View) Queues() *sqs.State { return v.state.queues }
 
-// Topics may be used for its reading methods only.
+// Topics returns the SNS state, which the caller must not modify.
 func (v View) Topics() *sns.State { return v.state.topics }
 
-// Now is the cluster time of the newest entry.
+// Now returns the cluster time of the last applied entry.
 func (v View) Now() sqs.Time { return v.state.now }
 
-// Settings are those that the next entry will find.
+// Settings returns the current replicated settings.
 func (v View) Settings() Settings { return *v.state.settings }
 
-// Body takes hold of the content of a message, with the number and the copy that
-// Received or Peeked has, to be read at any time; false if
-// the node does not have it.
+// Body pins the content of a message so that it can be read at any later time. number and c come from a sqs.Received or
+// sqs.Peeked. It returns false if this node lacks the body.
 func (v View) Body(number uint64, c sqs.Copy) (Fetch, bool) { return v.machine.resolve(number, c) }
 
-// Sessions is the number of sessions that have not ended.
+// Sessions returns the number of open client sessions.
 func (v View) Sessions() int { return len(v.state.sessions.list) }
 
-// Unacknowledged is the number of results that sessions keep.
+// Unacknowledged returns the number of results cached in all sessions.
 func (v View) Unacknowledged() (n int) {
 	for _, s := range v.state.sessions.list {
 		n += len(s.kept)
@@ -189,42 +208,40 @@ func (v View) Unacknowledged() (n int) {
 	return n
 }
 
-// Applied is the index of the newest entry.
+// Applied returns the index of the last applied entry.
 func (v View) Applied() uint64 { return v.state.applied }
 
-// View calls f with the state, which stands still meanwhile and is invalid
-// afterwards. Views may run beside each other; f must not call the Machine.
+// View calls f with the state under the read lock, so views may run concurrently. v is invalid after f returns, and f
+// must not call the Machine.
 func (m *Machine) View(f func(v View)) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	f(View{&m.state, m})
 }
 
-// Settings are the replicated settings as of now. It takes no lock.
+// Settings returns the current replicated settings. It takes no lock.
 func (m *Machine) Settings() Settings { return *m.published.Load() }
 
-// Formed is closed as soon as Settings are those of a cluster: when Form has been
-// applied, or a snapshot restored. Before, they are DefaultSettings.
+// Formed returns a channel that is closed once the cluster's settings are known, from applying Form or restoring a
+// snapshot. Until then, Settings returns DefaultSettings.
 func (m *Machine) Formed() <-chan struct{} { return m.formed }
 
-// BootstrapTime is when the cluster was created. It is not in snapshots, so it is known only if this
-// process has applied the first command of the log, and 0 otherwise.
+// BootstrapTime returns when the cluster was created. Snapshots do not store that time, so the result is 0 unless this
+// process applied the first command of the log.
 func (m *Machine) BootstrapTime() sqs.Time { return sqs.Time(m.formedAt.Load()) }
 
-// AppliedIndex is the index of the newest entry that was really applied. Raft
-// sends neither no-ops nor barriers here, so it may stay behind raft's own
-// indexes while nothing is missing.
+// AppliedIndex returns the index of the last entry that the machine applied. Raft does not pass no-ops or barriers to
+// the FSM, so this may trail Raft's own indexes even when the machine is up to date.
 func (m *Machine) AppliedIndex() uint64 { return m.applied.Load() }
 
-// NextBody is the number that the next body will get.
+// NextBody returns the number that the next message body will get.
 func (m *Machine) NextBody() uint64 {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return m.state.nextBody
 }
 
-// NextTick is the cluster time from which a Pulse has something to do; false
-// means never, as things are.
+// NextTick returns the cluster time at which a Tick next has work to do, or false if no work is scheduled.
 func (m *Machine) NextTick() (next sqs.Time, ever bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -236,12 +253,12 @@ func (m *Machine) NextTick() (next sqs.Time, ever bool) {
 	return next, ever
 }
 
-// Digests are the running digests at the last 16 multiples of 4,096 entries,
-// in order. Two replicas that differ at an index have different states. Before
-// RollingVersion there are none: another program may have worked them out. It takes no lock.
+// Digests returns the running digests at the last 16 multiples of 4,096 entries, oldest first. Replicas whose digests
+// differ at an index have diverged. There are none before RollingVersion, whose digests depend on the release that
+// computed them. It takes no lock.
 func (m *Machine) Digests() []IndexedDigest { return slices.Clone(*m.digests.Load()) }
 
-// publishDigests updates what Digests returns. The caller holds the lock or is alone.
+// publishDigests updates the result of Digests. The caller holds mu or has exclusive access to m.
 func (m *Machine) publishDigests() {
 	var kept []IndexedDigest
 	if m.state.settings.Version >= RollingVersion {
@@ -252,19 +269,19 @@ func (m *Machine) publishDigests() {
 	}
 }
 
-// Panics is the number of commands that panicked in this process.
+// Panics returns the number of command panics recovered in this process.
 func (m *Machine) Panics() uint64 { return m.panics.Load() }
 
-// PanicReport tells where a command panicked.
+// PanicReport describes a recovered panic in a command.
 type PanicReport struct {
-	Index   uint64       // of the entry
-	Command string       // its name
-	Queue   sqs.QueueKey // or the account and name of another type of resource
-	Value   string       // of a runtime error; of any other panic only its type, since it can hold message content
+	Index   uint64       // log index of the entry
+	Command string       // name of the command
+	Queue   sqs.QueueKey // the damaged queue, or the account and name of another type of resource
+	Value   string       // a runtime error's text, or just the type of any other value, which could contain message data
 	Stack   string
 }
 
-// LastPanic is the newest panic of a command in this process.
+// LastPanic returns the most recent command panic in this process, if any.
 func (m *Machine) LastPanic() (PanicReport, bool) {
 	if r := m.lastPanic.Load(); r != nil {
 		return *r, true
@@ -272,9 +289,7 @@ func (m *Machine) LastPanic() (PanicReport, bool) {
 	return PanicReport{}, false
 }
 
-// interner gives equal byte strings the same string, mostly. It remembers a
-// bounded number of short ones, so that the names of busy queues are not
-// allocated anew with every command.
+// interner is a fixed-size cache of short strings. It avoids allocating the names of busy queues for every command.
 type interner struct{ slots [1024]string }
 
 const maxInterned = 128 // bytes

@@ -2,13 +2,13 @@ package raftfsm
 
 import "slices"
 
-// NumberRange is all numbers from First to Last.
+// NumberRange is the inclusive range of numbers from First to Last.
 type NumberRange struct{ First, Last uint64 }
 
-// NumberRanges is a set of numbers: ascending ranges with a gap between each two.
+// NumberRanges is a set of numbers, stored as ascending ranges that neither overlap nor touch.
 type NumberRanges []NumberRange
 
-// Add adds the numbers of r, in place if there is room.
+// Add returns the set with r added. It may modify s in place.
 func (s NumberRanges) Add(r NumberRange) NumberRanges {
 	if r.First > r.Last {
 		return s
@@ -23,7 +23,7 @@ func (s NumberRanges) Add(r NumberRange) NumberRanges {
 
 // Has reports whether a number is in the set.
 func (s NumberRanges) Has(number uint64) bool {
-	// Most questions are about numbers above all of the set.
+	// Most lookups are for numbers above the whole set.
 	if last := len(s) - 1; last < 0 || number > s[last].Last {
 		return false
 	}
@@ -31,7 +31,7 @@ func (s NumberRanges) Has(number uint64) bool {
 	return slices.ContainsFunc(s[from:to], func(r NumberRange) bool { return r.First <= number && number <= r.Last })
 }
 
-// touching returns which ranges r overlaps or is next to.
+// touching returns the bounds of s[from:to], the ranges that overlap or are adjacent to r.
 func (s NumberRanges) touching(r NumberRange) (from, to int) {
 	from, _ = slices.BinarySearchFunc(s, r.First, func(one NumberRange, first uint64) int {
 		if one.Last < first && one.Last+1 < first {
@@ -46,7 +46,7 @@ func (s NumberRanges) touching(r NumberRange) (from, to int) {
 	return from, to
 }
 
-// isValid reports whether the ranges are as the other methods need them.
+// isValid reports whether the ranges are non-empty, ascending and separated by gaps.
 func (s NumberRanges) isValid() bool {
 	for i, r := range s {
 		if r.First > r.Last || i > 0 && (s[i-1].Last >= r.First || s[i-1].Last+1 == r.First) {

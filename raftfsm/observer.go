@@ -1,8 +1,7 @@
 package raftfsm
 
-// Observer follows the events that services emit (fsm.Entry.Emit) on one replica, in log order. Its
-// methods run under the machine's lock, before AppliedIndex reaches View.Applied. So they must be
-// quick, and must not call the machine.
+// Observer receives the events that services emit (fsm.Entry.Emit) on one replica, in log order. Its methods run under
+// the machine's lock, before AppliedIndex reaches View.Applied, so they must be quick and must not call the machine.
 type Observer interface {
 	// Emitted is called after each entry with events, also when the log is replayed.
 	Emitted(v View, events []any)

@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// The first byte of an encoded outcome that is not the number of a result or error.
+// Special values for the first byte of an encoded outcome, which is otherwise the kind of a result or error.
 const (
 	outcomeNothing  = 0
 	outcomeOutdated = 251
@@ -15,8 +15,7 @@ const (
 
 var errOutcome = errors.New("not an outcome")
 
-// AppendOutcome encodes an outcome, without its Bodies, for another node, in a version
-// (Machine.Version).
+// AppendOutcome encodes an outcome for another node, in the given state version (Machine.Version), without its Bodies.
 func (r *Registry) AppendOutcome(dst []byte, version uint32, o *Outcome) []byte {
 	f := fields.Walk{Data: dst}
 	versionFields(&f, version)
@@ -38,8 +37,7 @@ func (r *Registry) DecodeOutcome(b []byte) (Outcome, []byte, error) {
 	return o, f.Data, nil
 }
 
-// outcomeFields are those of o's Result or Err: the one description of a result
-// that digests, snapshots and other nodes see.
+// outcomeFields walks o's Result or Err. Digests, snapshots and forwarded responses all use this encoding.
 func (r *Registry) outcomeFields(f *fields.Walk, o *Outcome) {
 	kinds := &r.orBuiltin().outcomes
 	switch {
@@ -96,11 +94,11 @@ func settingErrorFields(f *fields.Walk, e SettingError) SettingError {
 	return e
 }
 
-// maxRefusalArgs is more arguments than any reason has.
+// maxRefusalArgs limits the arguments of an encoded error. No error reason has this many.
 const maxRefusalArgs = 8
 
-// reasonFields say why something was refused. Format 1 has a sentence in their
-// place, which is dropped: such a refusal only prevents a second execution.
+// reasonFields walks an error's reason code and arguments. State version 1 stored a message text instead, which is
+// dropped. An error cached in that version only serves to prevent a second execution.
 func reasonFields[R ~string](f *fields.Walk, reason R, args []string) (R, []string) {
 	if !f.Since(2) {
 		f.Bytes(nil)

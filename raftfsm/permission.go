@@ -6,12 +6,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// permissions keeps the parsed access policies in step with the queues.
+// permissions caches the parsed access policy of each queue.
 type permissions struct{ *policy.Cache }
 
-// followPolicy parses the policy that a command has given a queue. A publish to very many
-// queues would else parse those of all, which takes several times as long as the
-// copies.
+// followPolicy parses a queue's policy as soon as a command changes it. Otherwise a publish to many queues would parse
+// all their policies, which takes several times as long as delivering the copies.
 func (m *Machine) followPolicy(index uint64, c sqs.Command) {
 	switch c.(type) { //nolint:gochecksumtype // the others leave policies as they are
 	case sqs.CreateQueue, sqs.SetQueueAttributes, sqs.ReplacePolicy, sqs.DeleteQueue:
@@ -20,7 +19,7 @@ func (m *Machine) followPolicy(index uint64, c sqs.Command) {
 	}
 }
 
-// cachePolicies does the same for a state that has taken the place of another.
+// cachePolicies rebuilds the cache of parsed queue policies after the state is replaced.
 func (m *Machine) cachePolicies() {
 	m.permissions.Cache = policy.NewCache()
 	for queue, text := range m.state.queues.Policies {
@@ -28,28 +27,29 @@ func (m *Machine) cachePolicies() {
 	}
 }
 
-// cachePolicy leaves a policy whose parser panics to the publish that needs it, which is isolated.
+// cachePolicy parses and caches a queue's policy. If parsing panics, the publish that needs the policy parses it again,
+// under its own panic isolation.
 func (m *Machine) cachePolicy(index uint64, queue sqs.QueueKey, text string) {
 	m.isolate(index, "ParsePolicy", func() { m.permissions.Set(queue, text) })
 }
 
-// reaches reports whether a queue is where a topic can send to.
+// reaches reports whether a queue is in a region and account that the topic can deliver to.
 func (s *state) reaches(topic sns.TopicKey, queue sns.QueueARN) bool {
 	return queue.Region == s.settings.Region && (queue.Account == topic.Account || s.settings.Version >= sns.AccountsVersion)
 }
 
-// permits returns Delivered if a queue exists and lets a topic send.
+// permits returns sns.Delivered if the queue exists and allows the topic to send, and otherwise the reason why not.
 func (s *state) permits(policies *policy.Cache, now sns.Time, topic sns.TopicKey, queue sns.QueueARN) (outcome sns.Outcome, steps int) {
 	if !s.reaches(topic, queue) {
 		return sns.QueueElsewhere, 0
 	}
 	text, ok := s.queues.Policy(queueKeyOf(queue))
 	switch {
-	case text == "" && queue.Account != topic.Account: // whether it exists is not for another account to learn
+	case text == "" && queue.Account != topic.Account: // do not reveal to another account whether the queue exists
 		return sns.QueueDenied, 0
 	case !ok:
 		return sns.QueueGone, 0
-	case isInternalTopic(topic): // its targets are authorized when they are set, and by permitsTarget
+	case isInternalTopic(topic): // targets are authorized when they are added, and by permitsTarget
 		return sns.Delivered, 0
 	}
 	allowed, steps := s.maySend(policies, now, topic, "", queueKeyOf(queue), text)
@@ -59,18 +59,17 @@ func (s *state) permits(policies *policy.Cache, now sns.Time, topic sns.TopicKey
 	return sns.Delivered, steps
 }
 
-// AllowsRule decides as a delivery does whether a queue accepts messages from a rule of a bus. The
-// cache is the caller's, because that of the machine is not for readers.
+// AllowsRule reports whether a queue accepts messages from an event bus rule, by the same check as a real delivery. The
+// caller supplies the cache, because the machine's own may be used only by apply.
 func (v View) AllowsRule(policies *policy.Cache, now sns.Time, bus sns.TopicKey, ruleARN string, queue sqs.QueueKey) bool {
 	text, _ := v.state.queues.Policy(queue)
 	allowed, _ := v.state.maySend(policies, now, bus, ruleARN, queue, text)
 	return allowed
 }
 
-// maySend reports whether a queue with that access policy takes messages of a
-// topic, or of a rule if its ARN is given, and how many steps the decision counts, whether it
-// was remembered or not. A queue without one takes all while policies are open, and none
-// while they are enforced, as in AWS.
+// maySend reports whether a queue with the policy text accepts messages from a topic, or from rule if that ARN is set.
+// steps is the cost to charge, the same whether or not the decision was cached. A queue without a policy accepts
+// everything while policies are open, and nothing while they are enforced, as in AWS.
 func (s *state) maySend(policies *policy.Cache, now sns.Time, topic sns.TopicKey, rule string, queue sqs.QueueKey, text string) (allowed bool, steps int) {
 	if text == "" {
 		return !s.settings.RequiresQueuePolicy(), 0

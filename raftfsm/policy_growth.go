@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// A policy can take many times the memory of its queue or topic, so setting one counts as a definition.
+// A policy can take many times the memory of its queue or topic, so setting one counts toward usage.Definitions.
 
 // newPolicy returns the policy that a command sets on an existing queue or topic, or "" if it sets none.
 func newPolicy(command any) string {

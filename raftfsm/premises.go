@@ -8,35 +8,34 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// ErrOutdated answers a command or question whose Premises do not hold. Nothing was done.
+// ErrOutdated is returned for a command or read whose preconditions (Premises) no longer hold. Nothing was changed.
 var ErrOutdated = errors.New("the command's preconditions no longer hold")
 
-// Premises are what a node saw in its own state when it let a request in. They name nothing but
-// the caller and what it acts on, so changes to others outdate no decision. The zero value says
-// that access is open.
+// Premises are a request's authorization preconditions: what a node saw in its own replica when it authorized the
+// request. They cover only the caller and the resources involved, so unrelated changes do not invalidate them. The zero
+// value asserts that access control is off.
 type Premises struct {
 	Enforced  bool
-	KeyID     string // that a user has signed with; empty for root and for nobody
-	Revision  uint64 // of that user
+	KeyID     string // access key that signed the request; empty for root and anonymous callers
+	Revision  uint64 // revision of the user that owns KeyID
 	Resources []ResourcePremise
 }
 
-// ResourcePremise has the fingerprints of a resource (Resource.Premise).
+// ResourcePremise holds the fingerprints of a resource's policy and tags. See Resource.Premise.
 type ResourcePremise struct {
 	Key      ResourceKey
 	Policy   uint64
-	WithTags bool // the decision has read them
+	WithTags bool // the authorization decision depended on the tags
 	Tags     uint64
 }
 
-// Guarded is a command or question that counts only if its premises still hold where it is
-// applied or answered. It is passed by pointer.
+// Guarded wraps a command or read that is executed only if its preconditions still hold. It is passed by pointer.
 type Guarded struct {
 	Premises Premises
 	Command  Command
 }
 
-// Unguard takes c apart; the premises are nil unless it is a *Guarded.
+// Unguard returns the command and preconditions in a *Guarded. For any other command it returns c and nil.
 func Unguard(c Command) (Command, *Premises) {
 	if g, ok := c.(*Guarded); ok {
 		return g.Command, &g.Premises
@@ -44,10 +43,11 @@ func Unguard(c Command) (Command, *Premises) {
 	return c, nil
 }
 
-// GuardVersion is the state version that has brought guards.
+// GuardVersion is the state version that introduced Guarded.
 const GuardVersion = 3
 
-// Sendable is c without its guard while a member may not know guards. Access is open until then.
+// Sendable strips c's preconditions before GuardVersion, when some members may not understand them. Access control
+// cannot be enforced before that version.
 func (m *Machine) Sendable(c Command) Command {
 	if m.Version() < GuardVersion {
 		c, _ = Unguard(c)
@@ -55,10 +55,10 @@ func (m *Machine) Sendable(c Command) Command {
 	return c
 }
 
-// Holds reports whether premises hold in this replica now.
+// Holds reports whether the preconditions currently hold on this replica.
 func (m *Machine) Holds(p *Premises) bool { return m.holds(p, m.Resource) }
 
-// holdsLocked is Holds for who has the lock. Nil premises always hold.
+// holdsLocked is like Holds, for callers that hold mu. Nil preconditions always hold.
 func (m *Machine) holdsLocked(p *Premises) bool { return p == nil || m.holds(p, m.currentResource) }
 
 func (m *Machine) holds(p *Premises, resource func(ResourceKey) *Resource) bool {
@@ -78,7 +78,7 @@ func (m *Machine) holds(p *Premises, resource func(ResourceKey) *Resource) bool 
 	return true
 }
 
-// applyGuarded applies a command if its premises hold.
+// applyGuarded applies a command if its preconditions hold, and fails it with ErrOutdated otherwise.
 func (m *Machine) applyGuarded(o *Outcome, p *Premises, c *command) {
 	if !m.holdsLocked(p) {
 		o.Err = ErrOutdated
@@ -87,10 +87,10 @@ func (m *Machine) applyGuarded(o *Outcome, p *Premises, c *command) {
 	m.applyCommand(o, c)
 }
 
-// maxPremises is more resources than a request has: the most are the origins of a move task.
+// maxPremises limits the resources in Premises. The longest real list is that of a move task's source queues.
 const maxPremises = 1 << 20
 
-// readGuard reads into room the premises that may stand before a command; nil if there are none.
+// readGuard decodes the preconditions in front of a command into room, and returns room, or nil if there are none.
 func (r *Registry) readGuard(f *fields.Walk, room *Premises) *Premises {
 	if len(f.Data) == 0 || f.Data[0] != kindGuard {
 		return nil
@@ -101,7 +101,7 @@ func (r *Registry) readGuard(f *fields.Walk, room *Premises) *Premises {
 	return room
 }
 
-// skipGuard is readGuard for who has no use for the premises. It allocates nothing.
+// skipGuard skips any preconditions in front of a command, without allocating.
 func skipGuard(f *fields.Walk) {
 	if len(f.Data) == 0 || f.Data[0] != kindGuard {
 		return

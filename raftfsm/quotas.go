@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// quotas are those of an account. None has any before state version 3.
+// quotas returns an account's quotas. No account has any before state version 3.
 func (m *Machine) quotas(account string) iam.Quotas {
 	if a := m.state.identities.Account(account); a != nil {
 		return a.Quotas
@@ -14,7 +14,7 @@ func (m *Machine) quotas(account string) iam.Quotas {
 	return iam.Quotas{}
 }
 
-// momentFor is moment with the quota that a command has to keep.
+// momentFor returns m.moment() with the account quota that applies to c.
 func (m *Machine) momentFor(c sqs.Command) sqs.Moment {
 	at := m.moment()
 	switch c.(type) { //nolint:gochecksumtype // no quota applies to the others
@@ -26,7 +26,7 @@ func (m *Machine) momentFor(c sqs.Command) sqs.Moment {
 	return at
 }
 
-// topicMomentFor is the same for topicMoment.
+// topicMomentFor returns m.topicMoment(index) with the account quota that applies to c.
 func (m *Machine) topicMomentFor(index uint64, c sns.Command) sns.Moment {
 	at := m.topicMoment(index)
 	if create, ok := c.(sns.CreateTopic); ok {

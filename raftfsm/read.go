@@ -8,25 +8,25 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// ErrNeedsLog says that a command may change something, so that only an entry can answer it.
+// ErrNeedsLog means that a command may change the state, so it must go through the Raft log.
 var ErrNeedsLog = fsm.ErrNeedsLog
 
-// IsRead reports whether c never changes anything.
+// IsRead reports whether c is a read-only command.
 func (r *Registry) IsRead(c Command) bool { return r.describe(c).Read }
 
-// Probe is a question that costs nothing and is never refused. It tells the leader's applied index
-// and, under a guard, whether the premises hold.
-func Probe() Command { return sqs.ListQueues{Limit: 1} } // of no account
+// Probe returns a trivial read that always succeeds. Its outcome gives the leader's applied index and, if it is wrapped
+// in a Guarded, shows whether the preconditions hold.
+func Probe() Command { return sqs.ListQueues{Limit: 1} } // the empty account has no queues
 
-// AppendRead encodes a command for Machine.Read at another node, which needs no bodies.
+// AppendRead encodes a command for Machine.Read on another node. Read ignores bodies, so they are left empty.
 func (r *Registry) AppendRead(dst []byte, c Command) ([]byte, error) {
 	bare, _ := Unguard(c)
 	return r.AppendCommand(dst, c, make([][]byte, r.describe(bare).Bodies))
 }
 
-// Read answers, from the state as it is and at a time, a question, or a command about a
-// resource that does not exist. Outcome.Index is the applied index. The error is
-// ErrNeedsLog for all other commands, or tells of a panic, which has changed nothing.
+// Read serves a read, or a command on a resource that does not exist, from the current state at the time now.
+// Outcome.Index is the applied index. For all other commands the error is ErrNeedsLog. Any other error reports a panic,
+// which has not changed the state.
 func (m *Machine) Read(now sqs.Time, c Command) (Outcome, error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -50,8 +50,8 @@ func (m *Machine) Read(now sqs.Time, c Command) (Outcome, error) {
 	return o, nil
 }
 
-// Lacks reports whether this replica would answer c without a change, for want of the resource
-// that it names. Only the leader knows whether that is still so. It usually takes no lock.
+// Lacks reports whether c names a resource that this replica does not have, so that Read could serve it. Only the
+// leader knows whether the resource is really missing. Lacks usually takes no lock.
 func (m *Machine) Lacks(c Command) bool {
 	if key := m.services.ResourceOf(c); key.Name == "" || m.Resource(key).Exists {
 		return false

@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/sns"
 )
 
-// receivers are the numbers of confirmed subscriptions of topics, for whoever must
-// not wait for the lock. A topic with fewer than two is left out.
-type receivers struct{ counts sync.Map } // of sns.TopicKey, int
+// receivers caches each topic's number of confirmed subscriptions and targets, so that FanOut needs no lock. Topics
+// with fewer than two are omitted.
+type receivers struct{ counts sync.Map } // sns.TopicKey to int
 
-// follow notes what a command has changed.
+// follow updates the count of the topic that a successful command affected.
 func (r *receivers) follow(topics *sns.State, c sns.Command, result Result) {
 	switch c.(type) { //nolint:gochecksumtype // the others leave the numbers as they are
 	case sns.Subscribe, sns.Unsubscribe, sns.UnsubscribeByLink, sns.DeleteTopic, sns.PutTarget, sns.RemoveTarget, sns.DeleteInternalTopic:
@@ -30,7 +30,7 @@ func (r *receivers) note(topics *sns.State, topic sns.TopicKey) {
 	}
 }
 
-// restart notes what there is in a state that takes the place of another.
+// restart rebuilds all counts after the state is replaced.
 func (r *receivers) restart(topics *sns.State) {
 	r.counts.Clear()
 	for _, t := range topics.Census() {
@@ -43,10 +43,9 @@ func (r *receivers) restart(topics *sns.State) {
 	}
 }
 
-// FanOut is the number of steps that an encoded command takes of those that a log
-// entry has for publishes (sns.MaxSteps): one for each message and subscription; 0
-// for a command that is neither publish nor replay. It is what holds now, so by the time when the
-// command is applied it may be another. It takes no lock.
+// FanOut estimates how many of a log entry's publish steps (sns.MaxSteps) an encoded command will use: one per message
+// and subscription, and 0 unless it is a publish or replay. Subscriptions may change before the command is applied. It
+// takes no lock.
 func (m *Machine) FanOut(command []byte) int {
 	f := fields.Walk{Data: command, Reading: true}
 	skipGuard(&f)

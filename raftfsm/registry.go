@@ -15,7 +15,7 @@ import (
 type Registry struct {
 	services           []*fsm.Service
 	commands, outcomes kindTable
-	owners             [256]*fsm.Service // by resource type
+	owners             [256]*fsm.Service // the service that owns each resource type
 }
 
 // The positions of the built-in services in every registry.
@@ -64,7 +64,7 @@ func (r *Registry) add(s *fsm.Service, i int) error {
 	switch {
 	case r.index(s.Name) != i:
 		return errors.New("its name, which tags its snapshot section, is already in use")
-	case i >= builtinCount && s.Since < uint32(tagged): // older snapshots have no place for it
+	case i >= builtinCount && s.Since < uint32(tagged): // older snapshot formats have no section for it
 		return fmt.Errorf("its state version must be at least %d", tagged)
 	case r.outcomes.of(s.PanicError) == nil:
 		return errors.New("its PanicError has no kind")
@@ -83,14 +83,14 @@ func (r *Registry) index(name string) int {
 	return slices.IndexFunc(r.services, func(s *fsm.Service) bool { return s.Name == name })
 }
 
-// kind is a fsm.Kind with its service, and that service's position.
+// kind is a registered command, result or error type, with its service and that service's position.
 type kind struct {
 	fsm.Kind
 	service *fsm.Service
 	index   int
 }
 
-// kindTable holds the kinds that share a range of numbers.
+// kindTable indexes kinds by number and by Go type. Commands and outcomes are numbered in separate tables.
 type kindTable struct {
 	byNumber [256]*kind
 	byType   map[reflect.Type]*kind

@@ -2,9 +2,9 @@ package raftfsm
 
 import "holdfast.internal/sqs"
 
-// Reload returns the outcome of an applied receive with new Bodies, for a node that did not keep
-// them. It leaves out the messages that are no longer in the queue, whose bodies may be gone. It
-// stops at one that another consumer holds by now, since the rest may be behind it in a FIFO group.
+// Reload returns the outcome of an applied receive with its Bodies pinned again, for a node that did not keep them. It
+// omits messages that have left the queue, whose bodies may be gone. It stops at the first message that another
+// consumer has since received, because the rest may follow that message in a FIFO group.
 func (m *Machine) Reload(queue sqs.QueueKey, o Outcome) Outcome {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -22,7 +22,7 @@ func (m *Machine) Reload(queue sqs.QueueKey, o Outcome) Outcome {
 	return Outcome{Index: o.Index, Result: sqs.ReceiveMessageResult{Messages: messages}, Bodies: m.pin(messages)}
 }
 
-// lookUpReceived reports whether a message is still in its queue, and whether a later receive hides it.
+// lookUpReceived reports whether a message is still in its queue, and whether it is in flight from a later receive.
 func (m *Machine) lookUpReceived(queue sqs.QueueKey, r sqs.Received) (stored, taken bool) {
 	queues, now := m.state.queues, m.state.now
 	if queues.Holds(queue, r.Receipt, now) {

@@ -16,31 +16,30 @@ var errNoSigner = errors.New("key was not parsed")
 // snsSenderID is the SenderId of every message that SNS has sent.
 const snsSenderID = "AIDAHOLDFASTSNS000000"
 
-// envelopeOverhead is about what an envelope has beside the text, in bytes.
+// envelopeOverhead is the approximate size in bytes of an SNS envelope, excluding the message text.
 const envelopeOverhead = 1024
 
-// withoutGroup marks the shape of a copy in a queue that does not get the
-// publish's MessageGroupId: a standard queue of a FIFO topic.
+// withoutGroup is the bit in sqs.Copy.Shape for a copy that does not get the publish's MessageGroupId, because it went
+// from a FIFO topic to a standard queue.
 const withoutGroup = 0x40
 
-// replayedMark marks the shape of a copy that is sns.Copy.Replayed.
+// replayedMark is the bit in sqs.Copy.Shape that records sns.Copy.Replayed.
 const replayedMark = 0x80
 
-// The lower bits of the shape of a copy are its sns.Shape and its sns.Copy.Protocol.
+// The low bits of sqs.Copy.Shape hold the sns.Shape and sns.Copy.Protocol.
 const (
 	shapeMask     = 0x03
 	protocolMask  = 0x3c
 	protocolShift = 2
 )
 
-// protocolOf is the protocol whose text a copy has.
+// protocolOf returns the protocol that selects the copy's message text. The default is SQS.
 func protocolOf(c sqs.Copy) sns.Protocol {
 	return cmp.Or(sns.Protocol(c.Shape&protocolMask>>protocolShift), sns.SQS)
 }
 
-// isRaw reports whether a copy is handed out raw. The dead letter of a job is made without
-// a look at its record, so it is decided here that one which cannot be a message of a queue
-// keeps its envelope.
+// isRaw reports whether a copy is delivered without an envelope. A failed delivery is dead-lettered without reading its
+// record, so the check happens here: content that is not a valid SQS message keeps its envelope.
 func isRaw(c sqs.Copy, m *sns.Message) bool {
 	if sns.Shape(c.Shape&shapeMask) != sns.Raw {
 		return false
@@ -49,7 +48,7 @@ func isRaw(c sqs.Copy, m *sns.Message) bool {
 	return p == sns.SQS || len(m.Attributes) <= sns.MaxQueueAttributes && sqs.ValidateBody(m.TextFor(p)) == nil
 }
 
-// shapeOf is how a copy is kept in its queue.
+// shapeOf packs a copy's shape, protocol and flags into the byte stored in sqs.Copy.Shape.
 func shapeOf(c *sns.Copy) uint8 {
 	shape := uint8(c.Shape) | uint8(c.Protocol)<<protocolShift
 	if c.GroupID == "" {
@@ -61,9 +60,8 @@ func shapeOf(c *sns.Copy) uint8 {
 	return shape
 }
 
-// resolve takes hold of a message's content. That of a copy is rendered when it is
-// read, outside of the lock; the settings that it is rendered with do not change
-// what comes of it (SigningKey.From, SNSHosts.From).
+// resolve pins a message's content. A copy from a topic is rendered when it is fetched, outside the lock. Later
+// settings changes do not alter the result (see SigningKey.From and SNSHosts.From).
 func (m *Machine) resolve(number uint64, c sqs.Copy) (Fetch, bool) {
 	fetch, ok := m.bodies.Pin(number)
 	if !ok || c.Shape == 0 {
@@ -79,8 +77,7 @@ func (m *Machine) resolve(number uint64, c sqs.Copy) (Fetch, bool) {
 	}, true
 }
 
-// render makes a message of a queue from the record of a publish: its content, as
-// sqs.AppendContent would have written it.
+// render converts the stored record of a publish into a queue message's content, in the format of sqs.AppendContent.
 func (m *Machine) render(s *Settings, number uint64, c sqs.Copy, record []byte) ([]byte, error) {
 	stored, err := sns.ParseStored(record)
 	if err != nil {
@@ -109,8 +106,7 @@ func (m *Machine) render(s *Settings, number uint64, c sqs.Copy, record []byte) 
 		content.Body, content.BodyMD5 = text, md5.Sum(text)
 		return sqs.AppendContent(make([]byte, 0, sqs.ContentSize(&content)), &content), nil
 	}
-	// A content ends with its body, so the envelope is written in place, and then the
-	// head before it, which has its digest.
+	// The body comes last in the encoding. Write the envelope in place first, then the header, which contains its MD5.
 	head := sqs.ContentSize(&content)
 	rendered := make([]byte, head, head+len(text)+len(text)/8+envelopeOverhead)
 	if rendered, err = m.appendEnvelope(rendered, s, number, c, &stored); err != nil {
@@ -130,7 +126,7 @@ func queueAttributes(list []sns.MessageAttribute) []sqs.MessageAttribute {
 	return attributes
 }
 
-// attributesMD5 is zero without attributes, as in every content.
+// attributesMD5 returns the MD5 of the attributes, or zero if there are none, as sqs.Content requires.
 func attributesMD5(list []sqs.MessageAttribute) (digest [md5.Size]byte) {
 	if len(list) == 0 {
 		return digest
@@ -155,28 +151,28 @@ func (m *Machine) appendEnvelope(dst []byte, s *Settings, number uint64, c sqs.C
 	return sns.AppendEnvelope(dst, stored, &e), nil
 }
 
-// signPublish signs a publish once for all protocols that get the same text.
+// signPublish returns the signature of a publish. It is computed once for all protocols that share a message text.
 func (m *Machine) signPublish(key *SigningKey, number uint64, stored *sns.Stored, p sns.Protocol) ([]byte, error) {
 	return m.signatures.of(signedText{number, stored.Message.Variant(p)}, func() ([]byte, error) {
 		return key.sign(sns.AppendStringToSign(nil, stored, p), stored.SignatureVersion)
 	})
 }
 
-// signedText names one text of a publish.
+// signedText is the signature cache's key: a publish's body number, and which per-protocol text was signed.
 type signedText struct {
 	record  uint64
 	variant sns.Protocol
 }
 
-// signaturesKept is how many publishes' signatures are remembered: a signature
-// takes most of a millisecond, and is the same for all subscriptions.
+// signaturesKept is the capacity of the signature cache. Signing takes nearly a millisecond, and all subscriptions of a
+// publish share the signature.
 const signaturesKept = 4096
 
-// signatures remembers the signatures of publishes.
+// signatures caches the signatures of recent publishes.
 type signatures struct {
 	mu    sync.Mutex
 	known map[signedText]*signature
-	order []signedText // of known, a ring
+	order []signedText // ring buffer of the keys in known, for eviction
 	next  int
 }
 
@@ -186,8 +182,7 @@ type signature struct {
 	err  error
 }
 
-// of returns the signature of a publish. Whoever comes first makes it, and the
-// others wait.
+// of returns the cached signature for text. The first caller computes it with sign, while concurrent callers wait.
 func (s *signatures) of(text signedText, sign func() ([]byte, error)) ([]byte, error) {
 	known := s.entry(text)
 	known.once.Do(func() { known.text, known.err = sign() })

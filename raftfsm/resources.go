@@ -16,9 +16,9 @@ import (
 // ResourceKey names a queue, a topic or, if it comes from KeyOf, a resource of any type.
 type ResourceKey struct {
 	Account, Name string
-	Topic         bool // use ID to tell all types apart
+	Topic         bool // topic rather than queue; use ID to distinguish all resource types
 
-	other fsm.ResourceType // zero for queues and topics, so that each resource has one key
+	other fsm.ResourceType // any other resource type; zero for queues and topics, to keep keys unique
 }
 
 // KeyOf returns the key of a resource.
@@ -37,39 +37,39 @@ func (k ResourceKey) ID() fsm.ResourceID {
 	return fsm.ResourceID{Type: k.other, Account: k.Account, Name: k.Name}
 }
 
-// QueueResource is the key of a queue.
+// QueueResource returns the ResourceKey of a queue.
 func QueueResource(k sqs.QueueKey) ResourceKey { return KeyOf(queueID(k)) }
 
-// TopicResource is the key of a topic.
+// TopicResource returns the ResourceKey of a topic.
 func TopicResource(k sns.TopicKey) ResourceKey { return KeyOf(topicID(k)) }
 
-// ResourceOf is what a command names. Name is empty if that is no resource.
+// ResourceOf returns the resource that a command acts on. Name is empty if there is none.
 func (r *Registry) ResourceOf(c Command) ResourceKey { return KeyOf(r.describe(c).Resource) }
 
-// Resource is what decisions know of a resource. It never changes: another one takes its
-// place. One that does not exist has neither policy nor tags.
+// Resource is an immutable view of a resource's policy and tags, for authorization. When the resource changes, a new
+// Resource replaces it. A resource that does not exist has no policy or tags.
 type Resource struct {
 	Exists             bool
-	LegacyPolicy       bool // its policy has the semantics of earlier releases
+	LegacyPolicy       bool // the policy has the semantics from before state version 5
 	PolicyPredatesDeny bool // its policy was last set before state version 6
 
 	premise ResourcePremise
-	text    string // of the policy
+	text    string // policy text
 	parse   sync.Once
 	parsed  policy.Resource
 }
 
-// Parsed is the resource for policy.Decide. Its first caller parses the policy.
+// Parsed returns the resource in the form that policy.Decide takes. The first call parses the policy.
 func (r *Resource) Parsed() *policy.Resource {
 	r.parse.Do(func() {
 		if r.text != "" {
-			r.parsed.Policy = policy.ParseStored(r.text, r.LegacyPolicy) // one whose last statement was removed allows nothing
+			r.parsed.Policy = policy.ParseStored(r.text, r.LegacyPolicy) // nil, allowing nothing, if its last statement was removed
 		}
 	})
 	return &r.parsed
 }
 
-// Premise says that the policy is as it is now, and the tags too if they count.
+// Premise returns the precondition that the resource's policy is unchanged, and its tags too if withTags is set.
 func (r *Resource) Premise(withTags bool) ResourcePremise {
 	p := r.premise
 	if p.WithTags = withTags; !withTags {
@@ -78,7 +78,7 @@ func (r *Resource) Premise(withTags bool) ResourcePremise {
 	return p
 }
 
-// Resource is a resource as this replica has it. It takes the lock only the first time.
+// Resource returns this replica's view of a resource. It takes the lock only on a cache miss.
 func (m *Machine) Resource(key ResourceKey) *Resource {
 	if r, ok := m.resources.Load(key); ok {
 		return r.(*Resource)
@@ -88,8 +88,8 @@ func (m *Machine) Resource(key ResourceKey) *Resource {
 	return m.resourceLocked(key)
 }
 
-// currentResource bypasses the cache for an added service, whose replicas would otherwise diverge
-// if it forgot fsm.Entry.Invalidate. The caller holds the lock.
+// currentResource is like resourceLocked, but bypasses the cache for services that are not built in. Replicas would
+// otherwise diverge if such a service forgot to call fsm.Entry.Invalidate. The caller holds mu.
 func (m *Machine) currentResource(key ResourceKey) *Resource {
 	if key.other != 0 {
 		return m.lookUpResource(key)
@@ -101,7 +101,7 @@ func (m *Machine) resourceLocked(key ResourceKey) *Resource {
 	if r, ok := m.resources.Load(key); ok {
 		return r.(*Resource)
 	}
-	key.Account, key.Name = strings.Clone(key.Account), strings.Clone(key.Name) // they may be parts of a request
+	key.Account, key.Name = strings.Clone(key.Account), strings.Clone(key.Name) // do not retain the request's buffer
 	r := m.lookUpResource(key)
 	if r.Exists {
 		m.resources.Store(key, r)
@@ -124,13 +124,13 @@ func (m *Machine) lookUpResource(key ResourceKey) *Resource {
 		tags.Text(t.Value)
 	}
 	r.premise = ResourcePremise{Key: key, Policy: fingerprint([]byte(r.text)), Tags: fingerprint(tags.Data)}
-	if r.text != "" && !r.LegacyPolicy { // setting a legacy policy again outdates decisions, although the text stays
+	if r.text != "" && !r.LegacyPolicy { // so that setting a legacy policy again, with the same text, changes the fingerprint
 		r.premise.Policy = ^r.premise.Policy
 	}
 	return r
 }
 
-// fingerprint is 0 for nothing, which takes one byte in the log.
+// fingerprint returns a 64-bit hash of b. For empty input it returns 0, which takes only one byte in the log.
 func fingerprint(b []byte) uint64 {
 	if len(b) == 0 {
 		return 0

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// IAM is the service of identities, for NewRegistry.
+// IAM is the built-in identity service, for NewRegistry.
 var IAM = &fsm.Service{
 	Name:       "iam",
 	Since:      3,
@@ -30,10 +30,10 @@ var IAM = &fsm.Service{
 	},
 }
 
-// Identities are the accounts, users, policies and tokens as of now. It takes no lock.
+// Identities returns the current accounts, users, policies and tokens. It takes no lock.
 func (m *Machine) Identities() *iam.State { return m.identities.Load() }
 
-// Identities may be kept beyond the view.
+// Identities returns the IAM state. It is immutable, so it may be kept after the view ends.
 func (v View) Identities() *iam.State { return v.state.identities.State }
 
 // identityState adapts iam.State to fsm.State. An iam.State is immutable, so an update that

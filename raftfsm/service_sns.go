@@ -9,14 +9,14 @@ import (
 	"holdfast.internal/sns"
 )
 
-// The numbers of the commands that FanOut looks for.
+// The kind numbers of the commands that Machine.FanOut recognizes.
 const (
 	kindPublishBatch  = 30
 	kindReplayStep    = 80
 	kindPublishEvents = 81
 )
 
-// SNS is the service of topics, for NewRegistry.
+// SNS is the built-in topic service, for NewRegistry.
 var SNS = &fsm.Service{
 	Name: "sns",
 	Commands: []fsm.Kind{
@@ -90,7 +90,7 @@ func describeTopicCommand(c any) fsm.CommandInfo {
 	switch c := c.(type) {
 	case sns.PublishBatch:
 		info.Grows, info.Bodies, info.Defers = true, len(c.Entries), c.Topic.Account
-	case sns.PublishEvents: // authorized on its bus, which is a resource of another service
+	case sns.PublishEvents: // authorized against its event bus, which another service owns
 		info = fsm.CommandInfo{Grows: true, Bodies: len(c.Events), Defers: c.Topic.Account}
 	case sns.DeliverToTargets:
 		info.Grows, info.Bodies = true, len(c.Entries)
@@ -120,8 +120,8 @@ func topicID(k sns.TopicKey) fsm.ResourceID {
 	return fsm.ResourceID{Type: fsm.Topic, Account: k.Account, Name: k.Name}
 }
 
-// topicState adapts sns.State to fsm.State. A publish stores its record and sends its copies
-// through an outlet while it is applied, and those remain if it then panics.
+// topicState adapts sns.State to fsm.State. A publish stores its record and delivers its copies to queues during apply,
+// through an outlet. If it then panics, those effects are not undone.
 type topicState struct{ *sns.State }
 
 func (s topicState) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error) {
@@ -172,7 +172,7 @@ func (s topicState) Tick(e fsm.Entry) {
 	m.addTopicEvents(s.State.Tick(at))
 }
 
-// Recover also counts the pending deliveries that are dropped with the topic.
+// Recover takes the topic that panicked out of service, and counts the pending deliveries dropped with it.
 func (s topicState) Recover(e fsm.Entry, c any, _ [][]byte) fsm.ResourceID {
 	topic, _ := s.Working()
 	if c != nil {

@@ -7,13 +7,13 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// ImportVersion is the state version that brings sqs.ImportRedrivePolicy.
+// ImportVersion is the state version that introduced sqs.ImportRedrivePolicy.
 const ImportVersion = 5
 
-// errPanicked is the outcome of a command of SQS, or of the machine itself, that panicked.
+// errPanicked is the error returned when an SQS command or one of the machine's own commands panics.
 var errPanicked = sqs.Error{Code: sqs.InternalFailure, Reason: sqs.ReasonPanicked}
 
-// SQS is the service of queues, for NewRegistry.
+// SQS is the built-in queue service, for NewRegistry.
 var SQS = &fsm.Service{
 	Name: "sqs",
 	Commands: []fsm.Kind{
@@ -144,7 +144,7 @@ func (s queueState) Tick(e fsm.Entry) {
 }
 
 func (s queueState) Recover(e fsm.Entry, c any, bodies [][]byte) fsm.ResourceID {
-	for _, body := range bodies { // the queue may refer to any of these numbers by now
+	for _, body := range bodies { // a send that panicked may already have assigned these body numbers
 		e.Store(body)
 	}
 	queue, _ := s.Working()

@@ -39,13 +39,13 @@ func (m *Machine) active(yield func(*fsm.Service, fsm.State) bool) {
 	}
 }
 
-// afterApplier is a built-in state with work to do after a successful command. That work is not
-// isolated, because it can fail on a single replica, which must then exit instead of diverging.
+// afterApplier is a built-in service's state that has work to do after a successful command. Panics in that work are
+// not recovered: it can fail on a single replica, which must then exit rather than diverge.
 type afterApplier interface {
 	afterApply(m *Machine, o *Outcome, c Command, bodies [][]byte)
 }
 
-// applyToService applies a command of a service.
+// applyToService passes a command to its service, with panic isolation.
 func (m *Machine) applyToService(o *Outcome, c *command) {
 	s, e, watch := m.state.services[c.kind.index], applying{m}, m.watched(o.Index, c.value)
 	emitted := len(m.emitted)
@@ -72,8 +72,8 @@ func (m *Machine) applyToService(o *Outcome, c *command) {
 	}
 }
 
-// checkOutcome panics if an added service has returned what cannot be encoded. Its callers isolate
-// that panic, whereas one in the digest would stop every replica at this entry.
+// checkOutcome panics if a service that is not built in returned an outcome that cannot be encoded. Its callers recover
+// from that panic, whereas a panic while computing the digest would stop every replica at this entry.
 func (m *Machine) checkOutcome(k *kind, o *Outcome) {
 	if k.index >= builtinCount {
 		f := fields.Walk{Version: m.state.settings.Version}

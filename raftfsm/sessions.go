@@ -11,34 +11,32 @@ import (
 )
 
 const (
-	// sessionWindow is how long a session lasts without an operation.
+	// sessionWindow is the idle time after which a session expires.
 	sessionWindow = 15 * time.Minute
 
-	// maxOpenNumbers is how many results a session keeps, and how many gaps its
-	// finished numbers may have.
+	// maxOpenNumbers limits both a session's cached results and its ranges of finished numbers.
 	maxOpenNumbers = 16_384
 
-	// maxSessions is how many sessions there may be. A node opens one when it
-	// starts, so there are as many only if nodes restart all the time; the one
-	// that was not used for the longest time ends then.
+	// maxSessions limits the open sessions; beyond it, the longest idle one ends. A node opens one session at startup,
+	// so only constant restarts reach the limit.
 	maxSessions = 1_024
 )
 
-// OpenSession begins a session, or does nothing if there is one of that id. Every
-// operation that names a session is executed at most once: see Origin.
+// OpenSession opens a client session, in which each operation is executed at most once (see Origin). If the session
+// already exists, it is only renewed.
 type OpenSession struct {
-	Session uint64 // random, not 0; never used again
-	Node    string // for operators
+	Session uint64 // session ID: random, nonzero and never reused
+	Node    string // name of the node that owns the session, for operators
 }
 
-// SessionReason says why an operation was refused because of its origin.
+// SessionReason is the reason for a SessionError.
 type SessionReason byte
 
-// The reasons.
+// The reasons why a session rejects an operation.
 const (
-	SessionUnknown SessionReason = iota + 1 // it was never opened, or it has ended
-	NumberFinished                          // the number's answer has arrived, or nobody waits for it
-	SessionFull                             // too many results wait to be acknowledged
+	SessionUnknown SessionReason = iota + 1 // the session was never opened, or has ended
+	NumberFinished                          // the operation was already acknowledged or abandoned
+	SessionFull                             // the session has too many unacknowledged results
 )
 
 func (r SessionReason) String() string {
@@ -53,8 +51,8 @@ func (r SessionReason) String() string {
 	return fmt.Sprintf("reason %d", byte(r))
 }
 
-// SessionError says that an operation was refused because of its origin. This
-// time it was not executed; but for SessionFull it may have been before.
+// SessionError means that an operation was rejected by its session. This attempt was not executed, but an earlier
+// attempt may have been, unless the reason is SessionFull.
 type SessionError struct {
 	Session, Number uint64
 	Reason          SessionReason
@@ -64,30 +62,44 @@ func (e *SessionError) Error() string {
 	return fmt.Sprintf("operation %d of session %x: %v", e.Number, e.Session, e.Reason)
 }
 
-// sessions are all that have not ended, in the order of their ids.
+// sessions is the table of client sessions, which make retries safe. A node that gets no response, for example after a
+// leader change, cannot know whether its command was committed. It proposes the command again with the same session and
+// operation number (see Origin), and the command executes at most once. Each number is in one of three states:
+//
+//   - Open: the command is executed, and its outcome is cached.
+//   - Executed: a retry gets the cached outcome and the original index.
+//   - Finished: a later operation acknowledged the number, and the outcome was dropped. A delayed retry is rejected
+//     with a *SessionError, as is any operation of an unknown session.
+//
+// The session is checked before the preconditions, so a request that is authorized again still executes only once.
+//
+// Reads and receives are exceptions. Reads and empty receives are not cached, because executing them again is harmless.
+// A retried receive returns those of its messages that are still in flight, and is executed again if there are none.
+//
+// The table is replicated state, guarded by Machine.mu, and bounded by maxSessions, maxOpenNumbers and sessionWindow.
+// Expiry uses cluster time and is checked on lookup, so it is deterministic and needs no ticks.
 type sessions struct {
 	list []*session
-	due  sqs.Time // none of them ends before; 0 while there is none
+	due  sqs.Time // no session in list expires before this time; 0 if list is empty
 }
 
-// session is what is known of the operations of one boot of a node.
+// session tracks the operations that one node has proposed since it opened the session.
 type session struct {
 	id       uint64
 	node     string
 	usedAt   sqs.Time
 	finished NumberRanges
-	kept     map[uint64]kept // results that were not acknowledged, by number
+	kept     map[uint64]kept // cached outcomes that are not yet acknowledged, by operation number
 }
 
-// kept is the outcome of an executed operation, for its repetitions. Bodies are
-// not kept: what a receive returns is pinned anew.
+// kept is the cached outcome of an executed operation. It has no message bodies; a retried receive pins them again.
 type kept struct {
 	index  uint64
 	result any
 	err    error
 }
 
-// find returns a session that has not ended at now, and where it is or would be.
+// find expires idle sessions, and returns the session id (or nil) with its index or insertion point in s.list.
 func (s *sessions) find(id uint64, now sqs.Time) (*session, int) {
 	if s.due != 0 && s.due <= now {
 		s.expire(now)
@@ -115,7 +127,7 @@ func (s *sessions) expire(now sqs.Time) {
 	}
 }
 
-// expect takes note of when a session ends at the earliest.
+// expect lowers s.due to the expiry time of added, if that is earlier.
 func (s *sessions) expect(added *session) {
 	if end := added.usedAt.WindowEnd(sessionWindow); s.due == 0 || end < s.due {
 		s.due = end
@@ -145,9 +157,8 @@ func (s *sessions) endIdlest() {
 	s.list = slices.DeleteFunc(s.list, func(s *session) bool { return s == idlest })
 }
 
-// begin decides what becomes of an operation: refused with an error, answered
-// with what is kept, or, if known is false, executed. Acknowledgements are taken
-// in any case.
+// begin applies an operation's acknowledgments, even if the operation is then rejected, and looks up its number. It
+// returns an error, or the cached response, or known == false if the operation is to be executed.
 func (s *session) begin(o Origin, now sqs.Time) (response kept, known bool, err error) {
 	s.usedAt = now
 	for _, r := range o.Acks {
@@ -163,7 +174,7 @@ func (s *session) begin(o Origin, now sqs.Time) (response kept, known bool, err 
 	return response, known, nil
 }
 
-// finish adds numbers to those that are finished, and forgets their results.
+// finish marks the operation numbers in r as finished, and drops their cached results.
 func (s *session) finish(r NumberRange) {
 	if r.First > r.Last {
 		return
@@ -175,8 +186,7 @@ func (s *session) finish(r NumberRange) {
 	}
 }
 
-// closeOldestGap finishes the oldest numbers that are open: nobody can have so
-// many in use.
+// closeOldestGap finishes the oldest open numbers. No client can have more than maxOpenNumbers in use.
 func (s *session) closeOldestGap() {
 	oldest := NumberRange{0, s.finished[1].Last}
 	s.forget(oldest)
@@ -193,16 +203,14 @@ func (s *session) forget(r NumberRange) {
 	}
 }
 
-// isRepeatable reports whether a command that ended so may as well be executed
-// again: it was a question, or a receive that found nothing. Of such commands
-// nothing is kept, so a receive that waits may be proposed many times under one
-// number.
+// isRepeatable reports whether executing the command again is harmless, because it was a read or an empty receive. Such
+// outcomes are not cached, so a long poll can be proposed many times under one operation number.
 func isRepeatable(c *command, o *Outcome) bool {
 	received, ok := o.Result.(sqs.ReceiveMessageResult)
 	return ok && len(received.Messages) == 0 || c.Read
 }
 
-// applyInSession applies a command that names a session.
+// applyInSession applies a command at most once per session and operation number.
 func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, c *command) {
 	s, _ := m.state.sessions.find(origin.Session, m.state.now)
 	if s == nil {
@@ -224,9 +232,8 @@ func (m *Machine) applyInSession(o *Outcome, origin Origin, premises *Premises, 
 	}
 }
 
-// repeatResponse answers a repetition with what is kept. Of a receive that is what
-// its client would still have if the first answer had arrived; if nothing is left
-// the answer is false, and the receive is to be executed anew.
+// repeatResponse fills o with the cached response for a retried operation. For a receive, it includes only the messages
+// whose receipts are still valid. If there are none it returns false, and the receive must be executed again.
 func (m *Machine) repeatResponse(o *Outcome, c Command, response kept) bool {
 	received, ok := response.result.(sqs.ReceiveMessageResult)
 	if !ok {
@@ -235,7 +242,7 @@ func (m *Machine) repeatResponse(o *Outcome, c Command, response kept) bool {
 	}
 	var current []sqs.Received
 	for _, r := range received.Messages {
-		m.isolate(o.Index, "CheckReceipt", func() { // after a panic the message counts as gone
+		m.isolate(o.Index, "CheckReceipt", func() { // if the check panics, the message is treated as gone
 			if m.state.queues.Holds(c.(sqs.ReceiveMessage).Queue, r.Receipt, m.state.now) {
 				current = append(current, r)
 			}
@@ -249,7 +256,7 @@ func (m *Machine) repeatResponse(o *Outcome, c Command, response kept) bool {
 	return true
 }
 
-// freeze is a copy of s that later operations do not change.
+// freeze returns a copy of s that later operations do not change.
 func (s *sessions) freeze() sessions {
 	frozen := sessions{list: make([]*session, len(s.list)), due: s.due}
 	for i, live := range s.list {
@@ -260,8 +267,7 @@ func (s *sessions) freeze() sessions {
 	return frozen
 }
 
-// inOrder reports whether ids and finished numbers are as find and begin need
-// them.
+// inOrder reports whether the sessions are sorted by ID and their finished ranges are valid.
 func (s *sessions) inOrder() bool {
 	for i, one := range s.list {
 		if i > 0 && s.list[i-1].id >= one.id || !one.finished.isValid() {
@@ -283,13 +289,13 @@ func (r *Registry) sessionsFields(f *fields.Walk, s sessions) sessions {
 	return s
 }
 
-// numberedResult is a kept one in a snapshot.
+// numberedResult is a cached outcome with its operation number, as stored in a snapshot.
 type numberedResult struct {
 	number uint64
 	kept
 }
 
-// results are those that are kept, in the order of their numbers.
+// results returns the session's cached outcomes, sorted by operation number.
 func (s *session) results() []numberedResult {
 	list := make([]numberedResult, 0, len(s.kept))
 	for _, number := range slices.Sorted(maps.Keys(s.kept)) {

@@ -20,8 +20,8 @@ func newDeadLetterLoad(env *Env) Load {
 	return l
 }
 
-// failMostly lets most leases run out. It never deletes late, which would excuse the
-// loss of a dead letter.
+// failMostly receives messages and lets most of their visibility timeouts expire. It never deletes a message after its
+// timeout, because the checker could then not report a lost dead letter.
 func failMostly(ctx context.Context, a *actor) {
 	q := a.queue()
 	for _, m := range a.client.Receive(ctx, q, maxEntries, a.seconds(1, 2), a.seconds(0, 1)).Messages {

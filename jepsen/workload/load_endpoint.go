@@ -12,17 +12,17 @@ import (
 )
 
 const (
-	// A schedule lasts long enough to span a snapshot, a change of filter and a failover.
+	// The retries of one delivery last long enough to span a snapshot, a filter change and a failover.
 	endpointRetries    = 7
 	endpointRetryDelay = 2 * time.Second
 
-	// maxEndpointRate keeps the attempts that hang below the broker's limit for one endpoint.
+	// maxEndpointRate keeps the number of hanging delivery attempts below the broker's per-endpoint limit.
 	maxEndpointRate = 10
 
 	confirmationTime = time.Minute
 )
 
-// endpointLoad subscribes each path of the harness's endpoint, with a dead-letter queue.
+// endpointLoad subscribes each path of the harness's HTTP endpoint to a topic, each with a dead-letter queue.
 type endpointLoad struct {
 	filteredLoad
 	endpoint *endpoint

@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// filteredLoad publishes messages with levels around a mark, at which filters begin or end.
+// filteredLoad publishes messages with a numeric level near mark. Each subscription filter accepts a range of levels
+// that begins or ends at the mark.
 //
-// The mark only rises. A change of a filter whose answer was lost may take effect at any
-// later time; even so, a message above the mark is certainly owed where filters begin at it,
-// and certainly not where they end at it.
+// The mark only rises. A filter change whose response was lost may take effect at any later time. Even so, a message
+// above the mark must pass filters that begin at the mark, and must not pass filters that end there.
 type filteredLoad struct {
 	topicLoad
 	mark atomic.Int64
@@ -43,7 +43,7 @@ func newFanOutLoad(env *Env) Load {
 	})
 	l.addRole(1, 0.05, func(ctx context.Context, a *actor) {
 		if guest.arn == "" {
-			a.client.subscribe(ctx, guest, guest.filter) // the same until it is answered: another would be refused
+			a.client.subscribe(ctx, guest, guest.filter) // retry with the same filter; SNS would reject a different one
 			return
 		}
 		a.client.unsubscribe(ctx, guest)

@@ -11,19 +11,19 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// fifoGroups is the number of groups of a FIFO queue.
+// fifoGroups is the number of message groups in each FIFO queue.
 const fifoGroups = 12
 
-// fifoLoad aims at the edges of what FIFO queues promise.
+// fifoLoad tests the edge cases of the guarantees of FIFO queues.
 type fifoLoad struct {
 	queueLoad
 
 	mu       sync.Mutex
 	repeats  []plannedRepeat
-	outdated map[string]string // handles of leases that were let go, by message id
+	outdated map[string]string // receipt handles from earlier receives, by message ID
 }
 
-// plannedRepeat is a send that is to be made again.
+// plannedRepeat is a send that will be repeated at the time due, to test deduplication.
 type plannedRepeat struct {
 	keptSend
 	due time.Time
@@ -50,7 +50,7 @@ func (l *fifoLoad) window() time.Duration { return l.queues[0].settings.DedupWin
 
 func (a *actor) anyGroup() string { return fmt.Sprint("g", a.random.IntN(fifoGroups)) }
 
-// neighbours returns a few new messages of one group.
+// neighbours returns up to three new messages of the same message group.
 func (a *actor) neighbours() []FIFOMessage {
 	group := a.anyGroup()
 	messages := make([]FIFOMessage, 1+a.random.IntN(3))
@@ -61,8 +61,8 @@ func (a *actor) neighbours() []FIFOMessage {
 	return messages
 }
 
-// produce sends new messages and plans to send each again: at once if there was no
-// answer, or else soon, just before the end of its window, or after it.
+// produce sends new messages and schedules a repeat of each. If a send did not succeed, the repeat is immediate.
+// Otherwise it comes within seconds, just before the deduplication window ends, or after the window.
 func (l *fifoLoad) produce(ctx context.Context, a *actor) {
 	q, messages := a.queue(), a.neighbours()
 	responses := a.client.SendFIFO(ctx, q, messages...)
@@ -78,7 +78,7 @@ func (l *fifoLoad) produce(ctx context.Context, a *actor) {
 	}
 }
 
-// repeat makes a planned send with another body, now and then to another group.
+// repeat resends a message that is due, with the same deduplication ID, a new body and sometimes another group.
 func (l *fifoLoad) repeat(ctx context.Context, a *actor) {
 	k, ok := l.dueRepeat()
 	if !ok {
@@ -91,7 +91,8 @@ func (l *fifoLoad) repeat(ctx context.Context, a *actor) {
 	a.client.SendFIFO(ctx, k.queue, k.message)
 }
 
-// dueRepeat takes the youngest: after an outage its window is still open.
+// dueRepeat removes and returns the newest repeat that is due. After an outage, the newest is the most likely to be
+// within its deduplication window.
 func (l *fifoLoad) dueRepeat() (keptSend, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -105,8 +106,8 @@ func (l *fifoLoad) dueRepeat() (keptSend, bool) {
 	return keptSend{}, false
 }
 
-// consume tries the handle of a former lease on what it receives. Then it deletes all,
-// or gives one message a lease that ends before or after those of its neighbours.
+// consume receives messages and tries to delete them with outdated receipt handles. It then deletes all of them, or
+// makes one message's visibility timeout end before or after those of the others in the batch.
 func (l *fifoLoad) consume(ctx context.Context, a *actor) {
 	q := a.queue()
 	messages := a.receiveAttempt(ctx, q, demand{limit: 1 + a.random.IntN(maxEntries), visibility: a.seconds(2, 4), wait: a.seconds(0, 1)})

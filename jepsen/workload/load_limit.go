@@ -20,16 +20,16 @@ func newLimitLoad(env *Env) Load {
 	return l
 }
 
-// hoarder keeps more messages in a queue than may be in flight, and deletes none.
+// hoarder tests the in-flight limit. It fills a queue beyond the limit and receives without ever deleting.
 type hoarder struct {
 	limit    int
 	sent     int
-	refusals int       // since the last rest
-	resting  time.Time // until then
+	refusals int       // OverLimit errors since the last pause
+	resting  time.Time // end of the current pause
 }
 
-// hoard receives until it gets no more, and then tries a long poll. Since that takes
-// many calls, it rests when it has met the limit a few times.
+// hoard receives until the queue returns no more messages, and then tries a long poll. Because that takes many calls,
+// it pauses for a minute after reaching the in-flight limit three times.
 func (h *hoarder) hoard(ctx context.Context, a *actor) {
 	q := a.queue()
 	if time.Now().Before(h.resting) {

@@ -18,10 +18,10 @@ const (
 	functionName = "jepsen"
 	// functionTimeout is below the visibility timeout of the queues.
 	functionTimeout = time.Second
-	// maxMappingRate is what the mappings can process while the function misbehaves.
+	// maxMappingRate is the highest rate that the mappings can process while the function misbehaves.
 	maxMappingRate = 10
-	// mappingTimeout is how long a mapping may delete nothing in the drain. It outlasts the
-	// backoff of a mapping, which is at most 30 s.
+	// mappingTimeout is how long Drain waits for a mapping that makes no progress. It exceeds a mapping's maximum
+	// backoff of 30 s.
 	mappingTimeout = time.Minute
 )
 
@@ -34,7 +34,7 @@ type mappingLoad struct {
 
 type mapping struct {
 	queue   *ownQueue
-	partial bool // ReportBatchItemFailures
+	partial bool // whether ReportBatchItemFailures is enabled
 	window  int  // MaximumBatchingWindowInSeconds
 	uuid    string
 }
@@ -51,7 +51,7 @@ func newMappingLoad(env *Env) Load {
 	return l
 }
 
-// callLambda calls an operation on event source mappings. It is not recorded.
+// callLambda calls the Lambda API for event source mappings. The call is not recorded in the history.
 func (c *Client) callLambda(ctx context.Context, method, uuid string, in, out any) error {
 	return c.do(ctx, 0, func(ctx context.Context, config aws.Config) error {
 		return callREST(ctx, config.HTTPClient, method, *config.BaseEndpoint+"/2015-03-31/event-source-mappings/"+uuid, in, out)
@@ -130,7 +130,8 @@ func (l *mappingLoad) Drain(ctx context.Context) error {
 	return nil
 }
 
-// awaitEmpty returns when a queue is empty, or has not shrunk for so long that the checks should report it.
+// awaitEmpty waits until q is empty, or until its message count has not changed for mappingTimeout. The checker reports
+// any messages that remain.
 func (c *Client) awaitEmpty(ctx context.Context, q Queue) error {
 	const interval = drainWait / 4
 	for left, waited := -1, time.Duration(0); left != 0 && waited < mappingTimeout; waited += interval {
@@ -147,7 +148,8 @@ func (c *Client) awaitEmpty(ctx context.Context, q Queue) error {
 	return nil
 }
 
-// Remove leaves the mappings and settings, because the workload runs only on the harness's own nodes.
+// Remove deletes the queues and stops the function. It leaves the mappings and settings behind, because this workload
+// runs only on nodes that the harness started.
 func (l *mappingLoad) Remove(ctx context.Context) error {
 	err := l.queueLoad.Remove(ctx)
 	if l.function != nil {

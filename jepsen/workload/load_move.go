@@ -24,12 +24,12 @@ func newMoveLoad(env *Env) Load {
 	return l
 }
 
-// glance takes one message and lets its lease run out.
+// glance receives one message and lets its visibility timeout expire.
 func glance(ctx context.Context, a *actor) {
 	a.client.Receive(ctx, a.queue(), 1, history.QueueDefault, 0)
 }
 
-// move starts a task that is slow enough for faults to meet it, and cancels one in three.
+// move starts a message move task that is slow enough to overlap with faults, and cancels one task in three.
 func (a *actor) move(ctx context.Context, from, to *ownQueue) {
 	var task *string
 	start := history.Operation{Kind: history.StartMove, Queue: from.Name}

@@ -22,11 +22,11 @@ func newPurgeLoad(env *Env) Load {
 }
 
 func purge(ctx context.Context, a *actor) {
-	ctxtime.Sleep(ctx, time.Second) // messages gather, whatever the rate
+	ctxtime.Sleep(ctx, time.Second) // let messages accumulate, even at a high call rate
 	a.client.manage(ctx, history.Purge, a.queue(), "")
 }
 
-// renew makes a queue, if it is not there, and now and then deletes it first.
+// renew creates the queue if it does not exist. One time in three, it deletes the queue first.
 func renew(ctx context.Context, a *actor) {
 	ctxtime.Sleep(ctx, time.Second)
 	q := a.queue()

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// readLoad is the load of Register on nodes that may change.
+// readLoad is like Register, which writes and reads a queue tag, but allows the set of nodes to change.
 type readLoad struct{ queueLoad }
 
 func newReadLoad(env *Env) Load {
@@ -21,14 +21,14 @@ func newReadLoad(env *Env) Load {
 	return l
 }
 
-// Run does not wait for one call before it makes the next: a node that hangs must hold
-// reads that began after the others had moved on.
+// Run starts each call without waiting for the previous one. Only a read that reaches a hung node after the other nodes
+// have accepted newer writes can reveal a stale response.
 func (l *readLoad) Run(ctx context.Context, rate float64) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	q, uncut := l.queues[0].Queue, context.WithoutCancel(ctx)
 	pause := time.Duration(float64(time.Second) / min(rate, maxReadRate))
-	free := make(chan *Client, maxReadRate) // the others are dropped
+	free := make(chan *Client, maxReadRate) // idle clients; any beyond the capacity are dropped
 	for i := 0; ctxtime.Sleep(ctx, pause); i++ {
 		var c *Client
 		select {
@@ -50,5 +50,5 @@ func (l *readLoad) Run(ctx context.Context, rate float64) {
 	}
 }
 
-// maxReadRate bounds the calls a second, and so those that a node which hangs can hold.
+// maxReadRate limits the calls per second, and therefore how many can pile up on a hung node.
 const maxReadRate = 100

@@ -11,29 +11,28 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// The search for an order of the calls on one name doubles with each call whose outcome is
-// unknown. So there are many names with short lives.
+// The cost of checking one queue name for linearizability doubles with each call whose outcome is unknown, so the load
+// uses many short-lived names.
 const (
 	liveNames      = 3
 	callsPerName   = 60
 	unknownPerName = 3
 )
 
-// registryKinds are the calls on a name, each as often as it is to be made.
+// registryKinds lists the calls made on a queue name. Repeated entries are chosen more often.
 var registryKinds = []history.Kind{
 	history.CreateQueue, history.CreateQueue, history.CreateQueue, history.DeleteQueue,
 	history.Set, history.Tag, history.Get, history.Get, history.Get, history.ReadTag,
 }
 
-// registryLoad makes and deletes queues. Their names and URLs are those of one queue
-// that stays, with a number added.
+// registryLoad creates and deletes queues. Their names and URLs are those of a permanent queue, plus a number.
 type registryLoad struct {
 	queueLoad
 
 	mu      sync.Mutex
-	names   int // used so far
+	names   int // number of names used so far
 	live    [liveNames]*queueName
-	retired []*queueName // to be deleted
+	retired []*queueName // names no longer in use, whose queues tidy deletes
 }
 
 type queueName struct {
@@ -59,7 +58,7 @@ func (l *registryLoad) use(ctx context.Context, a *actor) {
 	var value string
 	switch kind {
 	case history.CreateQueue:
-		value = strconv.Itoa(1 + a.random.IntN(2)) // often that of the queue which exists
+		value = strconv.Itoa(1 + a.random.IntN(2)) // few values, so that it often matches the existing queue's
 	case history.Set, history.Tag:
 		value = strconv.Itoa(1 + a.random.IntN(1000))
 	}
@@ -70,7 +69,7 @@ func (l *registryLoad) use(ctx context.Context, a *actor) {
 	}
 }
 
-// name returns the i-th of the live names for one call.
+// name returns the i-th live name and counts a call on it. It first replaces a name that has reached its limits.
 func (l *registryLoad) name(i int) *queueName {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -86,7 +85,7 @@ func (l *registryLoad) name(i int) *queueName {
 	return l.live[i]
 }
 
-// tidy deletes the queues of retired names. One whose outcome is unknown is left to Remove.
+// tidy deletes the queues of retired names. If the outcome of a delete is unknown, the queue is left to Remove.
 func (l *registryLoad) tidy(ctx context.Context, a *actor) {
 	l.mu.Lock()
 	retired := l.retired

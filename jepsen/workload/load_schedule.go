@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// recurringSchedules is how many schedules of a client recur, for the rest of the run.
+	// recurringSchedules is how many recurring schedules each client creates. They fire for the rest of the run.
 	recurringSchedules = 10
-	// recurringLead outlasts a call, so that the StartDate is still in the future when it is acknowledged.
+	// recurringLead puts StartDate far enough ahead that it is still in the future when the call returns.
 	recurringLead = 2 * DefaultTimeout
 )
 
@@ -38,12 +38,12 @@ func (l *scheduleLoad) Setup(ctx context.Context, _ *checker.Options) ([]checker
 
 func (l *scheduleLoad) create(ctx context.Context, a *actor) {
 	c, queue, body := a.client, l.subscribers[0].queue, a.drafts()[0].Body
-	text, _ := json.Marshal(body) // cannot fail
+	text, _ := json.Marshal(body) // marshaling a string cannot fail
 	in := map[string]any{
 		"FlexibleTimeWindow": map[string]string{"Mode": "OFF"},
 		"Target": map[string]string{
 			"Arn": queue.arn, "RoleArn": targetRole,
-			"Input": fmt.Sprintf(`{"MessageId":"<aws.scheduler.scheduled-time>","Message":%s}`, text), // an envelope
+			"Input": fmt.Sprintf(`{"MessageId":"<aws.scheduler.scheduled-time>","Message":%s}`, text), // mimics an SNS envelope
 		},
 	}
 	o := history.Operation{Kind: history.CreateSchedule, Queue: queue.Name, Body: body}
@@ -62,8 +62,8 @@ func (l *scheduleLoad) create(ctx context.Context, a *actor) {
 			return callREST(ctx, config.HTTPClient, http.MethodPost, *config.BaseEndpoint+path, in, nil)
 		})
 		if o.Wait > 0 && result.outcome == history.OK && time.Since(began) > DefaultTimeout {
-			// The client was stalled, so the StartDate may have passed. The checker expects no first
-			// occurrence of a schedule whose outcome is unknown, but judges all that do arrive.
+			// The client was stalled, so StartDate may have passed. If the outcome is unknown, the checker does not
+			// require the first occurrence, but still checks all occurrences that arrive.
 			result.outcome, result.code = history.Info, "acknowledged too late"
 		}
 		result.put(&invoked[0])
@@ -74,5 +74,6 @@ func (l *scheduleLoad) Drain(ctx context.Context) error {
 	return l.awaitDeliveries(ctx, checker.Unfired)
 }
 
-// Remove leaves the recurring schedules, because the workload runs only on the harness's own nodes.
+// Remove deletes the queue but not the recurring schedules, because this workload runs only on nodes that the harness
+// started.
 func (l *scheduleLoad) Remove(ctx context.Context) error { return l.queueLoad.Remove(ctx) }

@@ -24,7 +24,8 @@ func newStandardLoad(env *Env) Load {
 	return l
 }
 
-// work consumes, and now and then takes a lease that outlasts a restart and lets it run out.
+// work consumes messages. One time in six, it instead receives with a visibility timeout that outlasts a node restart,
+// and lets the timeout expire.
 func work(ctx context.Context, a *actor) {
 	if a.random.IntN(6) == 0 {
 		a.client.Receive(ctx, a.queue(), 2, a.seconds(longest/2, longest), time.Second)

@@ -24,8 +24,8 @@ func newFIFOTopicLoad(env *Env) Load {
 	return l
 }
 
-// fifoPublisher gives every third message the ids of an earlier one, from either side of
-// the window's end.
+// fifoPublisher publishes to a FIFO topic. One message in three reuses the group and deduplication ID of an earlier
+// message, whose deduplication window may or may not have ended.
 type fifoPublisher struct {
 	load    *topicLoad
 	earlier []history.Operation

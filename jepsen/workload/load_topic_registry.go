@@ -13,18 +13,18 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// callsPerTopic is how many calls a name gets. The search for their order grows steeply with
-// the number of those without an answer.
+// callsPerTopic is the number of calls made on each topic name. It is small because the cost of the linearizability
+// check grows steeply with the number of calls that got no response.
 const callsPerTopic = 24
 
-// topicCalls are drawn from evenly.
+// topicCalls lists the calls made on a topic. Repeated entries are chosen more often.
 var topicCalls = []history.Kind{
 	history.CreateTopic, history.CreateTopic, history.DeleteTopic, history.SetTopic, history.SetTopic, history.Subscribe, history.Subscribe,
 	history.GetTopic, history.GetTopic, history.GetTopic, history.ListTopics, history.ListTopics, history.ListSubscriptions, history.ListSubscriptions,
 }
 
-// topicRegistryLoad has all its clients work on one short-lived topic after the other. The
-// topic of the load itself tells how their ARNs begin.
+// topicRegistryLoad has all its clients work on one short-lived topic at a time. The ARNs of these topics are that of
+// the load's permanent topic, plus a number.
 type topicRegistryLoad struct {
 	topicLoad
 	calls atomic.Int64
@@ -42,7 +42,7 @@ func newTopicRegistryLoad(env *Env) Load {
 	return l
 }
 
-// use makes one call. s is the subscription as this client knows it.
+// use makes one call on the current topic. s is this client's view of its own subscription.
 func (l *topicRegistryLoad) use(ctx context.Context, a *actor, s *subscriber) {
 	call := l.calls.Add(1) - 1
 	topic := fmt.Sprintf("%s-%d", l.arn, call/callsPerTopic)
@@ -65,7 +65,7 @@ func (l *topicRegistryLoad) use(ctx context.Context, a *actor, s *subscriber) {
 	a.client.onTopic(topic, o, func(o *history.Operation) response { return a.client.manageTopic(ctx, topic, o) })
 }
 
-// manageTopic makes the call that o stands for, and notes its result there.
+// manageTopic makes the SNS call selected by o.Kind, and stores the result in o.
 func (c *Client) manageTopic(ctx context.Context, topic string, o *history.Operation) response {
 	const attribute = "DisplayName"
 	switch o.Kind {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/jepsen/checker"
 )
 
-// Mix returns the load that runs workloads side by side.
+// Mix returns a Load that runs the workloads concurrently, dividing the call rate by their weights.
 func Mix(env *Env, workloads []Workload) Load {
 	m := &mixed{}
 	for _, w := range workloads {
@@ -22,7 +22,7 @@ func Mix(env *Env, workloads []Workload) Load {
 
 type mixed struct {
 	parts  []part
-	weight float64 // of all
+	weight float64 // sum of the parts' weights
 }
 
 type part struct {
@@ -31,7 +31,7 @@ type part struct {
 	weight float64
 }
 
-// Setup returns the highest minimum of each counter.
+// Setup sets up every part. If several parts require a minimum for the same counter, it returns the highest.
 func (m *mixed) Setup(ctx context.Context, options *checker.Options) ([]checker.Minimum, error) {
 	if options.Queues == nil {
 		options.Queues = map[string]checker.Queue{}

@@ -30,7 +30,7 @@ func redrivePolicy(target string, maxReceiveCount int) string {
 	return fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%d}`, target, maxReceiveCount)
 }
 
-// StartMoveTask starts a move task between two ARNs; rate 0 is none.
+// StartMoveTask starts a message move task between two queue ARNs. A rate of 0 sets no rate limit.
 func (c *Client) StartMoveTask(ctx context.Context, source, destination string, rate int) error {
 	in := map[string]any{"SourceArn": source, "DestinationArn": destination}
 	if rate > 0 {
@@ -39,7 +39,7 @@ func (c *Client) StartMoveTask(ctx context.Context, source, destination string, 
 	return c.Call(ctx, "StartMessageMoveTask", in, nil)
 }
 
-// MoveTasks lists the move tasks of an ARN, the latest first.
+// MoveTasks lists the move tasks of the queue with the ARN source, newest first.
 func (c *Client) MoveTasks(ctx context.Context, source string) ([]MoveTask, error) {
 	var out struct{ Results []MoveTask }
 	err := c.Call(ctx, "ListMessageMoveTasks", map[string]any{"SourceArn": source, "MaxResults": 10}, &out)

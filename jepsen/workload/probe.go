@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// probeTime bounds each call of a probe, with its repetitions.
+// probeTime is the timeout of each probe call, including retries.
 const probeTime = 30 * time.Second
 
-// ProbeNodes finds nodes that do not speak SQS, or are not of one cluster. Workloads
-// would scatter their queues over those, and not find them again to remove them.
+// ProbeNodes returns an error unless all nodes serve SQS and belong to the same cluster. Otherwise workloads would
+// scatter their queues over several clusters, and fail to find them during cleanup.
 func (e *Env) ProbeNodes(ctx context.Context) (err error) {
 	name, nodes := e.Prefix+"-probe", e.Nodes()
 	for _, n := range nodes {
@@ -49,14 +49,14 @@ func (e *Env) ProbeNodes(ctx context.Context) (err error) {
 	return nil
 }
 
-// toTheEnd is untilResponse for a call that an interruption must not leave in doubt.
+// toTheEnd is like untilResponse, but ignores the cancellation of ctx so that the call's outcome is known.
 func toTheEnd(ctx context.Context, call func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), probeTime)
 	defer cancel()
 	return untilResponse(ctx, func() error { return call(ctx) })
 }
 
-// clientOf returns a client of one node, for calls that are not recorded.
+// clientOf returns a client for node n, whose calls are not recorded in the history.
 func (e *Env) clientOf(n Node) *Client {
 	return &Client{Endpoint: n.Endpoint, Timeout: e.Timeout, HTTP: &http.Client{Transport: e.Transport}, Credentials: e.Credentials, Region: e.Region}
 }

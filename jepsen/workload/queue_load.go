@@ -18,37 +18,37 @@ import (
 const (
 	// shortVisibility is the VisibilityTimeout of the queues.
 	shortVisibility = 2 * time.Second
-	// longest is the longest lease or delay, in seconds: it outlasts a restart.
+	// longest is the longest visibility timeout or delay used, in seconds. It outlasts a node restart.
 	longest = 12
-	// drainTimeout is for how long a queue that counts messages may hand out none before
-	// the drain leaves them to the checks.
+	// drainTimeout is how long Drain polls a queue that reports messages but delivers none. After that, the remaining
+	// messages are left for the checker to report.
 	drainTimeout = 3 * longest * time.Second
 )
 
-// queueLoad is a Load of some queues and of clients in roles.
+// queueLoad is a Load made of queues and of roles, the groups of clients that use them.
 type queueLoad struct {
 	env    *Env
-	queues []*ownQueue // a queue comes after those to which its messages move
+	queues []*ownQueue // each queue comes after the queues that its messages move to
 	roles  []role
 	minima []checker.Minimum
 }
 
-// ownQueue is a queue that a load makes. Setup finds its URL and ARN.
+// ownQueue is a queue that a load creates. Setup fills in its URL and ARN.
 type ownQueue struct {
 	Queue
 	arn      string
 	settings checker.Queue
 }
 
-// role is what some clients do again and again.
+// role is a group of clients that all repeat the same step.
 type role struct {
 	clients int
-	share   float64 // steps of all of them for each call of the load's rate
+	share   float64 // steps per second of the whole group, as a fraction of the load's rate
 	queues  []*ownQueue
 	step    func(context.Context, *actor)
 }
 
-// addQueue adds a queue of a name under the prefix.
+// addQueue adds a queue for Setup to create. Its name gets the run's prefix.
 func (l *queueLoad) addQueue(name string, settings checker.Queue) *ownQueue {
 	settings.VisibilityTimeout, settings.PurgeWait = shortVisibility, l.env.PurgeWait
 	if settings.FIFO {
@@ -113,7 +113,7 @@ func (q *ownQueue) attributes(arns map[string]string) map[string]string {
 	return attributes
 }
 
-// untilResponse repeats a call, for some seconds, while the broker cannot serve it.
+// untilResponse retries call for a few seconds while the broker is unable to serve it.
 func untilResponse(ctx context.Context, call func() error) error {
 	for try := 1; ; try++ {
 		err := call()
@@ -125,7 +125,7 @@ func untilResponse(ctx context.Context, call func() error) error {
 }
 
 func (l *queueLoad) Run(ctx context.Context, rate float64) {
-	// A step of many calls gets the time of one to end.
+	// After ctx ends, steps in progress get one call timeout to finish, even if they make many calls.
 	calls, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	var clients sync.WaitGroup
@@ -161,10 +161,10 @@ func (l *queueLoad) Drain(ctx context.Context) error {
 	return nil
 }
 
-// emptyQueue receives and deletes until a queue is empty, is gone, or keeps back for too
-// long what it counts.
+// emptyQueue receives and deletes until q is empty, no longer exists, or has reported messages without delivering any
+// for drainTimeout.
 func (c *Client) emptyQueue(ctx context.Context, q Queue) error {
-	var inVain time.Duration // has the broker been polled since it handed something out
+	var inVain time.Duration // time spent polling since the last message arrived
 	for ctx.Err() == nil {
 		began := time.Now()
 		o := c.Receive(ctx, q, maxEntries, longest*time.Second, drainWait)

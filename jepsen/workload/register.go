@@ -11,21 +11,21 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// registerTag is the tag of a queue that is used as a register.
+// registerTag is the key of the queue tag that serves as a read/write register.
 const registerTag = "register"
 
 // Register is a load that writes and reads one tag of a queue through every node,
 // ready or not. No value is written twice.
 type Register struct {
-	Clients []Client // one of each node
+	Clients []Client // one client per node
 	Queue   Queue
-	Pause   time.Duration // between two writes through a node, and between two reads
+	Pause   time.Duration // interval between writes, and between reads, on each node
 }
 
-// Drive writes and reads until ctx ends. Calls under way are not cut short.
+// Drive writes and reads until ctx ends. Calls in progress are allowed to finish.
 //
-// A read does not wait for the one before: a node that hangs must hold reads that
-// began after the others had moved on, for only those can show a stale answer.
+// Each read starts without waiting for the previous one. Only a read that reaches a hung node after the other nodes
+// have accepted newer writes can reveal a stale response.
 func (r Register) Drive(ctx context.Context) {
 	var calls sync.WaitGroup
 	uncut := context.WithoutCancel(ctx)
@@ -49,7 +49,7 @@ func (r Register) Drive(ctx context.Context) {
 	calls.Wait()
 }
 
-// Tag writes the register of a queue.
+// Tag writes value to the queue tag that serves as the register.
 func (c *Client) Tag(ctx context.Context, q Queue, value string) history.Operation {
 	operation := history.Operation{Kind: history.Tag, Queue: q.Name, Body: value}
 	return c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, _ *history.Operation) error {
@@ -58,7 +58,7 @@ func (c *Client) Tag(ctx context.Context, q Queue, value string) history.Operati
 	})
 }
 
-// ReadTag reads the register of a queue; it is empty before the first write.
+// ReadTag reads the queue tag that serves as the register. The value is empty before the first write.
 func (c *Client) ReadTag(ctx context.Context, q Queue) history.Operation {
 	operation := history.Operation{Kind: history.ReadTag, Queue: q.Name}
 	return c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, o *history.Operation) error {

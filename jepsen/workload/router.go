@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// router chooses the nodes that one client asks.
+// router chooses the node for each call of one client.
 type router struct {
 	route  history.Route
 	nodes  func() []Node
@@ -25,8 +25,8 @@ func (r *router) choose() string {
 	return r.chosen.Endpoint
 }
 
-// responded takes note of the response to the call, nil if there was none, and returns
-// the name of the node that was asked.
+// responded records the response to the last call (nil if there was none), and returns the name of the node that the
+// call went to.
 func (r *router) responded(response *http.Response) string {
 	name := r.chosen.Name
 	if response == nil || response.StatusCode >= http.StatusInternalServerError {

@@ -18,8 +18,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// do lets call make one call with a client of the AWS SDK, which it makes from the
-// configuration, and says what came of it. wait is how long the broker may hold it.
+// do runs call with an AWS SDK configuration for a single attempt, and classifies the outcome. wait is how long the
+// broker may hold the request, and is added to the timeout.
 func (c *Client) do(ctx context.Context, wait time.Duration, call func(context.Context, aws.Config) error) response {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, DefaultTimeout)+wait)
 	defer cancel()
@@ -38,14 +38,15 @@ func (c *Client) do(ctx context.Context, wait time.Duration, call func(context.C
 	return a
 }
 
-// doSQS is do with a client of SQS. Wrong checksums are left for the checks to find.
+// doSQS is like do, but passes call an SQS client. The SDK's checksum validation is disabled, so that the checker sees
+// wrong checksums.
 func (c *Client) doSQS(ctx context.Context, wait time.Duration, call func(context.Context, *sqs.Client) error) response {
 	return c.do(ctx, wait, func(ctx context.Context, config aws.Config) error {
 		return call(ctx, sqs.NewFromConfig(config, func(o *sqs.Options) { o.DisableMessageChecksumValidation = true }))
 	})
 }
 
-// exchange is the HTTP client of one call. It sees how far the call came.
+// exchange is the HTTP client for a single call. It keeps the response or transport error for judge.
 type exchange struct {
 	client   *http.Client
 	response *http.Response
@@ -54,8 +55,8 @@ type exchange struct {
 
 // Do implements aws.HTTPClient.
 func (x *exchange) Do(request *http.Request) (*http.Response, error) {
-	// The SDK closes its body when the answer begins. A transport that has yet to look for
-	// the body's end takes that for a failure and breaks the connection; so it gets a copy.
+	// The SDK closes the request body when the response begins. A transport that has not yet read the body to EOF
+	// treats that as a failure and breaks the connection, so give the transport a copy.
 	body, err := io.ReadAll(request.Body)
 	if err != nil {
 		return nil, err
@@ -70,12 +71,12 @@ func (x *exchange) Do(request *http.Request) (*http.Response, error) {
 	return x.response, x.err
 }
 
-// judge says what is known of a call that ended with err.
+// judge classifies a call that ended with err as succeeded (OK), failed (Fail) or unknown (Info).
 func (x *exchange) judge(err error) response {
 	switch {
 	case x.err != nil:
 		return noResponse(x.err)
-	case x.response == nil: // it was never sent
+	case x.response == nil: // the request was never sent
 		return response{outcome: history.Fail, code: err.Error()}
 	}
 	a := response{outcome: history.OK, status: x.response.StatusCode}
@@ -89,7 +90,7 @@ func (x *exchange) judge(err error) response {
 	}
 	a.code = http.StatusText(a.status)
 	if refusal, ok := errors.AsType[smithy.APIError](err); ok {
-		a.code = strings.TrimPrefix(refusal.ErrorCode(), "UnknownError") // the SDK's word for none
+		a.code = strings.TrimPrefix(refusal.ErrorCode(), "UnknownError") // the SDK's placeholder for a missing code
 	}
 	if a.status < http.StatusInternalServerError || x.response.Header.Get("x-holdfast-outcome") == "not-applied" {
 		a.outcome = history.Fail
@@ -97,7 +98,7 @@ func (x *exchange) judge(err error) response {
 	return a
 }
 
-// err is the error of a call that is not recorded: nil or a *RefusedError.
+// err converts the response of an unrecorded call to nil or a *RefusedError.
 func (a response) err(action string) error {
 	if a.outcome == history.OK {
 		return nil

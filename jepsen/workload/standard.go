@@ -12,47 +12,46 @@ import (
 )
 
 const (
-	// maxKept is how many handles a consumer keeps for later. With more, most of
-	// their messages would be deleted by others before it comes back.
+	// maxKept is how many receipt handles a consumer keeps for later use. With more, other consumers would delete most
+	// of those messages before the handles are used.
 	maxKept = 40
 	// drainQuiet is how many receives in a row have to find nothing before a
 	// queue counts as empty.
 	drainQuiet = 2
-	// drainWait is the wait of the receives of a drain.
+	// drainWait is the long-poll wait time of receives during a drain.
 	drainWait = time.Second
 )
 
 // Standard is a load on standard queues.
 type Standard struct {
 	Endpoint  string
-	Transport http.RoundTripper // of all clients; nil: a connection for each
+	Transport http.RoundTripper // shared by all clients; if nil, each has its own connection
 	Recorder  *history.Recorder
 	Queues    []Queue
-	Run       string // goes into the bodies; letters and digits
+	Run       string // run ID included in message bodies; letters and digits only
 	Producers int
 	Consumers int
-	// Pause is the mean time between two calls of a client, so that the load
-	// leaves the machine room for the broker.
+	// Pause is the mean time between two calls of a client. It keeps the load from starving the broker of CPU time.
 	Pause   time.Duration
-	Timeout time.Duration // of a call, beyond the wait of a receive; 0: DefaultTimeout
+	Timeout time.Duration // per call, plus a receive's wait time; 0 means DefaultTimeout
 	Seed    uint64
 }
 
-// Drive loads the queues until ctx ends. Calls under way are not cut short.
+// Drive runs the producers and consumers until ctx ends. Calls in progress are allowed to finish.
 func (s Standard) Drive(ctx context.Context) {
 	s.drive(ctx, habits{produce: (*actor).produce, receive: (*actor).receive})
 }
 
-// habits are what clients do differently in other loads.
+// habits holds the client behavior that differs between loads: how to produce and how to receive.
 type habits struct {
 	produce func(*actor, context.Context)
 	receive receiver
 }
 
-// receiver is a way to receive.
+// receiver receives messages from a queue on behalf of an actor.
 type receiver func(*actor, context.Context, Queue, demand) []history.Delivery
 
-// demand is what a consumer asks for.
+// demand holds the parameters of a ReceiveMessage call.
 type demand struct {
 	limit            int
 	visibility, wait time.Duration
@@ -76,17 +75,17 @@ func (s Standard) drive(ctx context.Context, h habits) {
 	clients.Wait()
 }
 
-// actor is a client with habits.
+// actor is one simulated producer or consumer, with its own client and random source.
 type actor struct {
 	load   Standard
 	client *Client
 	random *rand.Rand
 	sends  int
-	asked  int // receives from FIFO queues
+	asked  int // number of FIFO receives, used to build unique attempt IDs
 	kept   []keptHandle
 }
 
-// keptHandle is a handle that a consumer has not done with.
+// keptHandle is a receipt handle that a consumer keeps for later use.
 type keptHandle struct {
 	queue  Queue
 	handle string
@@ -105,12 +104,12 @@ func (s Standard) client(process int, phase string) *actor {
 
 func (a *actor) queue() Queue { return a.load.Queues[a.random.IntN(len(a.load.Queues))] }
 
-// seconds returns a whole number of seconds from low to high.
+// seconds returns a random whole number of seconds from low to high, inclusive.
 func (a *actor) seconds(low, high int) time.Duration {
 	return time.Duration(low+a.random.IntN(high-low+1)) * time.Second
 }
 
-// rest waits for the pause, or until ctx ends.
+// rest sleeps for a random time with mean load.Pause, or until ctx ends.
 func (a *actor) rest(ctx context.Context) {
 	ctxtime.Sleep(ctx, time.Duration(a.random.ExpFloat64()*float64(a.load.Pause)))
 }
@@ -179,7 +178,7 @@ func (a *actor) consumeOnce(ctx context.Context, receive receiver) {
 	a.comeBack(ctx)
 }
 
-// remove deletes messages, one by one or together.
+// remove deletes messages, randomly choosing between one batch and individual calls.
 func (a *actor) remove(ctx context.Context, q Queue, handles []string) {
 	if len(handles) > 1 && a.random.IntN(2) == 0 {
 		a.client.DeleteBatch(ctx, q, handles)
@@ -190,8 +189,8 @@ func (a *actor) remove(ctx context.Context, q Queue, handles []string) {
 	}
 }
 
-// handle does with a message what consumers do that do not delete it at once:
-// extend it and delete it later, release it, forget it, or delete it late.
+// handle picks at random what happens to a message that is not deleted immediately: extend its visibility timeout and
+// delete it later, make it visible again, delete it later without extending, or abandon it.
 func (a *actor) handle(ctx context.Context, k keptHandle) {
 	switch a.random.IntN(5) {
 	case 0, 1:
@@ -210,8 +209,8 @@ func (a *actor) keep(k keptHandle) {
 	}
 }
 
-// comeBack deletes a kept message, or extends it once more. Its lease may have
-// ended long ago, and the broker may have been restarted.
+// comeBack picks a kept receipt handle, and deletes the message or extends its visibility timeout again. The timeout
+// may have expired long ago, and the broker may have restarted since.
 func (a *actor) comeBack(ctx context.Context) {
 	if len(a.kept) == 0 || a.random.IntN(3) == 0 {
 		return
@@ -227,8 +226,8 @@ func (a *actor) comeBack(ctx context.Context) {
 	a.client.Delete(ctx, k.queue, k.handle)
 }
 
-// Drain receives and deletes until every queue is empty or ctx ends, and counts
-// what each queue says it holds. It reports whether all became empty.
+// Drain receives and deletes until every queue is empty or ctx ends, and records each queue's final message counts. It
+// reports whether all queues became empty.
 func (s Standard) Drain(ctx context.Context) bool {
 	a := s.client(s.Producers+s.Consumers+1, history.Drain)
 	defer a.client.HTTP.CloseIdleConnections()

@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	// The drain looks for copies that are owed once in deliveryPause. After deliveryRounds
-	// in which the broker served and none came, it leaves them to the checks. That outlasts
-	// an attempt which times out and the delay after it.
+	// Drain checks for undelivered messages every deliveryPause. After deliveryRounds rounds in which the broker
+	// responded but nothing arrived, it leaves them for the checker to report. That is longer than a delivery attempt
+	// that times out, plus the retry delay.
 	deliveryPause  = 500 * time.Millisecond
 	deliveryRounds = 50
 )
@@ -35,7 +35,7 @@ func newTopicLoad(env *Env, name string, settings checker.Topic) topicLoad {
 	return topicLoad{queueLoad: queueLoad{env: env}, name: env.Prefix + "-" + name, settings: settings}
 }
 
-// addSubscriber adds a queue, and the one client that collects it at a share of the rate.
+// addSubscriber adds a subscribed queue, and one client that empties it at the given share of the load's rate.
 func (l *topicLoad) addSubscriber(name string, filter history.Filter, share float64) *subscriber {
 	q := l.addQueue(name, checker.Queue{FIFO: l.settings.DedupWindow > 0})
 	s := &subscriber{name: q.Name, protocol: "sqs", filter: filter, attributes: map[string]string{}, queue: q}
@@ -44,13 +44,14 @@ func (l *topicLoad) addSubscriber(name string, filter history.Filter, share floa
 	return s
 }
 
-// raw has the subscriber get its messages without an envelope.
+// raw enables raw message delivery for s, and returns s.
 func (s *subscriber) raw() *subscriber {
 	s.attributes["RawMessageDelivery"] = "true"
 	return s
 }
 
-// createQueues does not tell the checks of queues about them: their messages come from no send.
+// createQueues creates the subscribers' queues without registering them with the queue checker, because their messages
+// do not come from SendMessage calls.
 func (l *topicLoad) createQueues(ctx context.Context) ([]checker.Minimum, error) {
 	return l.queueLoad.Setup(ctx, &checker.Options{Queues: map[string]checker.Queue{}})
 }
@@ -86,7 +87,7 @@ func (l *topicLoad) createTopic(ctx context.Context, c *Client) error {
 	return a.err("CreateTopic")
 }
 
-// connect lets the topic send to the subscriber's queue, and subscribes it.
+// connect sets a policy that allows the topic to send to the subscriber's queue, and creates the subscription.
 func (l *topicLoad) connect(ctx context.Context, c *Client, s *subscriber) error {
 	policy := fmt.Sprintf(`{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"Service":"sns.amazonaws.com"},`+
 		`"Action":"sqs:SendMessage","Resource":%q,"Condition":{"ArnEquals":{"aws:SourceArn":%q}}}]}`, s.queue.arn, l.arn)
@@ -102,7 +103,7 @@ func (l *topicLoad) connect(ctx context.Context, c *Client, s *subscriber) error
 	return c.subscribe(ctx, s, s.filter).err("Subscribe")
 }
 
-// drafts returns one message to publish, and now and then a batch.
+// drafts returns new messages to publish: usually one, sometimes a batch of three.
 func (a *actor) drafts() []history.Operation {
 	count := 1
 	if a.random.IntN(4) == 0 {
@@ -116,7 +117,8 @@ func (a *actor) drafts() []history.Operation {
 	return drafts
 }
 
-// collectAll collects while the answers are full, and reports whether the last was good.
+// collectAll receives from the subscriber's queue until a batch is not full. It reports whether the last receive
+// succeeded.
 func (c *Client) collectAll(ctx context.Context, s *subscriber) bool {
 	for {
 		if o := c.collect(ctx, s); len(o.Messages) < maxEntries {
@@ -131,7 +133,7 @@ func (l *topicLoad) Drain(ctx context.Context) error {
 	})
 }
 
-// awaitDeliveries collects from all subscribers until nothing is undelivered, or nothing more arrives.
+// awaitDeliveries receives from all subscribers' queues until undelivered returns 0, or nothing more arrives.
 func (l *topicLoad) awaitDeliveries(ctx context.Context, undelivered func([]history.Operation) int) error {
 	c := l.env.NewClient()
 	c.Phase = history.Drain
@@ -154,7 +156,8 @@ func (l *topicLoad) awaitDeliveries(ctx context.Context, undelivered func([]hist
 	return nil
 }
 
-// Remove finds the topics by their names, since an answer with an ARN may have been lost.
+// Remove deletes the load's topics and queues. It finds the topics by name, because the response that carried a topic's
+// ARN may have been lost.
 func (l *topicLoad) Remove(ctx context.Context) error {
 	c := l.env.NewClient()
 	err := untilResponse(ctx, func() error {

@@ -23,7 +23,7 @@ func (r *release) packArchives(_ context.Context, dist tree) error {
 	return nil
 }
 
-// archiveFiles are the files that do not depend on the architecture.
+// archiveFiles returns the files of an archive that do not depend on the architecture.
 func (r *release) archiveFiles(system string) (tree, error) {
 	files := tree{
 		"completions/holdfast.bash": r.completions["bash"],

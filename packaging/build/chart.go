@@ -7,7 +7,7 @@ import (
 
 var chartVersions = regexp.MustCompile(`(?m)^(version|appVersion):.*$`)
 
-// packChart does what `helm package` does, without helm and without the time of day.
+// packChart is the equivalent of `helm package`, but needs no helm binary and uses reproducible timestamps.
 func (r *release) packChart(_ context.Context, dist tree) error {
 	files := tree{"LICENSE": r.license.text}
 	err := files.read(map[string]string{".": "packaging/chart"})

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// maintainer is a placeholder, as the module's name is.
+// maintainer is a placeholder address, like the Go module path.
 const maintainer = "Holdfast maintainers <maintainers@holdfast.example.org>"
 
 // debFields fill the templates in packaging/deb.

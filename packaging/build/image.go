@@ -12,7 +12,7 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// imageUser is the number that distroless images have made the custom.
+// imageUser is the conventional non-root UID of distroless images.
 const imageUser = 65532
 
 const casNotice = `/etc/ssl/certs/ca-certificates.crt holds the root certificates of Mozilla's NSS, as the
@@ -20,7 +20,7 @@ module golang.org/x/crypto/x509roots/fallback publishes them. They are under the
 Public License 2.0, whose text is in THIRD_PARTY_NOTICES.
 `
 
-// packImages adds an archive for each architecture, a layout of all, and the compose file that runs them.
+// packImages adds to dist an image archive per architecture, a multi-platform OCI layout, and the Compose file.
 func (r *release) packImages(_ context.Context, dist tree) error {
 	name, reference := "holdfast-"+r.version+"-image", "holdfast:"+r.tag()
 	var images []ociImage
@@ -48,7 +48,7 @@ func (r *release) imageFiles(p binaryFile) tree {
 	files := tree{
 		"usr/bin/holdfast": p.binary,
 		"var/lib/holdfast": {mode: fs.ModeDir | 0o700, owner: imageUser},
-		"tmp":              {mode: fs.ModeDir | fs.ModeSticky | 0o777}, // for serve --ephemeral
+		"tmp":              {mode: fs.ModeDir | fs.ModeSticky | 0o777}, // needed by `holdfast serve --ephemeral`
 		"etc/group":        regular(fmt.Appendf(nil, "root:x:0:\nholdfast:x:%d:\n", imageUser)),
 		"etc/passwd": regular(fmt.Appendf(nil,
 			"root:x:0:0::/:/sbin/nologin\nholdfast:x:%[1]d:%[1]d::/var/lib/holdfast:/sbin/nologin\n", imageUser)),
@@ -59,7 +59,7 @@ func (r *release) imageFiles(p binaryFile) tree {
 	return files
 }
 
-// cas returns Mozilla's roots, but for those trusted only on conditions that PEM cannot hold.
+// cas returns Mozilla's root CA certificates as PEM. It omits roots with constraints, which PEM cannot express.
 func cas() []byte {
 	var text []byte
 	for root := range bundle.Roots() {
@@ -82,7 +82,7 @@ func (r *release) imageConfig() object {
 		"Healthcheck": object{
 			"Test":        []string{"CMD", "/usr/bin/holdfast", "status", "--ready"},
 			"Interval":    5 * time.Second,
-			"StartPeriod": 30 * time.Minute, // for a long log; ends with the first success
+			"StartPeriod": 30 * time.Minute, // allows for replaying a long log; ends at the first successful check
 		},
 		"Labels": object{
 			"org.opencontainers.image.title":    "Holdfast",

@@ -12,10 +12,10 @@ const noLicense = `No license is given for Holdfast: its owner has not chosen on
 The licenses of the third-party software that it contains are in THIRD_PARTY_NOTICES.
 `
 
-// license is that of Holdfast itself.
+// license is Holdfast's own license, as opposed to those of its dependencies.
 type license struct {
 	text file
-	spdx string // its name in the rpm and the image
+	spdx string // SPDX identifier, for the rpm and image metadata
 }
 
 var spdxLine = regexp.MustCompile(`SPDX-License-Identifier:(.+)`)
@@ -33,7 +33,7 @@ func readLicense(path string) (license, error) {
 	return license{regular(text), "LicenseRef-Holdfast"}, nil
 }
 
-// legalFiles go wherever the program goes.
+// legalFiles returns the license and third-party notices that must accompany the binary.
 func (r *release) legalFiles(p binaryFile) tree {
 	return tree{"LICENSE": r.license.text, "THIRD_PARTY_NOTICES": p.notices}
 }

@@ -1,6 +1,5 @@
-// Command build is `make packages`. Run in the root of the checkout, it replaces dist/
-// with the archives, deb, rpm and image of each architecture, the chart and their sums.
-// packaging/DESIGN.md gives the reasons.
+// Command build implements `make packages`. Run from the repository root, it replaces dist/ with the archives, deb, rpm
+// and image of each architecture, the Helm chart, and their checksums. See packaging/DESIGN.md for the design.
 package main
 
 import (
@@ -25,7 +24,7 @@ var (
 	allFormats       = []string{"archive", "deb", "rpm", "image", "chart"}
 )
 
-// selection is what the flags ask for.
+// selection holds the systems, architectures and formats chosen by the flags.
 type selection struct {
 	archiveSystems, architectures, formats []string
 }
@@ -40,7 +39,7 @@ func (s selection) needs(system string) bool {
 	})
 }
 
-// defaultFormats leaves out deb and rpm on a Mac, where packaging/tools cannot fetch their tools.
+// defaultFormats returns all formats, except deb and rpm on macOS, where packaging/tools cannot fetch their tools.
 func defaultFormats() []string {
 	if runtime.GOOS == "darwin" {
 		return []string{"archive", "image", "chart"}
@@ -59,7 +58,7 @@ func main() {
 		flag.Usage()
 		os.Exit(2)
 	}
-	syscall.Umask(0o022) // dpkg-deb takes the modes from the disk
+	syscall.Umask(0o022) // dpkg-deb copies file modes from the disk
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := build(ctx, s, os.Stderr)
 	stop()
@@ -69,7 +68,7 @@ func main() {
 	}
 }
 
-// listFlag defines a flag that picks some of the choices.
+// listFlag defines a flag whose value is a comma-separated subset of choices.
 func listFlag(list *[]string, name, usage string, choices []string) {
 	all := strings.Join(choices, ",")
 	flag.Func(name, usage+" this `list` out of "+all, func(value string) error {
@@ -85,7 +84,7 @@ func listFlag(list *[]string, name, usage string, choices []string) {
 	})
 }
 
-// build leaves dist/ alone until all is built.
+// build builds the selected packages. It replaces dist/ only after all of them have been built.
 func build(ctx context.Context, s selection, progress io.Writer) error {
 	scratch, err := os.MkdirTemp("", "holdfast-packages-")
 	if err != nil {

@@ -19,11 +19,11 @@ under its name: "go mod download NAME@VERSION" fetches it.
 
 var noticeFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|patents)(-\w+)?(\.md|\.txt)?$`)
 
-// goPackage is what `go list` tells of a package.
+// goPackage is a package in the output of `go list -json`.
 type goPackage struct {
 	Dir    string
-	Root   string    // of its module, or of Go
-	Module *goModule // nil in the standard library
+	Root   string    // root directory of the package's module, or GOROOT
+	Module *goModule // nil for standard library packages
 }
 
 type goModule struct {
@@ -78,8 +78,8 @@ func collectNotices(packages []goPackage) ([]byte, error) {
 	return text, nil
 }
 
-// readNotices looks from the package up to the root of its module: code that a module
-// has copied from elsewhere keeps its own license beside it.
+// readNotices adds to files the license files in the package's directory and in each parent up to the module root. Code
+// that a module copied from elsewhere keeps its own license in its directory.
 func (p goPackage) readNotices(files tree) error {
 	dir, err := filepath.Rel(p.Root, p.Dir)
 	if err != nil {

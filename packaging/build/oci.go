@@ -17,10 +17,10 @@ const (
 	layerType    = "application/vnd.oci.image.layer.v1.tar+gzip"
 )
 
-// object is a JSON object. Its keys are written in order.
+// object is a JSON object. encoding/json sorts its keys, so the output is reproducible.
 type object map[string]any
 
-// descriptor points to a blob.
+// descriptor is an OCI content descriptor, which refers to a blob.
 type descriptor struct {
 	MediaType   string `json:"mediaType"`
 	Digest      string `json:"digest"`
@@ -31,7 +31,7 @@ type descriptor struct {
 
 func (d descriptor) path() string { return "blobs/" + strings.Replace(d.Digest, ":", "/", 1) }
 
-// ociImage is an image of one layer.
+// ociImage is a container image with a single layer.
 type ociImage struct {
 	blobs                   tree
 	layer, config, manifest descriptor
@@ -52,7 +52,7 @@ func newOCIImage(architecture string, layer []byte, config object, created time.
 	return image
 }
 
-// archive is what `docker save` writes: a layout, and Docker's older list of the same blobs.
+// archive returns the image in the format of `docker save`: an OCI layout, plus Docker's legacy manifest.json.
 func (i ociImage) archive(reference string) tree {
 	files := layout(i.blobs, i.manifest, reference)
 	files["manifest.json"] = regular(mustMarshal([]object{{
@@ -61,7 +61,7 @@ func (i ociImage) archive(reference string) tree {
 	return files
 }
 
-// multiPlatformLayout has one name for all images.
+// multiPlatformLayout returns an OCI layout in which one reference names the images of all architectures.
 func multiPlatformLayout(images []ociImage, reference string) tree {
 	blobs := tree{}
 	var manifests []descriptor
@@ -77,7 +77,7 @@ func layout(blobs tree, root descriptor, reference string) tree {
 	_, tag, _ := strings.Cut(reference, ":")
 	root.Annotations = object{
 		"org.opencontainers.image.ref.name": tag,
-		"io.containerd.image.name":          "docker.io/library/" + reference, // as engines complete a short name
+		"io.containerd.image.name":          "docker.io/library/" + reference, // the full name that container engines expand a short name to
 	}
 	files := tree{"oci-layout": regular([]byte(`{"imageLayoutVersion":"1.0.0"}`)), "index.json": regular(index(root))}
 	files.add(".", blobs)

@@ -18,7 +18,7 @@ import (
 
 const mainPackage = "./cmd/holdfast"
 
-// release is what all formats are made of.
+// release holds the inputs that all package formats share.
 type release struct {
 	selection
 	scratch  string
@@ -26,7 +26,7 @@ type release struct {
 
 	version  string
 	revision string
-	time     time.Time // of every file
+	time     time.Time // modification time of every packaged file
 	license  license
 
 	binaries    map[string][]binaryFile // by operating system
@@ -36,7 +36,7 @@ type release struct {
 
 // binaryFile is the binary for one operating system and architecture.
 type binaryFile struct {
-	architecture string // as Go, Debian and OCI name it
+	architecture string // the name used by Go, Debian and OCI, such as amd64
 	binary       file
 	notices      file
 }
@@ -80,7 +80,7 @@ func (r *release) addBinaries(ctx context.Context, system string) error {
 	return nil
 }
 
-// identify takes version, revision and time from the commit.
+// identify sets the release's version, revision and time from the current git commit.
 func (r *release) identify(ctx context.Context) error {
 	commit, err := r.run(ctx, nil, "git", "log", "-1", "--no-show-signature", "--format=%H %ct")
 	if err != nil {
@@ -96,8 +96,8 @@ func (r *release) identify(ctx context.Context) error {
 	return err
 }
 
-// tag is the version for images and charts, which know no tilde. A hash after a dot
-// could be a number with a leading zero, which SemVer forbids.
+// tag returns the version for images and charts, which do not allow a tilde. Dots in the suffix become hyphens too,
+// because a commit hash after a dot could be a number with a leading zero, which SemVer forbids.
 func (r *release) tag() string {
 	version, suffix, found := strings.Cut(r.version, "~")
 	if !found {
@@ -106,7 +106,7 @@ func (r *release) tag() string {
 	return version + "-" + strings.NewReplacer(".", "-", "~", "-").Replace(suffix)
 }
 
-// goEnvironment compiles as `make build` does, and so shares its cache, whatever the user has set.
+// goEnvironment returns the Go environment of `make build`, overriding the user's, so both share the build cache.
 func goEnvironment(system, architecture string) []string {
 	return []string{
 		"CGO_ENABLED=0", "GOOS=" + system, "GOARCH=" + architecture, "GOAMD64=v1", "GOARM64=v8.0",
@@ -114,7 +114,7 @@ func goEnvironment(system, architecture string) []string {
 	}
 }
 
-// compile returns the path of the binary, which it builds once.
+// compile builds the binary for a platform, unless it is already built, and returns its path.
 func (r *release) compile(ctx context.Context, system, architecture string) (string, error) {
 	path := filepath.Join(r.scratch, system, architecture, "holdfast")
 	if _, err := os.Stat(path); err == nil {
@@ -126,7 +126,7 @@ func (r *release) compile(ctx context.Context, system, architecture string) (str
 	return path, err
 }
 
-// generateHelp has the program write its completions and man pages.
+// generateHelp runs the holdfast binary to generate its shell completions and man pages.
 func (r *release) generateHelp(ctx context.Context) error {
 	holdfast, err := r.compile(ctx, runtime.GOOS, runtime.GOARCH)
 	if err != nil {
@@ -147,7 +147,7 @@ func (r *release) generateHelp(ctx context.Context) error {
 	return r.manPages.read(map[string]string{".": dir})
 }
 
-// run returns the output of a command, without its last newline.
+// run runs a command and returns its standard output, without the final newline.
 func (r *release) run(ctx context.Context, environment []string, name string, args ...string) (string, error) {
 	command := exec.CommandContext(ctx, name, args...)
 	command.Env = append(os.Environ(), "TZ=UTC", "LC_ALL=C", fmt.Sprint("SOURCE_DATE_EPOCH=", r.time.Unix()))
@@ -160,7 +160,7 @@ func (r *release) run(ctx context.Context, environment []string, name string, ar
 	return string(bytes.TrimSuffix(output, []byte("\n"))), nil
 }
 
-// tool returns the path of an outside program, which is fetched if need be.
+// tool returns the path of an external tool, fetching it if necessary.
 func (r *release) tool(ctx context.Context, name string) (string, error) {
 	path, err := r.run(ctx, nil, "packaging/tools", name)
 	if err != nil {
@@ -175,7 +175,8 @@ func (r *release) report(format string, args ...any) {
 
 const docDir = "usr/share/doc/holdfast/"
 
-// installedFiles are those that both deb and rpm install. They differ in two folders.
+// installedFiles returns the files that both the deb and the rpm install. The two formats differ only in the
+// directories of the systemd unit and the zsh completions.
 func (r *release) installedFiles(p binaryFile, unitDir, zshDir string) (tree, error) {
 	files := tree{
 		"usr/bin/holdfast": p.binary,

@@ -23,7 +23,7 @@ func (r *release) packRPMs(ctx context.Context, dist tree) error {
 		if err := files.write(root, r.time); err != nil {
 			return err
 		}
-		_, err = r.run(ctx, []string{"HOME=" + top}, // away from the user's .rpmmacros
+		_, err = r.run(ctx, []string{"HOME=" + top}, // so that the user's .rpmmacros is ignored
 			rpmbuild, "-bb", "--nodeps", "--quiet", "--target", target+"-linux",
 			"--define", "_topdir "+top,
 			"--define", "_tmppath "+top,

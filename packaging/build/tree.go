@@ -14,29 +14,29 @@ import (
 	"time"
 )
 
-// file is a file or a folder, without anything of the machine that it was read on.
+// file is an in-memory file or directory. It carries no metadata from the build machine.
 type file struct {
 	data  []byte
 	mode  fs.FileMode
-	owner int // user and group
+	owner int // used as both UID and GID
 }
 
 func regular(data []byte) file    { return file{data: data, mode: 0o644} }
 func executable(data []byte) file { return file{data: data, mode: 0o755} }
 
-// tree is files by their relative paths. The folders above them are implied.
+// tree maps relative paths to files. Parent directories are implied.
 type tree map[string]file
 
 func (t tree) names() []string { return slices.Sorted(maps.Keys(t)) }
 
-// add puts other files below a folder.
+// add copies files into the directory dir of t.
 func (t tree) add(dir string, files tree) {
 	for name, f := range files {
 		t[path.Join(dir, name)] = f
 	}
 }
 
-// read adds files and whole folders of the disk. The keys are their names in the tree.
+// read adds files and whole directories from disk. sources maps paths in the tree to paths on disk.
 func (t tree) read(sources map[string]string) error {
 	for name, source := range sources {
 		err := filepath.WalkDir(source, func(found string, entry fs.DirEntry, err error) error {
@@ -54,8 +54,8 @@ func (t tree) read(sources map[string]string) error {
 	return nil
 }
 
-// write puts the tree on the disk. It sets all times, since dpkg-deb and rpmbuild
-// only lower those that are after SOURCE_DATE_EPOCH, and this clock may be behind.
+// write writes the tree to dir. It sets every modification time, because dpkg-deb and rpmbuild only clamp times that
+// are after SOURCE_DATE_EPOCH, and the local clock may be behind it.
 func (t tree) write(dir string, modified time.Time) error {
 	for name, f := range t {
 		target := filepath.Join(dir, name)
@@ -74,7 +74,7 @@ func (t tree) write(dir string, modified time.Time) error {
 	})
 }
 
-// withDirs returns the tree with entries for the folders that it implies.
+// withDirs returns a copy of the tree with explicit entries for all parent directories.
 func (t tree) withDirs() tree {
 	all := tree{}
 	for name := range t {
@@ -86,7 +86,7 @@ func (t tree) withDirs() tree {
 	return all
 }
 
-// tar returns an archive that depends on nothing but the tree and the time.
+// tar returns a reproducible tar archive: its bytes depend only on t and modified.
 func (t tree) tar(modified time.Time) ([]byte, error) {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
@@ -113,7 +113,7 @@ func (t tree) tar(modified time.Time) ([]byte, error) {
 	return archive.Bytes(), err
 }
 
-// tarball returns a compressed archive that unpacks into one folder.
+// tarball returns a gzipped tar archive that unpacks into the directory dir.
 func (t tree) tarball(dir string, modified time.Time) (file, error) {
 	files := tree{}
 	files.add(dir, t)
@@ -121,7 +121,7 @@ func (t tree) tarball(dir string, modified time.Time) (file, error) {
 	return regular(compress(archive, gzip.DefaultCompression)), err
 }
 
-// compress cannot fail: the level is a constant of gzip, and a buffer takes every write.
+// compress gzips data. It cannot fail, because level is a gzip constant and writes to a buffer always succeed.
 func compress(data []byte, level int) []byte {
 	var compressed bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&compressed, level)

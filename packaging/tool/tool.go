@@ -1,4 +1,4 @@
-// Package tool gives tests the outside programs that packaging/tools provides.
+// Package tool gives tests access to the external tools that packaging/tools fetches.
 package tool
 
 import (
@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// Path returns the path of a program, which is fetched if need be. If it cannot be
-// had, the test ends as by [Missing].
+// Path returns the path of an external tool, fetching it if necessary. If that fails, Path calls [Missing].
 func Path(t testing.TB, program string) string {
 	t.Helper()
 	var complaints strings.Builder
@@ -23,13 +22,13 @@ func Path(t testing.TB, program string) string {
 	return strings.TrimSuffix(string(path), "\n")
 }
 
-// Missing ends a test that lacks a program or a privilege: it is skipped, which CI counts as a failure.
+// Missing skips a test that lacks a tool or a privilege. CI counts such a skip as a failure.
 func Missing(t testing.TB, format string, args ...any) {
 	t.Helper()
 	t.Skipf(format, args...)
 }
 
-// Checkout returns the folder of go.mod.
+// Checkout returns the repository root, the directory that contains go.mod.
 func Checkout(t testing.TB) string {
 	t.Helper()
 	dir, err := os.Getwd()

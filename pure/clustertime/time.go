@@ -1,4 +1,4 @@
-// Package clustertime is the time that the replicated state knows.
+// Package clustertime defines the time type of the replicated state.
 package clustertime
 
 import (
@@ -8,20 +8,19 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Time is a moment of cluster time: milliseconds since the Unix epoch. Cluster
-// time is stamped on every log entry by the leader and never goes back.
+// Time is an instant of cluster time, in milliseconds since the Unix epoch. The leader stamps every log entry with
+// cluster time, which never decreases.
 type Time int64
 
-// Add returns the moment d after t, d cut to whole milliseconds.
+// Add returns t+d, with d truncated to whole milliseconds.
 func (t Time) Add(d time.Duration) Time { return t + Time(d.Milliseconds()) }
 
-// Sub returns the time from u to t.
+// Sub returns the duration t-u.
 func (t Time) Sub(u Time) time.Duration { return time.Duration(t-u) * time.Millisecond }
 
-// WindowEnd is where a lease, delay or deduplication window of length d that
-// begins at t ends. Cluster time may run 500 ppm fast, so the window is padded
-// by d/1000 and a millisecond: it never ends early in real time. An empty
-// window ends at once.
+// WindowEnd returns the end of a visibility timeout, delay or deduplication window of length d that begins at t.
+// Cluster time may run 500 ppm fast, so the window is padded by d/1000 plus a millisecond and never ends early in real
+// time. If d is not positive, WindowEnd returns t.
 func (t Time) WindowEnd(d time.Duration) Time {
 	if d <= 0 {
 		return t
@@ -29,11 +28,11 @@ func (t Time) WindowEnd(d time.Duration) Time {
 	return t.Add(d + d/1000 + time.Millisecond)
 }
 
-// Never is later than every time.
+// Never is later than any real time.
 const Never Time = math.MaxInt64
 
-// latest bounds the times that are read, so that sums of them do not overflow.
+// latest is the largest time that Walk decodes, so that arithmetic on times cannot overflow.
 const latest Time = 1 << 60
 
-// Walk writes or reads a time of a stored state, which is never negative.
+// Walk encodes or decodes a time in a snapshot. Such a time is never negative.
 func (t Time) Walk(f *fields.Walk) Time { return fields.UpTo(f, t, latest) }

@@ -13,21 +13,20 @@ import (
 
 const (
 	pageBits = 9
-	pageSize = 1 << pageBits // entries of a full page: 20 KiB
-	// pageNumbers is how many numbers there are for pages. It leaves out the
-	// last one, so that a reference plus one is never zero.
+	pageSize = 1 << pageBits // entries in a full page, which takes 20 KiB
+	// pageNumbers is the modulus of page numbers. A reference is a page number and an entry index packed into 32 bits.
+	// The highest page number is unused, so that a reference plus one never overflows to zero.
 	pageNumbers = 1<<(32-pageBits) - 1
 )
 
-// Key stands for a MessageDeduplicationId in its scope: the first half of
-// a SHA-256.
+// Key identifies a MessageDeduplicationId within its scope. It is the first half of a SHA-256 hash.
 type Key [16]byte
 
-// NewKey is the key of a message: of its explicit id, or without one of the hash of its
-// body in hex, so that an id which equals that is the same. The key says whether the
-// scope was the group: when the scope changes, ids that are known keep theirs.
+// NewKey returns the key of a message. If id is empty, the hex form of the body's hash takes its place, so an explicit
+// ID with that value gives the same key. The key also encodes whether deduplication is per message group, so IDs
+// already recorded keep their scope when DeduplicationScope changes.
 func NewKey(id string, hash *[sha256.Size]byte, group string, byGroup bool) Key {
-	var room [3 + 2*128]byte // ids and groups have 128 bytes at most
+	var room [3 + 2*128]byte // IDs and group names are at most 128 bytes each
 	text := append(room[:0], 0)
 	if byGroup {
 		text[0] = 1
@@ -42,34 +41,32 @@ func NewKey(id string, hash *[sha256.Size]byte, group string, byGroup bool) Key 
 	return Key(sum[:len(Key{})])
 }
 
-// Set remembers the deduplication ids of a queue or topic, each with the message
-// that was sent with it: in a ring by time, with an index into it. What happens to
-// the message later does not matter.
+// Set records the deduplication IDs of a queue or topic, each with the message that first used it. Entries are kept in
+// a ring ordered by time, with a hash index for lookups. An entry is not affected by what later happens to its message.
 type Set struct {
 	pages   []page // the ring, oldest first
-	number  uint32 // of the first page; pages are numbered in a row, modulo pageNumbers
-	skipped int    // entries of the first page that are forgotten
+	number  uint32 // page number of pages[0]; numbers are consecutive, modulo pageNumbers
+	skipped int    // number of entries already removed from the front of pages[0]
 	count   int
 	index   index
 }
 
-// page is a part of the ring. What is in a page never changes, so that a
-// Frozen may refer to it.
+// page is a segment of the ring. Entries never change once appended, so a Frozen can share them.
 type page struct {
-	at       clustertime.Time // of the first entry
-	sequence uint64           // of the first entry
+	at       clustertime.Time // time of the first entry
+	sequence uint64           // sequence number of the first entry
 	entries  []entry
 }
 
-// entry is an accepted send: 40 bytes without a pointer.
+// entry records one accepted send. It takes 40 bytes and contains no pointers.
 type entry struct {
 	key      Key
 	id       [16]byte
-	at       uint32 // milliseconds since the page's
-	sequence uint32 // since the page's
+	at       uint32 // offset from page.at, in milliseconds
+	sequence uint32 // offset from page.sequence
 }
 
-// Original is the message that a duplicate is one of.
+// Original describes the first message that was sent with a deduplication ID.
 type Original struct {
 	At       clustertime.Time
 	ID       [16]byte
@@ -80,7 +77,7 @@ func (p *page) original(e *entry) Original {
 	return Original{At: p.at + clustertime.Time(e.at), ID: e.id, Sequence: p.sequence + uint64(e.sequence)}
 }
 
-// page returns where the entry of a reference is.
+// page returns the page and entry that ref refers to.
 func (d *Set) page(ref uint32) (p *page, e *entry) {
 	number := ref >> pageBits
 	if number < d.number {
@@ -95,7 +92,7 @@ func (d *Set) keyOf(ref uint32) *Key {
 	return &e.key
 }
 
-// Find returns the message that was sent with the id within the window.
+// Find returns the original message for key, and reports whether it is still within the deduplication window.
 func (d *Set) Find(key Key, now clustertime.Time, window time.Duration) (Original, bool) {
 	ref, ok := d.index.find(key, d.keyOf)
 	if !ok {
@@ -105,7 +102,7 @@ func (d *Set) Find(key Key, now clustertime.Time, window time.Duration) (Origina
 	return o, now < o.At.WindowEnd(window)
 }
 
-// Add remembers an id from now on. If it is known it has the new message then.
+// Add records o as the original message for key, replacing any earlier one.
 func (d *Set) Add(key Key, o Original) {
 	last := len(d.pages) - 1
 	if last < 0 || !d.pages[last].takes(o) {
@@ -123,13 +120,13 @@ func (d *Set) Add(key Key, o Original) {
 	d.index.set(key, uint32(number)<<pageBits+uint32(len(p.entries)-1), d.keyOf)
 }
 
-// takes reports whether there is room for o, whose distance to the page's first
-// entry must fit into 32 bits.
+// takes reports whether o fits in the page: there must be a free entry, and o's time and sequence offsets must fit in
+// 32 bits.
 func (p *page) takes(o Original) bool {
 	return len(p.entries) < pageSize && o.At-p.at <= math.MaxUint32 && o.Sequence-p.sequence <= math.MaxUint32
 }
 
-// Forget forgets ids whose window is over, at most so many, and returns how many.
+// Forget removes IDs whose window has ended, up to the limit most, and returns how many it removed.
 func (d *Set) Forget(now clustertime.Time, window time.Duration, most int) (forgotten int) {
 	for ; forgotten < most && d.count > 0; forgotten++ {
 		p := &d.pages[0]
@@ -150,10 +147,10 @@ func (d *Set) Forget(now clustertime.Time, window time.Duration, most int) (forg
 	return forgotten
 }
 
-// Len counts the ids that are not forgotten yet.
+// Len returns the number of IDs that Forget has not yet removed.
 func (d *Set) Len() int { return d.count }
 
-// shift lets the first page go.
+// shift drops the first page.
 func (d *Set) shift() {
 	d.pages[0] = page{}
 	d.pages = d.pages[1:]
@@ -161,9 +158,8 @@ func (d *Set) shift() {
 	d.skipped = 0
 }
 
-// Due is when ids are to be forgotten next: at once if some are left over from
-// before, else not before all that are known now can go, because until then sends
-// do it by the way.
+// Due returns when a tick should next call Forget. That is now if expired IDs remain. Otherwise it is when the newest
+// ID expires, because until then sends remove expired IDs as a side effect.
 func (d *Set) Due(now clustertime.Time, window time.Duration) clustertime.Time {
 	if d.count == 0 {
 		return clustertime.Never

@@ -6,36 +6,34 @@ import (
 )
 
 const (
-	// smallBucket and largeBucket are the least and most slots of a bucket, as
-	// long as it can be split.
+	// smallBucket and largeBucket are the minimum and maximum number of slots in a bucket. Only a bucket at
+	// maxBucketDepth, which cannot be split, grows larger.
 	smallBucket, largeBucket = 8, 1024
-	// maxBucketDepth bounds the directory, whatever ids a client makes up.
+	// maxBucketDepth bounds the size of the bucket directory, even if a client crafts colliding IDs.
 	maxBucketDepth = 18
 )
 
-// index finds entries of a ring by their key: an extendible hash table. It
-// grows and shrinks by the bucket, so that no command pays for more than
-// a thousand entries, and takes some 7 bytes for each.
+// index is an extendible hash table from keys to ring entries. It grows and shrinks one bucket at a time, so no command
+// rehashes more than about a thousand entries. It takes about 7 bytes per entry.
 type index struct {
-	depth   uint8     // bits of a key that choose the bucket
-	buckets []*bucket // 1 << depth; several in a row may be the same one
+	depth   uint8     // number of leading key bits that select the bucket
+	buckets []*bucket // the directory, of length 1<<depth; adjacent elements may share a bucket
 }
 
-// bucket is an open hash table with linear probing, at most three quarters
-// full.
+// bucket is an open-addressing hash table with linear probing, at most three quarters full.
 type bucket struct {
-	depth uint8 // bits that all its keys have in common
+	depth uint8 // number of leading bits that all keys in the bucket share
 	used  int
-	slots []uint32 // references plus one; 0 is empty
+	slots []uint32 // each holds an entry reference plus one, or 0 if empty
 }
 
-// high are the bits of a key that choose the bucket, the first one first.
+// high returns the half of the key whose leading bits select the bucket.
 func (k *Key) high() uint64 { return binary.BigEndian.Uint64(k[:8]) }
 
-// low are the bits that choose the slot.
+// low returns the half of the key that selects the slot within a bucket.
 func (k *Key) low() uint64 { return binary.BigEndian.Uint64(k[8:]) }
 
-// keyOf tells the key of a reference.
+// keyOf returns the key of the ring entry that ref refers to.
 type keyOf func(ref uint32) *Key
 
 func (x *index) bucket(k *Key) *bucket { return x.buckets[k.high()>>(64-x.depth)] }
@@ -52,7 +50,7 @@ func (x *index) find(k Key, of keyOf) (ref uint32, ok bool) {
 	return 0, false
 }
 
-// find returns the slot where the key is, or would be.
+// find returns the slot that holds k, or the empty slot where k would be inserted.
 func (b *bucket) find(k *Key, of keyOf) int {
 	mask := len(b.slots) - 1
 	for i := int(k.low()) & mask; ; i = (i + 1) & mask {
@@ -62,7 +60,7 @@ func (b *bucket) find(k *Key, of keyOf) int {
 	}
 }
 
-// set refers the key to ref, and to nothing else any more.
+// set maps k to ref, replacing any previous reference.
 func (x *index) set(k Key, ref uint32, of keyOf) {
 	if x.buckets == nil {
 		x.buckets = []*bucket{newBucket(0, smallBucket)}
@@ -83,7 +81,7 @@ func (x *index) set(k Key, ref uint32, of keyOf) {
 	}
 }
 
-// enlarge makes room in the full bucket of k.
+// enlarge grows or splits b, the full bucket that k belongs to.
 func (x *index) enlarge(b *bucket, k *Key, of keyOf) {
 	if len(b.slots) < largeBucket || b.depth == maxBucketDepth {
 		x.replace(k, newBucket(b.depth, 2*len(b.slots)), of, b)
@@ -114,14 +112,13 @@ func (x *index) enlarge(b *bucket, k *Key, of keyOf) {
 	}
 }
 
-// span is the part of the directory that has the first depth bits of k.
+// span returns the range of directory entries for keys that share the first depth bits of k.
 func (x *index) span(depth uint8, k *Key) (from, to int) {
 	prefix := k.high() >> (64 - depth)
 	return int(prefix << (x.depth - depth)), int((prefix + 1) << (x.depth - depth))
 }
 
-// replace puts a bucket, filled from others, in the place of all buckets that
-// have its bits of k.
+// replace fills b with the entries of others, and installs b in all directory entries for the first b.depth bits of k.
 func (x *index) replace(k *Key, b *bucket, of keyOf, others ...*bucket) {
 	for _, other := range others {
 		for _, s := range other.slots {
@@ -136,7 +133,7 @@ func (x *index) replace(k *Key, b *bucket, of keyOf, others ...*bucket) {
 	}
 }
 
-// remove forgets the key if it refers to ref.
+// remove deletes k from the index if it still maps to ref.
 func (x *index) remove(k Key, ref uint32, of keyOf) {
 	if x.buckets == nil {
 		return
@@ -152,8 +149,8 @@ func (x *index) remove(k Key, ref uint32, of keyOf) {
 	}
 }
 
-// shrink gives room back: a bucket that is nearly empty joins its other half, if
-// that is as empty, or gets half of its slots.
+// shrink frees memory when b is nearly empty. It merges b with its buddy if both together are small enough, or halves b
+// if it is the only bucket.
 func (x *index) shrink(b *bucket, k *Key, of keyOf) {
 	if b.depth == 0 {
 		x.replace(k, newBucket(0, len(b.slots)/2), of, b)
@@ -174,7 +171,7 @@ func (x *index) shrink(b *bucket, k *Key, of keyOf) {
 	}
 }
 
-// halve makes the directory smaller, as no bucket needs all its bits.
+// halve halves the directory. No bucket may be at the directory's full depth.
 func (x *index) halve() {
 	halved := make([]*bucket, 0, len(x.buckets)/2)
 	for i := 0; i < len(x.buckets); i += 2 {
@@ -187,7 +184,7 @@ func newBucket(depth uint8, slots int) *bucket {
 	return &bucket{depth: depth, slots: make([]uint32, slots)}
 }
 
-// put adds a slot's content that is not there.
+// put inserts the slot value s, which must not be in the bucket yet.
 func (b *bucket) put(s uint32, of keyOf) {
 	mask := len(b.slots) - 1
 	i := int(of(s-1).low()) & mask
@@ -198,8 +195,7 @@ func (b *bucket) put(s uint32, of keyOf) {
 	b.used++
 }
 
-// clear empties a slot, and moves those behind it that could not be found any
-// more.
+// clear empties a slot, and shifts back later entries whose probe sequence would be broken by the gap.
 func (b *bucket) clear(slot int, of keyOf) {
 	mask := len(b.slots) - 1
 	b.used--

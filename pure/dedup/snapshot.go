@@ -7,19 +7,19 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Frozen is a Set as it was at one moment. It may be used beside the Set.
+// Frozen is a point-in-time view of a Set. It may be read while the Set is being modified.
 type Frozen struct {
 	pages   []page
 	skipped int
 	count   int
 }
 
-// Freeze returns the ids as they are now. It copies the directory of the pages only.
+// Freeze returns a view of the current IDs. It copies only the page headers, and shares the entries.
 func (d *Set) Freeze() Frozen {
 	return Frozen{pages: slices.Clone(d.pages), skipped: d.skipped, count: d.count}
 }
 
-// keyed is an id with its message.
+// keyed pairs a deduplication key with its original message.
 type keyed struct {
 	key Key
 	Original
@@ -38,8 +38,8 @@ func (z Frozen) all(yield func(keyed) bool) {
 	}
 }
 
-// Walk writes the ids of z, or reads ids and returns them. None is later than now, or
-// of a message after lastSequence.
+// Walk encodes the IDs in z, or decodes IDs into a new Set. Decoding rejects a time after now, and a sequence number
+// above lastSequence.
 func (z Frozen) Walk(f *fields.Walk, now clustertime.Time, lastSequence uint64) (read Set) {
 	var last Original
 	fields.Stream(f, z.count, z.all, func(k keyed) keyed {

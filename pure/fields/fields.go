@@ -1,5 +1,5 @@
-// Package fields is the codec of commands, results and snapshots: one description of a
-// value both writes and reads it.
+// Package fields is the binary codec for commands, results and snapshots. Each type has one function that lists its
+// fields, and that function serves for both encoding and decoding.
 package fields
 
 import (
@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// The ways in which bytes can fail to be what they should be.
+// Errors for malformed encodings.
 var (
 	ErrShort    = errors.New("ends inside a field")
 	ErrTrailing = errors.New("goes on after its last field")
@@ -19,28 +19,27 @@ var (
 	ErrCount    = errors.New("too many items")
 )
 
-// Walk is a walk over the fields of a value that either writes or reads
-// them, so that one description serves both. Every method takes a field's
-// value and returns it: when writing, what it was given; when reading, what it
-// has read. After the first error reading yields zero values, writing goes on.
+// Walk either encodes or decodes the fields of a value, depending on Reading, so that one function can describe both
+// directions. To "walk" a field is to pass it through a method, which returns its argument when encoding and the
+// decoded value when decoding. After the first error, decoding returns zero values, while encoding continues.
 type Walk struct {
-	Data    []byte // when writing, all that was written; when reading, what is left
+	Data    []byte // the output so far when encoding; the remaining input when decoding
 	Reading bool
-	Version uint32 // of the state that the bytes belong to; 0: the newest
+	Version uint32 // state version of the encoding; 0 means the latest
 	Err     error
-	Names   Interner // of the strings read; may be nil
+	Names   Interner // interns the strings decoded by Name; may be nil
 
-	write func(part []byte) // takes over what is in Data; nil: all stays there
+	write func(part []byte) // receives Data at each flush; if nil, all output stays in Data
 }
 
-// Interner makes strings that are likely to come again without allocating each anew.
+// Interner converts bytes to a string, reusing earlier strings to avoid allocations.
 type Interner interface{ Intern([]byte) string }
 
-// Since reports whether the bytes are of that version or of a later one: a field that a
-// version brings stands behind it.
+// Since reports whether the encoding has at least the given state version. Use it to guard fields that the version
+// added.
 func (f *Walk) Since(version uint32) bool { return f.Version == 0 || f.Version >= version }
 
-// Fail notes the first error.
+// Fail records err unless there is an earlier error. When decoding, it also discards the remaining input.
 func (f *Walk) Fail(err error) {
 	if f.Err == nil {
 		f.Err = err
@@ -50,7 +49,7 @@ func (f *Walk) Fail(err error) {
 	}
 }
 
-// End is the error of the walk; bytes left over are one.
+// End returns the walk's first error. When decoding, unread input is an error too.
 func (f *Walk) End() error {
 	if f.Reading && f.Err == nil && len(f.Data) > 0 {
 		f.Fail(ErrTrailing)
@@ -58,7 +57,7 @@ func (f *Walk) End() error {
 	return f.Err
 }
 
-// U64 is an unsigned varint.
+// U64 walks an unsigned varint.
 func (f *Walk) U64(v uint64) uint64 {
 	if !f.Reading {
 		f.put(v)
@@ -73,7 +72,7 @@ func (f *Walk) U64(v uint64) uint64 {
 	return v
 }
 
-// put is binary.AppendUvarint in place, which stores only the new length of Data.
+// put is an in-place binary.AppendUvarint. Appending directly to f.Data updates only the slice's length.
 func (f *Walk) put(v uint64) {
 	for ; v >= 0x80; v >>= 7 {
 		f.Data = append(f.Data, byte(v)|0x80)
@@ -81,7 +80,7 @@ func (f *Walk) put(v uint64) {
 	f.Data = append(f.Data, byte(v))
 }
 
-// I64 is a signed varint (zigzag).
+// I64 walks a signed (zigzag) varint.
 func (f *Walk) I64(v int64) int64 {
 	if !f.Reading {
 		f.put(uint64(v<<1 ^ v>>63))
@@ -103,7 +102,7 @@ func varintError(n int) error {
 	return ErrVarint
 }
 
-// U32 is an unsigned varint of 32 bits.
+// U32 walks an unsigned varint that must fit in 32 bits.
 func (f *Walk) U32(v uint32) uint32 {
 	w := f.U64(uint64(v))
 	if w != uint64(uint32(w)) {
@@ -113,16 +112,16 @@ func (f *Walk) U32(v uint32) uint32 {
 	return uint32(w)
 }
 
-// Int is a signed varint.
+// Int walks an int as a signed varint.
 func (f *Walk) Int(v int) int { return int(f.I64(int64(v))) }
 
-// Time is a signed varint of a type of its own.
+// Time walks a value of an int64-based type, such as a timestamp, as a signed varint.
 func Time[T ~int64](f *Walk, v T) T { return T(f.I64(int64(v))) }
 
-// Duration is a signed varint of nanoseconds.
+// Duration walks a duration as a signed varint of nanoseconds.
 func (f *Walk) Duration(v time.Duration) time.Duration { return time.Duration(f.I64(int64(v))) }
 
-// Byte is one byte.
+// Byte walks a single byte.
 func (f *Walk) Byte(v byte) byte {
 	if !f.Reading {
 		f.Data = append(f.Data, v)
@@ -136,7 +135,7 @@ func (f *Walk) Byte(v byte) byte {
 	return v
 }
 
-// Bool is one byte, 0 or 1.
+// Bool walks a boolean as one byte, 0 or 1.
 func (f *Walk) Bool(v bool) bool {
 	var b byte
 	if v {
@@ -149,7 +148,7 @@ func (f *Walk) Bool(v bool) bool {
 	return b == 1
 }
 
-// Fixed is an array, given as a slice of it: no length is stored.
+// Fixed walks a fixed-size array, passed as a slice, without a length prefix. Decoding fills v in place.
 func (f *Walk) Fixed(v []byte) {
 	if !f.Reading {
 		f.Data = append(f.Data, v...)
@@ -162,7 +161,7 @@ func (f *Walk) Fixed(v []byte) {
 	f.Data = f.Data[copy(v, f.Data):]
 }
 
-// Bytes is a length and as many bytes. What is read aliases the input.
+// Bytes walks a length-prefixed byte slice. A decoded slice aliases the input.
 func (f *Walk) Bytes(v []byte) []byte {
 	n := f.U64(uint64(len(v)))
 	if !f.Reading {
@@ -177,7 +176,7 @@ func (f *Walk) Bytes(v []byte) []byte {
 	return v
 }
 
-// Text is a string; what is read is a copy.
+// Text walks a length-prefixed string. A decoded string is a copy of the input.
 func (f *Walk) Text(v string) string {
 	if !f.Reading {
 		f.Data = binary.AppendUvarint(f.Data, uint64(len(v)))
@@ -187,7 +186,7 @@ func (f *Walk) Text(v string) string {
 	return string(f.Bytes(nil))
 }
 
-// Name is a string that is likely to come again.
+// Name is like Text, but interns the decoded string. Use it for strings that recur, such as queue names.
 func (f *Walk) Name(v string) string {
 	if !f.Reading || f.Names == nil {
 		return f.Text(v)
@@ -195,14 +194,14 @@ func (f *Walk) Name(v string) string {
 	return f.Names.Intern(f.Bytes(nil))
 }
 
-// Tag is a resource tag of any service.
+// Tag walks a resource tag of any service.
 func Tag[T ~struct{ Key, Value string }](f *Walk, v T) T {
 	t := struct{ Key, Value string }(v)
 	return T{Key: f.Text(t.Key), Value: f.Text(t.Value)}
 }
 
-// Count is the number of items in a list: at most limit, and never more than
-// there are bytes left, so that a lie cannot ask for much memory.
+// Count walks the length of a list, which must not exceed limit. When decoding, it must not exceed the number of
+// remaining bytes either, so that corrupt input cannot cause a large allocation.
 func (f *Walk) Count(n, limit int) int {
 	v := f.U64(uint64(n))
 	if v > uint64(limit) {
@@ -216,7 +215,7 @@ func (f *Walk) Count(n, limit int) int {
 	return int(v)
 }
 
-// List is a list of at most limit items.
+// List walks a list of at most limit items.
 func List[T any](f *Walk, items []T, limit int, item func(*Walk, T) T) []T {
 	n := f.Count(len(items), limit)
 	if !f.Reading {
@@ -235,7 +234,7 @@ func List[T any](f *Walk, items []T, limit int, item func(*Walk, T) T) []T {
 	return items
 }
 
-// Optional is a value that may be absent.
+// Optional walks a presence flag, followed by the value if v is not nil.
 func Optional[T any](f *Walk, v *T, item func(*Walk, T) T) *T {
 	if !f.Bool(v != nil) {
 		return nil

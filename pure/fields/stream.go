@@ -6,20 +6,19 @@ import (
 	"math"
 )
 
-// partSize is about how many bytes Encode passes on at a time.
+// partSize is the approximate number of bytes that Encode passes to each call of write.
 const partSize = 64 << 10
 
-// Encode writes what describe walks over, in parts that are valid during the call of
-// write: as a whole, the encoding of a large state would take as much memory as the
-// state. A part ends at a Flush.
+// Encode runs describe and passes the output to write in parts, because the whole encoding of a large state would take
+// as much memory as the state. Parts end at calls to Flush, and are valid only during the call to write.
 func Encode(version uint32, write func(part []byte), describe func(*Walk)) {
 	f := &Walk{Version: version, write: write}
 	describe(f)
 	write(f.Data)
 }
 
-// Flush passes on what was written, if the walk is one of Encode and has enough for
-// a part.
+// Flush passes the buffered output to Encode's write function once it has reached partSize. Outside Encode, it does
+// nothing.
 func (f *Walk) Flush() {
 	if f.write != nil && len(f.Data) >= partSize {
 		f.write(f.Data)
@@ -27,8 +26,8 @@ func (f *Walk) Flush() {
 	}
 }
 
-// Stream is a list that need not be in memory as a whole. Writing takes its n items
-// from all, and flushes after each; reading gives each to add, until the first error.
+// Stream walks a list that need not be in memory all at once. Encoding takes n items from all, and flushes after each.
+// Decoding passes each item to add, and stops at the first error.
 func Stream[T any](f *Walk, n int, all iter.Seq[T], item func(T) T, add func(T)) {
 	n = f.Count(n, math.MaxInt)
 	if n > 0 && !f.Reading {
@@ -46,8 +45,7 @@ func Stream[T any](f *Walk, n int, all iter.Seq[T], item func(T) T, add func(T))
 	}
 }
 
-// Slice is a list of any length. Unlike List it flushes, and takes memory only for the
-// items that it has read.
+// Slice walks a list of any length. Unlike List, it flushes after each item, and allocates only as items are decoded.
 func Slice[T any](f *Walk, items []T, item func(*Walk, T) T) []T {
 	n := f.Count(len(items), math.MaxInt)
 	if !f.Reading {
@@ -64,8 +62,7 @@ func Slice[T any](f *Walk, items []T, item func(*Walk, T) T) []T {
 	return items
 }
 
-// Ascending is a Slice in which each item is greater than the one before it. Reading
-// refuses any other.
+// Ascending is like Slice, but decoding rejects a list that is not in strictly ascending order.
 func Ascending[T any](f *Walk, items []T, compare func(a, b T) int, item func(*Walk, T) T) []T {
 	items = Slice(f, items, item)
 	for i := 1; f.Reading && f.Err == nil && i < len(items); i++ {

@@ -1,5 +1,4 @@
-// Package schedule orders queues, or topics, by when a pulse next has something to do
-// in them.
+// Package schedule is a priority queue that orders queues or topics by the time at which they next need a tick.
 package schedule
 
 import (
@@ -9,13 +8,13 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Slot is embedded in what is scheduled.
+// Slot holds an item's position in a Schedule. Scheduled types embed it.
 type Slot struct {
-	at    clustertime.Time // 0: not scheduled
-	place int              // in the heap
+	at    clustertime.Time // due time; 0 if not scheduled
+	place int              // index in the heap
 }
 
-// DueAt is the time that is noted; 0 if there is none.
+// DueAt returns the item's due time, or 0 if it is not scheduled.
 func (s *Slot) DueAt() clustertime.Time { return s.at }
 
 func (s *Slot) slot() *Slot { return s }
@@ -23,19 +22,17 @@ func (s *Slot) slot() *Slot { return s }
 // Item is a pointer to a struct that embeds a Slot.
 type Item interface{ slot() *Slot }
 
-// Schedule holds items by the time noted for each. A note may be too early, never too
-// late: most messages are deleted long before they expire, and nothing is to be done
-// for the schedule then.
+// Schedule orders items by due time. A due time may be too early, but never too late. Deleting a message, which usually
+// happens long before it expires, therefore needs no update to the schedule.
 type Schedule[T Item] struct{ heap byTime[T] }
 
-// New returns an empty Schedule. Items of one time come in the order of compare, so
-// that it does not matter in which order they were noted.
+// New returns an empty Schedule. compare orders items with equal due times, so that the order does not depend on when
+// they were added.
 func New[T Item](compare func(a, b T) int) Schedule[T] {
 	return Schedule[T]{byTime[T]{compare: compare}}
 }
 
-// Note notes that item is due at a time, unless an earlier one is noted. 0 and Never
-// stand for no time.
+// Note schedules item for the time at, unless it is already due earlier. It ignores the times 0 and Never.
 func (s *Schedule[T]) Note(item T, at clustertime.Time) {
 	switch slot := item.slot(); {
 	case at == 0, at == clustertime.Never:
@@ -48,7 +45,7 @@ func (s *Schedule[T]) Note(item T, at clustertime.Time) {
 	}
 }
 
-// Remove forgets the time of item, if one is noted.
+// Remove takes item off the schedule, if it is scheduled.
 func (s *Schedule[T]) Remove(item T) {
 	if slot := item.slot(); slot.at != 0 {
 		heap.Remove(&s.heap, slot.place)
@@ -56,7 +53,7 @@ func (s *Schedule[T]) Remove(item T) {
 	}
 }
 
-// Next is the earliest time that is noted, or Never.
+// Next returns the earliest due time, or Never if the schedule is empty.
 func (s *Schedule[T]) Next() clustertime.Time {
 	if len(s.heap.items) == 0 {
 		return clustertime.Never
@@ -64,7 +61,7 @@ func (s *Schedule[T]) Next() clustertime.Time {
 	return s.First().slot().at
 }
 
-// First is the item that is due at Next. There must be one.
+// First returns the item with the earliest due time. The schedule must not be empty.
 func (s *Schedule[T]) First() T { return s.heap.items[0] }
 
 // byTime implements heap.Interface.

@@ -1,3 +1,2 @@
-// Package install tests what `make packages` builds, by following docs/install.md.
-// packaging/DESIGN.md tells how.
+// Package install tests the output of `make packages` by following docs/install.md. See packaging/DESIGN.md.
 package install

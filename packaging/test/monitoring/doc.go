@@ -1,3 +1,2 @@
-// Package monitoring has Prometheus itself test the alert rules, the queries of the
-// dashboard, and docs/metrics.md.
+// Package monitoring uses Prometheus to test the alert rules, the dashboard's queries and docs/metrics.md.
 package monitoring
