@@ -6,16 +6,16 @@ import (
 	"holdfast.internal/internal/pure/target"
 )
 
-// JobPolicy is what the effective delivery policy of a subscription means. It never changes.
+// JobPolicy is the parsed form of a subscription's effective delivery policy. It is immutable.
 type JobPolicy struct {
 	Retries     RetrySchedule
-	Rate        int    // most attempts a second; 0: no limit
-	ContentType string // of notifications over HTTP
+	Rate        int    // maximum attempts per second; 0: no limit
+	ContentType string // Content-Type header of HTTP notifications
 
 	source policySource
 }
 
-// policySource is all that a JobPolicy of http or https follows from.
+// policySource holds all inputs from which the JobPolicy of an HTTP or HTTPS subscription is derived.
 type policySource struct {
 	subscription, topic string
 	fallback            HTTPPolicy
@@ -26,8 +26,8 @@ var (
 	mailPolicy     = &JobPolicy{Retries: mailRetries}
 )
 
-// targetPolicies are those of function targets, by MaximumRetryAttempts: the delays double from
-// a second to ten minutes.
+// targetPolicies are the retry policies of function targets, indexed by MaximumRetryAttempts. The delays double from
+// one second to ten minutes.
 var targetPolicies = func() (policies [target.MaxRetries + 1]JobPolicy) {
 	const doublings = 10
 	longest := RetrySchedule{least: time.Second, most: 10 * time.Minute}.withBackoff(doublings+1, "exponential")
@@ -39,9 +39,8 @@ var targetPolicies = func() (policies [target.MaxRetries + 1]JobPolicy) {
 	return policies
 }()
 
-// Expiry is when a job of a target reaches its MaximumEventAgeInSeconds, after which it must not
-// be attempted. The age starts again at the end of a pause, so that resuming drops nothing.
-// Other jobs never expire.
+// Expiry returns when a target's pending delivery reaches MaximumEventAgeInSeconds, after which it must not be
+// attempted. The age restarts when a pause ends, so resuming drops nothing. Deliveries of SNS topics never expire.
 func (o *Outbox) Expiry(j Job) Time {
 	t := o.subscription().target()
 	if t == nil {
@@ -50,8 +49,8 @@ func (o *Outbox) Expiry(j Job) Time {
 	return max(j.CreatedAt, o.resumedAt).Add(time.Duration(t.MaxAgeSeconds) * time.Second)
 }
 
-// Policy returns what holds for the jobs now. known is an earlier result, or nil: it saves
-// the parsing while nothing has changed.
+// Policy returns the delivery policy that currently applies to the outbox. known is an earlier result or nil. If its
+// inputs are unchanged, it is reused to avoid parsing.
 func (o *Outbox) Policy(known *JobPolicy, fallback HTTPPolicy) *JobPolicy {
 	sub := o.subscription()
 	switch {

@@ -6,21 +6,21 @@ import (
 	"holdfast.internal/internal/pure/target"
 )
 
-// ReportAttempts tells what became of jobs of any topics. A report about a job that is
-// gone does nothing, so the command may be repeated.
+// ReportAttempts records the outcomes of delivery attempts, which may belong to different topics. A report for a
+// delivery that no longer exists is ignored, so the command is idempotent.
 type ReportAttempts struct{ Reports []Report }
 
-// Report is the end of one attempt.
+// Report is the outcome of one delivery attempt.
 type Report struct {
 	Subscription SubscriptionKey
 	Job          uint64
-	Attempt      uint32 // Job.Attempts when it began
+	Attempt      uint32 // value of Job.Attempts when the attempt began
 	Verdict      Verdict
-	Status       uint16 // of the answer; 0: there was none
-	Detail       string // of a failure, in one short line
+	Status       uint16 // HTTP status of the response; 0: no response
+	Detail       string // short one-line description of the failure
 }
 
-// Verdict says how an attempt ended.
+// Verdict classifies how a delivery attempt ended.
 type Verdict uint8
 
 // The verdicts (SNS developer guide, "Message delivery retries").
@@ -28,16 +28,16 @@ const (
 	Succeeded Verdict = iota + 1
 	Retryable         // a server-side error
 	Permanent         // a client-side error
-	Overdue           // no attempt: the job has waited behind an open circuit breaker for too long, or reached its Expiry
+	Overdue           // not attempted: waited too long behind an open circuit breaker, or reached its Expiry
 )
 
 // Target implements Command.
 func (ReportAttempts) Target() TopicKey { return TopicKey{} }
 
-// ReportAttemptsResult tells how far the command came.
+// ReportAttemptsResult reports how much of the command was applied.
 type ReportAttemptsResult struct {
-	// Applied counts reports from the first. Dead-letter queues whose access policies take
-	// long leave the others to be sent again.
+	// Applied is the number of leading reports that were applied. Expensive access policies of dead-letter queues can
+	// exhaust the step budget, and the caller must then propose the remaining reports again.
 	Applied int
 }
 
@@ -54,9 +54,8 @@ func (c ReportAttempts) apply(s *State, at Moment) (Result, *Error) {
 	return ReportAttemptsResult{Applied: applied}, nil
 }
 
-// settle decides what is next for a job, and returns the steps of its dead letter. A
-// success ends the job, whichever attempt it was; anything else counts for the current
-// attempt only.
+// settle completes, reschedules or permanently fails the reported delivery, and returns the steps spent on
+// dead-lettering. A success of any attempt completes the delivery. Other verdicts count only for the current attempt.
 func (s *State) settle(at *Moment, r *Report) (steps int) {
 	o := s.Outbox(r.Subscription)
 	if o == nil {
@@ -95,7 +94,7 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 	return steps
 }
 
-// noteAttempt counts an attempt, and keeps what it tells of the endpoint.
+// noteAttempt counts a delivery attempt and updates the endpoint's health.
 func (o *Outbox) noteAttempt(now Time, j Job, r *Report) {
 	counters, h := o.counters(), &o.health
 	counters.Attempts++

@@ -8,19 +8,19 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// frozenJobs is a jobTable as it was at one moment.
+// frozenJobs is a point-in-time copy of a jobTable, for a snapshot.
 type frozenJobs struct {
 	lastJob  uint64
 	counters [Lambda + 1]JobCounters
-	outboxes []frozenOutbox                // by id
-	past     sorted.List[pastConfirmation] // by endpoint
+	outboxes []frozenOutbox                // sorted by subscription ID
+	past     sorted.List[pastConfirmation] // sorted by endpoint
 }
 
-// frozenOutbox is small: apply waits while one is made for each subscription.
+// frozenOutbox is a point-in-time copy of an Outbox. It is kept small because apply blocks while all are copied.
 type frozenOutbox struct {
 	outboxHeader
-	redrive *redrive          // nil: there was none
-	list    *sorted.List[Job] // nil: it has no jobs
+	redrive *redrive          // nil if no redrive was ever started
+	list    *sorted.List[Job] // pending deliveries; nil if there are none
 }
 
 func (z *frozenOutbox) jobs() *sorted.List[Job] {
@@ -30,7 +30,7 @@ func (z *frozenOutbox) jobs() *sorted.List[Job] {
 	return z.list
 }
 
-// freeze takes time for each outbox and each page, and none for a job. Nil stays nil.
+// freeze copies the table in time proportional to its outboxes and pages, not its jobs. A nil table yields nil.
 func (t *jobTable) freeze() *frozenJobs {
 	if t == nil {
 		return nil
@@ -50,7 +50,7 @@ func (t *jobTable) freeze() *frozenJobs {
 	return z
 }
 
-// appendBodies appends the number of the record of each notification.
+// appendBodies appends the body number of each pending notification.
 func (z *frozenJobs) appendBodies(numbers []uint64) []uint64 {
 	if z == nil {
 		return numbers
@@ -65,7 +65,7 @@ func (z *frozenJobs) appendBodies(numbers []uint64) []uint64 {
 	return numbers
 }
 
-// jobTable writes the jobs of a topic, or reads them into the topic at hand.
+// jobTable encodes a topic's pending deliveries, or decodes them into the current topic.
 func (w *topicWalk) jobTable(f *fields.Walk, z frozenJobs) frozenJobs {
 	z.lastJob = fields.UpTo(f, z.lastJob, maxNumber)
 	for p := range z.counters {
@@ -132,7 +132,7 @@ func redriveFields(f *fields.Walk, r redrive) redrive {
 	return r
 }
 
-// jobsFields are the jobs of an outbox, each as its difference to the one before.
+// jobsFields encodes or decodes an outbox's pending deliveries, each delta-encoded against its predecessor.
 func jobsFields(f *fields.Walk, jobs *sorted.List[Job], lastJob uint64) *sorted.List[Job] {
 	var before Job
 	fields.Stream(f, jobs.Len(), jobs.All, func(j Job) Job {
@@ -154,7 +154,7 @@ func jobsFields(f *fields.Walk, jobs *sorted.List[Job], lastJob uint64) *sorted.
 	return jobs
 }
 
-// checkOutbox refuses an outbox that does not fit its subscription.
+// checkOutbox fails the decoding if an outbox is inconsistent with its subscription.
 func (w *topicWalk) checkOutbox(z *frozenOutbox) {
 	f, sub, jobs := w.f, w.thawed.ids[z.id], z.jobs()
 	if d := z.departed; d != nil {
@@ -171,7 +171,7 @@ func (w *topicWalk) checkOutbox(z *frozenOutbox) {
 	}
 }
 
-// addOutbox puts an outbox that was read into its topic, and builds its due order.
+// addOutbox adds a decoded outbox to its topic and rebuilds its index by due time.
 func (w *topicWalk) addOutbox(z *frozenOutbox) {
 	s, o := w.state, w.thawed.openOutbox(z.id)
 	o.outboxHeader, o.jobs = z.outboxHeader, *z.jobs()

@@ -2,79 +2,74 @@ package sns
 
 import "time"
 
-// The limits of Amazon SNS (SNS endpoints and quotas; API reference), and our
-// own.
+// The limits of Amazon SNS (SNS endpoints and quotas; API reference), and Holdfast's own limits.
 const (
-	// MaxMessageSize is the most bytes that a message may count unless the topic
-	// has a MaximumMessageSize, and all messages of a batch together.
+	// MaxMessageSize is the size limit in bytes of a message, and of all messages of a batch together, unless the topic
+	// sets MaximumMessageSize.
 	MaxMessageSize = 262_144
-	// MaxLargeMessageSize is the largest MaximumMessageSize.
+	// MaxLargeMessageSize is the largest allowed value of the topic attribute MaximumMessageSize.
 	MaxLargeMessageSize = 1 << 20
-	// minMaximumMessageSize is the smallest.
+	// minMaximumMessageSize is the smallest allowed value of the topic attribute MaximumMessageSize.
 	minMaximumMessageSize = 1024
-	// MaxBatchEntries is the most entries of a PublishBatch.
+	// MaxBatchEntries is the maximum number of entries in a PublishBatch.
 	MaxBatchEntries = 10
-	// MaxBatchEntryID is the longest id of a batch entry, in characters.
+	// MaxBatchEntryID is the maximum length of a batch entry's ID, in characters.
 	MaxBatchEntryID = 80
-	// MaxTopicName is the longest topic name, with the suffix of a FIFO topic.
+	// MaxTopicName is the maximum length of a topic name, including any ".fifo" suffix.
 	MaxTopicName = 256
-	// MaxIDLength is the longest MessageGroupId and MessageDeduplicationId.
+	// MaxIDLength is the maximum length of a MessageGroupId or MessageDeduplicationId.
 	MaxIDLength = 128
-	// MaxTags is the most tags of a topic.
+	// MaxTags is the maximum number of tags on a topic.
 	MaxTags = 50
-	// MaxPage is the number of items of one page of a list.
+	// MaxPage is the page size of the List actions.
 	MaxPage = 100
-	// MaxPolicySize is the largest access or data protection policy, in bytes.
+	// MaxPolicySize is the maximum size of an access policy or data protection policy, in bytes.
 	MaxPolicySize = 30_720
-	// MaxFIFOSubscriptions is the most subscriptions of a FIFO topic, and of one
-	// whose MaximumMessageSize is above MaxMessageSize.
+	// MaxFIFOSubscriptions limits the number of subscriptions of a FIFO topic, and of any topic whose
+	// MaximumMessageSize exceeds MaxMessageSize.
 	MaxFIFOSubscriptions = 100
-	// MaxQueueAttributes is the most message attributes that a message of a queue
-	// may have, so that a raw delivery cannot have more.
+	// MaxQueueAttributes is the maximum number of attributes on an SQS message, and therefore on a raw delivery.
 	MaxQueueAttributes = 10
 
-	// TokenLife is how long a confirmation token is good for.
+	// TokenLife is how long a confirmation token remains valid.
 	TokenLife = 48 * time.Hour
-	// pendingLife is how long a subscription waits for its confirmation.
+	// pendingLife is how long an unconfirmed subscription is kept before it is deleted.
 	pendingLife = 72 * time.Hour
 
-	// confirmationGap is the least time between two requests of a topic that one endpoint confirm.
+	// confirmationGap is the minimum interval between confirmation requests from one topic to one endpoint.
 	confirmationGap = time.Minute
 
-	// MaxJobs is the number of jobs from which publishes that would make more are throttled.
+	// MaxJobs is the cluster-wide number of pending deliveries at which publishes that would add more are throttled.
 	MaxJobs = 1_000_000
-	// MaxSubscriptionJobs is the most jobs of one subscription; further copies are given up.
+	// MaxSubscriptionJobs limits the pending deliveries of one subscription. Further deliveries fail permanently.
 	MaxSubscriptionJobs = 100_000
-	// MaxReports is the most reports of one ReportAttempts.
+	// MaxReports is the maximum number of reports in one ReportAttempts command.
 	MaxReports = MaxSteps
 
-	// maxReference is the longest name of a key or a role, in bytes (AWS KMS and IAM
-	// API references: 2048).
+	// maxReference is the maximum length of a KMS key or IAM role identifier, in bytes (AWS KMS and IAM API references:
+	// 2048).
 	maxReference = 2048
-	// maxURL is the longest endpoint of http and https, in bytes. It is our own: a
-	// page of a list has a hundred of them.
+	// maxURL is the maximum length of an HTTP or HTTPS endpoint, in bytes. Holdfast imposes this limit because one page
+	// of a subscription list holds a hundred endpoints.
 	maxURL = 8192
-	// maxQueueName is the longest name of a queue (SQS API reference, CreateQueue).
+	// maxQueueName is the maximum length of a queue name (SQS API reference, CreateQueue).
 	maxQueueName = 80
-	maxQueueARN  = 256 // with room for long names of partitions and regions
+	maxQueueARN  = 256 // bytes; allows for long partition and region names
 
-	// FIFOSuffix ends the name of every FIFO topic and FIFO queue, and of no
-	// other.
+	// FIFOSuffix is required at the end of the name of a FIFO topic or queue, and forbidden in other names.
 	FIFOSuffix = ".fifo"
 
-	// MaxSteps is how much work the publishes and Pulses of one log entry may do
-	// together: a step is one subscription of one publish, or as much work of a filter
-	// policy or an Outlet. What is left over waits for the next Pulse.
+	// MaxSteps is the work budget that the publishes and ticks of one log entry share. A step is one publish to one
+	// subscription, or equivalent work in a filter policy or an Outlet. Remaining work waits for the next tick.
 	MaxSteps = 1000
 
-	// TickSteps is how many of them a Pulse takes for publishes, and the beginning
-	// of a publish to more subscriptions than MaxSteps: one that goes from queue to
-	// queue finds none of them in the processor's caches.
+	// TickSteps is the part of MaxSteps that a tick may spend on fan-outs. It also limits the first part of a publish
+	// to more than MaxSteps subscriptions. It is lower because such a fan-out finds none of its queues in the CPU
+	// caches.
 	TickSteps = MaxSteps * 7 / 10
 
-	// maxUnfinished is the most publishes of one topic that wait for Pulses, and
-	// maxUnfinishedBytes what their records may take in all topics. Above,
-	// publishes are throttled (see isBacklogged).
+	// maxUnfinished limits the unfinished fan-outs of one topic, and maxUnfinishedBytes limits the size of their
+	// records across all topics. Beyond either limit, publishes are throttled (see isBacklogged).
 	maxUnfinished      = 1000
 	maxUnfinishedBytes = 64 << 20
 )

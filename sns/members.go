@@ -7,13 +7,12 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// members are the members of a JSON object, in their order, each with its value as
-// JSON without white space. Those that are null are not there.
+// members lists the members of a JSON object in order, with each value as compact JSON. Null members are omitted.
 type members []member
 
 type member struct{ name, value string }
 
-// compactJSON is a JSON text without white space.
+// compactJSON validates a JSON text and removes its insignificant white space.
 func compactJSON(text string) (string, *jsonscan.Error) {
 	if _, err := jsonscan.Check(text); err != nil {
 		return "", err
@@ -21,7 +20,7 @@ func compactJSON(text string) (string, *jsonscan.Error) {
 	return string(jsonscan.AppendCompact(make([]byte, 0, len(text)), text)), nil
 }
 
-// compacted is a JSON text without white space, and any other text as it is.
+// compacted removes the white space from valid JSON, and returns any other text unchanged.
 func compacted(text string) string {
 	if compact, err := compactJSON(text); err == nil && compact != "" {
 		return compact
@@ -29,10 +28,10 @@ func compacted(text string) string {
 	return text
 }
 
-// What parseMembers takes at most: some of it is read while log entries are applied.
+// Input limits of parseMembers. They bound its work, because some documents are parsed during apply.
 const (
 	maxDocument = MaxPolicySize // bytes
-	maxMembers  = 64            // of an object
+	maxMembers  = 64            // per object
 )
 
 // checkDocumentSize names the limit of an attribute that parseMembers would reject for its size. Apply
@@ -44,8 +43,7 @@ func checkDocumentSize(name AttributeName, value string) *Error {
 	return nil
 }
 
-// parseMembers reads a JSON object of moderate size. Of two members of one name the
-// last counts.
+// parseMembers parses a JSON object within maxDocument and maxMembers. If a name is repeated, the last value wins.
 func parseMembers(text string) (m members, ok bool) {
 	if len(text) > maxDocument {
 		return nil, false
@@ -69,7 +67,7 @@ func parseMembers(text string) (m members, ok bool) {
 	}
 }
 
-// elements are the values of a JSON array; false for what is none.
+// elements returns the values of a JSON array, or false if value is not an array.
 func elements(value string) (list []string, ok bool) {
 	if value == "" || value[0] != '[' {
 		return nil, false
@@ -85,7 +83,7 @@ func elements(value string) (list []string, ok bool) {
 	}
 }
 
-// plain is the text of a JSON string; false for what is none.
+// plain unquotes a JSON string. It returns false if value is not a string.
 func plain(value string) (string, bool) {
 	if len(value) < 2 || value[0] != '"' {
 		return "", false
@@ -93,7 +91,7 @@ func plain(value string) (string, bool) {
 	return jsonscan.Unquote(value[1 : len(value)-1]), true
 }
 
-// value is a member's; empty if it is not there.
+// value returns the JSON text of the named member, or "" if the member is absent.
 func (m members) value(name string) string {
 	for i := range m {
 		if m[i].name == name {
@@ -103,7 +101,7 @@ func (m members) value(name string) string {
 	return ""
 }
 
-// or is value with another for what is not there.
+// or returns the JSON text of the named member, or the given default if the member is absent.
 func (m members) or(name, otherwise string) string {
 	if v := m.value(name); v != "" {
 		return v
@@ -111,7 +109,7 @@ func (m members) or(name, otherwise string) string {
 	return otherwise
 }
 
-// number is a member that is an integer; otherwise if it is not there.
+// number parses the named member as an integer. It returns the given default if the member is absent.
 func (m members) number(name string, otherwise int) (int, bool) {
 	v := m.value(name)
 	if v == "" {
@@ -121,7 +119,7 @@ func (m members) number(name string, otherwise int) (int, bool) {
 	return n, err == nil
 }
 
-// unexpected is the first member that is none of the given.
+// unexpected returns the name of the first member that is not in names.
 func (m members) unexpected(names ...string) (string, bool) {
 	for i := range m {
 		if !slices.Contains(names, m[i].name) {

@@ -8,42 +8,40 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// MessageAttribute is one attribute of a publish.
+// MessageAttribute is one attribute of a published message.
 type MessageAttribute struct {
 	Name     string
-	DataType string // String, Number or Binary, and perhaps "." and a label; String.Array
-	Value    []byte // the text, or the bytes of a Binary
-	Binary   bool   // the type is Binary
+	DataType string // String, Number or Binary, with an optional ".label" suffix, or String.Array
+	Value    []byte // text, or raw bytes for a Binary attribute
+	Binary   bool   // whether DataType is Binary
 }
 
-// Message is the content of a publish, as its sender gave it.
+// Message is the content of a published message, as the publisher supplied it.
 type Message struct {
 	ID         MessageID
 	TopicARN   string
 	Subject    string // empty: none
-	Text       []byte // of a message with MessageStructure json, its default
+	Text       []byte // message body; with MessageStructure json, the "default" text
 	Texts      []ProtocolText
-	Attributes []MessageAttribute // sorted by name, unlike AWS, which has no order
+	Attributes []MessageAttribute // sorted by name; AWS defines no order
 	GroupID    string             // MessageGroupId; empty: none
 
-	// DeduplicationID is that of a publish to a FIFO topic: explicit, or the
-	// SHA-256 of the message in hex.
+	// DeduplicationID is set only for FIFO topics. It is the explicit ID, or else the message's SHA-256 in hex.
 	DeduplicationID string
 	TraceHeader     string // X-Amzn-Trace-Id of the request; empty: none
 
-	// Unfit says that the text for SQS has characters that a message of a queue may
-	// not have (SQS API reference, SendMessage), so that it cannot be delivered raw.
+	// Unfit means that the text for SQS contains characters that SQS forbids (SQS API reference, SendMessage), so it
+	// cannot be delivered raw.
 	Unfit bool
 }
 
-// ProtocolText is what a message with MessageStructure json says to the
-// subscriptions of one protocol.
+// ProtocolText is the protocol-specific text of a message that was published with MessageStructure json.
 type ProtocolText struct {
 	Protocol Protocol
 	Text     []byte
 }
 
-// TextFor is what the message says to a protocol.
+// TextFor returns the message's text for a protocol, or the default text if there is no specific one.
 func (m *Message) TextFor(p Protocol) []byte {
 	for i := range m.Texts {
 		if m.Texts[i].Protocol == p {
@@ -53,8 +51,7 @@ func (m *Message) TextFor(p Protocol) []byte {
 	return m.Text
 }
 
-// Variant is p if the message has a text of its own for it, and 0 for all protocols that
-// share the default.
+// Variant returns p if the message has a specific text for that protocol, and 0 if p gets the default text.
 func (m *Message) Variant(p Protocol) Protocol {
 	for i := range m.Texts {
 		if m.Texts[i].Protocol == p {
@@ -64,9 +61,8 @@ func (m *Message) Variant(p Protocol) Protocol {
 	return 0
 }
 
-// contentVersion opens the content of a message, unfitVersion that of an Unfit one,
-// and storedVersion a record, which differs from the first byte of what package sqs
-// stores.
+// The first byte of each encoding: contentVersion for message content, unfitVersion for the content of an Unfit
+// message, and storedVersion for a stored record. storedVersion differs from the first byte of package sqs's records.
 const (
 	contentVersion = 1
 	unfitVersion   = 2
@@ -75,8 +71,7 @@ const (
 
 var errContent = errors.New("sns: malformed record of a publish")
 
-// AppendMessage appends the content of a publish: what travels beside a
-// PublishEntry.
+// AppendMessage appends the encoding of a message, for use as PublishEntry.Content.
 func AppendMessage(dst []byte, m *Message) []byte {
 	version := byte(contentVersion)
 	if m.Unfit {
@@ -103,8 +98,7 @@ func AppendMessage(dst []byte, m *Message) []byte {
 	return append(dst, m.Text...)
 }
 
-// ParseMessage reads what AppendMessage wrote. Texts and values are parts of b,
-// not copies.
+// ParseMessage decodes the output of AppendMessage. The texts and attribute values in the result alias b.
 func ParseMessage(b []byte) (m Message, err error) {
 	f := fields.Walk{Data: b, Reading: true}
 	switch f.Byte(0) {
@@ -134,18 +128,16 @@ func ParseMessage(b []byte) (m Message, err error) {
 	return m, nil
 }
 
-// Stored is what is kept of a publish under one number, however many copies refer
-// to it.
+// Stored is the record of a published message. It is stored once, under a body number that all copies refer to.
 type Stored struct {
-	At             Time   // of the publish
-	SequenceNumber uint64 // of a FIFO topic; else 0
-	// SignatureVersion is the topic's at the publish; 0 on a FIFO topic, whose
-	// messages are not signed.
+	At             Time   // publish time
+	SequenceNumber uint64 // 0 unless the topic is FIFO
+	// SignatureVersion is the topic's setting at publish time. It is 0 for FIFO topics, whose messages are not signed.
 	SignatureVersion byte
 	Message          Message
 }
 
-// appendStored appends the record of a publish whose content is encoded already.
+// appendStored appends the record of a published message, given its content as encoded by AppendMessage.
 func appendStored(dst []byte, s *Stored, content []byte) []byte {
 	dst = append(dst, storedVersion, s.SignatureVersion)
 	dst = binary.AppendUvarint(dst, uint64(s.At))
@@ -153,8 +145,7 @@ func appendStored(dst []byte, s *Stored, content []byte) []byte {
 	return append(dst, content...)
 }
 
-// ParseStored reads the record of a publish (Outlet.Store). Texts and values are
-// parts of b, not copies.
+// ParseStored decodes a record that was passed to Outlet.Store. The texts and attribute values in the result alias b.
 func ParseStored(b []byte) (s Stored, err error) {
 	f := fields.Walk{Data: b, Reading: true}
 	if f.Byte(0) != storedVersion {
@@ -181,10 +172,9 @@ func appendBool(dst []byte, b bool) []byte {
 	return append(dst, 0)
 }
 
-// Size is what a message counts against the topic's MaximumMessageSize: its text,
-// and the names, types and values of its attributes. The subject does not count
-// (AWS recording test_publish_too_long_message). whole is the parameter Message:
-// with MessageStructure json that is the whole document.
+// Size returns the bytes that count against the topic's MaximumMessageSize: the text, and the names, types and values
+// of the attributes. The subject does not count (AWS recording test_publish_too_long_message). whole is the request's
+// Message parameter, which with MessageStructure json is the entire document.
 func Size(whole []byte, attributes []MessageAttribute) int {
 	n := len(whole)
 	for i := range attributes {

@@ -10,101 +10,97 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Moment is all that a command may know of the world while it is applied. It
-// comes from the log entry and the replicated settings, so it is the same on
-// every replica.
+// Moment is the only external context that a command may use while it is applied. It comes from the log entry and the
+// replicated settings, so it is the same on every replica.
 type Moment struct {
-	// Index is that of the log entry, whose commands share MaxSteps; 0 stands for an
-	// entry of this command alone.
+	// Index is the index of the log entry. Commands with the same Index share one budget of MaxSteps. A command with
+	// Index 0 gets a budget of its own.
 	Index     uint64
 	Now       Time
 	Rules     Rules
-	Version   uint32         // of the state, in force
-	Partition arns.Partition // in the ARNs of topics
-	Outlet    Outlet         // where publishes go, and confirmations for queues
+	Version   uint32         // state version in force
+	Partition arns.Partition // partition used in topic ARNs
+	Outlet    Outlet         // delivers publishes and subscription confirmations to queues
 
-	DeadLetters DeadLetters   // where redrives take from
-	MaxTopics   int           // the quota of the account of a CreateTopic; 0: none
-	Quotas      StorageQuotas // nil: none
-	Excess      usage.Excess  // of those quotas; nil: none
-	Owner       target.Owner  // of internal topics; nil: there are none
+	DeadLetters DeadLetters   // gives redrives access to dead-letter queues
+	MaxTopics   int           // topic quota of the account that calls CreateTopic; 0: unlimited
+	Quotas      StorageQuotas // nil: no storage quotas
+	Excess      usage.Excess  // reports by how much Quotas are exceeded; nil: no quotas
+	Owner       target.Owner  // service that owns the internal topics; nil: no internal topics
 
-	// Backpressure says that the cluster has no space for accepted work, so unfinished fan-outs wait.
+	// Backpressure means that the cluster has no space for accepted work, so unfinished fan-outs must wait.
 	Backpressure bool
 }
 
 // Rules are the replicated settings that change what commands do.
 type Rules struct {
-	DedupWindow time.Duration // of a FIFO deduplication id; AWS: 5 min; 0: nothing is a duplicate
+	DedupWindow time.Duration // FIFO deduplication interval; AWS: 5 min; 0: no deduplication
 	FilterLimit int           // filter policies per topic; AWS: 200; 0: no limit
 	HTTPPolicy  HTTPPolicy
 }
 
-// Outlet is what State does with a publish. Both methods take effect in the log
-// entry that is being applied.
+// Outlet is the interface through which State stores published messages and delivers them to queues. Both methods take
+// effect in the log entry that is being applied.
 type Outlet interface {
-	// Store keeps the record of a publish (ParseStored reads it) and gives it a
-	// number. The record is not changed afterwards.
+	// Store saves the record of a publish (see ParseStored) and returns its body number. The record is not modified
+	// afterwards.
 	Store(record []byte) (number uint64)
-	// Deliver puts a copy into a queue. The copy is valid during the call. steps is
-	// what it took beside the one step that each copy does; it must not depend on
-	// what the process remembers.
+	// Deliver puts a copy into a queue. c is valid only during the call. steps is the cost beyond the one step that
+	// every copy is charged. It must not depend on process-local state, such as caches.
 	Deliver(c *Copy) (outcome Outcome, steps int)
 }
 
-// Copy is one publish on its way to one queue.
+// Copy describes the delivery of one published message to one queue.
 type Copy struct {
 	Queue        QueueARN
-	Topic        TopicKey // on whose behalf it is sent
+	Topic        TopicKey // topic on whose behalf the copy is sent
 	Subscription SubscriptionID
-	Protocol     Protocol // of the dead letter of a job, whose text it has; else 0
+	Protocol     Protocol // for a dead-lettered pending delivery, selects the protocol's text; else 0
 	Shape        Shape
-	Body         uint64 // number of the publish's record
-	Size         int    // bytes that the publish counts
+	Body         uint64 // body number of the stored record
+	Size         int    // message size in bytes, as counted against limits
 	GroupID      string // empty: none
 
-	// DeduplicationID is that of the publish: explicit, or the SHA-256 of the
-	// message in hex. It is empty for a standard queue, and for a copy that a FIFO queue must
-	// not deduplicate.
+	// DeduplicationID is the publish's explicit ID, or else the message's SHA-256 in hex. It is empty for a standard
+	// queue, and for a copy that a FIFO queue must not deduplicate.
 	DeduplicationID string
 
-	Generation uint32 // of the replay that brings it; 0: none does
-	Replayed   bool   // it was published before that replay began
+	Generation uint32 // generation of the replay that delivers the copy; 0: no replay
+	Replayed   bool   // the message was published before the replay began
 
-	Target *target.Target // that the queue's policy is asked about; else nil
-	Note   string         // of a target's dead letter (NoteAttributes); else empty
+	Target *target.Target // rule or schedule target to check against the queue's policy; else nil
+	Note   string         // failure details of a target's dead letter (see NoteAttributes); else empty
 }
 
-// QueueARN is where a copy goes. Region and account may be those of no queue
-// here.
+// QueueARN identifies the destination queue of a copy. Its region or account may not exist in this cluster.
 type QueueARN struct{ Region, Account, Name string }
 
-// Shape says how a copy is handed out.
+// Shape is the format in which a copy is delivered.
 type Shape uint8
 
 // The shapes of a copy.
 const (
 	Enveloped  Shape = iota + 1
-	Raw              // the message as it is, its attributes as those of the queue's message
-	Confirming       // no publish, but a confirmation (QueuedConfirmation)
+	Raw              // no envelope; the message's attributes become SQS message attributes
+	Confirming       // a subscription confirmation rather than a publish (see QueuedConfirmation)
 )
 
-// Outcome says what became of a copy.
+// Outcome is the result of delivering a copy.
 type Outcome uint8
 
-// The outcomes of Outlet.Deliver. All but Delivered and Deduplicated are client-side errors,
-// which are not tried again (SNS developer guide, "Message delivery retries").
+// The outcomes of Outlet.Deliver. All except Delivered and Deduplicated are client-side errors, which are not retried
+// (SNS developer guide, "Message delivery retries").
 const (
 	Delivered      Outcome = iota + 1
 	QueueGone              // there is no such queue in this cluster
 	QueueDenied            // the queue's policy does not let the topic send
 	QueueBroken            // the queue is damaged
-	Unsuitable             // the message cannot be one of a queue (State decides this)
-	QueueElsewhere         // the queue is of another region or, before AccountsVersion, account
+	Unsuitable             // not a valid SQS message; determined by State, not by the Outlet
+	QueueElsewhere         // the queue is in another region or, before AccountsVersion, another account
 	Deduplicated           // the FIFO queue already had a message with that deduplication ID
 )
 
-// Why a job is given up.
+// Reasons why a pending delivery fails permanently.
 const (
 	PermanentFailure Outcome = iota + 16
 	RetriesExhausted
@@ -112,7 +108,7 @@ const (
 	TooManyJobs
 )
 
-// String names the outcome, in metrics and logs.
+// String describes the outcome for metrics and logs.
 func (o Outcome) String() string {
 	switch o {
 	case Delivered:
@@ -141,7 +137,7 @@ func (o Outcome) String() string {
 	return cmp.Or(targetOutcomes[o], "unknown")
 }
 
-// Time is a moment of cluster time.
+// Time is an instant on the cluster's replicated clock.
 type Time = clustertime.Time
 
 const never = clustertime.Never

@@ -6,11 +6,11 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// IsFIFO reports whether a topic or a queue of that name is a FIFO one.
+// IsFIFO reports whether name is the name of a FIFO topic or queue.
 func IsFIFO(name string) bool { return strings.HasSuffix(name, FIFOSuffix) }
 
-// ValidateTopicName checks the name of a topic to be made; fifo is what the
-// attribute FifoTopic says (AWS recording test_create_topic_name_constraints).
+// ValidateTopicName checks the name of a new topic. fifo is the value of its FifoTopic attribute (AWS recording
+// test_create_topic_name_constraints).
 func ValidateTopicName(name string, fifo bool) *Error {
 	bare, suffixed := strings.CutSuffix(name, FIFOSuffix)
 	if len(name) > MaxTopicName || bare == "" || suffixed != fifo || strings.ContainsFunc(bare, notNameRune) {
@@ -35,18 +35,17 @@ func ValidateID(parameter, id string) *Error {
 	return nil
 }
 
-// ARN is an Amazon resource name in its parts.
+// ARN is a parsed Amazon Resource Name.
 type ARN struct{ Partition, Service, Region, Account, Resource string }
 
-// ParseARN cuts a text into the parts of an ARN. Colons behind the fifth belong to
-// the resource.
+// ParseARN splits an ARN into its parts. Colons after the fifth belong to the resource.
 func ParseARN(text string) (ARN, bool) {
 	a, ok := arns.Parse(text)
 	return ARN(a), ok
 }
 
-// parseQueueARN reads the ARN of a queue, wherever that is. It allocates nothing:
-// every copy of a publish asks it.
+// parseQueueARN parses a queue ARN of any region or account. It must not allocate, because it runs for every copy of a
+// publish.
 func parseQueueARN(text string) (QueueARN, bool) {
 	a, ok := arns.Parse(text)
 	if !ok || a.Service != "sqs" || a.Region == "" || len(a.Account) != 12 || a.Resource == "" || strings.Contains(a.Resource, ":") {
@@ -55,14 +54,13 @@ func parseQueueARN(text string) (QueueARN, bool) {
 	return QueueARN{Region: a.Region, Account: a.Account, Name: a.Resource}, true
 }
 
-// queueOf reads the ARN of a queue that a client names. No queue's is longer than
-// maxQueueARN.
+// queueOf parses a client-supplied queue ARN, and also enforces the length limits of the name and the ARN.
 func queueOf(text string) (QueueARN, bool) {
 	q, ok := parseQueueARN(text)
 	return q, ok && len(q.Name) <= maxQueueName && len(text) <= maxQueueARN
 }
 
-// isQueueName reports whether a name has only the characters that a queue's may have.
+// isQueueName reports whether name contains only characters that are allowed in queue names.
 func isQueueName(name string) bool {
 	bare := strings.TrimSuffix(name, FIFOSuffix)
 	return bare != "" && !strings.ContainsFunc(bare, notNameRune)
@@ -74,10 +72,10 @@ func AppendSubscriptionARN(dst []byte, topicARN string, id SubscriptionID) []byt
 	return appendUUID(dst, id)
 }
 
-// String is the UUID in text, the last part of the subscription's ARN.
+// String formats the ID as a UUID, which is the last part of the subscription's ARN.
 func (id SubscriptionID) String() string { return string(appendUUID(nil, id)) }
 
-// String is the UUID in text.
+// String formats the ID as a UUID.
 func (id MessageID) String() string { return string(appendUUID(nil, id)) }
 
 const hexDigits = "0123456789abcdef"
@@ -92,7 +90,7 @@ func appendUUID(dst []byte, id [16]byte) []byte {
 	return dst
 }
 
-// ParseSubscriptionID reads the last part of a subscription's ARN.
+// ParseSubscriptionID parses the UUID at the end of a subscription's ARN.
 func ParseSubscriptionID(text string) (id SubscriptionID, ok bool) {
 	if len(text) != 36 {
 		return id, false
@@ -115,7 +113,7 @@ func ParseSubscriptionID(text string) (id SubscriptionID, ok bool) {
 	return id, true
 }
 
-// FunctionName is the name in the ARN of a function, with its version or alias if it has one.
+// FunctionName extracts the function name, including any version or alias, from a Lambda function ARN.
 func FunctionName(arn string) (string, bool) {
 	a, ok := arns.Parse(arn)
 	name, isFunction := strings.CutPrefix(a.Resource, "function:")

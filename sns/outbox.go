@@ -7,46 +7,46 @@ import (
 	"holdfast.internal/internal/pure/sorted"
 )
 
-// Outbox holds the jobs of one subscription, and what is known of its endpoint. Its
-// exported methods only read, and it is valid until the State changes.
+// Outbox holds one subscription's pending deliveries and the health of its endpoint. Its exported methods are
+// read-only, and it is valid only until the State changes.
 type Outbox struct {
 	outboxHeader
 	topic    *topic
 	redrive  redrive
-	jobs     sorted.List[Job]    // by number
-	due      sorted.List[dueJob] // the same; in no encoding
-	revision uint64              // of its last change; in no encoding
-	policy   *JobPolicy          // as it was last needed; in no encoding
-	// redriveWaits says that the last RedriveStep got no further. It is in no encoding, and only
-	// tells the leader how many records to propose.
+	jobs     sorted.List[Job]    // pending deliveries, sorted by job number
+	due      sorted.List[dueJob] // index of jobs by due time; not in snapshots
+	revision uint64              // State.revision at the outbox's last change; not in snapshots
+	policy   *JobPolicy          // cached delivery policy; not in snapshots
+	// redriveWaits means that the last RedriveStep made no progress. It is not in snapshots, and only determines how
+	// many records the leader proposes.
 	redriveWaits bool
 }
 
-// outboxHeader is what an Outbox is without its jobs and its redrive. A copy of it stays good.
+// outboxHeader is an Outbox without its jobs and redrive. A shallow copy is unaffected by later changes.
 type outboxHeader struct {
 	id           SubscriptionID
-	departed     *subscription // it was unsubscribed, and can be restored; else nil
+	departed     *subscription // the subscription, if it was unsubscribed but can be restored; else nil
 	paused       bool
 	resumedAt    Time
 	health       Health
 	confirmation confirmationState
 }
 
-// Health tells how the attempts of a subscription have gone.
+// Health summarizes the recent delivery failures of a subscription.
 type Health struct {
-	Failures     uint32 // retryable ones in a row
-	FailingSince Time   // the first of them
+	Failures     uint32 // number of consecutive retryable failures
+	FailingSince Time   // time of the first of the consecutive failures
 	LastFailure  Failure
 }
 
-// Failure is an attempt that failed.
+// Failure describes a failed delivery attempt.
 type Failure struct {
-	At     Time   // 0: there was none
-	Status uint16 // of the answer; 0: there was none
-	Detail string // what went wrong, and the beginning of the answer
+	At     Time   // 0 if no attempt has failed
+	Status uint16 // HTTP status of the response; 0: no response
+	Detail string // error description and the start of the response
 }
 
-// dueJob is the place of a job in the order of attempts.
+// dueJob is an entry in an outbox's index of pending deliveries by due time.
 type dueJob struct {
 	at     Time
 	number uint64
@@ -60,7 +60,7 @@ func byJobNumber(a, b Job) int { return cmp.Compare(a.Number, b.Number) }
 
 func byRevision(a, b *Outbox) int { return cmp.Compare(a.revision, b.revision) }
 
-// Outbox returns that of a subscription; nil if it has none. It only reads.
+// Outbox returns a subscription's outbox, or nil if it has none. It is read-only.
 func (s *State) Outbox(key SubscriptionKey) *Outbox {
 	if t := s.anyTopic(key.Topic); t != nil {
 		return t.outbox(key.ID)
@@ -68,12 +68,12 @@ func (s *State) Outbox(key SubscriptionKey) *Outbox {
 	return nil
 }
 
-// Revision rises whenever a job is made, or may be attempted sooner than before. It is
-// of this State value, not replicated. It only reads.
+// Revision returns a counter that increases whenever a pending delivery is created or becomes due earlier. The counter
+// is local to this State value and is not replicated. Revision is read-only.
 func (s *State) Revision() uint64 { return s.revision }
 
-// ChangedSince yields the subscriptions for which Revision has risen above a value, each
-// once, with its latest revision and in the order of those. It only reads.
+// ChangedSince yields each subscription whose outbox changed after the given revision, once, with its latest revision
+// and in ascending order of revision. It is read-only.
 func (s *State) ChangedSince(revision uint64) iter.Seq2[uint64, SubscriptionKey] {
 	return func(yield func(uint64, SubscriptionKey) bool) {
 		for o := range s.changed.From(&Outbox{revision: revision + 1}) {
@@ -84,22 +84,22 @@ func (s *State) ChangedSince(revision uint64) iter.Seq2[uint64, SubscriptionKey]
 	}
 }
 
-// Endpoint is where the jobs go, with the password that it may have.
+// Endpoint returns the subscription's protocol and endpoint, including any password in the URL.
 func (o *Outbox) Endpoint() (Protocol, string) {
 	sub := o.subscription()
 	return sub.protocol, sub.endpoint
 }
 
-// Paused reports whether an operator holds the jobs back.
+// Paused reports whether an operator has paused deliveries.
 func (o *Outbox) Paused() bool { return o.paused }
 
-// ResumedAt is when the last pause ended; 0 if there was none.
+// ResumedAt returns when the last pause ended, or 0 if there was none.
 func (o *Outbox) ResumedAt() Time { return o.resumedAt }
 
-// Health tells how the attempts have gone.
+// Health returns a summary of the recent delivery failures.
 func (o *Outbox) Health() Health { return o.health }
 
-// ByDue yields the numbers of the jobs with their due times, in the order of those.
+// ByDue yields the number and due time of each pending delivery, earliest first.
 func (o *Outbox) ByDue(yield func(number uint64, at Time) bool) {
 	for d := range o.due.All {
 		if !yield(d.number, d.at) {
@@ -108,7 +108,7 @@ func (o *Outbox) ByDue(yield func(number uint64, at Time) bool) {
 	}
 }
 
-// ByAge yields the jobs, the oldest first.
+// ByAge yields the pending deliveries, oldest first.
 func (o *Outbox) ByAge(yield func(Job) bool) { o.jobs.All(yield) }
 
 func (o *Outbox) key() SubscriptionKey { return SubscriptionKey{Topic: o.topic.key, ID: o.id} }
@@ -131,7 +131,7 @@ func (t *topic) outbox(id SubscriptionID) *Outbox {
 	return t.jobs.ids[id]
 }
 
-// openOutbox returns the outbox of a subscription, which is made when it is first needed.
+// openOutbox returns a subscription's outbox, creating it on first use.
 func (t *topic) openOutbox(id SubscriptionID) *Outbox {
 	table := t.jobTable()
 	o := table.ids[id]
@@ -143,7 +143,7 @@ func (t *topic) openOutbox(id SubscriptionID) *Outbox {
 	return o
 }
 
-// closeOutbox drops the jobs of a subscription that is about to go, in one step.
+// closeOutbox drops all pending deliveries of a subscription that is about to be removed, at the cost of one step.
 func (s *State) closeOutbox(t *topic, id SubscriptionID) {
 	o := t.outbox(id)
 	if o == nil {
@@ -159,7 +159,7 @@ func (s *State) closeOutbox(t *topic, id SubscriptionID) {
 	s.forgetOutbox(o)
 }
 
-// forgetOutbox takes an outbox out of all lists.
+// forgetOutbox removes an outbox from all indexes.
 func (s *State) forgetOutbox(o *Outbox) {
 	table := o.topic.jobs
 	delete(table.ids, o.id)
@@ -171,7 +171,7 @@ func (s *State) forgetOutbox(o *Outbox) {
 	}
 }
 
-// addJob numbers a new job and puts it in.
+// addJob assigns the next job number to j and adds it to the outbox.
 func (s *State) addJob(o *Outbox, j Job) {
 	o.topic.jobs.lastJob++
 	j.Number, j.CreatedAt = o.topic.jobs.lastJob, s.now
@@ -187,7 +187,7 @@ func (s *State) removeJob(o *Outbox, j Job) {
 	s.countJobs(o, j.Kind, -1)
 }
 
-// setDue stores a job with another due time.
+// setDue stores j with a new due time.
 func (o *Outbox) setDue(j Job, at Time) {
 	o.due.Remove(dueJob{j.DueAt, j.Number})
 	j.DueAt = at
@@ -204,14 +204,15 @@ func (s *State) countJobs(o *Outbox, kind JobKind, n int) {
 	s.jobs += n
 }
 
-// countOutbox adds or subtracts all jobs of an outbox. A confirmation is always the only one.
+// countOutbox adds (sign 1) or subtracts (sign -1) an outbox's jobs in the totals. The first job gives the kind of all,
+// because a confirmation is always alone in its outbox.
 func (s *State) countOutbox(o *Outbox, sign int) {
 	if j, ok := o.jobs.First(); ok {
 		s.countJobs(o, j.Kind, sign*o.jobs.Len())
 	}
 }
 
-// touch has ChangedSince yield an outbox.
+// touch gives an outbox a new revision, so that ChangedSince yields it.
 func (s *State) touch(o *Outbox) {
 	s.changed.Remove(o)
 	s.revision++

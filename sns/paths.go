@@ -5,38 +5,38 @@ import (
 	"strings"
 )
 
-// pathTree numbers paths of names. A key with dots is several names, since {"a.b": 1} and
-// {"a": {"b": 1}} are the same to AWS. It is a radix tree: a key adds at most two paths,
-// however many dots it has.
+// pathTree assigns a number to each path of JSON member names. A key with dots counts as several names, since AWS
+// treats {"a.b": 1} and {"a": {"b": 1}} alike. It is a radix tree: a key adds at most two paths, however many dots it
+// has.
 //
-// A hash table finds a node by its parent and its first name, in a third of the memory of a map. Its hash
-// has no seed, so each bucket is a balanced search tree (an AA tree), which chosen names cannot make deep.
+// A hash table finds a node by its parent and its first name, in a third of the memory of a map. The hash has no seed,
+// so each bucket is a balanced search tree (an AA tree), which adversarial names cannot make deep.
 type pathTree struct {
-	nodes   []pathNode // by path
+	nodes   []pathNode // indexed by path number
 	buckets []int32
 }
 
-// pathNode is the last part of a path.
+// pathNode is a radix tree node. It holds the names that a path adds to its parent's path.
 type pathNode struct {
-	names              string // joined by dots
+	names              string // one or more member names, joined by dots
 	parent             int32
 	left, right, level int32
 }
 
 const (
-	rootPath = 0 // has no names
-	noPath   = 0 // in a link, which never leads to the root
+	rootPath = 0 // the empty path
+	noPath   = 0 // null link; 0 is free for this because no link leads to the root
 )
 
 // maxExpectedPaths bounds the nodes that are allocated in advance, because the objects of an array share their paths.
 const maxExpectedPaths = 48
 
-// newPathTree returns a tree for up to about so many keys.
+// newPathTree returns a tree sized for roughly the given number of keys.
 func newPathTree(keys int) pathTree {
 	return pathTree{make([]pathNode, 1, 1+min(keys, maxExpectedPaths)), make([]int32, 1<<bits.Len(uint(keys/4)))}
 }
 
-// to returns the path that the key leads to, a new one if need be.
+// to returns the number of the path that results from appending key to path, creating it if necessary.
 func (t *pathTree) to(path int32, key string) int32 {
 	for {
 		link, added := t.child(path, key), int32(len(t.nodes))
@@ -48,7 +48,7 @@ func (t *pathTree) to(path int32, key string) int32 {
 		}
 		names := t.nodes[next].names
 		n := commonNames(names, key)
-		if n < len(names) { // the key ends or branches off within the node
+		if n < len(names) { // the key ends or diverges within this node, so split the node
 			*link = added
 			t.nodes = append(t.nodes, t.nodes[next])
 			t.nodes[added].names = names[:n]
@@ -62,7 +62,7 @@ func (t *pathTree) to(path int32, key string) int32 {
 	}
 }
 
-// bucket hashes a path and the first of some names, with FNV-1a.
+// bucket returns the hash bucket for a parent path and the first name in names, using FNV-1a.
 func (t *pathTree) bucket(parent int32, names string) *int32 {
 	hash := (2166136261 ^ uint32(parent)) * 16777619
 	for i := 0; i < len(names) && names[i] != '.'; i++ {
@@ -71,7 +71,7 @@ func (t *pathTree) bucket(parent int32, names string) *int32 {
 	return &t.buckets[(hash^hash>>16)&uint32(len(t.buckets)-1)]
 }
 
-// child returns the link to the child that has the first name of a key.
+// child returns the link to parent's child that starts with the first name in key. The link is noPath if none does.
 func (t *pathTree) child(parent int32, key string) *int32 {
 	link := t.bucket(parent, key)
 	for *link != noPath {
@@ -88,7 +88,7 @@ func (t *pathTree) child(parent int32, key string) *int32 {
 	return link
 }
 
-// add sets the node of a path, and puts it into the hash table.
+// add initializes the node of a path and inserts it into the hash table.
 func (t *pathTree) add(path, parent int32, names string) {
 	t.nodes[path] = pathNode{names: names, parent: parent, level: 1}
 	bucket := t.bucket(parent, names)
@@ -106,11 +106,11 @@ func (t *pathTree) insert(root, added int32) int32 {
 	} else {
 		node.right = t.insert(node.right, added)
 	}
-	if left := &t.nodes[node.left]; left.level == node.level { // skew
+	if left := &t.nodes[node.left]; left.level == node.level { // AA tree skew
 		root, node.left, left.right = node.left, left.right, root
 		node = left
 	}
-	if right := &t.nodes[node.right]; t.nodes[right.right].level == node.level { // split
+	if right := &t.nodes[node.right]; t.nodes[right.right].level == node.level { // AA tree split
 		root, node.right, right.left = node.right, right.left, root
 		right.level++
 	}
@@ -129,7 +129,7 @@ func (node *pathNode) compare(parent int32, names string) int {
 	return nameByte(node.names, n) - nameByte(names, n)
 }
 
-// nameByte is -1 at the end of a name.
+// nameByte returns names[i], or -1 if i is at the end of a name.
 func nameByte(names string, i int) int {
 	if i == len(names) || names[i] == '.' {
 		return -1
@@ -147,7 +147,7 @@ func commonNames(a, b string) int {
 	return strings.LastIndexByte(a[:n], '.')
 }
 
-// find returns the path of names without dots. It finds every path that to has returned.
+// find looks up the path made of names, which must not contain dots. It finds every path that pathTree.to has returned.
 func (t *pathTree) find(names []string) (path int32, ok bool) {
 	path = rootPath
 	rest, inNode := "", false

@@ -6,15 +6,15 @@ import (
 	"unicode/utf8"
 )
 
-// The limits of event patterns. The length and the stars are those of EventBridge.
+// The limits of event patterns. The limits on length and on wildcard stars match EventBridge's.
 const (
 	maxPatternLength   = 4096 // characters
-	maxPatternKeys     = 64   // the size of a keySet
+	maxPatternKeys     = 64   // number of bits in a keySet
 	maxPatternBranches = 1000
-	maxPatternStars    = 5 // of a wildcard
+	maxPatternStars    = 5 // "*" characters per wildcard
 
-	// These bound the memory of a compiled pattern (see Size).
-	maxPatternLevels = 64   // names in the path of a key
+	// The next two limits bound the memory of a compiled pattern (see Size).
+	maxPatternLevels = 64   // nesting depth of a key
 	maxPatternTerms  = 8000 // branches times keys
 
 	// maxPatternSteps bounds one match. A step is about one operator applied to one value,
@@ -28,11 +28,11 @@ const (
 type EventPattern struct {
 	keys     [][]string
 	branches []branch
-	lists    int // of conditions, in all branches
+	lists    int // number of distinct condition lists across all branches
 	size     int
 }
 
-// ParseEventPattern compiles an event pattern. An error is an *Error.
+// ParseEventPattern compiles an event pattern. Any error has type *Error.
 func ParseEventPattern(text string) (*EventPattern, error) {
 	if utf8.RuneCountInString(text) > maxPatternLength {
 		return nil, Invalid(ReasonEventPatternTooLong, maxPatternLength)
@@ -43,7 +43,7 @@ func ParseEventPattern(text string) (*EventPattern, error) {
 	}
 	e := newExpander(root, maxPatternKeys)
 	tooDeep := func(names []string) bool { return len(names) > maxPatternLevels }
-	maxBranches := min(maxPatternBranches, maxPatternTerms/len(e.keys)) // no object is empty, so there is a key
+	maxBranches := min(maxPatternBranches, maxPatternTerms/len(e.keys)) // the parser rejects empty objects, so len(e.keys) > 0
 	switch {
 	case len(e.keys) > maxPatternKeys || slices.ContainsFunc(e.names, tooDeep):
 		return nil, Invalid(ReasonEventPatternKeys, maxPatternKeys, maxPatternLevels)
@@ -76,7 +76,7 @@ func (p *EventPattern) Match(event *Payload) (matched, decided bool) {
 	return matched, decided
 }
 
-// TopLevelKeys returns the members of an event that the pattern tests, sorted.
+// TopLevelKeys returns the sorted names of the top-level event members that the pattern tests.
 func (p *EventPattern) TopLevelKeys() []string {
 	names := make([]string, len(p.keys))
 	for i, key := range p.keys {
@@ -86,7 +86,7 @@ func (p *EventPattern) TopLevelKeys() []string {
 	return slices.Compact(names)
 }
 
-// mostStars returns the most stars that one wildcard has.
+// mostStars returns the largest number of "*" characters in any single wildcard.
 func (o *filterObject) mostStars() (most int) {
 	for _, m := range o.members {
 		for _, alternative := range m.alternatives {
@@ -106,7 +106,7 @@ func (o *filterObject) mostStars() (most int) {
 	return most
 }
 
-// branchCount is how many branches split makes. It is exact only up to maxPatternBranches.
+// branchCount returns the number of branches that split would produce. It is exact only up to maxPatternBranches.
 func (s slots) branchCount() int {
 	count := 1
 	for _, slot := range s {
@@ -132,7 +132,7 @@ func (p *EventPattern) match(d *document, excluded keySet) (matched, decided boo
 	return matched, !m.exhausted, m.steps
 }
 
-// patternMatch is one match in progress.
+// patternMatch holds the state of matching one pattern against one document.
 type patternMatch struct {
 	*document
 	found     [maxPatternKeys]span
@@ -140,7 +140,7 @@ type patternMatch struct {
 	exhausted bool
 }
 
-// spend counts steps before they are taken, and reports whether they are within the limit.
+// spend charges for steps before they are taken, and reports whether the total stays within maxPatternSteps.
 func (m *patternMatch) spend(steps int) bool {
 	if m.steps+steps > maxPatternSteps {
 		m.exhausted = true
@@ -150,7 +150,7 @@ func (m *patternMatch) spend(steps int) bool {
 	return true
 }
 
-// branch is branch.matches with a limit on steps, and for any number of keys.
+// branch reports whether b matches. Unlike branch.matches, it has a step limit and handles any number of keys.
 func (m *patternMatch) branch(b *branch, excluded keySet) bool {
 	m.examined += comparisonCost
 	if !m.spend(1+len(b.terms)) || b.absent&excluded != 0 {
@@ -178,13 +178,13 @@ func (m *patternMatch) branch(b *branch, excluded keySet) bool {
 	return b.matchesConsistently(m.document, m.found[:], nested)
 }
 
-// term spends the steps of conditions only for the first branch that has them.
+// term reports whether t matches. Conditions that several branches share are charged only on first use.
 func (m *patternMatch) term(t term) bool {
 	c, values := t.conditions, m.found[t.key]
 	return (m.results[c.index].known || m.spend(c.steps(values))) && m.matchesAny(c, values)
 }
 
-// steps is the cost of trying the conditions on all values of a key. Those of an absent key are nil.
+// steps returns the cost of trying the conditions on all values of a key. c is nil for a key that must be absent.
 func (c *conditions) steps(values span) int {
 	steps := values.len()
 	if c == nil {

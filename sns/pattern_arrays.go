@@ -5,30 +5,30 @@ import (
 	"slices"
 )
 
-// tally sums up the values of a branch's keys in a part of a document.
+// tally summarizes which of a branch's keys occur and match within one part of a document.
 type tally struct {
-	present   keySet // keys of terms that have a value there
-	satisfied keySet // those of them that have a matching value in a consistent place
-	forbidden bool   // an absent key has a value there that cannot be avoided
+	present   keySet // required keys that have a value in this part
+	satisfied keySet // present keys with a matching value that respects array consistency
+	forbidden bool   // a key that must be absent has a value here, and no choice of elements avoids it
 }
 
-// elementTally is that of the root or of an element, and of the array in it that is being summed up.
+// elementTally is the tally of the root or of an array element, plus that of the child array being processed.
 type elementTally struct {
 	tally
 	array      int32
-	arrayTally tally // satisfied is that of the array's best element
+	arrayTally tally // its satisfied field comes from the array's best element
 }
 
-// mark is a value in the list of those of an element.
+// mark is a node in the linked list of the values within one array element.
 type mark struct {
-	next    int32 // place in evaluation.marks, from 1
+	next    int32 // 1-based index of the next node in evaluation.marks; 0 ends the list
 	key     uint8
 	matches bool
 }
 
-// matchesInOneElement replaces matchesConsistently for more keys than a family can hold. In each
-// array, one element must satisfy all terms that have values in that array, and have no value of an
-// absent key. Its time is linear in the values of the keys and the elements of the document.
+// matchesInOneElement replaces matchesConsistently when there are more than maxFilterKeys keys. In each array, one
+// element must satisfy all terms that have values in that array, and contain no key that must be absent. The running
+// time is linear in the number of the keys' values and the document's elements.
 func (b *branch) matchesInOneElement(d *document, found []span, keys keySet) bool {
 	count := 0
 	for key := range keys.all() {
@@ -93,8 +93,8 @@ func (t *elementTally) addElement(array int32, element tally) {
 	}
 }
 
-// closeArray takes the best element of the open array, if it satisfies all that it must. If none is
-// taken, the values of absent keys in all elements count.
+// closeArray merges the current array into the tally. It uses the array's best element if that satisfies all keys
+// present in the array. Otherwise a forbidden key in any element makes the tally forbidden.
 func (t *elementTally) closeArray() {
 	a := t.arrayTally
 	t.arrayTally = tally{}

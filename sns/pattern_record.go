@@ -6,18 +6,18 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// recordBody is the member of a record that holds the text of the message.
+// recordBody is the JSON member of a Lambda event record that holds the message body.
 const recordBody = "body"
 
-// MatchRecord applies the filters of a Lambda event source mapping to the JSON object of one record.
-// It reports whether any pattern matches, or there is none. It is safe for concurrent use.
+// MatchRecord applies the filters of a Lambda event source mapping to the JSON object of one record. It reports whether
+// any pattern matches, or patterns is empty. It is safe for concurrent use.
 //
-// If the string in the member "body" is a JSON object or array, patterns look into it; any other
-// body is plain text. A pattern that expects the other of these two formats does not match (Lambda
-// developer guide, "Using event filtering with an Amazon SQS event source").
+// If the string in the member "body" is a JSON object or array, patterns match its contents. Any other body is plain
+// text. A pattern written for one format does not match a body in the other (Lambda developer guide, "Using event
+// filtering with an Amazon SQS event source").
 //
-// A message that is filtered out is deleted, so a record also counts as a match if it is nested too
-// deeply to be parsed, or if a pattern would take more than about four million steps.
+// A message that is filtered out is deleted, so a record also counts as a match if it is nested too deeply to be
+// parsed, or if a pattern would take more than about four million steps.
 func MatchRecord(patterns []*EventPattern, record string) bool {
 	if len(patterns) == 0 {
 		return true
@@ -41,7 +41,7 @@ func MatchRecord(patterns []*EventPattern, record string) bool {
 	return false
 }
 
-// embedBody replaces the string of the body by the JSON object or array that it holds, if any.
+// embedBody replaces the record's "body" string with the JSON object or array that the string contains, if any.
 func embedBody(record string) (embedded string, isJSON bool) {
 	s := jsonscan.New(record)
 	for isBody := false; ; {

@@ -1,16 +1,16 @@
 package sns
 
-// Size estimates the memory of the compiled pattern in bytes, without the text that it was compiled from,
-// which it keeps alive. It is too high, except for operands that ignore case, which can take twice as much.
-// It is the same on every platform, and a replicated limit uses it, so it must not change.
+// Size estimates the compiled pattern's memory in bytes, excluding the source text, which the pattern keeps alive. It
+// overestimates, except for case-insensitive operands, which can take twice the estimate. The result is the same on
+// every platform, and must not change between releases because a replicated limit depends on it.
 func (p *EventPattern) Size() int { return p.size }
 
-// The sizes of a pattern's parts on a 64-bit platform. Those of slice elements are doubled for spare capacity.
+// The sizes of a pattern's parts on a 64-bit platform. Sizes of slice elements are doubled to allow for spare capacity.
 const (
 	patternBytes    = 64
 	keyBytes        = 2 * 24
 	branchBytes     = 2 * 32
-	termBytes       = 20 // in a clone, which is only rounded up
+	termBytes       = 20 // not doubled: terms are in a cloned slice, whose capacity is only rounded up
 	conditionsBytes = 128
 	matcherBytes    = 2 * 128
 	textBytes       = 2 * 16
@@ -31,7 +31,7 @@ func (p *EventPattern) estimateSize(root *filterObject) int {
 	return size
 }
 
-// size is that of the conditions, which outlive the object.
+// size estimates the memory of the object's conditions, which the compiled pattern retains after parsing.
 func (o *filterObject) size() (size int) {
 	for _, m := range o.members {
 		for _, alternative := range m.alternatives {
@@ -62,7 +62,7 @@ func (c *conditions) size() int {
 	return size
 }
 
-// sizeOfTexts assumes that each text is a copy, rounded up by the allocator.
+// sizeOfTexts estimates the memory of strings, assuming that each is a separate allocation with a rounded-up size.
 func sizeOfTexts(texts []string) (size int) {
 	for _, text := range texts {
 		size += textBytes + len(text) + len(text)/4
@@ -84,7 +84,7 @@ func (p *FilterPolicy) size() int {
 	for _, b := range p.branches {
 		size += branchBytes + termBytes*len(b.terms)
 		for _, t := range b.terms {
-			if t.conditions.index == next { // they are numbered in this order
+			if t.conditions.index == next { // count shared conditions once; they are numbered in order of first use
 				size += t.conditions.size()
 				next++
 			}

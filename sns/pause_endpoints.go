@@ -1,8 +1,8 @@
 package sns
 
-// PauseEndpoints pauses every subscription whose endpoint is called, confirmed or not.
-// One that has departed could not be resumed, so the notice of its departure is dropped.
-// The work is not bounded: it is for a state that serves nobody yet.
+// PauseEndpoints pauses every subscription with an external endpoint, confirmed or not. An unsubscribed one could not
+// be resumed, so its pending UnsubscribeConfirmation is dropped instead. The work is unbounded, so call this only on a
+// state that is not serving requests yet.
 func (s *State) PauseEndpoints() {
 	for t := range s.all.All {
 		for sub := range t.directory.All {
@@ -19,7 +19,7 @@ func (s *State) PauseEndpoints() {
 	}
 }
 
-// Paused lists the subscriptions that are paused, by topic. It only reads.
+// Paused lists the paused subscriptions, ordered by topic. It is read-only.
 func (s *State) Paused() (paused []SubscriptionKey) {
 	for t := range s.all.All {
 		if t.jobs == nil {

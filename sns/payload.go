@@ -1,37 +1,34 @@
 package sns
 
-// Payload is a message as filter policies see it. Attributes and body are taken
-// apart when the first policy looks at them, and only once.
+// Payload is a message prepared for filter policies. Its attributes and body are parsed lazily, at most once.
 type Payload struct {
 	attributes []PayloadAttribute
 	body       string
-	views      [2]view // by FilterScope
+	views      [2]view // indexed by FilterScope
 	work       int
 	examined   int
 }
 
-// PayloadAttribute is a message attribute. Those of the type Binary are not
-// looked at.
+// PayloadAttribute is a message attribute. Filter policies ignore Binary attributes.
 type PayloadAttribute struct {
 	Name     string
-	DataType string // with its label, as in "Number.int" or "String.Array"
+	DataType string // including any label, as in "Number.int" or "String.Array"
 	Value    string
 }
 
-// view is one way to see a message.
+// view is the cached result of parsing a message for one FilterScope.
 type view struct {
-	document *document     // nil: not looked at yet, or unfit
-	unfit    FilterOutcome // Matched if it is fit
+	document *document     // nil if not parsed yet, or if the message cannot be filtered
+	unfit    FilterOutcome // why no policy can match the message; Matched if there is no such reason
 }
 
-// NewPayload returns a message for filter policies; body is the text for the
-// protocol of the subscriptions at hand, which MessageStructure may make
-// different ones.
+// NewPayload prepares a message for filter policies. body is the text for the protocol of the subscriptions being
+// evaluated, since MessageStructure can give each protocol a different text.
 func NewPayload(attributes []PayloadAttribute, body string) *Payload {
 	return &Payload{attributes: attributes, body: body}
 }
 
-// document returns what the scope looks at, or why no policy can match it.
+// document returns the parsed attributes or body for a scope, or the reason why no policy can match them.
 func (m *Payload) document(scope FilterScope) (*document, FilterOutcome) {
 	v := &m.views[scope]
 	if v.document == nil && v.unfit == Matched {
@@ -56,7 +53,7 @@ func (m *Payload) look(scope FilterScope) view {
 	return view{unfit: FilteredOutInvalidMessageBody}
 }
 
-// size returns the number of bytes that a scope looks at.
+// size returns the size in bytes of the body or the attributes, depending on the scope.
 func (m *Payload) size(scope FilterScope) (size int) {
 	if scope == MessageBodyScope {
 		return len(m.body)
@@ -67,12 +64,11 @@ func (m *Payload) size(scope FilterScope) (size int) {
 	return size
 }
 
-// Work returns how many values the evaluations of this message have looked at so
-// far, more for long ones and for many patterns, and one for each evaluation. It is
-// the same on every replica, but Examined is a better measure of their time.
+// Work returns the cost of the evaluations of this message so far: one per evaluation and one per value inspected, or
+// more for long values and many patterns. It is the same on every replica, but Examined tracks CPU time better.
 func (m *Payload) Work() int { return m.work }
 
-// Examined returns how many bytes the evaluations of this message have examined so far. Each value
-// and each comparison counts as a few bytes more, and parsing does not count. It is the same on every
-// replica, and in proportion to the time that they took.
+// Examined returns how many bytes the evaluations of this message have examined so far. Each value and each comparison
+// adds a few bytes, and parsing does not count. It is the same on every replica, and proportional to the CPU time
+// spent.
 func (m *Payload) Examined() int { return m.examined }

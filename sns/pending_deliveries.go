@@ -1,8 +1,7 @@
 package sns
 
-// queuedDeliveries counts the notification jobs of a topic and its unfinished publishes. Such a
-// publish counts once: which subscriptions it would have matched is not known. It follows no
-// index, so it is safe on a topic whose command has panicked.
+// queuedDeliveries counts a topic's pending notifications and unfinished fan-outs. A fan-out counts once, because the
+// subscriptions that it would match are unknown. No index is read, so this is safe after a command has panicked.
 func (t *topic) queuedDeliveries() int {
 	if t.jobs == nil {
 		return len(t.fanOuts)
@@ -10,7 +9,7 @@ func (t *topic) queuedDeliveries() int {
 	return len(t.fanOuts) + t.jobs.notifications
 }
 
-// pendingDeliveries is queuedDeliveries and the publishes that wait behind replays.
+// pendingDeliveries returns queuedDeliveries plus the new publishes that running replays have yet to deliver.
 func (t *topic) pendingDeliveries() int {
 	n := t.queuedDeliveries()
 	if t.archive != nil {
@@ -21,8 +20,8 @@ func (t *topic) pendingDeliveries() int {
 	return n
 }
 
-// droppedWithTopic is pendingDeliveries without the fan-outs whose remaining subscriptions have all
-// been removed, which has counted them already.
+// droppedWithTopic counts the deliveries that deleting the topic drops. From boundsVersion, it excludes fan-outs whose
+// remaining subscriptions were all removed, because those removals already counted them.
 func (t *topic) droppedWithTopic(version uint32) int {
 	n := t.pendingDeliveries()
 	for _, f := range t.fanOuts {
@@ -40,7 +39,7 @@ func (t *topic) hasReceiverFor(f *fanOut) bool {
 	return false
 }
 
-// awaitedBy counts the publishes that have not reached a subscription yet, jobs apart.
+// awaitedBy counts the publishes that have not reached a subscription yet, excluding the jobs in its outbox.
 func (t *topic) awaitedBy(sub *subscription) int {
 	n := t.behindReplay(t.replayOf(sub.id))
 	for _, f := range t.fanOuts {
@@ -51,7 +50,7 @@ func (t *topic) awaitedBy(sub *subscription) int {
 	return n
 }
 
-// behindReplay counts the publishes since the start of a replay that it has yet to deliver.
+// behindReplay counts the messages that were published since a replay started and that it has yet to deliver.
 func (t *topic) behindReplay(r *replay) int {
 	if r == nil || !r.running {
 		return 0

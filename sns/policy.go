@@ -5,15 +5,14 @@ import (
 	"holdfast.internal/internal/pure/semantics"
 )
 
-// ReplaceTopicPolicy gives a topic another access policy, but only while it
-// has the one that the new one was made of. AddPermission and
-// RemovePermission are carried out by it. It is an edit, so it does not change whether a policy is legacy or predates Deny.
+// ReplaceTopicPolicy is a compare-and-swap of a topic's access policy, used to implement AddPermission and
+// RemovePermission. It counts as an edit, so the policy keeps its legacy and predates-Deny semantics.
 type ReplaceTopicPolicy struct {
 	Topic    TopicKey
 	Old, New string // empty stands for the default policy
 }
 
-// ReplaceTopicPolicyResult has the policy that the topic has now.
+// ReplaceTopicPolicyResult reports whether the swap happened, and holds the topic's current policy.
 type ReplaceTopicPolicyResult struct {
 	Replaced bool
 	Policy   string // empty: the default policy
@@ -39,12 +38,11 @@ func (c ReplaceTopicPolicy) apply(s *State, at Moment) (Result, *Error) {
 	return ReplaceTopicPolicyResult{Replaced: true, Policy: c.New}, nil
 }
 
-// maxPaddedPolicy is the largest access policy with its white space, in bytes. It is our own limit.
+// maxPaddedPolicy is Holdfast's own limit on the size of an access policy including white space, in bytes.
 const maxPaddedPolicy = 512 << 10
 
-// boundedPolicy takes an access policy as it was given: whoever makes the command
-// has checked it. There is always one, so it cannot be reset to none. One that fits
-// only without its white space loses that.
+// boundedPolicy checks only the size of an access policy, which the command's creator has already validated. An empty
+// value is rejected, because a topic always has a policy. A policy that fits only without white space is compacted.
 func boundedPolicy(value string) (string, *Error) {
 	if len(value) > MaxPolicySize && len(value) <= maxPaddedPolicy {
 		value = compacted(value)
@@ -58,8 +56,7 @@ func boundedPolicy(value string) (string, *Error) {
 	return value, nil
 }
 
-// DefaultPolicyIn is the access policy of a topic that was given none (AWS recording
-// test_create_topic_with_attributes).
+// DefaultPolicyIn returns a topic's default access policy (AWS recording test_create_topic_with_attributes).
 func DefaultPolicyIn(scope arns.Scope, topic TopicKey) string {
 	return `{"Version":"2008-10-17","Id":"__default_policy_ID","Statement":[{"Sid":"__default_statement_ID","Effect":"Allow",` +
 		`"Principal":{"AWS":"*"},"Action":["SNS:GetTopicAttributes","SNS:SetTopicAttributes","SNS:AddPermission",` +
@@ -67,8 +64,8 @@ func DefaultPolicyIn(scope arns.Scope, topic TopicKey) string {
 		`"Resource":"` + scope.Topic(topic) + `","Condition":{"StringEquals":{"AWS:SourceOwner":"` + topic.Account + `"}}}]}`
 }
 
-// Policy returns the access policy of a topic; empty if it has the default one, false if
-// there is no such topic. It only reads.
+// Policy returns a topic's access policy, or "" if it has the default policy. It returns false if the topic does not
+// exist. It is read-only.
 func (s *State) Policy(key TopicKey) (string, bool) {
 	t := s.topics[key]
 	if t == nil {
@@ -77,19 +74,19 @@ func (s *State) Policy(key TopicKey) (string, bool) {
 	return t.attributes.value(Policy), true
 }
 
-// HasLegacyPolicy reports whether a topic's policy has the semantics of earlier releases. It only reads.
+// HasLegacyPolicy reports whether a topic's policy has the semantics of earlier releases. It is read-only.
 func (s *State) HasLegacyPolicy(key TopicKey) bool {
 	t := s.topics[key]
 	return t != nil && t.legacyPolicy
 }
 
-// PolicyPredatesDeny reports whether a topic's policy was last set before state version 6. It only reads.
+// PolicyPredatesDeny reports whether a topic's policy was last set before state version 6. It is read-only.
 func (s *State) PolicyPredatesDeny(key TopicKey) bool {
 	t := s.topics[key]
 	return t != nil && t.policyPredatesDeny
 }
 
-// notePolicySet records the semantics of a policy that was set just now.
+// notePolicySet records which evaluation semantics apply to a policy that was just set in the given state version.
 func (h *header) notePolicySet(version uint32) {
 	h.legacyPolicy = h.attributes.value(Policy) != "" && semantics.IsLegacy(version)
 	h.policyPredatesDeny = h.attributes.value(Policy) != "" && semantics.PredatesDeny(version)

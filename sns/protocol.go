@@ -1,9 +1,9 @@
 package sns
 
-// Protocol is how a subscription is delivered.
+// Protocol is the delivery protocol of a subscription.
 type Protocol uint8
 
-// The protocols of SNS, in the order of their names.
+// The protocols of SNS, in alphabetical order.
 const (
 	Application Protocol = iota + 1
 	Email
@@ -21,7 +21,7 @@ var protocolNames = [...]string{
 	HTTP: "http", HTTPS: "https", Lambda: "lambda", SMS: "sms", SQS: "sqs",
 }
 
-// String is the protocol's name in the API; empty for the zero value.
+// String returns the protocol's name in the API, or "" for the zero value.
 func (p Protocol) String() string {
 	if int(p) >= len(protocolNames) {
 		return ""
@@ -29,7 +29,7 @@ func (p Protocol) String() string {
 	return protocolNames[p]
 }
 
-// ParseProtocol returns the protocol of a name; 0 if there is none.
+// ParseProtocol returns the protocol with the given name, or 0 if the name is unknown.
 func ParseProtocol(name string) Protocol {
 	for p := Application; p <= SQS; p++ {
 		if protocolNames[p] == name {
@@ -45,10 +45,10 @@ func (p Protocol) confirms() bool {
 	return p == HTTP || p == HTTPS || p == Email || p == EmailJSON
 }
 
-// raw reports whether the protocol knows RawMessageDelivery.
+// raw reports whether the protocol supports RawMessageDelivery.
 func (p Protocol) raw() bool { return p == HTTP || p == HTTPS || p == SQS || p == Firehose }
 
-// called reports whether copies are jobs: the endpoint is outside of the cluster.
+// called reports whether the endpoint is outside the cluster, so that messages for it become pending deliveries.
 func (p Protocol) called() bool { return p.confirms() || p == Lambda }
 
 func (p Protocol) mailed() bool { return p == Email || p == EmailJSON }

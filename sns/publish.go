@@ -6,39 +6,37 @@ import "holdfast.internal/pure/dedup"
 type PublishBatch struct {
 	Topic   TopicKey
 	Entries []PublishEntry
-	// Single says that it is a Publish: what is too long has another error.
+	// Single marks a Publish request, which returns a different error than PublishBatch for an oversized message.
 	Single bool
-	// Urgent exempts it from storage quotas and from MaxJobs, so that a backlog cannot block its own
-	// alert. Pending deliveries keep their hard limits. It is not encoded, so only a service can set
-	// it, within a log entry of its own.
+	// Urgent exempts the batch from storage quotas and from MaxJobs, so that a backlog cannot block the alert about it.
+	// The hard limits on pending deliveries still apply. The field is not encoded, so only a service can set it, while
+	// applying its own log entry.
 	Urgent bool
 }
 
-// PublishEntry is one message to publish. Its content travels beside the
-// command; whoever applies the command puts it in.
+// PublishEntry is one message to publish. Its Content is not part of the command's encoding; the caller of Apply fills
+// it in.
 type PublishEntry struct {
 	MessageID MessageID
-	Size      int    // bytes that count against MaximumMessageSize (Size)
+	Size      int    // bytes that count against MaximumMessageSize (see func Size)
 	GroupID   string // MessageGroupId; empty: none
 
-	// DeduplicationID is the explicit id; empty means, on a FIFO topic, the
-	// hash of the message, SHA256.
+	// DeduplicationID is the explicit deduplication ID. If it is empty, a FIFO topic uses the SHA256 field instead.
 	DeduplicationID string
-	SHA256          [32]byte // FIFO without DeduplicationID only
+	SHA256          [32]byte // hash of the message; set only for a FIFO topic without DeduplicationID
 
-	Content []byte // from AppendMessage; beside the command
+	Content []byte // output of AppendMessage; carried in the log entry separately from the command
 }
 
-// PublishBatchResult has one outcome for each entry, in their order.
+// PublishBatchResult holds one result for each entry, in request order.
 type PublishBatchResult struct{ Entries []PublishResult }
 
 // PublishResult is the outcome of one PublishEntry.
 type PublishResult struct {
-	MessageID      MessageID // of a duplicate, the original's
+	MessageID      MessageID // for a duplicate, the ID of the original message
 	SequenceNumber uint64    // FIFO topics only; consecutive in each topic
-	// Body is the number of the publish's record; 0 when no subscription
-	// matched and no archive keeps it, or it is a duplicate. Copies counts those of
-	// this log entry; Pulses may add more.
+	// Body is the body number of the stored record. It is 0 for a duplicate, or if no subscription matched and no
+	// archive keeps the message. Copies counts the copies made in this log entry; later ticks may add more.
 	Body   uint64
 	Copies int
 }
@@ -78,7 +76,7 @@ func (c PublishBatch) apply(s *State, at Moment) (Result, *Error) {
 func (s *State) publishSteps(t *topic) (left, kept int) {
 	left = s.left
 	if len(s.unfinished) > 0 {
-		left = max(0, left-s.steps/2) // so much is for a Pulse, which may be in the same entry
+		left = max(0, left-s.steps/2) // reserve half of the budget for a tick, which may be in the same entry
 	}
 	if t.receivers.Len() > s.steps {
 		left = min(left, TickSteps)
@@ -87,15 +85,15 @@ func (s *State) publishSteps(t *topic) (left, kept int) {
 }
 
 const (
-	// forgottenByPublish is the most ids that one message forgets: more than one,
-	// so that a backlog shrinks while publishes go on.
+	// forgottenByPublish is the maximum number of expired deduplication IDs that each publish removes. It is above one
+	// so that a backlog of expired IDs shrinks under steady publishing.
 	forgottenByPublish = 4
-	// forgottenPerTick is the most ids that a pulse forgets in one topic.
+	// forgottenPerTick is the maximum number of expired deduplication IDs that a tick removes from one topic.
 	forgottenPerTick = 1000
 )
 
-// checkPublish checks what fails a publish as a whole, in the order of AWS (AWS
-// recordings test_publish_too_long_message, test_validations_for_fifo).
+// checkPublish checks for errors that fail the whole batch, in the same order as AWS (AWS recordings
+// test_publish_too_long_message, test_validations_for_fifo).
 func (s *State) checkPublish(at *Moment, t *topic, c *PublishBatch) *Error {
 	size := 0
 	for i := range c.Entries {
@@ -118,9 +116,8 @@ func (s *State) checkPublish(at *Moment, t *topic, c *PublishBatch) *Error {
 	return nil
 }
 
-// CheckIDs checks the ids of a message, empty if there is none, against the type of
-// the topic and its ContentBasedDeduplication (AWS recordings
-// test_validations_for_fifo, test_publish_batch_exceptions).
+// CheckIDs checks a message's group and deduplication IDs (empty if absent) against the topic's type and its
+// ContentBasedDeduplication (AWS recordings test_validations_for_fifo, test_publish_batch_exceptions).
 func CheckIDs(topic TopicKey, contentBased bool, groupID, deduplicationID string) *Error {
 	fifo := IsFIFO(topic.Name)
 	switch {
@@ -134,9 +131,8 @@ func CheckIDs(topic TopicKey, contentBased bool, groupID, deduplicationID string
 	return nil
 }
 
-// publish accepts one message, unless one was published with the same
-// deduplication id within the window: then that one is the result (AWS recording
-// test_publish_to_fifo_topic_deduplication_on_topic_level).
+// publish accepts one message. For a duplicate within the deduplication window, it returns the original's ID and
+// sequence number instead (AWS recording test_publish_to_fifo_topic_deduplication_on_topic_level).
 func (s *State) publish(at *Moment, t *topic, e *PublishEntry, urgent bool, left *int) PublishResult {
 	stored := Stored{At: at.Now, SignatureVersion: t.settings.version}
 	if IsFIFO(t.key.Name) {
@@ -154,7 +150,7 @@ func (s *State) publish(at *Moment, t *topic, e *PublishEntry, urgent bool, left
 		}
 	}
 	f := &fanOut{record: appendStored(nil, &stored, e.Content), size: e.Size}
-	f.urgent = urgent && at.Version >= boundsVersion && !IsFIFO(t.key.Name) // which keeps its order
+	f.urgent = urgent && at.Version >= boundsVersion && !IsFIFO(t.key.Name) // overtaking would break a FIFO topic's order
 	s.accept(at, t, f, left)
 	return PublishResult{MessageID: e.MessageID, SequenceNumber: stored.SequenceNumber, Body: f.body, Copies: f.copies}
 }
@@ -170,11 +166,11 @@ func (s *State) accept(at *Moment, t *topic, f *fanOut, left *int) {
 	}
 }
 
-// original looks for the publish to a FIFO topic that e repeats. key is what e itself is known by.
+// original looks up the earlier FIFO publish that e duplicates. It also returns e's own deduplication key.
 func (t *topic) original(at *Moment, e *PublishEntry) (key dedup.Key, known dedup.Original, ok bool) {
 	key, window := dedup.NewKey(e.DeduplicationID, &e.SHA256, e.GroupID, t.settings.byGroup), at.Rules.DedupWindow
 	known, ok = t.dedup.Find(key, at.Now, window)
-	if !ok && at.Version >= 2 { // the id may have come before a change of the scope
+	if !ok && at.Version >= 2 { // the ID may have been recorded before FifoThroughputScope changed
 		known, ok = t.dedup.Find(dedup.NewKey(e.DeduplicationID, &e.SHA256, e.GroupID, !t.settings.byGroup), at.Now, window)
 	}
 	return key, known, ok

@@ -2,12 +2,12 @@ package sns
 
 import "holdfast.internal/internal/pure/arns"
 
-// AccountsVersion is the state version from which topics reach the queues of other accounts.
+// AccountsVersion is the first state version in which topics can deliver to queues of other accounts.
 const AccountsVersion = 3
 
-// needsConsent reports whether a new subscription is of a queue that the subscriber does not
-// own. Whoever reads that queue has to confirm it (SNS developer guide, "Sending Amazon SNS
-// messages to an Amazon SQS queue in a different account").
+// needsConsent reports whether a new subscription is for a queue that the subscriber does not own. A consumer of that
+// queue must confirm it (SNS developer guide, "Sending Amazon SNS messages to an Amazon SQS queue in a different
+// account").
 func (s *subscription) needsConsent(at *Moment) bool {
 	if s.protocol != SQS || at.Version < AccountsVersion {
 		return false
@@ -16,15 +16,14 @@ func (s *subscription) needsConsent(at *Moment) bool {
 	return queue.Account != s.owner
 }
 
-// The attributes in which the record of a confirmation keeps what no publish has.
+// A confirmation is stored in the same record format as a publish. These message attributes hold its extra fields.
 const (
 	tokenAttribute = "Token"
 	typeAttribute  = "Type"
 )
 
-// confirmInQueue puts a confirmation into the queue of a subscription, in the log entry at
-// hand. If the queue does not take it, it goes nowhere: a dead-letter queue is the
-// subscriber's choice, who must not get the token.
+// confirmInQueue puts a confirmation message into the subscribed queue, in the current log entry. If the queue rejects
+// the message, it is dropped: the subscriber chooses the dead-letter queue, and must not obtain the token.
 func (s *State) confirmInQueue(at *Moment, t *topic, sub *subscription, kind JobKind) {
 	queue, _ := parseQueueARN(sub.endpoint)
 	call := Call{
@@ -37,7 +36,7 @@ func (s *State) confirmInQueue(at *Moment, t *topic, sub *subscription, kind Job
 		{Name: tokenAttribute, Value: []byte(sub.newestToken().token.String())}, {Name: typeAttribute, Value: []byte{byte(kind)}},
 	}
 	if IsFIFO(queue.Name) {
-		m.GroupID, m.DeduplicationID = m.ID.String(), m.ID.String() // left unread, it holds up no other message
+		m.GroupID, m.DeduplicationID = m.ID.String(), m.ID.String() // own group, so it blocks no other message if left unread
 	}
 	outcome, _ := at.Outlet.Deliver(&Copy{
 		Queue: queue, Topic: t.key, Subscription: sub.id, Shape: Confirming, Size: len(m.Text),
@@ -48,7 +47,7 @@ func (s *State) confirmInQueue(at *Moment, t *topic, sub *subscription, kind Job
 	}
 }
 
-// QueuedConfirmation is the call whose Content a copy of the shape Confirming has.
+// QueuedConfirmation rebuilds a Call from the record of a Confirming copy. The Call's Content is the message body.
 func QueuedConfirmation(s *Stored) *Call {
 	c := &Call{Job: Job{Shape: Enveloped}, Protocol: SQS}
 	for _, a := range s.Message.Attributes {

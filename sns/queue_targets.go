@@ -4,12 +4,12 @@ package sns
 type QueueTarget struct {
 	Subscription SubscriptionKey
 	Queue        QueueARN
-	DeadLetters  bool   // it is the queue of the RedrivePolicy, not the endpoint
+	DeadLetters  bool   // true for the RedrivePolicy's dead-letter queue, false for the endpoint
 	Rule         string // the ARN of the rule, if the subscription is a rule's target
 }
 
-// QueueTargets yields those of all confirmed subscriptions, in the order of their topics, and then
-// those of the rules to which a queue's policy applies. It only reads.
+// QueueTargets yields the queues of all confirmed subscriptions in topic order, and then the queues of the rule targets
+// that are subject to the queue's policy. It is read-only.
 func (s *State) QueueTargets(yield func(QueueTarget) bool) {
 	for t := range s.directory.All {
 		for sub := range t.receivers.All {

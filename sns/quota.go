@@ -10,7 +10,7 @@ const (
 	maxFullQueues = 32
 )
 
-// StorageQuotas tells a publish which storage quotas are used up.
+// StorageQuotas lets a publish check which storage quotas are exhausted.
 type StorageQuotas interface {
 	// AccountFull returns the quota of an account, and whether its usage has reached it.
 	AccountFull(account string) (quota int, full bool)
@@ -21,8 +21,8 @@ type StorageQuotas interface {
 	AtQueueQuota(queue QueueARN) bool
 }
 
-// noteIfFull records a subscription whose queue has just taken a copy, if that queue is now full.
-// Later publishes check only the recorded subscriptions, however many the topic has.
+// noteIfFull records the subscription if the copy just delivered left its queue full. Later publishes check only the
+// recorded subscriptions, however many the topic has.
 func (t *topic) noteIfFull(at *Moment, sub *subscription, queue QueueARN) {
 	if at.Quotas == nil || len(t.fullQueues) == maxFullQueues || slices.Contains(t.fullQueues, sub.id) {
 		return
@@ -38,8 +38,8 @@ func (t *topic) noteFull(id SubscriptionID) {
 	}
 }
 
-// checkQuotas rejects a batch with a new message if the topic's account is full, or if that
-// message would be copied to a full queue. Duplicates store nothing, so they pass. It only reads.
+// checkQuotas rejects a batch if the topic's account is at its storage quota, or if a message would be copied to a full
+// queue. Duplicates store nothing, so they pass. It does not modify the topic.
 func (t *topic) checkQuotas(at *Moment, fullQueues []SubscriptionID, entries []PublishEntry, left *int) *Error {
 	if at.Quotas == nil {
 		return nil
@@ -64,7 +64,7 @@ func (t *topic) checkQuotas(at *Moment, fullQueues []SubscriptionID, entries []P
 	return nil
 }
 
-// stillFull returns those of fullQueues that still exist and whose queue is still full. It only reads.
+// stillFull returns the subscriptions in t.fullQueues that still exist and whose queue is still full. It is read-only.
 func (t *topic) stillFull(at *Moment) []SubscriptionID {
 	drained := func(id SubscriptionID) bool {
 		sub := t.ids[id]
@@ -80,17 +80,17 @@ func (t *topic) stillFull(at *Moment) []SubscriptionID {
 	return t.fullQueues
 }
 
-// fullReceiver returns a subscription with a full queue that would get a copy of e, or nil. Once no steps
-// are left to find out, it assumes that the next one would.
+// fullReceiver returns a subscription with a full queue that would get a copy of e, or nil. If the step budget for
+// evaluating filters runs out, it assumes that the next subscription matches.
 func (t *topic) fullReceiver(at *Moment, fullQueues []SubscriptionID, e *PublishEntry, left *int) *subscription {
 	if len(fullQueues) == maxFullQueues {
 		return t.ids[fullQueues[0]]
 	}
 	var f fanOut
-	f.stored.Message, _ = ParseMessage(e.Content) // as in fanOut.parse
+	f.stored.Message, _ = ParseMessage(e.Content) // the error is ignored, as in fanOut.parse
 	for _, id := range fullQueues {
 		if r := t.replayOf(id); r != nil && at.Now > r.end {
-			continue // it gets nothing after its EndingPoint
+			continue // the subscription receives nothing after its replay's EndingPoint
 		}
 		if sub := t.ids[id]; *left == 0 && at.Version >= byteCostVersion || f.evaluate(at.Version, sub, left) == Matched {
 			return sub
@@ -99,7 +99,8 @@ func (t *topic) fullReceiver(at *Moment, fullQueues []SubscriptionID, e *Publish
 	return nil
 }
 
-// fullQueueError does not name a queue of another account, which a publisher may not list.
+// fullQueueError returns the error for a full queue. It omits the name of another account's queue, which the publisher
+// may not be allowed to list.
 func fullQueueError(t *topic, sub *subscription) *Error {
 	if queue, _ := parseQueueARN(sub.endpoint); queue.Account == t.key.Account {
 		return Refuse(OverLimit, ReasonQueueFull, queue.Account, queue.Name)

@@ -2,8 +2,8 @@ package sns
 
 import "holdfast.internal/internal/pure/jsonscan"
 
-// Reason names the rule that a request breaks. Its value is stored and replicated, and
-// never changes. Package httpapi/words has the text of each, which shows its arguments.
+// Reason identifies the rule that a request violates. Its values are stored and replicated, and must never change.
+// Package httpapi/words has the message template of each, which shows the arguments that it takes.
 type Reason string
 
 // Reasons about any request.
@@ -37,9 +37,9 @@ const (
 
 // Reasons about storage quotas.
 const (
-	ReasonAccountFull      Reason = "AccountFull"      // account, quota
-	ReasonQueueFull        Reason = "QueueFull"        // account, queue
-	ReasonForeignQueueFull Reason = "ForeignQueueFull" // an account that the queue is not in
+	ReasonAccountFull      Reason = "AccountFull"      // arguments: account, quota
+	ReasonQueueFull        Reason = "QueueFull"        // arguments: account, queue
+	ReasonForeignQueueFull Reason = "ForeignQueueFull" // argument: an account other than the full queue's
 )
 
 // Reasons about the attributes of topics and subscriptions.
@@ -271,18 +271,19 @@ const (
 	ReasonTooManyRedrives   Reason = "TooManyRedrives"
 )
 
-// Reasons about the limits of event patterns. Their syntax errors are those of filter policies.
+// Reasons about the limits of event patterns. Syntax errors in patterns use the filter policy reasons.
 const (
 	ReasonEventPatternTooLong  Reason = "EventPatternTooLong"
 	ReasonEventPatternKeys     Reason = "EventPatternKeys"
 	ReasonEventPatternBranches Reason = "EventPatternBranches"
 	ReasonEventPatternStars    Reason = "EventPatternStars"
 
-	// ReasonEventPatternNestedAffix is ReasonAnythingButAffix for an object, for which EventBridge has another text.
+	// ReasonEventPatternNestedAffix replaces ReasonAnythingButAffix if the operand is an object, because EventBridge
+	// has a different error message for that case.
 	ReasonEventPatternNestedAffix Reason = "EventPatternNestedAffix"
 )
 
-// Reasons about phones.
+// Reasons about SMS and mobile push.
 const (
 	ReasonPushUnsupported     Reason = "PushUnsupported"
 	ReasonSMSUnsupported      Reason = "SMSUnsupported"

@@ -8,65 +8,65 @@ import (
 	"holdfast.internal/internal/pure/share"
 )
 
-// DeadLetters is how a redrive reaches dead-letter queues. Its methods take effect in
-// the log entry that is being applied.
+// DeadLetters gives a redrive access to dead-letter queues. Its methods take effect in the log entry being applied.
 type DeadLetters interface {
-	// Last is the sequence number of the newest message of a queue; false if the topic has
-	// no such queue.
+	// Last returns the sequence number of a queue's newest message, or false if the queue is missing or out of the
+	// topic's reach (another region, for example).
 	Last(topic TopicKey, queue QueueARN) (sequence uint64, ok bool)
-	// List returns up to limit messages behind a sequence number, and up to which it looked.
+	// List returns up to limit messages after the given sequence number, and the sequence number after which to
+	// continue.
 	List(queue QueueARN, after uint64, limit int) (letters []DeadLetter, next uint64)
-	// Take removes a message; false if it cannot, as while a consumer has it.
+	// Take removes a message. It returns false if it cannot, for example while the message is in flight.
 	Take(queue QueueARN, l DeadLetter) bool
-	// Admits tells what would become of a copy of the topic in a queue, as Outlet.Deliver does.
+	// Admits returns the outcome that Outlet.Deliver would return for a copy from the topic, without delivering one.
 	Admits(topic TopicKey, queue QueueARN) (outcome Outcome, steps int)
-	// Move is Take, and puts the message into a queue that admits it.
+	// Move removes a message like Take, and adds it to another queue, which must have passed Admits.
 	Move(from, to QueueARN, l DeadLetter) bool
 }
 
-// DeadLetter is a message of a dead-letter queue.
+// DeadLetter is a message in a dead-letter queue.
 type DeadLetter struct {
 	Sequence, Body uint64
-	Subscription   SubscriptionID // zero if no topic sent it
+	Subscription   SubscriptionID // zero if the message did not come from a topic
 	Shape          Shape
-	Note           string // as in Copy
+	Note           string // see Copy.Note
 }
 
-// RedriveProgress tells how far the latest redrive of a subscription has come.
+// RedriveProgress describes the progress of a subscription's latest redrive.
 type RedriveProgress struct {
-	StartedAt Time // 0: there was none
+	StartedAt Time // 0 if no redrive was ever started
 	Running   bool
 	Rate      int
 	Moved     uint64
-	Skipped   uint64 // dead letters of the subscription that had to stay
-	Foreign   uint64 // messages of other subscriptions, or of none
+	Skipped   uint64 // the subscription's dead letters that had to remain in the queue
+	Foreign   uint64 // messages in the queue that are not this subscription's dead letters
 	Cancelled bool
-	Failure   Outcome // why it ended early; else 0
+	Failure   Outcome // why the redrive ended early; else 0
 }
 
-// redrive goes once through what a dead-letter queue held when it began.
+// redrive makes one pass over the messages that were in a dead-letter queue when the redrive started.
 type redrive struct {
 	RedriveProgress
-	from         SubscriptionID // whose dead letters it takes
+	from         SubscriptionID // subscription whose dead letters are redriven
 	queue        QueueARN
-	cursor, last uint64 // sequence numbers in the queue
-	dueAt        Time   // of its next turn
+	cursor, last uint64 // sequence numbers of the last message processed, and of the last to process
+	dueAt        Time   // when the next batch is due
 }
 
 const (
-	maxRedrives  = 100         // that run at a time; a share.Limit
-	redriveTurn  = 100         // messages that one turn looks at
-	redriveTurns = 10          // a second, of a redrive with a rate
-	redriveWait  = time.Second // for room among the jobs
+	maxRedrives  = 100         // concurrent redrives, divided among accounts as a share.Limit
+	redriveTurn  = 100         // messages scanned per turn (batch)
+	redriveTurns = 10          // turns per second of a rate-limited redrive
+	redriveWait  = time.Second // retry delay when the destination has no capacity
 )
 
-// StartRedrive sends the dead letters of a subscription to its endpoint again. Other
-// messages of the queue stay. It takes the place of a redrive that runs. (Not in AWS.)
+// StartRedrive resends a subscription's dead letters to its endpoint, replacing any running redrive. Other messages
+// stay in the dead-letter queue. AWS has no such action.
 type StartRedrive struct {
 	Subscription SubscriptionKey
-	Rate         int // most messages a second; 0: no limit
-	// Former, unless zero, is a subscription that is gone, whose dead letters are taken instead.
-	// It has to be named: a queue may serve many topics, and only a body tells of which it is.
+	Rate         int // maximum messages per second; 0: no limit
+	// Former, if set, is a deleted subscription whose dead letters are redriven instead. The caller must name it,
+	// because a dead-letter queue may serve many topics, and only the stored body identifies a message's topic.
 	Former SubscriptionID
 }
 
@@ -89,7 +89,7 @@ func (c StartRedrive) apply(s *State, at Moment) (Result, *Error) {
 		return nil, Invalid(ReasonRedrivePending)
 	case c.Former != SubscriptionID{} && t.ids[c.Former] != nil:
 		return nil, Invalid(ReasonRedriveFromLive)
-	case !exists, queue.Account != t.key.Account && queue.Account != sub.owner: // others let the topic send, not take
+	case !exists, queue.Account != t.key.Account && queue.Account != sub.owner: // other accounts let the topic send, but not remove messages
 		return nil, Invalid(ReasonNoDeadLetterQueue)
 	case share.Limit(maxRedrives).Free(at.Version, share.Count(s.redrives, func(o *Outbox) string { return o.topic.key.Account }), t.key.Account) == 0:
 		return nil, Invalid(ReasonTooManyRedrives, maxRedrives)
@@ -104,7 +104,7 @@ func (c StartRedrive) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// StopRedrive ends the running redrive of a subscription. (Not in AWS.)
+// StopRedrive cancels a subscription's running redrive. AWS has no such action.
 type StopRedrive struct{ Subscription SubscriptionKey }
 
 // Target implements Command.
@@ -132,8 +132,8 @@ func (s *State) endRedrive(o *Outbox, failure Outcome) {
 	}
 }
 
-// nextRedrive is the redrive whose turn comes first among those of targets, or among the others,
-// and when; never if none runs.
+// nextRedrive returns the running redrive that is due first, and its due time, or nil and never. It considers the
+// redrives of targets if ofTarget is set, and those of SNS subscriptions otherwise.
 func (s *State) nextRedrive(ofTarget bool) (next *Outbox, due Time) {
 	due = never
 	for _, o := range s.redrives {
@@ -144,7 +144,7 @@ func (s *State) nextRedrive(ofTarget bool) (next *Outbox, due Time) {
 	return next, due
 }
 
-// runRedrives gives turns to the redrives that are due, while there are steps left.
+// runRedrives advances the redrives that are due, one batch at a time, until the step budget is used up.
 func (s *State) runRedrives(at *Moment, left *int) {
 	for *left > 0 {
 		o, due := s.nextRedrive(false)
@@ -167,11 +167,11 @@ type letterResult uint8
 
 const (
 	letterMoved     letterResult = iota
-	letterSkipped                // it stays in the queue
-	letterPostponed              // the next turn begins with it
+	letterSkipped                // the dead letter stays in the queue
+	letterPostponed              // the next batch starts with this dead letter
 )
 
-// runRedrive gives a redrive one turn, and returns its steps.
+// runRedrive processes one batch of dead letters, and returns the steps spent.
 func (s *State) runRedrive(at *Moment, o *Outbox, move func(DeadLetter) letterResult) (steps int) {
 	r := &o.redrive
 	room, steps, outcome := s.redriveRoom(at, o)
@@ -219,14 +219,14 @@ func (s *State) runRedrive(at *Moment, o *Outbox, move func(DeadLetter) letterRe
 	return steps + redriveTurn
 }
 
-// redriveRoom is how many messages the subscription can take now; an outcome other than
-// Delivered says why the redrive cannot go on. Half of each limit is left to publishes.
+// redriveRoom returns how many messages the subscription can accept now, leaving half of each limit for publishes. An
+// outcome other than Delivered is the reason why the redrive must stop.
 func (s *State) redriveRoom(at *Moment, o *Outbox) (room, steps int, outcome Outcome) {
 	if last, ok := at.DeadLetters.Last(o.topic.key, o.redrive.queue); !ok || last < o.redrive.last {
 		return 0, 0, QueueGone
 	}
 	switch sub := o.subscription(); {
-	case sub.target() != nil && sub.more.redrive != o.redrive.queue: // a delivery that fails again must return there
+	case sub.target() != nil && sub.more.redrive != o.redrive.queue: // a message that fails again must return to the same queue
 		return 0, 0, QueueGone
 	case sub.target() != nil && sub.protocol == SQS:
 		return redriveTurn, 0, Delivered
@@ -238,7 +238,7 @@ func (s *State) redriveRoom(at *Moment, o *Outbox) (room, steps int, outcome Out
 	return s.jobRoom(o), 0, Delivered
 }
 
-// jobRoom is how many pending deliveries a redrive may add now.
+// jobRoom returns how many pending deliveries a redrive may add now.
 func (s *State) jobRoom(o *Outbox) int {
 	if o.paused {
 		return 0
@@ -246,10 +246,10 @@ func (s *State) jobRoom(o *Outbox) int {
 	return min(s.jobLimits.perSubscription/2-o.jobs.Len(), s.jobLimits.total/2-s.jobs)
 }
 
-// redriveOne moves a dead letter in one step, so that there is one of it at any time. A
-// queue that takes raw messages is not sent an envelope.
+// redriveOne moves a dead letter atomically, so that it is never lost or duplicated, and reports whether it did. It
+// skips an enveloped message if the subscribed queue uses raw delivery.
 func (s *State) redriveOne(at *Moment, o *Outbox, l DeadLetter) bool {
-	if l.Note != "" { // a target's, named by StartRedrive.Former
+	if l.Note != "" { // a target's dead letter, selected through StartRedrive.Former
 		return false
 	}
 	sub := o.subscription()

@@ -1,7 +1,6 @@
 package sns
 
-// changeRedrive sets the dead-letter queue, which need not exist; an object without
-// members removes it.
+// changeRedrive sets the dead-letter queue, which need not exist. An empty JSON object removes the policy.
 func (s *subscription) changeRedrive(t *topic, value string) *Error {
 	m := s.extra()
 	if isEmptyDocument(value) {
@@ -25,7 +24,7 @@ func (s *subscription) changeRedrive(t *topic, value string) *Error {
 	return nil
 }
 
-// parseRedrivePolicy reads a RedrivePolicy and returns it without white space.
+// parseRedrivePolicy parses a RedrivePolicy, and returns its compacted text and its dead-letter queue.
 func parseRedrivePolicy(value string) (text string, queue QueueARN, err *Error) {
 	if len(value) > maxDocument {
 		return "", queue, Invalid(ReasonRedriveTooLong, maxDocument)
@@ -41,7 +40,7 @@ func parseRedrivePolicy(value string) (text string, queue QueueARN, err *Error) 
 	if name, ok := document.unexpected("deadLetterTargetArn"); ok {
 		return "", queue, Invalid(ReasonRedriveUnknownMember, name)
 	}
-	arn, _ := plain(document.value("deadLetterTargetArn")) // what is no text is no ARN either
+	arn, _ := plain(document.value("deadLetterTargetArn")) // a non-string yields "", which queueOf rejects
 	if queue, ok = queueOf(arn); !ok {
 		return "", queue, Invalid(ReasonRedriveBadARN)
 	}

@@ -5,47 +5,47 @@ import (
 	"slices"
 )
 
-// MaxReplays is the most replays that run at a time in the topics of an account. Other accounts
-// keep a twentieth of it each.
+// MaxReplays limits the concurrent replays in one account's topics. Even at the limit, each other account keeps a share
+// of one twentieth (see share.Limit).
 const MaxReplays = 100
 
 // ReplayPhase is the value of ReplayStatus.
 type ReplayPhase uint8
 
-// The phases of a replay. Their numbers are stored.
+// The phases of a replay. Their numeric values are persisted.
 const (
 	ReplayPending ReplayPhase = iota
 	ReplayInProgress
 	ReplayCompleted
-	ReplayFailed  // the ArchivePolicy was removed under it
-	ReplayStopped // its ReplayPolicy was removed; only operators see this one
+	ReplayFailed  // the topic's ArchivePolicy was removed during the replay
+	ReplayStopped // the ReplayPolicy was removed; visible only to operators
 )
 
-// String is the phase as AWS spells it.
+// String returns the phase as AWS spells it.
 func (p ReplayPhase) String() string {
 	return [...]string{"Pending", "In progress", "Completed", "Failed", "Stopped"}[p]
 }
 
-// replay is a cursor of one subscription in the archive of its topic. While it runs, the
-// fan-out passes the subscription over, and the cursor brings it those publishes too.
+// replay is one subscription's cursor into its topic's archive. While the replay runs, the fan-out skips the
+// subscription, and the cursor delivers new publishes as well.
 type replay struct {
 	subscription SubscriptionID
-	generation   uint32 // tells its copies from all others of the same messages; not 0
-	revision     uint32 // rises when the filter policy changes
+	generation   uint32 // distinguishes this replay's copies from other copies of the same messages; never 0
+	revision     uint32 // incremented when the filter policy changes
 	phase        ReplayPhase
-	running      bool   // also after it failed or was stopped, until nothing is owed
+	running      bool   // stays true after a failure or stop, until the publishes that the fan-out skipped are delivered
 	next         uint64 // sequence number of the next message
-	owed         uint64 // of the first message that the fan-out has left to the cursor
-	end          Time   // later publishes are not delivered; never: all are
-	done         uint64 // messages that the cursor has gone over
+	owed         uint64 // sequence number of the first message that the fan-out skipped for this replay
+	end          Time   // messages published later are not delivered; never: no end
+	done         uint64 // number of messages that the cursor has processed
 
-	// recent are the latest publishes that the fan-out has left to the cursor, up to
-	// topic.passed. With them a step goes beyond what the leader has read, or it would never
-	// reach the end of a busy topic. Elements never change, so a Frozen shares them.
+	// recent holds the latest publishes that the fan-out skipped for this replay, up to topic.passed. They let a step
+	// continue beyond what the leader has read; otherwise it would never catch up on a busy topic. Elements are
+	// immutable, so a Frozen shares them.
 	recent []ReplayMessage
 }
 
-// phaseAt keeps a replay in progress until its EndingPoint has passed.
+// phaseAt returns the phase to report at time now. A replay counts as in progress until its EndingPoint has passed.
 func (r *replay) phaseAt(now Time) ReplayPhase {
 	if r.phase == ReplayCompleted && r.end != never && now <= r.end {
 		return ReplayInProgress
@@ -70,7 +70,7 @@ func (t *topic) replayOf(id SubscriptionID) *replay {
 	return nil
 }
 
-// running counts the replays that run.
+// running returns the number of running replays.
 func (a *archive) running() (n int) {
 	for _, r := range a.replays {
 		if r.running {
@@ -80,7 +80,7 @@ func (a *archive) running() (n int) {
 	return n
 }
 
-// passed is the sequence number up to which the fan-out is done with a subscription.
+// passed returns the sequence number up to which the fan-out has processed publishes for a subscription.
 func (t *topic) passed(sub *subscription) uint64 {
 	for i, f := range t.fanOuts {
 		if f.cursor < sub.number && sub.number <= f.last {
@@ -90,7 +90,7 @@ func (t *topic) passed(sub *subscription) uint64 {
 	return t.lastSequence
 }
 
-// backlog counts the messages that a running replay has yet to go over.
+// backlog returns the number of messages that a running replay has yet to process.
 func (t *topic) backlog(r *replay) uint64 {
 	end := t.passed(t.ids[r.subscription]) + 1
 	if r.end != never {
@@ -99,8 +99,8 @@ func (t *topic) backlog(r *replay) uint64 {
 	return end - min(end, r.next)
 }
 
-// startReplay puts a new replay in the place of the subscription's latest, and takes over
-// what that one owes.
+// startReplay replaces the subscription's latest replay with a new one. The new replay inherits any publishes that the
+// fan-out skipped and the old replay had not delivered.
 func (s *State) startReplay(t *topic, sub *subscription, w replayWindow) {
 	a := t.archive
 	a.generation++
@@ -117,8 +117,8 @@ func (s *State) startReplay(t *topic, sub *subscription, w replayWindow) {
 	s.settleReplay(t, r)
 }
 
-// cutReplay ends a replay early. It skips the old messages, and runs on until the
-// subscription has those that were published meanwhile.
+// cutReplay ends a replay early. The replay skips the remaining old messages, but keeps running until it has delivered
+// the messages that were published since it started.
 func (s *State) cutReplay(t *topic, r *replay, phase ReplayPhase) {
 	r.phase, r.end = phase, never
 	if r.running {
@@ -127,8 +127,8 @@ func (s *State) cutReplay(t *topic, r *replay, phase ReplayPhase) {
 	}
 }
 
-// failReplays ends the replays that run in an archive whose policy was removed, and the silence
-// of those that are over: nothing would keep what they withhold.
+// failReplays fails the running replays after the ArchivePolicy was removed. It also clears the EndingPoint of finished
+// replays, because messages withheld from their subscriptions would no longer be archived.
 func (s *State) failReplays(t *topic) {
 	for _, r := range t.archive.replays {
 		if r.running && r.phase != ReplayStopped {
@@ -138,7 +138,7 @@ func (s *State) failReplays(t *topic) {
 	}
 }
 
-// settleReplay gives the subscription back to the fan-out if the replay has nothing left.
+// settleReplay returns the subscription to the normal fan-out once the replay has no backlog.
 func (s *State) settleReplay(t *topic, r *replay) {
 	if t.backlog(r) > 0 {
 		return
@@ -153,13 +153,14 @@ func (s *State) settleReplay(t *topic, r *replay) {
 	s.releaseArchived(t)
 }
 
-// withhold accounts for publishes that came after the EndingPoint.
+// withhold counts and reports publishes that are not delivered because they came after the replay's EndingPoint.
 func (s *State) withhold(t *topic, r *replay, publishes uint64) {
 	t.archive.counters.Withheld += publishes
 	s.addEvent(Event{Kind: PublishWithheld, Topic: t.key, Subscription: r.subscription})
 }
 
-// divert reports whether a replay keeps the fan-out from delivering a publish.
+// divert reports whether the fan-out must skip a subscription because of its replay. If the replay is running, divert
+// records the publish for it.
 func (s *State) divert(at *Moment, t *topic, sub *subscription, f *fanOut, left *int) bool {
 	r := t.replayOf(sub.id)
 	switch {
@@ -178,7 +179,7 @@ func (s *State) divert(at *Moment, t *topic, sub *subscription, f *fanOut, left 
 	return false
 }
 
-// refilterReplay discards what was judged by a filter policy that the subscription has no more.
+// refilterReplay discards a replay's precomputed filter results after the subscription's filter policy has changed.
 func (t *topic) refilterReplay(id SubscriptionID) {
 	if r := t.replayOf(id); r != nil {
 		r.revision++
@@ -186,7 +187,7 @@ func (t *topic) refilterReplay(id SubscriptionID) {
 	}
 }
 
-// dropReplay forgets the replay of a subscription that is gone.
+// dropReplay removes the replay of a deleted subscription.
 func (s *State) dropReplay(t *topic, id SubscriptionID) {
 	if t.archive == nil {
 		return

@@ -1,17 +1,16 @@
 package sns
 
-// maxReplayBytes ends a plan: its records are read before the next replay has its turn.
+// maxReplayBytes caps the records of one plan, because other replays wait while the leader reads them.
 const maxReplayBytes = 8 << 20
 
-// ReplayPlan is the next step of a replay while its records are read. It stays good after
-// the State has changed.
+// ReplayPlan builds a replay's next step while the leader reads the records. It remains valid after the State changes.
 type ReplayPlan struct {
-	Step   ReplayStep // with the messages that were added; it need not have all
-	Bodies []uint64   // numbers of the records to Add, in order
+	Step   ReplayStep // holds the messages added so far; may be proposed before all are added
+	Bodies []uint64   // body numbers of the records to pass to Add, in order
 	filter *FilterPolicy
 }
 
-// Replays lists the replays that run. It only reads.
+// Replays lists the running replays. It is read-only.
 func (s *State) Replays() (keys []ReplayKey) {
 	for t := range s.archiving.All {
 		for _, r := range t.archive.replays {
@@ -23,7 +22,7 @@ func (s *State) Replays() (keys []ReplayKey) {
 	return keys
 }
 
-// PlanReplay tells which records a replay needs next; nil unless it runs. It only reads.
+// PlanReplay returns a plan with the records that a replay needs next, or nil if it is not running. It is read-only.
 func (s *State) PlanReplay(key ReplayKey) *ReplayPlan {
 	t, r := s.runningReplay(key)
 	if r == nil {
@@ -44,7 +43,7 @@ func (s *State) PlanReplay(key ReplayKey) *ReplayPlan {
 	return p
 }
 
-// Add holds the next record against the filter policy, and adds its message to the step.
+// Add evaluates the filter policy on the next record, and adds its message to the step.
 func (p *ReplayPlan) Add(record []byte) error {
 	stored, err := ParseStored(record)
 	if err != nil {
@@ -58,7 +57,7 @@ func (p *ReplayPlan) Add(record []byte) error {
 	return nil
 }
 
-// Skip gives up the next record, and returns the sequence number of its message.
+// Skip marks the next record as unreadable, and returns the sequence number of its message.
 func (p *ReplayPlan) Skip() (sequence uint64) {
 	sequence = p.Step.From + uint64(len(p.Step.Messages))
 	p.Step.Messages = append(p.Step.Messages, ReplayMessage{Unreadable: true})

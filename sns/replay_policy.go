@@ -9,14 +9,14 @@ import (
 // exclusiveEndVersion is the state version from which a new replay excludes its EndingPoint, as at AWS.
 const exclusiveEndVersion = 5
 
-// replayWindow is what a ReplayPolicy asks for.
+// replayWindow is the time range that a ReplayPolicy requests.
 type replayWindow struct {
 	start Time
-	end   Time // never: no EndingPoint
+	end   Time // the constant never if the policy has no EndingPoint
 }
 
-// changeReplay sets the ReplayPolicy; an object without members removes it.
-// State.checkReplay and State.followReplayPolicy do the rest.
+// changeReplay sets the ReplayPolicy, or removes it if value is an empty JSON object. State.checkReplay and
+// State.followReplayPolicy then validate and start the replay.
 func (s *subscription) changeReplay(value string) *Error {
 	if isEmptyDocument(value) {
 		s.put(ReplayPolicy, "")
@@ -25,7 +25,7 @@ func (s *subscription) changeReplay(value string) *Error {
 	if _, err := parseReplayPolicy(value); err != nil {
 		return err
 	}
-	text, _ := compactJSON(value) // it was parsed
+	text, _ := compactJSON(value) // cannot fail: value was parsed above
 	s.put(ReplayPolicy, text)
 	return nil
 }
@@ -55,14 +55,14 @@ func parseReplayPolicy(value string) (replayWindow, *Error) {
 	return w, nil
 }
 
-// parsePoint reads a JSON string that holds a time of RFC 3339.
+// parsePoint parses a JSON string that holds an RFC 3339 time.
 func parsePoint(value string) (Time, bool) {
-	text, _ := plain(value) // what is no text is no time either
+	text, _ := plain(value) // a non-string yields "", which fails to parse below
 	t, err := time.ParseInLocation(time.RFC3339, text, time.UTC)
 	return Time(t.UnixMilli()), err == nil
 }
 
-// replayWindow is that of the subscription's ReplayPolicy; false if it has none.
+// replayWindow returns the time range of the subscription's ReplayPolicy, or false if it has no such policy.
 func (s *subscription) replayWindow() (replayWindow, bool) {
 	text := s.value(ReplayPolicy)
 	if text == "" {
@@ -72,7 +72,7 @@ func (s *subscription) replayWindow() (replayWindow, bool) {
 	return w, err == nil
 }
 
-// checkReplay checks that the replay which a subscription asks for, if any, can start now.
+// checkReplay returns an error if the subscription has a ReplayPolicy whose replay cannot start now.
 func (s *State) checkReplay(version uint32, t *topic, sub *subscription, pending bool) *Error {
 	w, ok := sub.replayWindow()
 	switch {
@@ -92,14 +92,14 @@ func (s *State) checkReplay(version uint32, t *topic, sub *subscription, pending
 	return nil
 }
 
-// wholeSeconds cuts the milliseconds off, as many clients do with BeginningArchiveTime.
+// wholeSeconds truncates t to whole seconds, as many clients do with BeginningArchiveTime.
 func wholeSeconds(t Time) Time { return t - t%1000 }
 
 // followReplayPolicy starts or stops the replay of a subscription whose ReplayPolicy was set.
 func (s *State) followReplayPolicy(at *Moment, t *topic, sub *subscription) {
 	if w, ok := sub.replayWindow(); ok {
 		if w.end != never && at.Version >= exclusiveEndVersion {
-			w.end-- // a replay stores the last millisecond that it delivers
+			w.end-- // EndingPoint is exclusive, but replay.end is inclusive
 		}
 		s.startReplay(t, sub, w)
 	} else if r := t.replayOf(sub.id); r != nil {

@@ -6,12 +6,12 @@ import (
 	"fmt"
 )
 
-// MaxReplayStep is the most messages of a ReplayStep, and the steps that it may take of its
-// log entry. The other half is left to publishes.
+// MaxReplayStep limits both the messages in a ReplayStep and the steps that it may spend. It leaves half of the log
+// entry's step budget for publishes.
 const MaxReplayStep = MaxSteps / 2
 
-// ReplayStep moves a replay over messages whose records the leader has read (ReplayPlan).
-// It does nothing unless the replay is still as it was planned, so it may be repeated.
+// ReplayStep advances a replay over messages whose records the leader has read (see ReplayPlan). It does nothing if the
+// replay has changed since it was planned, so it is idempotent.
 type ReplayStep struct {
 	ReplayKey
 	Generation, Revision uint32
@@ -25,11 +25,11 @@ type ReplayKey struct {
 	Subscription SubscriptionID
 }
 
-// ReplayMessage is all that a delivery needs of a record.
+// ReplayMessage holds the parts of a stored record that a replay needs in order to deliver it.
 type ReplayMessage struct {
 	Unreadable bool // the record is damaged, and the message is skipped
 	Filter     FilterOutcome
-	// Of a message that matched:
+	// The remaining fields are set only if the message matched the filter policy.
 	ID                       MessageID
 	CanBeRaw                 bool
 	GroupID, DeduplicationID string
@@ -76,7 +76,7 @@ func (c ReplayStep) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// runningReplay returns a replay and its topic; nil unless it runs.
+// runningReplay returns a replay and its topic, or nils if the replay is not running.
 func (s *State) runningReplay(key ReplayKey) (*topic, *replay) {
 	if t := s.topics[key.Topic]; t != nil {
 		if r := t.replayOf(key.Subscription); r != nil && r.running {
@@ -111,9 +111,9 @@ func (s *State) replayOne(at *Moment, t *topic, sub *subscription, r *replay, en
 	return 1 + f.extra
 }
 
-// ReplayDeduplicationID is the deduplication id of a copy that a replay brings. A FIFO queue
-// would drop one with the original's id, and also the second of two messages that used
-// one id hours apart and now arrive together.
+// ReplayDeduplicationID derives a unique deduplication ID for a replayed copy. With the original ID, a FIFO queue would
+// drop the copy as a duplicate. It would also drop the second of two messages that used the same ID hours apart and now
+// arrive together.
 func ReplayDeduplicationID(original string, generation uint32, body uint64) string {
 	id := fmt.Sprintf("%s:replay:%d:%d", original, generation, body)
 	if len(id) <= MaxIDLength {

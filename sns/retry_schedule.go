@@ -5,23 +5,23 @@ import (
 	"time"
 )
 
-// RetrySchedule is the delays between the attempts of a job, in four phases (SNS
-// developer guide, "Message delivery retries").
+// RetrySchedule defines the delays between delivery attempts, in four phases (SNS developer guide, "Message delivery
+// retries").
 type RetrySchedule struct {
-	immediate   int // retries without delay
-	short       int // retries after least
+	immediate   int // number of retries without delay
+	short       int // number of retries at the minimum delay (least)
 	backoff     []time.Duration
-	long        int // retries after most
+	long        int // number of retries at the maximum delay (most)
 	least, most time.Duration
 }
 
-// The schedules that no delivery policy changes.
+// The fixed schedules for Lambda and email, which delivery policies cannot change.
 var (
 	functionRetries = RetrySchedule{immediate: 3, short: 2, long: 100_000, least: time.Second, most: 20 * time.Second}.withBackoff(10, "exponential")
 	mailRetries     = RetrySchedule{short: 2, long: 38, least: 10 * time.Second, most: 10 * time.Minute}.withBackoff(10, "exponential")
 )
 
-// parseRetrySchedule reads a retry policy that was checked and has all its members.
+// parseRetrySchedule parses a retry policy that is already validated and has all its members.
 func parseRetrySchedule(text string) RetrySchedule {
 	policy, _ := parseMembers(text)
 	number := func(name string) int {
@@ -36,8 +36,8 @@ func parseRetrySchedule(text string) RetrySchedule {
 	return r.withBackoff(number("numRetries")-r.immediate-r.short-r.long, function)
 }
 
-// withBackoff adds n delays that rise from least to most, in whole milliseconds. AWS
-// documents the two ends, and the curves between them only as a picture.
+// withBackoff adds n delays that rise from r.least to r.most, in whole milliseconds. AWS documents the first and last
+// delay, but shows the curves between them only as a picture.
 func (r RetrySchedule) withBackoff(n int, function string) RetrySchedule {
 	if n <= 0 {
 		return r
@@ -62,11 +62,11 @@ func (r RetrySchedule) withBackoff(n int, function string) RetrySchedule {
 	return r
 }
 
-// ratioOne is 1 as a ratio of grow.
+// ratioOne represents 1.0 in the fixed-point ratio that grow takes.
 const ratioOne = 1 << 19
 
-// grow is ms × (ratio/ratioOne)ⁿ, or most if that is less. It works in microseconds: an
-// hour of them times the largest ratio is below 2⁶³.
+// grow returns ms × (ratio/ratioOne)ⁿ, capped at most. It computes in microseconds, which cannot overflow: an hour
+// in microseconds times the largest ratio is below 2⁶³.
 func grow(ms, ratio, n, most int64) int64 {
 	us := ms * 1000
 	for ; n > 0 && us < most*1000; n-- {
@@ -75,7 +75,7 @@ func grow(ms, ratio, n, most int64) int64 {
 	return min(us/1000, most)
 }
 
-// delay is the wait before a retry, counted from 1; false if there is no such retry.
+// delay returns the wait before the given retry (counted from 1), or false if the retries are exhausted.
 func (r *RetrySchedule) delay(retry int) (time.Duration, bool) {
 	switch i := retry - 1 - r.immediate - r.short; {
 	case retry <= r.immediate:
@@ -89,7 +89,7 @@ func (r *RetrySchedule) delay(retry int) (time.Duration, bool) {
 	}
 }
 
-// Span is the longest that the schedule lasts when no attempt takes more than timeout.
+// Span returns the schedule's maximum total duration, assuming that no attempt takes longer than timeout.
 func (r *RetrySchedule) Span(timeout time.Duration) time.Duration {
 	delays := time.Duration(r.short)*r.least + time.Duration(r.long)*r.most
 	for _, d := range r.backoff {
@@ -99,13 +99,13 @@ func (r *RetrySchedule) Span(timeout time.Duration) time.Duration {
 	return delays + delays/jitterShare + time.Duration(attempts)*timeout
 }
 
-// jitterShare says that jitter lengthens a delay by up to a fifth.
+// jitterShare is the divisor that bounds jitter: a delay is lengthened by up to a fifth.
 const jitterShare = 5
 
-// jitter lengthens a delay by an amount that follows from the job, so that replicas agree
-// and jobs that failed together do not come back together.
+// jitter lengthens a delay by an amount derived from a hash of the job, so that replicas agree and deliveries that
+// failed together are not retried together.
 func jitter(delay time.Duration, j Job) time.Duration {
-	const golden = 0x9e3779b97f4a7c15 // of Fibonacci hashing
+	const golden = 0x9e3779b97f4a7c15 // Fibonacci hashing multiplier
 	hash := (j.Number*golden + uint64(j.DueAt)) * golden >> 32
 	return delay + time.Duration(hash%uint64(delay.Milliseconds()/jitterShare+1))*time.Millisecond
 }

@@ -1,8 +1,7 @@
 package sns
 
-// SkipIdentifiers advances the sequence numbers and job numbers of every topic by gap, and its
-// replay generation by the high bits of gap. The work is not bounded: it is for a state that is
-// being restored.
+// SkipIdentifiers advances every topic's sequence numbers and job numbers by gap, and its replay generation by the high
+// bits of gap. The work is unbounded, so call this only on a state that is being restored.
 func (s *State) SkipIdentifiers(gap uint64) {
 	if s.lastDeletedJob > 0 {
 		s.lastDeletedJob += gap
@@ -16,7 +15,7 @@ func (s *State) SkipIdentifiers(gap uint64) {
 		}
 		if t.archive != nil {
 			t.archive.shift(gap)
-			t.archive.generation += uint32(gap >> 24) // it has 32 bits only
+			t.archive.generation += uint32(gap >> 24) // generation has only 32 bits
 		}
 	}
 }

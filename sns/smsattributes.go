@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// SetSMSAttributes stores an account's settings for text messages.
+// SetSMSAttributes stores an account's SMS settings.
 type SetSMSAttributes struct {
 	Account    string
 	Attributes []Attribute // checked by ValidateSMSAttribute, sorted by name
@@ -26,10 +26,10 @@ func (c SetSMSAttributes) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// GetSMSAttributes asks for all of them.
+// GetSMSAttributes reads all SMS settings of an account.
 type GetSMSAttributes struct{ Account string }
 
-// GetSMSAttributesResult lists what was set, sorted by name.
+// GetSMSAttributesResult lists the SMS attributes that were set, sorted by name.
 type GetSMSAttributesResult struct{ Attributes []Attribute }
 
 // Target implements Command.
@@ -47,15 +47,15 @@ func (c GetSMSAttributes) apply(s *State, _ Moment) (Result, *Error) {
 	return GetSMSAttributesResult{Attributes: slices.Clone(s.sms[i].attributes)}, nil
 }
 
-// smsAttributes are what an account has set for text messages.
+// smsAttributes holds one account's SMS settings.
 type smsAttributes struct {
 	account    string
 	attributes attributes
 }
 
-// ValidateSMSAttribute checks a setting for text messages; its errors have no
-// prefix (AWS recordings test_set_invalid_sms_attributes). Empty resets a setting: so
-// Terraform destroys its aws_sns_sms_preferences.
+// ValidateSMSAttribute checks an SMS setting. Its error messages have no prefix (AWS recordings
+// test_set_invalid_sms_attributes). An empty value resets the setting, which is how Terraform destroys its
+// aws_sns_sms_preferences resource.
 func ValidateSMSAttribute(a Attribute) *Error {
 	switch a.Name {
 	case "DefaultSMSType":

@@ -11,22 +11,21 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// layout begins the encoding of a State. A new field leaves it as it is, and stands
-// behind fields.Walk.Since.
+// layout is the format number at the start of an encoded State. Do not change it for a new field; guard the field with
+// fields.Walk.Since instead.
 const layout = 1
 
-// maxNumber bounds the numbers of a snapshot that go on rising, so that they do not
-// overflow.
+// maxNumber bounds the ever-increasing counters in a decoded snapshot, so that they cannot overflow later.
 const maxNumber = math.MaxUint64 / 2
 
-// ErrVersion says that a state was encoded by another version of this package.
+// ErrVersion means that a state was encoded by another version of this package.
 var ErrVersion = errors.New("sns: state of another version")
 
 // errThaw is wrapped by every other error of Thaw.
 var errThaw = errors.New("sns: malformed state")
 
-// Encode passes on the encoding of the state in a state version, in parts that are valid
-// during the call. It is the same for all states that behave the same from here on.
+// Encode encodes the state for the given state version, and passes it to write in parts that are valid only during the
+// call. States that behave identically from now on have identical encodings.
 func (z *Frozen) Encode(version uint32, write func(part []byte)) {
 	fields.Encode(version, write, func(f *fields.Walk) {
 		f.U64(layout)
@@ -34,9 +33,8 @@ func (z *Frozen) Encode(version uint32, write func(part []byte)) {
 	})
 }
 
-// Thaw makes a State from what Frozen.Encode has written in that version. Whatever data
-// is, it returns an error or a state that keeps all its invariants, and allocates in
-// proportion to data.
+// Thaw decodes a State that Frozen.Encode wrote with the same version. For any input, it returns either an error or a
+// state that satisfies all invariants, and it allocates in proportion to len(data).
 func Thaw(data []byte, version uint32) (*State, error) {
 	f := &fields.Walk{Data: data, Reading: true, Version: version}
 	if v := f.U64(0); f.Err == nil && v != layout {
@@ -49,7 +47,7 @@ func Thaw(data []byte, version uint32) (*State, error) {
 	return s, nil
 }
 
-// stateFields writes z, or reads a state and returns it.
+// stateFields encodes z or, if f is reading, decodes a state and returns it.
 func stateFields(f *fields.Walk, z Frozen) *State {
 	s := New()
 	s.now = z.now.Walk(f)
@@ -85,14 +83,13 @@ func stateFields(f *fields.Walk, z Frozen) *State {
 	return s
 }
 
-// topicWalk writes or reads one topic after the other. Subscriptions that are read go
-// straight into their lists.
+// topicWalk encodes or decodes topics one at a time. Decoded subscriptions are inserted directly into their indexes.
 type topicWalk struct {
 	f        *fields.Walk
-	state    *State       // what is read
-	thawed   *topic       // and its topic at hand
-	last     subscription // the one before, in the topic
-	internal bool         // the topic is
+	state    *State       // state being decoded
+	thawed   *topic       // topic being decoded
+	last     subscription // previous subscription in the current topic
+	internal bool         // whether the current topic is internal
 }
 
 func (w *topicWalk) topic(z frozenTopic) frozenTopic {
@@ -199,8 +196,8 @@ func (w *topicWalk) subscription(frozen *subscription) *subscription {
 	return new(sub)
 }
 
-// shared is a text that takes one byte when it is as in the subscription before, which
-// it mostly is.
+// shared encodes or decodes a string. It takes only one byte in the common case that the string equals before, the
+// previous subscription's value.
 func (w *topicWalk) shared(text, before string) string {
 	if !w.f.Bool(text != before) {
 		return before
@@ -208,7 +205,7 @@ func (w *topicWalk) shared(text, before string) string {
 	return w.state.intern(w.f.Text(text))
 }
 
-// compile makes what attributes mean from their texts.
+// compile parses the filter policy and redrive policy from a decoded subscription's attributes.
 func (w *topicWalk) compile(m more) *more {
 	if text := m.attributes.value(FilterPolicyAttribute); text != "" {
 		var err error
@@ -224,7 +221,7 @@ func (w *topicWalk) compile(m more) *more {
 	return &m
 }
 
-// add puts a subscription that was read into its topic.
+// add validates a decoded subscription and adds it to its topic.
 func (w *topicWalk) add(sub *subscription) {
 	f, t, m := w.f, w.thawed, sub.extra()
 	_, numbered := t.receivers.Find(sub)

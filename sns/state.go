@@ -6,47 +6,47 @@ import (
 	"holdfast.internal/pure/schedule"
 )
 
-// State holds all topics of one raft group. It is not safe for concurrent use; but
-// what its methods say to be reading may go on at the same time.
+// State holds all topics of one Raft group. It is not safe for concurrent use, except that methods documented as
+// read-only may run concurrently with each other.
 type State struct {
-	now        Time  // of the latest command
-	rules      Rules // of the latest command; zero before the first
+	now        Time  // time of the latest command
+	rules      Rules // rules passed with the latest command; zero before the first
 	topics     map[TopicKey]*topic
-	directory  sorted.List[*topic]   // the same, by key
+	directory  sorted.List[*topic]   // the entries of topics, sorted by key
 	internal   map[TopicKey]*topic   // event buses and schedule groups
-	all        sorted.List[*topic]   // topics and internal ones, by key
-	holdings   sorted.List[*holding] // who has subscribed to what, by account and topic
-	archiving  sorted.List[*topic]   // those that have an archive, by key
+	all        sorted.List[*topic]   // SNS topics and internal topics, sorted by key
+	holdings   sorted.List[*holding] // subscriptions grouped by owner, sorted by account and topic
+	archiving  sorted.List[*topic]   // topics that have an archive, sorted by key
 	schedule   schedule.Schedule[*topic]
-	unfinished []*topic // with publishes that wait for Pulses; the next one first
-	deleted    []*topic // that have left something behind (sweep); in no encoding
+	unfinished []*topic // topics with unfinished fan-outs, in the order in which ticks serve them
+	deleted    []*topic // deleted topics that sweep has yet to clean up; not in snapshots
 	tokens     map[Token]confirmation
-	sms        []smsAttributes   // by account
-	texts      map[string]string // that many subscriptions have; never walked over
-	events     []Event           // of the command at hand
+	sms        []smsAttributes   // sorted by account
+	texts      map[string]string // interned strings that subscriptions share; never iterated
+	events     []Event           // events emitted by the current command
 	outgoing   Copy              // reused by deliverCopy
-	working    TopicKey          // which Pulse, ReportAttempts or a nested publish is at
-	steps      int               // what one entry may do: MaxSteps, but in tests
-	entry      uint64            // index of the one at hand
-	left       int               // of its steps
-	checkSteps int               // that the command at hand has spent on full destinations
+	working    TopicKey          // topic that a tick, ReportAttempts or a nested publish is processing
+	steps      int               // step budget per log entry; MaxSteps except in tests
+	entry      uint64            // index of the current log entry
+	left       int               // steps remaining in the current log entry
+	checkSteps int               // steps that the current command has spent checking for full destinations
 
-	jobs      int // of all topics
+	jobs      int // number of pending deliveries in all topics
 	jobLimits jobLimits
-	redrives  []*Outbox  // whose redrive runs, in any order
-	policy    *JobPolicy // the last that was needed: most subscriptions have the same
+	redrives  []*Outbox  // outboxes with a running redrive, in any order
+	policy    *JobPolicy // most recently used delivery policy, cached because most subscriptions share it
 	revision  uint64
-	changed   sorted.List[*Outbox] // by revision
+	changed   sorted.List[*Outbox] // changed outboxes, sorted by revision
 
-	// lastDeletedJob is the highest job number of a deleted internal topic. A new one continues from
-	// it, because its targets can have the same IDs, and a late report must not end another job.
+	// lastDeletedJob is the highest job number of any deleted internal topic. A new internal topic continues from it,
+	// because its targets can have the same IDs, and a late report must not complete an unrelated delivery.
 	lastDeletedJob uint64
-	// blockedTurns counts consecutive turns in which a bus could only wait, the latest at blockedAt.
-	// They affect only NextTick, so they are in no encoding.
+	// blockedTurns counts consecutive fan-out turns in which a bus made no progress, and blockedAt is the time of the
+	// latest. They affect only NextTick, so they are not in snapshots.
 	blockedTurns int
 	blockedAt    Time
 
-	usage usage.Ledger // derived, so in no encoding
+	usage usage.Ledger // derived from the rest of the state, so not in snapshots
 }
 
 // New returns a State without topics.
@@ -68,9 +68,8 @@ func New() *State {
 	}
 }
 
-// Apply executes one command. Its refusal is as much a part of the replicated
-// outcome as its result; a command that is refused has changed nothing that a
-// client could see. The events are valid until the next call.
+// Apply executes one command. An error is part of the replicated outcome just like a result, and a rejected command
+// changes nothing that a client could see. The events are valid until the next call.
 func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
 	s.setTime(&at)
 	result, err := c.apply(s, at)
@@ -80,9 +79,8 @@ func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
 	return result, s.events, err.bounded()
 }
 
-// setTime keeps time from going back, on which windows depend, and begins an entry
-// with its first command. (An entry is never in two parts with a snapshot between
-// them, so its steps are in none.)
+// setTime prepares for a command. It keeps time from going backwards, which time windows rely on, and resets the step
+// budget at the first command of a log entry. A snapshot never splits an entry, so it need not store the budget.
 func (s *State) setTime(at *Moment) {
 	if at.Index == 0 || at.Index != s.entry {
 		s.entry, s.left = at.Index, s.steps
@@ -94,17 +92,16 @@ func (s *State) setTime(at *Moment) {
 	s.events, s.checkSteps = s.events[:0], 0
 }
 
-// HasTopics reports whether there is any topic. It only reads.
+// HasTopics reports whether any topic exists. It is read-only.
 func (s *State) HasTopics() bool { return s.directory.Len() > 0 }
 
-// Has reports whether there is a topic of that key. It only reads.
+// Has reports whether a topic with that key exists. It is read-only.
 func (s *State) Has(key TopicKey) bool { return s.topics[key] != nil }
 
-// maxTexts bounds State.texts, in which those stay, too, that no subscription has any
-// more.
+// maxTexts bounds the intern table State.texts, which also retains strings that no subscription uses any more.
 const maxTexts = 4096
 
-// intern returns a text that is equal to the given one and shared with others.
+// intern returns a shared string that is equal to text.
 func (s *State) intern(text string) string {
 	if shared, ok := s.texts[text]; ok {
 		return shared

@@ -2,23 +2,22 @@ package sns
 
 import "slices"
 
-// Subscribe makes a subscription, or finds the one of the same topic,
-// protocol and endpoint.
+// Subscribe creates a subscription, or returns the existing one with the same topic, protocol and endpoint.
 type Subscribe struct {
 	Topic        TopicKey
-	Subscription SubscriptionID // of a new one
+	Subscription SubscriptionID // ID to use if a subscription is created
 	Protocol     Protocol
 	Endpoint     string      // checked by ValidateEndpoint
 	Attributes   []Attribute // names checked by ValidateSubscriptionAttributes
 	Principal    string      // ARN of the caller
 	Owner        string      // account of the caller
-	Token        Token       // of a pending one's confirmation
+	Token        Token       // confirmation token to use if the subscription needs confirmation
 }
 
-// SubscribeResult tells which subscription it is.
+// SubscribeResult identifies the created or existing subscription.
 type SubscribeResult struct {
 	Subscription SubscriptionID
-	Pending      bool // it waits for its confirmation
+	Pending      bool // the subscription awaits confirmation
 }
 
 // Target implements Command.
@@ -41,7 +40,7 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 		return nil, err
 	}
 	known, exists := t.directory.Find(fresh)
-	// The owner of a queue is not bound by what another account has asked for it.
+	// When a queue's owner subscribes it, that replaces another account's unconfirmed subscription.
 	replaces := exists && known.pending() && !pending
 	if exists && !replaces {
 		return s.subscribeAgain(&at, t, known, fresh, c)
@@ -70,8 +69,8 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 	return SubscribeResult{Subscription: fresh.id, Pending: fresh.pending()}, nil
 }
 
-// await makes a subscription one that can be confirmed with a token. It is not in
-// the lists of the topic.
+// await adds a confirmation token to a subscription and sets its expiry. It modifies sub, which therefore must not be
+// in the topic's indexes.
 func (s *State) await(at *Moment, t *topic, sub *subscription, token Token) {
 	m := sub.extra()
 	known := confirmationToken{token: token, until: at.Now.WindowEnd(TokenLife)}
@@ -82,16 +81,15 @@ func (s *State) await(at *Moment, t *topic, sub *subscription, token Token) {
 	s.schedule.Note(t, m.expires)
 }
 
-// maxTokens is how many confirmations of one subscription are good at a time.
+// maxTokens is the maximum number of confirmation tokens that are valid at once for one subscription.
 const maxTokens = 10
 
-// subscribeAgain compares what the command says, and nothing else, with the
-// subscription of the same endpoint (AWS recording test_subscribe_idempotency). One
-// that is unconfirmed gets one more token.
+// subscribeAgain handles a Subscribe for an endpoint that is already subscribed. Only the attributes in the command
+// must match (AWS recording test_subscribe_idempotency). An unconfirmed subscription gets an additional token.
 func (s *State) subscribeAgain(at *Moment, t *topic, known, fresh *subscription, c Subscribe) (Result, *Error) {
 	for _, a := range c.Attributes {
 		was, is := known.value(a.Name), fresh.value(a.Name)
-		if at.Version >= 2 && a.Name == FilterPolicyAttribute { // stored as it was sent
+		if at.Version >= 2 && a.Name == FilterPolicyAttribute { // policies are stored verbatim, so ignore white space
 			was, is = compacted(was), compacted(is)
 		}
 		if was != is {
@@ -114,7 +112,7 @@ func (s *State) subscribeAgain(at *Moment, t *topic, known, fresh *subscription,
 	return SubscribeResult{Subscription: known.id, Pending: known.pending()}, nil
 }
 
-// checkRoom checks the quotas of a topic before one more subscription.
+// checkRoom checks that the topic's quotas allow one more subscription.
 func (s *State) checkRoom(t *topic, fresh *subscription) *Error {
 	switch {
 	case IsFIFO(t.key.Name) && t.directory.Len() >= MaxFIFOSubscriptions:
@@ -125,8 +123,7 @@ func (s *State) checkRoom(t *topic, fresh *subscription) *Error {
 	return s.checkFilters(t, nil, fresh)
 }
 
-// checkFilters checks the quota of filter policies before fresh takes the place of
-// known, which may be nil.
+// checkFilters checks the topic's filter policy quota before fresh replaces known, which may be nil.
 func (s *State) checkFilters(t *topic, known, fresh *subscription) *Error {
 	limit := s.rules.FilterLimit
 	if limit == 0 || fresh.extra().filter == nil || known != nil && known.extra().filter != nil {

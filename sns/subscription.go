@@ -5,39 +5,38 @@ import (
 	"strings"
 )
 
-// subscription is one receiver of a topic. It never changes: whoever changes one
-// makes a copy and puts it in place (State.replace), so that a Frozen may refer to
-// it. A million of them should fit into a small machine, so what few have is in
-// more.
+// subscription is one subscription of a topic. It is immutable so that a Frozen can share it: to change one, modify a
+// copy and call State.replace. A million subscriptions should fit on a small machine, so rarely used fields are in the
+// separate struct more.
 type subscription struct {
 	id            SubscriptionID
-	number        uint64 // order among the receivers of the topic; 0 while it is unconfirmed
+	number        uint64 // position in the topic's fan-out order; 0 while unconfirmed
 	endpoint      string
-	principal     string // ARN of whoever subscribed
-	owner         string // account
-	more          *more  // nil: nothing of it
+	principal     string // ARN of the caller that subscribed
+	owner         string // account that subscribed
+	more          *more  // rarely used fields; nil if none is set
 	protocol      Protocol
-	raw           bool // RawMessageDelivery
-	authenticated bool // ConfirmationWasAuthenticated
+	raw           bool // the RawMessageDelivery attribute
+	authenticated bool // the ConfirmationWasAuthenticated attribute
 }
 
-// more is what few subscriptions have. It never changes either.
+// more holds the rarely used fields of a subscription. Like the subscription, it is immutable.
 type more struct {
-	attributes attributes // that were set, RawMessageDelivery left out
+	attributes attributes // attributes that were set, except RawMessageDelivery
 	filter     *FilterPolicy
-	target     *targetState        // in an internal topic
-	redrive    QueueARN            // of the RedrivePolicy; zero: none
-	tokens     []confirmationToken // of an unconfirmed one, and of one that was
-	expires    Time                // when an unconfirmed one is dropped
+	target     *targetState        // set only in an internal topic
+	redrive    QueueARN            // dead-letter queue from the RedrivePolicy; zero: none
+	tokens     []confirmationToken // confirmation tokens; kept after the subscription is confirmed
+	expires    Time                // when the subscription is deleted if still unconfirmed
 }
 
-// confirmationToken is one that may confirm the subscription.
+// confirmationToken is a token that can confirm a subscription until it expires.
 type confirmationToken struct {
 	token Token
 	until Time
 }
 
-// byEndpoint is the order of lists (AWS recording test_list_subscriptions).
+// byEndpoint orders subscriptions as the List actions do (AWS recording test_list_subscriptions).
 func byEndpoint(a, b *subscription) int {
 	return cmp.Or(cmp.Compare(a.protocol, b.protocol), strings.Compare(a.endpoint, b.endpoint))
 }
@@ -51,7 +50,7 @@ func (s *subscription) shape() Shape {
 	return Enveloped
 }
 
-// extra is a copy of what is in more, for a change.
+// extra returns a copy of the rarely used fields, which the caller may modify.
 func (s *subscription) extra() more {
 	if s.more == nil {
 		return more{}
@@ -59,8 +58,7 @@ func (s *subscription) extra() more {
 	return *s.more
 }
 
-// value is the canonical text of an attribute, with the default of those that have
-// one.
+// value returns the canonical text of an attribute, or its default if it is unset and has one.
 func (s *subscription) value(name AttributeName) string {
 	if name == RawMessageDelivery {
 		if s.raw {
@@ -75,7 +73,7 @@ func (s *subscription) value(name AttributeName) string {
 	return value
 }
 
-// add puts a subscription of a topic into all lists.
+// add inserts a subscription into all indexes and counters.
 func (s *State) add(t *topic, sub *subscription) {
 	if !t.isInternal() {
 		s.hold(t, sub)
@@ -96,7 +94,7 @@ func (s *State) add(t *topic, sub *subscription) {
 	}
 }
 
-// remove takes a subscription out of them.
+// remove deletes a subscription from all indexes and counters.
 func (s *State) remove(t *topic, sub *subscription) {
 	s.letGo(t, sub)
 	if sub.extra().filter != nil {
@@ -115,18 +113,18 @@ func (s *State) remove(t *topic, sub *subscription) {
 	}
 }
 
-// replace puts a changed copy in the place of a subscription.
+// replace substitutes a modified copy for a subscription.
 func (s *State) replace(t *topic, sub, changed *subscription) {
 	s.remove(t, sub)
 	s.add(t, changed)
 }
 
-// found returns a subscription of a topic.
+// found looks up a subscription of an SNS topic. It fails if the subscription is missing or the topic is damaged.
 func (s *State) found(key TopicKey, id SubscriptionID) (*topic, *subscription, *Error) {
 	return foundIn(s.topics[key], id)
 }
 
-// foundAny is found for commands that manage deliveries, which also work on targets.
+// foundAny is like found, but also finds the targets of internal topics, for commands that manage deliveries.
 func (s *State) foundAny(key SubscriptionKey) (*topic, *subscription, *Error) {
 	return foundIn(s.anyTopic(key.Topic), key.ID)
 }

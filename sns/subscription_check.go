@@ -1,7 +1,6 @@
 package sns
 
-// Check refuses the attributes that are wrong whatever the state is, so that they need no
-// entry in the log.
+// Check rejects attributes that are invalid regardless of the state, so that such requests need no log entry.
 func (c Subscribe) Check() *Error {
 	if err := ValidateSubscriptionAttributes(c.Attributes); err != nil {
 		return err
@@ -23,7 +22,7 @@ func (c Subscribe) Check() *Error {
 	return nil
 }
 
-// Check refuses a value that is wrong for the subscription as it was found.
+// Check rejects a value that is invalid for the subscription, given the result of an earlier read of it.
 func (c SetSubscriptionAttributes) Check(found GetSubscriptionAttributesResult) *Error {
 	if c.Reset {
 		c.Attribute.Value = resetValue(c.Attribute.Name)
@@ -38,8 +37,8 @@ func (c SetSubscriptionAttributes) Check(found GetSubscriptionAttributesResult) 
 	return scratch.checkDeadLetterQueue()
 }
 
-// compactFilter takes the white space out of a filter policy, since AWS counts the columns
-// of its errors without it. A policy that is too long stays so.
+// compactFilter removes the white space from a filter policy, because the column numbers in AWS's errors ignore white
+// space. An oversized policy is left unchanged, so that it is still rejected.
 func compactFilter(a Attribute) Attribute {
 	if a.Name == FilterPolicyAttribute && len(a.Value) <= maxFilterPolicySize {
 		a.Value = compacted(a.Value)
@@ -47,8 +46,8 @@ func compactFilter(a Attribute) Attribute {
 	return a
 }
 
-// checkDeadLetterQueue refuses a name that no queue can have. Apply does not, because logs
-// and snapshots may hold such names.
+// checkDeadLetterQueue rejects an invalid dead-letter queue name. Apply does not check this, because existing logs and
+// snapshots may contain such names.
 func (s *subscription) checkDeadLetterQueue() *Error {
 	if name := s.extra().redrive.Name; name != "" && !isQueueName(name) {
 		return Invalid(ReasonRedriveBadARN)

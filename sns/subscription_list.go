@@ -6,25 +6,23 @@ import (
 	"holdfast.internal/internal/pure/sorted"
 )
 
-// ListSubscriptions asks for the subscriptions that an account has made, to
-// whosever topics, in the order of topic, protocol and endpoint.
+// ListSubscriptions lists an account's subscriptions to topics of any account, ordered by topic, protocol and endpoint.
 type ListSubscriptions struct {
 	Account string
-	After   SubscriptionPlace // only subscriptions behind it
+	After   SubscriptionPlace // list only subscriptions after this position
 	Limit   int               // 1–MaxPage
 }
 
-// SubscriptionPlace is the place of a subscription in a list (PlaceOf); the zero
-// value is the start. It goes through the hands of clients, so it has no more of
-// an endpoint than they may see.
+// SubscriptionPlace is a pagination position in a list of subscriptions (see PlaceOf). The zero value is the start. It
+// is sent to clients, so it contains only the part of the endpoint that they may see.
 type SubscriptionPlace struct {
 	Topic        TopicKey
 	Protocol     Protocol
-	Endpoint     string // up to the password, if it has one
+	Endpoint     string // truncated before the password, if any
 	Subscription SubscriptionID
 }
 
-// ListSubscriptionsResult is the result of both lists.
+// ListSubscriptionsResult is the result of both ListSubscriptions and ListSubscriptionsByTopic.
 type ListSubscriptionsResult struct {
 	Subscriptions []ListedSubscription
 	More          bool
@@ -47,8 +45,8 @@ func (ListSubscriptions) readOnly() {}
 
 func (ListSubscriptionsResult) snsResult() {}
 
-// apply goes by who has subscribed, not by whose topic it is (SNS API
-// reference, ListSubscriptions: "the requester's subscriptions").
+// apply selects by the subscriber's account, not by the topic's owner (SNS API reference, ListSubscriptions: "the
+// requester's subscriptions").
 func (c ListSubscriptions) apply(s *State, _ Moment) (Result, *Error) {
 	p := page{limit: c.Limit}
 	first := &holding{account: c.Account, topic: &topic{header: header{key: c.After.Topic}}}
@@ -70,8 +68,7 @@ func (c ListSubscriptions) apply(s *State, _ Moment) (Result, *Error) {
 	return p.result, nil
 }
 
-// ListSubscriptionsByTopic asks for those of one topic. After.Topic is of no
-// interest.
+// ListSubscriptionsByTopic lists the subscriptions of one topic. After.Topic is ignored.
 type ListSubscriptionsByTopic struct {
 	Topic TopicKey
 	After SubscriptionPlace
@@ -99,8 +96,7 @@ func (t *topic) listed(sub *subscription) ListedSubscription {
 	}
 }
 
-// PlaceOf is the place of a subscription that was listed, for the list to go on
-// behind it.
+// PlaceOf returns the pagination position from which a list continues after sub.
 func PlaceOf(sub ListedSubscription) SubscriptionPlace {
 	p := SubscriptionPlace{Topic: sub.Topic, Protocol: sub.Protocol, Endpoint: sub.Endpoint, Subscription: sub.Subscription}
 	if from, _, ok := password(sub.Protocol, sub.Endpoint); ok {
@@ -115,10 +111,9 @@ type page struct {
 	limit  int
 }
 
-// fill takes the subscriptions of a topic that are in list, behind a place, and
-// reports whether there is room for those of another topic. If the subscription at
-// the place is gone, those whose URLs begin with the same "user:" or "host:" may be
-// listed twice.
+// fill appends the subscriptions in list that follow place, and reports whether listing may continue with the next
+// topic. If the subscription at place was deleted, subscriptions whose URLs begin with the same "user:" or "host:" may
+// be listed twice.
 func (p *page) fill(t *topic, list *sorted.List[*subscription], place SubscriptionPlace) bool {
 	after := &subscription{protocol: place.Protocol, endpoint: beforePassword(place.Protocol, place.Endpoint)}
 	if known := t.ids[place.Subscription]; known != nil {
@@ -137,8 +132,8 @@ func (p *page) fill(t *topic, list *sorted.List[*subscription], place Subscripti
 	return true
 }
 
-// beforePassword cuts a URL where a password could begin. A client chooses the place of a page, and
-// could otherwise find a stored password by bisection. A port is cut too, as it can be such a guess.
+// beforePassword truncates a URL where a password could begin. Clients control the pagination position, and could
+// otherwise find a stored password by bisection. A port is removed too, because it could be a guess at a password.
 func beforePassword(p Protocol, endpoint string) string {
 	_, rest, _ := strings.Cut(endpoint, "://")
 	if i := strings.IndexAny(rest, ":/?#"); (p == HTTP || p == HTTPS) && i >= 0 && rest[i] == ':' {

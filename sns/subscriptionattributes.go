@@ -8,20 +8,20 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// GetSubscriptionAttributes asks for all attributes of a subscription.
+// GetSubscriptionAttributes reads all attributes of a subscription.
 type GetSubscriptionAttributes struct {
 	Topic        TopicKey
 	Subscription SubscriptionID
 }
 
-// GetSubscriptionAttributesResult is all that there is to know about a
-// subscription (SubscriptionAttributes makes the map of the API from it).
+// GetSubscriptionAttributesResult describes a subscription. SubscriptionAttributesIn converts it to the API's attribute
+// map.
 type GetSubscriptionAttributesResult struct {
 	ListedSubscription
 	Principal     string
-	Authenticated bool        // ConfirmationWasAuthenticated
-	Attributes    []Attribute // those that were set and ReplayStatus, sorted by name
-	TopicPolicy   string      // the topic's DeliveryPolicy, for what is effective
+	Authenticated bool        // the ConfirmationWasAuthenticated attribute
+	Attributes    []Attribute // attributes that were set, plus ReplayStatus, sorted by name
+	TopicPolicy   string      // the topic's DeliveryPolicy, needed to compute EffectiveDeliveryPolicy
 }
 
 // Target implements Command.
@@ -53,7 +53,7 @@ type SetSubscriptionAttributes struct {
 	Topic        TopicKey
 	Subscription SubscriptionID
 	Attribute    Attribute
-	Reset        bool // no value was given: the attribute is as in a new subscription
+	Reset        bool // the request had no value, so the attribute is reset to its default
 }
 
 // Target implements Command.
@@ -93,13 +93,13 @@ const (
 	scopeBody       = "MessageBody"
 )
 
-// subscriptionNames are the attributes that a subscription may be given.
+// subscriptionNames are the subscription attributes that clients can set.
 var subscriptionNames = []AttributeName{
 	DeliveryPolicy, FilterPolicyAttribute, FilterPolicyScope, RawMessageDelivery, RedrivePolicy, ReplayPolicy, SubscriptionRoleArn,
 }
 
-// ValidateSubscriptionAttributes refuses attributes that no subscription has. Which
-// values the others may have is for the state to say.
+// ValidateSubscriptionAttributes rejects unknown attribute names. Values are validated during apply, because their
+// validity depends on the state.
 func ValidateSubscriptionAttributes(given []Attribute) *Error {
 	for _, a := range given {
 		if !slices.Contains(subscriptionNames, a.Name) {
@@ -109,8 +109,8 @@ func ValidateSubscriptionAttributes(given []Attribute) *Error {
 	return nil
 }
 
-// changeAll sets the attributes of a new subscription. The scope of a filter policy
-// comes before the policy, wherever it stands in the request.
+// changeAll sets the attributes of a new subscription. It applies FilterPolicyScope first, regardless of the order in
+// the request, because parsing the filter policy depends on it.
 func (s *subscription) changeAll(t *topic, given []Attribute) *Error {
 	for _, first := range []bool{true, false} {
 		for _, a := range given {
@@ -128,8 +128,8 @@ func (s *subscription) changeAll(t *topic, given []Attribute) *Error {
 	return nil
 }
 
-// change sets one attribute of a subscription that is in no list. After an error
-// it is of no use any more.
+// change sets one attribute of a subscription that is not in any index. After an error, the caller must discard the
+// subscription.
 func (s *subscription) change(t *topic, a Attribute) *Error {
 	switch a.Name {
 	case RawMessageDelivery:
@@ -154,9 +154,8 @@ func (s *subscription) change(t *topic, a Attribute) *Error {
 	return Invalid(ReasonBadParameter, "AttributeName")
 }
 
-// resetValue is the value that makes an attribute as in a new subscription. Most
-// take an empty one for that, but not all: Terraform removes a RedrivePolicy by
-// giving no value, because AWS refuses an empty one.
+// resetValue returns the value that resets an attribute to its default. For most attributes that is "", but AWS rejects
+// an empty RedrivePolicy, so Terraform removes one by omitting the value.
 func resetValue(name AttributeName) string {
 	switch name {
 	case RawMessageDelivery:
@@ -169,7 +168,7 @@ func resetValue(name AttributeName) string {
 	return ""
 }
 
-// put keeps the text of an attribute.
+// put stores the text of an attribute.
 func (s *subscription) put(name AttributeName, value string) {
 	m := s.extra()
 	m.attributes = m.attributes.with(name, value)
@@ -201,7 +200,7 @@ func (s *subscription) changeScope(value string) *Error {
 	return nil
 }
 
-// changeFilter sets the filter policy. An empty one is none (AWS recording
+// changeFilter sets the filter policy. An empty policy removes it (AWS recording
 // test_set_subscription_filter_policy_scope).
 func (s *subscription) changeFilter(value, scope string) *Error {
 	m := s.extra()
@@ -230,7 +229,7 @@ func scopeOf(name string) FilterScope {
 
 const emptyDocument = "{}"
 
-// isEmptyDocument reports whether a text is an object without members.
+// isEmptyDocument reports whether text is an empty JSON object.
 func isEmptyDocument(text string) bool { return text != "" && EmptyFilterPolicy(text) }
 
 func (s *subscription) changeDeliveryPolicy(value string) *Error {
@@ -249,7 +248,7 @@ func (s *subscription) changeDeliveryPolicy(value string) *Error {
 	return nil
 }
 
-// SubscriptionAttributesIn is the map of GetSubscriptionAttributes, sorted by name.
+// SubscriptionAttributesIn returns the attribute map of a GetSubscriptionAttributes response, sorted by name.
 func SubscriptionAttributesIn(scope arns.Scope, fallback HTTPPolicy, r GetSubscriptionAttributesResult) []Attribute {
 	set := attributes(r.Attributes)
 	arn := scope.Topic(r.Topic)

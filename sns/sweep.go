@@ -5,18 +5,17 @@ import (
 	"holdfast.internal/pure/dedup"
 )
 
-// How much of what deleted topics have left behind is forgotten at a time; a
-// subscription and a holding count one each.
+// The number of leftover items of deleted topics that each command and each tick cleans up. A subscription and a
+// holding (an entry in the index by owner) each count as one item.
 const (
-	sweptByCommand = 16 // so DeleteTopic leaves nothing of a small topic
+	sweptByCommand = 16 // enough for DeleteTopic to clean up a small topic completely
 	sweptPerTick   = MaxSteps
 )
 
-// leave takes note of a topic that was deleted. Its subscriptions go with it, but
-// for what is in lists that all topics share: the holdings of their owners, and
-// their tokens. A topic may have more of those than a command should go through, so
-// the next commands and Pulses forget them (sweep). Nobody can tell when: lists pass
-// over holdings of a deleted topic, and a token of one confirms nothing.
+// leave queues a deleted topic for cleanup. Its subscriptions disappear at once, except for their entries in the
+// indexes that all topics share: holdings and tokens. There may be too many for one command, so later commands and
+// ticks remove them (see sweep). The delay is invisible to clients, because listings skip the holdings of a deleted
+// topic, and its tokens confirm nothing.
 func (s *State) leave(t *topic) {
 	t.deleted = true
 	t.ids, t.receivers, t.unconfirmed = nil, sorted.List[*subscription]{}, sorted.List[*subscription]{}
@@ -25,9 +24,9 @@ func (s *State) leave(t *topic) {
 	s.sweep(sweptByCommand)
 }
 
-// sweep forgets up to so many things of deleted topics, of the oldest first. It
-// takes none of the steps of the log entry: a State that was thawed has nothing to
-// sweep, and must come as far with its publishes.
+// sweep removes up to left leftover items of deleted topics, oldest topic first. It does not use the log entry's step
+// budget: a replica restored from a snapshot has nothing to sweep, and its fan-outs must make the same progress as on
+// the other replicas.
 func (s *State) sweep(left int) {
 	for left > 0 && len(s.deleted) > 0 {
 		t := s.deleted[0]
@@ -42,7 +41,7 @@ func (s *State) sweep(left int) {
 	}
 }
 
-// sweepHoldings forgets holdings of a deleted topic, and returns how many.
+// sweepHoldings removes a limited number of a deleted topic's holdings, and returns how many it removed.
 func (s *State) sweepHoldings(t *topic, most int) int {
 	n := min(most, len(t.holdings))
 	rest := len(t.holdings) - n
@@ -53,8 +52,7 @@ func (s *State) sweepHoldings(t *topic, most int) int {
 	return n
 }
 
-// sweepTokens forgets the tokens of subscriptions of a deleted topic, and returns of
-// how many.
+// sweepTokens removes the tokens of a deleted topic's subscriptions, and returns how many subscriptions it processed.
 func (s *State) sweepTokens(t *topic, most int) (swept int) {
 	for ; swept < most && t.directory.Len() > 0; swept++ {
 		s.forgetTokens(t.directory.RemoveFirst())

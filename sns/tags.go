@@ -19,7 +19,7 @@ func (t Tag) Valid() bool {
 	})
 }
 
-// TagResource adds tags to a topic, or overwrites those of equal key.
+// TagResource adds tags to a topic, overwriting existing tags with the same keys.
 type TagResource struct {
 	Topic TopicKey
 	Tags  []Tag // sorted by key
@@ -68,7 +68,7 @@ func (c UntagResource) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// ListTagsForResource asks for a topic's tags.
+// ListTagsForResource reads a topic's tags.
 type ListTagsForResource struct{ Topic TopicKey }
 
 // ListTagsForResourceResult lists tags sorted by key.
@@ -89,7 +89,7 @@ func (c ListTagsForResource) apply(s *State, _ Moment) (Result, *Error) {
 	return ListTagsForResourceResult{Tags: slices.Clone(t.tags)}, nil
 }
 
-// SortTags sorts tags by key, and refuses one key twice (AWS recording test_tags).
+// SortTags sorts tags by key, and rejects duplicate or reserved keys (AWS recording test_tags).
 func SortTags(tags []Tag) *Error {
 	slices.SortFunc(tags, func(a, b Tag) int { return strings.Compare(a.Key, b.Key) })
 	for i := range tags {
@@ -107,7 +107,7 @@ func tooManyTags() *Error {
 	return Refuse(TagLimitExceeded, ReasonTooManyTags)
 }
 
-// taggable is sound with the error that the actions about tags have.
+// taggable returns an undamaged topic like State.sound, but with the not-found error that the tag actions use.
 func (s *State) taggable(key TopicKey) (*topic, *Error) {
 	if s.topics[key] == nil {
 		return nil, noSuchResource()
@@ -119,7 +119,7 @@ func findTag(tags []Tag, key string) (int, bool) {
 	return slices.BinarySearchFunc(tags, key, func(t Tag, key string) int { return strings.Compare(t.Key, key) })
 }
 
-// Tags are those of a topic, if it exists. They must not be changed.
+// Tags returns a topic's tags, or nil if the topic does not exist. The caller must not modify them.
 func (s *State) Tags(key TopicKey) []Tag {
 	if t := s.topics[key]; t != nil {
 		return t.tags

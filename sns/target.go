@@ -8,17 +8,17 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// targetState is what a subscription of an internal topic has beyond others. It never changes.
+// targetState holds the extra fields of a target, which is a subscription of an internal topic. It is immutable.
 type targetState struct {
 	target.Target
 	destination target.Destination
-	// transient says that the subscription exists only while it has pending deliveries, a pause, a
-	// running redrive or dead letters. It takes no part in fan-outs.
+	// transient means that the subscription exists only while it has pending deliveries, a pause, a running redrive or
+	// dead letters. It takes no part in fan-outs.
 	transient    bool
-	deadLettered bool // of a transient one
+	deadLettered bool // the transient target has dead letters, so it is kept for a redrive
 }
 
-// target returns nil for a subscription of an SNS topic.
+// target returns the subscription's target state, or nil for a subscription of an SNS topic.
 func (s *subscription) target() *targetState {
 	if s.more == nil {
 		return nil
@@ -26,7 +26,7 @@ func (s *subscription) target() *targetState {
 	return s.more.target
 }
 
-// callsFormerFunction reports whether a target's pending deliveries go to the function that it was
+// callsFormerFunction reports whether a target's pending deliveries still go to the function that was its destination
 // before an update.
 func (s *subscription) callsFormerFunction() bool { return s.endpoint != s.target().ARN }
 
@@ -41,8 +41,8 @@ func isValidTarget(t *target.Target) bool {
 	return t.ID != target.ID{} && target.ParseDestination(t.ARN).Kind != 0 && (isQueue || t.DeadLetterARN == "")
 }
 
-// newTarget returns a subscription without a number. Its protocol says how it is served: Lambda by
-// pending deliveries, and SQS within the log entry, also for a topic or bus.
+// newTarget returns a target's subscription, without a number. Its protocol selects the delivery method: Lambda means
+// pending deliveries, and SQS means delivery within the log entry, to a queue, topic or bus.
 func newTarget(state targetState) *subscription {
 	state.destination = target.ParseDestination(state.ARN)
 	redrive, _ := parseQueueARN(state.DeadLetterARN)
@@ -53,7 +53,7 @@ func newTarget(state targetState) *subscription {
 	return sub
 }
 
-// keepTarget adds a subscription from newTarget to its topic, unless it is there.
+// keepTarget adds a subscription from newTarget to its topic, unless it was already added.
 func (s *State) keepTarget(t *topic, sub *subscription) {
 	if sub.number == 0 {
 		t.lastNumber++
@@ -62,8 +62,8 @@ func (s *State) keepTarget(t *topic, sub *subscription) {
 	}
 }
 
-// updateTarget replaces the subscription of a target. If that stops being a function, its pending
-// deliveries still go to the function for which they were made.
+// updateTarget replaces a target's subscription. If the destination changes from a function to another kind, existing
+// pending deliveries still go to that function.
 func (s *State) updateTarget(t *topic, sub *subscription, state targetState) *subscription {
 	changed := newTarget(state)
 	changed.number = sub.number
@@ -104,7 +104,8 @@ func (s *State) releaseTarget(t *topic, id SubscriptionID) {
 	}
 }
 
-// drainTarget follows the end of a pending delivery, which may have been a target's last.
+// drainTarget is called when a pending delivery ends. If it was a target's last, drainTarget completes a deferred
+// change of destination, and removes a transient target that is no longer needed.
 func (s *State) drainTarget(at *Moment, t *topic, id SubscriptionID) {
 	if o := t.outbox(id); !t.isInternal() || o != nil && o.jobs.Len() > 0 {
 		return
@@ -119,7 +120,7 @@ func (s *State) drainTarget(at *Moment, t *topic, id SubscriptionID) {
 	s.releaseTarget(t, id)
 }
 
-// finishTargetJob follows a pending delivery that has ended without a failure, if it was a target's.
+// finishTargetJob notifies the owner that a target's pending delivery ended without failure. It ignores SNS topics.
 func (s *State) finishTargetJob(at *Moment, o *Outbox, status target.Status) {
 	if t := o.topic; t.isInternal() {
 		sub := o.subscription()
@@ -132,8 +133,8 @@ func (s *State) finishTargetJob(at *Moment, o *Outbox, status target.Status) {
 type PutTarget struct {
 	Topic  TopicKey
 	Config target.Target
-	// Transient is for a target that only DeliverToTargets serves. It is updated if its
-	// subscription exists, and never added.
+	// Transient marks a target that receives messages only through DeliverToTargets. Such a target is updated if its
+	// subscription exists, but never added.
 	Transient bool
 }
 
@@ -178,7 +179,7 @@ func (c RemoveTarget) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// target is topicWalk.subscription for an internal topic.
+// target encodes or decodes a subscription of an internal topic, in place of topicWalk.subscription.
 func (w *topicWalk) target(sub *subscription) *subscription {
 	f := w.f
 	var state targetState

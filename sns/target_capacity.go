@@ -9,8 +9,8 @@ import (
 // An accepted event is never dropped for lack of capacity. New events are rejected while a
 // destination that they would reach is at its limit, and accepted ones wait beyond that (see mustWait).
 
-// checkEvents returns the error with which a bus rejects events, if it does. forwarded says that
-// they come from another bus.
+// checkEvents returns an error if a bus must reject events for lack of capacity. forwarded means that the events come
+// from another bus.
 func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded bool) *Error {
 	size := 0
 	for i := range events {
@@ -36,8 +36,8 @@ func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded
 	return nil
 }
 
-// maxCheckSteps bounds what one command spends on finding out whether its events would reach a full
-// destination. A check cannot continue in another entry, so past the limit it assumes that they would.
+// maxCheckSteps bounds the steps that one command spends checking whether its events would reach a full destination.
+// The check cannot continue in another log entry, so past the limit it assumes that they would.
 const maxCheckSteps = 10 * MaxSteps
 
 func (s *State) spendOnCheck(steps int) {
@@ -45,7 +45,7 @@ func (s *State) spendOnCheck(steps int) {
 	spend(&s.left, steps)
 }
 
-// checkFullTargets checks an event against the targets that the bus has recorded as full.
+// checkFullTargets returns an error if an event would reach a full destination among those that the bus has recorded.
 func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bool) *Error {
 	event := &target.Event{JSON: text, IngestedAt: at.Now}
 	for _, id := range t.fullQueues {
@@ -61,7 +61,7 @@ func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bo
 		if match.Transformed {
 			body = match.Body
 		}
-		s.spendOnCheck(len(body) / bytesPerStep) // a topic or bus parses it again
+		s.spendOnCheck(len(body) / bytesPerStep) // a destination topic or bus parses the body again
 		if err := s.checkDestination(at, t, t.ids[id].target(), body, forwarded); err != nil {
 			return err
 		}
@@ -69,8 +69,8 @@ func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bo
 	return nil
 }
 
-// checkDestination returns an error if a target's destination has no capacity for a body. One that
-// is missing or damaged passes, because that is a failed delivery.
+// checkDestination returns an error if a target's destination has no capacity for a body. A missing or damaged
+// destination passes the check, because that is handled as a failed delivery.
 func (s *State) checkDestination(at *Moment, t *topic, state *targetState, body []byte, forwarded bool) *Error {
 	switch state.destination.Kind {
 	case target.Topic:
@@ -91,8 +91,8 @@ func (s *State) checkDestination(at *Moment, t *topic, state *targetState, body 
 	return checkAccount(at, t)
 }
 
-// checkTopic is checkDestination for a topic. Unlike a client's publish, a target's is also rejected
-// if it would reach a subscription that can take no more pending deliveries.
+// checkTopic implements checkDestination for a topic. Unlike a client's publish, a target's publish is also rejected if
+// it would reach a subscription that is at its limit of pending deliveries.
 func (s *State) checkTopic(at *Moment, dest *topic, body []byte) *Error {
 	if s.isBacklogged(at, dest, 1, len(body)) || s.hasTooManyJobs(at, dest) {
 		return throttled()
@@ -110,8 +110,8 @@ func (s *State) checkTopic(at *Moment, dest *topic, body []byte) *Error {
 	return err
 }
 
-// noteFullTarget records a target whose destination is full. A full list forgets its oldest target,
-// which is safe because accepted events wait for that destination, and record it again.
+// noteFullTarget records a target whose destination is full, evicting the oldest entry if the list is at its limit.
+// Eviction is safe because accepted events wait for a full destination, and record it again.
 func (t *topic) noteFullTarget(at *Moment, id SubscriptionID) {
 	if at.Version >= boundsVersion && len(t.fullQueues) == maxFullQueues && !slices.Contains(t.fullQueues, id) {
 		t.fullQueues = t.fullQueues[1:]
@@ -119,7 +119,7 @@ func (t *topic) noteFullTarget(at *Moment, id SubscriptionID) {
 	t.noteFull(id)
 }
 
-// isFull reports whether a target's destination is at a storage limit for at least some bodies. It only reads.
+// isFull reports whether a target's destination is at a storage limit for at least some bodies. It is read-only.
 func (s *State) isFull(at *Moment, t *topic, state *targetState, forwarded bool) bool {
 	switch state.destination.Kind {
 	case target.Queue:

@@ -9,25 +9,25 @@ import (
 	"holdfast.internal/internal/pure/target"
 )
 
-// bytesPerStep is how much of a body is validated and copied into a record in the time of a step.
+// bytesPerStep is the number of body bytes that can be validated and copied into a record at the cost of one step.
 const bytesPerStep = 1024
 
-// spend takes steps from a budget.
+// spend deducts steps from a budget, stopping at zero.
 func spend(left *int, steps int) { *left = max(0, *left-steps) }
 
-// targetBody is what one target gets.
+// targetBody is the message to deliver to one target.
 type targetBody struct {
 	id    MessageID
 	text  []byte
 	trace string // the event's trace header
-	// shared has a record of text, if there is one already.
+	// shared is a fan-out whose record already contains text and can be reused, or nil.
 	shared *fanOut
-	// redriven bodies bypass the deduplication of a FIFO queue, because dead letters with equal text
-	// that failed hours apart arrive together.
+	// redriven marks a redriven dead letter. It bypasses FIFO deduplication, because dead letters with equal text that
+	// failed hours apart now arrive together.
 	redriven bool
 }
 
-// recordOf returns an unstored record of a message.
+// recordOf encodes a message and returns a fanOut with that record, which is not stored yet.
 func recordOf(at *Moment, m *Message, signatureVersion byte) *fanOut {
 	const overhead = 64
 	m.Unfit = !at.Owner.ValidText(m.Text)
@@ -49,7 +49,7 @@ func (b *targetBody) record(at *Moment, t *topic, groupID, deduplicationID strin
 	return f
 }
 
-// deriveMessageID returns an ID for a message that apply makes for a target. n tells apart those of one entry.
+// deriveMessageID returns a deterministic ID for a target's message. n distinguishes messages within one log entry.
 func deriveMessageID(at *Moment, id SubscriptionID, n uint64) MessageID {
 	seed := append(make([]byte, 0, 40), id[:]...)
 	for _, part := range [...]uint64{at.Index, uint64(at.Now), n} {
@@ -58,9 +58,8 @@ func deriveMessageID(at *Moment, id SubscriptionID, n uint64) MessageID {
 	return MessageID(target.NewID(string(seed)))
 }
 
-// deliverToTarget delivers a body, makes a pending delivery of it, or fails it. Capacity is the
-// caller's concern. forwarded says that the body has already passed from one bus to another.
-// The outcome of a pending delivery is Delivered.
+// deliverToTarget delivers a body, creates a pending delivery for it, or fails it. The caller must check capacity.
+// forwarded means that the body has already passed from one bus to another. A pending delivery counts as Delivered.
 func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targetBody, forwarded bool, left *int) (outcome Outcome) {
 	switch sub.target().destination.Kind {
 	case target.Function:
@@ -86,7 +85,7 @@ func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targ
 	return outcome
 }
 
-// failBody fails a delivery that has not become a pending one.
+// failBody fails a delivery that never became a pending delivery, dead-lettering the body if possible.
 func (s *State) failBody(at *Moment, t *topic, sub *subscription, b *targetBody, why Outcome, left *int) {
 	j := Job{Kind: Notification, Shape: Raw, size: uint32(len(b.text))}
 	if sub.more.redrive.Name != "" {
@@ -101,7 +100,7 @@ func (t *targetState) queue() QueueARN {
 	return QueueARN{Region: t.destination.Region, Account: t.destination.Account, Name: t.destination.Name}
 }
 
-// topicKey is the key of the topic or bus to which a target publishes.
+// topicKey returns the key of the topic or bus to which a target publishes.
 func (t *targetState) topicKey() TopicKey {
 	if t.destination.Kind == target.Bus {
 		return TopicKey{Account: t.destination.Account, Name: target.TopicName(target.Events, t.destination.Name)}
@@ -174,7 +173,7 @@ func (s *State) forwardToBus(at *Moment, t *topic, sub *subscription, b *targetB
 
 func (t *topic) isBus() bool { return t.group.Service == target.Events }
 
-// publishNested publishes on the steps of the delivery that causes it. A panic meanwhile is the destination's.
+// publishNested publishes to dest on the step budget of the delivery that caused it. A panic is attributed to dest.
 func (s *State) publishNested(at *Moment, dest *topic, f *fanOut, left *int) {
 	outer := s.working
 	s.working = dest.key
@@ -192,9 +191,9 @@ type DeliverToTargets struct {
 
 // TargetEntry is one delivery of DeliverToTargets.
 type TargetEntry struct {
-	Target  target.Target // unless PutTarget has added it, its subscription is transient
-	Invalid bool          // the body could not be made, so the delivery fails, with Body as its dead letter
-	Body    []byte        // beside the command
+	Target  target.Target // gets a transient subscription unless PutTarget has added it
+	Invalid bool          // building the body failed, so the delivery fails and Body is dead-lettered
+	Body    []byte        // carried in the log entry separately from the command
 }
 
 // Target implements Command.
@@ -225,7 +224,7 @@ func (c DeliverToTargets) apply(s *State, at Moment) (Result, *Error) {
 		case e.Invalid:
 			s.failBody(&at, t, sub, &b, invalidInput, &left)
 		case len(b.text) > target.MaxBodySize:
-			b.text = b.text[:target.MaxBodySize] // a dead letter cannot be larger either
+			b.text = b.text[:target.MaxBodySize] // truncate, because the size limit also applies to the dead letter
 			s.failBody(&at, t, sub, &b, bodyTooLarge, &left)
 		default:
 			s.deliverToTarget(&at, t, sub, &b, false, &left)

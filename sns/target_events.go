@@ -13,7 +13,7 @@ type PublishEvents struct {
 type EventEntry struct {
 	ID          MessageID
 	TraceHeader string
-	JSON        []byte // beside the command
+	JSON        []byte // the event; carried in the log entry separately from the command
 }
 
 // Target implements Command.
@@ -36,13 +36,13 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// parsedBytesPerStep prices the owner's parsing of an event, which limits how much of a backlog one entry parses.
+// parsedBytesPerStep is the number of event bytes parsed per step charged. It bounds the parsing in one log entry.
 const parsedBytesPerStep = 2048
 
-// fanEvent is fan for an internal topic, whose owner takes the place of filter policies. It stops
-// with steps left if it must wait for the next target's destination.
+// fanEvent is the variant of fan for internal topics, where the owning service matches events in place of filter
+// policies. It stops early, with steps remaining, if it must wait for the next target's destination.
 //
-// What the owner has parsed lasts only for this call, so unfinished events hold nothing but their records.
+// The parsed event is kept only during this call, so an unfinished fan-out holds nothing but its record.
 func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 	f.parse()
 	var event *target.Event

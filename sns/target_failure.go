@@ -2,8 +2,7 @@ package sns
 
 import "holdfast.internal/internal/pure/target"
 
-// Why a delivery to a target fails, apart from the outcomes of queues and pending deliveries. The
-// numbers are stored.
+// Reasons why a delivery to a target fails, in addition to the outcomes in moment.go. The numeric values are persisted.
 const (
 	destinationGone Outcome = iota + 32
 	destinationDamaged
@@ -12,7 +11,7 @@ const (
 	secondHop
 	patternUndecided
 	tooLargeForTopic
-	notAcceptable // Unsuitable, for a target
+	notAcceptable // replaces the outcome Unsuitable for targets
 	functionGone
 	functionDenied
 	eventTooOld
@@ -35,7 +34,7 @@ var targetOutcomes = map[Outcome]string{
 	topicDenied:    "denied by the topic's policy",
 }
 
-// errorCode is EventBridge's ERROR_CODE for a delivery to a target that failed with this outcome.
+// errorCode returns EventBridge's ERROR_CODE for a delivery to a target that failed with this outcome.
 func (o Outcome) errorCode() string {
 	switch o {
 	case QueueGone, QueueElsewhere, destinationGone, functionGone:
@@ -50,14 +49,14 @@ func (o Outcome) errorCode() string {
 	return "ERROR_FROM_TARGET"
 }
 
-// hasNoPayload reports whether a delivery failed before the target's body was made, so that its dead
-// letter is the event.
+// hasNoPayload reports whether a delivery failed before the target's body was built, in which case the dead letter
+// contains the original event.
 func (o Outcome) hasNoPayload() bool {
 	return o == invalidInput || o == bodyTooLarge || o == patternUndecided
 }
 
-// forTarget refines an outcome that targets share with subscriptions. status is that of a function's
-// last response; a permanent failure has none if the function is not configured.
+// forTarget maps a general outcome to its target-specific equivalent. status is the HTTP status of the function's last
+// response. A permanent failure with status 0 means that the function is not configured.
 func (o Outcome) forTarget(status uint16) Outcome {
 	const unauthorized, forbidden, notFound = 401, 403, 404
 	switch {
@@ -73,14 +72,14 @@ func (o Outcome) forTarget(status uint16) Outcome {
 	return o
 }
 
-// failTarget is failDelivery for a pending delivery.
+// failTarget permanently fails a target's pending delivery (see failDelivery).
 func (s *State) failTarget(at *Moment, t *topic, sub *subscription, j Job, why Outcome) (steps int) {
 	return s.failDelivery(at, t, sub, j, why, false)
 }
 
-// failDelivery ends every failed delivery to a target, pending or not: it goes to the dead-letter queue
-// or is lost. j is in no outbox, and j.Body may be 0 without such a queue. It returns the steps of Outlet.Deliver.
-// If a redrive has just taken the message from that queue, it returns there whatever the queue's policy says.
+// failDelivery handles every failed delivery to a target, pending or not: the message is dead-lettered or lost. j must
+// not be in an outbox, and j.Body may be 0 if there is no dead-letter queue. A redriven message returns to that queue
+// regardless of the queue's policy. The result is the steps spent by Outlet.Deliver.
 func (s *State) failDelivery(at *Moment, t *topic, sub *subscription, j Job, why Outcome, redriven bool) (steps int) {
 	why = why.forTarget(j.Status)
 	event := Event{Kind: DeliveryFailed, Topic: t.key, Subscription: sub.id, Outcome: why, SourceARN: sub.target().SourceARN}
@@ -107,7 +106,7 @@ func (s *State) failDelivery(at *Moment, t *topic, sub *subscription, j Job, why
 	return steps
 }
 
-// keepForRedrive keeps a transient target that has a dead letter.
+// keepForRedrive marks a transient target as having dead letters, so that it is kept for a later redrive.
 func (s *State) keepForRedrive(t *topic, sub *subscription) {
 	if state := *sub.target(); state.transient && !state.deadLettered {
 		state.deadLettered = true

@@ -8,13 +8,13 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// failureNote says why a delivery to a target failed. The dead letter keeps it as its Copy.Note,
-// because its record may be shared with other targets, and apply cannot read a stored one.
+// failureNote records why a delivery to a target failed. It is kept in the dead letter's Copy.Note rather than in its
+// record, because other targets may share the record, and apply cannot read stored records.
 type failureNote struct {
 	cause                Outcome
-	status               uint16 // of a function's last response; 0: there was none
+	status               uint16 // HTTP status of the function's last response; 0: no response
 	retries              uint32
-	ofRule               bool // else of a schedule
+	ofRule               bool // true for a rule's target, false for a schedule's
 	sourceARN, targetARN string
 }
 
@@ -38,7 +38,7 @@ func noteOf(t *topic, sub *subscription, j Job, why Outcome) string {
 	return string(f.Data)
 }
 
-// parseNote returns zero for a copy without a note.
+// parseNote decodes a Copy.Note. An empty note yields the zero value.
 func parseNote(note string) failureNote {
 	return noteFields(&fields.Walk{Data: []byte(note), Reading: true}, failureNote{})
 }

@@ -2,13 +2,13 @@ package sns
 
 import "holdfast.internal/internal/pure/target"
 
-// The leader checks for capacity before it proposes a payload, so that waiting writes none to the
-// log. These checks only read. Apply repeats them, and decides.
+// The leader checks capacity before it proposes a payload, so that no payloads are written to the log while a
+// destination is full. These checks are read-only and advisory: apply repeats them and makes the decision.
 
 // LacksCapacity reports whether a command would fail because a destination is full.
 func (s *State) LacksCapacity(at Moment, c DeliverToTargets) bool {
 	t := s.internal[c.Topic]
-	if t == nil { // the first delivery creates it
+	if t == nil { // the first delivery will create the topic
 		t = newTopic(header{key: c.Topic})
 	}
 	for _, e := range c.Entries {
@@ -20,8 +20,8 @@ func (s *State) LacksCapacity(at Moment, c DeliverToTargets) bool {
 	return false
 }
 
-// RedriveWaits reports whether a RedriveStep would postpone a dead letter of a target, given its
-// note and record. If so, a step without records has the same effect.
+// RedriveWaits reports whether a RedriveStep would postpone the target's dead letter with the given note and record. If
+// so, the leader can propose a step without records, which has the same effect.
 func (s *State) RedriveWaits(at Moment, key SubscriptionKey, note string, record []byte) bool {
 	o := s.Outbox(key)
 	if at.Version < emptyStepVersion || o == nil || !o.topic.isInternal() {
@@ -35,8 +35,8 @@ func (s *State) RedriveWaits(at Moment, key SubscriptionKey, note string, record
 	return ok && !s.scratchFor(sub.target()).canRedeliver(&at, o.topic, sub.target(), b.text)
 }
 
-// scratchFor returns a shallow copy of the state on which a reader may check a destination. A check
-// changes only the step counters, and fields of the buses that it passes through.
+// scratchFor returns a shallow copy of the state on which a reader can safely check a destination. A check modifies
+// only the step counters and the buses that it passes through, so only those are copied.
 func (s *State) scratchFor(state *targetState) *State {
 	scratch := *s
 	scratch.checkSteps, scratch.internal = 0, map[TopicKey]*topic{}

@@ -6,15 +6,15 @@ import (
 	"holdfast.internal/internal/pure/target"
 )
 
-// A target's dead letter is delivered anew from its text: a FIFO queue, topic or bus needs a record
-// of its own, and an event may still have to be transformed. Apply cannot read a stored record, so
-// the turns of such a redrive are not taken by Pulse: the leader proposes them, with the records.
+// Redriving a target's dead letter delivers its text again from scratch: a FIFO queue, topic or bus needs a new record,
+// and an event may still have to be transformed. Apply cannot read stored records, so ticks do not advance these
+// redrives. Instead, the leader proposes each batch as a RedriveStep that includes the records.
 
 // checkedRedriveVersion is the state version from which a redrive keeps the destination and the
 // dead-letter queue for which it was authorized.
 const checkedRedriveVersion = 6
 
-// StartTargetRedrive is StartRedrive for a target, if that still has the destination and the dead-letter queue.
+// StartTargetRedrive starts a target's redrive, provided that its destination and dead-letter queue are as given.
 type StartTargetRedrive struct {
 	Start              StartRedrive
 	ARN, DeadLetterARN string
@@ -30,8 +30,8 @@ func (c StartTargetRedrive) apply(s *State, at Moment) (Result, *Error) {
 	return c.Start.apply(s, at)
 }
 
-// cancelDivertedRedrive cancels the redrive of a target that is about to get another destination.
-// Otherwise whoever may change the target could read its dead letters.
+// cancelDivertedRedrive cancels the redrive of a target whose destination is about to change. Otherwise anyone allowed
+// to change the target could read its dead letters.
 func (s *State) cancelDivertedRedrive(t *topic, next *target.Target) {
 	if o := t.outbox(SubscriptionID(next.ID)); o != nil && o.redrive.Running && o.subscription().target().ARN != next.ARN {
 		s.endRedrive(o, 0)
@@ -39,14 +39,14 @@ func (s *State) cancelDivertedRedrive(t *topic, next *target.Target) {
 	}
 }
 
-// RedrivePosition is where the redrive of a target continues.
+// RedrivePosition describes where and when a target's redrive continues.
 type RedrivePosition struct {
 	Subscription SubscriptionKey
 	DueAt        Time
 	Queue        QueueARN
-	After        uint64         // sequence number in Queue
-	From         SubscriptionID // whose dead letters it takes
-	Records      int            // the most that the turn is likely to need
+	After        uint64         // continue after this sequence number in Queue
+	From         SubscriptionID // subscription whose dead letters are redriven
+	Records      int            // maximum number of records that the next step is likely to need
 }
 
 const (
@@ -55,7 +55,7 @@ const (
 	emptyStepVersion = 6
 )
 
-// NextRedriveStep returns the redrive of a target whose turn comes first; false if none runs. It only reads.
+// NextRedriveStep returns the position of the target redrive that is due first, or false if none runs. It is read-only.
 func (s *State) NextRedriveStep() (RedrivePosition, bool) {
 	o, due := s.nextRedrive(true)
 	if o == nil {
@@ -74,17 +74,17 @@ func (s *State) NextRedriveStep() (RedrivePosition, bool) {
 	return p, true
 }
 
-// RedriveStep gives the redrive of a target a turn, if one is due. The turn ends before the first
-// of the target's dead letters whose record is not in Records, so a stale or repeated step is harmless.
+// RedriveStep advances a target's redrive by one batch, if it is due. The batch ends before the first of the target's
+// dead letters whose record is not in Records, so a stale or repeated step is harmless.
 type RedriveStep struct {
 	Subscription SubscriptionKey
-	Records      []RedriveRecord // up to ten
+	Records      []RedriveRecord // at most maxRedriveRecords
 }
 
 // RedriveRecord is the stored record of a dead letter.
 type RedriveRecord struct {
-	Body uint64 // its number
-	Data []byte // beside the command; empty if the leader cannot read it
+	Body uint64 // body number of the record
+	Data []byte // carried separately from the command; empty if the leader cannot read the record
 }
 
 // Target implements Command.
@@ -116,8 +116,8 @@ func (c RedriveStep) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// redeliver takes a dead letter and delivers it, unless the destination has no capacity. If the
-// delivery fails, it is a dead letter again, and a failure that all others would share ends the redrive.
+// redeliver removes a dead letter from its queue and delivers it, unless the destination has no capacity. If the
+// delivery fails, the message is dead-lettered again. A failure that would affect every message ends the redrive.
 func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, left *int) letterResult {
 	t, sub := o.topic, o.subscription()
 	b, ok := redrivenBody(at, t, sub, parseNote(l.Note), record, left)
@@ -139,8 +139,8 @@ func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, le
 	return letterSkipped
 }
 
-// canRedeliver reports whether a destination has capacity for a dead letter. A queue or function
-// gets one message for one, so the account's quota, which the dead letters may fill, does not apply.
+// canRedeliver reports whether a destination has capacity for a dead letter. The account's quota, which dead letters
+// may have filled, is ignored for a queue or function, because the move does not add to the number of messages.
 func (s *State) canRedeliver(at *Moment, t *topic, state *targetState, body []byte) bool {
 	switch state.destination.Kind {
 	case target.Queue:
@@ -152,8 +152,8 @@ func (s *State) canRedeliver(at *Moment, t *topic, state *targetState, body []by
 	return s.checkDestination(at, t, state, body, false) == nil
 }
 
-// redrivenBody returns what a target gets for a dead letter; false if the dead letter must stay. One
-// that is still the event goes through the rule as that is now.
+// redrivenBody returns the body to deliver for a dead letter, or false if the dead letter must stay in its queue. If
+// the dead letter is still the original event, it is matched and transformed by the current rule.
 func redrivenBody(at *Moment, t *topic, sub *subscription, note failureNote, record []byte, left *int) (b targetBody, ok bool) {
 	stored, err := ParseStored(record)
 	m := &stored.Message
@@ -162,7 +162,7 @@ func redrivenBody(at *Moment, t *topic, sub *subscription, note failureNote, rec
 	}
 	b = targetBody{id: m.ID, text: m.Text, trace: m.TraceHeader, redriven: true}
 	if sub.target().destination.Kind == target.Bus {
-		// What a schedule made for another kind of target is its Input: no event, or one with any source.
+		// A schedule's body for a non-bus target is its raw Input, which may not be an event or may claim any source.
 		isInput := !t.isBus() && target.ParseDestination(note.targetARN).Kind != target.Bus
 		if isInput || note.cause == secondHop {
 			return b, false

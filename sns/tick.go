@@ -1,10 +1,8 @@
 package sns
 
-// Tick does what time alone asks for: it goes on with publishes to many
-// subscriptions and with redrives, and forgets deduplication ids, subscriptions that nobody
-// confirmed, expired messages of archives, and what deleted topics have left behind. It takes a bounded number of
-// steps; NextTick tells whether more is due. The events are valid until the next
-// call.
+// Tick performs time-driven work. It continues unfinished fan-outs and redrives, removes expired deduplication IDs,
+// unconfirmed subscriptions and archived messages, and cleans up after deleted topics. Its steps are bounded, and
+// NextTick reports whether more work is due. The events are valid until the next call.
 func (s *State) Tick(at Moment) []Event {
 	s.setTime(&at)
 	s.sweep(sweptPerTick)
@@ -29,8 +27,7 @@ func (s *State) Tick(at Moment) []Event {
 	return s.events
 }
 
-// NextTick returns when Pulse next has something to do; false when it has nothing
-// to wait for. It only reads.
+// NextTick returns when Tick next has work to do, or false if nothing is scheduled. It is read-only.
 func (s *State) NextTick() (Time, bool) {
 	if s.nextFanOut() <= s.now || len(s.deleted) > 0 {
 		return s.now, true
@@ -42,7 +39,7 @@ func (s *State) NextTick() (Time, bool) {
 	return 0, false
 }
 
-// reschedule notes exactly when something of t ends.
+// reschedule schedules t for the exact time of its next expiry of any kind.
 func (s *State) reschedule(t *topic) {
 	s.schedule.Remove(t)
 	s.schedule.Note(t, t.dedup.Due(s.now, s.rules.DedupWindow))

@@ -16,63 +16,62 @@ import (
 type topic struct {
 	header
 	schedule.Slot
-	group       target.Group // of an internal topic
+	group       target.Group // bus or schedule group; set only for an internal topic
 	ids         map[SubscriptionID]*subscription
-	directory   sorted.List[*subscription] // all, by protocol and endpoint; targets by ID
-	receivers   sorted.List[*subscription] // the confirmed ones, by number
-	unconfirmed sorted.List[*subscription] // the others, by the time when they are dropped
-	holdings    []*holding                 // all, by owner
-	filters     int                        // subscriptions that have a filter policy
-	called      int                        // confirmed subscriptions whose copies are jobs
-	jobs        *jobTable                  // nil before the first outbox
+	directory   sorted.List[*subscription] // all subscriptions, sorted by protocol and endpoint (targets: by ID)
+	receivers   sorted.List[*subscription] // confirmed subscriptions, sorted by number
+	unconfirmed sorted.List[*subscription] // unconfirmed subscriptions, sorted by expiry time
+	holdings    []*holding                 // all subscriptions, grouped by owner
+	filters     int                        // number of subscriptions with a filter policy
+	called      int                        // number of confirmed subscriptions with an external endpoint
+	jobs        *jobTable                  // pending deliveries; nil until the first outbox is created
 	dedup       dedup.Set
-	fanOuts     []*fanOut               // publishes that wait for Pulses, oldest first
-	archive     *archive                // nil: it never had an ArchivePolicy
-	deleted     bool                    // it is in no list but holdings, and in State.deleted
-	charged     [partCount]usage.Amount // what it has in State.usage
+	fanOuts     []*fanOut               // unfinished fan-outs that wait for ticks, oldest first
+	archive     *archive                // nil if the topic never had an ArchivePolicy
+	deleted     bool                    // deleted, and referenced only by State.holdings and State.deleted
+	charged     [partCount]usage.Amount // amounts currently charged for this topic in State.usage
 }
 
-// header is what a topic is without its subscriptions. A copy of it stays good:
-// what it refers to is replaced, never changed.
+// header is a topic without its subscriptions. A shallow copy is unaffected by later changes, because the values that
+// it refers to are replaced, never modified.
 type header struct {
 	key                TopicKey
 	createdAt          Time
-	lastSequence       uint64 // of the publishes of a FIFO topic
-	lastNumber         uint64 // of a confirmed subscription
+	lastSequence       uint64 // sequence number of the latest publish; FIFO topics only
+	lastNumber         uint64 // highest number assigned to a confirmed subscription
 	attributes         attributes
-	settings           topicSettings // what the attributes say
+	settings           topicSettings // parsed form of attributes
 	tags               []Tag         // sorted by key
 	dataProtection     string
-	legacyPolicy       bool // see package semantics
-	policyPredatesDeny bool // likewise
+	legacyPolicy       bool // the access policy has the semantics of earlier releases (see package semantics)
+	policyPredatesDeny bool // the access policy was set before semantics.DenyVersion
 	counters           Counters
 	unmatched          uint64           // events of an internal topic that matched no target
-	fullQueues         []SubscriptionID // whose queue or other destination was at a storage limit after its latest copy
-	fullOutboxes       []SubscriptionID // that had MaxSubscriptionJobs after their latest copy
+	fullQueues         []SubscriptionID // subscriptions whose destination was at a storage limit after their latest copy
+	fullOutboxes       []SubscriptionID // subscriptions that were at MaxSubscriptionJobs after their latest copy
 	damaged            bool
 }
 
-// Counters count what has happened to a topic since it was made (SNS developer
-// guide, "Monitoring topics using CloudWatch").
+// Counters are a topic's cumulative statistics (SNS developer guide, "Monitoring topics using CloudWatch").
 type Counters struct {
-	Published     uint64 // accepted messages; duplicates are not
+	Published     uint64 // accepted messages, excluding duplicates
 	PublishBytes  uint64
 	Deduplicated  uint64 // publishes to a FIFO topic that were duplicates
-	Delivered     uint64 // copies in the queues of subscriptions
-	Failed        uint64 // copies that their queue did not take
-	Redriven      uint64 // of those, copies in a dead-letter queue
-	RedriveFailed uint64 // and copies that had one which did not take them
-	Filtered      uint64 // copies that a filter policy kept back, for any reason
-	// Of Filtered, by scope and reason:
+	Delivered     uint64 // copies delivered to subscribed queues
+	Failed        uint64 // copies that the subscribed queue rejected
+	Redriven      uint64 // failed copies that were moved to a dead-letter queue
+	RedriveFailed uint64 // failed copies that the dead-letter queue also rejected
+	Filtered      uint64 // copies that a filter policy rejected, for any reason
+	// The next five counters break Filtered down by scope and reason.
 	FilteredByAttributes, FilteredByBody            uint64
 	FilteredNoAttributes, FilteredInvalidAttributes uint64
 	FilteredInvalidBody                             uint64
-	Deleted                                         uint64 // subscriptions
-	Subscribed                                      uint64 // subscriptions that were made
-	Texts                                           uint64 // publishes to subscriptions of sms, which are logged
+	Deleted                                         uint64 // subscriptions deleted
+	Subscribed                                      uint64 // subscriptions created
+	Texts                                           uint64 // messages for SMS subscriptions, which are only logged
 }
 
-// all are the counters in the order of their encoding.
+// all returns pointers to the counters, in encoding order.
 func (c *Counters) all() [16]*uint64 {
 	return [...]*uint64{
 		&c.Published, &c.PublishBytes, &c.Deduplicated, &c.Delivered, &c.Failed, &c.Redriven, &c.RedriveFailed, &c.Filtered,
@@ -105,7 +104,7 @@ func byExpiry(a, b *subscription) int {
 	return cmp.Or(cmp.Compare(a.more.expires, b.more.expires), slices.Compare(a.id[:], b.id[:]))
 }
 
-// sound returns a topic that is not damaged.
+// sound looks up a topic, and returns an error if it is missing or damaged.
 func (s *State) sound(key TopicKey) (*topic, *Error) {
 	t := s.topics[key]
 	if t == nil {

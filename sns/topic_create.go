@@ -2,8 +2,8 @@ package sns
 
 import "slices"
 
-// CreateTopic makes a topic, or finds the one of that name. Attributes are
-// from CanonicalTopicAttributes.
+// CreateTopic creates a topic, or succeeds if a matching one exists. Attributes must come from
+// CanonicalTopicAttributes.
 type CreateTopic struct {
 	Topic                TopicKey
 	Attributes           []Attribute
@@ -11,8 +11,8 @@ type CreateTopic struct {
 	DataProtectionPolicy string // empty: none
 }
 
-// sequenceBase is where a FIFO topic begins to count. Queues begin at 0, so a program
-// that takes one number for the other fails here as it would at AWS.
+// sequenceBase is where a FIFO topic's sequence numbers start. Queue sequence numbers start at 0, so an application
+// that confuses the two fails here as it would on AWS.
 const sequenceBase = 1_000_000_000_000_000_000
 
 // Target implements Command.
@@ -34,7 +34,7 @@ func (c CreateTopic) apply(s *State, at Moment) (Result, *Error) {
 	}
 	h := header{key: c.Topic, createdAt: at.Now, tags: slices.Clone(c.Tags), dataProtection: c.DataProtectionPolicy}
 	for _, a := range given {
-		if a.Name != FifoTopic || a.Value == "true" { // false is as good as not given
+		if a.Name != FifoTopic || a.Value == "true" { // FifoTopic=false is the default, so it is not stored
 			h.attributes = h.attributes.with(a.Name, a.Value)
 		}
 	}
@@ -49,7 +49,7 @@ func (c CreateTopic) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// countTopics counts those of an account, which stand together in the directory.
+// countTopics returns the number of an account's topics, which are contiguous in s.directory.
 func (s *State) countTopics(account string) int {
 	start := func(account string) int {
 		return s.directory.Rank(&topic{header: header{key: TopicKey{Account: account}}})
@@ -57,9 +57,8 @@ func (s *State) countTopics(account string) int {
 	return start(account+"\x00") - start(account)
 }
 
-// createAgain compares what the command says, and nothing else, with what holds
-// now (AWS recordings test_create_topic_different_attrs,
-// test_create_duplicate_topic_check_idempotency).
+// createAgain handles a CreateTopic for an existing topic. Only the attributes and tags in the command must match (AWS
+// recordings test_create_topic_different_attrs, test_create_duplicate_topic_check_idempotency).
 func (s *State) createAgain(c CreateTopic) (Result, *Error) {
 	t, err := s.sound(c.Topic)
 	if err != nil {
@@ -78,8 +77,7 @@ func (s *State) createAgain(c CreateTopic) (Result, *Error) {
 	return Done{}, nil
 }
 
-// shown is the value of an attribute, with the defaults of those that are always
-// there.
+// shown returns the value of an attribute, filling in the default "false" for FifoTopic and ContentBasedDeduplication.
 func (t *topic) shown(name AttributeName) string {
 	value := t.attributes.value(name)
 	fifo := IsFIFO(t.key.Name)

@@ -1,7 +1,6 @@
 package sns
 
-// DeleteTopic removes a topic with its subscriptions. One that does not exist
-// is as good as deleted.
+// DeleteTopic removes a topic and its subscriptions. It succeeds if the topic does not exist.
 type DeleteTopic struct{ Topic TopicKey }
 
 // Target implements Command.

@@ -1,16 +1,16 @@
 package sns
 
-// ListTopics asks for the names of an account's topics, in order.
+// ListTopics lists the names of an account's topics in ascending order.
 type ListTopics struct {
 	Account string
-	After   string // only names greater than this; empty from the start
-	Limit   int    // at most so many names; 1–MaxPage
+	After   string // list only names greater than this; empty for the first page
+	Limit   int    // maximum number of names; 1–MaxPage
 }
 
 // ListTopicsResult lists names in ascending order.
 type ListTopicsResult struct {
 	Names []string
-	More  bool // there are names after the last one
+	More  bool // more names follow this page
 }
 
 // Target implements Command.

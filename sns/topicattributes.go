@@ -10,14 +10,13 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// GetTopicAttributes asks for all attributes of a topic.
+// GetTopicAttributes reads all attributes of a topic.
 type GetTopicAttributes struct{ Topic TopicKey }
 
-// GetTopicAttributesResult is all that a topic has for attributes
-// (TopicAttributes makes the map of the API from it).
+// GetTopicAttributesResult holds a topic's attributes. TopicAttributesIn converts it to the API's attribute map.
 type GetTopicAttributesResult struct {
-	Attributes                  []Attribute // those that were set and BeginningArchiveTime, sorted by name
-	Confirmed, Pending, Deleted int         // subscriptions
+	Attributes                  []Attribute // attributes that were set, plus BeginningArchiveTime, sorted by name
+	Confirmed, Pending, Deleted int         // subscription counts
 }
 
 // Target implements Command.
@@ -43,7 +42,7 @@ func (c GetTopicAttributes) apply(s *State, at Moment) (Result, *Error) {
 // SetTopicAttributes sets one attribute; an empty Value resets it.
 type SetTopicAttributes struct {
 	Topic     TopicKey
-	Attribute Attribute // from CanonicalTopicAttribute
+	Attribute Attribute // must come from CanonicalTopicAttribute
 }
 
 // Target implements Command.
@@ -83,16 +82,16 @@ func (t *topic) takesLarge() bool {
 
 func (p Protocol) takesLarge() bool { return p == SQS || p == Lambda || p == Firehose }
 
-// topicRule says which values an attribute of topics may have.
+// topicRule defines how one topic attribute is validated.
 type topicRule struct {
 	name AttributeName
-	once bool // it is given with CreateTopic and never changes
-	fifo bool // only FIFO topics have it
-	// canonical returns the text that is stored, or the reason why there is none.
+	once bool // can be set only by CreateTopic
+	fifo bool // valid only for FIFO topics
+	// canonical validates a value and returns the text to store.
 	canonical func(value string) (string, *Error)
 }
 
-// topicRules are the attributes that can be set, by name.
+// topicRules lists the topic attributes that can be set, sorted by name.
 var topicRules = []topicRule{
 	{name: ArchivePolicy, fifo: true, canonical: canonicalArchivePolicy},
 	{name: ContentBasedDeduplication, fifo: true, canonical: booleanOf(ContentBasedDeduplication)},
@@ -161,7 +160,7 @@ func CanonicalTopicAttributes(given []Attribute) ([]Attribute, *Error) {
 	return list, nil
 }
 
-// CanonicalTopicAttribute does the same for SetTopicAttributes.
+// CanonicalTopicAttribute checks the attribute of a SetTopicAttributes, and returns it in its stored form.
 func CanonicalTopicAttribute(topic TopicKey, a Attribute) (Attribute, *Error) {
 	rule, ok := topicRuleOf(a.Name)
 	if !ok || rule.once || rule.fifo && !IsFIFO(topic.Name) {
@@ -175,9 +174,8 @@ func CanonicalTopicAttribute(topic TopicKey, a Attribute) (Attribute, *Error) {
 	return a, nil
 }
 
-// text is canonical; an empty value resets what has a default, but for the two
-// policies (SNS API reference, ArchivePolicy; Terraform sets the default policy in
-// place of none).
+// text validates a value and returns the text to store. An empty value resets the attribute, except for ArchivePolicy
+// (SNS API reference, ArchivePolicy) and Policy (Terraform sets the default policy rather than an empty one).
 func (r *topicRule) text(value string) (string, *Error) {
 	if value == "" && r.name != ArchivePolicy && r.name != Policy {
 		return "", nil
@@ -188,7 +186,7 @@ func (r *topicRule) text(value string) (string, *Error) {
 	return r.canonical(value)
 }
 
-// referenceOf takes the name of a key or a role, which nobody looks up.
+// referenceOf returns a validator for a KMS key or IAM role. It checks only the length, as neither is ever looked up.
 func referenceOf(name AttributeName) func(string) (string, *Error) {
 	return func(value string) (string, *Error) {
 		if len(value) > maxReference {
@@ -246,13 +244,13 @@ func canonicalMaximumSize(value string) (string, *Error) {
 	return strconv.Itoa(n), nil
 }
 
-// topicSettings is what a topic's attributes mean to a publish.
+// topicSettings is the parsed form of the topic attributes that affect a publish.
 type topicSettings struct {
 	contentBased bool
 	byGroup      bool // FifoThroughputScope is MessageGroup
-	version      byte // of the signature
+	version      byte // the SignatureVersion attribute
 	maxSize      int32
-	feedback     [SQS + 1]Feedback // by protocol
+	feedback     [SQS + 1]Feedback // delivery status logging settings, indexed by protocol
 }
 
 func (a attributes) topicSettings() topicSettings {
@@ -272,7 +270,7 @@ func (a attributes) topicSettings() topicSettings {
 	return s
 }
 
-// TopicAttributesIn is the map of GetTopicAttributes, sorted by name.
+// TopicAttributesIn returns the attribute map of a GetTopicAttributes response, sorted by name.
 func TopicAttributesIn(scope arns.Scope, fallback HTTPPolicy, topic TopicKey, r GetTopicAttributesResult) []Attribute {
 	set := attributes(r.Attributes)
 	arn := scope.Topic(topic)
@@ -292,7 +290,7 @@ func TopicAttributesIn(scope arns.Scope, fallback HTTPPolicy, topic TopicKey, r 
 	if IsFIFO(topic.Name) && set.value(ContentBasedDeduplication) == "" {
 		set = set.with(ContentBasedDeduplication, "false")
 	}
-	if i, ok := set.find(DisplayName); !ok { // shown when empty, too
+	if i, ok := set.find(DisplayName); !ok { // DisplayName is returned even when empty
 		set = slices.Insert(slices.Clone(set), i, Attribute{Name: DisplayName})
 	}
 	return set

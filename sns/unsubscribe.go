@@ -1,11 +1,10 @@
 package sns
 
-// Unsubscribe removes a subscription. One that does not exist is as good as
-// removed.
+// Unsubscribe removes a subscription. It succeeds if the subscription does not exist.
 type Unsubscribe struct {
 	Topic        TopicKey
 	Subscription SubscriptionID
-	Signed       bool // the caller is known, and is of the owner's account
+	Signed       bool // the caller is authenticated and belongs to the owner's account
 }
 
 // Target implements Command.
@@ -29,7 +28,7 @@ func (c Unsubscribe) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// drop removes a subscription for good.
+// drop permanently removes a subscription, with its pending deliveries, replay and tokens.
 func (s *State) drop(t *topic, sub *subscription) {
 	if n := t.awaitedBy(sub); n > 0 {
 		s.addEvent(Event{Kind: JobsDropped, Topic: t.key, Subscription: sub.id, Jobs: n, SourceARN: sub.sourceARN()})

@@ -1,7 +1,7 @@
 package sns
 
-// UnsubscribeByLink is Unsubscribe for a caller who is not known. The endpoint is sent a
-// token that restores the subscription (SNS API reference, Unsubscribe).
+// UnsubscribeByLink is Unsubscribe for an unauthenticated caller. The endpoint is sent a token that restores the
+// subscription (SNS API reference, Unsubscribe).
 type UnsubscribeByLink struct {
 	Topic        TopicKey
 	Subscription SubscriptionID
@@ -21,7 +21,7 @@ func (c UnsubscribeByLink) apply(s *State, at Moment) (Result, *Error) {
 	m.expires = s.now.WindowEnd(TokenLife)
 	m.tokens = []confirmationToken{{token: c.Token, until: m.expires}}
 	if sub.protocol == SQS {
-		m.attributes = m.attributes.with(ReplayPolicy, "") // its replay is gone
+		m.attributes = m.attributes.with(ReplayPolicy, "") // Unsubscribe has dropped the replay
 	}
 	departed.number, departed.more = 0, &m
 	o := t.openOutbox(sub.id)
@@ -31,15 +31,15 @@ func (c UnsubscribeByLink) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// keepDeparted keeps a subscription that is in no list for its token to restore it.
+// keepDeparted retains an unsubscribed subscription outside the topic's indexes, so that its token can restore it.
 func (s *State) keepDeparted(o *Outbox, sub *subscription) {
 	o.departed = sub
 	o.topic.jobs.departed.Set(sub)
 	s.noteTokens(o.topic, sub)
 }
 
-// restore makes a departed subscription a pending one. Its token is of no use while the
-// endpoint has another subscription to the topic.
+// restore adds an unsubscribed subscription back to its topic as unconfirmed. It fails if the endpoint has meanwhile
+// been subscribed to the topic again.
 func (s *State) restore(o *Outbox) *Error {
 	t, sub := o.topic, o.departed
 	if _, taken := t.directory.Find(sub); taken {
@@ -55,7 +55,7 @@ func (s *State) restore(o *Outbox) *Error {
 	return nil
 }
 
-// nextDeparted is the departed subscription whose token ends first.
+// nextDeparted returns the unsubscribed subscription whose restore token expires first.
 func (t *topic) nextDeparted() (*subscription, bool) {
 	if t.jobs == nil {
 		return nil, false
@@ -63,7 +63,7 @@ func (t *topic) nextDeparted() (*subscription, bool) {
 	return t.jobs.departed.First()
 }
 
-// dropDeparted forgets the subscriptions that nobody restored in time.
+// dropDeparted discards the unsubscribed subscriptions whose restore tokens have expired.
 func (s *State) dropDeparted(t *topic, left *int) {
 	for ; *left > 0; *left-- {
 		sub, ok := t.nextDeparted()

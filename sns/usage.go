@@ -2,7 +2,7 @@ package sns
 
 import "holdfast.internal/internal/pure/usage"
 
-// topicPart is the part of a topic that is counted under one kind.
+// topicPart identifies a component of a topic that has its own usage.Kind in the ledger.
 type topicPart int
 
 const (
@@ -16,7 +16,7 @@ const (
 	partCount
 )
 
-// topicKinds are the kinds of the parts of an SNS topic.
+// topicKinds maps each part of an SNS topic to its usage.Kind.
 var topicKinds = [partCount]*usage.Kind{
 	ofTopic:         {Name: "topics", Class: usage.Definitions, Itemized: true},
 	ofSubscriptions: {Name: "subscriptions", Class: usage.Definitions, Itemized: true},
@@ -27,8 +27,8 @@ var topicKinds = [partCount]*usage.Kind{
 	ofDeduplication: {Name: "deduplication IDs", Class: usage.Records},
 }
 
-// internalKinds are those of an internal topic. Its owner counts the bus or group, and the targets
-// that are not transient.
+// internalKinds maps the parts of an internal topic to their usage.Kind. The owning service accounts for the bus or
+// schedule group itself, and for targets that are not transient.
 var internalKinds = [partCount]*usage.Kind{
 	ofSubscriptions: {Name: "active targets of schedules", Class: usage.Records},
 	ofJobs:          {Name: "pending invocations", Class: usage.Messages},
@@ -36,31 +36,31 @@ var internalKinds = [partCount]*usage.Kind{
 	ofForwarded:     {Name: "unfinished events from other buses", Class: usage.Unfinished},
 }
 
-// Estimated bytes of memory, besides texts.
+// Estimated memory per item in bytes, excluding string contents.
 const (
 	topicMemory        = 1400
 	subscriptionMemory = 200
 	moreMemory         = 200
-	pairMemory         = 32 // an attribute
+	pairMemory         = 32 // per attribute
 	jobMemory          = 72
 	fanOutMemory       = 400
 	archivedMemory     = 6
 	dedupMemory        = 48
 )
 
-// Usage returns what each account holds in topics. It only reads.
+// Usage returns the ledger of each account's resource usage in topics. It is read-only.
 func (s *State) Usage() *usage.Ledger { return &s.usage }
 
-// StoredBy is the number of messages that the topics of an account count against its storage
-// quota: pending deliveries and archived messages. It only reads.
+// StoredBy returns the number of messages in an account's topics that count against its storage quota: pending
+// deliveries and archived messages. It is read-only.
 func (s *State) StoredBy(account string) int { return s.usage.OfClass(account, usage.Messages).Count }
 
-// jobsOf is the number of an account's pending deliveries, without confirmations.
+// jobsOf returns the number of an account's pending deliveries, excluding confirmations.
 func (s *State) jobsOf(account string) int {
 	return s.usage.Of(account, topicKinds[ofJobs]).Count + s.usage.Of(account, internalKinds[ofJobs]).Count
 }
 
-// waitingBytes is the size of the records of all unfinished fan-outs.
+// waitingBytes returns the total size of the records of all unfinished fan-outs.
 func (s *State) waitingBytes() int { return s.usage.Total()[usage.Unfinished].BodyBytes }
 
 func (t *topic) kindOf(p topicPart) *usage.Kind {
@@ -70,20 +70,20 @@ func (t *topic) kindOf(p topicPart) *usage.Kind {
 	return topicKinds[p]
 }
 
-// setUsage replaces what one part of a topic has in the ledger.
+// setUsage sets the amount that one part of a topic is charged in the usage ledger.
 func (s *State) setUsage(t *topic, p topicPart, amount usage.Amount) {
 	s.usage.Change(t.key.Account, t.kindOf(p), t.charged[p], amount)
 	t.charged[p] = amount
 }
 
-// clearUsage takes a topic that is deleted or replaced out of the ledger.
+// clearUsage removes a deleted or replaced topic from the usage ledger.
 func (s *State) clearUsage(t *topic) {
 	for p := range partCount {
 		s.setUsage(t, p, usage.Amount{})
 	}
 }
 
-// recount must follow every change of a topic's jobs or archive.
+// recount updates the usage ledger. Call it after every change to a topic's pending deliveries or archive.
 func (s *State) recount(t *topic) {
 	var jobs, archived int
 	if t.jobs != nil {
@@ -96,7 +96,7 @@ func (s *State) recount(t *topic) {
 	s.setUsage(t, ofArchive, usage.Amount{Count: archived, Memory: archived * archivedMemory, Bodies: archived})
 }
 
-// recountTopic must follow every change of an SNS topic's attributes, tags or deduplication IDs.
+// recountTopic updates the usage ledger. Call it after every change to a topic's attributes, tags or deduplication IDs.
 func (s *State) recountTopic(t *topic) {
 	if t.isInternal() {
 		return
@@ -120,7 +120,8 @@ func (s *subscription) memory() int {
 	return memory
 }
 
-// Growth returns what a command would add to the ledger, if it changes a subscription's attribute. It only reads.
+// Growth returns the usage that a valid SetSubscriptionAttributes would add, or false for any other command. It is
+// read-only.
 func (s *State) Growth(command any) (growth usage.Amount, isUpdate bool) {
 	c, ok := command.(SetSubscriptionAttributes)
 	if !ok {
@@ -137,7 +138,7 @@ func (s *State) Growth(command any) (growth usage.Amount, isUpdate bool) {
 	return usage.Amount{Memory: changed.memory() - sub.memory()}, true
 }
 
-// countSubscription adds a subscription to the ledger, or with n = -1 removes it.
+// countSubscription adds a subscription to the usage ledger (n = 1) or removes it (n = -1).
 func (s *State) countSubscription(t *topic, sub *subscription, n int) {
 	memory := sub.memory()
 	if state := sub.target(); state != nil {
@@ -149,7 +150,8 @@ func (s *State) countSubscription(t *topic, sub *subscription, n int) {
 	s.setUsage(t, ofSubscriptions, t.charged[ofSubscriptions].Plus(usage.Amount{Count: 1, Memory: memory}.Times(n)))
 }
 
-// countFanOut does the same for an unfinished fan-out, whose record is in memory and in the body store.
+// countFanOut adds an unfinished fan-out to the usage ledger (n = 1) or removes it (n = -1). Its record counts both as
+// memory and as a stored body.
 func (s *State) countFanOut(t *topic, f *fanOut, n int) {
 	part := ofFanOuts
 	if f.forwarded || f.fromTarget {

@@ -8,29 +8,29 @@ import (
 	"holdfast.internal/internal/pure/usage"
 )
 
-// Every limit on pending work has two levels. At the first, new work is rejected. Work that was
-// accepted before continues up to the second, and then waits. An account that uses less than its
-// share of a cluster-wide limit has higher levels, so that other accounts cannot stop it.
+// Every limit on pending work has two levels. At the first, new work is rejected. Work that was already accepted
+// continues up to the second, and then waits. An account that uses less than its share of a cluster-wide limit has
+// higher levels, so that other accounts cannot block it.
 
 const (
 	// boundsVersion is the state version from which accepted work waits for storage quotas, waiting
 	// events can be overtaken, and accounts have shares.
 	boundsVersion = 6
-	// maxOvershoot is how many messages accepted work adds beyond a storage quota, or beyond
-	// MaxSubscriptionJobs, before it waits.
+	// maxOvershoot is how many messages already accepted work may add beyond a storage quota or MaxSubscriptionJobs
+	// before it must wait.
 	maxOvershoot = 1000
-	// maxForwardedBytes is how much of the unfinished fan-outs that targets have started an account's
-	// buses can hold, and its topics too. Each target makes a copy, so one event could fill the memory.
+	// maxForwardedBytes limits the size of the unfinished fan-outs that targets have started. It applies per account,
+	// separately to buses and to topics. Each target copies the event, so one event could otherwise exhaust memory.
 	maxForwardedBytes = 4 << 20
 )
 
-// The levels of a cluster-wide limit, as multiples of it.
+// The levels of a cluster-wide limit, expressed as multiples of the limit.
 const (
 	forNewWork      = 1
 	forAcceptedWork = 2
 	forIdleTopic    = 3 // new work for a topic that has no backlog of its own
 	forUrgent       = 3 // see PublishBatch.Urgent
-	withinShare     = 2 // is added to a level of pending deliveries
+	withinShare     = 2 // added to a pending delivery level for an account that is below its share
 )
 
 // atJobLimit reports whether the cluster has too many pending deliveries for an account to add more.
@@ -47,9 +47,9 @@ func (s *State) hasTooManyJobs(at *Moment, t *topic) bool {
 	return t.called > 0 && s.atJobLimit(at, t.key.Account, forNewWork)
 }
 
-// isBacklogged reports whether so many more publishes, of that total size, could not wait for ticks.
-// Buses can fill twice maxUnfinishedBytes and then wait for hours, so a topic without a backlog of
-// its own has a higher limit.
+// isBacklogged reports whether count more publishes of the given total size would exceed the limits on unfinished
+// fan-outs. Buses can fill twice maxUnfinishedBytes and then wait for hours, so a topic without a backlog of its own
+// has a higher limit.
 func (s *State) isBacklogged(at *Moment, t *topic, count, size int) bool {
 	level := forNewWork
 	if len(t.fanOuts) == 0 && at.Version >= targetVersion {
@@ -61,15 +61,16 @@ func (s *State) isBacklogged(at *Moment, t *topic, count, size int) bool {
 	return len(t.fanOuts)+count > maxUnfinished || s.waitingBytes()+size > level*maxUnfinishedBytes
 }
 
-// isCongested has twice the limits of isBacklogged, so that publishers cannot starve a bus.
+// isCongested reports whether accepted events must wait for t's backlog of fan-outs. Its limits are twice those of
+// isBacklogged, so that publishers cannot starve a bus.
 func (s *State) isCongested(t *topic) bool {
 	return len(t.fanOuts) >= forAcceptedWork*maxUnfinished || s.waitingBytes() >= forAcceptedWork*maxUnfinishedBytes
 }
 
-// mustWait reports whether an event of t must wait before a target.
+// mustWait reports whether an accepted event in t must wait for capacity before it is delivered to a target.
 //
-// Waiting cannot form a cycle. An SNS topic waits only for consumers and endpoints. A bus is waited
-// for only because of forwarded events, which overtake a bus's own events, and wait for no bus.
+// Waiting cannot deadlock. An SNS topic waits only for consumers and endpoints. Only forwarded events can make others
+// wait for a bus, and they overtake that bus's own events and never wait for a bus themselves.
 func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded bool) bool {
 	if isOverdrawn(at, t.key.Account) {
 		return true
@@ -90,8 +91,8 @@ func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded boo
 	return false
 }
 
-// holdsTooManyCopies reports whether the account of a topic or bus has reached maxForwardedBytes. For a
-// destination that holds none of them the limit is twice as high, so that one backlog does not stop it.
+// holdsTooManyCopies reports whether dest's account has reached maxForwardedBytes. The limit is doubled if dest itself
+// holds no fan-outs started by targets, so that another destination's backlog does not block it.
 func (s *State) holdsTooManyCopies(at *Moment, dest *topic) bool {
 	limit := maxForwardedBytes
 	if dest.charged[ofForwarded].Count == 0 {
@@ -100,7 +101,8 @@ func (s *State) holdsTooManyCopies(at *Moment, dest *topic) bool {
 	return at.Version >= boundsVersion && s.usage.Of(dest.key.Account, dest.kindOf(ofForwarded)).BodyBytes >= limit
 }
 
-// topicIsOverfull reports whether targets must stop publishing to a topic, because of what lies behind it.
+// topicIsOverfull reports whether targets must stop publishing to a topic because its subscribed queues or its pending
+// deliveries are too far over their limits.
 func (s *State) topicIsOverfull(at *Moment, t *topic) bool {
 	if t.called > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork) || len(t.outboxesWith(s.jobLimits.perSubscription+maxOvershoot)) > 0 {
 		return true
@@ -111,15 +113,15 @@ func (s *State) topicIsOverfull(at *Moment, t *topic) bool {
 	})
 }
 
-// waitsForJobs reports whether the fan-outs of an SNS topic must wait for the cluster's pending deliveries.
-// They do not wait for a single queue or subscription, to which each of them adds at most one message.
+// waitsForJobs reports whether an SNS topic's fan-outs must wait because the cluster has too many pending deliveries.
+// They never wait for a single queue or subscription, because each fan-out adds at most one message to it.
 func (s *State) waitsForJobs(at *Moment, t *topic) bool {
 	return t.fanOuts[0].fromTarget && t.called > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork)
 }
 
 func hasExcess(at *Moment) bool { return at.Version >= boundsVersion && at.Excess != nil }
 
-// isOverdrawn reports whether accepted work has used up the overshoot of an account's storage quota.
+// isOverdrawn reports whether an account exceeds its storage quota by maxOvershoot messages or more.
 func isOverdrawn(at *Moment, account string) bool {
 	return hasExcess(at) && at.Excess.AccountExcess(account) >= maxOvershoot
 }
@@ -134,7 +136,7 @@ func (t *topic) noteFullOutbox(id SubscriptionID, limit int) {
 	}
 }
 
-// outboxesWith returns those of fullOutboxes that have at least so many pending deliveries, in a new slice.
+// outboxesWith returns, in a new slice, the subscriptions in t.fullOutboxes with at least jobs pending deliveries.
 func (t *topic) outboxesWith(jobs int) (ids []SubscriptionID) {
 	for _, id := range t.fullOutboxes {
 		if o := t.outbox(id); o != nil && t.ids[id] != nil && o.jobs.Len() >= jobs {

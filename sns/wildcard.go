@@ -2,11 +2,11 @@ package sns
 
 import "strings"
 
-// wildcard is a pattern in parts, between which anything may be.
+// wildcard is a compiled wildcard pattern: the literal parts between its "*" characters.
 type wildcard struct{ parts []string }
 
-// parseWildcard reads a pattern: a * stands for any characters, \* and \\ for
-// themselves. The places in problems count the quote before the pattern.
+// parseWildcard compiles a pattern in which * matches any characters, and \* and \\ are escapes. Positions in errors
+// count the JSON string's opening quote.
 func parseWildcard(text string) (w wildcard, problem *Error) {
 	var part []byte
 	for i := 0; i < len(text); i++ {
@@ -29,11 +29,11 @@ func parseWildcard(text string) (w wildcard, problem *Error) {
 	return w, nil
 }
 
-// stars returns the number of * of the pattern.
+// stars returns the number of unescaped "*" characters in the pattern.
 func (w *wildcard) stars() int { return len(w.parts) - 1 }
 
-// matches looks for the parts one behind the other, each as early as can be, so
-// its time is that of a search for each.
+// matches reports whether text matches the pattern. It finds the earliest occurrence of each part in turn, so it costs
+// one substring search per part and never backtracks.
 func (w *wildcard) matches(e *evaluation, text string) bool {
 	first, last := w.parts[0], w.parts[len(w.parts)-1]
 	if len(w.parts) == 1 {

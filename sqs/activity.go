@@ -9,28 +9,28 @@ import (
 // activityVersion is the state version from which queues record their activity.
 const activityVersion = 4
 
-// Activity is how a queue is used, as far as its messages do not tell. It is zero until
-// the queue is first used in state version 4.
+// Activity holds the usage statistics that cannot be derived from a queue's messages. It is zero until the queue is
+// first used in state version 4 or later.
 type Activity struct {
-	Since         Time // of that first use
-	LastReceiveAt Time // of the latest receive that delivered or dead-lettered a message; 0: none
-	// LapsedLeases counts the visibility timeouts that ran out before a delete. To release
-	// a message, by a timeout of 0, is not to let its lease run out.
+	Since         Time // when recording began
+	LastReceiveAt Time // latest receive that delivered or dead-lettered a message; 0: none
+	// LapsedLeases counts the visibility timeouts that expired before the message was deleted. Setting the timeout to 0
+	// does not count as an expiry.
 	LapsedLeases uint64
-	// OutdatedDeletes and OutdatedChanges count the uses of a handle whose lease is over or
-	// whose message was received again, while the message is there. A standard queue obeys
-	// them, a FIFO queue refuses them.
+	// OutdatedDeletes and OutdatedChanges count deletes and visibility changes with a stale receipt handle: the message
+	// still exists, but its visibility timeout expired or it was received again. A standard queue executes such
+	// requests, and a FIFO queue rejects them.
 	OutdatedDeletes, OutdatedChanges uint64
 
 	Processing ProcessingTime
 	Rates      Rates
 }
 
-// activity is what a queue keeps for its Activity. No command's outcome depends on it.
-// Notes to a nil activity are dropped.
+// activity is the recorded state behind a queue's Activity. No command's outcome depends on it. Its note methods do
+// nothing on a nil receiver.
 type activity struct {
 	since           Time
-	observedAt      Time // expiredTimeouts and the meter are up to date until then
+	observedAt      Time // time up to which expiredTimeouts and meter are current
 	lastReceiveAt   Time
 	expiredTimeouts uint64
 	outdatedDeletes uint64
@@ -39,7 +39,7 @@ type activity struct {
 	processing      histogram
 }
 
-// observeTarget is observe for the queue that a command may change.
+// observeTarget calls observe on the command's queue, unless the command is a read.
 func (s *State) observeTarget(c Command) {
 	if _, reads := c.(Read); reads {
 		return
@@ -49,8 +49,8 @@ func (s *State) observeTarget(c Command) {
 	}
 }
 
-// observe brings the activity of a queue up to the present. It must be called before the
-// messages of the queue change: it relies on their being as the latest change left them.
+// observe brings a queue's activity up to the current time. Call it before changing the queue's messages, because it
+// assumes that they have not changed since activity.observedAt.
 func (s *State) observe(q *queue) {
 	switch {
 	case s.version < activityVersion:
@@ -62,7 +62,7 @@ func (s *State) observe(q *queue) {
 	}
 }
 
-// advance accounts for the time until now, in which nothing was done to q.
+// advance accounts for the interval from a.observedAt to now, during which q did not change.
 func (a *activity) advance(q *queue, now Time) {
 	a.expiredTimeouts += uint64(q.timeoutsEnding(a.observedAt, now))
 	a.meter.advance(a.observedAt, now, q.reading())
@@ -83,8 +83,8 @@ func (a *activity) noteReceive(now Time) {
 	}
 }
 
-// noteDelete takes note of every delete, also of a refused one and of one whose message is
-// gone: those come from the consumers that take longest.
+// noteDelete records the processing time of every delete, even if it is rejected or its message is gone, because such
+// deletes come from the slowest consumers.
 func (a *activity) noteDelete(now Time, receipt Receipt, outdated bool) {
 	if a == nil {
 		return
@@ -101,12 +101,13 @@ func (a *activity) noteChange(outdated bool) {
 	}
 }
 
-// outdates reports whether the lease that a receipt of the record stands for is over.
+// outdates reports whether a receipt is stale, because its visibility timeout expired or the message was received
+// again.
 func (r *records) outdates(slot uint32, receipt Receipt, now Time) bool {
 	return r.at(slot).visibleAt <= now || r.receiveNumber(slot) != receipt.ReceiveNumber
 }
 
-// activityAt only reads.
+// activityAt returns the queue's Activity as of now, without modifying the queue.
 func (q *queue) activityAt(now Time) Activity {
 	if q.activity == nil {
 		return Activity{}
@@ -125,7 +126,7 @@ func (q *queue) activityAt(now Time) Activity {
 	}
 }
 
-// clone returns a copy that shares nothing.
+// clone returns a deep copy.
 func (a *activity) clone() *activity {
 	if a == nil {
 		return nil

@@ -2,37 +2,35 @@ package sqs
 
 import "time"
 
-// attemptWindow is how long a ReceiveRequestAttemptId may be used again (SQS API
-// reference, ReceiveMessage).
+// attemptWindow is how long a ReceiveRequestAttemptId can be reused (SQS API reference, ReceiveMessage).
 const attemptWindow = 5 * time.Minute
 
-// forgottenAttempts is the most attempts that one command forgets.
+// forgottenAttempts is the maximum number of expired receive attempts that one command removes.
 const forgottenAttempts = 20
 
-// attempt is a receive with a ReceiveRequestAttemptId and what it returned, as
-// long as none of its messages was deleted, changed, received again or dropped.
-// It never changes but for its place in the chain.
+// attempt records a receive with a ReceiveRequestAttemptId and the messages that it returned. It is discarded once any
+// of them is deleted, changed, received again or dropped. It is immutable except for its list links.
 type attempt struct {
 	id        string
 	at        Time
-	most      int           // as asked for
-	timeout   time.Duration // as asked for
-	visibleAt Time          // end of the leases of all the messages
-	sequences []uint64      // of the messages
-	repeats   int           // other requests that still hold its receipts
+	most      int           // requested maximum number of messages
+	timeout   time.Duration // requested visibility timeout
+	visibleAt Time          // when the visibility timeout of all its messages expires
+	sequences []uint64      // sequence numbers of the returned messages
+	repeats   int           // number of other requests that still hold the same receipts
 
 	older, newer *attempt
 }
 
-// attempts holds the attempts of a FIFO queue.
+// attempts indexes the receive attempts of a FIFO queue, and links them in a list by age.
 type attempts struct {
 	byID      map[string]*attempt
-	byMessage map[uint64]*attempt // by sequence number
-	first     *attempt            // the oldest
+	byMessage map[uint64]*attempt // keyed by sequence number
+	first     *attempt            // oldest attempt
 	last      *attempt
 }
 
-// drop forgets the attempt that returned a message.
+// drop discards the attempt, if any, that returned the message with the given sequence number.
 func (a *attempts) drop(sequence uint64) {
 	if t := a.byMessage[sequence]; t != nil {
 		a.remove(t)
@@ -55,11 +53,11 @@ func (a *attempts) remove(t *attempt) {
 		t.newer.older = t.older
 	}
 	if a.first == nil {
-		*a = attempts{} // a map never shrinks by itself
+		*a = attempts{} // release the maps, because Go maps never shrink
 	}
 }
 
-// add makes t the newest attempt of its id and of its messages.
+// add indexes t by its ID and its messages, replacing any earlier attempt with the same ID.
 func (a *attempts) add(t *attempt) {
 	if old := a.byID[t.id]; old != nil {
 		a.remove(old)
@@ -74,8 +72,7 @@ func (a *attempts) add(t *attempt) {
 	a.link(t)
 }
 
-// link puts t at the end of those that are not younger: a repeated attempt keeps
-// its age.
+// link inserts t into the list in time order. A repeated attempt keeps its original time, so it may not go last.
 func (a *attempts) link(t *attempt) {
 	t.older = a.last
 	for t.older != nil && t.older.at > t.at {
@@ -93,15 +90,15 @@ func (a *attempts) link(t *attempt) {
 	}
 }
 
-// forget forgets attempts whose window is over. When it does so decides nothing.
+// forget removes a limited number of expired attempts. The timing of the removal affects no command's result.
 func (a *attempts) forget(now Time) {
 	for n := 0; n < forgottenAttempts && a.first != nil && a.first.at.WindowEnd(attemptWindow) <= now; n++ {
 		a.remove(a.first)
 	}
 }
 
-// due is when attempts are to be forgotten next: at once if some are left over
-// from before, else when all that are known now can go.
+// due returns when forget should next run: now if an attempt has already expired, and otherwise when all current
+// attempts will have expired.
 func (a *attempts) due(now Time) Time {
 	switch {
 	case a.first == nil:
@@ -112,7 +109,7 @@ func (a *attempts) due(now Time) Time {
 	return a.last.at.WindowEnd(attemptWindow)
 }
 
-// remember takes note of a receive that returned messages and hid them.
+// remember records a receive that has an attempt ID and left messages in flight. It reports whether it did.
 func (a *attempts) remember(now Time, c ReceiveMessage, received []Received, f *fifo) bool {
 	if c.AttemptID == "" || len(received) == 0 {
 		return false
@@ -130,8 +127,8 @@ func (a *attempts) remember(now Time, c ReceiveMessage, received []Received, f *
 	return true
 }
 
-// repeated returns the attempt of which a receive is a repetition. None of its
-// messages has expired.
+// repeated returns the earlier attempt that a receive repeats. It returns nil if there is none, or if any of that
+// attempt's messages has expired.
 func (q *fifoQueue) repeated(now Time, c ReceiveMessage) *attempt {
 	f := q.fifo
 	t := f.attempts.byID[c.AttemptID]
@@ -141,15 +138,14 @@ func (q *fifoQueue) repeated(now Time, c ReceiveMessage) *attempt {
 	}
 	for _, sequence := range t.sequences {
 		if slot, _ := f.held.find(rank{sequence: sequence}, f.bySequence); f.records.at(slot).sentAt <= q.cutoff(now) {
-			return nil // and was not dropped yet
+			return nil // the message has expired but was not dropped yet
 		}
 	}
 	return t
 }
 
-// repeat answers a receive whose attempt id was used before: with the same
-// messages and the same handles, hidden anew. Nothing counts as a receive. It
-// returns nil when the receive is no repetition.
+// repeat serves a receive whose attempt ID was used before. It returns the same messages and receipt handles, and
+// restarts their visibility timeout without increasing receive counts. It returns nil if the receive is not a repeat.
 func (q *fifoQueue) repeat(at Moment, c ReceiveMessage) []Received {
 	f, now := q.fifo, at.Now
 	t := q.repeated(now, c)
@@ -176,9 +172,8 @@ func (q *fifoQueue) repeat(at Moment, c ReceiveMessage) []Received {
 	return received
 }
 
-// Repeats reports whether a receive would repeat an earlier one, by its
-// ReceiveRequestAttemptId, and so return messages whatever is available. It only
-// reads.
+// Repeats reports whether a receive would repeat an earlier one by its ReceiveRequestAttemptId, and therefore return
+// messages even if none is visible. It is read-only.
 func (s *State) Repeats(c ReceiveMessage, now Time) bool {
 	q := s.queues[c.Queue]
 	return c.AttemptID != "" && q != nil && !q.damaged && q.settings.pauseEnd(now) == 0 && q.repeats(now, c)

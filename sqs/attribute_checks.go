@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// KnownAttribute reports whether GetQueueAttributes takes the name; All is
-// known too.
+// KnownAttribute reports whether GetQueueAttributes accepts the attribute name, which may be "All".
 func KnownAttribute(name string) bool {
 	switch AttributeName(name) {
 	case "All", ApproximateNumberOfMessages, ApproximateNumberOfMessagesDelayed,
@@ -17,13 +16,12 @@ func KnownAttribute(name string) bool {
 	return ok
 }
 
-// UnknownAttribute is the answer to an attribute name that does not exist, or
-// not for this type of queue.
+// UnknownAttribute returns the error for an attribute name that is unknown, or invalid for the queue's type.
 func UnknownAttribute(name string) *Error {
 	return Refuse(InvalidAttributeName, ReasonUnknownAttribute, name)
 }
 
-// InvalidValue is the answer to a value that the attribute cannot have.
+// InvalidValue returns the error for an invalid attribute value.
 func InvalidValue(name AttributeName) *Error {
 	if name == PausedUntil {
 		return Refuse(InvalidAttributeValue, ReasonBadPauseTime)
@@ -45,7 +43,7 @@ func ValidateAttributeName(name AttributeName, fifo bool) *Error {
 	return rule.needsFIFO()
 }
 
-// needsFIFO refuses the attribute on a standard queue.
+// needsFIFO returns the error for setting this FIFO-only attribute on a standard queue.
 func (r *attributeRule) needsFIFO() *Error {
 	if _, ok := r.value.(choice); ok || r.name == ParkAfterReceives {
 		return Refuse(InvalidAttributeName, ReasonAttributeNeedsFIFO, r.name)
@@ -53,8 +51,7 @@ func (r *attributeRule) needsFIFO() *Error {
 	return UnknownAttribute(string(r.name))
 }
 
-// IsDocument reports whether the attribute's value is a JSON document, which
-// CanonicalValue does not know.
+// IsDocument reports whether the attribute's value is a JSON document, which CanonicalValue does not handle.
 func IsDocument(name AttributeName) bool {
 	rule, ok := ruleOf(name)
 	if !ok {
@@ -64,9 +61,8 @@ func IsDocument(name AttributeName) bool {
 	return !isScalar
 }
 
-// CanonicalValue returns the value of an attribute as GetQueueAttributes shows
-// it: numbers without leading zeros, booleans in lower case. Documents have no
-// canonical value here.
+// CanonicalValue validates an attribute value and returns it as GetQueueAttributes shows it: numbers without leading
+// zeros, booleans in lower case. It returns an error for attributes that are JSON documents.
 func CanonicalValue(name AttributeName, value string) (string, *Error) {
 	rule, ok := ruleOf(name)
 	if !ok || IsDocument(name) {
@@ -78,8 +74,8 @@ func CanonicalValue(name AttributeName, value string) (string, *Error) {
 	return value, nil
 }
 
-// ValidateTogether checks what canonical attributes of one call may not say
-// together. What depends on the queue's other attributes is for State.
+// ValidateTogether rejects conflicting canonical attributes within one request. State checks for conflicts with the
+// queue's existing attributes.
 func ValidateTogether(attributes []Attribute) *Error {
 	value := func(name AttributeName) string {
 		for i := range attributes {
@@ -98,13 +94,13 @@ func ValidateTogether(attributes []Attribute) *Error {
 	return nil
 }
 
-// PerGroupLimitNeedsScope is the answer to a FifoThroughputLimit of
-// perMessageGroupId on a queue whose DeduplicationScope is not messageGroup.
+// PerGroupLimitNeedsScope returns the error for a FifoThroughputLimit of perMessageGroupId on a queue whose
+// DeduplicationScope is not messageGroup.
 func PerGroupLimitNeedsScope() *Error {
 	return Refuse(InvalidAttributeValue, ReasonThroughputNeedsGroupScope)
 }
 
-// SortAttributes puts attributes into the order that commands have them in.
+// SortAttributes sorts attributes by name, which is the order that commands require.
 func SortAttributes(attributes []Attribute) {
 	slices.SortFunc(attributes, func(a, b Attribute) int { return strings.Compare(string(a.Name), string(b.Name)) })
 }

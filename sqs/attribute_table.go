@@ -21,20 +21,20 @@ const (
 	VisibilityTimeout             AttributeName = "VisibilityTimeout"
 )
 
-// InFlightLimit lowers Rules.InFlightLimit for one queue; 0 does not. (Not in AWS.)
+// InFlightLimit lowers Rules.InFlightLimit for one queue. A value of 0 has no effect. AWS has no such attribute.
 const InFlightLimit AttributeName = "InFlightLimit"
 
-// The attributes that control delivery. (Not in AWS.)
+// The attributes that control delivery. AWS has no such attributes.
 const (
-	// PausedUntil makes receives find nothing until a time in seconds since the Unix epoch, or
+	// PausedUntil makes receives return no messages until the given time, in seconds since the Unix epoch, or
 	// "forever". 0 resumes the queue.
 	PausedUntil AttributeName = "PausedUntil"
-	// ParkAfterReceives parks a FIFO group whose head was received that often; 0 never does.
+	// ParkAfterReceives parks (stops delivering) a FIFO group whose first message was received this many times. 0
+	// disables parking.
 	ParkAfterReceives AttributeName = "ParkAfterReceives"
 )
 
-// The attributes of a queue that can only be read (SQS API reference,
-// GetQueueAttributes).
+// The read-only attributes of a queue (SQS API reference, GetQueueAttributes).
 const (
 	ApproximateNumberOfMessages           AttributeName = "ApproximateNumberOfMessages"
 	ApproximateNumberOfMessagesDelayed    AttributeName = "ApproximateNumberOfMessagesDelayed"
@@ -44,42 +44,41 @@ const (
 	QueueArn                              AttributeName = "QueueArn"
 )
 
-// settings are the attributes of a queue that can be set.
+// settings holds the parsed values of a queue's settable attributes.
 type settings struct {
 	delay, retention, wait, visibility int32  // seconds
 	maxSize                            int32  // bytes
-	keyReuse                           int32  // seconds; shown only while there is a key
-	inFlight                           int32  // messages; shown only while it is set
+	keyReuse                           int32  // seconds; reported only while kmsKey is set
+	inFlight                           int32  // InFlightLimit in messages; reported only while set
 	pausedUntil                        uint32 // seconds since the epoch, or pauseForever; see pauseEnd
-	parkAfter                          int16  // receives; an int32 would make every queue larger
+	parkAfter                          int16  // ParkAfterReceives; an int32 would make every queue larger
 	managedSSE                         bool
 	fifo                               bool // never changes
-	contentBased                       bool // FIFO only, as are the next two
+	contentBased                       bool // ContentBasedDeduplication; this and the next two fields are FIFO only
 	scopedByGroup                      bool // DeduplicationScope is messageGroup
 	limitedByGroup                     bool // FifoThroughputLimit is perMessageGroupId
-	legacyPolicy, policyPredatesDeny   bool // see package semantics
+	legacyPolicy, policyPredatesDeny   bool // which earlier evaluation rules apply to policy; see package semantics
 	kmsKey                             string
 	policy                             string
 	redriveText                        string // empty: no RedrivePolicy
 	redrive                            RedrivePolicy
 	allowText                          string              // empty: no RedriveAllowPolicy
-	allow                              *RedriveAllowPolicy // nil without one, as in most queues
+	allow                              *RedriveAllowPolicy // nil without a RedriveAllowPolicy, as in most queues
 }
 
-// attributeRule is all that there is to say about one settable attribute.
+// attributeRule defines one settable attribute: its validation, default, storage and visibility.
 type attributeRule struct {
 	name    AttributeName
-	since   uint32 // the state version that brings it; 0: it is in all
-	fifo    bool   // of FIFO queues only
-	initial string // its value in a new queue; empty: the zero value of its field
+	since   uint32 // state version that introduced the attribute; 0: all versions
+	fifo    bool   // valid only for FIFO queues
+	initial string // default for a new queue; empty: the field's zero value
 	value   attributeValue
-	changed func(*settings, *Attribute) *Error // what else follows when it is set; may be nil
-	hidden  func(*settings) bool               // from GetQueueAttributes; may be nil
+	changed func(*settings, *Attribute) *Error // applies side effects after the attribute is set; may be nil
+	hidden  func(*settings) bool               // reports whether GetQueueAttributes omits the attribute; may be nil
 }
 
-// attributeRules has all settable attributes, in the order in which a snapshot holds
-// them: a new one comes last, with since. Initial values are those of the AWS recording
-// test_set_queue_attributes_default_values.
+// attributeRules lists all settable attributes in snapshot order, so a new attribute must be appended and must set
+// since. The initial values come from the AWS recording test_set_queue_attributes_default_values.
 var attributeRules = []attributeRule{
 	{name: DelaySeconds, value: number[int32]{0, 900, func(s *settings) *int32 { return &s.delay }}},
 	{name: MessageRetentionPeriod, initial: "345600", value: number[int32]{60, 1_209_600, func(s *settings) *int32 { return &s.retention }}},
@@ -119,8 +118,8 @@ var attributeRules = []attributeRule{
 // defaultKeyReuse is the default of KmsDataKeyReusePeriodSeconds.
 const defaultKeyReuse = 300
 
-// kmsKeyChanged goes from one encryption to the other. Without a key the queue stays as
-// unencrypted as it was with it (AWS recording test_set_queue_attributes_default_values).
+// kmsKeyChanged turns SQS-managed encryption off when a KMS key is set. Removing the key does not turn it back on (AWS
+// recording test_set_queue_attributes_default_values).
 func kmsKeyChanged(s *settings, _ *Attribute) *Error {
 	if s.kmsKey == "" {
 		s.keyReuse = defaultKeyReuse
@@ -131,7 +130,7 @@ func kmsKeyChanged(s *settings, _ *Attribute) *Error {
 }
 
 func managedSSEChanged(s *settings, a *Attribute) *Error {
-	if a.Value != "true" && a.Value != "false" { // what only folds to them, as with a long s
+	if a.Value != "true" && a.Value != "false" { // reject values that match only by Unicode case folding, such as "falſe"
 		return InvalidValue(a.Name)
 	}
 	if s.managedSSE && s.kmsKey != "" {

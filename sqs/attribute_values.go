@@ -8,33 +8,33 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// attributeValue is how the value of an attribute is kept in the settings.
+// attributeValue reads, writes and encodes one attribute's field in settings.
 type attributeValue interface {
-	// set takes a canonical value; false if it is none of this kind.
+	// set stores a canonical value. It returns false if the value is not valid for this type.
 	set(s *settings, a *Attribute) bool
-	// get leaves out the Name. The Value is empty while the attribute is unset.
+	// get returns the attribute without its Name. The Value is empty while the attribute is unset.
 	get(s *settings) Attribute
 	walk(f *fields.Walk, s *settings)
 }
 
-// scalar is an attributeValue that is no JSON document: those are parsed by sqsapi.
+// scalar is an attributeValue that is not a JSON document. JSON documents are parsed by package sqsapi instead.
 type scalar interface {
 	canonical(text string) (string, bool)
 }
 
-// number is an integer within bounds.
+// number is an attributeValue for an integer within bounds.
 type number[T int16 | int32] struct {
 	least, most uint64
 	field       func(*settings) *T
 }
 
-// canonical allows digits only: no sign, no space, no point.
+// canonical accepts digits only: no sign, spaces or decimal point.
 func (v number[T]) canonical(text string) (string, bool) {
 	n, err := strconv.ParseUint(text, 10, 31)
 	return strconv.FormatUint(n, 10), err == nil && v.least <= n && n <= v.most
 }
 
-// set does not look at the bounds, so that they can change without a state version.
+// set does not check the bounds, so that they can change without a new state version.
 func (v number[T]) set(s *settings, a *Attribute) bool {
 	n, err := strconv.ParseUint(a.Value, 10, 31)
 	*v.field(s) = T(n)
@@ -53,7 +53,7 @@ func (v number[T]) walk(f *fields.Walk, s *settings) {
 
 func (v number[T]) bounds() (least, most uint64) { return v.least, v.most }
 
-// boolean is true or false, in either case.
+// boolean is an attributeValue for "true" or "false", in any letter case.
 type boolean struct{ field func(*settings) *bool }
 
 func (boolean) canonical(text string) (string, bool) {
@@ -70,7 +70,7 @@ func (v boolean) get(s *settings) Attribute { return Attribute{Value: strconv.Fo
 
 func (v boolean) walk(f *fields.Walk, s *settings) { *v.field(s) = f.Bool(*v.field(s)) }
 
-// choice is one of two words.
+// choice is an attributeValue with two allowed words, stored as a bool.
 type choice struct {
 	off, on string
 	field   func(*settings) *bool
@@ -93,7 +93,7 @@ func (v choice) get(s *settings) Attribute {
 
 func (v choice) walk(f *fields.Walk, s *settings) { *v.field(s) = f.Bool(*v.field(s)) }
 
-// document is JSON that State keeps and does not look into.
+// document is an attributeValue for JSON that State stores without parsing.
 type document struct{ field func(*settings) *string }
 
 func (v document) set(s *settings, a *Attribute) bool {
@@ -105,11 +105,11 @@ func (v document) get(s *settings) Attribute { return Attribute{Value: *v.field(
 
 func (v document) walk(f *fields.Walk, s *settings) { *v.field(s) = f.Text(*v.field(s)) }
 
-// freeText is any short text, kept as a document is.
+// freeText is an attributeValue for any short text, which is stored verbatim.
 type freeText struct{ document }
 
-// maxTextValue is the longest value of a freeText, in bytes: that of a KMS
-// key's identifier (KMS API reference, DescribeKey).
+// maxTextValue is the maximum length of a freeText value in bytes. It is the limit for a KMS key identifier (KMS API
+// reference, DescribeKey).
 const maxTextValue = 2048
 
 func (freeText) canonical(text string) (string, bool) {

@@ -9,8 +9,7 @@ import (
 // numbers is a range of sequence numbers or of body numbers.
 type numbers struct{ first, count uint64 }
 
-// Bodies yields the ranges (first number, count) of the bodies that messages
-// refer to, ascending and apart from one another.
+// Bodies yields the body numbers that messages refer to, as ascending, disjoint, non-adjacent ranges (first, count).
 func (z *Frozen) Bodies() iter.Seq2[uint64, uint64] {
 	return func(yield func(first, count uint64) bool) {
 		var live numbers
@@ -34,13 +33,13 @@ func (z *Frozen) Bodies() iter.Seq2[uint64, uint64] {
 	}
 }
 
-// bodies returns the series of all lists, and one of all records.
+// bodies returns the live body numbers as sorted series: one or more per message list, and one for all records.
 func (z *Frozen) bodies() []series {
 	var all []series
 	var single []uint64
 	for i := range z.queues {
 		q := &z.queues[i]
-		q.records.ordered = nil // most often the encoding is done, and a snapshot now waits for the disk
+		q.records.ordered = nil // free this memory: encoding is usually done, and the snapshot now waits for the disk
 		for j := range q.lists {
 			all = appendBodies(all, &q.lists[j])
 		}
@@ -56,8 +55,7 @@ func (z *Frozen) bodies() []series {
 	return append(all, singles(single))
 }
 
-// appendBodies appends the series of a list: one, as long as the numbers of
-// bodies rise with those of messages, and a new one where they fall.
+// appendBodies appends a list's body numbers as sorted series, starting a new series wherever the numbers decrease.
 func appendBodies(all []series, l *list) []series {
 	c := cursor{list: l}
 	from, runs, last := c, 0, uint64(0)
@@ -76,7 +74,7 @@ func appendBodies(all []series, l *list) []series {
 	}
 }
 
-// bodySeries is the series of a number of runs.
+// bodySeries returns a series of the body ranges of the given number of runs, starting at c.
 func bodySeries(c cursor, runs int) series {
 	return series{next: func() (numbers, bool) {
 		if runs == 0 {
@@ -88,7 +86,7 @@ func bodySeries(c cursor, runs int) series {
 	}}
 }
 
-// singles is the series of the numbers in an ascending list.
+// singles returns a series with one single-number range for each element of sorted.
 func singles(sorted []uint64) series {
 	return series{next: func() (numbers, bool) {
 		if len(sorted) == 0 {
@@ -100,7 +98,7 @@ func singles(sorted []uint64) series {
 	}}
 }
 
-// series are ranges whose first numbers do not fall.
+// series is an iterator over ranges, in non-decreasing order of their first numbers.
 type series struct {
 	next func() (numbers, bool)
 	head numbers
@@ -126,10 +124,10 @@ func merge(all []series) iter.Seq[numbers] {
 	}
 }
 
-// seriesHeap is a heap of series by their heads.
+// seriesHeap is a min-heap of series, ordered by their current range (head).
 type seriesHeap []series
 
-// advance goes on to the next range of the first series.
+// advance moves the top series to its next range, or removes it if exhausted, and restores the heap order.
 func (h *seriesHeap) advance() {
 	s := *h
 	var ok bool
@@ -155,7 +153,7 @@ func (h *seriesHeap) advance() {
 	}
 }
 
-// cursor goes through what is left of the runs of a list.
+// cursor iterates over a list's runs, excluding messages that were already removed from its head.
 type cursor struct {
 	list       *list
 	chunk, run int

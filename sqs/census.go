@@ -5,41 +5,39 @@ import (
 	"slices"
 )
 
-// describedGroups is how many groups a QueueDescription names.
+// describedGroups is the maximum number of locked or noisy groups that a QueueDescription lists.
 const describedGroups = 10
 
-// QueueCensus is what there is to know about one queue at a glance.
+// QueueCensus holds the summary statistics of one queue.
 type QueueCensus struct {
 	Queue       QueueKey
 	Incarnation uint64
 	Damaged     bool
-	// Visible, InFlight and Delayed leave out what has expired.
+	// Visible, InFlight and Delayed exclude expired messages.
 	Visible, InFlight, Delayed int
-	// GroupsInFlight counts the groups of a FIFO queue of which a message is in
-	// flight.
+	// GroupsInFlight counts the groups of a FIFO queue that have a message in flight.
 	GroupsInFlight int
-	// OldestSentAt is when the oldest message came into the queue, by a send or
-	// a move; 0 when there is none. A message that was received three times
-	// does not count in a standard queue (SQS developer guide,
+	// OldestSentAt is when the oldest message entered the queue, by a send or a move, or 0 if there is none. In a
+	// standard queue, messages received three or more times are excluded (SQS developer guide,
 	// ApproximateAgeOfOldestMessage).
 	OldestSentAt Time
-	// NoisyGroups counts the groups of a standard queue that take more than their
-	// share; Quiet is the same as above without their messages.
+	// NoisyGroups counts the groups of a standard queue that take more than their fair share. Quiet has the message
+	// counts and the oldest arrival time without those groups.
 	NoisyGroups int
 	Quiet       QuietCensus
-	Noisiest    NoisyGroup // the one with the most messages; zero without any
-	// LockedGroups counts those of a FIFO queue. In all figures of groups, a message that
-	// has expired counts until a pulse drops it.
+	Noisiest    NoisyGroup // noisy group with the most messages; zero if there is none
+	// LockedGroups counts a FIFO queue's locked groups. In all group statistics, an expired message counts until a tick
+	// drops it.
 	LockedGroups int
-	LongestLock  LockedGroup // zero without any
-	// ParkedMessages are those of the ParkedGroups. They count as Delayed unless they are in flight.
+	LongestLock  LockedGroup // group that has been locked longest; zero if there is none
+	// ParkedMessages counts the messages in the ParkedGroups. They also count as Delayed unless they are in flight.
 	ParkedGroups, ParkedMessages int
-	LongestParked                ParkedGroup // zero without any
+	LongestParked                ParkedGroup // group that has been parked longest; zero if there is none
 	PausedUntil                  Time        // 0 if the queue is not paused now; may be PausedForever
 	Poison                       PoisonCensus
 	Activity                     Activity
-	// DeadLetterTarget is the queue that the RedrivePolicy names; zero without
-	// one. Dangling says that there is no such queue.
+	// DeadLetterTarget is the queue that the RedrivePolicy names, or zero if there is no such policy. Dangling means
+	// that the named queue does not exist.
 	DeadLetterTarget QueueKey
 	Dangling         bool
 	Counters
@@ -50,8 +48,7 @@ func (c QueueCensus) EarliestSentAt() Time {
 	return cmp.Or(min(c.OldestSentAt, c.Poison.OldestSentAt), c.OldestSentAt, c.Poison.OldestSentAt)
 }
 
-// QuietCensus is what there is to know about the messages of quiet groups, and
-// of none.
+// QuietCensus holds the statistics of messages that belong to a quiet (not noisy) group or to no group.
 type QuietCensus struct {
 	Visible, InFlight, Delayed int
 	OldestSentAt               Time
@@ -60,17 +57,17 @@ type QuietCensus struct {
 // Totals are the sums over all queues.
 type Totals struct {
 	Queues, Visible, InFlight, Delayed int
-	Damaged                            int    // queues
-	Lost, Expired                      uint64 // messages of these queues
+	Damaged                            int    // number of damaged queues
+	Lost, Expired                      uint64 // messages lost or expired in queues that still exist
 	DeletedWithQueues                  uint64 // messages that were in a queue when it was deleted
 }
 
-// Census describes all queues, in the order of their keys. It only reads.
+// Census returns the statistics of all queues, in key order. It is read-only.
 func (s *State) Census(now Time) []QueueCensus {
 	return s.ContinueCensus(make([]QueueCensus, 0, len(s.directory)), len(s.directory), now)
 }
 
-// ContinueCensus appends up to limit queues, those behind the last that census has.
+// ContinueCensus appends the statistics of up to limit more queues, starting after the last queue in census.
 func (s *State) ContinueCensus(census []QueueCensus, limit int, now Time) []QueueCensus {
 	var after QueueKey
 	if len(census) > 0 {
@@ -125,25 +122,24 @@ func (q *fifoQueue) census(now Time, _ counts) QueueCensus {
 	return c
 }
 
-// QueueDescription is all that there is to know about one queue.
+// QueueDescription holds the statistics, configuration and move tasks of one queue.
 type QueueDescription struct {
 	QueueCensus
-	Attributes []Attribute // the settable ones that have a value, sorted by name
+	Attributes []Attribute // settable attributes that have a value, sorted by name
 	Tags       []Tag       // sorted by key
 	CreatedAt  Time
 	ModifiedAt Time
-	PurgedAt   Time       // 0: never
-	Sources    []QueueKey // whose RedrivePolicy names this queue, in order
+	PurgedAt   Time       // 0 if never purged
+	Sources    []QueueKey // queues whose RedrivePolicy names this queue, sorted
 
-	Locked []LockedGroup // the ten that are locked longest
-	Noisy  []NoisyGroup  // the ten with the most messages
+	Locked []LockedGroup // the ten groups that have been locked longest
+	Noisy  []NoisyGroup  // the ten noisy groups with the most messages
 
-	Tasks        []MoveTask // the latest first
-	LastSequence uint64     // of the message that came last
+	Tasks        []MoveTask // newest first
+	LastSequence uint64     // sequence number of the most recently added message
 }
 
-// Describe tells everything about one queue; false when there is no such queue.
-// It only reads.
+// Describe returns the full description of a queue, or false if the queue does not exist. It is read-only.
 func (s *State) Describe(key QueueKey, now Time) (QueueDescription, bool) {
 	q := s.queues[key]
 	if q == nil {
@@ -176,7 +172,7 @@ func (q *fifoQueue) describeGroups(d *QueueDescription, now Time) {
 	d.Locked = q.fifo.longestLocks(now, describedGroups)
 }
 
-// Totals sums up all queues. It only reads.
+// Totals returns the sums over all queues. It is read-only.
 func (s *State) Totals(now Time) Totals {
 	t := Totals{Queues: len(s.directory), DeletedWithQueues: s.deletedWithQueues}
 	for _, q := range s.directory {
@@ -193,9 +189,8 @@ func (s *State) Totals(now Time) Totals {
 	return t
 }
 
-// Messages counts the messages of all queues whose bodies are kept: also those that
-// have expired and wait for a pulse. It only reads, in a few nanoseconds for each
-// queue, however many messages that has.
+// Messages counts the messages in all queues whose bodies must be kept, including expired messages that a tick has not
+// dropped yet. It is read-only, and takes a few nanoseconds per queue regardless of the number of messages.
 func (s *State) Messages() uint64 {
 	n := 0
 	for _, q := range s.directory {

@@ -2,7 +2,7 @@ package sqs
 
 import "time"
 
-// Checkup is what it takes to tell whether something is wrong with a queue.
+// Checkup holds the statistics and settings that are needed to diagnose problems with a queue.
 type Checkup struct {
 	QueueCensus
 	ModifiedAt                   Time
@@ -16,17 +16,17 @@ type Checkup struct {
 	LegacyPolicy                 bool                // see State.HasLegacyPolicy
 	tags                         *[]Tag              // a pointer, so that Checkup stays comparable
 	RedriveAllow                 *RedriveAllowPolicy // nil: none
-	// NextExpiry is when retention takes the next message; 0 if there is none.
+	// NextExpiry is when the next message reaches the end of the retention period, or 0 if the queue is empty.
 	NextExpiry Time
-	// OldestUnparkedAt is OldestSentAt without the parked groups. If more than 1,000 other groups
-	// start with a message that was received or moved, it may be too recent, but never too old.
+	// OldestUnparkedAt is OldestSentAt excluding parked groups. If more than 1,000 other groups start with a message
+	// that was received or moved, it may be too recent, but never too old.
 	OldestUnparkedAt Time
 	// TaskFailure is why the latest move task failed, if it did.
 	TaskFailure Code
-	Moving      bool // a move task takes from it
+	Moving      bool // an active move task has this queue as its source
 }
 
-// Tags are those of the queue. They must not be changed.
+// Tags returns the queue's tags. The caller must not modify them.
 func (c *Checkup) Tags() []Tag {
 	if c.tags == nil {
 		return nil
@@ -39,7 +39,7 @@ func (c *Checkup) TakesDeadLettersOf(source QueueKey) bool {
 	return c.RedriveAllow == nil || c.RedriveAllow.admits(source)
 }
 
-// Checkups describes up to limit queues behind a key, in the order of their keys. It only reads.
+// Checkups returns a Checkup for up to limit queues after the given key, in key order. It is read-only.
 func (s *State) Checkups(after QueueKey, limit int, now Time, rules Rules) []*Checkup {
 	queues := s.queuesBehind(after, limit)
 	page := make([]*Checkup, len(queues))
@@ -69,7 +69,7 @@ func (s *State) checkup(q *queue, now Time, rules Rules) *Checkup {
 		c.tags = new(q.tags)
 	}
 	if c.Visible+c.InFlight+c.Delayed > 0 {
-		c.NextExpiry = max(now, q.oldest().Add(c.Retention)) // the oldest may wait for a pulse to drop it
+		c.NextExpiry = max(now, q.oldest().Add(c.Retention)) // the oldest message may have expired without being dropped yet
 	}
 	if c.OldestUnparkedAt = c.OldestSentAt; c.ParkedGroups > 0 {
 		p, _ := q.parkable()

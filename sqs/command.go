@@ -2,15 +2,14 @@ package sqs
 
 import "time"
 
-// Command is a change to State, or a question that must be answered from a
-// committed state. Each stands with its result and its rule in the file of its action.
+// Command is a change to State, or a read that must be served from committed state. Each command is defined in the file
+// for its action, together with its result type and apply method.
 //
 //sumtype:decl
 type Command interface {
-	// apply is the rule of the command.
+	// apply executes the command.
 	apply(s *State, at Moment) (Result, []Event, *Error)
-	// Target is the queue that the command is about. Its Name is empty for a
-	// command about an account.
+	// Target returns the queue that the command applies to. Its Name is empty for an account-level command.
 	Target() QueueKey
 }
 
@@ -18,28 +17,26 @@ type Command interface {
 // suffice.
 type QueueKey struct {
 	Account string // 12 digits
-	Name    string // with the .fifo suffix of a FIFO queue
+	Name    string // includes the .fifo suffix of a FIFO queue
 }
 
-// MessageID is the UUID that a client knows a message by, in binary. It is
-// minted by whoever makes the command, so that State needs no randomness.
+// MessageID is the binary form of the UUID that identifies a message to clients. The command's creator generates it, so
+// that State needs no randomness.
 type MessageID [16]byte
 
-// QueueDefault, as a timeout or a delay, stands for the queue's own attribute.
+// QueueDefault is a visibility timeout or delay that selects the value of the queue's own attribute.
 const QueueDefault time.Duration = -1
 
-// Result is what a command gives back to the caller who sent it. It holds
-// identities and numbers, never the content of a message.
+// Result is what a command returns to its caller. It holds IDs and numbers, never message content.
 //
 //sumtype:decl
 type Result interface{ sqsResult() }
 
-// Done is the result of every command whose action has no output: the
-// queue exists, and what was asked for holds now.
+// Done is the result of a successful command whose action has no output.
 type Done struct{}
 
-// BatchResult has one outcome for each entry of a DeleteMessageBatch or
-// ChangeMessageVisibilityBatch, in their order; nil is success.
+// BatchResult has one error for each entry of a DeleteMessageBatch or ChangeMessageVisibilityBatch, in request order. A
+// nil error means success.
 type BatchResult struct{ Errors []*Error }
 
 func (Done) sqsResult()        {}

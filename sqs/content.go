@@ -5,34 +5,32 @@ import (
 	"errors"
 )
 
-// contentVersion opens every record; another version is refused.
+// contentVersion is the first byte of every content record. ParseContent rejects any other version.
 const contentVersion = 1
 
-// contentDigests is where the variable part of a record begins: after the
-// version, the message id and the two digests.
+// contentDigests is the offset of a record's variable-length part, after the version, the message ID and the two
+// digests.
 const contentDigests = 1 + 3*16
 
-// errContent says that bytes are no record of AppendContent.
+// errContent means that the bytes are not a valid record from AppendContent.
 var errContent = errors.New("sqs: malformed content record")
 
-// Content is all of a message that State never looks at: what its sender gave
-// and what can be computed from that once, at the send. A receive answers from
-// it and from the Received that State gives.
+// Content is the part of a message that State never sees: what the sender supplied, and values computed from that once
+// at send time. A receive response combines it with the Received value that State returns.
 type Content struct {
 	MessageID       MessageID
 	SenderID        string
 	TraceHeader     string // AWSTraceHeader; empty if none was sent
 	GroupID         string // MessageGroupId; empty if none was sent
-	DeduplicationID string // FIFO: the explicit id, else the SHA-256 of the body in hex
+	DeduplicationID string // FIFO only: the explicit ID, or else the SHA-256 of the body in hex
 	Body            []byte
 	BodyMD5         [16]byte
-	AttributesMD5   [16]byte           // of all Attributes; zero without any
+	AttributesMD5   [16]byte           // digest of all Attributes; zero if there are none
 	Attributes      []MessageAttribute // sorted by name
 }
 
-// IDNow is the MessageId that a message of this content shows: the one that it was
-// sent under, until a move task makes a new message of it. redriven is that of
-// Received or Peeked.
+// IDNow returns the message's current MessageId. That is the original ID, unless a move task has redriven the message
+// under a new ID. redriven comes from Received or Peeked.
 func (c *Content) IDNow(redriven MessageID) MessageID {
 	if redriven != (MessageID{}) {
 		return redriven
@@ -40,11 +38,10 @@ func (c *Content) IDNow(redriven MessageID) MessageID {
 	return c.MessageID
 }
 
-// DeduplicationIDNow is the message id that a FIFO message shows as its
-// MessageDeduplicationId since it was moved: in a dead-letter queue its own (SQS
-// developer guide, dead-letter queues), after a redrive the one that it was sent
-// under. It is false for a message that was not moved, which shows DeduplicationID.
-// deadLetterSource and redriven are those of Received or Peeked.
+// DeduplicationIDNow returns the message ID that a moved FIFO message reports as its MessageDeduplicationId. In a
+// dead-letter queue, that is its current ID (SQS developer guide, dead-letter queues). After a redrive, it is its
+// original ID. moved is false for a message that was never moved, which reports DeduplicationID instead.
+// deadLetterSource and redriven come from Received or Peeked.
 func (c *Content) DeduplicationIDNow(deadLetterSource QueueKey, redriven MessageID) (id MessageID, moved bool) {
 	if deadLetterSource != (QueueKey{}) {
 		return c.IDNow(redriven), true
@@ -66,8 +63,7 @@ func ContentSize(c *Content) int {
 	return n
 }
 
-// AppendContent appends the record of c to dst: what is stored as the body of
-// a message. The body stands at the end, as it is.
+// AppendContent appends the record of c, which is the stored form of a message. c.Body comes last, unmodified.
 func AppendContent(dst []byte, c *Content) []byte {
 	dst = append(dst, contentVersion)
 	dst = append(dst, c.MessageID[:]...)
@@ -91,8 +87,7 @@ func AppendContent(dst []byte, c *Content) []byte {
 	return append(dst, c.Body...)
 }
 
-// ParseContent reads a record of AppendContent. The body and the values of the
-// attributes are parts of b, not copies.
+// ParseContent decodes a record written by AppendContent. The body and attribute values in the result alias b.
 func ParseContent(b []byte) (Content, error) {
 	if len(b) < contentDigests || b[0] != contentVersion {
 		return Content{}, errContent
@@ -106,7 +101,7 @@ func ParseContent(b []byte) (Content, error) {
 	if r.bad {
 		return Content{}, errContent
 	}
-	// One conversion serves all strings of the record.
+	// Convert once, so that all strings of the record share one allocation.
 	head := string(b[contentDigests:r.at])
 	cut := func(s span) string { return head[s.from-contentDigests : s.to-contentDigests] }
 	c := Content{
@@ -131,16 +126,16 @@ func ParseContent(b []byte) (Content, error) {
 	return c, nil
 }
 
-// span is a part of a record, from its first byte to the one after its last.
+// span is the half-open byte range [from, to) within a record.
 type span struct{ from, to int }
 
-// attributeSpans are the parts of one attribute of a record.
+// attributeSpans locates the fields of one message attribute within a record.
 type attributeSpans struct {
 	name, dataType, value span
 	binary                bool
 }
 
-// contentReader walks a record. Once bad it yields nothing more.
+// contentReader decodes a record field by field. After malformed input sets bad, all further reads return nothing.
 type contentReader struct {
 	b   []byte
 	at  int

@@ -2,17 +2,17 @@ package sqs
 
 import "time"
 
-// ControlsVersion is the state version that brings pausing, deferral and parking.
+// ControlsVersion is the state version that introduced pausing, deferral and parking.
 const ControlsVersion = 5
 
-// ControlMessages is ChangeMessageVisibilityBatch with an action for each entry. Its result
-// is a BatchResult. (Not in AWS.)
+// ControlMessages extends ChangeMessageVisibilityBatch with an action for each entry. Its result is a BatchResult. AWS
+// has no such action.
 type ControlMessages struct {
 	Queue   QueueKey
 	Entries []ControlEntry
 }
 
-// ControlEntry applies an action to the message of Receipt.
+// ControlEntry applies an action to the message that Receipt identifies.
 type ControlEntry struct {
 	Action  MessageAction
 	Receipt Receipt
@@ -22,11 +22,12 @@ type ControlEntry struct {
 // MessageAction is what a consumer does with a message instead of deleting it.
 type MessageAction uint8
 
-// All actions but the first require a receipt that still holds the message (State.Holds).
+// All actions except ActionChangeVisibility require that the message is still in flight under the receipt
+// (State.Holds).
 const (
-	// ActionChangeVisibility is an entry of ChangeMessageVisibilityBatch.
+	// ActionChangeVisibility behaves like an entry of ChangeMessageVisibilityBatch.
 	ActionChangeVisibility MessageAction = iota
-	// ActionDefer changes the visibility timeout, and takes the receive out of the receive count.
+	// ActionDefer changes the visibility timeout, and excludes this receive from the receive count.
 	ActionDefer
 	// ActionDeadLetter moves the message to the dead-letter queue.
 	ActionDeadLetter
@@ -68,7 +69,7 @@ func (c ControlMessages) apply(s *State, at Moment) (Result, []Event, *Error) {
 	return r, append(events, q.roomEvent(released || q.wake(at.Now, q.inFlightLimit(at.Rules)) < wake)...), nil
 }
 
-// heldBy finds the message that a receipt still holds.
+// heldBy returns the slot of the message that is in flight under receipt, or an error if the receipt is stale.
 func (q *queue) heldBy(now Time, receipt Receipt) (slot uint32, err *Error) {
 	slot, ok, err := q.live(now, receipt)
 	if !ok {
@@ -80,7 +81,7 @@ func (q *queue) heldBy(now Time, receipt Receipt) (slot uint32, err *Error) {
 	return slot, err
 }
 
-// deferMessage is idempotent for as long as the receipt holds the message.
+// deferMessage implements ActionDefer. It is idempotent while the message is in flight under the same receipt.
 func (q *queue) deferMessage(now Time, e *VisibilityEntry) *Error {
 	slot, err := q.heldBy(now, e.Receipt)
 	if err != nil {
@@ -126,7 +127,7 @@ func (q *standardQueue) packInFlight(now Time, slot uint32, receipt Receipt) mov
 	return q.pack(slot)
 }
 
-// packInFlight may take a message from behind others of its group, whose order stays.
+// packInFlight removes an in-flight message for a move. It need not be first in its group; the others keep their order.
 func (q *fifoQueue) packInFlight(_ Time, slot uint32, _ Receipt) movedMessage { return q.pack(slot) }
 
 func (q *queue) parkMessage(now Time, receipt Receipt) ([]Event, *Error) {

@@ -6,17 +6,15 @@ import (
 	"slices"
 )
 
-// Copy tells the messages apart that share one content: which of its receivers a
-// message is for, and how it is to be shown. State only keeps it; the zero value is
-// that of a message that has its content for itself.
+// Copy distinguishes messages that share one stored body: it identifies each message's receiver and format. State only
+// stores it. The zero value marks a message that does not share its body.
 type Copy struct {
-	Receiver [16]byte // of a publish: the id of the subscription
-	Shape    uint8    // how the message is made of the content; not 0
-	// Generation tells deliveries of one content to one receiver apart; 0 for the
-	// first.
+	Receiver [16]byte // for a publish, the subscription ID
+	Shape    uint8    // how the stored content is rendered as a message; never 0 for a copy
+	// Generation distinguishes repeated deliveries of the same content to the same receiver. It is 0 for the first.
 	Generation uint32
-	// Note says why the message is a dead letter. Messages of a queue with equal Copies share it.
-	// It is no part of the MessageID.
+	// Note records why the message is a dead letter. Messages in a queue with equal Copy values share it. It does not
+	// affect the MessageID.
 	Note string
 }
 
@@ -37,20 +35,19 @@ func (c Copy) append(dst []byte) []byte {
 	return binary.BigEndian.AppendUint32(dst, c.Generation)
 }
 
-// MessageID is the id of a copy of the content with that number: the same in the
-// queue that it is for and in the dead-letter queue that takes its place.
+// MessageID derives the message ID of this copy of the given body. The ID is the same whether the copy goes to its
+// intended queue or to a dead-letter queue.
 func (c Copy) MessageID(body uint64) MessageID {
 	var room [maxSeed]byte
 	return derivedID(binary.BigEndian.AppendUint64(c.append(room[:0]), body))
 }
 
-// CopyEntry is a message to send whose content is stored already, under a number
-// that other messages may have, too.
+// CopyEntry is a message to send whose content is already stored, under a body number that other messages may share.
 type CopyEntry struct {
 	Queue   QueueKey
 	Copy    Copy
 	Body    uint64
-	Size    int    // bytes that it counts in Counters.SentBytes
+	Size    int    // bytes to add to Counters.SentBytes
 	GroupID string // required on FIFO queues, optional on standard ones
 	// DeduplicationID is empty on standard queues. From CopyDeduplicationVersion on, a FIFO
 	// queue neither checks nor remembers a copy that has none.
@@ -60,9 +57,8 @@ type CopyEntry struct {
 // CopyDeduplicationVersion is the state version from which a copy can bypass deduplication.
 const CopyDeduplicationVersion = 5
 
-// SendCopy sends a message as SendMessageBatch does, without its checks of size:
-// they are for whoever stored the content. A duplicate is no error. Whoever waits
-// for messages of the queue is to be told.
+// SendCopy sends a message like SendMessageBatch, but leaves the size checks to the caller that stored the content. A
+// duplicate is not an error. The caller must wake any long polls on the queue.
 func (s *State) SendCopy(at Moment, c CopyEntry) *Error {
 	s.setTime(&at)
 	q, err := s.sound(c.Queue)

@@ -1,12 +1,10 @@
 package sqs
 
-// counts are the numbers of a queue's messages by what they wait for, without
-// those that have expired.
+// counts holds the number of a queue's messages in each state, excluding expired messages.
 type counts struct{ visible, inFlight, delayed int }
 
-// counts counts exactly, whatever advance has left undone, and changes nothing:
-// it may run beside other readers. It looks one by one only at lists and hidden
-// records that have expired or come due since the last advance.
+// counts returns exact counts, even if advance has work left. It is read-only, so it may run concurrently with other
+// readers. It iterates only over lists and in-flight records that expired or became due since the last advance.
 func (m *messages) counts(now, cutoff Time) counts {
 	c := counts{visible: m.ready, delayed: m.delayed}
 	for _, o := range m.listsByAge() {
@@ -47,7 +45,7 @@ func (m *messages) counts(now, cutoff Time) counts {
 	return c
 }
 
-// recount replaces what m.ready and m.delayed say of a list.
+// recount replaces a list's possibly stale contribution to m.ready and m.delayed with its exact counts at now.
 func (c *counts) recount(l *list, now, cutoff Time) {
 	due := max(l.passed, l.after(now-l.window).ordinal)
 	alive := l.after(cutoff).ordinal
@@ -56,23 +54,20 @@ func (c *counts) recount(l *list, now, cutoff Time) {
 	c.delayed += int(l.sent-due) - int(l.sent-l.passed)
 }
 
-// inFlight counts the hidden messages, with those that have expired and were not
-// dropped yet.
+// inFlight counts the in-flight messages, including expired ones that were not dropped yet.
 func (m *messages) inFlight(now Time) int {
 	return m.deadlines.count - m.deadlines.below(upTo(now), m.byDeadline)
 }
 
-// oldestArrival is when the oldest message came into the queue that was received
-// less than tiredAfter times and has not expired, hidden or not; 0 if there is
-// none. (SQS developer guide, ApproximateAgeOfOldestMessage: in a dead-letter
-// queue the age counts from the move.)
+// oldestArrival returns when the oldest message entered the queue, or 0 if there is none. It includes messages that are
+// not visible, but not those that have expired or were received tiredAfter times or more. In a dead-letter queue, the
+// age counts from the move (SQS developer guide, ApproximateAgeOfOldestMessage).
 func (m *messages) oldestArrival(cutoff Time) Time {
 	return m.oldestOf(cutoff, func(uint32) bool { return true })
 }
 
-// oldestOf is oldestArrival among the messages of some groups. It looks at maxSteps
-// received messages of other groups, and expired ones that were not dropped yet, at
-// most: then it leaves out the received messages behind them.
+// oldestOf is oldestArrival restricted to the groups for which counts returns true. It skips at most maxSteps received
+// messages that are expired or in other groups, and ignores any received messages after those.
 func (m *messages) oldestOf(cutoff Time, counts func(group uint32) bool) Time {
 	oldest := never
 	for _, o := range m.listsByAge() {
@@ -90,7 +85,7 @@ func (m *messages) oldestOf(cutoff Time, counts func(group uint32) bool) Time {
 		}
 	}
 	left := steps(maxSteps)
-	for slot := range m.sequences.all { // in the order of their arrival, the tired ones last
+	for slot := range m.sequences.all { // in arrival order, except that those received tiredAfter times come last
 		r := m.records.at(slot)
 		if r.tired() || !left.take() {
 			break
@@ -106,8 +101,8 @@ func (m *messages) oldestOf(cutoff Time, counts func(group uint32) bool) Time {
 	return oldest
 }
 
-// available counts the messages that a receive would find, at most limit; none
-// when a full window of messages is in flight.
+// available counts the messages that a receive would find, up to limit. It returns 0 if the queue is at its in-flight
+// limit (window).
 func (q *queue) available(now Time, limit, window int) int {
 	if q.atLimit(now, window) {
 		return 0
@@ -135,14 +130,14 @@ func (q *fifoQueue) counts(now Time) counts {
 func (q *standardQueue) wake(now Time, _ int) Time { return q.messages.wake(now) }
 
 func (q *fifoQueue) wake(now Time, limit int) Time {
-	// Whatever the groups of a full queue wait for, nothing is received before a lease ends.
+	// At the in-flight limit, no group can be received until a visibility timeout expires.
 	if q.atLimit(now, limit) {
 		return q.fifo.nextDeadline(now)
 	}
 	return q.fifo.groups.wake(now, q.delayWindow())
 }
 
-// known tells a time from never.
+// known returns t and true, or false if t is the constant never.
 func known(t Time) (Time, bool) {
 	if t == never {
 		return 0, false
@@ -150,8 +145,7 @@ func known(t Time) (Time, bool) {
 	return t, true
 }
 
-// wake is the earliest time after now at which a message that is hidden or
-// delayed becomes available, or never.
+// wake returns the earliest time after now at which an in-flight or delayed message becomes available, or never.
 func (m *messages) wake(now Time) Time {
 	t := never
 	if slot, ok := m.deadlines.after(upTo(now), m.byDeadline); ok {

@@ -5,10 +5,9 @@ import (
 	"slices"
 )
 
-// Damage marks a queue after a panic in one of its commands. What it held may
-// contradict itself, so its messages are sorted out first; it is inspected and
-// deleted afterwards, and nothing else. Damage takes time for every message: it
-// is the only change of a State that does.
+// Damage marks a queue as damaged after one of its commands panicked. The queue may be inconsistent, so its message
+// index is rebuilt. Afterwards it can only be inspected and deleted. Damage is the only change to a State that takes
+// time proportional to the number of messages.
 func (s *State) Damage(key QueueKey) {
 	q := s.queues[key]
 	if q == nil {
@@ -20,11 +19,10 @@ func (s *State) Damage(key QueueKey) {
 	s.recount(q)
 }
 
-// Working tells at which queue Pulse was when it panicked; false when it was at
-// none.
+// Working returns the queue that Tick was processing when it panicked, or false if there was none.
 func (s *State) Working() (QueueKey, bool) { return s.working, s.working != QueueKey{} }
 
-// remains are messages of a damaged queue: a run of a list, or a record.
+// remains holds messages salvaged from a damaged queue: either one run from a list, or a single record.
 type remains struct {
 	run    run
 	record *record
@@ -33,8 +31,8 @@ type remains struct {
 	origin origin
 }
 
-// compare orders remains by sequence number, and equal ones by what they are,
-// not by where they lay, which may differ between replicas.
+// compare orders remains by sequence number. Ties are broken by content rather than by storage position, which may
+// differ between replicas.
 func (r remains) compare(s remains) int {
 	return cmp.Or(
 		cmp.Compare(r.run.sequence, s.run.sequence),
@@ -46,14 +44,13 @@ func (r remains) compare(s remains) int {
 	)
 }
 
-// salvage builds the index of a queue's messages anew, trusting nothing but
-// single runs and records: what cannot be, or is there twice, is left out.
+// salvage rebuilds a queue's message index from its individual runs and records, dropping invalid and duplicate ones.
 func (q *standardQueue) salvage(now Time) {
 	var m messages
 	all := q.messages.remains()
 	slices.SortFunc(all, remains.compare)
-	latest := map[rank]Time{} // enqueue time of the last run, by window and group
-	free := uint64(1)         // the first sequence number that is not taken
+	latest := map[rank]Time{} // enqueue time of the last run, by delay and group
+	free := uint64(1)         // lowest sequence number not yet used by a kept message
 	for _, r := range all {
 		end := r.run.sequence + uint64(r.run.count)
 		possible := r.run.sequence >= free && end > r.run.sequence && end <= q.lastSequence+1 &&
@@ -116,8 +113,8 @@ func (r *records) remains(groups *names[string], origins *names[origin]) (all []
 	return all
 }
 
-// salvage trusts single records only. Deduplication and attempt ids, which
-// nobody can use any more, are forgotten.
+// salvage rebuilds a FIFO queue's index from its individual records. It discards deduplication IDs and receive attempt
+// IDs, which a damaged queue no longer needs.
 func (q *fifoQueue) salvage(now Time) {
 	all := q.fifo.records.remains(&q.fifo.groups.names, &q.fifo.origins)
 	slices.SortFunc(all, remains.compare)
@@ -139,7 +136,7 @@ func (q *fifoQueue) salvage(now Time) {
 	q.fifo = f
 }
 
-// Damaged reports whether there is a damaged queue of that key. It only reads.
+// Damaged reports whether the queue exists and is damaged. It is read-only.
 func (s *State) Damaged(key QueueKey) bool {
 	q := s.queues[key]
 	return q != nil && q.damaged

@@ -2,13 +2,12 @@ package sqs
 
 import "math"
 
-// maxMoves is the most messages that one receive moves to a dead-letter queue.
+// maxMoves is the maximum number of messages that one receive moves to a dead-letter queue.
 const maxMoves = 100
 
-// deadLetters returns where the queue's messages go that were received too
-// often, and what too often is. While the target does not exist they stay and
-// are delivered on, and so they do when there is no policy: nothing is too often
-// then.
+// deadLetters returns a queue's dead-letter queue and its maxReceiveCount. target is nil if that queue is missing or
+// damaged, in which case messages stay and continue to be delivered. Without a RedrivePolicy, target is nil and the
+// count is unlimited.
 func (s *State) deadLetters(q *queue) (target *queue, tooOften uint32) {
 	if q.settings.redriveText == "" {
 		return nil, math.MaxUint32
@@ -21,7 +20,7 @@ func (s *State) deadLetters(q *queue) (target *queue, tooOften uint32) {
 	return target, tooOften
 }
 
-// deadLetterQueue returns the queue to which a message is dead-lettered on request.
+// deadLetterQueue returns the destination for an explicit dead-letter request, or an error if q has no usable one.
 func (s *State) deadLetterQueue(q *queue) (*queue, *Error) {
 	switch target, _ := s.deadLetters(q); {
 	case target != nil:
@@ -32,14 +31,11 @@ func (s *State) deadLetterQueue(q *queue) (*queue, *Error) {
 	return nil, Invalid(ReasonDeadLetterQueueMissing, q.settings.redrive.Target.Name)
 }
 
-// accept adds a message that was moved from source. Its identity, its content
-// and its enqueue time stay (so retention runs on), the shown receive count goes
-// on, and the one that RedrivePolicies compare begins anew. The queue's
-// DelaySeconds does not apply. In a FIFO queue the message is enqueued anew, at
-// the end of its group, and no deduplication id matters. (SQS developer guide,
-// dead-letter queues; AWS recording
-// test_dead_letter_queue_message_attributes.) It returns the message's sequence
-// number here.
+// accept adds a dead letter from source, and returns its sequence number in q. The message keeps its ID, content and
+// enqueue time, so its retention period continues. The reported receive count continues, but the count that a
+// RedrivePolicy checks restarts. DelaySeconds does not apply. In a FIFO queue, the message is enqueued anew at the end
+// of its group, without deduplication. (SQS developer guide, dead-letter queues; AWS recording
+// test_dead_letter_queue_message_attributes.)
 func (q *queue) accept(now Time, p movedMessage, source QueueKey) uint64 {
 	q.countReturn(p.origin)
 	q.lastSequence++
@@ -53,8 +49,7 @@ func (q *queue) accept(now Time, p movedMessage, source QueueKey) uint64 {
 	return r.sequence
 }
 
-// deliverDead puts moved messages into the dead-letter queue of q, and appends
-// the events of that.
+// deliverDead adds moved messages to q's dead-letter queue, and appends a MessageMoved event for each.
 func (s *State) deliverDead(now Time, q, target *queue, moved []movedMessage, events []Event) []Event {
 	q.counters.Moved += uint64(len(moved))
 	for _, p := range moved {

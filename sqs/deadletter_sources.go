@@ -5,11 +5,10 @@ import (
 	"slices"
 )
 
-// ListDeadLetterSourceQueues asks for the queues, in order of their keys,
-// whose RedrivePolicy names Queue now.
+// ListDeadLetterSourceQueues lists, in key order, the queues whose RedrivePolicy currently names Queue.
 type ListDeadLetterSourceQueues struct {
 	Queue QueueKey
-	After QueueKey // only keys greater than this
+	After QueueKey // list only keys greater than this
 	Limit int      // 1–1,000
 }
 
@@ -49,14 +48,14 @@ func (c ListDeadLetterSourceQueues) apply(s *State, _ Moment) (Result, []Event, 
 	return r, nil, nil
 }
 
-// link says that target is the dead-letter queue of source.
+// link records that target is the dead-letter queue of source.
 type link struct{ target, source QueueKey }
 
 func (l link) compare(m link) int {
 	return cmp.Or(l.target.compare(m.target), l.source.compare(m.source))
 }
 
-// link takes note of the queue's RedrivePolicy.
+// link adds the queue's RedrivePolicy, if any, to the s.links index.
 func (s *State) link(q *queue) {
 	if q.settings.redriveText == "" {
 		return
@@ -66,7 +65,7 @@ func (s *State) link(q *queue) {
 	s.links = slices.Insert(s.links, i, l)
 }
 
-// unlink forgets the queue's RedrivePolicy.
+// unlink removes the queue's RedrivePolicy from the s.links index.
 func (s *State) unlink(q *queue) {
 	l := link{target: q.settings.redrive.Target, source: q.key}
 	if i, ok := slices.BinarySearchFunc(s.links, l, link.compare); ok {
@@ -74,20 +73,20 @@ func (s *State) unlink(q *queue) {
 	}
 }
 
-// hasNotedMessages reports whether the queue holds dead letters of another service. Their sender
-// may be gone, as a one-time schedule is, so a move task must be able to take them.
+// hasNotedMessages reports whether the queue holds dead letters from another service. Their sender, such as a one-time
+// schedule, may no longer exist, so a move task must be able to move them.
 func (q *queue) hasNotedMessages() bool {
 	return slices.ContainsFunc(q.knownOrigins().entries, func(e nameEntry[origin]) bool { return e.name.isNoted() })
 }
 
-// isDeadLetterQueue reports whether a RedrivePolicy names the queue.
+// isDeadLetterQueue reports whether any queue's RedrivePolicy names this queue.
 func (s *State) isDeadLetterQueue(key QueueKey) bool {
 	i, _ := slices.BinarySearchFunc(s.links, link{target: key}, link.compare)
 	return i < len(s.links) && s.links[i].target == key
 }
 
-// Origins are the queues to which a move task without a destination may take messages, in order:
-// those that its messages came from, and those whose dead-letter queue it is. It only reads.
+// Origins returns, sorted, the queues to which a move task without a destination may return a queue's messages: the
+// queues that they came from, and the queues that use it as their dead-letter queue. It is read-only.
 func (s *State) Origins(key QueueKey) (origins []QueueKey) {
 	q := s.queues[key]
 	if q == nil {

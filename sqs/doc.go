@@ -1,13 +1,10 @@
 // Package sqs is the queue half of the replicated state machine.
 //
-// It is a pure function: State.Apply takes a Moment (cluster time and the
-// replicated rules) and a command, and gives back a result and the events that
-// follow from it. It starts no goroutine, takes no lock, does no I/O, reads no
-// clock and draws no randomness, so every replica that applies the same
-// commands holds the same queues.
+// It is a pure function: State.Apply takes a Moment (cluster time and the replicated rules) and a command, and returns
+// a result and events. It starts no goroutines, takes no locks, does no I/O, reads no clock and uses no randomness, so
+// every replica that applies the same commands holds the same queues.
 //
-// Names follow the Amazon SQS API reference: a command is called what its
-// action is called, and the batch form stands for both (SendMessage is a
-// SendMessageBatch of one entry). The content of a message is not here: State
-// knows a body by its number and its size, and never sees its bytes.
+// Names follow the Amazon SQS API reference. Each command is named after its action, and the batch form covers both
+// variants (SendMessage is a SendMessageBatch of one entry). Message content is stored elsewhere: State knows only a
+// body's number and size, and never sees its bytes.
 package sqs
