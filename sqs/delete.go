@@ -1,6 +1,6 @@
 package sqs
 
-// DeleteMessageBatch removes messages for good.
+// DeleteMessageBatch permanently deletes the messages that the receipts identify.
 type DeleteMessageBatch struct {
 	Queue    QueueKey
 	Receipts []Receipt
@@ -9,12 +9,10 @@ type DeleteMessageBatch struct {
 // Target implements Command.
 func (c DeleteMessageBatch) Target() QueueKey { return c.Queue }
 
-// apply removes messages by any handle of theirs, also by one that a
-// later receive has replaced (AWS recordings test_delete_after_visibility_timeout,
-// test_remove_message_with_old_receipt_handle); in a FIFO queue by a live handle
-// only (AWS recording test_fifo_delete_after_visibility_timeout). What is gone
-// already counts as deleted once more (SQS developer guide,
-// NumberOfMessagesDeleted).
+// apply deletes the messages. A standard queue accepts any receipt handle of a message, even one from an earlier
+// receive (AWS recordings test_delete_after_visibility_timeout, test_remove_message_with_old_receipt_handle). A FIFO
+// queue accepts only an unexpired handle (AWS recording test_fifo_delete_after_visibility_timeout). Deleting a message
+// that is already gone is counted again (SQS developer guide, NumberOfMessagesDeleted).
 func (c DeleteMessageBatch) apply(s *State, at Moment) (Result, []Event, *Error) {
 	q, err := s.sound(c.Queue)
 	if err != nil {
@@ -45,8 +43,8 @@ func (q *standardQueue) delete(now Time, receipt Receipt) (freed bool, err *Erro
 	return false, nil
 }
 
-// delete removes a message by its live handle, or one that has expired. One that
-// is gone already counts as deleted once more.
+// delete removes a message if its receipt handle is still valid, or if the message is past its retention period.
+// Deleting a message that is already gone succeeds and is counted again.
 func (q *fifoQueue) delete(now Time, receipt Receipt) (freed bool, err *Error) {
 	slot, live, err := q.live(now, receipt)
 	q.activity.noteDelete(now, receipt, err != nil)
@@ -62,7 +60,7 @@ func (q *fifoQueue) delete(now Time, receipt Receipt) (freed bool, err *Error) {
 		f.sooner = false
 		f.removeFiled(slot)
 		f.tidy()
-		freed = f.sooner || !live // its group counted as available, and is to be waited for now
+		freed = f.sooner || !live // an expired message's group counted as available, so long polls need a new wake time
 	}
 	return freed, nil
 }

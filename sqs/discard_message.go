@@ -1,10 +1,10 @@
 package sqs
 
-// DiscardMessage deletes one visible message, which nobody has to receive for it. (Not in AWS.)
+// DiscardMessage deletes one visible message without receiving it first. (Not in AWS.)
 type DiscardMessage struct {
 	Queue    QueueKey
-	Sequence uint64 // of the message in the queue
-	Body     uint64 // number of its content; tells it from one of a queue made anew
+	Sequence uint64 // sequence number of the message in the queue
+	Body     uint64 // body number; guards against a recreated queue that reuses the sequence number
 }
 
 // Target implements Command.
@@ -20,7 +20,7 @@ func (c DiscardMessage) apply(s *State, at Moment) (Result, []Event, *Error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	q.pack(slot) // for no other queue
+	q.pack(slot) // removes the message; the packed copy is discarded
 	q.counters.Deleted++
 	return Done{}, q.roomEvent(q.wake(at.Now, q.inFlightLimit(at.Rules)) < wake), nil
 }

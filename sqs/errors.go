@@ -2,8 +2,8 @@ package sqs
 
 import "fmt"
 
-// Code names an error as the AWS model of SQS does: the local name of the JSON
-// protocol's __type. sqsapi knows its Query code and HTTP status.
+// Code is the name of an error in the AWS model of SQS, which is the local name of the JSON protocol's __type. Package
+// sqsapi maps it to a Query protocol code and an HTTP status.
 type Code string
 
 // The errors of the SQS API (SQS API reference, "Common errors" and the errors of each action).
@@ -27,37 +27,36 @@ const (
 	RequestThrottled             Code = "RequestThrottled"
 	MissingParameter             Code = "MissingRequiredParameterException"
 	InvalidParameterValue        Code = "InvalidParameterValueException"
-	// InternalFailure answers a command that has panicked, and then every call on the
-	// queue, which is damaged, but for DeleteQueue and those that only look at it.
+	// InternalFailure is returned for a command that panicked. The queue is then marked as damaged, and every later
+	// call on it returns this error too, except DeleteQueue and read-only calls.
 	InternalFailure Code = "InternalFailure"
 )
 
-// The reasons of failed move tasks that are no errors of calls.
+// Failure reasons of move tasks. No API call returns these as errors.
 const (
-	// CouldNotDetermineMessageSource says that a message has no queue that it
-	// came from as a dead letter, and the task has no destination.
+	// CouldNotDetermineMessageSource means that the task has no destination and a message has no source queue.
 	CouldNotDetermineMessageSource Code = "CouldNotDetermineMessageSource"
-	// MoveTaskTimedOut says that the task has not ended in MaxMoveTaskTime.
+	// MoveTaskTimedOut means that the task did not finish within MaxMoveTaskTime.
 	MoveTaskTimedOut Code = "MoveTaskTimedOut"
-	// MessagesCameBack says that StartCarefulMoveTask.StopOnReturn was reached.
+	// MessagesCameBack means that StartCarefulMoveTask.StopOnReturn redriven messages were dead-lettered again.
 	MessagesCameBack Code = "MessagesCameBack"
 )
 
-// Error is a refusal: an answer to the client, not a fault of the broker. It is as much
-// a part of the replicated outcome as a Result is, so it holds facts and no words.
+// Error is an error response to the client, not a fault in the broker. Like a Result, it is part of the replicated
+// outcome of a command, so it holds structured data rather than message text.
 type Error struct {
 	Code   Code
 	Reason Reason
-	Args   []string // names, numbers and values of the request
+	Args   []string // names, numbers and request values to insert into the error text
 }
 
-// Error shows the facts, for logs. Package httpapi/words has what clients read.
+// Error formats the fields for logs. The text that clients see is in package httpapi/words.
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s %q", e.Code, e.Reason, e.Args) }
 
 // ErrorCode returns the Code.
 func (e *Error) ErrorCode() string { return string(e.Code) }
 
-// Refuse makes a refusal. Arguments are strings and integers.
+// Refuse returns a new Error. The arguments must be strings or integers.
 func Refuse(code Code, reason Reason, args ...any) *Error {
 	e := &Error{Code: code, Reason: reason}
 	for _, arg := range args {
@@ -66,15 +65,15 @@ func Refuse(code Code, reason Reason, args ...any) *Error {
 	return e
 }
 
-// Invalid is Refuse with the most common code.
+// Invalid returns a new Error with the most common code, InvalidParameterValue.
 func Invalid(reason Reason, args ...any) *Error {
 	return Refuse(InvalidParameterValue, reason, args...)
 }
 
-// argEnd is how many bytes of each end of an argument are kept: no answer shows more.
+// argEnd is the number of bytes kept from each end of a long error argument. No response shows more than that.
 const argEnd = 4096
 
-// boundArg cuts the middle out of a long argument, for sessions keep refusals.
+// boundArg cuts the middle out of a long argument, because errors are stored in sessions.
 func boundArg(arg string) string {
 	if len(arg) <= 2*argEnd {
 		return arg

@@ -1,54 +1,52 @@
 package sqs
 
-// Event is what a command means for anyone else than its caller.
+// Event reports an effect of a command to parties other than its caller, such as long polls and observers.
 type Event struct {
 	Kind    EventKind
 	Queue   QueueKey
-	Move    *Move        // of a MessageMoved
-	Removal *Removal     // of a MessagesRemoved
-	Group   *GroupChange // of a GroupParked or GroupUnparked
+	Move    *Move        // set only for MessageMoved
+	Removal *Removal     // set only for MessagesRemoved
+	Group   *GroupChange // set only for GroupParked and GroupUnparked
 }
 
-// Move says which message of Event.Queue went where.
+// Move describes the move of one message from Event.Queue to another queue.
 type Move struct {
-	Sequence   uint64 // of the message in Event.Queue
+	Sequence   uint64 // sequence number of the message in Event.Queue
 	Body       uint64
-	Copy       Copy // as in Received
+	Copy       Copy // see Received.Copy
 	To         QueueKey
-	ToSequence uint64 // of the message in To
+	ToSequence uint64 // sequence number of the message in the destination queue
 }
 
-// GroupChange names a group that was parked or unparked, and its head at that time.
+// GroupChange identifies a FIFO group that was parked or unparked, and its first message at that time.
 type GroupChange struct {
 	GroupID     string
 	Sequence    uint64
 	Body        uint64
-	Copy        Copy // as in Received
-	HeadDeleted bool // by HeadDelete
+	Copy        Copy // see Received.Copy
+	HeadDeleted bool // unparking deleted the group's first message (HeadDelete)
 }
 
 // EventKind says what happened to the queue of an Event.
 type EventKind uint8
 
 const (
-	// MessagesAvailable says that a waiting receiver may find a message now,
-	// or will at a time earlier than known before (State.NextAvailable).
+	// MessagesAvailable means that a long poll may find a message now, or earlier than State.NextAvailable reported.
 	MessagesAvailable EventKind = iota + 1
-	// QueueDeleted says that the queue is gone.
+	// QueueDeleted means that the queue was deleted.
 	QueueDeleted
-	// MessageMoved says that one message went from the queue to another one.
-	// It concerns only who watches single messages.
+	// MessageMoved means that one message moved to another queue. It is only for observers of individual messages.
 	MessageMoved
-	// DeadLetterTargetMissing says that messages of the queue were handed out
-	// once more because the queue that its RedrivePolicy names does not exist.
+	// DeadLetterTargetMissing means that messages were delivered again instead of being dead-lettered, because the
+	// queue named in the RedrivePolicy does not exist.
 	DeadLetterTargetMissing
-	// MessagesRemoved says that messages have expired, or what a purge or the deletion
-	// of the queue took, which may be nothing.
+	// MessagesRemoved means that messages expired, or that the queue was purged or deleted. In the last two cases the
+	// number of removed messages may be zero.
 	MessagesRemoved
-	// MessageLost says that a message was dropped because its content is damaged on every node.
+	// MessageLost means that a message was dropped because its content is corrupt on every node.
 	MessageLost
-	// GroupParked says that a group was parked. Like MessageMoved, it is only for observers.
+	// GroupParked means that a FIFO group was parked. Like MessageMoved, it is only for observers.
 	GroupParked
-	// GroupUnparked says that a group was released. It is only for observers too.
+	// GroupUnparked means that a FIFO group was unparked. Like MessageMoved, it is only for observers.
 	GroupUnparked
 )

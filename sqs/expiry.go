@@ -2,10 +2,9 @@ package sqs
 
 import "time"
 
-// cutoff is the latest enqueue time whose messages have expired: a message goes
-// at its enqueue time plus the MessageRetentionPeriod, wherever it is, and to no
-// dead-letter queue (AWS recordings test_message_retention,
-// test_message_retention_with_inflight). Retention is not padded.
+// cutoff returns the latest enqueue time whose messages have expired. A message expires at its enqueue time plus
+// MessageRetentionPeriod, even if it is in flight, and is not dead-lettered (AWS recordings test_message_retention,
+// test_message_retention_with_inflight). The retention period is not padded for clock drift.
 func (h *header) cutoff(now Time) Time {
 	return now.Add(-time.Duration(h.settings.retention) * time.Second)
 }
@@ -16,7 +15,7 @@ func (q *standardQueue) dropExpired(now Time, left *steps) (expired dropped, fre
 
 func (q *fifoQueue) dropExpired(now Time, left *steps) (expired dropped, freed bool) {
 	expired = q.fifo.dropExpired(q.cutoff(now), left)
-	// A change of DelaySeconds just before may have freed any group, too.
+	// Report freed if any unparked group exists: the caller may have just changed DelaySeconds, which affects them all.
 	return expired, q.fifo.groups.fresh.count+q.fifo.groups.back.count > 0
 }
 
@@ -38,8 +37,8 @@ func (q *fifoQueue) advance(now Time, left *steps) (expired dropped, freed bool)
 	return expired, expired.count > 0
 }
 
-// advance does what time alone has brought about until now, as far as the steps
-// go: the expired go, leases end, delays end.
+// advance processes the time-driven transitions that are due at now, until the step budget runs out. It drops expired
+// messages, ends visibility timeouts and ends delays.
 func (m *messages) advance(now, cutoff Time, left *steps) dropped {
 	expired := m.dropExpired(cutoff, left)
 	m.endVisibilityTimeouts(now, left)
@@ -47,7 +46,7 @@ func (m *messages) advance(now, cutoff Time, left *steps) dropped {
 	return expired
 }
 
-// dropExpired drops the messages that were sent at the cutoff or before.
+// dropExpired drops the messages that were sent at or before cutoff, until the step budget runs out.
 func (m *messages) dropExpired(cutoff Time, left *steps) (expired dropped) {
 	for _, o := range m.listsByAge() {
 		m.dropLists(o, cutoff, left, &expired)
@@ -58,8 +57,7 @@ func (m *messages) dropExpired(cutoff Time, left *steps) (expired dropped) {
 	return expired
 }
 
-// dropLists drops what has expired from lists. One step takes any number of
-// messages of a list, whole chunks at a time.
+// dropLists drops expired messages from the lists in o. Each list costs one step, because whole chunks are dropped.
 func (m *messages) dropLists(o *order, cutoff Time, left *steps, expired *dropped) {
 	for {
 		id, ok := o.first()
@@ -99,12 +97,12 @@ func (m *messages) endVisibilityTimeouts(now Time, left *steps) {
 	}
 }
 
-// lateDelays is how many lists with delayed messages a queue may have before pulses
-// end their delays, too: whoever counts looks at each list that has come due since.
+// lateDelays is the number of lists with delayed messages above which ticks, and not only receives, end delays. This
+// bounds the cost of counting messages, which visits every list that has become due but was not processed yet.
 const lateDelays = maxSteps
 
-// delaysDue is when a pulse is to end delays: some time after they are over, so that
-// there is one for many, and never while there are few.
+// delaysDue returns when a tick should process ended delays, or never if at most lateDelays lists have delayed
+// messages. The time is one second after the first delay ends, so that one tick handles many lists.
 func (m *messages) delaysDue() Time {
 	if m.waiting.count <= lateDelays {
 		return never

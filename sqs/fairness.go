@@ -2,65 +2,60 @@ package sqs
 
 import "time"
 
-// The rules of fair queues (SQS developer guide, "Amazon SQS fair queues").
+// Parameters of fair queues (SQS developer guide, "Amazon SQS fair queues").
 const (
-	// noisyInFlight is how many messages in flight a tenant must have to be noisy by
-	// them, and noisyShare which part of the queue's (one in so many) they must exceed.
+	// A tenant can become noisy when it has at least noisyInFlight messages in flight, and these are more than
+	// 1/noisyShare of all in-flight messages of the queue.
 	noisyInFlight = 30
 	noisyShare    = 10
-	// quietAfter is how long a noisy tenant must send nothing to be quiet again.
+	// quietAfter is the time without sends after which a noisy tenant becomes quiet again.
 	quietAfter = Time(5 * 60 * 1000)
-	// workPeriod is the time in which recent processing time loses half its
-	// weight.
+	// workPeriod is the half-life of recorded processing time.
 	workPeriod = Time(60 * 1000)
-	// longestWork is the most that a message can be in flight for.
+	// longestWork is the longest time that a message can be in flight.
 	longestWork = Time(MaxVisibilityTimeout / time.Millisecond)
 )
 
-// fairness is what a standard queue knows of its tenants, the groups of its
-// messages. Messages without a group are not in here: each is a tenant of its
-// own, and quiet.
+// fairness is the fair-queue index of a standard queue. It tracks tenants, which are the message groups that have
+// messages. A message without a group is not indexed here: it counts as a tenant of its own and is never noisy.
 //
-// A tenant lives as long as its name is in use: as there are messages of it. Its
-// id is that of the name.
+// A tenant's ID is the ID of its group name in messages.groups, and the tenant exists as long as it has messages.
 type fairness struct {
-	tenants [][]tenant // in pages, by id
+	tenants [][]tenant // paged, indexed by tenant ID
 
-	// Lists and records of tenants are in these in place of the orders of
-	// messages that have the same names.
+	// Lists and records that have a group use these orders instead of messages.due, messages.back and messages.tired.
 	due, back, tired order
 
-	heads    order // lists that are due, by tenant and head, of tenants that have several
-	returned order // records that are not hidden, by tenant, weariness and age
-	quiet    order // quiet tenants that have something fresh, by its age
-	weary    order // quiet tenants that have something tired, by its age
-	noisy    order // noisy tenants that have anything, by messages in flight
-	senders  order // all noisy tenants, by their latest sends
+	heads    order // due lists of tenants that have more than one, by tenant and first message
+	returned order // visible records, by tenant, then tired or not, then age
+	quiet    order // quiet tenants with a visible message that is not tired, by that message's age
+	weary    order // quiet tenants with a visible tired message (see tiredAfter), by that message's age
+	noisy    order // noisy tenants with a visible message, by number of messages in flight
+	senders  order // all noisy tenants, by time of latest send
 
-	spent  uint64 // processing time, messages without a group included; see tenant
+	spent  uint64 // recent processing time of the whole queue, including messages without a group; see tenant.spent
 	period uint32
 }
 
-// tenant is what decides when messages of a group are received.
+// tenant is the fair-queue state of one message group. It determines when the group's messages are received.
 type tenant struct {
-	fresh, tired place // of the first available messages of each kind
-	sentAt       Time  // the latest send
-	// spent is recent processing time in milliseconds: from receives until the
-	// deletes or returns that ended them. It is halved with every workPeriod that
-	// has begun since period. Halving is by shifts, which add up: so it may be done
-	// late, and is the same for a tenant and for its queue.
+	fresh, tired place // first visible message that is not tired, and first that is (see tiredAfter)
+	sentAt       Time  // time of the latest send
+	// spent is the recent processing time in milliseconds, measured from each receive to its delete or release. It is
+	// halved for every workPeriod that has begun since period. Halving is a bit shift, and shifts add up, so it can be
+	// applied lazily and still decays a tenant's sum and the queue's sum equally.
 	spent    uint64
 	period   uint32
-	inFlight uint32 // hidden records, and those that a receive holds
-	rankedBy uint32 // inFlight, when the tenant was put into fairness.noisy
-	returned uint32 // records in fairness.returned
-	unread   uint32 // messages in lists
-	list     uint32 // the only list that is due, while lists is 1
-	lists    uint32 // lists that are due: one for each delay and origin at most
+	inFlight uint32 // in-flight records, including those that the current receive has taken
+	rankedBy uint32 // value of inFlight when the tenant was inserted into fairness.noisy
+	returned uint32 // number of the tenant's records in fairness.returned
+	unread   uint32 // number of never-received messages, which are stored in lists
+	list     uint32 // ID of the tenant's only due list; valid while lists is 1
+	lists    uint32 // number of lists with a due message; at most one per delay and origin
 	noisy    bool
 }
 
-// place is a message's place in the order of sends; zero for none.
+// place is the position of a message in send order. The zero value means no message.
 type place struct {
 	at       Time
 	sequence uint64
@@ -71,7 +66,7 @@ func (p place) rank() rank { return rank{at: p.at, sequence: p.sequence} }
 
 func periodOf(now Time) uint32 { return uint32(now / workPeriod) }
 
-// decayed is what processing time of one period counts in a later one.
+// decayed returns the processing time spent, halved once for each period between from and to.
 func decayed(spent uint64, from, to uint32) uint64 { return spent >> min(63, to-from) }
 
 const (
@@ -79,12 +74,12 @@ const (
 	tenantPageSize = 1 << tenantPageBits
 )
 
-// at returns a tenant that was seen before.
+// at returns the tenant with the given ID, which messages.tenant must already have allocated.
 func (f *fairness) at(id uint32) *tenant {
 	return &f.tenants[id>>tenantPageBits][id&(tenantPageSize-1)]
 }
 
-// tenant returns the tenant of a group, which is new when its name is.
+// tenant returns the tenant of a group, and allocates it on first use.
 func (m *messages) tenant(group uint32) *tenant {
 	if m.fair == nil {
 		m.fair = &fairness{}
@@ -104,15 +99,12 @@ func (m *messages) tenant(group uint32) *tenant {
 	return f.at(group)
 }
 
-// The rankings of lists, records and tenants.
-
 func (m *messages) byTenant(id uint32) rank {
 	l := m.lists.at(id)
 	return rank{class: uint64(l.group), sequence: l.headRank().sequence}
 }
 
-// returnClass holds the records of one tenant that are not hidden, in
-// fairness.returned.
+// returnClass returns the rank class in fairness.returned of a tenant's visible records, either tired or not.
 func returnClass(group uint32, tired bool) uint64 {
 	if tired {
 		return uint64(group)<<1 | 1
@@ -142,7 +134,7 @@ func (f *fairness) bySend(id uint32) rank {
 	return rank{at: f.at(id).sentAt, sequence: uint64(id)}
 }
 
-// listsByAge are the orders by head of all lists that have messages.
+// listsByAge returns the orders that together hold all non-empty lists. Each is sorted by the lists' first messages.
 func (m *messages) listsByAge() []*order {
 	if m.fair == nil {
 		return []*order{&m.due, &m.undue}
@@ -150,7 +142,7 @@ func (m *messages) listsByAge() []*order {
 	return []*order{&m.due, &m.undue, &m.fair.due}
 }
 
-// recordsByAge are the orders by age of all records; leased comes first.
+// recordsByAge returns the orders that together hold all records, each sorted by age. inFlightByAge is the first.
 func (m *messages) recordsByAge() []*order {
 	if m.fair == nil {
 		return []*order{&m.inFlightByAge, &m.back, &m.tired}
@@ -158,7 +150,7 @@ func (m *messages) recordsByAge() []*order {
 	return []*order{&m.inFlightByAge, &m.back, &m.tired, &m.fair.back, &m.fair.tired}
 }
 
-// dueOrder is the order in which a list is when its head may be received.
+// dueOrder returns the order that holds l while its first message is due.
 func (m *messages) dueOrder(l *list) *order {
 	if l.group == 0 {
 		return &m.due
@@ -167,7 +159,7 @@ func (m *messages) dueOrder(l *list) *order {
 	return &m.fair.due
 }
 
-// foundOf is found for a record with a group.
+// foundOf returns the order by age that holds a visible record with a group.
 func (m *messages) foundOf(r *record) *order {
 	m.tenant(r.group)
 	if r.tired() {
@@ -176,7 +168,7 @@ func (m *messages) foundOf(r *record) *order {
 	return &m.fair.back
 }
 
-// fileTenant does for the list's tenant what file does for the list.
+// fileTenant adds a list to its tenant's counters and orders. It is the fair-queue part of file.
 func (m *messages) fileTenant(id uint32) {
 	l := m.lists.at(id)
 	t := m.tenant(l.group)
@@ -196,7 +188,7 @@ func (m *messages) fileTenant(id uint32) {
 	m.reorder(l.group)
 }
 
-// unfileTenant undoes fileTenant. The tenant keeps its place until fileTenant.
+// unfileTenant undoes fileTenant. The tenant itself is not re-ranked until the next fileTenant.
 func (m *messages) unfileTenant(id uint32) {
 	l := m.lists.at(id)
 	t := m.fair.at(l.group)
@@ -215,7 +207,7 @@ func (m *messages) unfileTenant(id uint32) {
 	}
 }
 
-// noteReturn takes note that a record of a group can be received.
+// noteReturn updates a record's tenant after the record has become visible.
 func (m *messages) noteReturn(slot uint32) {
 	group := m.records.at(slot).group
 	m.fair.returned.add(slot, m.byReturn)
@@ -223,7 +215,7 @@ func (m *messages) noteReturn(slot uint32) {
 	m.reorder(group)
 }
 
-// noteTaken takes note that a record of a group can no longer be received.
+// noteTaken updates a record's tenant when the record stops being visible.
 func (m *messages) noteTaken(slot uint32) {
 	group := m.records.at(slot).group
 	m.fair.returned.remove(slot, m.byReturn)
@@ -231,13 +223,13 @@ func (m *messages) noteTaken(slot uint32) {
 	m.reorder(group)
 }
 
-// noteFlight takes note that a tenant has more or less messages in flight.
+// noteFlight adds change, which may be negative, to a tenant's in-flight count.
 func (m *messages) noteFlight(group uint32, change int) {
 	m.tenant(group).inFlight += uint32(change)
 	m.recount(group)
 }
 
-// reorder puts a tenant to its place after a change of what is available.
+// reorder re-ranks a tenant after its set of visible messages has changed.
 func (m *messages) reorder(group uint32) {
 	t := m.tenant(group)
 	var fresh, tired place
@@ -255,8 +247,8 @@ func (m *messages) reorder(group uint32) {
 	m.recount(group)
 }
 
-// recount puts a tenant to its place after a change of how many messages it has
-// or has in flight. A noisy one whose backlog is drained becomes quiet.
+// recount re-ranks a noisy tenant after its message count or in-flight count has changed. A noisy tenant whose backlog
+// has drained becomes quiet.
 func (m *messages) recount(group uint32) {
 	f := m.fair
 	t := f.at(group)
@@ -272,10 +264,10 @@ func (m *messages) recount(group uint32) {
 
 // waits reports whether a tenant has messages that are not in flight.
 func (m *messages) waits(group uint32) bool {
-	return m.groups.entries[group-1].uses > m.fair.at(group).inFlight // lists and records
+	return m.groups.entries[group-1].uses > m.fair.at(group).inFlight // each list and record is one use of the name
 }
 
-// rank puts a tenant into the orders where receives find it.
+// rank inserts a tenant into the orders that receives search: noisy, or quiet and weary.
 func (f *fairness) rank(id uint32) {
 	t := f.at(id)
 	t.rankedBy = t.inFlight
@@ -293,8 +285,7 @@ func (f *fairness) rank(id uint32) {
 	}
 }
 
-// unrank takes a tenant out of them. It must be called before the tenant
-// changes, and rank afterwards.
+// unrank undoes rank. Call unrank before changing a tenant, and rank afterwards.
 func (f *fairness) unrank(id uint32) {
 	t := f.at(id)
 	if t.noisy {
@@ -311,7 +302,7 @@ func (f *fairness) unrank(id uint32) {
 	}
 }
 
-// disturb makes a tenant noisy.
+// disturb marks a tenant as noisy.
 func (f *fairness) disturb(id uint32) {
 	f.unrank(id)
 	f.at(id).noisy = true
@@ -319,7 +310,7 @@ func (f *fairness) disturb(id uint32) {
 	f.senders.add(id, f.bySend)
 }
 
-// calm makes a tenant quiet.
+// calm marks a noisy tenant as quiet.
 func (f *fairness) calm(id uint32) {
 	f.unrank(id)
 	f.senders.remove(id, f.bySend)
@@ -327,8 +318,8 @@ func (f *fairness) calm(id uint32) {
 	f.rank(id)
 }
 
-// calmIdle makes those tenants quiet that have sent nothing for quietAfter. One
-// step takes all that sent last at one time.
+// calmIdle marks noisy tenants as quiet if they have sent nothing for quietAfter. Tenants with the same time of latest
+// send cost one step together.
 func (m *messages) calmIdle(now Time, left *steps) {
 	f := m.fair
 	if f == nil {
@@ -349,7 +340,7 @@ func (m *messages) calmIdle(now Time, left *steps) {
 	}
 }
 
-// noteSend takes note that a message of a group has arrived.
+// noteSend records the time of a group's latest send.
 func (m *messages) noteSend(group uint32, now Time) {
 	t := m.tenant(group)
 	if !t.noisy {
@@ -361,8 +352,8 @@ func (m *messages) noteSend(group uint32, now Time) {
 	m.fair.senders.add(group, m.fair.bySend)
 }
 
-// releaseGroup takes back one use of a group's name. A tenant without messages
-// is forgotten, and with the last one all that was known of any.
+// releaseGroup drops one reference to a group's name. A tenant is discarded with its last message, and the queue's
+// processing time is discarded with the last tenant.
 func (m *messages) releaseGroup(group uint32) {
 	if group == 0 {
 		return
@@ -384,7 +375,7 @@ func (m *messages) releaseGroup(group uint32) {
 	}
 }
 
-// reset forgets what was known of tenants when there are none.
+// reset clears the fairness state after the last tenant is gone.
 func (f *fairness) reset() {
 	f.spent, f.period = 0, 0
 	if len(f.tenants) > 1 || cap(f.tenants[0]) > keptCapacity {

@@ -1,8 +1,8 @@
 package sqs
 
-// takeFair is takeNext of a queue with tenants. What belongs to quiet ones, or
-// to none, comes in the usual order; then comes the noisy tenant that has the
-// fewest messages in flight, and its messages in the usual order.
+// takeFair implements takeNext for a queue with tenants. Messages of quiet tenants and messages without a group come
+// first, in the usual order. If there are none, it takes the next message of the noisy tenant with the fewest in
+// flight.
 func (m *messages) takeFair(cutoff Time) (slot uint32, ok bool) {
 	f := m.fair
 	for _, tired := range [...]bool{false, true} {
@@ -49,8 +49,8 @@ type candidate struct {
 	list bool
 }
 
-// nextOf returns the next message of a tenant, or of all messages without a
-// group: the first of the fresh or of the tired ones.
+// nextOf returns a tenant's oldest visible message, among either its tired messages or its other ones. Group 0 stands
+// for all messages without a group.
 func (m *messages) nextOf(group uint32, tired bool) (c candidate, ok bool) {
 	if c.id, ok = m.firstReturned(group, tired); ok {
 		c.rank = m.byAge(c.id)
@@ -93,8 +93,8 @@ func (m *messages) firstReturned(group uint32, tired bool) (slot uint32, ok bool
 	return slot, ok && m.byReturn(slot).class == class
 }
 
-// hold counts a message in flight that a receive has taken and not delivered
-// yet, so that the next one of the same receive may be another tenant's.
+// hold counts a message as in flight as soon as a receive takes it, before delivery. The next message of the same
+// receive can then come from another tenant.
 func (m *messages) hold(slot uint32) {
 	if m.fair == nil {
 		return
@@ -105,7 +105,7 @@ func (m *messages) hold(slot uint32) {
 	}
 }
 
-// unhold is called when settle is to count the message.
+// unhold undoes hold. Call it before settle, which counts the message as in flight again.
 func (m *messages) unhold(slot uint32) {
 	if m.fair == nil {
 		return
@@ -115,8 +115,8 @@ func (m *messages) unhold(slot uint32) {
 	}
 }
 
-// judge makes the tenants noisy that have just received too much. A tenant is
-// judged in no other moment.
+// judge marks the tenants of the delivered messages as noisy if they use more than their share. This is the only point
+// at which a tenant is classified as noisy.
 func (m *messages) judge(now Time, delivered []uint32) {
 	f := m.fair
 	if f == nil {
@@ -142,9 +142,8 @@ func (m *messages) takesTooMuch(t *tenant, now Time) bool {
 	return decayed(t.spent, t.period, period) > decayed(m.fair.spent, m.fair.period, period)/noisyShare
 }
 
-// finish counts the processing time of a message that is deleted or returned
-// with the handle of the receive that still hides it. How long somebody worked
-// on one whose lease has run out is not known; it counts nothing.
+// finish records the processing time of a message that is deleted or released. Only a receipt handle that is still
+// valid counts: after the visibility timeout has expired, the time that the consumer spent is unknown.
 func (m *messages) finish(slot uint32, r Receipt, now Time) {
 	f := m.fair
 	if f == nil || len(m.groups.ids) == 0 {

@@ -6,27 +6,39 @@ import (
 	"holdfast.internal/pure/dedup"
 )
 
-// fifo holds the messages of a FIFO queue. Every message is a record from its
-// send on. A record is fresh until it is received; one that was moved here never
-// is.
+// fifo is the message store of a FIFO queue. It delivers the messages of each group in order, and blocks a group while
+// the group's first message, its head, is in flight.
 //
-// Enqueue times never fall from one sequence number to the next, since a moved
-// message is enqueued anew: so the order of sequence numbers is also the order in
-// which messages expire. Time alone changes nothing but what counts as available:
-// record.visibleAt stays as it is when the lease has ended, and says since when
-// the message has been visible again.
+// Every message is a record from the time it is sent, linked into its group's chain, so each step of a receive is O(1).
+// Runs, as in a standard queue, would save less memory than the deduplication IDs take anyway. A record is fresh until
+// its first receive. A record that was moved here from another queue is never fresh.
+//
+// A receive picks the group whose head has been available longest, takes its visible messages from the head on, and
+// continues with the next group. Nothing is re-indexed as time passes. A record keeps its visibleAt after the
+// visibility timeout ends, and the field then means "visible since". DelaySeconds is added on lookup, so a new value
+// applies to existing messages, as in AWS. Readers therefore compare timestamps, and expiry is the only deferred work.
+//
+// Invariants:
+//   - Enqueue times never decrease with sequence numbers, because a moved message is enqueued again. The orders fresh
+//     and held therefore serve both receipt handles and expiry.
+//   - Only the first ten messages of a group can have a visibleAt, because a receive takes a prefix of at most ten and
+//     removals only shorten it. A group's latest visibility deadline is therefore found in ten steps.
+//   - A group with messages is in exactly one of groups.fresh, groups.back and parking.groups. Its rank depends on its
+//     records, so code that changes a group must call unfile first and file afterwards.
+//   - Either all messages of a receive attempt are in flight with the deadline that it records, or the attempt is
+//     dropped.
 type fifo struct {
 	records   records
-	chains    chains // of the records
-	fresh     order  // fresh records, by sequence number
-	held      order  // all others, by sequence number
-	deadlines order  // records with a visibleAt, by it
-	locks     order  // heads of groups that were received, by when that first happened
+	chains    chains // links each record to its neighbors in its group
+	fresh     order  // records that were never received or moved, by sequence number
+	held      order  // records that were received or moved, by sequence number
+	deadlines order  // records that were ever in flight, by visibility deadline (past or future)
+	locks     order  // group heads that were received, by time of first receive
 	poison    poison
-	groups    groups   // of the records
+	groups    groups
 	parking   *parking // nil while no group is parked
 	origins   names[origin]
-	sooner    bool // a group has become available, or will at an earlier time than before
+	sooner    bool // set when a group becomes available, or will do so earlier than before
 
 	dedup    dedup.Set
 	attempts attempts
@@ -43,7 +55,7 @@ func (f *fifo) byDeadline(slot uint32) rank {
 	return rank{at: r.visibleAt, sequence: r.sequence}
 }
 
-// bySend is the order by sequence number that a record is in.
+// bySend returns the order by sequence number that holds r: fresh or held.
 func (f *fifo) bySend(r *record) *order {
 	if r.isFresh() {
 		return &f.fresh
@@ -51,8 +63,8 @@ func (f *fifo) bySend(r *record) *order {
 	return &f.held
 }
 
-// rankOf is what a group with this head is ordered by: when the head became or
-// becomes available, without the delay of a fresh one, and its sequence number.
+// rankOf returns the sort key of a group with the given first message: the time at which that message is available,
+// then its sequence number. The time excludes the queue's delay, which is added on lookup.
 func rankOf(head *record) rank {
 	switch {
 	case head.visibleAt != 0:
@@ -63,7 +75,7 @@ func rankOf(head *record) rank {
 	return rank{at: head.sentAt, sequence: head.sequence}
 }
 
-// add puts a message at the end of its group.
+// add appends a message to the named group.
 func (f *fifo) add(r record, name string) {
 	id := f.groups.use(name)
 	r.group = id
@@ -74,8 +86,8 @@ func (f *fifo) add(r record, name string) {
 	}
 }
 
-// enter adds a record at the end of its group, whose name is in use already. The
-// caller files the group if it was without messages.
+// enter appends a record to its group. The caller must already hold a reference to the group's name, and must call file
+// if the group was empty.
 func (f *fifo) enter(r record) {
 	slot := f.records.add(r)
 	f.bySend(&r).add(slot, f.bySequence)
@@ -97,7 +109,7 @@ func (f *fifo) enter(r record) {
 	f.poison.add(&f.records, slot)
 }
 
-// noteReceive counts one more receive of a record.
+// noteReceive increments a record's receive count and updates the indexes that depend on it.
 func (f *fifo) noteReceive(slot uint32, now Time) {
 	f.removeLock(slot)
 	f.poison.remove(&f.records, slot)
@@ -110,8 +122,7 @@ func (f *fifo) noteReceive(slot uint32, now Time) {
 	f.poison.add(&f.records, slot)
 }
 
-// file puts a group into the orders again after unfile, if it has
-// messages.
+// file inserts a group into the group orders, undoing unfile. It does nothing for an empty group.
 func (f *fifo) file(id uint32) {
 	g := f.groups.at(id)
 	if g.head == 0 {
@@ -137,8 +148,8 @@ func (f *fifo) file(id uint32) {
 	}
 }
 
-// unfile takes a group out of the orders. It must be called before its first
-// message changes, or a lease; and file afterwards.
+// unfile removes a group from the group orders. Call it before changing the group's first message or any of its
+// visibility deadlines, and call file afterwards.
 func (f *fifo) unfile(id uint32) {
 	g := f.groups.at(id)
 	if g.head == 0 {
@@ -155,7 +166,7 @@ func (f *fifo) unfile(id uint32) {
 	}
 }
 
-// heads is the order that a group is in, by its head.
+// heads returns the order that holds g: that of parked groups, of groups with a never-received head, or of the rest.
 func (f *fifo) heads(g *group) *order {
 	switch {
 	case g.parked:
@@ -166,7 +177,7 @@ func (f *fifo) heads(g *group) *order {
 	return &f.groups.back
 }
 
-// remove forgets a record. Its group must not be filed, and be filed afterwards.
+// remove deletes a record. The caller must call unfile on its group first, and file afterwards.
 func (f *fifo) remove(slot uint32) {
 	r := f.records.at(slot)
 	f.bySend(r).remove(slot, f.bySequence)
@@ -200,7 +211,7 @@ func (f *fifo) remove(slot uint32) {
 	f.records.remove(slot)
 }
 
-// tidy gives the room of many messages back when none is left.
+// tidy releases large allocations once the queue is empty.
 func (f *fifo) tidy() {
 	if f.records.used > 0 {
 		return
@@ -213,8 +224,7 @@ func (f *fifo) tidy() {
 	}
 }
 
-// hide gives a record a new end of its lease, which may be over at once. Its
-// group must not be filed.
+// hide sets a record's visibility deadline, which may already have passed. The caller must unfile its group first.
 func (f *fifo) hide(slot uint32, visibleAt Time) {
 	if r := f.records.at(slot); r.visibleAt != 0 {
 		f.deadlines.remove(slot, f.byDeadline)
@@ -225,13 +235,12 @@ func (f *fifo) hide(slot uint32, visibleAt Time) {
 	}
 }
 
-// inFlight counts the hidden messages, with those that have expired and were not
-// dropped yet.
+// inFlight counts the in-flight messages, including those that have expired but were not dropped yet.
 func (f *fifo) inFlight(now Time) int {
 	return f.deadlines.count - f.deadlines.below(upTo(now), f.byDeadline)
 }
 
-// nextDeadline is the earliest end of a lease after now, or never.
+// nextDeadline returns the earliest visibility deadline after now, or never.
 func (f *fifo) nextDeadline(now Time) Time {
 	if slot, ok := f.deadlines.after(upTo(now), f.byDeadline); ok {
 		return f.byDeadline(slot).at
@@ -239,15 +248,13 @@ func (f *fifo) nextDeadline(now Time) Time {
 	return never
 }
 
-// sentUpTo counts the messages of an order by sequence number that were sent at
-// t or before.
+// sentUpTo counts the messages in o that were sent at or before t. o must be sorted by sequence number.
 func (f *fifo) sentUpTo(o *order, t Time) int {
 	return o.until(func(slot uint32) bool { return f.records.at(slot).sentAt > t })
 }
 
-// counts is as messages.counts. A message behind a hidden one of its group
-// counts as visible (AWS recording
-// test_fifo_approximate_number_of_messages_not_visible).
+// counts returns the numbers of visible, in-flight and delayed messages. A message that is blocked behind an in-flight
+// message of its group counts as visible (AWS recording test_fifo_approximate_number_of_messages_not_visible).
 func (f *fifo) counts(now, cutoff, window Time) counts {
 	c := counts{inFlight: f.inFlight(now)}
 	if window > 0 {
@@ -268,7 +275,7 @@ func (f *fifo) counts(now, cutoff, window Time) counts {
 	return c
 }
 
-// oldest is the slot of the message that was sent first.
+// oldest returns the slot of the message that was enqueued first.
 func (f *fifo) oldest() (slot uint32, ok bool) {
 	slot, ok = f.fresh.first()
 	if other, held := f.held.first(); held && (!ok || f.bySequence(other).compare(f.bySequence(slot)) < 0) {
@@ -277,8 +284,7 @@ func (f *fifo) oldest() (slot uint32, ok bool) {
 	return slot, ok
 }
 
-// oldestArrival is when the oldest message was enqueued that has not expired; 0
-// if there is none.
+// oldestArrival returns the enqueue time of the oldest unexpired message, or 0 if there is none.
 func (f *fifo) oldestArrival(cutoff Time) Time {
 	oldest := never
 	for _, o := range []*order{&f.fresh, &f.held} {
@@ -292,8 +298,7 @@ func (f *fifo) oldestArrival(cutoff Time) Time {
 	return oldest
 }
 
-// dropExpired drops the messages that were sent at the cutoff or before. Their
-// groups are free then, in flight or not.
+// dropExpired drops the messages sent at or before cutoff. Dropping an in-flight message unblocks its group.
 func (f *fifo) dropExpired(cutoff Time, left *steps) (expired dropped) {
 	for {
 		slot, ok := f.oldest()
@@ -307,7 +312,7 @@ func (f *fifo) dropExpired(cutoff Time, left *steps) (expired dropped) {
 	return expired
 }
 
-// removeFiled removes a record whose group is filed.
+// removeFiled deletes a record and re-indexes its group, which must currently be in the group orders.
 func (f *fifo) removeFiled(slot uint32) {
 	id := f.records.at(slot).group
 	f.unfile(id)
@@ -315,9 +320,8 @@ func (f *fifo) removeFiled(slot uint32) {
 	f.file(id)
 }
 
-// live finds the message of a receipt that still holds: neither has the lease
-// ended, nor was the message received again. Without an error there may be no
-// message any more.
+// live returns the slot of a receipt's message. It returns an error if the visibility timeout has ended or the message
+// was received again. If the message no longer exists, ok is false and err is nil.
 func (q *fifoQueue) live(now Time, receipt Receipt) (slot uint32, ok bool, err *Error) {
 	f := q.fifo
 	slot, ok = f.held.find(rank{sequence: receipt.Sequence}, f.bySequence)
@@ -330,9 +334,8 @@ func (q *fifoQueue) live(now Time, receipt Receipt) (slot uint32, ok bool, err *
 	return slot, true, nil
 }
 
-// delayWindow is how long after its enqueue a fresh message of a FIFO queue is
-// due: always by what DelaySeconds is now (SQS API reference,
-// SetQueueAttributes).
+// delayWindow returns the time from enqueue until a new message is visible. In a FIFO queue, the current DelaySeconds
+// also applies to existing messages (SQS API reference, SetQueueAttributes).
 func (q *fifoQueue) delayWindow() Time {
 	return Time(0).WindowEnd(time.Duration(q.settings.delay) * time.Second)
 }

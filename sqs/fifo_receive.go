@@ -1,7 +1,7 @@
 package sqs
 
-// receive never refuses: too many in flight are no error in a FIFO queue
-// (SQS developer guide, "Amazon SQS message quotas").
+// receive never fails: a FIFO queue at its in-flight limit returns no messages rather than an error (SQS developer
+// guide, "Amazon SQS message quotas").
 func (q *fifoQueue) receive(at Moment, c ReceiveMessage, left steps, movable bool, tooOften uint32) (d delivery, err *Error) {
 	f := q.fifo
 	f.sooner = false
@@ -23,28 +23,27 @@ func (q *fifoQueue) receive(at Moment, c ReceiveMessage, left steps, movable boo
 			d.upkeepAt = at.Now.WindowEnd(attemptWindow)
 		}
 	}
-	// An expired head may have kept back a group; that does not show in the times.
+	// Dropping an expired head may have unblocked a group. The wake time does not show that, so compare the counts too.
 	d.sooner = f.sooner || q.wake(at.Now, q.inFlightLimit(at.Rules)) < wake || f.groups.available(at.Now, window) > open
 	return d, nil
 }
 
-// picking takes messages for one receive out of the groups of a FIFO queue.
+// picking holds the state of one receive while it selects messages from the groups of a FIFO queue.
 type picking struct {
 	queue     *fifoQueue
 	now       Time
 	most      int
-	movable   bool   // there is somewhere to move what was received tooOften
-	tooOften  uint32 // receives
-	parkAfter uint32 // receives
+	movable   bool   // the queue has a dead-letter queue that exists and is not damaged
+	tooOften  uint32 // receive count at which a message is dead-lettered
+	parkAfter uint32 // receive count at which a message parks its group
 	parked    []Event
 	taken     []uint32
 	moved     []movedMessage
-	stranded  int      // taken, although received tooOften
-	unfiled   []uint32 // groups
+	stranded  int      // messages that were taken although they were due for dead-lettering
+	unfiled   []uint32 // IDs of the groups that pick removed from the group orders
 }
 
-// pick takes messages of the first group that is available, in order, until one
-// is not visible; then of the next group.
+// pick takes messages from the longest-available group, up to the first that is not visible, then from the next group.
 func (p *picking) pick() {
 	groups, window := &p.queue.fifo.groups, p.queue.delayWindow()
 	for more := true; more && len(p.taken) < p.most; {
@@ -58,10 +57,9 @@ func (p *picking) pick() {
 	}
 }
 
-// pickOf takes messages of one group, and reports whether another may be tried.
-// What was received too often is packed instead, and the next one of the group
-// is free. What has expired and was not dropped yet is left alone. A message that has
-// reached ParkAfterReceives is not taken, and parks the group if it is the head.
+// pickOf takes messages from one group, and reports whether the receive may continue with another group. A message that
+// is due for dead-lettering goes to p.moved instead, which unblocks the next message. An expired message is left in
+// place. A message that has reached ParkAfterReceives is not taken, and parks the group if it is the head.
 func (p *picking) pickOf(id uint32, window Time) (more bool) {
 	f, cutoff := p.queue.fifo, p.queue.cutoff(p.now)
 	for at := f.groups.at(id).head; at != 0 && len(p.taken) < p.most; {
@@ -92,7 +90,7 @@ func (p *picking) pickOf(id uint32, window Time) (more bool) {
 	return true
 }
 
-// fileAll files the groups again that were looked at.
+// fileAll reinserts the groups that pick removed from the group orders.
 func (p *picking) fileAll() {
 	f := p.queue.fifo
 	for _, id := range p.unfiled {
@@ -101,7 +99,7 @@ func (p *picking) fileAll() {
 	f.tidy()
 }
 
-// deliver counts the receives of the taken messages and hides them.
+// deliver increments the receive counts of the taken messages and starts their visibility timeouts.
 func (q *fifoQueue) deliver(now Time, taken []uint32, c ReceiveMessage) []Received {
 	if len(taken) == 0 {
 		return nil
@@ -124,7 +122,7 @@ func (q *fifoQueue) deliver(now Time, taken []uint32, c ReceiveMessage) []Receiv
 	return received
 }
 
-// received is the delivery of a record that began at a time.
+// received builds the Received value for a record that was received at the given time.
 func (q *fifoQueue) received(slot uint32, at Time) Received {
 	r := q.fifo.records.at(slot)
 	return Received{

@@ -7,46 +7,44 @@ import (
 	"holdfast.internal/pure/dedup"
 )
 
-// Frozen is a State as it was at one moment. It may be used beside the State,
-// by one goroutine at a time.
+// Frozen is a point-in-time view of a State. One goroutine at a time may use it while the State keeps changing.
 type Frozen struct {
 	now             Time
 	lastIncarnation uint64
-	queues          []frozenQueue // by key
+	queues          []frozenQueue // sorted by key
 	reserved        []reservation
 	recent          frozenSends
 
 	deletedWithQueues uint64
 }
 
-// frozenQueue shares with its queue what does not change any more.
+// frozenQueue is a point-in-time view of one queue. It shares copy-on-write pages and chunks with the live queue.
 type frozenQueue struct {
 	header
-	tickAt  Time // as noted in the schedule
+	tickAt  Time // time of the queue's next scheduled tick
 	tasks   moveTasks
 	records *frozenRecords
 	groups  []nameEntry[string]
 	origins []nameEntry[origin]
-	encode  func(*queueWalk) // writes the messages, as the type of the queue has them
+	encode  func(*queueWalk) // writes the messages in the format of the queue's type
 
-	// groupOrder is made by the first Encode and kept: a snapshot is encoded twice, and to
-	// sort many groups takes longer than to write their messages.
+	// groupOrder is computed by the first Encode and cached. A snapshot is encoded twice, and sorting many groups takes
+	// longer than writing their messages.
 	groupOrder numbering[string]
 
-	// Of a standard queue:
+	// Standard queues only.
 	lists   []list
-	tenants []frozenTenant // of each group
-	spent   uint64         // processing time, as it counts now
+	tenants []frozenTenant // one per group, indexed by group ID minus one
+	spent   uint64         // the queue's processing time, decayed to the time of the freeze
 
-	// Of a FIFO queue:
+	// FIFO queues only.
 	dedup    dedup.Frozen
 	attempts []*attempt     // oldest first
 	parked   []frozenParked // in the order of parking.groups
 }
 
-// Freeze returns the state as it is now. It copies little, and marks chunks of
-// lists and pages of records so that they are copied before they change; so it is
-// no reading method, and must have the State for itself.
+// Freeze returns a view of the current state. It copies little, and instead marks list chunks and record pages as
+// copy-on-write. Because that modifies the State, the caller needs exclusive access.
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{
 		now:             s.now,
@@ -66,22 +64,21 @@ func (s *State) Freeze() *Frozen {
 	return f
 }
 
-// frozenRecords are the records of a frozenQueue; nil stands for none.
+// frozenRecords holds the records of a frozenQueue. A nil pointer means that there are none.
 type frozenRecords struct {
 	pages     [][]record
 	uncounted []frozenUncountedPage
-	ordered   []numbered // by sequence number; nil until they are needed
+	ordered   []numbered // sorted by sequence number; computed on first use
 }
 
-// numbered is a record, and beside it what it is sorted by: to look into millions
-// of records for each comparison would take ten times as long.
+// numbered is a record with a copy of its sort key. Sorting millions of records would take ten times as long if each
+// comparison had to follow the pointer.
 type numbered struct {
 	sequence uint64
 	*record
 }
 
-// sorted returns the records by sequence number. It does not rely on any order
-// that the queue keeps: those of a damaged queue may be wrong.
+// sorted returns the records by sequence number. It ignores the queue's indexes, which may be wrong in a damaged queue.
 func (z *frozenRecords) sorted() []numbered {
 	if z == nil {
 		return nil

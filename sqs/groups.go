@@ -1,33 +1,31 @@
 package sqs
 
-// group is a MessageGroupId of a FIFO queue that has messages: a chain of
-// records in the order of their sequence numbers.
+// group is a non-empty message group of a FIFO queue: a linked list of records in sequence number order.
 //
-// Receives take messages from the head of a group on, up to the first that is
-// not visible. So only the first MaxReceivedMessages of a group can ever have
-// been hidden, and those are at its head.
+// A receive takes messages from the head up to the first one that is not visible. Only the first MaxReceivedMessages
+// messages of a group can therefore ever have been in flight, and they form a prefix of the list.
 type group struct {
-	first  rank // what the head is ordered by among groups; see fifo.rankOf
-	latest Time // latest end of a lease of a message of the group; 0: none was ever hidden
+	first  rank // sort key among groups, derived from the first message; see rankOf
+	latest Time // latest visibility deadline of the group's messages; 0 if none was ever in flight
 	head   uint32
-	tail   uint32 // both are slots plus one; 0: the group has no message
-	fresh  bool   // the head is fresh
-	parked bool   // first.at is then the time of parking
+	tail   uint32 // head and tail are record slots plus one; 0 if the group is empty
+	fresh  bool   // the first message was never received or moved
+	parked bool   // if set, first.at is the time of parking
 
-	headChanged bool // it is parked, and the head that it had then has left
+	headChanged bool // the group is parked, and the message that was first at that time has been removed
 }
 
-// neighbours are those of a record in its group, as slots plus one.
+// neighbours holds the previous and next record in a group, each as a slot plus one. 0 means none.
 type neighbours struct{ prev, next uint32 }
 
-// chains holds the neighbours of records, by their slots.
+// chains holds the linked-list pointers of all records, indexed by slot.
 type chains struct{ pages [][]neighbours }
 
 func (c *chains) at(slot uint32) *neighbours {
 	return &c.pages[slot>>recordPageBits][slot&(recordPageSize-1)]
 }
 
-// set stores the neighbours of a slot, for which it makes room.
+// set stores the neighbors of a slot, growing the pages as needed.
 func (c *chains) set(slot uint32, v neighbours) {
 	p, i := int(slot>>recordPageBits), int(slot&(recordPageSize-1))
 	for len(c.pages) <= p {
@@ -42,18 +40,16 @@ func (c *chains) set(slot uint32, v neighbours) {
 	c.pages[p][i] = v
 }
 
-// groups holds the groups of a FIFO queue, each by the name id of its
-// MessageGroupId.
+// groups holds the message groups of a FIFO queue, indexed by the name ID of their MessageGroupId.
 //
-// A group with messages is in one of two orders by the time when its head
-// became or becomes available. Nothing moves when that time comes: whoever looks
-// compares times. A parked group is in neither; see parking.
+// A group with messages is in either fresh or back, sorted by the time at which its first message is available. Nothing
+// moves when that time arrives, so readers compare timestamps. A parked group is in neither order; see parking.
 type groups struct {
 	names names[string]
-	all   []group // of name id n at n-1; empty ones in place of those without messages
-	fresh order   // groups whose head was never received; the queue's delay is still to be added
-	back  order   // other groups
-	busy  order   // groups of which a message was ever hidden, by the latest end of a lease
+	all   []group // indexed by name ID minus one; unused IDs hold a zero group
+	fresh order   // groups whose first message was never received; their ranks exclude the queue's delay
+	back  order   // all other unparked groups, by the time at which the first message is visible
+	busy  order   // groups that ever had a message in flight, by latest visibility deadline
 }
 
 func (g *groups) at(id uint32) *group { return &g.all[id-1] }
@@ -64,10 +60,10 @@ func (g *groups) byLatest(id uint32) rank {
 	return rank{at: g.all[id-1].latest, sequence: g.all[id-1].first.sequence}
 }
 
-// size is the number of a group's messages, each of which is one use of its name.
+// size returns the number of messages in a group. Each message holds one reference to the group's name.
 func (g *groups) size(id uint32) int { return int(g.names.entries[id-1].uses) }
 
-// use returns the id of a group for one more message.
+// use returns the ID of the named group, creating the group if needed, and adds a reference for one message.
 func (g *groups) use(name string) uint32 {
 	id := g.names.use(name)
 	for len(g.all) < int(id) {
@@ -76,11 +72,9 @@ func (g *groups) use(name string) uint32 {
 	return id
 }
 
-// next returns the group whose head has been available for the longest time: since
-// its send or the end of its delay when it was never received, else since the
-// moment at which it became visible again. (This one rule fits the orders of all
-// AWS recordings, test_fifo_receive_message_visibility_timeout_shared_in_group
-// and others.)
+// next returns the group whose first message has been available longest. A never-received message counts from its send
+// or the end of its delay, and any other from when it became visible again. This one rule matches the order in all AWS
+// recordings, such as test_fifo_receive_message_visibility_timeout_shared_in_group.
 func (g *groups) next(now, window Time) (id uint32, ok bool) {
 	id, ok = g.fresh.first()
 	best := rank{at: never}
@@ -99,13 +93,12 @@ func (g *groups) available(now, window Time) int {
 	return g.fresh.below(upTo(now-window), g.byFirst) + g.back.below(upTo(now), g.byFirst)
 }
 
-// inFlight counts the groups of which a message is hidden.
+// inFlight counts the groups that have a message in flight.
 func (g *groups) inFlight(now Time) int {
 	return g.busy.count - g.busy.below(upTo(now), g.byLatest)
 }
 
-// wake is the earliest time after now at which the head of a group becomes
-// available, or never.
+// wake returns the earliest time after now at which a group's first message becomes available, or never.
 func (g *groups) wake(now, window Time) Time {
 	t := never
 	if id, ok := g.fresh.after(upTo(now-window), g.byFirst); ok {

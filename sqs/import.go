@@ -1,7 +1,7 @@
 package sqs
 
-// ImportRedrivePolicy is SetQueueAttributes of a RedrivePolicy whose dead-letter queue need not
-// exist. A policy outlives that queue, so an export may have such a one.
+// ImportRedrivePolicy sets a RedrivePolicy like SetQueueAttributes, but does not require the dead-letter queue to
+// exist. A policy remains when its dead-letter queue is deleted, so an export can contain such a policy.
 type ImportRedrivePolicy struct {
 	Queue  QueueKey
 	Policy Attribute

@@ -2,14 +2,13 @@ package sqs
 
 const (
 	listPageBits = 6
-	listPageSize = 1 << listPageBits // lists of a page: 7 KiB
+	listPageSize = 1 << listPageBits // lists per page (7 KiB)
 )
 
-// lists holds lists in pages, so that a new one never moves the others. Each
-// keeps its id until it is removed.
+// lists stores list values in pages, so that adding one never moves the others. A list's ID is stable until removal.
 type lists struct {
-	pages [][]list // all of listPageSize, but a single one may be smaller
-	free  []uint32 // ids that were removed
+	pages [][]list // each has capacity listPageSize, except that a sole page may be smaller
+	free  []uint32 // IDs of removed lists, available for reuse
 }
 
 func (s *lists) at(id uint32) *list {
@@ -28,7 +27,7 @@ func (s *lists) add(l list) uint32 {
 	if last < 0 || len(s.pages[last]) == listPageSize {
 		capacity := listPageSize
 		if last < 0 {
-			capacity = 1 // most queues have a single list
+			capacity = 1 // start small, because most queues have a single list
 		}
 		s.pages = append(s.pages, make([]list, 0, capacity))
 		last++
@@ -37,13 +36,13 @@ func (s *lists) add(l list) uint32 {
 	return uint32(last<<listPageBits + len(s.pages[last]) - 1)
 }
 
-// remove frees an id. An empty list stays in its place.
+// remove frees a list's ID and zeroes its entry.
 func (s *lists) remove(id uint32) {
 	*s.at(id) = list{}
 	s.free = append(s.free, id)
 }
 
-// all yields all lists, and empty ones in place of those that were removed.
+// all yields every entry, including the empty entries of removed lists.
 func (s *lists) all(yield func(l *list) bool) {
 	for _, p := range s.pages {
 		for i := range p {

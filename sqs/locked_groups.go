@@ -1,15 +1,14 @@
 package sqs
 
-// LockedGroup is a group of a FIFO queue whose first message was received and is still
-// there. The end of a lease does not unlock it: nothing can pass that message.
-// A parked group does not count as locked.
+// LockedGroup describes a FIFO group whose first message has been received but not deleted. The group stays locked when
+// the visibility timeout ends, because no other message can overtake that one. Parked groups are not counted.
 type LockedGroup struct {
 	Name string
-	// Since is the first receive of that message. A dead letter keeps the time of its first
-	// receive in any queue, so its lock counts from its move.
+	// Since is the time of the first message's first receive. For a dead letter it is the time of the move, because a
+	// dead letter keeps the first receive time from its source queue.
 	Since    Time
-	Receives int // of that message, from this queue
-	InFlight int // messages of the group
+	Receives int // times the first message was received from this queue
+	InFlight int // number of the group's messages that are in flight
 	Waiting  int // messages behind the first that are not in flight
 }
 
@@ -38,7 +37,7 @@ func (f *fifo) removeLock(slot uint32) {
 	}
 }
 
-// longestLocks returns up to limit groups, the one that is locked longest first.
+// longestLocks returns up to limit locked groups, starting with the group that has been locked longest.
 func (f *fifo) longestLocks(now Time, limit int) (groups []LockedGroup) {
 	for head := range f.locks.all {
 		if len(groups) == limit {
@@ -49,10 +48,10 @@ func (f *fifo) longestLocks(now Time, limit int) (groups []LockedGroup) {
 	return groups
 }
 
-// lockedGroup looks only at the messages that were ever hidden: MaxReceivedMessages at most.
+// lockedGroup describes the group with the given first record. It visits at most MaxReceivedMessages records.
 func (f *fifo) lockedGroup(head uint32, now Time) LockedGroup {
 	r := f.records.at(head)
-	entry := &f.groups.names.entries[r.group-1] // each message is one use of the name
+	entry := &f.groups.names.entries[r.group-1] // entry.uses is the number of messages in the group
 	g := LockedGroup{Name: entry.name, Since: f.byLock(head).at, Receives: int(r.received)}
 	for at := head + 1; at != 0 && f.records.at(at-1).visibleAt != 0; at = f.chains.at(at - 1).next {
 		if f.records.at(at-1).visibleAt > now {

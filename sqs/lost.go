@@ -1,20 +1,18 @@
 package sqs
 
-// MarkMessageDamaged gives up a message that was received at least once and
-// whose content is damaged on every node: it is never handed out again. (Not in
-// AWS.)
+// MarkMessageDamaged drops a message whose content is corrupt on every node, so that it is never delivered again. The
+// message must have been received at least once. (Not in AWS.)
 type MarkMessageDamaged struct {
 	Queue    QueueKey
-	Sequence uint64 // of the message in the queue
-	Body     uint64 // number of its content; tells it from one of a queue made anew
+	Sequence uint64 // sequence number of the message in the queue
+	Body     uint64 // body number; guards against a recreated queue that reuses the sequence number
 }
 
 // Target implements Command.
 func (c MarkMessageDamaged) Target() QueueKey { return c.Queue }
 
-// apply takes a message out of its queue that was received at least
-// once, in flight or not. One that is gone, or has another body, is left alone: the
-// command may come twice, or late.
+// apply removes the message, whether or not it is in flight. It does nothing if the message is gone or has a different
+// body number, because the command may be duplicated or arrive late.
 func (c MarkMessageDamaged) apply(s *State, at Moment) (Result, []Event, *Error) {
 	q, err := s.sound(c.Queue)
 	if err != nil {

@@ -13,26 +13,24 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// MessageAttribute is one attribute that a sender gave to a message.
+// MessageAttribute is an attribute that the sender attached to a message.
 type MessageAttribute struct {
 	Name     string
-	DataType string // String, Number or Binary, and perhaps "." and a label
+	DataType string // String, Number or Binary, optionally followed by "." and a custom label
 	Value    []byte // the text of a String or Number, the bytes of a Binary
 	Binary   bool   // Value was given as a BinaryValue
 }
 
-// Size returns the bytes by which a counts against MaximumMessageSize.
+// Size returns the number of bytes that the attribute counts toward MaximumMessageSize.
 func (a *MessageAttribute) Size() int { return len(a.Name) + len(a.DataType) + len(a.Value) }
 
-// SortMessageAttributes puts attributes into the order of their names' bytes,
-// which is the order that their digest is made in.
+// SortMessageAttributes sorts attributes bytewise by name, which is the order that AttributesDigest requires.
 func SortMessageAttributes(attributes []MessageAttribute) {
 	slices.SortFunc(attributes, func(a, b MessageAttribute) int { return strings.Compare(a.Name, b.Name) })
 }
 
-// AttributesDigest returns what the API calls MD5OfMessageAttributes (SQS
-// developer guide, "Calculating the MD5 message digest for message
-// attributes"). The attributes must be sorted by name.
+// AttributesDigest returns the MD5OfMessageAttributes of attributes, which must be sorted by name (SQS developer guide,
+// "Calculating the MD5 message digest for message attributes").
 func AttributesDigest(attributes []MessageAttribute) [md5.Size]byte {
 	var stack [512]byte
 	text := stack[:0]
@@ -54,11 +52,10 @@ func appendDigestPart[T string | []byte](dst []byte, s T) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, uint32(len(s))), s...)
 }
 
-// attributeTypes are the types of message attributes before any label.
+// attributeTypes lists the base types of message attributes, without custom labels.
 var attributeTypes = [...]string{"String", "Number", "Binary"}
 
-// AttributeType returns which of String, Number and Binary dataType is, its
-// label left off, and "" if it is none of them. Case counts.
+// AttributeType returns the base type of dataType (String, Number or Binary), or "" if invalid. It is case-sensitive.
 func AttributeType(dataType string) string {
 	base, _, _ := strings.Cut(dataType, ".")
 	if !slices.Contains(attributeTypes[:], base) || len(dataType) > MaxMessageAttributeName {
@@ -67,10 +64,9 @@ func AttributeType(dataType string) string {
 	return base
 }
 
-// ValidateMessageAttributes checks the attributes of one message by the rules
-// of SendMessage; they must be sorted by name. Only what a request may say
-// about a value beside its text (which field it came in, whether it came in
-// several) is for the caller to check.
+// ValidateMessageAttributes checks the attributes of one message, which must be sorted by name, against the rules of
+// SendMessage. The caller must check what only the request shows: which value fields it set, and whether it set
+// several.
 func ValidateMessageAttributes(attributes []MessageAttribute) *Error {
 	if len(attributes) > MaxMessageAttributes {
 		return Invalid(ReasonTooManyAttributes, len(attributes), MaxMessageAttributes)
@@ -113,9 +109,8 @@ func validateAttributeName(name string) *Error {
 	return nil
 }
 
-// attributeNameRune reports whether r may be part of an attribute's name. AWS
-// documents ASCII only and accepts other letters too (AWS recording
-// test_send_message_with_invalid_string_attributes).
+// attributeNameRune reports whether r is allowed in an attribute name. AWS documents only ASCII, but also accepts other
+// letters (AWS recording test_send_message_with_invalid_string_attributes).
 func attributeNameRune(r rune) bool {
 	if r < utf8.RuneSelf {
 		return isAlphanumeric(byte(r)) || r == '_' || r == '-' || r == '.'
@@ -156,7 +151,7 @@ func isAttributeNumber(text string) bool {
 		case c == 'e' || c == 'E':
 			mantissa = text[:min(i, len(mantissa))]
 		case (c < '0' || c > '9') && c != '+' && c != '-' && c != '.':
-			return false // also hexadecimal, infinities, digits with underscores
+			return false // rejects hexadecimal, infinities and underscores, which ParseFloat would accept
 		}
 	}
 	v, err := strconv.ParseFloat(text, 64)
@@ -168,8 +163,8 @@ func isAttributeNumber(text string) bool {
 	return digits == 0 || 1e-128 <= v && v <= 1e126
 }
 
-// significantDigits counts the digits of a number without the zeros that lead or
-// trail, which AWS trims (SQS developer guide, "Message attribute data types").
+// significantDigits counts the digits of a number, excluding leading and trailing zeros, which AWS trims (SQS developer
+// guide, "Message attribute data types").
 func significantDigits(mantissa string) int {
 	return len(strings.Trim(strings.ReplaceAll(strings.TrimLeft(mantissa, "+-"), ".", ""), "0"))
 }

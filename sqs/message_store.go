@@ -2,8 +2,9 @@ package sqs
 
 import "time"
 
-// messageStore is the messages of a queue, with all rules in which standard and FIFO queues
-// differ. Both forms of a method stand in the file of their subject.
+// messageStore holds the messages of a queue and hides the differences between standard and FIFO queues. The two
+// implementations of a method are kept together, in the file for that subject. For how each store works, see the
+// comments on the types messages (standard) and fifo.
 type messageStore interface {
 	traffic
 	controls
@@ -11,20 +12,20 @@ type messageStore interface {
 	timers
 	inspection
 
-	// salvage builds the index anew after a panic.
+	// salvage rebuilds the index after a panic.
 	salvage(now Time)
-	// freeze returns the messages for a snapshot, and thaw reads them.
+	// freeze captures the messages for a snapshot, and thaw restores them from one.
 	freeze(now Time) frozenQueue
 	thaw(w *queueWalk)
 }
 
-// traffic is what senders and receivers do. freed reports that a FIFO group has become
-// available, or will sooner than before.
+// traffic is the part of messageStore that serves producers and consumers. A freed result reports that a FIFO group has
+// become available, or will do so earlier than before.
 type traffic interface {
 	checkSend(entries []SendEntry) *Error
 	isDuplicate(at Moment, e *SendEntry) bool
 	send(at Moment, e SendEntry, body uint64, from origin) SendResult
-	// receive packs what was received tooOften, if it is movable to a dead-letter queue.
+	// receive delivers messages. If movable, it removes those already received tooOften times, for dead-lettering.
 	receive(at Moment, c ReceiveMessage, left steps, movable bool, tooOften uint32) (delivery, *Error)
 	delete(now Time, receipt Receipt) (freed bool, err *Error)
 	// changeVisibility reports whether the message is visible afterwards.
@@ -32,93 +33,90 @@ type traffic interface {
 	lose(c MarkMessageDamaged) (freed bool)
 }
 
-// controls are what ControlMessages and parking need. A slot is that of a message in flight.
+// controls is the part of messageStore used by ControlMessages and parking. Each slot must hold an in-flight message.
 type controls interface {
-	// uncountReceive takes the latest receive out of the receive count, once.
+	// uncountReceive subtracts the latest receive from the receive count. It is idempotent.
 	uncountReceive(slot uint32)
-	// release reports false if the message is gone, or was received again.
+	// release undoes a receive. It returns false if the message is gone or was received again.
 	release(now Time, receipt Receipt) bool
-	// leaveAttempt notes that one request of a receive attempt has failed, and reports whether
-	// another may have got the same receipts.
+	// leaveAttempt records that one request with a given ReceiveRequestAttemptId has failed. It reports whether another
+	// request may have received the same receipts.
 	leaveAttempt(c ReleaseMessages) (shared bool)
 	packInFlight(now Time, slot uint32, receipt Receipt) movedMessage
-	// parkable returns the queue if its groups can be parked.
+	// parkable returns the store as a FIFO queue, or an error for a standard queue, which cannot park groups.
 	parkable() (*fifoQueue, *Error)
 }
 
-// moves take a message from one queue to another.
+// moves is the part of messageStore that transfers messages between queues.
 type moves interface {
-	// look finds a visible message by its sequence number, lookNext the one that a receive
-	// would find first. Afterwards leave must put it back, or pack take it away.
+	// look finds a visible message by sequence number, and lookNext finds the message that a receive would return
+	// first. The caller must then call either leave, to put the message back, or pack, to remove it from the queue.
 	look(now Time, sequence, body uint64) (slot uint32, o origin, err *Error)
 	lookNext(now Time) (slot uint32, o origin, ok bool)
 	leave(now Time, slot uint32)
 	pack(slot uint32) movedMessage
-	// mayOvertake reports whether to move the message could change the order of the dead
-	// letters of a FIFO group.
+	// mayOvertake reports whether moving the message could reorder the dead letters of its FIFO group.
 	mayOvertake(slot uint32) bool
-	// unpack adds a message from another queue, whatever the delay and deduplication ids.
+	// unpack adds a message that was moved from another queue. It bypasses the delay and deduplication.
 	unpack(now Time, p movedMessage)
-	// knownOrigins are those that any message has.
+	// knownOrigins returns the table of origins that the queue's messages refer to.
 	knownOrigins() *names[origin]
 }
 
-// timers do what time alone has brought about, as far as the steps go. freed reports
-// that a FIFO group may have become available.
+// timers is the part of messageStore that does time-driven work, limited by a step budget. A freed result reports that
+// a FIFO group may have become available.
 type timers interface {
-	// oldest is the enqueue time of the message that expires first, or never.
+	// oldest returns the enqueue time of the message that expires first, or never if the queue is empty.
 	oldest() Time
 	dropExpired(now Time, left *steps) (expired dropped, freed bool)
-	// advance is dropExpired, and ends leases and delays besides.
+	// advance drops expired messages like dropExpired, and also ends visibility timeouts and delays.
 	advance(now Time, left *steps) (expired dropped, freed bool)
-	// upkeep is what a pulse does beside expiry. upkeepDue is when there is some, or
-	// never; upkeepAfterSend is the same of what a send has just added.
+	// upkeep does a tick's work other than expiry. upkeepDue returns when such work is next due, or never.
+	// upkeepAfterSend returns when the work caused by the latest send is due.
 	upkeep(at Moment, left *steps)
 	upkeepDue(now Time, window time.Duration) Time
 	upkeepAfterSend(at Moment) Time
 }
 
-// inspection only reads.
+// inspection is the read-only part of messageStore.
 type inspection interface {
 	counts(now Time) counts
-	// held counts the messages whose bodies are kept, expired ones included.
+	// held counts the stored messages, including expired ones that were not dropped yet.
 	held() int
-	// memory estimates the bytes that the messages take, without their bodies.
+	// memory estimates the bytes of memory that the messages use, excluding their bodies.
 	memory() int
-	// receivable counts the visible messages, or the FIFO groups whose head is one.
+	// receivable counts the visible messages or, in a FIFO queue, the groups whose first message is visible.
 	receivable(now Time) int
-	// atLimit reports whether limit messages are in flight; 0 is no limit.
+	// atLimit reports whether at least limit messages are in flight. A limit of 0 means unlimited.
 	atLimit(now Time, limit int) bool
-	// wake is the earliest time after now at which something becomes available, or never.
+	// wake returns the earliest time after now at which a message becomes available, or never.
 	wake(now Time, limit int) Time
-	// live finds the message that a receipt still holds. It returns an error if the message is
-	// there but the receipt is outdated.
+	// live returns the slot of a receipt's message. It returns an error if the message exists but the receipt is stale.
 	live(now Time, receipt Receipt) (slot uint32, ok bool, err *Error)
 	repeats(now Time, c ReceiveMessage) bool
-	// census fills in ages and groups, given the counts.
+	// census returns the queue's statistics. It adds ages and group data to the message counts n.
 	census(now Time, n counts) QueueCensus
 	describeGroups(d *QueueDescription, now Time)
-	// timeoutsEnding counts the leases that end after one time, and not after another.
+	// timeoutsEnding counts the visibility timeouts that end in the interval (after, until].
 	timeoutsEnding(after, until Time) int
 	peek(p *peek)
-	// stretches lists all messages that have not expired, in no order.
+	// stretches returns all unexpired messages, unsorted.
 	stretches(p *peek) []stretch
 }
 
-// standardQueue is the discipline of a standard queue.
+// standardQueue is the messageStore of a standard queue.
 type standardQueue struct {
 	*header
 	messages messages
 }
 
-// fifoQueue is the discipline of a FIFO queue.
+// fifoQueue is the messageStore of a FIFO queue.
 type fifoQueue struct {
 	*header
 	fifo *fifo
 }
 
-// empty gives a queue the discipline of its type, without messages. A FIFO queue forgets
-// deduplication and attempt ids, too.
+// empty gives the queue a new, empty message store. A FIFO queue also loses its deduplication and receive attempt IDs.
 func (q *queue) empty() {
 	if q.settings.fifo {
 		q.messageStore = &fifoQueue{header: &q.header, fifo: &fifo{}}

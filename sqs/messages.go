@@ -1,11 +1,10 @@
 package sqs
 
-// tiredAfter is how many receives put a message of a standard queue behind all
-// others while it is still here (SQS developer guide, dead-letter queues;
-// metrics page on ApproximateAgeOfOldestMessage).
+// tiredAfter is the receive count at which a message becomes "tired": a standard queue then delivers it only after all
+// other messages (SQS developer guide, dead-letter queues; metrics page on ApproximateAgeOfOldestMessage).
 const tiredAfter = 3
 
-// steps is what one command may still do; see maxSteps.
+// steps is the remaining work budget of one command; see maxSteps.
 type steps int
 
 func (s *steps) take() bool {
@@ -13,37 +12,52 @@ func (s *steps) take() bool {
 	return *s >= 0
 }
 
-// messages holds the messages of one queue. A message is in a list until it is
-// received for the first time, and a record from then on.
+// messages is the message store of a standard queue. It keeps a large backlog small in memory, bounds the work of each
+// command, and yields exact counts at any time.
 //
-// What time alone changes is done late, when a receive or a pulse comes by
-// (advance): until then a due message may still count as delayed, and one whose
-// lease has ended as hidden. Whoever counts or looks must therefore compare
-// times, as counts does.
+// A message starts in a list. There is one list per combination of group, delay and origin, so enqueue, due and expiry
+// times only increase within a list, and only its head needs to be examined. Messages with consecutive numbers and the
+// same enqueue time share one 32-byte run. The first receive turns a message into a 64-byte record, which it remains
+// until it leaves the queue. A message that is moved here from another queue is a record from the start.
+//
+// Lists and records are indexed by orders (sorted sequences of IDs), which unlike heaps can count the entries before a
+// given time. A receive takes the older of the heads of due and back. It uses tired, the records that were received at
+// least tiredAfter times, only if both are empty. If messages have groups, the choice is made per tenant; see fairness.
+//
+// The passage of time alone changes nothing. Expiry and the ends of delays and visibility timeouts are processed lazily
+// by receives and ticks, at most maxSteps per command (see advance). Until then a message stays where it was, so
+// readers must compare timestamps, as counts does. Unfinished work affects what the next receive returns, so snapshots
+// keep it.
+//
+// Invariants:
+//   - Every message is either in one list or is one record.
+//   - Every record is in sequences. If its visibleAt is not 0, it is also in deadlines and inFlightByAge, and otherwise
+//     in one of back and tired. Messages with a group use the due, back and tired orders of fair instead.
+//   - An entry's rank must not change while it is in an order. Call unfile before changing a list and file afterwards,
+//     and call lift before changing a record and settle afterwards.
+//   - Cluster time never decreases (see State.setTime), which keeps every list sorted.
 type messages struct {
 	lists   lists
-	kinds   order // all lists, by window and group
-	due     order // lists whose head may be received, by head
-	undue   order // other lists with messages, by head
-	waiting order // lists with messages that are not passed, by list.next, padded
-	ready   int   // messages in lists that are passed
-	delayed int   // and that are not
+	kinds   order // all lists, by origin, delay and group
+	due     order // lists whose first message is due, by that message's age
+	undue   order // non-empty lists whose first message is still delayed, by that message's age
+	waiting order // lists with delayed messages, by the time at which the next one is due
+	ready   int   // number of messages in lists that are marked as due
+	delayed int   // number of messages in lists that are not yet marked as due
 
 	records       records
-	sequences     order // all records, first the ones that are not tired, by sequence number
-	deadlines     order // hidden records, by end of the lease
-	inFlightByAge order // hidden records, by age
-	back          order // other records, by age
-	tired         order // other records that were received tiredAfter times, by age
+	sequences     order // all records, by sequence number, with the tired ones last
+	deadlines     order // in-flight records, by visibility deadline
+	inFlightByAge order // in-flight records, by age
+	back          order // visible records that were received fewer than tiredAfter times, by age
+	tired         order // visible records that were received at least tiredAfter times, by age
 	poison        poison
 
-	fair *fairness // what the messages of groups are in besides; nil without any
+	fair *fairness // additional index for messages with a group; nil until there is one
 
 	groups  names[string]
 	origins names[origin]
 }
-
-// The rankings of lists and records.
 
 func (m *messages) byKind(id uint32) rank {
 	l := m.lists.at(id)
@@ -80,12 +94,11 @@ func (m *messages) byDeadline(slot uint32) rank {
 	return rank{at: r.visibleAt, sequence: r.sequence}
 }
 
-// send adds messages that were never received. They become due a window after
-// their enqueue.
+// send adds a run of new messages. window is their delay: they become due that long after their enqueue time.
 func (m *messages) send(r run, window Time, group string, from origin) {
 	name, source := m.groups.use(group), m.origins.use(from)
 	id, ok := m.kinds.find(kindRank(window, name, source), m.byKind)
-	if ok { // the list has uses of its own
+	if ok { // the existing list already holds references to both names
 		m.releaseGroup(name)
 		m.origins.release(source)
 	} else {
@@ -100,7 +113,7 @@ func (m *messages) send(r run, window Time, group string, from origin) {
 func (m *messages) pushTo(id uint32, r run) {
 	l := m.lists.at(id)
 	if l.window == 0 && !l.empty() {
-		l.push(r) // neither its head nor its kind of messages changes
+		l.push(r) // no need to re-index: the list's head and due state stay the same
 		m.ready += int(r.count)
 		if l.group != 0 {
 			m.fair.at(l.group).unread += r.count
@@ -118,7 +131,7 @@ func (m *messages) addList(l list) uint32 {
 	return id
 }
 
-// file puts a list into the orders where its messages are looked for.
+// file inserts a list into the orders that receives and expiry search, and adds its messages to the counters.
 func (m *messages) file(id uint32) {
 	l := m.lists.at(id)
 	if !l.empty() {
@@ -138,8 +151,7 @@ func (m *messages) file(id uint32) {
 	}
 }
 
-// unfile takes a list out of them. It must be called before the list changes,
-// and file afterwards.
+// unfile undoes file. Call unfile before changing a list, and file afterwards.
 func (m *messages) unfile(id uint32) {
 	l := m.lists.at(id)
 	if l.empty() {
@@ -160,8 +172,7 @@ func (m *messages) unfile(id uint32) {
 	m.delayed -= int(l.sent - l.passed)
 }
 
-// dropList forgets a list that has become empty. The only list of a queue
-// without groups stays: most queues live from it.
+// dropList removes a list if it is empty. A queue's only list is kept if it has no group, since most queues reuse it.
 func (m *messages) dropList(id uint32) {
 	l := m.lists.at(id)
 	if !l.empty() || l.group == 0 && m.kinds.count == 1 {
@@ -176,7 +187,7 @@ func (m *messages) dropList(id uint32) {
 	}
 }
 
-// gatherLists gives the room of many lists back when no more than one is left.
+// gatherLists releases the list pages when at most one list is left, and moves that list to a new page.
 func (m *messages) gatherLists() {
 	last, ok := m.kinds.first()
 	if !ok {
@@ -189,8 +200,7 @@ func (m *messages) gatherLists() {
 	m.file(m.addList(l))
 }
 
-// pick takes the first message of a list and makes it a record, which is in no
-// order but that of sequence numbers.
+// pick turns the first message of a list into a record. The record is only in sequences until the caller calls settle.
 func (m *messages) pick(id uint32) (slot uint32) {
 	m.unfile(id)
 	l := m.lists.at(id)
@@ -201,7 +211,7 @@ func (m *messages) pick(id uint32) (slot uint32) {
 	return m.enter(record{sequence: r.sequence, body: body, sentAt: r.at, group: group, origin: from})
 }
 
-// enter adds a record. Its names are in use already. The caller settles it.
+// enter adds a record. The caller must already hold references to its group and origin, and must then call settle.
 func (m *messages) enter(r record) (slot uint32) {
 	slot = m.records.add(r)
 	m.sequences.add(slot, m.bySequence)
@@ -209,7 +219,7 @@ func (m *messages) enter(r record) (slot uint32) {
 	return slot
 }
 
-// settle puts a record that is in no order by age into the right ones.
+// settle indexes a new or lifted record: as in flight if visibleAt is after now, and otherwise as visible.
 func (m *messages) settle(slot uint32, now, visibleAt Time) {
 	r := m.records.edit(slot)
 	if visibleAt > now {
@@ -228,8 +238,7 @@ func (m *messages) settle(slot uint32, now, visibleAt Time) {
 	}
 }
 
-// lift takes a record out of the orders that settle puts it into. It must be
-// called before anything of the record changes.
+// lift removes a record from the orders that settle inserted it into. Call it before changing the record.
 func (m *messages) lift(slot uint32) {
 	r := m.records.at(slot)
 	if r.hidden() {
@@ -246,7 +255,7 @@ func (m *messages) lift(slot uint32) {
 	}
 }
 
-// found is the order in which receives find a record that is not hidden.
+// found returns the order in which receives look for r while it is visible.
 func (m *messages) found(r *record) *order {
 	if r.group != 0 {
 		return m.foundOf(r)
@@ -257,7 +266,7 @@ func (m *messages) found(r *record) *order {
 	return &m.back
 }
 
-// noteReceive counts one more receive of a record that was lifted.
+// noteReceive increments a record's receive count. The caller must have called lift.
 func (m *messages) noteReceive(slot uint32) {
 	again := *m.records.at(slot)
 	again.received++
@@ -273,7 +282,7 @@ func (m *messages) noteReceive(slot uint32) {
 	}
 }
 
-// forget removes a record that was lifted.
+// forget deletes a record. The caller must have called lift.
 func (m *messages) forget(slot uint32) {
 	r := m.records.at(slot)
 	m.sequences.remove(slot, m.bySequence)
@@ -283,7 +292,7 @@ func (m *messages) forget(slot uint32) {
 	m.records.remove(slot)
 }
 
-// record finds a message that was received, by its sequence number.
+// record returns the slot of the record with the given sequence number. It does not find messages that are in lists.
 func (m *messages) record(sequence uint64) (slot uint32, ok bool) {
 	if slot, ok = m.sequences.find(sequenceRank(false, sequence), m.bySequence); ok {
 		return slot, true
@@ -291,7 +300,7 @@ func (m *messages) record(sequence uint64) (slot uint32, ok bool) {
 	return m.sequences.find(sequenceRank(true, sequence), m.bySequence)
 }
 
-// oldest is the enqueue time of the message that expires first, or never.
+// oldest returns the enqueue time of the message that expires first, or never if the queue is empty.
 func (m *messages) oldest() Time {
 	t := never
 	for _, o := range m.listsByAge() {

@@ -2,14 +2,13 @@ package sqs
 
 import "slices"
 
-// CancelMessageMoveTask ends a task. What it has moved stays moved.
+// CancelMessageMoveTask cancels a move task. Messages that were already moved are not moved back.
 type CancelMessageMoveTask struct {
 	Source QueueKey
 	Task   TaskID
 }
 
-// CancelMessageMoveTaskResult tells how many messages the task has moved
-// until then.
+// CancelMessageMoveTaskResult holds the number of messages that the task moved before it was cancelled.
 type CancelMessageMoveTaskResult struct{ Moved uint64 }
 
 // Target implements Command.
@@ -17,8 +16,8 @@ func (c CancelMessageMoveTask) Target() QueueKey { return c.Source }
 
 func (CancelMessageMoveTaskResult) sqsResult() {}
 
-// apply leaves the end to the next pulse, as AWS takes a moment
-// for it (AWS recording test_move_task_cancel).
+// apply only marks the task as cancelling, and the next tick ends it. Cancellation is asynchronous in AWS too (AWS
+// recording test_move_task_cancel).
 func (c CancelMessageMoveTask) apply(s *State, _ Moment) (Result, []Event, *Error) {
 	q := s.queues[c.Source]
 	if q == nil {

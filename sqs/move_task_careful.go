@@ -1,31 +1,30 @@
 package sqs
 
-// CarefulTasksVersion is the state version that has brought StartCarefulMoveTask.
+// CarefulTasksVersion is the state version that introduced StartCarefulMoveTask.
 const CarefulTasksVersion = 4
 
-// StartCarefulMoveTask starts a move task that counts the messages which come back as dead
-// letters. Without a Destination it goes once through the messages that are there at its
-// start, and skips those that name no source: where a task of AWS fails at the first, it fails
-// at its end. With one it moves no more than are visible at its start. (Not in AWS.)
+// StartCarefulMoveTask starts a move task that also counts how many moved messages are dead-lettered again. Without a
+// Destination, it makes one pass over the messages present at its start. It skips messages without a source queue and
+// fails only at the end, whereas an AWS task fails at the first such message. With a Destination, it moves at most as
+// many messages as were visible at its start. (Not in AWS.)
 type StartCarefulMoveTask struct {
 	Move StartMessageMoveTask
-	// StopOnReturn makes the task fail when so many messages have come back; 0: never.
+	// StopOnReturn fails the task once this many moved messages have been dead-lettered again. 0 means no limit.
 	StopOnReturn uint64
 }
 
-// TaskTally is what a careful move task counts beside its moves.
+// TaskTally holds the additional counters of a task started by StartCarefulMoveTask.
 type TaskTally struct {
-	Skipped  uint64 // messages that name no source
-	Busy     uint64 // dead letters that stayed: in flight, parked, or perhaps behind such a one in a FIFO group
-	Returned uint64 // messages that it moved, and that are dead letters of the same queue again
+	Skipped  uint64 // messages skipped because they have no source queue
+	Busy     uint64 // dead letters not moved: in flight, parked, or possibly behind such a message in a FIFO group
+	Returned uint64 // moved messages that were dead-lettered to the same queue again
 }
 
-// care is what a careful task has beyond one of AWS.
+// care is the additional state of a task started by StartCarefulMoveTask.
 type care struct {
 	TaskTally
 	stopOnReturn uint64
-	// Without a destination, the messages with sequence numbers above after and up to last
-	// are still to be looked at.
+	// A task without a destination has yet to examine the messages with sequence numbers in (after, last].
 	after, last uint64
 }
 
@@ -41,15 +40,15 @@ func (c StartCarefulMoveTask) apply(s *State, at Moment) (Result, []Event, *Erro
 	t := q.task()
 	t.careful, t.care = true, care{stopOnReturn: c.StopOnReturn, last: q.lastSequence}
 	if t.directed && t.toMove > 0 {
-		t.limit = t.toMove // or fewer messages than StopOnReturn could go round for ever
+		t.limit = t.toMove // otherwise fewer than StopOnReturn failing messages could cycle forever
 	}
 	return result, events, nil
 }
 
 func (c *care) tooManyReturned() bool { return c.stopOnReturn > 0 && c.Returned >= c.stopOnReturn }
 
-// countReturn counts a dead letter that comes into the queue, if a careful task took it from
-// here. Each message counts once, also after the end of the task.
+// countReturn counts an arriving dead letter as Returned if a careful task previously moved it out of this queue. Each
+// message is counted once, even if the task has already ended.
 func (q *queue) countReturn(o origin) {
 	if o.passage != 1 {
 		return
@@ -62,8 +61,8 @@ func (q *queue) countReturn(o origin) {
 	}
 }
 
-// sweep is the turn of a careful task without a destination. It looks at most messages, in
-// the order of their arrival: in that of receives, what it skips would come first for ever.
+// sweep does one tick's work for a careful task without a destination, examining up to most messages. It goes in
+// arrival order, because in receive order a skipped message would stay at the front forever.
 func (s *State) sweep(now Time, q *queue, most int, left *steps) (p taskProgress) {
 	t := q.task()
 	c, allowed := &t.care, t.allowance(now)
@@ -98,7 +97,7 @@ func (s *State) sweep(now Time, q *queue, most int, left *steps) (p taskProgress
 	return p
 }
 
-// look finds a dead letter for its move, unless it is busy.
+// look finds a dead letter in order to move it. It returns false if the message must stay; see TaskTally.Busy.
 func (c *care) look(now Time, q *queue, m *Peeked) (slot uint32, ok bool) {
 	if m.Parked {
 		return 0, false
@@ -107,14 +106,14 @@ func (c *care) look(now Time, q *queue, m *Peeked) (slot uint32, ok bool) {
 	if err != nil {
 		return 0, false
 	}
-	if c.Busy > 0 && q.mayOvertake(slot) { // else no dead letter has stayed behind
+	if c.Busy > 0 && q.mayOvertake(slot) { // overtaking is only possible if an earlier dead letter was left behind
 		q.leave(now, slot)
 		return 0, false
 	}
 	return slot, true
 }
 
-// maxAhead is how many messages mayOvertake looks at before it takes the safe side.
+// maxAhead is the number of preceding messages that mayOvertake examines before it conservatively returns true.
 const maxAhead = 100
 
 func (q *standardQueue) mayOvertake(uint32) bool { return false }

@@ -1,6 +1,6 @@
 package sqs
 
-// ListMessageMoveTasks asks for the latest tasks of a source queue.
+// ListMessageMoveTasks lists the most recent move tasks of a source queue.
 type ListMessageMoveTasks struct {
 	Source QueueKey
 	Limit  int // 1–10
@@ -9,15 +9,15 @@ type ListMessageMoveTasks struct {
 // ListMessageMoveTasksResult lists tasks, the latest first.
 type ListMessageMoveTasksResult struct{ Tasks []MoveTask }
 
-// MoveTask is a message move task as it stands.
+// MoveTask describes the current state of a message move task.
 type MoveTask struct {
 	ID            TaskID
 	Status        MoveTaskStatus
-	Destination   *QueueKey // as in StartMessageMoveTask
-	MaxPerSecond  int       // as in StartMessageMoveTask
+	Destination   *QueueKey // see StartMessageMoveTask.Destination
+	MaxPerSecond  int       // see StartMessageMoveTask.MaxPerSecond
 	ToMove        uint64    // messages visible in the source when the task started, at most its Limit
 	Moved         uint64
-	FailureReason Code // of TaskFailed only
+	FailureReason Code // set only if Status is TaskFailed
 	StartedAt     Time
 	TaskTally
 }

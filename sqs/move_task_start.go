@@ -1,24 +1,21 @@
 package sqs
 
-// StartMessageMoveTask has the messages of a dead-letter queue moved, as new
-// ones, to another queue. Pulses do it.
+// StartMessageMoveTask starts a redrive: later ticks move a dead-letter queue's messages elsewhere, as new messages.
 type StartMessageMoveTask struct {
 	Source QueueKey
 	Task   TaskID
-	// Destination is where all messages go. Nil sends each one back to the
-	// queue that it came from as a dead letter.
+	// Destination receives all messages. If it is nil, each message returns to the queue it was dead-lettered from.
 	Destination *QueueKey
-	// MaxPerSecond is MaxNumberOfMessagesPerSecond, 1–500; 0 stands for as
-	// fast as the broker can.
+	// MaxPerSecond is MaxNumberOfMessagesPerSecond, 1–500. 0 means no rate limit.
 	MaxPerSecond int
-	// Limit is the most messages that the task moves; 0: all. (Not in AWS.)
+	// Limit is the maximum number of messages to move. 0 means all. (Not in AWS.)
 	Limit uint64
 }
 
 // Target implements Command.
 func (c StartMessageMoveTask) Target() QueueKey { return c.Source }
 
-// apply makes the checks in the order of AWS.
+// apply validates the request in the same order as AWS, then registers the task.
 func (c StartMessageMoveTask) apply(s *State, at Moment) (Result, []Event, *Error) {
 	if c.Task == (TaskID{}) {
 		return nil, nil, noTaskID()
@@ -53,8 +50,7 @@ func (c StartMessageMoveTask) apply(s *State, at Moment) (Result, []Event, *Erro
 	return Done{}, nil, nil
 }
 
-// redriveSource returns the queue from which messages may be moved to the
-// destination.
+// redriveSource returns the source queue, after checking that its messages may be moved to destination.
 func (s *State) redriveSource(source QueueKey, destination *QueueKey) (*queue, *Error) {
 	q := s.queues[source]
 	switch {

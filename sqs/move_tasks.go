@@ -6,11 +6,10 @@ import (
 	"slices"
 )
 
-// TaskID identifies a message move task. It is minted by whoever makes the
-// command, and clients see it inside an opaque task handle.
+// TaskID identifies a message move task. The command's proposer generates it, and clients see it in an opaque handle.
 type TaskID [16]byte
 
-// MoveTaskStatus is how far a message move task has come.
+// MoveTaskStatus is the status of a message move task.
 type MoveTaskStatus uint8
 
 // The statuses of a message move task. Running and cancelling ones are active.
@@ -24,24 +23,24 @@ const (
 
 func (s MoveTaskStatus) active() bool { return s == TaskRunning || s == TaskCancelling }
 
-// moveTask moves the messages of a queue to others, a turn at each pulse.
+// moveTask is a redrive. It moves messages from its queue to other queues, one batch per tick.
 type moveTask struct {
 	id           TaskID
 	status       MoveTaskStatus
-	directed     bool     // it has a destination
-	destination  QueueKey // of all messages, if directed
+	directed     bool     // the task has an explicit destination
+	destination  QueueKey // valid only if directed is set
 	toMove       uint64
 	moved        uint64
-	limit        uint64 // of moved; 0: none
+	limit        uint64 // maximum number of messages to move; 0 means unlimited
 	failure      Code
 	startedAt    Time
 	maxPerSecond int  // 0: no limit
-	pace         pace // while active; of a task without limit only the time counts
-	careful      bool // StartCarefulMoveTask has started it
-	care         care // if careful
+	pace         pace // rate limiter, valid while the task is active; without a rate limit only pace.at is used
+	careful      bool // started by StartCarefulMoveTask
+	care         care // valid only if careful is set
 }
 
-// due is when a pulse is to give the task a turn. Only active tasks have one.
+// due returns when a tick should next run the task, which must be active.
 func (t *moveTask) due() Time {
 	if t.maxPerSecond == 0 || t.status == TaskCancelling {
 		return t.pace.at
@@ -49,7 +48,7 @@ func (t *moveTask) due() Time {
 	return t.pace.due()
 }
 
-// allowance is how many messages the task may move now.
+// allowance advances the task's rate limiter and returns how many messages the task may move now.
 func (t *moveTask) allowance(now Time) int {
 	if t.maxPerSecond == 0 {
 		t.pace.at = now
@@ -58,7 +57,7 @@ func (t *moveTask) allowance(now Time) int {
 	return min(t.pace.advance(now), t.remaining())
 }
 
-// remaining is how many messages the task may move until its end.
+// remaining returns how many more messages the task may move before it reaches its limit.
 func (t *moveTask) remaining() int {
 	if t.limit == 0 {
 		return math.MaxInt
@@ -73,11 +72,9 @@ func (t *moveTask) spend(count int) {
 	}
 }
 
-// moveTasks are the latest move tasks of a queue, the newest last. A queue has only
-// a pointer to them, since most never have any.
+// moveTasks holds a queue's most recent move tasks, newest last. Most queues have none, so a queue stores a pointer.
 type moveTasks []moveTask
 
-// moveTasks returns the tasks of the queue.
 func (q *queue) moveTasks() moveTasks {
 	if q.tasks == nil {
 		return nil
@@ -85,8 +82,7 @@ func (q *queue) moveTasks() moveTasks {
 	return *q.tasks
 }
 
-// task is the latest move task of the queue, nil if there is none. No other one
-// can be active.
+// task returns the queue's most recent move task, or nil. Only that task can be active.
 func (q *queue) task() *moveTask {
 	all := q.moveTasks()
 	if len(all) == 0 {
@@ -118,22 +114,21 @@ func (s *State) addTask(q *queue, t moveTask) {
 	}
 }
 
-// stopMoving takes the queue off those with an active task.
+// stopMoving removes the queue from s.moving, the list of queues with an active task.
 func (s *State) stopMoving(q *queue) {
 	if i, ok := s.findMoving(q.key); ok {
 		s.moving = slices.Delete(s.moving, i, i+1)
 	}
 }
 
-// endTask ends the active task of a queue; reason is that of a failure.
+// endTask ends the active task of a queue. reason is empty unless the task failed.
 func (s *State) endTask(q *queue, status MoveTaskStatus, reason Code) {
 	t := q.task()
 	t.status, t.failure, t.pace = status, reason, pace{}
 	s.stopMoving(q)
 }
 
-// runTasks gives a turn to every task that is due, those first that wait longest.
-// Together they take at most half of the steps.
+// runTasks runs the move tasks that are due, longest-waiting first. Together they use at most half of the step budget.
 func (s *State) runTasks(at Moment, left *steps) (events []Event) {
 	due := slices.DeleteFunc(slices.Clone(s.moving), func(q *queue) bool { return q.task().due() > at.Now })
 	if len(due) == 0 {
@@ -156,9 +151,8 @@ func (s *State) runTasks(at Moment, left *steps) (events []Event) {
 	return events
 }
 
-// runTask moves at most most messages by the active task of a queue. A message
-// leaves one queue and enters the other in the same step; so there is exactly one
-// of it at any time.
+// runTask moves up to most messages for the queue's active task. Each move is atomic, so a message is always in exactly
+// one queue.
 func (s *State) runTask(at Moment, q *queue, most int, left *steps) []Event {
 	t := q.task()
 	switch {
@@ -192,13 +186,13 @@ func (s *State) runTask(at Moment, q *queue, most int, left *steps) []Event {
 		}
 	}
 	t.spend(len(moves))
-	// Behind what was moved from a group there may be a message that is hidden.
+	// Moving a FIFO group's head can expose a message that is not yet visible, which changes when long polls must wake.
 	freed = freed || q.wake(at.Now, q.inFlightLimit(at.Rules)) < wake
 	events = append(q.roomEvent(freed || full && !q.full(at)), events...)
 	switch ended := t.remaining() == 0 || p.done; {
 	case p.failure != "":
 		s.endTask(q, TaskFailed, p.failure)
-	case ended && t.care.Skipped > 0: // or a script would purge what was skipped
+	case ended && t.care.Skipped > 0: // reporting success could make a script purge the skipped messages
 		s.endTask(q, TaskFailed, CouldNotDetermineMessageSource)
 	case ended:
 		s.endTask(q, TaskCompleted, "")
@@ -206,14 +200,14 @@ func (s *State) runTask(at Moment, q *queue, most int, left *steps) []Event {
 	return append(events, moves...)
 }
 
-// taskProgress is what a task has done in one turn.
+// taskProgress is the outcome of running a move task for one tick.
 type taskProgress struct {
 	moves   []*Move
-	failure Code // why a message has nowhere to go
+	failure Code // set if a message has no usable destination
 	done    bool // nothing is left to move
 }
 
-// moveVisible is the turn of a task that takes messages as receives would.
+// moveVisible does one tick's work for a task that takes messages in the order in which a receive would.
 func (s *State) moveVisible(now Time, q *queue, most int, left *steps) (p taskProgress) {
 	t := q.task()
 	for most = min(most, t.allowance(now)); len(p.moves) < most && left.take(); {
@@ -228,8 +222,8 @@ func (s *State) moveVisible(now Time, q *queue, most int, left *steps) (p taskPr
 	return p
 }
 
-// moveNext moves the message that a receive would find first. It returns nil when
-// there is no message, or, for a reason, no place for it.
+// moveNext moves the message that a receive would return first. It returns a nil move if no message is visible, and
+// also a reason if the message has no usable destination.
 func (s *State) moveNext(now Time, q *queue, t *moveTask) (move *Move, reason Code) {
 	slot, o, ok := q.lookNext(now)
 	if !ok {
@@ -243,8 +237,7 @@ func (s *State) moveNext(now Time, q *queue, t *moveTask) (move *Move, reason Co
 	return s.redrive(now, q, slot, target, t.id), ""
 }
 
-// redrive moves a message that was looked for. task names the move task, or
-// stands for one.
+// redrive moves a message found by look or lookNext to target. The message's new ID is derived from task.
 func (s *State) redrive(now Time, q *queue, slot uint32, target *queue, task TaskID) *Move {
 	s.observe(target)
 	p := q.pack(slot)
@@ -274,9 +267,8 @@ func (q *fifoQueue) lookNext(now Time) (slot uint32, o origin, ok bool) {
 	return slot, f.origins.name(r.origin), r.sentAt > q.cutoff(now)
 }
 
-// destination is the queue that a message of q is moved to, or why there is none.
-// A queue that is its own dead-letter queue is none to return to: the task would
-// never end.
+// destination returns the queue that a message of q should move to, or the reason why there is none. A message never
+// returns to q itself, which is possible if q is its own dead-letter queue, because the task would never end.
 func (s *State) destination(q *queue, t *moveTask, o origin) (*queue, Code) {
 	key := t.destination
 	if !t.directed {
@@ -294,9 +286,8 @@ func (s *State) destination(q *queue, t *moveTask, o origin) (*queue, Code) {
 	}
 }
 
-// acceptRedriven adds a new message with the content of p: nothing of its former
-// life stays but its group. The queue's DelaySeconds does not apply, nor do its
-// deduplication ids.
+// acceptRedriven adds a new message with the content and group of p, but a new ID, enqueue time and receive count. The
+// queue's DelaySeconds and deduplication do not apply.
 func (q *queue) acceptRedriven(now Time, p movedMessage, task TaskID) {
 	q.lastSequence++
 	r := record{sequence: q.lastSequence, body: p.body, sentAt: now, movedAt: now}

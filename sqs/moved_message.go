@@ -7,7 +7,7 @@ type movedMessage struct {
 	origin origin
 }
 
-// pack removes a lifted message from its queue.
+// pack removes a message from the queue and returns it for moving. The caller must have called lift.
 func (q *standardQueue) pack(slot uint32) movedMessage {
 	p := movedMessage{record: *q.messages.records.at(slot)}
 	p.group = q.messages.groups.name(p.record.group)
@@ -16,8 +16,7 @@ func (q *standardQueue) pack(slot uint32) movedMessage {
 	return p
 }
 
-// pack takes a message away that was looked for. The next one of its group is
-// the head then; so the order of a FIFO group is kept.
+// pack removes a message found by look or lookNext and returns it for moving. The rest of its group keeps its order.
 func (q *fifoQueue) pack(slot uint32) movedMessage {
 	f := q.fifo
 	id := f.records.at(slot).group
@@ -28,7 +27,7 @@ func (q *fifoQueue) pack(slot uint32) movedMessage {
 	return p
 }
 
-// packUnfiled removes a message of a group that is not filed.
+// packUnfiled is like pack, for a message whose group the caller has already removed from the orders with unfile.
 func (q *fifoQueue) packUnfiled(slot uint32) movedMessage {
 	f := q.fifo
 	p := movedMessage{record: *f.records.at(slot)}

@@ -1,21 +1,20 @@
 package sqs
 
-// names gives small numbers to names, so that a record of 64 bytes can refer to
-// a MessageGroupId or to a queue. The zero name has id 0. A name is forgotten
-// when it was released as often as it was used.
+// names interns values as small reference-counted IDs, so that a 64-byte record can refer to a MessageGroupId or a
+// queue. The zero value of K has ID 0. An entry is removed when its last reference is released.
 type names[K comparable] struct {
 	ids     map[K]uint32
-	entries []nameEntry[K] // of id n at n-1
-	free    uint32         // the first id that is not in use; 0: none
+	entries []nameEntry[K] // indexed by ID minus one
+	free    uint32         // first ID in the free list; 0 if the list is empty
 }
 
 type nameEntry[K comparable] struct {
 	name K
 	uses uint32
-	next uint32 // of a free id, the next free one
+	next uint32 // next ID in the free list, if this entry is free
 }
 
-// use returns the id of a name and counts one more use of it.
+// use returns the ID of a name, adding the name if needed, and increments its reference count.
 func (n *names[K]) use(name K) uint32 {
 	var none K
 	if name == none {
@@ -45,7 +44,7 @@ func (n *names[K]) add(name K) uint32 {
 	return id
 }
 
-// retain counts one more use of an id that is in use.
+// retain increments the reference count of an ID that is in use.
 func (n *names[K]) retain(id uint32) uint32 {
 	if id != 0 {
 		n.entries[id-1].uses++
@@ -53,7 +52,7 @@ func (n *names[K]) retain(id uint32) uint32 {
 	return id
 }
 
-// release takes back one use of an id.
+// release decrements the reference count of an ID, and frees the ID at zero.
 func (n *names[K]) release(id uint32) {
 	if id == 0 {
 		return
@@ -81,7 +80,7 @@ func (n *names[K]) name(id uint32) K {
 	return n.entries[id-1].name
 }
 
-// lookup is name for an id that may not be in use.
+// lookup is like name, but returns the zero value for an ID that is not in use.
 func (n *names[K]) lookup(id uint32) K {
 	if int(id) > len(n.entries) {
 		id = 0

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// NoisyGroup is a group of a standard queue that takes more than its share.
+// NoisyGroup is a message group of a standard queue that uses more than its fair share of the consumers.
 type NoisyGroup struct {
 	Name     string
 	Messages int // visible, in flight or delayed
@@ -16,8 +16,7 @@ func (g NoisyGroup) compare(h NoisyGroup) int {
 	return cmp.Or(cmp.Compare(h.Messages, g.Messages), cmp.Compare(g.Name, h.Name))
 }
 
-// noisiest returns up to limit noisy groups, the one with the most messages first. It looks
-// at every noisy group, and at no other.
+// noisiest returns up to limit noisy groups, largest first. Its cost is linear in the number of noisy groups.
 func (m *messages) noisiest(limit int) (groups []NoisyGroup) {
 	if m.fair == nil {
 		return nil

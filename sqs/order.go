@@ -8,18 +8,15 @@ import (
 )
 
 const (
-	// orderPage is the most ids of one page: 1 KiB, so that a move inside a
-	// page costs tens of nanoseconds.
+	// orderPage is the maximum number of IDs per page. At 1 KiB, shifting a page's IDs takes tens of nanoseconds.
 	orderPage = 256
-	// keptCapacity is the most entries that an empty structure keeps room for.
-	// It lets a quiet queue go on without allocation, and ten thousand queues
-	// forget their bursts.
+	// keptCapacity is the largest capacity that an empty structure retains. It lets a low-traffic queue run without
+	// allocating, while ten thousand queues still release their memory after a burst.
 	keptCapacity = 16
 )
 
-// rank is what ids are ordered by: a class, if there are any, then a time (or
-// another number), then a sequence number. The ranks in one order are all
-// different.
+// rank is the sort key of an ID in an order. Ranks compare by class (0 if unused), then at (usually a time), then
+// sequence. No two IDs in an order have the same rank.
 type rank struct {
 	class    uint64
 	at       Time
@@ -36,29 +33,27 @@ func (r rank) compare(s rank) int {
 	return cmp.Compare(r.sequence, s.sequence)
 }
 
-// upTo is the rank behind all that have a time of at most t.
+// upTo returns a rank that sorts after every rank of class 0 with a time of at most t.
 func upTo(t Time) rank { return rank{at: t, sequence: math.MaxUint64} }
 
-// ranking tells an id's rank. It must not change while the id is in the order.
+// ranking returns the rank of an ID. The rank must not change while the ID is in an order.
 type ranking func(id uint32) rank
 
-// order is a sorted sequence of ids: a B-tree of two levels. Next to what a heap
-// does it counts exactly how many ids are below a rank, finds an id by its
-// rank, and needs no field in what it orders. All is O(log n + page), the
-// directory of the pages taken as one more page.
+// order is a sorted sequence of IDs, stored as a two-level B-tree. Unlike a heap, it can count the IDs below a rank and
+// find an ID by rank, and it needs no position field in the elements. Operations take O(log n + page size), if the page
+// directory is counted as one more page.
 type order struct {
-	pages []page // none is empty; but the only one may be
+	pages []page // no page is empty, unless it is the only one
 	count int
 }
 
-// page is a part of an order. Its first rank is kept beside it, so that the
-// search for a page does not touch what is ordered.
+// page is a leaf of an order. It caches its first rank, so that searching for a page does not touch the elements.
 type page struct {
 	first rank
 	ids   []uint32
 }
 
-// add puts in an id that is not there.
+// add inserts an ID, which must not be in the order already.
 func (o *order) add(id uint32, of ranking) {
 	r := of(id)
 	o.count++
@@ -76,7 +71,7 @@ func (o *order) add(id uint32, of ranking) {
 	}
 }
 
-// remove takes out an id that is there, by the rank it was put in with.
+// remove deletes an ID, which must be in the order and must still have the rank that it was inserted with.
 func (o *order) remove(id uint32, of ranking) {
 	p, i := o.seek(of(id), of)
 	pg := &o.pages[p]
@@ -98,7 +93,7 @@ func (o *order) remove(id uint32, of ranking) {
 	}
 }
 
-// first returns the id of the lowest rank.
+// first returns the ID with the lowest rank.
 func (o *order) first() (id uint32, ok bool) {
 	if o.count == 0 {
 		return 0, false
@@ -106,7 +101,7 @@ func (o *order) first() (id uint32, ok bool) {
 	return o.pages[0].ids[0], true
 }
 
-// find returns the id of exactly this rank.
+// find returns the ID whose rank equals r.
 func (o *order) find(r rank, of ranking) (id uint32, ok bool) {
 	if o.count == 0 {
 		return 0, false
@@ -118,7 +113,7 @@ func (o *order) find(r rank, of ranking) (id uint32, ok bool) {
 	return 0, false
 }
 
-// after returns the id of the lowest rank above r.
+// after returns the ID with the lowest rank above r.
 func (o *order) after(r rank, of ranking) (id uint32, ok bool) {
 	if o.count == 0 {
 		return 0, false
@@ -145,12 +140,12 @@ func (o *order) below(r rank, of ranking) int {
 	return o.before(p) + i
 }
 
-// between counts the ids whose time is after one time, and not after another.
+// between counts the IDs whose time is in the interval (after, until].
 func (o *order) between(after, until Time, of ranking) int {
 	return o.below(upTo(until), of) - o.below(upTo(after), of)
 }
 
-// before counts the ids of the pages before page p, from the nearer end.
+// before counts the IDs in the pages before page p. It sums from whichever end of the order is closer.
 func (o *order) before(p int) (n int) {
 	if p > len(o.pages)/2 {
 		for _, pg := range o.pages[p:] {
@@ -164,8 +159,7 @@ func (o *order) before(p int) (n int) {
 	return n
 }
 
-// until counts the ids before the first for which past is true; from there on it
-// must be true for all.
+// until counts the IDs before the first one for which past is true. past must also be true for all later IDs.
 func (o *order) until(past func(id uint32) bool) int {
 	if o.count == 0 || past(o.pages[0].ids[0]) {
 		return 0
@@ -175,7 +169,7 @@ func (o *order) until(past func(id uint32) bool) int {
 	return o.before(p) + sort.Search(len(ids), func(i int) bool { return past(ids[i]) })
 }
 
-// nth returns the id that n others are before.
+// nth returns the ID at the zero-based position n.
 func (o *order) nth(n int) (id uint32, ok bool) {
 	for _, pg := range o.pages {
 		if n < len(pg.ids) {
@@ -186,8 +180,7 @@ func (o *order) nth(n int) (id uint32, ok bool) {
 	return 0, false
 }
 
-// all yields the ids in order, until yield says no. Nothing may be added or
-// removed meanwhile.
+// all yields the IDs in rank order. The order must not be modified during the iteration.
 func (o *order) all(yield func(id uint32) bool) {
 	for _, pg := range o.pages {
 		for _, id := range pg.ids {
@@ -198,11 +191,10 @@ func (o *order) all(yield func(id uint32) bool) {
 	}
 }
 
-// seek returns the place of the first id whose rank is not less than r, in the
-// page where r belongs; the index may be the page's length.
+// seek returns the page where r belongs and the index in it of the first rank >= r, which may be the page's length.
 func (o *order) seek(r rank, of ranking) (p, i int) {
 	if r == o.pages[0].first {
-		return 0, 0 // what goes mostly came first
+		return 0, 0 // fast path: removals are usually at the front
 	}
 	if last := len(o.pages) - 1; r.compare(o.pages[last].first) >= 0 {
 		p = last
@@ -211,14 +203,13 @@ func (o *order) seek(r rank, of ranking) (p, i int) {
 	}
 	ids := o.pages[p].ids
 	if n := len(ids); n > 0 && of(ids[n-1]).compare(r) < 0 {
-		return p, n // what is new mostly comes last
+		return p, n // fast path: insertions are usually at the end
 	}
 	return p, sort.Search(len(ids), func(i int) bool { return of(ids[i]).compare(r) >= 0 })
 }
 
-// split makes room for one more id at (p, i) of a full page and returns its new
-// place. Behind the end of everything it begins a page, so that a sequence that
-// only grows fills its pages.
+// split makes space to insert at index i of the full page p, and returns the new position. An insertion at the very end
+// starts a new page instead of splitting, so that an append-only order keeps its pages full.
 func (o *order) split(p, i int, of ranking) (int, int) {
 	if i == orderPage && p == len(o.pages)-1 {
 		o.pages = append(o.pages, page{ids: make([]uint32, 0, orderPage)})
@@ -249,7 +240,7 @@ func (o *order) merge(p int) {
 	}
 }
 
-// reset empties an order in which nothing is left.
+// reset releases the pages of an empty order, but keeps a single small page for reuse.
 func (o *order) reset() {
 	if len(o.pages) == 1 && cap(o.pages[0].ids) <= keptCapacity {
 		o.pages[0].ids = o.pages[0].ids[:0]

@@ -7,13 +7,12 @@ import (
 	"slices"
 )
 
-// origin tells how a message came into its queue other than by a send. The
-// messages of a queue share it: a record or a list has a name id of it.
+// origin records how a message entered its queue, if not by a plain send. Messages with the same history share one
+// origin, which records and lists refer to by name ID.
 type origin struct {
-	copy   Copy     // of a message that several may be copies of; else zero
-	source QueueKey // of which it is a dead letter
-	// task is the latest move task that made a new message of it, passage how
-	// often that task has done so, from 1.
+	copy   Copy     // set if the message shares its body with others, as after a publish to a topic
+	source QueueKey // queue that the message was dead-lettered from, if any
+	// task is the last move task that redrove the message, and passage is the number of times that task has done so.
 	task    TaskID
 	passage uint32
 }
@@ -27,14 +26,13 @@ func (o origin) compare(p origin) int {
 // isNoted reports whether the message is a dead letter of another service.
 func (o origin) isNoted() bool { return o.copy.Note != "" }
 
-// deadLetterOf is the origin of a message that is moved from source to its
-// dead-letter queue: its id stays what it is.
+// deadLetterOf returns the message's origin after it is dead-lettered from source. The message ID does not change.
 func (o origin) deadLetterOf(source QueueKey) origin {
 	o.source = source
 	return o
 }
 
-// redrivenBy is the origin of the new message that a task makes of this one.
+// redrivenBy returns the origin of the new message that task creates by redriving this one.
 func (o origin) redrivenBy(task TaskID) origin {
 	passage := uint32(1)
 	if o.task == task {
@@ -43,11 +41,9 @@ func (o origin) redrivenBy(task TaskID) origin {
 	return origin{task: task, passage: passage, copy: o.copy}
 }
 
-// messageID is the id of a message since its latest move by a task; zero when
-// there was none. The content is stored once and says under which id it was
-// sent, so the new one is derived: from the task, and from the number of the
-// content and the copy, which no other message in the task's reach has. It has the
-// form of RFC 9562, version 8.
+// messageID returns the ID that the message got from its latest redrive, or zero if it was never redriven. The stored
+// content is never rewritten and holds the original ID, so the new ID is derived from the task, the body number and the
+// copy. The last two are unique among the messages that the task can reach. The ID is a version 8 UUID (RFC 9562).
 func (o origin) messageID(body uint64) (id MessageID) {
 	if o.task == (TaskID{}) {
 		return id
@@ -62,11 +58,10 @@ func (o origin) messageID(body uint64) (id MessageID) {
 	return derivedID(seed)
 }
 
-// maxSeed is more than what the seed of a derived id has from a task, and from a
-// copy.
+// maxSeed is an upper bound on the bytes that either a task or a copy contributes to the seed of a derived ID.
 const maxSeed = 32
 
-// derivedID makes an id of RFC 9562, version 8, from a seed.
+// derivedID returns a version 8 UUID (RFC 9562) that is derived from seed.
 func derivedID(seed []byte) (id MessageID) {
 	sum := sha256.Sum256(seed)
 	copy(id[:], sum[:])

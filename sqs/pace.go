@@ -2,31 +2,29 @@ package sqs
 
 import "slices"
 
-// pace keeps a move task to its rate. In the long run it allows exactly rate
-// messages a second; what it was late with it makes up for, as far as that is
-// one second's worth and takes no more than a tenth above the rate in any second.
+// pace is the rate limiter of a move task. It allows exactly rate messages per second on average. A task that falls
+// behind may catch up by at most one second's worth, and never exceeds 110% of the rate in any second.
 type pace struct {
-	rate   int    // messages a second
-	earned int    // thousandths of a message that were due at the time at
-	at     Time   // of the latest turn
-	recent []turn // in the second before, oldest first
+	rate   int    // messages per second
+	earned int    // unused allowance as of p.at, in thousandths of a message
+	at     Time   // time at which the task last ran
+	recent []turn // batches moved in the second before p.at, oldest first
 }
 
-// turn is a number of messages moved at once.
+// turn is a batch of messages that a task moved in one tick.
 type turn struct {
 	at    Time
 	count int
 }
 
-// turnsPerSecond is how many turns a task takes at most. More would cost more
-// entries in the log, fewer would move messages in bursts.
+// turnsPerSecond is the maximum number of batches per second. More would cost more Raft log entries, and fewer would
+// make the moves bursty.
 const turnsPerSecond = 20
 
-// second is the window in which a pace counts.
+// second is the length of the rate limiter's sliding window, in milliseconds.
 const second Time = 1000
 
-// newPace is the pace of a task that starts now, with a turn. Rate 0 stands for
-// none.
+// newPace returns the rate limiter of a task that starts now and may move one batch at once. Rate 0 means unlimited.
 func newPace(now Time, rate int) pace {
 	p := pace{rate: rate, at: now}
 	if rate > 0 {
@@ -35,13 +33,13 @@ func newPace(now Time, rate int) pace {
 	return p
 }
 
-// batch is the least that a turn is taken for.
+// batch returns the smallest number of messages for which it is worth running the task.
 func (p *pace) batch() int { return (p.rate + turnsPerSecond - 1) / turnsPerSecond }
 
-// most is what may be moved in any second.
+// most returns the maximum number of messages that may be moved in any second: 110% of the rate.
 func (p *pace) most() int { return p.rate + p.rate/10 }
 
-// due is when the next turn is.
+// due returns the time at which the next batch may be moved.
 func (p *pace) due() Time {
 	at := p.at
 	if missing := p.batch()*1000 - p.earned; missing > 0 {
@@ -56,7 +54,7 @@ func (p *pace) due() Time {
 	return at
 }
 
-// advance lets time pass until now, and returns how many messages may be moved.
+// advance accrues allowance up to now, and returns how many messages may be moved.
 func (p *pace) advance(now Time) int {
 	worth := int64(now-p.at)*int64(p.rate) + int64(p.earned)
 	p.earned = int(min(worth, int64(p.rate)*1000))
@@ -69,7 +67,7 @@ func (p *pace) advance(now Time) int {
 	return min(p.earned/1000, room)
 }
 
-// spend takes note of a turn, after advance.
+// spend records that count messages were moved. Call it after advance.
 func (p *pace) spend(count int) {
 	if count > 0 {
 		p.earned -= count * 1000

@@ -1,7 +1,7 @@
 package sqs
 
-// ParkGroup parks a group of a FIFO queue that has messages. Those that are in flight stay in
-// flight, and can be deleted. It is idempotent. (Not in AWS.)
+// ParkGroup stops delivery from a non-empty group of a FIFO queue. Messages that are in flight stay in flight and can
+// still be deleted. The command is idempotent. (Not in AWS.)
 type ParkGroup struct {
 	Queue   QueueKey
 	GroupID string

@@ -5,11 +5,11 @@ import (
 	"math"
 )
 
-// parking indexes the parked groups of a FIFO queue. Such a group is in neither order of
-// heads, so receives and move tasks do not find it.
+// parking indexes the parked groups of a FIFO queue. A parked group is in neither groups.fresh nor groups.back, so
+// receives and move tasks do not find it.
 type parking struct {
-	groups    order // by group.first: the time of parking, and the head's sequence number
-	deadlines order // their records that are in fifo.deadlines, in the same order
+	groups    order // parked groups, by time of parking and then the first message's sequence number
+	deadlines order // the subset of fifo.deadlines that belongs to parked groups
 	messages  int
 }
 
@@ -18,8 +18,8 @@ type ParkedGroup struct {
 	Name         string
 	Since        Time
 	Messages     int
-	HeadSequence uint64 // of its first message
-	HeadReceives int    // of that message, from this queue
+	HeadSequence uint64 // sequence number of the group's first message
+	HeadReceives int    // times the first message was received from this queue
 	HeadChanged  bool   // the message at which the group was parked has left the queue
 }
 
@@ -32,8 +32,8 @@ type ParkedCursor struct {
 // Cursor returns the position after the group.
 func (g ParkedGroup) Cursor() ParkedCursor { return ParkedCursor{g.Since, g.HeadSequence} }
 
-// ParkedGroups returns up to limit parked groups after a cursor, the one that has been parked
-// longest first. A group whose head is removed between two pages may be on both. It only reads.
+// ParkedGroups returns up to limit parked groups after the cursor, longest-parked first. A group whose first message is
+// removed between two calls may appear on both pages. It is read-only.
 func (s *State) ParkedGroups(key QueueKey, after ParkedCursor, limit int) (groups []ParkedGroup, more bool) {
 	q := s.queues[key]
 	if q == nil {
@@ -69,8 +69,8 @@ func (f *fifo) parkedGroup(id uint32) ParkedGroup {
 	}
 }
 
-// oldestUnparked returns Checkup.OldestUnparkedAt. Only the groups with a fresh head are ordered
-// by age. Of the others, it looks at those that are available first.
+// oldestUnparked computes Checkup.OldestUnparkedAt. Only groups with a never-received head are sorted by age, so of the
+// other groups it examines just the first maxSteps, in order of availability.
 func (f *fifo) oldestUnparked() Time {
 	oldest, left := never, steps(maxSteps)
 	if id, ok := f.groups.fresh.first(); ok {
@@ -90,8 +90,8 @@ func (q *standardQueue) parkable() (*fifoQueue, *Error) { return nil, Invalid(Re
 
 func (q *fifoQueue) parkable() (*fifoQueue, *Error) { return q, nil }
 
-// parkThreshold returns the receive count at which a receive parks a head's group. If there is
-// a dead-letter queue, the lower threshold decides, and parking wins a tie.
+// parkThreshold returns the receive count at which a group's first message parks the group. If the queue also has a
+// dead-letter queue, the lower threshold applies, and parking wins a tie.
 func (q *fifoQueue) parkThreshold(movable bool, tooOften uint32) uint32 {
 	n := uint32(q.settings.parkAfter)
 	if n == 0 || movable && n > tooOften {
@@ -100,20 +100,20 @@ func (q *fifoQueue) parkThreshold(movable bool, tooOften uint32) uint32 {
 	return n
 }
 
-// park parks a group that is not filed, unless it is parked already.
+// park parks a group, unless it is already parked. The caller must call unfile first, and file afterwards.
 func (q *fifoQueue) park(id uint32, now Time) []Event {
 	f := q.fifo
 	if f.groups.at(id).parked {
 		return nil
 	}
 	for slot := range f.everHidden(id) {
-		f.attempts.drop(f.records.at(slot).sequence) // or a repeated attempt would deliver it
+		f.attempts.drop(f.records.at(slot).sequence) // otherwise a retried receive would deliver the message
 	}
 	f.markParked(id, now)
 	return []Event{q.groupEvent(GroupParked, id)}
 }
 
-// markParked sets the flag of a group that has messages and is not filed.
+// markParked marks a non-empty group as parked. The group must not be in the group orders (see unfile).
 func (f *fifo) markParked(id uint32, since Time) {
 	g := f.groups.at(id)
 	f.removeLock(g.head - 1)
@@ -121,8 +121,8 @@ func (f *fifo) markParked(id uint32, since Time) {
 	f.countParked(f.groups.size(id))
 }
 
-// unpark releases a parked group that is filed, and resets the receive counts of its messages:
-// those that were received together with a failing head were counted too.
+// unpark resumes delivery from a parked group, which must be in parking.groups. It resets the receive counts of all its
+// messages, because messages that were received together with the failing one were counted too.
 func (f *fifo) unpark(id uint32) {
 	f.unfile(id)
 	g := f.groups.at(id)
@@ -135,7 +135,7 @@ func (f *fifo) unpark(id uint32) {
 	f.file(id)
 }
 
-// countParked adds to the number of parked messages. The index exists only while there are any.
+// countParked adjusts the number of parked messages. f.parking is allocated only while that number is not zero.
 func (f *fifo) countParked(messages int) {
 	if f.parking == nil {
 		f.parking = &parking{}
@@ -152,8 +152,7 @@ func (q *fifoQueue) groupEvent(kind EventKind, id uint32) Event {
 	return Event{Kind: kind, Queue: q.key, Group: &change}
 }
 
-// everHidden yields the slots of a group's messages that have a visibleAt: at most
-// MaxReceivedMessages, from its head on.
+// everHidden yields the slots of the group's messages that were ever in flight: at most the first MaxReceivedMessages.
 func (f *fifo) everHidden(id uint32) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		for at := f.groups.at(id).head; at != 0 && f.records.at(at-1).visibleAt != 0; at = f.chains.at(at - 1).next {
@@ -164,9 +163,9 @@ func (f *fifo) everHidden(id uint32) iter.Seq[uint32] {
 	}
 }
 
-// parkedVisible counts the parked messages that fifo.counts takes for visible: those that are
-// not in flight, delayed or expired. It walks the expired messages that were not dropped yet
-// and, only if the queue has a delay, the parked groups and their delayed messages.
+// parkedVisible counts the parked messages that fifo.counts includes as visible, that is, those not in flight, delayed
+// or expired. It visits the expired messages that were not dropped yet and, if the queue has a delay, every parked
+// group and its delayed messages.
 func (f *fifo) parkedVisible(now, cutoff, window Time) int {
 	p := f.parking
 	if p == nil {

@@ -12,20 +12,20 @@ import (
 const PausedForever = never
 
 const (
-	// pauseForever is "forever" in settings.pausedUntil.
+	// pauseForever is the value of settings.pausedUntil for a pause without an end.
 	pauseForever = math.MaxUint32
-	// earliestPause is a time in 2001. A lower number is meant as a duration, and would
-	// silently pause nothing.
+	// earliestPause is the lowest accepted Unix time (in 2001). A lower number was meant as a duration, and accepting
+	// it would silently pause nothing.
 	earliestPause = 1_000_000_000
 )
 
-// Paused reports whether receives from a queue are paused at now. It only reads.
+// Paused reports whether receives from a queue are paused at now. It is read-only.
 func (s *State) Paused(key QueueKey, now Time) bool {
 	q := s.queues[key]
 	return q != nil && q.settings.pauseEnd(now) != 0
 }
 
-// pauseEnd returns when the pause ends, or 0 if the queue is not paused at now.
+// pauseEnd returns the time at which the pause ends, or 0 if the queue is not paused at now.
 func (s *settings) pauseEnd(now Time) Time {
 	switch end := Time(s.pausedUntil) * 1000; {
 	case s.pausedUntil == pauseForever:
@@ -36,7 +36,7 @@ func (s *settings) pauseEnd(now Time) Time {
 	return 0
 }
 
-// at returns the settings as clients see them at now: without a pause that has ended.
+// at returns the settings as clients see them at now, with an ended pause cleared.
 func (s *settings) at(now Time) *settings {
 	if s.pausedUntil == 0 || s.pauseEnd(now) != 0 {
 		return s
@@ -46,11 +46,11 @@ func (s *settings) at(now Time) *settings {
 	return &resumed
 }
 
-// pauseValue is the value of PausedUntil: seconds since the Unix epoch, "forever", or 0.
+// pauseValue is the attributeValue of PausedUntil, which is seconds since the Unix epoch, "forever", or 0.
 type pauseValue struct{}
 
-// canonical also accepts RFC 3339. It accepts a time in the past, so that a delayed request
-// or an import does not fail.
+// canonical normalizes a PausedUntil value, which may also be given in RFC 3339. It accepts times in the past, so that
+// a delayed request or an import does not fail.
 func (pauseValue) canonical(text string) (string, bool) {
 	if text == "forever" {
 		return text, true

@@ -6,53 +6,50 @@ import (
 	"sort"
 )
 
-// MessageState is what a message waits for. The zero value stands for any.
+// MessageState is the delivery state of a message. The zero value, AnyState, matches every state in a filter.
 type MessageState uint8
 
-// The states of a message, as the counts of a queue tell them apart.
+// The message states, which correspond to a queue's three message counts.
 const (
 	AnyState MessageState = iota
-	Visible               // for a receive
-	InFlight              // for the end of its lease, after a receive
-	Delayed               // for the end of its delay, or for its group to be unparked
+	Visible               // waiting to be received
+	InFlight              // received, and its visibility timeout has not ended
+	Delayed               // waiting for its delay to end or its group to be unparked
 )
 
-// maxPeekSteps is how many records one Peek looks at in an index: a few
-// milliseconds.
+// maxPeekSteps is the maximum number of records that one Peek examines per index, which takes a few milliseconds.
 const maxPeekSteps = 10_000
 
-// Peeked is what there is to know about a message, but for its content.
+// Peeked holds the metadata of one message, without its content.
 type Peeked struct {
-	Sequence         uint64 // of the message in its queue
-	Body             uint64 // number of its content
+	Sequence         uint64 // sequence number of the message in its queue
+	Body             uint64 // body number, which identifies the stored content
 	State            MessageState
 	GroupID          string
 	SentAt           Time
-	ArrivedAt        Time // when it came into this queue, by a send or a move
-	AvailableAt      Time // end of the lease or the delay; 0 when there is neither
+	ArrivedAt        Time // when the message was sent or moved to this queue
+	AvailableAt      Time // end of the visibility timeout or delay; 0 if neither applies
 	FirstReceivedAt  Time // 0: never received
 	ReceiveCount     int  // ApproximateReceiveCount
 	DeadLetterSource QueueKey
-	Redriven         MessageID // as in Received
-	Copy             Copy      // as in Received
-	Parked           bool      // its group is parked
-	HeadChanged      bool      // as in the ParkedGroup of that group
+	Redriven         MessageID // see Received.Redriven
+	Copy             Copy      // see Received.Copy
+	Parked           bool      // the message's group is parked
+	HeadChanged      bool      // see ParkedGroup.HeadChanged
 }
 
-// PeekResult is one page of messages, in the order in which they came into the
-// queue.
+// PeekResult is one page of messages, in arrival order.
 type PeekResult struct {
 	Messages []Peeked
-	Next     uint64 // where the next page goes on
-	More     bool   // there may be a next page; this one may be empty all the same
+	Next     uint64 // cursor to pass as after for the next page
+	More     bool   // another page may follow, even if this one is empty
 }
 
-// Peek returns up to limit messages of a state whose sequence numbers are above
-// after, without receiving or counting them; false when there is no such queue.
-// It only reads, and looks at maxPeekSteps received messages of either kind (those
-// that come after all others, and the rest) at most: then the page is short. A
-// queue with many message groups costs a binary search in each whose oldest message
-// is on the page or before it.
+// Peek returns up to limit messages in the given state with sequence numbers above after, without receiving them. It
+// returns false if the queue does not exist. It is read-only.
+//
+// A page may be short, because Peek examines at most maxPeekSteps records in each of the queue's two record indexes. It
+// also does one binary search per message group whose oldest message is on or before the page.
 func (s *State) Peek(key QueueKey, now Time, state MessageState, after uint64, limit int) (PeekResult, bool) {
 	q := s.queues[key]
 	if q == nil {
@@ -83,8 +80,7 @@ func (q *fifoQueue) peek(p *peek) {
 	p.index(&f.fresh, f.bySequence, 0)
 }
 
-// LastSequence is the sequence number of the message that came last into a
-// queue; 0 when there was none. It only reads.
+// LastSequence returns the sequence number of a queue's most recently added message, or 0 if none. It is read-only.
 func (s *State) LastSequence(key QueueKey) uint64 {
 	if q := s.queues[key]; q != nil {
 		return q.lastSequence
@@ -92,25 +88,23 @@ func (s *State) LastSequence(key QueueKey) uint64 {
 	return 0
 }
 
-// peek is one call of Peek. It finds all messages with sequence numbers above
-// after and up to bound.
+// peek holds the state of one Peek call. It collects the matching messages with sequence numbers in (after, bound].
 type peek struct {
 	now, cutoff  Time
 	state        MessageState
 	after, bound uint64
 	limit        int
-	found        []Peeked // by sequence number
+	found        []Peeked // sorted by sequence number
 
 	records *records
 	groups  *names[string]
 	origins *names[origin]
-	window  Time // from the send of a fresh record of a FIFO queue until it is visible
+	window  Time // delay of never-received messages; FIFO queues only
 
 	fifoGroups *groups // nil in a standard queue
 }
 
-// add takes in a message; when there are enough, those behind the last are of
-// no interest any more.
+// add inserts a message into the result. Once the page is full, it lowers bound to exclude later messages.
 func (p *peek) add(m Peeked) {
 	i, _ := slices.BinarySearchFunc(p.found, m.Sequence, func(f Peeked, sequence uint64) int {
 		return cmp.Compare(f.Sequence, sequence)
@@ -124,8 +118,7 @@ func (p *peek) add(m Peeked) {
 	}
 }
 
-// index finds messages that are records, in one class of an order by sequence
-// number.
+// index adds the matching records of one rank class of o, which must be sorted by sequence number.
 func (p *peek) index(o *order, by ranking, class uint64) {
 	at := rank{class: class, sequence: p.after}
 	for range maxPeekSteps {
@@ -141,8 +134,8 @@ func (p *peek) index(o *order, by ranking, class uint64) {
 		}
 	}
 	p.bound = min(p.bound, at.sequence)
-	// What another index has given beyond the bound belongs to the next page. Pages of
-	// AnyState keep it: redrives act on them, so only a state version may change them.
+	// Messages that another index found beyond the new bound belong on the next page. AnyState pages keep them anyway:
+	// redrives act on those pages, so changing their contents would require a new state version.
 	if p.state != AnyState {
 		p.found = slices.DeleteFunc(p.found, func(m Peeked) bool { return m.Sequence > p.bound })
 	}
@@ -168,12 +161,12 @@ func (p *peek) describe(r *record) Peeked {
 	return found
 }
 
-// lists finds messages that were never received.
+// lists adds the matching messages that were never received, which are stored in lists.
 func (p *peek) lists(m *messages) {
 	for _, o := range m.listsByAge() {
 		for id := range o.all {
 			if m.byHead(id).sequence > p.bound {
-				break // lists are in the order of their heads
+				break // the remaining lists start at even higher sequence numbers
 			}
 			l := m.lists.at(id)
 			p.list(l, m.groups.name(l.group), m.origins.name(l.origin).copy)
@@ -205,8 +198,7 @@ func (p *peek) list(l *list, group string, copied Copy) {
 	}
 }
 
-// behind returns a cursor at the first run with a message that was sent after t
-// and has a sequence number above sequence.
+// behind returns a cursor at the first run that has a message sent after t with a sequence number above sequence.
 func (l *list) behind(t Time, sequence uint64) cursor {
 	c := cursor{list: l, started: true}
 	ends := func(r *run) bool { return r.sentAt > t && r.sequence+uint64(r.count) > sequence+1 }

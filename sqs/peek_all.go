@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// PeekAll yields what all pages of Peek would for AnyState. Paging looks into each message
-// group for each page; this sorts once, at the price of memory for every record and run,
-// so it is for a state that nobody waits for. It only reads.
+// PeekAll yields the same messages as paging through Peek with AnyState. It sorts once instead of searching every group
+// for each page, but allocates for every record and run, so use it only on a State that serves no requests. It is
+// read-only.
 func (s *State) PeekAll(key QueueKey, now Time) iter.Seq[Peeked] {
 	return func(yield func(Peeked) bool) {
 		q := s.queues[key]
@@ -32,7 +32,7 @@ func (s *State) PeekAll(key QueueKey, now Time) iter.Seq[Peeked] {
 	}
 }
 
-// stretch is a run of a list, or one record.
+// stretch is a range of consecutive messages: either one run of a list, or a single record.
 type stretch struct {
 	run
 	list   *list

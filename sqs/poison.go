@@ -1,17 +1,16 @@
 package sqs
 
-// PoisonCensus describes the messages that were received from their queue three times or
-// more and are still there, in flight or not.
+// PoisonCensus holds statistics on the messages in a queue, in flight or not, that were received at least three times.
 type PoisonCensus struct {
 	Count        int
-	OldestSentAt Time // the enqueue time that retention counts from; 0 without any
+	OldestSentAt Time // enqueue time of the oldest, from which retention counts; 0 if there are none
 }
 
-// poison holds the tired records of a queue by age. Most queues have none, and then it
-// takes one word.
+// poison indexes by age the records that were received at least tiredAfter times. The order is allocated lazily,
+// because most queues have no such records.
 type poison struct{ order *order }
 
-// add puts in a record if it is tired.
+// add indexes a record if it was received at least tiredAfter times.
 func (p *poison) add(all *records, slot uint32) {
 	if !all.at(slot).tired() {
 		return
@@ -29,7 +28,7 @@ func (p *poison) remove(all *records, slot uint32) {
 	}
 }
 
-// census leaves out what has expired.
+// census returns the poison message statistics, excluding expired messages.
 func (p *poison) census(all *records, cutoff Time) PoisonCensus {
 	if p.order == nil {
 		return PoisonCensus{}

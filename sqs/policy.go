@@ -2,18 +2,17 @@ package sqs
 
 import "holdfast.internal/internal/pure/semantics"
 
-// ReplacePolicy gives a queue another access policy, but only while it has
-// the one that the new one was made of. AddPermission and RemovePermission
-// are carried out by it. It is an edit, so it does not change whether a policy is legacy or predates Deny.
+// ReplacePolicy is a compare-and-swap of a queue's access policy, used by AddPermission and RemovePermission. It counts
+// as an edit, so a policy keeps its legacy and predates-Deny flags (see HasLegacyPolicy and PolicyPredatesDeny).
 type ReplacePolicy struct {
 	Queue    QueueKey
-	Old, New string // canonical; empty stands for no policy
+	Old, New string // canonical policy text; empty means no policy
 }
 
-// ReplacePolicyResult has the policy that the queue has now.
+// ReplacePolicyResult holds the queue's policy after the command.
 type ReplacePolicyResult struct {
 	Replaced bool
-	Policy   string // empty: none
+	Policy   string // empty if the queue has no policy
 }
 
 // Target implements Command.
@@ -21,8 +20,7 @@ func (c ReplacePolicy) Target() QueueKey { return c.Queue }
 
 func (ReplacePolicyResult) sqsResult() {}
 
-// apply answers with the present policy when it is not the one that the
-// new one was made of; the caller makes another then.
+// apply returns the current policy unchanged if it differs from c.Old, so that the caller can redo its edit and retry.
 func (c ReplacePolicy) apply(s *State, at Moment) (Result, []Event, *Error) {
 	q, err := s.sound(c.Queue)
 	if err != nil {
@@ -37,7 +35,7 @@ func (c ReplacePolicy) apply(s *State, at Moment) (Result, []Event, *Error) {
 	return ReplacePolicyResult{Replaced: true, Policy: c.New}, nil, nil
 }
 
-// Policies yields the access policies of all queues that have one. It only reads.
+// Policies yields the access policies of all queues that have one. It is read-only.
 func (s *State) Policies(yield func(queue QueueKey, text string) bool) {
 	for _, q := range s.directory {
 		if q.settings.policy != "" && !yield(q.key, q.settings.policy) {
@@ -46,8 +44,7 @@ func (s *State) Policies(yield func(queue QueueKey, text string) bool) {
 	}
 }
 
-// Policy returns the access policy of a queue; empty if it has none, false if
-// there is no such queue. It only reads.
+// Policy returns a queue's access policy, or "" if it has none, and whether the queue exists. It is read-only.
 func (s *State) Policy(key QueueKey) (string, bool) {
 	q := s.queues[key]
 	if q == nil {
@@ -56,13 +53,13 @@ func (s *State) Policy(key QueueKey) (string, bool) {
 	return q.settings.policy, true
 }
 
-// HasLegacyPolicy reports whether a queue's policy has the semantics of earlier releases. It only reads.
+// HasLegacyPolicy reports whether a queue's policy has the semantics of earlier releases. It is read-only.
 func (s *State) HasLegacyPolicy(key QueueKey) bool {
 	q := s.queues[key]
 	return q != nil && q.settings.legacyPolicy
 }
 
-// PolicyPredatesDeny reports whether a queue's policy was last set before state version 6. It only reads.
+// PolicyPredatesDeny reports whether a queue's policy was last set before state version 6. It is read-only.
 func (s *State) PolicyPredatesDeny(key QueueKey) bool {
 	q := s.queues[key]
 	return q != nil && q.settings.policyPredatesDeny

@@ -12,31 +12,31 @@ import (
 )
 
 const (
-	// fadeEvery is how often the samples of a histogram lose half their weight, provided
-	// that there are fadeFrom: a queue with few deletes keeps enough for a 99th percentile.
+	// A histogram's counts are halved every fadeEvery, but only if it has at least fadeFrom samples. A queue with few
+	// deletes thus keeps enough samples for a 99th percentile.
 	fadeEvery = Time(10 * 60 * 1000)
 	fadeFrom  = 200
 )
 
-// ProcessingTime is what consumers have lately taken from a receive to the delete with its
-// handle. A percentile is a time that was seen, less than a quarter above the exact one.
+// ProcessingTime summarizes how long consumers have recently taken between receiving and deleting a message. Each
+// percentile is an observed time, less than 25% above the exact value.
 type ProcessingTime struct {
-	Samples  uint64 // deletes, older ones by their remaining weight
+	Samples  uint64 // number of deletes, with older ones decayed
 	P50, P99 time.Duration
 }
 
-// histogram counts times of up to longestWork, in four buckets for each power of two.
+// histogram counts durations of up to longestWork, with four buckets per power of two.
 type histogram struct {
-	buckets []bucket // those that are not empty, ascending
+	buckets []bucket // non-empty buckets, in ascending order
 	fadeAt  Time
 }
 
 type bucket struct {
-	longest uint32 // milliseconds
+	longest uint32 // longest duration observed in this bucket, in milliseconds
 	count   uint32
 }
 
-// bucketStart is the shortest time in the bucket of ms: its three leading bits.
+// bucketStart returns the lower bound of the bucket that contains ms, by keeping its three most significant bits.
 func bucketStart(ms uint32) uint32 {
 	dropped := max(bits.Len32(ms)-3, 0)
 	return ms >> dropped << dropped
@@ -81,7 +81,7 @@ func (h *histogram) samples() (n uint64) {
 	return n
 }
 
-// percentile goes by nearest rank. It is 0 without samples.
+// percentile returns the given percentile by the nearest-rank method, or 0 if there are no samples.
 func (h *histogram) percentile(percent uint64) time.Duration {
 	all, seen := h.samples(), uint64(0)
 	for _, b := range h.buckets {

@@ -9,23 +9,23 @@ import (
 	"holdfast.internal/pure/schedule"
 )
 
-// queue is a queue and all that is in it.
+// queue is one SQS queue, with its metadata, messages and move tasks.
 type queue struct {
 	header
 	schedule.Slot
 	messageStore
-	tasks   *moveTasks // that move messages from here; nil if there were none
+	tasks   *moveTasks // move tasks with this queue as their source; nil if there never were any
 	charged charge
 }
 
-// header is what a queue is without its messages. A copy of it stays good: what
-// it refers to is replaced, never changed, but for the activity.
+// header is the metadata of a queue. A shallow copy is a valid snapshot, because the data that it refers to is replaced
+// rather than modified. The exception is activity, which must be cloned.
 type header struct {
 	key          QueueKey
 	incarnation  uint64
 	createdAt    Time
 	modifiedAt   Time
-	purgedAt     Time // 0: never
+	purgedAt     Time // time of the last purge; 0 if never purged
 	lastSequence uint64
 	counters     Counters
 	activity     *activity // nil until the queue is used
@@ -34,25 +34,23 @@ type header struct {
 	damaged      bool
 }
 
-// Counters count what has happened to a queue since it was made.
+// Counters holds the cumulative statistics of a queue since its creation.
 type Counters struct {
 	Sent      uint64 // messages added by SendMessage and SendMessageBatch; dead-letter moves are not sends
-	SentBytes uint64 // what those messages counted against MaximumMessageSize
-	Received  uint64 // deliveries
-	Deleted   uint64 // successful deletes, also repeated ones; neither expiry nor purge
-	Moved     uint64 // messages that went from here to the dead-letter queue
-	Stranded  uint64 // deliveries instead of such a move, for want of a dead-letter queue
-	// Deduplicated counts the sends that were duplicates in a FIFO queue, or
-	// repeated attempts in a standard one; Sent does not count them.
+	SentBytes uint64 // total size of the sent messages, as counted for MaximumMessageSize
+	Received  uint64 // messages delivered by receives, including redeliveries
+	Deleted   uint64 // successful deletes, including repeated ones; excludes expiry and purges
+	Moved     uint64 // messages moved from this queue to its dead-letter queue
+	Stranded  uint64 // messages delivered again because the dead-letter queue was missing
+	// Deduplicated counts duplicate sends to a FIFO queue and retried sends to a standard queue. Sent excludes them.
 	Deduplicated uint64
-	// Lost counts the messages that were given up because their content is damaged
-	// on every node.
+	// Lost counts the messages that were dropped because their content was corrupt on every node.
 	Lost uint64
-	// Expired and Purged count the messages that retention and purges took.
+	// Expired and Purged count the messages removed by the retention period and by purges.
 	Expired, Purged uint64
 }
 
-// all are the counters of every state version, in the order of their encoding.
+// all returns the counters that exist in every state version, in snapshot order.
 func (c *Counters) all() [8]*uint64 {
 	return [...]*uint64{
 		&c.Sent, &c.SentBytes, &c.Received, &c.Deleted, &c.Moved, &c.Stranded, &c.Deduplicated, &c.Lost,
@@ -64,7 +62,7 @@ func (k QueueKey) compare(l QueueKey) int {
 	return cmp.Or(strings.Compare(k.Account, l.Account), strings.Compare(k.Name, l.Name))
 }
 
-// found returns a queue that may be damaged.
+// found returns the queue with the given key, even if it is damaged, or an error if it does not exist.
 func (s *State) found(key QueueKey) (*queue, *Error) {
 	q := s.queues[key]
 	if q == nil {
@@ -73,7 +71,7 @@ func (s *State) found(key QueueKey) (*queue, *Error) {
 	return q, nil
 }
 
-// sound returns a queue that is not damaged.
+// sound returns the queue with the given key, or an error if it does not exist or is damaged.
 func (s *State) sound(key QueueKey) (*queue, *Error) {
 	q, err := s.found(key)
 	if err == nil && q.damaged {
@@ -82,13 +80,13 @@ func (s *State) sound(key QueueKey) (*queue, *Error) {
 	return q, err
 }
 
-// place returns where in the directory the queue is or would be.
+// place returns the index in s.directory at which the queue is, or would be inserted.
 func (s *State) place(key QueueKey) int {
 	i, _ := slices.BinarySearchFunc(s.directory, key, func(q *queue, k QueueKey) int { return q.key.compare(k) })
 	return i
 }
 
-// insert adds a queue to all that lists queues.
+// insert adds a queue to all of the State's indexes.
 func (s *State) insert(q *queue) {
 	s.queues[q.key] = q
 	s.directory = slices.Insert(s.directory, s.place(q.key), q)
@@ -96,8 +94,8 @@ func (s *State) insert(q *queue) {
 	s.recount(q)
 }
 
-// roomEvent is the event of a queue that had the maximum in flight before
-// something left it, or in which a group has become free.
+// roomEvent returns a MessagesAvailable event if its argument is true. Callers pass true when the queue has dropped
+// below its in-flight limit or a FIFO group has become available.
 func (q *queue) roomEvent(full bool) []Event {
 	if !full {
 		return nil
@@ -105,7 +103,7 @@ func (q *queue) roomEvent(full bool) []Event {
 	return []Event{{Kind: MessagesAvailable, Queue: q.key}}
 }
 
-// timeout resolves QueueDefault.
+// timeout returns d, or the queue's setting in seconds if d is QueueDefault.
 func timeout(d time.Duration, seconds int32) time.Duration {
 	if d == QueueDefault {
 		return time.Duration(seconds) * time.Second
@@ -113,8 +111,7 @@ func timeout(d time.Duration, seconds int32) time.Duration {
 	return d
 }
 
-// inFlightLimit is how many messages the queue may have in flight: its own limit or the
-// cluster's, whichever is lower; 0 is no limit.
+// inFlightLimit returns the lower of the queue's and the cluster's in-flight limits. 0 means unlimited.
 func (q *header) inFlightLimit(rules Rules) int {
 	own := int(q.settings.inFlight)
 	if own == 0 || rules.InFlightLimit == 0 {
@@ -123,7 +120,7 @@ func (q *header) inFlightLimit(rules Rules) int {
 	return min(own, rules.InFlightLimit)
 }
 
-// full reports whether the queue has the maximum of messages in flight.
+// full reports whether the queue has reached its in-flight limit.
 func (q *queue) full(at Moment) bool { return q.atLimit(at.Now, q.inFlightLimit(at.Rules)) }
 
 func (q *standardQueue) atLimit(now Time, limit int) bool {

@@ -1,14 +1,13 @@
 package sqs
 
-// GetQueueAttributes asks for all attributes of a queue.
+// GetQueueAttributes reads all attributes of a queue.
 type GetQueueAttributes struct{ Queue QueueKey }
 
-// GetQueueAttributesResult is all that a queue has for attributes. Counts
-// leave out messages that have expired.
+// GetQueueAttributesResult holds all attributes of a queue. The counts exclude expired messages.
 type GetQueueAttributesResult struct {
-	Attributes []Attribute // the settable ones that have a value, canonical, sorted by name
+	Attributes []Attribute // settable attributes that have a value, in canonical form, sorted by name
 	CreatedAt  Time
-	ModifiedAt Time // of the latest change of attributes
+	ModifiedAt Time // time of the latest attribute change
 	Visible    int
 	InFlight   int
 	Delayed    int
@@ -37,8 +36,8 @@ func (c GetQueueAttributes) apply(s *State, at Moment) (Result, []Event, *Error)
 	}, nil, nil
 }
 
-// SetQueueAttributes changes the given attributes, all or none. Attributes
-// are as in CreateQueue; an empty Value clears.
+// SetQueueAttributes changes attributes atomically. They have the same form as in CreateQueue. An empty Value clears
+// the attribute.
 type SetQueueAttributes struct {
 	Queue      QueueKey
 	Attributes []Attribute
@@ -56,7 +55,7 @@ func (c SetQueueAttributes) apply(s *State, at Moment) (Result, []Event, *Error)
 	if err := s.changed(q.key, &settings, c.Attributes, at.Version); err != nil {
 		return nil, nil, err
 	}
-	// What has expired must not come back when the retention grows.
+	// Drop expired messages first, so that a longer retention period does not bring them back.
 	full, left := q.full(at), s.steps
 	expired, _ := q.dropExpired(at.Now, &left)
 	events := q.noteExpired(at, expired)
@@ -70,8 +69,7 @@ func (c SetQueueAttributes) apply(s *State, at Moment) (Result, []Event, *Error)
 	return Done{}, append(events, q.roomEvent(freed || pauseChanged || full && !q.full(at))...), nil
 }
 
-// changed sets attributes in a copy of the settings of queue key, and checks
-// what they say about other queues.
+// changed applies attributes to settings, which must be a copy of the queue's, and validates a new RedrivePolicy.
 func (s *State) changed(key QueueKey, settings *settings, attributes []Attribute, version uint32) *Error {
 	if err := settings.change(attributes, version); err != nil {
 		return err
@@ -84,7 +82,7 @@ func (s *State) changed(key QueueKey, settings *settings, attributes []Attribute
 	return nil
 }
 
-// DeduplicatesByContent reports whether a queue has ContentBasedDeduplication. It only reads.
+// DeduplicatesByContent reports whether a queue has ContentBasedDeduplication enabled. It is read-only.
 func (s *State) DeduplicatesByContent(key QueueKey) bool {
 	q := s.queues[key]
 	return q != nil && q.settings.contentBased

@@ -2,8 +2,8 @@ package sqs
 
 import "slices"
 
-// CreateQueue makes a queue, or finds the one of that name. Attributes are
-// canonical (see Attribute), sorted by name, each name once.
+// CreateQueue creates a queue, or succeeds if one with the same name and attributes exists. Attributes must be
+// canonical (see Attribute), sorted by name and unique.
 type CreateQueue struct {
 	Queue      QueueKey
 	Attributes []Attribute
@@ -50,22 +50,21 @@ func (c CreateQueue) apply(s *State, at Moment) (Result, []Event, *Error) {
 	return Done{}, nil, nil
 }
 
-// countQueues counts those of an account, which stand together in the directory.
+// countQueues counts the queues of an account, which are contiguous in s.directory.
 func (s *State) countQueues(account string) int {
 	return s.place(QueueKey{Account: account + "\x00"}) - s.place(QueueKey{Account: account})
 }
 
-// createAgain compares only what the command says, with what holds now (AWS
-// recordings test_create_queue_with_different_attributes_raises_exception,
-// test_create_queue_after_modified_attributes). Tags are neither compared nor
-// changed.
+// createAgain handles CreateQueue for an existing queue. It compares only the attributes in the command with their
+// current values (AWS recordings test_create_queue_with_different_attributes_raises_exception,
+// test_create_queue_after_modified_attributes). Tags are neither compared nor changed.
 func (s *State) createAgain(at Moment, c CreateQueue) (Result, []Event, *Error) {
 	q, err := s.sound(c.Queue)
 	if err != nil {
 		return nil, nil, err
 	}
 	if _, ok := q.settings.at(at.Now).differing(c.Attributes, at.Version); !ok {
-		return Done{}, nil, nil // a pause that has ended matches 0 as well as its own time
+		return Done{}, nil, nil // an ended pause matches PausedUntil 0 here, and its stored end time below
 	}
 	if name, ok := q.settings.differing(c.Attributes, at.Version); ok {
 		return nil, nil, queueExists(name)

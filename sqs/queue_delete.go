@@ -30,7 +30,7 @@ func (c DeleteQueue) apply(s *State, at Moment) (Result, []Event, *Error) {
 	return Done{}, []Event{removed, {Kind: QueueDeleted, Queue: q.key}}, nil
 }
 
-// reservation keeps the name of a deleted queue from being used anew.
+// reservation prevents the name of a deleted queue from being reused until the given time.
 type reservation struct {
 	until Time
 	key   QueueKey
@@ -40,8 +40,7 @@ func (r reservation) compare(s reservation) int {
 	return cmp.Or(cmp.Compare(r.until, s.until), r.key.compare(s.key))
 }
 
-// reserve takes the place of an earlier reservation of the name, which there is when
-// DeleteWait was 0 meanwhile.
+// reserve adds a reservation. It replaces any earlier one for the name, which can exist if DeleteWait was 0 in between.
 func (s *State) reserve(r reservation) {
 	if before, ok := s.reservedUntil[r.key]; ok {
 		i, _ := slices.BinarySearchFunc(s.reserved, reservation{before, r.key}, reservation.compare)
@@ -52,8 +51,8 @@ func (s *State) reserve(r reservation) {
 	s.reservedUntil[r.key] = r.until
 }
 
-// isReserved reports whether the name of a deleted queue must not be used yet.
-// It does not wait for the pulse that forgets the reservation.
+// isReserved reports whether a deleted queue's name is still unavailable. It compares times, so the name is free even
+// before a tick removes the reservation.
 func (s *State) isReserved(key QueueKey, at Moment) bool {
 	return at.Rules.DeleteWait > 0 && s.reservedUntil[key] > at.Now
 }

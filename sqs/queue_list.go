@@ -2,12 +2,12 @@ package sqs
 
 import "strings"
 
-// ListQueues asks for the names of an account's queues, in order.
+// ListQueues lists the names of an account's queues in ascending order.
 type ListQueues struct {
 	Account string
-	Prefix  string // of the name; empty for all
-	After   string // only names greater than this; empty from the start
-	Limit   int    // at most so many names; 1–1,000
+	Prefix  string // name prefix to filter by; empty matches all
+	After   string // return only names greater than this; empty for the first page
+	Limit   int    // maximum number of names, 1–1,000
 }
 
 // ListQueuesResult lists names in ascending order.
@@ -42,7 +42,7 @@ func (c ListQueues) apply(s *State, _ Moment) (Result, []Event, *Error) {
 	return r, nil, nil
 }
 
-// GetQueueUrl asks whether a queue exists.
+// GetQueueUrl checks that a queue exists.
 type GetQueueUrl struct{ Queue QueueKey } //nolint:revive // the action's own name
 
 // Target implements Command.

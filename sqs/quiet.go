@@ -2,7 +2,6 @@ package sqs
 
 func (m *messages) isNoisy(group uint32) bool { return group != 0 && m.fair.at(group).noisy }
 
-// noisyGroups counts the groups that are noisy.
 func (m *messages) noisyGroups() int {
 	if m.fair == nil {
 		return 0
@@ -10,8 +9,8 @@ func (m *messages) noisyGroups() int {
 	return m.fair.senders.count
 }
 
-// quietCensus describes the messages that are not of noisy groups, given what
-// there is to know of all. While there are noisy groups it looks at every list.
+// quietCensus returns statistics for the messages outside noisy groups, given the counts and oldest enqueue time of the
+// whole queue. If there are noisy groups, it visits every list.
 func (m *messages) quietCensus(all counts, oldest, now, cutoff Time) QuietCensus {
 	if m.noisyGroups() > 0 {
 		noisy := m.noisyCounts(now, cutoff)
@@ -23,8 +22,8 @@ func (m *messages) quietCensus(all counts, oldest, now, cutoff Time) QuietCensus
 	return QuietCensus{Visible: all.visible, InFlight: all.inFlight, Delayed: all.delayed, OldestSentAt: oldest}
 }
 
-// noisyCounts is counts of the noisy groups only. Of records it looks at those
-// that have expired or come due since the last advance.
+// noisyCounts is like counts, restricted to noisy groups. The only records that it visits are those that have expired
+// or become visible since the last advance.
 func (m *messages) noisyCounts(now, cutoff Time) (c counts) {
 	f := m.fair
 	for l := range m.lists.all {
@@ -54,7 +53,7 @@ func (m *messages) noisyCounts(now, cutoff Time) (c counts) {
 	return c
 }
 
-// recountNoisyFlights corrects what the tenants say of messages in flight.
+// recountNoisyFlights corrects c for noisy messages that are indexed as in flight, but are visible again or expired.
 func (m *messages) recountNoisyFlights(c *counts, now, cutoff Time) {
 	for slot := range m.deadlines.all {
 		r := m.records.at(slot)

@@ -7,24 +7,22 @@ import (
 )
 
 const (
-	// ratePeriod divides cluster time. Rates are means over the present period and the one
-	// before it.
+	// ratePeriod is the sampling interval in cluster time. Rates are averaged over the current and previous periods.
 	ratePeriod = Time(30 * 1000)
-	// longestDrain is the time beyond which a queue is not said to drain.
+	// longestDrain is the largest estimate that TimeToDrain returns. A slower queue is reported as not draining.
 	longestDrain = 365 * 24 * time.Hour
 )
 
-// Rates are numbers of messages in a recent stretch of time.
+// Rates holds a queue's message counts over a recent time window.
 type Rates struct {
-	Over                    time.Duration // the last 30 to 60 seconds; of a new queue, at least one
+	Over                    time.Duration // length of the window: 30 to 60 seconds, or as little as one second for a new queue
 	Sent, Received, Deleted int64
-	// Growth is how the number of messages has changed, by moves and expiry as well; it is
-	// negative while the queue drains. What a purge took is left out.
+	// Growth is the change in the number of stored messages, including moves and expiry but excluding purges. It is
+	// negative while the queue drains.
 	Growth int64
 }
 
-// TimeToDrain is how long the queue takes to become empty at its present rates; false if
-// it does not.
+// TimeToDrain estimates the time until the queue is empty at its current rates. It returns false if it is not draining.
 func (c *QueueCensus) TimeToDrain() (time.Duration, bool) {
 	messages, rates := int64(c.Visible+c.InFlight+c.Delayed), c.Activity.Rates
 	if messages == 0 || rates.Growth >= 0 {
@@ -37,17 +35,17 @@ func (c *QueueCensus) TimeToDrain() (time.Duration, bool) {
 	return time.Duration(ms) * time.Millisecond, true
 }
 
-// reading is the numbers of a queue at one moment.
+// reading is a sample of a queue's counters and message count.
 type reading struct{ sent, received, deleted, held uint64 }
 
 func (q *queue) reading() reading {
 	return reading{sent: q.counters.Sent, received: q.counters.Received, deleted: q.counters.Deleted, held: uint64(q.held())}
 }
 
-// meter holds the readings at which the last two periods began.
+// meter holds the readings taken at the start of the previous and the current ratePeriod.
 type meter struct{ older, newer reading }
 
-// advance passes over a time during which the reading stayed the same.
+// advance updates the meter for the interval between from and to, during which the reading was constantly r.
 func (m *meter) advance(from, to Time, r reading) {
 	switch periods := to/ratePeriod - from/ratePeriod; {
 	case periods == 1:
@@ -57,7 +55,7 @@ func (m *meter) advance(from, to Time, r reading) {
 	}
 }
 
-// rates are those of q, whose meter has run from since until now.
+// rates returns the rates of q at now. since is the time at which the meter started.
 func (m *meter) rates(q *queue, since, now Time) Rates {
 	start := max(since, (now/ratePeriod-1)*ratePeriod)
 	first, last := m.older, q.reading()

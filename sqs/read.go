@@ -1,28 +1,26 @@
 package sqs
 
-// Read is a Command that changes nothing, so that State.Read can answer it
-// without an entry in the log. Logs of state version 1 hold questions; State.Apply
-// moves time for them as for any command.
+// Read is a read-only Command, which State.Read can run without a log entry. Logs written at state version 1 do contain
+// reads, and State.Apply advances time for them as for any other command.
 type Read interface {
 	Command
 	readOnly()
 }
 
-// Read answers a question as Apply would at now, or at the time of the latest
-// command if that is later. It only reads.
+// Read returns what Apply would return at now, or at the time of the latest command if that is later. It is read-only.
 func (s *State) Read(now Time, q Read) (Result, *Error) {
 	result, _, err := q.apply(s, Moment{Now: max(now, s.now)})
 	return result, err
 }
 
-// Missing reports whether c is about a queue that does not exist, so that Apply would
-// change nothing, and returns the answer that Apply would give. It only reads.
+// Missing reports whether c targets a queue that does not exist, in which case Apply would change nothing. If so, it
+// also returns the response that Apply would return. It is read-only.
 func (s *State) Missing(c Command) (Result, *Error, bool) {
 	key := c.Target()
 	if _, creates := c.(CreateQueue); creates || key.Name == "" || s.Has(key) {
 		return nil, nil, false
 	}
-	// The queue is as missing from an empty state, which nobody else reads.
+	// Run c on a private, empty State. The queue is missing there too, so the response is the same.
 	result, _, err := c.apply(new(State), Moment{})
 	return result, err, true
 }

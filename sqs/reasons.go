@@ -1,10 +1,10 @@
 package sqs
 
-// Reason names the rule that a request breaks. Its value is stored and replicated, and
-// never changes. Package httpapi/words has the text of each, which shows its arguments.
+// Reason identifies the rule that a request violates. The values are stored and replicated, so they must never change.
+// Package httpapi/words has the message text for each reason.
 type Reason string
 
-// Reasons about any request.
+// Error reasons that apply to any request.
 const (
 	ReasonMissingParameter     Reason = "MissingParameter"
 	ReasonAccessDenied         Reason = "AccessDenied"
@@ -14,7 +14,7 @@ const (
 	ReasonPanicked             Reason = "Panicked"
 )
 
-// Reasons about queues.
+// Error reasons for actions on queues.
 const (
 	ReasonNoSuchQueue      Reason = "NoSuchQueue"
 	ReasonNoQueueName      Reason = "NoQueueName"
@@ -27,7 +27,7 @@ const (
 	ReasonQueueDamaged     Reason = "QueueDamaged"
 )
 
-// Reasons about the attributes of queues.
+// Error reasons for queue attributes.
 const (
 	ReasonUnknownAttribute          Reason = "UnknownAttribute"
 	ReasonBadAttributeValue         Reason = "BadAttributeValue"
@@ -37,13 +37,13 @@ const (
 	ReasonQueueTypeFixed            Reason = "QueueTypeFixed"
 )
 
-// Reasons about storage quotas.
+// Error reasons for storage quotas.
 const (
-	ReasonQueueFull   Reason = "QueueFull"   // account, queue, quota
-	ReasonAccountFull Reason = "AccountFull" // account, quota
+	ReasonQueueFull   Reason = "QueueFull"   // arguments: account, queue, quota
+	ReasonAccountFull Reason = "AccountFull" // arguments: account, quota
 )
 
-// Reasons about tags.
+// Error reasons for the limit on queues, and for tags.
 const (
 	ReasonTooManyQueues      Reason = "TooManyQueues"
 	ReasonTooManyTags        Reason = "TooManyTags"
@@ -54,7 +54,7 @@ const (
 	ReasonTagValueLength     Reason = "TagValueLength"
 )
 
-// Reasons about redrive policies.
+// Error reasons for redrive policies.
 const (
 	ReasonRedriveMalformed     Reason = "RedriveMalformed"
 	ReasonRedriveMissingMember Reason = "RedriveMissingMember"
@@ -72,7 +72,7 @@ const (
 	ReasonAllowTooManySources  Reason = "AllowTooManySources"
 )
 
-// Reasons about access policies.
+// Error reasons for access policies.
 const (
 	ReasonBadLabel             Reason = "BadLabel"
 	ReasonLabelExists          Reason = "LabelExists"
@@ -97,7 +97,7 @@ const (
 	ReasonDocumentTooLong         Reason = "DocumentTooLong"
 )
 
-// Reasons about batches.
+// Error reasons for batch requests.
 const (
 	ReasonEmptyBatch      Reason = "EmptyBatch"
 	ReasonTooManyEntries  Reason = "TooManyEntries"
@@ -106,7 +106,7 @@ const (
 	ReasonRepeatedEntryID Reason = "RepeatedEntryID"
 )
 
-// Reasons about sending.
+// Error reasons for sends.
 const (
 	ReasonMessageTooLong         Reason = "MessageTooLong"
 	ReasonBodyCharacters         Reason = "BodyCharacters"
@@ -120,7 +120,7 @@ const (
 	ReasonEntryForOtherType      Reason = "EntryForOtherType"
 )
 
-// Reasons about the attributes of messages.
+// Error reasons for message attributes.
 const (
 	ReasonTooManyAttributes        Reason = "TooManyAttributes"
 	ReasonAttributeRepeated        Reason = "AttributeRepeated"
@@ -146,7 +146,7 @@ const (
 	ReasonSystemAttributeTooLong   Reason = "SystemAttributeTooLong"
 )
 
-// Reasons about receiving and receipt handles.
+// Error reasons for receives and receipt handles.
 const (
 	ReasonReceiveCountRange      Reason = "ReceiveCountRange"
 	ReasonReceiveVisibilityRange Reason = "ReceiveVisibilityRange"
@@ -160,7 +160,7 @@ const (
 	ReasonHiddenTooLong          Reason = "HiddenTooLong"
 )
 
-// Reasons about move tasks.
+// Error reasons for move tasks.
 const (
 	ReasonBadTaskARN          Reason = "BadTaskARN"
 	ReasonNoSuchResource      Reason = "NoSuchResource"
@@ -178,7 +178,7 @@ const (
 	ReasonTaskMaxResultsRange Reason = "TaskMaxResultsRange"
 )
 
-// Reasons about moving one message, which AWS does not offer.
+// Error reasons for redriving a single message, which AWS does not offer.
 const (
 	ReasonNoSuchMessage    Reason = "NoSuchMessage"
 	ReasonMessageInFlight  Reason = "MessageInFlight"
@@ -188,20 +188,20 @@ const (
 	ReasonOriginGone       Reason = "OriginGone"
 )
 
-// Reasons about pausing, deferral and parking, which AWS does not offer.
+// Error reasons for pausing, deferral and parking, which AWS does not offer.
 const (
 	ReasonBadPauseTime           Reason = "BadPauseTime"
 	ReasonNoDeadLetterQueue      Reason = "NoDeadLetterQueue"
-	ReasonDeadLetterQueueMissing Reason = "DeadLetterQueueMissing" // queue
+	ReasonDeadLetterQueueMissing Reason = "DeadLetterQueueMissing" // argument: queue name
 	ReasonParkNeedsFIFO          Reason = "ParkNeedsFIFO"
-	ReasonNoSuchGroup            Reason = "NoSuchGroup"    // group
-	ReasonGroupNotParked         Reason = "GroupNotParked" // group
-	ReasonHeadInFlight           Reason = "HeadInFlight"   // group
+	ReasonNoSuchGroup            Reason = "NoSuchGroup"    // argument: group ID
+	ReasonGroupNotParked         Reason = "GroupNotParked" // argument: group ID
+	ReasonHeadInFlight           Reason = "HeadInFlight"   // argument: group ID
 )
 
-// What has changed since it was Seen.
+// Error reasons of CheckSeen, for a queue or message that has changed since the caller viewed it.
 const (
 	ReasonQueueDeletedSince    Reason = "QueueDeletedSince"
-	ReasonMessageLeftSince     Reason = "MessageLeftSince"     // sequence
-	ReasonMessageReceivedSince Reason = "MessageReceivedSince" // sequence
+	ReasonMessageLeftSince     Reason = "MessageLeftSince"     // argument: sequence number
+	ReasonMessageReceivedSince Reason = "MessageReceivedSince" // argument: sequence number
 )

@@ -2,48 +2,44 @@ package sqs
 
 import "time"
 
-// ReceiveMessage hides up to MaxMessages available messages from other
-// receivers and returns them.
+// ReceiveMessage returns up to MaxMessages available messages and hides them from other consumers.
 type ReceiveMessage struct {
 	Queue             QueueKey
 	MaxMessages       int           // 1–10
 	VisibilityTimeout time.Duration // QueueDefault, or 0–12 h
-	// Short says that the client does not wait: only then is a full
-	// in-flight window an error (OverLimit) rather than an empty answer.
+	// Short is set for a short poll. At the in-flight limit, a short poll fails with OverLimit and a long poll is
+	// empty.
 	Short bool
 	// AttemptID is the ReceiveRequestAttemptId of a FIFO receive.
 	AttemptID string
 }
 
-// ReceiveMessageResult is empty when no message is available.
+// ReceiveMessageResult holds the received messages. It is empty if no message was available.
 type ReceiveMessageResult struct{ Messages []Received }
 
 // Received is one delivery of one message.
 type Received struct {
 	Receipt         Receipt
-	Body            uint64 // number of its content
+	Body            uint64 // body number, which identifies the stored content
 	SentAt          Time
 	FirstReceivedAt Time
 	ReceiveCount    int // ApproximateReceiveCount, this delivery included
 	SequenceNumber  uint64
-	// DeadLetterSource is the queue from which the message was moved here
-	// as a dead letter; zero when it was not.
+	// DeadLetterSource is the queue that the message was dead-lettered from, or zero if it is not a dead letter.
 	DeadLetterSource QueueKey
-	// Redriven is the message's id since a move task has made a new message
-	// of it; zero when the id is that of the content.
+	// Redriven is the new ID that a redrive gave the message. If it is zero, the ID stored with the content applies.
 	Redriven MessageID
-	// Copy is what the content is to be shown as; zero when it is the message's
-	// own.
+	// Copy describes how to derive the message from shared content, such as a publish. It is zero for unshared content.
 	Copy Copy
 }
 
 // Receipt identifies one delivery of one message. Clients hold it as an
 // opaque, signed receipt handle (raftfsm.Settings.MintHandle).
 type Receipt struct {
-	Incarnation   uint64 // of the queue: a queue made anew under its old name has another
-	Sequence      uint64 // of the message in the queue
-	ReceiveNumber uint32 // of the delivery; 1 for the first
-	ReceivedAt    Time   // where the 12-hour rule counts from
+	Incarnation   uint64 // the queue's incarnation, which distinguishes it from a recreated queue with the same name
+	Sequence      uint64 // sequence number of the message in the queue
+	ReceiveNumber uint32 // which receive of the message this was, starting at 1
+	ReceivedAt    Time   // time of the receive, from which the 12-hour visibility limit counts
 }
 
 // Target implements Command.
@@ -86,15 +82,15 @@ func (c ReceiveMessage) apply(s *State, at Moment) (Result, []Event, *Error) {
 	return ReceiveMessageResult{Messages: d.messages}, s.deliverDead(at.Now, q, target, d.moved, events), nil
 }
 
-// delivery is what a receive has done in its queue.
+// delivery is the outcome of a receive on one queue's message store.
 type delivery struct {
 	messages []Received
-	moved    []movedMessage // for the dead-letter queue
-	parked   []Event        // one for each group
-	expired  dropped        // also by a receive that is refused
-	stranded int            // messages that were delivered for want of one
-	sooner   bool           // something is available earlier than those who wait know
-	upkeepAt Time           // when the attempt id is to be forgotten; 0: none is kept
+	moved    []movedMessage // messages to add to the dead-letter queue
+	parked   []Event        // one event for each group that the receive parked
+	expired  dropped        // expired messages that were dropped; set even if the receive fails
+	stranded int            // messages delivered again because the dead-letter queue is missing
+	sooner   bool           // a message will be available earlier than waiting long polls expect
+	upkeepAt Time           // when the receive attempt ID expires; 0 if none was stored
 }
 
 func (q *standardQueue) receive(at Moment, c ReceiveMessage, left steps, movable bool, tooOften uint32) (d delivery, err *Error) {
@@ -103,7 +99,7 @@ func (q *standardQueue) receive(at Moment, c ReceiveMessage, left steps, movable
 	most := c.MaxMessages
 	if limit := q.inFlightLimit(at.Rules); limit > 0 {
 		room := limit - q.messages.inFlight(at.Now)
-		if room <= 0 { // but some may have expired that were not dropped yet
+		if room <= 0 { // recount exactly, excluding messages that have expired but were not dropped yet
 			room = limit - q.counts(at.Now).inFlight
 		}
 		if room <= 0 && c.Short {
@@ -118,10 +114,9 @@ func (q *standardQueue) receive(at Moment, c ReceiveMessage, left steps, movable
 	return d, nil
 }
 
-// take takes the next messages for a receive out of the orders by age, at most
-// most of them. What was received tooOften, if there is somewhere to move it, is
-// packed instead, and so is not looked at again in this receive; if there is
-// nowhere, it is taken and counted as stranded.
+// take selects up to most messages for a receive, and removes them from the orders by age. A message that was already
+// received tooOften times is removed from the queue and returned in moved, if movable is set. Otherwise it is taken
+// like any other message and counted as stranded.
 func (q *standardQueue) take(now Time, most int, movable bool, tooOften uint32) (taken []uint32, moved []movedMessage, stranded int) {
 	m, cutoff := &q.messages, q.cutoff(now)
 	for len(taken) < most {
@@ -147,9 +142,8 @@ func (q *standardQueue) take(now Time, most int, movable bool, tooOften uint32) 
 	return taken, moved, stranded
 }
 
-// takeNext takes the message of the lowest send order among those that are
-// visible, and one that was received tiredAfter times only when there is no
-// other. It leaves alone what has expired and was not dropped yet.
+// takeNext takes the oldest visible message. Messages that were received tiredAfter times are taken only if there is no
+// other. Expired messages that were not dropped yet are never taken.
 func (m *messages) takeNext(cutoff Time) (slot uint32, ok bool) {
 	if len(m.groups.ids) > 0 {
 		return m.takeFair(cutoff)
@@ -176,7 +170,7 @@ func (m *messages) takeNext(cutoff Time) (slot uint32, ok bool) {
 	return 0, false
 }
 
-// deliver counts the receives of the taken messages and hides them.
+// deliver increments the receive counts of the taken messages and starts their visibility timeouts.
 func (q *standardQueue) deliver(now Time, taken []uint32, c ReceiveMessage) []Received {
 	if len(taken) == 0 {
 		return nil
@@ -213,8 +207,7 @@ func (q *standardQueue) deliver(now Time, taken []uint32, c ReceiveMessage) []Re
 	return received
 }
 
-// visibleAgain reports whether messages that were just delivered are visible
-// already, after a VisibilityTimeout of 0.
+// visibleAgain reports whether the delivered messages are already visible again because VisibilityTimeout was 0.
 func (q *standardQueue) visibleAgain(delivered []uint32) bool {
 	return len(delivered) > 0 && !q.messages.records.at(delivered[0]).hidden()
 }

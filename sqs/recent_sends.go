@@ -9,30 +9,29 @@ import (
 )
 
 const (
-	// maxRecentSends is how many messages are remembered for their retries, in all queues
-	// together. Beyond it the oldest are forgotten early.
+	// maxRecentSends limits the messages remembered for retry detection, across all queues. The oldest are evicted
+	// first.
 	maxRecentSends = 1_000_000
-	// recentSendsGrace is how long it is left to sends to forget, before a pulse does.
+	// recentSendsGrace is how long a tick waits before it removes expired entries, so that sends usually do it first.
 	recentSendsGrace = time.Second
 )
 
-// recentSends remembers the messages that SendAttempts have stored.
+// recentSends remembers the messages that SendAttempt commands have stored, so that retries are not stored again.
 type recentSends struct {
 	ids   dedup.Set
-	added uint64 // ever; it numbers the ids
+	added uint64 // number of entries ever added; used as their sequence numbers
 }
 
-// attemptEntry names one entry of a SendAttempt. All retries of a call are alike.
+// attemptEntry identifies one batch entry of a SendAttempt. All retries of a call share the same value.
 type attemptEntry struct {
 	call        CallID
-	incarnation uint64 // of the queue: no other has it, nor one that is made anew
+	incarnation uint64 // identifies the queue; unique even if the queue is recreated
 	position    int
 	retry       bool
 }
 
-// key needs no hash of its own, since the call's id is one: it is enough that no two
-// entries of a call change that id in the same way. The index places a key by its first
-// and last bytes, so those of a first attempt and a retry lie side by side.
+// key returns the entry's deduplication key. The call ID is already a hash, so each entry of a call only has to alter
+// it differently. The index places a key by its first and last bytes, so a first attempt and its retry are adjacent.
 func (e attemptEntry) key() dedup.Key {
 	const stride = 97 // keeps the entries of a batch apart in the index
 	k := dedup.Key(e.call)
@@ -44,8 +43,8 @@ func (e attemptEntry) key() dedup.Key {
 	return k
 }
 
-// original returns the message that another attempt of the same call has stored. A call
-// has one first attempt: a second one is of a client that uses its id again.
+// original returns the ID of the message that another attempt of the same call has stored. A call has only one first
+// attempt, so a second first attempt is a new call from a client that reuses its ID, and is not a duplicate.
 func (r *recentSends) original(at Moment, e attemptEntry) (MessageID, bool) {
 	first, retry := e, e
 	first.retry, retry.retry = false, true
@@ -64,17 +63,17 @@ func (r *recentSends) add(at Moment, e attemptEntry, id MessageID) {
 	r.ids.Add(e.key(), dedup.Original{At: at.Now, ID: id, Sequence: r.added})
 }
 
-// forget forgets at most so many messages whose window is over.
+// forget removes up to most entries whose retry window has ended.
 func (r *recentSends) forget(at Moment, most int) {
 	r.ids.Forget(at.Now, at.Rules.SendRetryWindow, most)
 }
 
-// due is when a pulse is to forget messages.
+// due returns when a tick should next remove expired entries.
 func (r *recentSends) due(now Time, rules Rules) Time {
 	return r.ids.Due(now, rules.SendRetryWindow+recentSendsGrace)
 }
 
-// frozenSends are recentSends as they were at one moment.
+// frozenSends is a point-in-time view of recentSends, for a snapshot.
 type frozenSends struct {
 	ids   dedup.Frozen
 	added uint64
@@ -82,7 +81,7 @@ type frozenSends struct {
 
 func (r *recentSends) freeze() frozenSends { return frozenSends{r.ids.Freeze(), r.added} }
 
-// walk writes z, or reads sends and returns them.
+// walk encodes z or, when f is reading, decodes and returns a recentSends.
 func (z frozenSends) walk(f *fields.Walk, now Time) recentSends {
 	added := fields.UpTo(f, z.added, maxNumber)
 	return recentSends{z.ids.Walk(f, now, added), added}

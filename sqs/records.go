@@ -4,34 +4,31 @@ import "slices"
 
 const (
 	recordPageBits = 8
-	recordPageSize = 1 << recordPageBits // records of a page: 16 KiB
+	recordPageSize = 1 << recordPageBits // records per page (16 KiB)
 )
 
-// record is a message that was received, moved or redriven at least once. It
-// has 64 bytes and no pointer: pages of it are copied as they are, and the
-// garbage collector never looks into them.
+// record is the state of one message. A standard queue creates it when the message is first received or moved, and a
+// FIFO queue on send. It is 64 bytes without pointers, so pages are copied flat and the garbage collector skips them.
 type record struct {
-	sequence        uint64 // of the message in its queue; 0 marks a free slot
-	body            uint64 // number of the content; in a free slot, the next free one plus one
-	sentAt          Time   // enqueue time: what order and retention go by
-	movedAt         Time   // when it came here from another queue; 0 when it was sent here
-	visibleAt       Time   // end of the lease; 0 when it is no longer waited for
+	sequence        uint64 // sequence number of the message in its queue; 0 marks a free slot
+	body            uint64 // body number; in a free slot, the next free slot plus one
+	sentAt          Time   // enqueue time, which determines ordering and retention
+	movedAt         Time   // when the message was moved here from another queue; 0 if it was sent here
+	visibleAt       Time   // visibility deadline, which may have passed; 0 if none is tracked
 	firstReceivedAt Time   // 0 before the first receive in any queue
-	received        uint32 // times received from this queue, without the uncounted receives
-	carried         uint32 // times received before it was moved here
-	group           uint32 // name id of its MessageGroupId
-	origin          uint32 // name id of how it came here from other queues
+	received        uint32 // receives from this queue, excluding those that were undone (see uncounted)
+	carried         uint32 // receives in other queues before the message was moved here
+	group           uint32 // name ID of the MessageGroupId
+	origin          uint32 // name ID of the message's origin
 }
 
-// hidden reports whether the record is kept among those that wait for the end
-// of their lease.
+// hidden reports whether the record is indexed as in flight. Its visibility timeout may already have ended.
 func (r *record) hidden() bool { return r.visibleAt != 0 }
 
-// tired reports whether the message of a standard queue comes after all others
-// while it is still here.
+// tired reports whether the message was received so often that a standard queue delivers it after all others.
 func (r *record) tired() bool { return r.received >= tiredAfter }
 
-// arrivedAt is when the message came into this queue.
+// arrivedAt returns when the message was sent or moved to this queue.
 func (r *record) arrivedAt() Time {
 	if r.movedAt != 0 {
 		return r.movedAt
@@ -39,23 +36,22 @@ func (r *record) arrivedAt() Time {
 	return r.sentAt
 }
 
-// records holds records in pages, each in a slot that stays its own until it is
-// freed. A page that a Frozen refers to is copied before the first change, so
-// a snapshot of a million records costs no pause.
+// records stores records in pages. A record keeps its slot until it is removed. Pages that a Frozen refers to are
+// copied on write, so a snapshot of a million records causes no pause.
 type records struct {
-	pages [][]record // all of recordPageSize, but a single one may be smaller
-	info  []pageInfo // of each page
+	pages [][]record // each has capacity recordPageSize, except that a sole page may be smaller
+	info  []pageInfo // one per page
 	used  uint32
 	free  uint32 // first free slot plus one
 }
 
-// pageInfo is what a page has besides its records.
+// pageInfo is the metadata of one page of records.
 type pageInfo struct {
-	uncounted *uncountedPage // nil while it has no entries
-	frozen    bool           // a Frozen refers to the records
+	uncounted *uncountedPage // nil unless a record in the page has uncounted receives
+	frozen    bool           // a Frozen shares the page, so it must be copied before a write
 }
 
-// at is for reading; the pointer is good until the next edit.
+// at returns a record for reading. The pointer is valid until the next call to edit.
 func (r *records) at(slot uint32) *record {
 	return &r.pages[slot>>recordPageBits][slot&(recordPageSize-1)]
 }
@@ -65,8 +61,7 @@ func (r *records) byAge(slot uint32) rank {
 	return rank{at: m.sentAt, sequence: m.sequence}
 }
 
-// edit is for writing; pointers from before it may point to a copy that is no
-// longer in use.
+// edit returns a record for writing. It may copy the page, which invalidates pointers returned earlier.
 func (r *records) edit(slot uint32) *record {
 	p := slot >> recordPageBits
 	if r.info[p].frozen {
@@ -89,7 +84,7 @@ func (r *records) add(m record) uint32 {
 	return slot
 }
 
-// grow stores a record behind all slots there are.
+// grow stores a record in a new slot at the end.
 func (r *records) grow(m record) uint32 {
 	last := len(r.pages) - 1
 	if last < 0 || len(r.pages[last]) == recordPageSize {
@@ -101,7 +96,7 @@ func (r *records) grow(m record) uint32 {
 		r.info = append(r.info, pageInfo{})
 		last++
 	}
-	// A Frozen does not see what is behind the length of its page.
+	// Appending is safe even if the page is frozen, because a Frozen's slice keeps its old length.
 	r.pages[last] = append(r.pages[last], m)
 	return uint32(last<<recordPageBits + len(r.pages[last]) - 1)
 }
@@ -118,7 +113,7 @@ func (r *records) remove(slot uint32) {
 	r.free = slot + 1
 }
 
-// reset gives all slots back at once when the last record is gone.
+// reset frees all slots at once, after the last record is removed.
 func (r *records) reset() {
 	r.free = 0
 	if len(r.pages) == 1 && !r.info[0].frozen && cap(r.pages[0]) <= keptCapacity {
@@ -128,7 +123,7 @@ func (r *records) reset() {
 	r.pages, r.info = nil, nil
 }
 
-// freeze returns the pages as they are now.
+// freeze marks all pages as copy-on-write and returns a view of them.
 func (r *records) freeze() *frozenRecords {
 	z := &frozenRecords{pages: slices.Clone(r.pages)}
 	for p := range r.info {

@@ -1,20 +1,19 @@
 package sqs
 
-// RedriveMessage moves one visible message of a dead-letter queue at once, as
-// a move task would. (Not in AWS.)
+// RedriveMessage immediately moves one visible message out of a dead-letter queue, as a move task would. (Not in AWS.)
 type RedriveMessage struct {
 	Source      QueueKey
-	Sequence    uint64    // of the message in the queue
-	Body        uint64    // number of its content; tells it from one of a queue made anew
-	Task        TaskID    // what the new id is derived from, as of a task; not zero
-	Destination *QueueKey // as in StartMessageMoveTask
+	Sequence    uint64    // sequence number of the message in the source queue
+	Body        uint64    // body number; guards against a recreated queue that reuses the sequence number
+	Task        TaskID    // seed for the new message ID, like the ID of a move task; must not be zero
+	Destination *QueueKey // see StartMessageMoveTask.Destination
 }
 
-// RedriveMessageResult tells what became of the message.
+// RedriveMessageResult identifies the new message in the destination queue.
 type RedriveMessageResult struct {
 	To        QueueKey
-	Sequence  uint64    // of the new message there
-	MessageID MessageID // of the new message
+	Sequence  uint64
+	MessageID MessageID
 }
 
 // Target implements Command.
@@ -22,8 +21,7 @@ func (c RedriveMessage) Target() QueueKey { return c.Source }
 
 func (RedriveMessageResult) sqsResult() {}
 
-// apply moves one message, in one step as a move task does. Whether it
-// is visible is decided here, by the time of the command.
+// apply moves the message atomically. The command's timestamp decides whether the message is visible.
 func (c RedriveMessage) apply(s *State, at Moment) (Result, []Event, *Error) {
 	if c.Task == (TaskID{}) {
 		return nil, nil, noTaskID()
@@ -52,8 +50,7 @@ func (c RedriveMessage) apply(s *State, at Moment) (Result, []Event, *Error) {
 	return r, append(events, Event{Kind: MessageMoved, Queue: q.key, Move: move}), nil
 }
 
-// look finds a visible message by its sequence number. It must be left or packed
-// afterwards.
+// look finds a visible message by sequence number and lifts it. The caller must then call leave or pack.
 func (q *standardQueue) look(now Time, sequence, body uint64) (slot uint32, o origin, err *Error) {
 	m := &q.messages
 	slot, ok := m.record(sequence)
@@ -75,8 +72,7 @@ func (q *standardQueue) look(now Time, sequence, body uint64) (slot uint32, o or
 	return slot, o, nil
 }
 
-// look may take a message from behind others of
-// its group, whose order stays.
+// look finds a visible message by sequence number. It need not be first in its group; the others keep their order.
 func (q *fifoQueue) look(now Time, sequence, body uint64) (slot uint32, o origin, err *Error) {
 	f := q.fifo
 	slot, ok := f.held.find(rank{sequence: sequence}, f.bySequence)
@@ -98,10 +94,9 @@ func (q *fifoQueue) look(now Time, sequence, body uint64) (slot uint32, o origin
 	}
 }
 
-// reach finds a visible message that was never received, and makes it a record,
-// lifted. A list gives only its head; so those before it become records as well,
-// which no receive can tell. Lists looked at and records made are bounded by
-// maxSteps: then the rest is left to the next try.
+// reach finds a visible, never-received message and turns it into a lifted record. A list can only be consumed from its
+// head, so the messages before it become records too, which receives cannot observe. After maxSteps lists and records,
+// reach returns an error, and a retry continues the work.
 func (m *messages) reach(now, cutoff Time, sequence, body uint64) (slot uint32, err *Error) {
 	left := steps(maxSteps)
 	id, at, err := m.holder(cutoff, sequence, &left)
@@ -128,13 +123,12 @@ func (m *messages) reach(now, cutoff Time, sequence, body uint64) (slot uint32, 
 	return 0, farBehind()
 }
 
-// holder finds the list that has the message of a sequence number, and the run
-// of it.
+// holder returns the list and the run that contain the message with the given sequence number.
 func (m *messages) holder(cutoff Time, sequence uint64, left *steps) (id uint32, at run, err *Error) {
 	for _, o := range m.listsByAge() {
 		for id := range o.all {
 			if m.byHead(id).sequence > sequence {
-				break // lists are in the order of their heads
+				break // the remaining lists start at even higher sequence numbers
 			}
 			if !left.take() {
 				return 0, at, farBehind()

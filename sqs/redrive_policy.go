@@ -7,16 +7,16 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// RedrivePolicy is the parsed attribute of that name.
+// RedrivePolicy is the parsed form of the RedrivePolicy queue attribute.
 type RedrivePolicy struct {
 	Target          QueueKey
 	MaxReceiveCount int // 1–1,000
 }
 
-// RedriveAllowPolicy is the parsed attribute of that name.
+// RedriveAllowPolicy is the parsed form of the RedriveAllowPolicy queue attribute.
 type RedriveAllowPolicy struct {
 	Permission RedrivePermission
-	Sources    []QueueKey // of ByQueue, at most 10
+	Sources    []QueueKey // allowed source queues if Permission is ByQueue; at most 10
 }
 
 // RedrivePermission says which queues may name this one as dead-letter target.
@@ -29,9 +29,8 @@ const (
 	ByQueue
 )
 
-// checkRedrive checks the RedrivePolicy that queue source is to have. A queue
-// may name itself, chains and cycles are allowed (AWS recording
-// sqs-edge-cases/redrive-to-self).
+// checkRedrive validates the new RedrivePolicy of the source queue. A queue may be its own dead-letter queue, and
+// chains and cycles are allowed (AWS recording sqs-edge-cases/redrive-to-self).
 func (s *State) checkRedrive(source QueueKey, settings *settings) *Error {
 	target, allow := settings.redrive.Target, settings.allow
 	if target != source {
@@ -50,8 +49,7 @@ func (s *State) checkRedrive(source QueueKey, settings *settings) *Error {
 	return nil
 }
 
-// admits reports whether source may name the policy's queue as its target.
-// Without a policy every queue may.
+// admits reports whether source may use the policy's queue as its dead-letter queue. Without a policy, any queue may.
 func (p *RedriveAllowPolicy) admits(source QueueKey) bool {
 	switch p.Permission {
 	case DenyAll:
@@ -63,8 +61,7 @@ func (p *RedriveAllowPolicy) admits(source QueueKey) bool {
 	return true
 }
 
-// dangling reports whether the queue's RedrivePolicy names a queue that does
-// not exist.
+// dangling reports whether the queue's RedrivePolicy names a queue that does not exist.
 func (s *State) dangling(q *queue) bool {
 	return q.settings.redriveText != "" && s.queues[q.settings.redrive.Target] == nil
 }

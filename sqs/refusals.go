@@ -2,12 +2,12 @@ package sqs
 
 import "time"
 
-// The refusals that depend on the state.
+// This file has the constructors of errors that depend on the state.
 
-// MessageTooLong refuses a message that counts more than limit bytes.
+// MessageTooLong returns the error for a message that is larger than limit bytes.
 func MessageTooLong(limit int) *Error { return Invalid(ReasonMessageTooLong, limit) }
 
-// expiredHandle refuses a FIFO handle whose lease has ended (AWS recording
+// expiredHandle returns the error for a FIFO receipt handle whose visibility timeout has ended (AWS recording
 // test_fifo_delete_after_visibility_timeout).
 func expiredHandle() *Error {
 	return Invalid(ReasonHandleExpired)
@@ -47,9 +47,8 @@ func damagedQueue() *Error {
 	return Refuse(InternalFailure, ReasonQueueDamaged)
 }
 
-// NeedsDeduplicationID refuses a send to a FIFO queue without content-based
-// deduplication that gives no id (AWS recordings
-// test_posting_to_fifo_requires_deduplicationid_group_id,
+// NeedsDeduplicationID returns the error for a FIFO send without a deduplication ID when content-based deduplication is
+// off (AWS recordings test_posting_to_fifo_requires_deduplicationid_group_id,
 // test_send_batch_missing_deduplication_id_for_fifo_queue).
 func NeedsDeduplicationID() *Error {
 	return Invalid(ReasonNeedsDeduplicationID)
@@ -59,19 +58,18 @@ func fixedType() *Error {
 	return Refuse(InvalidAttributeValue, ReasonQueueTypeFixed)
 }
 
-// NoTaskSource is the answer to a SourceArn of a move task that names no queue
-// (AWS recording test_cancel_with_invalid_source_arn_in_task_handle).
+// NoTaskSource returns the error for a move task whose SourceArn names no existing queue (AWS recording
+// test_cancel_with_invalid_source_arn_in_task_handle).
 func NoTaskSource() *Error { return noResource("SourceArn") }
 
 func noResource(parameter string) *Error {
 	return Refuse(ResourceNotFoundException, ReasonNoSuchResource, parameter)
 }
 
-// noTaskID refuses a task with the zero id, which the records of redriven messages
-// use for "none".
+// noTaskID returns the error for a zero task ID, which is reserved to mean that a message was never redriven.
 func noTaskID() *Error { return Invalid(ReasonNoTaskID) }
 
-// The refusals of RedriveMessage.
+// The following errors are returned by RedriveMessage.
 
 func notThere() *Error {
 	return Refuse(ResourceNotFoundException, ReasonNoSuchMessage)
@@ -91,8 +89,8 @@ func noWayBack(reason Code) *Error {
 	return damagedQueue()
 }
 
-// NoSuchTask is the answer to the handle of a move task that is not known (AWS
-// recording test_cancel_with_invalid_task_id_in_task_handle).
+// NoSuchTask returns the error for an unknown task handle (AWS recording
+// test_cancel_with_invalid_task_id_in_task_handle).
 func NoSuchTask() *Error {
 	return Refuse(ResourceNotFoundException, ReasonNoSuchTask)
 }

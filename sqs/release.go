@@ -3,14 +3,14 @@ package sqs
 // ReleaseVersion is the state version that introduces ReleaseMessages.
 const ReleaseVersion = 6
 
-// ReleaseMessages takes back a receive whose messages the broker did not hand to a consumer. It is a
-// deferral that also works after the visibility timeout, until the message is received again. Its
-// result is a BatchResult, with an error for each message that it leaves alone. (Not in AWS.)
+// ReleaseMessages undoes a receive whose messages the broker did not deliver to a consumer: they become visible, and
+// the receive is not counted. Unlike a deferral, it also works after the visibility timeout, until the next receive.
+// The result is a BatchResult with an error for each message that was not released. (Not in AWS.)
 //
-// With an AttemptID, it must be applied at most once for each receive.
+// With an AttemptID, the command must be applied at most once per receive.
 type ReleaseMessages struct {
 	Queue     QueueKey
-	AttemptID string // of the receive
+	AttemptID string // ReceiveRequestAttemptId of the receive being undone
 	Receipts  []Receipt
 }
 
@@ -55,7 +55,7 @@ func (q *fifoQueue) release(now Time, receipt Receipt) bool {
 	if !ok || f.records.at(slot).sentAt <= q.cutoff(now) || f.records.receiveNumber(slot) != receipt.ReceiveNumber {
 		return false
 	}
-	f.attempts.drop(receipt.Sequence) // a repetition would not count as a receive
+	f.attempts.drop(receipt.Sequence) // a retry of the attempt would deliver the message without counting a receive
 	q.uncountReceive(slot)
 	if r := f.records.at(slot); r.visibleAt > now {
 		id := r.group
@@ -75,7 +75,7 @@ func (q *fifoQueue) leaveAttempt(c ReleaseMessages) (shared bool) {
 	attempts, first := &q.fifo.attempts, c.Receipts[0]
 	t := attempts.byID[c.AttemptID]
 	if t == nil || t.at != first.ReceivedAt || attempts.byMessage[first.Sequence] != t {
-		return true // a consumer that has the same receipts may have ended the attempt
+		return true // assume shared: a consumer with the same receipts may have ended the attempt
 	}
 	if t.repeats == 0 {
 		return false

@@ -5,7 +5,7 @@ import "time"
 // removalsVersion is the state version from which removals are counted.
 const removalsVersion = 4
 
-// RemovalCause says what took messages that no consumer had deleted.
+// RemovalCause is the reason why messages were removed without a consumer deleting them.
 type RemovalCause uint8
 
 // The causes of a Removal.
@@ -15,19 +15,19 @@ const (
 	ByQueueDeletion
 )
 
-// Removal sums up the messages that one command took from a queue. It does not name
-// them: millions may go in one step.
+// Removal summarizes the messages that one command removed from a queue. It does not list them, because one step can
+// remove millions.
 type Removal struct {
 	Cause     RemovalCause
 	Count     uint64
-	OldestAge time.Duration // since the enqueue, as retention counts it
-	SentUpTo  Time          // no message that was enqueued until then is handed out any more
+	OldestAge time.Duration // age of the oldest removed message, measured from its enqueue time
+	SentUpTo  Time          // no message enqueued at or before this time will be delivered again
 }
 
 // dropped tallies expired messages while they are dropped.
 type dropped struct {
 	count  uint64
-	oldest Time // enqueue time
+	oldest Time // enqueue time of the oldest dropped message
 }
 
 func (d *dropped) add(count uint64, oldest Time) {
@@ -37,7 +37,7 @@ func (d *dropped) add(count uint64, oldest Time) {
 	d.count += count
 }
 
-// noteExpired counts what was dropped by the present retention, and returns its event.
+// noteExpired adds d to the Expired counter and returns its event. d must come from the current retention period.
 func (q *queue) noteExpired(at Moment, d dropped) []Event {
 	if d.count == 0 {
 		return nil
@@ -49,8 +49,8 @@ func (q *queue) noteExpired(at Moment, d dropped) []Event {
 	return []Event{{Kind: MessagesRemoved, Queue: q.key, Removal: &r}}
 }
 
-// noteAllRemoved adds the messages of the queue, which are about to go, to a counter, and
-// returns the event. Those that wait for a pulse to drop them are among them.
+// noteAllRemoved adds the queue's message count to counter and returns the event. Call it just before removing all
+// messages. The count includes expired messages that no tick has dropped yet.
 func (q *queue) noteAllRemoved(at Moment, cause RemovalCause, counter *uint64) Event {
 	r := Removal{Cause: cause, Count: uint64(q.held()), SentUpTo: at.Now}
 	if r.Count > 0 {

@@ -7,11 +7,10 @@ import (
 
 const (
 	chunkSize = 128     // runs in a full chunk: 4 KiB
-	maxRun    = 1 << 31 // messages in a run
+	maxRun    = 1 << 31 // maximum number of messages in a run
 )
 
-// run stands for count messages that were never received: their sequence
-// numbers and the numbers of their bodies rise by one from the first.
+// run represents count never-received messages with the same enqueue time and consecutive sequence and body numbers.
 type run struct {
 	sequence uint64
 	body     uint64
@@ -19,45 +18,42 @@ type run struct {
 	count    uint32
 }
 
-// list holds the never-received messages of one group and origin that have one
-// delay, in the order of their sequence numbers. As cluster time never goes back,
-// their enqueue times, due times and expiry times only grow, so its head decides.
+// list holds the never-received messages that share a group, origin and delay, in sequence number order. Cluster time
+// never decreases, so their enqueue, due and expiry times are sorted too, and only the head needs to be examined.
 //
-// What is taken from the head is counted beside it. So nothing of the chunks ever
-// changes but their directory and the last one, and those are copied before
-// when a Frozen refers to them.
+// Removing messages from the head only advances counters. Just the chunks slice and the last chunk are ever modified,
+// and both are copied first if a Frozen refers to them.
 type list struct {
-	window  Time   // from the enqueue of a message until it is due, padded
-	group   uint32 // name id of the MessageGroupId
-	origin  uint32 // name id of what the messages are copies of; 0: nothing
+	window  Time   // delay from enqueue until a message is due, padded for clock drift
+	group   uint32 // name ID of the MessageGroupId
+	origin  uint32 // name ID of the messages' origin; 0 unless they are copies of shared content
 	head    uint16 // index of the first run in the first chunk
-	skipped uint32 // messages of that run that are gone
-	frozen  bool   // a Frozen refers to the chunks
+	skipped uint32 // messages already removed from the first run
+	frozen  bool   // a Frozen shares the chunks, so they must be copied before a write
 
 	chunks []chunk
-	// Messages are counted from the first that was ever in the list.
-	taken  uint64 // gone from the head
-	passed uint64 // known to be due
-	sent   uint64 // ever put in
-	next   rank   // enqueue time and sequence number of the first message that is not passed
+	// These counters are cumulative over the lifetime of the list, so taken <= passed <= sent.
+	taken  uint64 // messages removed from the head
+	passed uint64 // messages marked as due
+	sent   uint64 // messages appended
+	next   rank   // enqueue time and sequence number of the first message not yet marked as due
 }
 
-// chunk is a part of a list.
+// chunk holds up to chunkSize consecutive runs of a list.
 type chunk struct {
-	before uint64 // messages of the list in earlier chunks, gone or not
+	before uint64 // number of messages appended to the list before this chunk, including removed ones
 	runs   []run
 }
 
 func (l *list) empty() bool { return l.taken == l.sent }
 
-// headRank is the enqueue time and sequence number of the first message.
+// headRank returns the enqueue time and sequence number of the first message.
 func (l *list) headRank() rank {
 	r := &l.chunks[0].runs[l.head]
 	return rank{at: r.sentAt, sequence: r.sequence + uint64(l.skipped)}
 }
 
-// push adds a run at the end. It becomes one with the run before it when
-// nothing tells them apart.
+// push appends a run. It extends the last run instead if the enqueue times are equal and the numbers are consecutive.
 func (l *list) push(r run) {
 	l.own()
 	if l.passed == l.sent {
@@ -73,7 +69,7 @@ func (l *list) push(r run) {
 	l.sent += uint64(r.count)
 }
 
-// own makes sure that no Frozen refers to what is about to change.
+// own copies the mutable parts of the list if a Frozen shares them. Call it before modifying the chunks.
 func (l *list) own() {
 	if !l.frozen {
 		return
@@ -111,7 +107,7 @@ func (l *list) append(r run) {
 	l.chunks[last].runs = append(l.chunks[last].runs, r)
 }
 
-// pop takes the first message.
+// pop removes the first message and returns its rank and body number.
 func (l *list) pop() (r rank, body uint64) {
 	head := &l.chunks[0].runs[l.head]
 	r, body = l.headRank(), head.body+uint64(l.skipped)
@@ -127,7 +123,7 @@ func (l *list) pop() (r rank, body uint64) {
 	return r, body
 }
 
-// drop lets the first n chunks go.
+// drop removes the first n chunks.
 func (l *list) drop(n int) {
 	l.own()
 	l.head, l.skipped = 0, 0
@@ -139,7 +135,7 @@ func (l *list) drop(n int) {
 	l.chunks = l.chunks[n:]
 }
 
-// clear makes an empty list small.
+// clear releases the chunks of an empty list, but keeps a single small chunk for reuse.
 func (l *list) clear() {
 	if len(l.chunks) == 1 && cap(l.chunks[0].runs) <= keptCapacity {
 		l.chunks[0] = chunk{before: l.sent, runs: l.chunks[0].runs[:0]}
@@ -148,7 +144,7 @@ func (l *list) clear() {
 	l.chunks = nil
 }
 
-// after finds the first message that was sent after t, at or behind the head.
+// after returns the position of the first remaining message that was sent after t.
 func (l *list) after(t Time) (p listPlace) {
 	p.chunk = sort.Search(len(l.chunks), func(i int) bool {
 		runs := l.chunks[i].runs
@@ -165,20 +161,20 @@ func (l *list) after(t Time) (p listPlace) {
 		p.run++
 	}
 	p.rank = rank{at: c.runs[p.run].sentAt, sequence: c.runs[p.run].sequence}
-	if p.ordinal <= l.taken { // what is left of the head
+	if p.ordinal <= l.taken { // that position was already consumed, so use the current head
 		p.ordinal, p.chunk, p.run, p.rank = l.taken, 0, int(l.head), l.headRank()
 	}
 	return p
 }
 
-// listPlace is a message of a list.
+// listPlace is the position of a message in a list.
 type listPlace struct {
 	chunk, run int
-	ordinal    uint64 // the list's count of sent messages when there is no such message
+	ordinal    uint64 // number of messages appended before this one; list.sent for the end of the list
 	rank       rank
 }
 
-// dropTo lets all messages before p go.
+// dropTo removes all messages before p.
 func (l *list) dropTo(p listPlace) {
 	if p.ordinal == l.taken {
 		return
@@ -195,16 +191,15 @@ func (l *list) dropTo(p listPlace) {
 	}
 }
 
-// pass takes note that all messages before p are due.
+// pass marks all messages before p as due.
 func (l *list) pass(p listPlace) {
 	if p.ordinal > l.passed {
 		l.passed, l.next = p.ordinal, p.rank
 	}
 }
 
-// resume makes a list, to which nothing but pushes has happened, one of whose
-// messages the first ready ones are passed. It returns false when no such list
-// can come about.
+// resume marks the first ready messages as due, in a list that was just rebuilt from a snapshot with push. It returns
+// false if no valid list could be in that state.
 func (l *list) resume(ready uint64) bool {
 	if l.empty() || ready > l.sent || (l.window == 0 && ready < l.sent) {
 		return false

@@ -3,20 +3,20 @@ package sqs
 // MaxSeenMessages bounds Seen.Messages.
 const MaxSeenMessages = 100
 
-// Seen is what somebody saw of a queue before deciding on a change. (Not in AWS.)
+// Seen is a precondition for a change: the state of the queue that the caller saw when deciding on it. (Not in AWS.)
 type Seen struct {
-	Incarnation uint64 // 0: any
+	Incarnation uint64 // expected incarnation of the queue; 0 matches any
 	Messages    []SeenMessage
 }
 
-// SeenMessage is a message that was in the queue.
+// SeenMessage identifies a message that the caller saw, with its receive count at that time.
 type SeenMessage struct {
 	Sequence     uint64
 	ReceiveCount int
 }
 
-// CheckSeen refuses unless the queue is the one that was seen, and the messages are still in it
-// and were not received since. It only reads.
+// CheckSeen returns an error if the queue was deleted or recreated since it was seen, or if one of the seen messages
+// has been removed or received since. It is read-only.
 func (s *State) CheckSeen(key QueueKey, seen Seen, now Time) *Error {
 	if q := s.queues[key]; seen.Incarnation != 0 && (q == nil || q.incarnation != seen.Incarnation) {
 		return Invalid(ReasonQueueDeletedSince)

@@ -12,18 +12,18 @@ type SendMessageBatch struct {
 	Entries []SendEntry
 }
 
-// SendEntry is one message to send. Its content travels beside the command
-// (raftfsm.AppendCommand) and gets its number when the entry is stored.
+// SendEntry is one message to send. Its content is carried alongside the command (see raftfsm.AppendCommand), and is
+// assigned a body number when the entry is stored.
 type SendEntry struct {
 	MessageID MessageID
 	Size      int           // bytes that count against MaximumMessageSize
 	Delay     time.Duration // QueueDefault, or 0–15 min
 	GroupID   string        // required on FIFO queues, optional on standard ones
 
-	// DeduplicationID is empty on a standard queue. On a FIFO queue it is
-	// the explicit id; empty means the hash of the body, BodySHA256.
+	// DeduplicationID is the explicit ID for a FIFO queue, where empty means BodySHA256. It is empty for standard
+	// queues.
 	DeduplicationID string
-	BodySHA256      [32]byte // FIFO without DeduplicationID only
+	BodySHA256      [32]byte // set only for a FIFO queue, when DeduplicationID is empty
 }
 
 // SendMessageBatchResult has one outcome for each entry, in their order.
@@ -31,11 +31,10 @@ type SendMessageBatchResult struct{ Entries []SendResult }
 
 // SendResult is the outcome of one SendEntry.
 type SendResult struct {
-	Err *Error // this entry alone was refused; all else is zero then
-	// Body is the number under which the content is to be stored; 0 when
-	// there is nothing to store, because it is a duplicate.
+	Err *Error // set if this entry was rejected, in which case the other fields are zero
+	// Body is the number under which the content must be stored, or 0 for a duplicate, which stores nothing.
 	Body           uint64
-	MessageID      MessageID // of a duplicate, the original's
+	MessageID      MessageID // for a duplicate, the ID of the original message
 	SequenceNumber uint64    // FIFO queues only; counted from 1 in each queue
 }
 
@@ -75,28 +74,27 @@ func (c SendMessageBatch) apply(s *State, at Moment) (Result, []Event, *Error) {
 }
 
 const (
-	// forgottenBySend is the most ids that one send forgets: more than one, so
-	// that a backlog shrinks while sends go on.
+	// forgottenBySend is the maximum number of expired deduplication IDs that one send removes. It is more than one so
+	// that a backlog shrinks while sends continue.
 	forgottenBySend = 4
-	// forgottenPerTick is the most ids that a pulse forgets in one queue.
+	// forgottenPerTick is the maximum number of expired deduplication IDs that a tick removes per queue.
 	forgottenPerTick = 2000
 )
 
-// expectSent notes when what was just sent is to be dropped.
+// expectSent schedules the ticks that a new message needs: for its expiry, and for its delay or deduplication ID.
 func (s *State) expectSent(at Moment, q *queue) {
 	s.expect(q, at.Now)
 	s.schedule.Note(q, q.upkeepAfterSend(at))
 }
 
-// send adds a message. A delay is counted from now, and is not changed by what
-// DelaySeconds becomes later.
+// send adds a message. Its delay is fixed now, and later changes to DelaySeconds do not affect it.
 func (q *standardQueue) send(at Moment, e SendEntry, body uint64, from origin) SendResult {
 	q.lastSequence++
 	q.counters.Sent++
 	q.counters.SentBytes += uint64(e.Size)
 	if from.isNoted() {
-		// Like a queue's dead letter, it is a record at once, and is not delayed. A list for each of
-		// a million schedules would make finding a message by its sequence number too slow.
+		// A dead letter from another service becomes a record at once and is not delayed, like a queue's dead letter.
+		// One list for each of a million schedules would make lookups by sequence number too slow.
 		q.unpack(at.Now, movedMessage{record: record{sequence: q.lastSequence, body: body, sentAt: at.Now}, group: e.GroupID, origin: from})
 	} else {
 		window := Time(0).WindowEnd(timeout(e.Delay, q.settings.delay))
@@ -107,9 +105,8 @@ func (q *standardQueue) send(at Moment, e SendEntry, body uint64, from origin) S
 
 func (q *standardQueue) checkSend([]SendEntry) *Error { return nil }
 
-// checkSend checks what fails a send to a FIFO queue as a whole (AWS recordings
-// test_posting_to_fifo_requires_deduplicationid_group_id,
-// test_send_batch_missing_deduplication_id_for_fifo_queue).
+// checkSend checks for errors that fail a whole FIFO batch rather than one entry (AWS recordings
+// test_posting_to_fifo_requires_deduplicationid_group_id, test_send_batch_missing_deduplication_id_for_fifo_queue).
 func (q *fifoQueue) checkSend(entries []SendEntry) *Error {
 	for i := range entries {
 		e := &entries[i]
@@ -123,10 +120,9 @@ func (q *fifoQueue) checkSend(entries []SendEntry) *Error {
 	return nil
 }
 
-// send adds a message, unless one was sent with the same deduplication id
-// within the window: then that one is the result. The window is counted from the
-// send that was accepted, and goes on after the message is deleted (AWS recordings
-// test_deduplication_interval, test_fifo_deduplication_arrives_once_after_delete).
+// send adds a message, or returns the original if the deduplication ID was already used within the window. The window
+// starts at the accepted send, and continues after the message is deleted (AWS recordings test_deduplication_interval,
+// test_fifo_deduplication_arrives_once_after_delete).
 func (q *fifoQueue) send(at Moment, e SendEntry, body uint64, from origin) SendResult {
 	if at.Version >= CopyDeduplicationVersion && !from.copy.none() && e.DeduplicationID == "" {
 		return q.enqueue(at.Now, e, body, from)
@@ -145,11 +141,11 @@ func (q *fifoQueue) send(at Moment, e SendEntry, body uint64, from origin) SendR
 	return sent
 }
 
-// original looks for the send that e repeats. key identifies e itself.
+// original looks up the earlier send that e duplicates. It also returns the deduplication key of e.
 func (q *fifoQueue) original(at Moment, e *SendEntry) (key dedup.Key, known dedup.Original, ok bool) {
 	key, window := dedup.NewKey(e.DeduplicationID, &e.BodySHA256, e.GroupID, q.settings.scopedByGroup), at.Rules.DedupWindow
 	known, ok = q.fifo.dedup.Find(key, at.Now, window)
-	if !ok && at.Version >= 2 { // the id may have come before a change of the scope
+	if !ok && at.Version >= 2 { // the ID may have been stored before DeduplicationScope changed
 		known, ok = q.fifo.dedup.Find(dedup.NewKey(e.DeduplicationID, &e.BodySHA256, e.GroupID, !q.settings.scopedByGroup), at.Now, window)
 	}
 	return key, known, ok

@@ -2,17 +2,16 @@ package sqs
 
 import "slices"
 
-// SendAttempt is a SendMessageBatch to a standard queue from a client that marks its
-// retries. An entry that another attempt of the call has stored within
-// Rules.SendRetryWindow is not stored again, and has that message as its result.
+// SendAttempt is a SendMessageBatch to a standard queue from a client that marks its retries. If another attempt of the
+// same call stored an entry within Rules.SendRetryWindow, the result names that message and nothing new is stored.
 type SendAttempt struct {
 	Batch SendMessageBatch
 	Call  CallID
-	Retry bool // it is not the first attempt
+	Retry bool // false for the first attempt of the call
 }
 
-// CallID is the same for all attempts of a call. It is a cryptographic hash that covers
-// the sender and the messages, so that a client cannot give two different sends one id.
+// CallID identifies a send call across all its attempts. It is a cryptographic hash that covers the sender and the
+// messages, so a client cannot give two different sends the same ID.
 type CallID [16]byte
 
 // Target implements Command.
@@ -39,7 +38,8 @@ func (c SendAttempt) apply(s *State, at Moment) (Result, []Event, *Error) {
 		result = sent
 	}
 	for i, e := range sent.Entries {
-		// A first attempt is noted even if it came late: the next one is of another call.
+		// Record a first attempt even if it arrived after its retry, so that another first attempt counts as a new
+		// call.
 		if e.Body != 0 || e.Err == nil && !c.Retry {
 			s.recent.add(at, c.entry(q, i), e.MessageID)
 		}
@@ -53,7 +53,7 @@ type repeatedEntry struct {
 	original MessageID
 }
 
-// split parts the entries that are yet to be stored from the others.
+// split separates the entries that still need to be stored from those that another attempt has already stored.
 func (c SendAttempt) split(recent *recentSends, at Moment, q *queue) (rest SendMessageBatch, repeats []repeatedEntry) {
 	rest = c.Batch
 	for i := range c.Batch.Entries {

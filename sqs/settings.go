@@ -14,14 +14,14 @@ func ruleOf(name AttributeName) (*attributeRule, bool) {
 	return nil, false
 }
 
-// ruleIn is ruleOf as a program of that state version has it: until its version is in
-// force an attribute is unknown, so that old and new members give the same answers.
+// ruleIn is like ruleOf, but treats an attribute as unknown until its state version is active, so that members running
+// old and new releases return the same results.
 func ruleIn(version uint32, name AttributeName) (*attributeRule, bool) {
 	rule, ok := ruleOf(name)
 	return rule, ok && rule.since <= version
 }
 
-// reset makes the settings those of a standard queue that is made without attributes.
+// reset restores the default settings of a standard queue.
 func (s *settings) reset() {
 	*s = settings{}
 	var a Attribute
@@ -32,8 +32,7 @@ func (s *settings) reset() {
 	}
 }
 
-// change sets the given attributes, which are sorted by name. After an error
-// the settings are of no use any more.
+// change sets the given attributes, which must be sorted by name. After an error, s is invalid and must be discarded.
 func (s *settings) change(attributes []Attribute, version uint32) *Error {
 	if err := ValidateTogether(attributes); err != nil {
 		return err
@@ -70,7 +69,7 @@ func (s *settings) set(a *Attribute, version uint32) *Error {
 // has reports whether a queue of this type has the attribute.
 func (s *settings) has(rule *attributeRule) bool { return s.fifo || !rule.fifo }
 
-// list returns all attributes that are shown, sorted by name.
+// list returns the attributes that GetQueueAttributes shows, sorted by name.
 func (s *settings) list() []Attribute {
 	shown := make([]Attribute, 0, len(attributeRules))
 	for i := range attributeRules {
@@ -87,7 +86,7 @@ func (s *settings) list() []Attribute {
 	return shown
 }
 
-// differing returns the first of the given attributes that has another value here.
+// differing returns the name of the first given attribute whose value differs from the one in s.
 func (s *settings) differing(attributes []Attribute, version uint32) (AttributeName, bool) {
 	for _, a := range attributes {
 		value := ""
@@ -101,8 +100,7 @@ func (s *settings) differing(attributes []Attribute, version uint32) (AttributeN
 	return "", false
 }
 
-// walk writes or reads the settings in a snapshot. An attribute that is younger than
-// the snapshot has its initial value.
+// walk encodes or decodes the settings in a snapshot. Attributes newer than the snapshot's version get their defaults.
 func (s *settings) walk(f *fields.Walk) {
 	if f.Reading {
 		s.reset()

@@ -12,22 +12,20 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// layout begins the encoding of a State. A new field leaves it as it is, and stands
-// behind fields.Walk.Since.
+// layout is the format number that starts an encoded State. Do not bump it for a new field; use fields.Walk.Since.
 const layout = 1
 
-// maxNumber bounds the numbers of a snapshot that go on rising, so that they do not
-// overflow.
+// maxNumber is the largest value accepted for an ever-increasing number in a snapshot, so that it cannot overflow.
 const maxNumber = math.MaxUint64 / 2
 
-// ErrVersion says that a state was encoded by another version of this package.
+// ErrVersion means that a state was encoded with an unsupported layout.
 var ErrVersion = errors.New("sqs: state of another version")
 
 // errThaw is wrapped by every other error of Thaw.
 var errThaw = errors.New("sqs: malformed state")
 
-// Encode passes on the encoding of the state in a state version, in parts that are valid
-// during the call. It is the same for all states that behave the same from here on.
+// Encode encodes the state for the given state version and passes it to write in parts. Each part is valid only during
+// that call. States that will behave identically have identical encodings.
 func (z *Frozen) Encode(version uint32, write func(part []byte)) {
 	for i := range z.queues {
 		if q := &z.queues[i]; q.groupOrder.numbers == nil {
@@ -40,9 +38,8 @@ func (z *Frozen) Encode(version uint32, write func(part []byte)) {
 	})
 }
 
-// Thaw makes a State from what Frozen.Encode has written in that version. Whatever data
-// is, it returns an error or a state that keeps all its invariants, and allocates in
-// proportion to data.
+// Thaw decodes a State that Frozen.Encode wrote for the given state version. For any input, it returns either an error
+// or a state that satisfies all invariants, and its allocations are proportional to len(data).
 func Thaw(data []byte, version uint32) (*State, error) {
 	f := &fields.Walk{Data: data, Reading: true, Version: version}
 	if v := f.U64(0); f.Err == nil && v != layout {
@@ -55,7 +52,7 @@ func Thaw(data []byte, version uint32) (*State, error) {
 	return s, nil
 }
 
-// stateFields writes z, or reads a state and returns it.
+// stateFields encodes z or, when f is reading, decodes and returns a State.
 func stateFields(f *fields.Walk, z Frozen) *State {
 	s := New()
 	s.now = z.now.Walk(f)
@@ -91,13 +88,13 @@ func stateFields(f *fields.Walk, z Frozen) *State {
 	return s
 }
 
-// queueWalk writes or reads one queue after the other. Messages that are read go
-// straight into their index, so that they are in memory once.
+// queueWalk encodes or decodes the queues of a snapshot, one at a time. Decoded messages go straight into the queue's
+// index, so that they are never in memory twice.
 type queueWalk struct {
 	f       *fields.Walk
 	now     Time
-	frozen  frozenQueue // what is written; when reading, the queue without its messages
-	thawed  *queue      // what is read
+	frozen  frozenQueue // the queue being encoded; when decoding, its fields other than the messages
+	thawed  *queue      // the queue being decoded
 	groups  numbering[string]
 	origins numbering[origin]
 }
@@ -138,8 +135,8 @@ func (w *queueWalk) queue(frozen frozenQueue) frozenQueue {
 	return *z
 }
 
-// records are in the order of their sequence numbers. Those that are read go to add,
-// with the numbers of their names in place of ids.
+// records encodes or decodes the records in sequence number order. Decoded records are passed to add, with their group
+// and origin fields holding snapshot numbers (see numbering) instead of name IDs.
 func (w *queueWalk) records(add func(record)) {
 	f, sorted := w.f, w.frozen.records.sorted()
 	all := func(yield func(record) bool) {
@@ -167,11 +164,11 @@ func (w *queueWalk) records(add func(record)) {
 	}, add)
 }
 
-// numbering numbers names in their own order, from 1, since their ids differ between
-// replicas. 0 stands for no name.
+// numbering assigns names the numbers 1, 2, ... in sorted order. Snapshots store these numbers because name IDs differ
+// between replicas. 0 means no name.
 type numbering[K comparable] struct {
 	names   []K
-	numbers []uint32 // of each name id, when writing
+	numbers []uint32 // indexed by name ID; used only when encoding
 }
 
 // numberNames numbers the names that are in use.
@@ -194,7 +191,7 @@ func numberNames[K comparable](entries []nameEntry[K], compare func(a, b K) int)
 	return n
 }
 
-// nameFields are the names of a numbering, in order.
+// nameFields encodes or decodes the sorted names of a numbering.
 func nameFields[K comparable](f *fields.Walk, n numbering[K], compare func(a, b K) int, name func(*fields.Walk, K) K) numbering[K] {
 	n.names = fields.Ascending(f, n.names, compare, name)
 	var none K
@@ -202,7 +199,7 @@ func nameFields[K comparable](f *fields.Walk, n numbering[K], compare func(a, b 
 	return n
 }
 
-// number writes the number of a name id, or reads a number.
+// number encodes the snapshot number of a name ID, or decodes and returns a number.
 func (n *numbering[K]) number(f *fields.Walk, id uint32) uint32 {
 	var number uint32
 	if !f.Reading {

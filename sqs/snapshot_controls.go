@@ -19,7 +19,7 @@ type frozenUncounted struct {
 	uncounted
 }
 
-// sortedUncounted returns the entries by sequence number.
+// sortedUncounted returns the uncounted receives of all records, sorted by sequence number.
 func (z *frozenRecords) sortedUncounted() (all []frozenUncounted) {
 	if z == nil {
 		return nil
@@ -35,8 +35,7 @@ func (z *frozenRecords) sortedUncounted() (all []frozenUncounted) {
 	return all
 }
 
-// uncounted writes the uncounted receives, or reads them and passes them to add, which
-// reports whether there is such a message.
+// uncounted encodes the uncounted receives, or decodes them and calls add, which reports whether the message exists.
 func (w *queueWalk) uncounted(add func(frozenUncounted) bool) {
 	f := w.f
 	if !f.Since(ControlsVersion) {
@@ -70,9 +69,9 @@ func (f *fifo) thawUncounted(u frozenUncounted) bool {
 	return ok
 }
 
-// frozenParked is a parked group.
+// frozenParked is the snapshot form of a parked group.
 type frozenParked struct {
-	group       uint32 // the ID of its name; after reading, the name's number
+	group       uint32 // name ID of the group; after decoding, its snapshot number (see numbering)
 	since       Time
 	headChanged bool
 }
@@ -89,7 +88,7 @@ func (f *fifo) freezeParked() []frozenParked {
 	return all
 }
 
-// parked writes the parked groups, or reads them into m, whose groups are not filed yet.
+// parked encodes the parked groups, or decodes them into m. When decoding, it must run before m.fileAll.
 func (w *queueWalk) parked(m *fifo) {
 	f := w.f
 	if !f.Since(ControlsVersion) {

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// freeze leaves out groups and orders, which follow from the records.
+// freeze captures the queue for a snapshot. It omits group chains and orders, which are rebuilt from the records.
 func (q *fifoQueue) freeze(Time) frozenQueue {
 	f := q.fifo
 	z := frozenQueue{
@@ -25,7 +25,7 @@ func (q *fifoQueue) freeze(Time) frozenQueue {
 
 func (q *fifoQueue) thaw(w *queueWalk) { w.fifo(q.fifo) }
 
-// fifo writes the messages and ids of a FIFO queue, or reads them into m.
+// fifo encodes the messages, deduplication IDs and receive attempts of a FIFO queue, or decodes them into m.
 func (w *queueWalk) fifo(m *fifo) {
 	f := w.f
 	var last Time
@@ -52,7 +52,7 @@ func (w *queueWalk) fifo(m *fifo) {
 	}
 }
 
-// attempt does not look at the place of t in its chain, which the State may be changing.
+// attempt encodes or decodes a receive attempt. It must not read t's list pointers, which the State may be changing.
 func (w *queueWalk) attempt(t *attempt) *attempt {
 	f := w.f
 	if f.Reading {
@@ -72,8 +72,8 @@ func (w *queueWalk) attempt(t *attempt) *attempt {
 	return walked
 }
 
-// fits reports whether a record may come behind those of its group: only
-// MaxReceivedMessages at the head of a group can have been hidden.
+// fits reports whether a decoded record may be appended to its group. The messages that were ever in flight must form a
+// prefix of the group, of at most MaxReceivedMessages.
 func (f *fifo) fits(r *record) bool {
 	if r.visibleAt == 0 {
 		return true
@@ -87,15 +87,15 @@ func (f *fifo) fits(r *record) bool {
 	return !r.isFresh()
 }
 
-// fileAll files all groups.
+// fileAll inserts every group into the group orders, after decoding.
 func (f *fifo) fileAll() {
 	for i := range f.groups.all {
 		f.file(uint32(i + 1))
 	}
 }
 
-// returned reports whether an attempt may be added: its messages are those of no
-// other attempt, and hidden as long as it says.
+// returned reports whether a decoded receive attempt is valid: its messages exist, belong to no other attempt, and have
+// the visibility deadline that the attempt records.
 func (f *fifo) returned(t *attempt) bool {
 	if f.attempts.byID[t.id] != nil || len(t.sequences) == 0 || len(t.sequences) > MaxReceivedMessages {
 		return false

@@ -21,8 +21,8 @@ func (q *standardQueue) freeze(now Time) frozenQueue {
 	return z
 }
 
-// freezeLists copies the lists that have messages, without their chunks. It takes
-// the names of the others out of origins, a copy.
+// freezeLists returns shallow copies of the non-empty lists, and marks their chunks as copy-on-write. It subtracts the
+// references of empty lists from origins, which must be a copy of the name table.
 func (m *messages) freezeLists(origins []nameEntry[origin]) []list {
 	lists := 0
 	for _, o := range m.listsByAge() {
@@ -41,15 +41,14 @@ func (m *messages) freezeLists(origins []nameEntry[origin]) []list {
 	return frozen
 }
 
-// frozenTenant is what a tenant is besides its messages.
+// frozenTenant is the snapshot form of a tenant. It holds the fields that cannot be rebuilt from the messages.
 type frozenTenant struct {
 	sentAt Time
-	spent  uint64 // as it counts now
+	spent  uint64 // processing time, decayed to the time of the freeze
 	noisy  bool
 }
 
-// freezeTenants copies the tenants, in the order of their ids from 1, and tells
-// the processing time of the queue.
+// freezeTenants returns copies of the tenants, indexed by ID minus one, and the queue's processing time.
 func (m *messages) freezeTenants(now Time) (frozen []frozenTenant, spent uint64) {
 	if len(m.groups.entries) == 0 || m.fair == nil {
 		return nil, 0
@@ -65,7 +64,7 @@ func (m *messages) freezeTenants(now Time) (frozen []frozenTenant, spent uint64)
 
 func (q *standardQueue) thaw(w *queueWalk) { w.standard(&q.messages) }
 
-// standard writes the messages of a standard queue, or reads them into m.
+// standard encodes the messages of a standard queue, or decodes them into m.
 func (w *queueWalk) standard(m *messages) {
 	tenants, spent := w.tenants()
 	w.lists(func(l list) {
@@ -74,7 +73,7 @@ func (w *queueWalk) standard(m *messages) {
 	})
 	w.records(func(r record) {
 		r.group, r.origin = m.groups.use(w.groups.name(r.group)), m.origins.use(w.origins.name(r.origin))
-		m.settle(m.enter(r), 0, r.visibleAt) // hidden as it was, whatever the time
+		m.settle(m.enter(r), 0, r.visibleAt) // now = 0 keeps a record in flight even if its deadline has passed
 	})
 	w.uncounted(m.thawUncounted)
 	if w.f.Reading && w.f.Err == nil {
@@ -83,11 +82,11 @@ func (w *queueWalk) standard(m *messages) {
 	}
 }
 
-// maxSpent bounds the processing time that is read, so that sums do not overflow.
+// maxSpent is the largest processing time accepted from a snapshot, so that sums cannot overflow.
 const maxSpent = 1 << 60
 
-// tenants are in the order of their names, before the processing time of the queue. A
-// queue without groups has neither.
+// tenants encodes or decodes the tenants in name order, followed by the queue's processing time. Both are omitted for a
+// queue without groups.
 func (w *queueWalk) tenants() (tenants []frozenTenant, spent uint64) {
 	if len(w.groups.names) == 0 {
 		return nil, 0
@@ -106,8 +105,8 @@ func (w *queueWalk) tenants() (tenants []frozenTenant, spent uint64) {
 	return tenants, fields.UpTo(f, w.frozen.spent, maxSpent)
 }
 
-// lists are in the order of group, delay and origin. Those that are read go to add, with
-// the numbers of their names in place of ids.
+// lists encodes or decodes the lists, sorted by group, delay and origin. Decoded lists are passed to add, with their
+// group and origin fields holding snapshot numbers (see numbering) instead of name IDs.
 func (w *queueWalk) lists(add func(list)) {
 	f, lists, groups, origins := w.f, w.frozen.lists, w.groups.numbers, w.origins.numbers
 	slices.SortFunc(lists, func(a, b list) int {
@@ -130,7 +129,7 @@ func (w *queueWalk) lists(add func(list)) {
 	}, add)
 }
 
-// runs are those that are left in a list.
+// runs encodes the remaining runs of a list, or decodes runs and appends them to the list.
 func (w *queueWalk) runs(l *list) {
 	f, lastSequence := w.f, w.frozen.lastSequence
 	n := -int(l.head)
@@ -138,7 +137,7 @@ func (w *queueWalk) runs(l *list) {
 		n += len(l.chunks[i].runs)
 	}
 	c := cursor{list: l}
-	var end run // what would continue the run before
+	var end run // the numbers that follow the previous run; base for delta encoding
 	for n = f.Count(n, math.MaxInt); n > 0 && f.Err == nil; n-- {
 		var r run
 		if !f.Reading {
@@ -157,14 +156,13 @@ func (w *queueWalk) runs(l *list) {
 	}
 }
 
-// thawTenants makes tenants what they were, after their messages have been put
-// in.
+// thawTenants restores the tenants' state from a snapshot. The messages must be restored first.
 func (m *messages) thawTenants(names []string, frozen []frozenTenant, spent uint64, now Time) {
 	period := periodOf(now)
 	for i, t := range frozen {
 		id, ok := m.groups.ids[names[i]]
 		if !ok {
-			continue // a name of no message
+			continue // the snapshot lists a group that has no messages
 		}
 		live := m.tenant(id)
 		live.sentAt, live.spent, live.period = t.sentAt, t.spent, period
@@ -177,7 +175,7 @@ func (m *messages) thawTenants(names []string, frozen []frozenTenant, spent uint
 	}
 }
 
-// disjoint reports whether no two messages have one sequence number.
+// disjoint reports whether all messages have distinct sequence numbers.
 func (m *messages) disjoint() bool {
 	var all []series
 	for l := range m.lists.all {
@@ -192,7 +190,7 @@ func (m *messages) disjoint() bool {
 		received = append(received, m.records.at(slot).sequence)
 	}
 	slices.Sort(received)
-	var free uint64 // the first number that is still free
+	var free uint64 // lowest sequence number above all those seen so far
 	for n := range merge(append(all, singles(received))) {
 		if n.first < free {
 			return false

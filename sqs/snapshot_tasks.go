@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// freezeTasks copies the tasks, and the turns of the active one.
+// freezeTasks returns a copy of the queue's move tasks, including the rate limiter history of the latest one.
 func (q *queue) freezeTasks() moveTasks {
 	tasks := slices.Clone(q.moveTasks())
 	if last := len(tasks) - 1; last >= 0 {

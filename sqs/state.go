@@ -8,31 +8,30 @@ import (
 	"holdfast.internal/pure/schedule"
 )
 
-// maxSteps is how much work one command may do: a step is the change of one
-// message, or of a list of them at its head. What is left over waits for the
-// next receive or pulse.
+// maxSteps limits the work of one command. A step changes one message, or any number of messages at the head of one
+// list. Remaining work is left for the next receive or tick.
 const maxSteps = 1000
 
-// State holds all queues of one raft group. It is not safe for concurrent use;
-// but what its methods say to be reading may go on at the same time.
+// State holds all queues of one Raft group. It is not safe for concurrent use, except that methods documented as
+// read-only may run concurrently with each other.
 type State struct {
-	now             Time   // of the latest command
-	rules           Rules  // of the latest command; zero before the first, also after Thaw
-	version         uint32 // likewise
+	now             Time   // time of the latest command
+	rules           Rules  // rules of the latest command; zero until the first command after New or Thaw
+	version         uint32 // state version of the latest command; zero until the first command after New or Thaw
 	lastIncarnation uint64
 	queues          map[QueueKey]*queue
-	directory       []*queue          // the same, by key
-	links           []link            // whose dead-letter queue is what, by target and source
-	reserved        []reservation     // names of deleted queues, by the time when they are free
-	reservedUntil   map[QueueKey]Time // the same
+	directory       []*queue          // all queues, sorted by key
+	links           []link            // pairs of dead-letter queue and source queue, sorted by target and then source
+	reserved        []reservation     // names of recently deleted queues, sorted by the time at which they can be reused
+	reservedUntil   map[QueueKey]Time // index of reserved by queue key
 	schedule        schedule.Schedule[*queue]
 	recent          recentSends
-	usage           usage.Ledger // derived, so in no encoding
-	moving          []*queue     // those with an active move task, by key
-	working         QueueKey     // which Pulse is at
-	steps           steps        // what one command may do: maxSteps, but in tests
+	usage           usage.Ledger // derived from the queues, so not stored in snapshots
+	moving          []*queue     // queues with an active move task, sorted by key
+	working         QueueKey     // queue that Tick is processing, to identify it after a panic
+	steps           steps        // work budget of each command; maxSteps except in tests
 
-	deletedWithQueues uint64 // messages
+	deletedWithQueues uint64 // total number of messages removed by deleting their queues
 }
 
 // New returns a State without queues.
@@ -45,9 +44,8 @@ func New() *State {
 	}
 }
 
-// Apply executes one command. Its refusal is as much a part of the replicated
-// outcome as its result; a command that is refused has changed nothing that a
-// client could see.
+// Apply executes one command. An error is part of the replicated outcome, just like a result. A command that fails
+// changes nothing that a client can observe.
 func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
 	s.setTime(&at)
 	s.observeTarget(c)
@@ -58,7 +56,7 @@ func (s *State) Apply(at Moment, c Command) (Result, []Event, *Error) {
 	return result, events, err
 }
 
-// setTime keeps time from going back, on which the order of every list depends.
+// setTime records the time, rules and version of a command. It never lets time decrease, because lists rely on that.
 func (s *State) setTime(at *Moment) {
 	s.now = max(s.now, at.Now)
 	at.Now = s.now
@@ -66,8 +64,8 @@ func (s *State) setTime(at *Moment) {
 	s.version = at.Version
 }
 
-// ChangeRules makes the rules of at those in force, instead of before, and returns
-// an event for every queue that no longer has the maximum in flight.
+// ChangeRules switches from the rules in before to at.Rules. It returns an event for each queue that is no longer at
+// its in-flight limit as a result.
 func (s *State) ChangeRules(at Moment, before Rules) []Event {
 	s.setTime(&at)
 	old := at
@@ -81,20 +79,18 @@ func (s *State) ChangeRules(at Moment, before Rules) []Event {
 	return events
 }
 
-// HasQueues reports whether there is any queue. It only reads.
+// HasQueues reports whether any queue exists. It is read-only.
 func (s *State) HasQueues() bool { return len(s.directory) > 0 }
 
-// QueueCount is the number of queues. It only reads.
+// QueueCount returns the number of queues. It is read-only.
 func (s *State) QueueCount() int { return len(s.directory) }
 
-// Has reports whether there is a queue of that key. It only reads.
+// Has reports whether the queue exists. It is read-only.
 func (s *State) Has(key QueueKey) bool { return s.queues[key] != nil }
 
-// Available counts the messages that a receive at now would find, at most limit,
-// and of a FIFO queue the groups in place of the messages; 0 when there is no such
-// queue, or when it is paused or has the maximum in flight. A receive finds fewer when
-// there is not room for all of them in flight, when it moves some to a dead-letter
-// queue, or when it parks groups. It only reads.
+// Available returns the number of messages that can be received at now, up to limit. For a FIFO queue it counts groups
+// instead. It returns 0 if the queue does not exist, is paused or is at its in-flight limit. An actual receive may
+// return fewer, if it reaches the in-flight limit, dead-letters messages or parks groups. Available is read-only.
 func (s *State) Available(key QueueKey, now Time, limit int) int {
 	q := s.queues[key]
 	if q == nil || q.damaged || q.settings.pauseEnd(now) != 0 {
@@ -103,14 +99,14 @@ func (s *State) Available(key QueueKey, now Time, limit int) int {
 	return q.available(now, limit, q.inFlightLimit(s.rules))
 }
 
-// ReceiveStatus is what a consumer in the broker needs to know of a queue.
+// ReceiveStatus holds the queue state that a consumer running inside the broker needs.
 type ReceiveStatus struct {
-	Available         int // as State.Available, without a limit
-	InFlight          int // as in GetQueueAttributesResult
+	Available         int // result of State.Available with no limit
+	InFlight          int // number of in-flight messages, as reported by GetQueueAttributes
 	VisibilityTimeout time.Duration
 }
 
-// ReceiveStatus returns false if the queue does not exist or is damaged. It only reads.
+// ReceiveStatus returns a queue's status, or false if the queue does not exist or is damaged. It is read-only.
 func (s *State) ReceiveStatus(key QueueKey, now Time) (ReceiveStatus, bool) {
 	q := s.queues[key]
 	if q == nil || q.damaged {
@@ -123,9 +119,9 @@ func (s *State) ReceiveStatus(key QueueKey, now Time) (ReceiveStatus, bool) {
 	}, true
 }
 
-// NextAvailable returns the earliest time after now at which a message that is
-// hidden or delayed becomes available; of a queue that has the maximum in flight,
-// when there is room for one; of a paused queue, when the pause ends. It only reads.
+// NextAvailable returns the earliest time after now at which an in-flight or delayed message becomes available. For a
+// queue at its in-flight limit, that is when capacity frees up, and for a paused queue, when the pause ends. It is
+// read-only.
 func (s *State) NextAvailable(key QueueKey, now Time) (Time, bool) {
 	q := s.queues[key]
 	if q == nil || q.damaged {
@@ -137,9 +133,8 @@ func (s *State) NextAvailable(key QueueKey, now Time) (Time, bool) {
 	return known(q.wake(now, q.inFlightLimit(s.rules)))
 }
 
-// WaitTime returns the queue's ReceiveMessageWaitTimeSeconds; false when there
-// is nothing to wait for, because there is no such queue or it is damaged: a
-// receive answers with the error then. It only reads.
+// WaitTime returns the queue's ReceiveMessageWaitTimeSeconds. It returns false if the queue does not exist or is
+// damaged, in which case a receive fails instead of waiting. It is read-only.
 func (s *State) WaitTime(key QueueKey) (time.Duration, bool) {
 	q := s.queues[key]
 	if q == nil || q.damaged {
@@ -148,9 +143,8 @@ func (s *State) WaitTime(key QueueKey) (time.Duration, bool) {
 	return time.Duration(q.settings.wait) * time.Second, true
 }
 
-// SkipIdentifiers advances the incarnation counter and the sequence number of every queue by
-// gap. Existing queues and messages keep their numbers. The work is not bounded: it is for a
-// state that is being restored.
+// SkipIdentifiers advances the incarnation counter and every queue's sequence number by gap. Existing queues and
+// messages keep their numbers. It ignores the step budget, so use it only while restoring a state.
 func (s *State) SkipIdentifiers(gap uint64) {
 	s.lastIncarnation += gap
 	for _, q := range s.directory {

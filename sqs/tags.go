@@ -11,12 +11,12 @@ type Tag struct {
 	Value string // 0–256 characters
 }
 
-// SortTags puts tags into the order that commands have them in.
+// SortTags sorts tags by key, as commands require.
 func SortTags(tags []Tag) {
 	slices.SortFunc(tags, func(a, b Tag) int { return strings.Compare(a.Key, b.Key) })
 }
 
-// TagQueue adds tags, or overwrites those of equal key.
+// TagQueue adds tags to a queue, overwriting existing tags with the same keys.
 type TagQueue struct {
 	Queue QueueKey
 	Tags  []Tag // sorted by key
@@ -25,7 +25,7 @@ type TagQueue struct {
 // Target implements Command.
 func (c TagQueue) Target() QueueKey { return c.Queue }
 
-// apply adds all tags or, over the limit, none.
+// apply adds all of the tags, or none if the queue would exceed MaxTags.
 func (c TagQueue) apply(s *State, _ Moment) (Result, []Event, *Error) {
 	q, err := s.sound(c.Queue)
 	if err != nil {
@@ -65,7 +65,7 @@ func (c UntagQueue) apply(s *State, _ Moment) (Result, []Event, *Error) {
 	return Done{}, nil, nil
 }
 
-// ListQueueTags asks for a queue's tags.
+// ListQueueTags lists a queue's tags.
 type ListQueueTags struct{ Queue QueueKey }
 
 // ListQueueTagsResult lists tags sorted by key.
@@ -88,7 +88,7 @@ func (c ListQueueTags) apply(s *State, _ Moment) (Result, []Event, *Error) {
 
 func compareTag(t Tag, key string) int { return strings.Compare(t.Key, key) }
 
-// Tags are those of a queue, if it exists. They must not be changed.
+// Tags returns a queue's tags, or nil if the queue does not exist. The caller must not modify them.
 func (s *State) Tags(key QueueKey) []Tag {
 	if q := s.queues[key]; q != nil {
 		return q.tags

@@ -2,9 +2,8 @@ package sqs
 
 import "time"
 
-// Tick does what time alone asks for: it frees the names of deleted queues, goes
-// on with move tasks, drops expired messages, and ends delays when many do. It takes
-// at most maxSteps steps; NextTick tells whether more is due.
+// Tick does the time-driven work: it frees the names of deleted queues, runs move tasks, drops expired messages, and
+// ends delays in queues that have many. It takes at most maxSteps steps, and NextTick reports whether more work is due.
 func (s *State) Tick(at Moment) []Event {
 	s.setTime(&at)
 	s.working = QueueKey{}
@@ -30,8 +29,7 @@ func (s *State) Tick(at Moment) []Event {
 	return events
 }
 
-// NextTick returns when Pulse next has something to do; false when it has
-// nothing to wait for. It only reads.
+// NextTick returns when Tick next has work to do, or false if nothing is scheduled. It is read-only.
 func (s *State) NextTick() (Time, bool) {
 	t := min(s.schedule.Next(), s.recent.due(s.now, s.rules))
 	if len(s.reserved) > 0 {
@@ -43,12 +41,12 @@ func (s *State) NextTick() (Time, bool) {
 	return known(t)
 }
 
-// expect notes that a message of q, sent at the given time, is to expire.
+// expect schedules a tick for the expiry of a message of q that was sent at sentAt.
 func (s *State) expect(q *queue, sentAt Time) {
 	s.schedule.Note(q, sentAt.Add(time.Duration(q.settings.retention)*time.Second))
 }
 
-// reschedule notes exactly when a pulse has something to do in q.
+// reschedule recomputes the exact time at which q next needs a tick.
 func (s *State) reschedule(q *queue) {
 	s.schedule.Remove(q)
 	if oldest := q.oldest(); oldest != never {

@@ -1,13 +1,13 @@
 package sqs
 
-// uncounted describes the receives of a message that were taken out of record.received, by a
-// deferral or by unparking its group. Receipts are numbered by all receives.
+// uncounted tracks the receives that a deferral or unparking subtracted from a message's record.received. Receipts are
+// numbered by all receives, including these.
 type uncounted struct {
 	count uint32
-	last  uint32 // the receive number of the latest one, so that none is uncounted twice
+	last  uint32 // receive number of the latest subtracted receive, so that none is subtracted twice
 }
 
-// uncountedPage has an entry for each slot of a page of records, which have no spare bytes.
+// uncountedPage is a side table for one page of records, indexed by slot. Records have no spare bytes for this data.
 type uncountedPage struct {
 	slots  [recordPageSize]uncounted
 	used   int
@@ -45,18 +45,18 @@ func (r *records) setUncounted(slot uint32, u uncounted) {
 	}
 }
 
-// receiveNumber is the Receipt.ReceiveNumber of a record's latest receive.
+// receiveNumber returns the Receipt.ReceiveNumber of a record's latest receive.
 func (r *records) receiveNumber(slot uint32) uint32 {
 	return r.at(slot).received + r.uncountedAt(slot).count
 }
 
-// isCounted reports whether a record's latest receive still counts.
+// isCounted reports whether a record's latest receive is still included in its receive count.
 func (r *records) isCounted(slot uint32) bool {
 	return r.at(slot).received > 0 && r.uncountedAt(slot).last != r.receiveNumber(slot)
 }
 
-// uncount takes the latest n receives out of a record's count. The record must not be in
-// an order that depends on the count.
+// uncount subtracts the latest n receives from a record's count. The record must not be in any order that depends on
+// it.
 func (r *records) uncount(slot, n uint32) {
 	if n > 0 {
 		r.setUncounted(slot, uncounted{count: r.uncountedAt(slot).count + n, last: r.receiveNumber(slot)})
@@ -64,7 +64,7 @@ func (r *records) uncount(slot, n uint32) {
 	}
 }
 
-// uncount takes one receive out of the count of a record that is in flight.
+// uncount subtracts one receive from the receive count of an in-flight record.
 func (m *messages) uncount(slot uint32) {
 	moves := m.records.at(slot).received == tiredAfter
 	if moves {

@@ -1,21 +1,20 @@
 package sqs
 
-// maxGroupChanges is the most groups that one command parks or unparks. Each takes up to
-// MaxReceivedMessages steps.
+// maxGroupChanges limits the groups that one command parks or unparks. Each costs up to MaxReceivedMessages steps.
 const maxGroupChanges = maxSteps / MaxReceivedMessages
 
-// HeadAction is what happens to the first message of a group that is unparked. It applies only
-// to the message at which the group was parked: if that has left or expired, nothing is removed.
+// HeadAction selects what happens to a group's first message when the group is unparked. It applies only to the message
+// that was first at the time of parking. If that message is gone or has expired, nothing is removed.
 type HeadAction uint8
 
-// The head is delivered again, moved to the dead-letter queue, or deleted.
+// The actions deliver the group's first message again, move it to the dead-letter queue, or delete it.
 const (
 	HeadRetry HeadAction = iota
 	HeadDeadLetter
 	HeadDelete
 )
 
-// UnparkGroup releases a parked group, and resets the receive counts of its messages. (Not in AWS.)
+// UnparkGroup resumes delivery from a parked group, and resets the receive counts of its messages. (Not in AWS.)
 type UnparkGroup struct {
 	Queue   QueueKey
 	GroupID string
@@ -29,13 +28,13 @@ type UnparkGroups struct {
 	Queue      QueueKey
 	Head       HeadAction
 	After      ParkedCursor
-	ParkedUpTo Time // 0: the time of the command
+	ParkedUpTo Time // only groups parked by this time are unparked; 0 means the time of the command
 }
 
-// UnparkGroupsResult tells what an UnparkGroup did, or how far an UnparkGroups got.
+// UnparkGroupsResult is the result of UnparkGroup and UnparkGroups. For the latter, it includes the cursor to continue.
 type UnparkGroupsResult struct {
 	Unparked     int
-	HeadsRemoved int // deleted or dead-lettered
+	HeadsRemoved int // first messages that were deleted or dead-lettered
 	Skipped      int // groups that stay parked because the head to be removed is in flight
 	More         bool
 	After        ParkedCursor
@@ -90,13 +89,13 @@ func (c UnparkGroups) apply(s *State, at Moment) (Result, []Event, *Error) {
 	}
 }
 
-// unparking is one command that unparks groups.
+// unparking holds the state of one command that unparks groups.
 type unparking struct {
 	*fifoQueue
 	source, target *queue // target is the dead-letter queue, for HeadDeadLetter
 	head           HeadAction
 	now            Time
-	removed        int // heads
+	removed        int // number of first messages that were deleted or dead-lettered
 	moved          []movedMessage
 	events         []Event
 }
@@ -112,14 +111,14 @@ func (s *State) startUnparking(key QueueKey, head HeadAction, now Time) (u unpar
 	return u, err
 }
 
-// unpark releases a parked group. It does not if the head is to be removed while it is in
-// flight, because two consumers would then work on the group.
+// unpark unparks one group and reports whether it did. The group stays parked if its first message would have to be
+// removed while in flight, because two consumers could then work on the group at once.
 func (u *unparking) unpark(id uint32) bool {
 	f := u.fifo
 	slot := f.groups.at(id).head - 1
 	action := u.head
 	if f.groups.at(id).headChanged || f.records.at(slot).sentAt <= u.cutoff(u.now) {
-		action = HeadRetry // a later message is not to blame, and an expired one must not become a dead letter
+		action = HeadRetry // a later message did not cause the failure, and an expired one must not be dead-lettered
 	}
 	if action != HeadRetry && f.records.at(slot).visibleAt > u.now {
 		return false
@@ -135,14 +134,14 @@ func (u *unparking) unpark(id uint32) bool {
 		u.counters.Deleted++
 		event.Group.HeadDeleted = true
 	}
-	if u.held() > 0 && f.groups.at(id).parked { // else the head was its last message
+	if u.held() > 0 && f.groups.at(id).parked { // false if removing the first message emptied the group
 		f.unpark(id)
 	}
 	u.events = append(u.events, event)
 	return true
 }
 
-// finish delivers the dead letters, and returns all events.
+// finish adds the dead letters to the dead-letter queue, and returns all events of the command.
 func (u *unparking) finish(s *State) []Event {
 	events := append(u.events, u.source.roomEvent(len(u.events) > 0)...)
 	if len(u.moved) == 0 {

@@ -7,10 +7,10 @@ var (
 	kindMessages = &usage.Kind{Name: "messages", Class: usage.Messages, Itemized: true}
 )
 
-// Estimated bytes of memory, which TestMemory compares with the heap.
+// Estimated memory use per item, in bytes. TestMemory checks these against the heap.
 const (
 	queueMemory      = 1000
-	runMemory        = 32 // of a message that was never received; messages of one millisecond can share a run
+	runMemory        = 32 // per never-received message, although messages sent in the same millisecond can share a run
 	recordMemory     = 80
 	fifoRecordMemory = 90
 	groupMemory      = 280
@@ -19,7 +19,7 @@ const (
 	dedupMemory      = 48
 )
 
-// charge is what a queue has added to the ledger. It is smaller than two usage.Amounts.
+// charge is a queue's current contribution to the usage ledger. It is a compact form of two usage.Amount values.
 type charge struct {
 	messages      int
 	messageMemory int
@@ -34,11 +34,11 @@ func (c charge) ofMessages() usage.Amount {
 	return usage.Amount{Count: c.messages, Memory: c.messageMemory, Bodies: c.messages}
 }
 
-// Usage returns what each account holds in queues. It only reads.
+// Usage returns the ledger of each account's queue and message usage. It is read-only.
 func (s *State) Usage() *usage.Ledger { return &s.usage }
 
-// StoredIn is the number of messages in a queue that count against storage quotas. An expired
-// message counts until a tick drops it. It only reads.
+// StoredIn returns the number of messages in a queue that count against storage quotas. An expired message counts until
+// a tick drops it. It is read-only.
 func (s *State) StoredIn(key QueueKey) int {
 	if q := s.queues[key]; q != nil {
 		return q.charged.messages
@@ -46,10 +46,10 @@ func (s *State) StoredIn(key QueueKey) int {
 	return 0
 }
 
-// StoredBy is the sum of StoredIn over the queues of an account. It only reads.
+// StoredBy returns the sum of StoredIn over the queues of an account. It is read-only.
 func (s *State) StoredBy(account string) int { return s.usage.Of(account, kindMessages).Count }
 
-// recount updates the usage of a queue's account. It must follow every change of the queue.
+// recount updates the usage of a queue's account. It must be called after every change to the queue.
 func (s *State) recount(q *queue) {
 	s.setUsage(q, charge{messages: q.held(), messageMemory: q.memory(), queueMemory: int32(q.definitionMemory())})
 }

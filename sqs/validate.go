@@ -11,12 +11,11 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// ValidText reports whether text is UTF-8 of the characters that a message may
-// hold: those of XML 1.0 (SQS API reference, SendMessage).
+// ValidText reports whether text is valid UTF-8 with only XML 1.0 characters (SQS API reference, SendMessage).
 func ValidText(text []byte) bool {
 	for len(text) >= 8 {
 		w := binary.LittleEndian.Uint64(text)
-		// A bit 7 set: not ASCII, or (as the borrow shows) below a space.
+		// Test eight bytes at once. A high bit is set if a byte is not ASCII, or is below 0x20 and so borrows.
 		if (w|(w-0x2020202020202020))&0x8080808080808080 != 0 {
 			n := validPrefix(text)
 			if n < 0 {
@@ -37,9 +36,8 @@ func ValidText(text []byte) bool {
 	return true
 }
 
-// validPrefix returns the length of the characters that text begins with, up
-// to eight bytes of them and at least one; negative if the first ones are not
-// allowed.
+// validPrefix validates the characters that start in the first eight bytes of text. It returns their length in bytes,
+// or -1 if one of them is not allowed.
 func validPrefix(text []byte) int {
 	n := 0
 	for n < len(text) && n < 8 {
@@ -70,8 +68,8 @@ func ValidateBody(body []byte) *Error {
 	return nil
 }
 
-// firstInvalid is the first character that ValidText refuses in a text that has one. Of what
-// is not UTF-8 it is the surrogate that three bytes spell, or else the first byte.
+// firstInvalid returns the first character that ValidText rejects; text must contain one. For invalid UTF-8, it returns
+// the surrogate code point if the next three bytes encode one, and otherwise the first byte.
 func firstInvalid(text []byte) rune {
 	r, n := utf8.DecodeRune(text)
 	for n < len(text) && ValidText(text[:n]) {
@@ -87,12 +85,12 @@ func firstInvalid(text []byte) rune {
 	return rune(text[0])
 }
 
-// MissingParameterError returns the answer to a request without the parameter.
+// MissingParameterError returns the error for a request that lacks the named parameter.
 func MissingParameterError(name string) *Error {
 	return Refuse(MissingParameter, ReasonMissingParameter, name)
 }
 
-// NoSuchQueue is the answer to any call on a queue that is not there.
+// NoSuchQueue returns the error for a call on a queue that does not exist.
 func NoSuchQueue() *Error {
 	return Refuse(QueueDoesNotExist, ReasonNoSuchQueue)
 }
@@ -106,8 +104,7 @@ func ValidQueueName(name string) bool {
 	return len(name) <= MaxQueueName && isIdentifier(stem)
 }
 
-// ValidateQueueName checks the name of a queue that is to be made; fifo says
-// that its FifoQueue attribute is true.
+// ValidateQueueName checks the name of a new queue. fifo is the value of its FifoQueue attribute.
 func ValidateQueueName(name string, fifo bool) *Error {
 	switch {
 	case name == "":
@@ -123,8 +120,7 @@ func ValidateQueueName(name string, fifo bool) *Error {
 // ValidBatchEntryID reports whether id may name an entry of a batch.
 func ValidBatchEntryID(id string) bool { return len(id) <= MaxBatchEntryID && isIdentifier(id) }
 
-// isIdentifier reports whether s is made of letters, digits, hyphens and
-// underscores, and of at least one.
+// isIdentifier reports whether s is non-empty and contains only ASCII letters, digits, hyphens and underscores.
 func isIdentifier(s string) bool {
 	for i := 0; i < len(s); i++ {
 		if c := s[i]; !isAlphanumeric(c) && c != '-' && c != '_' {
@@ -145,7 +141,7 @@ func ValidID(id string) bool {
 	return id != "" && len(id) <= MaxIDLength
 }
 
-// ValidateID checks the value of parameter name by ValidID.
+// ValidateID returns an error that names the parameter if id fails ValidID.
 func ValidateID(name, id string) *Error {
 	if ValidID(id) {
 		return nil
@@ -206,14 +202,12 @@ func tagText(s string) bool {
 	return true
 }
 
-// BatchTooLong is the answer to a batch whose messages count size bytes
-// together, more than MaxMessageSize.
+// BatchTooLong returns the error for a batch whose total size in bytes exceeds MaxMessageSize.
 func BatchTooLong(size int) *Error {
 	return Refuse(BatchRequestTooLong, ReasonBatchTooLong, MaxMessageSize, size)
 }
 
-// ValidateBatchCount checks how many entries a batch request has; entry is the
-// Query name of one.
+// ValidateBatchCount checks the number of entries in a batch. entry is an entry's name in the Query protocol.
 func ValidateBatchCount(entry string, count int) *Error {
 	switch {
 	case count == 0:

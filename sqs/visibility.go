@@ -2,7 +2,7 @@ package sqs
 
 import "time"
 
-// ChangeMessageVisibilityBatch sets new ends for leases.
+// ChangeMessageVisibilityBatch changes the visibility timeouts of received messages.
 type ChangeMessageVisibilityBatch struct {
 	Queue   QueueKey
 	Entries []VisibilityEntry
@@ -39,9 +39,8 @@ func (c ChangeMessageVisibilityBatch) apply(s *State, at Moment) (Result, []Even
 	return r, []Event{{Kind: MessagesAvailable, Queue: q.key}}, nil
 }
 
-// changeVisibility hides a message until the timeout has passed from now,
-// whether it is hidden or visible, and reports whether it is visible then. Any
-// handle of the message will do, also one that a later receive has replaced (AWS
+// changeVisibility restarts a message's visibility timeout, even if the message is currently visible, and reports
+// whether it is visible afterwards. Any handle of the message is accepted, even one from an earlier receive (AWS
 // recordings test_change_message_visibility_after_visibility_timeout_expiration,
 // test_terminate_visibility_timeout_after_receive).
 func (q *standardQueue) changeVisibility(now Time, e *VisibilityEntry) (visible bool, err *Error) {
@@ -63,7 +62,7 @@ func (q *standardQueue) changeVisibility(now Time, e *VisibilityEntry) (visible 
 	return visibleAt <= now, nil
 }
 
-// changeVisibility sets a new end for the lease of a live handle.
+// changeVisibility restarts a message's visibility timeout. In a FIFO queue, the receipt handle must still be valid.
 func (q *fifoQueue) changeVisibility(now Time, e *VisibilityEntry) (visible bool, err *Error) {
 	slot, ok, err := q.live(now, e.Receipt)
 	q.activity.noteChange(err != nil)
@@ -85,16 +84,15 @@ func (q *fifoQueue) changeVisibility(now Time, e *VisibilityEntry) (visible bool
 	return e.Timeout == 0, nil
 }
 
-// beyondLimit reports whether the entry hides the message for too long in all.
-// AWS counts from the receive of this very handle, in whole seconds.
+// beyondLimit reports whether the entry would keep the message in flight for more than MaxVisibilityTimeout in total.
+// AWS measures from the receive that issued this handle, in whole seconds.
 func (e *VisibilityEntry) beyondLimit(now Time) bool {
 	elapsed := now.Sub(e.Receipt.ReceivedAt).Truncate(time.Second)
 	return elapsed+e.Timeout > MaxVisibilityTimeout
 }
 
-// Holds reports whether the receive that gave a receipt still hides its message:
-// the lease lasts, and the message was neither deleted nor moved nor received
-// again. It only reads.
+// Holds reports whether a receipt is still valid: its visibility timeout has not ended, and the message was not
+// deleted, moved or received again. It is read-only.
 func (s *State) Holds(key QueueKey, receipt Receipt, now Time) bool {
 	q := s.queues[key]
 	return q != nil && !q.damaged && q.incarnation == receipt.Incarnation && q.holds(now, receipt)
@@ -105,7 +103,7 @@ func (q *queue) holds(now Time, receipt Receipt) bool {
 	return ok
 }
 
-// live is as fifoQueue.live.
+// live returns the slot of a receipt's message, with the same rules as fifoQueue.live.
 func (q *standardQueue) live(now Time, receipt Receipt) (slot uint32, ok bool, err *Error) {
 	m := &q.messages
 	slot, ok = m.record(receipt.Sequence)

@@ -25,7 +25,8 @@ func (r *Report) examineAttributes(q *queue) {
 				sh.set(q, sqs.MaximumMessageSize, strconv.Itoa(q.largestInput))
 		})
 	}
-	// SqsManagedSseEnabled is true unless it was switched off, so it tells of nobody's wish.
+	// Check only the KMS key. SqsManagedSseEnabled is true by default, so it does not show that a user wants
+	// encryption.
 	if q.HasKMSKey && !r.allEncrypted() {
 		r.configured(notEncrypted, q, func(sh shell) (string, string) { return notEncryptedText, sh.set(q, sqs.KmsMasterKeyID, "") })
 	}

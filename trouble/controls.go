@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// examineControls reports messages that are held back on purpose. Their retention period still runs.
+// examineControls reports paused queues and parked groups. Their messages are not delivered, but still expire.
 func (r *Report) examineControls(q *queue) {
 	if q.PausedUntil != 0 {
 		r.seen(paused, q.subject(), "", func(sh shell) (string, string) {
@@ -31,8 +31,8 @@ func (r *Report) examineControls(q *queue) {
 	}
 }
 
-// hasUnparkedPoison reports whether consumers still receive a poison message. The statistics include parked
-// messages, but a poison message that is not parked keeps its group locked, and so becomes the longest lock.
+// hasUnparkedPoison reports whether consumers still receive a poison message. Poison.Count includes parked messages, so
+// if groups are parked it checks LongestLock instead: an unparked poison message keeps its group locked the longest.
 func (q *queue) hasUnparkedPoison() bool {
 	return q.Poison.Count > 0 && (q.ParkedGroups == 0 || q.LongestLock.Receives >= poisonReceives)
 }

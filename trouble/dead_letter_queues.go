@@ -10,15 +10,15 @@ import (
 
 const (
 	maxRetention = 14 * day
-	// sourceRetention is advised instead of maxRetention, which leaves dead letters no time.
+	// sourceRetention is recommended for a source queue, because maxRetention would leave its dead letters no time.
 	sourceRetention = 12 * day
-	// minReceives is the least maxReceiveCount that outlasts a restart or two of a consumer.
+	// minReceives is the lowest maxReceiveCount that tolerates one or two consumer restarts.
 	minReceives = 5
 
 	deadLetterSuffix = "-dlq"
 )
 
-// namesDeadLetterQueue reports whether there is a RedrivePolicy that leads out of the queue.
+// namesDeadLetterQueue reports whether the queue has a RedrivePolicy whose target is a different queue.
 func (q *queue) namesDeadLetterQueue() bool {
 	return q.DeadLetterTarget != (sqs.QueueKey{}) && q.DeadLetterTarget != q.Queue
 }
@@ -45,7 +45,7 @@ func (r *Report) examineRedrivePolicy(q *queue) {
 			return fmt.Sprintf("The dead-letter queue %s does not exist, so failing messages are redelivered until they expire.",
 				q.DeadLetterTarget.Name), r.restore(sh, q.DeadLetterTarget)
 		})
-	case target != nil: // else it was made while the facts were read
+	case target != nil: // nil if the dead-letter queue was created while the facts were being collected
 		r.examineRetentions(q, target)
 		if q.MaxReceiveCount < minReceives && !q.parksFirst() {
 			r.configured(fewReceives, q, func(sh shell) (string, string) {
@@ -56,7 +56,7 @@ func (r *Report) examineRedrivePolicy(q *queue) {
 	}
 }
 
-// isMeantForDeadLetters reports whether a queue is named as the dead-letter queue of another.
+// isMeantForDeadLetters reports whether a queue's name is that of another queue plus the suffix "-dlq".
 func (r *Report) isMeantForDeadLetters(q *queue) bool {
 	base, ok := strings.CutSuffix(strings.TrimSuffix(q.Queue.Name, sqs.FIFOSuffix), deadLetterSuffix)
 	if ok && sqs.IsFIFO(q.Queue.Name) {
@@ -66,7 +66,7 @@ func (r *Report) isMeantForDeadLetters(q *queue) bool {
 }
 
 func (r *Report) examineRetentions(q, target *queue) {
-	// In a chain of dead-letter queues, all do well to keep messages as long as they can.
+	// No finding if the target retains longer, or if q is itself a dead-letter queue and the target is at the maximum.
 	if target.Retention > q.Retention || target.Retention == maxRetention && q.holdsDeadLetters {
 		return
 	}
@@ -104,7 +104,8 @@ func (sh shell) setRedrivePolicy(q *queue, target sqs.QueueKey) string {
 	return sh.queue("set", q, deadLetterFlag(target), "--max-receive-count", fmt.Sprint(max(q.MaxReceiveCount, minReceives)))
 }
 
-// companion names a queue after another queue or a topic: one that fits, or does not exist.
+// companion derives a queue name from another queue's or topic's name plus suffix. It appends a number if needed, until
+// the name is either unused or belongs to an undamaged queue that satisfies fits.
 func (r *Report) companion(of sqs.QueueKey, suffix string, fifo bool, fits func(*queue) bool) sqs.QueueKey {
 	for n := 1; ; n++ {
 		base, end := strings.TrimSuffix(of.Name, sqs.FIFOSuffix), suffix
@@ -114,7 +115,7 @@ func (r *Report) companion(of sqs.QueueKey, suffix string, fifo bool, fits func(
 		if fifo {
 			end += sqs.FIFOSuffix
 		}
-		if len(base)+len(end) > sqs.MaxQueueName { // a digest keeps names apart that differ in what is cut off
+		if len(base)+len(end) > sqs.MaxQueueName { // truncate, and add a hash so that truncated names stay distinct
 			end = fmt.Sprintf("-%.4x%s", sha256.Sum256([]byte(base)), end)
 			base = base[:sqs.MaxQueueName-len(end)]
 		}

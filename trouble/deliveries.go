@@ -7,8 +7,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// examineDeliveries finds the subscriptions of a topic whose deliveries are held up: one finding
-// for the paused ones, and one for those behind an open circuit breaker.
+// examineDeliveries reports a topic's stalled subscriptions: one finding for all paused subscriptions, and one for all
+// that are behind an open circuit breaker.
 func (r *Report) examineDeliveries(t *sns.Checkup) {
 	paused := slices.DeleteFunc(slices.Clone(t.Stalled), func(s sns.Stalled) bool { return !s.Paused })
 	if len(paused) > 0 {

@@ -1,13 +1,11 @@
-// Package trouble tells what is wrong with nodes, queues and topics: facts in, findings out.
-// It is pure: no clock, no I/O. docs/troubleshooting.md has the rules for operators.
+// Package trouble diagnoses problems with nodes, queues and topics. It is pure: it turns facts into findings, with no
+// clock and no I/O. docs/troubleshooting.md describes the rules for operators.
 //
-// The face: [Examine] holds [Facts] against all rules and gives a [Report], of which
-// [Report.Select] takes what one reader asks for. A rule only notes that it applies; text and
-// command are written for the findings that are selected. So a report on ten thousand queues
-// is cheap, and serves readers who reach the node by different addresses.
+// [Examine] checks [Facts] against all rules and returns a [Report], and [Report.Select] returns the findings that one
+// caller asks for. A rule only records that it matched. The text and suggested command are generated on selection, so a
+// report on ten thousand queues is cheap, and can serve callers that reach the node at different addresses.
 //
-// The rules are in nodes.go, backups.go, messages.go, drops.go, attributes.go,
-// dead_letter_queues.go, topics.go, deliveries.go, targets.go, policies.go and queue_policies.go.
-// Other services add their findings as [Facts.Problems]. A finding tells nothing
-// of an account but that of its subject, and no command deletes a message.
+// The rules are in files named after their subjects, such as nodes.go, messages.go and policies.go. Other services add
+// their findings as [Facts.Problems]. A finding reveals nothing about accounts other than that of its subject, and no
+// suggested command deletes a message.
 package trouble

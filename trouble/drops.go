@@ -12,7 +12,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// dropRules has the finding for each cause. The text follows "Dropped N messages, most recently D ago: ".
+// dropRules maps each cause of message loss to its finding. The text follows "Dropped N messages, most recently D ago:
+// ".
 var dropRules = map[loss.Cause]struct {
 	kind    kind
 	subject SubjectType
@@ -45,14 +46,14 @@ var dropRules = map[loss.Cause]struct {
 	},
 }
 
-// targetDropTexts replace those of dropRules for an event bus or schedule group.
+// targetDropTexts overrides the texts in dropRules when the subject is an event bus or schedule group.
 var targetDropTexts = map[loss.Cause]string{
 	loss.DamagedTopic: "they were pending when an internal error occurred.",
 	loss.Deduplicated: "a FIFO queue had received the same body within its deduplication interval. Make each body unique.",
 	loss.Unsubscribed: "they were still pending when their target was deleted.",
 }
 
-// singular rewrites a text of dropRules for one message.
+// singular converts a text in dropRules from plural to singular, for a single dropped message.
 var singular = strings.NewReplacer("them", "it", "they were", "it was", "their deduplication IDs", "its deduplication ID", "their", "its")
 
 func (r *Report) examineDrops() {
@@ -90,7 +91,7 @@ func (r *Report) examineUnsentSMS(n Node) {
 	}
 }
 
-// latestDelivery names the subscription or target of the last drop, and why its delivery failed.
+// latestDelivery returns a sentence that names the subscription or target of the last drop, and why delivery failed.
 func (sh shell) latestDelivery(d *loss.Record, noun, deadLetterSetting string) string {
 	if d.Latest.Subscription == (sns.SubscriptionID{}) {
 		return ""
@@ -105,8 +106,8 @@ func (sh shell) latestDelivery(d *loss.Record, noun, deadLetterSetting string) s
 	return fmt.Sprintf("%s (%v), and sending to its dead-letter queue also failed (%v). Fix both causes.", text, d.Latest.Outcome, d.Latest.DeadLettering)
 }
 
-// describeTargetDrop names the target of the last drop with its rule or schedule. The command is
-// empty if the bus or group was deleted.
+// describeTargetDrop returns text that names the target of the last drop and its rule or schedule, and a command that
+// lists the targets. The command is empty if the event bus or schedule group was deleted.
 func (r *Report) describeTargetDrop(sh shell, d *loss.Record, group Subject) (text, command string) {
 	source := d.Latest.SourceARN
 	for _, g := range r.facts.Targets {
@@ -115,12 +116,12 @@ func (r *Report) describeTargetDrop(sh shell, d *loss.Record, group Subject) (te
 		}
 		command = sh.listTargets(group)
 		if i := slices.IndexFunc(g.Targets, func(t targetfacts.Target) bool { return t.ID == d.Latest.Subscription }); i >= 0 {
-			source = g.Targets[i].SourceARN // an older record lacks it
+			source = g.Targets[i].SourceARN // older loss records have no SourceARN
 		}
 	}
 	switch text = sh.latestDelivery(d, "target", "DeadLetterConfig"); {
 	case source == "":
-	case d.Cause == loss.Unsubscribed: // no command accepts the ID of a deleted target
+	case d.Cause == loss.Unsubscribed: // omit the target's ID, because no command accepts the ID of a deleted target
 		text = " The last such target belonged to " + SubjectOfSource(source).String() + "."
 	default:
 		text += " The target belongs to " + SubjectOfSource(source).String() + "."
@@ -128,7 +129,7 @@ func (r *Report) describeTargetDrop(sh shell, d *loss.Record, group Subject) (te
 	return text, command
 }
 
-// inspect is the command that shows a queue or the subscriptions of a topic; empty if it was deleted.
+// inspect returns the command that shows a queue or a topic's subscriptions, or "" if the queue or topic was deleted.
 func (r *Report) inspect(sh shell, subject SubjectType, name string) string {
 	if q := r.queues[sqs.QueueKey{Account: sh.account, Name: name}]; subject == QueueSubject && q != nil {
 		return sh.queue("show", q)

@@ -8,11 +8,10 @@ import (
 const notEncryptedText = "KmsMasterKeyId is set, but it has no effect, and messages are not encrypted on all nodes. " +
 	"To encrypt them, run the nodes with --encrypt. The command removes the misleading attribute."
 
-// Encryption tells which members encrypt their data directories. A member that has never
-// responded is in neither list.
+// Encryption lists the members that do and do not encrypt their data. A member that never responded is in neither list.
 type Encryption struct{ Encrypted, Unencrypted []string }
 
-// Covers reports whether all of that many members are known to be encrypted.
+// Covers reports whether every member is known to be encrypted, given the number of members in the cluster.
 func (e Encryption) Covers(members int) bool { return members > 0 && len(e.Encrypted) == members }
 
 func (r *Report) allEncrypted() bool { return r.facts.Encryption.Covers(r.facts.Members) }

@@ -11,16 +11,15 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Facts are what is examined. Any of the lists may be empty. A Report refers to them, so
-// they must not change afterwards.
+// Facts is the input to Examine. Any list may be empty. The Report refers to the facts, so they must not be modified.
 type Facts struct {
 	Now     sqs.Time
 	Nodes   []Node
 	Queues  []*sqs.Checkup
 	Topics  []*sns.Checkup
 	Targets []targetfacts.Group
-	Drops   []loss.Record // of the last loss.Window
-	// Storage has the accounts with a storage quota.
+	Drops   []loss.Record // messages dropped within the last loss.Window
+	// Storage has an entry for each account with a storage quota, keyed by account ID.
 	Storage map[string]Storage
 	// Identities may be nil.
 	Identities *iam.State
@@ -34,54 +33,54 @@ type Facts struct {
 	Region       string
 	Partition    arns.Partition
 	StateVersion uint32
-	// AccessEnforced says that requests need a real key, PoliciesEnforced that a queue
-	// without a policy takes nothing from topics.
+	// AccessEnforced means that requests need a valid access key. PoliciesEnforced means that a queue without a policy
+	// rejects deliveries from topics.
 	AccessEnforced, PoliciesEnforced bool
 }
 
-// Node is what a node says of itself and of the other members.
+// Node is a node's own report of its health and of the other members.
 type Node struct {
 	Name                  string
-	Alone                 bool // it is the only member
+	Alone                 bool // the node is the cluster's only member
 	Ready                 bool
-	Reasons               []string // why it is not ready
-	SendsHeld             []string // what it lacks
+	Reasons               []string // why the node is not ready
+	SendsHeld             []string // limits that the node has reached, which make it throttle sends
 	DiskFree, DiskReserve int64
-	DamagedFiles          int    // in its data directory, that are not repaired yet
-	Damage                string // what is wrong with one of them
+	DamagedFiles          int    // number of corrupt files in the data directory that are not repaired yet
+	Damage                string // description of the corruption in one of those files
 	Down                  []DownMember
 	Lagging               []LaggingMember
-	UnusableKeyFiles      []MemberKeys  // its own included
-	Certificates          []Certificate // those that have expired, or will soon
-	Backups               *Backups      // nil without a schedule
-	ResourceErrors        []string      // what could not be applied of its resources file
-	PlainAdminPort        bool          // operators reach its admin port over a network without TLS
-	LastUnsentSMS         sqs.Time      // of the last publish to a phone number through this node; 0: none
+	UnusableKeyFiles      []MemberKeys  // members whose master key file is unusable, which may include this node
+	Certificates          []Certificate // certificates that have expired or will expire soon
+	Backups               *Backups      // nil if no backups are scheduled
+	ResourceErrors        []string      // errors from applying the node's resources file
+	PlainAdminPort        bool          // the admin port is reachable over the network without TLS
+	LastUnsentSMS         sqs.Time      // time of the last publish to a phone number through this node; 0 if none
 }
 
 // Backups is the state of a node's backup schedule.
 type Backups struct {
 	Every  time.Duration
-	Waited time.Duration // since the last good backup began, or the node started if that is later
-	Error  string        // of the last attempt
+	Waited time.Duration // time since the last successful backup began, or since the node started if that is later
+	Error  string        // error of the last backup attempt; empty if it succeeded
 }
 
-// DownMember is a member that does not answer a node.
+// DownMember is a member that does not respond to the reporting node.
 type DownMember struct {
 	Name, Reason string
-	Silence      time.Duration // 0: it has never answered
+	Silence      time.Duration // time since the member last responded; 0 if it never has
 }
 
-// LaggingMember is a member that is up, and has applied less than a node.
+// LaggingMember is a member that is up, but has applied fewer log entries than the reporting node.
 type LaggingMember struct {
 	Name    string
 	Entries uint64
-	For     time.Duration // how long it has lacked an entry that the node has applied
+	For     time.Duration // how long the member has been missing an entry that the reporting node has applied
 }
 
-// Certificate is one that needs renewal.
+// Certificate describes a TLS certificate that needs renewal.
 type Certificate struct {
-	Name     string // peer, peer-ca or api
+	Name     string // "peer", "peer-ca", "admin" or "api"
 	NotAfter time.Time
 	Expired  bool
 }

@@ -2,27 +2,27 @@ package trouble
 
 import "slices"
 
-// Finding is one thing that is wrong.
+// Finding describes one detected problem.
 type Finding struct {
 	Kind     string   `json:"kind"`
 	Severity Severity `json:"severity"`
 	Subject  Subject  `json:"subject"`
-	// SinceMS is when it began, in cluster time. OrEarlier says that this is not known,
-	// only that it was so then.
+	// SinceMS is when the problem began, in cluster time. If OrEarlier is set, the start is unknown, and SinceMS is
+	// only a time at which the problem already existed.
 	SinceMS   int64  `json:"since_ms"`
 	OrEarlier bool   `json:"or_earlier"`
 	Text      string `json:"text"`
-	Command   string `json:"command"` // one line for a POSIX shell; empty if none helps
+	Command   string `json:"command"` // suggested one-line POSIX shell command; empty if there is none
 }
 
-// Severity tells trouble now from advice on configuration.
+// Severity ranks findings, from current failures down to configuration advice.
 type Severity string
 
 // The severities, worst first.
 const (
 	Critical Severity = "critical" // requests fail, or messages were or are about to be lost
-	Warning  Severity = "warning"  // somebody should look
-	Advice   Severity = "advice"   // the configuration invites trouble
+	Warning  Severity = "warning"  // an operator should investigate
+	Advice   Severity = "advice"   // the configuration is likely to cause problems
 )
 
 func (s Severity) compare(other Severity) int {
@@ -33,21 +33,21 @@ func (s Severity) compare(other Severity) int {
 // Subject is what a finding is about.
 type Subject struct {
 	Type    SubjectType `json:"type"`
-	Account string      `json:"account,omitempty"` // a cluster or node has none
+	Account string      `json:"account,omitempty"` // empty for a cluster or node
 	Name    string      `json:"name"`
 }
 
-// SubjectType is one of the types below, or that of a Problem.
+// SubjectType is the kind of resource that a finding is about. A Problem may use types other than the constants below.
 type SubjectType string
 
 // The types of subjects.
 const (
 	ClusterSubject SubjectType = "cluster"
 	NodeSubject    SubjectType = "node"
-	AccountSubject SubjectType = "account" // its name is the account ID
+	AccountSubject SubjectType = "account" // Subject.Name is the account ID
 	QueueSubject   SubjectType = "queue"
 	TopicSubject   SubjectType = "topic"
-	PolicySubject  SubjectType = "policy" // an identity policy; an inline one is named USER/POLICY
+	PolicySubject  SubjectType = "policy" // an identity policy; inline policies are named USER/POLICY
 )
 
 func (s Subject) String() string {
@@ -57,7 +57,7 @@ func (s Subject) String() string {
 	return string(s.Type) + " " + s.Account + "/" + s.Name
 }
 
-// kind is the index of a rule. They are listed worst first.
+// kind identifies a rule by its index in kinds. The constants are ordered by severity, worst first.
 type kind int
 
 const (

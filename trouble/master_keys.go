@@ -9,11 +9,11 @@ import (
 // MemberKeys describes the master keys of a running member.
 type MemberKeys struct {
 	Name      string
-	Loaded    []string // fingerprints
-	FileError string   // why it could not start again with its key file as it is now
+	Loaded    []string // fingerprints of the loaded master keys
+	FileError string   // why the member could not restart with its current key file; empty if it could
 }
 
-// sharesNoKeyWith is false if either member has no master key.
+// sharesNoKeyWith reports whether both members have master keys, but none in common.
 func (m MemberKeys) sharesNoKeyWith(other MemberKeys) bool {
 	return len(m.Loaded) > 0 && len(other.Loaded) > 0 &&
 		!slices.ContainsFunc(m.Loaded, func(key string) bool { return slices.Contains(other.Loaded, key) })

@@ -16,12 +16,12 @@ const (
 	inFlightPercent = 80
 	poisonReceives  = 3
 
-	// receivesVersion is the state version from which queues know their last receive.
+	// receivesVersion is the state version from which queues record the time of their last receive.
 	receivesVersion = 4
 )
 
-// expiryNotice is how long before its end a message is warned of. With a short retention,
-// a day would take in messages that have only just come.
+// expiryNotice returns how long before a message expires a warning is raised. It is normally one day, but less for a
+// short retention period, where a full day would include messages that have only just arrived.
 func expiryNotice(retention time.Duration) time.Duration {
 	if retention < 2*day {
 		return retention / 10
@@ -39,7 +39,7 @@ func (r *Report) examineLosses(q *queue) {
 			return text + "The command extends the retention period to 14 days.", sh.set(q, sqs.MessageRetentionPeriod, seconds(maxRetention))
 		})
 	}
-	if q.Lost > 0 && r.facts.StateVersion < loss.Version { // later versions know when: examineDrops
+	if q.Lost > 0 && r.facts.StateVersion < loss.Version { // in later versions, examineDrops reports losses with their times
 		r.seen(lost, q.subject(), "", func(sh shell) (string, string) {
 			return fmt.Sprintf("The queue has lost %s whose content was corrupt on every node. Check the disks.", count(int(q.Lost), "message")),
 				sh.queue("show", q)
@@ -54,7 +54,7 @@ func (r *Report) examineBacklog(q *queue) {
 				count(q.InFlight, "message"), q.MaxInFlight), sh.queue("peek", q, "--state", "inflight")
 		})
 	}
-	if q.holdsDeadLetters { // they are there to wait
+	if q.holdsDeadLetters { // a backlog is normal in a dead-letter queue
 		return
 	}
 	if q.hasUnparkedPoison() {
@@ -74,7 +74,8 @@ func (r *Report) examineBacklog(q *queue) {
 	}
 	due := arrival.Add(q.Delay)
 	idle := max(due, q.Activity.Since, q.Activity.LastReceiveAt)
-	// While something is in flight, a locked group or the limit may be why receives get nothing.
+	// Report an unread queue only if nothing is in flight. Otherwise a locked group or the limit may explain the
+	// idleness.
 	if r.facts.StateVersion >= receivesVersion && q.InFlight == 0 && r.facts.Now.Sub(idle) >= unreadAfter {
 		r.began(unread, q.subject(), idle, func(sh shell) (string, string) {
 			return fmt.Sprintf("The queue has %s waiting, and no consumer has received a message for %s. Check that a consumer is running. "+
@@ -126,14 +127,15 @@ func (r *Report) examineDeadLetters(q *queue) {
 		return fmt.Sprintf("The queue holds %s. Inspect the messages and fix the cause.%s",
 			count(q.Visible, "dead letter"), sh.redriveAdvice(q)), sh.peek(q)
 	}
-	if q.OldestSentAt == 0 { // all were received three times, and have left the age
+	if q.OldestSentAt == 0 { // OldestSentAt excludes messages received three times, so it is 0 if all were
 		r.seen(deadLetters, q.subject(), "", w)
 		return
 	}
 	r.began(deadLetters, q.subject(), q.OldestSentAt, w)
 }
 
-// redriveAdvice names the command for each kind of source: queue redrive cannot return a subscription's dead letters.
+// redriveAdvice suggests a command for each kind of source, because "queue redrive" cannot return a subscription's dead
+// letters.
 func (sh shell) redriveAdvice(q *queue) (text string) {
 	if q.hasSourceQueue {
 		text = " To return messages to their source queue, use holdfast queue redrive."

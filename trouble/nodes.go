@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxMemberLag is for how long a member may lack an entry without a finding.
+// maxMemberLag is how long a member may be missing a log entry before it is reported as lagging.
 const maxMemberLag = time.Minute
 
 func (r *Report) examineNodes() {
@@ -132,7 +132,7 @@ func (r *Report) noteCertificate(node string, c Certificate) {
 	r.seen(certificateExpiring, nodeSubject(node), c.Name, w)
 }
 
-// examineAdminPort gives advice, not a warning: the network may be private, or encrypted by a VPN.
+// examineAdminPort reports an admin port without TLS. This is only advice, since the network may be private or a VPN.
 func (r *Report) examineAdminPort(n Node) {
 	if !n.PlainAdminPort {
 		return
@@ -144,10 +144,10 @@ func (r *Report) examineAdminPort(n Node) {
 	})
 }
 
-// backupGrace is how much longer than two intervals a backup may take to appear.
+// backupGrace is added to twice the backup interval to get the time after which a backup is reported as overdue.
 const backupGrace = 10 * time.Minute
 
-// examineBackups also finds an attempt that hangs, and so reports no error.
+// examineBackups reports a failed or overdue backup. The overdue check catches attempts that hang without an error.
 func (r *Report) examineBackups(node string, b *Backups) {
 	var text string
 	switch {
@@ -163,7 +163,7 @@ func (r *Report) examineBackups(node string, b *Backups) {
 	})
 }
 
-// examineResources reports the part of a node's resources file that is not applied.
+// examineResources reports errors from applying a node's resources file.
 func (r *Report) examineResources(n Node) {
 	if len(n.ResourceErrors) == 0 {
 		return

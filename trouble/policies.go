@@ -11,22 +11,22 @@ import (
 	"holdfast.internal/sns"
 )
 
-// storedPolicy is a policy with what decides how it is evaluated.
+// storedPolicy is a policy's text and the context that affects its evaluation. It is the key of the review cache.
 type storedPolicy struct {
 	of      SubjectType
-	account string // of an identity policy
+	account string // owning account; set only for identity policies
 	text    string
 	legacy  bool
 }
 
-// review is what is known of a stored policy. It is kept from one report to the next.
+// review is the result of parsing and analyzing a stored policy. It is cached from one report to the next.
 type review struct {
-	document           *policy.Document // nil allows nothing
+	document           *policy.Document // parsed policy; nil allows nothing
 	mistakes           []string
-	mayDeny, mayPermit []string // once it is set again
+	mayDeny, mayPermit []string // how a legacy policy's behavior may change when it is set again
 }
 
-// reviewOf is for Examine alone, since it writes.
+// reviewOf returns the cached review of p, computing it if needed. It modifies the report, so only Examine may call it.
 func (r *Report) reviewOf(p storedPolicy) *review {
 	v := r.policies[p]
 	if v == nil && r.previous.facts.scope() == r.facts.scope() {
@@ -60,7 +60,7 @@ func (r *Report) review(p storedPolicy) *review {
 	return v
 }
 
-// examineStoredPolicy reports what in a policy cannot match, and what setting it again would change.
+// examineStoredPolicy reports parts of a policy that can never match, and how setting a legacy policy again changes it.
 func (r *Report) examineStoredPolicy(subject Subject, p storedPolicy, show func(shell) string) {
 	if p.text == "" {
 		return

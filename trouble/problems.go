@@ -11,7 +11,7 @@ type Problem struct {
 	Kind     string
 	Severity Severity
 	Subject  Subject
-	Since    sqs.Time // 0 if unknown: the report then tells when it was first seen
+	Since    sqs.Time // when the problem began; if 0, the report uses the time at which it was first seen
 	// Describe is called, possibly concurrently, only if the finding is selected.
 	Describe func(Site) (text, command string)
 }

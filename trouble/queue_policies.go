@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// examinePolicy makes one finding of all topics that a queue keeps out, so that one statement allows them all.
+// examinePolicy reports the topics that may not deliver to a queue. They share one finding, so one command fixes all.
 func (r *Report) examinePolicy(q *queue) {
 	var refused []sns.TopicKey
 	for _, topic := range r.senders[q.Queue] {
@@ -26,7 +26,7 @@ func (r *Report) examinePolicy(q *queue) {
 			text += " and " + count(len(refused)-1, "other topic")
 		}
 		topics := refused
-		if q.Policy == "" { // the first policy keeps out those that needed none
+		if q.Policy == "" { // adding a first policy would block the topics that needed none, so allow them too
 			topics = r.senders[q.Queue]
 		}
 		fixed := r.admit(q.Policy, q.Queue, topics)
@@ -48,10 +48,10 @@ func (q *queue) storedPolicy() storedPolicy {
 	return storedPolicy{of: QueueSubject, text: q.Policy, legacy: q.LegacyPolicy}
 }
 
-// policyOf is the parsed policy of a queue, or nil. It is for Examine alone, since it writes.
+// policyOf returns the parsed policy of a queue, or nil. It modifies the report, so only Examine may call it.
 func (r *Report) policyOf(q *queue) *policy.Document { return r.reviewOf(q.storedPolicy()).document }
 
-// admits decides as a delivery does. The document is the queue's policy.
+// admits reports whether topic may deliver to q, using the same rules as a real delivery. document is q's policy.
 func (r *Report) admits(q *queue, document *policy.Document, topic sns.TopicKey) bool {
 	if q.Policy == "" {
 		return !r.needsPolicy(q.Queue, topic)
@@ -71,7 +71,7 @@ func (r *Report) allows(d *policy.Document, q *queue, topic sns.TopicKey) bool {
 	return allowed
 }
 
-// admit is the text of a policy with the topics let in.
+// admit returns the policy text extended to allow deliveries from the given topics.
 func (r *Report) admit(text string, queue sqs.QueueKey, topics []sns.TopicKey) string {
 	arns := make([]string, len(topics))
 	for i, topic := range topics {
@@ -80,8 +80,8 @@ func (r *Report) admit(text string, queue sqs.QueueKey, topics []sns.TopicKey) s
 	return policy.AdmitTopics(text, r.queueARN(queue), arns)
 }
 
-// restore makes a queue that is missing, for all topics that send to it. The command is the
-// same whoever misses the queue, so it may be run once for each.
+// restore returns the command that creates a missing queue and allows all topics that send to it. Every finding about
+// that queue gets the same command, so it is safe to run once per finding.
 func (r *Report) restore(sh shell, queue sqs.QueueKey) string {
 	topics := r.senders[queue]
 	if slices.ContainsFunc(topics, func(topic sns.TopicKey) bool { return r.needsPolicy(queue, topic) }) {

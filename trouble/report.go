@@ -11,41 +11,41 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxGap is how far apart two reports may be for a finding of both to count as unbroken.
+// maxGap is the longest time between two reports for which a finding that appears in both is treated as continuous.
 const maxGap = 5 * time.Minute
 
-// Report is the outcome of an examination. It does not change, and is safe for concurrent use.
+// Report is the result of Examine. It is immutable and safe for concurrent use.
 type Report struct {
 	facts     Facts
 	queues    map[sqs.QueueKey]*queue
-	senders   map[sqs.QueueKey][]sns.TopicKey // by the queue, which may not exist
+	senders   map[sqs.QueueKey][]sns.TopicKey // topics that send to each queue, including queues that do not exist
 	groups    []group                         // indexed by kind during Examine, and then sorted worst first
-	firstSeen map[noteKey]sqs.Time            // of the notes whose beginning the facts do not tell
+	firstSeen map[noteKey]sqs.Time            // first-seen times of the findings whose start is not in the facts
 	policies  map[storedPolicy]*review
-	previous  *Report // only during Examine
+	previous  *Report // the previous report; set only during Examine
 	standings []Standing
 }
 
-// queue is a queue with what the others say of it.
+// queue is a queue's health data, plus what is derived from the queues, topics and targets that send to it.
 type queue struct {
 	*sqs.Checkup
-	holdsDeadLetters bool // of a queue, subscription or target
-	largestInput     int  // the greatest size limit of those who pass messages to it
+	holdsDeadLetters bool // the queue is the dead-letter queue of a queue, subscription or target
+	largestInput     int  // largest message size limit among the topics and source queues that feed this queue
 
-	hasSourceQueue      bool                  // it is the dead-letter queue of a queue
-	hasSourceTarget     bool                  // it is the dead-letter queue of a rule's or schedule's target
-	sourceSubscriptions []sns.SubscriptionKey // it is the dead-letter queue of these
+	hasSourceQueue      bool                  // the queue is the dead-letter queue of another queue
+	hasSourceTarget     bool                  // the queue is the dead-letter queue of a rule's or schedule's target
+	sourceSubscriptions []sns.SubscriptionKey // subscriptions that use this queue as their dead-letter queue
 }
 
 func (q *queue) subject() Subject { return Subject{QueueSubject, q.Queue.Account, q.Queue.Name} }
 
-// group is the findings of one rule.
+// group holds the findings of one rule.
 type group struct {
 	rule
 	notes []note
 }
 
-// note is a finding that is not put into words yet.
+// note is a finding whose text has not been generated yet.
 type note struct {
 	subject   Subject
 	since     sqs.Time
@@ -53,16 +53,17 @@ type note struct {
 	words     words
 }
 
+// words generates the text and suggested command of a finding.
 type words func(sh shell) (text, command string)
 
 type noteKey struct {
 	kind    string
 	subject Subject
-	part    string // tells those of one subject apart
+	part    string // distinguishes findings with the same kind and subject
 }
 
-// Examine applies all rules. The previous report, which may be nil, tells since when findings
-// have been seen, and saves parsing policies again.
+// Examine applies all rules to facts. The previous report, which may be nil, supplies the times at which findings were
+// first seen, and a cache of parsed policies.
 func Examine(facts Facts, previous *Report) *Report {
 	r := &Report{
 		facts: facts, previous: cmp.Or(previous, &Report{}), queues: make(map[sqs.QueueKey]*queue, len(facts.Queues)),
@@ -130,17 +131,17 @@ func (r *Report) examineQueue(q *queue) {
 	r.examineStoredPolicy(q.subject(), q.storedPolicy(), func(sh shell) string { return sh.queue("show", q) })
 }
 
-// began notes a finding whose beginning is known.
+// began records a finding with a known start time.
 func (r *Report) began(k kind, subject Subject, since sqs.Time, w words) {
 	r.groups[k].notes = append(r.groups[k].notes, note{subject, since, false, w})
 }
 
-// configured notes a finding that follows from the attributes of one queue.
+// configured records a finding caused by a queue's attributes, dated at their last modification or earlier.
 func (r *Report) configured(k kind, q *queue, w words) {
 	r.groups[k].notes = append(r.groups[k].notes, note{q.subject(), q.ModifiedAt, true, w})
 }
 
-// seen notes a finding of which it is only known when it was first seen.
+// seen records a finding with an unknown start time, dated at the first of the consecutive reports that contain it.
 func (r *Report) seen(k kind, subject Subject, part string, w words) {
 	key := noteKey{r.groups[k].name, subject, part}
 	since, ok := r.previous.firstSeen[key]
@@ -151,7 +152,7 @@ func (r *Report) seen(k kind, subject Subject, part string, w words) {
 	r.groups[k].notes = append(r.groups[k].notes, note{subject, since, true, w})
 }
 
-// Moving lists the queues that move tasks were taking from.
+// Moving returns the queues that had an active move task when the facts were collected.
 func (r *Report) Moving() (keys []sqs.QueueKey) {
 	for _, q := range r.facts.Queues {
 		if q.Moving {
@@ -161,25 +162,25 @@ func (r *Report) Moving() (keys []sqs.QueueKey) {
 	return keys
 }
 
-// Query says which findings a reader wants.
+// Query selects findings from a Report.
 type Query struct {
 	About      func(Subject) bool
-	Severities []Severity // that are listed; the others are only counted
+	Severities []Severity // severities to list; findings of other severities are only counted
 	Limit      int
 	Site       Site
-	// SubscriptionARN, if set, names subscriptions in texts and commands, in place of their real ARNs.
+	// SubscriptionARN, if set, returns the name to show for a subscription in texts and commands instead of its ARN.
 	SubscriptionARN func(sns.SubscriptionKey) string
 }
 
-// Selection is the worst findings on some subjects, and how many there are in all.
+// Selection is the result of a Query: the most severe matching findings, and the total counts by severity.
 type Selection struct {
 	AtMS     int64            `json:"at_ms"` // cluster time of the examination
 	Findings []Finding        `json:"findings"`
-	More     int              `json:"more"` // left out for the limit
+	More     int              `json:"more"` // number of findings omitted because of Query.Limit
 	Counts   map[Severity]int `json:"counts"`
 }
 
-// Select lists findings, worst first, and of one kind the oldest first.
+// Select returns the findings that match q, most severe first. Findings of the same kind are ordered oldest first.
 func (r *Report) Select(q Query) Selection {
 	if q.SubscriptionARN == nil {
 		q.SubscriptionARN = r.realARN
@@ -205,12 +206,12 @@ func (r *Report) Select(q Query) Selection {
 	return s
 }
 
-// Sort puts the findings of several reports worst first, and otherwise keeps their order.
+// Sort stably sorts findings by severity, worst first. It is used to merge several reports.
 func Sort(findings []Finding) {
 	slices.SortStableFunc(findings, func(a, b Finding) int { return a.Severity.compare(b.Severity) })
 }
 
-// examinePublicURL asks for an address that outlives any one member.
+// examinePublicURL recommends a public URL for a multi-node cluster, so that links do not depend on a single member.
 func (r *Report) examinePublicURL() {
 	if r.facts.Members < 2 || r.facts.PublicURL != "" {
 		return
