@@ -12,9 +12,8 @@ import (
 // commitGrace is how long an entry may wait for its commit before all nodes report unready.
 const commitGrace = 5 * time.Second
 
-// commitStall says why the cluster does not commit; it is empty if it does. A follower has it from
-// the leader's response to its last ping. Commands that backpressure holds are not proposed yet, and
-// so do not count.
+// commitStall returns why the cluster cannot commit, or "" if it can. A follower takes the reason from the leader's
+// last ping response. Commands held by backpressure are not yet proposed, so they do not count.
 func (n *Node) commitStall() string {
 	if n.group.isRaftLeader() {
 		return n.ownStall()
@@ -28,7 +27,7 @@ func (n *Node) commitStall() string {
 	return ""
 }
 
-// ownStall is commitStall of the leader, and empty on other nodes.
+// ownStall returns why commits are stalled if this node is the leader, and "" otherwise.
 func (n *Node) ownStall() string {
 	waited := n.group.asked.LongestWait()
 	if waited <= commitGrace || !n.group.isRaftLeader() {
@@ -63,7 +62,7 @@ func (n *Node) stallCause() string {
 	return fmt.Sprintf("%s is waiting for a quorum (%s)", leader, strings.Join(causes, ", "))
 }
 
-// logStalls logs when commits stall on this node as the leader, and when that ends, until ctx is done.
+// logStalls logs the start and end of each commit stall while this node is the leader, until ctx is done.
 func (n *Node) logStalls(ctx context.Context) {
 	stalled := false
 	for ticks := time.Tick(time.Second); ctxtime.AwaitTick(ctx, ticks); {

@@ -21,11 +21,10 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Start opens the node's data directory and replays its log. A node that is alone
-// forms its cluster if there is none yet, and serves when Start returns. A member
-// looks for the others from then on; until it has found them Ready says what it
-// waits for, and commands wait as they do for a leader. ExitCode tells what an
-// error of Start means to the process.
+// Start opens the node's data directory and replays its log. A single node bootstraps its cluster if necessary, and is
+// serving when Start returns. A member of a multi-node cluster contacts its peers in the background. Until it has found
+// them, Ready reports what it is waiting for, and commands wait as they would for a leader. ExitCode maps an error from
+// Start to the exit code of the process.
 func Start(ctx context.Context, c Config) (*Node, error) {
 	c, err := c.withDefaults()
 	if err != nil {
@@ -46,7 +45,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	n.loops.Go(func() { dog.run(background) })
 	n.loops.Go(func() { n.line.Run(background) })
 
-	if n.members.isOnlyVoter() { // nothing else keeps it from leading, and writing, at once
+	if n.members.isOnlyVoter() { // a sole voter leads and writes immediately, so upgrade the format first
 		if err := (upgrades{n.group, n.members}).raiseFormat(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())
 		}
@@ -83,8 +82,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	return n, nil
 }
 
-// leadAlone has a node lead that is alone: it is the only voter of its group, and
-// names itself when the group is new.
+// leadAlone makes a single node the leader. A new Raft group is first bootstrapped with this node as its only voter.
 func (n *Node) leadAlone(ctx context.Context) error {
 	g := n.group
 	if len(g.servers()) == 0 {
@@ -96,8 +94,7 @@ func (n *Node) leadAlone(ctx context.Context) error {
 	return g.lead(ctx)
 }
 
-// join has a member talk to the others: first until there is a cluster, then as
-// one of it.
+// join starts serving the peer port and, in the background, bootstraps or joins the cluster and then runs as a member.
 func (n *Node) join(ctx context.Context) {
 	n.loops.Go(func() {
 		if err := n.port.Serve(); err != nil {
@@ -113,7 +110,7 @@ func (n *Node) join(ctx context.Context) {
 	})
 }
 
-// open opens the stores and makes the parts, none of which runs yet but raft.
+// open opens the stores and creates the node's components. Only Raft is running when it returns.
 func (n *Node) open(dog *watchdog) (err error) {
 	c := n.config
 	id, err := n.openStores(dog)
@@ -130,7 +127,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 	}
 	n.clock = clock.New(c.Now, c.Elapsed, 1+len(n.members.others()), c.Logger)
 	n.readiness.elapsed = c.Elapsed
-	var opened atomic.Bool // entries are applied before there is n.group
+	var opened atomic.Bool // Raft may apply entries before n.group is assigned
 	leads := func() bool { return opened.Load() && n.group.leading.Load() }
 	n.events = eventlog.New(c.Elapsed, leads, c.Logger)
 	n.damage = &damage{
@@ -191,7 +188,7 @@ func (n *Node) openStores(dog *watchdog) (id store.Identity, err error) {
 	return id, err
 }
 
-// openGroup starts raft.
+// openGroup starts Raft.
 func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 	c := n.config
 	empty, err := n.stores.Check()
@@ -234,14 +231,14 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 		return err
 	}
 	if err := n.bootstrapper.resume(!empty); err != nil {
-		return errors.Join(err, n.group.close(n.cutOff)) // raft must not outlive its stores
+		return errors.Join(err, n.group.close(n.cutOff)) // Raft must stop before its stores are closed
 	}
 	n.gateway = newGateway(n)
 	n.gateway.handle()
 	return nil
 }
 
-// checkAlone fails unless the node is the only member of its cluster, or a new one.
+// checkAlone returns an error unless the node is new or is the only member of its cluster.
 func (n *Node) checkAlone(id store.Identity, empty bool) error {
 	if others := n.members.roster().without(id.Name); len(others) > 0 {
 		return fmt.Errorf("%w: it belongs to a member of a cluster, but --cluster lists no other members: they are %s", store.ErrIdentity, others)

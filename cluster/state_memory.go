@@ -2,16 +2,16 @@ package cluster
 
 import "runtime/metrics"
 
-// stateMemory estimates the memory of the state: the live heap without the buffers of requests and
-// responses. Those have limits of their own, and must not cause backpressure.
+// stateMemory estimates the memory used by the replicated state: the live heap minus the request and response buffers.
+// The buffers have their own limits, and must not cause backpressure.
 //
-// The live heap is as of the last garbage collection, so the buffers are taken at their peak since
-// the collection before. An error is therefore on the low side, by at most their limits.
+// The live heap is measured at the last garbage collection, so the estimate subtracts the peak size of the buffers
+// since the collection before that. It can therefore only be too low, by at most the buffer limits.
 type stateMemory struct {
 	buffers func() int64
 
-	cycle uint64 // of the garbage collector, when state was computed
-	peak  int64  // of buffers since then
+	cycle uint64 // garbage collection cycle in which state was computed
+	peak  int64  // largest result of buffers since that cycle
 	state int64
 }
 
@@ -29,7 +29,7 @@ func (m *stateMemory) update(liveHeap int64, cycle uint64, buffers int64) int64 
 	return m.state
 }
 
-// bufferedBytes is the memory of this node's clients and of the requests that its peers forward.
+// bufferedBytes returns the memory held for this node's clients and for requests forwarded by its peers.
 func (n *Node) bufferedBytes() (bytes int64) {
 	if n.config.Buffers != nil {
 		bytes = n.config.Buffers()

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Status is what a node says of itself and of the cluster.
+// Status is a node's report on itself and on the cluster.
 type Status struct {
 	Node      string
 	ClusterID string
@@ -25,9 +25,9 @@ type Status struct {
 	PID       int
 	Uptime    time.Duration
 	Ready     bool
-	Reasons   []string // why it is not ready
-	Held      []string // why this node holds back what makes the state larger, of HoldReasons
-	Near      []string // the limits that this node is near, or at, of WarnedLimits
+	Reasons   []string // why the node is not ready
+	Held      []string // why this node is applying backpressure; a subset of HoldReasons
+	Near      []string // limits that this node is near or has reached; a subset of WarnedLimits
 	Role      string   // leader, follower, candidate, nonvoter, removed
 	Leader    string   // name of the leader's node; empty if none is known
 	Term      uint64
@@ -40,19 +40,19 @@ type Status struct {
 	Drops     loss.Totals
 	Memory    MemoryStatus
 	Secrets   SecretsStatus
-	Encrypted bool // its data directory
+	Encrypted bool // whether the data directory is encrypted
 
-	// MasterKeys covers this node and the members that are up.
+	// MasterKeys lists the master keys held by this node and by each member that is up.
 	MasterKeys []MemberKeys
 
-	// ResourceErrors is left for the process to fill in: it lists what could not be applied of its resources file.
+	// ResourceErrors lists the parts of the resources file that could not be applied. The caller fills it in.
 	ResourceErrors []string
 }
 
-// FormatStatus is about the versions of the state.
+// FormatStatus holds the current state version and the range of versions that this release supports.
 type FormatStatus struct{ Current, Min, Max uint32 }
 
-// GroupStatus is the node's part in one raft group. Indexes are of log entries.
+// GroupStatus describes the node's state in one Raft group. Commit, Applied, Last, First and Snapshot are log indexes.
 type GroupStatus struct {
 	Group        int
 	Role         string
@@ -61,66 +61,63 @@ type GroupStatus struct {
 	Commit       uint64
 	Applied      uint64
 	Last         uint64
-	First        uint64 // the oldest on disk, which may be before what raft still counts as its log
+	First        uint64 // oldest entry on disk, which may precede the first index known to Raft
 	Snapshot     uint64
-	LogBytes     int64 // on disk
-	PendingBytes int64 // bodies that are in no snapshot
+	LogBytes     int64 // size of the log on disk
+	PendingBytes int64 // size of the message bodies that are not yet in a snapshot
 	ParkedPolls  int
 	Sessions     int
 	Digests      []raftfsm.IndexedDigest
 }
 
-// TimeStatus is about cluster time.
+// TimeStatus describes cluster time as this node sees it.
 type TimeStatus struct {
 	Cluster    sqs.Time
-	WallOffset time.Duration // how far this node's wall clock is ahead
-	RatePPM    int64         // by which cluster time runs faster than real time
+	WallOffset time.Duration // how far this node's wall clock is ahead of cluster time
+	RatePPM    int64         // how much faster cluster time runs than real time, in parts per million
 }
 
-// MemberStatus is one member as this node sees it. What it has applied, and how far
-// it was behind, is as of its last answer, whose age is LastContact. Of one that is
-// not up the lag grows, since nobody knows better.
+// MemberStatus describes one member as this node sees it. Applied and the lag are as of the member's last ping
+// response, whose age is LastContact. While a member is down, it is assumed to apply nothing, so its lag grows.
 type MemberStatus struct {
 	Name        string
 	ID          string
-	Peer        string // address
-	Suffrage    string // voter, nonvoter
+	Peer        string // address of the member's peer port
+	Suffrage    string // "voter" or "nonvoter"
 	Up          bool
-	Reason      string        // why it is not up, and what to do, if this node knows
-	Applied     uint64        // index
-	LagEntries  uint64        // that this node had applied when it asked, and the member had not
-	Behind      time.Duration // for how long it has lacked an entry that this node has applied, while it was up
-	LastContact time.Duration // 0 for this node, and for a member that has never answered
-	ClockOffset time.Duration // how far its wall clock is ahead of cluster time
+	Reason      string        // why the member is down and how to fix it, if known
+	Applied     uint64        // the member's applied index
+	LagEntries  uint64        // how far the member's applied index was behind this node's at the last ping
+	Behind      time.Duration // how long the member has lacked an entry that this node applied; 0 if it is down
+	LastContact time.Duration // 0 for this node, and for a member that has never responded
+	ClockOffset time.Duration // how far the member's wall clock is ahead of cluster time
 	Version     string
-	Console     string // Config.Console of another member
-	Encrypted   bool   // its data directory; false if it has never answered
+	Console     string // address of the member's web console (Config.Console); empty for this node
+	Encrypted   bool   // whether its data directory is encrypted; false if it has never responded
 }
 
-// DiskStatus is about the disk of the data directory.
+// DiskStatus describes the disk that holds the data directory.
 type DiskStatus struct {
 	FreeBytes    int64
 	ReserveBytes int64
-	State        string // ok, low, failed
+	State        string // "ok", "low" or "failed"
 	FsyncP50     time.Duration
 	FsyncP99     time.Duration
 	Segments     int
 	SegmentBytes int64
-	// SnapshotPause is the longest for which a snapshot kept commands waiting
-	// since the start.
+	// SnapshotPause is the longest time that a snapshot has blocked commands since the node started.
 	SnapshotPause time.Duration
 
-	DamagedFiles int    // of the snapshot and the segments, that are not repaired yet
-	Damage       string // what is wrong with one of them
-	// Since the start: the scrubs that finished, the bytes that scrubs read, and the repairs that left no damage.
+	DamagedFiles int    // number of damaged snapshot and segment files that are not yet repaired
+	Damage       string // description of the damage in one of those files
+	// Counters since the node started: completed scrubs, bytes read by scrubs, and repairs that left no damage.
 	Scrubs, ScrubbedBytes, Repairs uint64
 }
 
-// MemoryStatus is about this process. Limit is that of the heap, as the last garbage
-// collection left it.
+// MemoryStatus describes this process's memory. LimitBytes applies to the live heap after the last garbage collection.
 type MemoryStatus struct{ RSSBytes, HeapBytes, LimitBytes int64 }
 
-// Status describes the node as of now.
+// Status returns the node's current status.
 func (n *Node) Status() Status {
 	group := n.group.status()
 	group.LogBytes = n.stores.LogBytes()
@@ -150,7 +147,7 @@ func (n *Node) Status() Status {
 	}
 	s.Time.WallOffset, s.Time.RatePPM = n.clock.Offset()
 	if !n.stores.Upgraded() {
-		s.Format.Current = 1 // its log may not be applied yet
+		s.Format.Current = 1 // the log may not be applied yet, so the state's version is unreliable
 	}
 	s.Ready, s.Reasons = n.Ready()
 	s.Members, s.MasterKeys = n.memberStatus(group, s.Time.WallOffset), n.memberKeys()
@@ -162,7 +159,7 @@ func (n *Node) Status() Status {
 	return s
 }
 
-// memberStatus describes the members by raft's configuration, by name.
+// memberStatus describes the members of Raft's configuration, sorted by name.
 func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []MemberStatus) {
 	for _, server := range n.group.servers() {
 		m := MemberStatus{
@@ -194,7 +191,7 @@ func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []M
 	return list
 }
 
-// FullDigest is that of the state as of now (raftfsm.Machine.FullDigest).
+// FullDigest returns a digest of the whole current state. See raftfsm.Machine.FullDigest.
 func (n *Node) FullDigest() raftfsm.IndexedDigest { return n.machine.FullDigest() }
 
 func (n *Node) diskStatus() DiskStatus {
@@ -218,7 +215,7 @@ func (n *Node) diskStatus() DiskStatus {
 	return d
 }
 
-// status is what the group itself knows.
+// status returns the fields of GroupStatus that come from Raft and the state machine.
 func (g *group) status() GroupStatus {
 	r := g.raft.Load()
 	leader, _, _ := g.leader()
@@ -250,8 +247,8 @@ func (g *group) role() string {
 	}
 }
 
-// snapshotIndex is the index of raft's newest snapshot; 0 if there is none.
+// snapshotIndex returns the index of Raft's newest snapshot, or 0 if there is none.
 func snapshotIndex(r *raft.Raft) uint64 {
-	index, _ := strconv.ParseUint(r.Stats()["last_snapshot_index"], 10, 64) // raft has it in no other form
+	index, _ := strconv.ParseUint(r.Stats()["last_snapshot_index"], 10, 64) // Raft exposes this index only as a string
 	return index
 }

@@ -13,17 +13,17 @@ const (
 	// stepDownCheck is how often a leader checks whether it should step down.
 	stepDownCheck = time.Second
 
-	// stepDownChecks is how many checks in a row must find a reason and a successor. A reason that
-	// all members have, such as a slow entry, begins and ends on each at a slightly different time.
+	// stepDownChecks is how many consecutive checks must find both a reason to step down and a successor. A reason that
+	// all members share, such as a slow entry, begins and ends at a slightly different time on each.
 	stepDownChecks = 3
 
-	// stepDownPause follows an attempt to transfer leadership, since commands wait during each.
+	// stepDownPause is the minimum time between leadership transfer attempts, because each attempt delays commands.
 	stepDownPause = 30 * time.Second
 )
 
-// whyNotLead returns why this node cannot do a leader's work, or "" if it can. A leader with such a
-// reason transfers leadership, and no member with one is given it. It is part of every ping response,
-// so it must be cheap, and must wait for neither the disk nor the state machine.
+// whyNotLead returns why this node cannot do a leader's work, or "" if it can. A leader with such a reason transfers
+// leadership, and a member with one is not chosen as the successor. The result is part of every ping response, so the
+// call must be cheap and must not wait for the disk or the state machine.
 func (n *Node) whyNotLead() string {
 	return cmp.Or(
 		n.machineStall(),
@@ -33,8 +33,7 @@ func (n *Node) whyNotLead() string {
 	)
 }
 
-// stepDown transfers leadership whenever this node has a reason to and another member can take over,
-// until ctx is done.
+// stepDown transfers leadership whenever this node should not lead and another member can take over, until ctx is done.
 func (n *Node) stepDown(ctx context.Context) {
 	for checks := 0; ctx.Err() == nil; ctxtime.Sleep(ctx, stepDownCheck) {
 		to, reason, ok := n.replacement()
@@ -68,8 +67,9 @@ func (n *Node) replacement() (to pong, reason string, ok bool) {
 	return to, reason, ok
 }
 
-// fittest returns a voter that keeps up with this node and has no reason not to lead, preferably one
-// with disk space. It must be ready if this node serves; under a leader that never began to, nobody is.
+// fittest returns a voter that keeps up with this node and has no reason not to lead, preferably one that is not low on
+// disk space. The voter must be ready only if serving is set: no member is ready under a leader that never began
+// serving.
 func (m *members) fittest(serving bool) (pong, bool) {
 	fit := slices.DeleteFunc(m.votersUp(m.roster()), func(p pong) bool {
 		r, _ := m.newest(p.Name)
@@ -81,12 +81,12 @@ func (m *members) fittest(serving bool) (pong, bool) {
 	return fit[max(slices.IndexFunc(fit, func(p pong) bool { return !p.LowDisk }), 0)], true
 }
 
-// roomiest is the member that a leader whose disk is below its reserve transfers leadership to. The
-// cluster takes sends while a majority has space, so that disk may fill up and make its node exit,
-// which clients of the others do not notice if it is a follower.
+// roomiest chooses the successor of a leader whose free disk space is below its reserve. The cluster accepts sends
+// while a majority has space, so that disk may fill up and make its node exit. If the node is a follower by then,
+// clients of the other members do not notice.
 //
-// It is the ready voter with the most space above its reserve. That must be half of
-// the reserve at least, or disks that fill together would pass the leadership around.
+// The successor is the ready voter with the most free space above its reserve. The margin must be at least half of the
+// reserve, or members whose disks fill at the same rate would keep passing leadership around.
 func roomiest(up []pong, members roster) (pong, bool) {
 	room := func(p pong) int64 { return p.FreeDisk - p.Reserve }
 	fit := slices.DeleteFunc(up, func(p pong) bool {

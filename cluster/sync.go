@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Sync waits until this node has applied all that any member acknowledged before the call. Unlike
-// CatchUp it takes no entry, so anybody may cause it. The error is ErrNoLeader.
+// Sync waits until this node has applied every write that any member acknowledged before the call. Unlike CatchUp, it
+// writes no log entry, so any client may be allowed to trigger it. It fails with ErrNoLeader.
 func (n *Node) Sync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()
@@ -21,9 +21,9 @@ func (n *Node) Sync(ctx context.Context) error {
 	return n.awaitApplied(ctx, outcome.Index)
 }
 
-// confirmVersion comes before a guard is dropped for want of its state version. A node that has just
-// started may be reading a past in which access was open, so it syncs once. Later the switch waits
-// for it (obstaclesToEnforce).
+// confirmVersion must be called before a command's preconditions are dropped because the state version predates
+// raftfsm.GuardVersion. A node that has just started may see an old state in which access was still open, so it syncs
+// once. After that, access cannot be enforced until this node has the new version (see obstaclesToEnforce).
 func (n *Node) confirmVersion(ctx context.Context) error {
 	if n.machine.Version() >= raftfsm.GuardVersion || n.versionConfirmed.Load() {
 		return nil
@@ -35,7 +35,7 @@ func (n *Node) confirmVersion(ctx context.Context) error {
 	return nil
 }
 
-// awaitApplied waits for an entry that is committed, which mostly is about to arrive.
+// awaitApplied polls until this node has applied the committed entry at index, which is usually about to arrive.
 func (n *Node) awaitApplied(ctx context.Context, index uint64) error {
 	for pause := time.Millisecond; n.machine.AppliedIndex() < index; pause = min(2*pause, retryEvery) {
 		if !ctxtime.Sleep(ctx, pause) {

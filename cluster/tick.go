@@ -9,17 +9,15 @@ import (
 )
 
 const (
-	// tickInterval is how long it is at most until it is looked whether work is due:
-	// commands may bring it forward.
+	// tickInterval is the longest time between checks for due work, because commands can make work due earlier.
 	tickInterval = 250 * time.Millisecond
-	// tickGap is how long it is at least from a pulse that has left nothing to the
-	// next. So many move tasks, each with a rhythm of its own, share pulses, and
-	// the slowest one is not late by more than a half percent.
+	// tickGap is the minimum delay after a tick that leaves no work due. It lets many message move tasks with different
+	// rates share ticks, and delays the slowest task by at most 0.5%.
 	tickGap = 5 * time.Millisecond
 )
 
-// tickProposer proposes a raftfsm.Tick when the state has work that is due by the
-// clock and that no command does: then at once again until nothing is left.
+// tickProposer proposes a raftfsm.Tick when the state has time-driven work that is due and that no other command
+// performs. It keeps proposing ticks without delay until no such work is left.
 type tickProposer struct {
 	group   *group
 	command func() raftfsm.Command
@@ -39,8 +37,8 @@ func (p *tickProposer) run(ctx context.Context) {
 	}
 }
 
-// work proposes pulses as long as something is due, and returns when to look
-// again. After a failure that is not at once, even if something is due.
+// work proposes ticks while work is due, and returns the delay until the next check. After a failure, it returns
+// tickInterval even if work is still due.
 func (p *tickProposer) work(ctx context.Context) time.Duration {
 	for {
 		if wait := p.wait(); wait > 0 {
@@ -57,8 +55,8 @@ func (p *tickProposer) work(ctx context.Context) time.Duration {
 	}
 }
 
-// tickCommand returns the tick to propose. Ticks bypass backpressure, because they also free space,
-// but they continue fan-outs only while accepted work may go on.
+// tickCommand returns the tick to propose. Ticks bypass backpressure because they also free space, but a ThrottledTick,
+// which does not continue fan-outs, is used while even previously accepted work is throttled.
 func (n *Node) tickCommand() raftfsm.Command {
 	if throttled := (raftfsm.ThrottledTick{}); n.group.admission.holdsAccepted() && n.machine.InForce(throttled) == nil {
 		return throttled
@@ -66,7 +64,7 @@ func (n *Node) tickCommand() raftfsm.Command {
 	return raftfsm.Tick{}
 }
 
-// wait is how long it is until work is due by the clock, at most tickInterval.
+// wait returns the time until time-driven work is next due, capped at tickInterval.
 func (p *tickProposer) wait() time.Duration {
 	if !p.group.leading.Load() {
 		return tickInterval

@@ -9,12 +9,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// ErrTracing says that a trace is running already. One at a time bounds the
-// memory that traces take.
+// ErrTracing means that another trace is running. Traces run one at a time to bound their memory use.
 var ErrTracing = errors.New("another trace is running")
 
-// Trace follows a message through the log that is still on disk and the state
-// (raftfsm.TraceMessage). The error is ErrTracing, that of ctx, or a fault.
+// Trace reconstructs a message's history from the log on disk and the current state (see raftfsm.TraceMessage). It
+// fails with ErrTracing, the error of ctx, or an internal error.
 func (n *Node) Trace(ctx context.Context, id sqs.MessageID) (raftfsm.Trace, error) {
 	if !n.tracing.TryLock() {
 		return raftfsm.Trace{}, ErrTracing
@@ -28,8 +27,8 @@ func (n *Node) Trace(ctx context.Context, id sqs.MessageID) (raftfsm.Trace, erro
 	})
 }
 
-// shadow returns a copy of the state of the newest snapshot, if the log, beginning
-// with first, goes on from it and does not have all there ever was; else an empty one.
+// shadow returns a state machine on which to replay a log that starts at index first. It restores the newest snapshot
+// into the machine, unless the log is complete from index 1 or does not connect to a snapshot.
 func (n *Node) shadow(first uint64) (*raftfsm.Machine, error) {
 	machine := n.machine.Services().NewShadow()
 	snapshots, err := n.stores.Snapshots.List()

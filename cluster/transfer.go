@@ -11,13 +11,13 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// stuckAfter is how long raft may refuse entries for one transfer of the leadership. It
-// gives a transfer two election timeouts at most.
+// stuckAfter is how long Raft may reject entries during one leadership transfer before it is considered stuck. Raft
+// itself limits a transfer to two election timeouts.
 const stuckAfter = 3 * raftTimeout
 
-// handOver gives the leadership to the member that successor names, within
-// handOverTimeout: else the others would notice only after an election timeout
-// that there is none. Commands meanwhile wait for the new leader.
+// handOver tries for up to handOverTimeout to transfer leadership to the member that successor returns. Without a
+// transfer, the other members would notice the missing leader only after an election timeout. Meanwhile, commands wait
+// for the new leader.
 func (g *group) handOver(successor func() (pong, bool)) {
 	deadline := time.After(handOverTimeout)
 	for g.leading.Load() {
@@ -38,8 +38,8 @@ func (g *group) handOver(successor func() (pong, bool)) {
 	}
 }
 
-// transfer makes one attempt to give the leadership to a member. Without an error this
-// node leads no longer, whoever does.
+// transfer makes one attempt to transfer leadership to a member. Success means only that this node no longer leads: a
+// different member may have won the election.
 func (g *group) transfer(to pong) error {
 	err := g.asked.Await(func() raft.Future {
 		return g.raft.Load().LeadershipTransferToServer(raft.ServerID(to.RaftID), g.addressOf(to.RaftID))
@@ -50,11 +50,11 @@ func (g *group) transfer(to pong) error {
 	return err
 }
 
-// watchTransfers opens raft anew when a transfer has left it refusing every entry
-// (hashicorp/raft issue 696), until ctx is done. That can follow a transfer that reported
-// success too, and then shows only when this node is elected again.
+// watchTransfers reopens Raft if it keeps rejecting every entry after a leadership transfer (hashicorp/raft issue 696).
+// That can happen even after a successful transfer, and then shows only when this node is elected again. watchTransfers
+// runs until ctx is done.
 func (g *group) watchTransfers(ctx context.Context) {
-	var cleared uint64 // transfers after which raft has taken an entry
+	var cleared uint64 // value of g.transfers when Raft last accepted an entry
 	for ; ctx.Err() == nil; ctxtime.Sleep(ctx, raftTimeout) {
 		transfers := g.transfers.Load()
 		if transfers == cleared || !g.isRaftLeader() {
@@ -66,7 +66,7 @@ func (g *group) watchTransfers(ctx context.Context) {
 		case errors.Is(err, raft.ErrLeadershipTransferInProgress) && transfers == g.transfers.Load():
 			g.log.Warn("raft has rejected entries since a leadership transfer; reopening it")
 			err := g.reopen(func() error { return nil })
-			if err != nil && !errors.Is(err, ErrNoLeader) { // which says that the node ends
+			if err != nil && !errors.Is(err, ErrNoLeader) { // ErrNoLeader means that the node is shutting down
 				g.fatal(ExitCode(err), fmt.Errorf("reopen raft: %w", err))
 				return
 			}
@@ -74,10 +74,10 @@ func (g *group) watchTransfers(ctx context.Context) {
 	}
 }
 
-// awaitTransferEnd offers raft an empty entry until no transfer is in its way, for
-// stuckAfter at most, and returns the last answer.
+// awaitTransferEnd retries a Raft barrier for up to stuckAfter while it is rejected because of a leadership transfer.
+// It returns the result of the last attempt.
 func (g *group) awaitTransferEnd(ctx context.Context) error {
-	for tries := stuckAfter / retryEvery; ctx.Err() == nil; tries-- { // not by the clock: the process may stand still
+	for tries := stuckAfter / retryEvery; ctx.Err() == nil; tries-- { // count tries, not time, since the process may be paused
 		err := g.asked.Await(func() raft.Future { return g.raft.Load().Barrier(g.timeout) })
 		if tries == 0 || !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			return err

@@ -7,12 +7,12 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// strangerAdvice is what the operator of nodes of two clusters must know. None of them
-// can tell which one is in the wrong place.
+// strangerAdvice is shown to the operator when nodes of two different clusters contact each other. The nodes cannot
+// determine which of them is misconfigured.
 const strangerAdvice = "stop the node that was started with the wrong --data or --cluster, and start it with the correct values"
 
-// whyUnreachable says why a member does not answer, in words that stay the same from try to
-// try. Own is the cluster of this node.
+// whyUnreachable explains why a call to a member failed with err, in text that does not vary between retries. The
+// argument own is this node's cluster ID.
 func whyUnreachable(err error, own string) string {
 	switch data, theirs := otherData(err); {
 	case theirs:
@@ -23,9 +23,8 @@ func whyUnreachable(err error, own string) string {
 	return cmp.Or(peer.Reason(err), "the request timed out")
 }
 
-// otherData says which data a node has that does not answer because it is not of this
-// node's cluster; empty if that is not why. The other answer is whether it is that of
-// another cluster.
+// otherData describes the data of a peer whose call failed because the peer is not in this node's cluster, and returns
+// "" for any other error. The result theirs is true if the peer belongs to another cluster, and false if it has none.
 func otherData(err error) (data string, theirs bool) {
 	id, other := peer.OtherCluster(err)
 	switch {
@@ -37,8 +36,8 @@ func otherData(err error) (data string, theirs bool) {
 	return "has the data of cluster " + id, true
 }
 
-// strangers says which members are not of this node's cluster or do not fit its data, and
-// what is to be done.
+// strangers lists the members that are not in this node's cluster or whose data is incompatible with this node's,
+// followed by advice for the operator.
 func (n *Node) strangers() (reasons []string) {
 	advise := false
 	for _, t := range n.members.others() {

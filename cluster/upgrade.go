@@ -14,18 +14,17 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// format1Advice is what the operator of a member must know whose folder is of format 1.
+// format1Advice is shown to the operator of a member whose data directory still has format 1.
 const format1Advice = "the data directory has format 1 and is upgraded only when a majority of the members support format 2: " +
 	"stop all members and start them with this release, or start this node with the older release again"
 
-// upgrades raises the format of the data directory, and the version of the state, when the
-// members allow it.
+// upgrades raises the data directory's format and the state version once the members support the newer ones.
 type upgrades struct {
 	group   *group
 	members *members
 }
 
-// run does so until ctx is done. The node has its cluster.
+// run performs upgrades until ctx is done. The node must already belong to a cluster.
 func (u upgrades) run(ctx context.Context) {
 	g, ticks := u.group, time.Tick(pingEvery)
 	if err := u.raiseFormat(ctx); err != nil {
@@ -42,8 +41,8 @@ func (u upgrades) run(ctx context.Context) {
 	}
 }
 
-// raiseFormat waits for a majority, this node included, that speaks format 2: whoever answers a
-// ping does. Until then the gate keeps raft from storing anything.
+// raiseFormat upgrades the data directory once a majority, including this node, supports format 2. Any member that
+// responds to a ping does. Until then, the connection gate keeps Raft from storing anything.
 func (u upgrades) raiseFormat(ctx context.Context) error {
 	g := u.group
 	if g.stores.Upgraded() {
@@ -65,7 +64,7 @@ func (u upgrades) raiseFormat(ctx context.Context) error {
 	return nil
 }
 
-// raiseVersion puts a version in force, or as much of it as the settings allow.
+// raiseVersion raises the state version to the given one, or to Settings.VersionLimit if that is lower.
 func (g *group) raiseVersion(ctx context.Context, to uint32) error {
 	settings := g.machine.Settings()
 	if settings.VersionLimit != 0 {
@@ -82,10 +81,10 @@ func (g *group) raiseVersion(ctx context.Context, to uint32) error {
 	if settings.Version < raftfsm.RollingVersion {
 		g.warnOfVersion2()
 	}
-	return g.noteLag(ctx) // which the version before may not have known
+	return g.noteLag(ctx) // the previous state version may not have supported recording the lag
 }
 
-// warnOfVersion2 names what was stored under version 1 and acts otherwise from now on.
+// warnOfVersion2 logs the queue policies that were stored under state version 1 and behave differently under version 2.
 func (g *group) warnOfVersion2() {
 	var policies map[sqs.QueueKey]string
 	g.machine.View(func(v raftfsm.View) { policies = maps.Collect(v.Queues().Policies) })
@@ -97,8 +96,8 @@ func (g *group) warnOfVersion2() {
 	}
 }
 
-// supported is the newest state version that every member knows for certain. One that is
-// down may come back with any program.
+// supported returns the newest state version that every member is known to support. A member that is down may come back
+// with any release, so it limits the result to raftfsm.RollingVersion.
 func (m *members) supported() uint32 {
 	up := m.up()
 	if len(up) < len(m.others()) {

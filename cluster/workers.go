@@ -27,7 +27,7 @@ func (n *Node) newWorkers() (workers []worker.Worker) {
 		Do:        func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) { return n.Do(ctx, c) },
 		LongPolls: n.line, Tasks: &n.tasks, Memory: n.config.Memory,
 		ReportUnreadable: n.reportUnreadable, Metrics: n.metricStore, AwaitMinute: n.AwaitMinute,
-		// A node that drains begins nothing, so that little is left for the next leader to repeat.
+		// A draining node starts no new work, so that the next leader has little to repeat.
 		MayAct: func() bool { return g.leading.Load() && g.lease.holds() && !n.draining.Load() },
 	}
 	if n.config.callEndpoint != nil {
@@ -44,7 +44,7 @@ func (n *Node) newWorkers() (workers []worker.Worker) {
 	return workers
 }
 
-// Workers returns the workers of Config.Workers, so that a service can read the statistics of its own.
+// Workers returns the workers created from Config.Workers, so that a service can read its own worker's statistics.
 func (n *Node) Workers() []worker.Worker { return slices.Clone(n.workers) }
 
 // runWorkers runs the workers in each term that this node leads, until ctx is done. All of them
@@ -65,7 +65,8 @@ func (n *Node) runWorkers(ctx context.Context) {
 	}
 }
 
-// awaitLeadership waits until something holds of the leadership; false if ctx is done first.
+// awaitLeadership waits until holds returns true, rechecking on each leadership change. It returns false if ctx is done
+// first.
 func (g *group) awaitLeadership(ctx context.Context, holds func() bool) bool {
 	for ctx.Err() == nil {
 		changed := g.changed()
@@ -80,9 +81,9 @@ func (g *group) awaitLeadership(ctx context.Context, holds func() bool) bool {
 	return false
 }
 
-// callEndpoint makes one attempt, under the rules that hold now.
+// callEndpoint makes one delivery attempt under the current delivery settings.
 func (n *Node) callEndpoint(ctx context.Context, r delivery.Request) delivery.Result {
-	_ = n.endpoints.Configure(delivery.Rules(n.machine.Settings().Delivery), n.site()) // the result of Send tells of it
+	_ = n.endpoints.Configure(delivery.Rules(n.machine.Settings().Delivery), n.site()) // Send reports the error
 	return n.endpoints.Send(ctx, r)
 }
 
@@ -92,13 +93,13 @@ func (n *Node) reportUnreadable(ctx context.Context, queue sqs.QueueKey, m sqs.R
 	}
 }
 
-// invokeFunction makes one synchronous call, under the rules that hold now.
+// invokeFunction invokes a function synchronously under the current delivery settings.
 func (n *Node) invokeFunction(ctx context.Context, in delivery.Invocation) delivery.InvokeResult {
 	_ = n.endpoints.Configure(delivery.Rules(n.machine.Settings().Delivery), n.site()) // Invoke reports the error
 	return n.endpoints.Invoke(ctx, in)
 }
 
-// site adds the ports of the other members to those of this node, however long ago they told them.
+// site returns Config.Site with the other members' ports added, however long ago the members reported them.
 func (n *Node) site() delivery.Site {
 	site := n.config.Site
 	site.Ports = slices.Clone(site.Ports)

@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// addressRule says which addresses may be connected to. It does no I/O.
+// addressRule decides which IP addresses deliveries may connect to. It does no I/O.
 type addressRule struct {
 	allowLoopback bool
 	denyPrivate   bool
 	allow, deny   []netip.Prefix
 }
 
-// refusal is why an address is not connected to.
+// refusal is the reason why an address is blocked.
 type refusal string
 
 const (
@@ -32,7 +32,7 @@ var (
 	thisNetwork = netip.MustParsePrefix("0.0.0.0/8")
 	broadcast   = netip.MustParseAddr("255.255.255.255")
 
-	// metadataServices are those that are not link-local.
+	// metadataServices lists the cloud metadata endpoints that the check for link-local addresses does not cover.
 	metadataServices = []netip.Prefix{
 		netip.MustParsePrefix("fd00:ec2::/64"),          // AWS
 		netip.MustParsePrefix("fd20:ce::254/128"),       // Google
@@ -42,27 +42,27 @@ var (
 		netip.MustParsePrefix("fd00:c1::a9fe:a9fe/128"), // Oracle
 	}
 
-	// alsoPrivate are networks within a site that netip.Addr.IsPrivate leaves out.
+	// alsoPrivate lists site-internal networks that netip.Addr.IsPrivate does not cover.
 	alsoPrivate = []netip.Prefix{
-		netip.MustParsePrefix("100.64.0.0/10"),  // shared, RFC 6598
-		netip.MustParsePrefix("198.18.0.0/15"),  // benchmarks, RFC 2544
-		netip.MustParsePrefix("240.0.0.0/4"),    // reserved, and used for pods
+		netip.MustParsePrefix("100.64.0.0/10"),  // shared address space, RFC 6598
+		netip.MustParsePrefix("198.18.0.0/15"),  // benchmarking, RFC 2544
+		netip.MustParsePrefix("240.0.0.0/4"),    // reserved, but used for pod networks
 		netip.MustParsePrefix("fec0::/10"),      // site-local, RFC 3879
-		netip.MustParsePrefix("64:ff9b:1::/48"), // local translation, RFC 8215
+		netip.MustParsePrefix("64:ff9b:1::/48"), // local-use IPv4/IPv6 translation, RFC 8215
 	}
 
-	// endInIPv4 are the networks whose addresses end in the IPv4 address that they lead to.
+	// endInIPv4 lists the IPv6 networks whose addresses embed their IPv4 destination in the last four bytes.
 	endInIPv4 = []netip.Prefix{
-		netip.MustParsePrefix("::/96"),           // compatible, RFC 4291
-		netip.MustParsePrefix("::ffff:0:0:0/96"), // translated, RFC 2765
+		netip.MustParsePrefix("::/96"),           // IPv4-compatible, RFC 4291
+		netip.MustParsePrefix("::ffff:0:0:0/96"), // IPv4-translated, RFC 2765
 		netip.MustParsePrefix("64:ff9b::/96"),    // NAT64, RFC 6052
 		netip.MustParsePrefix("64:ff9b:1::/96"),
 	}
-	sixToFour = netip.MustParsePrefix("2002::/16") // RFC 3056
+	sixToFour = netip.MustParsePrefix("2002::/16") // 6to4, RFC 3056
 )
 
-// check judges an address, and the IPv4 address that it leads to if there is one. members are
-// the addresses on which the port in question is the cluster's own.
+// check returns why an address, or the IPv4 address embedded in it, is blocked, or notRefused. The argument members
+// lists the addresses on which the destination port is one of this cluster's own ports.
 func (r addressRule) check(address netip.Addr, members []netip.Addr) refusal {
 	address = canonical(address)
 	if inner, ok := embeddedIPv4(address); ok {
@@ -73,7 +73,7 @@ func (r addressRule) check(address netip.Addr, members []netip.Addr) refusal {
 	if why := alwaysRefused(address, members); why != notRefused {
 		return why
 	}
-	// The narrower network decides, so that either list can make exceptions from the other.
+	// The longest matching prefix wins, so that either list can define exceptions to the other.
 	allowed, denied := longestMatch(r.allow, address), longestMatch(r.deny, address)
 	switch {
 	case allowed > denied:
@@ -108,7 +108,8 @@ func alwaysRefused(address netip.Addr, members []netip.Addr) refusal {
 	return notRefused
 }
 
-// canonical drops what would keep a network from containing an address.
+// canonical removes the zone and any IPv4-in-IPv6 mapping, either of which would keep a prefix from matching the
+// address.
 func canonical(address netip.Addr) netip.Addr { return address.WithZone("").Unmap() }
 
 func embeddedIPv4(address netip.Addr) (netip.Addr, bool) {
@@ -126,7 +127,7 @@ func contains(networks []netip.Prefix, address netip.Addr) bool {
 	return longestMatch(networks, address) >= 0
 }
 
-// longestMatch is the length of the longest prefix that contains an address; -1 if none does.
+// longestMatch returns the length of the longest prefix in networks that contains address, or -1 if none does.
 func longestMatch(networks []netip.Prefix, address netip.Addr) int {
 	longest := -1
 	for _, network := range networks {

@@ -10,31 +10,31 @@ import (
 	"sync/atomic"
 )
 
-// Client makes attempts, and keeps connections between them. Its zero value waits for
-// Configure. It is safe for concurrent use.
+// Client makes delivery attempts, and reuses connections between them. The zero value sends nothing until Configure is
+// called. Client is safe for concurrent use.
 type Client struct {
-	resolver *net.Resolver // nil: that of the system
+	resolver *net.Resolver // nil selects the system resolver
 
 	configuring sync.Mutex
 	current     atomic.Pointer[sender]
 }
 
-// sender makes attempts under one set of rules. Its connections were checked by those, and serve
-// no others.
+// sender makes delivery attempts under one set of rules. Its connections were checked against those rules, and are
+// never reused under different ones.
 type sender struct {
 	parsedRules
 	rules Rules
 	site  Site
-	err   error // why the rules cannot be used; nothing below is set then
+	err   error // why the rules are invalid; if it is set, the fields below are nil
 
-	// Each guard has a pool of its own, or a subscriber could use a connection made for a function.
+	// Each guard has its own connection pool, so that a subscriber cannot reuse a connection opened for a function.
 	subscribers, operator      *guard
 	endpointPool, functionPool *pool
 }
 
-// Configure sets the rules for the attempts that begin from now on. It is cheap if nothing has
-// changed; otherwise no earlier connection is used again. While the rules fail their Check,
-// whose error it returns, nothing is sent and every attempt is Retryable.
+// Configure sets the rules for future attempts. It is cheap if nothing has changed; otherwise, existing connections are
+// not reused. If the rules fail Rules.Check, Configure returns that error, nothing is sent, and every attempt is
+// Retryable until the rules are valid again.
 func (c *Client) Configure(rules Rules, site Site) error {
 	site.Ports = slices.Sorted(slices.Values(site.Ports))
 	c.configuring.Lock()
@@ -50,8 +50,8 @@ func (c *Client) Configure(rules Rules, site Site) error {
 // CloseIdleConnections closes the connections that no attempt uses.
 func (c *Client) CloseIdleConnections() { c.current.Load().closeIdle() }
 
-// Send makes one attempt, which ends with ctx or its timeout at the latest: that of its function,
-// or else Rules.Timeout.
+// Send makes one delivery attempt. The attempt is bounded by ctx and by Rules.Timeout, or by the function's timeout if
+// that is longer.
 func (c *Client) Send(ctx context.Context, r Request) Result {
 	s, unusable := c.sender()
 	if s == nil {
@@ -67,7 +67,7 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 	result := s.send(ctx, &r)
 	if result.Cause == TimedOut || result.Cause == Unreachable && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		if ctx.Err() == nil {
-			timeout = s.rules.Timeout // that of connecting
+			timeout = s.rules.Timeout // ctx has not expired, so the shorter connect timeout did
 		}
 		result.Cause, result.Detail = TimedOut, fmt.Sprintf("no answer within %v", timeout)
 	}

@@ -13,8 +13,8 @@ const missingChallenge = "credentials not sent: the challenge is missing (401 wi
 
 var basicChallenge = regexp.MustCompile(`(?i)(^|,)\s*Basic($|[\s,])`)
 
-// authorize adds the credentials that the headers of a 401 ask for; false if they ask for none
-// that it can give. Digest comes first, for it does not disclose the password.
+// authorize adds the Authorization header that the headers of a 401 response ask for. It returns false if they offer no
+// supported scheme. Digest is preferred over Basic because it does not disclose the password.
 func authorize(request *http.Request, user *url.Userinfo, responded http.Header) bool {
 	password, _ := user.Password()
 	if challenge, err := digest.FindChallenge(responded); err == nil {

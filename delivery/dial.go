@@ -11,12 +11,12 @@ import (
 	"time"
 )
 
-// guard makes the connections that an address rule allows.
+// guard dials only the addresses that its addressRule allows.
 type guard struct {
 	rule     addressRule
 	site     Site
 	resolver *net.Resolver
-	timeout  time.Duration // net/http lets a dial outlive its request
+	timeout  time.Duration // dial timeout; needed because net/http lets a dial outlive its request
 }
 
 type refusedError struct {
@@ -28,11 +28,11 @@ func (e *refusedError) Error() string {
 	return fmt.Sprintf("address %s refused: %s", e.address, e.why)
 }
 
-// dial tries the addresses of a host. Each is checked on the socket that is about to connect to
-// it, so a name cannot give one answer to the check and another to the connection. The error is
-// a *refusedError only if all were refused.
+// dial tries each IP address of a host. Each is checked on the socket that is about to connect to it, so DNS cannot
+// return one address for the check and another for the connection. The error is a *refusedError only if every address
+// was blocked.
 func (g *guard) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	var passed atomic.Bool // IPv4 and IPv6 are dialed side by side
+	var passed atomic.Bool // atomic because IPv4 and IPv6 are dialed concurrently
 	dialer := net.Dialer{
 		Timeout:  g.timeout,
 		Resolver: g.resolver,
@@ -49,13 +49,13 @@ func (g *guard) dial(ctx context.Context, network, address string) (net.Conn, er
 		},
 	}
 	conn, err := dialer.DialContext(ctx, network, address)
-	if _, refused := errors.AsType[*refusedError](err); refused && passed.Load() { // the dialer tells its first error only
+	if _, refused := errors.AsType[*refusedError](err); refused && passed.Load() { // the dialer returns only its first error
 		return nil, fmt.Errorf("dial %s: no connection to those of its addresses that are allowed", address)
 	}
 	return conn, err
 }
 
-// check applies the rule. Members' names are resolved anew, for they may have moved.
+// check applies the address rule to a destination. Member host names are resolved on each call, since they may move.
 func (g *guard) check(ctx context.Context, to netip.AddrPort) error {
 	var members []netip.Addr
 	for _, host := range g.site.hostsWith(to.Port()) {
@@ -71,7 +71,7 @@ func (g *guard) check(ctx context.Context, to netip.AddrPort) error {
 	return nil
 }
 
-// lookUp gives the addresses of a host; none if there is no such name.
+// lookUp resolves a host. If the name does not exist, it returns no addresses and no error.
 func (g *guard) lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
 	addresses, err := g.resolver.LookupNetIP(ctx, "ip", host)
 	if failed, ok := errors.AsType[*net.DNSError](err); ok && failed.IsNotFound {

@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// stamp ends the name of a scheduled backup. It sorts by time, and has no colon.
+// stamp is the time layout that ends the file name of a scheduled backup. It sorts chronologically and has no colon.
 const stamp = "20060102T150405Z.backup"
 
-// directory is the backups of one node of one cluster, in a directory that others may share.
-// So neither a restored copy nor a node that starts empty prunes what it could be restored from.
+// directory selects the backups of one node of one cluster within a directory that other nodes may share. A restored
+// cluster or a node that starts empty therefore never prunes the backups that it could be restored from.
 type directory struct{ dir, prefix string }
 
 func newDir(dir, clusterID, node string) directory {
@@ -24,8 +24,8 @@ func (f directory) path(t time.Time) string {
 	return filepath.Join(f.dir, f.prefix+t.UTC().Format(stamp))
 }
 
-// list returns the times of the backups, oldest first, and the paths of unfinished ones.
-// Those after now were made by a wrong clock, and must not pass for the newest.
+// list returns the times of the finished backups, oldest first, and the paths of unfinished ones. It omits backups
+// dated after now, which were made with a wrong clock and must not count as the newest.
 func (f directory) list(now time.Time) (made []time.Time, unfinished []string, err error) {
 	entries, err := os.ReadDir(f.dir)
 	for _, e := range entries {
@@ -42,7 +42,7 @@ func (f directory) list(now time.Time) (made []time.Time, unfinished []string, e
 	return made, unfinished, err
 }
 
-// prune removes unfinished backups, and all but the newest keep of the others.
+// prune removes all unfinished backups, and all finished backups except the newest keep.
 func (f directory) prune(now time.Time, keep int) error {
 	made, paths, err := f.list(now)
 	for _, t := range made[:max(len(made)-keep, 0)] {

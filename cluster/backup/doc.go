@@ -1,12 +1,12 @@
-// Package backup writes, checks and restores backup files, and makes them on a schedule.
+// Package backup writes, verifies and restores backup files, and creates them on a schedule.
 //
-// A backup is a snapshot as one member sends it to another, between a header and a
-// checksum; docs/backup.md has the format. Everything is streamed: only Verify and Restore,
-// which do not run in a node, hold the state in memory, and nothing holds the bodies.
+// A backup is a header, a snapshot in the form that members send to each other, and a checksum; docs/backup.md has the
+// format. Everything is streamed. Only Verify and Restore, which do not run in a node, hold the state in memory, and
+// message bodies are never held.
 //
-// The backup of an encrypted node is encrypted with a data key of its own, which the header
-// holds wrapped with each master key. Saving such a backup needs no key; reading it does.
+// The backup of an encrypted node is encrypted with its own data key, which is stored in the header, wrapped with each
+// master key. Saving such a backup needs no key; reading it does.
 //
-// A file has its name only when it is whole, checked and on disk. So the folder of a
-// Schedule is all that it has to remember.
+// A file gets its final name only when it is complete, verified and synced, so a Schedule needs no persistent state
+// other than the files in its directory.
 package backup

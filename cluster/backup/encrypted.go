@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// trailerSize is that of the count of damaged bodies, which follows an encrypted snapshot
-// because a client without the key cannot count them.
+// trailerSize is the size in bytes of the count of damaged bodies that follows an encrypted snapshot. The count is
+// stored because a client without the key cannot compute it.
 const trailerSize = 8
 
 // Encrypted reports whether reading the snapshot requires a master key.
@@ -42,7 +42,7 @@ func NewEncryptedStream(h Header, masterKeys *keyring.Ring, snapshot io.ReadClos
 	})
 }
 
-// repairedSnapshot is the output of wal.CopySnapshot as a stream.
+// repairedSnapshot returns the output of wal.CopySnapshot as a stream.
 func repairedSnapshot(snapshot io.ReadCloser, repair func(number uint64) ([]byte, error)) io.ReadCloser {
 	return produce(snapshot, func(w io.Writer) error { return wal.CopySnapshot(w, &pacedReader{r: snapshot}, repair) })
 }
@@ -54,7 +54,7 @@ func (r *Reader) Unlock(masterKeys *keyring.Ring) error {
 	return r.prepare()
 }
 
-// prepare sets r.snapshot.
+// prepare sets r.snapshot to a reader of the plaintext snapshot, unless it is already set.
 func (r *Reader) prepare() error {
 	switch {
 	case r.snapshot != nil:
@@ -82,8 +82,8 @@ func (r *Reader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// check reads the stored snapshot to its end, copies it to w, and counts its damaged bodies.
-// Of an encrypted one, it can verify only the checksum.
+// check copies the stored snapshot to w, verifies it, and returns the number of damaged bodies. For an encrypted
+// snapshot, it can verify only the backup's checksum, and takes the number from the trailer.
 func (r *Reader) check(w io.Writer) (damaged uint64, err error) {
 	if !r.Header.Encrypted() {
 		return wal.VerifySnapshot(io.TeeReader(storedReader{r}, w), nil)

@@ -25,33 +25,32 @@ const (
 	encryptedFormat = 2
 )
 
-// The ways in which a file can be wrong, besides wal.ErrCorrupt and wal.ErrFormat.
+// Errors for an invalid backup file, in addition to wal.ErrCorrupt and wal.ErrFormat.
 var (
 	ErrNotBackup = errors.New("not a Holdfast backup")
 	ErrCutOff    = errors.New("the backup is truncated")
 )
 
-// Header is the second line of a backup. Fields may be added within a format.
+// Header is the second line of a backup file, in JSON. Fields may be added without changing Format.
 type Header struct {
 	Format       int       `json:"format"`
 	ClusterID    string    `json:"cluster_id"`
 	Node         string    `json:"node"`
-	Version      string    `json:"version"` // of the program
+	Version      string    `json:"version"` // Holdfast release that made the backup
 	StateVersion uint32    `json:"state_version"`
-	Time         time.Time `json:"time"`  // all that was acknowledged before is in the backup
-	Index        uint64    `json:"index"` // of the last entry
+	Time         time.Time `json:"time"`  // the backup has every write acknowledged before this time
+	Index        uint64    `json:"index"` // index of the last log entry in the snapshot
 	Term         uint64    `json:"term"`
-	Bytes        int64     `json:"bytes"` // of the snapshot, unencrypted
+	Bytes        int64     `json:"bytes"` // size of the snapshot before encryption
 }
 
-// storedHeader is the whole line.
+// storedHeader is the header line as it is stored: Header plus the wrapped data keys of an encrypted backup.
 type storedHeader struct {
 	Header
 	Keys []keyring.WrappedKey `json:"keys,omitempty"`
 }
 
-// NewStream returns a backup of a snapshot; mend is that of wal.CopySnapshot. Closing it
-// closes the snapshot.
+// NewStream returns a backup of snapshot, and passes repair to wal.CopySnapshot. Closing the backup closes snapshot.
 func NewStream(h Header, snapshot io.ReadCloser, repair func(number uint64) ([]byte, error)) io.ReadCloser {
 	h.Format = plainFormat
 	return produce(snapshot, func(w io.Writer) error {
@@ -61,7 +60,7 @@ func NewStream(h Header, snapshot io.ReadCloser, repair func(number uint64) ([]b
 	})
 }
 
-// produce returns what write writes, and closes its source afterwards.
+// produce runs write in a goroutine and returns a reader of its output. It closes source when write returns.
 func produce(source io.Closer, write func(io.Writer) error) io.ReadCloser {
 	r, w := io.Pipe()
 	s := &stream{PipeReader: r, ended: make(chan struct{})}
@@ -73,6 +72,7 @@ func produce(source io.Closer, write func(io.Writer) error) io.ReadCloser {
 	return s
 }
 
+// stream is a pipe reader whose Close waits for the writing goroutine to exit.
 type stream struct {
 	*io.PipeReader
 	ended chan struct{}
@@ -84,7 +84,7 @@ func (s *stream) Close() error {
 	return err
 }
 
-// write puts the output of contents between the header and the checksum.
+// write writes a backup to w: the magic line, the header, the output of contents, and the checksum.
 func write(w io.Writer, h storedHeader, contents func(w io.Writer, head []byte) error) error {
 	head := bytes.NewBufferString(magic)
 	if err := json.NewEncoder(head).Encode(h); err != nil {
@@ -102,28 +102,27 @@ func write(w io.Writer, h storedHeader, contents func(w io.Writer, head []byte) 
 	return err
 }
 
-// Reader reads the snapshot in a backup. It ends with io.EOF only if the checksum is right.
+// Reader reads the snapshot in a backup. Read returns io.EOF only if the checksum matches.
 type Reader struct {
 	Header Header
-	// Progress, which may be nil, hears how many of Header.Bytes are read. Its error ends
-	// the reading.
+	// Progress, if not nil, is called with how many of Header.Bytes have been read. An error from it aborts the read.
 	Progress func(done int64) error
-	// Services decode the state for Verify and Restore. Nil: SQS, SNS and IAM.
+	// Services decodes the state for Verify and Restore. If it is nil, SQS, SNS and IAM are used.
 	Services *raftfsm.Registry
 	// Inspect, which may be nil, is called by Verify with the decoded state.
 	Inspect func(raftfsm.View)
 
 	r    *bufio.Reader
-	head []byte // magic and header, as they came
-	tail []byte // what follows the snapshot, once that is read
+	head []byte // raw bytes of the magic and header lines
+	tail []byte // raw bytes after the snapshot; set once the snapshot has been read
 	sum  *xxhash.Digest
-	size int64 // of the snapshot as it is stored
+	size int64 // stored size of the snapshot, including any encryption overhead
 	done int64
 	err  error
 
 	keys       []keyring.WrappedKey
 	masterKeys *keyring.Ring
-	snapshot   io.Reader // unencrypted
+	snapshot   io.Reader // plaintext snapshot; set by prepare
 }
 
 // NewReader reads the header of a backup.
@@ -133,7 +132,7 @@ func NewReader(source io.Reader) (*Reader, error) {
 		return nil, err
 	}
 	line, err := r.r.ReadSlice('\n')
-	if err != nil && !errors.Is(err, bufio.ErrBufferFull) { // such a line is no JSON
+	if err != nil && !errors.Is(err, bufio.ErrBufferFull) { // an overlong line fails below as invalid JSON
 		return nil, cutOff(err)
 	}
 	var stored storedHeader
@@ -147,7 +146,7 @@ func NewReader(source io.Reader) (*Reader, error) {
 	if r.Header.Encrypted() {
 		r.size = encryption.StreamSize(r.Header.Bytes)
 	}
-	if r.Header.Bytes <= 0 || r.size <= 0 { // the latter after an overflow
+	if r.Header.Bytes <= 0 || r.size <= 0 { // r.size can be negative after an overflow
 		return nil, fmt.Errorf("%w: header: invalid snapshot size of %d bytes", wal.ErrCorrupt, r.Header.Bytes)
 	}
 	r.head = append([]byte(magic), line...)
@@ -163,7 +162,7 @@ func readMagic(r io.Reader) error {
 	return cutOff(err)
 }
 
-// storedReader reads the snapshot as it is stored.
+// storedReader reads the snapshot's stored bytes without decrypting them.
 type storedReader struct{ *Reader }
 
 func (r storedReader) Read(p []byte) (int, error) {
@@ -183,7 +182,7 @@ func (r storedReader) Read(p []byte) (int, error) {
 	return n, r.err
 }
 
-// end reads what follows the snapshot.
+// end reads the trailer, if any, and the checksum after the snapshot. It returns io.EOF if the checksum matches.
 func (r *Reader) end() (err error) {
 	trailer := 0
 	if r.Header.Encrypted() {

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// A backup may share its disks with a log, whose fsync waits behind whatever is queued there.
-// So it is read and written in small pieces, and rests after each twice as long as that took.
+// A backup may share a disk with the Raft log, whose fsync waits behind all queued I/O. Backups are therefore read and
+// written in small pieces, each followed by a sleep of twice the time that the piece took.
 const (
 	pieceSize = 256 << 10
 	maxRest   = 20 * time.Millisecond
 )
 
-// paced calls work, and rests.
+// paced calls work, and then sleeps for twice as long as the call took, up to maxRest.
 //
 //nolint:forbidigo // it times the disk, which no clock of a test runs
 func paced(work func() (int, error)) (int, error) {
@@ -23,7 +23,7 @@ func paced(work func() (int, error)) (int, error) {
 	return n, err
 }
 
-// pacedReader reads a piece at a time.
+// pacedReader reads from r in pieces of pieceSize, and sleeps after each piece.
 type pacedReader struct {
 	r      io.Reader
 	piece  [pieceSize]byte
@@ -47,7 +47,7 @@ func (r *pacedReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// pacedFile syncs every write, and keeps it from pushing messages out of the page cache.
+// pacedFile syncs every write and evicts it from the page cache, so that a backup does not displace cached messages.
 type pacedFile struct{ f *os.File }
 
 func (w pacedFile) Write(p []byte) (int, error) {

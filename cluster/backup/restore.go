@@ -8,9 +8,9 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Restore makes dir the data directory of a single node of a new cluster (store.Restore).
-// Its endpoints are paused: the cluster that the backup is of may still be calling them.
-// If the backup is encrypted, so is the directory, with the master keys given to Reader.Unlock.
+// Restore turns dir into the data directory of a new single-node cluster (see store.Restore). Deliveries to endpoints
+// are paused, because the original cluster may still be calling them. If the backup is encrypted, so is the directory,
+// with the master keys given to Reader.Unlock.
 func Restore(ctx context.Context, r *Reader, dir, node string) (store.NewCluster, error) {
 	return restore(ctx, r, dir, node, r.Header.Encrypted())
 }
@@ -25,7 +25,7 @@ func restore(ctx context.Context, r *Reader, dir, node string, encrypt bool) (st
 	if err := wal.CheckFormat("the state in the backup", int(h.StateVersion), 1, raftfsm.StateVersion); err != nil {
 		return store.NewCluster{}, err
 	}
-	if err := r.prepare(); err != nil { // before dir is touched
+	if err := r.prepare(); err != nil { // fail on a missing master key before changing dir
 		return store.NewCluster{}, err
 	}
 	return store.Restore(ctx, dir, h.Index, h.Term, r, store.ForceNewOptions{

@@ -15,24 +15,23 @@ import (
 )
 
 const (
-	// lookEvery is how often the wall clock is looked at, which a timer would not follow
-	// through a step or a suspend.
+	// lookEvery is how often the wall clock is polled. A long timer would not follow a clock step or a suspend.
 	lookEvery = time.Second
 
-	// retryAfter is the pause after a failure, unless the schedule is tighter.
+	// retryAfter is the delay after a failed backup, unless Schedule.Every is shorter.
 	retryAfter = time.Minute
 )
 
-// Schedule makes the backups of a node. All exported fields are needed.
+// Schedule makes periodic backups of a node. All exported fields are required.
 type Schedule struct {
 	Dir   string
-	Every time.Duration // a second at least
-	Keep  int           // one at least
+	Every time.Duration // interval between backups; at least one second
+	Keep  int           // number of backups to keep; at least one
 
 	Node      string
-	ClusterID func() string // empty while the node is of no cluster
+	ClusterID func() string // returns "" while the node belongs to no cluster
 	Open      func(context.Context) (io.ReadCloser, error)
-	// DiskReserve stays free if Dir is on the disk of DataDir: a backup must not stop sends.
+	// DiskReserve bytes are kept free if Dir is on the same disk as DataDir, so that a backup never blocks sends.
 	DataDir     string
 	DiskReserve int64
 	Now         func() time.Time
@@ -42,17 +41,17 @@ type Schedule struct {
 	status Status
 }
 
-// Status is how a Schedule is doing.
+// Status describes the latest results of a Schedule.
 type Status struct {
 	Every    time.Duration
-	File     string        // the last good backup; empty if there is none
-	Time     time.Time     // when it began
-	Age      time.Duration // since then
-	Failures uint64        // of this process
-	Err      error         // of the last attempt
+	File     string        // path of the last successful backup; empty if there is none
+	Time     time.Time     // when that backup began
+	Age      time.Duration // time since that backup began
+	Failures uint64        // failed attempts since the process started
+	Err      error         // error of the last attempt; nil if it succeeded
 }
 
-// Status does not touch the disk.
+// Status returns the schedule's current status without any disk I/O.
 func (s *Schedule) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -63,7 +62,7 @@ func (s *Schedule) Status() Status {
 	return status
 }
 
-// Run makes a backup whenever the last one in the folder is Every old, until ctx is done.
+// Run makes a backup whenever the newest backup in Dir is at least Every old, until ctx is done.
 func (s *Schedule) Run(ctx context.Context) {
 	for s.ClusterID() == "" {
 		if !ctxtime.Sleep(ctx, lookEvery) {
@@ -71,7 +70,7 @@ func (s *Schedule) Run(ctx context.Context) {
 		}
 	}
 	f := newDir(s.Dir, s.ClusterID(), s.Node)
-	if made, _, _ := f.list(s.Now()); len(made) > 0 { // else an attempt follows, and tells what is wrong
+	if made, _, _ := f.list(s.Now()); len(made) > 0 { // on an error, the first backup attempt reports it
 		s.succeeded(f, made[len(made)-1])
 	}
 	for pause := time.Duration(0); ctxtime.Sleep(ctx, pause); {
@@ -86,13 +85,13 @@ func (s *Schedule) Run(ctx context.Context) {
 	}
 }
 
-// attempt makes a backup, and only then removes old ones.
+// attempt makes one backup, and removes old backups only after it has succeeded.
 func (s *Schedule) attempt(ctx context.Context, f directory) error {
 	began := s.Now()
 	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
 		return err
 	}
-	_ = f.prune(began, math.MaxInt) // what a crash left may take the room; the next prune tells of errors
+	_ = f.prune(began, math.MaxInt) // free the space of unfinished backups; the prune below reports errors
 	h, err := s.save(ctx, f.path(began))
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Contents is what a backup holds.
+// Contents counts the resources and messages in a backup.
 type Contents struct {
 	Queues        int    `json:"queues"`
 	Messages      uint64 `json:"messages"`
@@ -16,12 +16,12 @@ type Contents struct {
 	Subscriptions int    `json:"subscriptions"`
 	Jobs          int    `json:"jobs"`
 	Archived      uint64 `json:"archived"`
-	// Lost are the bodies of these that were damaged before the backup was made.
+	// Lost counts the message bodies that are still referenced but were damaged before the backup was made.
 	Lost uint64 `json:"lost"`
 }
 
-// Verify checks all checksums, decodes the state as a start does, and looks for every body
-// that it refers to.
+// Verify checks all checksums, decodes the state as a starting node would, and checks that every body that the state
+// references is present.
 func Verify(r *Reader) (Contents, error) {
 	machine := r.Services.NewShadow()
 	lost, err := wal.VerifySnapshot(r, func(state io.Reader) (iter.Seq2[uint64, uint64], error) {

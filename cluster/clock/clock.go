@@ -9,78 +9,86 @@ import (
 )
 
 const (
-	// maxRate is how much faster or slower than real time cluster time may run
-	// while it moves toward the wall clocks. Windows are padded for it
-	// (sqs.Time.WindowEnd).
-	maxRate = 500 // ppm
+	// maxRate is how much faster or slower than real time cluster time may run while it is slewed toward the wall
+	// clocks. sqs.Time.WindowEnd pads timeouts to allow for it.
+	maxRate = 500 // parts per million
 
-	// steerEvery is how often the rate is decided anew. In between cluster time
-	// runs at an even rate, so readings never go back.
+	// steerEvery is how often the slew rate is recomputed. The rate is constant in between, so time never decreases.
 	steerEvery = 10 * time.Millisecond
 
-	// Wall clocks that are more than stepGap ahead for stepAfter, without a
-	// break, were right all the time (the machines were paused, or their clocks
-	// were set): cluster time is stepped, once.
+	// If a majority of wall clocks stay more than stepGap ahead of cluster time for stepAfter, they are assumed to be
+	// right (the machines were paused, or their clocks were set), and cluster time steps forward once.
 	stepGap   = 5 * time.Second
 	stepAfter = 10 * time.Second
 
-	// maxLag is the most that Lag tells, and so how late one that is outdated makes windows.
+	// maxLag caps the result of Lag, and so limits how much an outdated lag can delay timeouts after a cold start.
 	maxLag = time.Second
 
-	// loudGap is the downtime from which a cold start is logged as a warning.
+	// loudGap is the downtime above which a cold start is logged as a warning.
 	loudGap = time.Hour
 )
 
-// clockRole is what a clock goes by.
+// clockRole identifies where a Clock gets its time from.
 type clockRole byte
 
 const (
-	clockUnset   clockRole = iota // the wall: it has heard no leader yet
-	clockFollows                  // what the leader of term said last
-	clockLeads                    // itself; its time is stamped on entries
+	clockUnset   clockRole = iota // no leader heard from yet; uses the local wall clock
+	clockFollows                  // follows the time last reported by the leader of Clock.term
+	clockLeads                    // this node leads, and its time is stamped on entries
 )
 
-// Clock estimates cluster time. That of the leader is cluster time: it advances
-// with elapsed, which knows no steps, at a rate that moves it toward the lower
-// median of the nodes' wall clocks. Those of the others keep up with it by the
-// answers to their pings, so that whoever leads next goes on where it was. It is
-// safe for concurrent use.
+// Clock holds cluster time on the leader, and an estimate of it on other members. Visibility timeouts, delays and
+// retention are measured in cluster time, so it must survive leader changes and must not jump with a wall clock.
+//
+// Invariant: the time stamped on entries never decreases, and runs within maxRate of real time, except for a logged
+// step.
+//
+//   - The leader advances cluster time with its monotonic clock (elapsed), and slews it toward the lower median of the
+//     recently reported wall clocks, so that a minority of wrong clocks cannot move it. Without a majority of wall
+//     clocks, it does not slew. It steps only forward, after a majority has been far ahead for stepAfter (see steer).
+//   - A follower takes the time in the leader's ping response as of the moment that the response arrived, so its
+//     estimate errs on the late side, by at most one round trip (see follow).
+//   - A new leader continues from the largest recently confirmed estimate of any member, and never from before the time
+//     of the state. Only a leader with a majority confirms its time, so an isolated leader cannot bring its time back
+//     into the cluster. If no member has an estimate, the leader starts from the wall clocks (see Lead).
+//   - Every node compares the rate of its monotonic clock with its peers', and corrects a faulty rate, which could
+//     otherwise expire every timeout early while that node leads (see correctPace).
+//
+// Clock is safe for concurrent use. In the lock order, mu comes last: callers may hold the locks of the long-poll
+// queue, the state machine or the member list, and Clock calls only wall, elapsed and the logger while it holds mu.
 type Clock struct {
-	wall    func() time.Time     // may jump, both ways
-	elapsed func() time.Duration // since some moment; never goes back
-	nodes   int                  // of the cluster
+	wall    func() time.Time     // wall clock; may jump in either direction
+	elapsed func() time.Duration // monotonic clock with an arbitrary origin
+	nodes   int                  // number of nodes in the cluster, including this one
 	log     *slog.Logger
 
 	mu        sync.Mutex
 	role      clockRole
-	term      uint64        // of the leader whose time this is
-	base      int64         // cluster time when baseAt was read, ns since the epoch
-	baseAt    time.Duration // a reading of elapsed
-	rate      int64         // ppm to add to elapsed time since baseAt: pace included
-	pace      int64         // ppm to add because elapsed itself runs wrong
+	term      uint64        // Raft term of the leader whose time this clock holds
+	base      int64         // cluster time at baseAt, in ns since the Unix epoch
+	baseAt    time.Duration // value of elapsed when base was set
+	rate      int64         // ppm to add to the time elapsed since baseAt; includes pace
+	pace      int64         // ppm that correct a faulty rate of the local monotonic clock
 	gap       wallGap
-	lastRead  int64 // ns; readings of a leader never go below it
-	confirmed int64 // cluster time when a leader with a majority was last known, ns
+	lastRead  int64 // last time returned as leader, in ns; later readings are never lower
+	confirmed int64 // latest cluster time known to come from a leader with a majority, in ns
 	peers     map[string]*peerClock
-	sorted    []int64 // what walls returned
+	sorted    []int64 // buffer that the walls method reuses for its result
 }
 
-// New makes a clock for one of so many nodes. Its time is the wall's until
-// lead is called or a leader is heard.
+// New returns a clock for one node of a cluster of the given size. The clock reports wall clock time until Lead is
+// called or Heard receives a leader's Reading.
 func New(wall func() time.Time, elapsed func() time.Duration, nodes int, log *slog.Logger) *Clock {
 	return &Clock{wall: wall, elapsed: elapsed, nodes: nodes, log: log, peers: map[string]*peerClock{}}
 }
 
-// Lead makes this the clock that entries are stamped with, from now on in the
-// given term of raft. It is called with the time of the state after all entries
-// of earlier terms were applied, and after the peers were asked (consult), before
-// anything is stamped.
+// Lead makes this clock the source of cluster time for the given Raft term. Call it after Consult, after all entries of
+// earlier terms have been applied, and before any entry is stamped. The argument state is the time of the replicated
+// state, which is zero before bootstrap, and lag is the Lag that the previous leader recorded.
 //
-// Cluster time goes on from the largest estimate that this node and its peers
-// have. If none has one, every process has ended meanwhile: a cold start. Then
-// time goes on from the state, or from the lower median of the wall clocks that
-// can be read, less the Lag of the leader before, if that is ahead. The state's time
-// is zero in a cluster that is yet to be formed.
+// Cluster time continues from the largest estimate among this node and its peers. If no node has an estimate, all
+// processes have restarted (a cold start), and time continues from the lower median of the available wall clocks minus
+// lag. In either case, it never starts before state.
 func (c *Clock) Lead(state sqs.Time, lag time.Duration, term uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,9 +103,9 @@ func (c *Clock) Lead(state sqs.Time, lag time.Duration, term uint64) {
 	c.lastRead, c.confirmed = c.base, c.base
 }
 
-// Lag is how far cluster time is behind the wall clocks, in whole milliseconds. Each change
-// of leaders may add the delay of an answer, and it shrinks at maxRate. A cold start that
-// made it up at once would end all open windows early.
+// Lag returns how far cluster time is behind the wall clocks, in whole milliseconds. Each leader change may add the
+// latency of one ping response, and slewing removes the lag at maxRate. A cold start preserves the lag, because
+// catching up at once would make all running timeouts expire early.
 func (c *Clock) Lag() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -106,8 +114,8 @@ func (c *Clock) Lag() time.Duration {
 	return min(max(time.Duration(walls[(len(walls)-1)/2]-c.at(now)), 0), maxLag).Round(time.Millisecond)
 }
 
-// coldStart is the time of the walls when nobody has an estimate. It logs what that does
-// to leases, delays and retention.
+// coldStart returns the lower median of the wall clocks, for use when no node has an estimate. It warns if the gap from
+// the state's time affects visibility timeouts, delays and retention.
 func (c *Clock) coldStart(state int64, now time.Duration) int64 {
 	walls := c.walls(now)
 	wall := walls[(len(walls)-1)/2]
@@ -123,15 +131,15 @@ func (c *Clock) coldStart(state int64, now time.Duration) int64 {
 	return wall
 }
 
-// Now is cluster time: while this node leads, what it stamps on an entry, which
-// never goes back; otherwise what it estimates.
+// Now returns cluster time. On the leader, it is the time to stamp on an entry, and never decreases. On other nodes, it
+// is an estimate.
 func (c *Clock) Now() sqs.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return sqs.Time(c.read() / int64(time.Millisecond))
 }
 
-// read is now in ns.
+// read is like Now, but returns nanoseconds. The caller holds mu.
 func (c *Clock) read() int64 {
 	if c.role == clockUnset {
 		return c.wall().UnixNano()
@@ -148,30 +156,29 @@ func (c *Clock) read() int64 {
 	return c.lastRead
 }
 
-// Offset is how far this node's wall clock is ahead of cluster time, and the
-// rate in ppm at which cluster time follows the walls.
+// Offset returns how far this node's wall clock is ahead of cluster time, and the current rate adjustment in ppm.
 func (c *Clock) Offset() (ahead time.Duration, rate int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return time.Duration(c.wall().UnixNano() - c.read()), c.rate
 }
 
-// at is cluster time when elapsed reads e.
+// at returns the cluster time, in ns, that corresponds to the monotonic clock reading e.
 func (c *Clock) at(e time.Duration) int64 {
 	return c.base + scale(int64(e-c.baseAt), c.rate)
 }
 
-// scale is d at so many ppm more.
+// scale returns d increased by ppm parts per million.
 func scale(d, ppm int64) int64 {
 	return d + d/1_000_000*ppm + d%1_000_000*ppm/1_000_000
 }
 
-// steer makes t, cluster time when elapsed read now, the new base, and decides
-// the rate from it on. It returns the time, which it may have stepped.
+// steer rebases the clock on cluster time t at monotonic time now, and recomputes the slew rate. It returns t plus any
+// forward step.
 func (c *Clock) steer(t int64, now time.Duration) int64 {
 	walls := c.walls(now)
 	majority := c.nodes/2 + 1
-	gap := time.Duration(0) // without a majority there is nothing to go by
+	gap := time.Duration(0) // do not slew without a majority of wall clocks
 	if len(walls) >= majority {
 		gap = time.Duration(walls[(len(walls)-1)/2] - t)
 		agreed := time.Duration(walls[len(walls)-majority] - t)
@@ -184,22 +191,21 @@ func (c *Clock) steer(t int64, now time.Duration) int64 {
 	} else {
 		c.gap = wallGap{}
 	}
-	// A gap of 1 µs is worth 1 ppm: it is closed in about a second, and a gap of
-	// half a millisecond or more at the full rate.
+	// Slew by 1 ppm per µs of gap, which closes a small gap in about a second. A gap of 0.5 ms or more gets maxRate.
 	c.base, c.baseAt = t, now
 	c.rate = min(max(gap.Microseconds(), -maxRate), maxRate) + c.pace
 	return t
 }
 
-// wallGap is a forward gap from cluster time to the walls of a majority.
+// wallGap tracks a period in which a majority of the wall clocks are more than stepGap ahead of cluster time.
 type wallGap struct {
 	open  bool
-	since time.Duration // reading of elapsed
-	least time.Duration // the smallest that it was since then
+	since time.Duration // monotonic time at which the period began
+	least time.Duration // smallest gap seen during the period
 }
 
-// lasts takes in a gap, and returns by how much to step: zero, unless it was
-// larger than stepGap for stepAfter.
+// lasts records the current gap and returns how far to step cluster time forward. The result is zero until the gap has
+// exceeded stepGap for stepAfter.
 func (g *wallGap) lasts(gap, now time.Duration) time.Duration {
 	switch {
 	case gap <= stepGap:

@@ -1,4 +1,4 @@
-// Package clock keeps cluster time: the time that the leader stamps on entries, and the
-// estimate of it from which any other member goes on when it leads. It knows no network:
-// its user carries a Reading from node to node.
+// Package clock maintains cluster time: the time that the leader stamps on log entries, and each other member's
+// estimate of it. The package does no network I/O: the caller carries a Reading between nodes in ping responses. The
+// comment on [Clock] explains the mechanism.
 package clock

@@ -6,39 +6,37 @@ import (
 )
 
 const (
-	// A clock without steps that is off by more than paceFault, next to those of
-	// the other nodes, is broken: crystals are off by 100 ppm at most.
-	paceFault = 10_000 // ppm
+	// A monotonic clock whose rate differs from the other nodes' by more than paceFault is considered faulty. Working
+	// crystals are off by at most 100 ppm.
+	paceFault = 10_000 // parts per million
 
-	// paceSpan is over how long two clocks are compared at least. The round trips
-	// at both ends must not take more than a part in paceRoundTrips of it.
+	// paceSpan is the shortest interval over which two clocks are compared. The ping round trips at its start and end
+	// must together take at most 1/paceRoundTrips of the interval.
 	paceSpan       = 4 * time.Second
 	paceRoundTrips = 200
 
-	// paceLimit is the most that is believed.
-	paceLimit = 500_000 // ppm
+	// paceLimit is the largest rate correction that is applied.
+	paceLimit = 500_000 // parts per million
 )
 
-// peerPace compares how fast the clock without steps of a peer and this node's
-// run.
+// peerPace compares the rate of a peer's monotonic clock with the rate of this node's.
 type peerPace struct {
 	anchored bool
-	peer     time.Duration // the peer's clock at the start of the span
-	own      time.Duration // this node's
-	trip     time.Duration // how long that answer took
+	peer     time.Duration // peer's monotonic clock at the start of the interval
+	own      time.Duration // this node's monotonic clock at the start of the interval
+	trip     time.Duration // round-trip time of the ping that started the interval
 
-	last, before int64 // ppm by which the peer's ran faster in the last two spans
+	last, before int64 // ppm by which the peer's clock was faster in the last two intervals
 }
 
-// measure takes in the peer's clock, as read between sent and received on this
-// node's.
+// measure records the peer's monotonic clock, which was read between the local monotonic times sent and received.
 func (p *peerPace) measure(peer, sent, received time.Duration) {
 	trip := received - sent
 	own := sent + trip/2
 	span, peerSpan := own-p.own, peer-p.peer
 	switch {
 	case !p.anchored:
-	case peerSpan < 0 || span > time.Minute: // another life of its machine; or cut off meanwhile
+	case peerSpan < 0 || span > time.Minute: // the peer rebooted or was unreachable: start over
 		p.last, p.before = 0, 0
 	case span < paceSpan || (trip+p.trip)*paceRoundTrips > span:
 		return
@@ -48,8 +46,8 @@ func (p *peerPace) measure(peer, sent, received time.Duration) {
 	p.anchored, p.peer, p.own, p.trip = true, peer, own, trip
 }
 
-// faster is by how many ppm the peer's clock runs faster; negative if slower. Two
-// spans must agree: the pause or suspension of a machine spoils one of them.
+// faster returns by how many ppm the peer's clock runs faster than this node's; negative means slower. It returns 0
+// unless the last two intervals agree, because a pause or suspend of either machine distorts one interval.
 func (p *peerPace) faster() int64 {
 	if d := p.last - p.before; d < -paceFault || d > paceFault {
 		return 0
@@ -57,11 +55,10 @@ func (p *peerPace) faster() int64 {
 	return p.last
 }
 
-// correctPace finds out whether this node's clock runs wrong: by the lower median
-// of all clocks that can be compared, its own included. With one other node to
-// compare with it may be slowed down, which makes windows late, never early.
+// correctPace corrects the rate of this node's monotonic clock if it differs from the lower median of all clocks,
+// including its own. With only one peer, the clock can only be slowed down, so timeouts expire late, never early.
 func (c *Clock) correctPace(now time.Duration) {
-	paces := make([]int64, 1, 8) // its own, next to itself
+	paces := make([]int64, 1, 8) // the first element is this node's own relative rate, 0
 	for _, p := range c.peers {
 		if now-p.heardAt <= wallFresh {
 			paces = append(paces, p.pace.faster())

@@ -7,47 +7,43 @@ import (
 	"time"
 )
 
-// wallFresh is how old the last word of a peer about its wall clock may be.
+// wallFresh is how long a peer's reported wall clock stays usable after its ping response.
 const wallFresh = 3 * time.Second
 
-// confirmedApart is how far the confirmations of two estimates of cluster time
-// may lie apart for the larger one to be taken. Meanwhile a leader that slows down
-// falls behind an estimate by half a millisecond, for which windows are padded.
+// confirmedApart is how much older than the newest confirmation an estimate's confirmation may be for the estimate to
+// count. In that time, a slowing leader falls 0.5 ms behind the estimate, which the padding of timeouts covers.
 const confirmedApart = int64(time.Second)
 
-// Reading is what a node says about time in its answer to a ping.
+// Reading holds the clock values that a node includes in a ping response.
 type Reading struct {
-	Wall      int64  // its wall clock, ns since the epoch
-	Elapsed   int64  // its clock without steps, ns since some moment of its machine
-	Estimate  int64  // its estimate of cluster time, ns since the epoch; 0: it has none
-	Confirmed int64  // what a leader with a majority last said cluster time was, ns
-	Term      uint64 // of the leader whose time the estimate goes by
-	Leads     bool   // that leader is itself
+	Wall      int64  // wall clock, in ns since the Unix epoch
+	Elapsed   int64  // monotonic clock, in ns since a machine-specific origin
+	Estimate  int64  // estimate of cluster time, in ns since the Unix epoch; 0 if there is none
+	Confirmed int64  // latest cluster time known to come from a leader with a majority, in ns
+	Term      uint64 // term of the leader that Estimate follows
+	Leads     bool   // whether the responding node is itself the leader of Term
 }
 
-// peerClock is what is known about the clocks of a peer.
+// peerClock holds what this node knows about a peer's clocks.
 type peerClock struct {
-	heardAt   time.Duration // own elapsed time when the last answer came
-	wallAhead int64         // of own elapsed time, ns
-	estimate  int64         // ns; it was at least that when the answer came; 0: none
+	heardAt   time.Duration // local monotonic time of the peer's last ping response
+	wallAhead int64         // peer's wall clock minus the local monotonic clock, in ns
+	estimate  int64         // lower bound on the peer's cluster time at heardAt, in ns; 0 if it had none
 	confirmed int64
 	pace      peerPace
 }
 
 const (
-	// consultFor is how long a node that would lead, and has no estimate, tries to
-	// read the clocks of a majority.
+	// consultFor is how long a new leader without an estimate of cluster time tries to read a majority of wall clocks.
 	consultFor = 3 * time.Second
 
-	// consultEvery is the pause in between: a connection that could not be made is
-	// not tried again at once.
+	// consultEvery is the delay between those tries, since a failed connection is not redialed immediately.
 	consultEvery = 20 * time.Millisecond
 )
 
-// Consult has ask ask all peers what time it is, before lead: again and again, if
-// nobody has an estimate, until a majority of the wall clocks can be read. After a
-// start of all nodes the first leader may have reached the others for its votes and
-// not yet for the time; and its own wall clock alone may be the one that is wrong.
+// Consult must precede Lead. It calls ask, which pings all peers, until some node has an estimate, a majority of wall
+// clocks is known, or consultFor has passed. After a full restart, the first leader may have won its election before
+// hearing its peers' time, and its own wall clock may be the wrong one.
 func (c *Clock) Consult(ctx context.Context, ask func(context.Context)) {
 	began := c.elapsed()
 	for ask(ctx); !c.isInformed() && c.elapsed()-began < consultFor; ask(ctx) {
@@ -59,8 +55,7 @@ func (c *Clock) Consult(ctx context.Context, ask func(context.Context)) {
 	}
 }
 
-// isInformed reports whether there is an estimate to go on from, or else a majority of
-// wall clocks.
+// isInformed reports whether an estimate of cluster time, or a majority of the wall clocks, is available.
 func (c *Clock) isInformed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -69,8 +64,7 @@ func (c *Clock) isInformed() bool {
 	return known || len(c.walls(now)) > c.nodes/2
 }
 
-// SetPeers names the peers that count beside this node from now on. What others have
-// said is forgotten.
+// SetPeers sets the other members whose clocks count, and discards the readings of all nodes not in names.
 func (c *Clock) SetPeers(names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -78,7 +72,7 @@ func (c *Clock) SetPeers(names []string) {
 	maps.DeleteFunc(c.peers, func(name string, _ *peerClock) bool { return !slices.Contains(names, name) })
 }
 
-// Reading is what to tell a peer that pings.
+// Reading returns this node's clock values for a ping response.
 func (c *Clock) Reading() Reading {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -90,8 +84,8 @@ func (c *Clock) Reading() Reading {
 	return r
 }
 
-// Heard takes in the answer of a peer, by name, to a ping: sent and received are
-// what this node's elapsed read at the time.
+// Heard records the Reading in the named peer's ping response. The arguments sent and received are the local monotonic
+// times at which the ping was sent and the response arrived.
 func (c *Clock) Heard(peer string, r Reading, sent, received time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -101,7 +95,7 @@ func (c *Clock) Heard(peer string, r Reading, sent, received time.Duration) {
 		c.peers[peer] = p
 	}
 	if received < p.heardAt || received < sent {
-		return // overtaken by another answer
+		return // a newer response has already been recorded
 	}
 	p.wallAhead = c.placeWall(p, r.Wall, sent, received)
 	p.heardAt, p.estimate, p.confirmed = received, r.Estimate, r.Confirmed
@@ -112,10 +106,9 @@ func (c *Clock) Heard(peer string, r Reading, sent, received time.Duration) {
 	}
 }
 
-// placeWall is how far the wall clock of a peer is ahead of own elapsed time: it
-// read wall somewhere between sent and received. Within these bounds it is taken to
-// agree with this node's wall, or else to be where it was before, so that slow
-// answers do not make walls differ.
+// placeWall estimates a peer's wall clock minus the local monotonic clock, given that the peer read wall between sent
+// and received. Within those bounds, it prefers agreement with the local wall clock, and then the previous estimate, so
+// that slow responses do not make wall clocks appear to differ.
 func (c *Clock) placeWall(p *peerClock, wall int64, sent, received time.Duration) int64 {
 	low, high := wall-int64(received), wall-int64(sent)
 	own := c.wall().UnixNano() - int64(c.elapsed())
@@ -128,11 +121,10 @@ func (c *Clock) placeWall(p *peerClock, wall int64, sent, received time.Duration
 	return low + (high-low)/2
 }
 
-// follow goes by the time that a leader told, unless a later one is known.
+// follow adopts the time that a leader reported, unless a leader of a later term is known.
 //
-// The leader read its clock somewhere between sent and received. Taking it to
-// be received makes the estimate late rather than early; it stays as it was
-// while that is possible, so that slow answers do not make it later.
+// The leader read its clock between sent and received. Assuming received makes the estimate late rather than early. An
+// existing estimate that fits the interval is kept, so that slow responses do not set it back further.
 func (c *Clock) follow(r Reading, sent, received time.Duration) {
 	known := c.role != clockUnset
 	if known && (r.Term < c.term || r.Term == c.term && c.role == clockLeads) {
@@ -148,10 +140,9 @@ func (c *Clock) follow(r Reading, sent, received time.Duration) {
 	c.base, c.baseAt, c.rate = r.Estimate, received, c.pace
 }
 
-// largestEstimate is the largest estimate of cluster time that this node and its
-// peers have, as of now on elapsed; false if none has one. Estimates that were
-// confirmed long before another one do not count: the leader may have run slower
-// than they did since.
+// largestEstimate returns the largest estimate of cluster time among this node and its peers, at monotonic time now,
+// and whether any exists. It ignores estimates that were confirmed long before the newest confirmation, because the
+// leader may have slowed down since.
 func (c *Clock) largestEstimate(now time.Duration) (largest int64, known bool) {
 	confirmed := c.confirmed
 	for _, p := range c.peers {
@@ -168,9 +159,8 @@ func (c *Clock) largestEstimate(now time.Duration) (largest int64, known bool) {
 	return largest, known
 }
 
-// walls are this node's wall clock and those of the peers that were heard lately,
-// as of now on elapsed, in ns, the smallest first. They are valid until the next
-// call.
+// walls returns the wall clocks of this node and of recently heard peers at monotonic time now, in ns and in ascending
+// order. The slice is valid until the next call.
 func (c *Clock) walls(now time.Duration) []int64 {
 	walls := append(c.sorted[:0], c.wall().UnixNano())
 	for _, p := range c.peers {
@@ -183,8 +173,8 @@ func (c *Clock) walls(now time.Duration) []int64 {
 	return walls
 }
 
-// PeerOffset is how far the wall clock of a peer is ahead of cluster time; false
-// if it was not heard lately.
+// PeerOffset returns how far a peer's wall clock is ahead of cluster time, or false if the peer has not responded
+// recently.
 func (c *Clock) PeerOffset(peer string) (time.Duration, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

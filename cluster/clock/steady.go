@@ -7,26 +7,25 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Steady is BootTime, which knows no steps and counts the time that the
-// machine was suspended. Reading it takes a system call; so in between it goes by
-// Go's monotonic clock, which stops while the machine is suspended, and looks
-// for a suspension every steadyEvery.
+// Steady is a cheap version of BootTime, a monotonic clock that includes time in which the machine was suspended.
+// BootTime costs a system call, so Steady uses Go's monotonic clock, which stops during a suspend, and compares it with
+// BootTime every steadyEvery.
 type Steady struct {
-	began  time.Time    // read for its monotonic part
-	looked atomic.Int64 // when BootTime was read, in monotonic ns since began
-	ahead  atomic.Int64 // ns that it is ahead of monotonic ns since began; never falls
+	began  time.Time    // origin of the monotonic readings
+	looked atomic.Int64 // when BootTime was last read, in monotonic ns since began
+	ahead  atomic.Int64 // BootTime minus the monotonic ns since began; never decreases
 }
 
 const steadyEvery = 10 * time.Millisecond
 
-// NewSteady makes one.
+// NewSteady returns a Steady that is synchronized with BootTime.
 func NewSteady() *Steady {
 	c := &Steady{began: time.Now()} //nolint:forbidigo // only the monotonic part counts
 	c.look()
 	return c
 }
 
-// Elapsed is the time since the machine started.
+// Elapsed returns the time since the machine booted.
 func (c *Steady) Elapsed() time.Duration {
 	run := c.monotonic()
 	looked := c.looked.Load()
@@ -36,8 +35,8 @@ func (c *Steady) Elapsed() time.Duration {
 	return time.Duration(run + c.ahead.Load())
 }
 
-// look takes in the time that the machine was suspended. The monotonic clock is
-// read last, so that a delay between the readings is never taken for one.
+// look updates c.ahead to include any time that the machine was suspended. It reads Go's monotonic clock last, so that
+// a delay between the two readings is never mistaken for a suspend.
 func (c *Steady) look() {
 	boot := int64(BootTime())
 	ahead := boot - c.monotonic()
@@ -52,11 +51,11 @@ func (c *Steady) monotonic() int64 {
 	return int64(time.Since(c.began)) //nolint:forbidigo // only the monotonic part counts
 }
 
-// BootTime is the time since the machine started, including the time that it was suspended.
+// BootTime returns the time since the machine booted, including time in which it was suspended.
 func BootTime() time.Duration {
 	var ts unix.Timespec
 	if err := unix.ClockGettime(bootClock, &ts); err != nil {
-		panic("cluster: read the time since boot: " + err.Error()) // every system that Go supports has the clock
+		panic("cluster: read the time since boot: " + err.Error()) // every supported system has this clock
 	}
 	return time.Duration(ts.Nano())
 }

@@ -11,14 +11,14 @@ import (
 	"holdfast.internal/sns"
 )
 
-// warnEvery is the least time between two warnings about one subscription.
+// warnEvery is the minimum time between two warnings about the same subscription.
 const warnEvery = time.Minute
 
-// attempt is one try of a job.
+// attempt is one try at a pending delivery.
 type attempt struct {
 	sns.Call
 	lane        *lane
-	line        *line // whose place it takes
+	line        *line // the line whose concurrency limit this attempt counts against
 	releaseSlot func()
 	contentType string
 	render      func() (raftfsm.Rendered, error)
@@ -26,8 +26,8 @@ type attempt struct {
 
 var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retryable: sns.Retryable, delivery.Permanent: sns.Permanent}
 
-// attempt calls the endpoint. The report has no verdict if the lease ended before the call,
-// or the leadership during it.
+// attempt renders the message and calls the endpoint. The report has no verdict if the leader lease expired before the
+// call, or if leadership was lost during it.
 func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts}
 	d.rendering <- struct{}{}
@@ -63,8 +63,8 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	return report
 }
 
-// loggedDetail withholds a detail that may quote the endpoint's response, and so the message, unless
-// the log level is debug. The error of a broken connection quotes a response that is malformed.
+// loggedDetail returns r.Detail for logging. Below debug level, it withholds any detail that may quote the endpoint's
+// response, and thus the message. Even a connection error can quote a malformed response.
 func (d *dispatcher) loggedDetail(ctx context.Context, r delivery.Result) string {
 	switch r.Cause {
 	case delivery.TimedOut, delivery.Unresolved, delivery.TLSFailed, delivery.AddressRefused, delivery.NotConfigured:
@@ -97,8 +97,8 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	return r
 }
 
-// warn logs a failure, unless one of the subscription was logged lately. The targets of one
-// function count as one subscription, because each of a million schedules is a target.
+// warn logs a failed attempt, at most once per warnEvery and subscription. All rule and schedule targets of one
+// function share that limit, because each of a million schedules is a separate target.
 func (d *dispatcher) warn(a *attempt, why ...any) {
 	topic, warnedAt := a.Subscription.Topic, &a.lane.warnedAt
 	sender := slog.String("subscription", string(sns.AppendSubscriptionARN(nil, topic.Name, a.Subscription.ID)))

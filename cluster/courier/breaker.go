@@ -6,20 +6,20 @@ import (
 	"holdfast.internal/sns"
 )
 
-// A circuit breaker is open after breakerFailures in a row, until a success or until
-// breakerTime has passed without a failure.
+// A circuit breaker opens after breakerFailures consecutive retryable failures. It closes on a success, or after
+// breakerTime without a failure.
 const (
 	breakerFailures = 5
 	breakerTime     = 30 * time.Second
 )
 
-// breaker is the run of retryable failures that a subscription is in.
+// breaker is a subscription's circuit breaker. It tracks the current streak of retryable failures.
 type breaker struct {
 	failures    uint32
 	first, last sns.Time
 }
 
-// breakerOf goes on from what earlier leaders have reported.
+// breakerOf restores a breaker from the failures that earlier leaders recorded in the replicated state.
 func breakerOf(h sns.Health) breaker {
 	return breaker{failures: h.Failures, first: h.FailingSince, last: h.LastFailure.At}
 }
@@ -30,8 +30,8 @@ func (b *breaker) open(now sns.Time) bool {
 	return b.failures >= breakerFailures && now < b.last.Add(breakerTime)
 }
 
-// note takes in the end of an attempt. A permanent failure is about one message, and says
-// nothing of the endpoint.
+// note records the verdict of an attempt. It ignores a permanent failure, which concerns one message and implies
+// nothing about the endpoint's health.
 func (b *breaker) note(now sns.Time, v sns.Verdict) {
 	switch {
 	case v == sns.Succeeded:

@@ -11,33 +11,33 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Config is what a Courier needs of its node.
+// Config holds the dependencies that the node supplies to a Courier.
 type Config struct {
 	Machine *raftfsm.Machine
-	// Now is cluster time.
+	// Now returns cluster time.
 	Now func() sns.Time
-	// MayCall reports whether an attempt may begin now: the leader's lease holds.
+	// MayCall reports whether an attempt may start now, which requires a valid leader lease.
 	MayCall func() bool
-	// Send makes one attempt, within the timeout of the settings.
+	// Send makes one delivery attempt, bounded by the timeout in the cluster's settings.
 	Send func(context.Context, delivery.Request) delivery.Result
-	// FunctionSlots limits the calls of functions, by FunctionLimits.Group, together with those
-	// of other workers. It may be nil if there are none.
+	// FunctionSlots limits concurrent function invocations per FunctionLimits.Group, across all workers. It may be nil
+	// if no other worker invokes functions.
 	FunctionSlots *semaphore.Keyed
-	// Propose returns when this node has applied the command.
+	// Propose proposes a command and returns once this node has applied it.
 	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
-	// LogStatus gets the deliveries whose topic asks for a line in the log.
+	// LogStatus is called for each attempt whose topic is configured to log its delivery status.
 	LogStatus func(*sns.DeliveryStatus)
 	Logger    *slog.Logger
 }
 
-// Courier attempts jobs while Serve runs. It is safe for concurrent use.
+// Courier is the delivery worker. It attempts pending deliveries while Serve runs, and is safe for concurrent use.
 type Courier struct {
 	config  Config
-	serving atomic.Pointer[dispatcher] // nil between leaderships
+	serving atomic.Pointer[dispatcher] // nil while Serve is not running
 	refused atomic.Uint64
 }
 
-// New returns a Courier that does nothing yet.
+// New returns a Courier that is idle until Serve is called.
 func New(c Config) *Courier {
 	if c.FunctionSlots == nil {
 		c.FunctionSlots = &semaphore.Keyed{}
@@ -45,8 +45,8 @@ func New(c Config) *Courier {
 	return &Courier{config: c}
 }
 
-// Serve works for one leadership, in which the machine has applied all earlier entries.
-// When ctx is done it breaks off the attempts that run, and waits for them.
+// Serve attempts deliveries for one term of leadership. The state machine must have applied all earlier entries. When
+// ctx is done, Serve cancels the running attempts and waits for them.
 func (c *Courier) Serve(ctx context.Context) {
 	d := newDispatcher(c.config, &c.refused)
 	c.serving.Store(d)
@@ -54,15 +54,15 @@ func (c *Courier) Serve(ctx context.Context) {
 	d.run(ctx)
 }
 
-// Stats tell what a Courier does. All but the counter are 0 unless it serves.
+// Stats describes a Courier's activity. All fields except RefusedAddresses are 0 while Serve is not running.
 type Stats struct {
-	Running          int    // attempts
-	FailingEndpoints int    // with a subscription that has had a retryable failure, and no success since
-	OpenBreakers     int    // of subscriptions
-	RefusedAddresses uint64 // attempts that the address rule stopped in this process
+	Running          int    // attempts in progress
+	FailingEndpoints int    // endpoints with a subscription that has not succeeded since a retryable failure
+	OpenBreakers     int    // subscriptions whose circuit breaker is open
+	RefusedAddresses uint64 // attempts blocked by the destination address rules since the process started
 }
 
-// Stats are as of now.
+// Stats returns the current statistics.
 func (c *Courier) Stats() Stats {
 	s := Stats{RefusedAddresses: c.refused.Load()}
 	d, now := c.serving.Load(), c.config.Now()
@@ -85,7 +85,7 @@ func (c *Courier) Stats() Stats {
 	return s
 }
 
-// Running returns the jobs whose attempt has begun and whose report is not applied yet.
+// Running returns the pending deliveries whose attempt has started and whose report is not yet applied.
 func (c *Courier) Running() map[sns.JobPlace]bool {
 	d := c.serving.Load()
 	if d == nil {
@@ -102,8 +102,8 @@ func (c *Courier) Running() map[sns.JobPlace]bool {
 	return running
 }
 
-// BreakerOpen reports whether that of a subscription is. A Courier that does not serve goes by
-// the failures in the state, as it would if it took over.
+// BreakerOpen reports whether a subscription's circuit breaker is open. While Serve is not running, it uses h, the
+// failures in the replicated state, as a new leader would.
 func (c *Courier) BreakerOpen(key sns.SubscriptionKey, h sns.Health) bool {
 	b, now := breakerOf(h), c.config.Now()
 	if d := c.serving.Load(); d != nil {

@@ -16,41 +16,41 @@ import (
 )
 
 const (
-	// maxTaken bounds the jobs that run or wait for their report to be applied, so that
-	// attempts stop when the log does. Overdue jobs leave maxRunning of it to attempts.
+	// maxTaken limits the jobs that are running or whose report is not yet applied, so that attempts stop when commits
+	// do. Reports of overdue jobs may use all but maxRunning of this limit.
 	maxTaken = 3 * maxRunning
 
-	// roundSteps bounds each part of a round, during which no entry is applied.
+	// roundSteps limits the iterations of each phase of a scheduling round, because a round blocks the state machine.
 	roundSteps = 256
 
-	// leaseEvery is how often a lease that does not hold is looked at.
+	// leaseEvery is how often the dispatcher rechecks the leader lease while it is not valid.
 	leaseEvery = 20 * time.Millisecond
 
-	// maxSleep keeps the timer in step with cluster time, which may leap.
+	// maxSleep caps the dispatcher's sleep, so that it notices when cluster time steps forward.
 	maxSleep = time.Second
 )
 
-// dispatcher is a Courier during one leadership.
+// dispatcher holds a Courier's scheduling state for one term of leadership.
 type dispatcher struct {
 	Config
 	refused   *atomic.Uint64
 	workers   sync.WaitGroup
-	rendering chan struct{}   // a semaphore: signatures must not crowd raft off the processors
-	reports   chan sns.Report // to the reporter; it has room for all taken jobs
+	rendering chan struct{}   // semaphore for rendering, so that signing messages cannot starve Raft of CPU
+	reports   chan sns.Report // input of the report goroutine; holds maxTaken reports, so sends never block
 	wake      chan struct{}
 
-	mu        sync.Mutex // taken after the machine's lock
+	mu        sync.Mutex // guards the fields below; taken after the state machine's lock
 	lanes     map[sns.SubscriptionKey]*lane
 	timers    schedule.Schedule[*lane]
 	endpoints endpoints
-	granted   map[*endpoint]func() // releases the function slot that an endpoint has waited for
-	rules     delivery.Rules       // by which lanes were given their endpoints
-	functions delivery.Functions   // of rules
-	taken     int                  // jobs of all lanes
-	revision  uint64               // of the state, up to which changes have been looked at
+	granted   map[*endpoint]func() // function slots acquired for waiting endpoints, as release functions
+	rules     delivery.Rules       // settings under which the lanes were bound to their endpoints
+	functions delivery.Functions   // parsed from rules
+	taken     int                  // sum of len(lane.taken) over all lanes
+	revision  uint64               // state revision up to which outbox changes have been processed
 }
 
-// view is what a round sees.
+// view holds the replicated state and the cluster time that one scheduling round uses.
 type view struct {
 	raftfsm.View
 	now      sns.Time
@@ -94,8 +94,8 @@ func (d *dispatcher) run(ctx context.Context) {
 	}
 }
 
-// round looks at outboxes that have changed or whose time has come, and begins attempts. It
-// returns how long there is nothing to do.
+// round processes the outboxes that have changed or whose timer is due, and starts attempts. It returns how long the
+// dispatcher may sleep.
 func (d *dispatcher) round(ctx context.Context, state raftfsm.View, now sns.Time) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -116,7 +116,7 @@ func (d *dispatcher) round(ctx context.Context, state raftfsm.View, now sns.Time
 	return min(d.timers.Next(), v.now.Add(maxSleep)).Sub(v.now)
 }
 
-// followRules gives the lanes the endpoints and limits of changed settings.
+// followRules rebinds all lanes to their endpoints and limits if the delivery settings have changed.
 func (d *dispatcher) followRules(v *view, rules delivery.Rules) {
 	if rules == d.rules {
 		return
@@ -131,7 +131,7 @@ func (d *dispatcher) followRules(v *view, rules delivery.Rules) {
 	}
 }
 
-// bind gives a lane the endpoint of its subscription, in place of any that it had.
+// bind attaches a lane to its subscription's endpoint, and releases the lane's previous endpoint, if any.
 func (d *dispatcher) bind(l *lane, o *sns.Outbox) {
 	protocol, address := o.Endpoint()
 	t := targetOf(protocol, address, d.functions, d.rules.Timeout)
@@ -153,7 +153,7 @@ func (d *dispatcher) followChanges(v *view) {
 				d.lanes[key] = &lane{key: key, breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]struct{}{}}
 			}
 			l := d.lanes[key]
-			if _, address := o.Endpoint(); address != l.address { // a target can change its function
+			if _, address := o.Endpoint(); address != l.address { // a rule or schedule target can switch to another function
 				d.bind(l, o)
 			}
 			d.look(v, l)
@@ -166,12 +166,12 @@ func (d *dispatcher) followChanges(v *view) {
 	d.revision = v.Topics().Revision()
 }
 
-// look puts a lane where it belongs: in line, on a timer, or away.
+// look reschedules a lane: it queues the lane at its endpoint, sets its timer, or deletes it if it is idle.
 func (d *dispatcher) look(v *view, l *lane) {
 	d.timers.Remove(l)
 	o := v.Topics().Outbox(l.key)
 	switch _, at := d.next(v, l, o); {
-	case at <= v.now && l.held(v.now): // the end of its attempt brings it back
+	case at <= v.now && l.held(v.now): // finish reschedules the lane when its running attempt ends
 		d.timers.Note(l, d.reportOverdue(v, l, o))
 	case at <= v.now:
 		if l.running == 0 {
@@ -181,7 +181,7 @@ func (d *dispatcher) look(v *view, l *lane) {
 		d.timers.Note(l, l.expiry(o))
 	case at != clustertime.Never:
 		d.timers.Note(l, at)
-	case len(l.taken) > 0 || l.line != nil: // a release or its turn brings it back
+	case len(l.taken) > 0 || l.line != nil: // release or dispatch will reschedule the lane
 	case v.now < l.usedAt.Add(laneLinger):
 		d.timers.Note(l, l.usedAt.Add(laneLinger))
 	default:
@@ -190,8 +190,8 @@ func (d *dispatcher) look(v *view, l *lane) {
 	}
 }
 
-// next is lane.next, after reporting the jobs that have reached their age limit. It never returns one
-// of those, and a future time is no later than when the next one does.
+// next is like lane.next, but first reports the jobs that have reached their age limit as overdue. It never returns
+// such a job, and a time in the future is no later than the next job's age limit.
 func (d *dispatcher) next(v *view, l *lane, o *sns.Outbox) (number uint64, at sns.Time) {
 	if number, at = l.next(v, o); at == clustertime.Never {
 		return number, at
@@ -205,7 +205,7 @@ func (d *dispatcher) next(v *view, l *lane, o *sns.Outbox) (number uint64, at sn
 	return d.next(v, l, o)
 }
 
-// reportOverdue reports as many overdue jobs of a lane as it may take, and returns when to look again.
+// reportOverdue reports as many of a lane's overdue jobs as the limits allow, and returns when to check again.
 func (d *dispatcher) reportOverdue(v *view, l *lane, o *sns.Outbox) (again sns.Time) {
 	jobs, again := l.overdue(v, o, maxTaken-maxRunning-d.taken)
 	for _, j := range jobs {
@@ -215,7 +215,7 @@ func (d *dispatcher) reportOverdue(v *view, l *lane, o *sns.Outbox) (again sns.T
 	return again
 }
 
-// dispatch begins attempts, one at each turn of a lane, and reports whether there may be more.
+// dispatch starts up to roundSteps attempts, one per lane in round-robin order, and reports whether more may be due.
 func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 	for range roundSteps {
 		if d.taken >= maxTaken {
@@ -248,8 +248,8 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 	return true
 }
 
-// finish frees the place of an attempt. Its job stays taken until the report is applied;
-// one without a verdict is as if it had not begun.
+// finish frees an attempt's concurrency slot and queues its report. The job stays taken until the report is applied. If
+// the report has no verdict, the job is released as if the attempt had never started.
 func (d *dispatcher) finish(a *attempt, r sns.Report) {
 	a.releaseSlot()
 	now := d.Now()
@@ -272,7 +272,7 @@ func (d *dispatcher) take(l *lane, number uint64) {
 	d.taken++
 }
 
-// release leaves jobs to what the state says of them.
+// release marks the reported jobs as no longer taken, so that the replicated state decides whether they are retried.
 func (d *dispatcher) release(reports ...sns.Report) {
 	now := d.Now()
 	d.mu.Lock()

@@ -11,27 +11,27 @@ import (
 	"holdfast.internal/sns"
 )
 
-// The most attempts that run at a time.
+// Limits on concurrent attempts.
 const (
 	maxRunning         = 1024
-	maxFailingRunning  = 256 // of all subscriptions that failed last
-	maxEndpointRunning = 32  // unless it is a function, which has a setting
+	maxFailingRunning  = 256 // across all subscriptions whose last attempt failed
+	maxEndpointRunning = 32  // per endpoint; functions use their configured concurrency instead
 
-	// freePerAttempt is how many places must be free for each attempt that an endpoint runs
-	// beyond its first. Endpoints that hang have not failed until their timeout; this keeps
-	// them from taking all places meanwhile.
+	// freePerAttempt is how many slots must be free for each concurrent attempt of an endpoint beyond its first. A
+	// hanging endpoint counts as healthy until its first timeout, and must not take every slot in the meantime.
 	freePerAttempt = 16
 )
 
-// target names the endpoint of a subscription, with the limits that the settings give it.
+// target identifies a subscription's endpoint, and holds the endpoint's configured limits.
 type target struct {
 	name        string
-	function    string // its key in Config.FunctionSlots; empty unless it is a function
+	function    string // key in Config.FunctionSlots; empty unless the endpoint is a function
 	concurrency int
 	timeout     time.Duration
 }
 
-// targetOf is the same for URLs that differ only in credentials or query, and for all mail.
+// targetOf returns the target for an address. URLs that differ only in credentials or query share one, as does all
+// email.
 func targetOf(p sns.Protocol, address string, functions delivery.Functions, timeout time.Duration) target {
 	t := target{name: address, concurrency: maxEndpointRunning, timeout: timeout}
 	switch p {
@@ -49,44 +49,44 @@ func targetOf(p sns.Protocol, address string, functions delivery.Functions, time
 	return t
 }
 
-// endpoint is the concurrency limit that the subscriptions of one target share. They share
-// nothing else: each has its own circuit breaker.
+// endpoint is the concurrency limit shared by all subscriptions with the same target. They share nothing else: each has
+// its own circuit breaker.
 type endpoint struct {
 	name             string
-	function         string // as in target
-	awaitsSlot       bool   // of Config.FunctionSlots
+	function         string // key in Config.FunctionSlots; empty unless the endpoint is a function
+	awaitsSlot       bool   // a goroutine is waiting for a slot of Config.FunctionSlots
 	concurrency      int
 	lanes            int
 	healthy, failing line
-	warnedAt         atomic.Int64 // as in lane, for all targets of rules and schedules
+	warnedAt         atomic.Int64 // cluster time of the last warning about any rule or schedule target
 }
 
 func (e *endpoint) running() int { return e.healthy.running + e.failing.running }
 
-// line is the part of an endpoint that belongs to one share.
+// line queues an endpoint's healthy lanes or its failing lanes. Each endpoint has one line per share.
 type line struct {
 	endpoint *endpoint
 	share    *share
-	running  int          // attempts that began in this line
-	due      queue[*lane] // that have a job to attempt
-	queued   bool         // in its share
+	running  int          // running attempts that were started from this line
+	due      queue[*lane] // lanes that have a job due
+	queued   bool         // whether the line is in share.lines
 }
 
-// share is the subscriptions that failed last, or the others.
+// share is the part of the total concurrency used by either the failing subscriptions or the healthy ones.
 type share struct {
 	running int
 	lines   queue[*line]
 }
 
-// endpoints decides whose turn it is: the shares take turns, as do the endpoints of a
-// share and the lanes of an endpoint.
+// endpoints picks the next lane to run, by round-robin over the two shares, a share's endpoints and an endpoint's
+// lanes.
 type endpoints struct {
 	byName           map[string]*endpoint
 	healthy, failing share
 	failingFirst     bool
 }
 
-// acquire returns the endpoint for a lane.
+// acquire returns the endpoint for t, creating it if necessary, and counts one more lane as using it.
 func (s *endpoints) acquire(t target) *endpoint {
 	e := s.byName[t.name]
 	if e == nil {
@@ -112,7 +112,7 @@ func (s *endpoints) dropIfUnused(e *endpoint) {
 
 func (s *endpoints) running() int { return s.healthy.running + s.failing.running }
 
-// free is how many more attempts a share may run.
+// free returns how many more attempts a share may start.
 func (s *endpoints) free(of *share) int {
 	if of == &s.failing {
 		return min(maxRunning-s.running(), maxFailingRunning-of.running)
@@ -120,8 +120,8 @@ func (s *endpoints) free(of *share) int {
 	return maxRunning - s.running()
 }
 
-// hasRoom reports whether a line may begin an attempt. Failing subscriptions leave half of
-// an endpoint to the healthy ones.
+// hasRoom reports whether a line may start an attempt. Failing subscriptions may use only half of an endpoint's
+// concurrency, which leaves the rest to healthy ones.
 func (s *endpoints) hasRoom(q *line) bool {
 	e, most := q.endpoint, 1+s.free(q.share)/freePerAttempt
 	if q.share == &s.failing {
@@ -130,7 +130,7 @@ func (s *endpoints) hasRoom(q *line) bool {
 	return q.running < most && e.running() < e.concurrency
 }
 
-// enqueue has a lane wait for its turn, in the line that its health and endpoint call for.
+// enqueue adds a lane to its endpoint's healthy or failing line, unless it is already there.
 func (s *endpoints) enqueue(l *lane) {
 	q := &l.endpoint.healthy
 	if l.failing() {
@@ -163,8 +163,8 @@ func (q *line) lineUp() {
 	}
 }
 
-// next returns the lane whose turn it is, and the line that it has left; nil if none may
-// begin an attempt. takeSlot is the last check, and has succeeded once if there is a lane.
+// next dequeues the next lane that may start an attempt, and returns it with its line, or nil if there is none.
+// takeSlot is the final check; it has succeeded exactly once if a lane is returned.
 func (s *endpoints) next(takeSlot func(*endpoint) bool) (*lane, *line) {
 	first, second := &s.healthy, &s.failing
 	if s.failingFirst {
@@ -178,8 +178,8 @@ func (s *endpoints) next(takeSlot func(*endpoint) bool) (*lane, *line) {
 	return l, q
 }
 
-// nextOf is next within a share. A line without room leaves it until an attempt of its
-// endpoint ends, or a function slot arrives.
+// nextOf is like next, but for one share. A line at its limit is dropped from the share's queue until an attempt of its
+// endpoint ends or a function slot is granted.
 func (s *endpoints) nextOf(sh *share, takeSlot func(*endpoint) bool) (*lane, *line) {
 	for len(sh.lines) > 0 && s.free(sh) > 0 {
 		q := sh.lines.pop()
@@ -206,7 +206,7 @@ func (s *endpoints) end(q *line) {
 	s.dropIfUnused(q.endpoint)
 }
 
-// queue is first in, first out.
+// queue is a FIFO queue.
 type queue[T comparable] []T
 
 func (q *queue[T]) push(item T) { *q = append(*q, item) }

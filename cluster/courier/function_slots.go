@@ -2,9 +2,9 @@ package courier
 
 import "context"
 
-// takeSlot takes a slot of the concurrency limit that a function shares with other workers. If
-// none is free, the endpoint waits for one, and its lines are served again when it has arrived.
-// No job is chosen until then, so a pause or an unsubscribe meanwhile takes effect.
+// takeSlot takes a slot of the concurrency limit that a function shares with other workers. If none is free, it returns
+// false, and a goroutine waits for a slot and then requeues the endpoint's lines. No job is chosen until then, so a
+// pause or an unsubscribe in the meantime takes effect.
 func (d *dispatcher) takeSlot(ctx context.Context, e *endpoint) (release func(), ok bool) {
 	if e.function == "" {
 		return func() {}, true
@@ -32,7 +32,7 @@ func (d *dispatcher) takeSlot(ctx context.Context, e *endpoint) (release func(),
 	return nil, false
 }
 
-// releaseUnusedSlots returns the slots that arrived when no attempt could use them.
+// releaseUnusedSlots releases the function slots that were granted but that no attempt could use.
 func (d *dispatcher) releaseUnusedSlots() {
 	for e, release := range d.granted {
 		release()

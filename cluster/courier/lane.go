@@ -10,41 +10,41 @@ import (
 )
 
 const (
-	// maxLaneTaken bounds lane.taken: the jobs that a look at an outbox passes over, and the
-	// attempts of one subscription that a failover repeats.
+	// maxLaneTaken limits lane.taken, and with it the jobs that a scan of an outbox must skip and the attempts per
+	// subscription that a failover repeats.
 	maxLaneTaken = 4 * maxEndpointRunning
 
-	// laneLinger is how long a lane outlives its last job, with its throttle and its breaker.
+	// laneLinger is how long a lane, with its rate limit and circuit breaker, is kept after its last job.
 	laneLinger = time.Minute
 
-	// overdueEvery is how often at most the timer of a lane looks for overdue jobs.
+	// overdueEvery is the minimum interval at which a lane's timer checks for overdue jobs.
 	overdueEvery = 100 * time.Millisecond
 )
 
-// lane is the courier's side of the outbox of one subscription.
+// lane is the delivery worker's state for one subscription's pending deliveries (its outbox).
 type lane struct {
-	schedule.Slot // when to look at the outbox again
+	schedule.Slot // entry in dispatcher.timers: when to check the outbox again
 	breaker
 	key          sns.SubscriptionKey
-	address      string // of the subscription, when it was given its endpoint
+	address      string // the subscription's address when the lane was bound to endpoint
 	endpoint     *endpoint
-	timeout      time.Duration // of an attempt
+	timeout      time.Duration // timeout of one attempt
 	policy       *sns.JobPolicy
 	throttle     throttle
-	running      int                 // attempts
-	taken        map[uint64]struct{} // jobs that run, or whose report is not applied yet
-	line         *line               // in which it waits for its turn; nil if it does not
-	waitingSince sns.Time            // in line with no attempt running; 0 if it is not
+	running      int                 // attempts in progress
+	taken        map[uint64]struct{} // jobs that are running or whose report is not yet applied
+	line         *line               // the line in which the lane is queued; nil if it is not queued
+	waitingSince sns.Time            // since when the lane is queued with no attempt running; otherwise 0
 	waits        waits
 	createdAt    sns.Time
 	usedAt       sns.Time     // when a job was last released
-	warnedAt     atomic.Int64 // cluster time; the only field that attempts use
+	warnedAt     atomic.Int64 // cluster time of the last warning; the only field that attempt goroutines use
 }
 
-// held reports whether the lane's own breaker keeps it from beginning an attempt.
+// held reports whether the lane's circuit breaker blocks a new attempt. An open breaker allows one attempt at a time.
 func (l *lane) held(now sns.Time) bool { return l.running > 0 && l.open(now) }
 
-// noteWait records the time for which the lane has stood in line, now that its turn has come.
+// noteWait records how long a failing lane was queued. It is called when the lane starts an attempt.
 func (l *lane) noteWait(now sns.Time, o *sns.Outbox) {
 	if l.waitingSince != 0 && l.failing() {
 		for oldest := range o.ByAge {
@@ -55,8 +55,8 @@ func (l *lane) noteWait(now sns.Time, o *sns.Outbox) {
 	}
 }
 
-// next returns the job to attempt next and from when; Never if there is none. The outbox
-// is nil once the subscription is gone.
+// next returns the next job to attempt and its earliest start, or clustertime.Never if there is none. The outbox o is
+// nil if the subscription was deleted.
 func (l *lane) next(v *view, o *sns.Outbox) (number uint64, at sns.Time) {
 	if o == nil || o.Paused() || len(l.taken) >= maxLaneTaken {
 		return 0, clustertime.Never
@@ -70,7 +70,7 @@ func (l *lane) next(v *view, o *sns.Outbox) (number uint64, at sns.Time) {
 	return 0, clustertime.Never
 }
 
-// expiry is when the oldest job that is not taken reaches its age limit; Never if none will.
+// expiry returns when the oldest job that is not taken reaches its age limit, or clustertime.Never if none will.
 func (l *lane) expiry(o *sns.Outbox) sns.Time {
 	for j := range o.ByAge {
 		at := o.Expiry(j)
@@ -81,12 +81,11 @@ func (l *lane) expiry(o *sns.Outbox) sns.Time {
 	return clustertime.Never
 }
 
-// overdue returns up to limit jobs that have waited too long, and when to ask again.
+// overdue returns up to limit jobs that have waited too long, and when to check again.
 //
-// A job with an age limit is overdue at that limit. Any other is overdue when the lane's own
-// breaker has held it back for as long as its schedule would have lasted. Time in which the
-// subscription was healthy, paused or waiting for a shared limit does not count. Nor does the
-// time before this leadership, whose waits are unknown.
+// A job with an age limit is overdue at that limit. Any other job is overdue once the lane's circuit breaker has
+// blocked it for as long as its retry schedule would have lasted. Time in which the subscription was healthy, paused or
+// waiting for a shared limit does not count. Nor does time before this term, for which the waits are unknown.
 func (l *lane) overdue(v *view, o *sns.Outbox, limit int) (jobs []sns.Job, again sns.Time) {
 	again = v.now.Add(overdueEvery)
 	since, span := max(l.first, l.createdAt, o.ResumedAt()), l.policy.Retries.Span(l.timeout)

@@ -10,14 +10,14 @@ import (
 )
 
 const (
-	// reportGap is the pause after a command, in which reports gather for the next.
+	// reportGap is the delay after each command, during which reports accumulate for the next one.
 	reportGap = 2 * time.Millisecond
-	// reportRetry is the pause after one that failed.
+	// reportRetry is the delay after a command that failed.
 	reportRetry = 100 * time.Millisecond
 )
 
-// report proposes reports until ctx is done: one command at a time, with all that have
-// gathered. One whose outcome is unknown is proposed again, which does no harm.
+// report proposes the outcomes of attempts until ctx is done, batching the queued reports into one command at a time. A
+// command with an unknown outcome is proposed again, which is safe because reports are idempotent.
 func (d *dispatcher) report(ctx context.Context) {
 	var batch []sns.Report
 	for {

@@ -2,20 +2,19 @@ package courier
 
 import "holdfast.internal/sns"
 
-// attemptCost is an attempt in the unit of throttle.spent, of which a rate of one a second
-// gives back one each millisecond.
+// attemptCost is the cost of one attempt in tokens. A rate of one attempt per second refills one token per millisecond.
 const attemptCost = 1000
 
-// maxRate is a rate that no endpoint reaches; higher ones would overflow.
+// maxRate caps the attempts per second to prevent overflow. No real endpoint reaches it.
 const maxRate = 1_000_000
 
-// throttle is a token bucket that holds the attempts of one second. Its zero value is full.
+// throttle is a token bucket that holds one second's worth of attempts. Its zero value is a full bucket.
 type throttle struct {
 	spent int64
 	at    sns.Time
 }
 
-// next is when the next attempt may begin, at a rate a second; 0 is no limit.
+// next returns when the next attempt may start, given a limit of perSecond attempts per second; 0 means no limit.
 func (t *throttle) next(now sns.Time, perSecond int) sns.Time {
 	if perSecond == 0 {
 		*t = throttle{}
@@ -27,5 +26,5 @@ func (t *throttle) next(now sns.Time, perSecond int) sns.Time {
 	return now + sns.Time((lacking+rate-1)/rate)
 }
 
-// spend takes out the attempt that next has allowed.
+// spend consumes the tokens for the attempt that next has allowed.
 func (t *throttle) spend() { t.spent += attemptCost }

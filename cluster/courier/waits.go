@@ -7,14 +7,14 @@ import (
 	"holdfast.internal/sns"
 )
 
-// waitsPerSpan is how many waits are told apart within the span of a retry schedule.
+// waitsPerSpan bounds the number of records: waits within 1/waitsPerSpan of a retry schedule's duration are merged.
 const waitsPerSpan = 16
 
 // waits records how long a failing lane had a job due and no attempt running, because other
 // subscriptions had filled a shared limit. That time does not count towards being overdue.
 type waits []wait
 
-// wait sums up the waits that ended from first to last.
+// wait is the total length of the waits that ended between the times first and last.
 type wait struct {
 	first, last sns.Time
 	length      time.Duration
@@ -32,7 +32,7 @@ func (w *waits) add(now sns.Time, length, span time.Duration) {
 	}
 }
 
-// since is the length of all waits that ended after t.
+// since returns the total length of the waits that ended after t.
 func (w *waits) since(t sns.Time) (total time.Duration) {
 	for _, one := range *w {
 		if one.last > t {

@@ -1,4 +1,3 @@
-// Package host tells what the machine, or the container, gives this process: how
-// much memory, and which file systems. It also adapts the timers to a small machine.
-// docs/install.md says what a node makes of it.
+// Package host reports the memory and file systems that the machine or container gives this process, and tunes the
+// kernel's timers for small machines. docs/install.md explains how a node uses this information.
 package host

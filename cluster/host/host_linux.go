@@ -7,12 +7,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Memory returns how many bytes this process may use, and what says so: "RAM" or
-// "cgroup", whichever is smaller.
+// Memory returns how many bytes this process may use, and the source of that limit: "RAM" or "cgroup", whichever is
+// smaller.
 func Memory() (bytes int64, source string) {
 	var info unix.Sysinfo_t
 	if err := unix.Sysinfo(&info); err != nil {
-		panic("host: read sysinfo: " + err.Error()) // it fails for a bad pointer only
+		panic("host: read sysinfo: " + err.Error()) // sysinfo fails only for a bad pointer
 	}
 	ram := int64(info.Totalram) * int64(info.Unit)
 	if limit := cgroupLimit(os.DirFS("/")); limit < ram {
@@ -21,7 +21,7 @@ func Memory() (bytes int64, source string) {
 	return ram, "RAM"
 }
 
-// FileSystem names the file system that holds dir, as in "vboxsf at /mnt".
+// FileSystem describes the file system that holds dir, as in "vboxsf at /mnt".
 func FileSystem(dir string) string {
 	if absolute, err := filepath.Abs(dir); err == nil {
 		dir = absolute

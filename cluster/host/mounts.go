@@ -8,15 +8,15 @@ import (
 
 // mount is a line of /proc/self/mountinfo; see proc_pid_mountinfo(5).
 type mount struct {
-	root    string // the folder of the file system that is mounted
-	point   string // where it is seen
+	root    string // directory within the file system that forms the root of the mount
+	point   string // mount point
 	fsType  string
-	options []string // of the file system
+	options []string // superblock options
 }
 
 var mountEscapes = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 
-// readMounts returns the mounts of this process; none without /proc.
+// readMounts returns the mounts visible to this process, or none if /proc is unavailable.
 func readMounts(root fs.FS) (mounts []mount) {
 	for line := range strings.SplitSeq(readText(root, "/proc/self/mountinfo"), "\n") {
 		before, after, _ := strings.Cut(line, " - ")
@@ -38,7 +38,7 @@ func within(dir, path string) (relative string, ok bool) {
 	return relative, err == nil && filepath.IsLocal(relative)
 }
 
-// readText returns a file of the kernel, or "" if this process cannot see it.
+// readText returns the contents of a /proc or cgroup file, or "" if this process cannot read it.
 func readText(root fs.FS, path string) string {
 	data, err := fs.ReadFile(root, strings.TrimPrefix(path, "/"))
 	if err != nil {

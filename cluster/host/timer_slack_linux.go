@@ -12,11 +12,11 @@ import (
 )
 
 const (
-	defaultTimerSlack = 50 * time.Microsecond // of the kernel
+	defaultTimerSlack = 50 * time.Microsecond // the kernel's default
 	relaxedTimerSlack = 500 * time.Microsecond
 
-	// relaxedCPUs is the only GOMAXPROCS at which the slack is raised. On one CPU, no goroutine runs during an
-	// fsync until the runtime's monitor wakes up. On more than two, the monitor is a small share, and a
+	// relaxedCPUs is the only GOMAXPROCS at which the slack is raised. On one CPU, no goroutine runs during an fsync
+	// until the runtime's monitor thread wakes up. On more than two, the monitor's share of CPU time is small, and a
 	// thread that sleeps longer while it steals work would keep more CPUs idle.
 	relaxedCPUs = 2
 )
@@ -33,10 +33,10 @@ func RelaxTimers() {
 	_, _, _ = syscall.AllThreadsSyscall(unix.SYS_PRCTL, unix.PR_SET_TIMERSLACK, uintptr(relaxedTimerSlack), 0)
 }
 
-// canSignalAllThreads reports whether RLIMIT_SIGPENDING leaves room for a real-time signal to each thread.
+// canSignalAllThreads reports whether RLIMIT_SIGPENDING allows a real-time signal to be queued for each thread.
 // AllThreadsSyscall ignores a failure to send one, and then spins forever with all goroutines stopped.
 func canSignalAllThreads() bool {
-	const maxThreads = 100 // at startup
+	const maxThreads = 100 // upper bound on the number of threads at startup
 	status, _ := os.ReadFile("/proc/self/status")
 	_, field, _ := strings.Cut(string(status), "\nSigQ:")
 	var queued, limit uint64

@@ -13,8 +13,8 @@ import (
 
 const masterKeySize = 32
 
-// Ring is the master keys of a node, newest first. A nil Ring has none, and keeps secrets
-// plain. It is safe for concurrent use.
+// Ring holds a node's master keys, newest first. A nil Ring has no keys, and leaves secrets unencrypted. It is safe for
+// concurrent use.
 type Ring struct{ keys []masterKey }
 
 type masterKey struct {
@@ -26,8 +26,8 @@ type masterKey struct {
 // ASCII. Decoding the whole file would not do: adding a line to a UTF-16 file often mixes encodings.
 var encodingBytes = strings.NewReplacer("\uFEFF", "", "\xff\xfe", "", "\xfe\xff", "", "\x00", "")
 
-// Parse reads master keys: 32 bytes in base64 on each line, newest first. Empty lines and
-// those that begin with # do not count. Errors never repeat the text.
+// Parse parses master keys: one per line, each 32 bytes in base64, newest first. It skips empty lines and lines that
+// start with #. Errors never quote the input.
 func Parse(text string) (*Ring, error) {
 	var r Ring
 	for i, line := range strings.Split(encodingBytes.Replace(text), "\n") {
@@ -61,7 +61,7 @@ func parseKey(line string) (masterKey, error) {
 	return masterKey{fingerprint: hex.EncodeToString(sum[:8]), aead: aead}, err
 }
 
-// Fingerprints name the keys, newest first: each is the first 16 hex digits of a key's SHA-256.
+// Fingerprints returns the fingerprints of the keys, newest first. Each is the first 16 hex digits of a key's SHA-256.
 func (r *Ring) Fingerprints() (list []string) {
 	for _, k := range r.all() {
 		list = append(list, k.fingerprint)
@@ -69,7 +69,7 @@ func (r *Ring) Fingerprints() (list []string) {
 	return list
 }
 
-// Newest is the first fingerprint; empty if there is none.
+// Newest returns the fingerprint of the newest master key, or "" if the ring is empty.
 func (r *Ring) Newest() string {
 	if len(r.all()) == 0 {
 		return ""
@@ -93,7 +93,7 @@ func (r *Ring) find(fingerprint string) (cipher.AEAD, error) {
 	return nil, &MissingError{Needed: fingerprint, Held: r.Fingerprints()}
 }
 
-// MissingError says that a node lacks the master key of the secrets.
+// MissingError means that a node lacks the master key with which the secrets are encrypted.
 type MissingError struct {
 	Needed string
 	Held   []string

@@ -7,16 +7,16 @@ import (
 	"holdfast.internal/iam"
 )
 
-// ErrNoMasterKey says that there is nothing to reseal under.
+// ErrNoMasterKey means that the node has no master key to encrypt with.
 var ErrNoMasterKey = errors.New("this node has no master key: start it with --master-key-file")
 
-// maxResealSize bounds a Reseal, in bytes: it is one entry, which has to fit into a frame
-// between nodes. That is room for 80,000 keys of AWS's form.
+// maxResealSize limits the size of a Reseal in bytes, because it is one log entry and must fit in one peer frame. That
+// is enough for 80,000 access keys in AWS's format.
 const maxResealSize = 8 << 20
 
 var errTooManyKeys = errors.New("there are more access keys than fit in one log entry")
 
-// Check returns a *MissingError if r cannot open the secrets of s.
+// Check returns a *MissingError if r cannot decrypt the secrets in s.
 func (r *Ring) Check(s *iam.State) error {
 	if s.MasterKey() == "" {
 		return nil
@@ -25,8 +25,8 @@ func (r *Ring) Check(s *iam.State) error {
 	return err
 }
 
-// InUse is the fingerprint of the master key that a new secret of s is sealed under: that of the
-// others, and for the first one the newest. Empty stands for plain.
+// InUse returns the fingerprint of the master key for a new secret in s: the key of the existing secrets or, if there
+// are none, the newest key. An empty result means no encryption.
 func (r *Ring) InUse(s *iam.State) string {
 	if s.HasSecrets() {
 		return s.MasterKey()
@@ -34,7 +34,7 @@ func (r *Ring) InUse(s *iam.State) string {
 	return r.Newest()
 }
 
-// Seal makes the secret of a new key fit for s. The error is a *MissingError.
+// Seal encrypts the secret of a new access key with the master key that s uses. Any error is a *MissingError.
 func (r *Ring) Seal(s *iam.State, id, secret string) (iam.Secret, error) {
 	return r.sealUnder(r.InUse(s), id, secret)
 }
@@ -50,7 +50,7 @@ func (r *Ring) sealUnder(fingerprint, id, secret string) (iam.Secret, error) {
 	return iam.Secret{MasterKey: fingerprint, Data: string(aead.Seal(nil, nil, []byte(secret), []byte(id)))}, nil
 }
 
-// Open returns the secret of a key. The error is a *MissingError, or tells of damage.
+// Open decrypts the secret of an access key. An error is either a *MissingError or indicates corruption.
 func (r *Ring) Open(key *iam.Key) (string, error) {
 	if key.Secret.MasterKey == "" {
 		return key.Secret.Data, nil
@@ -66,8 +66,8 @@ func (r *Ring) Open(key *iam.Key) (string, error) {
 	return string(secret), nil
 }
 
-// Reseal returns the change that moves all secrets of s to the newest master key. It is
-// empty if they are there already.
+// Reseal returns the change that re-encrypts all secrets in s with the newest master key. The change is empty if they
+// already use that key.
 func (r *Ring) Reseal(s *iam.State) (iam.Reseal, error) {
 	var change iam.Reseal
 	switch r.Newest() {

@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// wrapContext is authenticated with a data key, which tells it from the secret of an access key.
-// It is part of the stored format.
+// wrapContext is the additional authenticated data of a wrapped data key, which distinguishes it from the encrypted
+// secret of an access key. It is part of the stored format.
 const wrapContext = "holdfast data key"
 
 // Errors of [Ring.Unwrap].
@@ -21,7 +21,7 @@ var (
 
 // WrappedKey is the data key of a data directory or a backup, encrypted with one master key.
 type WrappedKey struct {
-	MasterKey string `json:"master_key"` // fingerprint
+	MasterKey string `json:"master_key"` // fingerprint of the master key
 	Data      []byte `json:"data"`
 }
 

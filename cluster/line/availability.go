@@ -7,17 +7,17 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// sight is what can be seen of a queue in the state, now.
+// sight describes the messages available in one queue at one moment.
 type sight struct {
-	open      bool // there is such a queue, and it is in order
+	open      bool // the queue exists and is not damaged
 	paused    bool
-	wait      time.Duration // its ReceiveMessageWaitTimeSeconds
-	available int           // messages that a receive would find, at most the limit
-	next      sqs.Time      // when the next hidden message becomes available; 0: never
+	wait      time.Duration // the queue's ReceiveMessageWaitTimeSeconds
+	available int           // messages that a receive would find, capped at the limit passed to look
+	next      sqs.Time      // when the next invisible message becomes available; 0 if none will
 }
 
-// mayBeFull reports whether nothing is available because too much is in flight:
-// only then is a short poll's empty answer an error, which is the log's to give.
+// mayBeFull reports whether the queue may be at its limit of in-flight messages. A short poll must then be proposed,
+// because only the state machine can decide between an empty response and an OverLimit error.
 func (s sight) mayBeFull() bool { return s.available == 0 && s.next != 0 && !s.paused }
 
 func (l *Line) look(key sqs.QueueKey, limit int) sight {
@@ -40,12 +40,12 @@ func (l *Line) look(key sqs.QueueKey, limit int) sight {
 	return s
 }
 
-// repeats reports whether a receive will have the answer of an earlier one, for
-// which no message need be available.
+// repeats reports whether a receive repeats an earlier ReceiveRequestAttemptId. Such a receive returns the earlier
+// result even if no message is available.
 func (l *Line) repeats(c sqs.ReceiveMessage) (yes bool) {
 	l.view(func(v raftfsm.View) { yes = v.Queues().Repeats(c, l.now()) })
 	return yes
 }
 
-// WaitTime is a queue's own ReceiveMessageWaitTimeSeconds, as this node knows it.
+// WaitTime returns the queue's ReceiveMessageWaitTimeSeconds from this node's copy of the state.
 func (l *Line) WaitTime(key sqs.QueueKey) time.Duration { return l.look(key, 1).wait }

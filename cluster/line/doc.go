@@ -1,4 +1,4 @@
-// Package line is where receivers wait for messages at the leader: first come, first
-// served, with no more receives proposed than there are messages. It knows the state, and
-// nothing of raft or of other nodes.
+// Package line is the leader's long-poll queue. Receives wait here for messages in arrival order, and are proposed only
+// when there are messages for them. The package reads the replicated state, but knows nothing about Raft or other
+// nodes.
 package line

@@ -11,68 +11,80 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Line is where receivers stand who wait for messages. A receive is proposed only if more messages
-// are available than those already proposed can take; the rest wait
-// here while they may, first come, first served, and one that came back empty keeps its place.
+// Line is the long-poll queue. A receive changes the state, so each one that is proposed costs space in the log. Line
+// parks receives until they are likely to find messages: 1,000 polls competing for one message cause one proposal.
 //
-// A wake-up cannot be lost: a receiver joins and looks for messages under mu,
-// and so does whoever hears of a change (notify, the ticker, the end of another
-// receive), always after the change can be seen in the state.
+// For each SQS queue, Line keeps the parked receives in arrival order, and the number of messages that receives in
+// progress can take (their claims). A receive gets its turn, the permission to propose, when more messages are
+// available than are claimed. If it still finds nothing, it is parked again in its original position.
 //
-// A parked receiver costs its caller's goroutine and nothing else: one ticker
-// serves the ends of all waits, the looks at the clients, and the messages that
-// become available by the clock.
+// Invariants:
+//
+//   - A receive is proposed without an unclaimed message only if the log must decide its result: the queue is missing
+//     or may be at its in-flight limit, the receive may be a repeat, its preconditions seem outdated, its wait ends
+//     while a claimed message is still available, or the leader lease is invalid. Without that last rule, a deposed
+//     leader could return empty responses forever.
+//   - No wake-up is lost. A receive checks the state and parks under mu. Notify, the ticker and each completing receive
+//     recheck the state under mu, always after their change is visible in it. A claim is held until its receive returns
+//     or leaves, and that receive then checks the queue on behalf of the next one.
+//   - A receive whose client is known to have disconnected proposes nothing, because it would hide messages for a whole
+//     visibility timeout. The next receive gets its turn.
+//
+// A parked receive costs only its caller's goroutine. One ticker (Run) ends all waits, prompts the checks of client
+// connections, and detects messages that become visible over time.
+//
+// Lock order: mu, then the state machine's lock. Line must never be called with the state machine's lock held. Proven
+// and Holds are called with mu held; Propose and the callbacks of Poll are called without it.
 type Line struct {
 	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
 	view    func(func(raftfsm.View))
 	now     func() sqs.Time
 	elapsed func() time.Duration
-	Proven  func() bool // this node leads for certain, or did leaseLength ago
+	Proven  func() bool // reports whether the leader lease is valid: this node led at most 300 ms ago
 	Holds   func(*raftfsm.Premises) bool
 
-	mu       sync.Mutex // taken before the machine's lock, never inside of it
+	mu       sync.Mutex // guards the fields below; taken before the state machine's lock
 	queues   map[sqs.QueueKey]*queueLine
 	tickets  uint64
 	wheel    wheel
-	alarm    sqs.Time // no queue has an earlier one; 0: no queue has one
-	draining bool     // the clients of this node are answered at once
-	away     bool     // another node leads
+	alarm    sqs.Time // lower bound on the alarms of all queues; 0 if no queue has one
+	draining bool     // set by Drain: receives of this node's own clients no longer wait
+	away     bool     // this node is not the leader
 
 	parked  atomic.Int64
-	started chan struct{} // capacity 1: somebody parked while the ticker slept
-	pool    sync.Pool     // of *waiter
+	started chan struct{} // capacity 1; wakes the sleeping ticker when the first receive parks
+	pool    sync.Pool     // pool of *waiter
 }
 
-// queueLine is the line of one queue. It exists from the first receive until the
-// queue is deleted.
+// queueLine holds the waiting receives of one SQS queue. It exists from the first receive until the queue is deleted.
 type queueLine struct {
 	key     sqs.QueueKey
-	waiters waiterList // parked, by ticket
-	claimed int        // the sum of the claims of the receives that were let go and have not come back
-	alarm   sqs.Time   // when the next hidden message becomes available; 0: never
-	empty   uint64     // receives that were answered without a message
-	taken   uint64     // of those, the ones that TakeEmptyReceives has returned
+	waiters waiterList // parked receives, in arrival order
+	claimed int        // sum of the claims of the receives that have their turn
+	alarm   sqs.Time   // when the next invisible message becomes available; 0 if none will
+	empty   uint64     // receives that returned no message
+	taken   uint64     // how many of the empty receives TakeEmptyReceives has already reported
 }
 
-// demand is an upper bound of the claims of all receives, proposed or parked.
+// demand returns an upper bound on the messages that all proposed and parked receives can take.
 func (q *queueLine) demand() int { return q.claimed + q.waiters.len*sqs.MaxBatchEntries }
 
-// waiter is one receiver. Its fields are guarded by line.mu.
+// waiter is the state of one receive. Its fields are guarded by Line.mu.
 type waiter struct {
 	ticket uint64
-	end    time.Duration // of the wait, by elapsed
-	signal chan struct{} // capacity 1: look at the fields again
-	parked bool          // in the waiters of queue
-	turn   bool          // let go: counted in queue.claimed
-	claim  int           // see claimOf
-	remote bool          // its client is at another node
+	end    time.Duration // when the wait ends, on the Line.elapsed clock
+	signal chan struct{} // capacity 1; wakes the receive to recheck these fields
+	parked bool          // the waiter is in queue.waiters
+	turn   bool          // the waiter may propose, and its claim is counted in queue.claimed
+	claim  int           // how many messages the receive can take; see claimOf
+	remote bool          // the client is connected to another node
 	queue  *queueLine
-	due    int64 // tick of the wheel at which it is signalled
+	due    int64 // tick of the timer wheel at which the waiter is signaled; 0 if disarmed
 
 	prev, next *waiter
 }
 
-// New makes the line of a node that leads. Its ticker is Run.
+// New returns a Line that assumes that this node is the leader. The caller must start its ticker by calling Run.
 func New(propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error), view func(func(raftfsm.View)),
 	now func() sqs.Time, elapsed func() time.Duration,
 ) *Line {
@@ -87,48 +99,46 @@ func New(propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
 	return l
 }
 
-// ErrMoved says that this node does not lead any more: the receive has to wait at
-// another one. Nothing was received.
+// ErrMoved means that this node is no longer the leader, so the receive must wait elsewhere. No message was received.
 var ErrMoved = errors.New("not the leader")
 
 // Poll is a ReceiveMessage that may wait.
 type Poll struct {
 	Command  sqs.ReceiveMessage
 	Premises raftfsm.Premises
-	Wait     time.Duration // negative: the queue's own
-	Waited   time.Duration // of it, before it came to this line
-	Again    bool          // it may have been executed: only the log can answer
-	Remote   bool          // its client is at another node, which may drain or not
+	Wait     time.Duration // how long to wait for messages; negative selects the queue's default
+	Waited   time.Duration // part of Wait that had already passed before the poll reached this Line
+	Again    bool          // an earlier attempt may have executed, so the poll must be proposed
+	Remote   bool          // the client is connected to another node, so Drain does not end the poll
 
-	// Alive, which may be nil, is asked once a second whether the client is still
-	// there, and once more when it has its turn.
+	// Alive, if not nil, reports whether the client is still connected. It is called once per second while the poll
+	// waits, and again before a poll that has waited is proposed.
 	Alive func() bool
-	// Turn, if it is not nil, is asked in place of alive when it has its turn.
+	// Turn, if not nil, is called instead of Alive before a waiting poll is proposed. False fails the poll with
+	// ErrMoved.
 	Turn func(context.Context) bool
-	// Parked, if it is not nil, is told whenever nothing is available and the
-	// receive begins to wait.
+	// Parked, if not nil, is called each time the poll finds no message and starts to wait.
 	Parked func()
-	// Propose, if it is not nil, takes the place of the line's.
+	// Propose, if not nil, is used instead of Line.Propose.
 	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
-	// Memory, if it is not nil, is asked before large contents are read.
+	// Memory, if not nil, is asked to reserve memory before large message bodies are read.
 	Memory Memory
 }
 
 // Memory limits how many large messages a node holds for its clients.
 type Memory interface {
-	// Reserve waits until there is memory for contents of so many bytes. After an error the receive
-	// fails, and its messages become visible again without a receive counted.
+	// Reserve waits until there is memory for message contents of the given size. If it returns an error, the receive
+	// fails, and its messages become visible again without an increase in their receive count.
 	Reserve(queue sqs.QueueKey, bytes int) error
 }
 
-// Guarded is the command under its premises.
+// Guarded returns the poll's command together with its preconditions.
 func (p *Poll) Guarded() raftfsm.Command {
 	return &raftfsm.Guarded{Premises: p.Premises, Command: p.Command}
 }
 
-// Receive waits: until there are messages, until the wait is over, until ctx is
-// done, or until the client has left. The outcome is the zero Outcome if nothing
-// was proposed.
+// Receive executes a poll. It waits until messages are available, the wait time ends, ctx is done, or the client
+// disconnects. It returns the zero Outcome if nothing was proposed.
 func (l *Line) Receive(ctx context.Context, p *Poll) (raftfsm.Outcome, error) {
 	if p.Propose == nil {
 		p.Propose = l.Propose
@@ -164,8 +174,8 @@ func (l *Line) Receive(ctx context.Context, p *Poll) (raftfsm.Outcome, error) {
 	}
 }
 
-// claimOf is how many of the available messages a receive takes if there are enough. A FIFO queue
-// counts its available groups instead, and a receive may fill its batch from a single one.
+// claimOf returns how many of the available messages a receive can take. For a FIFO queue, availability is counted in
+// message groups, and the claim is 1 because a receive may fill its batch from a single group.
 func claimOf(c sqs.ReceiveMessage) int {
 	if sqs.IsFIFO(c.Queue.Name) {
 		return 1
@@ -178,19 +188,18 @@ func isEmpty(o raftfsm.Outcome, err error) bool {
 	return err == nil && o.Err == nil && len(o.Result.(sqs.ReceiveMessageResult).Messages) == 0
 }
 
-// entrance is what becomes of a receiver that comes to the line. If all but
-// short is false, it is answered empty.
+// entrance is the decision about a newly arrived receive. If no field other than short is set, the response is empty.
 type entrance struct {
-	short  bool // the client does not wait
-	moved  bool // another node leads
-	ask    bool // only the log can answer, and at once
-	turn   bool // it may propose at once
+	short  bool // the receive is a short poll
+	moved  bool // this node is not the leader
+	ask    bool // propose immediately, without a claim, because only the log can decide
+	turn   bool // propose immediately, with a claim on available messages
 	parked bool
 }
 
-// enter lets a receiver go at once, or parks it if it waits. Without a fresh
-// proof that this node leads, an empty answer has to come from the log, and so has
-// the answer to premises that seem outdated.
+// enter decides whether a new receive is proposed immediately, parked, or given an empty response. A receive is always
+// proposed if the leader lease is invalid or its preconditions seem outdated, because only the log can decide those
+// cases.
 func (l *Line) enter(w *waiter, p *Poll) entrance {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -215,7 +224,7 @@ func (l *Line) enter(w *waiter, p *Poll) entrance {
 		q = &queueLine{key: key}
 		l.queues[key] = q
 	}
-	l.letGo(q, sight) // whoever stands here comes first
+	l.letGo(q, sight) // receives that are already parked go first
 	l.tickets++
 	w.queue, w.turn, w.ticket, w.end = q, false, l.tickets, l.elapsed()+wait-p.Waited
 	w.remote, w.claim = p.Remote, claimOf(p.Command)
@@ -236,8 +245,8 @@ func (l *Line) enter(w *waiter, p *Poll) entrance {
 	return entrance{parked: true}
 }
 
-// await returns true when it is w's turn, with w counted as proposed. Else w
-// stands nowhere any more: its wait is over, or this node does not lead.
+// await blocks until the parked waiter w gets its turn, and then returns true with w's claim counted. If it returns
+// false, w has been removed: the wait is over, the client is gone, or this node is no longer the leader.
 func (l *Line) await(ctx context.Context, w *waiter, p *Poll) (turn bool, err error) {
 	if p.Parked != nil {
 		p.Parked()
@@ -268,7 +277,7 @@ func (l *Line) await(ctx context.Context, w *waiter, p *Poll) (turn bool, err er
 	}
 }
 
-// news tells w why it was signalled, and sets the time of the next signal.
+// news returns whether a signaled waiter has its turn or its wait is over. If neither, it schedules the next signal.
 func (l *Line) news(w *waiter) (turn, over bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -290,19 +299,19 @@ func (l *Line) news(w *waiter) (turn, over bool, err error) {
 	return false, false, nil
 }
 
-// hasLastChance reports whether w's wait is over while a message is available that was left
-// to a proposed receive. That one may fail, or have its messages already, so only the log
-// can say that the queue is empty. The caller holds mu.
+// hasLastChance reports whether w's wait is over while a message is available but claimed by another receive. That
+// receive may fail, or may already have its messages, so only the log can confirm that the queue is empty. The caller
+// holds mu.
 func (l *Line) hasLastChance(w *waiter) bool {
 	return w.queue.claimed > 0 && l.elapsed() >= w.end && l.look(w.queue.key, 1).available > 0
 }
 
-// ends reports whether w is answered empty now. The caller holds mu.
+// ends reports whether w must stop waiting and return an empty response. The caller holds mu.
 func (l *Line) ends(w *waiter) bool {
 	return l.draining && !w.remote || l.elapsed() >= w.end
 }
 
-// Drain answers all who are parked, and lets nobody park from now on.
+// Drain ends the waits of this node's own clients, and keeps their later receives from waiting.
 func (l *Line) Drain() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -310,8 +319,8 @@ func (l *Line) Drain() {
 	l.wakeAll()
 }
 
-// Lead tells whether this node leads. If it does not, all who wait or come have to
-// go elsewhere. A line that was never told belongs to a node that is alone.
+// Lead sets whether this node is the leader. While it is not, waiting and new receives fail with ErrMoved. A single
+// node never calls Lead, and its Line always acts as the leader's.
 func (l *Line) Lead(leads bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -321,7 +330,7 @@ func (l *Line) Lead(leads bool) {
 	}
 }
 
-// wakeAll has all who are parked look again. The caller holds mu.
+// wakeAll signals every parked receive to recheck its state. The caller holds mu.
 func (l *Line) wakeAll() {
 	for _, q := range l.queues {
 		for w := q.waiters.first; w != nil; w = w.next {
@@ -330,7 +339,7 @@ func (l *Line) wakeAll() {
 	}
 }
 
-// countEmpty counts an empty answer that did not come from the line.
+// countEmpty counts an empty response to a receive that was proposed without a claim.
 func (l *Line) countEmpty(key sqs.QueueKey) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -339,7 +348,7 @@ func (l *Line) countEmpty(key sqs.QueueKey) {
 	}
 }
 
-// EmptyReceives is the number of empty answers per queue.
+// EmptyReceives returns the number of empty receives for each queue.
 func (l *Line) EmptyReceives() map[sqs.QueueKey]uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -363,10 +372,10 @@ func (l *Line) TakeEmptyReceives() map[sqs.QueueKey]uint64 {
 	return counts
 }
 
-// park puts w into its queue's line, by its ticket. The caller holds mu.
+// park inserts w among its queue's waiters in arrival order, and schedules its next signal. The caller holds mu.
 func (l *Line) park(w *waiter) {
 	select {
-	case <-w.signal: // of an earlier wait
+	case <-w.signal: // discard a stale signal from an earlier wait
 	default:
 	}
 	w.parked = true
@@ -383,7 +392,7 @@ func (l *Line) park(w *waiter) {
 	}
 }
 
-// unpark takes w out of its queue's line. The caller holds mu.
+// unpark removes w from its queue's waiters. The caller holds mu.
 func (l *Line) unpark(w *waiter) {
 	w.parked = false
 	w.queue.waiters.remove(w)
@@ -398,5 +407,5 @@ func (w *waiter) wake() {
 	}
 }
 
-// Parked is the number of receives that wait.
+// Parked returns the number of receives that are waiting for messages.
 func (l *Line) Parked() int64 { return l.parked.Load() }

@@ -4,8 +4,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Notify hears what the commands of a batch did. It is called after the batch
-// was applied, without the machine's lock.
+// Notify wakes the receives that can proceed because of a batch's events. It must be called after the batch was
+// applied, without the state machine's lock.
 func (l *Line) Notify(events []sqs.Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -15,14 +15,14 @@ func (l *Line) Notify(events []sqs.Event) {
 			continue
 		}
 		if e.Kind == sqs.QueueDeleted {
-			l.letGo(q, sight{}) // there may be another one of that name by now
+			l.letGo(q, sight{}) // skip the lookup: a new queue with the same name may already exist
 			continue
 		}
 		l.dispatch(q)
 	}
 }
 
-// dispatch looks at the queue and lets go whom it can. The caller holds mu.
+// dispatch checks the queue's available messages and gives turns to waiters accordingly. The caller holds mu.
 func (l *Line) dispatch(q *queueLine) {
 	if q.waiters.len == 0 {
 		return
@@ -30,8 +30,8 @@ func (l *Line) dispatch(q *queueLine) {
 	l.letGo(q, l.look(q.key, q.demand()))
 }
 
-// letGo lets waiters go until all messages in sight are claimed;
-// all of them if only the log can answer. The caller holds mu.
+// letGo gives turns to waiters, in order, until all available messages are claimed. If the queue is missing or damaged,
+// every waiter gets a turn, so that the log returns the error. The caller holds mu.
 func (l *Line) letGo(q *queueLine, sight sight) {
 	for w := q.waiters.first; w != nil && (!sight.open || sight.available > q.claimed); w = q.waiters.first {
 		l.giveTurn(w)
@@ -43,15 +43,14 @@ func (l *Line) letGo(q *queueLine, sight sight) {
 	l.setAlarm(q, sight.next)
 }
 
-// giveTurn takes a parked waiter out of its line, and counts it as proposed. The caller holds mu.
+// giveTurn unparks w, allows it to propose, and adds its claim to the queue's total. The caller holds mu.
 func (l *Line) giveTurn(w *waiter) {
 	l.unpark(w)
 	w.turn = true
 	w.queue.claimed += w.claim
 }
 
-// setAlarm has the ticker look at the queue at a time, if it has waiters; 0 is
-// never. The caller holds mu.
+// setAlarm makes the ticker recheck q at the given time if q has waiters; 0 means never. The caller holds mu.
 func (l *Line) setAlarm(q *queueLine, at sqs.Time) {
 	if q.waiters.len == 0 {
 		at = 0
@@ -62,8 +61,8 @@ func (l *Line) setAlarm(q *queueLine, at sqs.Time) {
 	}
 }
 
-// comeBack ends the receive that w has proposed. If it was empty and the wait is
-// not over, w is parked again, in its old place, and the answer is true.
+// comeBack releases w's claim after its proposed receive has completed. If the receive was empty and the wait is not
+// over, comeBack parks w again in its original position and returns true.
 func (l *Line) comeBack(w *waiter, empty bool) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -76,7 +75,7 @@ func (l *Line) comeBack(w *waiter, empty bool) bool {
 		if l.queues[q.key] == nil {
 			l.queues[q.key] = q
 		}
-		w.queue = l.queues[q.key] // another one if the queue was made anew
+		w.queue = l.queues[q.key] // differs from q if the queue was deleted and recreated
 		l.park(w)
 	case empty:
 		q.empty++
@@ -88,7 +87,7 @@ func (l *Line) comeBack(w *waiter, empty bool) bool {
 	return again
 }
 
-// leave takes w out of the line. If it was w's turn, the next one gets it.
+// leave removes a waiter that stops waiting. If w had its turn, the next waiter gets it.
 func (l *Line) leave(w *waiter) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -8,23 +8,21 @@ import (
 )
 
 const (
-	// lineTick is how late the end of a wait, or a message that becomes
-	// available by the clock, may be noticed.
+	// lineTick is the ticker's period, and so how late the end of a wait or a newly visible message may be noticed.
 	lineTick = 25 * time.Millisecond
 
-	// LookEvery is how often a parked receiver is signalled, so that it looks
-	// whether its client is still there.
+	// LookEvery is how often a parked receive is woken to check whether its client is still connected.
 	LookEvery = time.Second
 )
 
-// wheel signals parked waiters: each at its end, or after lookEvery if that is
-// sooner. Then it must be armed again.
+// wheel is a timer wheel. It signals each parked waiter at the end of its wait, or after LookEvery if that is sooner. A
+// waiter must be armed again after it is signaled.
 type wheel struct {
-	slots [LookEvery/lineTick + 2][]*waiter // by tick
-	tick  int64                             // the last one that was turned to
+	slots [LookEvery/lineTick + 2][]*waiter // indexed by tick modulo the number of slots
+	tick  int64                             // last tick that was processed
 }
 
-// arm has w signalled when its end comes, but at the latest lookEvery from now.
+// arm schedules a signal for w at the end of its wait, but no later than LookEvery from now.
 func (h *wheel) arm(w *waiter, now time.Duration) {
 	at := min(w.end, now+LookEvery)
 	w.due = max(int64((at+lineTick-1)/lineTick), h.tick+1)
@@ -32,10 +30,10 @@ func (h *wheel) arm(w *waiter, now time.Duration) {
 	*slot = append(*slot, w)
 }
 
-// disarm takes back arm. The slot forgets w when it is its turn.
+// disarm cancels w's signal. The entry in the slot is removed lazily, when the wheel reaches it.
 func (h *wheel) disarm(w *waiter) { w.due = 0 }
 
-// turn signals all whose time has come.
+// turn advances the wheel to now, and signals all waiters that are due.
 func (h *wheel) turn(now time.Duration) {
 	to, slots := int64(now/lineTick), int64(len(h.slots))
 	for tick := max(h.tick+1, to-slots+1); tick <= to; tick++ {
@@ -43,10 +41,10 @@ func (h *wheel) turn(now time.Duration) {
 		kept := (*slot)[:0]
 		for _, w := range *slot {
 			switch {
-			case w.due == 0: // disarmed
+			case w.due == 0: // disarmed: drop the entry
 			case w.due <= to:
 				w.wake()
-			case w.due%slots == tick%slots: // the wheel was late: a turn ahead
+			case w.due%slots == tick%slots: // armed while the wheel lagged, so due on the next revolution
 				kept = append(kept, w)
 			}
 		}
@@ -56,7 +54,7 @@ func (h *wheel) turn(now time.Duration) {
 	h.tick = max(h.tick, to)
 }
 
-// Run is the ticker of the line. It sleeps while nobody is parked.
+// Run drives the timer wheel and the queues' alarms until ctx is done. It sleeps while no receive is parked.
 func (l *Line) Run(ctx context.Context) {
 	ticker := time.NewTicker(lineTick)
 	defer ticker.Stop()
@@ -93,8 +91,7 @@ func (l *Line) onTick() {
 	}
 }
 
-// ring looks at a queue whose alarm is due, and counts the alarms of the others
-// into the line's. The caller holds mu.
+// ring dispatches q if its alarm is due, and otherwise folds q's alarm into l.alarm. The caller holds mu.
 func (l *Line) ring(q *queueLine, now sqs.Time) {
 	switch {
 	case q.alarm == 0:
@@ -105,14 +102,14 @@ func (l *Line) ring(q *queueLine, now sqs.Time) {
 	}
 }
 
-// waiterList is a list of waiters in the order of their tickets.
+// waiterList is a doubly linked list of waiters, sorted by ticket (arrival order).
 type waiterList struct {
 	first, last *waiter
 	len         int
 }
 
-// insert puts w before the first waiter with a greater ticket. Most come last;
-// those that come back have been among the first.
+// insert adds w in ticket order. A new waiter goes at the end in constant time. A waiter that is parked again belongs
+// near the front, so the search starts there.
 func (l *waiterList) insert(w *waiter) {
 	l.len++
 	after := l.last

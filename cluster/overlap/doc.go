@@ -1,42 +1,40 @@
-// Package overlap lets a leader sync its entries while the followers receive and sync them
-// (Ongaro's dissertation, section 10.2.1), so that a command waits for one disk's time and not two.
+// Package overlap lets a leader fsync its entries while the followers receive and fsync them (Ongaro's dissertation,
+// section 10.2.1), so that a command waits for one fsync instead of two in sequence.
 //
-// hashicorp/raft replicates an entry when StoreLogs has returned, and counts the leader as having
-// it from then on. Log returns before the sync. So raft's commit index may be ahead of the truth,
-// by the one batch that is being synced: the tail. It is true as far as it is below the tail, and
-// becomes true altogether when the sync succeeds.
+// hashicorp/raft replicates an entry once StoreLogs has returned, and from then on counts the leader as having it. Log
+// returns before the fsync, so Raft's commit index may be too high by the one batch that is being synced, called the
+// tail. The commit index is correct below the tail, and becomes fully correct when the fsync succeeds.
 //
 // # What the user of a Log must do
 //
-//  1. Apply no entry before Await has returned for it. Answers, reads, snapshots, backups,
-//     deliveries and the mark of what was committed all come from what was applied.
-//  2. Tell nobody a commit index but through Durable: followers would apply the tail, and
-//     members would note it as something that this node can never be without.
+//  1. Apply no entry before Await has returned for it. Responses, reads, snapshots, backups, deliveries and the
+//     recorded commit index all derive from applied entries.
+//  2. Pass every commit index through Durable before it leaves the node. Otherwise followers would apply the tail, and
+//     members would record it as data that this node can never lose.
 //
 // # Why that is enough, in raft v1.8.0
 //
-// Only a leader's own commands are ever a tail. All else is durable when StoreLogs returns, and
-// with it all that is before it:
+// Only a leader's own commands can form a tail. The following entries, and all entries before them, are durable when
+// StoreLogs returns:
 //
-//   - Configurations and barriers, on whose commit raft acts without asking the machine.
-//   - The no-op that begins a term. So a commit index that is lowered to just below the tail is
-//     still one of the leader's own term, the only kind that may be committed by counting.
-//   - What a follower is sent.
+//   - Configurations and barriers, whose commit Raft acts on without involving the state machine.
+//   - The no-op that begins a term. A commit index lowered to just below the tail is therefore still in the leader's
+//     own term, and only such entries may be committed by counting replicas.
+//   - Entries that a follower receives.
 //
-// A leader may step down, or hand over, while it has a tail:
+// A leader may step down or transfer leadership while it has a tail:
 //
-//   - It votes as if the tail were durable, which only makes it refuse more candidates. So if the
-//     sync succeeds, all was as if it had come first; if not, nobody has relied on it.
+//   - It votes as if the tail were durable, which only makes it reject more candidates. If the fsync succeeds, the
+//     result is the same as if it had completed first. If it fails, nothing has relied on the tail.
 //   - If it is elected again, it commits nothing before its no-op is durable.
-//   - It may acknowledge the tail to the next leader, since raft does not store what it has. That
-//     commits nothing: a leader counts from the first entry of its own term on, and to acknowledge
-//     that one, this node has to store it. A snapshot that it acknowledges is committed already.
-//   - The store truncates or replaces the log only after the sync.
+//   - It may acknowledge the tail to the next leader, since Raft does not store again entries that it already has. That
+//     commits nothing: a leader counts replicas only from the first entry of its own term, and this node must store
+//     that entry to acknowledge it. A snapshot that it acknowledges is already committed.
+//   - The store truncates or replaces the log only after the fsync.
 //
-// A leader that loses its tail with the power is behind its followers. It cannot write other
-// entries of the same index and term, for it leads again only in a later term. One that is killed
-// finds the tail in the page cache, and wal.OpenLog syncs it before raft sees it.
+// A leader that loses its tail in a power failure is behind its followers. It cannot write different entries with the
+// same index and term, because it can lead again only in a later term. A leader whose process is killed finds the tail
+// in the page cache, and wal.OpenLog syncs it before Raft sees it.
 //
-// Heartbeats carry no commit index. A sync that fails or hangs leaves the tail a tail until the
-// process ends.
+// Heartbeats carry no commit index. If an fsync fails or hangs, the batch remains the tail until the process exits.
 package overlap

@@ -12,26 +12,26 @@ type starter interface {
 	StartStore(entries []*raft.Log, synced func(error)) error
 }
 
-// Log is a raft.LogStore that does not have a leader wait for the sync of its commands. It is
-// safe for concurrent use, but that one goroutine at a time stores entries, as in raft.
+// Log is a raft.LogStore whose StoreLogs does not wait for the fsync of a leader's commands. It is safe for concurrent
+// use, except that only one goroutine at a time may store entries, as in Raft.
 type Log struct {
 	raft.LogStore
 	leads func() bool
-	tail  atomic.Pointer[tail] // nil: all is durable
+	tail  atomic.Pointer[tail] // nil if all entries are durable
 
 	storing atomic.Bool
 }
 
 // tail is the batch at the end of the log that is not known to be durable.
 type tail struct {
-	first uint64        // index
+	first uint64        // index of the first entry in the batch
 	done  chan struct{} // closed when the sync has ended
-	err   error         // of the sync, once done is closed
+	err   error         // result of the fsync; valid once done is closed
 }
 
-// New wraps a store. Nothing overlaps unless it has the StartStore of wal.Log. StoreLogs asks
-// leads whether raft's state is raft.Leader at that very moment: raft leaves that state before it
-// stores another leader's entries, and enters it only in the goroutine that stores.
+// New wraps a store. Syncs overlap with replication only if the store has a StartStore method like wal.Log's. The
+// function leads must report whether Raft's state is raft.Leader at the moment of the call. That is race-free, because
+// Raft leaves that state before it stores another leader's entries, and enters it only in the storing goroutine.
 func New(store raft.LogStore, leads func() bool) *Log {
 	return &Log{LogStore: store, leads: leads}
 }
@@ -39,8 +39,8 @@ func New(store raft.LogStore, leads func() bool) *Log {
 // StoreLog implements raft.LogStore.
 func (l *Log) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
-// StoreLogs implements raft.LogStore. When it returns, all earlier entries are durable, and so
-// are these unless they are commands of this node as the leader.
+// StoreLogs implements raft.LogStore. When it returns, all earlier entries are durable. The given entries are durable
+// too, unless they are all commands and this node is the leader.
 func (l *Log) StoreLogs(entries []*raft.Log) error {
 	l.storing.Store(true)
 	defer l.storing.Store(false)
@@ -54,7 +54,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 		return l.LogStore.StoreLogs(entries)
 	}
 	t := &tail{first: entries[0].Index, done: make(chan struct{})}
-	l.tail.Store(t) // before anybody can read the entries
+	l.tail.Store(t) // publish the tail before the entries become readable
 	ended := func(err error) {
 		if t.err = err; err == nil {
 			l.tail.Store(nil)
@@ -77,7 +77,7 @@ func (t *tail) wait() error {
 	return t.err
 }
 
-// Await waits until a stored entry is durable here. After an error it never will be.
+// Await waits until the stored entry at index is durable on this node. After an error, the entry never will be.
 func (l *Log) Await(index uint64) error {
 	if t := l.tail.Load(); t != nil && index >= t.first {
 		return t.wait()
@@ -85,7 +85,7 @@ func (l *Log) Await(index uint64) error {
 	return nil
 }
 
-// Durable lowers the index of a stored entry, if need be, to the newest that is durable here.
+// Durable returns the lower of index, which must be stored, and the newest index that is durable on this node.
 func (l *Log) Durable(index uint64) uint64 {
 	if t := l.tail.Load(); t != nil {
 		return min(index, t.first-1)
@@ -96,7 +96,7 @@ func (l *Log) Durable(index uint64) uint64 {
 // Syncing reports whether entries are being written or synced.
 func (l *Log) Syncing() bool { return l.storing.Load() || l.tail.Load() != nil }
 
-// IsMonotonic implements raft.MonotonicLogStore for the store that is wrapped.
+// IsMonotonic implements raft.MonotonicLogStore by delegating to the wrapped store.
 func (l *Log) IsMonotonic() bool {
 	store, ok := l.LogStore.(raft.MonotonicLogStore)
 	return ok && store.IsMonotonic()

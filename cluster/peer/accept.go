@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// maxStrangers is how many accepted connections may be without a valid hello.
-// One more, and the oldest is closed: it has had more time than a node needs.
+// maxStrangers limits the accepted connections that have not yet sent a valid hello. Beyond the limit, the oldest is
+// closed, since it has had more time than a real node needs.
 const maxStrangers = 256
 
 func (p *Port) queue(conn net.Conn) {
@@ -31,13 +31,13 @@ func (p *Port) unqueue(conn net.Conn) {
 	}
 }
 
-// welcome finds out who has come and what for, and hands the connection on.
+// welcome performs the handshake on an accepted connection, and then passes it to Raft or serves requests on it.
 func (p *Port) welcome(raw net.Conn) {
 	conn, h, err := p.meet(raw)
 	p.unqueue(raw)
 	if errors.Is(err, errFormat1) && p.judge(conn, h) == accepted {
 		p.noteFormat(h.from, true)
-		_, _ = conn.Write(refuseFormat1(p.config.ClusterID(), p.config.Name)) // it is dropped in any case
+		_, _ = conn.Write(refuseFormat1(p.config.ClusterID(), p.config.Name)) // the connection is closed below even if the write fails
 	}
 	if err != nil {
 		if p.ctx.Err() == nil {
@@ -63,8 +63,8 @@ func (p *Port) welcome(raw net.Conn) {
 	newInbound(p, conn, h).serve()
 }
 
-// meet goes through TLS and reads the hello. Of a client without a certificate
-// of the cluster's authority not a byte is parsed.
+// meet performs the TLS handshake and reads the hello. With TLS, nothing is parsed from a client that lacks a
+// certificate signed by the cluster's CA.
 func (p *Port) meet(conn net.Conn) (net.Conn, hello, error) {
 	if err := conn.SetDeadline(p.config.Now().Add(helloTimeout)); err != nil {
 		return conn, hello{}, err
@@ -82,8 +82,8 @@ func (p *Port) meet(conn net.Conn) (net.Conn, hello, error) {
 	return conn, h, err
 }
 
-// respond is what is said to a hello. What the gate refuses is not logged here: the hello may be
-// older than what it was compared with, and this node's own calls tell for certain.
+// respond returns the response to a hello. It does not log rejections by the Gate, because the hello may be older than
+// the data that it was compared with. This node's own outgoing connections detect such conflicts reliably.
 func (p *Port) respond(conn net.Conn, h hello) helloResponse {
 	a := helloResponse{verdict: p.judge(conn, h), cluster: p.config.ClusterID(), name: p.config.Name}
 	switch a.verdict {
@@ -93,7 +93,7 @@ func (p *Port) respond(conn net.Conn, h hello) helloResponse {
 		if p.admit(h.kind, Meeting{With: h.from, Mine: a.position, Theirs: h.position}) != nil {
 			a.verdict = refusedPosition
 		}
-	case refusedUnformed: // which is a matter of moments, or of formation
+	case refusedUnformed: // transient, or normal during bootstrap, so not logged
 		if h.cluster != "" && p.config.Claimed != nil {
 			p.config.Claimed(h.from, h.cluster)
 		}
@@ -103,7 +103,7 @@ func (p *Port) respond(conn net.Conn, h hello) helloResponse {
 	return a
 }
 
-// judge decides about a hello.
+// judge checks a hello's connection kind, node names and cluster ID, and returns the verdict.
 func (p *Port) judge(conn net.Conn, h hello) verdict {
 	switch {
 	case h.kind < kindRaft || h.kind > kindBootstrap:
@@ -116,8 +116,7 @@ func (p *Port) judge(conn net.Conn, h hello) verdict {
 	return h.kind.judgeClusters(p.config.ClusterID(), h.cluster)
 }
 
-// certified reports whether the certificate at the other end of conn is that of
-// the node. Without TLS everybody is believed.
+// certified reports whether the remote certificate on conn was issued for the named node. Without TLS, it returns true.
 func certified(conn net.Conn, name string) bool {
 	secured, ok := conn.(*tls.Conn)
 	if !ok {

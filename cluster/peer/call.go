@@ -6,26 +6,25 @@ import (
 	"time"
 )
 
-// linkName says which connection a call uses. A ping has its own: its way there
-// and back is measured, and large frames must not stand before it.
+// linkName identifies the connection that a call uses. Pings have their own connection, because their round-trip time
+// is measured and must not include waiting behind large frames.
 type linkName struct {
 	to    Target
 	pings bool
 }
 
-// linkSlot is the place of a link, and of the attempt to make it.
+// linkSlot holds one attempt to dial a link, and its result.
 type linkSlot struct {
-	made   chan struct{} // closed when the attempt has ended
+	made   chan struct{} // closed when the dial has finished
 	link   *link
 	err    error
 	failed time.Time
 }
 
-// Call asks a node and returns its answer. Calls to one node share a connection,
-// which the first one makes. ctx bounds the call; when it ends the other side is
-// told to give up. The error wraps ErrNotSent or ErrBroken, and that of ctx if
-// this was the reason. The request has at most MaxFrame bytes and may be used
-// again after the return.
+// Call sends a request to a node and returns the response. Calls to the same node share a connection, which the first
+// call dials. When ctx ends, the call returns and the remote handler is canceled. An error wraps ErrNotSent or
+// ErrBroken, and also the error of ctx if that was the cause. The request is limited to MaxFrame bytes, and its buffer
+// may be reused after Call returns.
 func (p *Port) Call(ctx context.Context, to Target, method byte, request []byte) ([]byte, error) {
 	if method == MethodBootstrap {
 		return p.callOnce(ctx, to, method, request)
@@ -41,8 +40,7 @@ func (p *Port) Call(ctx context.Context, to Target, method byte, request []byte)
 	return response, nil
 }
 
-// callOnce asks on a connection of its own: what may be asked on it ends when
-// the cluster is formed.
+// callOnce sends a bootstrap request on a dedicated connection, which is not kept because bootstrap is temporary.
 func (p *Port) callOnce(ctx context.Context, to Target, method byte, request []byte) ([]byte, error) {
 	conn, err := p.dial(ctx, to, kindBootstrap, 0)
 	if err != nil {
@@ -61,9 +59,8 @@ func (p *Port) callOnce(ctx context.Context, to Target, method byte, request []b
 	return response, nil
 }
 
-// link is a link that works, made if need be. Calls that come while it is being
-// made wait for the one attempt, for dialTimeout at most; after one that failed, the
-// next begins a moment later.
+// link returns a working link, and dials one if necessary. Concurrent callers share one dial, and wait for it for at
+// most dialTimeout. After a failed dial, the next one starts no sooner than redialAfter.
 func (p *Port) link(ctx context.Context, name linkName) (*link, error) {
 	p.mu.Lock()
 	slot := p.links[name]
@@ -94,7 +91,7 @@ func (p *Port) link(ctx context.Context, name linkName) (*link, error) {
 	}
 }
 
-// make fills a slot.
+// make dials the named link and stores the result in slot.
 func (p *Port) make(slot *linkSlot, name linkName) {
 	conn, err := p.dial(p.ctx, name.to, kindRequests, 0)
 	if err != nil {
@@ -105,7 +102,7 @@ func (p *Port) make(slot *linkSlot, name linkName) {
 	close(slot.made)
 }
 
-// stale reports whether a new attempt is due.
+// stale reports whether the slot needs a new dial: its link is broken, or its dial failed at least redialAfter ago.
 func (s *linkSlot) stale(now time.Time) bool {
 	select {
 	case <-s.made:

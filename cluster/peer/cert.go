@@ -15,14 +15,13 @@ import (
 	"time"
 )
 
-// backdate makes a certificate valid on machines whose clocks are behind.
+// backdate is subtracted from a certificate's start time, so that it is valid on machines whose clocks are behind.
 const backdate = 24 * time.Hour
 
-// KeyPair is a certificate and its key, both PEM.
+// KeyPair is a certificate and its private key, both PEM-encoded.
 type KeyPair struct{ Certificate, Key []byte }
 
-// NewCA makes the authority of a cluster: ECDSA P-256, valid from now
-// to end, for certificates of nodes only.
+// NewCA creates a cluster's CA. It uses ECDSA P-256, is valid from now to end, and cannot sign intermediate CAs.
 func NewCA(now, end time.Time) (KeyPair, error) {
 	template := &x509.Certificate{
 		Subject:               pkix.Name{CommonName: "holdfast peers"},
@@ -34,9 +33,8 @@ func NewCA(now, end time.Time) (KeyPair, error) {
 	return issue(template, nil, nil, now, end)
 }
 
-// NewCertificate makes the certificate of the node name, valid from now to end in
-// both directions. Hosts are further DNS names or addresses to put into it;
-// whoever has the certificate may speak for a node of such a name.
+// NewCertificate issues a client and server certificate for the named node, valid from now to end. The hosts are
+// additional DNS names or IP addresses to include. The holder can authenticate as a node with any of the DNS names.
 func NewCertificate(ca KeyPair, name string, hosts []string, now, end time.Time) (KeyPair, error) {
 	issuer, caKey, err := ca.parse()
 	if err != nil {
@@ -61,7 +59,7 @@ func NewCertificate(ca KeyPair, name string, hosts []string, now, end time.Time)
 	return issue(template, issuer, caKey, now, end)
 }
 
-// issue makes a key for template, and signs with that of ca; with the new one if ca is nil.
+// issue generates a key and a certificate from template. The certificate is signed by ca, or self-signed if ca is nil.
 func issue(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end time.Time) (KeyPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -88,7 +86,7 @@ func issue(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end tim
 // sign gives template its dates and a new serial number, and signs it.
 func sign(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end time.Time) (*pem.Block, error) {
 	template.NotBefore, template.NotAfter = now.Add(-backdate), end
-	template.SerialNumber = nil // x509 draws one
+	template.SerialNumber = nil // x509 generates a random serial number
 	cert, err := x509.CreateCertificate(rand.Reader, template, ca, template.PublicKey, caKey)
 	if err != nil {
 		return nil, fmt.Errorf("sign certificate: %w", err)
@@ -96,7 +94,7 @@ func sign(template, ca *x509.Certificate, caKey *ecdsa.PrivateKey, now, end time
 	return &pem.Block{Type: "CERTIFICATE", Bytes: cert}, nil
 }
 
-// CAExpiry is when an authority expires.
+// CAExpiry returns when a CA's certificate expires.
 func CAExpiry(ca KeyPair) (time.Time, error) {
 	issuer, _, err := ca.parse()
 	if err != nil {
@@ -105,7 +103,7 @@ func CAExpiry(ca KeyPair) (time.Time, error) {
 	return issuer.NotAfter, nil
 }
 
-// parse reads an authority. Of several certificates it takes that of the key.
+// parse decodes a CA's certificate and key. If there are several certificates, it picks the one that matches the key.
 func (p KeyPair) parse() (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	keyBlock, _ := pem.Decode(p.Key)
 	if keyBlock == nil {
@@ -131,9 +129,9 @@ func (p KeyPair) parse() (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	return nil, nil, errors.New("the certificate does not match the key")
 }
 
-// blocks yields the blocks of a PEM file, each with its certificate; nil if it holds none.
+// blocks yields each block of a PEM file with its parsed certificate, which is nil for other kinds of block.
 func blocks(file []byte) iter.Seq2[*pem.Block, *x509.Certificate] {
-	file = bytes.TrimPrefix(file, []byte("\ufeff")) // behind a byte order mark, pem skips a block
+	file = bytes.TrimPrefix(file, []byte("\ufeff")) // pem.Decode would skip a block after a byte order mark
 	return func(yield func(*pem.Block, *x509.Certificate) bool) {
 		for block, rest := pem.Decode(file); block != nil; block, rest = pem.Decode(rest) {
 			cert, _ := x509.ParseCertificate(block.Bytes)

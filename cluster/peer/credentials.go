@@ -15,41 +15,38 @@ import (
 	"sync"
 )
 
-// Credentials are the certificate with which a node proves who it is, and the
-// authorities whose certificates it believes. They come from files, which may be
-// replaced while the port is open: each connection that is made begins with a look
-// at them. Connections that are open stay. It is safe for concurrent use.
+// Credentials holds a node's certificate and the CAs that the node trusts. They are loaded from files that may be
+// replaced at run time: each new connection checks the files for changes, and open connections are unaffected.
+// Credentials is safe for concurrent use.
 type Credentials struct {
 	files credentialFiles
 	name  string
 	log   *slog.Logger
 
 	mu     sync.Mutex
-	seen   [3]fs.FileInfo // of the files when they were read last, well or not
-	failed bool           // they could not be used then
+	seen   [3]fs.FileInfo // metadata of the files at the last read, whether or not it succeeded
+	failed bool           // the last read failed
 	proof  proof
 }
 
-// proof is what the files hold.
+// proof is the parsed contents of the credential files.
 type proof struct {
 	own tls.Certificate
 	cas []*x509.Certificate
-	ca  *x509.Certificate // that signed own
+	ca  *x509.Certificate // the CA that signed the node's own certificate
 }
 
-// credentialFiles are PEM files.
+// credentialFiles holds the paths of the PEM files.
 type credentialFiles struct {
-	cas         string // one certificate or more
+	cas         string // file with one or more CA certificates
 	certificate string
 	key         string
 }
 
-// LoadCredentials reads what `holdfast cert` wrote, as PEM files: the certificate of
-// the cluster's authority, or of several, and certificate and key of the node name.
-// Both ends of a connection must show a certificate of one of them; names are
-// checked with the hello. It fails for a certificate that a node with the same
-// authorities would refuse, unless all that is wrong is the time, which may be that
-// of the clock. What is reread later, or cannot be, goes to log.
+// LoadCredentials reads the PEM files written by `holdfast cert`: one or more CA certificates, and the certificate and
+// key of the named node. Both ends of a connection must present a certificate signed by one of those CAs; node names
+// are checked with the hello. LoadCredentials fails if a node with the same CAs would reject the certificate, but
+// ignores validity dates, because the local clock may be wrong. Later reloads and their failures are logged to log.
 func LoadCredentials(cas, certificate, key, name string, log *slog.Logger) (*Credentials, error) {
 	c := &Credentials{files: credentialFiles{cas, certificate, key}, name: name, log: log}
 	c.seen = c.files.stat()
@@ -58,24 +55,23 @@ func LoadCredentials(cas, certificate, key, name string, log *slog.Logger) (*Cre
 	return c, err
 }
 
-// Reread reads the files whether they have changed or not. With an error the old
-// credentials stay.
+// Reread reloads the files even if they have not changed. On an error, the previous credentials stay in use.
 func (c *Credentials) Reread() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.reread(c.files.stat())
 }
 
-// Certificates are the node's own and that of the authority that signed it. When
-// either has expired and Grace is over, new connections fail.
+// Certificates returns the node's certificate and that of the CA that signed it. New connections fail once either has
+// been expired for longer than Grace.
 func (c *Credentials) Certificates() (own, ca *x509.Certificate) {
 	p := c.current()
 	return p.own.Leaf, p.ca
 }
 
-// current is what a connection that begins now is made with. Files that cannot be
-// used are warned of once, until they change again, but tried each time: a mended
-// permission shows in neither size nor time.
+// current returns the credentials for a new connection, and reloads the files if they have changed. Unusable files
+// cause one warning per change, but are retried on every call, because fixing permissions changes neither size nor
+// mtime.
 func (c *Credentials) current() proof {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -92,7 +88,7 @@ func (c *Credentials) current() proof {
 	return c.proof
 }
 
-// reread notes that the files were read as they are now. The caller holds mu.
+// reread loads the files and records now as their last seen metadata. The caller holds mu.
 func (c *Credentials) reread(now [3]fs.FileInfo) error {
 	p, err := c.files.read(c.name)
 	c.seen, c.failed = now, err != nil
@@ -102,7 +98,7 @@ func (c *Credentials) reread(now [3]fs.FileInfo) error {
 	return err
 }
 
-// stat says how the files are; nil for one that cannot be reached.
+// stat returns the metadata of the three files, with nil for any file that cannot be accessed.
 func (f credentialFiles) stat() (infos [3]fs.FileInfo) {
 	for i, path := range []string{f.cas, f.certificate, f.key} {
 		if info, err := os.Stat(path); err == nil {
@@ -112,7 +108,7 @@ func (f credentialFiles) stat() (infos [3]fs.FileInfo) {
 	return infos
 }
 
-// sameFile reports whether nobody has replaced or written a file between two looks.
+// sameFile reports whether two stat results show the same, unmodified file.
 func sameFile(a, b fs.FileInfo) bool {
 	if a == nil || b == nil {
 		return a == nil && b == nil
@@ -136,8 +132,8 @@ func (f credentialFiles) read(name string) (proof, error) {
 	return p, nil
 }
 
-// signer is the one of the authorities that signed cert; of several the one that is
-// valid for longest. A certificate that is among them is its own.
+// signer returns the CA in cas that signed cert, choosing the one that expires last if several did. If none did, it
+// returns cert, which may itself be listed in cas.
 func signer(cert *x509.Certificate, cas []*x509.Certificate) *x509.Certificate {
 	var found *x509.Certificate
 	for _, ca := range cas {
@@ -148,8 +144,8 @@ func signer(cert *x509.Certificate, cas []*x509.Certificate) *x509.Certificate {
 	return cmp.Or(found, cert)
 }
 
-// readCAs reads the certificates of a file, all of them: a pool takes what
-// it can read, and would forget the last authority of a file that is half written.
+// readCAs parses all certificates in a file, and fails if one is incomplete. An x509.CertPool would skip what it cannot
+// parse, and so silently lose the last CA of a half-written file.
 func readCAs(path string) ([]*x509.Certificate, error) {
 	rest, err := os.ReadFile(path)
 	if err != nil {

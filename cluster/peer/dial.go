@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// dial makes a connection to a node, up to its answer to our hello. The caller
-// drops it.
+// dial connects to a node and completes the handshake. The caller must close the connection with Port.drop.
 func (p *Port) dial(ctx context.Context, to Target, k kind, group byte) (net.Conn, error) {
 	connecting, cancel := context.WithTimeout(ctx, p.dialTimeout)
 	defer cancel()
@@ -29,7 +28,7 @@ func (p *Port) dial(ctx context.Context, to Target, k kind, group byte) (net.Con
 	return conn, nil
 }
 
-// introduce goes through TLS and the hello, and checks who answers.
+// introduce performs the TLS handshake, sends the hello, and verifies the identity of the responding node.
 func (p *Port) introduce(ctx context.Context, conn net.Conn, to Target, k kind, group byte) (net.Conn, error) {
 	abandon := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer abandon()

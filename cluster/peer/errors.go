@@ -8,20 +8,19 @@ import (
 	"net"
 )
 
-// ErrNotSent says that a request was certainly not executed: nothing of it left
-// this process, or the other side refused it before a handler saw it.
+// ErrNotSent means that a request was definitely not executed: either no part of it left this process, or the remote
+// node rejected it before a handler saw it.
 var ErrNotSent = errors.New("request not sent")
 
-// ErrBroken says that a request was sent, at least in part, and that no answer
-// came: the connection broke or the caller left. It may have been executed.
+// ErrBroken means that a request was at least partly sent but got no response, because the connection broke or the
+// caller canceled. The request may have been executed.
 var ErrBroken = errors.New("connection broken")
 
-// ErrRefused says that the hello of a connection was refused: the two nodes do
-// not belong to one cluster, or are not who they say. What comes of it wraps
-// ErrNotSent, too.
+// ErrRefused means that a connection's handshake was rejected: the two nodes are not in the same cluster, or one is not
+// the node that it claims to be. A call that fails with it also wraps ErrNotSent.
 var ErrRefused = errors.New("connection rejected by the other node")
 
-// refusedError is an ErrRefused with what the other node said.
+// refusedError is an ErrRefused that carries the remote node's handshake response.
 type refusedError struct {
 	verdict  verdict
 	response helloResponse
@@ -31,11 +30,11 @@ func (e *refusedError) Error() string {
 	return fmt.Sprintf("%s: %s (%s)", ErrRefused, e.verdict, e.response.who())
 }
 
-// Is implements what errors.Is looks for.
+// Is makes errors.Is match ErrRefused.
 func (e *refusedError) Is(target error) bool { return target == ErrRefused }
 
-// OtherCluster is the cluster of a node that could not be called because it is not of
-// this one's; empty if it is of none. It is false if err says something else.
+// OtherCluster reports whether err means that the remote node is not in this node's cluster. If so, id is the remote
+// node's cluster ID, or "" if it has none.
 func OtherCluster(err error) (id string, other bool) {
 	var refused *refusedError
 	if !errors.As(err, &refused) || refused.verdict != refusedCluster && refused.verdict != refusedUnformed {
@@ -44,20 +43,20 @@ func OtherCluster(err error) (id string, other bool) {
 	return refused.response.cluster, true
 }
 
-// Misfit reports whether a node could not be called because of its format or its position.
+// Misfit reports whether a call failed because the remote node uses format 1 or the Gate rejected its position.
 func Misfit(err error) bool { return errors.Is(err, errFormat1) || errors.As(err, &gateError{}) }
 
-// ErrClosed says that the port was closed.
+// ErrClosed means that the port was closed.
 var ErrClosed = errors.New("peer port closed")
 
-// errStillDialling says that a connection takes long to be made.
+// errStillDialling means that a call stopped waiting for a slow dial, which continues in the background.
 var errStillDialling = errors.New("connection is still being established")
 
-// errTooLarge says that a frame is longer than MaxFrame.
+// errTooLarge means that a frame's payload exceeds MaxFrame.
 var errTooLarge = errors.New("frame too large")
 
-// Reason is why a node could not be called, in a few words for operators, which
-// stay the same from try to try; empty if err does not tell.
+// Reason returns a short explanation of a failed call for operators, or "" if err has no known cause. The text does not
+// vary between retries.
 func Reason(err error) string {
 	var (
 		network *net.OpError
@@ -74,7 +73,7 @@ func Reason(err error) string {
 	case errors.Is(err, errFormat1):
 		return errFormat1.Error()
 	case errors.As(err, &refused) && refused.verdict == refusedPosition:
-		return "" // this node's gate has seen the same two positions and found nothing: one was outdated
+		return "" // the local Gate accepted the same two positions, so one of them was just outdated
 	case errors.As(err, &refused):
 		return refused.Error()
 	case errors.As(err, &unknown):

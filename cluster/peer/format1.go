@@ -4,15 +4,15 @@ import "errors"
 
 var errFormat1 = errors.New("it runs an older Holdfast that uses format 1, and this node uses format 2")
 
-// refuseFormat1 is the answer to a hello of format 1, in that format. Such a node knows no
-// verdict for it, but shows its operator the name.
+// refuseFormat1 encodes a rejection for a node that uses format 1. Such a node has no verdict for a format mismatch,
+// but shows the name field to its operator, so the explanation goes there.
 func refuseFormat1(cluster, name string) []byte {
 	b := append([]byte(magic), 1, byte(refusedFormat))
 	return appendString(appendString(b, cluster), name+", a newer Holdfast that speaks format 2, where this one speaks format 1")
 }
 
-// noteFormat remembers whether a node's last hello was of format 1. Such a node hangs up on
-// this one's without a word, so only its own calls tell why.
+// noteFormat records whether a node's last hello used format 1. Such a node closes this node's connections without
+// responding, so only its own hellos reveal the cause.
 func (p *Port) noteFormat(name string, format1 bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -8,30 +8,29 @@ import (
 	"time"
 )
 
-// MaxFrame is the size in bytes of the longest request or answer.
+// MaxFrame is the maximum size in bytes of a request or response.
 const MaxFrame = 16 << 20
 
 const (
-	frameTypeAt = 4             // where the type of a frame is
-	frameHeader = 4 + 1 + 1 + 8 // the size of what precedes the payload
+	frameTypeAt = 4             // offset of the type byte within a frame
+	frameHeader = 4 + 1 + 1 + 8 // header size: payload length, type, method and ID
 )
 
-// frameType is what a frame is.
 type frameType byte
 
 const (
-	frameVoid     frameType = iota // is skipped: its caller left before it was written
-	frameRequest                   // payload for the handler of the method
-	frameResponse                  // what the handler returned
-	frameRefused                   // the request was not executed; the payload says why
-	frameFailed                    // it was, but there is no answer; the payload says why
-	frameCancel                    // whoever asked has left
+	frameVoid     frameType = iota // ignored by the receiver: a request canceled before it was written
+	frameRequest                   // the payload is passed to the method's handler
+	frameResponse                  // the payload is the handler's result
+	frameRefused                   // the request was not executed; the payload has the reason
+	frameFailed                    // the request was executed but has no response; the payload has the reason
+	frameCancel                    // the caller has abandoned the request with this ID
 )
 
-// frame is one unit of a connection that carries requests.
+// frame is one message on a request connection.
 type frame struct {
 	kind    frameType
-	method  byte // of a request
+	method  byte // set only in requests
 	id      uint64
 	payload []byte
 }
@@ -43,16 +42,15 @@ func appendFrame(b []byte, f frame) []byte {
 	return append(b, f.payload...)
 }
 
-// frameReader reads frames from a connection. Between frames it waits for ever
-// (the connection's keep-alive notices a dead peer); once a frame has begun it
-// fails when nothing comes for a while.
+// frameReader reads frames from a connection. Between frames it waits indefinitely, and relies on TCP keep-alive to
+// detect a dead peer. Within a frame, it fails if no byte arrives for stallTimeout.
 type frameReader struct {
 	conn  net.Conn
 	now   func() time.Time
-	buf   []byte // what was read and not yet used is buf[start:end]
+	buf   []byte // buf[start:end] has been read but not yet consumed
 	start int
 	end   int
-	armed bool // a deadline is set
+	armed bool // a read deadline is set on conn
 }
 
 const frameBuffer = 64 << 10
@@ -61,7 +59,7 @@ func newFrameReader(conn net.Conn, now func() time.Time) *frameReader {
 	return &frameReader{conn: conn, now: now, buf: make([]byte, frameBuffer)}
 }
 
-// next reads a frame. Its payload is the caller's to keep.
+// next reads one frame. The caller owns the returned payload.
 func (r *frameReader) next() (frame, error) {
 	for r.end-r.start < frameHeader {
 		if err := r.fill(); err != nil {
@@ -101,7 +99,7 @@ func (r *frameReader) fill() error {
 	return err
 }
 
-// read waits for bytes: within a frame for stallTimeout at most.
+// read reads from the connection. If within is set, a frame has begun, and the read times out after stallTimeout.
 func (r *frameReader) read(b []byte, within bool) (int, error) {
 	if within != r.armed || within {
 		var deadline time.Time

@@ -1,24 +1,24 @@
 package peer
 
-// Gate lets the node decide about connections between members of one cluster, by their
-// positions: what each side says of its data in the hello. The port does not look into them.
+// Gate lets the node accept or reject connections between members of one cluster, based on their positions. A position
+// is a summary of a node's data, sent in the handshake and opaque to the Port.
 type Gate interface {
-	// Position is what this node says to a member, in less than 64 KiB.
+	// Position returns the position that this node sends to the named member. It must be shorter than 64 KiB.
 	Position(to string) string
-	// Admit refuses a connection with an error, in words for operators that stay the same from
-	// try to try. The side that dials asks it even if the other side has refused.
+	// Admit returns an error to reject a connection. The error is shown to operators, and must not vary between
+	// retries. The dialing side calls Admit even if the remote Gate has rejected the connection.
 	Admit(Meeting) error
 }
 
-// Meeting is a connection that is being made.
+// Meeting describes a connection that is being established, for Gate.Admit.
 type Meeting struct {
-	With         string // name of the member
-	Raft         bool   // else it is for requests
-	Dialed       bool   // by this node
-	Mine, Theirs string // positions
+	With         string // name of the remote member
+	Raft         bool   // true for a Raft connection, false for a request connection
+	Dialed       bool   // true if this node dialed the connection
+	Mine, Theirs string // positions of this node and of the remote member
 }
 
-// gateError is a refusal by this node's Gate.
+// gateError marks a rejection by this node's Gate.
 type gateError struct{ error }
 
 func (e gateError) Unwrap() error { return e.error }

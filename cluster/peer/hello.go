@@ -13,7 +13,7 @@ const (
 	helloFormat = 2
 )
 
-// kind is what a connection is for.
+// kind is the purpose of a connection.
 type kind byte
 
 const (
@@ -22,7 +22,7 @@ const (
 	kindBootstrap
 )
 
-// verdict is the answer to a hello.
+// verdict is the result of a handshake: accepted, or the reason for the rejection.
 type verdict byte
 
 const (
@@ -58,17 +58,17 @@ func (v verdict) String() string {
 	return fmt.Sprintf("unknown handshake result %d", byte(v))
 }
 
-// hello is what the one who dials says first.
+// hello is the handshake message that the dialing node sends first.
 type hello struct {
 	kind     kind
 	group    byte
-	cluster  string // "" until the cluster is formed
+	cluster  string // the sender's cluster ID; empty before bootstrap
 	from     string
 	to       string
-	position string // see Gate
+	position string // summary of the sender's data; see Gate
 }
 
-// helloResponse is what the other one says then.
+// helloResponse is the accepting node's reply to a hello.
 type helloResponse struct {
 	verdict  verdict
 	cluster  string
@@ -105,7 +105,7 @@ func readPosition(r io.Reader) (string, error) {
 	return string(b), nil
 }
 
-// who is the node that answers, by its own word.
+// who describes the responding node by the name and cluster that it claims.
 func (a helloResponse) who() string {
 	if a.cluster == "" {
 		return fmt.Sprintf("it is %q and has no cluster", a.name)
@@ -118,8 +118,8 @@ func appendString(b []byte, s string) []byte {
 	return append(append(b, byte(len(s))), s...)
 }
 
-// readHello reads no byte beyond the hello: what follows belongs to raft. With errFormat1 the
-// hello says who has sent it.
+// readHello reads a hello and no byte beyond it, because what follows may belong to Raft. If the error is errFormat1,
+// the returned hello still identifies the sender.
 func readHello(r io.Reader) (hello, error) {
 	var fixed [len(magic) + 3]byte
 	err := readPreamble(r, fixed[:])
@@ -181,8 +181,8 @@ func readStrings(r io.Reader, into ...*string) error {
 	return nil
 }
 
-// judgeClusters decides whether nodes of these clusters may talk. A node that has
-// no cluster yet talks about formation only.
+// judgeClusters decides whether nodes with these cluster IDs may connect. If either node has no cluster yet, only a
+// bootstrap connection is accepted.
 func (k kind) judgeClusters(ours, theirs string) verdict {
 	switch {
 	case ours == "" || theirs == "":

@@ -7,28 +7,27 @@ import (
 	"sync"
 )
 
-// inbound answers the requests that come on one connection.
+// inbound serves the requests that arrive on one connection.
 type inbound struct {
 	port *Port
 	conn net.Conn
 	from hello
 	out  *outbox
-	ctx  context.Context // ends with the connection
+	ctx  context.Context // canceled when the connection closes
 	stop context.CancelFunc
 
 	mu      sync.Mutex
 	running map[uint64]context.CancelFunc
-	bytes   int // of the requests that run
+	bytes   int // total payload size of the running requests
 }
 
-// Limits of what one connection may have running. A request beyond them is
-// refused unexecuted.
+// Limits on the running requests of one connection. A request beyond them is rejected without being executed.
 const (
-	maxRunning      = 1 << 16  // requests
-	maxRunningBytes = 64 << 20 // of requests
+	maxRunning      = 1 << 16  // number of requests
+	maxRunningBytes = 64 << 20 // total payload size
 )
 
-// BufferedBytes is the size of the requests of other nodes that are in progress.
+// BufferedBytes returns the total size of the requests from other nodes that are being handled.
 func (p *Port) BufferedBytes() int64 { return p.buffered.Load() }
 
 func newInbound(p *Port, conn net.Conn, h hello) *inbound {
@@ -108,7 +107,7 @@ func (s *inbound) request(f frame) error {
 			response.kind, response.payload = frameFailed, []byte("response too large")
 		}
 		if ctx.Err() == nil {
-			_, _ = s.out.add(ctx, response) // fails only if nobody waits for it
+			_, _ = s.out.add(ctx, response) // fails only if the caller is no longer waiting
 		}
 		s.mu.Lock()
 		defer s.mu.Unlock()

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// link is a connection on which this node asks another one.
+// link is an outgoing connection on which this node sends requests to another node.
 type link struct {
 	port *Port
 	conn net.Conn
@@ -14,7 +14,7 @@ type link struct {
 
 	mu      sync.Mutex
 	next    uint64
-	waiting map[uint64]chan Reply // a closed channel says that the link broke
+	waiting map[uint64]chan Reply // pending calls by request ID; the channels are closed if the link breaks
 	broken  error
 }
 
@@ -27,7 +27,7 @@ func newLink(p *Port, conn net.Conn) *link {
 	return l
 }
 
-// read hands answers to those who wait, until the link breaks.
+// read delivers responses to the waiting calls until the link breaks.
 func (l *link) read() error {
 	r := newFrameReader(l.conn, l.port.config.Now)
 	for {
@@ -44,7 +44,7 @@ func (l *link) read() error {
 	}
 }
 
-// end breaks the link.
+// end marks the link as broken, closes its connection, and fails all pending calls.
 func (l *link) end(err error) {
 	l.mu.Lock()
 	if l.broken == nil {
@@ -60,7 +60,7 @@ func (l *link) end(err error) {
 	}
 }
 
-// expect registers a call; false if the link is broken.
+// expect registers a call and returns its request ID and reply channel, or an error if the link is broken.
 func (l *link) expect() (uint64, chan Reply, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -73,7 +73,7 @@ func (l *link) expect() (uint64, chan Reply, error) {
 	return l.next, c, nil
 }
 
-// forget ends the wait for an answer, and returns who waited.
+// forget unregisters a call and returns its reply channel, or nil if the call is no longer registered.
 func (l *link) forget(id uint64) chan Reply {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -88,7 +88,7 @@ func (l *link) isBroken() bool {
 	return l.broken != nil
 }
 
-// fate takes a request back and says whether that was in time.
+// fate tries to withdraw a queued request. It returns ErrNotSent on success, and ErrBroken if it may have been sent.
 func (l *link) fate(sent ticket) error {
 	if l.out.recall(sent) {
 		return ErrNotSent
@@ -96,7 +96,7 @@ func (l *link) fate(sent ticket) error {
 	return ErrBroken
 }
 
-// result is what an answer means to the caller.
+// result converts a response frame to the payload or error that the caller receives.
 func (f frame) result() ([]byte, error) {
 	switch f.kind {
 	case frameRefused:

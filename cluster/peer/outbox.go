@@ -10,32 +10,31 @@ import (
 	"time"
 )
 
-// outbox holds what waits to be written to a connection. One goroutine writes
-// all of it at once, so that many small frames cost one system call.
+// outbox is the send queue of a connection. One goroutine writes all queued frames at once, so that many small frames
+// cost one system call.
 type outbox struct {
 	conn net.Conn
 	now  func() time.Time
-	wake chan struct{} // for the writer
+	wake chan struct{} // wakes the writer goroutine
 
 	mu     sync.Mutex
-	buf    []byte        // frames that are not yet being written
-	batch  uint64        // how many buffers were taken for writing
-	spare  []byte        // a buffer to use again
-	room   chan struct{} // closed when buf is taken, or the outbox fails; nil if nobody waits
+	buf    []byte        // encoded frames that the writer has not yet taken
+	batch  uint64        // number of buffers that the writer has taken
+	spare  []byte        // written buffer that is kept for reuse
+	room   chan struct{} // closed when buf is taken or the outbox fails; nil if no sender is waiting
 	failed error
 }
 
-// outboxLimit is the size in bytes of what may wait before whoever adds more has
-// to wait, too. As much may be on its way.
+// outboxLimit is the number of queued bytes above which senders block. The writer may hold as many bytes again.
 const outboxLimit = MaxFrame
 
 const (
-	writePiece = 256 << 10 // is written under one deadline
-	spareLimit = 1 << 20   // larger buffers are not kept
+	writePiece = 256 << 10 // most bytes written under one write deadline
+	spareLimit = 1 << 20   // buffers with a larger capacity are not reused
 )
 
-// roomTimeout is how long a request waits for room. Then it is known not to be sent,
-// and its caller can see whether there is time for another try.
+// roomTimeout is how long a request waits for space in the send queue. It then fails as definitely not sent, and the
+// caller can decide whether there is time to retry.
 const roomTimeout = time.Second
 
 var errNoRoom = errors.New("the send queue is full")
@@ -44,14 +43,14 @@ func newOutbox(conn net.Conn, now func() time.Time) *outbox {
 	return &outbox{conn: conn, now: now, wake: make(chan struct{}, 1)}
 }
 
-// ticket is where a frame is while it waits.
+// ticket locates a queued frame, so that recall can withdraw it.
 type ticket struct {
 	batch  uint64
 	offset int
 }
 
-// add appends a copy of f, once there is room. It fails if ctx is done before,
-// or the connection has failed; f will not be written then.
+// add queues a copy of f, and waits for space if necessary. It fails if ctx is done first or the connection has failed,
+// in which case f is never written.
 func (o *outbox) add(ctx context.Context, f frame) (ticket, error) {
 	for {
 		t, room, err := o.tryAdd(f, outboxLimit)
@@ -66,7 +65,7 @@ func (o *outbox) add(ctx context.Context, f frame) (ticket, error) {
 	}
 }
 
-// addSoon is add for a request: it waits for roomTimeout at most.
+// addSoon is like add, but waits for at most roomTimeout. It is used for requests.
 func (o *outbox) addSoon(ctx context.Context, f frame) (ticket, error) {
 	t, room, err := o.tryAdd(f, outboxLimit)
 	if room == nil {
@@ -77,12 +76,11 @@ func (o *outbox) addSoon(ctx context.Context, f frame) (ticket, error) {
 	return o.add(ctx, f)
 }
 
-// addNow appends a small frame even if there is no room. What comes of a failed
-// connection is nobody's concern any more.
+// addNow queues a small frame even if the queue is full. If the connection has failed, the frame is silently dropped.
 func (o *outbox) addNow(f frame) { _, _, _ = o.tryAdd(f, math.MaxInt) }
 
-// tryAdd appends f, or returns a channel that is closed when it is worth another
-// try.
+// tryAdd queues f unless more than limit bytes are queued. In that case, it returns a channel that is closed when the
+// caller should retry.
 func (o *outbox) tryAdd(f frame, limit int) (ticket, <-chan struct{}, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -113,8 +111,7 @@ func (o *outbox) wakeWriter() {
 	}
 }
 
-// recall takes a frame back; false if it was written, or part of it may have
-// been.
+// recall withdraws a queued frame. It returns false if any part of the frame may already have been written.
 func (o *outbox) recall(t ticket) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -125,11 +122,11 @@ func (o *outbox) recall(t ticket) bool {
 	return true
 }
 
-// run writes until the outbox fails, and returns why.
+// run writes queued frames until the outbox fails, and returns the error.
 func (o *outbox) run() error {
 	for {
 		<-o.wake
-		runtime.Gosched() // whoever was woken together with the first one adds more
+		runtime.Gosched() // let other runnable senders add their frames to this write
 		buf, err := o.take()
 		if err == nil {
 			err = o.write(buf)
@@ -186,8 +183,7 @@ func (o *outbox) giveBack(buf []byte) {
 	o.spare = buf[:0]
 }
 
-// fail ends the outbox. What waits is not written; recall still tells what that
-// was.
+// fail stops the outbox. Queued frames are never written, and recall still reports them as unsent.
 func (o *outbox) fail(err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

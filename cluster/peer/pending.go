@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// Pending is a request whose answer is yet to come.
+// Pending is a request that is awaiting its response.
 type Pending struct {
 	link  *link
 	id    uint64
@@ -14,11 +14,11 @@ type Pending struct {
 	reply chan Reply
 }
 
-// Reply is what came for a request; Pending.Result tells what it means.
+// Reply is the raw response to a request. Pending.Result decodes it.
 type Reply struct{ frame frame }
 
-// Start sends a request as Call does, and returns before the answer. ctx bounds
-// only the time until the request is on its way. An error wraps ErrNotSent.
+// Start sends a request like Call, but does not wait for the response. ctx applies only until the request is queued.
+// Any error wraps ErrNotSent.
 func (p *Port) Start(ctx context.Context, to Target, method byte, request []byte) (*Pending, error) {
 	l, err := p.link(ctx, linkName{to, method == MethodPing})
 	if err != nil {
@@ -47,11 +47,11 @@ func (l *link) start(ctx context.Context, method byte, request []byte) (*Pending
 	return &Pending{l, id, sent, reply}, nil
 }
 
-// Reply yields one value, or is closed if the connection breaks before. The
-// value, and whether there was one, are for Result.
+// Reply returns a channel that yields one value, or is closed if the connection breaks first. Pass both results of the
+// channel receive to Result.
 func (p *Pending) Reply() <-chan Reply { return p.reply }
 
-// Result is what a reply means. The error wraps ErrNotSent or ErrBroken.
+// Result converts a receive from the Reply channel to the response. Any error wraps ErrNotSent or ErrBroken.
 func (p *Pending) Result(r Reply, ok bool) ([]byte, error) {
 	if ok {
 		return r.frame.result()
@@ -59,7 +59,7 @@ func (p *Pending) Result(r Reply, ok bool) ([]byte, error) {
 	return nil, fmt.Errorf("%w: %w", p.link.fate(p.sent), p.link.broken)
 }
 
-// await is the answer. When ctx ends the request is given up.
+// await waits for the response, and cancels the request if ctx ends first.
 func (p *Pending) await(ctx context.Context) ([]byte, error) {
 	select {
 	case r, ok := <-p.reply:
@@ -69,10 +69,10 @@ func (p *Pending) await(ctx context.Context) ([]byte, error) {
 	}
 }
 
-// Cancel gives the request up for a reason, and tells the other side. If a reply
-// has come all the same, it returns that.
+// Cancel abandons the request with the given reason, and notifies the remote node. If a reply has already arrived,
+// Cancel returns that reply instead.
 func (p *Pending) Cancel(reason error) ([]byte, error) {
-	if p.link.forget(p.id) == nil { // the answer was faster, or the link broke
+	if p.link.forget(p.id) == nil { // the response arrived first, or the link broke
 		if r, ok := <-p.reply; ok {
 			return r.frame.result()
 		}

@@ -14,21 +14,21 @@ import (
 )
 
 const (
-	// dialTimeout is for the connection to be made, and how long a call waits for
-	// one. A process that stands still accepts connections and answers none of them.
+	// dialTimeout limits both the TCP connect and how long a call waits for a link. The second limit is needed because
+	// a paused process still accepts connections but never completes the handshake.
 	dialTimeout  = time.Second
-	helloTimeout = 5 * time.Second // for TLS and the hello, both ways
-	stallTimeout = 5 * time.Second // without a byte within a frame, or of a write
+	helloTimeout = 5 * time.Second // limit for the TLS handshake and the hello, on both sides
+	stallTimeout = 5 * time.Second // limit for one write, and for silence in the middle of a frame
 	redialAfter  = 50 * time.Millisecond
 )
 
-// keepAlive closes connections to machines that are gone.
+// keepAlive configures TCP keep-alive, which closes connections to unreachable machines.
 var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 3 * time.Second, Interval: time.Second, Count: 3}
 
-// Methods of requests. Numbers are never used again; 6 is free.
+// Request methods. The number of a removed method is never reused; 6 is unassigned.
 const (
 	MethodPing      byte = 1
-	MethodBootstrap byte = 2 // the only one that is answered before both nodes have a cluster
+	MethodBootstrap byte = 2 // the only method served before both nodes belong to a cluster
 	MethodPropose   byte = 3
 	MethodReceive   byte = 4
 	MethodBody      byte = 5
@@ -46,70 +46,67 @@ const (
 
 // Config configures a Port.
 type Config struct {
-	// Name is this node's. With TLS its certificate has it as a DNS name.
+	// Name is this node's name. With TLS, the node's certificate must list it as a DNS name.
 	Name string
 	// Advertise is the host:port at which the other nodes reach this port.
 	// Default: the address of the listener.
 	Advertise string
-	// ClusterID is the cluster that the node belongs to, "" until it is formed.
-	// It is asked for each connection. At most 255 bytes.
+	// ClusterID returns the ID of the node's cluster, or "" before bootstrap. It is called for each connection, and the
+	// ID is limited to 255 bytes.
 	ClusterID func() string
-	// Gate, which may be nil, has the last word about connections of members.
+	// Gate, if not nil, makes the final decision on connections between members.
 	Gate Gate
-	// Claimed, which may be nil, hears that a member of a cluster has called this node,
-	// which has none, as one of it.
+	// Claimed, if not nil, is called when this node has no cluster and a member of a cluster dials it as a fellow
+	// member.
 	Claimed func(by, cluster string)
-	// Credentials are for both directions. Nil: connections are in the clear, and
-	// names and cluster are believed.
+	// Credentials secures incoming and outgoing connections. If it is nil, connections are unencrypted, and the node
+	// names and cluster ID in a handshake are trusted without proof.
 	Credentials *Credentials
-	// Logger gets what operators want to know. Default: discarded.
+	// Logger receives messages for operators. By default, they are discarded.
 	Logger *slog.Logger
-	// Now is the clock of deadlines and certificates. Default time.Now.
+	// Now is the clock for deadlines and certificate validity. The default is time.Now.
 	Now func() time.Time
-	// Dial makes a connection, for tests on other networks than TCP. Default:
-	// TCP with keep-alive.
+	// Dial opens a connection. Tests set it to use networks other than TCP. The default is TCP with keep-alive.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 }
 
-// Handler answers a request of the node named from. It runs in its own goroutine
-// and may take long; answers go back in the order in which handlers return. ctx
-// ends when the caller has left or its connection broke; nobody gets the answer
-// then. The handler may keep request; the answer is not changed after it was
-// returned, and has at most MaxFrame bytes.
+// Handler serves a request from the named node. Each call runs in its own goroutine and may block; responses are sent
+// in the order in which handlers return. ctx ends when the caller cancels or its connection breaks, and the response is
+// then discarded. The handler may retain request. It must not modify the response after returning it, and the response
+// is limited to MaxFrame bytes.
 type Handler func(ctx context.Context, from string, request []byte) []byte
 
-// Port is a node's peer port: the listener, what was accepted from it, and the
-// connections to other nodes. Its methods may be called from any goroutine.
+// Port is a node's peer port: the listener, the accepted connections, and the outgoing connections to other nodes. It
+// is safe for concurrent use.
 type Port struct {
 	config   Config
 	listener net.Listener
 	log      *slog.Logger
 	refusals refusals
 	handlers [256]Handler
-	buffered atomic.Int64 // see BufferedBytes
+	buffered atomic.Int64 // total size of the incoming requests that are being handled
 
-	ctx  context.Context // ends with the port
+	ctx  context.Context // canceled when the port closes
 	stop context.CancelFunc
-	done sync.WaitGroup // goroutines of connections
+	done sync.WaitGroup // tracks the goroutines that serve connections
 
-	maxBytes    int           // maxRunningBytes, but in tests
-	dialTimeout time.Duration // dialTimeout, but in tests
+	maxBytes    int           // maxRunningBytes, unless a test overrides it
+	dialTimeout time.Duration // the dialTimeout constant, unless a test overrides it
 
 	mu        sync.Mutex
 	closed    bool
-	conns     map[net.Conn]string    // that are open, and the node at the other end ("" if not known)
-	strangers []net.Conn             // accepted, hello not yet read; oldest first
-	format1   map[string]bool        // nodes, by name
-	layers    map[byte]*raftLayer    // by group
-	links     map[linkName]*linkSlot // to other nodes
+	conns     map[net.Conn]string    // open connections, with the remote node's name ("" if unknown)
+	strangers []net.Conn             // accepted connections whose hello is not yet read, oldest first
+	format1   map[string]bool        // names of the nodes whose last hello used format 1
+	layers    map[byte]*raftLayer    // keyed by Raft group
+	links     map[linkName]*linkSlot // outgoing request connections
 }
 
-// unacknowledged is how long the other side's kernel may leave what was sent without
-// acknowledgement. Without a limit a connection over a link that was cut tries
-// again ever more rarely, and is deaf for as long again after the link has healed.
+// unacknowledged is how long sent data may go without a TCP acknowledgment before the connection is closed. Without
+// this limit, retransmissions back off during a partition, and the connection stays silent for as long again afterward.
 const unacknowledged = 3 * time.Second
 
-// limitSilence sets unacknowledged on a socket.
+// limitSilence sets a socket's TCP retransmission timeout to the unacknowledged constant.
 func limitSilence(_, _ string, conn syscall.RawConn) error {
 	var err error
 	controlErr := conn.Control(func(fd uintptr) {
@@ -134,7 +131,7 @@ func (l limitingListener) Accept() (net.Conn, error) {
 	return conn, nil
 }
 
-// ListenTCP opens addr, a host:port, for a Port; port 0 takes a free one.
+// ListenTCP listens on addr, a host:port, for use with New. Port 0 picks a free port.
 func ListenTCP(addr string) (net.Listener, error) {
 	lc := net.ListenConfig{KeepAliveConfig: keepAlive}
 	ln, err := lc.Listen(context.Background(), "tcp", addr)
@@ -144,7 +141,7 @@ func ListenTCP(addr string) (net.Listener, error) {
 	return limitingListener{ln.(*net.TCPListener)}, nil
 }
 
-// New makes a port of a listener, which it closes in the end.
+// New returns a Port that accepts connections from ln. Closing the Port closes ln.
 func New(ln net.Listener, c Config) *Port {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -169,10 +166,10 @@ func New(ln net.Listener, c Config) *Port {
 	}
 }
 
-// Addr is the listener's address.
+// Addr returns the listener's address.
 func (p *Port) Addr() net.Addr { return p.listener.Addr() }
 
-// Self is this node as others reach it.
+// Self returns this node's name and the address at which other nodes reach it.
 func (p *Port) Self() Target {
 	if p.config.Advertise != "" {
 		return Target{p.config.Name, p.config.Advertise}
@@ -180,10 +177,10 @@ func (p *Port) Self() Target {
 	return Target{p.config.Name, p.listener.Addr().String()}
 }
 
-// Handle sets who answers requests of a method. All are set before Serve.
+// Handle registers the handler for a method. All handlers must be registered before Serve is called.
 func (p *Port) Handle(method byte, h Handler) { p.handlers[method] = h }
 
-// Serve accepts connections until Close, and returns nil then.
+// Serve accepts connections until Close is called, and then returns nil.
 func (p *Port) Serve() error {
 	for {
 		conn, err := p.listener.Accept()
@@ -200,11 +197,11 @@ func (p *Port) Serve() error {
 	}
 }
 
-// closeConnections breaks every connection at once, in both directions. The port
-// goes on listening: who ends the process calls Close as well.
+// closeConnections immediately closes all incoming and outgoing connections. The port keeps listening, so a caller that
+// is shutting down must also call Close.
 func (p *Port) closeConnections() { p.closeIf(func(string) bool { return true }) }
 
-// CloseConnectionsOf breaks the connections with one node, in both directions.
+// CloseConnectionsOf closes all connections to and from the named node.
 func (p *Port) CloseConnectionsOf(name string) {
 	p.closeIf(func(at string) bool { return at == name })
 }
@@ -223,8 +220,7 @@ func (p *Port) closeIf(chosen func(name string) bool) {
 	}
 }
 
-// closeNow closes a connection without the farewell of TLS, which may wait for
-// a peer that does not read.
+// closeNow closes a connection without sending the TLS close_notify alert, which can block if the peer is not reading.
 func closeNow(conn net.Conn) error {
 	if t, ok := conn.(*tls.Conn); ok {
 		return t.NetConn().Close()
@@ -232,16 +228,15 @@ func closeNow(conn net.Conn) error {
 	return conn.Close()
 }
 
-// Close is Abort, and waits until the port's goroutines have ended, handlers
-// excepted: their contexts are done.
+// Close calls Abort and waits for the port's goroutines to exit. It cancels running handlers but does not wait for
+// them.
 func (p *Port) Close() error {
 	err := p.Abort()
 	p.done.Wait()
 	return err
 }
 
-// Abort closes the listener and breaks all connections, and waits for nothing. No
-// connection is made any more, in either direction.
+// Abort closes the listener and all connections without waiting. Afterward, the port neither accepts nor dials.
 func (p *Port) Abort() error {
 	p.mu.Lock()
 	again := p.closed
@@ -264,7 +259,7 @@ func (p *Port) Abort() error {
 	return err
 }
 
-// spawn runs f in a goroutine that Close waits for; false if it is too late.
+// spawn runs f in a goroutine that Close waits for. If the port is closed, it returns false without running f.
 func (p *Port) spawn(f func()) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -275,7 +270,7 @@ func (p *Port) spawn(f func()) bool {
 	return true
 }
 
-// track notes an open connection. A port that is closed closes it at once.
+// track registers an open connection. If the port is closed, it closes conn and returns false.
 func (p *Port) track(conn net.Conn) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -287,8 +282,7 @@ func (p *Port) track(conn net.Conn) bool {
 	return true
 }
 
-// replace notes that conn is over inner now, and that the node at its other end
-// is name.
+// replace tracks conn, which may be a TLS wrapper of inner, instead of inner, and records the remote node's name.
 func (p *Port) replace(inner, conn net.Conn, name string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -296,7 +290,7 @@ func (p *Port) replace(inner, conn net.Conn, name string) {
 	p.conns[conn] = name
 }
 
-// drop closes a connection and forgets it.
+// drop closes a connection and stops tracking it.
 func (p *Port) drop(conn net.Conn) error {
 	p.mu.Lock()
 	delete(p.conns, conn)

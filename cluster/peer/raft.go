@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// raftLayer is a raft group's share of the port.
+// raftLayer implements raft.StreamLayer for one Raft group on the shared port.
 type raftLayer struct {
 	port  *Port
 	group byte
@@ -19,10 +19,9 @@ type raftLayer struct {
 	once  sync.Once
 }
 
-// Raft is the stream layer of a raft group: its connections are those whose
-// hello was checked. Raft's server addresses are Target.RaftAddress. A second
-// call for the same group ends the first layer; closing a layer leaves the port
-// open.
+// Raft returns the stream layer for a Raft group. It yields only connections that have passed the handshake, and
+// expects server addresses in the form of Target.RaftAddress. A second call for the same group closes the first layer.
+// Closing a layer leaves the port open.
 func (p *Port) Raft(group byte) raft.StreamLayer {
 	l := &raftLayer{port: p, group: group, conns: make(chan net.Conn), done: make(chan struct{})}
 	p.mu.Lock()
@@ -39,7 +38,7 @@ func (p *Port) Raft(group byte) raft.StreamLayer {
 	return l
 }
 
-// deliver hands an accepted connection to its group, or drops it.
+// deliver passes an accepted connection to the group's stream layer, or closes it if the group has no open layer.
 func (p *Port) deliver(group byte, conn net.Conn) {
 	p.mu.Lock()
 	l := p.layers[group]
@@ -73,7 +72,7 @@ func (l *raftLayer) Close() error {
 
 func (l *raftLayer) end() { l.once.Do(func() { close(l.done) }) }
 
-// Addr implements net.Listener. It is the node's raft address.
+// Addr implements net.Listener. It returns the node's Raft address.
 func (l *raftLayer) Addr() net.Addr { return raftAddr(l.port.Self().RaftAddress()) }
 
 // Dial implements raft.StreamLayer.
@@ -101,14 +100,14 @@ type raftAddr string
 func (a raftAddr) Network() string { return "tcp" }
 func (a raftAddr) String() string  { return string(a) }
 
-// raftConn is a connection of raft's. Raft sets no deadline for what it answers,
-// and one of hours for a large snapshot; no Write takes longer than stallTimeout.
+// raftConn is a Raft connection that limits every Write to stallTimeout. Raft itself sets no deadline for responses,
+// and a deadline of hours for a large snapshot.
 type raftConn struct {
 	net.Conn
 	port *Port
 
 	mu       sync.Mutex
-	deadline time.Time // of writes, as raft wants it
+	deadline time.Time // write deadline requested by Raft
 }
 
 func (c *raftConn) SetDeadline(t time.Time) error {

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// refusals logs connections that were refused: a line a minute, with the number
-// of those in between, since a wrong node tries again and again.
+// refusals logs rejected connections. A misconfigured node retries constantly, so at most one line per minute is
+// logged, with the number of rejections that were skipped.
 type refusals struct {
 	log *slog.Logger
 	now func() time.Time
@@ -32,7 +32,7 @@ func (r *refusals) note(remote net.Addr, h hello, reason string) {
 	r.last, r.skipped = now, 0
 	r.mu.Unlock()
 	log := r.log
-	if h != (hello{}) { // else it did not come so far
+	if h != (hello{}) { // h is zero if the connection failed before its hello was read
 		log = log.With("from", h.from, "to", h.to, "cluster", h.cluster)
 	}
 	log.Warn("peer connection rejected", "remote", remote.String(), "reason", reason, "refused_since_last", skipped)

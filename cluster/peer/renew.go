@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// Renew returns a PEM file in which the certificate that the authority has signed, a
-// node's or its own, is valid from now to end. The other blocks of the file stay.
+// Renew returns a copy of a PEM file in which the certificate signed by ca, either a node's or the CA's own, is
+// reissued to be valid from now to end. Other blocks are preserved.
 //
-// Names and key stay too. So there is one file to replace and never half a pair, no
-// secret travels, and what a renewed authority has signed before remains good.
+// The names and the key do not change. Only one file has to be replaced, so certificate and key cannot mismatch, no
+// secret has to be distributed, and certificates that a renewed CA signed earlier stay valid.
 func Renew(ca KeyPair, file []byte, now, end time.Time) ([]byte, error) {
 	issuer, caKey, err := ca.parse()
 	if err != nil {

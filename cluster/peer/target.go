@@ -8,22 +8,22 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Target is a node to talk to.
+// Target identifies a remote node by name and address.
 type Target struct {
-	// Name is who must answer there.
+	// Name is the node name that the server at Address must present.
 	Name string
-	// Address is the host:port of its peer port.
+	// Address is the host:port of the node's peer port.
 	Address string
 }
 
-// String is name=host:port, as in the flag --cluster.
+// String formats t as name=host:port, as in the --cluster flag.
 func (t Target) String() string { return t.Name + "=" + t.Address }
 
-// RaftAddress is t as the address of a server in raft's configuration: raft
-// dials addresses, and without the name nobody could check who answers.
+// RaftAddress returns t as a server address for Raft's configuration. It includes the name because Raft dials by
+// address alone, and the handshake must verify which node responds.
 func (t Target) RaftAddress() raft.ServerAddress { return raft.ServerAddress(t.String()) }
 
-// ParseTarget reads what String writes, such as a raft address.
+// ParseTarget parses the NAME=HOST:PORT format of Target.String and of Raft addresses.
 func ParseTarget(s string) (Target, error) {
 	name, address, found := strings.Cut(s, "=")
 	if !found || name == "" || address == "" {
@@ -32,8 +32,8 @@ func ParseTarget(s string) (Target, error) {
 	return Target{Name: name, Address: address}, nil
 }
 
-// SplitAddress takes HOST:PORT apart. It looks no host up, but wants a port that
-// there can be: 0 to 65535, or the name of a service.
+// SplitAddress returns the host of a HOST:PORT address. It does not resolve the host, but requires a valid port: 0 to
+// 65535, or a service name.
 func SplitAddress(address string) (host string, err error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {

@@ -9,26 +9,27 @@ import (
 	"time"
 )
 
-// Grace is how long members accept a certificate past its end, or past that of its
-// authority, so that a forgotten date is an alarm before it is an outage.
+// Grace is how long members still accept a certificate after it or its CA has expired, so that a missed renewal causes
+// an alarm before it causes an outage.
 const Grace = 30 * 24 * time.Hour
 
-// clientConfig is for a connection to the node name that begins now.
+// clientConfig returns the TLS configuration for dialing the named node at time now.
 func (p proof) clientConfig(name string, now time.Time) *tls.Config {
 	c := p.config(x509.VerifyOptions{DNSName: name, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
 	c.ServerName = name
-	c.InsecureSkipVerify = true // VerifyConnection does it
+	c.InsecureSkipVerify = true // VerifyConnection verifies the certificate instead
 	return c
 }
 
-// serverConfig is for a connection that comes in now. Its name is checked with the hello.
+// serverConfig returns the TLS configuration for a connection accepted now. The client's name is checked with the
+// hello.
 func (p proof) serverConfig(now time.Time) *tls.Config {
 	c := p.config(x509.VerifyOptions{CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
-	c.ClientAuth = tls.RequireAnyClientCert // VerifyConnection says which
+	c.ClientAuth = tls.RequireAnyClientCert // VerifyConnection verifies the certificate
 	return c
 }
 
-// config verifies the other end as crypto/tls would, but with Grace.
+// config returns a TLS configuration that verifies the peer as crypto/tls would, but extends expiry dates by Grace.
 func (p proof) config(options x509.VerifyOptions) *tls.Config {
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,
@@ -40,13 +41,12 @@ func (p proof) config(options x509.VerifyOptions) *tls.Config {
 			})
 		},
 
-		// Each connection proves itself; they are few and live long.
+		// Every connection does a full handshake. Connections are few and long-lived, so resumption gains little.
 		SessionTicketsDisabled: true,
 	}
 }
 
-// check reports why nodes with the same authorities would never take the certificate
-// for that of the node name, whatever their clocks say.
+// check returns an error if nodes with the same CAs would reject this certificate for the named node at any time.
 func (p proof) check(name string) error {
 	leaf := p.own.Leaf
 	if !slices.Contains(leaf.DNSNames, name) {
@@ -65,9 +65,9 @@ func (p proof) check(name string) error {
 	return nil
 }
 
-// verify checks a chain, which is not empty, against the authorities, by the dates that
-// redate gives to a copy of each certificate. Signatures are over the raw bytes, which
-// stay. To verify at an earlier time instead would refuse what was issued since.
+// verify checks a non-empty chain against the CAs, using the validity dates that redate sets on a copy of each
+// certificate. Signatures stay valid because they cover the unchanged raw bytes. Verifying as of an earlier time
+// instead would reject certificates issued since then.
 func (p proof) verify(chain []*x509.Certificate, options x509.VerifyOptions, redate func(x509.Certificate) *x509.Certificate) error {
 	options.Roots, options.Intermediates = x509.NewCertPool(), x509.NewCertPool()
 	for _, c := range p.cas {

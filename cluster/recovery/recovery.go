@@ -9,10 +9,10 @@ import (
 	"holdfast.internal/cluster/store"
 )
 
-// Check says why the chosen folder must not be recovered, given the others; nil if it may.
+// Check returns an error if, given the other directories, the cluster must not be recovered from the chosen one.
 func Check(chosen store.SurveyedDir, others []store.SurveyedDir) error {
 	if chosen.Unfinished {
-		return nil // it was checked before it was begun
+		return nil // the directory was checked before the interrupted recovery began
 	}
 	newest := chosen
 	for _, f := range others {
@@ -46,25 +46,26 @@ func foreignError(a, b store.SurveyedDir) error {
 	return fmt.Errorf("%q belongs to cluster %s, but %q belongs to cluster %s; %s", a.Dir, a.Identity.ClusterID, b.Dir, b.Identity.ClusterID, advice)
 }
 
-// Needed reports whether the folder is not a cluster of one as it is.
+// Needed reports whether f needs recovery, that is, whether it is not already a single-node cluster.
 func Needed(f store.SurveyedDir) bool { return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) }
 
-// Loss is what a cluster that goes on from a folder lacks, or may lack.
+// Loss describes the data that a cluster recovered from a directory lacks, or may lack.
 type Loss struct {
-	// Unseen names the voters whose folders were not shown, if they are enough to have
-	// committed entries on their own.
+	// Unseen lists the voters whose directories were not provided, if they form a majority that could have committed
+	// entries on its own.
 	Unseen []string `json:"unseen,omitempty"`
-	// Removed says that the folder is that of a former member: the cluster went on without it.
+	// Removed is set if the directory belongs to a former member, so the cluster continued without it.
 	Removed bool `json:"removed,omitempty"`
-	// Entries is how many are known to have been committed behind the folder's last.
+	// Entries is the number of entries known to be committed after the directory's last entry.
 	Entries uint64 `json:"entries"`
-	// Diverged are folders that have applied other entries, as after an older copy came back.
+	// Diverged lists the directories that applied different entries, for example after a stale directory was reused.
 	Diverged []string `json:"diverged,omitempty"`
-	// Bodies is how many are damaged, those of deleted messages included.
+	// Bodies is the number of damaged message bodies, including those of deleted messages.
 	Bodies uint64 `json:"bodies"`
 }
 
-// Assess tells the loss of a folder that has passed Check and is not unfinished.
+// Assess returns what recovering from chosen may lose. The directory must have passed Check, and must not be
+// Unfinished.
 func Assess(chosen store.SurveyedDir, others []store.SurveyedDir) Loss {
 	loss := Loss{Removed: chosen.Identity.Removed, Bodies: chosen.DamagedBodies}
 	unseen, committed := slices.Clone(chosen.Voters), chosen.Index

@@ -19,14 +19,14 @@ import (
 	"holdfast.internal/wal"
 )
 
-// CommittedFile is where a node notes what it, and the other members, knew as committed.
-// It has slots of a fixed size, each overwritten in place and within one sector:
+// CommittedFile records the indexes that this node and the other members knew to be committed. It consists of
+// fixed-size slots, each of which lies within one sector and is overwritten in place:
 //
 //	slot = xxhash64 of the rest 8 · fields · zeros
 //
-// The first has the node's own raftfsm.Mark, each other one a Note. The file has its whole
-// size from the start, so a full disk does not stop it. Every slot is a lower bound: one that is
-// old, or fails its checksum and is ignored, hides a loss at worst and never makes one up.
+// The first slot holds the node's own raftfsm.Mark, and each other slot a Note. The file is created at full size, so a
+// full disk cannot block updates. Every slot is a lower bound: a slot that is outdated, or is ignored because of a bad
+// checksum, can hide data loss but never causes a false report of it.
 const CommittedFile = "committed"
 
 const (
@@ -35,26 +35,26 @@ const (
 	sumSize  = 8
 )
 
-// damagedNotes is what operators are told of a slot that fails its checksum.
+// damagedNotes is the warning for operators when a slot of the CommittedFile fails its checksum.
 const damagedNotes = "the record of committed indexes is damaged: data loss before this start may go undetected"
 
-// Note is how far a member said that it had come. It can never lawfully be below that again.
+// Note is the highest term and commit index that a member has reported. An intact member never falls below them.
 type Note struct {
 	RaftID    string `json:"raft_id"`
 	Term      uint64 `json:"term"`
-	Committed uint64 `json:"committed"` // index
+	Committed uint64 `json:"committed"` // commit index
 }
 
-// Committed is the content of the CommittedFile. It is safe for concurrent use, but for
-// SetMark and Flush, each of which has one caller.
+// Committed holds the contents of the CommittedFile. It is safe for concurrent use, except that SetMark and Flush must
+// each be called by only one goroutine at a time.
 type Committed struct {
-	path    string // empty: in memory
+	path    string // empty if the record is kept only in memory
 	file    atomic.Pointer[os.File]
 	elapsed func() time.Duration
-	began   atomic.Int64 // the write of the mark that runs, by elapsed; 0: none runs
+	began   atomic.Int64 // value of elapsed when the running SetMark write began; 0 if none is running
 
-	damaged  bool   // some of the file could not be read
-	written  []Note // by Flush
+	damaged  bool   // part of the file was unreadable when it was loaded
+	written  []Note // the notes that Flush last wrote
 	unsynced bool
 
 	mu    sync.Mutex
@@ -62,7 +62,7 @@ type Committed struct {
 	notes []Note
 }
 
-// readCommitted reads the file of a directory, if it has one, and changes nothing.
+// readCommitted loads the CommittedFile in dir, if it exists, without modifying it.
 func readCommitted(dir string, elapsed func() time.Duration) (*Committed, error) {
 	c := &Committed{path: filepath.Join(dir, CommittedFile), elapsed: elapsed}
 	data, err := os.ReadFile(c.path)
@@ -85,7 +85,7 @@ func readCommitted(dir string, elapsed func() time.Duration) (*Committed, error)
 	return c, nil
 }
 
-// open makes the file if it is not there or damaged, and writes to it from then on.
+// open opens the file for writing, after recreating it if it is missing or damaged.
 func (c *Committed) open() error {
 	if c.path == "" || c.file.Load() != nil {
 		return nil
@@ -115,15 +115,15 @@ func (c *Committed) close() error {
 	return errors.Join(c.Flush(false), f.Close())
 }
 
-// Mark is the newest entry of its own log that this node has applied, in any of its lives.
+// Mark returns the newest entry of its own log that this node has ever applied, including before restarts.
 func (c *Committed) Mark() raftfsm.Mark {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.mark
 }
 
-// SetMark notes an entry that was applied, unless a later one is noted. It is written and not
-// synced: it outlives the process, and perhaps not the power.
+// SetMark records an applied entry, unless a later one is already recorded. The write is not synced, so it survives a
+// process crash but may be lost in a power failure.
 func (c *Committed) SetMark(m raftfsm.Mark) error {
 	if m.Index <= c.Mark().Index {
 		return nil
@@ -143,7 +143,7 @@ func (c *Committed) SetMark(m raftfsm.Mark) error {
 	return nil
 }
 
-// busy is how long the SetMark that runs now has been running.
+// busy returns how long the current SetMark write has been running, or 0 if there is none.
 func (c *Committed) busy() time.Duration {
 	if began := c.began.Load(); began != 0 {
 		return c.elapsed() - time.Duration(began)
@@ -151,7 +151,7 @@ func (c *Committed) busy() time.Duration {
 	return 0
 }
 
-// Hear takes in what a member has reported; Flush writes it down.
+// Hear records a member's reported term and commit index in memory. Flush writes them to the file.
 func (c *Committed) Hear(n Note) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -162,19 +162,19 @@ func (c *Committed) Hear(n Note) {
 		}
 	}
 	if len(c.notes) == slots-1 {
-		c.notes = c.notes[1:] // of a member of long ago
+		c.notes = c.notes[1:] // all slots are in use: evict the member that was recorded first
 	}
 	c.notes = append(c.notes, n)
 }
 
-// Notes are those of all members that have ever reported.
+// Notes returns a copy of the notes of all members that have reported to this node.
 func (c *Committed) Notes() []Note {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.notes)
 }
 
-// Flush writes the notes if they have changed, and with sync waits until they are on disk.
+// Flush writes the notes if they have changed. If sync is set, it also waits until they are durable.
 func (c *Committed) Flush(sync bool) error {
 	f := c.file.Load()
 	if f == nil {
@@ -226,7 +226,7 @@ func noteFields(f *fields.Walk, n Note) Note {
 	return n
 }
 
-// withAdvice adds to a wal.ErrCommitted of a start what can be done about it.
+// withAdvice appends instructions for the operator to a wal.ErrCommitted, and returns other errors unchanged.
 func withAdvice(err error, dir string) error {
 	if !errors.Is(err, wal.ErrCommitted) {
 		return err

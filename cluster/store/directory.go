@@ -11,15 +11,15 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Directory is a data directory for a command that reads it without running a node.
+// Directory identifies a data directory for a command that reads it without running a node.
 type Directory struct {
 	Path       string
-	MasterKeys *keyring.Ring     // needed if it is encrypted
-	Services   *raftfsm.Registry // nil: SQS, SNS and IAM
+	MasterKeys *keyring.Ring     // required if the directory is encrypted
+	Services   *raftfsm.Registry // nil selects SQS, SNS and IAM
 }
 
-// DataKey returns the key for package wal, or nil if the directory is not encrypted. It fails
-// with keyring.ErrKeyMissing or wal.ErrCorrupt. The identity may be lost or damaged.
+// DataKey returns the key for package wal, or nil if the directory is not encrypted. It fails with
+// keyring.ErrKeyMissing or wal.ErrCorrupt. It works even if the IdentityFile is missing or damaged.
 func (d Directory) DataKey() (*encryption.Key, error) {
 	id, known, _ := loadIdentity(d.Path)
 	_, err := os.Stat(filepath.Join(d.Path, keysFile))

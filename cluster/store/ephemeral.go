@@ -11,9 +11,9 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// OpenEphemeral is Open for a node that has one life, and so syncs nothing. It must be alone,
-// and its directory empty. Identity, vote and data key stay in memory; since Open refuses a log without
-// an identity, no other node can come to keep its data there.
+// OpenEphemeral is like Open, but for a node that is never restarted and so never syncs. The node must be a single node
+// with an empty directory. The identity, vote and data key stay in memory. Open rejects a log without an identity, so
+// no other node can reuse the directory by accident.
 func OpenEphemeral(c Config) (*Stores, Identity, error) {
 	switch entries, err := os.ReadDir(c.DataDir); {
 	case err != nil:
@@ -31,7 +31,7 @@ func OpenEphemeral(c Config) (*Stores, Identity, error) {
 		writeIdentity: func(Identity) error { return nil },
 	}
 	if c.Encrypt {
-		if c.MasterKeys.Newest() == "" { // its backups need one
+		if c.MasterKeys.Newest() == "" { // encrypted backups need a master key
 			return nil, Identity{}, keyring.ErrNoMasterKey
 		}
 		s.dataKey.key, s.Encrypted = encryption.NewKey(), true

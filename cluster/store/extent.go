@@ -12,13 +12,12 @@ import (
 	"holdfast.internal/wal"
 )
 
-// KeyCurrentTerm is where raft keeps its term in the stable store.
+// KeyCurrentTerm is the key under which Raft keeps its current term in the stable store.
 var KeyCurrentTerm = []byte("CurrentTerm")
 
-// Check finds what raft would start on and should not (wal.Extent.Check), and reports
-// whether the group has yet to be bootstrapped. It undoes a bootstrap that a crash cut
-// off: raft writes the term first, then the entry that names the members, and without
-// the entry it would wait for ever.
+// Check rejects inconsistent stores that Raft itself would accept (see wal.Extent.Check), and reports whether the group
+// still needs to be bootstrapped. It also rolls back a bootstrap that a crash interrupted: Raft writes the term before
+// the configuration entry, and would wait forever if that entry were missing.
 func (s *Stores) Check() (empty bool, err error) {
 	extent, err := s.extent()
 	if err != nil {
@@ -35,8 +34,8 @@ func (s *Stores) Check() (empty bool, err error) {
 	return extent.IsBlank(), nil
 }
 
-// checkStableThere returns wal.ErrCorrupt if the stable store is lost, which is written before the log
-// is created. The terms in the log do not always show it: a node can vote before it has any entry.
+// checkStableThere returns wal.ErrCorrupt if there is a log but no stable store, which is always written first. The
+// terms in the log cannot always reveal that loss, because a node can vote before it has any entry.
 func checkStableThere(dir string) error {
 	log, _ := os.ReadDir(filepath.Join(dir, wal.LogDir)) // opening the log reports an error
 	info, err := os.Stat(filepath.Join(dir, wal.StableFile))
@@ -56,7 +55,7 @@ func (s *Stores) LastIndex() (uint64, error) {
 	return max(last, extent.Snapshot), err
 }
 
-// extent is how far the stores reach.
+// extent returns the index and term bounds of the log, the newest snapshot and the stable store.
 func (s *Stores) extent() (e wal.Extent, err error) {
 	e.Joining = s.Identity().Joining
 	if e.First, err = s.Log.FirstIndex(); err != nil {

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/internal/lib/atomicfile"
 )
 
-// makeDirs makes dir and what is missing above it, all with names that are on disk.
+// makeDirs creates dir and any missing parents, and syncs each new directory entry.
 func makeDirs(dir string) error {
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -28,7 +28,7 @@ func makeDirs(dir string) error {
 	return syncDir(above)
 }
 
-// syncDir waits until the names in dir are on disk.
+// syncDir makes the directory entries in dir durable. It fails if the file system cannot sync directories.
 func syncDir(dir string) error {
 	unsupported, err := atomicfile.SyncDir(dir)
 	if unsupported {
@@ -38,8 +38,7 @@ func syncDir(dir string) error {
 	return err
 }
 
-// DiskSpace is how large dir's disk is, and how much may still be written to it,
-// in bytes.
+// DiskSpace returns the total size and the available space, in bytes, of the file system that holds dir.
 func DiskSpace(dir string) (size, free int64, err error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
@@ -49,10 +48,10 @@ func DiskSpace(dir string) (size, free int64, err error) {
 	return int64(s.Blocks) * block, int64(s.Bavail) * block, nil
 }
 
-// replaceFile puts a file in its place for good, whole or not at all.
+// replaceFile atomically and durably replaces the file at path.
 func replaceFile(path string, data []byte) error {
 	if err := atomicfile.Write(path, data, 0o600); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(path)) // Write accepts a file system that cannot sync directories
+	return syncDir(filepath.Dir(path)) // unlike Write, syncDir fails if directories cannot be synced
 }

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// TakeFirstSnapshot writes the snapshot that raft would of a machine. No raft may run on the
-// stores, and they must have no snapshot yet: term and members are taken from the log.
+// TakeFirstSnapshot writes the same snapshot of machine that Raft would. Raft must not be running on the stores, and
+// they must have no snapshot yet, because the term and configuration are read from the log.
 func (s *Stores) TakeFirstSnapshot(machine *raftfsm.Machine) error {
 	meta := raft.SnapshotMeta{Index: machine.AppliedIndex()}
 	err := s.Scan(1, meta.Index, func(e *raft.Log) error {
@@ -29,7 +29,7 @@ func (s *Stores) TakeFirstSnapshot(machine *raftfsm.Machine) error {
 	return s.WriteSnapshot(meta, snapshot)
 }
 
-// WriteSnapshot stores and releases a snapshot without raft. Of meta, only the index, the term and the configuration count.
+// WriteSnapshot stores and releases a snapshot without Raft. It uses only the index, term and configuration in meta.
 func (s *Stores) WriteSnapshot(meta raft.SnapshotMeta, snapshot raft.FSMSnapshot) error {
 	defer snapshot.Release()
 	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, nil)

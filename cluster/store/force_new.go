@@ -22,32 +22,31 @@ import (
 	"holdfast.internal/wal"
 )
 
-// ForceNewOptions says what becomes of a data directory in Refound.
+// ForceNewOptions configures ForceNew and Restore.
 type ForceNewOptions struct {
-	NodeName       string // empty: the one it has
+	NodeName       string // if empty, the directory's current node name is kept
 	PauseEndpoints bool
 	Logger         *slog.Logger // may be nil
-	// Minority says that a majority may have gone on without this directory, and replaced the entries
-	// that it does not know as committed.
+	// Minority is set if a majority may have continued without this directory, and overwritten the entries that the
+	// directory does not know to be committed.
 	Minority bool
 
-	Encrypt    bool // as in Config
+	Encrypt    bool // see Config.Encrypt
 	MasterKeys *keyring.Ring
-	Services   *raftfsm.Registry // nil: SQS, SNS and IAM
+	Services   *raftfsm.Registry // nil selects SQS, SNS and IAM
 }
 
-// NewCluster tells what a data directory has become.
+// NewCluster describes the cluster that ForceNew or Restore has created.
 type NewCluster struct {
 	Identity Identity
-	Index    uint64   // of the last entry of the old cluster
-	Time     sqs.Time // of that entry
-	Paused   int      // subscriptions, and resources of other services such as event source mappings
+	Index    uint64   // index of the old cluster's last entry
+	Time     sqs.Time // cluster time of the old cluster's last entry
+	Paused   int      // number of paused subscriptions and other resources, such as event source mappings
 	Needs    StartNeeds
 }
 
-// ForceNew turns the data directory of a node that does not run into that of a single node
-// of a new cluster, which has all that snapshot and log held. If it is cut off, no node
-// starts on the directory until Refound has run again.
+// ForceNew turns the data directory of a stopped node into a new single-node cluster with everything that its snapshot
+// and log held. If ForceNew is interrupted, no node starts on the directory until it has been run again.
 func ForceNew(ctx context.Context, dir string, r ForceNewOptions) (_ NewCluster, err error) {
 	id, known, err := loadIdentity(dir)
 	if err == nil && !known {
@@ -65,19 +64,19 @@ func ForceNew(ctx context.Context, dir string, r ForceNewOptions) (_ NewCluster,
 	return s.forceNew(ctx, dir, recovering, r)
 }
 
-// openOffline opens a data directory, whoever it belongs to, for a command that changes it.
+// openOffline opens a data directory for a command that modifies it, without checking which node it belongs to.
 func openOffline(dir, command string, r ForceNewOptions) (*Stores, error) {
 	s, _, err := Open(Config{
 		DataDir: dir, NodeName: r.NodeName, command: command, Encrypt: r.Encrypt, MasterKeys: r.MasterKeys,
-		Elapsed: func() time.Duration { return 0 }, // no watchdog asks
-		Fatal:   func(error) {},                    // the write returns it as well
+		Elapsed: func() time.Duration { return 0 }, // no watchdog runs offline
+		Fatal:   func(error) {},                    // the failed write also returns the error
 		Logger:  cmp.Or(r.Logger, slog.New(slog.DiscardHandler)),
 	})
 	return s, err
 }
 
-// forceNew works out the new state in memory, and only then changes the directory. Each
-// step leaves one on which all of them can be taken again.
+// forceNew computes the new state in memory before it changes the directory. If it is interrupted after any step, all
+// steps can safely be repeated.
 func (s *Stores) forceNew(ctx context.Context, dir, command string, r ForceNewOptions) (NewCluster, error) {
 	extent, err := s.extent()
 	if err != nil {
@@ -89,7 +88,7 @@ func (s *Stores) forceNew(ctx context.Context, dir, command string, r ForceNewOp
 	machine := r.Services.NewMachine(s.Bodies, nil)
 	committed, skip := s.Committed.Mark().Index, sync.OnceFunc(func() { machine.SkipReceipts(newIdentifierGap()) })
 	last, err := s.replay(ctx, machine, func(index uint64) {
-		if r.Minority && committed > 0 && index > committed { // format 1 has no mark
+		if r.Minority && committed > 0 && index > committed { // committed is 0 in format 1, which does not record it
 			skip()
 		}
 	})
@@ -136,12 +135,12 @@ func (s *Stores) forceNew(ctx context.Context, dir, command string, r ForceNewOp
 	return result, nil
 }
 
-// applyForceNew applies the first entry of the new cluster, at the time of the last one of the old.
+// applyForceNew applies the new cluster's first entry, stamped with the time of the old cluster's last entry.
 func applyForceNew(machine *raftfsm.Machine, index, term uint64, forceNew raftfsm.ForceNew) error {
 	var entry []byte
 	version := machine.Version()
 	machine.View(func(v raftfsm.View) { entry = raftfsm.AppendEntryHeader(nil, version, v.Now()) })
-	// Snapshots of versions before RollingVersion have no place for a pause.
+	// Raise the state version first, because snapshots before RollingVersion cannot record paused endpoints.
 	for _, c := range []raftfsm.Command{raftfsm.SetVersion{Version: raftfsm.RollingVersion}, forceNew} {
 		command, err := machine.Services().AppendCommand(nil, c, nil)
 		if err != nil {
@@ -153,7 +152,7 @@ func applyForceNew(machine *raftfsm.Machine, index, term uint64, forceNew raftfs
 	return errors.Join(applied.Outcomes[0].Err, applied.Outcomes[1].Err)
 }
 
-// seal takes a snapshot whose only member is the node of that identity.
+// seal writes a snapshot of machine whose Raft configuration has the node id as its only member.
 func (s *Stores) seal(machine *raftfsm.Machine, index, term uint64, id Identity) error {
 	snapshot, err := machine.Snapshot()
 	if err != nil {
@@ -175,7 +174,7 @@ func (s *Stores) writeSnapshot(index, term uint64, members []raft.Server, write 
 	return sink.Close()
 }
 
-// dropLog removes all entries: a node that joins must be sent none of the old cluster.
+// dropLog deletes all log entries, so that a joining node is never sent entries of the old cluster.
 func (s *Stores) dropLog() error {
 	last, err := s.Log.LastIndex()
 	if err != nil || last == 0 {
@@ -185,8 +184,8 @@ func (s *Stores) dropLog() error {
 }
 
 const (
-	// minIdentifierGap exceeds the number of entries or messages that a restore can have lost:
-	// it is a year at 35,000 a second.
+	// minIdentifierGap exceeds the number of entries or messages that a restore can have lost: it corresponds to a year
+	// at 35,000 per second.
 	minIdentifierGap = 1 << 40
 
 	// identifierGapRange is the size of the random part. It leaves counters below 2^53, where
@@ -194,9 +193,8 @@ const (
 	identifierGapRange = 1 << 48
 )
 
-// newIdentifierGap returns how far a restore or recovery advances the log index and the counters
-// of the state. It is random because neither the backup nor the clock tells two restores of one
-// backup apart.
+// newIdentifierGap returns how far a restore or recovery advances the log index and the state's counters. It is random
+// so that two restores of the same backup differ, which neither the backup nor the clock can ensure.
 func newIdentifierGap() uint64 {
 	var random [8]byte
 	_, _ = rand.Read(random[:]) // never fails

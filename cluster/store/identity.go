@@ -15,49 +15,49 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Format is that of the identity, and of which files a data directory has. Those of format 1
-// are opened too, and left as format 1 has them until Stores.Upgrade. The files have formats of
-// their own (see wal), and what is in entries and snapshots has versions (see raftfsm).
+// Format is the version of the IdentityFile and of the set of files in a data directory. A format 1 directory can also
+// be opened, and keeps that format until Stores.Upgrade. The individual files (see wal) and the contents of entries and
+// snapshots (see raftfsm) are versioned separately.
 const Format = 2
 
-// encryptedFormat is Format with a keysFile and encrypted data, which older releases must not
-// open. A directory has it from its creation or never.
+// encryptedFormat is Format plus a keysFile and encrypted data, which older releases must not open. A directory can get
+// this format only when it is created.
 const encryptedFormat = 3
 
-// IdentityFile is where a data directory has its Identity.
+// IdentityFile is the file in a data directory that holds its Identity.
 const IdentityFile = "node.json"
 
-// Identity is who a data directory belongs to. That of a node alone is written
-// once, and when its format is raised. That of a member is written when the directory is made, when it promises
-// to be of a cluster, and when that cluster is formed; or when it joins one, and when it is removed.
+// Identity identifies the node and cluster that a data directory belongs to. It is written when the directory is
+// created and when its format is upgraded. A member also rewrites it when it promises to bootstrap a cluster, completes
+// the bootstrap, joins a cluster, or is removed.
 type Identity struct {
 	Format    int    `json:"format"`
 	Name      string `json:"name"`
-	RaftID    string `json:"raft_id"`    // NAME/xxxxxxxx: another directory of that name is another member
-	ClusterID string `json:"cluster_id"` // of the cluster that the node is of, or forms; empty in a blank directory
-	// Founders are who formed the cluster; a node that began alone or joined later has
-	// none. They say nothing of who its members are today.
+	RaftID    string `json:"raft_id"`    // NAME/xxxxxxxx; the random suffix makes each directory a distinct member
+	ClusterID string `json:"cluster_id"` // cluster that the node belongs to or is bootstrapping; empty if none
+	// Founders lists the nodes that bootstrapped the cluster, which need not be its current members. It is empty on a
+	// node that started as a single node or joined later.
 	Founders []Founder `json:"founders,omitempty"`
-	// Forming is set from the promise to the bootstrap: not all may have promised.
+	// Forming is set from this node's promise to bootstrap until the bootstrap. Other nodes may not have promised yet.
 	Forming bool `json:"forming,omitempty"`
-	// JoinedAt is the index of a committed configuration that has the node; 0 if it was there
-	// from the beginning. Only a later one that lacks it has removed it.
+	// JoinedAt is the index of a committed configuration that includes the node, or 0 for an initial member. Only a
+	// later configuration that omits the node proves its removal.
 	JoinedAt uint64 `json:"joined_at,omitempty"`
-	// Joining is set until the node has applied that entry: it may have no data, and has no vote.
+	// Joining is set until the node has applied the entry at JoinedAt. Until then it may have no data, and cannot vote.
 	Joining bool `json:"joining,omitempty"`
-	// Removed is set for good when the node learns that it is no member any more.
+	// Removed is set permanently when the node learns that it is no longer a member.
 	Removed bool `json:"removed,omitempty"`
 }
 
-// Founder is a node that takes part in the formation of a cluster.
+// Founder is a bootstrap node: one of the initial members of a cluster.
 type Founder struct {
 	Name    string `json:"name"`
-	Address string `json:"address"` // host:port of its peer port
+	Address string `json:"address"` // host:port of the node's peer port
 	RaftID  string `json:"raft_id"`
 }
 
-// mintIdentity makes the identity of a new data directory. A member is blank at
-// first; a node that is alone is a cluster by itself.
+// mintIdentity creates the identity of a new data directory. A single node gets a new cluster ID immediately, while a
+// member of a multi-node cluster starts without one.
 func mintIdentity(name string, member bool) Identity {
 	var nonce [4]byte
 	_, _ = rand.Read(nonce[:]) // never fails
@@ -70,7 +70,7 @@ func mintIdentity(name string, member bool) Identity {
 
 func (id Identity) encrypted() bool { return id.Format == encryptedFormat }
 
-// intact fails if no node could run on the directory.
+// intact returns an error if the identity is incomplete or has an unsupported format.
 func (id Identity) intact() error {
 	switch {
 	case id.Format < 1 || id.Format > encryptedFormat:
@@ -81,8 +81,8 @@ func (id Identity) intact() error {
 	return nil
 }
 
-// fits fails if a node of that name, a member or one that is alone, must not run on the
-// directory. Whether there are other members only raft's configuration tells.
+// fits returns an error if the named node must not run on the directory; member is false for a single node. It cannot
+// check whether the cluster has other members, which only Raft's configuration records.
 func (id Identity) fits(name string, member bool) error {
 	switch {
 	case id.ClusterID == "" && !member:
@@ -97,8 +97,7 @@ func (id Identity) fits(name string, member bool) error {
 	return nil
 }
 
-// readIdentity is loadIdentity, and checks that the identity is that of a node of that
-// name, a member or one that is alone.
+// readIdentity is like loadIdentity, but also checks that the named node may run on the directory (see Identity.fits).
 func readIdentity(dir, name string, member bool) (id Identity, known bool, err error) {
 	id, known, err = loadIdentity(dir)
 	if err != nil || !known {
@@ -110,9 +109,8 @@ func readIdentity(dir, name string, member bool) (id Identity, known bool, err e
 	return id, true, nil
 }
 
-// loadIdentity reads the identity of dir; false if dir has none yet. It fails with
-// ErrIdentity for one that is not intact, and for a directory that has data but no
-// identity.
+// loadIdentity reads the identity in dir; known is false if there is none yet. It fails with ErrIdentity if the
+// identity is invalid, or if the directory has data but no identity.
 func loadIdentity(dir string) (id Identity, known bool, err error) {
 	data, err := os.ReadFile(filepath.Join(dir, IdentityFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -130,8 +128,8 @@ func loadIdentity(dir string) (id Identity, known bool, err error) {
 	return id, true, nil
 }
 
-// checkEmpty fails if dir holds a log or snapshots: they were written by a node
-// whose identity is lost, and under another one it could vote twice.
+// checkEmpty fails if dir holds a log or snapshots. Without an identity file, such data belongs to a node whose
+// identity was lost, and which could vote twice under a new one.
 func checkEmpty(dir string) error {
 	for _, sub := range []string{wal.LogDir, wal.SnapshotDir} {
 		entries, err := os.ReadDir(filepath.Join(dir, sub))
@@ -145,7 +143,7 @@ func checkEmpty(dir string) error {
 	return nil
 }
 
-// write puts the identity into dir for good.
+// write durably stores the identity in dir.
 func (id Identity) write(dir string) error {
 	data, err := json.MarshalIndent(id, "", "  ")
 	if err != nil {
@@ -157,6 +155,6 @@ func (id Identity) write(dir string) error {
 	return nil
 }
 
-// ErrIdentity says that a data directory belongs to another node, or is of another
-// format. Nothing in it was changed.
+// ErrIdentity means that a data directory belongs to another node or has an unsupported format. The directory was not
+// modified.
 var ErrIdentity = errors.New("wrong data directory")

@@ -34,7 +34,8 @@ type dataKey struct {
 	path       string
 }
 
-// readDataKey changes nothing. It fails with keyring.ErrKeyMissing or wal.ErrCorrupt.
+// readDataKey reads and unwraps the data key in dir. It never writes, and fails with keyring.ErrKeyMissing or
+// wal.ErrCorrupt.
 func readDataKey(dir string, masterKeys *keyring.Ring) (dataKey, error) {
 	path := filepath.Join(dir, keysFile)
 	data, err := os.ReadFile(path)
@@ -66,7 +67,7 @@ func ownFiles(dir string, names ...string) []string {
 	return names
 }
 
-// createDataKey writes a new key into a directory that has no data.
+// createDataKey generates a data key and writes its keysFile in a directory that has no data yet.
 func createDataKey(dir string, masterKeys *keyring.Ring) (dataKey, error) {
 	if masterKeys.Newest() == "" {
 		return dataKey{}, keyring.ErrNoMasterKey
@@ -93,12 +94,12 @@ func (k *dataKey) addMasterKeys() error {
 	return k.write(slices.Concat(missing, k.wrapped))
 }
 
-// DataKey returns the key for further files in the directory, or nil if it is not encrypted.
+// DataKey returns the key for encrypting other files in the directory, or nil if the directory is not encrypted.
 func (s *Stores) DataKey() *encryption.Key { return s.dataKey.key }
 
-// RemoveOldMasterKeys removes the copies of the data key that this node's master keys cannot
-// unwrap, and reports whether there were any. Open only adds copies, so that the previous key
-// file keeps working until the caller knows that the new one is sufficient.
+// RemoveOldMasterKeys removes the copies of the data key that this node's master keys cannot unwrap, and reports
+// whether there were any. Open only adds copies, so that the previous master key file keeps working until the caller
+// knows that the new one is sufficient.
 func (s *Stores) RemoveOldMasterKeys() (removed bool, err error) {
 	k := &s.dataKey
 	if !slices.ContainsFunc(k.wrapped, k.isUnusable) {

@@ -10,25 +10,25 @@ import (
 	"holdfast.internal/wal"
 )
 
-// InMemory is what a node keeps when it has no data directory. A node that is
-// started with the InMemory of one that was closed goes on where it ended.
+// InMemory holds the stores of a node without a data directory. A node started with the InMemory of a closed node
+// resumes from that node's state.
 type InMemory struct {
 	Log            raft.LogStore
 	Stable         raft.StableStore
 	Snapshots      raft.SnapshotStore
 	id             atomic.Pointer[Identity]
 	committed      Committed
-	BeforeIdentify func(Identity) error // for tests: called before an identity is written down
-	Encrypted      bool                 // for tests: only what Stores.Encrypted reports
+	BeforeIdentify func(Identity) error // for tests: called before an identity is stored
+	Encrypted      bool                 // for tests: sets Stores.Encrypted, but encrypts nothing
 }
 
-// NewInMemory makes an empty one.
+// NewInMemory returns empty in-memory stores.
 func NewInMemory() *InMemory {
 	store := raft.NewInmemStore()
 	return &InMemory{Log: store, Stable: store, Snapshots: new(memorySnapshots)}
 }
 
-// Open is Open for a node in memory.
+// Open is the in-memory counterpart of the package-level Open.
 func (m *InMemory) Open(name string, member bool) (*Stores, Identity, error) {
 	id := mintIdentity(name, member)
 	if !m.id.CompareAndSwap(nil, &id) {
@@ -43,7 +43,7 @@ func (m *InMemory) Open(name string, member bool) (*Stores, Identity, error) {
 		trim:      func() error { return nil },
 		LogBytes:  func() int64 { return 0 },
 		Oldest: func() uint64 {
-			first, _ := m.Log.FirstIndex() // it reads a field
+			first, _ := m.Log.FirstIndex() // cannot fail for an in-memory log
 			return first
 		},
 		Segments:  func() wal.SegmentStats { return wal.SegmentStats{} },
@@ -65,7 +65,7 @@ func (m *InMemory) Open(name string, member bool) (*Stores, Identity, error) {
 	return s, id, s.begin(id)
 }
 
-// scanStore is wal.Scan for a log of raft's.
+// scanStore returns the equivalent of wal.Scan for any raft.LogStore.
 func scanStore(log raft.LogStore) func(from, to uint64, visit func(*raft.Log) error) error {
 	return func(from, to uint64, visit func(*raft.Log) error) error {
 		first, err := log.FirstIndex()

@@ -15,25 +15,24 @@ import (
 	"holdfast.internal/wal"
 )
 
-// ReadState calls f with the state of a data directory after the last entry of its log,
-// committed or not, and changes nothing. If the log is damaged or has lost entries, f gets
-// the state before that place, and the reason as loss. The error is that of f,
-// wal.ErrLocked while a node runs, or says why there is no state.
+// ReadState calls f with the state after the last log entry in a data directory, committed or not, without modifying
+// the directory. If the log is damaged or lacks entries, f gets the state up to that point, with the cause in loss.
+// ReadState returns the error of f, wal.ErrLocked if a node is running, or the reason why no state could be read.
 func ReadState(ctx context.Context, dir string, f func(v raftfsm.View, loss error) error) error {
 	return Directory{Path: dir}.ReadState(ctx, f)
 }
 
-// ReadState is the function of that name for a directory that may be encrypted.
+// ReadState is like the package-level ReadState, but also supports encrypted directories.
 func (d Directory) ReadState(ctx context.Context, f func(v raftfsm.View, loss error) error) (err error) {
 	dir := d.Path
-	// A folder whose recovery was cut off may be all that is left, and still has its state.
+	// Allow a directory whose recovery was interrupted: it still has its state, and may be the only copy left.
 	if err := checkFinished(dir, recovering); err != nil {
 		return openError(dir, err)
 	}
 	if err := wal.CheckDataDir(dir); err != nil {
 		return err
 	}
-	// Neither identity nor vote is needed for the state, so their damage is no obstacle.
+	// Reading the state needs neither the identity nor the vote, so damage to them is ignored.
 	if _, _, err := loadIdentity(dir); errors.Is(err, wal.ErrFormat) {
 		return openError(dir, err)
 	}
@@ -73,11 +72,11 @@ func (d Directory) ReadState(ctx context.Context, f func(v raftfsm.View, loss er
 	return err
 }
 
-// errReplaced ends the scan of a log that a crash has left behind an installed snapshot.
+// errReplaced stops the scan of an obsolete log, which remains if a node crashed while installing a snapshot.
 var errReplaced = errors.New("the snapshot replaces the log")
 
-// replayFiles applies the entries behind a snapshot without opening the log, which would
-// repair or refuse it. It returns the index of the last one applied.
+// replayFiles applies the entries after a snapshot, and returns the index of the last one applied. It scans the files
+// directly, because opening the log would repair or reject a damaged one.
 func replayFiles(ctx context.Context, dir string, key *encryption.Key, snapshot raft.SnapshotMeta, machine *raftfsm.Machine) (last uint64, err error) {
 	last = snapshot.Index
 	if err := wal.CheckLogThere(dir); err != nil {
@@ -93,7 +92,7 @@ func replayFiles(ctx context.Context, dir string, key *encryption.Key, snapshot 
 			return fmt.Errorf("%w: entries %d to %d are missing", wal.ErrCorrupt, last+1, e.Index-1)
 		}
 		kept := *e
-		kept.Data = bytes.Clone(e.Data) // bodies stay in it
+		kept.Data = bytes.Clone(e.Data) // the state machine keeps references to the bodies in Data
 		if err := applyEntry(machine, &kept); err != nil {
 			return fmt.Errorf("apply entry %d: %w", e.Index, err)
 		}

@@ -11,13 +11,13 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Replay gives a new machine the newest snapshot and all entries behind it, committed or
-// not, and returns the index of the last one. No raft may run on the stores.
+// Replay loads the newest snapshot and all later entries, committed or not, into a new state machine, and returns the
+// last index. Raft must not be running on the stores.
 func (s *Stores) Replay(ctx context.Context, machine *raftfsm.Machine) (last uint64, err error) {
 	return s.replay(ctx, machine, func(uint64) {})
 }
 
-// replay is Replay that tells before the index of each entry that it is about to apply.
+// replay is like Replay, but calls before with the index of each entry that it is about to apply.
 func (s *Stores) replay(ctx context.Context, machine *raftfsm.Machine, before func(index uint64)) (last uint64, err error) {
 	snapshot, err := restoreNewest(s.Snapshots, machine)
 	if err != nil {
@@ -28,7 +28,7 @@ func (s *Stores) replay(ctx context.Context, machine *raftfsm.Machine, before fu
 	}
 	var joint raft.Log
 	if s.Log.GetLog(snapshot.Index, &joint) == nil && joint.Term != snapshot.Term {
-		return snapshot.Index, nil // it was installed, and a crash left the log that it replaces
+		return snapshot.Index, nil // the log is obsolete: the node crashed while installing the snapshot
 	}
 	for index := snapshot.Index + 1; index <= last; index++ {
 		if err := ctx.Err(); err != nil {
@@ -46,7 +46,7 @@ func (s *Stores) replay(ctx context.Context, machine *raftfsm.Machine, before fu
 	return max(last, snapshot.Index), nil
 }
 
-// restoreNewest returns the zero value if there is no snapshot.
+// restoreNewest restores the newest snapshot into machine and returns its metadata, which is zero if there is none.
 func restoreNewest(snapshots raft.SnapshotStore, machine *raftfsm.Machine) (raft.SnapshotMeta, error) {
 	list, err := snapshots.List()
 	if err != nil || len(list) == 0 {
@@ -59,7 +59,8 @@ func restoreNewest(snapshots raft.SnapshotStore, machine *raftfsm.Machine) (raft
 	return *meta, errors.Join(machine.Restore(r), r.Close())
 }
 
-// applyEntry turns the panic of a machine that cannot read an entry into an error.
+// applyEntry applies e to machine. The state machine panics on an unreadable entry; applyEntry returns that as an
+// error.
 func applyEntry(machine *raftfsm.Machine, e *raft.Log) (err error) {
 	defer func() {
 		switch p := recover().(type) {

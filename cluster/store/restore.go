@@ -15,9 +15,9 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Restore installs the stream of a snapshot of that index and term in a directory that has
-// no data, and goes on as Refound does. If it fails or is cut off, no node starts on the
-// directory, not even an empty one, until a Restore has succeeded.
+// Restore installs a snapshot stream with the given index and term in a directory without data, and then proceeds like
+// ForceNew. If it fails or is interrupted, no node can start on the directory, even as an empty node, until a Restore
+// succeeds.
 func Restore(ctx context.Context, dir string, index, term uint64, stream io.Reader, r ForceNewOptions) (NewCluster, error) {
 	if err := makeDirs(filepath.Clean(dir)); err != nil {
 		return NewCluster{}, fmt.Errorf("create data directory: %w", err)
@@ -27,7 +27,7 @@ func Restore(ctx context.Context, dir string, index, term uint64, stream io.Read
 		return NewCluster{}, err
 	}
 	defer lock.Close() //nolint:errcheck // nothing is written to it
-	// The node's own lock is on a file that claim removes. Some file systems lock no folders.
+	// Lock the directory itself, because claim removes the node's lock file. Some file systems cannot lock directories.
 	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); errors.Is(err, unix.EWOULDBLOCK) {
 		return NewCluster{}, fmt.Errorf("another restore is writing to %s", dir)
 	}
@@ -45,8 +45,8 @@ func Restore(ctx context.Context, dir string, index, term uint64, stream io.Read
 	return result, errors.Join(err, s.Close())
 }
 
-// claim marks a directory without data as being restored to, or removes what an
-// unfinished Restore has left. Files that are not a node's stay as they are.
+// claim marks a directory without data as the target of a restore, after removing what an interrupted Restore left.
+// Files that a node did not create are not touched.
 func claim(dir string) error {
 	command, err := unfinished(dir)
 	if err != nil {

@@ -12,39 +12,35 @@ import (
 	"holdfast.internal/wal"
 )
 
-// pinnedAfter is how long the log behind a snapshot stays, at most, after the
-// snapshot was sent.
+// pinnedAfter is the longest time that the entries after a snapshot stay pinned once the snapshot has been sent.
 const pinnedAfter = 10 * time.Minute
 
-// Retention knows from where on the log is needed. A member that was away for a
-// while shall go on from the log, and one that is being sent a snapshot must find
-// the log behind it when it has it: it would need another snapshot for ever.
+// Retention tracks which log entries other members still need. A member that was briefly down should catch up from the
+// log. A member that receives a snapshot needs the entries after it, or it would need one snapshot after another.
 type Retention struct {
-	// Lowest is the lowest index that a member has applied, as far as is known. It
-	// is set before raft is opened.
+	// Lowest returns the lowest known applied index among the members. It must be set before Raft starts.
 	Lowest  func() uint64
 	elapsed func() time.Duration
-	// scarce is set while this node's disk is below its reserve. The log then keeps no pins, and
-	// little for members that lag: those can get another snapshot, but a node whose disk is full exits.
+	// scarce is set while this node's free disk space is below its reserve. The log then ignores pins and keeps little
+	// for lagging members: they can get another snapshot, whereas a node with a full disk exits.
 	scarce atomic.Bool
 
 	mu   sync.Mutex
 	pins []*pin
 }
 
-// pin holds the log from an index on, as long as a snapshot is being sent. After
-// that, if all of it was sent, it holds it until all members have what was in the
-// log then, so that the receiver is no further behind than the log reaches. A try
-// that failed leaves nothing: raft makes one every ten seconds for a member that is
-// away, and what they held would fill the disk.
+// pin retains the log from an index onward while a snapshot is being sent. After a complete transfer, it lasts until
+// all members have applied what the log held at that point, so that the receiver can catch up from the log. A failed
+// transfer retains nothing: Raft retries every ten seconds for a member that is down, and those pins would fill the
+// disk.
 type pin struct {
 	from  uint64
 	ended bool
-	last  uint64        // of the log, when it ended
-	until time.Duration // since it ended
+	last  uint64        // last log index when the transfer ended
+	until time.Duration // when the pin expires, on the Retention.elapsed clock; set when the transfer ends
 }
 
-// Needed is wal.LogOptions.Needed.
+// Needed returns the part of the log that other members need. It implements wal.LogOptions.Needed.
 func (r *Retention) Needed() wal.Needed {
 	lowest, now := r.Lowest(), r.elapsed()
 	if r.scarce.Load() {
@@ -73,8 +69,7 @@ func (r *Retention) pin(from uint64) *pin {
 	return p
 }
 
-// end says that the log ends with last, now that a snapshot was sent; 0 lets go of
-// the log at once.
+// end records that p's snapshot transfer ended when the last log index was last. If last is 0, the pin is released.
 func (r *Retention) end(p *pin, last uint64) {
 	now := r.elapsed()
 	r.mu.Lock()
@@ -84,7 +79,7 @@ func (r *Retention) end(p *pin, last uint64) {
 	}
 }
 
-// pinnedSnapshots pins the log behind each snapshot that is read.
+// pinnedSnapshots is a snapshot store that pins the log entries after each snapshot that is opened.
 type pinnedSnapshots struct {
 	*wal.Snapshots
 	retention *Retention
@@ -104,7 +99,7 @@ func (s pinnedSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, err
 	return meta, &p, nil
 }
 
-// Unpinned are the snapshots for a reader who needs no log behind them.
+// Unpinned returns the snapshot store without log pinning, for readers that need no entries after the snapshot.
 func (s *Stores) Unpinned() raft.SnapshotStore {
 	if pinned, ok := s.Snapshots.(pinnedSnapshots); ok {
 		return pinned.Snapshots
@@ -112,15 +107,15 @@ func (s *Stores) Unpinned() raft.SnapshotStore {
 	return s.Snapshots
 }
 
-// stateReader is what wal gives for a snapshot whose bodies are apart.
+// stateReader is implemented by a wal snapshot whose state can be read separately from its message bodies.
 type stateReader interface{ StateReader() io.ReadCloser }
 
-// pinnedReader is an open snapshot.
+// pinnedReader reads a snapshot, and ends the transfer of its pin on Close.
 type pinnedReader struct {
 	io.ReadCloser
 	snapshots pinnedSnapshots
 	pin       *pin
-	whole     bool // it was read to its end
+	whole     bool // the snapshot was read to EOF
 }
 
 func (r *pinnedReader) Read(b []byte) (int, error) {
@@ -146,8 +141,7 @@ type pinnedStateReader struct {
 	own stateReader
 }
 
-// StateReader is called by a machine that restores this node's own snapshot:
-// nobody is sent anything.
+// StateReader releases the pin, because it is called only to restore this node's own snapshot, not to send it.
 func (r *pinnedStateReader) StateReader() io.ReadCloser {
 	r.snapshots.retention.end(r.pin, 0)
 	return r.own.StateReader()

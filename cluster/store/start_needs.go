@@ -8,11 +8,11 @@ type StartNeeds struct {
 	// RootKey is set if authentication is enforced and either no user exists or an operator has
 	// subscriptions to resume.
 	RootKey bool
-	// Encrypted is set if the directory itself needs a master key. The state does not tell.
+	// Encrypted is set if the directory itself needs a master key. StartNeedsOf cannot derive this from the state.
 	Encrypted bool
 }
 
-// StartNeedsOf returns what a node with that state needs.
+// StartNeedsOf returns the keys that a node needs in order to start with the state v.
 func StartNeedsOf(v raftfsm.View) StartNeeds {
 	enforced := v.Settings().Access == raftfsm.PoliciesEnforce
 	return StartNeeds{

@@ -2,5 +2,5 @@ package store
 
 import "golang.org/x/sys/unix"
 
-// blockSize is the unit of the block counts. The best size of a write is Iosize here.
+// blockSize returns the unit of the block counts in s. On macOS that is Bsize; the preferred I/O size is Iosize.
 func blockSize(s *unix.Statfs_t) int64 { return int64(s.Bsize) }

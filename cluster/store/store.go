@@ -18,57 +18,56 @@ import (
 	"holdfast.internal/wal"
 )
 
-// TrailingEntries stay in raft's view of the log behind a snapshot: as few as
-// possible, since an entry may have megabytes. The log itself keeps more, by
-// bytes, and raft finds it there.
+// TrailingEntries is how many entries Raft keeps when it compacts the log after a snapshot. It is minimal because one
+// entry can be megabytes. The wal log itself retains more, limited by size, and Raft can still read those entries.
 const TrailingEntries = 1
 
-// Config says which data directory to open, and for whom.
+// Config specifies the data directory to open and the node that opens it.
 type Config struct {
 	DataDir                  string
 	NodeName                 string
-	Member                   bool  // of a cluster of several
-	RetainBytes, RetainLimit int64 // as in wal.LogOptions; a tenth of the disk at most
+	Member                   bool  // the node is a member of a multi-node cluster
+	RetainBytes, RetainLimit int64 // see wal.LogOptions; capped at a tenth of the disk
 	Elapsed                  func() time.Duration
-	Observe                  func(time.Duration) // hears how long each fsync of the log took
-	Fatal                    func(error)         // hears of the first write that fails
+	Observe                  func(time.Duration) // called with the duration of each log fsync
+	Fatal                    func(error)         // called with the error of the first failed write
 	Logger                   *slog.Logger
 
-	// Encrypt creates a new directory encrypted, and rejects an existing one that is not.
-	// An encrypted directory stays so without it.
+	// Encrypt encrypts a new directory, and rejects an existing unencrypted one. An encrypted directory stays encrypted
+	// even if Encrypt is not set.
 	Encrypt    bool
 	MasterKeys *keyring.Ring // needed for an encrypted directory
 
-	command string // that opens it in place of a node, as an UnfinishedFile names it
-	noSync  bool   // set by OpenEphemeral alone
+	command string // offline command that opens the directory, as named in UnfinishedFile; "" for a node
+	noSync  bool   // set only by OpenEphemeral
 }
 
-// Stores are what a group keeps its state in.
+// Stores holds the storage of one Raft group: the log, the stable store, the snapshots and the message bodies.
 type Stores struct {
 	Log       raft.LogStore
 	Stable    raft.StableStore
 	Snapshots raft.SnapshotStore
 	Bodies    raftfsm.Bodies
 	Hold      func() *wal.Held
-	Repair    func(number uint64, body []byte) (kept bool, err error) // of a damaged body
-	Integrity *Integrity                                              // nil in memory
+	Repair    func(number uint64, body []byte) (kept bool, err error) // replaces a damaged message body
+	Integrity *Integrity                                              // nil for in-memory stores
 
-	// Scan reads entries of the log, both ends included (wal.Scan).
+	// Scan calls visit for each log entry in the inclusive range from..to (see wal.Scan).
 	Scan     func(from, to uint64, visit func(*raft.Log) error) error
-	LogBytes func() int64            // on disk
+	LogBytes func() int64            // size of the log on disk
 	Oldest   func() uint64           // index of the oldest entry on disk, 0 if there is none
-	Segments func() wal.SegmentStats // of the bodies on disk
-	Busy     func() time.Duration    // how long the write that runs now has been running
+	Segments func() wal.SegmentStats // statistics of the segment files that hold message bodies
+	Busy     func() time.Duration    // how long the current disk write has been running
 	Written  func() uint64           // bytes written to the log by this process
-	Stop     func()                  // gives up a snapshot that is being written
+	Stop     func()                  // aborts a snapshot that is being written
 
-	Retention *Retention   // of the log
-	trim      func() error // gives back what the log has and nobody needs
+	Retention *Retention   // tracks the log entries that other members need
+	trim      func() error // frees the disk space of log entries that are no longer needed
 	Close     func() error
 
 	Committed *Committed
 
-	Encrypted bool // at rest; it never changes for a data directory
+	Encrypted bool // whether data is encrypted at rest; never changes for a data directory
 
 	dataKey       dataKey
 	writeIdentity func(Identity) error
@@ -85,16 +84,15 @@ type Integrity struct {
 	PrepareRepair func(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) bool
 }
 
-// Open opens the data directory: it takes the node's lock, finds out or
-// writes down who the node is, and opens log and snapshots.
+// Open locks the data directory, reads or creates the node's identity, and opens the log and the snapshots.
 func Open(c Config) (_ *Stores, _ Identity, err error) {
 	if err := makeDirs(c.DataDir); err != nil {
 		return nil, Identity{}, fmt.Errorf("create data directory: %w", err)
 	}
-	if err := syncDir(c.DataDir); err != nil { // a file system that cannot is refused before a file is written
+	if err := syncDir(c.DataDir); err != nil { // reject a file system that cannot sync directories before writing any file
 		return nil, Identity{}, fmt.Errorf("check data directory: %w", err)
 	}
-	id, _, _, err := c.inspect() // before the lock, which writes
+	id, _, _, err := c.inspect() // validate first, because taking the lock writes to the directory
 	if err == nil {
 		err = checkStableThere(c.DataDir)
 	}
@@ -103,7 +101,7 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 	}
 	stable, err := wal.OpenStable(filepath.Join(c.DataDir, wal.StableFile))
 	if err != nil {
-		return nil, id, err // says what was to be opened, as the others below
+		return nil, id, err // this error, like those below, already names what could not be opened
 	}
 	s := &Stores{Stable: stable, Close: stable.Close, writeIdentity: func(id Identity) error { return id.write(c.DataDir) }}
 	defer func() {
@@ -111,7 +109,7 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 			err = errors.Join(err, s.Close())
 		}
 	}()
-	id, key, known, err := c.inspect() // whoever held the lock meanwhile may have changed it
+	id, key, known, err := c.inspect() // inspect again: a previous lock holder may have changed the directory
 	if err != nil {
 		return nil, id, openError(c.DataDir, err)
 	}
@@ -145,9 +143,10 @@ func Open(c Config) (_ *Stores, _ Identity, err error) {
 	return s, id, s.begin(id)
 }
 
-// create gives a directory without data its key, if it is to be encrypted, and then its identity.
+// create initializes an empty directory: it writes the data key, if encryption is enabled, and then the identity.
 func (c Config) create() (id Identity, key dataKey, err error) {
-	// A script that empties a directory file by file, or a crash before the identity was written, leaves these behind.
+	// Remove files left by a script that emptied the directory incompletely, or by a crash before the identity was
+	// written.
 	for _, name := range ownFiles(c.DataDir, CommittedFile) {
 		if err := os.RemoveAll(filepath.Join(c.DataDir, name)); err != nil {
 			return id, key, err
@@ -163,7 +162,7 @@ func (c Config) create() (id Identity, key dataKey, err error) {
 	return id, key, id.write(c.DataDir)
 }
 
-// inspect reads the identity and the key of the directory, and changes nothing.
+// inspect reads the directory's identity and data key without modifying anything.
 func (c Config) inspect() (id Identity, key dataKey, known bool, err error) {
 	switch id, known, err = c.identity(); {
 	case err != nil || !known:
@@ -175,7 +174,7 @@ func (c Config) inspect() (id Identity, key dataKey, known bool, err error) {
 	return id, key, known, err
 }
 
-// identity reads that of the directory, and checks that the caller may open it.
+// identity reads the directory's identity, and checks that the node or command in c may open the directory.
 func (c Config) identity() (id Identity, known bool, err error) {
 	if err := checkFinished(c.DataDir, c.command); err != nil {
 		return id, false, err
@@ -186,7 +185,7 @@ func (c Config) identity() (id Identity, known bool, err error) {
 	return readIdentity(c.DataDir, c.NodeName, c.Member)
 }
 
-// closeFirst has Close begin with what was opened last.
+// closeFirst adds first to the start of s.Close, so that resources are closed in the reverse order of opening.
 func (s *Stores) closeFirst(first func() error) {
 	rest := s.Close
 	s.Close = func() error { return errors.Join(first(), rest()) }
@@ -239,9 +238,8 @@ func (s *Stores) openSnapshots(c Config, log *wal.Log) error {
 	return nil
 }
 
-// trimAtStart gives back what the log has beyond its limits. While a snapshot is
-// sent it may grow beyond them, and if that filled the disk, the node could not
-// start before this.
+// trimAtStart trims the log to its size limits. The log may exceed them while a snapshot is being sent, and if that
+// filled the disk, the node could not start without this step.
 func trimAtStart(log *wal.Log, snapshots *wal.Snapshots) error {
 	list, err := snapshots.List()
 	if err != nil || len(list) == 0 {
@@ -258,14 +256,13 @@ func trimAtStart(log *wal.Log, snapshots *wal.Snapshots) error {
 	return log.DeleteRange(0, covered-TrailingEntries)
 }
 
-// DiskIsScarce hears whether the disk is below its reserve, and gives back what it
-// can of the log.
+// DiskIsScarce records whether free disk space is below the reserve and, if it is, trims the log as far as possible.
 func (s *Stores) DiskIsScarce(low bool) {
 	s.Retention.scarce.Store(low)
 	if low {
-		_ = s.trim() // an error is fatal, which the log has said
+		_ = s.trim() // the log reports any error through Config.Fatal
 	}
 }
 
-// openError says which directory cannot be opened.
+// openError adds the path of the data directory to err.
 func openError(dir string, err error) error { return fmt.Errorf("open %s: %w", dir, err) }

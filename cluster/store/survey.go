@@ -14,27 +14,28 @@ import (
 	"holdfast.internal/wal"
 )
 
-// SurveyedDir is how far the data directory of a stopped node has come.
+// SurveyedDir summarizes the Raft progress recorded in the data directory of a stopped node.
 type SurveyedDir struct {
 	Dir      string
 	Identity Identity
-	// Of one without entry and snapshot, or in which Refound was cut off, nothing more is known.
+	// Empty means no entry and no snapshot; Unfinished means that ForceNew was interrupted. Either leaves the rest
+	// unset.
 	Empty, Unfinished bool
 
-	Term, Index uint64   // of its last entry, committed or not
-	Time        sqs.Time // of its last command
-	Voters      []string // raft ids, by its last configuration
+	Term, Index uint64   // term and index of the last entry, committed or not
+	Time        sqs.Time // cluster time of the last command
+	Voters      []string // Raft IDs of the voters in the latest configuration
 
-	Applied       raftfsm.Mark // the newest entry that it knew as committed; format 1 has none
-	Heard         []Note       // what the others knew as committed
+	Applied       raftfsm.Mark // newest entry that the node knew to be committed; zero in format 1
+	Heard         []Note       // commit indexes that the other members reported to the node
 	DamagedBodies uint64
 }
 
-// Survey reads all of a data directory and changes nothing. It fails with wal.ErrLocked if
-// a node runs on it, and with wal.ErrCorrupt if none could.
+// Survey reads a whole data directory without modifying it. It fails with wal.ErrLocked if a node is running on the
+// directory, and with wal.ErrCorrupt if the directory is too damaged for a node to start.
 func Survey(dir string) (SurveyedDir, error) { return Directory{Path: dir}.Survey() }
 
-// Survey is the function of that name for a directory that may be encrypted.
+// Survey is like the package-level Survey, but also supports encrypted directories.
 func (d Directory) Survey() (f SurveyedDir, err error) {
 	dir := d.Path
 	f.Dir = dir
@@ -97,10 +98,10 @@ func (f *SurveyedDir) read(key *encryption.Key, machine *raftfsm.Machine) error 
 	return nil
 }
 
-// errReplacedLog ends the reading of a log that a crash left beside the snapshot that replaces it.
+// errReplacedLog stops the scan of an obsolete log, which remains if a node crashed while installing a snapshot.
 var errReplacedLog = errors.New("the log does not connect to the snapshot")
 
-// follow takes in the next entry, from that of the snapshot on.
+// follow updates f with the next log entry. The scan starts at the snapshot's index.
 func (f *SurveyedDir) follow(e *raft.Log) error {
 	if e.Index == f.Index && e.Term != f.Term {
 		return errReplacedLog
@@ -129,16 +130,15 @@ func voterIDs(c raft.Configuration) (ids []string) {
 	return ids
 }
 
-// damageError is a problem of a wal.Report as an error.
+// damageError turns a problem listed in a wal.Report into an error that wraps wal.ErrCorrupt.
 type damageError string
 
 func (e damageError) Error() string { return string(e) }
 
 func (damageError) Unwrap() error { return wal.ErrCorrupt }
 
-// IsEmpty reports whether a node that starts on dir would begin with nothing: dir is
-// missing, has neither log nor snapshot, or is that of a member which has never been of a
-// cluster. One that cannot be read is not empty, and Open says what is wrong with it.
+// IsEmpty reports whether a node would start without data on dir: the directory is missing, has no log and no snapshot,
+// or belongs to a member that was never in a cluster. An unreadable directory is not empty; Open reports its error.
 func IsEmpty(dir string) bool {
 	id, known, err := loadIdentity(dir)
 	return err == nil && (!known || id.ClusterID == "" || checkEmpty(dir) == nil)

@@ -9,17 +9,17 @@ import (
 	"strings"
 )
 
-// UnfinishedFile is in a data directory while Refound or Restore change it, and stays if
-// they are cut off. It has the name of the command. No node starts on such a directory.
+// UnfinishedFile exists in a data directory while ForceNew or Restore modifies it, and remains if they are interrupted.
+// It contains the name of the command. No node starts on such a directory.
 const UnfinishedFile = "unfinished"
 
-// What an UnfinishedFile may hold.
+// Command names that an UnfinishedFile may contain.
 const (
 	recovering = "recover"
 	restoring  = "snapshot restore"
 )
 
-// unfinished names the command that has yet to finish in dir; empty if there is none.
+// unfinished returns the name of the command that has not finished in dir, or "" if there is none.
 func unfinished(dir string) (string, error) {
 	data, err := os.ReadFile(filepath.Join(dir, UnfinishedFile))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -1,6 +1,6 @@
 package store
 
-// Identify writes down who the node is.
+// Identify durably stores id as the node's identity.
 func (s *Stores) Identify(id Identity) error {
 	if err := s.writeIdentity(id); err != nil {
 		return err
@@ -9,10 +9,10 @@ func (s *Stores) Identify(id Identity) error {
 	return nil
 }
 
-// Identity is who the node is, as it was written down last.
+// Identity returns the node's most recently stored identity.
 func (s *Stores) Identity() Identity { return *s.identity.Load() }
 
-// Amend changes the identity and writes it down. It must not run beside Identify.
+// Amend applies change to the identity and stores the result. It must not run concurrently with Identify.
 func (s *Stores) Amend(change func(*Identity)) error {
 	s.amending.Lock()
 	defer s.amending.Unlock()
@@ -21,13 +21,13 @@ func (s *Stores) Amend(change func(*Identity)) error {
 	return s.Identify(id)
 }
 
-// Upgraded reports whether the directory is of this program's Format. Until then nothing may
-// be written to it that the program which made it cannot read.
+// Upgraded reports whether the directory has this release's Format. Until it does, nothing may be written that the
+// older release that created the directory cannot read.
 func (s *Stores) Upgraded() bool { return s.upgraded.Load() }
 
-// Upgrade raises the directory to this program's Format, if it is older. The identity says so
-// durably before anything else does, so that an older program refuses the directory as a whole.
-// Nothing else is rewritten. It must not run beside Identify.
+// Upgrade raises an older directory to this release's Format. It first makes the new format durable in the identity, so
+// that an older release rejects the whole directory. No other file is rewritten. Upgrade must not run concurrently with
+// Identify.
 func (s *Stores) Upgrade() error {
 	if s.Identity().Format < Format {
 		if err := s.Amend(func(id *Identity) { id.Format = Format }); err != nil {
@@ -41,7 +41,7 @@ func (s *Stores) Upgrade() error {
 	return nil
 }
 
-// begin makes the stores those of an identity, in its format.
+// begin sets the identity of newly opened stores and, unless its format is older, opens the CommittedFile for writing.
 func (s *Stores) begin(id Identity) error {
 	s.identity.Store(&id)
 	if id.Format < Format {

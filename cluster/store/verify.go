@@ -12,15 +12,13 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Verify reads all that is in the data directory of a node and changes nothing: it
-// checks what a start checks, but for what the command line must fit (name, members).
-// The error is for what could not be read, for another version's format, for a directory
-// that is none of a node (wal.ErrNoData) and for one with an UnfinishedFile;
-// what is wrong is in the report.
+// Verify reads a node's whole data directory without modifying it. It runs the same checks as startup, except those
+// against the command line (node name and members). Damage is listed in the report. An error means that the directory
+// is unreadable, has another release's format, is not a data directory (wal.ErrNoData), or has an UnfinishedFile.
 func Verify(dir string) (wal.Report, error) { return Directory{Path: dir}.Verify() }
 
-// Verify is the function of that name for a directory that may be encrypted. Without any master
-// keys, it verifies only the checksums of encrypted data. Wrong keys are an error.
+// Verify is like the package-level Verify, but also supports encrypted directories. Without any master keys, it
+// verifies only the checksums of encrypted data. Wrong keys are an error.
 func (d Directory) Verify() (wal.Report, error) {
 	key, err := d.DataKey()
 	var problems []string
@@ -36,13 +34,13 @@ func (d Directory) Verify() (wal.Report, error) {
 	return report, err
 }
 
-// verify is Verify, and leaves the state of the newest snapshot in machine.
+// verify implements Verify, and leaves the state of the newest snapshot in machine.
 func verify(dir string, key *encryption.Key, machine *raftfsm.Machine) (wal.Report, error) {
 	if err := checkFinished(dir, ""); err != nil {
 		return wal.Report{}, openError(dir, err)
 	}
 	id, _, unidentified := loadIdentity(dir)
-	committed, unread := readCommitted(dir, nil) // before the log, which a running node makes longer
+	committed, unread := readCommitted(dir, nil) // read this before the log, which a running node may extend
 	report, err := wal.Verify(dir, wal.VerifyOptions{Decode: decodeInto(machine), Joining: id.Joining, Key: key})
 	if err := cmp.Or(err, unread); err != nil {
 		return report, err
@@ -70,7 +68,7 @@ func verify(dir string, key *encryption.Key, machine *raftfsm.Machine) (wal.Repo
 	return report, nil
 }
 
-// decodeInto restores a state into machine, as a start does.
+// decodeInto returns a function that restores a snapshot's state into machine, as a starting node does.
 func decodeInto(machine *raftfsm.Machine) wal.DecodeState {
 	return func(state io.Reader) (live iter.Seq2[uint64, uint64], err error) {
 		if err := machine.Restore(io.NopCloser(state)); err != nil {

@@ -17,6 +17,6 @@ var version string
 func main() {
 	cmdutil.Version = version
 	ctx, stop := signal.NotifyContext(context.Background(), cmdutil.StopSignals()...)
-	context.AfterFunc(ctx, stop) // a second signal ends the process at once
+	context.AfterFunc(ctx, stop) // a second signal terminates the process immediately
 	os.Exit(cli.Run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
