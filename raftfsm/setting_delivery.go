@@ -11,24 +11,24 @@ import (
 	"holdfast.internal/sns"
 )
 
-// DeliverySettings say how endpoints are called, by whichever node leads. They convert to
-// delivery.Rules. Apply only bounds the texts: what parsers of URLs, networks and certificates
-// accept changes with the version of Go, so those run before a value is proposed.
+// DeliverySettings configure how the leader calls endpoints. They are converted to delivery.Rules. Apply checks only
+// the length and characters of the strings. URLs, networks and certificates are parsed before a value is proposed,
+// because what those parsers accept changes with the Go version.
 type DeliverySettings struct {
 	Timeout     time.Duration
 	DenyPrivate bool
-	Allow       string // networks, separated by commas
-	Deny        string // likewise
-	CA          string // certificates in PEM
-	Proxy       string // URL
-	Functions   string // NAME=URL, separated by commas
-	SMTP        string // URL
+	Allow       string // comma-separated networks that deliveries may reach
+	Deny        string // comma-separated networks that deliveries must not reach
+	CA          string // CA certificates in PEM format
+	Proxy       string // URL of the HTTP proxy
+	Functions   string // comma-separated NAME=URL pairs of Lambda functions
+	SMTP        string // URL of the mail server
 
-	// A default and NAME=VALUE for each exception, separated by commas.
+	// Each is a comma-separated list: a default value, and NAME=VALUE for each function that overrides it.
 	FunctionTimeout, FunctionConcurrency string
 }
 
-// MaxSettingSize bounds the value of a setting.
+// MaxSettingSize is the maximum length of a setting's value, in bytes.
 const MaxSettingSize = 64 << 10
 
 func deliverySettingsFields(f *fields.Walk, d DeliverySettings) DeliverySettings {
@@ -67,7 +67,7 @@ func deliveryTextRow(name string, show func(string) string, field func(*Delivery
 	}
 }
 
-// functionLimitRow describes a setting that is a default with exceptions for functions.
+// functionLimitRow describes a setting that holds a default limit and per-function overrides.
 func functionLimitRow(name string, field func(*DeliverySettings) *string) settingRow {
 	row := deliveryTextRow(name, nil, field)
 	row.since = 5
@@ -99,7 +99,7 @@ func setCA(s *Settings, v string) *SettingError {
 	return nil
 }
 
-// showCA is what sha256sum says of the file.
+// showCA returns the SHA-256 of the PEM file, so that operators can compare it with the output of sha256sum.
 func showCA(pem string) string {
 	if pem == "" {
 		return ""

@@ -2,8 +2,8 @@ package raftfsm
 
 import "fmt"
 
-// SettingError says that a setting cannot have a value. Its fields are the same on
-// every replica; the words that Error makes of them are no part of the outcome.
+// SettingError reports an invalid value for a setting. Its fields are the same on every replica. The text that Error
+// builds from them is not part of the replicated outcome.
 type SettingError struct {
 	Name   string
 	Value  string
@@ -11,7 +11,7 @@ type SettingError struct {
 	Args   []string
 }
 
-// SettingReason names the rule that a value breaks. It is stored, and never changes.
+// SettingReason names the rule that a value breaks. These strings are stored, so they must never change.
 type SettingReason string
 
 const (
@@ -46,7 +46,7 @@ const (
 	otherCluster         SettingReason = "OtherCluster"
 )
 
-// settingWords are what the operator reads, with a %s for each argument.
+// settingWords holds the error text for each reason, with a %s for each argument.
 var settingWords = map[SettingReason]string{
 	settingUnknown:       "there is no such setting",
 	settingFixed:         "it cannot be changed after the cluster is bootstrapped",
@@ -99,7 +99,7 @@ func refuseSetting(name, value string, reason SettingReason, args ...string) *Se
 	return &SettingError{Name: name, Value: value, Reason: reason, Args: args}
 }
 
-// badValue is a refusal to which the caller adds name and value.
+// badValue returns a SettingError without Name and Value, which the caller fills in.
 func badValue(reason SettingReason, args ...string) *SettingError {
 	return &SettingError{Reason: reason, Args: args}
 }

@@ -4,8 +4,8 @@ import "strings"
 
 const passwordMask = "****"
 
-// maskMalformed hides all that may be a password in a text that may be no proper URL: from the
-// first colon that is not the scheme's to the last @.
+// maskMalformed masks anything that could be a password in a possibly malformed URL: the text from the first colon
+// after the scheme to the last @.
 func maskMalformed(text string) string {
 	at := strings.LastIndexByte(text, '@')
 	start := 0
@@ -19,7 +19,7 @@ func maskMalformed(text string) string {
 	return text[:start+colon+1] + passwordMask + text[at:]
 }
 
-// maskURL hides the password of a URL. An @ in its query, as of a mail address, ends none.
+// maskURL masks the password of a URL. It ignores any @ in the query, such as that of an email address.
 func maskURL(url string) string {
 	front, _, _ := strings.Cut(url, "?")
 	return maskMalformed(front) + url[len(front):]
@@ -29,7 +29,7 @@ func maskURL(url string) string {
 func maskURLs(list string) string {
 	items := strings.Split(list, ",")
 	for i, item := range items {
-		url := strings.IndexByte(item, '=') + 1 // behind its name
+		url := strings.IndexByte(item, '=') + 1 // the URL starts after "NAME="
 		items[i] = item[:url] + maskURL(item[url:])
 	}
 	return strings.Join(items, ",")

@@ -13,8 +13,8 @@ import (
 // NamedSetting is a setting as operators see it.
 type NamedSetting struct{ Name, Value string }
 
-// List gives all settings but the keys, under the names of the flags that seed
-// them, in a fixed order and without passwords.
+// List returns all settings except the keys, in a fixed order and with passwords masked. Each setting has the name of
+// the command-line flag that gives its initial value.
 func (s Settings) List() []NamedSetting {
 	list := make([]NamedSetting, 0, len(settingRows))
 	for _, row := range settingRows {
@@ -23,19 +23,19 @@ func (s Settings) List() []NamedSetting {
 	return list
 }
 
-// Differs reports whether a setting has another value in other, be it only in a password.
+// Differs reports whether the named setting has a different value in other, even if only a password differs.
 func (s Settings) Differs(other Settings, name string) bool {
 	return slices.ContainsFunc(settingRows, func(row settingRow) bool {
 		return row.name == name && row.get(&s) != row.get(&other)
 	})
 }
 
-// IsChangeable reports whether there is such a setting, and Set can change it.
+// IsChangeable reports whether the named setting exists and can be changed with Set.
 func IsChangeable(name string) bool {
 	return slices.ContainsFunc(settingRows, func(row settingRow) bool { return row.name == name && row.set != nil })
 }
 
-// settingSince is the state version that brought a setting; 0 if all have it, or none.
+// settingSince returns the state version that introduced a setting, or 0 if it is unknown or has always existed.
 func settingSince(name string) uint32 {
 	for _, row := range settingRows {
 		if row.name == name {
@@ -45,9 +45,8 @@ func settingSince(name string) uint32 {
 	return 0
 }
 
-// Set changes one setting by name. It returns a *SettingError, and changes
-// nothing, if there is no such setting, if it is fixed, or if the value is not
-// one for it. Durations are written as Go does ("60s").
+// Set changes one setting by name. It returns a *SettingError, and changes nothing, if the setting is unknown or fixed,
+// or if the value is invalid. Durations use Go syntax ("60s").
 func (s *Settings) Set(name, value string) error {
 	for _, row := range settingRows {
 		if row.name != name || row.since > s.Version {
@@ -120,14 +119,14 @@ func validateKeys(keys []HandleKey) error {
 	return nil
 }
 
-// settingRow describes one setting. Its set refuses with badValue;
-// a setting without set cannot be changed.
+// settingRow describes one setting. Its set function reports an invalid value with badValue, and is nil if the setting
+// cannot be changed.
 type settingRow struct {
 	name  string
-	since uint32 // the state version that brought it
+	since uint32 // state version that introduced the setting
 	get   func(*Settings) string
 	set   func(s *Settings, value string) *SettingError
-	show  func(value string) string // nil: as it is
+	show  func(value string) string // formats the value for display; nil shows it unchanged
 }
 
 func (row settingRow) shown(s *Settings) NamedSetting {
@@ -139,7 +138,7 @@ func (row settingRow) shown(s *Settings) NamedSetting {
 
 const dedupWindowName = "test-dedup-window"
 
-// settingRows are all settings that an operator may see.
+// settingRows lists all settings that are visible to operators.
 var settingRows = []settingRow{
 	{
 		name: "cluster-id",
@@ -322,7 +321,7 @@ func setURL(url *string, v string) *SettingError {
 	return nil
 }
 
-// setSNSURL needs a host: messages have URLs, whatever else is set.
+// setSNSURL rejects an empty value, because SNS messages always contain links and this URL is their fallback.
 func setSNSURL(s *Settings, v string) *SettingError {
 	if strings.Trim(v, "/") == "" {
 		return badValue(settingEmpty)
@@ -373,7 +372,7 @@ func setDuration(d *time.Duration, v string, least, most time.Duration) *Setting
 	return nil
 }
 
-// formatDuration writes whole seconds as seconds: 60s, not 1m0s.
+// formatDuration formats a whole number of seconds in seconds: 60s, not 1m0s.
 func formatDuration(d time.Duration) string {
 	if d%time.Second == 0 {
 		return strconv.FormatInt(int64(d/time.Second), 10) + "s"
@@ -381,8 +380,7 @@ func formatDuration(d time.Duration) string {
 	return d.String()
 }
 
-// isPrintable reports whether s is least to most printable ASCII characters
-// without a space.
+// isPrintable reports whether s is printable ASCII without spaces, with a length in [least, most].
 func isPrintable(s string, least, most int) bool {
 	notGraphic := func(c rune) bool { return c <= ' ' || c > '~' }
 	return len(s) >= least && len(s) <= most && !strings.ContainsFunc(s, notGraphic)

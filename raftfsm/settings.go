@@ -12,79 +12,76 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Settings are the replicated settings: all that changes the outcome of apply
-// and is not a command's own, and what every leader must do alike.
-// Form seeds them, SetSetting changes them. A value
-// that came from a Machine must not be changed.
+// Settings are the replicated cluster settings: whatever affects the outcome of apply without being part of a command,
+// and whatever must be the same under every leader. Form sets the initial values, and SetSetting changes them. A value
+// obtained from a Machine must not be modified.
 type Settings struct {
-	ClusterID string         // minted when the cluster formed; 1–64 printable characters
-	Account   string         // of requests that name none; 12 digits
-	Region    string         // in ARNs; lower case letters, digits, hyphens
-	Partition arns.Partition // in ARNs; fixed when the cluster forms
-	PublicURL string         // that queue URLs begin with; empty: what the request came to
-	SNSURL    string         // that URLs in SNS messages begin with while PublicURL is empty; never empty itself
-	// SNSCertURL is what the URLs of certificates in SNS messages begin with; empty:
-	// as the other URLs.
+	ClusterID string         // generated at bootstrap; 1–64 printable characters
+	Account   string         // default account, for requests that name none; 12 digits
+	Region    string         // region in ARNs; lowercase letters, digits and hyphens
+	Partition arns.Partition // partition in ARNs; fixed at bootstrap
+	PublicURL string         // base of queue URLs; if empty, the address that the request was sent to
+	SNSURL    string         // base of the URLs in SNS messages if PublicURL is empty; never empty itself
+	// SNSCertURL is the base of the certificate URLs in SNS messages. If it is empty, the base of the other URLs is
+	// used.
 	SNSCertURL string
-	ConsoleURL string // where people reach the admin port; empty: commands print no links
+	ConsoleURL string // external URL of the admin port; if empty, CLI commands print no links
 	Rules      sqs.Rules
-	TestMode   bool // the rules that AWS has fixed may be changed
+	TestMode   bool // allows changing rules that are fixed in AWS
 	// Minute is the length of a minute of the metric history, which only TestMode can shorten. It is
 	// fixed when the cluster is bootstrapped.
 	Minute time.Duration
 
-	// QueuePolicies says whether the access policies of queues are enforced.
+	// QueuePolicies controls whether the access policies of queues are enforced.
 	QueuePolicies PolicyMode
-	// Access says whether signatures are verified and requests decided. To enforce it
-	// enforces QueuePolicies too.
+	// Access controls whether signatures are verified and requests are authorized. Enforcing it also enforces
+	// QueuePolicies.
 	Access PolicyMode
 
-	FilterLimit int // filter policies per topic; 0: no limit
+	FilterLimit int // maximum number of filter policies per topic; 0 means no limit
 
 	HTTPPolicy sns.HTTPPolicy
 	Delivery   DeliverySettings
 
-	// HandleKeys sign receipt handles, oldest first. Old ones stay, for
-	// handles outlive a change of keys.
+	// HandleKeys sign receipt handles, oldest first. Old keys are kept, because handles outlive a key rotation.
 	HandleKeys []HandleKey
 
-	// SigningKeys sign SNS messages, oldest first. There is none before the first
-	// topic (AddSigningKey).
+	// SigningKeys sign SNS messages, oldest first. The first key is added with the first topic (see AddSigningKey).
 	SigningKeys []SigningKey
-	// SNSHosts is what the URLs in SNS messages began with, oldest first.
+	// SNSHosts is the history of the base URLs in SNS messages, oldest first.
 	SNSHosts []SNSHosts
 
-	// Version is that of the state's behaviour, 1–StateVersion.
+	// Version is the active state version, from 1 to StateVersion.
 	Version uint32
-	// VersionLimit holds SetVersion back, so that older programs can still be members; 0: no limit.
+	// VersionLimit caps SetVersion, so that nodes of older releases can still be members. 0 means no limit.
 	VersionLimit uint32
 }
 
-// ARNs is the scope of the cluster's ARNs.
+// ARNs returns the partition and region of the cluster's ARNs.
 func (s Settings) ARNs() arns.Scope { return arns.Scope{Partition: s.Partition, Region: s.Region} }
 
-// PolicyMode is a way to treat access policies.
+// PolicyMode controls whether access policies are enforced.
 type PolicyMode string
 
-// The ways to treat access policies.
+// The policy modes.
 const (
-	PoliciesOpen    PolicyMode = "open"    // stored and returned, but not evaluated
-	PoliciesEnforce PolicyMode = "enforce" // evaluated as AWS does
+	PoliciesOpen    PolicyMode = "open"    // policies are stored and returned, but not evaluated
+	PoliciesEnforce PolicyMode = "enforce" // policies are evaluated as in AWS
 )
 
-// HandleKey is a key for receipt handles.
+// HandleKey is a key that signs receipt handles.
 type HandleKey struct {
-	ID   byte // in the handle; each key of a cluster has another
+	ID   byte // identifies the key in a handle; unique within the cluster
 	Key  [32]byte
-	From sqs.Time // receives from this time on are signed with it
+	From sqs.Time // the key signs the handles of receives from this time on
 
-	macs *sync.Pool // of *handleMAC; nil in a value that no Machine has seen
+	macs *sync.Pool // pool of *handleMAC; nil until a Machine publishes the settings
 }
 
 const maxHandleKeys = 16
 
-// DefaultSettings are those of AWS, without a cluster id, and with neither
-// handle keys nor the wait after DeleteQueue: tests create their queues anew.
+// DefaultSettings returns the defaults of AWS, without a cluster ID or handle keys. Unlike in AWS, a queue can be
+// recreated immediately after DeleteQueue, because tests do that.
 func DefaultSettings() Settings {
 	return Settings{
 		Account:   "000000000000",
@@ -105,7 +102,7 @@ func DefaultSettings() Settings {
 	}
 }
 
-// withDefaults fills what is empty and must not be.
+// withDefaults returns s with defaults in the required fields that are empty.
 func (s Settings) withDefaults() Settings {
 	d := DefaultSettings()
 	if s.Account == "" {
@@ -176,7 +173,7 @@ func settingsFields(f *fields.Walk, s Settings) Settings {
 		s.Partition = arns.Partition(f.Text(string(s.Partition)))
 		s.Minute = f.Duration(s.Minute)
 	}
-	s.Version = cmp.Or(f.U32(s.Version), f.Version) // of a Form without one: its writer's
+	s.Version = cmp.Or(f.U32(s.Version), f.Version) // a Form without a version gets the version it was encoded in
 	if s.Version != f.Version {
 		f.Fail(cmp.Or(checkVersion(s.Version), errState))
 	}
@@ -207,9 +204,9 @@ func setSettingFields(f *fields.Walk, c SetSetting) SetSetting {
 	return c
 }
 
-// published is a copy of s whose keys are ready to be used by many.
+// published returns a copy of s with its keys prepared for concurrent use.
 func (s Settings) published() *Settings {
-	s = s.withDefaults() // of the settings that a snapshot of an older version lacks
+	s = s.withDefaults() // a snapshot of an older version lacks some settings
 	s.HandleKeys = slices.Clone(s.HandleKeys)
 	for i := range s.HandleKeys {
 		k := &s.HandleKeys[i]
@@ -221,7 +218,7 @@ func (s Settings) published() *Settings {
 	for i := range s.SigningKeys {
 		k := &s.SigningKeys[i]
 		if k.signer == nil {
-			k.signer, _ = k.parse() // it was checked when it came; without it nothing is signed
+			k.signer, _ = k.parse() // validated when the key was added; without a signer, sign fails
 			k.name = k.CertificateName()
 		}
 	}

@@ -21,34 +21,30 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// SigningKey signs SNS messages. All nodes have all keys, so that each of them
-// renders a message alike.
+// SigningKey signs SNS messages. Every node has every key, so that all nodes render a message identically.
 type SigningKey struct {
-	From        sqs.Time // messages that were published from this time on are signed with it
-	Private     []byte   // RSA, PKCS #1
-	Certificate []byte   // X.509, DER
+	From        sqs.Time // the key signs messages published from this time on
+	Private     []byte   // RSA private key in PKCS #1 form
+	Certificate []byte   // X.509 certificate in DER form
 
-	signer *rsa.PrivateKey // parsed; nil in a value that no Machine has seen
-	name   string          // CertificateName, which every envelope has; empty likewise
+	signer *rsa.PrivateKey // parsed from Private; nil until a Machine publishes the settings
+	name   string          // cached CertificateName, which every envelope needs; set with signer
 }
 
 const (
 	maxSigningKeys = 16
 	signingKeyBits = 2048 // SNS developer guide, "Verifying the signatures of Amazon SNS messages"
-	// signingKeyLife is how long a certificate is valid. Consumers verify messages
-	// long after they were signed.
+	// signingKeyLife is how long a certificate is valid. Consumers may verify a message long after it was signed.
 	signingKeyLife = 10 * 365 * 24 * time.Hour
 )
 
-// AddSigningKey adds a key for SNS messages, which is in use from the entry's time
-// on. Key.From is of no interest.
+// AddSigningKey adds a key that signs the SNS messages published after its log entry. Key.From is ignored.
 type AddSigningKey struct {
 	Key   SigningKey
-	First bool // only if there is none yet; else nothing happens
+	First bool // add the key only if the cluster has none yet
 }
 
-// NewSigningKey makes a key with a certificate for the given hosts. It takes a
-// fraction of a second.
+// NewSigningKey generates a key with a certificate for the given hosts. It takes a fraction of a second.
 func NewSigningKey(at sqs.Time, hosts []string) (SigningKey, error) {
 	private, err := rsa.GenerateKey(rand.Reader, signingKeyBits)
 	if err != nil {
@@ -80,9 +76,8 @@ func NewSigningKey(at sqs.Time, hosts []string) (SigningKey, error) {
 	return SigningKey{Private: x509.MarshalPKCS1PrivateKey(private), Certificate: certificate}, nil
 }
 
-// CertificateName is the last part of the URL of the key's certificate. It is
-// another one for another certificate, because consumers keep what they fetched
-// for ever.
+// CertificateName returns the file name in the URL of the key's certificate. Each certificate has a different name,
+// because consumers cache certificates indefinitely.
 func (k *SigningKey) CertificateName() string {
 	if k.name != "" {
 		return k.name
@@ -91,12 +86,12 @@ func (k *SigningKey) CertificateName() string {
 	return "SimpleNotificationService-" + hex.EncodeToString(sum[:16]) + ".pem"
 }
 
-// CertificatePEM is the certificate as it is served.
+// CertificatePEM returns the key's certificate in PEM format, as it is served to consumers.
 func (k *SigningKey) CertificatePEM() []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: k.Certificate})
 }
 
-// CertificatePEM returns the certificate of that name, of any key there ever was.
+// CertificatePEM returns the named certificate, which may belong to the current key or to an earlier one.
 func (s *Settings) CertificatePEM(name string) ([]byte, bool) {
 	for i := range s.SigningKeys {
 		if k := &s.SigningKeys[i]; k.CertificateName() == name {
@@ -106,8 +101,8 @@ func (s *Settings) CertificatePEM(name string) ([]byte, bool) {
 	return nil, false
 }
 
-// signingKeyAt is the newest key that held at t, or else the oldest; nil if there
-// is none.
+// signingKeyAt returns the key that was in use at t, the oldest key if t precedes them all, or nil if there are no
+// keys.
 func (s *Settings) signingKeyAt(t sqs.Time) *SigningKey {
 	for i := len(s.SigningKeys) - 1; i >= 0; i-- {
 		if i == 0 || s.SigningKeys[i].From <= t {
@@ -117,7 +112,7 @@ func (s *Settings) signingKeyAt(t sqs.Time) *SigningKey {
 	return nil
 }
 
-// sign is the signature of a text, by the version that the topic had.
+// sign signs text with SHA-256 if version, the topic's SignatureVersion, is 2, and with SHA-1 otherwise.
 func (k *SigningKey) sign(text []byte, version byte) ([]byte, error) {
 	if k.signer == nil {
 		return nil, fmt.Errorf("sign message: %w", errNoSigner)
@@ -131,7 +126,7 @@ func (k *SigningKey) sign(text []byte, version byte) ([]byte, error) {
 		digest := sha1.Sum(text) //nolint:gosec // see above
 		hash, sum = crypto.SHA1, digest[:]
 	}
-	signature, err := rsa.SignPKCS1v15(nil, k.signer, hash, sum) // the same each time
+	signature, err := rsa.SignPKCS1v15(nil, k.signer, hash, sum) // PKCS #1 v1.5 signatures are deterministic
 	if err != nil {
 		return nil, fmt.Errorf("sign message: %w", err)
 	}
@@ -144,7 +139,7 @@ func (m *Machine) addSigningKey(c AddSigningKey) error {
 		return nil
 	}
 	key := c.Key
-	key.From = m.state.now + 1 // what was published in this millisecond is signed by the key before
+	key.From = m.state.now + 1 // messages already published in this millisecond keep the previous key
 	if len(s.SigningKeys) == 0 {
 		key.From = 0
 	}
@@ -157,7 +152,7 @@ func (m *Machine) addSigningKey(c AddSigningKey) error {
 	return nil
 }
 
-// parse checks the key, and returns what signs.
+// parse validates the key and its certificate, and returns the private key.
 func (k *SigningKey) parse() (*rsa.PrivateKey, error) {
 	private, err := x509.ParsePKCS1PrivateKey(k.Private)
 	if err != nil {
@@ -169,17 +164,17 @@ func (k *SigningKey) parse() (*rsa.PrivateKey, error) {
 	return private, nil
 }
 
-// SNSHosts is what the URLs in SNS messages begin with, from a time on.
+// SNSHosts holds the base URLs for the SNS messages that are published at or after From.
 type SNSHosts struct {
 	From    sqs.Time
-	URL     string // of links to unsubscribe
-	CertURL string // of certificates
+	URL     string // base of unsubscribe links
+	CertURL string // base of certificate URLs
 }
 
 const maxSNSHosts = 16
 
-// noteHosts keeps what URLs in SNS messages begin with, so that messages that were
-// published before a change are rendered as ever.
+// noteHosts appends the current base URLs to SNSHosts if they have changed. With that history, messages published
+// before a change still render as they did.
 func (s *Settings) noteHosts(now sqs.Time) {
 	current := SNSHosts{URL: s.PublicURL, CertURL: s.SNSCertURL}
 	if current.URL == "" {
@@ -199,7 +194,7 @@ func (s *Settings) noteHosts(now sqs.Time) {
 	s.SNSHosts = append(hosts[max(0, len(hosts)-maxSNSHosts+1):], current)
 }
 
-// hostsAt is what held at t.
+// hostsAt returns the base URLs that were in effect at t.
 func (s *Settings) hostsAt(t sqs.Time) SNSHosts {
 	for i, hosts := range slices.Backward(s.SNSHosts) {
 		if i == 0 || hosts.From <= t {
@@ -229,7 +224,7 @@ func addSigningKeyFields(f *fields.Walk, c AddSigningKey) AddSigningKey {
 	return c
 }
 
-// envelopeOf is what is shown of a publish beside it, without a signature.
+// envelopeOf returns the envelope fields of a publish for one subscription, except for the signature.
 func (m *Machine) envelopeOf(s *Settings, stored *sns.Stored, id sns.SubscriptionID, p sns.Protocol) sns.Envelope {
 	at := stored.At
 	hosts := s.servedAt(s.hostsAt(at), m.apiURL)
@@ -240,14 +235,14 @@ func (m *Machine) envelopeOf(s *Settings, stored *sns.Stored, id sns.Subscriptio
 	return e
 }
 
-// SetAPIURL tells where this node serves the API. The SNS messages that it renders link there
-// instead of to the bootstrap node, which may be gone. It comes before the first entry, and
-// has no effect on the state.
+// SetAPIURL sets the URL at which this node serves the API. The SNS messages that this node renders link to that URL
+// instead of to the bootstrap node, which may be gone. Call SetAPIURL before the first entry is applied. It does not
+// affect the replicated state.
 func (m *Machine) SetAPIURL(url string) { m.apiURL = url }
 
-// servedAt replaces the bootstrap node's address in hosts with url. An address that an operator
-// has chosen stays: sns-url is the bootstrap node's only while it equals the first entry of
-// SNSHosts, which Form made.
+// servedAt replaces the bootstrap node's address in hosts with url, but keeps an address that an operator has
+// configured. The sns-url setting counts as the bootstrap node's address only while it equals the first entry of
+// SNSHosts, which Form created.
 func (s *Settings) servedAt(hosts SNSHosts, url string) SNSHosts {
 	if url == "" || hosts.URL != s.SNSURL || hosts.URL == s.PublicURL {
 		return hosts

@@ -20,16 +20,15 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// A snapshot:
+// snapshotMagic begins every snapshot. The next byte selects one of two layouts:
 //
 //	tagged:     magic 7 · 5 · section machine · section tags · one section per tag · full digest 8 · bodies, to the end
 //	positional: magic 7 · 1 · section machine · section sqs · section sns · full digest 8 · bodies, to the end
 //
-// A section is its size (8 bytes, big endian), its data, and the xxhash64 of
-// the data. The full digest is the xxhash64 over the data of all sections: it is
-// equal on all replicas that hold the same state. The bodies are as Bodies
-// writes them, with checksums of their own. The byte after the magic is the
-// layout; what the sections hold is in the state's version, with which the first one begins.
+// A number after a name is a size in bytes. A section is its size (8 bytes, big endian), its data, and the xxhash64 of
+// the data. The data is encoded in the state version with which the machine section begins. The full digest is the
+// xxhash64 of the data of all sections, and is equal on all replicas that hold the same state. Bodies writes the
+// message bodies, with its own checksums.
 const snapshotMagic = "HFSTATE"
 
 // layout is the arrangement of a snapshot's sections, numbered by the state version that introduced it.
@@ -42,10 +41,10 @@ const (
 
 var positionalTags = []string{SQS.Name, SNS.Name}
 
-// maxSection bounds the size that a section may claim: 1 TiB.
+// maxSection is the largest section size that is accepted when reading a snapshot: 1 TiB.
 const maxSection = 1 << 40
 
-// The ways in which a snapshot can be wrong.
+// Errors for malformed snapshots.
 var (
 	errMagic    = errors.New("not a snapshot")
 	errChecksum = errors.New("checksum does not match")
@@ -53,17 +52,31 @@ var (
 	errState    = errors.New("invalid state")
 )
 
-// snapshot is the state of one moment, on its way to a sink.
+// snapshot is a point-in-time copy of the replicated state, and implements raft.FSMSnapshot. See snapshotMagic for the
+// format. A snapshot is taken in two phases, so that apply is blocked only briefly:
+//
+//  1. Machine.Snapshot holds the lock and copies nothing large: each service returns a cheap frozen view that later
+//     entries do not change. Under the same lock, Bodies.CloseChunk marks which message bodies the snapshot covers.
+//  2. Persist runs concurrently with apply. It encodes each section twice, once to compute the size prefix and once to
+//     write the data in parts, because a large state would take hundreds of megabytes to buffer. Bodies.WriteLive then
+//     writes the bodies that the copy refers to, and may discard all others from before the mark.
+//
+// The encoding must be deterministic: both passes must produce the same bytes, and replicas are compared by their full
+// digests. A service has no section until its state version is active, so releases with and without that service write
+// the same bytes.
+//
+// Machine.Restore is atomic. It decodes and verifies the new state and opens its bodies without the lock, and then
+// swaps both in under the lock. An unknown version or tag is ErrFormat. Restore does not call Settings.Validate,
+// because an old state must still load after a release narrows the range of a setting.
 type snapshot struct {
 	registry *Registry
 	layout   layout
 	bodies   Bodies
-	state    state          // without the states of services
-	services []fsm.Snapshot // in the order of the registry
+	state    state          // the machine's own state, without the services
+	services []fsm.Snapshot // state of each service, in registry order
 }
 
-// Snapshot implements raft.FSM. It copies what Persist needs, and nothing
-// large.
+// Snapshot implements raft.FSM. It copies what Persist needs, but nothing large.
 func (m *Machine) Snapshot() (raft.FSMSnapshot, error) { return m.freeze(), nil }
 
 func (m *Machine) freeze() *snapshot {
@@ -92,31 +105,30 @@ func (m *Machine) copyState() *snapshot {
 	return s
 }
 
-// FullDigest is the full digest as of now, with the index of the newest entry
-// that was applied: equal on all machines with the same state. It costs the time
-// of a snapshot without bodies, most of it beside apply.
+// FullDigest returns a checksum of the whole state, with the index of the last applied entry. It is equal on all
+// machines with the same state. It takes as long as a snapshot without bodies, but most of that work runs concurrently
+// with apply.
 func (m *Machine) FullDigest() IndexedDigest {
 	s := m.locked()
 	full := xxhash.New()
 	for _, encode := range s.sections() {
-		encode(func(part []byte) { _, _ = full.Write(part) }) // never fails
+		encode(func(part []byte) { _, _ = full.Write(part) }) // writing to a hash never fails
 	}
 	return IndexedDigest{Index: s.state.applied, Sum: full.Sum64()}
 }
 
-// LiveBodies yields the numbers of the bodies that the state refers to now, as
-// ranges (first, count) in ascending order.
+// LiveBodies yields the numbers of the bodies that the state refers to, as ascending ranges (first, count).
 func (m *Machine) LiveBodies() iter.Seq2[uint64, uint64] { return m.locked().live() }
 
-// locked is copyState for one who does not hold the lock.
+// locked acquires the lock and calls copyState.
 func (m *Machine) locked() *snapshot {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.copyState()
 }
 
-// section encodes the data of a section, part by part, in the same way each time.
-// A part is valid during the call.
+// section encodes the data of one snapshot section by passing it to write in parts. Every call produces the same bytes.
+// A part is valid only until write returns.
 type section func(write func(part []byte))
 
 func (s *snapshot) sections() []section {
@@ -154,11 +166,10 @@ func (s *snapshot) live() iter.Seq2[uint64, uint64] {
 	for _, service := range s.services[sqsIndex+1:] {
 		others = append(others, service.Bodies())
 	}
-	return union(s.services[sqsIndex].Bodies(), unionOf(others)) // the first argument is the cheaper one to iterate
+	return union(s.services[sqsIndex].Bodies(), unionOf(others)) // union iterates its first argument more cheaply, so SQS goes first
 }
 
-// Persist implements raft.FSMSnapshot. It leaves Close and Cancel to raft, which
-// calls them after it.
+// Persist implements raft.FSMSnapshot. It neither closes nor cancels the sink, because Raft does that afterward.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	if _, err := sink.Write(append([]byte(snapshotMagic), byte(s.layout))); err != nil {
 		return fmt.Errorf("write snapshot: %w", err)
@@ -181,9 +192,8 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 // Release implements raft.FSMSnapshot.
 func (s *snapshot) Release() { *s = snapshot{} }
 
-// Restore implements raft.FSM. The new state is built and checked aside and
-// swapped in as the last step: after an error, which is ErrFormat for the state of
-// another version, the machine is as it was.
+// Restore implements raft.FSM. It builds and checks the new state separately and swaps it in last, so an error leaves
+// the machine unchanged. The error is ErrFormat if this release does not support the snapshot's version.
 func (m *Machine) Restore(source io.ReadCloser) error {
 	r := ownReader(source)
 	s, err := m.services.readState(r)
@@ -204,9 +214,9 @@ func (m *Machine) Restore(source io.ReadCloser) error {
 	return nil
 }
 
-// ownReader is the reader without raft's wrapper. If it is of a store that keeps
-// bodies apart from the state, it is the one that Bodies knows: bodies that are
-// on this node's disk are not copied then.
+// ownReader removes Raft's wrapper from source. If the snapshot store keeps bodies separately from the state, ownReader
+// returns the store's StateReader. Bodies recognizes that reader, and does not copy bodies that are already on this
+// node's disk.
 func ownReader(source io.ReadCloser) io.Reader {
 	if wrapped, ok := source.(raft.ReadCloserWrapper); ok {
 		source = wrapped.WrappedReadCloser()
@@ -217,7 +227,7 @@ func ownReader(source io.ReadCloser) io.Reader {
 	return source
 }
 
-// readState reads all of a snapshot but the bodies. It reads no byte too many.
+// readState reads a snapshot up to its bodies, and leaves the reader at their first byte.
 func (r *Registry) readState(from io.Reader) (state, error) {
 	l, err := readMagic(from)
 	if err != nil {
@@ -245,14 +255,14 @@ func (r *Registry) decodeState(l layout, next func() ([]byte, error)) (state, er
 		return state{}, fmt.Errorf("machine: %w", err)
 	}
 	tags := positionalTags
-	if l == tagged { // first, because an unknown service may have results in the machine section
+	if l == tagged { // check the tags first: the machine section may hold results of an unknown service
 		if tags, err = r.readTags(next); err != nil {
 			return state{}, fmt.Errorf("tags: %w", err)
 		}
 	}
 	f := fields.Walk{Data: data, Reading: true}
 	s := r.readMachine(&f, l)
-	if v := s.settings.Version; v > StateVersion { // which may be why the rest cannot be read
+	if v := s.settings.Version; v > StateVersion { // checked before f.End, because a newer version may be why decoding failed
 		return state{}, fmt.Errorf("%w: behavior version %d, but this release supports 1 to %d", ErrFormat, v, StateVersion)
 	}
 	if err := f.End(); err != nil {
@@ -265,7 +275,7 @@ func (r *Registry) decodeState(l layout, next func() ([]byte, error)) (state, er
 	s.services[iamIndex] = s.identities
 	for _, tag := range tags {
 		i := r.index(tag)
-		if r.services[i].Since > f.Version { // the next snapshot would drop it
+		if r.services[i].Since > f.Version { // the next snapshot would drop this section
 			return state{}, fmt.Errorf("%w: section %q in state version %d", ErrFormat, tag, f.Version)
 		}
 		if data, err = next(); err == nil {
@@ -280,7 +290,7 @@ func (r *Registry) decodeState(l layout, next func() ([]byte, error)) (state, er
 	return s, nil
 }
 
-// readTags reads the section of tags, all of which must be known.
+// readTags reads the tags section. It returns ErrFormat if a tag names an unknown service.
 func (r *Registry) readTags(next func() ([]byte, error)) ([]string, error) {
 	data, err := next()
 	if err != nil {
@@ -303,7 +313,7 @@ func tagSectionFields(f *fields.Walk, tags []string) []string {
 	return fields.Ascending(f, tags, strings.Compare, (*fields.Walk).Text)
 }
 
-// coreError is the error of a core about its section.
+// coreError wraps a service's error from restoring its section. A version error also becomes ErrFormat.
 func coreError(section string, err error) error {
 	if errors.Is(err, sqs.ErrVersion) || errors.Is(err, sns.ErrVersion) {
 		return fmt.Errorf("%s: %w: %w", section, ErrFormat, err)
@@ -311,7 +321,7 @@ func coreError(section string, err error) error {
 	return fmt.Errorf("%s: %w", section, err)
 }
 
-// check finds what no machine writes.
+// check returns an error if a decoded state violates an invariant that every Machine maintains.
 func (s *state) check() error {
 	if s.nextBody == 0 {
 		return fmt.Errorf("%w: body numbers begin at 1", errState)
@@ -333,7 +343,7 @@ func (r *Registry) readMachine(f *fields.Walk, l layout) state {
 	return r.machineFields(f, l, state{settings: &Settings{}, identities: &identityState{State: iam.New()}})
 }
 
-// machineFields are those of the state that are in no other section.
+// machineFields encodes or decodes the machine section, which holds all state that is in no service's section.
 func (r *Registry) machineFields(f *fields.Walk, l layout, s state) state {
 	versionFields(f, s.settings.Version)
 	s.applied = f.U64(s.applied)
@@ -361,8 +371,8 @@ func (r *Registry) machineFields(f *fields.Walk, l layout, s state) state {
 	return s
 }
 
-// writeSection encodes twice: the size comes before the data, which is not to be
-// in memory as a whole. It adds the data to full.
+// writeSection writes a section and adds its data to full. It runs encode twice, because the size precedes the data,
+// and the data may be too large to buffer.
 func writeSection(w io.Writer, encode section, full *xxhash.Digest) error {
 	size := 0
 	encode(func(part []byte) { size += len(part) })
@@ -372,8 +382,8 @@ func writeSection(w io.Writer, encode section, full *xxhash.Digest) error {
 	sum := xxhash.New()
 	var err error
 	encode(func(part []byte) {
-		_, _ = sum.Write(part)  // never fails
-		_, _ = full.Write(part) // the same
+		_, _ = sum.Write(part) // writing to a hash never fails
+		_, _ = full.Write(part)
 		if err == nil {
 			_, err = w.Write(part)
 		}
@@ -404,12 +414,12 @@ func readSection(r io.Reader, full *xxhash.Digest) ([]byte, error) {
 	if sum != xxhash.Sum64(data) {
 		return nil, errChecksum
 	}
-	_, _ = full.Write(data) // never fails
+	_, _ = full.Write(data) // writing to a hash never fails
 	return data, nil
 }
 
-// readData reads so many bytes. It asks for memory as they come, not as size
-// claims, and for none beyond size.
+// readData reads exactly size bytes. It grows the buffer as data arrives, and never beyond size, so that a corrupt size
+// cannot cause a huge allocation.
 func readData(r io.Reader, size int) ([]byte, error) {
 	const first = 1 << 20
 	data := make([]byte, 0, min(size, first))
@@ -434,7 +444,7 @@ func readUint64(r io.Reader) (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), nil
 }
 
-// readMagic reads what a snapshot begins with.
+// readMagic reads the snapshot header and returns the layout.
 func readMagic(r io.Reader) (layout, error) {
 	var header [len(snapshotMagic) + 1]byte
 	if _, err := io.ReadFull(r, header[:]); err != nil {

@@ -5,13 +5,13 @@ import (
 	"holdfast.internal/sns"
 )
 
-// The most items that a list of SNS's commands and results may have.
+// Maximum lengths of the lists in SNS commands and results.
 const (
-	maxTopicAttributes = 64  // AWS knows 26 that can be set
-	maxPage            = 100 // AWS: of all lists
+	maxTopicAttributes = 64  // AWS has 26 settable attributes
+	maxPage            = 100 // page size of all SNS list actions in AWS
 )
 
-// The fields of what the commands share.
+// Fields that several commands share.
 
 func topicKeyFields(f *fields.Walk, k sns.TopicKey) sns.TopicKey {
 	k.Account = f.Name(k.Account)
@@ -50,7 +50,7 @@ func topicErrorFields(f *fields.Walk, e sns.Error) sns.Error {
 	return e
 }
 
-// Commands about topics.
+// Topic commands.
 
 func createTopicFields(f *fields.Walk, c sns.CreateTopic) sns.CreateTopic {
 	c.Topic = topicKeyFields(f, c.Topic)
@@ -118,7 +118,7 @@ func getDataProtectionPolicyFields(f *fields.Walk, c sns.GetDataProtectionPolicy
 	return c
 }
 
-// Commands about subscriptions.
+// Subscription commands.
 
 func subscribeFields(f *fields.Walk, c sns.Subscribe) sns.Subscribe {
 	c.Topic = topicKeyFields(f, c.Topic)
@@ -175,7 +175,7 @@ func setSubscriptionAttributesFields(f *fields.Walk, c sns.SetSubscriptionAttrib
 	return c
 }
 
-// Commands about messages and accounts.
+// Message and account commands.
 
 func publishBatchFields(f *fields.Walk, c sns.PublishBatch) sns.PublishBatch {
 	c.Topic = topicKeyFields(f, c.Topic)
@@ -206,7 +206,7 @@ func getSMSAttributesFields(f *fields.Walk, c sns.GetSMSAttributes) sns.GetSMSAt
 	return c
 }
 
-// Results.
+// Command results.
 
 func topicDoneFields(_ *fields.Walk, r sns.Done) sns.Done { return r }
 

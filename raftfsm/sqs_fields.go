@@ -5,20 +5,20 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// The most items that a list of a command or result may have. They are at
-// least what a valid request can hold; they bound what a decoder allocates.
+// Maximum lengths of the lists in commands and results. They bound what a decoder allocates, and are large enough for
+// any valid request.
 const (
-	maxBatchEntries = 10     // AWS: of SendMessageBatch and the other batches
-	maxReceived     = 10     // AWS: MaxNumberOfMessages
-	maxAttributes   = 64     // AWS knows 15 that can be set
-	maxTags         = 1_024  // AWS: 50 on a queue; a JSON request may have so many
-	maxTagKeys      = 16_384 // unknown ones are ignored, so that AWS has no limit
-	maxSources      = 10     // AWS: sourceQueueArns of a RedriveAllowPolicy
-	maxNames        = 1_000  // AWS: MaxResults of the list actions
-	maxTasks        = 10     // AWS: of ListMessageMoveTasks
+	maxBatchEntries = 10     // AWS limit for SendMessageBatch and the other batch actions
+	maxReceived     = 10     // AWS limit for MaxNumberOfMessages
+	maxAttributes   = 64     // AWS has 15 settable attributes
+	maxTags         = 1_024  // AWS allows 50 on a queue, but a JSON request may carry this many
+	maxTagKeys      = 16_384 // AWS has no limit, because it ignores unknown keys
+	maxSources      = 10     // AWS limit for sourceQueueArns in a RedriveAllowPolicy
+	maxNames        = 1_000  // AWS limit for MaxResults in the list actions
+	maxTasks        = 10     // AWS limit for the results of ListMessageMoveTasks
 )
 
-// The fields of what the commands share.
+// Fields that several commands share.
 
 func queueKeyFields(f *fields.Walk, q sqs.QueueKey) sqs.QueueKey {
 	q.Account = f.Name(q.Account)
@@ -66,7 +66,7 @@ func optionalErrorFields(f *fields.Walk, e *sqs.Error) *sqs.Error {
 	return fields.Optional(f, e, errorFields)
 }
 
-// Commands about queues.
+// Queue commands.
 
 func createQueueFields(f *fields.Walk, c sqs.CreateQueue) sqs.CreateQueue {
 	c.Queue = queueKeyFields(f, c.Queue)
@@ -146,7 +146,7 @@ func replacePolicyFields(f *fields.Walk, c sqs.ReplacePolicy) sqs.ReplacePolicy 
 	return c
 }
 
-// Commands about move tasks.
+// Move task commands.
 
 func startMessageMoveTaskFields(f *fields.Walk, c sqs.StartMessageMoveTask) sqs.StartMessageMoveTask {
 	c.Source = queueKeyFields(f, c.Source)
@@ -198,7 +198,7 @@ func listMessageMoveTasksFields(f *fields.Walk, c sqs.ListMessageMoveTasks) sqs.
 	return c
 }
 
-// Commands about messages.
+// Message commands.
 
 func sendMessageBatchFields(f *fields.Walk, c sqs.SendMessageBatch) sqs.SendMessageBatch {
 	c.Queue = queueKeyFields(f, c.Queue)
@@ -272,7 +272,7 @@ func releaseMessagesFields(f *fields.Walk, c sqs.ReleaseMessages) sqs.ReleaseMes
 	return c
 }
 
-// Commands about parked groups.
+// Commands for parked FIFO message groups.
 
 func parkGroupFields(f *fields.Walk, c sqs.ParkGroup) sqs.ParkGroup {
 	c.Queue = queueKeyFields(f, c.Queue)
@@ -301,7 +301,7 @@ func parkedCursorFields(f *fields.Walk, c sqs.ParkedCursor) sqs.ParkedCursor {
 	return c
 }
 
-// Results.
+// Command results.
 
 func doneFields(_ *fields.Walk, r sqs.Done) sqs.Done { return r }
 

@@ -5,18 +5,18 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// StepKind says what happened to a message.
+// StepKind identifies what happened to a message.
 type StepKind string
 
-// The kinds of steps. The last three are about any number of messages of a queue.
+// The kinds of steps. The last three apply to any number of messages in a queue.
 const (
-	StepPublished    StepKind = "published" // to a topic; each copy in a queue is sent
+	StepPublished    StepKind = "published" // published to a topic; each copy in a queue gets a StepSent
 	StepSent         StepKind = "sent"
-	StepDuplicate    StepKind = "duplicate" // a send that deduplication dropped
+	StepDuplicate    StepKind = "duplicate" // a send was dropped by deduplication
 	StepReceived     StepKind = "received"
-	StepChanged      StepKind = "changed"  // its visibility timeout
-	StepDeferred     StepKind = "deferred" // changed, and the receive does not count
-	StepParked       StepKind = "parked"   // the group of which it is the head
+	StepChanged      StepKind = "changed"  // the visibility timeout was changed
+	StepDeferred     StepKind = "deferred" // like StepChanged, but the receive is not counted
+	StepParked       StepKind = "parked"   // the FIFO group that the message heads was parked
 	StepUnparked     StepKind = "unparked"
 	StepDeleted      StepKind = "deleted"
 	StepMoved        StepKind = "moved"
@@ -25,39 +25,37 @@ const (
 	StepQueueDeleted StepKind = "queue-deleted"
 )
 
-// stepStored tells a trace of a record of an event. It has no Queue.
+// stepStored notifies a trace that a record of an event was stored. Such a step has no Queue.
 const stepStored StepKind = "stored"
 
-// Step is one thing that happened to one message, or to many of a queue.
+// Step is one event in the life of a message, or of many messages in a queue.
 type Step struct {
-	Index uint64   // of the log entry
-	At    sqs.Time // of the log entry
+	Index uint64   // index of the log entry
+	At    sqs.Time // time of the log entry
 	Kind  StepKind
 	Queue sqs.QueueKey
-	Topic sns.TopicKey // of a publish, which has no Queue
-	// Sequence is the message's number in Queue, Body that of its content. Both
-	// are 0 for a queue, and Body is for a delete of what was gone already.
+	Topic sns.TopicKey // set instead of Queue for a publish
+	// Sequence is the message's number in Queue, and Body is the number of its stored content. Both are 0 if the step
+	// applies to a whole queue. Body is also 0 for a delete of a message that was already gone.
 	Sequence, Body uint64
-	Copy           sqs.Copy      // of the content, as in sqs.Received
-	MessageID      sqs.MessageID // of a send; else the content has it
+	Copy           sqs.Copy      // which copy of a publish the message is, as in sqs.Received
+	MessageID      sqs.MessageID // set for a send; for other steps, read the ID from Content
 	Content        Fetch         // nil when there is no content to read
-	GroupID        string        // of a group that was parked or unparked
-	ReceiveCount   int           // of a receive: ApproximateReceiveCount
-	// AvailableAt is when the message becomes visible, after a send, a receive
-	// or a change; 0 when it is.
+	GroupID        string        // the FIFO group that was parked or unparked
+	ReceiveCount   int           // ApproximateReceiveCount; set for a receive
+	// AvailableAt is when the message becomes visible after a send, a receive or a visibility change. It is 0 if the
+	// message is already visible.
 	AvailableAt sqs.Time
-	To          sqs.QueueKey // of a move
-	ToSequence  uint64       // of a move: the message's number in To
-	// Redriven is the id that the message has in To, if a move task has made a new
-	// one of it.
+	To          sqs.QueueKey // destination queue of a move
+	ToSequence  uint64       // the moved message's sequence number in To
+	// Redriven is the message's new ID in To, if a move task gave it one.
 	Redriven sqs.MessageID
-	ToSentAt sqs.Time    // of a move: the enqueue time in To; 0 if it has expired by coming there
-	Removal  sqs.Removal // of an expiry, a purge or the deletion of Queue
+	ToSentAt sqs.Time    // the moved message's enqueue time in To; 0 if it expired on arrival
+	Removal  sqs.Removal // set for an expiry, a purge or the deletion of Queue
 }
 
-// Watch has f called for every step from the next entry on; nil ends that. It is
-// called with the lock held, so it must be quick, and must not call the Machine.
-// While nobody watches, steps cost nothing.
+// Watch registers f to be called for every step, starting with the next entry. A nil f removes the watcher. Because f
+// runs with the lock held, it must be quick and must not call the Machine. Without a watcher, steps cost nothing.
 func (m *Machine) Watch(f func(Step)) {
 	if f == nil {
 		m.watcher.Store(nil)
@@ -66,16 +64,16 @@ func (m *Machine) Watch(f func(Step)) {
 	m.watcher.Store(&f)
 }
 
-// watch is the watcher's side of one command. It runs on one replica only, so its panics must not
-// reach the isolation of the command, which would damage a queue or topic there alone.
+// watch reports the steps of one command to the watcher. It runs on only one replica, so it recovers its own panics. If
+// the command's panic handler saw them, it would mark a queue or topic damaged on that replica alone.
 type watch struct {
 	*Machine
 	tell  func(Step)
 	index uint64
-	found []sqs.Peeked // the messages that the command names, as they were before it
+	found []sqs.Peeked // the messages that the command refers to, as they were before it ran
 }
 
-// watching returns nil if nobody watches.
+// watching returns a watch for the entry at index, or nil if no watcher is registered.
 func (m *Machine) watching(index uint64) *watch {
 	f := m.watcher.Load()
 	if f == nil {
@@ -84,7 +82,7 @@ func (m *Machine) watching(index uint64) *watch {
 	return &watch{Machine: m, tell: *f, index: index}
 }
 
-// watched is watching, before a command of a service is applied.
+// watched is like watching, but also records the messages that c refers to. Call it before c is applied.
 func (m *Machine) watched(index uint64, c Command) *watch {
 	w := m.watching(index)
 	if w == nil {
@@ -113,7 +111,7 @@ func (m *Machine) watched(index uint64, c Command) *watch {
 	return w
 }
 
-// message looks a message up; it is zero if there is none.
+// message looks up a message, and returns the zero value if it does not exist.
 func (w *watch) message(queue sqs.QueueKey, sequence uint64) sqs.Peeked {
 	if sequence == 0 {
 		return sqs.Peeked{}
@@ -126,7 +124,7 @@ func (w *watch) message(queue sqs.QueueKey, sequence uint64) sqs.Peeked {
 	return page.Messages[0]
 }
 
-// step completes a step and tells it.
+// step fills in the index, time and content of s, and passes it to the watcher.
 func (w *watch) step(s Step) {
 	s.Index, s.At = w.index, w.state.now
 	if s.Body != 0 && s.Content == nil {
@@ -135,7 +133,7 @@ func (w *watch) step(s Step) {
 	w.isolate(w.index, "Watch", func() { w.tell(s) })
 }
 
-// result tells what a command did that was not refused.
+// result reports the steps of a command that succeeded.
 func (w *watch) result(c Command, o *Outcome) {
 	switch c := c.(type) {
 	case sqs.SendMessageBatch:
@@ -179,7 +177,7 @@ func (w *watch) result(c Command, o *Outcome) {
 	}
 }
 
-// actionSteps leaves out the actions whose steps come from events.
+// actionSteps maps message actions to step kinds. It omits the actions whose steps are derived from sqs events.
 var actionSteps = map[sqs.MessageAction]StepKind{sqs.ActionChangeVisibility: StepChanged, sqs.ActionDefer: StepDeferred}
 
 // changed reports a new visibility timeout of a message.
@@ -187,7 +185,7 @@ func (w *watch) changed(kind StepKind, queue sqs.QueueKey, m *sqs.Peeked) {
 	w.step(Step{Kind: kind, Queue: queue, Sequence: m.Sequence, Body: m.Body, Copy: m.Copy, AvailableAt: w.message(queue, m.Sequence).AvailableAt})
 }
 
-// groupChanged reports a group that was parked or unparked as a step of its head.
+// groupChanged reports the parking or unparking of a FIFO group as a step of the group's first message.
 func (m *Machine) groupChanged(index uint64, e sqs.Event) {
 	w, g := m.watching(index), e.Group
 	if w == nil {
@@ -204,8 +202,7 @@ func (m *Machine) groupChanged(index uint64, e sqs.Event) {
 	}
 }
 
-// sent tells of the entries of a batch. Their sequence numbers are the last that
-// the queue has given.
+// sent reports a step for each accepted entry of a batch. The stored entries have the queue's latest sequence numbers.
 func (w *watch) sent(c sqs.SendMessageBatch, r sqs.SendMessageBatchResult) {
 	stored := uint64(0)
 	for i := range r.Entries {
@@ -239,7 +236,7 @@ func (w *watch) received(c sqs.ReceiveMessage, o *Outcome) {
 	}
 }
 
-// moved tells of a message that went to another queue.
+// moved reports that a message was moved to another queue.
 func (m *Machine) moved(index uint64, e sqs.Event) {
 	w := m.watching(index)
 	if w == nil {
@@ -253,8 +250,7 @@ func (m *Machine) moved(index uint64, e sqs.Event) {
 	})
 }
 
-// copied tells of a copy of a publish that has come into a queue, or that its deduplication
-// has dropped.
+// copied reports that a copy of a publish arrived in a queue, or was dropped by the queue's deduplication.
 func (m *Machine) copied(index uint64, queue sqs.QueueKey, body uint64, c sqs.Copy) {
 	w := m.watching(index)
 	if w == nil {
@@ -267,8 +263,8 @@ func (m *Machine) copied(index uint64, queue sqs.QueueKey, body uint64, c sqs.Co
 	w.step(s)
 }
 
-// stored reports a new record if it is an event's. An event can have several: one for each target
-// whose body is transformed or redriven.
+// stored reports a newly stored record if it belongs to an event. An event can have several records: one for each
+// target whose body is transformed or redriven.
 func (m *Machine) stored(index, body uint64, record []byte) {
 	w := m.watching(index)
 	if w == nil {
@@ -281,14 +277,14 @@ func (m *Machine) stored(index, body uint64, record []byte) {
 
 var removalSteps = [...]StepKind{sqs.ByRetention: StepExpired, sqs.ByPurge: StepPurged, sqs.ByQueueDeletion: StepQueueDeleted}
 
-// removed tells of messages that went without a delete.
+// removed reports messages that were removed by expiry, a purge or the deletion of their queue.
 func (m *Machine) removed(index uint64, e sqs.Event) {
 	if w := m.watching(index); w != nil {
 		w.step(Step{Kind: removalSteps[e.Removal.Cause], Queue: e.Queue, Removal: *e.Removal})
 	}
 }
 
-// published tells of the entries of a batch, after the copies that they have made at once.
+// published reports a step for each entry of a batch. Copies made in the same log entry have already been reported.
 func (w *watch) published(batch sns.PublishBatch, result sns.PublishBatchResult) {
 	for i, e := range result.Entries {
 		s := Step{Kind: StepPublished, Topic: batch.Topic, Body: e.Body, MessageID: sqs.MessageID(e.MessageID)}

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// StoredMessages is what an account has stored against its storage quota: the messages in its
-// queues, and the pending deliveries and archived messages of its topics.
+// StoredMessages returns the number of messages that count toward an account's storage quota: those in its queues, and
+// the pending deliveries and archived messages of its topics.
 func (v View) StoredMessages(account string) int { return v.state.storedBy(account) }
 
 func (s *state) storedBy(account string) int { return s.usageOf(account, usage.Messages).Count }
@@ -52,7 +52,7 @@ func (s *state) AtQueueQuota(queue sns.QueueARN) bool {
 	return s.queueFull(key, s.storageQuotas(key.Account)) && !s.queues.Damaged(key)
 }
 
-// subscribedQueueFull is sns.StorageQuotas.QueueFull.
+// subscribedQueueFull is the shared implementation of sns.StorageQuotas.QueueFull.
 func (s *state) subscribedQueueFull(policies *policy.Cache, topic sns.TopicKey, queue sns.QueueARN) bool {
 	key := queueKeyOf(queue)
 	if quotas := s.storageQuotas(key.Account); !s.queueFull(key, quotas) && !s.accountFull(key.Account, quotas) {
@@ -93,7 +93,7 @@ func (m storageQuotas) QueueExcess(account, queue string) int {
 	return excess
 }
 
-// dryRunQuotas implements sns.StorageQuotas for a reader.
+// dryRunQuotas implements sns.StorageQuotas for read-only checks outside apply.
 type dryRunQuotas struct {
 	*state
 	policies *policy.Cache

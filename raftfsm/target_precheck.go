@@ -12,7 +12,7 @@ func (v View) LacksCapacity(c sns.DeliverToTargets) bool {
 	return v.state.topics.LacksCapacity(v.precheckMoment(), c)
 }
 
-// RedriveWaits reports whether the redrive of a target would postpone a dead letter now.
+// RedriveWaits reports whether a target's redrive would have to wait before it can deliver this dead letter.
 func (v View) RedriveWaits(key sns.SubscriptionKey, note string, record []byte) bool {
 	return v.state.topics.RedriveWaits(v.precheckMoment(), key, note, record)
 }
@@ -25,7 +25,7 @@ func (v View) precheckMoment() sns.Moment {
 	}
 }
 
-// readingOwners is the part of target.Owner that a capacity check uses.
+// readingOwners implements only Match, the one method of target.Owner that a read-only capacity check calls.
 type readingOwners struct {
 	target.Owner
 	view View

@@ -12,7 +12,7 @@ import (
 // targetSenderIDs are the SenderIds of the messages that rules and schedules send.
 var targetSenderIDs = map[string]string{target.Events: "AIDAHOLDFASTEVENTS000", target.Scheduler: "AIDAHOLDFASTSCHEDULER"}
 
-// senderOf is the SenderId of a copy. A target's record names an internal topic.
+// senderOf returns the SenderId of a copy. If the record names an internal topic, the sender is a rule or schedule.
 func senderOf(m *sns.Message) string {
 	if service, _, ok := target.ParseTopicName(m.TopicARN); ok {
 		return targetSenderIDs[service]
@@ -20,8 +20,8 @@ func senderOf(m *sns.Message) string {
 	return snsSenderID
 }
 
-// deadLetterText makes a target's body fit for a queue. Characters that a message must not have
-// become \u escapes, which leaves the meaning of a JSON text unchanged.
+// deadLetterText turns a target's payload into a valid SQS message body. Characters that SQS forbids become \u escapes,
+// which leaves the meaning of a JSON text unchanged.
 func deadLetterText(text []byte) []byte {
 	if len(text) == 0 {
 		return []byte(`""`)

@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// topicOwners implements target.Owner by calling the service that owns each internal topic. A
-// panic in that service is isolated, so that one event cannot cost a bus its other work.
+// topicOwners implements target.Owner by calling the service that owns each internal topic. It recovers panics in that
+// service, so that one bad event does not make a bus drop its other work.
 type topicOwners struct{ m *Machine }
 
-// call runs f with the owner of a group, and reports whether f returned.
+// call runs f with the service that owns g. It returns false if there is no such service or if f panicked.
 func (o topicOwners) call(name string, g target.Group, f func(fsm.TopicOwner)) bool {
 	i := o.m.services.index(g.Service)
 	if i < 0 {
@@ -53,8 +53,8 @@ func isInternalTopic(k sns.TopicKey) bool {
 	return ok
 }
 
-// CleanAccount implements fsm.AccountCleaner. The default bus and group exist without a resource
-// that would keep the account from being deleted.
+// CleanAccount implements fsm.AccountCleaner. An account can be deleted while its default bus and schedule group still
+// have internal topics, because those do not count as resources.
 func (s topicState) CleanAccount(account string) { s.DeleteInternalTopics(account) }
 
 func publishEventsFields(f *fields.Walk, c sns.PublishEvents) sns.PublishEvents {

@@ -20,7 +20,7 @@ func (m *Machine) topicMoment(index uint64) sns.Moment {
 	}
 }
 
-// outlet is where publishes go while an entry is applied.
+// outlet stores publishes and delivers their copies to queues while an entry is applied.
 type outlet struct {
 	*Machine
 	index uint64
@@ -47,12 +47,12 @@ func (o outlet) Deliver(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	}), steps
 }
 
-// permits is state.permits while an entry is applied.
+// permits calls state.permits with the machine's policy cache and the current cluster time.
 func (o outlet) permits(topic sns.TopicKey, queue sns.QueueARN) (outcome sns.Outcome, steps int) {
 	return o.state.permits(o.permissions.Cache, o.state.now, topic, queue)
 }
 
-// permitsTarget returns Delivered if a target's queue or dead-letter queue, which exists, accepts the copy.
+// permitsTarget returns Delivered if a target's queue or dead-letter queue accepts the copy. The queue must exist.
 func (o outlet) permitsTarget(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	queue := queueKeyOf(c.Queue)
 	var allowed bool
@@ -73,7 +73,7 @@ func (o outlet) permitsTarget(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	return sns.Delivered, steps
 }
 
-// send puts a copy into its queue, and tells those who wait for it or watch it.
+// send puts a copy into its queue, and notifies long polls and the watcher.
 func (o outlet) send(c sqs.CopyEntry) sns.Outcome {
 	deduplicates := c.DeduplicationID != "" && o.state.settings.Version >= sqs.CopyDeduplicationVersion
 	var last uint64
@@ -92,7 +92,7 @@ func (o outlet) send(c sqs.CopyEntry) sns.Outcome {
 	return sns.Delivered
 }
 
-// tell notes, once for a batch of entries, that a queue has got messages.
+// tell emits a MessagesAvailable event for a queue, at most once per batch of entries.
 func (m *Machine) tell(queue sqs.QueueKey) {
 	if _, told := m.told[queue]; told {
 		return

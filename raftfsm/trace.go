@@ -12,54 +12,51 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Trace is the life of one message, or of all copies that a publish has in queues, as far as
-// log and state still tell it.
+// Trace is the history of one message, or of all queued copies of a publish, as far as it can be reconstructed from the
+// log and the state.
 type Trace struct {
 	MessageID sqs.MessageID
-	Steps     []Step // in the order of the log
-	// First and Last are the entries that were read. Before Exact, which
-	// follows a snapshot, only the send can be seen: the log has no results, and
-	// they are worked out again from the snapshot on.
+	Steps     []Step // in log order
+	// First and Last delimit the log entries that were read. Exact is the first entry after the snapshot. The log holds
+	// no results, so they are recomputed by replaying from the snapshot, and before Exact only the send is visible.
 	First, Exact, Last uint64
-	Found              bool         // the message is in the state
-	Queue              sqs.QueueKey // where it is, if Found
+	Found              bool         // the message still exists
+	Queue              sqs.QueueKey // the queue that holds the message, if Found
 	Message            sqs.Peeked
 
-	Publish bool         // MessageID is that of a publish: Copies stands for Found
-	Copies  []TracedCopy // those that are in the state
+	Publish bool         // MessageID identifies a publish, so Copies is used instead of Found
+	Copies  []TracedCopy // the copies that still exist
 }
 
-// TracedCopy is a copy of a publish, and where it is.
+// TracedCopy is a copy of a publish, with the queue that holds it.
 type TracedCopy struct {
 	Queue   sqs.QueueKey
 	Message sqs.Peeked
 }
 
-// TraceSources is where a trace comes from.
+// TraceSources gives a trace access to the state, the newest snapshot and the log.
 type TraceSources struct {
-	// View shows the state as it is, with its contents.
+	// View calls its argument with the current state, including message bodies.
 	View func(func(View))
-	// Replay returns a machine of its own in the state of the newest snapshot, if a
-	// log that begins with first goes on from it; an empty one if there is none, or
-	// if the log begins with entry 1.
+	// Replay returns a separate machine restored from the newest snapshot, given the index of the first log entry. The
+	// machine is empty if there is no snapshot, if a gap separates the snapshot from the log, or if first is 1.
 	Replay func(first uint64) (*Machine, error)
-	// Scan reads the log from an entry to another, both included; 0 stands for
-	// the first or the last. An entry is valid during the call of visit.
+	// Scan calls visit for the log entries in [from, to], where 0 means the start or the end of the log. An entry is
+	// valid only until visit returns.
 	Scan func(from, to uint64, visit func(*raft.Log) error) error
-	Last uint64 // the last entry that may be read
+	Last uint64 // index of the last entry that may be read
 }
 
-// NewShadow is Registry.NewShadow for SQS, SNS and IAM.
+// NewShadow calls Registry.NewShadow on the built-in services: SQS, SNS and IAM.
 func NewShadow() *Machine { return builtin.NewShadow() }
 
-// NewShadow returns a Machine that keeps no contents: a copy of a state to look
-// into, and no replica.
+// NewShadow returns a Machine that stores no message bodies. It is for inspecting a copy of a state, and cannot serve
+// as a replica.
 func (r *Registry) NewShadow() *Machine { return r.NewMachine(shadowBodies{}, nil) }
 
-// TraceMessage follows a message through the log and the state. It costs a
-// second copy of the state's index, and one or two readings of the log. When
-// the log does not have the send, it reads the contents of all messages, one page
-// after the other. It ends early when ctx is done.
+// TraceMessage follows a message through the log and the state. It builds a second copy of the state, without bodies,
+// and reads the log once or twice. If the send is no longer in the log, it also reads the bodies of all messages, page
+// by page. It returns early when ctx is done.
 func TraceMessage(ctx context.Context, id sqs.MessageID, sources TraceSources) (Trace, error) {
 	t := &tracer{ctx: ctx, sources: sources, trace: Trace{MessageID: id, Last: sources.Last}}
 	if err := t.run(); err != nil {
@@ -75,15 +72,16 @@ var (
 	errGap  = errors.New("log entries were compacted during the trace")
 )
 
+// tracer holds the working state of one TraceMessage call.
 type tracer struct {
 	ctx     context.Context
 	sources TraceSources
 	trace   Trace
 
-	send    *Step // the send or the publish, if it lies before Trace.Exact
+	send    *Step // the send or publish, if it precedes Trace.Exact
 	subject subject
-	whole   bool    // the subject was known from its first step on
-	places  []place // where it is at the entry that is replayed
+	whole   bool    // the replay has followed the subject from its first step
+	places  []place // locations of the subject as of the entry being replayed
 }
 
 func (t *tracer) run() error {
@@ -100,7 +98,7 @@ func (t *tracer) run() error {
 	}
 	t.trace.Exact = max(machine.AppliedIndex()+1, t.trace.First)
 	if machine.AppliedIndex() == 0 && t.trace.First > 1 {
-		t.trace.Exact = t.trace.Last + 1 // there is nothing to go on from
+		t.trace.Exact = t.trace.Last + 1 // there is no snapshot to replay from
 	}
 	if t.send, err = t.findSend(machine.services); err != nil {
 		return err
@@ -117,8 +115,8 @@ func (t *tracer) run() error {
 	return t.replayFromStart(machine)
 }
 
-// replayFromStart is for a message that a first replay cannot follow from its beginning: it is
-// older than the state of the machine, or its id shows only after its first steps.
+// replayFromStart identifies the message first, and then replays the log. It handles messages that a single replay
+// cannot follow from the start: those older than the snapshot, and those whose ID appears only after their first steps.
 func (t *tracer) replayFromStart(machine *Machine) error {
 	if err := t.identify(machine); err != nil {
 		return err
@@ -139,8 +137,7 @@ func (t *tracer) replayFromStart(machine *Machine) error {
 	return t.replay(machine)
 }
 
-// replay applies the log to the machine and takes down the steps of the
-// message, as soon as its body is known.
+// replay applies the log to machine, and records the message's steps from the point where its body number is known.
 func (t *tracer) replay(machine *Machine) error {
 	if t.trace.Exact > t.trace.Last {
 		return nil
@@ -157,14 +154,14 @@ func (t *tracer) replay(machine *Machine) error {
 		next++
 		if entry.Type == raft.LogCommand {
 			kept := *entry
-			kept.Data = append([]byte(nil), entry.Data...) // the scan uses its buffer again
+			kept.Data = append([]byte(nil), entry.Data...) // Scan reuses its buffer
 			machine.Apply(&kept)
 		}
 		return nil
 	})
 }
 
-// findNow looks which of the messages are still where the log has left them.
+// findNow adds to the trace those messages that are still where the replay last saw them.
 func (t *tracer) findNow() {
 	for _, p := range t.places {
 		var page sqs.PeekResult
@@ -179,7 +176,7 @@ func (t *tracer) findNow() {
 	}
 }
 
-// shadowBodies keeps nothing.
+// shadowBodies is a Bodies implementation that stores nothing.
 type shadowBodies struct{}
 
 var errNoBodies = errors.New("a shadow state has no message bodies")

@@ -7,13 +7,13 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// subject is what a trace follows. Redrives change the id of a message; the number of its
-// content, and which copy of it the message is, stay for life.
+// subject identifies the message that a trace follows. It uses the body number and the copy, which never change,
+// because a redrive gives a message a new ID.
 type subject struct {
-	body    uint64 // 0: not known yet
+	body    uint64 // body number; 0 if not yet known
 	copy    sqs.Copy
-	publish bool            // all copies
-	records map[uint64]bool // the bodies of an event, which can have several
+	publish bool            // follow all copies of the body
+	records map[uint64]bool // body numbers of an event, which can have several
 }
 
 func (s subject) includes(body uint64, c sqs.Copy) bool {
@@ -27,7 +27,7 @@ func (s *subject) addRecord(body uint64) {
 	s.body, s.publish, s.records[body] = cmp.Or(s.body, body), true, true
 }
 
-// place is a message of the subject in a queue.
+// place is the location in a queue of one traced message.
 type place struct {
 	queue    sqs.QueueKey
 	sequence uint64
@@ -36,7 +36,7 @@ type place struct {
 	sentAt   sqs.Time
 }
 
-// step is the watcher of a replay.
+// step is the Watch callback during a replay. It keeps the steps that concern the traced message.
 func (t *tracer) step(s Step) {
 	s.Content = nil
 	named := s.MessageID == t.trace.MessageID
@@ -49,8 +49,8 @@ func (t *tracer) step(s Step) {
 	t.whole = t.whole || named && s.Kind == StepPublished && isInternalTopic(s.Topic)
 	if t.subject.body == 0 && (named || s.Redriven == t.trace.MessageID) {
 		t.subject = subject{body: s.Body, copy: s.Copy, publish: s.Topic.Name != ""}
-		// A copy is sent anew when the dead letters of its subscription are redriven. A publish
-		// without a body has no copies.
+		// The send of a copy may not be its first step, because redriving a subscription's dead letters sends it again.
+		// A publish without a body has no copies, so it has no earlier steps.
 		t.whole = t.whole || s.Kind == StepSent && s.Copy == sqs.Copy{} || s.Kind == StepPublished && s.Body == 0
 	}
 	switch {
@@ -63,7 +63,7 @@ func (t *tracer) step(s Step) {
 	}
 }
 
-// follow takes down a step of a single message.
+// follow records a step of a single message, and updates the message's location.
 func (t *tracer) follow(s Step) {
 	t.trace.Steps = append(t.trace.Steps, s)
 	if s.Kind == StepMoved || s.Kind == StepDeleted {
@@ -77,7 +77,7 @@ func (t *tracer) follow(s Step) {
 	}
 }
 
-// followRemoval takes down a removal for each message of the subject that it took.
+// followRemoval records a bulk removal, such as a purge, once for each traced message that it removed.
 func (t *tracer) followRemoval(s Step) {
 	taken := func(p place) bool { return p.queue == s.Queue && p.sentAt <= s.Removal.SentUpTo }
 	for _, p := range t.places {

@@ -10,10 +10,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// tracePage is how many messages are looked at under one lock.
+// tracePage is the number of messages that a trace reads per acquisition of the lock.
 const tracePage = 1000
 
-// findSend looks for the send or the publish where results are not known.
+// findSend searches for the send or publish in the log entries before Trace.Exact, which cannot be replayed.
 func (t *tracer) findSend(services *Registry) (found *Step, err error) {
 	if t.trace.Exact <= t.trace.First {
 		return nil, nil
@@ -42,7 +42,7 @@ func (t *tracer) findSend(services *Registry) (found *Step, err error) {
 	return found, err
 }
 
-// sendOf is the step of a command that sends or publishes the message; nil for any other.
+// sendOf returns the step for c if c sends or publishes the message with this ID, and nil otherwise.
 func sendOf(c Command, id sqs.MessageID) *Step {
 	switch c := Unconfirm(c).(type) {
 	case sqs.SendAttempt:
@@ -63,8 +63,8 @@ func sendOf(c Command, id sqs.MessageID) *Step {
 	return nil
 }
 
-// identify looks for a subject that is not known yet: among the messages with which the replay
-// begins, since it may be gone by now, and then among those that have come since.
+// identify searches the queues for the traced message, unless its body number is already known. It first searches the
+// state from which the replay starts, because the message may be gone by now, and then the messages that arrived later.
 func (t *tracer) identify(start *Machine) error {
 	var since sqs.Time
 	for _, view := range []func(func(View)){start.View, t.sources.View} {
@@ -85,7 +85,7 @@ func (t *tracer) identify(start *Machine) error {
 	return nil
 }
 
-// fitsSend spares the reading of most contents when the time of the send is known.
+// fitsSend reports whether m could have come from t.send, if that is known. This avoids reading most message bodies.
 func (t *tracer) fitsSend(m *sqs.Peeked) bool {
 	switch {
 	case t.send == nil || m.SentAt == t.send.At:
@@ -95,10 +95,10 @@ func (t *tracer) fitsSend(m *sqs.Peeked) bool {
 	case t.send.Kind == StepPublished:
 		return m.Copy != sqs.Copy{}
 	}
-	return m.DeadLetterSource != sqs.QueueKey{} || m.Redriven != sqs.MessageID{} // enqueued anew
+	return m.DeadLetterSource != sqs.QueueKey{} || m.Redriven != sqs.MessageID{} // a moved message can have a later enqueue time
 }
 
-// recognize sets the subject if the message has or had the id, or its publish has.
+// recognize makes m the subject if the traced ID is m's current ID, its original ID, or the ID of its publish.
 func (t *tracer) recognize(m *sqs.Peeked) {
 	id, isCopy := t.trace.MessageID, m.Copy != sqs.Copy{}
 	switch {
@@ -109,7 +109,7 @@ func (t *tracer) recognize(m *sqs.Peeked) {
 	}
 }
 
-// storedUnder reports whether a content, or the record of a publish, has the id.
+// storedUnder reports whether the stored body, which is a publish record if publish is set, has this message ID.
 func (t *tracer) storedUnder(id sqs.MessageID, body uint64, publish bool) bool {
 	var fetch Fetch
 	t.sources.View(func(v View) { fetch, _ = v.Body(body, sqs.Copy{}) })
@@ -118,7 +118,7 @@ func (t *tracer) storedUnder(id sqs.MessageID, body uint64, publish bool) bool {
 	}
 	data, err := fetch()
 	if err != nil {
-		return false // gone, or unreadable: there is nothing to compare
+		return false // the body is gone or unreadable
 	}
 	if publish {
 		stored, err := sns.ParseStored(data)
@@ -128,7 +128,7 @@ func (t *tracer) storedUnder(id sqs.MessageID, body uint64, publish bool) bool {
 	return err == nil && content.MessageID == id
 }
 
-// locate notes the places of the subject in a state.
+// locate adds the subject's locations in the given state to t.places.
 func (t *tracer) locate(view func(func(View))) error {
 	var stored bool
 	view(func(v View) { stored = t.subject.body != 0 && t.subject.body < v.state.nextBody })
@@ -143,7 +143,7 @@ func (t *tracer) locate(view func(func(View))) error {
 	})
 }
 
-// eachMessage visits the messages of all queues, outside of the lock, until visit says no.
+// eachMessage calls visit, without holding the lock, for the messages of all queues until visit returns false.
 func (t *tracer) eachMessage(view func(func(View)), visit func(sqs.QueueKey, *sqs.Peeked) bool) error {
 	var queues []sqs.QueueCensus
 	view(func(v View) { queues = v.Queues().Census(v.Now()) })

@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/internal/pure/usage"
 )
 
-// Usage yields what each account holds, service by service.
+// Usage yields the resource usage of each account, service by service.
 func (v View) Usage() iter.Seq[usage.Item] {
 	return func(yield func(usage.Item) bool) {
 		for _, s := range v.state.services {
@@ -20,7 +20,7 @@ func (v View) Usage() iter.Seq[usage.Item] {
 	}
 }
 
-// UsageOf returns what an account holds of a class in all services.
+// UsageOf returns an account's usage of one class of resources, summed over all services.
 func (v View) UsageOf(account string, class usage.Class) usage.Amount {
 	return v.state.usageOf(account, class)
 }
@@ -32,20 +32,20 @@ func (s *state) usageOf(account string, class usage.Class) (sum usage.Amount) {
 	return sum
 }
 
-// totalUsage is the sum of all ledgers between batches, which can be read while a batch is applied.
+// totalUsage is the sum of all services' usage ledgers after the last batch. It can be read while a batch is applied.
 type totalUsage struct {
 	mu     sync.Mutex
 	totals usage.Totals
 }
 
-// Usage returns what all accounts hold. It does not wait for apply.
+// Usage returns the total usage of all accounts. It does not wait for apply.
 func (m *Machine) Usage() usage.Totals {
 	m.usage.mu.Lock()
 	defer m.usage.mu.Unlock()
 	return m.usage.totals
 }
 
-// publishUsage updates what Usage returns. The caller holds the lock or is alone.
+// publishUsage updates the totals that Usage returns. The caller must hold the lock or have exclusive access to m.
 func (m *Machine) publishUsage() {
 	var totals usage.Totals
 	for _, s := range m.state.services {
@@ -56,15 +56,16 @@ func (m *Machine) publishUsage() {
 	m.usage.totals = totals
 }
 
-// HasResources reports whether an account owns anything but identities, so that it cannot be deleted.
+// HasResources reports whether an account owns anything other than identities, which prevents its deletion.
 func (v View) HasResources(account string) bool { return v.state.hasResources(account) }
 
 func (s *state) hasResources(account string) bool {
 	return s.usageOf(account, usage.Definitions).Count > s.identities.Usage().OfClass(account, usage.Definitions).Count
 }
 
-// findAddedResources names a kind of definition that exists in the first added service that has any.
-// The name is part of a replicated error: of a service's kinds, it is the first in alphabetical order.
+// findAddedResources returns the name of a kind of resource that exists in a service other than SQS, SNS and IAM. The
+// name goes into a replicated error, so the choice is deterministic: the alphabetically first kind of the first such
+// service.
 func (s *state) findAddedResources() (plural string, found bool) {
 	for _, service := range s.services[builtinCount:] {
 		for item := range service.Usage().Items() {

@@ -9,23 +9,23 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// StateVersion is the newest version of the state that this program knows. A version
-// stands for the kinds of commands there are, for what apply does with them, and for the
-// bytes of results and snapshots: docs/extending.md says how to change any of these.
+// StateVersion is the newest state version that this release supports. A state version defines the set of commands,
+// their behavior in apply, and the encoding of results and snapshots. See docs/extending.md before changing any of
+// these.
 const StateVersion = 6
 
-// RollingVersion is the first version from which nodes are upgraded one by one. This
-// program reads older ones, and neither proposes nor serves in them.
+// RollingVersion is the first state version that supports rolling upgrades. This release can read older versions, but
+// neither proposes commands nor serves requests in them.
 const RollingVersion = 2
 
 // SendRetryVersion is the first version that has the setting send-retry-window.
 const SendRetryVersion = 4
 
-// ErrNotInForce says that a command is of a version that the cluster has yet to reach.
+// ErrNotInForce means that a command needs a state version that the cluster has not reached yet.
 var ErrNotInForce = errors.New("needs a newer state version")
 
-// SetVersion puts a newer version in force. It does nothing if that is so already, and
-// is refused with a *SettingError beyond Settings.VersionLimit.
+// SetVersion activates a newer state version. It does nothing if the cluster has already reached that version, and
+// fails with a *SettingError if the version exceeds Settings.VersionLimit.
 type SetVersion struct{ Version uint32 }
 
 func setVersionFields(f *fields.Walk, c SetVersion) SetVersion {
@@ -42,10 +42,10 @@ func (m *Machine) setVersion(c SetVersion) error {
 		return refuseSetting("state-version", formatVersion(c.Version), versionHeld, formatVersion(s.VersionLimit))
 	}
 	if err := checkVersion(c.Version); err != nil {
-		panic(err) // the other replicas go on in it
+		panic(err) // this release cannot follow the other replicas into the new version
 	}
 	if s.Version < RollingVersion {
-		m.state.sessions = sessions{} // their processes have ended, and their refusals have no facts
+		m.state.sessions = sessions{} // their processes have exited, and their cached errors lack the structured fields
 	}
 	if s.Version < loss.Version && c.Version >= loss.Version {
 		m.state.losses = loss.NewLedger(m.state.dropTotals())
@@ -55,7 +55,7 @@ func (m *Machine) setVersion(c SetVersion) error {
 	return nil
 }
 
-// Version is the one in which entries and answers to other nodes are written now.
+// Version returns the state version in which to encode new entries and responses to other nodes.
 func (m *Machine) Version() uint32 {
 	s := m.published.Load()
 	if s.ClusterID == "" {
@@ -64,7 +64,7 @@ func (m *Machine) Version() uint32 {
 	return max(s.Version, RollingVersion)
 }
 
-// InForce returns ErrNotInForce for a command, or a guard, that not every member may know yet.
+// InForce returns ErrNotInForce if a command or its preconditions need a state version that is not active yet.
 func (m *Machine) InForce(c Command) error {
 	c, premises := Unguard(c)
 	d, version := m.services.describe(c), m.Version()
@@ -85,7 +85,7 @@ func (m *Machine) InForce(c Command) error {
 	return nil
 }
 
-// checkVersion returns ErrFormat for a version that this program does not know.
+// checkVersion returns ErrFormat for a state version that this release does not support.
 func checkVersion(v uint32) error {
 	if v < 1 || v > StateVersion {
 		return fmt.Errorf("%w: state version %d, but this release supports 1 to %d", ErrFormat, v, StateVersion)
@@ -93,7 +93,7 @@ func checkVersion(v uint32) error {
 	return nil
 }
 
-// versionFields is a version in one byte; the fields behind it are of that version.
+// versionFields encodes or decodes a state version as one byte. The fields that follow use that version.
 func versionFields(f *fields.Walk, v uint32) {
 	f.Version = uint32(f.Byte(byte(v)))
 	if err := checkVersion(f.Version); err != nil && f.Reading {
@@ -103,7 +103,7 @@ func versionFields(f *fields.Walk, v uint32) {
 
 func formatVersion(v uint32) string { return strconv.FormatUint(uint64(v), 10) }
 
-// isRolling reports whether there is a cluster, in RollingVersion or a later one.
+// isRolling reports whether the cluster has been bootstrapped and is at RollingVersion or later.
 func (s *state) isRolling() bool {
 	return s.settings.ClusterID != "" && s.settings.Version >= RollingVersion
 }

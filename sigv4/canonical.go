@@ -13,13 +13,13 @@ import (
 
 const signatureParameter = "X-Amz-Signature"
 
-// target is the part of a canonical request that clients spell differently, and proxies change.
+// target holds the parts of a canonical request that clients encode differently and that proxies may rewrite.
 type target struct {
-	host, path []byte // as they are sent
-	query      string // canonical
+	host, path []byte // as sent, not decoded
+	query      string // in canonical form
 }
 
-// appendCanonical appends the canonical request. The path is encoded once more: only S3 does not.
+// appendCanonical appends the canonical request. It percent-encodes the path a second time, as all services but S3 do.
 func (s *Signature) appendCanonical(buf, method []byte, t target) []byte {
 	buf = append(append(buf, method...), '\n')
 	if len(t.path) == 0 {
@@ -33,15 +33,15 @@ func (s *Signature) appendCanonical(buf, method []byte, t target) []byte {
 	return hex.AppendEncode(buf, s.bodyHash[:])
 }
 
-// Describe is the canonical request for a log, after Verify has compared signatures. It has the
-// names alone of headers and parameters, whose values may be tokens or messages.
+// Describe returns the canonical request for logging. Call it after Verify has compared signatures. It omits the values
+// of headers and query parameters, which may contain tokens or messages.
 func (s *Signature) Describe(r *Request) string {
 	hidden := Signature{names: s.names, bodyHash: s.bodyHash, headers: []byte("host:\n"), hostAt: len("host:")}
 	query := canonicalQuery(s.query, func(p parameter) pair { return pair{name: escape(p.decoded.name)} })
 	return string(hidden.appendCanonical(nil, r.Method, target{r.Host, r.Path, query}))
 }
 
-// readHeaders makes the canonical lines of the signed headers.
+// readHeaders builds the canonical lines of the signed headers in s.headers.
 func (s *Signature) readHeaders(r *Request, list *headerList) error {
 	buf := s.headers
 	for i, name := range list.names {
@@ -49,7 +49,7 @@ func (s *Signature) readHeaders(r *Request, list *headerList) error {
 		switch name {
 		case "host":
 			s.hostAt = len(buf)
-		case "content-length": // a proxy that sends chunks drops the header
+		case "content-length": // computed from the body, because a proxy that uses chunked encoding drops the header
 			buf = strconv.AppendInt(buf, int64(len(r.Body)), 10)
 		default:
 			values := r.Header.Values(list.keys[i])
@@ -64,7 +64,7 @@ func (s *Signature) readHeaders(r *Request, list *headerList) error {
 	return nil
 }
 
-// appendValues appends the values of a header, trimmed, and with one blank for each run of them.
+// appendValues appends a header's values, comma-separated and trimmed, with each run of spaces collapsed to one.
 func appendValues(buf []byte, values [][]byte) []byte {
 	for i, value := range values {
 		if i > 0 {
@@ -86,8 +86,8 @@ func hasExtraSpaces(value []byte) bool {
 	return first == 0 || first > 0 && (value[len(value)-1] == ' ' || bytes.Contains(value[first:], []byte("  ")))
 }
 
-// cleanPath is a path without empty and dot segments. botocore and the SDK for JavaScript sign
-// that; the one for Go signs the path as it is.
+// cleanPath removes empty and dot segments from a path. botocore and the JavaScript SDK sign the cleaned path, whereas
+// the Go SDK signs the path unchanged.
 func cleanPath(raw string) string {
 	clean := path.Clean("/" + raw)
 	if strings.HasSuffix(raw, "/") && clean != "/" {
@@ -98,13 +98,13 @@ func cleanPath(raw string) string {
 
 type pair struct{ name, value string }
 
-// parameter is one of the URL.
+// parameter is a URL query parameter, both as sent and decoded.
 type parameter struct{ sent, decoded pair }
 
-// encoded is the spelling that the specification wants signed.
+// encoded returns the parameter in the encoding that the SigV4 specification requires.
 func (p parameter) encoded() pair { return pair{escape(p.decoded.name), escape(p.decoded.value)} }
 
-// asSent is the spelling that botocore signs if it is given a whole URL.
+// asSent returns the parameter as it was sent, which is what botocore signs when it is given a complete URL.
 func (p parameter) asSent() pair { return p.sent }
 
 func parseQuery(query []byte) (parameters []parameter) {
@@ -133,7 +133,7 @@ func canonicalQuery(parameters []parameter, spell func(parameter) pair) string {
 	return strings.Join(pieces, "&")
 }
 
-// unescape decodes a name or value. One that is malformed stands for itself.
+// unescape decodes a query parameter's name or value. It returns malformed text unchanged.
 func unescape(text string) string {
 	if decoded, err := url.QueryUnescape(text); err == nil {
 		return decoded

@@ -2,12 +2,11 @@ package sigv4
 
 import "bytes"
 
-// Credential is what a request says it was signed with: KEY/DAY/REGION/SERVICE/aws4_request.
-// Its methods take any text.
+// Credential is the credential string of a signed request: KEY/DAY/REGION/SERVICE/aws4_request. Its exported methods
+// accept malformed input.
 type Credential []byte
 
-// HeaderCredential finds the credential in an Authorization header, however malformed the rest
-// is; nil if there is none.
+// HeaderCredential returns the credential in an Authorization header, or nil. The rest of the header may be malformed.
 func HeaderCredential(authorization []byte) Credential {
 	if !bytes.HasPrefix(authorization, []byte(algorithm)) {
 		return nil
@@ -17,16 +16,17 @@ func HeaderCredential(authorization []byte) Credential {
 	return credential
 }
 
-// KeyID is the id of the access key.
+// KeyID returns the access key ID.
 func (c Credential) KeyID() []byte {
 	id, _, _ := bytes.Cut(c, []byte("/"))
 	return id
 }
 
-// Scope is what a signature is good for.
+// Scope is the credential scope: the day, region and service for which a signature is valid.
 type Scope struct{ Day, Region, Service, Terminator []byte }
 
-// Scope is read from the end, since a made-up key may have slashes. It is zero if parts are missing.
+// Scope returns the credential scope, or the zero value if parts are missing. It parses from the end, because a made-up
+// key ID may contain slashes.
 func (c Credential) Scope() Scope {
 	var parts [4][]byte
 	for i := range parts {
@@ -39,5 +39,5 @@ func (c Credential) Scope() Scope {
 	return Scope{Day: parts[3], Region: parts[2], Service: parts[1], Terminator: parts[0]}
 }
 
-// scopeText is all behind the key's id, in a well-formed credential.
+// scopeText returns everything after the key ID. The credential must be well-formed.
 func (c Credential) scopeText() []byte { return c[bytes.IndexByte(c, '/')+1:] }

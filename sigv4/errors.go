@@ -1,19 +1,19 @@
 package sigv4
 
-// Kind is the class of an Error, by which AWS chooses code and status.
+// Kind classifies an Error. It determines the AWS error code and the HTTP status.
 type Kind uint8
 
 // The kinds of errors.
 const (
-	Incomplete Kind = iota + 1 // IncompleteSignature, 400: it is not well-formed
-	Mismatch                   // SignatureDoesNotMatch, 403: scope, time or signature are wrong
+	Incomplete Kind = iota + 1 // IncompleteSignature, 400: the signature is malformed
+	Mismatch                   // SignatureDoesNotMatch, 403: the scope, time or signature is wrong
 )
 
-// Error says why a signature is refused.
+// Error describes why a signature was rejected.
 type Error struct {
 	Kind    Kind
-	Message string // for the client
-	// Hosts were tried as the one that the client signed; nil if it did not come to that.
+	Message string // error text for the client
+	// Hosts lists the host names that Verify tried. It is nil if the request failed before signatures were compared.
 	Hosts []string
 }
 

@@ -14,11 +14,11 @@ const (
 	headerTarget        = "X-Amz-Target"
 )
 
-// headerList is a value of SignedHeaders.
+// headerList is a parsed SignedHeaders value.
 type headerList struct {
 	text       string
 	names      []string
-	keys       []string // the names as Header wants them
+	keys       []string // names in the canonical case that Header.Values expects
 	wellFormed bool
 }
 
@@ -32,7 +32,8 @@ func newHeaderList(text string) *headerList {
 	return l
 }
 
-// check holds that the list has the headers that say where, when and what. A presigned URL has no timeHeader.
+// check verifies that the list is well-formed and includes Host, timeHeader and, if the request has it, X-Amz-Target.
+// For a presigned URL, timeHeader is empty.
 func (l *headerList) check(h Header, timeHeader string) error {
 	switch {
 	case !l.wellFormed:
@@ -51,10 +52,10 @@ func notSigned(header string) error {
 	return incomplete("'" + header + "' must be a 'SignedHeader' in the AWS Authorization.")
 }
 
-// headerLists are those that were read last, the newest first. An SDK has one for each service.
+// headerLists caches the most recently parsed lists, newest first. An SDK uses one list per service.
 type headerLists [8]*headerList
 
-// maxKeptList is the length of the longest list that is remembered: anybody can send one.
+// maxKeptList limits the length in bytes of a cached list, because unauthenticated clients can send any list.
 const maxKeptList = 256
 
 func (ls *headerLists) of(text []byte) *headerList {

@@ -9,21 +9,20 @@ import (
 	"sync/atomic"
 )
 
-// Key is the secret of an access key, with the signing keys that were last derived from it. It may
-// be used concurrently.
+// Key holds a secret access key, and caches the signing keys last derived from it. It is safe for concurrent use.
 type Key struct {
 	secret  []byte
-	derived [8]atomic.Pointer[signingKey] // four services, on either side of midnight
-	next    atomic.Uint32                 // counts round derived
+	derived [8]atomic.Pointer[signingKey] // enough for four services on two days, around midnight
+	next    atomic.Uint32                 // round-robin counter that selects the slot of derived to replace
 }
 
-// NewKey returns the key that has this secret.
+// NewKey returns a Key for a secret access key.
 func NewKey(secret string) *Key { return &Key{secret: []byte("AWS4" + secret)} }
 
-// signingKey signs for one scope.
+// signingKey is a key derived for one credential scope.
 type signingKey struct {
 	scope string
-	macs  sync.Pool // of hash.Hash
+	macs  sync.Pool // pool of hash.Hash
 }
 
 func (k *Key) signingKey(scope []byte) *signingKey {
@@ -47,7 +46,7 @@ func derive(key, scope []byte) []byte {
 	return key
 }
 
-// sign returns the signature of text in the memory of text.
+// sign returns the signature of text. The result overwrites text.
 func (k *signingKey) sign(text []byte) []byte {
 	mac := k.macs.Get().(hash.Hash)
 	defer k.macs.Put(mac)

@@ -14,7 +14,7 @@ const (
 	dayLayout  = "20060102"
 	timeLayout = dayLayout + "T150405Z"
 
-	maxExpires = 7 * 24 * 60 * 60 // of a presigned URL, in seconds
+	maxExpires = 7 * 24 * 60 * 60 // maximum lifetime of a presigned URL, in seconds
 )
 
 var (
@@ -22,40 +22,41 @@ var (
 	errTwice     = incomplete("Only one signature is allowed: one Authorization header, or the X-Amz-Signature query parameter.")
 )
 
-// Signature is the signature of one request, to whose memory it refers. It may be used again for
-// another, but not concurrently.
+// Signature is the parsed signature of one request, and aliases that request's memory. It can be reused for another
+// request, but is not safe for concurrent use.
 type Signature struct {
 	Credential Credential
 	KeyID      []byte
 
-	names   []byte        // of the signed headers, with semicolons between them
-	value   []byte        // in hex
-	stamp   []byte        // time, in timeLayout
-	expires time.Duration // 0 unless it is presigned
+	names   []byte        // names of the signed headers, separated by semicolons
+	value   []byte        // the client's signature, in hex
+	stamp   []byte        // signing time, in timeLayout
+	expires time.Duration // lifetime of a presigned URL; 0 for other requests
 	query   []parameter
 
-	// The canonical lines of the signed headers, without the value of host, which belongs at hostAt.
+	// headers holds the canonical lines of the signed headers. The value of Host is left out, and belongs at offset
+	// hostAt.
 	headers []byte
 	hostAt  int
 
 	bodyHash [sha256.Size]byte
 	scratch  []byte
 
-	// These outlast Reset: the next request is likely to be of the same second and the same SDK.
+	// These caches survive Reset, because the next request is likely to come in the same second and from the same SDK.
 	time      time.Time
-	timeStamp string // that time was read from
+	timeStamp string // the time field, formatted in timeLayout
 	lists     headerLists
 }
 
-// Present reports whether the request is signed, after Parse has succeeded.
+// Present reports whether the request is signed. Call it after Parse has succeeded.
 func (s *Signature) Present() bool { return len(s.Credential) > 0 }
 
-// Reset forgets the request.
+// Reset clears everything that refers to the request, and keeps the buffers and caches.
 func (s *Signature) Reset() {
 	*s = Signature{headers: s.headers[:0], scratch: s.scratch[:0], time: s.time, timeStamp: s.timeStamp, lists: s.lists}
 }
 
-// Parse reads the signature of r. To have none is no error.
+// Parse reads the signature of r. An unsigned request is not an error.
 func (s *Signature) Parse(r *Request) (err error) {
 	s.Reset()
 	s.query = parseQuery(r.Query)
@@ -88,8 +89,8 @@ func (s *Signature) Parse(r *Request) (err error) {
 	return s.readHeaders(r, list)
 }
 
-// parseAuthorization returns the name of the header that gives the time. Unlike AWS it does not
-// repeat a header of another scheme in its error: that may be a password.
+// parseAuthorization parses the Authorization header, and returns the name of the header that holds the signing time.
+// Unlike AWS, it does not echo a header of another scheme in its error, because that header may contain a password.
 func (s *Signature) parseAuthorization(authorization []byte, h Header) (timeHeader string, err error) {
 	scheme, parts, _ := bytes.Cut(authorization, []byte(" "))
 	if string(scheme) == algorithm {
@@ -167,7 +168,7 @@ func (s *Signature) parsePresigned() error {
 	return nil
 }
 
-// parameter returns the first value of a parameter of the URL; nil if there is none.
+// parameter returns the first value of a query parameter, or nil if it is absent.
 func (s *Signature) parameter(name string) []byte {
 	for _, p := range s.query {
 		if p.decoded.name == name {
@@ -181,7 +182,7 @@ func (s *Signature) parseTime() error {
 	if string(s.stamp) == s.timeStamp {
 		return nil
 	}
-	for _, layout := range []string{timeLayout, time.RFC1123Z, time.RFC1123} { // botocore ends a Date in -0000
+	for _, layout := range []string{timeLayout, time.RFC1123Z, time.RFC1123} { // botocore's Date header ends in -0000
 		if t, err := time.ParseInLocation(layout, string(s.stamp), time.UTC); err == nil {
 			s.time, s.timeStamp = t.Truncate(time.Second), stamp(t)
 			s.stamp = []byte(s.timeStamp)

@@ -5,29 +5,28 @@ import (
 	"net/http"
 )
 
-// Request is what a signature covers.
+// Request holds the parts of an HTTP request that a signature covers.
 type Request struct {
 	Method []byte
-	Host   []byte // with its port and case
-	Path   []byte // as it was sent, not decoded
-	Query  []byte // likewise, without the question mark
+	Host   []byte // as sent, including the port and the original case
+	Path   []byte // as sent, not decoded
+	Query  []byte // as sent, not decoded, without the question mark
 	Header Header
 	Body   []byte
 
-	// Aliases, if it is there, tells what a proxy may have changed: other hosts under which the
-	// client reaches this service, and a prefix of the path. It is called only if the request is
-	// not signed as it stands.
+	// Aliases is optional, and returns what a proxy may have rewritten: other host names under which clients reach this
+	// service, and a path prefix. It is called only if the signature does not match the request as received.
 	Aliases func() (hosts []string, prefix string)
 }
 
-// Header gives the headers of a request, other than Host and Content-Length.
+// Header provides the headers of a request, other than Host and Content-Length.
 type Header interface {
-	// Values returns the values of a header, spelt as http.CanonicalHeaderKey does, in the order
-	// of their arrival. The outer slice need only be valid until the next call.
+	// Values returns the values of a header in the order received. The key is in the form of http.CanonicalHeaderKey.
+	// The outer slice need only be valid until the next call.
 	Values(key string) [][]byte
 }
 
-// FromHTTP describes a request of net/http whose body has been read.
+// FromHTTP converts a net/http request whose body has already been read.
 func FromHTTP(r *http.Request, body []byte) *Request {
 	return &Request{
 		Method: []byte(r.Method), Host: []byte(cmp.Or(r.Host, r.URL.Host)),

@@ -10,20 +10,20 @@ import (
 	"time"
 )
 
-// maxSkew is how far the clock of a client may be off.
+// maxSkew is the maximum allowed difference between the client's clock and the server's.
 const maxSkew = 15 * time.Minute
 
 const wrongSignature = "The request signature we calculated does not match the signature you provided. " +
 	"Check your AWS Secret Access Key and signing method. Consult the service documentation for details."
 
-// Expected is what a signature has to be made for.
+// Expected is the region, service and time for which a signature must be valid.
 type Expected struct {
-	Region  string // empty: any
+	Region  string // if empty, any region is accepted
 	Service string
 	Now     time.Time
 }
 
-// Verify returns nil if the holder of key has signed r, in which Parse has found a signature.
+// Verify returns nil if r was signed with key. Parse must already have found a signature in r.
 func (s *Signature) Verify(r *Request, key *Key, want Expected) error {
 	if err := s.checkScope(want); err != nil {
 		return err
@@ -54,7 +54,7 @@ func (s *Signature) targetOf(r *Request) target {
 	return target{r.Host, r.Path, canonicalQuery(s.query, parameter.encoded)}
 }
 
-// candidates are the hosts and paths that the client may have signed.
+// candidates returns the hosts and paths that the client may have signed.
 func candidates(r *Request) (hosts, paths []string) {
 	var prefix string
 	if r.Aliases != nil {
@@ -94,7 +94,7 @@ func (s *Signature) compute(signer *signingKey, method []byte, t target) (signat
 	return signature
 }
 
-// checkScope names all that is wrong. AWS ends each sentence with a blank.
+// checkScope reports all errors in the credential scope at once. As in AWS, each sentence ends with a space.
 func (s *Signature) checkScope(want Expected) error {
 	scope, wrong := s.Credential.Scope(), ""
 	if day := s.stamp[:len(dayLayout)]; !bytes.Equal(scope.Day, day) {
@@ -116,7 +116,8 @@ func (s *Signature) checkScope(want Expected) error {
 	return nil
 }
 
-// checkTime tells both times: the users of clients that do not correct their clocks read it.
+// checkTime rejects a signature that is expired or not yet valid. The error shows both the client's and the server's
+// time, to help users whose clients do not correct for clock skew.
 func (s *Signature) checkTime(now time.Time) error {
 	life := maxSkew
 	if s.expires != 0 {

@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// address is an IP address; one of version 4 is mapped into version 6.
+// address is an IP address. An IPv4 address is stored in its IPv4-mapped IPv6 form.
 type address [16]byte
 
 // compare orders addresses as numbers.
@@ -17,9 +17,8 @@ var mapped = [12]byte{10: 0xff, 11: 0xff}
 
 func (a *address) isV4() bool { return [12]byte(a[:12]) == mapped }
 
-// looksLikeAddress reports whether a text has the characters of an address of
-// version 4 (four numbers) or 6 (hexadecimal digits and a colon). It need not be
-// one: see parseAddress.
+// looksLikeAddress reports whether text has the shape of an IPv4 address (four numbers) or an IPv6 address (hexadecimal
+// digits and a colon). The text may still be invalid; see parseAddress.
 func looksLikeAddress(text string) bool {
 	if strings.IndexByte(text, ':') >= 0 {
 		for i := range len(text) {
@@ -43,8 +42,7 @@ func looksLikeAddress(text string) bool {
 	return numbers == 4 && digits > 0
 }
 
-// parseAddress reads an address. Numbers may have leading zeros, which mean
-// nothing.
+// parseAddress parses an IPv4 or IPv6 address. Leading zeros are ignored.
 func parseAddress(text string) (a address, ok bool) {
 	if !looksLikeAddress(text) {
 		return a, false
@@ -55,7 +53,7 @@ func parseAddress(text string) (a address, ok bool) {
 	return parseV6(text)
 }
 
-// maxV4Text is the longest text of an address of version 4.
+// maxV4Text is the maximum length of an IPv4 address in text form.
 const maxV4Text = len("255.255.255.255")
 
 func parseV4(text string) (a address, ok bool) {
@@ -96,7 +94,7 @@ func parseV6(text string) (a address, ok bool) {
 	return a, true
 }
 
-// appendGroups reads groups of hexadecimal digits with colons between them.
+// appendGroups parses colon-separated groups of hexadecimal digits, and appends two bytes for each.
 func appendGroups(dst []byte, text string) ([]byte, bool) {
 	if text == "" {
 		return dst, true

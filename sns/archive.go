@@ -3,29 +3,29 @@ package sns
 import "time"
 
 const (
-	// archiveGrace is how long a message outlives its retention. BeginningArchiveTime moves
-	// with the clock, and a client that has just read it must be able to start there.
+	// archiveGrace is how long a message is kept after its retention period. BeginningArchiveTime advances with the
+	// clock, and a client that has just read it must still be able to start a replay there.
 	archiveGrace = 5 * time.Minute
-	// trimEvery is how long expired messages are gathered for one Pulse.
+	// trimEvery is how long expired messages accumulate before a tick removes them together.
 	trimEvery = time.Minute
-	// trimmedAtOnce is the most messages that an archive forgets in one turn of a Pulse.
+	// trimmedAtOnce is the maximum number of messages that a tick removes from an archive in one turn.
 	trimmedAtOnce = 64 * archivePageSize
 )
 
-// archive is what a FIFO topic has from its first ArchivePolicy on. Its index holds the
-// messages that the policy keeps, and those that a running replay has yet to deliver,
-// whatever has become of the policy.
+// archive is the message archive of a FIFO topic, created with the topic's first ArchivePolicy. Its index holds the
+// messages that the policy retains, and those that a running replay has yet to deliver, even if the policy has since
+// changed.
 type archive struct {
-	retention  time.Duration // 0: the policy was removed
-	begins     Time          // no replay starts earlier
-	opened     uint64        // nor before this sequence number, the first under the present policy
+	retention  time.Duration // 0 if the policy was removed
+	begins     Time          // earliest time at which a replay can start
+	opened     uint64        // first sequence number under the current policy; no replay starts before it
 	index      archiveIndex
-	generation uint32    // of the newest replay
-	replays    []*replay // by subscription
+	generation uint32    // generation of the newest replay
+	replays    []*replay // sorted by subscription ID
 	counters   ArchiveCounters
 }
 
-// archives reports whether the topic has an ArchivePolicy in force.
+// archives reports whether the topic currently has an ArchivePolicy.
 func (t *topic) archives() bool { return t.archive != nil && t.archive.retention > 0 }
 
 func (s *State) attachArchive(t *topic, a *archive) {
@@ -34,20 +34,20 @@ func (s *State) attachArchive(t *topic, a *archive) {
 	s.recount(t)
 }
 
-// dropArchive gives up the archive of a topic, and its replays.
+// dropArchive discards a topic's archive and its replays.
 func (s *State) dropArchive(t *topic) {
 	t.archive = nil
 	s.archiving.Remove(t)
 	s.recount(t)
 }
 
-// beginning is BeginningArchiveTime.
+// beginning returns the value of the BeginningArchiveTime attribute.
 func (a *archive) beginning(now Time) Time { return max(a.begins, now.Add(-a.retention)) }
 
-// cutoff is the earliest time at which a replay may start.
+// cutoff returns the earliest time at which a replay may start, allowing for archiveGrace.
 func (a *archive) cutoff(now Time) Time { return a.beginning(now.Add(-archiveGrace)) }
 
-// inUse reports whether publishes go into the index.
+// inUse reports whether new publishes must be added to the index.
 func (a *archive) inUse() bool { return a.retention > 0 || a.running() > 0 }
 
 // archivePublish adds the newest publish of a topic to its archive, if it has one.
@@ -66,7 +66,7 @@ func (s *State) archivePublish(at *Moment, t *topic, f *fanOut) {
 	}
 }
 
-// needed is the sequence number of the oldest message that must stay.
+// needed returns the sequence number of the oldest message that the policy or a running replay still needs.
 func (a *archive) needed(now Time) uint64 {
 	needed := a.index.end()
 	if a.retention > 0 {
@@ -80,7 +80,7 @@ func (a *archive) needed(now Time) uint64 {
 	return needed
 }
 
-// releaseArchived follows a change after which fewer messages may be needed.
+// releaseArchived clears the index or schedules its trimming, after a change that may have made messages unneeded.
 func (s *State) releaseArchived(t *topic) {
 	if !t.archive.inUse() {
 		t.archive.index = archiveIndex{}
@@ -89,7 +89,7 @@ func (s *State) releaseArchived(t *topic) {
 	s.schedule.Note(t, t.trimDue(s.now))
 }
 
-// trimArchive forgets some of the messages that are needed no more, at a step a page.
+// trimArchive removes up to trimmedAtOnce messages that are no longer needed. It returns the cost: one step per page.
 func (t *topic) trimArchive(now Time) (steps int) {
 	a := t.archive
 	if a == nil {
@@ -100,7 +100,7 @@ func (t *topic) trimArchive(now Time) (steps int) {
 	return int((a.index.first - first) / archivePageSize)
 }
 
-// trimDue is when a Pulse should next look at the archive.
+// trimDue returns when a tick should next trim the archive.
 func (t *topic) trimDue(now Time) Time {
 	a := t.archive
 	if a == nil {

@@ -2,25 +2,25 @@ package sns
 
 import "time"
 
-// ArchiveCounters count what the archives and replays of a topic have done.
+// ArchiveCounters count the activity of a topic's archive and replays.
 type ArchiveCounters struct {
 	Archived, ArchivedBytes uint64
-	ReplayDelivered         uint64 // copies in the queues of subscriptions
-	ReplayFailed            uint64 // copies that their queue did not take
-	Unreadable              uint64 // messages that a replay skipped, since their records are damaged
-	Withheld                uint64 // publishes that a subscription did not get, since they came after its EndingPoint
+	ReplayDelivered         uint64 // replayed copies that reached the subscribed queue
+	ReplayFailed            uint64 // replayed copies that the queue rejected
+	Unreadable              uint64 // messages that a replay skipped because their records are damaged
+	Withheld                uint64 // publishes not delivered because they came after a subscription's EndingPoint
 }
 
-// all are the counters in the order of their encoding.
+// all returns pointers to the counters, in encoding order.
 func (c *ArchiveCounters) all() [6]*uint64 {
 	return [...]*uint64{&c.Archived, &c.ArchivedBytes, &c.ReplayDelivered, &c.ReplayFailed, &c.Unreadable, &c.Withheld}
 }
 
-// ArchiveCensus describes the archive of a topic.
+// ArchiveCensus holds the statistics of a topic's archive.
 type ArchiveCensus struct {
-	Retention       time.Duration // 0: the policy was removed
-	Oldest          Time          // of the messages; 0: there is none
-	Messages, Bytes uint64        // that are kept, for the policy or for replays
+	Retention       time.Duration // 0 if the policy was removed
+	Oldest          Time          // publish time of the oldest message; 0 if the archive is empty
+	Messages, Bytes uint64        // totals of the messages kept for the policy or for replays
 	Replays         []ReplayCensus
 	ArchiveCounters
 }
@@ -40,11 +40,11 @@ type ReplayCensus struct {
 	Subscription SubscriptionID
 	Endpoint     string
 	Phase        ReplayPhase
-	Done, Left   uint64 // messages behind and before the cursor
-	End          Time   // 0: no EndingPoint
+	Done, Left   uint64 // messages that the replay has processed, and has yet to process
+	End          Time   // the replay's EndingPoint; 0 if it has none
 }
 
-// archiveCensus is nil for a topic that never had an ArchivePolicy.
+// archiveCensus returns the archive's statistics, or nil if the topic never had an ArchivePolicy.
 func (t *topic) archiveCensus() *ArchiveCensus {
 	a := t.archive
 	if a == nil {
@@ -71,7 +71,7 @@ func (t *topic) archiveCensus() *ArchiveCensus {
 	return c
 }
 
-// Archived counts the messages in all archives. It only reads.
+// Archived returns the number of messages in all archives. It is read-only.
 func (s *State) Archived() (messages uint64) {
 	for t := range s.archiving.All {
 		messages += t.archive.index.count

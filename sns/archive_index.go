@@ -7,40 +7,38 @@ import (
 	"sort"
 )
 
-// archived is what an archive knows of a message without reading its record.
+// archived is the index entry of an archived message.
 type archived struct {
 	sequence uint64
 	at       Time
-	body     uint64 // number of the record
-	size     int    // bytes that the publish counts
+	body     uint64 // body number of the stored record
+	size     int    // accounted size of the publish, in bytes
 }
 
-// archivePageSize is the most messages of a page, and so the most that a search decodes.
+// archivePageSize is the maximum number of messages in a page, and so bounds how many a search must decode.
 const archivePageSize = 512
 
-// archiveIndex lists messages with consecutive sequence numbers, in about five bytes each.
-// It grows at its end and shrinks at its beginning. No byte of a page changes once it is
-// written, so a frozen index shares them all.
+// archiveIndex lists messages with consecutive sequence numbers, in about five bytes each. Messages are appended at the
+// end and removed from the front. The bytes of a page never change once written, so a frozen index can share them.
 type archiveIndex struct {
-	pages []archivePage // none is empty
-	first uint64        // sequence number of the oldest message; of the next one if there is none
+	pages []archivePage // no page is empty
+	first uint64        // sequence number of the oldest message, or of the next message if the index is empty
 	count uint64
-	bytes uint64 // sum of the sizes
+	bytes uint64 // total size of the messages
 }
 
-// archivePage holds each message as three varints: by how much time and body have risen,
-// and the size.
+// archivePage encodes each message as three varints: the deltas of its time and body number, and its size.
 type archivePage struct {
-	before archived // what the first message rises from
+	before archived // base for the deltas of the first message
 	last   archived
 	bytes  uint64
 	data   []byte
 }
 
-// end is the sequence number that follows the newest message.
+// end returns the sequence number that follows the newest message.
 func (x *archiveIndex) end() uint64 { return x.first + x.count }
 
-// add appends the message of sequence number end. Neither time nor body may fall.
+// add appends a message with the sequence number x.end(). Times and body numbers must not decrease.
 func (x *archiveIndex) add(at Time, body uint64, size int) {
 	m := archived{sequence: x.end(), at: at, body: body, size: size}
 	if len(x.pages) == 0 || m.sequence%archivePageSize == 0 {
@@ -57,7 +55,7 @@ func (x *archiveIndex) add(at Time, body uint64, size int) {
 	x.count++
 }
 
-// pop takes the first message off the page.
+// pop removes and returns the first message of the page.
 func (p *archivePage) pop() archived {
 	var values [3]uint64
 	for i := range values {
@@ -70,7 +68,7 @@ func (p *archivePage) pop() archived {
 	return p.before
 }
 
-// from yields the messages from a sequence number on.
+// from yields the messages starting at a sequence number.
 func (x *archiveIndex) from(sequence uint64) iter.Seq[archived] {
 	return x.search(func(m archived) bool { return m.sequence >= sequence })
 }
@@ -83,11 +81,11 @@ func (x *archiveIndex) seek(t Time) uint64 {
 	return x.end()
 }
 
-// search yields the messages that satisfy reached, which once true stays true.
+// search yields the messages for which reached is true. Once true, reached must be true for all later messages.
 func (x *archiveIndex) search(reached func(archived) bool) iter.Seq[archived] {
 	return func(yield func(archived) bool) {
 		i := sort.Search(len(x.pages), func(i int) bool { return reached(x.pages[i].last) })
-		for _, page := range x.pages[i:] { // pop changes this copy alone
+		for _, page := range x.pages[i:] { // page is a copy, so pop does not modify the index
 			for len(page.data) > 0 {
 				if m := page.pop(); reached(m) && !yield(m) {
 					return
@@ -97,7 +95,7 @@ func (x *archiveIndex) search(reached func(archived) bool) iter.Seq[archived] {
 	}
 }
 
-// dropBefore forgets the messages before a sequence number, which is at most end.
+// dropBefore removes the messages before sequence, which must not exceed x.end().
 func (x *archiveIndex) dropBefore(sequence uint64) {
 	if sequence <= x.first {
 		return
@@ -113,7 +111,7 @@ func (x *archiveIndex) dropBefore(sequence uint64) {
 	x.first, x.count = sequence, x.end()-sequence
 }
 
-// bodies yields the numbers of all records as ranges (first, count), ascending and apart.
+// bodies yields the body numbers of all messages as ascending, disjoint ranges (first, count).
 func (x *archiveIndex) bodies(yield func(first, count uint64) bool) {
 	var first, count uint64
 	for m := range x.from(x.first) {
@@ -130,7 +128,7 @@ func (x *archiveIndex) bodies(yield func(first, count uint64) bool) {
 	}
 }
 
-// freeze returns a copy that does not change any more.
+// freeze returns a copy of the index that later changes do not affect.
 func (x *archiveIndex) freeze() archiveIndex {
 	frozen := *x
 	frozen.pages = slices.Clone(x.pages)

@@ -9,8 +9,7 @@ import (
 // archiving for FIFO topic owners").
 const maxRetentionDays = 365
 
-// canonicalArchivePolicy is an ArchivePolicy without white space; an object without
-// members is none.
+// canonicalArchivePolicy validates an ArchivePolicy and removes its whitespace. An empty object means no policy.
 func canonicalArchivePolicy(value string) (string, *Error) {
 	if isEmptyDocument(value) {
 		return "", nil
@@ -18,12 +17,11 @@ func canonicalArchivePolicy(value string) (string, *Error) {
 	if _, err := parseArchivePolicy(value); err != nil {
 		return "", err
 	}
-	text, _ := compactJSON(value) // it was parsed
+	text, _ := compactJSON(value) // cannot fail: value was parsed above
 	return text, nil
 }
 
-// parseArchivePolicy returns how long messages are kept. The days are a number, or a
-// string of one.
+// parseArchivePolicy returns the retention period. The number of days may be a JSON number or a string.
 func parseArchivePolicy(value string) (time.Duration, *Error) {
 	document, ok := parseMembers(value)
 	if !ok {
@@ -43,18 +41,17 @@ func parseArchivePolicy(value string) (time.Duration, *Error) {
 	return time.Duration(days) * 24 * time.Hour, nil
 }
 
-// retention is that of the ArchivePolicy; 0 without one.
+// retention returns the retention period of the ArchivePolicy, or 0 if there is no policy.
 func (a attributes) retention() time.Duration {
 	text := a.value(ArchivePolicy)
 	if text == "" {
 		return 0
 	}
-	retention, _ := parseArchivePolicy(text) // it was checked before the log
+	retention, _ := parseArchivePolicy(text) // validated before the command was proposed
 	return retention
 }
 
-// followArchivePolicy opens, changes or closes the archive of a topic whose attributes
-// were set.
+// followArchivePolicy opens, updates or closes a topic's archive after the topic's attributes have changed.
 func (s *State) followArchivePolicy(t *topic) {
 	retention := t.attributes.retention()
 	if t.archive == nil {
@@ -76,13 +73,13 @@ func (s *State) followArchivePolicy(t *topic) {
 			a.index.first = a.opened
 		}
 	default:
-		a.begins = a.beginning(s.now) // a longer period brings nothing back
+		a.begins = a.beginning(s.now) // a longer retention must not bring back expired messages
 		a.retention = retention
 	}
 	s.releaseArchived(t)
 }
 
-// withArchiveTime adds BeginningArchiveTime to the attributes of a topic that archives.
+// withArchiveTime adds BeginningArchiveTime to set if the topic has an ArchivePolicy.
 func (t *topic) withArchiveTime(set attributes, now Time) attributes {
 	if !t.archives() {
 		return set

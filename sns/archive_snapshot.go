@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// archiveVersion is the state version that brought archives. No older log has an
-// ArchivePolicy, so apply need not ask for it.
+// archiveVersion is the state version that introduced archives. No older log contains an ArchivePolicy, so apply does
+// not need to check the version.
 const archiveVersion = 2
 
-// freezeArchive returns a copy of the topic's archive that does not change any more.
+// freezeArchive returns a copy of the topic's archive that later changes do not affect.
 func (t *topic) freezeArchive() *archive {
 	if t.archive == nil {
 		return nil
@@ -25,8 +25,7 @@ func (t *topic) freezeArchive() *archive {
 	return &frozen
 }
 
-// ArchivedBodies returns, for each archive, the numbers of its records as ranges (first,
-// count), ascending and apart.
+// ArchivedBodies returns the body numbers of each archive as ascending, disjoint ranges (first, count).
 func (z *Frozen) ArchivedBodies() (all []iter.Seq2[uint64, uint64]) {
 	for i := range z.topics {
 		if a := z.topics[i].archive; a != nil && a.index.count > 0 {
@@ -81,7 +80,7 @@ func replayFields(f *fields.Walk, frozen *replay) *replay {
 	return &r
 }
 
-// WalkReplayMessages writes or reads the messages of a step, in the log as in a snapshot.
+// WalkReplayMessages encodes or decodes the messages of a replay step. The log and snapshots use the same encoding.
 func WalkReplayMessages(f *fields.Walk, all []ReplayMessage) []ReplayMessage {
 	return fields.List(f, all, MaxReplayStep, func(f *fields.Walk, m ReplayMessage) ReplayMessage {
 		m.Unreadable = f.Bool(m.Unreadable)
@@ -94,7 +93,8 @@ func WalkReplayMessages(f *fields.Walk, all []ReplayMessage) []ReplayMessage {
 	})
 }
 
-// thawArchive gives an archive that was read, if any, to its topic, which is whole otherwise.
+// thawArchive validates a decoded archive, which may be nil, and attaches it to t. The rest of t must already be
+// restored.
 func (s *State) thawArchive(f *fields.Walk, t *topic, a *archive) {
 	if a == nil {
 		return

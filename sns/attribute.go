@@ -8,12 +8,12 @@ import (
 // AttributeName is the AWS name of an attribute of a topic or a subscription.
 type AttributeName string
 
-// The attributes of topics that can be set, the feedback ones left out (SNS API
-// reference, CreateTopic and SetTopicAttributes).
+// The settable topic attributes, except those for delivery status logging (SNS API reference, CreateTopic and
+// SetTopicAttributes).
 const (
 	ArchivePolicy             AttributeName = "ArchivePolicy"
 	ContentBasedDeduplication AttributeName = "ContentBasedDeduplication"
-	DeliveryPolicy            AttributeName = "DeliveryPolicy" // of subscriptions, too
+	DeliveryPolicy            AttributeName = "DeliveryPolicy" // also a subscription attribute
 	DisplayName               AttributeName = "DisplayName"
 	FifoThroughputScope       AttributeName = "FifoThroughputScope"
 	FifoTopic                 AttributeName = "FifoTopic"
@@ -24,8 +24,7 @@ const (
 	TracingConfig             AttributeName = "TracingConfig"
 )
 
-// The attributes of subscriptions that can be set (SNS API reference,
-// Subscribe).
+// The settable subscription attributes (SNS API reference, Subscribe).
 const (
 	FilterPolicyAttribute AttributeName = "FilterPolicy"
 	FilterPolicyScope     AttributeName = "FilterPolicyScope"
@@ -35,16 +34,16 @@ const (
 	SubscriptionRoleArn   AttributeName = "SubscriptionRoleArn"
 )
 
-// The attributes that tell of an archive and of a replay. They cannot be set.
+// The read-only attributes that describe an archive and a replay.
 const (
 	BeginningArchiveTime AttributeName = "BeginningArchiveTime"
 	ReplayStatus         AttributeName = "ReplayStatus"
 )
 
-// Attribute is one attribute with its text.
+// Attribute is the name and value of a topic or subscription attribute.
 type Attribute struct {
 	Name  AttributeName
-	Value string // empty: reset
+	Value string // an empty value resets the attribute
 }
 
 // SortAttributes sorts by name.
@@ -52,15 +51,15 @@ func SortAttributes(attributes []Attribute) {
 	slices.SortFunc(attributes, func(a, b Attribute) int { return strings.Compare(string(a.Name), string(b.Name)) })
 }
 
-// attributes are those of a topic or a subscription that were set, sorted by name.
-// The list is replaced, never changed.
+// attributes lists the attributes set on a topic or subscription, sorted by name. It is replaced, never modified in
+// place.
 type attributes []Attribute
 
 func (a attributes) find(name AttributeName) (int, bool) {
 	return slices.BinarySearchFunc(a, name, func(a Attribute, n AttributeName) int { return strings.Compare(string(a.Name), string(n)) })
 }
 
-// value is the text of an attribute; empty if it is not set.
+// value returns the value of an attribute, or "" if it is not set.
 func (a attributes) value(name AttributeName) string {
 	if i, ok := a.find(name); ok {
 		return a[i].Value
@@ -68,7 +67,7 @@ func (a attributes) value(name AttributeName) string {
 	return ""
 }
 
-// with is the list in which the attribute has a value; an empty one takes it out.
+// with returns a copy of the list with the attribute set to value. An empty value removes the attribute.
 func (a attributes) with(name AttributeName, value string) attributes {
 	i, ok := a.find(name)
 	a = slices.Clone(a)

@@ -11,29 +11,29 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// The paths of the pages that links in mails lead to. They ask before they act, since
-// scanners of mail open every link.
+// The paths of the pages that emails link to. The pages ask for confirmation before they act, because email scanners
+// open every link.
 const (
 	ConfirmPage     = "/confirm"
 	UnsubscribePage = "/unsubscribe"
 )
 
-// Call is a job with all that the state knows of what is to be sent. It stays good
-// when the state changes.
+// Call is a pending delivery with everything from the state that is needed to attempt it. It remains valid when the
+// state changes.
 type Call struct {
 	Job
 	Subscription SubscriptionKey
 	Protocol     Protocol
 	Endpoint     string
-	DisplayName  string // of the topic
+	DisplayName  string // the topic's DisplayName
 	Feedback     Feedback
-	SourceARN    string // of the rule or schedule, if the subscription is a target
+	SourceARN    string // ARN of the rule or schedule, if the subscription is a target
 
-	token            Token // of a confirmation
-	signatureVersion byte  // the same
+	token            Token // used only for confirmations
+	signatureVersion byte  // used only for confirmations
 }
 
-// Call describes a job of the outbox.
+// Call returns the Call for the pending delivery with this number.
 func (o *Outbox) Call(number uint64) Call {
 	j, _ := o.job(number)
 	sub := o.subscription()
@@ -48,12 +48,12 @@ func (o *Outbox) Call(number uint64) Call {
 	return c
 }
 
-// ConfirmationIn is what a confirmation has in place of the record of a publish (AWS
-// recording test_subscribe_external_http_endpoint).
+// ConfirmationIn builds the message of a confirmation, which has no stored record (AWS recording
+// test_subscribe_external_http_endpoint).
 func (c *Call) ConfirmationIn(scope arns.Scope) Stored {
 	sum := sha256.Sum256(binary.BigEndian.AppendUint64(c.Subscription.ID[:], c.Number))
 	m := Message{ID: MessageID(sum[:]), TopicARN: scope.Topic(c.Subscription.Topic)}
-	m.ID[6], m.ID[8] = m.ID[6]&0x0f|0x80, m.ID[8]&0x3f|0x80 // a UUID of version 8
+	m.ID[6], m.ID[8] = m.ID[6]&0x0f|0x80, m.ID[8]&0x3f|0x80 // format as a version 8 UUID
 	if c.Kind == SubscriptionConfirmation {
 		m.Subject = "AWS Notification - Subscription Confirmation"
 		m.Text = []byte("You have chosen to subscribe to the topic " + m.TopicARN + ".\nTo confirm the subscription")
@@ -66,11 +66,11 @@ func (c *Call) ConfirmationIn(scope arns.Scope) Stored {
 	return Stored{At: c.CreatedAt, SignatureVersion: c.signatureVersion, Message: m}
 }
 
-// Signed reports whether the body has a signature.
+// Signed reports whether the body sent to the endpoint carries an SNS signature.
 func (c *Call) Signed() bool { return c.Shape != Raw && c.Protocol != Email }
 
-// AppendStringToSign appends what the signature is made over (SNS developer guide,
-// "Verifying the signatures of Amazon SNS messages").
+// AppendStringToSign appends the text that the signature covers (SNS developer guide, "Verifying the signatures of
+// Amazon SNS messages").
 func (c *Call) AppendStringToSign(dst []byte, s *Stored, e *Envelope) []byte {
 	if c.Kind == Notification {
 		return AppendStringToSign(dst, s, c.Protocol)
@@ -85,7 +85,7 @@ func (c *Call) AppendStringToSign(dst []byte, s *Stored, e *Envelope) []byte {
 	return dst
 }
 
-// Content is the body that the endpoint gets. It may be a part of s.
+// Content returns the body to send to the endpoint. The result may alias s.
 func (c *Call) Content(s *Stored, e *Envelope) []byte {
 	m := &s.Message
 	text := m.TextFor(c.Protocol)
@@ -130,8 +130,8 @@ func (c *Call) appendConfirmation(dst []byte, s *Stored, e *Envelope) []byte {
 	return append(dst, "\n}"...)
 }
 
-// appendFunctionEvent appends what a function is invoked with. As at AWS no member is
-// left out, URL is spelled Url, and SignatureVersion says 1 whatever it is.
+// appendFunctionEvent appends the event that a Lambda function is invoked with. As in AWS, no field is omitted, URL is
+// spelled Url, and SignatureVersion is always 1, regardless of the actual version.
 func appendFunctionEvent(dst []byte, s *Stored, e *Envelope) []byte {
 	m := &s.Message
 	dst = append(dst, `{"Records":[{"EventSource":"aws:sns","EventVersion":"1.0","EventSubscriptionArn":`...)

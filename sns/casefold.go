@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// longForms are the characters whose upper-case or lower-case form is several
-// characters (Unicode, SpecialCasing, without conditions).
+// longForms maps each character whose uppercase or lowercase form is several characters long to that form (the
+// unconditional mappings of Unicode's SpecialCasing).
 var longForms = map[rune]string{
 	'\u00df': "\u0053\u0053", '\u0130': "\u0069\u0307", '\u0149': "\u02bc\u004e", '\u01f0': "\u004a\u030c",
 	'\u0390': "\u0399\u0308\u0301", '\u03b0': "\u03a5\u0308\u0301", '\u0587': "\u0535\u0552", '\u1e96': "\u0048\u0331",
@@ -43,21 +43,20 @@ var longForms = map[rune]string{
 // longFormList has the values of longForms, sorted.
 var longFormList = slices.Sorted(maps.Values(longForms))
 
-// caseless is a text that matches with each character in its lower-case or its upper-case form.
-// Characters outside the basic plane have one form only, as in the engine of AWS, which looks
-// at UTF-16 units.
+// caseless is a case-insensitive pattern: each character matches its lowercase or uppercase form. Characters outside
+// the Basic Multilingual Plane match only themselves, as in AWS's engine, which compares UTF-16 code units.
 type caseless struct {
-	text  string      // with ASCII in lower case, and a placeholder for each other character that has two forms
-	forms []caseForms // of the placeholders
+	text  string      // the pattern with ASCII lowercased, and a placeholder for each other character that has two forms
+	forms []caseForms // case forms of each placeholder in text, in order
 }
 
-// The placeholders are bytes that UTF-8 does not use.
+// The placeholders in caseless.text are bytes that never occur in UTF-8.
 const (
 	withLongForm = 0xFE
 	withTwoForms = 0xFF
 )
 
-// caseForms are the forms of a character. For withLongForm, second is an index into longFormList.
+// caseForms holds the two case forms of a character. For withLongForm, second is an index into longFormList.
 type caseForms struct{ first, second uint16 }
 
 func newCaseless(pattern string) caseless {
@@ -67,7 +66,7 @@ func newCaseless(pattern string) caseless {
 		case long != "":
 			i, _ := slices.BinarySearch(longFormList, long)
 			text, all = append(text, withLongForm), append(all, caseForms{uint16(lower), uint16(i)})
-		case c < utf8.RuneSelf || lower == upper && c != utf8.RuneError: // which also matches invalid bytes
+		case c < utf8.RuneSelf || lower == upper && c != utf8.RuneError: // RuneError gets a placeholder, so that it also matches invalid bytes
 			text = utf8.AppendRune(text, lower)
 		default:
 			text, all = append(text, withTwoForms), append(all, caseForms{uint16(lower), uint16(upper)})
@@ -85,7 +84,7 @@ var lowerASCII = func() (table [256]byte) {
 	return table
 }()
 
-// hasLongForm reports whether a text has a long form at an offset. For so few bytes a loop is faster than a call.
+// hasLongForm reports whether long occurs in text at offset at. For so few bytes, a loop is faster than a call.
 func hasLongForm(text string, at int, long string) bool {
 	if at < 0 || at+len(long) > len(text) {
 		return false
@@ -98,7 +97,7 @@ func hasLongForm(text string, at int, long string) bool {
 	return true
 }
 
-// isTwoBytes and twoBytes decode most letters that have a case, without a call.
+// isTwoBytes and twoBytes decode two-byte UTF-8, which covers most cased letters, without the cost of a call.
 func isTwoBytes(a, b byte) bool { return a >= 0xC2 && a <= 0xDF && b&0xC0 == 0x80 }
 func twoBytes(a, b byte) rune   { return rune(a&0x1F)<<6 | rune(b&0x3F) }
 
@@ -142,7 +141,7 @@ func (p *caseless) prefixOf(text string) (n int, ok bool) {
 	return n, true
 }
 
-// suffixOf is prefixOf from the end.
+// suffixOf reports whether a text ends with the pattern, and how many of its bytes matched.
 func (p *caseless) suffixOf(text string) (n int, ok bool) {
 	pattern, next, end := p.text, len(p.forms), len(text)
 	for i := len(pattern) - 1; i >= 0; i-- {
@@ -182,7 +181,7 @@ func (p *caseless) suffixOf(text string) (n int, ok bool) {
 	return len(text) - end, true
 }
 
-// matches applies one of the operators that ignore case.
+// matches reports whether text matches the pattern under the case-insensitive operator kind.
 func (p *caseless) matches(e *evaluation, kind matchKind, text string) (ok bool) {
 	var n int
 	if kind == hasSuffixIgnoreCase {
@@ -194,8 +193,8 @@ func (p *caseless) matches(e *evaluation, kind matchKind, text string) (ok bool)
 	return ok && (kind != equalsIgnoreCase || n == len(text))
 }
 
-// forms returns the two forms of a character. If one of them is long, lower and
-// upper are both the other.
+// forms returns the lowercase and uppercase forms of c. If one form is several characters long, it is returned as long,
+// and both lower and upper hold the other form.
 func forms(c rune) (lower, upper rune, long string) {
 	switch {
 	case c >= 'a' && c <= 'z':
@@ -208,7 +207,7 @@ func forms(c rune) (lower, upper rune, long string) {
 	lower, upper = unicode15.LowerRune(c), unicode15.UpperRune(c)
 	long = longForms[c]
 	switch {
-	case c == 'İ': // the only one with a long lower-case form
+	case c == 'İ': // the only character whose lowercase form is long
 		lower = upper
 	case long != "":
 		upper = lower

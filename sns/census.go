@@ -1,26 +1,26 @@
 package sns
 
-// TopicCensus is what there is to know about one topic at a glance.
+// TopicCensus holds the statistics of one topic.
 type TopicCensus struct {
 	Topic              TopicKey
 	Damaged            bool
 	CreatedAt          Time
-	Confirmed, Pending int // subscriptions
-	// Waiting counts the publishes that are not at all subscriptions yet.
+	Confirmed, Pending int // numbers of confirmed and unconfirmed subscriptions
+	// Waiting counts the publishes whose fan-out is unfinished.
 	Waiting int
-	Archive *ArchiveCensus // nil: it never had an ArchivePolicy
+	Archive *ArchiveCensus // nil if the topic never had an ArchivePolicy
 	Counters
 }
 
 // Totals are the sums over all topics.
 type Totals struct {
 	Topics, Confirmed, Pending, Waiting int
-	Damaged                             int // topics
+	Damaged                             int // number of damaged topics
 	Jobs                                int
-	OldestDue                           Time // as in JobCensus
+	OldestDue                           Time // earliest due time of any pending delivery; 0 if there are none
 }
 
-// Census describes all topics, in the order of their keys. It only reads.
+// Census returns the statistics of all topics, sorted by key. It is read-only.
 func (s *State) Census() []TopicCensus {
 	census := make([]TopicCensus, 0, s.directory.Len())
 	for t := range s.directory.All {
@@ -36,7 +36,7 @@ func (t *topic) census() TopicCensus {
 	}
 }
 
-// Receivers is the number of confirmed subscriptions of a topic. It only reads.
+// Receivers returns the number of confirmed subscriptions of a topic. It is read-only.
 func (s *State) Receivers(key TopicKey) int {
 	if t := s.topics[key]; t != nil {
 		return t.receivers.Len()
@@ -44,7 +44,7 @@ func (s *State) Receivers(key TopicKey) int {
 	return 0
 }
 
-// Totals sums up all topics. It only reads.
+// Totals returns the sums over all topics. It is read-only.
 func (s *State) Totals() Totals {
 	sum := Totals{Topics: s.directory.Len(), Jobs: s.jobs}
 	for _, c := range s.JobCensus() {
@@ -61,9 +61,8 @@ func (s *State) Totals() Totals {
 	return sum
 }
 
-// Describe lists subscriptions of a topic behind a place, as
-// ListSubscriptionsByTopic does, also of one that is damaged; false when there is
-// no such topic. It only reads.
+// Describe returns a topic's statistics and a page of its subscriptions, or false if the topic does not exist. Unlike
+// ListSubscriptionsByTopic, it also works on a damaged topic. It is read-only.
 func (s *State) Describe(key TopicKey, after SubscriptionPlace, limit int) (TopicCensus, ListSubscriptionsResult, bool) {
 	t := s.topics[key]
 	if t == nil {
@@ -74,7 +73,7 @@ func (s *State) Describe(key TopicKey, after SubscriptionPlace, limit int) (Topi
 	return t.census(), p.result, true
 }
 
-// Add adds other counters to these.
+// Add adds other to c.
 func (c *Counters) Add(other Counters) {
 	numbers := other.all()
 	for i, n := range c.all() {

@@ -1,16 +1,16 @@
 package sns
 
-// Checkup is what it takes to tell whether something is wrong with a topic.
+// Checkup holds the facts about a topic that are needed to diagnose problems with it.
 type Checkup struct {
 	Topic        TopicKey
 	Damaged      bool
 	MaxSize      int
 	HasKMSKey    bool
-	Policy       string    // empty: the default policy
+	Policy       string    // empty if the topic has the default policy
 	LegacyPolicy bool      // see State.HasLegacyPolicy
-	Confirmed    int       // subscriptions
-	Routes       []Route   // of the first of them
-	Stalled      []Stalled // as many at most
+	Confirmed    int       // number of confirmed subscriptions
+	Routes       []Route   // routes of the first maxRoutes confirmed subscriptions
+	Stalled      []Stalled // at most maxRoutes stalled subscriptions
 }
 
 // Stalled is a subscription that is paused, or has pending deliveries to a failing endpoint.
@@ -19,20 +19,19 @@ type Stalled struct {
 	Jobs         int
 	Paused       bool
 	Health       Health
-	BreakerOpen  bool // set by the caller: State knows no circuit breakers
+	BreakerOpen  bool // set by the caller, because State does not track circuit breakers
 }
 
-// Route is where the copies for a confirmed subscription go.
+// Route names the queues that receive the copies for a confirmed subscription.
 type Route struct {
 	Subscription SubscriptionID
-	Owner        string   // account
+	Owner        string   // account that owns the subscription
 	Queue        QueueARN // zero unless the protocol is SQS
 	DeadLetters  QueueARN // zero without a RedrivePolicy
 }
 
-// Checkups describes topics behind a key, in the order of their keys, each with at most
-// maxRoutes routes. The page ends with the topic that brings it to size topics and routes.
-// It only reads.
+// Checkups returns a page of the topics whose keys follow after, each with at most maxRoutes routes. The page ends once
+// its topics, routes and stalled subscriptions add up to size. It is read-only.
 func (s *State) Checkups(after TopicKey, size, maxRoutes int) (page []*Checkup) {
 	for t := range s.directory.From(&topic{header: header{key: after}}) {
 		if t.key == after {

@@ -1,38 +1,35 @@
 package sns
 
-// Command is a change to State, or a question that must be answered from a
-// committed state. Each stands with its result and its rule in the file of its action.
+// Command is a change to State, or a read that must be served from committed state. Each command is defined with its
+// result and its apply method in the file of its action.
 //
 //sumtype:decl
 type Command interface {
-	// apply is the rule of the command.
+	// apply executes the command.
 	apply(s *State, at Moment) (Result, *Error)
-	// Target is the topic that the command is about. Its Name is empty for a
-	// command about an account.
+	// Target returns the topic that the command acts on. Name is empty if the command acts on an account.
 	Target() TopicKey
 }
 
-// TopicKey identifies a topic. A cluster is one region, so account and name
-// suffice.
+// TopicKey identifies a topic. A cluster has only one region, so the account and name suffice.
 type TopicKey struct {
 	Account string // 12 digits
-	Name    string // with the .fifo suffix of a FIFO topic
+	Name    string // includes the .fifo suffix of a FIFO topic
 }
 
-// SubscriptionID is the last part of a subscription's ARN: a UUID, in binary. It
-// is minted by whoever makes the command.
+// SubscriptionID is the UUID at the end of a subscription's ARN, in binary. The caller that builds the command
+// generates it.
 type SubscriptionID [16]byte
 
 // MessageID is the UUID of a publish, in binary.
 type MessageID [16]byte
 
-// Result is what a command gives back to the caller who sent it.
+// Result is what a successful command returns to its caller.
 //
 //sumtype:decl
 type Result interface{ snsResult() }
 
-// Done is the result of every command whose action has no output, and of
-// CreateTopic: what was asked for holds now.
+// Done is the result of CreateTopic and of every command whose action has no output. It indicates success.
 type Done struct{}
 
 func (Done) snsResult() {}

@@ -7,24 +7,24 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// words is a set of the JSON words true, false and null.
+// words is a bit set of the JSON literals true, false and null.
 type words byte
 
 func wordOf(kind jsonscan.Kind) words { return 1 << (kind - jsonscan.True) }
 
-// conditions are those of one key of a policy; one of them must match.
+// conditions holds the conditions that a policy lists for one key. At least one of them must match.
 type conditions struct {
-	count     int // as they were written
+	count     int // number of conditions as written in the policy
 	texts     []string
-	addresses []address // texts that are addresses match all ways to write them
+	addresses []address // strings that are IP addresses, which match any notation of the same address
 	numbers   []decimal
 	matchers  []matcher
-	index     int32 // among those of the policy
+	index     int32 // index of this list among the policy's condition lists
 	words     words
 	exists    bool
-	absent    bool // the key need not be there
+	absent    bool // {"exists": false}: the key may be missing
 
-	negates         bool // a matcher is an anything-but
+	negates         bool // at least one matcher is an anything-but
 	comparesNumbers bool
 }
 
@@ -36,7 +36,7 @@ func (c *conditions) addText(text string) {
 	c.texts = append(c.texts, text)
 }
 
-// add prepares the operands of a matcher for searching.
+// add prepares the operands of m for searching, and appends m to the matchers.
 func (c *conditions) add(m matcher) {
 	if len(m.texts) < cap(m.texts) {
 		m.texts = slices.Clone(m.texts)
@@ -73,18 +73,18 @@ func (c *conditions) finish() {
 	slices.SortFunc(c.addresses, func(a, b address) int { return a.compare(&b) })
 }
 
-// onlyAbsent reports whether no value can match.
+// onlyAbsent reports whether only a missing key can satisfy the conditions, and no value can.
 func (c *conditions) onlyAbsent() bool {
 	return len(c.texts)+len(c.addresses)+len(c.numbers)+len(c.matchers) == 0 && c.words == 0 && !c.exists
 }
 
-// onlyNumbers reports whether numbers can match, and no other value.
+// onlyNumbers reports whether numbers are the only values that can match.
 func (c *conditions) onlyNumbers() bool {
 	return !c.onlyAbsent() && len(c.texts)+len(c.addresses) == 0 && c.words == 0 && !c.exists &&
 		!slices.ContainsFunc(c.matchers, func(m matcher) bool { return m.kind != between })
 }
 
-// patterns is how many patterns may have to be tried one by one.
+// patterns returns the number of patterns that may have to be tried one by one.
 func (c *conditions) patterns() (n int) {
 	for i := range c.matchers {
 		if m := &c.matchers[i]; m.kind != equals {
@@ -109,7 +109,8 @@ func (c *conditions) match(d *document, v *value) bool {
 	return c.negates || c.words&wordOf(v.kind()) != 0
 }
 
-// matchString takes the escaped form of a string, and the address that it is, if any.
+// matchString reports whether a string matches. escaped is its escaped form, and a is its IP address; both are
+// optional.
 func (c *conditions) matchString(e *evaluation, text, escaped string, a *address) bool {
 	if e.containsText(c.texts, text) || escaped != "" && e.containsText(c.texts, escaped) || a != nil && e.containsAddress(c.addresses, a) {
 		return true
@@ -143,7 +144,7 @@ func (c *conditions) matchNumber(e *evaluation, n *decimal) bool {
 	return false
 }
 
-// matchKind says what a matcher looks for.
+// matchKind identifies the comparison that a matcher performs.
 type matchKind byte
 
 const (
@@ -155,24 +156,24 @@ const (
 	hasSuffix
 	hasSuffixIgnoreCase
 	likeWildcard
-	between // numbers
-	inRange // addresses
+	between // numeric range
+	inRange // IP address range (cidr)
 )
 
 // matcher is one operator of a policy.
 type matcher struct {
 	kind                    matchKind
-	not                     bool  // anything but one of these; of what is no string, too
-	affixes                 int32 // how many of texts are searched (see sortAffixes)
+	not                     bool  // anything-but: inverts the match, so values of other types match too
+	affixes                 int32 // number of leading texts that need to be searched (see sortAffixes)
 	texts                   []string
-	caseless                []caseless // the texts, if case is ignored
+	caseless                []caseless // compiled texts, for the operators that ignore case
 	numbers                 []decimal
 	wildcards               []wildcard
-	low, high               *bound // nil: there is none
+	low, high               *bound // bounds of a numeric range; nil means unbounded
 	lowAddress, highAddress address
 }
 
-// bound is an end of a range of numbers; an open one does not belong to it.
+// bound is one end of a numeric range. An open bound excludes its value.
 type bound struct {
 	value decimal
 	open  bool
@@ -192,7 +193,7 @@ func (m *matcher) spans(e *evaluation, n *decimal) bool {
 	return true
 }
 
-// covers looks at addresses of the same version only.
+// covers reports whether a is in the matcher's address range. An address of the other IP version never is.
 func (m *matcher) covers(e *evaluation, a *address) bool {
 	e.examined += 2 * comparisonCost
 	return a.isV4() == m.lowAddress.isV4() && m.lowAddress.compare(a) <= 0 && a.compare(&m.highAddress) <= 0

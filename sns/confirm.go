@@ -1,17 +1,16 @@
 package sns
 
-// ConfirmSubscription confirms the subscription that the token is of, whatever
-// the topic, or restores it after UnsubscribeByLink.
+// ConfirmSubscription confirms the subscription that Token belongs to, regardless of Topic, or restores that
+// subscription after UnsubscribeByLink.
 type ConfirmSubscription struct {
 	Topic TopicKey
 	Token Token
-	// Signed says that the caller is known. AuthenticateOnUnsubscribe is what a
-	// signed caller asks for.
+	// Signed is set if the request was authenticated. AuthenticateOnUnsubscribe takes effect only in that case.
 	Signed                    bool
 	AuthenticateOnUnsubscribe bool
 }
 
-// ConfirmSubscriptionResult tells which subscription was confirmed.
+// ConfirmSubscriptionResult identifies the subscription that was confirmed.
 type ConfirmSubscriptionResult struct {
 	Topic        TopicKey
 	Subscription SubscriptionID
@@ -22,9 +21,9 @@ func (c ConfirmSubscription) Target() TopicKey { return c.Topic }
 
 func (ConfirmSubscriptionResult) snsResult() {}
 
-// apply goes by the token alone: the topic of the request may be
-// another one (AWS recording test_sns_confirm_subscription_wrong_token). To confirm
-// again is no error, unless it was made a matter of authentication before.
+// apply finds the subscription by token alone, so the request may name a different topic (AWS recording
+// test_sns_confirm_subscription_wrong_token). Confirming again succeeds, unless the request is unsigned and the
+// subscription requires authentication.
 func (c ConfirmSubscription) apply(s *State, _ Moment) (Result, *Error) {
 	known, ok := s.tokens[c.Token]
 	if !ok || known.until <= s.now {
@@ -38,7 +37,7 @@ func (c ConfirmSubscription) apply(s *State, _ Moment) (Result, *Error) {
 	}
 	t, sub, err := s.found(known.topic, known.subscription)
 	switch {
-	case err != nil && err.Code == NotFound: // its topic was deleted
+	case err != nil && err.Code == NotFound: // the subscription's topic was deleted
 		return nil, Invalid(ReasonBadParameter, "Token")
 	case err != nil:
 		return nil, err
@@ -65,7 +64,7 @@ func (c ConfirmSubscription) apply(s *State, _ Moment) (Result, *Error) {
 	return result, nil
 }
 
-// dropUnconfirmed drops the subscriptions that nobody confirmed in time.
+// dropUnconfirmed removes the subscriptions that were not confirmed in time.
 func (s *State) dropUnconfirmed(t *topic, left *int) {
 	for *left > 0 && t.unconfirmed.Len() > 0 {
 		sub, _ := t.unconfirmed.First()
@@ -79,14 +78,14 @@ func (s *State) dropUnconfirmed(t *topic, left *int) {
 	}
 }
 
-// confirmation is what a token is good for.
+// confirmation records which subscription a token confirms, and when the token expires.
 type confirmation struct {
 	topic        TopicKey
 	subscription SubscriptionID
 	until        Time
 }
 
-// forgetTokens makes the tokens of a subscription useless.
+// forgetTokens invalidates the confirmation tokens of a subscription.
 func (s *State) forgetTokens(sub *subscription) {
 	if sub.more == nil {
 		return

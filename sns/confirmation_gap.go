@@ -9,21 +9,21 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// endpointDigest stands for a protocol and an endpoint, whose password must not outlive its
-// subscription.
+// endpointDigest is a hash of a protocol and an endpoint. The endpoint itself is not kept, because it may contain a
+// password, which must not outlive its subscription.
 type endpointDigest [sha256.Size]byte
 
 func (s *subscription) digest() endpointDigest {
 	return sha256.Sum256(append([]byte{byte(s.protocol)}, s.endpoint...))
 }
 
-// pastConfirmation is the last one that a subscription was sent before it went.
+// pastConfirmation records when the last confirmation was sent to a subscription that has since been removed.
 type pastConfirmation struct {
 	endpoint endpointDigest
 	sentAt   Time
 }
 
-// pastConfirmations keep confirmationGap for an endpoint that subscribes to a topic anew.
+// pastConfirmations enforces confirmationGap for endpoints that unsubscribe from a topic and subscribe again.
 type pastConfirmations struct{ byEndpoint, byAge sorted.List[pastConfirmation] }
 
 func newPastConfirmations() (p pastConfirmations) {
@@ -33,14 +33,14 @@ func newPastConfirmations() (p pastConfirmations) {
 	return p
 }
 
-// sentAt is 0 for an endpoint of which nothing is kept.
+// sentAt returns when a confirmation was last sent to the endpoint of sub, or 0 if there is no record.
 func (p *pastConfirmations) sentAt(sub *subscription) Time {
 	c, _ := p.byEndpoint.Find(pastConfirmation{endpoint: sub.digest()})
 	return c.sentAt
 }
 
-// keep takes note of an outbox that closes. It forgets up to two notes whose gap is over, so
-// there are never more than the busiest minute has left.
+// keep records the last confirmation of an outbox that is being closed. It also drops up to two expired records, so the
+// list never grows beyond what the busiest minute added.
 func (p *pastConfirmations) keep(now Time, o *Outbox) {
 	for range 2 {
 		if c, ok := p.byAge.First(); ok && c.sentAt.WindowEnd(confirmationGap) <= now {
@@ -61,7 +61,7 @@ func (p *pastConfirmations) set(c pastConfirmation) {
 	p.byAge.Set(c)
 }
 
-// pastConfirmations writes those of a topic, or reads them into the topic at hand.
+// pastConfirmations encodes a topic's past confirmations, or decodes them into the topic being restored.
 func (w *topicWalk) pastConfirmations(f *fields.Walk, byEndpoint *sorted.List[pastConfirmation]) {
 	var last []byte
 	fields.Stream(f, byEndpoint.Len(), byEndpoint.All, func(c pastConfirmation) pastConfirmation {

@@ -1,14 +1,14 @@
 package sns
 
-// confirmationState is what an outbox keeps of its confirmations. While its subscription
-// is pending or departed it has one job at most, which carries the newest token.
+// confirmationState is an outbox's record of its confirmation messages. While the subscription is unconfirmed, or was
+// unsubscribed by link, the outbox has at most one pending delivery, which carries the newest token.
 type confirmationState struct {
-	sentAt           Time // when the last attempt ended; 0: there was none
-	signatureVersion byte // of the topic when the job was made
+	sentAt           Time // when the last attempt ended; 0 if there was none
+	signatureVersion byte // the topic's SignatureVersion when the delivery was created
 }
 
-// sendConfirmation makes the job of a confirmation, in place of an older one. A queue needs
-// no job.
+// sendConfirmation creates the pending delivery of a confirmation, replacing any older one. A queue instead receives
+// its confirmation directly.
 func (s *State) sendConfirmation(at *Moment, o *Outbox, kind JobKind) {
 	if sub := o.subscription(); sub.protocol == SQS {
 		s.confirmInQueue(at, o.topic, sub, kind)
@@ -27,8 +27,8 @@ func (s *State) sendConfirmation(at *Moment, o *Outbox, kind JobKind) {
 	s.addJob(o, j)
 }
 
-// dropConfirmation ends the job of a pending subscription, if it has one. One that is due
-// counts as sent: an endpoint may confirm before it answers, and that attempt finds no job.
+// dropConfirmation removes the pending confirmation of a subscription, if any. A confirmation that is due counts as
+// sent, because an endpoint may confirm before it responds, and the report of that attempt then finds no delivery.
 func (s *State) dropConfirmation(o *Outbox) {
 	if j, ok := o.jobs.First(); ok {
 		s.removeJob(o, j)
@@ -38,9 +38,9 @@ func (s *State) dropConfirmation(o *Outbox) {
 	}
 }
 
-// confirmAgain answers a Subscribe to a pending subscription with one more confirmation,
-// unless one is on its way. Then, and when there are too many tokens, the newest is renewed:
-// however often a controller subscribes, no token that was sent ends before its time.
+// confirmAgain handles a repeated Subscribe for an unconfirmed subscription by sending another confirmation, unless one
+// is already on its way. In that case, or if there are too many tokens, it extends the newest token instead of adding
+// one. No token that was sent therefore expires early, however often a client subscribes.
 func (s *State) confirmAgain(at *Moment, t *topic, known *subscription, token Token) {
 	o := t.openOutbox(known.id)
 	j, onItsWay := o.jobs.First()

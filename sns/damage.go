@@ -7,12 +7,10 @@ import (
 	"slices"
 )
 
-// Damage marks a topic after a panic in one of its commands. It is inspected and
-// deleted afterwards, and nothing else. What it held may contradict itself, so its
-// lists are built anew from its subscriptions, and archive, jobs and publishes that wait are given
-// up. Damage takes time for every subscription: it is the only change of a State
-// that does. An internal topic is not marked, because its owner could not delete it: it is back in
-// service at once.
+// Damage marks a topic as damaged after one of its commands panicked. A damaged topic can only be inspected and
+// deleted. Its data may be inconsistent, so Damage rebuilds its lists from its subscriptions, and discards its archive,
+// pending deliveries and unfinished fan-outs. This is the only state change that visits every subscription at once. An
+// internal topic is not marked, because its owner could not delete it, and returns to service immediately.
 func (s *State) Damage(key TopicKey) {
 	t := s.anyTopic(key)
 	if t == nil {
@@ -55,8 +53,8 @@ func (s *State) Damage(key TopicKey) {
 	s.reschedule(whole)
 }
 
-// Recover is Damage that also tells the owner of an internal topic which targets have lost their
-// pending deliveries. It returns the result of DamageEvents.
+// Recover calls Damage, and also notifies the owner of an internal topic of the targets that lost their pending
+// deliveries. It returns the result of DamageEvents.
 func (s *State) Recover(at Moment, key TopicKey) []Event {
 	events := s.DamageEvents(key)
 	s.Damage(key)
@@ -77,10 +75,9 @@ func (s *State) DamageEvents(key TopicKey) []Event {
 	return nil
 }
 
-// Concerned is the topic that a command changes or looks into: of a
-// ConfirmSubscription that of the token, whatever topic it names. It is zero if there
-// is no such token. Of a ReportAttempts that panicked it is the topic that it was at, and
-// of a delivery to a target the destination of its nested publish.
+// Concerned returns the topic that a command changes or reads. For ConfirmSubscription, that is the token's topic, or
+// zero if the token is unknown. After a panic, it is the topic that ReportAttempts was processing, or the destination
+// of the nested publish that a delivery to a target was making.
 func (s *State) Concerned(c Command) TopicKey {
 	if confirm, ok := c.(ConfirmSubscription); ok {
 		return s.tokens[confirm.Token].topic
@@ -95,6 +92,5 @@ func (s *State) Concerned(c Command) TopicKey {
 	return c.Target()
 }
 
-// Working tells at which topic Pulse was when it panicked; false when it was at
-// none.
+// Working returns the topic that Tick was processing when it panicked, or false if there was none.
 func (s *State) Working() (TopicKey, bool) { return s.working, s.working != TopicKey{} }

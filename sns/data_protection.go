@@ -1,9 +1,9 @@
 package sns
 
-// PutDataProtectionPolicy stores a policy, which nothing enforces.
+// PutDataProtectionPolicy stores a topic's data protection policy. The policy is not enforced.
 type PutDataProtectionPolicy struct {
 	Topic  TopicKey
-	Policy string // from CanonicalDataProtectionPolicy; empty removes it
+	Policy string // result of CanonicalDataProtectionPolicy; empty removes the policy
 }
 
 // Target implements Command.
@@ -18,10 +18,10 @@ func (c PutDataProtectionPolicy) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// GetDataProtectionPolicy asks for it.
+// GetDataProtectionPolicy reads a topic's data protection policy.
 type GetDataProtectionPolicy struct{ Topic TopicKey }
 
-// GetDataProtectionPolicyResult has an empty Policy if there is none.
+// GetDataProtectionPolicyResult holds the policy, which is empty if the topic has none.
 type GetDataProtectionPolicyResult struct{ Policy string }
 
 // Target implements Command.
@@ -39,9 +39,8 @@ func (c GetDataProtectionPolicy) apply(s *State, _ Moment) (Result, *Error) {
 	return GetDataProtectionPolicyResult{Policy: t.dataProtection}, nil
 }
 
-// CanonicalDataProtectionPolicy checks the outline of a data protection policy,
-// which is stored and returned as it was given, and not enforced. A FIFO topic has
-// none (SNS developer guide, "Message data protection").
+// CanonicalDataProtectionPolicy checks the basic structure of a data protection policy, and returns it unchanged. The
+// policy is stored, but not enforced. FIFO topics cannot have one (SNS developer guide, "Message data protection").
 func CanonicalDataProtectionPolicy(topic TopicKey, value string) (string, *Error) {
 	switch {
 	case value == "":

@@ -2,20 +2,18 @@ package sns
 
 import "cmp"
 
-// maxExponent bounds the exponents that decimals tell apart; what is larger
-// counts as this.
+// maxExponent is the largest exponent magnitude that is parsed exactly. Larger exponents are clamped to it.
 const maxExponent = 1 << 40
 
-// decimal is a number as its text says it, without rounding:
-// 0.digits × 10^exponent.
+// decimal is an exact decimal number with the value 0.digits × 10^exponent.
 type decimal struct {
-	digits   string // no zero at its ends; a point in it means nothing; "" is zero
+	digits   string // no leading or trailing zeros; a decimal point in it is ignored; "" means zero
 	exponent int64
 	negative bool
 }
 
-// parseDecimal reads a number of JSON, or one that is written more freely: with
-// a plus, with leading zeros, without a digit before or behind the point.
+// parseDecimal parses a JSON number. It also accepts a plus sign, leading zeros, and a point with digits on only one
+// side.
 func parseDecimal(text string) (d decimal, ok bool) {
 	rest := text
 	if rest != "" && (rest[0] == '-' || rest[0] == '+') {
@@ -140,8 +138,7 @@ func compareMagnitudes(d, e *decimal) int {
 	}
 }
 
-// IsNumber reports whether a text is a number that filter policies can compare: the
-// value of a message attribute of the type Number must be one.
+// IsNumber reports whether text is a number that filter policies can compare, as a Number attribute's value must be.
 func IsNumber(text string) bool {
 	_, ok := parseDecimal(text)
 	return ok

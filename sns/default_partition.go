@@ -2,27 +2,27 @@ package sns
 
 import "holdfast.internal/internal/pure/arns"
 
-// These functions predate partitions, and remain for programs that import this package.
+// These functions predate ARN partitions, and remain for compatibility with applications that import this package.
 
-// TopicARN is the ARN of a topic in the partition aws.
+// TopicARN returns the ARN of a topic in the "aws" partition.
 func TopicARN(region string, topic TopicKey) string { return arns.Scope{Region: region}.Topic(topic) }
 
-// DefaultPolicy is DefaultPolicyIn for the partition aws.
+// DefaultPolicy calls DefaultPolicyIn with the "aws" partition.
 func DefaultPolicy(region string, topic TopicKey) string {
 	return DefaultPolicyIn(arns.Scope{Region: region}, topic)
 }
 
-// TopicAttributes is TopicAttributesIn for the partition aws.
+// TopicAttributes calls TopicAttributesIn with the "aws" partition.
 func TopicAttributes(region string, fallback HTTPPolicy, topic TopicKey, r GetTopicAttributesResult) []Attribute {
 	return TopicAttributesIn(arns.Scope{Region: region}, fallback, topic, r)
 }
 
-// SubscriptionAttributes is SubscriptionAttributesIn for the partition aws.
+// SubscriptionAttributes calls SubscriptionAttributesIn with the "aws" partition.
 func SubscriptionAttributes(region string, fallback HTTPPolicy, r GetSubscriptionAttributesResult) []Attribute {
 	return SubscriptionAttributesIn(arns.Scope{Region: region}, fallback, r)
 }
 
-// Confirmation is ConfirmationIn for the partition aws.
+// Confirmation calls ConfirmationIn with the "aws" partition.
 func (c *Call) Confirmation(region string) Stored {
 	return c.ConfirmationIn(arns.Scope{Region: region})
 }

@@ -7,14 +7,14 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// The defaults of the documents (AWS recording test_topic_delivery_policy_crud).
+// The default parts of a delivery policy (AWS recording test_topic_delivery_policy_crud).
 const (
 	defaultRequestPolicy = `{"headerContentType":"text/plain; charset=UTF-8"}`
 	defaultRetryPolicy   = `{"minDelayTarget":20,"maxDelayTarget":20,"numRetries":3,"numMaxDelayRetries":0,` +
 		`"numNoDelayRetries":0,"numMinDelayRetries":0,"backoffFunction":"linear"}`
 )
 
-// HTTPPolicy names the retry policy of HTTP subscriptions that have none, and whose topic has none.
+// HTTPPolicy selects the retry policy for an HTTP subscription when neither it nor its topic defines one.
 type HTTPPolicy string
 
 // The default retry policies.
@@ -31,8 +31,8 @@ func (p HTTPPolicy) retryPolicy() string {
 	return defaultRetryPolicy
 }
 
-// canonicalTopicDeliveryPolicy returns the document as GetTopicAttributes shows
-// it: the given members and disableSubscriptionOverrides.
+// canonicalTopicDeliveryPolicy validates a topic's DeliveryPolicy, and returns it as GetTopicAttributes shows it: with
+// the given members, plus disableSubscriptionOverrides.
 func canonicalTopicDeliveryPolicy(value string) (string, *Error) {
 	document, ok := parseMembers(value)
 	if !ok {
@@ -68,8 +68,7 @@ func canonicalTopicDeliveryPolicy(value string) (string, *Error) {
 	return b.String(), nil
 }
 
-// effectiveTopicDeliveryPolicy fills a canonical document, or none, with the
-// defaults.
+// effectiveTopicDeliveryPolicy fills in the defaults of a canonical topic delivery policy, which may be empty.
 func effectiveTopicDeliveryPolicy(text string, fallback HTTPPolicy) string {
 	policy := topicPolicyOf(text)
 	retry := policy.or("defaultHealthyRetryPolicy", fallback.retryPolicy())
@@ -82,19 +81,18 @@ func effectiveTopicDeliveryPolicy(text string, fallback HTTPPolicy) string {
 		`,"defaultRequestPolicy":` + policy.or("defaultRequestPolicy", defaultRequestPolicy) + `}}`
 }
 
-// topicPolicyOf is what is in a canonical document.
+// topicPolicyOf returns the members of the "http" object in a canonical topic delivery policy.
 func topicPolicyOf(text string) members {
 	document, _ := parseMembers(text)
 	policy, _ := parseMembers(document.value("http"))
 	return policy
 }
 
-// subscriptionPolicies are the members of a subscription's document, in the order
-// in which they are shown.
+// subscriptionPolicies lists the members of a subscription's delivery policy, in output order.
 var subscriptionPolicies = []string{"healthyRetryPolicy", "sicklyRetryPolicy", "throttlePolicy", "requestPolicy", "guaranteed"}
 
-// canonicalSubscriptionDeliveryPolicy returns the document as
-// GetSubscriptionAttributes shows it: always all five members.
+// canonicalSubscriptionDeliveryPolicy validates a subscription's DeliveryPolicy, and returns it as
+// GetSubscriptionAttributes shows it: always with all five members.
 func canonicalSubscriptionDeliveryPolicy(value string) (string, *Error) {
 	policy, ok := parseMembers(value)
 	if !ok {
@@ -114,9 +112,9 @@ func canonicalSubscriptionDeliveryPolicy(value string) (string, *Error) {
 		`,"requestPolicy":` + policy.or("requestPolicy", "null") + `,"guaranteed":false}`, nil
 }
 
-// effectiveSubscriptionDeliveryPolicy is what holds for a subscription: its own
-// members, else those of its topic, else the defaults; the topic's first if it
-// disables overrides.
+// effectiveSubscriptionDeliveryPolicy returns the delivery policy that applies to a subscription. Each member comes
+// from the subscription, else the topic, else the defaults. If the topic disables overrides, the subscription's are
+// ignored.
 func effectiveSubscriptionDeliveryPolicy(own, topicText string, fallback HTTPPolicy) string {
 	policy, _ := parseMembers(own)
 	topic := topicPolicyOf(topicText)
@@ -132,7 +130,7 @@ func effectiveSubscriptionDeliveryPolicy(own, topicText string, fallback HTTPPol
 		`,"requestPolicy":` + policy.or("requestPolicy", topic.or("defaultRequestPolicy", defaultRequestPolicy)) + `,"guaranteed":false}`
 }
 
-// filledRetryPolicy shows a retry policy with all its members.
+// filledRetryPolicy returns a retry policy with defaults for its missing members.
 func filledRetryPolicy(raw string) string {
 	policy, _ := parseMembers(raw)
 	if policy == nil {
@@ -144,9 +142,8 @@ func filledRetryPolicy(raw string) string {
 		`,"backoffFunction":` + policy.or("backoffFunction", `"linear"`) + `}`
 }
 
-// checkPolicies checks the three policies of either document. The members' names
-// are those of the subscription's, with a prefix before the first letter's
-// capital.
+// checkPolicies validates the retry, throttle and request policies in the delivery policy of a topic or subscription. A
+// topic's member names have a prefix: "default" turns throttlePolicy into defaultThrottlePolicy.
 func checkPolicies(policy members, prefix, retryPath, throttlePath, requestPath string) *Error {
 	name := func(s string) string {
 		if prefix == "" {
@@ -178,8 +175,7 @@ func checkPolicies(policy members, prefix, retryPath, throttlePath, requestPath 
 	return nil
 }
 
-// maxRetryTime is the longest that all delays of a policy may take together, in
-// seconds.
+// maxRetryTime is the maximum sum of all delays in a retry policy, in seconds.
 const maxRetryTime = 3600
 
 // checkRetryPolicy checks the bounds of a retry policy (SNS developer guide, "Message
@@ -230,8 +226,8 @@ func checkRetryPolicy(raw string, path string) *Error {
 	if !slices.Contains([]string{"linear", "arithmetic", "geometric", "exponential"}, curve) {
 		return Invalid(ReasonDeliveryBackoff, path)
 	}
-	// Every curve lies between the two targets; a straight line is near enough to
-	// tell what AWS calls too long.
+	// Every backoff curve lies between the minimum and maximum delay. A linear estimate is close enough to detect the
+	// policies that AWS rejects as too long.
 	if short*least+long*most+backoff*(least+most)/2 > maxRetryTime {
 		return Invalid(ReasonDeliveryRetryTime, path)
 	}

@@ -2,44 +2,44 @@ package sns
 
 import "holdfast.internal/internal/pure/jsonscan"
 
-// document is the flattened form of the attributes or of the body of a message:
-// the values of each path. It takes at most 13 times the memory of the text.
+// document is the flattened form of a message's attributes or body, which lists the values at each JSON path. It takes
+// at most 13 times the memory of the text.
 type document struct {
-	text      string  // of the values: the body itself, unless that has escapes
-	values    []value // those of a path together, in the order of the text
+	text      string  // backing text of the values; the body itself, unless it contains escapes
+	values    []value // grouped by path, and in text order within a path
 	paths     pathTree
-	groups    []valueGroup // by path
+	groups    []valueGroup // indexed by path
 	numbers   []number
 	addresses []address
-	elements  []element // 0 is what is in no array
+	elements  []element // element 0 is the root, for values outside any array
 
 	evaluation
 }
 
-// value is a string, a number, a boolean or a null. Its text is text[from:to], a string's unescaped.
+// value is a JSON string, number, boolean or null. Its text is document.text[from:to], with strings unescaped.
 type value struct {
 	from, to int32
-	element  int32  // the innermost object or array that is an element of an array
-	tag      uint32 // its kind, hasEscapedForm and extra
+	element  int32  // innermost enclosing object or array that is itself an array element
+	tag      uint32 // packs the kind, hasEscapedForm and extra
 }
 
-// The parts of a value's tag.
+// The bit fields of value.tag.
 const (
 	kindMask       = 1<<4 - 1
-	hasEscapedForm = 1 << 4 // that of an attribute, which follows its text
+	hasEscapedForm = 1 << 4 // the escaped form of an attribute value follows its text
 	extraShift     = 5
 )
 
-// notANumber is the kind of an attribute of the type Number whose value is none.
+// notANumber is the kind of a Number attribute whose value is not a valid number.
 const notANumber = jsonscan.Kind(kindMask)
 
 func (v *value) kind() jsonscan.Kind { return jsonscan.Kind(v.tag & kindMask) }
 
-// extra is the length of the escaped form, or else the place in numbers or addresses, from 1.
+// extra returns the length of the escaped form, if any, or else a 1-based index into document.numbers or addresses.
 func (v *value) extra() int32 { return int32(v.tag >> extraShift) }
 
-// number is a decimal whose digits are a part of a value's text. The shortest numbers have none, because
-// it would take eight times their memory.
+// number is a parsed decimal whose digits are a substring of a value's text. Values of up to maxShortNumber bytes are
+// parsed on demand instead, because a number would take eight times their memory.
 type number struct {
 	exponent int64
 	from, to int32
@@ -47,24 +47,24 @@ type number struct {
 
 const maxShortNumber = 2 // bytes
 
-// element is an element of an array, if it is an object or an array.
+// element is an object or array that is itself an element of an array.
 type element struct {
-	parent int32 // the next element around it
+	parent int32 // index of the nearest enclosing element
 	array  int32
-	depth  int32 // the number of elements around it, the root included
+	depth  int32 // number of enclosing elements, including the root
 }
 
-// valueGroup is a span that begins where that of the previous path ends.
+// valueGroup is a span without its start, which is the end of the previous path's group.
 type valueGroup struct {
 	to, bytes int32
 	nested    bool
 }
 
-// span are the values of a path.
+// span is the range of document.values that belongs to one path.
 type span struct {
 	from, to int32
-	bytes    int32 // of their texts
-	nested   bool  // one of them is in an element
+	bytes    int32 // total length of the values' texts
+	nested   bool  // at least one value is inside an element
 }
 
 func (s span) empty() bool { return s.from >= s.to }
@@ -93,7 +93,7 @@ func (d *document) escaped(v *value) string {
 	return d.text[v.to : v.to+v.extra()]
 }
 
-// address returns nil if a string is none.
+// address returns the IP address that a string value represents, or nil if it is not an address.
 func (d *document) address(v *value) *address {
 	if v.tag&hasEscapedForm != 0 || v.extra() == 0 {
 		return nil

@@ -6,11 +6,11 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// documentBuilder collects the values of a document in the order of the text.
+// documentBuilder collects the values of a document in text order.
 type documentBuilder struct {
 	*document
-	pathOf []int32         // of each value
-	copied strings.Builder // the text of the document, unless that is the body
+	pathOf []int32         // path of each value
+	copied strings.Builder // backing text of the document, if the body cannot be used directly
 }
 
 func newDocumentBuilder(keys, values int) documentBuilder {
@@ -20,15 +20,15 @@ func newDocumentBuilder(keys, values int) documentBuilder {
 	}
 }
 
-// copyText adds the text of a value, and returns its offset. Offsets order the values, so an empty
-// text has one of its own, too.
+// copyText appends the text of a value, and returns its offset. Values are ordered by offset, so a padding byte gives
+// even an empty text a unique offset.
 func (b *documentBuilder) copyText(text string) (from int) {
 	b.copied.WriteByte(' ')
 	b.copied.WriteString(text)
 	return b.copied.Len() - len(text)
 }
 
-// add adds a value whose text is at an offset.
+// add appends a value whose text starts at offset from.
 func (b *documentBuilder) add(path, element int32, kind jsonscan.Kind, text string, from int) *value {
 	extra := 0
 	switch kind {
@@ -51,7 +51,7 @@ func (b *documentBuilder) add(path, element int32, kind jsonscan.Kind, text stri
 	return &b.values[len(b.values)-1]
 }
 
-// finish puts the values of each path together, with a counting sort in place.
+// finish groups the values by path, with an in-place counting sort.
 func (b *documentBuilder) finish() *document {
 	if b.copied.Len() > 0 {
 		b.text = b.copied.String()
@@ -81,14 +81,14 @@ func (b *documentBuilder) finish() *document {
 	return b.document
 }
 
-// level is an object or array of a body that is open.
+// level is an object or array whose end the bodyReader has not reached yet.
 type level struct {
 	path    int32
-	element int32 // what its values are in
-	array   int32 // -1 if it is an object
+	element int32 // the element that contains this level's values
+	array   int32 // number of the array; -1 for an object
 }
 
-// bodyReader flattens a body.
+// bodyReader flattens a JSON message body into a document.
 type bodyReader struct {
 	documentBuilder
 	scanner    jsonscan.Scanner
@@ -97,7 +97,7 @@ type bodyReader struct {
 	arrays     int32
 }
 
-// parseBody flattens a JSON object, and returns false if the text is none.
+// parseBody flattens a JSON object. It returns false if text is not a JSON object.
 func parseBody(text string) (*document, bool) {
 	r := bodyReader{scanner: jsonscan.New(text), hasEscapes: strings.Contains(text, `\`)}
 	t, err := r.scanner.Next()
@@ -121,7 +121,7 @@ func parseBody(text string) (*document, bool) {
 	return r.finish(), true
 }
 
-// read takes one token, and with a name its value.
+// read processes one token. If the token is a member name, read also processes the value that follows.
 func (r *bodyReader) read(t jsonscan.Token) bool {
 	top := r.open[len(r.open)-1]
 	switch t.Kind {
@@ -166,8 +166,8 @@ func (r *bodyReader) value(t jsonscan.Token, path int32, in level) {
 // arrayType is the type of attributes whose value is a JSON array.
 const arrayType = "String.Array"
 
-// parseAttributes makes a document of attributes: each has one value or, a
-// String.Array, any number of them.
+// parseAttributes builds a document from message attributes. A String.Array has any number of values, a Binary
+// attribute is ignored, and any other attribute has one value.
 func parseAttributes(attributes []PayloadAttribute) (*document, bool) {
 	b := newDocumentBuilder(len(attributes), len(attributes))
 	for i := range attributes {
@@ -190,11 +190,11 @@ func parseAttributes(attributes []PayloadAttribute) (*document, bool) {
 
 var escaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 
-// addAttribute adds a value of an attribute. AWS compares with the escaped form of a string (SNS
-// developer guide, "String value exact matching"); the plain one matches too.
+// addAttribute adds one value of an attribute. AWS matches against the escaped form of a string (SNS developer guide,
+// "String value exact matching"). Here, the unescaped form matches too.
 func (b *documentBuilder) addAttribute(path int32, kind jsonscan.Kind, text string) {
 	v := b.add(path, 0, kind, text, b.copyText(text))
-	if kind == jsonscan.String && strings.ContainsAny(text, `"\`) { // so it is no address
+	if kind == jsonscan.String && strings.ContainsAny(text, `"\`) { // such a string is not an IP address, so extra is free
 		length, _ := escaper.WriteString(&b.copied, text)
 		v.tag |= hasEscapedForm | uint32(length)<<extraShift
 	}

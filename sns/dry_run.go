@@ -1,38 +1,38 @@
 package sns
 
-// DryRunQuery asks what a page of a topic's subscriptions would do with a message.
+// DryRunQuery asks how one page of a topic's subscriptions would handle a message, without publishing it.
 type DryRunQuery struct {
 	Topic TopicKey
-	Entry PublishEntry // with its Content
+	Entry PublishEntry // must include Content
 	After SubscriptionPlace
 	Limit int
 }
 
-// DryRun is what the state has to say to a DryRunQuery. It refers to nothing that changes,
-// so that Forecasts, which may take long, needs no lock.
+// DryRun holds the data that Try collects for a DryRunQuery. It refers only to immutable values, so Forecasts, which
+// can be slow, needs no lock.
 type DryRun struct {
-	More bool // there are subscriptions behind this page
+	More bool // more subscriptions follow this page
 
 	content   []byte
 	audience  []*subscription
-	forecasts []Forecast // as if there were no filters
+	forecasts []Forecast // forecasts before filter policies are applied
 }
 
-// Forecast is what a subscription would do with a message.
+// Forecast predicts how one subscription would handle a message.
 type Forecast struct {
 	ListedSubscription
 	Fate    Fate
 	Filter  FilterOutcome
-	Lines   []FilterLine // of its filter policy
-	Failure Outcome      // of WouldFail
+	Lines   []FilterLine // lines of the subscription's filter policy
+	Failure Outcome      // the reason, if Fate is WouldFail
 }
 
-// Fate is what would become of a copy.
+// Fate is the predicted outcome of delivering a message to one subscription.
 type Fate uint8
 
-// The fates.
+// The possible outcomes of a dry run.
 const (
-	WouldArrive Fate = iota // in its queue, or be sent to its endpoint
+	WouldArrive Fate = iota // the copy would reach its queue or be sent to its endpoint
 	WouldWaitForResume
 	WouldWaitForReplay
 	WouldFail
@@ -42,8 +42,8 @@ const (
 	WouldBeWithheld // the EndingPoint of the ReplayPolicy has passed
 )
 
-// Try begins a trial, or refuses as a publish would be refused. takes says what
-// Outlet.Deliver would answer for a queue. It only reads.
+// Try starts a dry run, or returns the error that the publish would get. The takes function returns the outcome that
+// Outlet.Deliver would have for a queue. Try is read-only.
 func (s *State) Try(at Moment, q DryRunQuery, takes func(QueueARN) Outcome) (*DryRun, *Error) {
 	t, err := s.sound(q.Topic)
 	if err != nil {
@@ -73,7 +73,7 @@ func (s *State) Try(at Moment, q DryRunQuery, takes func(QueueARN) Outcome) (*Dr
 	return dryRun, nil
 }
 
-// fateOf follows State.fan as far as that does not look at the message.
+// fateOf mirrors the decisions of State.fan that do not depend on the message's content.
 func (s *State) fateOf(at *Moment, t *topic, sub *subscription, takes func(QueueARN) Outcome) (Fate, Outcome) {
 	switch r, o := t.replayOf(sub.id), t.outbox(sub.id); {
 	case sub.pending():
@@ -98,7 +98,7 @@ func (s *State) fateOf(at *Moment, t *topic, sub *subscription, takes func(Queue
 	return WouldArrive, 0
 }
 
-// Forecasts holds the message against the filter policies, with the code of a publish.
+// Forecasts evaluates the filter policies with the same code as a publish, and returns each subscription's forecast.
 func (t *DryRun) Forecasts() []Forecast {
 	f := &fanOut{record: appendStored(nil, &Stored{}, t.content)}
 	f.parse()
@@ -116,7 +116,7 @@ func (t *DryRun) Forecasts() []Forecast {
 	return t.forecasts
 }
 
-// explain is evaluate, with the lines of the policy.
+// explain is like evaluate, but also returns the policy's lines, with those that did not match marked.
 func (f *fanOut) explain(sub *subscription) (FilterOutcome, []FilterLine) {
 	text, outcome := sub.value(FilterPolicyAttribute), f.evaluate(byteCostVersion, sub, new(int))
 	if outcome != FilteredOutMessageAttributes && outcome != FilteredOutMessageBody {

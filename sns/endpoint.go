@@ -6,9 +6,8 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// ValidateEndpoint checks where a subscription of a topic is to be delivered. What
-// Holdfast cannot deliver to is refused here: nothing is accepted and then
-// dropped. A queue need not exist.
+// ValidateEndpoint validates the protocol and endpoint of a subscription. It rejects endpoints that Holdfast cannot
+// deliver to, so that messages are not accepted and then dropped. A queue does not have to exist.
 func ValidateEndpoint(topic TopicKey, p Protocol, endpoint string) *Error {
 	if IsFIFO(topic.Name) && p != SQS {
 		return Invalid(ReasonProtocolOnFIFO, p.String())
@@ -45,14 +44,13 @@ func ValidateEndpoint(topic TopicKey, p Protocol, endpoint string) *Error {
 	return nil
 }
 
-// UnknownProtocol refuses the name of a protocol.
+// UnknownProtocol returns the error for an unknown protocol name.
 func UnknownProtocol(name string) *Error {
 	return Invalid(ReasonUnknownProtocol, name)
 }
 
-// validateQueue refuses what is not a queue's ARN, and a FIFO queue for a standard
-// topic; AWS says "Invalid parameter" twice then (AWS recording
-// test_validations_for_fifo).
+// validateQueue rejects an endpoint that is not a queue ARN, and a FIFO queue for a standard topic. For the latter,
+// AWS's message contains "Invalid parameter" twice (AWS recording test_validations_for_fifo).
 func validateQueue(topic TopicKey, endpoint string) *Error {
 	queue, ok := queueOf(endpoint)
 	if !ok || !isQueueName(queue.Name) {
@@ -64,8 +62,8 @@ func validateQueue(topic TopicKey, endpoint string) *Error {
 	return nil
 }
 
-// MaskedEndpoint is an endpoint as it is shown: without the password that a URL may
-// have (SNS developer guide, "Fanout to HTTP/S endpoints").
+// MaskedEndpoint returns an endpoint for display, with any password in its URL masked (SNS developer guide, "Fanout to
+// HTTP/S endpoints").
 func MaskedEndpoint(p Protocol, endpoint string) string {
 	from, to, ok := password(p, endpoint)
 	if !ok {
@@ -74,7 +72,7 @@ func MaskedEndpoint(p Protocol, endpoint string) string {
 	return endpoint[:from] + "****" + endpoint[to:]
 }
 
-// password finds the password in an endpoint: endpoint[from:to].
+// password locates the password in a URL endpoint. If ok is true, the password is endpoint[from:to].
 func password(p Protocol, endpoint string) (from, to int, ok bool) {
 	begin := strings.Index(endpoint, "://") + len("://")
 	if p != HTTP && p != HTTPS || begin < len("://") {
@@ -106,11 +104,11 @@ func validateApplication(endpoint string) *Error {
 	return Invalid(ReasonNoSuchApplication, endpoint)
 }
 
-// PhoneNumber takes the single separators out of a phone number, and checks it
-// (AWS recordings test_subscribe_sms_endpoint, test_subscribe_invalid_sms).
+// PhoneNumber validates a phone number and returns it without separators (AWS recordings test_subscribe_sms_endpoint,
+// test_subscribe_invalid_sms).
 func PhoneNumber(text string) (number string, ok bool) {
 	digits := make([]byte, 0, len(text))
-	separated := true // a separator may not come first, nor twice
+	separated := true // a separator must not come first or follow another separator
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		switch {

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// validURL checks what comes after the scheme of an endpoint: a request must be possible
-// to it. Unlike at AWS a host may have underscores, as those of containers do.
+// validURL reports whether rest, the part of an endpoint after the scheme, can be used in an HTTP request. Unlike AWS,
+// it allows underscores in the host, because container host names have them.
 func validURL(rest string) bool {
 	if strings.ContainsFunc(rest, func(r rune) bool { return r <= ' ' || r == 0x7f }) {
 		return false
@@ -19,7 +19,7 @@ func validURL(rest string) bool {
 	return validEscapes(rest) && validEscapes(fragment) && consistsOf(user, "-._~!$&'()*+,;=:%@") && validHost(host)
 }
 
-// validHost checks a name or an address, and the port that it may have.
+// validHost validates a host name or IP address with an optional port.
 func validHost(host string) bool {
 	if colon := strings.LastIndexByte(host, ':'); colon > strings.LastIndexByte(host, ']') {
 		port := host[colon+1:]
@@ -32,7 +32,7 @@ func validHost(host string) bool {
 		literal, closed := strings.CutSuffix(literal, "]")
 		last := strings.LastIndexByte(literal, ':') + 1
 		if _, dotted := parseV4(literal[last:]); dotted {
-			literal = literal[:last] + "0:0" // it stands for two groups
+			literal = literal[:last] + "0:0" // an embedded IPv4 address counts as two groups
 		}
 		_, valid := parseV6(literal)
 		return closed && valid
@@ -50,7 +50,7 @@ func validEscapes(text string) bool {
 	return true
 }
 
-// consistsOf reports whether a text has only letters and digits of ASCII, and the marks.
+// consistsOf reports whether text contains only ASCII letters, digits and the characters in marks.
 func consistsOf(text, marks string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return !isAlphanumeric(r) && !strings.ContainsRune(marks, r) })
 }

@@ -7,33 +7,30 @@ import (
 	"unicode/utf8"
 )
 
-// FirstSequenceNumber is what is shown for the sequence number 0 of a topic.
+// FirstSequenceNumber is the offset that is added to a topic's sequence numbers when they are shown to clients.
 const FirstSequenceNumber = 10_000_000_000_000_000_000
 
-// SequenceText is a sequence number as AWS shows it: 20 digits.
+// SequenceText formats a sequence number as AWS does, with 20 digits.
 func SequenceText(n uint64) string { return strconv.FormatUint(FirstSequenceNumber+n, 10) }
 
-// Envelope is what is shown of a publish, beside the publish itself, to one
-// subscription that does not get it raw.
+// Envelope holds the fields of a subscription's JSON envelope that do not come from the stored publish.
 type Envelope struct {
-	Protocol       Protocol // whose text it is
+	Protocol       Protocol // selects the protocol-specific message text
 	SubscriptionID SubscriptionID
-	URL            string // that URLs begin with, without a slash at the end
+	URL            string // base URL of links, without a trailing slash
 	SigningCertURL string
-	Signature      []byte // not of a FIFO topic, whose messages have none
+	Signature      []byte // empty for FIFO topics, whose messages are not signed
 	Replayed       bool
 }
 
-// appendTimestamp appends a time as it stands in envelopes: UTC, with three
-// decimals.
+// appendTimestamp appends a time in the envelope format: UTC, with milliseconds.
 func appendTimestamp(dst []byte, t Time) []byte {
 	return time.UnixMilli(int64(t)).UTC().AppendFormat(dst, "2006-01-02T15:04:05.000Z")
 }
 
-// AppendEnvelope appends the JSON document that a subscription gets, in the very
-// form of AWS: two spaces, a space on both sides of the colon, and keys in this
-// order (SNS developer guide, "Parsing Amazon SNS message formats"; AWS recording
-// test_publish_sqs_from_sns).
+// AppendEnvelope appends the JSON document that a subscriber receives, formatted exactly as in AWS: indented by two
+// spaces, with a space on both sides of the colon, and with the keys in this order (SNS developer guide, "Parsing
+// Amazon SNS message formats"; AWS recording test_publish_sqs_from_sns).
 func AppendEnvelope(dst []byte, s *Stored, e *Envelope) []byte {
 	m := &s.Message
 	dst = append(dst, "{\n  \"Type\" : \"Notification\",\n  \"MessageId\" : \""...)
@@ -101,9 +98,8 @@ func appendMember[T string | []byte](dst []byte, name string, value T) []byte {
 	return appendJSON(dst, value)
 }
 
-// appendJSON appends a JSON string. It escapes what JSON needs to be escaped and what
-// a message of a queue may not have, and nothing else; what is no UTF-8, which no
-// request may contain, is replaced.
+// appendJSON appends a JSON string. It escapes only the characters that JSON requires to be escaped and those that SQS
+// forbids in a message. Invalid UTF-8, which no valid request contains, is replaced with U+FFFD.
 func appendJSON[T string | []byte](dst []byte, text T) []byte {
 	dst = append(dst, '"')
 	from := 0
@@ -154,9 +150,8 @@ func appendEscape(dst []byte, c byte) []byte {
 	return append(dst, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
 }
 
-// AppendStringToSign appends what the signature of a notification is made over:
-// names and values, each with a line feed, in the order of the names' bytes (SNS
-// developer guide, "Verifying the signatures of Amazon SNS messages").
+// AppendStringToSign appends the text that a notification's signature covers: names and values, each followed by a
+// newline, in byte order of the names (SNS developer guide, "Verifying the signatures of Amazon SNS messages").
 func AppendStringToSign(dst []byte, s *Stored, p Protocol) []byte {
 	m := &s.Message
 	dst = append(append(append(dst, "Message\n"...), m.TextFor(p)...), "\nMessageId\n"...)

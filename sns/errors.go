@@ -7,11 +7,11 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// Code names an error as it stands on the wire. snsapi knows its HTTP status.
+// Code is an error code as it appears on the wire. Package snsapi maps it to an HTTP status.
 type Code string
 
-// The errors of the SNS API that State and the validators answer with (SNS API
-// reference, "Common error types" and the errors of each action).
+// The SNS error codes that State and the validators return (SNS API reference, "Common error types" and the errors of
+// each action).
 const (
 	InvalidParameter             Code = "InvalidParameter"
 	ParameterValueInvalid        Code = "ParameterValueInvalid"
@@ -34,26 +34,26 @@ const (
 	TooManyEntriesInBatchRequest Code = "TooManyEntriesInBatchRequest"
 )
 
-// OverLimit rejects a publish because of a storage quota. SNS has no such error, so this is that of SQS.
+// OverLimit rejects a publish because of a storage quota. SNS has no such error, so the code is borrowed from SQS.
 const OverLimit Code = "OverLimit"
 
-// Error is a refusal: an answer to the client, not a fault of the broker. It is as much
-// a part of the replicated outcome as a Result is, so it holds facts and no words.
+// Error is an error response to the client, not a fault of the broker. Like a Result, it is part of the replicated
+// outcome, so it holds structured data instead of a message text.
 type Error struct {
 	Code    Code
 	Reason  Reason
-	Args    []string // names, numbers and values of the request
+	Args    []string // names, numbers and values from the request
 	Where   Where
-	Bounded bool // Args end after MaxArg bytes each, as in all refusals of State
+	Bounded bool // each of Args is truncated to MaxArg bytes, as in all errors from State
 }
 
-// Error shows the facts, for logs. Package httpapi/words has what clients read.
+// Error formats the error for logs. Package httpapi/words has the texts that clients see.
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s %q", e.Code, e.Reason, e.Args) }
 
 // ErrorCode returns the Code.
 func (e *Error) ErrorCode() string { return string(e.Code) }
 
-// Refuse makes a refusal. Arguments are strings and integers.
+// Refuse returns a new Error. The arguments must be strings or integers.
 func Refuse(code Code, reason Reason, args ...any) *Error {
 	e := &Error{Code: code, Reason: reason}
 	for _, arg := range args {
@@ -62,24 +62,24 @@ func Refuse(code Code, reason Reason, args ...any) *Error {
 	return e
 }
 
-// Invalid is Refuse with the most common code.
+// Invalid returns a new Error with the code InvalidParameter.
 func Invalid(reason Reason, args ...any) *Error { return Refuse(InvalidParameter, reason, args...) }
 
-// Where places a fault in its request.
+// Where locates an error within its request.
 type Where struct {
-	Attributes   bool          // in the map of attributes of a CreateTopic or Subscribe
-	Document     AttributeName // whose JSON text Line and Column are in
-	Line, Column int           // from 1; 0 where AWS does not tell them
+	Attributes   bool          // the error is in the attribute map of a CreateTopic or Subscribe
+	Document     AttributeName // the attribute whose JSON text Line and Column refer to
+	Line, Column int           // 1-based; 0 if AWS reports no position for this error
 }
 
-// InAttributes is the same refusal of a member of a map of attributes.
+// InAttributes returns a copy of e that is marked as an error in the request's attribute map.
 func (e *Error) InAttributes() *Error {
 	placed := *e
 	placed.Where.Attributes = true
 	return &placed
 }
 
-// at is the same refusal at an offset in the text of a document.
+// at returns a copy of e with the line and column of an offset in the text of a JSON attribute.
 func (e *Error) at(document AttributeName, text string, offset int) *Error {
 	placed := *e
 	placed.Where.Document = document
@@ -87,16 +87,16 @@ func (e *Error) at(document AttributeName, text string, offset int) *Error {
 	return &placed
 }
 
-// syntaxError is the error of a document that is not JSON.
+// syntaxError returns the error for an attribute that is not valid JSON.
 func syntaxError(e *jsonscan.Error, document AttributeName, text string) *Error {
 	return Invalid(Reason(e.Reason), e.Args...).at(document, text, e.Offset)
 }
 
-// MaxArg bounds each argument of a refusal of State, in bytes. It may repeat a value of
-// the command, and sessions keep it.
+// MaxArg is the maximum length in bytes of each argument of an error from State. The limit is needed because an
+// argument may echo a value from the command, and sessions cache errors.
 const MaxArg = 4096
 
-// bounded cuts off the end of arguments that are too long. Nil stays nil.
+// bounded returns a copy of e with each argument truncated to MaxArg bytes, or nil if e is nil.
 func (e *Error) bounded() *Error {
 	if e == nil {
 		return nil
@@ -109,15 +109,15 @@ func (e *Error) bounded() *Error {
 	return &short
 }
 
-// NoSuchTopic answers what needs a topic that is not there.
+// NoSuchTopic returns the error for a topic that does not exist.
 func NoSuchTopic() *Error { return Refuse(NotFound, ReasonNoSuchTopic) }
 
-// NoSuchSubscription answers what needs a subscription that is not there.
+// NoSuchSubscription returns the error for a subscription that does not exist.
 func NoSuchSubscription() *Error {
 	return Refuse(NotFound, ReasonNoSuchSubscription)
 }
 
-// noSuchResource is NoSuchTopic in the actions about tags.
+// noSuchResource returns the error that the tagging actions use instead of NoSuchTopic.
 func noSuchResource() *Error {
 	return Refuse(ResourceNotFound, ReasonNoSuchResource)
 }

@@ -1,51 +1,47 @@
 package sns
 
-// Event is what a command means for anyone else than its caller.
+// Event reports a side effect of a command, for observers other than the command's caller.
 type Event struct {
 	Kind          EventKind
 	Topic         TopicKey
 	Subscription  SubscriptionID
 	Outcome       Outcome         // why the copy did not reach its endpoint
-	DeadLettering Outcome         // of DeliveryFailed: why the dead-letter queue did not take the copy; 0 without one
-	Jobs          int             // of JobsDropped, TopicDamaged and BusMissing
-	Status        *DeliveryStatus // of StatusLogged, which has nothing else
-	SourceARN     string          // of the rule or schedule, if a delivery to a target failed, was deduplicated or was dropped with it
+	DeadLettering Outcome         // for DeliveryFailed, why the dead-letter queue rejected the copy; 0 if there is no such queue
+	Jobs          int             // number dropped, for JobsDropped, TopicDamaged and BusMissing
+	Status        *DeliveryStatus // set for StatusLogged, which uses no other field
+	SourceARN     string          // ARN of the rule or schedule, if a delivery to its target failed, was deduplicated or was dropped
 }
 
-// EventKind says what happened.
+// EventKind identifies the type of an Event.
 type EventKind uint8
 
 const (
-	// DeliveryRedriven says that a copy went to the subscription's dead-letter
-	// queue in place of its endpoint.
+	// DeliveryRedriven means that a copy went to the subscription's dead-letter queue instead of its endpoint.
 	DeliveryRedriven EventKind = iota + 1
-	// DeliveryFailed says that a copy is lost: it reached neither its endpoint nor a
-	// dead-letter queue.
+	// DeliveryFailed means that a copy is lost: it reached neither its endpoint nor a dead-letter queue.
 	DeliveryFailed
-	// TextLogged says that a publish reached a subscription of sms, for which there
-	// is nothing but the log.
+	// TextLogged means that a publish reached an SMS subscription. SMS messages are only logged, not sent.
 	TextLogged
-	// ConfirmationFailed says that a confirmation did not reach its endpoint or queue.
+	// ConfirmationFailed means that a confirmation did not reach its endpoint or queue.
 	ConfirmationFailed
-	// StatusLogged tells of a delivery to a queue whose topic asks for a line in the log.
+	// StatusLogged reports a delivery to a queue from a topic that has delivery status logging enabled.
 	StatusLogged
-	// PublishWithheld says that a publish came after the EndingPoint of a subscription's
-	// ReplayPolicy.
+	// PublishWithheld means that a publish came after the EndingPoint of a subscription's ReplayPolicy.
 	PublishWithheld
-	// JobsDropped says that pending deliveries went with their subscription or, if none is
-	// named, their topic.
+	// JobsDropped means that pending deliveries were deleted with their subscription or, if Subscription is zero, with
+	// their topic.
 	JobsDropped
-	// CopyDeduplicated says that the FIFO queue of a subscription dropped a copy as a duplicate.
+	// CopyDeduplicated means that a subscribed FIFO queue dropped a copy as a duplicate.
 	CopyDeduplicated
-	// TopicDamaged says that Damage dropped the pending deliveries of a topic. Jobs counts them.
+	// TopicDamaged means that Damage dropped the pending deliveries of a topic. Jobs counts them.
 	TopicDamaged
-	// ReplaySkipped says that a replay skipped a message whose record no member can read.
+	// ReplaySkipped means that a replay skipped a message whose record no cluster member can read.
 	ReplaySkipped
-	// BusMissing says that events were dropped because their bus does not exist. Jobs counts them.
+	// BusMissing means that events were dropped because their bus does not exist. Jobs counts them.
 	BusMissing
 )
 
-// sourceARN is Event.SourceARN. It is empty unless the subscription is a target.
+// sourceARN returns the value for Event.SourceARN, which is empty unless the subscription is a target.
 func (s *subscription) sourceARN() string {
 	if state := s.target(); state != nil {
 		return state.SourceARN

@@ -1,43 +1,62 @@
 package sns
 
-// fanOut is a publish on its way to the subscriptions that its topic had when it
-// was published. One that has more than an entry of the log may serve goes on with
-// Pulses, in the order of the subscriptions' numbers. A subscription that is
-// removed before its turn gets nothing; one that is changed gets what it then
-// asks for.
+// fanOut is one publish that is being delivered to the subscriptions of its topic.
+//
+// State.fan visits the confirmed subscriptions in order of their numbers, evaluates each filter policy, and delivers a
+// copy. A queue receives its copy in the same log entry, through Outlet. A copy that the queue rejects goes to the
+// dead-letter queue at once or is counted as failed, so nothing is left to retry. An HTTP, Lambda or email endpoint
+// gets a pending delivery (a Job). All copies refer to one record, which is stored when it is first needed.
+//
+// Work is measured in steps, so that a large fan-out cannot block apply. Each subscription costs one step, and
+// expensive filter or queue policies cost more. The publishes and ticks of one log entry share MaxSteps. That budget is
+// per entry because group commit puts many publishes into one entry. When it runs out, State.postpone queues the fanOut
+// on its topic, and ticks continue it, rotating among topics. The record stays in memory until then, because filter
+// policies inspect it and apply never reads from disk.
+//
+// The invariants are:
+//
+//   - The recipients are the subscriptions numbered up to last. Numbers only increase and are never reused within a
+//     topic, so no list has to be copied. A subscription that is confirmed later, or removed before its turn, gets
+//     nothing. One that is modified is served with its new attributes.
+//   - Each subscription gets the publish at most once, because cursor only advances and is saved in snapshots.
+//   - A topic's fan-outs proceed in publish order, and a new publish queues behind unfinished ones. Only an event or an
+//     urgent publish can overtake a fan-out that waits for capacity (see State.takeTurn).
+//   - Step counts depend only on the log, never on what a process has cached, so all replicas stop at the same
+//     subscription.
+//
+// State.fanEvent applies the same scheme to the events of an internal topic, whose subscriptions are targets.
 type fanOut struct {
 	charged parseCharges
 
-	record []byte // Stored
-	body   uint64 // number of the record; 0: not stored yet
-	size   int    // bytes that the publish counts
-	cursor uint64 // the last subscription that is served
-	last   uint64 // the last one to serve
-	copies int    // copies of the entry at hand
-	extra  int    // steps that outlets took beside one for each subscription, not yet counted
+	record []byte // encoded Stored
+	body   uint64 // body number of the record; 0 until it is stored
+	size   int    // accounted size of the publish, in bytes
+	cursor uint64 // number of the last subscription served so far
+	last   uint64 // highest subscription number at the time of the publish
+	copies int    // copies made so far, for PublishResult.Copies
+	extra  int    // steps that Outlet reported beyond one per subscription, not yet charged
 
-	fromTarget bool // a rule or schedule published it, so a full outbox must not drop it
-	urgent     bool // it does not wait for quotas; see PublishBatch.Urgent
+	fromTarget bool // published by a rule or schedule, so a full outbox must not drop it
+	urgent     bool // does not wait for quotas; see PublishBatch.Urgent
 
-	// Of a message that a replay brings, as in Copy:
+	// These fields are set for a replayed message; see Copy.
 	generation uint32
 	replayed   bool
 
-	// Of an event of an internal topic:
-	forwarded bool   // it came from another bus
-	matched   bool   // by a target so far
-	waitsFor  uint64 // the target that it matched, but whose destination had no capacity
-	olderAt   uint64 // the first target that an older event has yet to reach, or 0; set for each turn
+	// These fields are used for an event of an internal topic.
+	forwarded bool   // the event came from another bus
+	matched   bool   // at least one target has matched so far
+	waitsFor  uint64 // number of the matching target whose destination had no capacity
+	olderAt   uint64 // first target that an older event has yet to reach, or 0; set for each turn
 
-	parsed   bool // the fields below are set
+	parsed   bool // parse has set stored, dedupID and canBeRaw
 	stored   Stored
 	dedupID  string
 	canBeRaw bool
-	payloads [SQS + 1]*Payload // what filter policies look at, by Message.Variant; kept only during a turn
+	payloads [SQS + 1]*Payload // input of filter policies, indexed by Message.Variant; kept only during a turn
 }
 
-// fan serves subscriptions, as long as there are steps left, and reports whether
-// all are served.
+// fan delivers f to subscriptions until the step budget in left runs out, and reports whether the fan-out is complete.
 func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 	if t.isInternal() {
 		return s.fanEvent(at, t, f, left)
@@ -52,7 +71,7 @@ func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 			return true
 		}
 		if *left <= 0 {
-			clear(f.payloads[:]) // they can be several times the size of the record
+			clear(f.payloads[:]) // parsed payloads can be several times the size of the record
 			return false
 		}
 		*left--
@@ -65,8 +84,8 @@ func (s *State) fan(at *Moment, t *topic, f *fanOut, left *int) (done bool) {
 	return true
 }
 
-// parse reads the record. It cannot fail: whoever made the command encoded it; a
-// record that is broken all the same is delivered as an empty message.
+// parse decodes the record, once. Errors are not expected, because the record was encoded when the command was built. A
+// record that is malformed anyway is delivered as an empty message.
 func (f *fanOut) parse() {
 	if f.parsed {
 		return
@@ -76,14 +95,14 @@ func (f *fanOut) parse() {
 	f.dedupID, f.canBeRaw = f.stored.Message.DeduplicationID, canBeRaw(&f.stored.Message)
 }
 
-// store gives the record its number, once.
+// store stores the record and sets f.body, unless the record is already stored.
 func (f *fanOut) store(at *Moment) {
 	if f.body == 0 {
 		f.body = at.Outlet.Store(f.record)
 	}
 }
 
-// admits asks the filter policy of a subscription, and counts why it refuses.
+// admits reports whether the subscription's filter policy accepts the publish. If not, it counts the reason.
 func (t *topic) admits(at *Moment, sub *subscription, f *fanOut, left *int) bool {
 	outcome := f.evaluate(at.Version, sub, left)
 	if outcome != Matched {
@@ -108,7 +127,7 @@ func (c *Counters) countFiltered(outcome FilterOutcome) {
 	}
 }
 
-// payloadOf is a message as filter policies of subscriptions of a protocol see it.
+// payloadOf returns the message as it is seen by the filter policies of subscriptions with protocol p.
 func payloadOf(m *Message, p Protocol) *Payload {
 	list := make([]PayloadAttribute, len(m.Attributes))
 	for i := range m.Attributes {
@@ -118,7 +137,7 @@ func payloadOf(m *Message, p Protocol) *Payload {
 	return NewPayload(list, string(m.TextFor(p)))
 }
 
-// deliver brings a publish to one subscription.
+// deliver delivers a publish to one subscription.
 func (s *State) deliver(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	if sub.protocol == SQS {
 		s.deliverToQueue(at, t, sub, f)
@@ -127,10 +146,9 @@ func (s *State) deliver(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	}
 }
 
-// deliverToQueue reports whether the queue of a subscription took a publish; else it goes
-// to the dead-letter queue. Both happen in the log entry at hand, so that nothing is left
-// to be tried again. What cannot be delivered raw goes to the dead-letter queue in
-// its envelope, which keeps all of it.
+// deliverToQueue delivers a publish to a subscribed queue, and reports whether the queue accepted it. A rejected copy
+// goes to the dead-letter queue in the same log entry, so nothing is left to retry. A message that cannot be delivered
+// raw is dead-lettered in its envelope, which preserves all of it.
 func (s *State) deliverToQueue(at *Moment, t *topic, sub *subscription, f *fanOut) bool {
 	queue, _ := parseQueueARN(sub.endpoint)
 	c := Copy{Queue: queue, Topic: t.key, Subscription: sub.id, Shape: Enveloped, Size: f.size, Generation: f.generation, Replayed: f.replayed}
@@ -147,7 +165,7 @@ func (s *State) deliverToQueue(at *Moment, t *topic, sub *subscription, f *fanOu
 		t.noteIfFull(at, sub, queue)
 		return true
 	}
-	if outcome == Deduplicated { // as in AWS, no failure and so no dead letter
+	if outcome == Deduplicated { // as in AWS, a duplicate is not a failure, and is not dead-lettered
 		s.addEvent(Event{Kind: CopyDeduplicated, Topic: t.key, Subscription: sub.id, Outcome: outcome})
 		return false
 	}
@@ -167,8 +185,8 @@ func (s *State) deliverToQueue(at *Moment, t *topic, sub *subscription, f *fanOu
 	return false
 }
 
-// canBeRaw reports whether a queue's message can be what this one is: with a text,
-// of characters that it may have, and with no more attributes than it may have.
+// canBeRaw reports whether m is valid as an SQS message: its text is not empty, it has no characters that SQS forbids,
+// and it has at most MaxQueueAttributes attributes.
 func canBeRaw(m *Message) bool {
 	return len(m.TextFor(SQS)) > 0 && !m.Unfit && len(m.Attributes) <= MaxQueueAttributes
 }
@@ -177,9 +195,9 @@ func canBeRaw(m *Message) bool {
 // the deduplication of a FIFO queue.
 const deduplicationVersion = 5
 
-// send puts one copy into a queue. To a standard queue of a FIFO topic neither id
-// is sent (AWS recording test_fifo_topic_to_regular_sqs). Only a live copy for the subscribed
-// queue is subject to deduplication: the dead letters of one publish all share its ID.
+// send puts one copy into a queue. A standard queue of a FIFO topic gets neither the group ID nor the deduplication ID
+// (AWS recording test_fifo_topic_to_regular_sqs). Callers set deduplicate only for a live copy to the subscribed queue,
+// because all dead letters of one publish would share the same deduplication ID.
 func (s *State) send(at *Moment, t *topic, f *fanOut, c Copy, deduplicate bool) Outcome {
 	m := &f.stored.Message
 	if IsFIFO(c.Queue.Name) == IsFIFO(t.key.Name) {
@@ -198,14 +216,13 @@ func (s *State) send(at *Moment, t *topic, f *fanOut, c Copy, deduplicate bool) 
 	return outcome
 }
 
-// deliverCopy is Outlet.Deliver without an allocation for each copy.
+// deliverCopy calls Outlet.Deliver. It passes the copy in s.outgoing to avoid an allocation per copy.
 func (s *State) deliverCopy(at *Moment, c Copy) (outcome Outcome, steps int) {
 	s.outgoing = c
 	return at.Outlet.Deliver(&s.outgoing)
 }
 
-// deliverElsewhere is deliver for what is no queue. Text messages have no sink but
-// the log.
+// deliverElsewhere delivers a publish to a subscription that is not a queue. SMS messages are only logged.
 func (s *State) deliverElsewhere(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	if sub.protocol.called() && at.Version >= jobsVersion {
 		s.enqueue(at, t, sub, f)

@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/internal/pure/usage"
 )
 
-// postpone leaves the rest of a publish to ticks. Its record is stored, so that the copies to come
-// can refer to it.
+// postpone queues an unfinished fan-out for ticks to continue. It stores the record, so that later copies can refer to
+// it.
 func (s *State) postpone(at *Moment, t *topic, f *fanOut) {
 	f.store(at)
 	if len(t.fanOuts) == 0 {
@@ -40,16 +40,17 @@ func (s *State) continueFanOuts(at *Moment, left *int) {
 			*left--
 			s.blockedTurns, s.blockedAt = s.blockedTurns+1, s.now
 		}
-		// Charged after the turn, or a long run of waiting events could keep it from reaching the others.
+		// Skipped events are charged after the turn. Otherwise a long run of waiting events could use up the budget
+		// before the turn reaches the events behind them.
 		spend(left, skipped/skippedPerStep)
 	}
 }
 
-// skippedPerStep is how many waiting events are passed over in the time of a step.
+// skippedPerStep is the number of waiting events that can be skipped for the cost of one step.
 const skippedPerStep = 8
 
-// takeTurn continues a topic's fan-outs, oldest first, and returns how many it skipped. Later events
-// overtake one that waits for a destination, except at the targets that keep their order.
+// takeTurn continues a topic's fan-outs, oldest first, and returns how many it skipped. Later events overtake an event
+// that waits for a full destination, except at targets that need events in order.
 func (s *State) takeTurn(at *Moment, t *topic, left *int) (skipped int) {
 	if at.Version < boundsVersion {
 		for *left > 0 && len(t.fanOuts) > 0 && s.finishOldest(at, t, left) {
@@ -60,8 +61,9 @@ func (s *State) takeTurn(at *Moment, t *topic, left *int) (skipped int) {
 		return 0
 	}
 	onlyUrgent := !t.isInternal() && (s.waitsForJobs(at, t) || isOverdrawn(at, t.key.Account))
-	var previous *fanOut // that was skipped
-	// Forwarded events wait for no event of this bus, which could be waiting for the bus they came from.
+	var previous *fanOut // the last fan-out that was skipped
+	// Forwarded events are ordered separately, to avoid deadlock: this bus's own events may be waiting for the source
+	// bus.
 	ownOrder, forwardedOrder := uint64(0), uint64(0)
 	for *left > 0 && skipped < len(t.fanOuts) {
 		f, order := t.fanOuts[skipped], &ownOrder
@@ -77,8 +79,8 @@ func (s *State) takeTurn(at *Moment, t *topic, left *int) (skipped int) {
 	return skipped
 }
 
-// followsOlderEvent reports whether an event must wait before a target, because an older one has yet to
-// reach it. Only a FIFO queue needs its events in order, and a bus, which can have one behind it.
+// followsOlderEvent reports whether an event must wait because an older event has yet to reach the target sub. Order
+// matters only if the target is a FIFO queue, or a bus, which may itself deliver to a FIFO queue.
 func (f *fanOut) followsOlderEvent(sub *subscription) bool {
 	return f.olderAt != 0 && sub.number >= f.olderAt && (sub.target().GroupID != "" || sub.target().destination.Kind == target.Bus)
 }
@@ -88,8 +90,8 @@ func (f *fanOut) waitsWith(other *fanOut) bool {
 	return other != nil && f.waitsFor != 0 && f.waitsFor == other.waitsFor && f.forwarded == other.forwarded
 }
 
-// finishOldest is one round of a turn before boundsVersion, when only the oldest forwarded event
-// could overtake an event that waits.
+// finishOldest runs one round of a turn in state versions before boundsVersion, where only the oldest forwarded event
+// can overtake a waiting event. It reports whether a fan-out finished.
 func (s *State) finishOldest(at *Moment, t *topic, left *int) bool {
 	if s.finish(at, t, 0, left) {
 		return true
@@ -112,10 +114,10 @@ func (s *State) finish(at *Moment, t *topic, i int, left *int) (done bool) {
 	return true
 }
 
-// blockedRetry is how often ticks try again while all unfinished fan-outs wait for capacity.
+// blockedRetry is how often ticks retry while all unfinished fan-outs are waiting for capacity.
 const blockedRetry = time.Second
 
-// nextFanOut is when unfinished fan-outs can continue.
+// nextFanOut returns when a tick should next continue the unfinished fan-outs.
 func (s *State) nextFanOut() Time {
 	switch {
 	case len(s.unfinished) == 0:
@@ -126,7 +128,7 @@ func (s *State) nextFanOut() Time {
 	return s.now
 }
 
-// dropFanOuts gives up what waits in a topic.
+// dropFanOuts discards a topic's unfinished fan-outs.
 func (s *State) dropFanOuts(t *topic) {
 	if len(t.fanOuts) == 0 {
 		return
@@ -137,8 +139,8 @@ func (s *State) dropFanOuts(t *topic) {
 	s.unfinished = slices.DeleteFunc(s.unfinished, func(u *topic) bool { return u == t })
 }
 
-// UnfinishedEvents returns the lowest and highest target.Event.Number among the events of an
-// internal topic whose fan-out is unfinished, or zeros if there are none. It only reads.
+// UnfinishedEvents returns the lowest and highest target.Event.Number among an internal topic's events whose fan-out is
+// unfinished, or zeros if there are none. It is read-only.
 func (s *State) UnfinishedEvents(key TopicKey) (first, last uint64) {
 	if t := s.internal[key]; t != nil && len(t.fanOuts) > 0 {
 		first = t.fanOuts[0].body

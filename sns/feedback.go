@@ -5,14 +5,14 @@ import (
 	"strconv"
 )
 
-// Feedback says which deliveries of a protocol are logged (SNS developer guide, "Amazon
-// SNS message delivery status"). A role asks for it; which one is of no interest.
+// Feedback specifies which deliveries of a protocol are logged (SNS developer guide, "Amazon SNS message delivery
+// status"). Setting a feedback role ARN enables logging; the role itself is not used.
 type Feedback struct {
 	failures  bool
-	successes uint8 // of a hundred
+	successes uint8 // percentage of successful deliveries to log
 }
 
-// feedback reads the attributes whose names begin with one of feedbackProtocols.
+// feedback returns the logging settings for protocol, which is one of the attribute prefixes in feedbackProtocols.
 func (a attributes) feedback(protocol AttributeName) Feedback {
 	f := Feedback{failures: a.value(protocol+"FailureFeedbackRoleArn") != ""}
 	if a.value(protocol+"SuccessFeedbackRoleArn") != "" {
@@ -24,7 +24,7 @@ func (a attributes) feedback(protocol AttributeName) Feedback {
 	return f
 }
 
-// Logs reports whether a delivery is logged. Successes are sampled by the message's id.
+// Logs reports whether a delivery should be logged. Successes are sampled by message ID.
 func (f Feedback) Logs(id MessageID, succeeded bool) bool {
 	if !succeeded {
 		return f.failures
@@ -32,20 +32,20 @@ func (f Feedback) Logs(id MessageID, succeeded bool) bool {
 	return binary.BigEndian.Uint32(id[12:])%100 < uint32(f.successes)
 }
 
-// DeliveryStatus is a delivery that is to be logged.
+// DeliveryStatus is an entry for the delivery status log.
 type DeliveryStatus struct {
 	Message      MessageID
 	Subscription SubscriptionKey
 	Destination  string // the endpoint, without its password
 	Succeeded    bool
-	Status       uint16 // of the answer; 0: there was none
+	Status       uint16 // HTTP status of the response; 0 if there was no response
 	Response     string
 	Attempts     uint32
 	PublishedAt  Time
 	EndedAt      Time
 }
 
-// logCopy has the delivery of a copy to its queue logged, if the topic asks for that.
+// logCopy emits a StatusLogged event for a delivery to a queue, if the topic's feedback settings call for one.
 func (s *State) logCopy(t *topic, sub *subscription, stored *Stored, outcome Outcome) {
 	if !t.settings.feedback[SQS].Logs(stored.Message.ID, outcome == Delivered) {
 		return

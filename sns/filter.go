@@ -1,10 +1,9 @@
 package sns
 
-// FilterScope says what a filter policy looks at.
+// FilterScope selects the part of a message that a filter policy applies to.
 type FilterScope byte
 
-// The scopes, with the values of the FilterPolicyScope attribute as their
-// String.
+// The filter scopes. String returns the corresponding value of the FilterPolicyScope attribute.
 const (
 	MessageAttributesScope FilterScope = iota // the default
 	MessageBodyScope
@@ -17,72 +16,67 @@ func (s FilterScope) String() string {
 	return "MessageAttributes"
 }
 
-// FilterOutcome says whether a subscription gets a message, and if not, which
-// CloudWatch metric counts it (SNS developer guide, "Monitoring Amazon SNS topics
-// using CloudWatch").
+// FilterOutcome indicates whether a subscription gets a message, and if not, which CloudWatch metric counts it (SNS
+// developer guide, "Monitoring Amazon SNS topics using CloudWatch").
 type FilterOutcome byte
 
 // The outcomes of FilterPolicy.Evaluate.
 const (
-	// Matched: the message is to be delivered.
+	// Matched means that the message is to be delivered.
 	Matched FilterOutcome = iota
-	// FilteredOutMessageAttributes: the attributes do not match.
+	// FilteredOutMessageAttributes means that the attributes do not match.
 	FilteredOutMessageAttributes
-	// FilteredOutMessageBody: the body does not match.
+	// FilteredOutMessageBody means that the body does not match.
 	FilteredOutMessageBody
-	// FilteredOutNoMessageAttributes: the policy looks at attributes, and there
-	// are none; not even {"exists": false} matches then.
+	// FilteredOutNoMessageAttributes means that the policy applies to attributes, but the message has none. Even
+	// {"exists": false} does not match in this case.
 	FilteredOutNoMessageAttributes
-	// FilteredOutInvalidAttributes: a String.Array is not a JSON array of
-	// strings, numbers, booleans and nulls.
+	// FilteredOutInvalidAttributes means that a String.Array is not a JSON array of strings, numbers, booleans and
+	// nulls.
 	FilteredOutInvalidAttributes
-	// FilteredOutInvalidMessageBody: the body is not a JSON object.
+	// FilteredOutInvalidMessageBody means that the body is not a JSON object.
 	FilteredOutInvalidMessageBody
 )
 
-// FilterPolicy is a compiled filter policy. It is not changed by use, so several
-// may read it at once; nil is the policy of a subscription that has none, and
-// lets everything through.
+// FilterPolicy is a compiled filter policy. It is immutable, and so safe for concurrent use. A nil policy matches every
+// message.
 type FilterPolicy struct {
 	scope    FilterScope
-	keys     [][]string // the paths that it looks at, as names; at most maxFilterKeys
-	branches []branch   // what $or expands to; one of them must match
-	lists    int        // of conditions, in all branches
+	keys     [][]string // paths that the policy tests, each as a list of names; at most maxFilterKeys
+	branches []branch   // alternatives that $or expands to; at least one must match
+	lists    int        // number of distinct condition lists in all branches
 	costs    [maxFilterKeys]cost
 }
 
-// cost is the Payload.Work of looking at a key's values: for each of them, and for each
-// bytesPerWork bytes of their texts.
+// cost is the Payload.Work of testing a key: value is charged per value, and text per bytesPerWork bytes of text.
 type cost struct{ value, text int }
 
-// What else is as much work as one value: bytes of text to search, patterns to try,
-// names of a path to follow.
+// The amounts that count as one unit of work, like one value: bytes searched, patterns tried and path names followed.
 const (
 	bytesPerWork    = 256
 	patternsPerWork = 8
 	namesPerWork    = 16
 )
 
-// branch is one way to match: each of terms must match a value, all of them in
-// the same elements of arrays, where no value of the absent keys may be.
+// branch is one alternative of a policy. It matches if every term matches a value, those values do not come from
+// different elements of one array, and no key in absent has a value in the same elements.
 type branch struct {
 	terms  []term
 	absent keySet
 }
 
+// term requires that a value of one key match the conditions.
 type term struct {
 	key        int // index into the keys of the policy or pattern
 	conditions *conditions
 }
 
-// Evaluate holds the message against the policy. Its time grows linearly with
-// the values of the message that the keys of the policy name, and with the patterns
-// times the bytes that they are searched in (Payload.Examined). Typical policies allocate
-// nothing once m was looked at in this scope. It uses m as scratch space: no two
-// evaluations of one m at the same time.
+// Evaluate matches a message against the policy. Its time is linear in the number of values under the policy's keys,
+// and in the number of patterns times the bytes searched (Payload.Examined). Typical policies allocate nothing once m
+// has been parsed for this scope. Evaluate uses m as scratch space, so m must not be evaluated concurrently.
 func (p *FilterPolicy) Evaluate(m *Payload) FilterOutcome { return p.evaluate(m, unlimited) }
 
-// evaluate returns Matched as soon as it has examined more bytes than a limit.
+// evaluate is like Evaluate, but stops and returns Matched once it has examined more than limit bytes.
 func (p *FilterPolicy) evaluate(m *Payload, limit int) FilterOutcome {
 	if p == nil {
 		return Matched
@@ -124,9 +118,9 @@ func (b *branch) matches(d *document, found []span) bool {
 	return possible && (nested == 0 || b.matchesConsistently(d, found, nested))
 }
 
-// nestedKeys is for a branch whose terms each match a value. It returns the keys whose
-// values must also be consistent, which are none for values outside of arrays of objects
-// and of arrays, and false if a value of an absent key rules the branch out.
+// nestedKeys returns the keys that still need the array consistency check, given that each term matches some value.
+// Values outside arrays of objects or of arrays need no check. possible is false if a value of an absent key rules out
+// the branch.
 func (b *branch) nestedKeys(found []span) (nested keySet, possible bool) {
 	for _, t := range b.terms {
 		if found[t.key].nested {
@@ -137,18 +131,18 @@ func (b *branch) nestedKeys(found []span) (nested keySet, possible bool) {
 		if found[key].empty() {
 			continue
 		}
-		if !found[key].nested || nested == 0 { // nothing can be chosen that it would not belong to
+		if !found[key].nested || nested == 0 { // no choice of array elements can avoid this value
 			return 0, false
 		}
 		nested |= 1 << key
 	}
-	if nested&(nested-1) == 0 { // one key is consistent with itself
+	if nested&(nested-1) == 0 { // a single key needs no consistency check
 		return 0, true
 	}
 	return nested, true
 }
 
-// conditionsOf returns those of a key; nil if the branch has no term for it.
+// conditionsOf returns the conditions for a key, or nil if the branch has no term for it.
 func (b *branch) conditionsOf(key int) *conditions {
 	for _, t := range b.terms {
 		if t.key == key {

@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// A choice is the set of keys, as bits, that have been given a value in a part
-// of a document, and of absent keys that have a value there which could belong
-// to those chosen. A family is the set of choices, as bits, that are possible.
+// A choice is a bit set of keys that describes one way to pick values in part of a document. A term's key is in the set
+// if a matching value was picked for it. An absent key is in the set if it has a value that is consistent with those
+// picked. A family is a bit set of the choices that are possible: bit c stands for choice c.
 type (
 	choice uint8
 	family uint32
@@ -17,7 +17,7 @@ type (
 // without[k] is the family of all choices that lack key k.
 var without = [maxFilterKeys]family{0x55555555, 0x33333333, 0x0f0f0f0f, 0x00ff00ff, 0x0000ffff}
 
-// disjoint[c] is the family of all choices that have no key of c.
+// disjoint[c] is the family of all choices that share no key with c.
 var disjoint = func() (families [1 << maxFilterKeys]family) {
 	for c := range families {
 		families[c] = math.MaxUint32
@@ -30,41 +30,40 @@ var disjoint = func() (families [1 << maxFilterKeys]family) {
 
 func single(c choice) family { return 1 << c }
 
-// with adds the key to each choice.
+// with returns f with key added to each choice.
 func (f family) with(key int) family { return f&^without[key] | f&without[key]<<(1<<key) }
 
-// part is what is known of an open part of the document, the root or an element
-// of an array: the choices that take a value in it, and the one that takes none.
+// part is the matching state of the root or of an array element that is still being scanned. some holds the choices
+// that pick at least one value in it, and none is the choice that picks no value.
 type part struct {
 	element int32
 	some    family
 	none    choice
-	array   int32 // the array in it that is open, -1 if none
+	array   int32 // the array being scanned within this part; -1 if there is none
 	inside  family
-	outside choice // what is there if none is taken from the array
+	outside choice // the array's choice if no value is picked from it
 }
 
 func (f *part) all() family { return f.some | single(f.none) }
 
-// take lets each choice have the key's value, or not.
+// take records a matching value of key: each choice that lacks the key may pick that value or skip it.
 func (f *part) take(key int) { f.some |= (f.all() & without[key]).with(key) }
 
-// meet notes a value of an absent key.
+// meet records a value of a key that must be absent.
 func (f *part) meet(key int) {
 	f.some = f.some.with(key)
 	f.none |= 1 << key
 }
 
-// matchesConsistently decides whether a value can be chosen for each term such
-// that no two of them, and no value of an absent key with them, come from
-// different elements of one array. (Elements that are no objects or arrays
-// belong to what the array belongs to.) It goes once through the values of the
-// keys, of which there are at most maxFilterKeys, in the order of the document.
+// matchesConsistently reports whether a matching value can be picked for each term such that no two come from different
+// elements of one array, and no absent key has a value in the picked elements. Scalar array elements count as part of
+// whatever contains the array. It makes a single pass, in document order, over the values of at most maxFilterKeys
+// keys.
 func (b *branch) matchesConsistently(d *document, found []span, keys keySet) bool {
 	d.parts = append(d.parts[:0], part{array: -1})
 	var wanted choice
 	var cursors [maxFilterKeys]valueCursor
-	count := 0 // the keys are numbered anew, to fit into a choice
+	count := 0 // keys are renumbered from 0 to fit into a choice
 	for key := range keys.all() {
 		cursor := &cursors[count]
 		cursor.values = found[key]
@@ -100,12 +99,12 @@ func (b *branch) matchesConsistently(d *document, found []span, keys keySet) boo
 	return root.all()&single(wanted) != 0
 }
 
-// valueCursor goes through the values of a key that match, or through all those of an absent key.
+// valueCursor iterates over the matching values of a key, or over all values of a key that must be absent.
 type valueCursor struct {
 	values   span
 	matching valueSet // nil for an absent key
 	at       int32
-	offset   int32 // of that value in the text; the largest at the end
+	offset   int32 // text offset of the current value; math.MaxInt32 after the last value
 }
 
 func (c *valueCursor) seek(d *document, i int32) {
@@ -117,9 +116,8 @@ func (c *valueCursor) seek(d *document, i int32) {
 	}
 }
 
-// enter closes the parts that a value of the element is not in, opens those that
-// it is in, and returns the innermost. A part's place in d.parts is the depth of
-// its element.
+// enter moves the scan to element e: it closes the parts that do not contain e, opens those that do, and returns the
+// part for e. A part's index in d.parts is the depth of its element.
 func (d *document) enter(e int32, wanted choice) *part {
 	d.inner = d.inner[:0]
 	depth := d.elements[e].depth
@@ -137,7 +135,7 @@ func (d *document) enter(e int32, wanted choice) *part {
 	return &d.parts[len(d.parts)-1]
 }
 
-// leave closes the parts from a depth on.
+// leave closes the parts at this depth and deeper, merging each one's choices into its parent.
 func (d *document) leave(depth int, wanted choice) {
 	for len(d.parts) > depth {
 		last := &d.parts[len(d.parts)-1]
@@ -157,8 +155,8 @@ func (f *part) openArray(d *document, array int32, wanted choice) {
 	f.array = array
 }
 
-// closeArray joins each choice with each that the array allows, unless both have
-// a value for a key.
+// closeArray ends the open array. It combines each choice of the part with each choice that the array allows, unless
+// both pick a value for the same key.
 func (f *part) closeArray(d *document, wanted choice) {
 	if f.array < 0 {
 		return

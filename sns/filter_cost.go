@@ -2,39 +2,39 @@ package sns
 
 import "math"
 
-// An evaluation counts what it does, in bytes examined: a byte that is compared by itself is 1, and takes
-// one or two nanoseconds. The count never includes parsing, so it does not depend on what a process has cached.
-// It decides how far a log entry gets, so changing how anything is counted needs a new state version.
+// An evaluation measures its work in bytes examined. Comparing a single byte counts as 1, and takes one or two
+// nanoseconds. Parsing is never included, so the count does not depend on what a process has cached. The count
+// determines how much fan-out fits into a log entry, so changing any of these costs requires a new state version.
 const (
-	valueCost      = 16 // of trying conditions on a value
-	comparisonCost = 8  // of one operand, besides its bytes
-	nameCost       = 16 // of looking up one name of a key, besides its bytes
-	arrayCost      = 32 // of placing a value or an element in its array
-	decodeCost     = 4  // of a character outside ASCII whose case is ignored, besides its bytes
-	bytesPerBlock  = 16 // that are compared at once, and count as one
+	valueCost      = 16 // cost of testing one value against a list of conditions
+	comparisonCost = 8  // cost per operand, in addition to its bytes
+	nameCost       = 16 // cost of looking up one name of a key, in addition to its bytes
+	arrayCost      = 32 // cost of locating a value or element in its array
+	decodeCost     = 4  // extra cost per non-ASCII character compared case-insensitively
+	bytesPerBlock  = 16 // bytes that are compared at once, and count as one
 
 	examinedPerStep = 1024
 )
 
-// byteCostVersion is the state version from which filter policies are charged for the bytes that they
-// examine, and stop at maxExamined.
+// byteCostVersion is the state version from which filter policies are charged for the bytes that they examine, and
+// evaluations stop at maxExamined.
 const byteCostVersion = 6
 
-// maxExamined bounds one evaluation of a filter policy. Past it the message is delivered, because a
-// filtered message would be lost. It suffices to try 150 alternatives on 50,000 short values.
+// maxExamined limits the bytes examined by one evaluation of a filter policy. Past the limit the message is delivered,
+// because filtering it out would lose it. The limit is enough to try 150 alternatives on 50,000 short values.
 const maxExamined = 320 << 20
 
 // unlimited is the limit of an evaluation that must finish.
 const unlimited = math.MaxInt
 
-// valuesPerStep is how much Payload.Work makes a step before byteCostVersion.
+// valuesPerStep is the Payload.Work that counts as one step in state versions before byteCostVersion.
 const valuesPerStep = 64
 
-// parseCharges records for which scopes of each Message.Variant the current turn of a fan-out has paid
-// for parsing. Every turn pays, because a replica that has restarted parses again.
+// parseCharges records, by Message.Variant and filter scope, whether the current turn of a fan-out has been charged for
+// parsing. Every turn is charged, because a replica that has restarted must parse again.
 type parseCharges [SQS + 1][MessageBodyScope + 1]bool
 
-// evaluate holds the publish against the filter policy of a subscription, and spends the steps that it takes.
+// evaluate matches the publish against a subscription's filter policy, and deducts the steps used from left.
 func (f *fanOut) evaluate(version uint32, sub *subscription, left *int) FilterOutcome {
 	if sub.more == nil || sub.more.filter == nil {
 		return Matched

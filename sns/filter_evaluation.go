@@ -2,27 +2,27 @@ package sns
 
 import "slices"
 
-// evaluation is the state of matching one policy or pattern against a document. The next one reuses its
-// memory, but nothing else. Many branches share their conditions, so it tries each on a value only once.
+// evaluation is the working state for matching one policy or pattern against a document. The next evaluation reuses
+// only its memory. Branches often share conditions, so results are cached, and each list is tried on a value only once.
 type evaluation struct {
 	examined, limit int
-	results         []conditionResult // by conditions.index
-	bits            []uint64          // backs the sets of results
+	results         []conditionResult // indexed by conditions.index
+	bits            []uint64          // backing storage for the valueSets in results
 
-	parts []part  // of branch.matchesConsistently
-	inner []int32 // of document.enter
+	parts []part  // scratch space for branch.matchesConsistently
+	inner []int32 // scratch space for document.enter
 
-	tallies   []elementTally // of branch.matchesInOneElement
+	tallies   []elementTally // scratch space for branch.matchesInOneElement
 	marks     []mark
 	firstMark []int32
-	borders   []int32 // of evaluation.search
+	borders   []int32 // scratch space for evaluation.search
 }
 
-// conditionResult says which values of their key match conditions.
+// conditionResult caches which values of a key match a list of conditions.
 type conditionResult struct {
 	known    bool
-	first    int32    // the first one, or the end of the span
-	matching valueSet // nil until a branch needs all of them
+	first    int32    // index of the first matching value, or the end of the span if none matches
+	matching valueSet // all matching values; nil until a branch needs them
 }
 
 // valueSet has a bit for each value of a span.
@@ -31,23 +31,23 @@ type valueSet []uint64
 func (s valueSet) has(i int32) bool { return s[i>>6]&(1<<(i&63)) != 0 }
 func (s valueSet) add(i int32)      { s[i>>6] |= 1 << (i & 63) }
 
-// begin starts an evaluation of so many lists of conditions.
+// begin resets e for an evaluation with the given number of condition lists and limit on bytes examined.
 func (e *evaluation) begin(conditions, limit int) {
 	e.examined, e.limit = 0, limit
 	e.results, e.bits = zeroed(e.results, conditions), e.bits[:0]
 }
 
-// overLimit reports whether the evaluation has stopped. Its results then mean nothing.
+// overLimit reports whether the evaluation has exceeded its limit, in which case its results are meaningless.
 func (e *evaluation) overLimit() bool { return e.examined > e.limit }
 
-// zeroed returns n zero values, in the memory of s if they fit.
+// zeroed returns a slice of n zero values, reusing the memory of s if it is large enough.
 func zeroed[T any](s []T, n int) []T {
 	s = slices.Grow(s[:0], n)[:n]
 	clear(s)
 	return s
 }
 
-// nextMatch returns the first value from one on that matches, or else to.
+// nextMatch returns the index of the first value in [from, to) that matches c, or to if there is none.
 func (d *document) nextMatch(c *conditions, from, to int32) int32 {
 	for i := from; i < to && !d.overLimit(); i++ {
 		if c.match(d, &d.values[i]) {
@@ -57,7 +57,7 @@ func (d *document) nextMatch(c *conditions, from, to int32) int32 {
 	return to
 }
 
-// matchesAny reports whether a value of their key matches conditions.
+// matchesAny reports whether any of the values matches c, and caches the result.
 func (d *document) matchesAny(c *conditions, values span) bool {
 	d.examined += comparisonCost
 	r := &d.results[c.index]
@@ -67,12 +67,12 @@ func (d *document) matchesAny(c *conditions, values span) bool {
 	return r.first < values.to
 }
 
-// matching returns all values that match conditions for which matchesAny was called.
+// matching returns the set of values that match c. matchesAny must already have been called for c.
 func (d *document) matching(c *conditions, values span) valueSet {
 	r := &d.results[c.index]
 	if r.matching == nil {
 		words := (values.len() + 63) / 64
-		if len(d.bits)+words > cap(d.bits) { // earlier sets keep their memory
+		if len(d.bits)+words > cap(d.bits) { // earlier sets keep using the old array
 			d.bits = make([]uint64, 0, 2*cap(d.bits)+words)
 		}
 		r.matching = zeroed(d.bits[len(d.bits):], words)
@@ -84,7 +84,7 @@ func (d *document) matching(c *conditions, values span) valueSet {
 	return r.matching
 }
 
-// numberConditions gives each list of conditions of the branches its index, and returns how many there are.
+// numberConditions assigns an index to each distinct condition list in the branches, and returns their count.
 func numberConditions(branches []branch) int {
 	seen := map[*conditions]bool{}
 	for _, b := range branches {

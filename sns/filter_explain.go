@@ -9,42 +9,41 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// FilterLine is a line of a filter policy that is laid out with one key on each. The
-// texts of all lines together are the policy.
+// FilterLine is one line of a filter policy formatted with one key per line. Together, the lines form the policy.
 type FilterLine struct {
 	Text      string
-	Objection Objection // zero: the line is not why a message is kept back
-	Found     string    // with an Objection, the first values that the message has for the key
+	Objection Objection // zero if this line is not a reason for the mismatch
+	Found     string    // the message's first values for the key; set with Objection
 }
 
-// Objection is why a line of a filter policy keeps a message back.
+// Objection is the reason why a line of a filter policy does not match a message.
 type Objection uint8
 
-// The objections.
+// The reasons for a mismatch.
 const (
 	KeyMissing   Objection = iota + 1 // the message has no value for the key
-	ValueDiffers                      // none of its values is wanted
-	ValuesApart                       // one is, but not in the element of an array that other keys match in
-	NotANumber                        // only numbers are wanted, and its one value is a string
+	ValueDiffers                      // none of the key's values matches
+	ValuesApart                       // a value matches, but not in the array element where the other keys match
+	NotANumber                        // only numbers can match, but the key's single value is a string
 )
 
-// Bounds of what a FilterLine shows.
+// Limits on what a FilterLine shows.
 const (
 	maxIndent      = 16
 	maxFoundValues = 3
-	maxFoundLength = 60 // characters
+	maxFoundLength = 60 // in characters
 )
 
-// FilterLines lays a filter policy out; nil if the text is none.
+// FilterLines formats a filter policy as lines. It returns nil if text is not a valid policy.
 func FilterLines(text string) []FilterLine { return layOutFilter(text).lines }
 
-// filterLayout is a policy with the place of each key.
+// filterLayout is a policy formatted as lines, with the line number of each key's conditions.
 type filterLayout struct {
 	root   *filterObject
 	lines  []FilterLine
 	lineOf map[*conditions]int
 
-	matched map[*conditions]bool // results so far: many ways share their conditions
+	matched map[*conditions]bool // cached results, because many branches share their conditions
 }
 
 func layOutFilter(text string) (l filterLayout) {
@@ -87,22 +86,22 @@ func commaAfter(i, count int) string {
 	return ","
 }
 
-// objecting is a line that one way through a policy fails at.
+// objecting is a line at which one branch of a policy fails to match.
 type objecting struct {
 	line   int
 	why    Objection
 	values span
 }
 
-// explain lays out the text that p was made of, and marks the lines for which it does not
-// match a document. It decides nothing: that is for Evaluate.
+// explain formats text, the source of p, and marks the lines that do not match d. The result is only for display;
+// Evaluate decides whether a message matches.
 func (p *FilterPolicy) explain(text string, d *document) []FilterLine {
 	l := layOutFilter(text)
 	return l.explain(p.keys, d, maxExamined)
 }
 
-// Explain lays out the text that the pattern was compiled from, and marks the lines that keep an event
-// from matching. It marks none if the event matches, or if finding them would take too many steps.
+// Explain formats text, the source of the pattern, and marks the lines that keep an event from matching. It marks no
+// lines if the event matches, or if finding them would take too many steps.
 func (p *EventPattern) Explain(text string, event *Payload) []FilterLine {
 	l := layOutFilter(text)
 	if matched, decided := p.Match(event); matched || !decided {
@@ -115,7 +114,7 @@ func (p *EventPattern) Explain(text string, event *Payload) []FilterLine {
 	return l.explain(p.keys, d, unlimited)
 }
 
-// stepsOfAllConditions is the cost of trying each list of conditions once. A match may stop earlier.
+// stepsOfAllConditions returns the cost of trying each list of conditions once. An actual match may stop earlier.
 func (p *EventPattern) stepsOfAllConditions(d *document) (steps int) {
 	seen := map[*conditions]bool{}
 	for _, b := range p.branches {
@@ -129,11 +128,11 @@ func (p *EventPattern) stepsOfAllConditions(d *document) (steps int) {
 	return steps
 }
 
-// explain marks no line if that would examine more bytes than a limit.
+// explain marks the lines that do not match d. It marks none if that would examine more than limit bytes.
 func (l *filterLayout) explain(keys [][]string, d *document, limit int) []FilterLine {
 	d.begin(0, limit)
 	l.matched = map[*conditions]bool{}
-	ways := newExpander(l.root, len(keys)).expand() // it was within the limits before
+	ways := newExpander(l.root, len(keys)).expand() // the policy passed the limits when it was compiled
 	failures := make([][]objecting, len(ways))
 	for i := range ways {
 		failures[i] = l.objections(ways[i], keys, d)
@@ -142,7 +141,7 @@ func (l *filterLayout) explain(keys [][]string, d *document, limit int) []Filter
 		return l.lines
 	}
 	for _, failure := range failures {
-		// An alternative of $or is not to blame while another of them matches.
+		// Do not blame an alternative of $or if another alternative matches.
 		if slices.ContainsFunc(failures, func(other []objecting) bool { return isProperSubset(other, failure) }) {
 			continue
 		}
@@ -155,8 +154,8 @@ func (l *filterLayout) explain(keys [][]string, d *document, limit int) []Filter
 	return l.lines
 }
 
-// objections finds the keys that fail by themselves. If there are none, the way fails for
-// how values are spread over arrays.
+// objections returns the lines at which one branch fails. It prefers keys that fail on their own. If there are none,
+// the branch fails because its values are in different array elements.
 func (l *filterLayout) objections(way slots, keys [][]string, d *document) []objecting {
 	var alone, unwanted, apart []objecting
 	for key, slot := range way {
@@ -173,7 +172,7 @@ func (l *filterLayout) objections(way slots, keys [][]string, d *document) []obj
 			if values.nested {
 				apart = append(apart, objecting{line, ValuesApart, values})
 			}
-		case c.absent && values.nested: // it may be missing from the element that counts
+		case c.absent && values.nested: // the key may still be absent from the element where the other keys match
 			unwanted = append(unwanted, objecting{line, ValueDiffers, values})
 		case values.to-values.from == 1 && d.values[values.from].kind() == jsonscan.String && c.onlyNumbers():
 			alone = append(alone, objecting{line, NotANumber, values})
@@ -203,7 +202,7 @@ func isProperSubset(part, whole []objecting) bool {
 	return len(part) < len(whole) && !slices.ContainsFunc(part, func(o objecting) bool { return !slices.Contains(whole, o) })
 }
 
-// excerpt shows values so that a string is told from a number.
+// excerpt formats the first few values for display. Strings are quoted, to distinguish them from numbers.
 func (d *document) excerpt(values span) string {
 	var shown []string
 	for i := values.from; i < values.to; i++ {

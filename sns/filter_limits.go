@@ -10,16 +10,16 @@ import (
 // constraints"; AWS recording test_policy_complexity).
 const (
 	maxFilterPolicySize = 256 << 10 // bytes
-	maxFilterKeys       = 5         // paths of conditions, those of all alternatives together
+	maxFilterKeys       = 5         // distinct paths with conditions, across all alternatives
 	maxFilterComplexity = 150
-	maxStars            = 3   // of a wildcard
-	maxWildcardPoints   = 100 // of a policy
+	maxStars            = 3   // per wildcard pattern
+	maxWildcardPoints   = 100 // per policy; see wildcardPoints
 )
 
 // keySet is a set of indexes into the keys of a policy or an event pattern.
 type keySet uint64
 
-// all goes through the set from the lowest index on.
+// all yields the indexes in the set in ascending order.
 func (s keySet) all() func(yield func(int) bool) {
 	return func(yield func(int) bool) {
 		for rest := s; rest != 0; rest &= rest - 1 {
@@ -32,16 +32,16 @@ func (s keySet) all() func(yield func(int) bool) {
 
 func tooComplex() *Error { return Invalid(ReasonFilterTooComplex) }
 
-// slot is what a branch wants of one key.
+// slot holds a branch's conditions for one key.
 type slot struct {
-	conditions *conditions // nil: nothing
-	depth      int         // of the key; 1 at the top
+	conditions *conditions // nil if the branch does not test the key
+	depth      int         // nesting depth of the key; 1 at the top level
 }
 
-// slots has one for each key.
+// slots is one combination of $or alternatives, with a slot for each key.
 type slots []slot
 
-// expand makes the branches of a policy, unless it is over a limit.
+// expand builds the branches of a policy, or returns an error if the policy exceeds a limit.
 func (p *FilterPolicy) expand(root *filterObject) error {
 	e := newExpander(root, maxFilterKeys)
 	if len(e.keys) > maxFilterKeys {
@@ -67,7 +67,7 @@ func (p *FilterPolicy) expand(root *filterObject) error {
 	return nil
 }
 
-// weigh works out the costs of the keys.
+// weigh computes p.costs, the cost of testing each key.
 func (p *FilterPolicy) weigh() {
 	for i := range p.costs {
 		p.costs[i] = cost{value: len(p.branches), text: len(p.branches)}
@@ -81,8 +81,7 @@ func (p *FilterPolicy) weigh() {
 	}
 }
 
-// combinations counts the ways to choose among the alternatives of $or. It is exact
-// only up to the limit.
+// combinations counts the ways to choose among the alternatives of $or. The count is capped at limit+1.
 func (o *filterObject) combinations(limit int) int {
 	product := 1
 	for _, m := range o.members {
@@ -101,28 +100,28 @@ func (o *filterObject) combinations(limit int) int {
 	return product
 }
 
-// expander makes the branches of a policy or an event pattern.
+// expander expands a policy or an event pattern into branches.
 type expander struct {
 	root    *filterObject
 	tree    pathTree
-	keys    []int32    // paths
-	names   [][]string // of each key
+	keys    []int32    // path in tree of each key
+	names   [][]string // path of each key, as a list of names
 	maxKeys int
 }
 
-// newExpander collects the keys, of which the caller must reject more than maxKeys.
+// newExpander collects the keys of a policy. The caller must reject the policy if there are more than maxKeys.
 func newExpander(root *filterObject, maxKeys int) *expander {
 	e := &expander{root: root, tree: newPathTree(maxKeys), maxKeys: maxKeys}
 	e.collectKeys(root, rootPath, nil)
 	return e
 }
 
-// expand lists the combinations, whose number the caller has checked.
+// expand returns all combinations of $or alternatives. The caller must already have checked their number.
 func (e *expander) expand() []slots {
 	return e.object([]slots{make(slots, len(e.keys))}, e.root, rootPath, 1)
 }
 
-// collectKeys takes the names of the members above the object. It stops as soon as there are too many.
+// collectKeys adds the keys in o, whose enclosing members are named by above. It stops once there are too many keys.
 func (e *expander) collectKeys(o *filterObject, path int32, above []string) {
 	for _, m := range o.members {
 		for _, alternative := range m.alternatives {
@@ -142,8 +141,7 @@ func (e *expander) collectKeys(o *filterObject, path int32, above []string) {
 	}
 }
 
-// object adds to each of the branches what the object wants. Where a key
-// is there twice the last one counts.
+// object adds the conditions in o to each branch. If a key occurs twice, the last occurrence wins.
 func (e *expander) object(branches []slots, o *filterObject, path int32, depth int) []slots {
 	for _, m := range o.members {
 		switch {
@@ -172,8 +170,8 @@ func (e *expander) alternatives(branches []slots, alternatives []*filterObject, 
 	return all
 }
 
-// complexity is the product over the keys of conditions and depth. It is bounded
-// only if it is over the limit.
+// complexity returns the product, over all keys, of the number of conditions times the key's depth. The result is
+// capped at maxFilterComplexity+1.
 func (s slots) complexity() int {
 	product := 1
 	for _, slot := range s {
@@ -187,9 +185,8 @@ func (s slots) complexity() int {
 	return product
 }
 
-// split turns what a branch wants of the keys from one on into branches where
-// each key must either have a value or have none, and appends them. They are no more
-// than the complexity is.
+// split expands s, starting at key, into branches in which each key must either match a value or be absent, and appends
+// them to branches. Their number does not exceed the complexity of s.
 func (s slots) split(branches []branch, key int, b branch) []branch {
 	for key < len(s) && s[key].conditions == nil {
 		key++
@@ -211,8 +208,8 @@ func (s slots) split(branches []branch, key int, b branch) []branch {
 	return branches
 }
 
-// wildcardPoints adds up the points of the keys (SNS developer guide, "Filter
-// policy constraints"), and is over the limit if a pattern has too many stars.
+// wildcardPoints returns the total wildcard complexity of the keys in o (SNS developer guide, "Filter policy
+// constraints"). The result exceeds maxWildcardPoints if a pattern has too many stars.
 func wildcardPoints(o *filterObject) int {
 	total := 0
 	for _, m := range o.members {
@@ -229,8 +226,8 @@ func wildcardPoints(o *filterObject) int {
 	return total
 }
 
-// wildcardPoints is one for a pattern with one star, three for each of several;
-// and that times the number of patterns.
+// wildcardPoints returns the wildcard complexity of one key: the sum of its patterns' points, times their number. A
+// pattern scores three points per star, or only one point if it has at most one star or is in an anything-but.
 func (c *conditions) wildcardPoints() int {
 	points, patterns := 0, 0
 	for i := range c.matchers {

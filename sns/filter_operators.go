@@ -8,8 +8,7 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// operator reads the object that starts at the current token, and adds what it
-// says to the conditions.
+// operator parses the operator object that starts at the current token, and adds its condition to c.
 func (p *filterParser) operator(c *conditions) error {
 	if p.next().Kind != jsonscan.Name {
 		return p.errorHere(ReasonNoOperator)
@@ -36,7 +35,7 @@ func (p *filterParser) operator(c *conditions) error {
 	return p.errorHere(ReasonUnknownOperator, name)
 }
 
-// close ends the operator's object.
+// close consumes the closing brace of an operator object, or returns an error with the given reason.
 func (p *filterParser) close(reason Reason) error {
 	if p.next().Kind != jsonscan.ObjectEnd {
 		return p.errorHere(reason)
@@ -44,7 +43,7 @@ func (p *filterParser) close(reason Reason) error {
 	return nil
 }
 
-// textOperator reads a string; shown names the operator in errors.
+// textOperator parses an operator whose operand is a string. Errors refer to the operator as shown.
 func (p *filterParser) textOperator(c *conditions, kind matchKind, shown string) error {
 	if p.next().Kind != jsonscan.String {
 		return p.errorHere(ReasonPatternNotAString, shown)
@@ -53,7 +52,7 @@ func (p *filterParser) textOperator(c *conditions, kind matchKind, shown string)
 	return p.close(ReasonTwoOperators)
 }
 
-// affix reads a prefix or suffix, which may be one that ignores case.
+// affix parses a prefix or suffix operator, which may contain a nested equals-ignore-case.
 func (p *filterParser) affix(c *conditions, name string) error {
 	kind, folded, title := hasPrefix, hasPrefixIgnoreCase, "Prefix"
 	if name == "suffix" {
@@ -101,7 +100,7 @@ func (p *filterParser) exists(c *conditions) error {
 
 func (p *filterParser) cidr(c *conditions) error {
 	if p.next().Kind != jsonscan.String {
-		return p.errorHere(ReasonPatternNotAString, "prefix") // so says AWS
+		return p.errorHere(ReasonPatternNotAString, "prefix") // AWS also names "prefix" in this error
 	}
 	low, high, err := parseCIDR(p.take())
 	if err != nil {
@@ -111,8 +110,8 @@ func (p *filterParser) cidr(c *conditions) error {
 	return p.close(ReasonTwoOperators)
 }
 
-// parseCIDR returns the first and the last address of a block. The first is the
-// given one, even if it lies amid the block.
+// parseCIDR returns the first and last addresses of a CIDR range. The first is the address as given, even if it is in
+// the middle of the block.
 func parseCIDR(text string) (low, high address, err error) {
 	parts := strings.Split(text, "/")
 	for len(parts) > 0 && parts[len(parts)-1] == "" {
@@ -148,7 +147,7 @@ func parseCIDR(text string) (low, high address, err error) {
 	return low, high, nil
 }
 
-// numeric reads an equation or a range.
+// numeric parses a numeric operator: an equality, a comparison or a range.
 func (p *filterParser) numeric(c *conditions) error {
 	if p.next().Kind != jsonscan.ArrayStart {
 		return p.errorHere(ReasonNumericNotAnArray)
@@ -185,7 +184,7 @@ func (p *filterParser) numeric(c *conditions) error {
 	return p.close(ReasonTooManyElements)
 }
 
-// bound reads the number, the current token, of an operator.
+// bound parses the current token as the numeric operand of a comparison operator.
 func (p *filterParser) bound(operator string) (decimal, error) {
 	shown := operator
 	switch operator {
@@ -201,11 +200,10 @@ func (p *filterParser) bound(operator string) (decimal, error) {
 	return p.comparable()
 }
 
-// comparable reads a number, the current token, that is compared with others.
-// Refused is one that is not what its text says when it is read as a double.
+// comparable parses the current token as a number. It rejects a number whose value changes when converted to a double.
 func (p *filterParser) comparable() (decimal, error) {
 	text := p.take()
-	d, _ := parseDecimal(text) // every number of JSON is one
+	d, _ := parseDecimal(text) // cannot fail on a JSON number
 	double, err := strconv.ParseFloat(text, 64)
 	read, readable := parseDecimal(strconv.FormatFloat(double, 'e', -1, 64))
 	if err != nil && !errors.Is(err, strconv.ErrRange) || !readable || d.compare(read) != 0 {
@@ -214,7 +212,7 @@ func (p *filterParser) comparable() (decimal, error) {
 	return d, nil
 }
 
-// upperBound reads the second half of a range, up to the end of its array.
+// upperBound parses the second half of a range, up to the end of its array.
 func (p *filterParser) upperBound(m *matcher) error {
 	if p.next().Kind != jsonscan.String {
 		return p.errorHere(ReasonRangeBadMember, p.take())
@@ -238,7 +236,7 @@ func (p *filterParser) upperBound(m *matcher) error {
 	return nil
 }
 
-// anythingBut reads what a value must not be.
+// anythingBut parses the operand of an anything-but operator.
 func (p *filterParser) anythingBut(c *conditions) error {
 	switch p.next().Kind {
 	case jsonscan.ObjectStart:
@@ -266,7 +264,7 @@ func (p *filterParser) anythingBut(c *conditions) error {
 	return p.close(ReasonTooManyElements)
 }
 
-// anythingButList reads a list of strings or of numbers.
+// anythingButList parses an anything-but list, which must hold either only strings or only numbers.
 func (p *filterParser) anythingButList(c *conditions) error {
 	m := matcher{kind: equals, not: true}
 	for p.next().Kind != jsonscan.ArrayEnd {
@@ -290,7 +288,7 @@ func (p *filterParser) anythingButList(c *conditions) error {
 	return nil
 }
 
-// anythingButNested reads a pattern, or a list of patterns, that must not match.
+// anythingButNested parses an operator nested in anything-but, with one pattern or a list of patterns.
 func (p *filterParser) anythingButNested(c *conditions) error {
 	if p.next().Kind != jsonscan.Name {
 		return p.errorHere(ReasonAnythingButNoOperator)

@@ -8,28 +8,25 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-// orKey joins alternatives if its value is fit for it; else it is a key like
-// others.
+// orKey introduces alternatives if its value qualifies (see filterParser.alternatives). Otherwise it is an ordinary
+// key.
 const orKey = "$or"
 
-// reservedKeys are the keys that no alternative of an $or may have (event-ruler,
-// "$or").
+// reservedKeys must not be used as keys in an alternative of $or (see "$or" in AWS's event-ruler).
 var reservedKeys = []string{
 	"<", "<=", "=", ">", ">=", "anything-but", "cidr", "date-after", "date-before", "date-on-or-after", "date-on-or-before",
 	"equals-ignore-case", "exactly", "exists", "in-date-range", "ip-address-in-range", "ip-address-not-in-range",
 	"not-equals-ignore-case", "not-wildcard", "numeric", "prefix", "regex", "suffix", "wildcard",
 }
 
-// EmptyFilterPolicy reports whether the text of a FilterPolicy attribute means
-// that there is no policy: it is empty or an empty object.
+// EmptyFilterPolicy reports whether a FilterPolicy attribute means "no policy": it is empty, or an empty object.
 func EmptyFilterPolicy(text string) bool {
 	rest, ok := strings.CutPrefix(unicode15.TrimSpace(text), "{")
 	return text == "" || ok && unicode15.TrimSpace(rest) == "}"
 }
 
-// ParseFilterPolicy compiles a filter policy (SNS developer guide, "Amazon SNS
-// message filtering"). An error is an *Error. Its time grows linearly with
-// the text.
+// ParseFilterPolicy compiles a filter policy (SNS developer guide, "Amazon SNS message filtering") in time linear in
+// its length. Any error is an *Error.
 func ParseFilterPolicy(text string, scope FilterScope) (*FilterPolicy, error) {
 	if len(text) > maxFilterPolicySize {
 		return nil, Invalid(ReasonFilterTooLong)
@@ -57,41 +54,40 @@ func parseFilter(text string, isPattern bool) (*filterObject, error) {
 	return p.policy()
 }
 
-// filterObject is an object of a policy; all of its members must match.
+// filterObject is a JSON object in a policy. All of its members must match.
 type filterObject struct{ members []filterMember }
 
-// filterMember has one of three values.
+// filterMember is a member of a filterObject. Exactly one of conditions, object and alternatives is set.
 type filterMember struct {
 	name         string
 	conditions   *conditions
 	object       *filterObject
-	alternatives []*filterObject // of $or
+	alternatives []*filterObject // set for $or
 
-	rawName, rawValue string // as they were written
+	rawName, rawValue string // source text of the name and the value
 }
 
-// nested reports whether an object lies in an object other than by $or.
+// nested reports whether o contains a nested object, not counting the alternatives of $or themselves.
 func (o *filterObject) nested() bool {
 	return slices.ContainsFunc(o.members, func(m filterMember) bool {
 		return m.object != nil || slices.ContainsFunc(m.alternatives, (*filterObject).nested)
 	})
 }
 
-// filterParser goes through the tokens of a policy. Errors are at the place
-// where the parser of AWS is when it finds them: behind the current token; but
-// behind the opening quote only of a string that nobody has read yet, and behind
-// what follows a name.
+// filterParser parses the tokens of a policy. It reports errors at the same position as AWS's parser, which is normally
+// just after the current token. For a string that has not been read yet, the position is just after the opening quote,
+// and for a member name, it is that of the following token.
 type filterParser struct {
 	text   string
-	tokens []jsonscan.Token // all of them; jsonscan.EndOfText is the last
-	closes []int            // for each token that opens something the index of its end
+	tokens []jsonscan.Token // all tokens of the text, ending with jsonscan.EndOfText
+	closes []int            // for each opening token, the index of its closing token
 	at     int              // index of the current token
-	read   bool             // the current token is a string whose text was taken
+	read   bool             // the current token is a string that take has read
 
 	isPattern bool // the text is an event pattern
 }
 
-// scan finds the tokens, or what is wrong with the JSON.
+// scan tokenizes the text, or returns the JSON syntax error.
 func (p *filterParser) scan() error {
 	s := jsonscan.New(p.text)
 	var open []int
@@ -118,14 +114,14 @@ func (p *filterParser) scan() error {
 
 func (p *filterParser) current() jsonscan.Token { return p.tokens[p.at] }
 
-// next goes to the next token.
+// next advances to the next token and returns it.
 func (p *filterParser) next() jsonscan.Token {
 	p.at++
 	p.read = false
 	return p.tokens[p.at]
 }
 
-// take returns the text of the current token, a string's unescaped.
+// take returns the text of the current token, unescaped if it is a string or a name.
 func (p *filterParser) take() string {
 	t := p.current()
 	if t.Kind == jsonscan.String {
@@ -141,7 +137,7 @@ func (p *filterParser) errorHere(reason Reason, args ...any) *Error {
 	return p.here(Invalid(reason, args...))
 }
 
-// here gives a refusal the position of the parser.
+// here returns a copy of e with the parser's current position.
 func (p *filterParser) here(e *Error) *Error {
 	t := p.current()
 	offset := t.To
@@ -167,7 +163,7 @@ func (p *filterParser) policy() (*filterObject, error) {
 	return p.object()
 }
 
-// object reads an object whose start is the current token.
+// object parses the object that starts at the current token.
 func (p *filterParser) object() (*filterObject, error) {
 	o := &filterObject{}
 	for p.next().Kind != jsonscan.ObjectEnd {
@@ -206,8 +202,8 @@ func (p *filterParser) member() (m filterMember, err error) {
 	return m, err
 }
 
-// alternatives reports whether the array that starts at a token is fit for $or:
-// at least two objects, none empty, without reserved keys.
+// alternatives reports whether the array at token index start is a valid $or list: at least two objects, none of which
+// is empty or has a reserved key.
 func (p *filterParser) alternatives(start int) bool {
 	count := 0
 	for i := start + 1; i < p.closes[start]; i = p.closes[i] + 1 {
@@ -225,7 +221,7 @@ func (p *filterParser) alternatives(start int) bool {
 	return count >= 2
 }
 
-// conditions reads the array that starts at the current token.
+// conditions parses the array of conditions that starts at the current token.
 func (p *filterParser) conditions() (*conditions, error) {
 	c := &conditions{}
 	for p.next().Kind != jsonscan.ArrayEnd {
@@ -234,7 +230,7 @@ func (p *filterParser) conditions() (*conditions, error) {
 		case jsonscan.String:
 			c.addText(p.take())
 		case jsonscan.Number:
-			d, _ := parseDecimal(p.take()) // every number of JSON is one
+			d, _ := parseDecimal(p.take()) // cannot fail on a JSON number
 			c.numbers = append(c.numbers, d)
 		case jsonscan.True, jsonscan.False, jsonscan.Null:
 			c.words |= wordOf(t.Kind)

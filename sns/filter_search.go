@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// The comparisons and searches of an evaluation, which count what they examine.
+// This file holds the comparisons and searches of an evaluation. Each adds its cost to evaluation.examined.
 
-// equal compares whole blocks at once.
+// equal reports whether a == b. It is charged per block of bytesPerBlock bytes, because they are compared at once.
 func (e *evaluation) equal(a, b string) bool {
 	e.examined += comparisonCost
 	if len(a) != len(b) {
@@ -25,7 +25,7 @@ func (e *evaluation) hasSuffix(text, suffix string) bool {
 	return e.equal(text[max(0, len(text)-len(suffix)):], suffix)
 }
 
-// floor returns the last of sorted texts that is not greater than a text, or else the first.
+// floor returns the last element of sorted that is not greater than text, or the first element if there is none.
 func (e *evaluation) floor(sorted []string, text string, compare func(a, b string) int) string {
 	for len(sorted) > 1 {
 		middle := len(sorted) / 2
@@ -79,8 +79,8 @@ func (e *evaluation) containsAddress(sorted []address, a *address) bool {
 	return false
 }
 
-// sortAffixes sorts prefixes or suffixes, and moves those that a shorter one covers to the end. It returns
-// the number of the others, of which only the floor of a text can match it.
+// sortAffixes sorts prefixes or suffixes, moves those that a shorter one makes redundant to the end, and returns the
+// number n of the others. In texts[:n], only the element that evaluation.floor finds for a text can match it.
 func sortAffixes(texts []string, compare func(a, b string) int, has func(text, affix string) bool) (n int32) {
 	slices.SortFunc(texts, compare)
 	for i, text := range texts {
@@ -106,7 +106,7 @@ func compareFromEnd(a, b string) int {
 	return i - j
 }
 
-// commonPrefix returns the number of bytes that both texts begin with.
+// commonPrefix returns the length in bytes of the longest common prefix of a and b.
 func commonPrefix(a, b string) (n int) {
 	for n+8 <= len(a) && n+8 <= len(b) && a[n:n+8] == b[n:n+8] {
 		n += 8
@@ -117,11 +117,11 @@ func commonPrefix(a, b string) (n int) {
 	return n
 }
 
-// maxShortPart is the longest text for which strings.Index takes linear time with a small constant.
+// maxShortPart is the longest substring that strings.Index finds in linear time with a small constant.
 const maxShortPart = 31
 
-// search returns the end of the first occurrence of a part in a text, or -1. Its time is linear: a long
-// part is found by its beginning, and continued with the algorithm of Knuth, Morris and Pratt.
+// search returns the end offset of the first occurrence of part in text, or -1. It runs in linear time: it finds the
+// start of a long part with strings.Index, and continues with the Knuth-Morris-Pratt algorithm.
 func (e *evaluation) search(text, part string) (end int) {
 	if len(text) < len(part) {
 		return -1
@@ -149,7 +149,8 @@ func (e *evaluation) search(text, part string) (end int) {
 		if borders == nil {
 			borders = e.bordersOf(part)
 		}
-		// While the text repeats the period of what has matched, each repetition fails in the same way.
+		// If the matched prefix is periodic, skip further repetitions of the period in text: each would fail in the
+		// same way.
 		if period := matched - int(borders[matched]); 2*period <= matched {
 			n = commonPrefix(text[end:], text[end-period:])
 			if e.examined += n; n >= period {
@@ -165,7 +166,8 @@ func (e *evaluation) search(text, part string) (end int) {
 	return end
 }
 
-// bordersOf returns for each prefix of a text the length of its longest proper prefix that is also its suffix.
+// bordersOf returns the KMP failure table: for each prefix of text, the length of its longest proper prefix that is
+// also its suffix.
 func (e *evaluation) bordersOf(text string) []int32 {
 	e.examined += 2 * len(text)
 	e.borders = zeroed(e.borders, len(text)+1)

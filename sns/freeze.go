@@ -8,18 +8,17 @@ import (
 	"holdfast.internal/pure/dedup"
 )
 
-// Frozen is a State as it was at one moment. It may be used beside the State, by
-// one goroutine at a time.
+// Frozen is a point-in-time copy of a State. One goroutine at a time may use it, concurrently with the State.
 type Frozen struct {
 	now        Time
-	topics     []frozenTopic // by key
+	topics     []frozenTopic // sorted by key
 	unfinished []TopicKey    // in the order of State.unfinished
 	sms        []smsAttributes
 
 	lastDeletedJob uint64
 }
 
-// frozenTopic shares with its topic what does not change any more.
+// frozenTopic is a point-in-time copy of a topic. It shares immutable data with the live topic.
 type frozenTopic struct {
 	header
 	tickAt        Time
@@ -30,9 +29,8 @@ type frozenTopic struct {
 	archive       *archive
 }
 
-// Freeze returns the state as it is now. It copies directories of pages, and marks
-// the pages so that they are copied before they change; so it is no reading method,
-// and must have the State for itself.
+// Freeze returns a point-in-time copy of the state. It copies the page directories and marks the pages copy-on-write.
+// Because of that marking it is not read-only, and needs exclusive access to the State.
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{now: s.now, topics: make([]frozenTopic, 0, s.all.Len()), sms: slices.Clone(s.sms), lastDeletedJob: s.lastDeletedJob}
 	for t := range s.all.All {
@@ -54,9 +52,8 @@ func (s *State) Freeze() *Frozen {
 	return f
 }
 
-// Bodies yields the ranges (first number, count) of the records of jobs, and of publishes
-// that are not at all their subscriptions yet, ascending and apart
-// from one another.
+// Bodies yields the body numbers of pending deliveries and unfinished fan-outs as ascending, disjoint ranges (first,
+// count).
 func (z *Frozen) Bodies() iter.Seq2[uint64, uint64] {
 	var numbers []uint64
 	for i := range z.topics {

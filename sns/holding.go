@@ -8,21 +8,19 @@ import (
 	"holdfast.internal/internal/pure/sorted"
 )
 
-// holding is what one account has subscribed to one topic. There is none without
-// subscriptions.
+// holding is the set of subscriptions that one account owns in one topic. It is never empty.
 type holding struct {
 	account       string
 	topic         *topic
-	subscriptions sorted.List[*subscription] // by protocol and endpoint
+	subscriptions sorted.List[*subscription] // sorted by protocol and endpoint
 }
 
-// byHolder is the order of State.holdings.
+// byHolder orders State.holdings by account, then by topic.
 func byHolder(a, b *holding) int {
 	return cmp.Or(strings.Compare(a.account, b.account), a.topic.key.compare(b.topic.key))
 }
 
-// holding returns what an account has in a topic. Its place among the topic's
-// holdings is found, too.
+// holding returns an account's holding in the topic and its index in t.holdings, or the index at which to insert it.
 func (t *topic) holding(account string) (h *holding, i int, found bool) {
 	i, found = slices.BinarySearchFunc(t.holdings, account, func(h *holding, account string) int {
 		return strings.Compare(h.account, account)
@@ -33,7 +31,7 @@ func (t *topic) holding(account string) (h *holding, i int, found bool) {
 	return t.holdings[i], i, true
 }
 
-// hold puts a subscription into the holding of its owner.
+// hold adds a subscription to its owner's holding.
 func (s *State) hold(t *topic, sub *subscription) {
 	h, i, found := t.holding(sub.owner)
 	if !found {
@@ -44,7 +42,7 @@ func (s *State) hold(t *topic, sub *subscription) {
 	h.subscriptions.Set(sub)
 }
 
-// letGo takes a subscription out of the holding of its owner.
+// letGo removes a subscription from its owner's holding.
 func (s *State) letGo(t *topic, sub *subscription) {
 	h, i, found := t.holding(sub.owner)
 	if !found {
@@ -56,7 +54,7 @@ func (s *State) letGo(t *topic, sub *subscription) {
 	}
 }
 
-// dropHoldings forgets who has subscriptions of a topic.
+// dropHoldings removes all holdings of a topic.
 func (s *State) dropHoldings(t *topic) {
 	for _, h := range t.holdings {
 		s.dropHolding(h)
@@ -64,8 +62,7 @@ func (s *State) dropHoldings(t *topic) {
 	t.holdings = nil
 }
 
-// dropHolding takes a holding out of the list of all, unless the one of a newer
-// topic of the same name has its place.
+// dropHolding removes h from State.holdings, unless the holding of a newer topic with the same name has replaced it.
 func (s *State) dropHolding(h *holding) {
 	if listed, ok := s.holdings.Find(h); ok && listed == h {
 		s.holdings.Remove(h)

@@ -1,7 +1,7 @@
 package sns
 
-// ValidateImportedEndpoint is ValidateEndpoint for a subscription of an export. Older releases
-// accepted ARNs with a name that no queue can have.
+// ValidateImportedEndpoint is like ValidateEndpoint, but for a subscription imported from an export. It allows an ARN
+// with an invalid queue name, because older releases accepted those.
 func ValidateImportedEndpoint(topic TopicKey, p Protocol, endpoint string) *Error {
 	if queue, ok := queueOf(endpoint); p == SQS && ok && !isQueueName(queue.Name) {
 		return nil
@@ -9,8 +9,7 @@ func ValidateImportedEndpoint(topic TopicKey, p Protocol, endpoint string) *Erro
 	return ValidateEndpoint(topic, p, endpoint)
 }
 
-// CheckImported is Check, but leaves the ARN of the dead-letter queue to apply, which accepts
-// such names too.
+// CheckImported is like Check, but leaves the dead-letter queue's ARN to apply, which also accepts invalid queue names.
 func (c Subscribe) CheckImported() *Error {
 	if err := c.Check(); err != nil && err.Reason != ReasonRedriveBadARN {
 		return err

@@ -6,12 +6,12 @@ import (
 	"holdfast.internal/internal/pure/target"
 )
 
-// targetVersion is the state version from which there are internal topics.
+// targetVersion is the state version that introduced internal topics.
 const targetVersion = 5
 
-// An internal topic is an event bus or schedule group of another service, and its subscriptions are
-// that service's targets. It is in neither State.topics nor State.directory, so only code that asks
-// for it, through anyTopic or State.all, can see it.
+// An internal topic is an event bus or schedule group of another service, and its subscriptions are that service's
+// targets. It is in neither State.topics nor State.directory, so it is visible only to code that uses anyTopic or
+// State.all.
 
 // groupOf returns the bus or group that a key names, or zero for an SNS topic.
 func groupOf(key TopicKey) target.Group {
@@ -26,7 +26,7 @@ func (k TopicKey) isInternal() bool { return groupOf(k) != target.Group{} }
 
 func (t *topic) isInternal() bool { return t.group.Service != "" }
 
-// worksOnTargets reports whether a command can see an internal topic. For all others it is missing.
+// worksOnTargets reports whether c can act on an internal topic. Other commands treat such a topic as nonexistent.
 func worksOnTargets(c Command) bool {
 	switch c.(type) { //nolint:gochecksumtype // the others belong to the SNS API
 	case PublishEvents, DeliverToTargets, PutTarget, RemoveTarget, DeleteInternalTopic,
@@ -36,7 +36,7 @@ func worksOnTargets(c Command) bool {
 	return false
 }
 
-// anyTopic returns an SNS topic or an internal one, or nil.
+// anyTopic returns the SNS topic or internal topic with this key, or nil.
 func (s *State) anyTopic(key TopicKey) *topic {
 	if t := s.topics[key]; t != nil {
 		return t
@@ -44,8 +44,8 @@ func (s *State) anyTopic(key TopicKey) *topic {
 	return s.internal[key]
 }
 
-// openInternal returns an internal topic, which is created when it is first used. It returns nil if
-// the owner has no such bus or group.
+// openInternal returns an internal topic, creating it on first use. It returns nil if the owning service has no such
+// bus or schedule group.
 func (s *State) openInternal(at *Moment, key TopicKey) *topic {
 	if t := s.internal[key]; t != nil {
 		return t
@@ -93,8 +93,8 @@ func (s *State) deleteInternal(t *topic, dropped int) {
 	s.deleteTopic(t, dropped)
 }
 
-// InternalTopics describes the internal topics of a service that have been used, by account and
-// name. It only reads.
+// InternalTopics returns statistics for those internal topics of a service that have been used, sorted by account and
+// name. It is read-only.
 func (s *State) InternalTopics(service string) (list []target.Stats) {
 	for t := range s.all.All {
 		if !t.isInternal() || t.group.Service != service {
@@ -114,8 +114,7 @@ func (s *State) InternalTopics(service string) (list []target.Stats) {
 	return list
 }
 
-// Targets yields the targets of all internal topics in the order of their keys, starting at from.
-// It only reads.
+// Targets yields the targets of all internal topics in key order, starting at from. It is read-only.
 func (s *State) Targets(from SubscriptionKey) iter.Seq2[SubscriptionKey, target.Target] {
 	return func(yield func(SubscriptionKey, target.Target) bool) {
 		for t := range s.all.From(&topic{header: header{key: from.Topic}}) {
@@ -135,7 +134,7 @@ func (s *State) Targets(from SubscriptionKey) iter.Seq2[SubscriptionKey, target.
 	}
 }
 
-// FindTarget returns a target of an internal topic, if its subscription exists. It only reads.
+// FindTarget returns a target of an internal topic, if its subscription exists. It is read-only.
 func (s *State) FindTarget(key SubscriptionKey) (target.Target, bool) {
 	if t := s.internal[key.Topic]; t != nil && t.ids[key.ID] != nil {
 		return t.ids[key.ID].target().Target, true
@@ -143,7 +142,7 @@ func (s *State) FindTarget(key SubscriptionKey) (target.Target, bool) {
 	return target.Target{}, false
 }
 
-// TargetCount is Receivers for an internal topic. It only reads.
+// TargetCount returns the number of targets of an internal topic. It is read-only.
 func (s *State) TargetCount(key TopicKey) int {
 	if t := s.internal[key]; t != nil {
 		return t.receivers.Len()

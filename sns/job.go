@@ -7,21 +7,21 @@ import (
 	"holdfast.internal/internal/pure/sorted"
 )
 
-// Job is a message on its way to an endpoint that has to be called. It has no
-// pointers, so that the garbage collector passes over pages of them.
+// Job is a pending delivery to an HTTP, Lambda or email endpoint. It contains no pointers, so that the garbage
+// collector does not have to scan pages of jobs.
 type Job struct {
-	Number    uint64 // rises within its topic
-	Body      uint64 // number of the record of a publish; 0 in a confirmation
+	Number    uint64 // increases with each job of the topic
+	Body      uint64 // body number of the publish's record; 0 for a confirmation
 	CreatedAt Time
-	DueAt     Time   // of the next attempt
-	Attempts  uint32 // that have failed
-	size      uint32 // bytes that the publish counts
-	Status    uint16 // of the last answer; 0: there was none
+	DueAt     Time   // when the next attempt is due
+	Attempts  uint32 // number of failed attempts
+	size      uint32 // accounted size of the publish, in bytes
+	Status    uint16 // status code of the last response; 0 if there was none
 	Kind      JobKind
-	Shape     Shape // as the subscription asked for when the job was made
+	Shape     Shape // raw or enveloped, as the subscription specified when the job was created
 }
 
-// JobKind is the type of the message that a job delivers.
+// JobKind is the type of message that a pending delivery carries.
 type JobKind uint8
 
 // The kinds of jobs.
@@ -31,7 +31,7 @@ const (
 	UnsubscribeConfirmation
 )
 
-// String is the Type in an envelope.
+// String returns the value of the Type field in an envelope.
 func (k JobKind) String() string {
 	switch k {
 	case Notification:
@@ -55,25 +55,25 @@ func (k SubscriptionKey) Compare(l SubscriptionKey) int {
 	return cmp.Or(k.Topic.compare(l.Topic), slices.Compare(k.ID[:], l.ID[:]))
 }
 
-// jobsVersion is the state version from which endpoints are called.
+// jobsVersion is the state version that introduced deliveries to HTTP, Lambda and email endpoints.
 const jobsVersion = 2
 
-// jobLimits bound the number of jobs.
+// jobLimits limits the number of pending deliveries.
 type jobLimits struct{ total, perSubscription int }
 
-// jobTable holds the jobs of one topic.
+// jobTable holds the pending deliveries of one topic.
 type jobTable struct {
 	ids           map[SubscriptionID]*Outbox
-	outboxes      sorted.List[*Outbox]       // by id
-	departed      sorted.List[*subscription] // that a token can restore, by the time when it ends
+	outboxes      sorted.List[*Outbox]       // sorted by subscription ID
+	departed      sorted.List[*subscription] // removed subscriptions that a token can still restore, sorted by expiry
 	past          pastConfirmations
-	count         int // jobs
-	notifications int // of those, the ones that are no confirmations
+	count         int // number of pending deliveries
+	notifications int // number of pending deliveries that are not confirmations
 	lastJob       uint64
-	counters      [Lambda + 1]JobCounters // by protocol
+	counters      [Lambda + 1]JobCounters // indexed by protocol
 }
 
-// jobTable returns the table of the topic, which is made when it is first needed.
+// jobTable returns the topic's jobTable, creating it on first use.
 func (t *topic) jobTable() *jobTable {
 	if t.jobs == nil {
 		t.jobs = &jobTable{
@@ -86,11 +86,12 @@ func (t *topic) jobTable() *jobTable {
 	return t.jobs
 }
 
-// enqueue makes a job of a publish, or a dead letter if there is no room for one.
+// enqueue creates a pending delivery for a publish. If a limit on pending deliveries is reached, the delivery fails
+// permanently instead.
 func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	f.store(at)
 	o, j := t.openOutbox(sub.id), Job{Kind: Notification, Body: f.body, size: uint32(f.size), Shape: sub.shape(), DueAt: s.now}
-	// A target's messages are rejected or wait before they get here.
+	// Messages from targets are exempt from these limits, because they are rejected or held back before they get here.
 	ofTarget := t.isInternal() || f.fromTarget
 	level := forAcceptedWork
 	if f.urgent {
@@ -107,8 +108,8 @@ func (s *State) enqueue(at *Moment, t *topic, sub *subscription, f *fanOut) {
 	}
 }
 
-// failPermanently sends the message of a job that is in no outbox to the dead-letter queue, or
-// counts it as lost. It returns the steps of Outlet.Deliver.
+// failPermanently sends the message of j to the dead-letter queue, or counts it as lost. The job must not be in an
+// outbox. The result is the number of steps that Outlet.Deliver took.
 func (s *State) failPermanently(at *Moment, o *Outbox, j Job, why Outcome) (steps int) {
 	if o.topic.isInternal() {
 		return s.failTarget(at, o.topic, o.subscription(), j, why)
@@ -138,8 +139,7 @@ func (s *State) failPermanently(at *Moment, o *Outbox, j Job, why Outcome) (step
 	return steps
 }
 
-// leaveJobs ends the jobs and redrives of a topic at once. Its outboxes are left to
-// sweepOutboxes.
+// leaveJobs abandons all pending deliveries and redrives of a topic at once. sweepOutboxes removes its outboxes later.
 func (s *State) leaveJobs(t *topic) {
 	if t.jobs != nil {
 		s.jobs -= t.jobs.count
@@ -149,8 +149,8 @@ func (s *State) leaveJobs(t *topic) {
 	}
 }
 
-// sweepOutboxes forgets outboxes after leaveJobs, and returns how many. The table goes
-// with the last.
+// sweepOutboxes removes a limited number of outboxes after leaveJobs, and returns how many it removed. Once none are
+// left, it drops the job table.
 func (s *State) sweepOutboxes(t *topic, most int) (swept int) {
 	for ; t.jobs != nil && swept < most; swept++ {
 		o, ok := t.jobs.outboxes.First()
@@ -163,8 +163,8 @@ func (s *State) sweepOutboxes(t *topic, most int) (swept int) {
 	return swept
 }
 
-// damageJobs gives up the jobs of a damaged topic, and counts them in the topic that
-// takes its place.
+// damageJobs discards the pending deliveries of the damaged topic t, and counts them as dropped in its replacement,
+// whole.
 func (s *State) damageJobs(t, whole *topic) {
 	if t.jobs == nil {
 		return

@@ -2,34 +2,33 @@ package sns
 
 import "holdfast.internal/internal/pure/target"
 
-// JobCounters count what has happened to the jobs of one topic and protocol.
+// JobCounters count the attempts and outcomes of the deliveries of one topic and protocol.
 type JobCounters struct {
-	Attempts       uint64 // of confirmations, too
+	Attempts       uint64 // includes attempts to send confirmations
 	FailedAttempts uint64
-	Delivered      uint64 // notifications, as are all below
-	Failed         uint64 // given up
-	Redriven       uint64 // of those, in a dead-letter queue
-	RedriveFailed  uint64 // and those that had one which did not take them
-	Dropped        uint64 // by an operator, or with their subscription
+	Delivered      uint64 // this and the following counters exclude confirmations
+	Failed         uint64 // deliveries that failed permanently
+	Redriven       uint64 // failed deliveries that went to a dead-letter queue
+	RedriveFailed  uint64 // failed deliveries that the dead-letter queue rejected
+	Dropped        uint64 // deliveries dropped by an operator or with their subscription
 }
 
-// all are the counters in the order of their encoding.
+// all returns pointers to the counters, in encoding order.
 func (c *JobCounters) all() [7]*uint64 {
 	return [...]*uint64{&c.Attempts, &c.FailedAttempts, &c.Delivered, &c.Failed, &c.Redriven, &c.RedriveFailed, &c.Dropped}
 }
 
-// JobCensus describes the jobs of one topic and protocol.
+// JobCensus holds the delivery statistics of one topic and protocol.
 type JobCensus struct {
 	Topic     TopicKey
 	Protocol  Protocol
 	Jobs      int
-	Paused    int  // subscriptions
-	OldestDue Time // the earliest due time, which may be to come; 0: there is no job
+	Paused    int  // number of paused subscriptions
+	OldestDue Time // earliest due time, possibly in the future; 0 if no delivery is pending
 	JobCounters
 }
 
-// JobCensus describes the jobs by topic and protocol, leaving out those of which there
-// is nothing to tell. It only reads.
+// JobCensus returns the delivery statistics by topic and protocol, omitting those that are all zero. It is read-only.
 func (s *State) JobCensus() (census []JobCensus) {
 	for t := range s.directory.All {
 		if t.jobs == nil {
@@ -56,7 +55,7 @@ func (s *State) JobCensus() (census []JobCensus) {
 	return census
 }
 
-// earlier is the earlier of two times, of which 0 stands for none.
+// earlier returns the earlier of two times, ignoring a time that is 0.
 func earlier(a, b Time) Time {
 	if a == 0 || b == 0 {
 		return max(a, b)
@@ -64,20 +63,20 @@ func earlier(a, b Time) Time {
 	return min(a, b)
 }
 
-// Deliveries is what there is to know about the deliveries to one subscription.
+// Deliveries describes the delivery status of one subscription.
 type Deliveries struct {
 	Jobs   int
 	Paused bool
-	Silent bool // the EndingPoint of its ReplayPolicy has passed
+	Silent bool // the EndingPoint of the subscription's ReplayPolicy has passed
 	Health
-	Token   string // the newest that confirms a pending subscription, unless it has expired
+	Token   string // newest confirmation token of an unconfirmed subscription; empty if it has expired
 	Redrive RedriveProgress
 
 	ConfirmationTried  bool
-	ConfirmationFailed bool // the latest attempt to send one
+	ConfirmationFailed bool // the latest attempt to send a confirmation failed
 }
 
-// Deliveries describes those of a subscription; false if there is none. It only reads.
+// Deliveries returns the delivery status of a subscription, or false if it does not exist. It is read-only.
 func (s *State) Deliveries(now Time, key SubscriptionKey) (d Deliveries, ok bool) {
 	t := s.anyTopic(key.Topic)
 	if t == nil || t.ids[key.ID] == nil {
@@ -97,14 +96,14 @@ func (s *State) Deliveries(now Time, key SubscriptionKey) (d Deliveries, ok bool
 	return d, true
 }
 
-// JobCount is the number of all jobs. It only reads.
+// JobCount returns the total number of pending deliveries. It is read-only.
 func (s *State) JobCount() int { return s.jobs }
 
-// Backlogs describes the unfinished fan-outs of each topic that has any. It only reads.
+// Backlogs describes the unfinished fan-outs of each topic that has any. It is read-only.
 func (s *State) Backlogs() (list []target.Backlog) {
 	for _, t := range s.unfinished {
 		oldest := t.fanOuts[0]
-		stored, _ := ParseStored(oldest.record) // as in fanOut.parse, which would write
+		stored, _ := ParseStored(oldest.record) // fanOut.parse would modify the state, so it cannot be used here
 		b := target.Backlog{Account: t.key.Account, Topic: t.key.Name, Count: len(t.fanOuts), Oldest: stored.At}
 		for sub := range t.receivers.From(&subscription{number: oldest.waitsFor}) {
 			if state := sub.target(); state != nil && sub.number == oldest.waitsFor {

@@ -1,13 +1,13 @@
 package sns
 
-// JobState is what a job waits for. The zero value stands for any.
+// JobState is the state of a pending delivery. In a query, the zero value matches any state.
 type JobState uint8
 
 // The states of a job.
 const (
-	JobWaiting JobState = iota + 1 // for its due time
-	JobDue                         // for its turn
-	JobRunning                     // for the end of an attempt
+	JobWaiting JobState = iota + 1 // not due yet
+	JobDue                         // due, but no attempt has started
+	JobRunning                     // an attempt is in progress
 )
 
 // String names the state for operators.
@@ -15,44 +15,45 @@ func (s JobState) String() string {
 	return [...]string{JobWaiting: "waiting", JobDue: "due", JobRunning: "running"}[s]
 }
 
-// JobQuery asks for a page of jobs, in the order of subscription and number.
+// JobQuery requests a page of pending deliveries, ordered by subscription and job number.
 type JobQuery struct {
-	Topic        TopicKey       // zero: of all
-	Subscription SubscriptionID // of Topic; zero: of all
+	Topic        TopicKey       // zero means all topics
+	Subscription SubscriptionID // a subscription of Topic; zero means all subscriptions
 	State        JobState
 	After        JobPlace
 	Limit        int
 }
 
-// JobPlace names a job; the zero value comes before all.
+// JobPlace identifies a pending delivery. The zero value sorts before all others.
 type JobPlace struct {
 	Subscription SubscriptionKey
 	Job          uint64
 }
 
-// JobPage is the answer to a JobQuery.
+// JobPage is the result of a JobQuery.
 type JobPage struct {
 	Jobs []ListedJob
-	Next JobPlace // After of the next page
-	More bool     // there may be one; this one may be short all the same
+	Next JobPlace // JobQuery.After for the next page
+	More bool     // another page may follow, even if this one is not full
 }
 
-// ListedJob is a job with what is known of its subscription.
+// ListedJob is a pending delivery with details of its subscription.
 type ListedJob struct {
 	Job
 	Subscription SubscriptionKey
 	Protocol     Protocol
-	Endpoint     string // without its password
+	Endpoint     string // with any password masked
 	State        JobState
 	Paused       bool
-	Health            // of the subscription
-	BreakerOpen  bool // left to whoever makes the attempts
+	Health            // delivery health of the subscription
+	BreakerOpen  bool // set by the caller, because State does not track circuit breakers
 }
 
-// maxListSteps is how many jobs and outboxes one page looks at.
+// maxListSteps is the maximum number of jobs and outboxes that are examined for one page.
 const maxListSteps = 20_000
 
-// Jobs answers a query; running has the jobs that are being attempted. It only reads.
+// Jobs returns a page of pending deliveries. The running map holds those with an attempt in progress. Jobs is
+// read-only.
 func (s *State) Jobs(now Time, q JobQuery, running map[JobPlace]bool) JobPage {
 	if first := (SubscriptionKey{Topic: q.Topic, ID: q.Subscription}); q.After.Subscription.Compare(first) < 0 {
 		q.After = JobPlace{Subscription: first}
@@ -66,7 +67,7 @@ func (s *State) Jobs(now Time, q JobQuery, running map[JobPlace]bool) JobPage {
 	return l.page
 }
 
-// jobLister fills a page. Its methods report whether to go on.
+// jobLister fills a JobPage. Its methods report whether to continue.
 type jobLister struct {
 	query   JobQuery
 	now     Time

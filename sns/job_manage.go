@@ -2,7 +2,7 @@ package sns
 
 import "holdfast.internal/internal/pure/target"
 
-// RetryJob makes a job due now. Its schedule goes on from that attempt. (Not in AWS.)
+// RetryJob makes a pending delivery due now. Its retry schedule continues from that attempt. (Not in AWS.)
 type RetryJob struct {
 	Subscription SubscriptionKey
 	Job          uint64
@@ -21,16 +21,16 @@ func (c RetryJob) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// RetryJobs is RetryJob for the next MaxSteps jobs of a subscription. (Not in AWS.)
+// RetryJobs applies RetryJob to the next MaxSteps pending deliveries of a subscription. (Not in AWS.)
 type RetryJobs struct {
 	Subscription SubscriptionKey
-	After        uint64 // only jobs of higher numbers
+	After        uint64 // only jobs with higher numbers are retried
 }
 
-// RetryJobsResult tells how far the command came.
+// RetryJobsResult reports the progress of a RetryJobs command.
 type RetryJobsResult struct {
-	Retried int    // jobs that were not due before
-	Next    uint64 // After of the command that goes on; 0: there are no more
+	Retried int    // number of jobs that were not already due
+	Next    uint64 // RetryJobs.After for the next command; 0 if no jobs remain
 }
 
 // Target implements Command.
@@ -62,7 +62,7 @@ func (c RetryJobs) apply(s *State, _ Moment) (Result, *Error) {
 	return r, nil
 }
 
-// DropJob ends a job without a dead letter. (Not in AWS.)
+// DropJob deletes a pending delivery without dead-lettering it. (Not in AWS.)
 type DropJob struct {
 	Subscription SubscriptionKey
 	Job          uint64
@@ -84,8 +84,8 @@ func (c DropJob) apply(s *State, at Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// PauseSubscription holds the jobs of a subscription back, or lets them go on. They are
-// made meanwhile, up to its limit. (Not in AWS.)
+// PauseSubscription pauses or resumes deliveries to a subscription. While it is paused, pending deliveries accumulate
+// up to the subscription's limit. (Not in AWS.)
 type PauseSubscription struct {
 	Subscription SubscriptionKey
 	Paused       bool
@@ -108,7 +108,7 @@ func (c PauseSubscription) apply(s *State, _ Moment) (Result, *Error) {
 	return Done{}, nil
 }
 
-// managedOutbox returns the outbox of a subscription whose endpoint is called.
+// managedOutbox returns a subscription's outbox, or an error if its protocol does not use pending deliveries.
 func (s *State) managedOutbox(key SubscriptionKey) (*Outbox, *Error) {
 	t, sub, err := s.foundAny(key)
 	if err != nil {
