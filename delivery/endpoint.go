@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	userAgent = "Amazon Simple Notification Service Agent" // firewalls and frameworks look for it
+	userAgent = "Amazon Simple Notification Service Agent" // firewalls and frameworks check for this exact value
 	plainText = "text/plain; charset=UTF-8"
 )
 
-// notify posts to the URL of a subscription.
+// notify posts a request to the URL of an HTTP or HTTPS subscription.
 func (s *sender) notify(ctx context.Context, r *Request) Result {
 	endpoint, err := parseURL(r.Endpoint, "http", "https")
 	if err != nil {
@@ -24,12 +24,12 @@ func (s *sender) notify(ctx context.Context, r *Request) Result {
 	}
 	result, _ := s.endpointPool.post(ctx, endpoint, endpointHeader(r), r.Body, nil)
 	if s.proxy != nil && (result.Status == http.StatusProxyAuthRequired || result.Cause == AddressRefused) {
-		result.Class = Retryable // the setting is wrong, not the endpoint
+		result.Class = Retryable // the proxy setting is at fault, not the endpoint
 	}
 	return result
 }
 
-// endpointHeader has the headers of AWS, in its spelling.
+// endpointHeader returns the HTTP headers that Amazon SNS sends with a delivery, with the same capitalization.
 func endpointHeader(r *Request) http.Header {
 	header := make(http.Header, 10)
 	set := func(name, value string) {
@@ -45,7 +45,7 @@ func endpointHeader(r *Request) http.Header {
 		set("x-amz-sns-rawdelivery", "true")
 	}
 	set("Content-Type", plainText)
-	set("Content-Type", r.ContentType) // if there is one that a header can hold
+	set("Content-Type", r.ContentType) // overrides the default, unless empty or not printable ASCII
 	set("Connection", "Keep-Alive")
 	set("User-Agent", userAgent)
 	set("Accept-Encoding", "gzip,deflate")

@@ -13,27 +13,27 @@ import (
 
 const (
 	defaultFunctionTimeout     = 30 * time.Second
-	maxFunctionTimeout         = 900 * time.Second // as at AWS
+	maxFunctionTimeout         = 900 * time.Second // AWS Lambda's limit
 	defaultFunctionConcurrency = 32
 	maxFunctionConcurrency     = 1250
 
-	// emulatorPath is the only path of AWS's Lambda runtime interface emulator. The emulator
-	// answers when the handler has finished, keeps the handler running if the caller hangs up,
-	// and crashes if a second call arrives meanwhile. Its source also has an empty 400 for that case.
+	// emulatorPath is the only path that AWS's Lambda runtime interface emulator serves. The emulator responds when the
+	// handler has finished, keeps the handler running if the caller disconnects, and crashes if a second call arrives
+	// meanwhile. Its source also has code that rejects such a call with an empty 400 response.
 	emulatorPath = "/2015-03-31/functions/function/invocations"
 )
 
-// functionName matches the name of a function, perhaps with a version or an alias.
+// functionName matches a Lambda function name with an optional version or alias.
 var functionName = regexp.MustCompile(`^[\w-]{1,64}(:[\w$-]{1,128})?$`)
 
-// FunctionLimits bound the calls of a function.
+// FunctionLimits holds the concurrency limit and the timeouts for calls to a Lambda function.
 type FunctionLimits struct {
-	// Group is the same for all functions whose calls count against one Concurrency.
+	// Group identifies a set of functions whose calls share one Concurrency limit.
 	Group       string
 	Concurrency int
-	// Timeout is that of Client.Send: at least Rules.Timeout, and 900 s by default for the emulator.
+	// Timeout applies to Client.Send. It is at least Rules.Timeout, and defaults to 900 s for the Lambda emulator.
 	Timeout time.Duration
-	// InvokeTimeout is that of Client.Invoke: Rules.FunctionTimeout as it is.
+	// InvokeTimeout applies to Client.Invoke. It is the value from Rules.FunctionTimeout, without adjustments.
 	InvokeTimeout time.Duration
 }
 
@@ -44,10 +44,10 @@ type function struct {
 
 func (f *function) isEmulator() bool { return f.url.Path == emulatorPath }
 
-// Functions are the functions that Rules name. The zero value has none.
+// Functions is the set of Lambda functions configured in Rules. The zero value is an empty set.
 type Functions struct{ byName map[string]*function }
 
-// Limits returns those of the function with an ARN, and false if it has no URL.
+// Limits returns the limits of the function with the given ARN, or false if no URL is configured for it.
 func (fs Functions) Limits(arn string) (FunctionLimits, bool) {
 	if f := fs.find(arn); f != nil {
 		return f.FunctionLimits, true
@@ -60,13 +60,13 @@ func (fs Functions) find(arn string) *function {
 	return forFunction(fs.byName, name)
 }
 
-// forFunction returns the value of a version or alias, or else that of its function.
+// forFunction looks up a name that may include a version or alias, and falls back to the unqualified function name.
 func forFunction[T comparable](values map[string]T, name string) T {
 	unqualified, _, _ := strings.Cut(name, ":")
 	return cmp.Or(values[name], values[unqualified])
 }
 
-// ParseFunctions reads the rules for functions. Its errors are those of Check.
+// ParseFunctions parses the Lambda function settings. It returns the same errors for them as Check.
 func (r Rules) ParseFunctions() (Functions, error) {
 	urls, err := parseFunctionURLs(r.Functions)
 	if err != nil {
@@ -87,7 +87,7 @@ func (r Rules) ParseFunctions() (Functions, error) {
 			Concurrency: cmp.Or(concurrencies[""], defaultFunctionConcurrency),
 			Timeout:     cmp.Or(timeouts[""], defaultFunctionTimeout),
 		}}
-		if f.isEmulator() { // a call that timed out would overlap with the next
+		if f.isEmulator() { // after a timeout, the handler would still be running when the next call arrives
 			f.FunctionLimits = FunctionLimits{Group: "//" + strings.ToLower(u.Host), Concurrency: 1, Timeout: maxFunctionTimeout}
 		}
 		f.Concurrency = cmp.Or(forFunction(concurrencies, name), f.Concurrency)
@@ -120,7 +120,7 @@ func parseFunctionURLs(list string) (map[string]*url.URL, error) {
 	return urls, nil
 }
 
-// parsePerFunction reads a default and exceptions, as in 30s,resize=2m. The default has the empty name.
+// parsePerFunction parses a default and per-function values, such as "30s,resize=2m". The default's key is "".
 func parsePerFunction[T any](list string, parse func(string) (T, error)) (map[string]T, error) {
 	values := map[string]T{}
 	for _, item := range splitList(list) {

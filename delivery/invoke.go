@@ -5,8 +5,8 @@ import (
 	"net/http"
 )
 
-// invoke posts an event as Lambda's Invoke takes it. An event that was accepted is delivered,
-// whatever the function makes of it.
+// invoke posts an event in the format of an asynchronous Lambda Invoke call. An accepted event counts as delivered,
+// even if the function then fails to process it.
 func (s *sender) invoke(ctx context.Context, r *Request) Result {
 	f := s.functions.find(r.Endpoint)
 	if f == nil {

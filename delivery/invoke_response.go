@@ -11,19 +11,19 @@ import (
 )
 
 const (
-	maxFunctionResponse = 6 << 20 // as at AWS
+	maxFunctionResponse = 6 << 20 // AWS Lambda's limit
 
-	// minKeptResponse is how much of a response is kept at least. A quarter of the event's length
-	// is added, which is enough to list all of its records as failed.
+	// minKeptResponse is the base limit on the response bytes kept in memory. A quarter of the event's size is added to
+	// it, which is enough for a response that lists all of the event's records as failed.
 	minKeptResponse = 32 << 10
 
-	// maxMemberText is how much is kept of the name of a member, and of most values.
+	// maxMemberText is the number of bytes kept of each JSON member name, and of each value except batchItemFailures.
 	maxMemberText = 128
 
 	byteOrderMark = "\uFEFF"
 )
 
-// emulatorTimeout is the body of the 200 with which the emulator reports a timeout.
+// emulatorTimeout matches the body of the 200 response with which the Lambda emulator reports a timeout.
 var emulatorTimeout = regexp.MustCompile(`^Task timed out after \d+\.00 seconds\s*$`)
 
 // nearFailuresKey matches batchItemFailures with any case, separators and plurals.
@@ -40,7 +40,7 @@ func (f *function) readResponse(response *http.Response, eventSize int) InvokeRe
 		detail = err.Error()
 	case size > maxFunctionResponse:
 		detail = "the response exceeds the limit of 6 MiB"
-	case size > 0 && encoding != "" && !strings.EqualFold(encoding, "identity"): // it could hide an error
+	case size > 0 && encoding != "" && !strings.EqualFold(encoding, "identity"): // an encoded body could hide an error
 		detail = "the response has the unsupported Content-Encoding " + encoding
 	case response.Header["X-Amz-Function-Error"] != nil, body.isError(f.isEmulator()), emulatorTimeout.Match(body.head):
 		detail = "function error " + string(body.head[:min(len(body.head), 2*MaxDetail)])
@@ -52,24 +52,24 @@ func (f *function) readResponse(response *http.Response, eventSize int) InvokeRe
 	return InvokeResult{Outcome: Failed, Detail: statusDetail(response.StatusCode, detail)}
 }
 
-// responseScanner keeps the beginning of a response and, if it is a JSON object, the top-level
-// members that decide the outcome. They can follow megabytes of other data, and encoding/json
-// would buffer each value whole. It follows strings and brackets, and does not validate the rest.
+// responseScanner keeps the beginning of a function's response and, if it is a JSON object, the top-level members that
+// decide the outcome. These members can follow megabytes of other data, and encoding/json would buffer each value
+// whole. The scanner only tracks strings and brackets; it does not validate the JSON.
 type responseScanner struct {
-	limit int // of head, and of batchItemFailures
+	limit int // maximum size of head and of batchItemFailures, in bytes
 	head  []byte
 
 	errorType, errorMessage, batchItemFailures []byte // JSON values; nil if absent
 
-	nearKey       string // the name of the member that is being read, if it is almost batchItemFailures
-	misspelledKey string // a nearKey that held a non-empty list
+	nearKey       string // name of the current member, if it is a misspelling of batchItemFailures
+	misspelledKey string // a nearKey whose value was a non-empty list
 
 	opened, notObject bool
-	repeatedFailures  bool // batchItemFailures holds only the last of several lists
+	repeatedFailures  bool // batchItemFailures occurred more than once; only the last value is kept
 	depth             int
 	inString, escaped bool
-	text              []byte  // of the name or value that is being read
-	member            *[]byte // where that value goes; nil if nowhere
+	text              []byte  // the member name or value being read
+	member            *[]byte // field that receives the current value; nil to discard the value
 }
 
 func (s *responseScanner) Write(p []byte) (int, error) {
@@ -123,7 +123,7 @@ func (s *responseScanner) memberNamed(quoted []byte) *[]byte {
 	name := bytes.Trim(quoted, `"`)
 	if bytes.ContainsRune(name, '\\') {
 		var unescaped string
-		_ = json.Unmarshal(quoted, &unescaped) // an invalid name is none of those below
+		_ = json.Unmarshal(quoted, &unescaped) // an invalid name matches none of the cases below
 		name = []byte(unescaped)
 	}
 	switch {
@@ -131,7 +131,7 @@ func (s *responseScanner) memberNamed(quoted []byte) *[]byte {
 		return &s.errorType
 	case string(name) == "errorMessage":
 		return &s.errorMessage
-	case bytes.EqualFold(name, []byte("batchItemFailures")): // as encoding/json matches names
+	case bytes.EqualFold(name, []byte("batchItemFailures")): // case-insensitive, like encoding/json
 		s.repeatedFailures = s.batchItemFailures != nil
 		return &s.batchItemFailures
 	case nearFailuresKey.Match(name):
@@ -140,15 +140,15 @@ func (s *responseScanner) memberNamed(quoted []byte) *[]byte {
 	return nil
 }
 
-// isError reports whether the body is the error object of a Lambda runtime. The emulator gives no
-// other sign that a handler threw, so one of the two members is enough there.
+// isError reports whether the body is the error object of a Lambda runtime. The emulator gives no other sign that a
+// handler threw, so for the emulator either errorType or errorMessage is enough.
 func (s *responseScanner) isError(emulator bool) bool {
 	isSet := func(value []byte) bool { return value != nil && string(value) != "null" }
 	either := isSet(s.errorType) || isSet(s.errorMessage)
 	return either && (emulator || s.errorType != nil && s.errorMessage != nil)
 }
 
-// reduced stands for a body that is longer than head.
+// reduced returns a short substitute for a body that did not fit in head: only batchItemFailures, if possible.
 func (s *responseScanner) reduced() []byte {
 	switch {
 	case !s.opened || s.notObject || s.depth != 0 || s.repeatedFailures:

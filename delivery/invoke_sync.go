@@ -16,11 +16,11 @@ const maxRetryAfter = 15 * time.Minute
 
 // Invocation is a synchronous call of a function.
 type Invocation struct {
-	Function string // the ARN of a function that Rules.Functions names
-	// Event must never change: a function can respond before it has been written.
+	Function string // ARN of a function listed in Rules.Functions
+	// Event must not be modified, even after Invoke returns: a function can respond while it is still being sent.
 	Event   []byte
 	TraceID string        // optional
-	Timeout time.Duration // if positive, it can shorten FunctionLimits.InvokeTimeout
+	Timeout time.Duration // if positive, used instead of FunctionLimits.InvokeTimeout when it is shorter
 }
 
 // InvokeOutcome classifies the result of an Invocation.
@@ -37,14 +37,14 @@ const (
 // InvokeResult is the result of an Invocation.
 type InvokeResult struct {
 	Outcome    InvokeOutcome
-	RetryAfter time.Duration // if Throttled; 0 if the function did not say
-	Detail     string        // as Result.Detail, with the HTTP status if there is one
-	// Response is the body, if Succeeded. A body longer than 32 KiB plus a quarter of the event is
-	// not kept whole: a JSON object is reduced to its member batchItemFailures, and anything else,
-	// that member included, is cut off at that length.
+	RetryAfter time.Duration // delay requested by a Throttled function; 0 if it gave none
+	Detail     string        // like Result.Detail, prefixed with the HTTP status if there is one
+	// Response is the response body if Outcome is Succeeded. A body longer than 32 KiB plus a quarter of the event's
+	// size is shortened: a JSON object is reduced to its batchItemFailures member, and that member, or any other kind
+	// of body, is truncated to that length.
 	Response []byte
-	// MisspelledKey is the name of a member of the response, however long that is, which holds a
-	// non-empty list and differs from batchItemFailures only in separators or plurals.
+	// MisspelledKey is the name of a response member that holds a non-empty list and differs from batchItemFailures
+	// only in separators or plurals. It is detected regardless of the size of the response.
 	MisspelledKey string
 }
 
@@ -89,8 +89,8 @@ func (s *sender) invokeSync(ctx context.Context, f *function, in *Invocation, de
 	if in.TraceID != "" && isPrintableASCII(in.TraceID) {
 		header.Set("X-Amzn-Trace-Id", in.TraceID)
 	}
-	// The pool may send twice. An event that crashed its function must not count as unsent because
-	// the second attempt could not connect, so the first connection decides.
+	// The pool may send the request twice. If the first attempt crashes the function and the second cannot connect, the
+	// event must not be reported as NotReached, so record whether any attempt connected.
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	var accepted InvokeResult
@@ -116,7 +116,7 @@ func statusDetail(status int, text string) string {
 	return excerpt(strings.TrimSuffix(fmt.Sprintf("status %d: %s", status, text), ": "))
 }
 
-// parseRetryAfter reads seconds or an HTTP date, which is relative to the server's own clock.
+// parseRetryAfter parses a Retry-After header: either seconds, or a date that is compared with the Date header.
 func parseRetryAfter(value, date string) time.Duration {
 	if seconds, err := strconv.ParseUint(value, 10, 64); err == nil {
 		return time.Duration(min(seconds, uint64(maxRetryAfter/time.Second))) * time.Second

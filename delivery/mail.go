@@ -15,13 +15,13 @@ import (
 const (
 	defaultSubject = "AWS Notification Message"
 
-	// Bytes that fill a line of 76 characters in base64: in a body, and in a header (RFC 2047).
+	// Number of input bytes whose base64 encoding fills a 76-character line, in a body and in a header (RFC 2047).
 	bodyLineBytes    = 57
 	encodedWordBytes = 39
 )
 
-// composeMail writes a mail. Every attempt writes the same one, so that mailboxes can drop a
-// repetition by its Message-ID. The body is in base64, which keeps long lines and their ends.
+// composeMail builds the email for a request. Every attempt builds the same bytes, so mailboxes can drop duplicates by
+// Message-ID. The body is base64-encoded to preserve long lines and line endings.
 func composeMail(from *mail.Address, r *Request) []byte {
 	id := sha256.Sum256([]byte(r.MessageID + " " + r.SubscriptionARN + " " + r.Endpoint))
 	var message []byte
@@ -56,8 +56,8 @@ func mailbox(name, address string) string {
 	return (&mail.Address{Name: name, Address: address}).String()
 }
 
-// headerText encodes a text unless a header gives it back as it is. mime.WordEncoder neither
-// folds lines nor protects text that looks encoded.
+// headerText encodes text as RFC 2047 encoded words, unless it would survive unchanged in a mail header.
+// mime.WordEncoder is not used because it neither folds lines nor escapes text that already looks encoded.
 func headerText(text string) string {
 	if isPrintableASCII(text) && !strings.Contains(text, "=?") && text == strings.TrimSpace(text) {
 		return text

@@ -15,21 +15,21 @@ import (
 )
 
 const (
-	maxIdleConnections = 1024 // also to one host, which may have many endpoints
+	maxIdleConnections = 1024 // in total and per host, since one host may serve many endpoints
 	idleTimeout        = 30 * time.Second
 )
 
-// pool posts in HTTP/1.1, as AWS does. It has no http.Client, which would follow redirects and
-// send credentials unasked.
+// pool sends POST requests over HTTP/1.1, as AWS does. It avoids http.Client, which would follow redirects and send the
+// URL's credentials before the server asks for them.
 type pool struct {
 	kept    *http.Transport
-	fresh   *http.Transport // a new connection for each request
+	fresh   *http.Transport // opens a new connection for each request
 	proxied bool
 }
 
 func newPool(g *guard, roots *x509.CertPool, proxy *url.URL) *pool {
 	kept := &http.Transport{
-		Proxy:                  http.ProxyURL(proxy), // never that of the environment, which is one node's
+		Proxy:                  http.ProxyURL(proxy), // ignore the proxy environment variables, which can differ between nodes
 		DialContext:            g.dial,
 		TLSClientConfig:        &tls.Config{RootCAs: roots},
 		TLSHandshakeTimeout:    g.timeout,
@@ -44,8 +44,8 @@ func newPool(g *guard, roots *x509.CertPool, proxy *url.URL) *pool {
 	return &pool{kept: kept, fresh: fresh, proxied: proxy != nil}
 }
 
-// post sends a body, and once more with the credentials of the URL if a 401 asks for them. It
-// returns the header of the last response. The body of a 2xx is discarded unless read is set.
+// post sends body, and sends it again with the URL's credentials if a 401 response asks for them. It returns the header
+// of the last response. The body of a 2xx response is passed to read, or discarded if read is nil.
 func (p *pool) post(ctx context.Context, to *url.URL, header http.Header, body []byte, read func(*http.Response)) (Result, http.Header) {
 	request := &http.Request{
 		Method:        http.MethodPost,
@@ -54,7 +54,7 @@ func (p *pool) post(ctx context.Context, to *url.URL, header http.Header, body [
 		ContentLength: int64(len(body)),
 		GetBody: func() (io.ReadCloser, error) {
 			if len(body) == 0 {
-				return http.NoBody, nil // any other would be chunked
+				return http.NoBody, nil // net/http would send any other empty body with chunked encoding
 			}
 			return io.NopCloser(bytes.NewReader(body)), nil
 		},
@@ -71,8 +71,8 @@ func (p *pool) post(ctx context.Context, to *url.URL, header http.Header, body [
 	return p.exchange(ctx, request, read)
 }
 
-// target is a URL without credentials whose path goes out as it was written. net/url would
-// encode a path anew that has a character such as | in it.
+// target returns u without credentials, arranged so that the path is sent exactly as written. Otherwise net/url would
+// re-encode a path that contains a character such as |.
 func (p *pool) target(u url.URL) *url.URL {
 	u.User = nil
 	if u.RawPath != "" && u.RawPath != u.EscapedPath() && isPrintableASCII(u.RawPath) {
@@ -84,7 +84,6 @@ func (p *pool) target(u url.URL) *url.URL {
 	return &u
 }
 
-// exchange sends a request and reads its answer.
 func (p *pool) exchange(ctx context.Context, request *http.Request, read func(*http.Response)) (Result, http.Header) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -103,9 +102,9 @@ func (p *pool) exchange(ctx context.Context, request *http.Request, read func(*h
 	return readResponse(response), response.Header
 }
 
-// roundTrip replaces, once, a kept connection that breaks before any answer: the server may have
-// closed it as idle. net/http does so for requests marked idempotent, but through all its idle
-// connections, so a message that crashes its handler would be posted once for each of them.
+// roundTrip sends a request, and retries once on a new connection if a reused connection breaks before any response:
+// the server may have closed it as idle. net/http does this for requests marked idempotent, but tries every idle
+// connection, so a message that crashes its handler would be posted once per connection.
 func (p *pool) roundTrip(ctx context.Context, request *http.Request) (*http.Response, error) {
 	var reused, responded atomic.Bool
 	first := request.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{

@@ -15,10 +15,10 @@ func parseProxy(text string) (*url.URL, error) {
 	return parseURL(text, "http", "https")
 }
 
-// checkProxied applies the rule to an endpoint that the proxy will dial. The proxy resolves names
-// itself, often where the node cannot, and has the last word on them. The node looks one up only
-// for what the proxy cannot know: the networks that the operator denies, and the members' ports.
-// One refused address is enough then, since the proxy may choose any.
+// checkProxied applies the address rule to an endpoint that the proxy will dial. The proxy resolves names itself, often
+// ones that this node cannot, and its result is the one that counts. The node therefore resolves a name only to enforce
+// what the proxy cannot know: the operator's denied networks and the cluster members' ports. A single denied address
+// rejects the endpoint, because the proxy may choose any of the addresses.
 func (g *guard) checkProxied(ctx context.Context, endpoint *url.URL) (err error) {
 	host, port := endpoint.Hostname(), portOf(endpoint)
 	addresses, why := evidentAddresses(host)
@@ -38,10 +38,10 @@ func (g *guard) checkProxied(ctx context.Context, endpoint *url.URL) (err error)
 	return nil
 }
 
-// endsInNumber matches hosts such as 127.1 and 0x7f000001, which inet_aton takes for addresses.
+// endsInNumber matches hosts such as 127.1 and 0x7f000001, which inet_aton interprets as IP addresses.
 var endsInNumber = regexp.MustCompile(`(^|\.)([0-9]+|0x[0-9a-f]*)$`)
 
-// evidentAddresses tells what a host stands for as far as that needs no resolver.
+// evidentAddresses returns a host's addresses, or the reason to reject it, if either is known without a DNS lookup.
 func evidentAddresses(host string) ([]netip.Addr, refusal) {
 	if address, err := netip.ParseAddr(host); err == nil {
 		return []netip.Addr{address}, notRefused

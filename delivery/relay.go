@@ -10,15 +10,15 @@ import (
 	"strconv"
 )
 
-// relay is the server that takes all mail:
+// relay is the SMTP server through which all email is sent. It is configured by a URL:
 //
 //	smtp[s]://[USER:PASSWORD@]HOST[:PORT][?from=ADDRESS][&starttls=required|off]
 //
-// smtps begins with TLS; smtp changes to it if the server offers that.
+// smtps uses TLS from the start; smtp upgrades with STARTTLS if the server offers it.
 type relay struct {
 	host        string
 	address     string
-	user        *url.Userinfo // nil: nobody signs in
+	user        *url.Userinfo // nil disables authentication
 	from        *mail.Address
 	implicitTLS bool
 	startTLS    string

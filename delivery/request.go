@@ -2,39 +2,39 @@ package delivery
 
 import "time"
 
-// Channel is the way a message goes.
+// Channel is the transport by which a message is delivered.
 type Channel uint8
 
-// The channels, with what Request.Endpoint is for each.
+// The delivery channels. The comment on each describes the form of Request.Endpoint.
 const (
-	HTTP     Channel = iota + 1 // a URL with http or https, perhaps with credentials
-	Function                    // the ARN of a Lambda function that Rules.Functions names
-	Mail                        // a mail address
+	HTTP     Channel = iota + 1 // an http or https URL, optionally with credentials
+	Function                    // the ARN of a Lambda function listed in Rules.Functions
+	Mail                        // an email address
 )
 
 // Request is one message for one endpoint.
 type Request struct {
 	Channel  Channel
 	Endpoint string
-	// Body is sent as it is. It must never change: an endpoint can answer before it has been written.
+	// Body is sent verbatim. It must never be modified: an endpoint can respond while Body is still being sent.
 	Body []byte
 
 	Type            string // Notification, SubscriptionConfirmation or UnsubscribeConfirmation
 	MessageID       string
 	TopicARN        string
-	SubscriptionARN string // not told in a SubscriptionConfirmation
+	SubscriptionARN string // not sent to the endpoint in a SubscriptionConfirmation
 
-	Raw         bool   // HTTP: Body is the message without an envelope
-	ContentType string // HTTP; empty: text/plain in UTF-8
+	Raw         bool   // HTTP only: Body is the message without the SNS envelope
+	ContentType string // HTTP only: defaults to text/plain in UTF-8
 
-	UnknownIsPermanent bool // Function: one that Rules.Functions does not name is a permanent failure
+	UnknownIsPermanent bool // Function only: fail permanently if the function is not in Rules.Functions
 
-	Subject    string    // Mail; empty: that of AWS
-	SenderName string    // Mail: the topic's DisplayName
-	Time       time.Time // Mail: of the publish
+	Subject    string    // Mail only: defaults to AWS's subject line
+	SenderName string    // Mail only: the topic's DisplayName
+	Time       time.Time // Mail only: when the message was published
 }
 
-// toldSubscription is the subscription's ARN, unless the endpoint has yet to confirm it.
+// toldSubscription returns the subscription ARN to send to the endpoint, or "" in a request to confirm it.
 func (r *Request) toldSubscription() string {
 	if r.Type == "SubscriptionConfirmation" {
 		return ""

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// The status of an answer decides. Its body is read only to tell why, and to keep the
-// connection: one that is longer or slower than this costs the connection and nothing else.
+// Limits on reading a response. The status alone decides the result; the body is read only to explain a failure and to
+// allow reuse of the connection. A body that exceeds these limits only causes the connection to be closed.
 const (
-	maxResponse = 64 << 10 // of the head, and of the body
+	maxResponse = 64 << 10 // bytes, applied separately to the headers and the body
 	bodyTimeout = time.Second
 )
 
@@ -28,7 +28,7 @@ func classOf(status int) Class {
 func readResponse(response *http.Response) Result {
 	result := Result{Class: classOf(response.StatusCode), Cause: Answered, Status: response.StatusCode}
 	if result.Status == http.StatusSwitchingProtocols {
-		return result // its body is the bare connection, which no context ends
+		return result // a 101 body is the raw connection, and canceling the context would not interrupt a read
 	}
 	body := io.LimitReader(response.Body, maxResponse)
 	if location, err := response.Location(); err == nil && result.Status/100 == 3 {
@@ -40,7 +40,7 @@ func readResponse(response *http.Response) Result {
 	return result
 }
 
-// beginning is the first words of a body, as far as they can be read.
+// beginning returns an excerpt from the start of a response body, decompressed if necessary. It ignores read errors.
 func beginning(body io.Reader, encoding string) string {
 	var err error
 	switch encoding {
@@ -52,6 +52,6 @@ func beginning(body io.Reader, encoding string) string {
 	if err != nil {
 		return ""
 	}
-	text, _ := io.ReadAll(io.LimitReader(body, 2*MaxDetail)) // some of it is white space
+	text, _ := io.ReadAll(io.LimitReader(body, 2*MaxDetail)) // read extra, because excerpt collapses white space
 	return excerpt(string(text))
 }

@@ -8,45 +8,45 @@ import (
 	"unicode"
 )
 
-// Result is how an attempt went.
+// Result is the outcome of a delivery attempt.
 type Result struct {
 	Class  Class
 	Cause  Cause
-	Status int // of HTTP or SMTP; 0 without an answer
-	// Detail is the error or the beginning of the answer, in one printable line of at most
-	// MaxDetail bytes. It is empty after a success.
+	Status int // HTTP status or SMTP reply code; 0 if there was no response
+	// Detail is the error text or the beginning of the response, as one printable line of at most MaxDetail bytes. It
+	// is empty after a success.
 	Detail string
 }
 
-// MaxDetail bounds Result.Detail.
+// MaxDetail is the maximum length of Result.Detail, in bytes.
 const MaxDetail = 256
 
-// Class says whether another attempt makes sense (SNS developer guide, "Message delivery retries").
+// Class determines whether a delivery is retried (SNS developer guide, "Message delivery retries").
 type Class uint8
 
 // The classes of results.
 const (
 	Delivered Class = iota + 1
-	Retryable       // AWS: a server-side error
-	Permanent       // AWS: a client-side error
+	Retryable       // what AWS calls a server-side error
+	Permanent       // what AWS calls a client-side error
 )
 
-// Cause is what ended an attempt, fit to be the label of a metric.
+// Cause is the reason why an attempt ended. Its values are suitable as metric labels.
 type Cause string
 
 // The causes of results.
 const (
-	Answered       Cause = "answered" // Result.Status tells how
+	Answered       Cause = "answered" // the endpoint responded; see Result.Status
 	TimedOut       Cause = "timeout"
 	Unresolved     Cause = "dns"
 	Unreachable    Cause = "connection"
 	TLSFailed      Cause = "tls"
 	AddressRefused Cause = "address_refused"
 	BadEndpoint    Cause = "bad_endpoint"
-	NotConfigured  Cause = "not_configured" // no such function, no relay, or no usable rules
+	NotConfigured  Cause = "not_configured" // unknown function, no SMTP relay, or invalid Rules
 )
 
-// failure classifies an attempt that got no answer.
+// failure classifies an attempt that got no response.
 func failure(err error) Result {
 	if refused, ok := errors.AsType[*refusedError](err); ok {
 		return Result{Class: Permanent, Cause: AddressRefused, Detail: excerpt(refused.Error())}
@@ -72,7 +72,7 @@ func causeOf(err error) Cause {
 	return Unreachable
 }
 
-// excerpt makes a stranger's text fit for a log or a terminal.
+// excerpt turns untrusted text into one printable line of at most MaxDetail bytes, safe for a log or a terminal.
 func excerpt(text string) string {
 	words := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
 	text = strings.Join(words, " ")

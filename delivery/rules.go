@@ -13,24 +13,22 @@ import (
 	"time"
 )
 
-// Rules are the cluster's settings for deliveries, as the operator wrote them. Lists are
-// separated by commas.
+// Rules holds the cluster's delivery settings, unparsed, as the operator wrote them. Lists are comma-separated.
 type Rules struct {
-	Timeout     time.Duration // of a whole attempt
+	Timeout     time.Duration // limit for a whole delivery attempt
 	DenyPrivate bool
-	Allow       string // networks
-	Deny        string // networks
-	CA          string // certificates in PEM, trusted beside those of the system
-	Proxy       string // URL
-	Functions   string // NAME=URL
-	SMTP        string // URL
+	Allow       string // list of allowed networks in CIDR notation
+	Deny        string // list of denied networks in CIDR notation
+	CA          string // PEM certificates to trust in addition to the system's CAs
+	Proxy       string // URL of the HTTP proxy
+	Functions   string // list of Lambda functions as NAME=URL
+	SMTP        string // URL of the mail relay
 
-	// A default and NAME=VALUE for each exception; empty: 30s, and 32.
+	// Each lists a default value and NAME=VALUE overrides per function. If empty, the defaults are 30s and 32.
 	FunctionTimeout, FunctionConcurrency string
 }
 
-// Check tells what is wrong with the rules, under the name of the setting. It quotes no URL,
-// which may hold a password.
+// Check validates the rules. An error names the invalid setting but never quotes a URL, which may contain a password.
 func (r Rules) Check() error {
 	_, err := r.parse()
 	return err
@@ -38,10 +36,10 @@ func (r Rules) Check() error {
 
 type parsedRules struct {
 	allow, deny []netip.Prefix
-	roots       *x509.CertPool // nil: those of the system
-	proxy       *url.URL       // nil: none
+	roots       *x509.CertPool // nil means the system's CAs
+	proxy       *url.URL       // nil if no proxy is configured
 	functions   Functions
-	relay       *relay // nil: none
+	relay       *relay // nil if no mail relay is configured
 }
 
 func (r Rules) parse() (p parsedRules, err error) {
@@ -77,7 +75,7 @@ func parseNetworks(list string) ([]netip.Prefix, error) {
 	var networks []netip.Prefix
 	for _, item := range splitList(list) {
 		network, err := netip.ParsePrefix(item)
-		if err != nil || network.Addr().Is4In6() { // which would match nothing
+		if err != nil || network.Addr().Is4In6() { // an IPv4-mapped IPv6 prefix would never match
 			return nil, fmt.Errorf("%q: expected a network such as 10.0.0.0/8, or 10.0.0.1/32 for one address", item)
 		}
 		networks = append(networks, network)
@@ -95,7 +93,7 @@ func parseRoots(text string) (*x509.CertPool, error) {
 	}
 	roots, err := x509.SystemCertPool()
 	if err != nil {
-		roots = x509.NewCertPool() // the operator's are good without them
+		roots = x509.NewCertPool() // the operator's CAs are usable without the system pool
 	}
 	for ; block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != "CERTIFICATE" {
@@ -110,7 +108,7 @@ func parseRoots(text string) (*x509.CertPool, error) {
 	return roots, nil
 }
 
-// parseURL reads a URL with a host. Unlike those of url.Parse, its errors quote nothing.
+// parseURL parses a URL that must have a host and one of the schemes. Unlike url.Parse, its errors never quote text.
 func parseURL(text string, schemes ...string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || !slices.Contains(schemes, u.Scheme) || u.Hostname() == "" || strings.Contains(text, " ") {
@@ -124,7 +122,7 @@ func parseURL(text string, schemes ...string) (*url.URL, error) {
 
 var defaultPorts = map[string]uint16{"http": 80, "https": 443, "smtp": 25, "smtps": 465}
 
-// portOf is 0 if there is no such port.
+// portOf returns the URL's port or the scheme's default port, or 0 if the port is invalid.
 func portOf(u *url.URL) uint16 {
 	if u.Port() == "" {
 		return defaultPorts[u.Scheme]

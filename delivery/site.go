@@ -7,13 +7,13 @@ import (
 	"strconv"
 )
 
-// Site is what the address rule must know of the node and its cluster.
+// Site holds the facts about this node and its cluster that are needed to decide which addresses may be dialed.
 type Site struct {
-	// Loopback says that the API listens on loopback only. Whoever subscribes is on this
-	// machine then, and endpoints may be so too.
+	// Loopback is true if the API listens only on loopback. All subscribers are then on this machine, so loopback
+	// endpoints are allowed.
 	Loopback bool
-	// Ports are the peer and admin ports of all members, as HOST:PORT. A host may be a name;
-	// an unspecified address stands for all of loopback.
+	// Ports lists the peer and admin ports of all members, as HOST:PORT. A host may be a DNS name. An unspecified
+	// address (0.0.0.0 or ::) matches every loopback address.
 	Ports []string
 }
 
@@ -21,7 +21,7 @@ func (s Site) equal(other Site) bool {
 	return s.Loopback == other.Loopback && slices.Equal(s.Ports, other.Ports)
 }
 
-// hostsWith lists the hosts on which a port is the cluster's own.
+// hostsWith returns the hosts on which a cluster member uses the given port as its peer or admin port.
 func (s Site) hostsWith(port uint16) []string {
 	var hosts []string
 	want := strconv.Itoa(int(port))
@@ -33,8 +33,8 @@ func (s Site) hostsWith(port uint16) []string {
 	return hosts
 }
 
-// ListenerPorts gives the Site.Ports of a listener of this machine: its address and, if that is
-// unspecified, the port on every interface.
+// ListenerPorts returns the Site.Ports entries for a listener on this machine: its address and, if it listens on the
+// unspecified address, its port on every network interface.
 func ListenerPorts(address string) ([]string, error) {
 	ports := []string{address}
 	listener, err := netip.ParseAddrPort(address)

@@ -15,8 +15,8 @@ import (
 
 const smtpOK = 250
 
-// mail hands one mail to the relay. Only a rejection of its recipient or its content is permanent:
-// the operator can fix everything else while the mail waits.
+// mail submits one email to the relay. Only a rejection of the recipient or the content is a permanent failure: the
+// operator can fix any other problem while the delivery is being retried.
 func (s *sender) mail(ctx context.Context, r *Request) Result {
 	if to, err := mail.ParseAddress(r.Endpoint); err != nil || to.Address != r.Endpoint {
 		return Result{Class: Permanent, Cause: BadEndpoint, Detail: "want one mail address and nothing else"}
@@ -47,19 +47,19 @@ func relayFailure(err error) Result {
 	result.Class = Retryable
 	if reply, ok := errors.AsType[*textproto.Error](err); ok {
 		result.Cause, result.Status = Answered, reply.Code
-		result.Detail = excerpt(strings.Replace(err.Error(), reply.Error(), reply.Msg, 1)) // without the code
+		result.Detail = excerpt(strings.Replace(err.Error(), reply.Error(), reply.Msg, 1)) // strip the reply code, which is in Status
 	}
 	return result
 }
 
-// begin leads a session up to where the recipient is named.
+// begin runs an SMTP session through the greeting, TLS, authentication and MAIL FROM, stopping before RCPT TO.
 func (r *relay) begin(conn net.Conn, config *tls.Config) (*smtp.Client, error) {
 	if r.implicitTLS {
 		conn = tls.Client(conn, config)
 	}
 	client, err := smtp.NewClient(conn, r.host)
 	if err == nil {
-		err = client.Hello(domainOf(r.from)) // relays refuse the default, localhost
+		err = client.Hello(domainOf(r.from)) // relays reject net/smtp's default name, localhost
 	}
 	if err != nil {
 		return nil, fmt.Errorf("greet relay: %w", err)
@@ -97,15 +97,15 @@ func submit(client *smtp.Client, to string, message []byte) Result {
 	if err := data.Close(); err != nil {
 		return afterContent.result(err)
 	}
-	_ = client.Quit() // the relay has the mail
+	_ = client.Quit() // the relay has already accepted the mail
 	return Result{Class: Delivered, Cause: Answered, Status: smtpOK}
 }
 
-// plainOrLogin signs in by PLAIN, or by LOGIN where that is not offered, as at Exchange. Both keep
-// the rule of smtp.PlainAuth: no password in the clear, except to localhost.
+// plainOrLogin authenticates with PLAIN, or with LOGIN if the server (such as Exchange) does not offer PLAIN. Both
+// follow the rule of smtp.PlainAuth: the password is never sent without TLS, except to localhost.
 type plainOrLogin struct {
 	plain     smtp.Auth
-	responses []string // to the questions of LOGIN
+	responses []string // remaining responses to the LOGIN challenges: user name, then password
 }
 
 func (a *plainOrLogin) Start(server *smtp.ServerInfo) (string, []byte, error) {

@@ -8,31 +8,32 @@ import (
 	"strings"
 )
 
-// smtpStage lists the replies that, at one stage of the dialogue, reject the recipient or the
-// message itself. The stage alone does not tell: Postfix and Exim check sender and client at
-// RCPT, and hosted relays check the sender after the content.
+// smtpStage lists the replies that, at one stage of an SMTP session, reject the recipient or the message itself. The
+// stage alone does not show what was rejected: Postfix and Exim check the sender and the client at RCPT, and hosted
+// relays check the sender after the content.
 type smtpStage struct {
-	enhanced *regexp.Regexp // subject and detail of the enhanced status code (RFC 3463)
-	basic    []int          // reply codes (RFC 5321), if there is no enhanced one
+	enhanced *regexp.Regexp // matches the subject.detail part of the enhanced status code (RFC 3463)
+	basic    []int          // reply codes (RFC 5321), used if the reply has no enhanced status code
 }
 
-// badRecipient leaves out 1.0, which Postfix uses for an unknown sender, and 1.7 and 1.8.
+// badRecipient matches the enhanced status codes (subject.detail) for a bad recipient address. It omits 1.0, which
+// Postfix uses for an unknown sender, and the sender address codes 1.7 and 1.8.
 const badRecipient = `1\.(1|2|3|4|6|10)`
 
 var (
 	atRecipient = smtpStage{regexp.MustCompile(`^(` + badRecipient + `|2\.[123]|3\.4)$`), []int{501, 550, 551, 553, 556}}
-	// After the content, a mailbox status (2.x) can be that of the sender's mailbox.
+	// In a reply to the content, a mailbox status code (2.x) may refer to the sender's mailbox, not the recipient's.
 	afterContent = smtpStage{regexp.MustCompile(`^(` + badRecipient + `|2\.3|3\.4|6\.\d+)$`), []int{552}}
 
 	enhancedCode = regexp.MustCompile(`^5\.(\d+\.\d+)\b`)
 	mailAddress  = regexp.MustCompile(`\S*@\S*`)
 
-	// policyWords tell a policy rejection from an unknown mailbox; RFC 5321 has 550 for both.
+	// policyWords distinguishes a policy rejection from an unknown mailbox; RFC 5321 uses code 550 for both.
 	policyWords = regexp.MustCompile(`sender|from|relay|rcpthosts|auth|log ?in|helo|ehlo|client|\bip\b|spf|tls|` +
 		`polic|permit|allow|denied|prohibit|block|blacklist|listed|banned|spam|quota|\brate\b|too many`)
 )
 
-// result classifies an error of this stage. What is in doubt is retried.
+// result classifies an error that occurred at this stage. Ambiguous errors are retryable.
 func (s smtpStage) result(err error) Result {
 	result := relayFailure(err)
 	if reply, ok := errors.AsType[*textproto.Error](err); ok && s.isPermanent(reply) {

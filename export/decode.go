@@ -13,17 +13,17 @@ import (
 
 var errUnfinished = errors.New("the JSON object is not closed")
 
-// messageStart is how Write begins the line of a message.
+// messageStart is the prefix of every message line that Write produces.
 var messageStart = []byte(`{"type":"` + TypeMessage + `",`)
 
-// decode reads one record. A member that it does not know is refused: it may be misspelt.
+// decode parses one record. It rejects unknown JSON members, because they may be misspellings.
 func decode(text []byte) (Record, error) {
 	record, err := recordFor(text)
 	if err != nil {
 		return nil, err
 	}
 	decoder := json.NewDecoder(bytes.NewReader(text))
-	if _, header := record.(*Header); !header { // that of a later format shall be refused by its number
+	if _, header := record.(*Header); !header { // a newer header should fail on its format number instead
 		decoder.DisallowUnknownFields()
 	}
 	switch err := decoder.Decode(record); {
@@ -37,10 +37,10 @@ func decode(text []byte) (Record, error) {
 	return record, record.check()
 }
 
-// recordFor returns an empty record of the type that the text names.
+// recordFor returns an empty record of the type given by the "type" member of text.
 func recordFor(text []byte) (Record, error) {
 	switch start := bytes.TrimLeft(text, " \t"); {
-	case bytes.HasPrefix(start, messageStart): // spares most lines a second parsing
+	case bytes.HasPrefix(start, messageStart): // fast path: avoids parsing most lines twice
 		return &Message{}, nil
 	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
 		return nil, errors.New("the file is compressed; decompress it with gunzip")
@@ -72,7 +72,7 @@ func recordFor(text []byte) (Record, error) {
 	return nil, fmt.Errorf(`"type" is %q; expected export, queue, message, topic, subscription, damaged, omitted or end`, head.Type)
 }
 
-// explain words an error of encoding/json without the types of Go.
+// explain rewords an encoding/json error for users, without Go type names.
 func explain(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		return errUnfinished

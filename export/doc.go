@@ -1,8 +1,7 @@
-// Package export is the content of a broker as JSON lines: the records, Write, which makes
-// them of a state, and Reader, which takes them back as people and their tools have left
-// them. Package importer sends them to a broker.
+// Package export represents the contents of a broker as JSON lines. It defines the record types, Write, which produces
+// records from the replicated state, and Reader, which parses them even after people or tools have edited the file.
+// Package importer sends the records to a broker.
 //
-// Unlike a snapshot, an export has only what the public API can make again, under the
-// names of that API, so it does not depend on the version of the state. docs/migrating.md
-// describes the format.
+// Unlike a snapshot, an export contains only what the public API can recreate, under that API's names, so it does not
+// depend on the state version. docs/migrating.md describes the format.
 package export

@@ -11,33 +11,33 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// maxRecord is well above the largest message with every character escaped.
+// maxRecord limits the size of a record. It is well above the largest message with every character escaped.
 const maxRecord = 32 << 20
 
-// ErrTruncated says that an export stops before its End.
+// ErrTruncated is returned for an export that stops before its End record.
 var ErrTruncated = errors.New(`the export is truncated: its last line, of type "end", is missing`)
 
-// Reader reads an export. It takes byte order marks, UTF-16, CRLF, blank lines, and records
-// that are spread over lines as jq prints them.
+// Reader reads an export. It accepts byte order marks, UTF-16, CRLF, blank lines, and records that span several lines,
+// as jq prints them.
 type Reader struct {
 	lines        *bufio.Scanner
-	read         int // lines
-	line         int // where the last record begins
+	read         int // number of lines read so far
+	line         int // line number at which the latest record begins
 	begun, ended bool
 }
 
-// NewReader returns a Reader at the start of r.
+// NewReader returns a Reader that reads an export from r.
 func NewReader(r io.Reader) *Reader {
 	lines := bufio.NewScanner(transform.NewReader(r, unicode.BOMOverride(transform.Nop)))
 	lines.Buffer(make([]byte, bufferSize), maxRecord)
 	return &Reader{lines: lines}
 }
 
-// Line is where the record that Next has returned begins, counted from 1.
+// Line returns the 1-based line number at which the record last returned by Next begins.
 func (r *Reader) Line() int { return r.line }
 
-// Next returns the next record: a *Header first, an *End last, and then io.EOF. An error
-// about the content names the line.
+// Next returns the next record: a *Header first, an *End last, and then io.EOF. Errors about the content include the
+// line number.
 func (r *Reader) Next() (Record, error) {
 	text := r.nextText()
 	switch err := r.lines.Err(); {
@@ -64,7 +64,7 @@ func (r *Reader) Next() (Record, error) {
 	return record, nil
 }
 
-// nextLine skips blank lines and keeps indentation; nil at the end.
+// nextLine returns the next non-blank line with its indentation, or nil at the end of the input.
 func (r *Reader) nextLine() []byte {
 	for r.lines.Scan() {
 		r.read++
@@ -75,7 +75,7 @@ func (r *Reader) nextLine() []byte {
 	return nil
 }
 
-// nextText is one line, or all from a lone opening brace to the closing one below it.
+// nextText returns the text of the next record: one line, or all lines from a lone "{" to an unindented "}".
 func (r *Reader) nextText() []byte {
 	line := r.nextLine()
 	r.line = r.read

@@ -2,49 +2,49 @@ package export
 
 import "fmt"
 
-// Format is the version of the lines that this program writes and reads.
+// Format is the version of the export format that this release writes and reads.
 const Format = 1
 
-// ImportHeader marks a request of an import. The broker then accepts what its state can hold,
-// where the API would accept less. docs/migrating.md lists the differences.
+// ImportHeader is the HTTP header that marks a request as part of an import. The broker then accepts anything that its
+// state can hold, including values that the API normally rejects. docs/migrating.md lists the differences.
 const ImportHeader = "X-Holdfast-Import"
 
-// Record is one line: a *Header, *Queue, *Message, *Topic, *Subscription, *Gap or *End.
-// Its member "type" says which. Times are in milliseconds since the Unix epoch.
+// Record is one line of an export: a *Header, *Queue, *Message, *Topic, *Subscription, *Gap or *End, as identified by
+// its "type" member. Times are in milliseconds since the Unix epoch.
 type Record interface {
-	// check finds what the record cannot be without.
+	// check returns an error if the record lacks something that it requires.
 	check() error
 }
 
-// The values of "type".
+// The values of a record's "type" member.
 const (
 	TypeHeader       = "export"
 	TypeQueue        = "queue"
 	TypeMessage      = "message"
 	TypeTopic        = "topic"
 	TypeSubscription = "subscription"
-	TypeDamaged      = "damaged" // a Gap: it could not be read
-	TypeOmitted      = "omitted" // a Gap: no request could make it again
+	TypeDamaged      = "damaged" // a Gap for data that could not be read
+	TypeOmitted      = "omitted" // a Gap for data that no API request could recreate
 	TypeEnd          = "end"
 )
 
-// Header is the first record.
+// Header is the first record of an export.
 type Header struct {
 	Type     string `json:"type"`
 	Format   int    `json:"format"`
 	Cluster  string `json:"cluster"`
 	Region   string `json:"region"`
-	Account  string `json:"account"` // the cluster's own
-	Index    uint64 `json:"index"`   // of the last log entry in the state
+	Account  string `json:"account"` // the cluster's own account ID
+	Index    uint64 `json:"index"`   // index of the last log entry applied to the exported state
 	TimeMS   int64  `json:"time_ms"`
-	Messages int    `json:"messages"` // to come, damaged ones included
-	// Partition is that of the cluster's ARNs. It is omitted for aws.
+	Messages int    `json:"messages"` // number of messages in the export, including damaged ones
+	// Partition is the AWS partition in the cluster's ARNs. It is omitted for the default, "aws".
 	Partition string `json:"partition,omitempty"`
-	// OmitsIdentities says that the cluster has accounts, users, their policies or tokens, which no export holds.
+	// OmitsIdentities is true if the cluster has accounts, users, their policies or tokens, which are never exported.
 	OmitsIdentities bool `json:"omits_identities,omitempty"`
 }
 
-// Queue comes before its messages.
+// Queue is the record of a queue. It precedes the records of the queue's messages.
 type Queue struct {
 	Type       string            `json:"type"`
 	Account    string            `json:"account"`
@@ -60,7 +60,7 @@ const (
 	Delayed  = "delayed"
 )
 
-// Message is a message as a receive would give it. Those of a queue are in its order.
+// Message is the record of a message, as ReceiveMessage would return it. Messages appear in queue order.
 type Message struct {
 	Type            string               `json:"type"`
 	Account         string               `json:"account"`
@@ -68,9 +68,9 @@ type Message struct {
 	MessageID       string               `json:"message_id"`
 	State           string               `json:"state"`
 	SentMS          int64                `json:"sent_ms"`
-	AvailableMS     int64                `json:"available_ms,omitempty"` // end of the lease or the delay
+	AvailableMS     int64                `json:"available_ms,omitempty"` // when the visibility timeout or the delay ends
 	ReceiveCount    int                  `json:"receive_count,omitempty"`
-	MovedFrom       string               `json:"moved_from,omitempty"` // the queue whose dead letter it is
+	MovedFrom       string               `json:"moved_from,omitempty"` // source queue, if the message was dead-lettered
 	SenderID        string               `json:"sender_id,omitempty"`
 	GroupID         string               `json:"group_id,omitempty"`
 	DeduplicationID string               `json:"deduplication_id,omitempty"`
@@ -79,14 +79,14 @@ type Message struct {
 	Body            string               `json:"body"`
 }
 
-// Attribute is a message attribute, with one of the two values.
+// Attribute is a message attribute. Either Value or Binary is set.
 type Attribute struct {
 	Type   string `json:"type"`
 	Value  string `json:"value,omitempty"`
 	Binary []byte `json:"base64,omitempty"`
 }
 
-// Topic comes before its subscriptions.
+// Topic is the record of a topic. It precedes the records of the topic's subscriptions.
 type Topic struct {
 	Type                 string            `json:"type"`
 	Account              string            `json:"account"`
@@ -99,15 +99,15 @@ type Topic struct {
 // Subscription is a confirmed subscription.
 type Subscription struct {
 	Type       string            `json:"type"`
-	Account    string            `json:"account"` // of the topic
+	Account    string            `json:"account"` // account that owns the topic
 	Topic      string            `json:"topic"`
-	Owner      string            `json:"owner"` // the account that has subscribed
+	Owner      string            `json:"owner"` // account that owns the subscription
 	Protocol   string            `json:"protocol"`
-	Endpoint   string            `json:"endpoint"` // with its password
+	Endpoint   string            `json:"endpoint"` // includes the password, if the URL has one
 	Attributes map[string]string `json:"attributes,omitempty"`
 }
 
-// Gap stands for something that the broker had and the export has not.
+// Gap records something that the broker had but that is missing from the export.
 type Gap struct {
 	Type    string `json:"type"`
 	Account string `json:"account,omitempty"`
@@ -116,7 +116,7 @@ type Gap struct {
 	What    string `json:"what"`
 }
 
-// String tells the gap in one line.
+// String describes the gap in one line.
 func (g *Gap) String() string {
 	switch {
 	case g.Queue != "":
@@ -127,13 +127,13 @@ func (g *Gap) String() string {
 	return g.Type + ": " + g.What
 }
 
-// End is the last record; an export without it was cut off.
+// End is the last record of an export. An export without it is truncated.
 type End struct {
 	Type string `json:"type"`
 	Counts
 }
 
-// Counts are the numbers of records, by type.
+// Counts holds the number of records of each type.
 type Counts struct {
 	Queues        int `json:"queues"`
 	Messages      int `json:"messages"`
@@ -160,7 +160,7 @@ func (c *Counts) Add(r Record) {
 	}
 }
 
-// String tells all but the damage.
+// String formats all counts except Damaged.
 func (c Counts) String() string {
 	return fmt.Sprintf("queues: %d, messages: %d, topics: %d, subscriptions: %d", c.Queues, c.Messages, c.Topics, c.Subscriptions)
 }

@@ -12,11 +12,12 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// bufferSize is how much of an export is read or written at a time.
+// bufferSize is the size of the I/O buffer for reading or writing an export.
 const bufferSize = 64 << 10
 
-// Write writes a state as of now, with one body in memory at a time. What cannot be read
-// becomes a Gap, and so does loss, if the state itself lacks something. After an error the End is missing.
+// Write exports the state v as of now, holding one message body in memory at a time. Unreadable data is written as a
+// Gap. A non-nil loss, which explains why the state itself is incomplete, is also written as a Gap. If Write returns an
+// error, the output has no End record.
 func Write(w io.Writer, v raftfsm.View, now sqs.Time, loss error) error {
 	buffer := bufio.NewWriterSize(w, bufferSize)
 	out := &writer{view: v, now: max(now, v.Now()), encoder: json.NewEncoder(buffer)}
@@ -44,7 +45,7 @@ func Write(w io.Writer, v raftfsm.View, now sqs.Time, loss error) error {
 	return buffer.Flush()
 }
 
-// writer is one call of Write. After an error it writes nothing more.
+// writer holds the state of one call to Write. After an error it writes nothing more.
 type writer struct {
 	view    raftfsm.View
 	now     sqs.Time
@@ -60,7 +61,7 @@ func (w *writer) put(r Record) {
 	}
 }
 
-// otherServices counts the resources for which the format has no record.
+// otherServices writes a Gap with the count of each kind of resource for which the format has no record type.
 func (w *writer) otherServices() {
 	for _, other := range usage.Others(w.view.Usage()) {
 		w.put(&Gap{Type: TypeOmitted, What: fmt.Sprintf("%s: %d", other.Kind.Name, other.Count)})

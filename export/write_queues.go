@@ -50,7 +50,7 @@ func (w *writer) content(m sqs.Peeked) (sqs.Content, error) {
 		return sqs.Content{}, err
 	}
 	content, err := sqs.ParseContent(record)
-	if err == nil && !utf8.Valid(content.Body) { // the encoder would change it without a word
+	if err == nil && !utf8.Valid(content.Body) { // the JSON encoder would silently replace invalid bytes
 		err = errors.New("the body is not UTF-8")
 	}
 	return content, err

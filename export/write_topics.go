@@ -64,7 +64,7 @@ func (w *writer) subscriptions(key sns.TopicKey) {
 	}
 }
 
-// ask answers a question about a sound topic. A refusal ends the export.
+// ask runs a read against an undamaged topic. An error is stored in w.err, which ends the export.
 func ask[R sns.Result](w *writer, q sns.Read) (result R) {
 	response, refusal := w.view.Topics().Read(w.now, q)
 	if refusal != nil {
@@ -74,7 +74,7 @@ func ask[R sns.Result](w *writer, q sns.Read) (result R) {
 	return response.(R)
 }
 
-// portable leaves out the attributes that tell of the content of an archive.
+// portable converts attributes to a map, omitting those that depend on the archived messages, which are not exported.
 func portable(list []sns.Attribute) map[string]string {
 	attributes := map[string]string{}
 	for _, a := range list {

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// armed has the *action of each Point that has one.
+// armed maps each armed Point to its *action.
 var armed sync.Map
 
 type action struct {
@@ -21,13 +21,13 @@ type action struct {
 	fail    bool
 	sleep   time.Duration
 	reached atomic.Bool
-	over    chan struct{} // closed when the client has hung up
+	over    chan struct{} // closed when the client disconnects
 }
 
-// Pass marks a place that cannot fail.
+// Pass marks a failpoint that can delay the caller but cannot return an error.
 func Pass(p Point) { _ = Try(p) }
 
-// Try marks a place that can fail.
+// Try marks a failpoint that can delay the caller or return an injected error.
 func Try(p Point) error {
 	if !enabled {
 		return nil
@@ -35,14 +35,14 @@ func Try(p Point) error {
 	return reach(p)
 }
 
-// Listen takes orders until the process ends, if the environment names a socket.
+// Listen accepts failpoint commands in the background until the process exits, if FAILPOINT_SOCKET is set.
 func Listen() error {
 	path := os.Getenv("FAILPOINT_SOCKET")
 	if !enabled || path == "" {
 		return nil
 	}
 	if info, err := os.Lstat(path); err == nil && info.Mode().Type() == fs.ModeSocket {
-		_ = os.Remove(path) // of the process before; if it stays, Listen says so
+		_ = os.Remove(path) // stale socket of an earlier process; if removal fails, net.Listen reports an error
 	}
 	l, err := net.Listen("unix", path)
 	if err != nil {
@@ -62,7 +62,7 @@ func serve(l net.Listener) {
 	}
 }
 
-// obey keeps a point armed for as long as the client stays. It hangs up on what it cannot read.
+// obey reads a command and keeps its point armed until the client disconnects. Invalid input closes the connection.
 func obey(client net.Conn) {
 	defer func() { _ = client.Close() }()
 	var p Point

@@ -18,15 +18,15 @@ import (
 
 const binaryVariable = "HOLDFAST_BIN"
 
-// timeout is how long a start or a stop may take on a busy machine.
+// timeout limits how long the broker may take to start or stop. It allows for a busy machine.
 const timeout = time.Minute
 
-// process is that of a broker.
+// process is a running broker subprocess.
 type process struct {
 	command *exec.Cmd
 	wait    func() error
 	stdout  io.Reader
-	log     bytes.Buffer // to be read after stop
+	log     bytes.Buffer // the broker's stderr; safe to read only after stop
 	stopped chan struct{}
 }
 
@@ -42,7 +42,7 @@ func startProcess(dir string, flags []string) (_ *process, err error) {
 	}
 	started := make(chan error)
 	go func() {
-		runtime.LockOSThread() // to Linux this thread is the parent, so it must last (golang/go#27505)
+		runtime.LockOSThread() // Pdeathsig fires when this thread exits, so keep it alive (golang/go#27505)
 		defer runtime.UnlockOSThread()
 		var err error
 		p.wait, err = orphan.Start(command, syscall.SIGTERM)
@@ -60,12 +60,12 @@ func isForAnotherProcess(variable string) bool {
 	return strings.HasPrefix(variable, "HOLDFAST_") || strings.HasPrefix(variable, "NOTIFY_SOCKET=")
 }
 
-// announcement is what serve --json prints when it answers.
+// announcement is the JSON object that holdfast serve --json prints once it accepts requests.
 type announcement struct{ API, Admin, Region string }
 
 func (p *process) awaitStart() (told announcement, err error) {
 	defer p.killIfLate().Stop()
-	for lines := json.NewDecoder(p.stdout); err == nil && told.API == ""; { // an audit log may be there too
+	for lines := json.NewDecoder(p.stdout); err == nil && told.API == ""; { // skip any audit log lines on stdout
 		err = lines.Decode(&told)
 	}
 	go io.Copy(io.Discard, p.stdout) //nolint:errcheck // ends with the process
@@ -75,7 +75,7 @@ func (p *process) awaitStart() (told announcement, err error) {
 func (p *process) stop() error {
 	defer close(p.stopped)
 	defer p.killIfLate().Stop()
-	_ = p.command.Process.Signal(syscall.SIGTERM) // Wait tells if it has ended before
+	_ = p.command.Process.Signal(syscall.SIGTERM) // if the process has already exited, wait reports why
 	return p.wait()
 }
 

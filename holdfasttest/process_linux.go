@@ -2,5 +2,5 @@ package holdfasttest
 
 import "syscall"
 
-// endWithParent stops the broker of a test that ends without its clean-up, as by a timeout.
+// endWithParent makes the kernel stop the broker if the test process exits without cleanup, such as on a timeout.
 func endWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM} }

@@ -17,14 +17,14 @@ import (
 	"holdfast.internal/internal/httpapi/budget"
 )
 
-// lingerTime is how long a client may go on sending what will not be read: as long as
-// a request may take to come in.
+// lingerTime is how long a closing connection keeps discarding input from its client. It equals the default time
+// allowed for receiving a request.
 const lingerTime = 30 * time.Second
 
-// writePiece is how many bytes of a large response are written between two reports of progress.
+// writePiece is the chunk size, in bytes, for writing a large response. Progress is reported after each chunk.
 const writePiece = 128 << 10
 
-// connections knows all that is open, so that it can be closed at once.
+// connections tracks all open listeners and connections, so that they can be closed at once.
 type connections struct {
 	mu        sync.Mutex
 	closed    bool
@@ -32,7 +32,7 @@ type connections struct {
 	open      map[*conn]struct{}
 }
 
-// add registers a connection, unless all were closed.
+// add registers a connection. It returns false if closeAll has been called.
 func (c *connections) add(nc *conn) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -46,7 +46,7 @@ func (c *connections) add(nc *conn) bool {
 	return true
 }
 
-// listen registers a listener, unless all were closed.
+// listen registers a listener. It returns false if closeAll has been called.
 func (c *connections) listen(ln *listener) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -72,8 +72,8 @@ func (c *connections) count() int {
 	return len(c.open)
 }
 
-// closeAll closes what is open and has whatever comes later closed too. It
-// resets connections, so that nothing that waits to be sent goes out.
+// closeAll closes all listeners and connections, and makes later registrations fail. It resets TCP connections, so that
+// buffered data is discarded rather than sent.
 func (c *connections) closeAll() {
 	c.mu.Lock()
 	c.closed = true
@@ -81,7 +81,7 @@ func (c *connections) closeAll() {
 	c.listeners, c.open = nil, nil
 	c.mu.Unlock()
 	for ln := range listeners {
-		_ = ln.Close() // nothing can be done about it
+		_ = ln.Close()
 	}
 	for nc := range open {
 		if tcp, ok := nc.Conn.(*net.TCPConn); ok {
@@ -91,7 +91,7 @@ func (c *connections) closeAll() {
 	}
 }
 
-// listener makes every connection a conn.
+// listener wraps each accepted connection in a conn and registers it.
 type listener struct {
 	net.Listener
 	connections *connections
@@ -118,19 +118,19 @@ func (l *listener) Accept() (net.Conn, error) {
 	return c, nil
 }
 
-// conn is a connection that can be asked whether its client is still there.
+// conn is a client connection that can detect whether the client has disconnected.
 type conn struct {
 	net.Conn
 	connections *connections
-	raw         syscall.RawConn // nil if there is no socket
-	alive       func() bool     // isAlive, made once
+	raw         syscall.RawConn // nil if the connection is not backed by a socket
+	alive       func() bool     // the isAlive method value, allocated once
 	lingers     atomic.Bool
 	reads       deadline
 	writes      deadline
 
-	waitingSince atomic.Int64                 // for the client, in Unix nanoseconds; busy while a request is served
-	response     atomic.Pointer[budget.Lease] // of the response that is being sent
-	responseBody []byte                       // its buffer; only the goroutine that serves the connection uses it
+	waitingSince atomic.Int64                 // start of the wait for the client, in Unix nanoseconds; busy while serving a request
+	response     atomic.Pointer[budget.Lease] // memory lease of the response being sent
+	responseBody []byte                       // buffer of that response; used only by the goroutine that serves the connection
 }
 
 const busy = math.MaxInt64
@@ -138,7 +138,7 @@ const busy = math.MaxInt64
 func (c *conn) setWaiting(since time.Time) { c.waitingSince.Store(since.UnixNano()) }
 func (c *conn) setBusy()                   { c.waitingSince.Store(busy) }
 
-// holdUntilSent takes over the lease and the buffer of the next response, unless the lease is nil.
+// holdUntilSent takes ownership of a response's memory lease and buffer until responseSent. A nil lease is a no-op.
 func (c *conn) holdUntilSent(lease *budget.Lease, response *fasthttp.Response) {
 	if lease == nil {
 		return
@@ -158,12 +158,12 @@ func (c *conn) holdUntilSent(lease *budget.Lease, response *fasthttp.Response) {
 func (c *conn) limitUnsent() {
 	if c.raw != nil {
 		_ = c.raw.Control(func(fd uintptr) {
-			_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, writePiece) // it fails if this is not TCP
+			_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, writePiece) // fails harmlessly on non-TCP sockets
 		})
 	}
 }
 
-// responseSent gives up what holdUntilSent took over.
+// responseSent releases the memory lease and the buffer that holdUntilSent took.
 func (c *conn) responseSent() {
 	c.releaseResponse()
 	awsapi.PutBuffer(c.responseBody)
@@ -176,25 +176,25 @@ func (c *conn) AbortRead() { c.reads.expire(c.Conn.SetReadDeadline) }
 
 func (c *conn) abortWrite() {
 	if tcp, ok := c.Conn.(*net.TCPConn); ok {
-		_ = tcp.SetLinger(0) // or the kernel would keep the unsent bytes
+		_ = tcp.SetLinger(0) // otherwise the kernel would keep the unsent bytes after Close
 	}
 	c.writes.expire(c.Conn.SetWriteDeadline)
 }
 
-// SetDeadline implements net.Conn. What holds of deadline holds here.
+// SetDeadline implements net.Conn. The deadline is applied lazily and approximately; see the deadline type.
 func (c *conn) SetDeadline(t time.Time) error {
 	c.reads.want(t)
 	c.writes.want(t)
 	return nil
 }
 
-// SetReadDeadline implements net.Conn, as SetDeadline does.
+// SetReadDeadline implements net.Conn. The deadline takes effect on the next Read.
 func (c *conn) SetReadDeadline(t time.Time) error {
 	c.reads.want(t)
 	return nil
 }
 
-// SetWriteDeadline implements net.Conn, as SetDeadline does.
+// SetWriteDeadline implements net.Conn. The deadline takes effect on the next Write.
 func (c *conn) SetWriteDeadline(t time.Time) error {
 	c.writes.want(t)
 	return nil
@@ -239,9 +239,9 @@ func (c *conn) Close() error {
 	return c.Conn.Close()
 }
 
-// linger takes what the client still sends, to its end. A socket that is closed
-// over unread bytes resets the connection, and a client that has not read its
-// answer by then, since it is still writing, never sees it.
+// linger half-closes the connection and discards input until the client closes its side or lingerTime passes. Closing a
+// socket with unread bytes resets the connection, and a client that is still writing its request would then never see
+// the response.
 func (c *conn) linger() {
 	half, ok := c.Conn.(interface{ CloseWrite() error })
 	if !ok || half.CloseWrite() != nil {
@@ -249,20 +249,19 @@ func (c *conn) linger() {
 	}
 	end := time.AfterFunc(lingerTime, func() { _ = c.Conn.Close() })
 	defer end.Stop()
-	_, _ = io.Copy(io.Discard, c.Conn) // however it ends
+	_, _ = io.Copy(io.Discard, c.Conn) // EOF and errors both end the wait
 }
 
-// isAlive looks whether the client has closed the connection, or its half of
-// it, which no client does that waits for an answer. Bytes that were sent ahead
-// stay where they are and prove nothing: over TLS, the last word of a client
-// that leaves is such bytes.
+// isAlive reports whether the client is still connected. A half-close counts as a disconnect, because no client that is
+// waiting for a response does that. Unread bytes are left in the socket and do not prove that the client is alive: a
+// TLS client sends a close alert as it disconnects.
 func (c *conn) isAlive() bool {
 	if c.raw == nil {
 		return true
 	}
 	gone := false
-	// Control, not Read: a read would fail once the read deadline of the
-	// request is over, which a long poll outlives.
+	// Use Control rather than Read: Read fails once the request's read deadline has passed, and a long poll outlives
+	// that deadline.
 	err := c.raw.Control(func(fd uintptr) {
 		fds := []unix.PollFd{{Fd: int32(fd), Events: pollPeerClosed}}
 		n, err := unix.Poll(fds, 0)
@@ -271,10 +270,10 @@ func (c *conn) isAlive() bool {
 	return err == nil && !gone
 }
 
-// alwaysAlive stands for isAlive on a connection that is not a conn.
+// alwaysAlive replaces isAlive for a connection that is not a *conn.
 func alwaysAlive() bool { return true }
 
-// aliveFunc returns the isAlive of a connection that the HTTP server has.
+// aliveFunc returns a function that reports whether the client of nc is still connected.
 func aliveFunc(nc net.Conn) func() bool {
 	if c := connOf(nc); c != nil {
 		return c.alive
@@ -282,17 +281,16 @@ func aliveFunc(nc net.Conn) func() bool {
 	return alwaysAlive
 }
 
-// lingerOn has a connection that the HTTP server is about to close linger.
+// lingerOn makes Close discard the client's remaining input before it closes nc. See conn.linger.
 func lingerOn(nc net.Conn) {
 	if c := connOf(nc); c != nil {
 		c.lingers.Store(true)
 	}
 }
 
-// connOf returns the conn behind a connection of the HTTP server; nil if there is
-// none.
+// connOf returns the *conn that underlies a connection of the HTTP server, or nil if there is none.
 func connOf(nc net.Conn) *conn {
-	if wrapped, ok := nc.(interface{ NetConn() net.Conn }); ok { // TLS
+	if wrapped, ok := nc.(interface{ NetConn() net.Conn }); ok { // unwrap a TLS connection
 		nc = wrapped.NetConn()
 	}
 	c, _ := nc.(*conn)

@@ -8,22 +8,22 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// refusalTime is how long a connection that is refused may take to ask, and again to hear the answer.
+// refusalTime is how long a rejected connection gets to start its request, and then again to read the response.
 const refusalTime = 2 * time.Second
 
 // inactiveTime is how long a connection must have been idle, or sending one request or reading one
 // response, before a new connection may replace it.
 const inactiveTime = 10 * time.Second
 
-// limitedListener answers connections beyond Config.MaxConnections itself, with an error that
-// SDKs can read and try again on; the HTTP server would refuse them in plain text.
+// limitedListener rejects connections beyond Config.MaxConnections with an error that AWS SDKs can parse and retry. The
+// HTTP server's own limit would respond in plain text.
 type limitedListener struct {
 	net.Listener
 	server   *Server
-	refusing chan refusal // the latest, oldest first; they need file descriptors too
+	refusing chan refusal // recent rejections, oldest first; bounded because each holds a file descriptor
 }
 
-// refusal is a connection that is being refused, until done is closed.
+// refusal is a connection that is being rejected. done is closed when the rejection is complete.
 type refusal struct {
 	socket net.Conn
 	done   chan struct{}
@@ -51,8 +51,8 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	}
 }
 
-// evict closes a connection that has been waiting for its client for inactiveTime, and reports
-// whether it found one. It takes the longest waiting of a random sample.
+// evict closes a connection that has been waiting for its client for at least inactiveTime, and reports whether it
+// found one. It picks the longest-waiting connection from a random sample.
 func (c *connections) evict(now time.Time) bool {
 	const sample = 64
 	c.mu.Lock()
@@ -75,8 +75,7 @@ func (c *connections) evict(now time.Time) bool {
 	return true
 }
 
-// makeRoom ends the oldest refusal if there are too many, so that connections which say nothing
-// do not hold up those behind them.
+// makeRoom ends the oldest rejection if too many are in progress, so that silent clients do not delay later ones.
 func (l *limitedListener) makeRoom() {
 	if len(l.refusing) < cap(l.refusing) {
 		return
@@ -89,21 +88,21 @@ func (l *limitedListener) makeRoom() {
 	}
 }
 
-// refuse waits for the beginning of a request: to a client that has not asked yet, an answer is a
-// broken connection.
+// refuse rejects a connection. It first waits for the request to start, because a client treats a response that arrives
+// before its request as a broken connection.
 func (l *limitedListener) refuse(nc net.Conn) {
 	end := time.AfterFunc(refusalTime, func() { _ = connOf(nc).Conn.Close() })
 	defer end.Stop()
 	start := make([]byte, 32)
 	if _, err := nc.Read(start); err == nil && end.Reset(refusalTime) {
-		_, _ = l.respond(start).WriteTo(nc) // it is closed in any case
+		_, _ = l.respond(start).WriteTo(nc) // the connection is closed even if the write fails
 		lingerOn(nc)
 	}
 	_ = nc.Close()
 }
 
-// respond returns the response to a request that begins with start. A liveness probe succeeds, or
-// long polls could get the node restarted.
+// respond returns the response for an over-limit request whose first bytes are start. Liveness probes succeed, because
+// otherwise a node whose connections are all taken by long polls could be restarted.
 func (l *limitedListener) respond(start []byte) *fasthttp.Response {
 	var r fasthttp.Response
 	r.SetConnectionClose()

@@ -5,38 +5,37 @@ import (
 	"time"
 )
 
-// deadlineSlack is how far the deadline that a socket has may be from the one
-// that was asked for. The shortest deadline of the server is 30 s.
+// deadlineSlack is how far the deadline set on a socket may differ from the requested deadline. The server's shortest
+// timeout is 30 s.
 const deadlineSlack = time.Second
 
-// deadline is the read or the write deadline of a connection. It is put on the
-// socket by the next call that may block, and only if it is not about what the
-// socket has: the HTTP server renews deadlines three times a request, of which a
-// busy connection now pays for one in a second. It does not end a call that
-// blocks already; expire does.
+// deadline is a lazily applied read or write deadline. The next call that may block sets it on the socket, and only if
+// it differs from the socket's deadline by deadlineSlack or more. The HTTP server renews deadlines three times per
+// request; this reduces the cost on a busy connection to one update per second. A new deadline does not interrupt a
+// call that is already blocked; use expire for that.
 type deadline struct {
 	mu     sync.Mutex
 	wanted time.Time
-	set    time.Time // what the socket has
+	set    time.Time // deadline currently set on the socket
 }
 
-// want takes note of a deadline; the zero Time is none.
+// want records a deadline for apply to set later. The zero Time means no deadline.
 func (d *deadline) want(t time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.wanted = t
 }
 
-// expire makes a blocked call fail, and all calls until the next deadline is wanted.
+// expire makes a blocked call fail, as well as all later calls until want sets a new deadline.
 func (d *deadline) expire(set func(time.Time) error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	past := time.Unix(1, 0)
 	d.wanted, d.set = past, past
-	_ = set(past) // it fails only if the connection is closed
+	_ = set(past) // fails only if the connection is closed
 }
 
-// apply puts the deadline that is wanted on the socket.
+// apply sets the wanted deadline on the socket, unless the socket's deadline is already within deadlineSlack of it.
 func (d *deadline) apply(set func(time.Time) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

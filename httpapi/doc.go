@@ -1,9 +1,9 @@
-// Package httpapi is the API port: its listeners, connections and TLS, the health checks, and the
-// responses to requests that cannot be read.
+// Package httpapi implements the API port: its listeners, connections and TLS, the health checks, and the responses to
+// unreadable requests.
 //
 //	s, err := httpapi.New(node, httpapi.Config{...})
 //	err = s.Serve(listener) // until Shutdown
 //
-// It hands the calls of the AWS API to internal/httpapi/awsapi, which serves the services of Config.Services.
-// The protocols are in awsjson and awsquery, and the texts of errors in words.
+// It passes AWS API calls to internal/httpapi/awsapi, which serves the services in Config.Services. Packages awsjson
+// and awsquery implement the wire protocols, and package words holds the error texts.
 package httpapi

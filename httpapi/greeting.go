@@ -15,8 +15,8 @@ var greetingSource string
 
 var greetingTemplate = template.Must(template.New("greeting").Parse(greetingSource))
 
-// serveGreeting tells a person who opens the port in a browser where the console is, and
-// reports whether it was one.
+// serveGreeting serves a page that points to the console when the API port is opened in a browser. It reports whether
+// it handled the request.
 func (s *Server) serveGreeting(ctx *fasthttp.RequestCtx) bool {
 	if !isBareRequest(&ctx.Request) {
 		return false
@@ -31,12 +31,12 @@ func (s *Server) serveGreeting(ctx *fasthttp.RequestCtx) bool {
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'")
 	if err := greetingTemplate.Execute(ctx, console); err != nil {
-		panic("httpapi: render greeting: " + err.Error()) // a string into a buffer
+		panic("httpapi: render greeting: " + err.Error()) // rendering a string into a buffer cannot fail
 	}
 	return true
 }
 
-// isBareRequest reports whether a request is a browser's navigation with nothing in it that could name an action.
+// isBareRequest reports whether r is a browser's plain GET of "/", with nothing that could name an API action.
 func isBareRequest(r *fasthttp.Request) bool {
 	h := &r.Header
 	return h.IsGet() && string(h.RequestURI()) == "/" && len(r.Body()) == 0 &&

@@ -10,16 +10,16 @@ import (
 	"holdfast.internal/internal/httpapi/awsapi"
 )
 
-// head is what has to be known of a request to refuse it without its body.
+// head holds the facts from a request's headers that are needed to reject the request without its body.
 type head struct {
 	route    awsapi.Route
-	tooLarge bool // by its Content-Length
+	tooLarge bool // Content-Length exceeds the body limit
 }
 
-// heads remembers that of each request whose body is being read: the HTTP server wipes the
-// request when the body fails, before it asks for an answer. It reuses its requests and drops
-// them without a word, so an entry lasts as long as its request's memory.
-type heads struct{ known sync.Map } // of weak.Pointer[fasthttp.RequestHeader], *head
+// heads stores the head of each request whose body is being read. If reading the body fails, fasthttp clears the
+// request before it calls the error handler. fasthttp also reuses request objects and discards them without notice, so
+// an entry lasts until its request object is garbage collected.
+type heads struct{ known sync.Map } // maps weak.Pointer[fasthttp.RequestHeader] to *head
 
 func (k *heads) of(h *fasthttp.RequestHeader) *head {
 	key := weak.Make(h)
@@ -32,7 +32,7 @@ func (k *heads) of(h *fasthttp.RequestHeader) *head {
 	return fresh
 }
 
-// take forgets a head and returns it; zero if none was read.
+// take returns and clears the stored head of a request. It returns the zero value if no headers were read.
 func (k *heads) take(h *fasthttp.RequestHeader) (taken head) {
 	known := k.of(h)
 	taken, *known = *known, head{}

@@ -9,15 +9,15 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// serveHealth answers the paths that load balancers ask, and reports whether
-// this was one.
+// serveHealth serves the health checks that load balancers poll, and reports whether it handled the request.
 func (s *Server) serveHealth(ctx *fasthttp.RequestCtx) bool {
 	if ctx.IsPost() {
 		return false
 	}
 	switch string(ctx.Path()) {
 	case "/health", "/health/live":
-		// A process that answers can serve, or say that there is no leader.
+		// Liveness always succeeds: a process that responds can either serve requests or report that there is no
+		// leader.
 		s.respondHealth(ctx, fasthttp.StatusOK, []byte(`{"ok":true}`))
 	case "/health/ready":
 		ready, reasons := s.ready()
@@ -60,7 +60,7 @@ func readiness(ready bool, reasons []string) []byte {
 		Reasons []string `json:"reasons"`
 	}{ready, append([]string{}, reasons...)})
 	if err != nil {
-		panic("httpapi: marshal readiness: " + err.Error()) // a bool and strings
+		panic("httpapi: marshal readiness: " + err.Error()) // marshaling a bool and strings cannot fail
 	}
 	return body
 }

@@ -6,11 +6,11 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// ResourcesState is how far a node is with its resources file.
+// ResourcesState is a node's progress in applying its resources file.
 type ResourcesState struct {
-	// Obstacle is why the node is not ready yet; empty if the file does not hold it up.
+	// Obstacle is why the resources file keeps the node from being ready, or empty if it does not.
 	Obstacle string
-	// Failed says that a part of the file is not applied, although the node has tried.
+	// Failed is true if the node tried and failed to apply part of the file.
 	Failed bool
 }
 
@@ -40,7 +40,7 @@ func localStackHealth(ready bool) string {
 	return fmt.Sprintf(`{"services": {"cloudwatch": %[1]q, "events": %[1]q, "scheduler": %[1]q, "sns": %[1]q, "sqs": %[1]q}, "edition": "holdfast"}`, state)
 }
 
-// localStackInit shows the resources file as the only init script.
+// localStackInit returns the body of /_localstack/init/ready, which lists the resources file as the only init script.
 func (s *Server) localStackInit(ready bool) string {
 	scripts := ""
 	if s.config.Resources != nil {

@@ -33,21 +33,20 @@ type Config struct {
 	// Services are the AWS APIs to serve. The first one responds to requests that no service
 	// recognizes. Default: SQS, SNS, IAM and STS.
 	Services []*awsapi.Service
-	// Registry is that of the broker. Default: SQS, SNS and IAM.
+	// Registry is the broker's service registry. Default: SQS, SNS and IAM.
 	Registry *raftfsm.Registry
 	// Metrics is the broker's metric history, for the Services that read it. The default ones do not.
 	Metrics *metricstore.Store
-	// Logger gets faults as errors and requests as debug records. Default:
-	// discarded.
+	// Logger receives internal faults at error level and requests at debug level. Default: logs are discarded.
 	Logger *slog.Logger
-	// TrustedProxies are the peers whose X-Forwarded-* headers count in the
-	// queue URLs that are answered, in signatures and in aws:SecureTransport. Default: none.
+	// TrustedProxies are the peers whose X-Forwarded-* headers are honored when building queue URLs, verifying
+	// signatures and evaluating aws:SecureTransport. Default: none.
 	TrustedProxies proxies.Trusted
-	// RootKey signs as the root of the cluster's own account. Default: there is none.
+	// RootKey is the access key of the root user of the cluster's own account. Default: no root key.
 	RootKey sigv4.Credentials
-	// NeverOpen has nothing served while access is open: the port is open to a network.
+	// NeverOpen rejects all API calls while authentication is disabled. It is for a port that is exposed to a network.
 	NeverOpen bool
-	// NodeName is said in the x-holdfast-node header. Default: no header.
+	// NodeName is sent in the x-holdfast-node response header. Default: no header.
 	NodeName string
 	// MaxBody is the largest request body on the wire, in bytes. Default 7 MiB:
 	// 1 MiB of text can be six times as long when it is escaped.
@@ -55,44 +54,40 @@ type Config struct {
 	// MaxBodies is the memory budget, in bytes, for large requests, and separately for large
 	// responses. Small requests get another quarter of it. Default 256 MiB.
 	MaxBodies int
-	// ReadTimeout is how long a request may take to come in, from its first
-	// byte to its last. Default 30 s.
+	// ReadTimeout limits the time to receive a request, from its first byte to its last. Default 30 s.
 	ReadTimeout time.Duration
-	// WriteTimeout is how long a client may take to read a response. Default
-	// 60 s.
+	// WriteTimeout is how long a client may take to read a response. Default 60 s.
 	WriteTimeout time.Duration
-	// IdleTimeout is how long a connection may be without a request. Default
-	// 120 s.
+	// IdleTimeout is how long a connection may stay idle between requests. Default 120 s.
 	IdleTimeout time.Duration
-	// MaxConnections is the most connections at a time; a further one replaces
-	// an inactive one or gets a 503. Default 100,000.
+	// MaxConnections limits the number of open connections. Beyond the limit, a new connection replaces an inactive one
+	// or gets a 503. Default 100,000.
 	MaxConnections int
-	// CertFile and KeyFile, PEM files, make the API https.
+	// CertFile and KeyFile are the PEM files that enable HTTPS.
 	CertFile, KeyFile string
-	// Observe, if it is there, is told of every action that was answered: its
-	// name ("" if there is no such action), the HTTP status, and the time from
-	// the whole request to the response.
+	// Observe, if set, is called after each API call with the action name ("" for an unknown action), the HTTP status,
+	// and the time from receiving the complete request to responding.
 	Observe func(action string, status int, d time.Duration)
-	// OverQuota, if it is there, is told of every request that a quota of an account
-	// has refused: "queues", "topics", "rate" or "storage".
+	// OverQuota, if set, is called for each request that is rejected by an account quota. The quota is "queues",
+	// "topics", "rate" or "storage".
 	OverQuota func(account, quota string)
-	// UnsentSMS, which may be nil, is told of every publish to a phone number.
+	// UnsentSMS, if set, is called for each publish to a phone number.
 	UnsentSMS func(now sqs.Time)
 	// Audit is the audit log. Default: none.
 	Audit *audit.Log
-	// CORSOrigins are those whose web pages may call the API, as browsers spell them;
-	// "*" stands for all. Default: none.
+	// CORSOrigins lists the origins whose web pages may call the API, in the form that browsers send in the Origin
+	// header. "*" allows all origins. Default: none.
 	CORSOrigins []string
-	// ConsoleURL is the address of the console for a browser that has opened this port
-	// at a host, given without the port. Default: there is no console.
+	// ConsoleURL returns the console's URL for a browser that reached the API port at host (a name without a port).
+	// Default: no console.
 	ConsoleURL func(host string) string
-	// IsVoter tells /health/ready?voter whether a node that is ready has its vote. Default: it has.
+	// IsVoter reports whether this node is a Raft voter, for /health/ready?voter. Default: always true.
 	IsVoter func() bool
 	// Resources reports the progress of the resources file to the health checks. Default: there is no file.
 	Resources func() ResourcesState
 	// Now is the clock for Observe, MaxConnections and rate limits. Default time.Now.
 	Now func() time.Time
-	// NewID makes the ids of messages and requests. Default: random ones.
+	// NewID generates message IDs and request IDs. Default: random UUIDs.
 	NewID func() [16]byte
 }
 
@@ -130,7 +125,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Broker carries out commands. *cluster.Node is one.
+// Broker executes commands. *cluster.Node implements it.
 type Broker interface {
 	awsapi.Broker
 	// Ready reports whether the node can serve, and if not, why.
@@ -140,13 +135,13 @@ type Broker interface {
 // Principal is a caller that another part of the process has already authenticated.
 type Principal = awsapi.Principal
 
-// Server is the API port. Its methods may be called concurrently.
+// Server serves the API port. Its methods may be called concurrently.
 type Server struct {
 	broker  Broker
 	config  Config
 	api     *awsapi.Server
 	http    *fasthttp.Server
-	context context.Context // of all requests; ends when Shutdown gives up waiting
+	context context.Context // context of all requests; canceled by Abort and when Shutdown returns
 	cancel  context.CancelFunc
 
 	connections connections
@@ -154,8 +149,7 @@ type Server struct {
 	certificate *servercert.Certificate // nil without TLS
 }
 
-// New returns a server in front of broker. It fails only if the certificate
-// cannot be read.
+// New returns a server for broker. It fails only if the TLS certificate cannot be loaded.
 func New(broker Broker, c Config) (*Server, error) {
 	c = c.withDefaults()
 	s := &Server{broker: broker, config: c}
@@ -176,14 +170,14 @@ func New(broker Broker, c Config) (*Server, error) {
 		ErrorHandler:                 s.handleUnreadable,
 		HeaderReceived:               s.headReceived,
 		ConnState:                    s.connectionChanged,
-		Concurrency:                  math.MaxInt32, // limitedListener counts
-		ReadBufferSize:               8 << 10,       // the longest head of a request; a parked poll holds it
+		Concurrency:                  math.MaxInt32, // limitedListener enforces MaxConnections instead
+		ReadBufferSize:               8 << 10,       // limits the request headers; each waiting long poll holds one buffer
 		WriteBufferSize:              4 << 10,
 		ReadTimeout:                  s.config.ReadTimeout,
 		WriteTimeout:                 s.config.WriteTimeout,
 		IdleTimeout:                  s.config.IdleTimeout,
 		StreamRequestBody:            true,
-		MaxRequestBodySize:           1, // what is buffered before the handler streams the rest
+		MaxRequestBodySize:           1, // bytes buffered before the handler streams the rest of the body
 		DisablePreParseMultipartForm: true,
 		NoDefaultServerHeader:        true,
 		NoDefaultDate:                true,
@@ -195,8 +189,7 @@ func New(broker Broker, c Config) (*Server, error) {
 	return s, nil
 }
 
-// Serve answers requests that come in through ln until Shutdown, which makes it
-// return nil.
+// Serve accepts connections on ln and serves their requests. It returns nil after Shutdown.
 func (s *Server) Serve(ln net.Listener) error {
 	counted := &listener{ln, &s.connections, s.config.Now}
 	if !s.connections.listen(counted) {
@@ -212,8 +205,7 @@ func (s *Server) Serve(ln net.Listener) error {
 	return nil
 }
 
-// ReloadCertificate reads the certificate again, for connections to come. On an
-// error the old one stays.
+// ReloadCertificate reloads the TLS certificate for new connections. On error, the old certificate stays in use.
 func (s *Server) ReloadCertificate() error {
 	if s.certificate == nil {
 		return nil
@@ -221,7 +213,7 @@ func (s *Server) ReloadCertificate() error {
 	return s.certificate.Reload()
 }
 
-// Certificate is the one that is shown from now on; nil without TLS.
+// Certificate returns the TLS certificate presented to new connections, or nil if TLS is disabled.
 func (s *Server) Certificate() *x509.Certificate {
 	if s.certificate == nil {
 		return nil
@@ -229,13 +221,12 @@ func (s *Server) Certificate() *x509.Certificate {
 	return s.certificate.Leaf()
 }
 
-// Drain has every response from now on ask its client to connect anew, which
-// leads it to another node once the port is out of the load balancer.
+// Drain makes every later response ask its client to reconnect. Clients then move to another node once this node has
+// been removed from the load balancer.
 func (s *Server) Drain() { s.api.Drain() }
 
-// Shutdown stops listening, lets the requests that are being carried out end,
-// and closes the connections. When ctx ends before that, all that is left is
-// broken off, and ctx's error returned.
+// Shutdown stops listening, waits for in-flight requests to finish, and closes the connections. If ctx expires first,
+// it aborts the remaining requests and returns ctx's error.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.Drain()
 	defer s.cancel()
@@ -246,11 +237,11 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	return nil
 }
 
-// Abort closes all listeners and connections at once, so that no answer can go
-// out any more. It is what a node does when it can no longer trust its log.
+// Abort immediately closes all listeners and connections, so that no further response is sent. A node calls it when it
+// can no longer trust its Raft log.
 func (s *Server) Abort() {
 	s.connections.closeAll()
-	s.cancel() // afterwards: who is woken by it has nobody left to answer
+	s.cancel() // only after closeAll, so that handlers woken by the cancellation cannot respond
 }
 
 // Call serves an SQS or SNS request in-process, with the validation, authorization and audit of the
@@ -260,14 +251,14 @@ func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
 	return s.api.Call(in, as)
 }
 
-// connectionMemory is about what a connection uses of the heap without a lease, in bytes.
+// connectionMemory is the approximate heap use of one connection, in bytes, not counting memory leases.
 const connectionMemory = 20 << 10
 
 // BufferedBytes estimates the heap that connections, requests and responses are using.
 func (s *Server) BufferedBytes() int { return s.api.Leased() + s.connections.count()*connectionMemory }
 
-// handle serves a request whose body has been read. It returns the lease of the response, if it
-// has one, which the caller must release.
+// handle serves a request whose body has been read. It returns the response's memory lease, if any, which the caller
+// must release.
 func (s *Server) handle(ctx *fasthttp.RequestCtx) *budget.Lease {
 	if s.serveHealth(ctx) || s.serveCertificate(ctx) || s.api.ServePreflight(ctx) || s.serveGreeting(ctx) {
 		return nil
@@ -275,8 +266,8 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) *budget.Lease {
 	return s.api.Serve(ctx)
 }
 
-// maxBody is the largest body of the request of that head. The control characters of an imported
-// envelope are escaped twice, which fills the usual limit by itself.
+// maxBody returns the body size limit for the request with header h. Imports get a higher limit, because control
+// characters in an imported SNS envelope are escaped twice, which alone can fill the usual limit.
 func (s *Server) maxBody(h *fasthttp.RequestHeader) int {
 	if awsapi.IsImport(h) {
 		return s.config.MaxBody + sqsapi.EnvelopeMargin
@@ -284,7 +275,7 @@ func (s *Server) maxBody(h *fasthttp.RequestHeader) int {
 	return s.config.MaxBody
 }
 
-// exchange serves a request on a connection.
+// exchange is the HTTP server's handler. It reads the body of a request and serves the request.
 func (s *Server) exchange(ctx *fasthttp.RequestCtx) {
 	c, head := connOf(ctx.Conn()), s.heads.take(&ctx.Request.Header)
 	body, lease, err := s.api.ReadBody(ctx, c, s.maxBody(&ctx.Request.Header))
@@ -301,8 +292,8 @@ func (s *Server) exchange(ctx *fasthttp.RequestCtx) {
 	ctx.Request.ResetBody()
 	awsapi.PutBuffer(body)
 	lease.Release()
-	// The HTTP server holds a response back for that of a pipelined request, which may be a long
-	// poll, unless the response has a deadline of its own.
+	// Give the response its own write deadline. Otherwise the HTTP server delays the response until it has also served
+	// the next pipelined request, which may be a long poll.
 	_ = ctx.SetWriteDeadline(time.Now().Add(s.config.WriteTimeout)) //nolint:forbidigo // sockets go by the real clock
 }
 
@@ -316,7 +307,7 @@ func (s *Server) connectionChanged(nc net.Conn, state fasthttp.ConnState) {
 	}
 }
 
-// serverLog passes on what the HTTP server has to say: connections that broke.
+// serverLog logs the HTTP server's messages, which are about broken connections, at debug level.
 type serverLog struct{ logger *slog.Logger }
 
 func (l serverLog) Printf(format string, args ...any) {

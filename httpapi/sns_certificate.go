@@ -7,8 +7,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// serveCertificate answers the URLs in SNS messages that certificates are at, those
-// of keys that are not in use any more included, and reports whether this was one.
+// serveCertificate serves the signing certificates whose URLs appear in SNS messages, including the certificates of
+// retired keys. It reports whether it handled the request.
 func (s *Server) serveCertificate(ctx *fasthttp.RequestCtx) bool {
 	name := path.Base(string(ctx.Path()))
 	if ctx.IsPost() || !strings.HasPrefix(name, "SimpleNotificationService-") {

@@ -37,16 +37,16 @@ func (s *Server) rejectUnreadable(ctx *fasthttp.RequestCtx, head head, err error
 		s.respondUnparsed(&ctx.Response, fasthttp.StatusRequestHeaderFieldsTooLarge, "RequestHeaderSectionTooLarge", "The request line and headers exceed the size limit of 8192 bytes.")
 	case slow:
 		s.api.Reject(ctx, head.route, awsapi.Timeout.With(""))
-		ctx.Response.Header.Set("x-amzn-query-error", "RequestTimeout;Sender") // also if not even the head came
+		ctx.Response.Header.Set("x-amzn-query-error", "RequestTimeout;Sender") // set even if the headers never arrived
 	default:
 		s.api.SetCommonHeaders(&ctx.Response.Header)
 		s.respondUnparsed(&ctx.Response, fasthttp.StatusBadRequest, "MalformedInput", "The request is not valid HTTP.")
 	}
 }
 
-// respondUnparsed answers bytes of which nobody knows what they ask for. It does so in
-// XML: clients of the Query protocol, all of SNS, can read no error from anything else.
-// Those of the JSON protocol find the code in a header.
+// respondUnparsed writes the error response for a request whose protocol is unknown. The body is XML, because Query
+// protocol clients, which include all SNS clients, cannot parse any other error format. JSON protocol clients read the
+// error code from a header.
 func (s *Server) respondUnparsed(response *fasthttp.Response, status int, code, text string) {
 	var id [36]byte
 	wire.AppendUUID(id[:0], s.config.NewID())

@@ -1,7 +1,6 @@
-// Package importer sends an export to a broker, through the API of SQS and SNS.
+// Package importer sends an export to a broker through the SQS and SNS APIs.
 //
-// The file is read twice: first whole, so that nothing is sent of one that is cut off or
-// mistyped, then for its messages. These go one batch after the other, which keeps their
-// order and leaves one batch in doubt after a crash. A journal notes how far each queue is;
-// all other steps can be repeated.
+// The file is read twice: first to validate it, so that nothing is sent from a truncated or malformed file, and then to
+// send the messages. Batches are sent one at a time, which preserves message order and leaves at most one batch in
+// doubt after a crash. A journal records the progress of each queue; all other steps are idempotent.
 package importer

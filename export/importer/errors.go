@@ -12,28 +12,28 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 )
 
-// ErrUnknownKey is the answer of a broker that verifies signatures to a key that it does not have.
+// ErrUnknownKey is returned when a broker that verifies signatures does not know the access key.
 var ErrUnknownKey = errors.New("InvalidClientTokenId")
 
-// ErrBadSignature is the response to a request that is signed with the wrong secret or for the wrong region.
+// ErrBadSignature is returned when a request was signed with the wrong secret or for the wrong region.
 var ErrBadSignature = errors.New("SignatureDoesNotMatch")
 
-// isRefusal reports whether the broker will not take what a request carries, as opposed to
-// not taking requests now, or from this caller.
+// isRefusal reports whether the broker rejected the content of a request, as opposed to being unavailable or rejecting
+// the caller.
 func isRefusal(err error) bool {
 	apiErr, responded := errors.AsType[smithy.APIError](err)
 	if _, retried := errors.AsType[*retry.MaxAttemptsError](err); !responded || retried || isMissingQueue(err) {
 		return false
 	}
 	var response *smithyhttp.ResponseError
-	if !errors.As(err, &response) { // one entry of a batch
+	if !errors.As(err, &response) { // the error is for one entry of a batch
 		return apiErr.ErrorFault() == smithy.FaultClient
 	}
 	switch response.HTTPStatusCode() {
 	case http.StatusBadRequest, http.StatusRequestEntityTooLarge:
 		return true
 	}
-	return apiErr.ErrorCode() == "NotFound" || apiErr.ErrorCode() == "AuthorizationError" // the topic of a subscription
+	return apiErr.ErrorCode() == "NotFound" || apiErr.ErrorCode() == "AuthorizationError" // Subscribe: topic missing or not accessible
 }
 
 func isMissingQueue(err error) bool {
@@ -41,7 +41,7 @@ func isMissingQueue(err error) bool {
 	return missing
 }
 
-// failure says which line a request was for, and what stopped it, without the SDK's layers.
+// failure adds the export's line number and the item's description to a request error, and strips the SDK's wrapping.
 func failure(line int, what string, err error) error {
 	if apiErr, ok := errors.AsType[smithy.APIError](err); ok && apiErr.ErrorCode() == "UnknownError" {
 		err = fmt.Errorf("the response is not from an SQS or SNS API; check that the endpoint is the broker's API port: %w", err)

@@ -11,32 +11,32 @@ import (
 	"holdfast.internal/export"
 )
 
-// Config is what Run needs.
+// Config configures Run.
 type Config struct {
-	Endpoint    string // from ParseEndpoint
-	Journal     string // path of the file that notes what was sent
-	OnlyAccount string // of the export; empty: all
-	Partial     bool   // take an export that is cut off
+	Endpoint    string // URL returned by ParseEndpoint
+	Journal     string // path of the file that records the import's progress
+	OnlyAccount string // import only this account of the export; empty means all
+	Partial     bool   // accept a truncated export
 
-	RootCAs *x509.CertPool // for an HTTPS endpoint; nil: the system's
+	RootCAs *x509.CertPool // CAs for an HTTPS endpoint; nil means the system's CAs
 
-	Getenv   func(string) string // for the credentials and region of AWS
+	Getenv   func(string) string // looks up the AWS credential and region variables
 	Now      func() time.Time
 	Tell     func(remark string)
-	Progress func(what string, done, total int) // total 0: not known
+	Progress func(what string, done, total int) // total is 0 if unknown
 }
 
-// Result is what an import has done, also one that failed.
+// Result summarizes what an import did. It is valid even if the import failed.
 type Result struct {
-	export.Counts     // what the broker has taken in this run, or had already; messages: only the former
-	Earlier       int // messages that earlier runs have sent
-	Refused       int // messages, attributes and subscriptions, each of which was told
+	export.Counts     // items created or found to exist; Messages counts only those sent in this run
+	Earlier       int // messages sent by earlier runs
+	Refused       int // rejected messages, attributes and subscriptions, each reported through Config.Tell
 }
 
-// ErrUnfinished marks an error after which another Run can go on.
+// ErrUnfinished wraps an error after which the import can be resumed by calling Run again.
 var ErrUnfinished = errors.New("the import is not finished")
 
-// importer is one call of Run.
+// importer holds the state of one call to Run.
 type importer struct {
 	Config
 	plan    *plan
@@ -45,7 +45,7 @@ type importer struct {
 	result  Result
 }
 
-// Run imports an export, or what earlier runs with the same journal have left of it.
+// Run imports an export. If earlier runs used the same journal, it resumes where they stopped.
 func Run(ctx context.Context, file io.ReadSeeker, c Config) (_ Result, err error) {
 	p, err := readPlan(ctx, file, c)
 	if err != nil {
@@ -65,7 +65,7 @@ func Run(ctx context.Context, file io.ReadSeeker, c Config) (_ Result, err error
 	}
 	defer func() { err = errors.Join(err, j.close()) }()
 	im := &importer{Config: c, plan: p, target: t, journal: j}
-	// Subscriptions come last, so that no new publish overtakes an old message.
+	// Subscriptions are created last, so that no newly published message gets ahead of an imported message.
 	for _, step := range []func(context.Context) error{
 		im.createQueues,
 		im.createTopics,
@@ -81,8 +81,8 @@ func Run(ctx context.Context, file io.ReadSeeker, c Config) (_ Result, err error
 	return im.result, nil
 }
 
-// tolerate tells of an error that is the broker's refusal of one item, which need not
-// hold up the others. Any other is returned.
+// tolerate reports and counts err if it is the broker's rejection of a single item, and returns nil so that the import
+// continues. It returns any other error.
 func (im *importer) tolerate(line int, what string, err error) error {
 	if err == nil {
 		return nil

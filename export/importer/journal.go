@@ -11,37 +11,37 @@ import (
 	"syscall"
 )
 
-// ErrJournal marks the errors of a journal that cannot be used for this import.
+// ErrJournal wraps the errors returned when the journal file cannot be used for this import.
 var ErrJournal = errors.New("progress file")
 
-// journal is a file of JSON lines, each a note that replaces the earlier ones of its name.
-// Notes are synced only at the end: one that a power cut takes causes duplicates, never a loss.
+// journal is the import's progress file. Each JSON line is a note that supersedes earlier notes with the same name. The
+// file is synced only on close: a note lost in a power failure causes duplicate messages, never lost messages.
 type journal struct {
 	file   *os.File
 	digest uint64
 	notes  map[string]note
 }
 
-// note is how far the import of a queue or topic is.
+// note records the import progress of one queue or topic.
 type note struct {
 	Name       string `json:"name"`
-	Digest     uint64 `json:"digest"`               // of the plan
-	Unfinished bool   `json:"unfinished,omitempty"` // the import has made it, and not set all attributes
+	Digest     uint64 `json:"digest"`               // hash of the export's messages (plan.digest)
+	Unfinished bool   `json:"unfinished,omitempty"` // created by the import, but some attributes are not set yet
 
-	// Of a queue:
-	Target  string `json:"target,omitempty"`  // its ARN and time of creation
-	Nonce   string `json:"nonce,omitempty"`   // begins its deduplication ids
-	Done    int    `json:"done,omitempty"`    // messages that the broker has answered for
-	Refused int    `json:"refused,omitempty"` // of those
+	// The remaining fields apply only to queues.
+	Target  string `json:"target,omitempty"`  // ARN and creation time of the queue on the target broker
+	Nonce   string `json:"nonce,omitempty"`   // random prefix of the deduplication IDs
+	Done    int    `json:"done,omitempty"`    // messages that the broker has accepted or rejected
+	Refused int    `json:"refused,omitempty"` // how many of the Done messages were rejected
 }
 
-// openJournal opens or makes the journal for the messages of a digest, and locks it.
+// openJournal opens or creates the journal for the export whose messages have the given digest, and locks the file.
 func openJournal(path string, digest uint64) (*journal, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrJournal, err)
 	}
-	// A file system without locks is no reason to refuse.
+	// Other Flock errors are ignored, so that an import also works on a file system without locks.
 	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
 		return nil, errors.Join(fmt.Errorf("another import is using the progress file %s", path), file.Close())
 	}
@@ -52,7 +52,7 @@ func openJournal(path string, digest uint64) (*journal, error) {
 	return j, nil
 }
 
-// load reads all notes, and cuts off a last one that was written in part.
+// load reads all notes, and truncates the file if its last note was only partly written.
 func (j *journal) load() error {
 	lines := bufio.NewReader(j.file)
 	var size int64
@@ -76,7 +76,7 @@ func (j *journal) load() error {
 	}
 }
 
-// get returns the note of a name, or a first one.
+// get returns the note for name. If there is none for this export's digest, the result has a new nonce.
 func (j *journal) get(name string) note {
 	n := j.notes[name]
 	if n.Name == "" || n.Digest != j.digest {
@@ -85,7 +85,7 @@ func (j *journal) get(name string) note {
 	return n
 }
 
-// update changes the note of a name and writes it down.
+// update applies change to the note for name and appends the result to the file.
 func (j *journal) update(name string, change func(*note)) error {
 	n := j.get(name)
 	change(&n)

@@ -16,22 +16,22 @@ import (
 	core "holdfast.internal/sqs"
 )
 
-// stopGrace is how long an import that is told to stop waits for the answer to its last
-// batch, which the next run would otherwise send again.
+// stopGrace is how long a canceled import waits for the response to its last batch, which the next run would otherwise
+// send again.
 const stopGrace = 10 * time.Second
 
-// batch is the next messages of one queue.
+// batch collects consecutive messages of one queue for a SendMessageBatch request.
 type batch struct {
 	queue    *queue
 	messages []message
 	size     int
 }
 
-// message is a message of the file.
+// message is an exported message with its line number in the file.
 type message struct {
 	*export.Message
 	line   int
-	beyond bool // see isBeyondAPI
+	beyond bool // the API would normally reject the message; see isBeyondAPI
 }
 
 func (im *importer) sendMessages(ctx context.Context, file io.Reader) error {
@@ -48,7 +48,7 @@ func (im *importer) sendMessages(ctx context.Context, file io.Reader) error {
 			return nil
 		}
 		q := im.plan.queueByName[queueName(m.Account, m.Queue)]
-		if q == nil { // of another account than Config.OnlyAccount
+		if q == nil { // the queue's account is excluded by Config.OnlyAccount
 			return nil
 		}
 		im.Progress("messages sent", read-len(b.messages), im.plan.messages)
@@ -84,7 +84,7 @@ func (im *importer) countEarlier() {
 	}
 }
 
-// send sends the messages that follow those which the journal has, and notes them.
+// send sends the next batch of a queue's messages and records the progress in the journal.
 func (im *importer) send(ctx context.Context, q *queue, messages []message) error {
 	if len(messages) == 0 {
 		return nil
@@ -99,7 +99,7 @@ func (im *importer) send(ctx context.Context, q *queue, messages []message) erro
 		options = append(options, sqs.WithAPIOptions(markImport))
 	}
 	out, err := im.target.as(q.Account).sqs.SendMessageBatch(ctx, in, options...)
-	if isRefusal(err) && len(messages) > 1 { // for the fault of one, perhaps
+	if isRefusal(err) && len(messages) > 1 { // a single message may be at fault, so retry them one by one
 		for i := range messages {
 			if err := im.send(ctx, q, messages[i:i+1]); err != nil {
 				return err
@@ -124,7 +124,7 @@ func (im *importer) send(ctx context.Context, q *queue, messages []message) erro
 	return im.journal.update(q.name, func(n *note) { n.Done, n.Refused = n.Done+len(messages), n.Refused+refused })
 }
 
-// entryError is nil for an entry that the broker says it has taken.
+// entryError returns the error for the batch entry with the given ID, or nil if the broker accepted the entry.
 func entryError(out *sqs.SendMessageBatchOutput, id string) error {
 	for _, taken := range out.Successful {
 		if aws.ToString(taken.Id) == id {
@@ -143,9 +143,9 @@ func entryError(out *sqs.SendMessageBatchOutput, id string) error {
 	return fmt.Errorf("the response has no result for batch entry %s", id)
 }
 
-// newEntry makes the send of a message. id is the same in every attempt, and no other
-// message's. It takes the place of the deduplication id, which several messages of a queue
-// share if they came more than five minutes apart.
+// newEntry builds the batch entry for a message. id must be unique to the message and the same in every attempt. It
+// replaces the original deduplication ID, which several messages in a queue can share if they were sent more than five
+// minutes apart.
 func newEntry(m *export.Message, id string, now time.Time) types.SendMessageBatchRequestEntry {
 	e := types.SendMessageBatchRequestEntry{Id: &id, MessageBody: &m.Body, MessageGroupId: optional(m.GroupID)}
 	if core.IsFIFO(m.Queue) {
@@ -166,8 +166,8 @@ func newEntry(m *export.Message, id string, now time.Time) types.SendMessageBatc
 	return e
 }
 
-// isBeyondAPI reports whether no client could have sent the message to its queue as that was exported:
-// it came from a topic or another queue, or before the limit was lowered.
+// isBeyondAPI reports whether SendMessage would reject the message, given the queue's exported attributes. Such a
+// message came from a topic or another queue, or was sent before the size limit was lowered.
 func isBeyondAPI(m *export.Message, size int, q *queue) bool {
 	limit, err := strconv.Atoi(q.Attributes[string(core.MaximumMessageSize)])
 	if size > core.MaxMessageSize || err == nil && size > limit {
@@ -185,7 +185,7 @@ func isBeyondAPI(m *export.Message, size int, q *queue) bool {
 	return false
 }
 
-// messageSize is what a message counts against the size of a batch.
+// messageSize returns the number of bytes that a message counts toward the size limit of a batch.
 func messageSize(m *export.Message) int {
 	size := len(m.Body)
 	for name, a := range m.Attributes {
@@ -194,7 +194,7 @@ func messageSize(m *export.Message) int {
 	return size
 }
 
-// optional is nil for a text that is empty.
+// optional returns a pointer to text, or nil if text is empty.
 func optional(text string) *string {
 	if text == "" {
 		return nil

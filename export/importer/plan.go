@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/export"
 )
 
-// plan is all of an export that is to be imported, but for its messages.
+// plan holds everything to be imported from an export except the messages, which are only counted.
 type plan struct {
 	header        *export.Header
 	queues        []*queue
@@ -19,7 +19,7 @@ type plan struct {
 	topics        []*topic
 	subscriptions []subscription
 	messages      int
-	digest        *xxhash.Digest // of the messages of all accounts, in order
+	digest        *xxhash.Digest // hash of the messages of all accounts, in file order
 }
 
 // readPlan reads and checks a whole export.
@@ -75,7 +75,7 @@ func (p *plan) add(record export.Record, line int, c Config) error {
 	return nil
 }
 
-// eachRecord visits the records of an export; if partial, those before the place where it is cut off.
+// eachRecord calls visit for each record of an export. If partial is true, truncation is not an error.
 func eachRecord(ctx context.Context, file io.Reader, partial bool, visit func(record export.Record, line int) error) error {
 	reader := export.NewReader(file)
 	for ctx.Err() == nil {

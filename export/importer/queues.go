@@ -11,18 +11,18 @@ import (
 	"holdfast.internal/export"
 )
 
-// lateAttributes are set after the messages are sent, each on all queues before the next.
-// A size or delay may be younger than the messages, and a RedriveAllowPolicy younger than a
-// RedrivePolicy that it would forbid; policies name what must exist first.
+// lateAttributes are set after the messages are sent, in this order, each on all queues before the next. The size limit
+// or delay may have been set after the messages arrived, and a RedriveAllowPolicy after a RedrivePolicy that it would
+// forbid. Policies also refer to resources that must be created first.
 var lateAttributes = []string{"MaximumMessageSize", "DelaySeconds", "RedrivePolicy", "RedriveAllowPolicy", "Policy"}
 
-// queue is a queue of the plan.
+// queue is a queue to be imported.
 type queue struct {
 	*export.Queue
-	name string // for people and the journal
+	name string // display name, also the key in the journal
 	line int
-	url  *string // at the target
-	read int     // messages of the file so far
+	url  *string // queue URL on the target broker
+	read int     // number of this queue's messages read from the file so far
 }
 
 func queueName(account, name string) string { return "queue " + account + "/" + name }
@@ -70,15 +70,15 @@ func (im *importer) findOrCreateQueue(ctx context.Context, q *queue) error {
 	return nil
 }
 
-// tellIfForeign tells of a queue or topic that exists, unless an earlier run has met it.
+// tellIfForeign informs the user that a queue or topic already exists, unless the journal has it from an earlier run.
 func (im *importer) tellIfForeign(name string) {
 	if _, met := im.journal.notes[name]; !met {
 		im.Tell(name + " already exists; its attributes and tags are left unchanged")
 	}
 }
 
-// identifyQueue makes sure that what the journal counts as sent went to this very queue,
-// through whichever node.
+// identifyQueue verifies that the messages which the journal records as sent went to this same queue. It compares the
+// ARN and creation time, which are the same on every node.
 func (im *importer) identifyQueue(ctx context.Context, q *queue) error {
 	got, err := im.target.as(q.Account).sqs.GetQueueAttributes(ctx, &sqs.GetQueueAttributesInput{
 		QueueUrl: q.url, AttributeNames: []types.QueueAttributeName{"QueueArn", "CreatedTimestamp"},
@@ -100,8 +100,8 @@ func (im *importer) otherTarget() error {
 	return fmt.Errorf("%w %s: the messages it records were sent to another broker, or to a queue that has since been deleted", ErrJournal, im.Journal)
 }
 
-// finishQueues gives the queues that the import has made their lateAttributes. One of which
-// any is refused stays unfinished, for the next run.
+// finishQueues sets lateAttributes on the queues that the import created. A queue with a rejected attribute stays
+// marked as unfinished, so that the next run tries again.
 func (im *importer) finishQueues(ctx context.Context) error {
 	refused := map[*queue]bool{}
 	for _, name := range lateAttributes {
@@ -125,8 +125,8 @@ func (im *importer) finishQueues(ctx context.Context) error {
 	return nil
 }
 
-// setAttribute gives a queue one attribute of the export. A value that only an import may set, such as
-// a policy whose dead-letter queue is missing, is worth a warning.
+// setAttribute sets one exported attribute on a queue. If the API rejects the value (for example, a policy whose
+// dead-letter queue is missing), it retries with the import header and warns the user if that succeeds.
 func (im *importer) setAttribute(ctx context.Context, q *queue, name string) error {
 	client := im.target.as(q.Account).sqs
 	in := &sqs.SetQueueAttributesInput{QueueUrl: q.url, Attributes: map[string]string{name: im.target.rename(q.Attributes[name])}}

@@ -11,12 +11,12 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// renaming turns the partition, region and accounts of an export into those of the target, which it
-// learns from the ARNs of what is made there.
+// renaming maps the partition, region and accounts of an export to those of the target broker. It learns the mapping
+// from the ARNs of the queues and topics on the target.
 type renaming struct {
 	from, to arns.Scope
-	accounts map[string]string // by those of the export
-	names    map[string]string // of queues and topics in the export, by their ARN at the target
+	accounts map[string]string // target account ID by exported account ID
+	names    map[string]string // exported queue or topic name by target ARN
 }
 
 func newRenaming(from arns.Scope, region string) renaming {
@@ -24,7 +24,7 @@ func newRenaming(from arns.Scope, region string) renaming {
 	return renaming{from: from, to: to, accounts: map[string]string{}, names: map[string]string{}}
 }
 
-// learn takes the ARN that a queue or topic of an account has at the target.
+// learn records text as the ARN that the named queue or topic of an exported account has on the target broker.
 func (r *renaming) learn(account, name, text string) error {
 	made, err := arn.Parse(text)
 	if err != nil {
@@ -39,14 +39,14 @@ func (r *renaming) learn(account, name, text string) error {
 }
 
 var (
-	// arnPrefix matches an ARN up to its account, or up to its service if a pattern has no plain account.
+	// arnPrefix matches an ARN through its account ID, or only through its service if it has no 12-digit or * account.
 	arnPrefix = regexp.MustCompile(`arn:[\w*-]+:(sqs|sns|iam|\*)(:[\w*-]*:(\d{12}|\*))?`)
-	// These match whole JSON strings.
+	// These patterns match whole JSON strings, including the quotes.
 	accountID    = regexp.MustCompile(`"\d{12}"`)
 	snsPrincipal = regexp.MustCompile(`"sns\.[\w.-]+"`)
 )
 
-// rename rewrites an ARN or a policy. ARNs of other regions are not of the exported broker, and stay.
+// rename rewrites an ARN or a policy for the target broker. ARNs in other regions are external and stay unchanged.
 func (r *renaming) rename(text string) string {
 	text = arnPrefix.ReplaceAllStringFunc(text, r.renameARN)
 	text = accountID.ReplaceAllStringFunc(text, func(found string) string { return `"` + r.account(strings.Trim(found, `"`)) + `"` })
@@ -71,8 +71,8 @@ func (r *renaming) renameARN(prefix string) string {
 	return strings.Join(parts, ":")
 }
 
-// renamePrincipal replaces the domain of the export's partition, which another partition does not
-// recognize, by amazonaws.com, which all do.
+// renamePrincipal rewrites an SNS service principal when the partition changes. It replaces the source partition's
+// domain, which other partitions do not recognize, with amazonaws.com, which all partitions accept.
 func (r *renaming) renamePrincipal(quoted string) string {
 	if name, ok := strings.CutSuffix(quoted, "."+r.from.Partition.Domain()+`"`); ok && r.from.Partition != r.to.Partition {
 		return name + "." + arns.Default.Domain() + `"`

@@ -24,19 +24,19 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// The attempts at one request outlast an election.
+// Retry limits for each request, chosen so that the retries outlast a leader election.
 const (
 	attemptTimeout = 30 * time.Second
 	maxAttempts    = 8
 	maxBackoff     = 2 * time.Second
 )
 
-// placeholderKey signs where there are no credentials. It is no account id, so it stands for
-// the broker's own account.
+// placeholderKey is the access key used when no credentials are set. It is not an account ID, so the broker maps it to
+// its own account.
 const placeholderKey = "holdfast-import"
 
-// ParseEndpoint takes the API port of a broker as a URL or as HOST:PORT, and returns its URL.
-// It refuses the hosts of Amazon, where the credentials of the environment may be good too.
+// ParseEndpoint parses the address of a broker's API port, given as a URL or HOST:PORT, and returns a URL. It rejects
+// AWS host names, because the credentials in the environment might be valid for real AWS too.
 func ParseEndpoint(text string) (string, error) {
 	address := strings.TrimSpace(text)
 	if !strings.Contains(address, "://") {
@@ -52,18 +52,18 @@ func ParseEndpoint(text string) (string, error) {
 	return u.String(), nil
 }
 
-// target is the broker that is imported into. Its clients are configured here alone: they
-// read no profile and ask no metadata service.
+// target is the broker that receives the import. Its SDK clients are configured explicitly: they read no AWS profile
+// and never contact the instance metadata service.
 type target struct {
 	renaming
 	endpoint      string
 	signingRegion string
 	http          *http.Client
-	keys          map[string]aws.CredentialsProvider // by account of the export
-	clients       map[string]clients                 // the same
+	keys          map[string]aws.CredentialsProvider // keyed by exported account ID
+	clients       map[string]clients                 // keyed by exported account ID
 }
 
-// clients act as one account.
+// clients holds the SDK clients that act as one account.
 type clients struct {
 	sqs *sqs.Client
 	sns *sns.Client
@@ -92,8 +92,8 @@ func newTarget(c Config, source *export.Header) (*target, error) {
 	return t, nil
 }
 
-// as returns the clients for an account of the export. One without a key is named by its
-// id in place of a key, as a broker that checks no signatures takes it.
+// as returns the clients for an exported account. If there are no credentials for the account, its ID is used as the
+// access key, which selects that account on a broker that does not verify signatures.
 func (t *target) as(account string) clients {
 	if c, ok := t.clients[account]; ok {
 		return c
@@ -123,6 +123,6 @@ func untrustedIsFinal(err error) aws.Ternary {
 	return aws.UnknownTernary
 }
 
-// markImport adds export.ImportHeader. Calls of SQS have it only where they need it, because it
-// takes further permissions there.
+// markImport adds export.ImportHeader to a request. SQS calls use it only when necessary, because the header requires
+// additional permissions in SQS.
 var markImport = smithyhttp.SetHeaderValue(export.ImportHeader, "true")

@@ -14,22 +14,21 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// topic is a topic of the plan.
+// topic is a topic to be imported.
 type topic struct {
 	*export.Topic
-	name string // for people and the journal
+	name string // display name, also the key in the journal
 	line int
-	arn  string // at the target
+	arn  string // ARN on the target broker
 }
 
-// subscription is a subscription of the plan.
 type subscription struct {
 	*export.Subscription
 	line int
 }
 
 func (im *importer) createTopics(ctx context.Context) (err error) {
-	existing := map[string]map[string]string{} // by account
+	existing := map[string]map[string]string{} // topic ARNs by account and topic name
 	for i, t := range im.plan.topics {
 		im.Progress("topics created", i, len(im.plan.topics))
 		if existing[t.Account] == nil {
@@ -83,8 +82,7 @@ func (im *importer) createTopic(ctx context.Context, t *topic) error {
 	return nil
 }
 
-// finishTopics gives the topics that the import has made their policies, now that all
-// accounts are known.
+// finishTopics sets the policies of the topics that the import created, now that all account mappings are known.
 func (im *importer) finishTopics(ctx context.Context) error {
 	for i, t := range im.plan.topics {
 		im.Progress("topics processed for Policy", i, len(im.plan.topics))

@@ -8,25 +8,25 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// AccessSetting is the name of the setting that says whether requests are verified.
+// AccessSetting is the name of the setting that controls whether requests are authenticated and authorized.
 const AccessSetting = "access"
 
-// AccessEffects is the answer of GET /settings/access/effects: what enforce would change.
+// AccessEffects is the response to GET /settings/access/effects: what setting access to enforce would change.
 type AccessEffects struct {
-	Enforced   bool              `json:"enforced"`  // already, so nothing
-	Obstacles  []string          `json:"obstacles"` // why it would be refused
+	Enforced   bool              `json:"enforced"`  // access is already enforced, so nothing would change
+	Obstacles  []string          `json:"obstacles"` // reasons why the change would be rejected
 	Deliveries []StoppedDelivery `json:"stopped_deliveries"`
 	Accounts   []string          `json:"accounts_without_keys"`
-	Policies   []string          `json:"queues_with_policies"`         // ACCOUNT/NAME
-	Disabled   []string          `json:"disabled_resources,omitempty"` // ARNs
+	Policies   []string          `json:"queues_with_policies"`         // each as ACCOUNT/NAME
+	Disabled   []string          `json:"disabled_resources,omitempty"` // ARNs of resources that would be disabled
 }
 
-// StoppedDelivery is one to a queue that has no policy.
+// StoppedDelivery is a delivery route that enforcing access would stop, because its target queue has no policy.
 type StoppedDelivery struct {
-	Subscription string `json:"subscription"`   // its ARN
+	Subscription string `json:"subscription"`   // subscription ARN
 	Queue        string `json:"queue"`          // ACCOUNT/NAME
-	DeadLetters  bool   `json:"dead_letters"`   // it is the subscription's dead-letter queue
-	Rule         string `json:"rule,omitempty"` // its ARN, if the subscription is a rule's target
+	DeadLetters  bool   `json:"dead_letters"`   // Queue is the subscription's dead-letter queue
+	Rule         string `json:"rule,omitempty"` // rule ARN, if the subscription is an EventBridge rule's target
 }
 
 func (s *server) getAccessEffects(w http.ResponseWriter, r *http.Request) {
@@ -62,7 +62,8 @@ func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
 	return effects, nil
 }
 
-// maySetAccess makes the checks that apply cannot, since they are about nodes. If it says no, it has answered.
+// maySetAccess reports whether the access setting may be changed, and writes an error response if not. These checks
+// depend on the nodes, so the state machine cannot make them.
 func (s *server) maySetAccess(w http.ResponseWriter, r *http.Request, to raftfsm.PolicyMode) bool {
 	var obstacles []string
 	switch {

@@ -9,12 +9,12 @@ import (
 	"holdfast.internal/iam"
 )
 
-// Account is an element of GET /accounts. A quota of 0 is none.
+// Account is an element of the response to GET /accounts. A quota of 0 means unlimited.
 type Account struct {
 	ID    string `json:"id"`
 	Name  string `json:"name"`
 	Users int    `json:"users"`
-	// Stored is what counts against max_messages, as of what this node has applied.
+	// Stored is the number of messages that count toward the max_messages quota, according to this node's state.
 	Stored int `json:"messages"`
 	identityfile.Quotas
 }
@@ -25,7 +25,7 @@ type NewAccount struct {
 	Name string `json:"name,omitempty"`
 }
 
-// AccountChange is the body of PATCH /accounts/{account}. What is nil stays.
+// AccountChange is the body of PATCH /accounts/{account}. Nil fields are left unchanged.
 type AccountChange struct {
 	Name   *string `json:"name,omitempty"`
 	Queues *int    `json:"max_queues,omitempty"`
@@ -74,7 +74,7 @@ func (s *server) patchAccount(r *http.Request, state *iam.State) (any, error) {
 	}
 	note(r, "quotas", identityfile.QuotasOf(&iam.Account{Quotas: quotas, Storage: storage}))
 	changes := []iam.Change{iam.UpdateAccount{ID: id, Name: wanted.Name, Quotas: &quotas}}
-	if storage != old.Storage { // only this change needs state version 5
+	if storage != old.Storage { // added only if needed, because it requires state version 5
 		changes = append(changes, iam.SetStorageQuotas{ID: id, Quotas: storage})
 	}
 	return s.update(r, iam.Update{IfRevision: state.Revision(), Changes: changes})

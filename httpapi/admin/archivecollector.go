@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// archiveMetrics are the numbers of each topic that has an archive, named as topicMetrics are.
+// archiveMetrics are exported for each topic that has an archive. Their names follow the scheme of topicMetrics.
 var archiveMetrics = []struct {
 	name, help string
 	kind       prometheus.ValueType
@@ -46,7 +46,7 @@ func collectArchive(out chan<- prometheus.Metric, descriptions []*prometheus.Des
 	}
 }
 
-// addArchive adds an archive, if there is one, to that of the topics without series of their own.
+// addArchive adds an archive's statistics (a may be nil) to sum, the total of the topics without their own series.
 func addArchive(sum *sns.TopicCensus, a *sns.ArchiveCensus) {
 	if a == nil {
 		return

@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// note adds a parameter to the audit event of a request. Those of its path are there anyway.
+// note adds a parameter to the request's audit event. Path parameters are added automatically.
 func note(r *http.Request, name string, value any) { requestOf(r).parameters[name] = value }
 
-// record writes the audit event when the answer begins: of every change, sensitive read and
-// denial. Of other errors it keeps the status only, since their texts may repeat the request.
+// record writes the request's audit event, at most once, when the response begins. It audits every change, sensitive
+// read and denial. For errors other than denials it records only the status, because their texts may quote the request.
 func (v *request) record(status int) {
 	if v.recorded {
 		return

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/httpapi/audit"
 )
 
-// auditMetrics are those of the audit log; none if there is none.
+// auditMetrics returns the collectors for the audit log, or nil if auditing is disabled.
 func auditMetrics(log *audit.Log) []prometheus.Collector {
 	if log == nil {
 		return nil

@@ -12,17 +12,17 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// Service is what requests to this port are signed for, in any region.
+// Service is the SigV4 service name with which requests to the admin port are signed. Any region is accepted.
 const Service = "holdfast"
 
-// How long a look at credentials waits for a leader: less than commands and scrapes wait
-// for the answer, or they would take the node for silent.
+// Timeouts for reaching a leader while verifying credentials. They are shorter than the timeouts of CLI commands and
+// metrics scrapes, which would otherwise consider the node unresponsive.
 const (
 	leaderTimeout     = 5 * time.Second
-	leaderlessTimeout = time.Second // of a route that goes on without one
+	leaderlessTimeout = time.Second // for routes that fall back to local state without a leader
 )
 
-// authenticate finds out who holds the token or the key of a request.
+// authenticate identifies the caller from the request's bearer token or SigV4 signature.
 func (s *server) authenticate(r *http.Request, leaderless bool) (caller, error) {
 	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
 		return s.byToken(r.Context(), strings.TrimSpace(token), leaderless)
@@ -71,7 +71,7 @@ func (s *server) bySignature(r *http.Request, signature *sigv4.Signature) (calle
 
 var errUnknownKey = refusef(http.StatusUnauthorized, "the access key is unknown or disabled")
 
-// keyCredential finds an active key. Whether the request has its secret is yet to be seen.
+// keyCredential looks up an active access key. The caller must still verify that the request knows the key's secret.
 func (s *server) keyCredential(ctx context.Context, id string) (credential, error) {
 	if root := s.RootKey; root.ID != "" && id == root.ID {
 		return credential{caller: caller{root: true, keyID: id}, secret: root.Secret}, nil
@@ -98,7 +98,7 @@ func (s *server) noteKeyUse(c caller) {
 	}
 }
 
-// currentCredentials lack every key and token that was revoked, through any node, before the call.
+// currentCredentials returns an IAM state that reflects every revocation made, through any node, before the call.
 func (s *server) currentCredentials(ctx context.Context) (*iam.State, error) {
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
@@ -109,7 +109,7 @@ func (s *server) currentCredentials(ctx context.Context) (*iam.State, error) {
 	return state, nil
 }
 
-// verify reads the body, which the signature covers, and puts it back for the handler.
+// verify checks the request's signature. It reads the body, which is signed, and restores it for the handler.
 func (s *server) verify(r *http.Request, signature *sigv4.Signature, secret string) error {
 	body, err := readBody(r)
 	if err != nil {
@@ -117,7 +117,7 @@ func (s *server) verify(r *http.Request, signature *sigv4.Signature, secret stri
 	}
 	signed := sigv4.FromHTTP(r, body)
 	signed.Aliases = func() ([]string, string) { return s.Access.Hosts, "" }
-	err = signature.Parse(signed) // again: the length of the body may be signed
+	err = signature.Parse(signed) // parse again with the body, whose length may be signed
 	if err == nil {
 		err = signature.Verify(signed, sigv4.NewKey(secret), sigv4.Expected{Service: Service, Now: s.now()})
 	}

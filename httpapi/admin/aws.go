@@ -16,14 +16,14 @@ type API interface {
 	Call(r *http.Request, as httpapi.Principal) (*http.Response, error)
 }
 
-// maxAWSBody is the API port's limit: escaping can make a message of 1 MiB six times as long.
+// maxAWSBody matches the API port's body limit: escaping can make a message of 1 MiB six times as long.
 const maxAWSBody = 7 << 20
 
-// awsCallers leaves authorization to the API. As a stream, a long poll returns no messages to a
-// token that was revoked while it waited.
+// awsCallers is the rule for POST /aws/{account}. It leaves authorization to the AWS API. Stream is set so that a long
+// poll returns no messages if the caller's token was revoked during the wait.
 var awsCallers = adminapi.Rule{Target: pathAccount, Stream: true, MaxBody: maxAWSBody}
 
-// postAWS passes an AWS request to the API as this port's caller.
+// postAWS forwards an AWS request to the API on behalf of the admin port's caller.
 func (s *server) postAWS(w http.ResponseWriter, r *http.Request) {
 	response, err := s.callAPI(r)
 	if err != nil {
@@ -31,7 +31,7 @@ func (s *server) postAWS(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer response.Body.Close()  //nolint:errcheck // it is in memory
-	requestOf(r).recorded = true // the API has audited it
+	requestOf(r).recorded = true // the API has already written an audit event
 	maps.Copy(w.Header(), response.Header)
 	w.WriteHeader(response.StatusCode)
 	if _, err := io.Copy(w, response.Body); err != nil {
@@ -62,7 +62,7 @@ func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
 	switch {
 	case c.user != nil:
 		p.KeyID, p.UserID = c.keyID, c.user.ID
-		if !enforced { // the API checks no policy then, but this port always does
+		if !enforced { // the API checks no policies in this mode, but the admin port always does
 			requestOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), adminapi.ActionAdmin)
 			return p, requestOf(r).denial
 		}

@@ -10,13 +10,15 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// The age from which an unfinished fan-out is reported. In a burst, events wait briefly for healthy targets.
+// Minimum ages at which an unfinished fan-out is reported. During a burst, events wait briefly even for healthy
+// targets.
 const (
-	blockedBacklog = 5 * time.Second // it waits for a target
-	longBacklog    = time.Minute     // its cause is unknown
+	blockedBacklog = 5 * time.Second // if the fan-out is blocked on a known target
+	longBacklog    = time.Minute     // if the cause of the delay is unknown
 )
 
-// backlogProblems returns a problem for each topic or bus whose accepted work waits.
+// backlogProblems returns a problem for each topic or event bus whose accepted messages have waited too long for
+// fan-out.
 func backlogProblems(backlogs []target.Backlog, now sqs.Time) (problems []trouble.Problem) {
 	for _, b := range backlogs {
 		if age := now.Sub(b.Oldest); age < blockedBacklog || b.WaitsFor.ARN == "" && age < longBacklog {

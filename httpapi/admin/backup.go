@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/cluster/backup"
 )
 
-// postBackup answers with a backup file. If that fails halfway, the connection breaks.
+// postBackup streams a backup file. If the transfer fails midway, it aborts the connection.
 func (s *server) postBackup(w http.ResponseWriter, r *http.Request) {
 	stream, err := s.Node.Backup(r.Context())
 	if err != nil {
@@ -27,15 +27,15 @@ func (s *server) postBackup(w http.ResponseWriter, r *http.Request) {
 	s.Logger.Info("backup sent", "to", r.RemoteAddr, "bytes", sent)
 }
 
-// Backup is how the schedule of a node's backups is doing.
+// Backup is the status of a node's scheduled backups.
 type Backup struct {
 	EveryMS int64  `json:"every_ms"`
-	File    string `json:"file"`   // the last good one; empty if there is none
-	AgeMS   int64  `json:"age_ms"` // since it began
-	Error   string `json:"error"`  // of the last attempt
+	File    string `json:"file"`   // the last successful backup; empty if there is none
+	AgeMS   int64  `json:"age_ms"` // time since that backup started
+	Error   string `json:"error"`  // error of the last attempt, if it failed
 }
 
-// backupStatus is nil without a schedule.
+// backupStatus returns the status of scheduled backups, or nil if none are scheduled.
 func (s *server) backupStatus() *Backup {
 	if s.Backups == nil {
 		return nil
@@ -48,7 +48,7 @@ func (s *server) backupStatus() *Backup {
 	return b
 }
 
-// backupMetrics are those of a schedule, if there is one.
+// backupMetrics returns the collectors for scheduled backups, or nil if none are scheduled.
 func backupMetrics(status func() backup.Status) []prometheus.Collector {
 	if status == nil {
 		return nil

@@ -7,15 +7,16 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// caller is who has sent a request: one of the four, or nobody.
+// caller identifies the sender of a request. Exactly one of trusted, root, token and user is set, or none if the sender
+// is not authenticated.
 type caller struct {
-	trusted bool // was asked for nothing (Access)
+	trusted bool // admitted without credentials; see Access
 	root    bool
 	token   *iam.Token
 	user    *iam.User
 
-	keyID string     // of root or user, or as nobody claimed it
-	state *iam.State // that has the user
+	keyID string     // access key ID of root or user, or the ID claimed in a failed authentication
+	state *iam.State // the IAM state in which user was found
 }
 
 // isOperator reports whether the caller may do everything.
@@ -23,10 +24,10 @@ func (c caller) isOperator() bool {
 	return c.trusted || c.root || c.token != nil && c.token.Scope == iam.ScopeAdmin
 }
 
-// sees reports whether lists show the things of an account to a caller who was let in.
+// sees reports whether an authorized caller may see the given account's resources. Users see only their own account.
 func (c caller) sees(account string) bool { return c.user == nil || c.user.Account == account }
 
-// tokenCaller is nobody unless the state has that token, and it has not expired.
+// tokenCaller returns the caller for a token hash, or the zero caller if the token is unknown or has expired.
 func tokenCaller(state *iam.State, hash [32]byte, now iam.Time) caller {
 	if token := state.Token(hash); token != nil && (token.Expires == 0 || now < token.Expires) {
 		return caller{token: token}
@@ -34,19 +35,19 @@ func tokenCaller(state *iam.State, hash [32]byte, now iam.Time) caller {
 	return caller{}
 }
 
-// Caller is the answer of GET /caller.
+// Caller is the response to GET /caller.
 type Caller struct {
-	Account   string         `json:"account"` // of a user; else the cluster's own
+	Account   string         `json:"account"` // the user's account, or the cluster's own account for other callers
 	User      string         `json:"user,omitempty"`
 	Operator  bool           `json:"operator"`
 	Region    string         `json:"region"`
 	Partition arns.Partition `json:"partition"`
 
-	// QueuePoliciesEnforced says that a queue accepts messages from a topic only if its policy allows them.
+	// QueuePoliciesEnforced is true if a queue accepts messages from a topic only when its policy allows them.
 	QueuePoliciesEnforced bool `json:"queue_policies_enforced,omitempty"`
 }
 
-// ARNs is the scope of the cluster's ARNs.
+// ARNs returns the partition and region of the cluster's ARNs.
 func (c Caller) ARNs() arns.Scope { return arns.Scope{Partition: c.Partition, Region: c.Region} }
 
 func (s *server) getCaller(w http.ResponseWriter, r *http.Request) {

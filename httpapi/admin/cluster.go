@@ -15,31 +15,31 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// surveyLife is how long the answers of the members serve all who poll.
+// surveyLife is how long the status reports collected from the members are cached for GET /cluster.
 const surveyLife = time.Second
 
-// Cluster is the answer of GET /cluster: all members, through one of them.
+// Cluster is the response to GET /cluster: the status of all members, as collected by this node.
 type Cluster struct {
 	Self     Status            `json:"self"`
 	Members  []ClusterMember   `json:"members"`
 	Restart  Restart           `json:"restart"`
-	Findings []trouble.Finding `json:"findings"` // on all nodes that answered
+	Findings []trouble.Finding `json:"findings"` // problems found on all nodes that responded
 }
 
-// ClusterMember is a member as this node sees it, with what it says itself.
+// ClusterMember combines this node's view of a member with the status that the member itself reports.
 type ClusterMember struct {
 	Member
 	Ready  bool    `json:"ready"`
-	Status *Status `json:"status"` // null: it is down, or its program is older
+	Status *Status `json:"status"` // null if the member is down or runs an older release
 }
 
-// Restart says whether any one member may be stopped now.
+// Restart reports whether it is safe to stop any single member now.
 type Restart struct {
 	Safe   bool   `json:"safe"`
 	Reason string `json:"reason"`
 }
 
-// survey is the latest one. Its lock also lets only one run at a time.
+// survey caches the latest status collected from all members. mu also ensures that only one collection runs at a time.
 type survey struct {
 	mu      sync.Mutex
 	cluster Cluster
@@ -48,7 +48,7 @@ type survey struct {
 }
 
 func (s *server) getCluster(w http.ResponseWriter, r *http.Request) {
-	c, report := s.surveyMembers(context.WithoutCancel(r.Context())) // others will get the same answer
+	c, report := s.surveyMembers(context.WithoutCancel(r.Context())) // the result is shared with other requests
 	c.Findings = report.Select(trouble.Query{
 		About: func(trouble.Subject) bool { return true }, Severities: severities["trouble"], Limit: MaxFindings, Site: s.site(r),
 	}).Findings
@@ -68,7 +68,7 @@ func (s *server) surveyMembers(ctx context.Context) (Cluster, *trouble.Report) {
 	return v.cluster, v.report
 }
 
-// nodeFacts lists this node and the members that are up.
+// nodeFacts returns the input for problem detection: the facts about this node and every member that is up.
 func (c *Cluster) nodeFacts() []trouble.Node {
 	nodes := []trouble.Node{c.Self.Facts()}
 	for _, m := range c.Members {
@@ -83,9 +83,9 @@ func (c *Cluster) nodeFacts() []trouble.Node {
 	return nodes
 }
 
-// report is the body of this node's cluster.Report.
+// report returns the body of this node's cluster.Report: its Status as JSON.
 func (s *server) report() []byte {
-	body, _ := json.Marshal(s.status()) // without one, the member is shown as one that says nothing
+	body, _ := json.Marshal(s.status()) // on error, the other members show this node without a status
 	return body
 }
 
@@ -106,7 +106,8 @@ func newCluster(self Status, reports []cluster.Report) Cluster {
 	return Cluster{Self: self, Members: members, Restart: judgeRestart(members)}
 }
 
-// judgeRestart is more careful than a drain, which takes the last voter that can be spared.
+// judgeRestart decides whether a member can be restarted safely. It requires every voter to be ready, which is stricter
+// than a drain: a drain only requires a ready quorum without the draining node.
 func judgeRestart(members []ClusterMember) Restart {
 	voters := 0
 	var obstacles []string

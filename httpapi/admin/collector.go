@@ -9,15 +9,15 @@ import (
 	"holdfast.internal/internal/httpapi/adminapi"
 )
 
-// collector reads a node, once, when it is scraped. Nothing is counted twice: all
-// numbers are the node's own.
+// collector exports a node's metrics, reading the node once per scrape. It keeps no counters of its own: all values
+// come from the node.
 type collector struct{ server *server }
 
 func description(name, help string) *prometheus.Desc {
 	return prometheus.NewDesc("holdfast_"+name, help, nil, nil)
 }
 
-// metric is a single number of the node.
+// metric describes one unlabeled node metric and how to read its value.
 type metric struct {
 	desc *prometheus.Desc
 	kind prometheus.ValueType
@@ -162,8 +162,8 @@ var (
 		"Always 1. The labels give the node's name and Holdfast version.", []string{"member", "version"}, nil)
 )
 
-// collectConditions tells what is wrong by this node's word: a series for each reason
-// and each member, whether it is wrong or not.
+// collectConditions exports this node's view of throttling, limits and member health. Every reason, limit and member
+// gets a series, even while it is healthy.
 func collectConditions(out chan<- prometheus.Metric, s *cluster.Status) {
 	for _, reason := range cluster.HoldReasons() {
 		held := oneIf(slices.Contains(s.Held, reason))
@@ -180,9 +180,9 @@ func collectConditions(out chan<- prometheus.Metric, s *cluster.Status) {
 
 var fsyncDescription = description("wal_fsync_seconds", "Latency of writing and syncing Raft log entries.")
 
-// Describe implements prometheus.Collector. It tells nothing, which has the registry
-// accept the series of queues and topics with both sets of labels; a scrape has only
-// one of them.
+// Describe implements prometheus.Collector. It sends no descriptions, which makes this an unchecked collector: the
+// registry then accepts queue and topic series with either the leader's or a follower's label set. Each scrape uses
+// only one of the two.
 func (c *collector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
@@ -208,7 +208,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// newHistogram gives h the cumulative form that Prometheus wants.
+// newHistogram converts h to a Prometheus histogram, whose buckets are cumulative.
 func newHistogram(desc *prometheus.Desc, h cluster.Histogram) prometheus.Metric {
 	buckets := make(map[float64]uint64, len(h.Bounds))
 	total := uint64(0)
@@ -221,7 +221,7 @@ func newHistogram(desc *prometheus.Desc, h cluster.Histogram) prometheus.Metric 
 	return prometheus.MustNewConstHistogram(desc, total, h.Sum.Seconds(), buckets)
 }
 
-// certificateCollector tells when certificates expire.
+// certificateCollector exports the expiry time of each TLS certificate.
 type certificateCollector struct{ certificates func() []Certificate }
 
 var notAfterDescription = prometheus.NewDesc("holdfast_certificate_not_after_seconds",

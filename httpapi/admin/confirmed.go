@@ -12,11 +12,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// IndexHeader has the index of the log entry that made a change to a queue or its messages.
+// IndexHeader is the response header with the Raft log index of a change to a queue or its messages.
 const IndexHeader = "x-holdfast-index"
 
-// doOnce is do under the conditions of the query, if it has any: ?key=, ?incarnation= and ?seen=.
-// A repetition gets the result and the index of the first request.
+// doOnce is like do, but applies the optional idempotency key (?key=) and preconditions (?incarnation=, ?seen=) in the
+// query. A repeated request with the same key gets the result and log index of the first request.
 func (s *server) doOnce(w http.ResponseWriter, r *http.Request, c raftfsm.Command, bodies ...[]byte) (result any, index uint64, ok bool) {
 	c, err := s.withConditions(r, c)
 	if err != nil {
@@ -35,7 +35,7 @@ func (s *server) withConditions(r *http.Request, c raftfsm.Command) (raftfsm.Com
 	if !query.Has("key") && !query.Has("incarnation") && !query.Has("seen") {
 		return c, nil
 	}
-	// A node that knows no cluster yet knows no version either; it refuses for want of a leader.
+	// A node that has not joined a cluster has no state version. It rejects the command later, for lack of a leader.
 	if settings := s.Node.Settings(); settings.ClusterID != "" && settings.Version < raftfsm.ConfirmedVersion {
 		return nil, refusef(http.StatusConflict, "conditional requests require state version %d: upgrade all members, or use the command line", raftfsm.ConfirmedVersion)
 	}
@@ -45,8 +45,8 @@ func (s *server) withConditions(r *http.Request, c raftfsm.Command) (raftfsm.Com
 	}
 	confirmed := raftfsm.Confirmed{Seen: seen, Command: c}
 	if key := query.Get("key"); key != "" {
-		// With all this in it, a key neither shows nor prevents the change of somebody else.
-		var builtIn *raftfsm.Registry // Confirmed takes no commands of other services
+		// Scope the key to the caller, the target and the command, so that it cannot reveal or block another change.
+		var builtIn *raftfsm.Registry // nil is enough: Confirmed wraps only built-in commands
 		scope := []string{callerOf(r).auditIdentity("", "").PrincipalID, r.URL.Path, query.Get("sequence"), builtIn.CommandName(c)}
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", scope, key))
 		copy(confirmed.Key[:], sum[:])
@@ -84,8 +84,8 @@ func parseOrdinal(name, text string) (uint64, error) {
 	return n, nil
 }
 
-// messageToChange is findMessage, but with ?sequence= it looks there alone and leaves the refusal
-// to the state: the message may be gone because this request repeats one that has succeeded.
+// messageToChange is like findMessage, but with ?sequence= it checks only that position and lets the state machine
+// reject a mismatch. The message may be gone because this request is a retry of one that succeeded.
 func (s *server) messageToChange(w http.ResponseWriter, r *http.Request, text string) (sqs.Peeked, bool) {
 	leave, err := adminhttp.Enter(r.Context(), adminhttp.Messages)
 	if err != nil {
@@ -106,5 +106,5 @@ func (s *server) messageToChange(w http.ResponseWriter, r *http.Request, text st
 	if err == nil && len(page.Messages) > 0 && page.Messages[0].Sequence == sequence && messageIDOf(page.Messages[0]) == id {
 		return page.Messages[0].Peeked, true
 	}
-	return sqs.Peeked{Sequence: sequence}, true // no message has the body 0
+	return sqs.Peeked{Sequence: sequence}, true // Body is 0, which matches no message
 }

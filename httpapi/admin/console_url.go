@@ -10,7 +10,7 @@ import (
 
 const consolePath = "/console"
 
-// ConsoleURL is the address of a page by the setting console-url; empty if that is not set.
+// ConsoleURL returns the URL of a console page, based on the console-url setting, or "" if the setting is empty.
 func ConsoleURL(settings raftfsm.Settings, page ...string) string {
 	if settings.ConsoleURL == "" {
 		return ""
@@ -18,16 +18,16 @@ func ConsoleURL(settings raftfsm.Settings, page ...string) string {
 	return publicAdminURL(settings) + consolePath + "/" + strings.Join(each(page, url.PathEscape), "/")
 }
 
-// publicAdminURL takes console-url with the path of the console, or without.
+// publicAdminURL returns the admin port's public URL: the console-url setting without its optional /console suffix.
 func publicAdminURL(settings raftfsm.Settings) string {
-	if port, ok := strings.CutSuffix(settings.ConsoleURL, consolePath); ok && !strings.HasSuffix(port, "/") { // else it is the host
+	if port, ok := strings.CutSuffix(settings.ConsoleURL, consolePath); ok && !strings.HasSuffix(port, "/") { // in http://console, the suffix is the host name
 		return port
 	}
 	return settings.ConsoleURL
 }
 
-// memberConsoleURL is where a browser finds a member that listens on HOST:PORT, or with TLS on
-// https://HOST:PORT. It is empty for the loopback of another machine.
+// memberConsoleURL returns the console URL of a member whose admin port listens on HOST:PORT, or https://HOST:PORT with
+// TLS. It returns "" if that is a loopback address on another machine.
 func memberConsoleURL(listens, peer string) string {
 	scheme := "http://"
 	if address, ok := strings.CutPrefix(listens, "https://"); ok {
@@ -44,7 +44,7 @@ func memberConsoleURL(listens, peer string) string {
 	return scheme + net.JoinHostPort(host, port) + consolePath + "/"
 }
 
-// hasHost reports whether a URL is on a host, given as hostName spells it.
+// hasHost reports whether the URL in address has the given host, which must be normalized by hostName.
 func hasHost(address, host string) bool {
 	u, err := url.Parse(address)
 	return err == nil && host != "" && hostName(u.Host) == host

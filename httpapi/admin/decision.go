@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/policy"
 )
 
-// decide asks as the API port does. The policy of a queue or topic has no say in the actions
-// of this port, or its "Action": "*" would make administrators.
+// decide evaluates policies as the API port does, except that queue and topic policies are ignored for the admin port's
+// own actions. Otherwise a resource policy with "Action": "*" would grant administrator rights.
 func (s *server) decide(state *iam.State, user *iam.User, action string, resource *policy.Resource, facts policy.Context) policy.Verdict {
 	service, _, _ := strings.Cut(action, ":")
 	return policy.Decide(policy.Query{
@@ -47,7 +47,7 @@ func (s *server) accountResource(account, _ string) *policy.Resource {
 	return &policy.Resource{ARN: s.partition().Root(account), Account: account}
 }
 
-// requestFacts are the condition keys of a request. As on the API port, one without a value is absent.
+// requestFacts returns the policy condition keys of a request. As on the API port, keys without a value are omitted.
 func (s *server) requestFacts(r *http.Request) policy.Context {
 	facts := policy.Context{
 		{Key: "aws:SourceIp", Value: s.clientAddress(r)},
@@ -57,7 +57,7 @@ func (s *server) requestFacts(r *http.Request) policy.Context {
 	return s.withClusterFacts(slices.DeleteFunc(facts, func(fact policy.ContextValue) bool { return fact.Value == "" }))
 }
 
-// withClusterFacts adds time and region, unless they are given.
+// withClusterFacts adds the condition keys for the current time and the region, unless facts already has them.
 func (s *server) withClusterFacts(facts policy.Context) policy.Context {
 	now := s.now()
 	for _, fact := range []policy.ContextValue{

@@ -1,15 +1,14 @@
-// Package admin is the operator's side of a node, on a port of its own: status,
-// findings, metrics, queues, topics and their jobs, settings, identities and profiles.
+// Package admin serves a node's operator API on a separate port: status, findings (detected problems), metrics, queues,
+// topics and their pending deliveries, settings, identities and profiles.
 //
-// Each route (routes.go) has a rule (rules.go), which the gate (gate.go) holds
-// against the caller before the handler runs. A handler that lists the things of
-// all accounts shows what caller.sees. docs/admin-port.md tells it for operators.
+// Each route (routes.go) has an authorization rule (rules.go), which is checked against the caller (gate.go) before the
+// handler runs. A handler that lists resources across accounts filters them with caller.sees. docs/admin-port.md is the
+// operator's guide.
 //
-// Services add their routes, metrics and findings through internal/httpapi/adminapi.
-// The parts of SQS, SNS and IAM are in services.go.
+// Services add their routes, metrics and findings through internal/httpapi/adminapi. Those of SQS, SNS and IAM are
+// registered in services.go.
 //
-// The face: New gives the Port, an http.Handler on which the console also signs
-// people in (sign_in.go) and runs routes for them (session.go). Metrics takes what
-// the API port observes. The package reads a node through the interface Node;
-// what changes something proposes commands as any client would.
+// New returns a Port, an http.Handler that the console also uses to sign users in (sign_in.go) and to run routes on
+// their behalf (session.go). Metrics collects the API port's request metrics. The package reads a node through the Node
+// interface, and makes changes by proposing commands like any other client.
 package admin

@@ -5,14 +5,14 @@ import (
 	"net/http"
 )
 
-// Drained is the answer of POST /drain.
+// Drained is the response to POST /drain.
 type Drained struct {
 	Node string `json:"node"`
 }
 
-// postDrain stops the node, or says with 409 why the cluster needs it. The answer ends when
-// the data folder is free for the next process. That is after the end of the HTTP server,
-// so the connection is taken from it.
+// postDrain stops the node, or responds with 409 and the reason why the cluster needs the node. The response ends only
+// when the data directory is free for the next process. The HTTP server has shut down by then, so the handler hijacks
+// the connection.
 func (s *server) postDrain(w http.ResponseWriter, r *http.Request) {
 	drained := Drained{Node: s.Node.Status().Node}
 	if err := s.Node.TryDrain(r.Context()); err != nil {

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// getExport streams the state of one moment as JSON lines. One export runs at a time, since
-// each has its own copy of the state.
+// getExport returns a handler that streams a point-in-time export of the state as JSON lines. Only one export runs at a
+// time, because each holds its own copy of the state.
 func (s *server) getExport() http.HandlerFunc {
 	var running sync.Mutex
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -28,7 +28,7 @@ func (s *server) getExport() http.HandlerFunc {
 		err := s.Node.ViewClone(func(v raftfsm.View) {
 			w.Header().Set("Content-Type", "application/x-ndjson")
 			if err := export.Write(w, v, now, nil); err != nil {
-				s.Logger.Warn("export interrupted", "err", err) // the client misses the last line
+				s.Logger.Warn("export interrupted", "err", err) // the client notices that the end record is missing
 			}
 		})
 		if err != nil {

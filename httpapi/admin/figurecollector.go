@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// figureMetrics are the QueueFigures as metrics. Rates are left to Prometheus.
+// figureMetrics exports the queue statistics of QueueFigures. Rates are omitted because Prometheus can compute them.
 var figureMetrics = []queueMetric{
 	{
 		"poison_messages", "Messages in the queue that have been received at least three times.",
@@ -64,7 +64,7 @@ func drainSeconds(q *sqs.QueueCensus) float64 {
 	return math.Inf(1)
 }
 
-// addFigures adds a queue to the sum of many, which names no groups.
+// addFigures adds the statistics of queue q to r, a sum over many queues. The sum has no message group names.
 func (r *queueReading) addFigures(q *queueReading) {
 	r.Poison.Count += q.Poison.Count
 	r.poisonAge = max(r.poisonAge, q.poisonAge)
@@ -80,11 +80,11 @@ func (r *queueReading) addFigures(q *queueReading) {
 	sum.OutdatedChanges += a.OutdatedChanges
 }
 
-// namedLockAge is the age from which a lock's group is named in a label. In a healthy queue
-// every scrape would find another group, and so begin another series.
+// namedLockAge is how long a FIFO message group must be locked before its name is used as a label value. In a healthy
+// queue, every scrape would otherwise find a different group and start a new series.
 const namedLockAge = time.Minute
 
-// groupDescriptions are those of the series that name a group: one for a queue at most.
+// groupDescriptions describes the metrics that have a message group label. Each has at most one series per queue.
 type groupDescriptions struct{ locked, noisy *prometheus.Desc }
 
 func newGroupDescriptions(fixed prometheus.Labels) groupDescriptions {

@@ -8,8 +8,9 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// collectFindings lets alerts go by the same rules as `holdfast doctor queues`. Of each kind, the
-// first limit subjects have series of their own, however quiet they are: dead-letter queues mostly are.
+// collectFindings exports the problems that `holdfast doctor queues` reports, so that alerts use the same rules. For
+// each kind of problem, the first limit resources get their own series regardless of their traffic, because dead-letter
+// queues usually have little.
 func (s *server) collectFindings(out chan<- prometheus.Metric, limit int) {
 	type series struct {
 		kind string

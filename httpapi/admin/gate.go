@@ -13,28 +13,28 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Access says who gets in. The zero value asks everybody for a key or a token.
+// Access configures who may use the admin port. The zero value requires an access key or token from every caller.
 type Access struct {
-	// TrustLoopback takes programs on this machine for the operator, proxies only while the
-	// setting access is open. It is for a port that listens on loopback only.
+	// TrustLoopback treats local processes as the operator, without credentials. Requests through a proxy are trusted
+	// only while the access setting is open. Use it only for a port that listens on loopback alone.
 	TrustLoopback bool
-	// Insecure takes everybody for the operator while the setting access is open.
+	// Insecure treats every caller as the operator while the access setting is open.
 	Insecure       bool
-	Hosts          []string // names under which the port is reached
+	Hosts          []string // additional host names accepted in the Host header
 	TrustedProxies proxies.Trusted
 	// CertificateCovers reports whether the port's TLS certificate is valid for a host. Such names
 	// are accepted like Hosts. It is nil without TLS.
 	CertificateCovers func(host string) bool
-	// PlainOnNetwork says that the port serves plain HTTP on a non-loopback address.
+	// PlainOnNetwork is true if the port serves plain HTTP on a non-loopback address.
 	PlainOnNetwork bool
 }
 
-// IsOpen reports whether the port serves whoever reaches it.
+// IsOpen reports whether the port serves every caller without authentication.
 func (a Access) IsOpen(settings raftfsm.Settings) bool {
 	return a.Insecure && settings.Access != raftfsm.PoliciesEnforce
 }
 
-// trusts reports whether a request is taken for the operator's without credentials.
+// trusts reports whether a request is treated as the operator's without credentials.
 func (a Access) trusts(r *http.Request, unenforced bool) bool {
 	return a.Insecure && unenforced || a.TrustLoopback && (unenforced || isLocal(r))
 }
@@ -44,7 +44,7 @@ func (a Access) dependsOnSetting(r *http.Request) bool {
 	return a.trusts(r, true) != a.trusts(r, false)
 }
 
-// guard serves a route to those whom its rule lets in.
+// guard wraps a route's handler with authentication, authorization and audit logging.
 func (s *server) guard(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		v := &request{ResponseWriter: w, server: s, route: route, parameters: map[string]any{}}
@@ -54,7 +54,7 @@ func (s *server) guard(route adminapi.Route) http.HandlerFunc {
 			return
 		}
 		route.Handler(v, v.request)
-		v.record(http.StatusOK) // if it has written nothing
+		v.record(http.StatusOK) // in case the handler wrote no response
 	}
 }
 
@@ -73,7 +73,7 @@ func (s *server) admit(v *request) (err error) {
 	return s.permit(r, v.caller, v.route)
 }
 
-// screen turns away what a foreign web page has caused, and tells whether the caller is spared credentials.
+// screen rejects cross-origin and DNS rebinding requests, and reports whether the caller needs no credentials.
 func (s *server) screen(r *http.Request, leaderless bool) (trusted bool, err error) {
 	stale := false
 	if s.Node.Settings().Access != raftfsm.PoliciesEnforce && s.Access.dependsOnSetting(r) {
@@ -100,8 +100,8 @@ func (s *server) isFromPlainOrigin(r *http.Request) bool {
 	return !safe && s.cameByTLS(r) && strings.HasPrefix(r.Header.Get("Origin"), "http://")
 }
 
-// servesHost stops DNS rebinding, by which a web page makes its own name lead to this port.
-// That takes a name, so addresses pass, and so does a client of HTTP/1.0 that names no host.
+// servesHost reports whether the port accepts a host name, as a defense against DNS rebinding. That attack needs a DNS
+// name, so IP addresses are always accepted, and so is the missing host of an HTTP/1.0 client.
 func (s *server) servesHost(host string, settings raftfsm.Settings) bool {
 	if _, err := netip.ParseAddr(host); err == nil || host == "localhost" || host == "" {
 		return true
@@ -115,7 +115,7 @@ func (s *server) servesHost(host string, settings raftfsm.Settings) bool {
 	return slices.ContainsFunc(s.Access.Hosts, func(allowed string) bool { return hostName(allowed) == host })
 }
 
-// isLocal tells a program on this machine from a reverse proxy on it.
+// isLocal reports whether a request comes directly from a local process, rather than through a local reverse proxy.
 func isLocal(r *http.Request) bool {
 	for name := range r.Header {
 		if isForwarding(name) {
@@ -125,13 +125,13 @@ func isLocal(r *http.Request) bool {
 	return isLoopback(hostName(r.Host))
 }
 
-// isLoopback also holds for no host at all.
+// isLoopback reports whether host is localhost, a loopback address or empty.
 func isLoopback(host string) bool {
 	address, err := netip.ParseAddr(host)
 	return host == "localhost" || host == "" || err == nil && address.IsLoopback()
 }
 
-// hostName is a host without its port, in one spelling.
+// hostName normalizes a host: it removes the port and any trailing dot, and converts to lower case.
 func hostName(host string) string {
 	return strings.ToLower(strings.TrimSuffix((&url.URL{Host: host}).Hostname(), "."))
 }

@@ -14,18 +14,18 @@ import (
 	"holdfast.internal/sns"
 )
 
-// History is the answer of GET …/history: what this node has seen of a queue or topic.
+// History is the response to GET …/history: the recent metrics that this node has recorded for a queue or topic.
 type History struct {
 	TimesMS []int64               `json:"times_ms"` // since the Unix epoch, oldest first
-	Metrics map[string][]*float64 `json:"metrics"`  // a value for each time; null: not known
+	Metrics map[string][]*float64 `json:"metrics"`  // one value per element of TimesMS; null if unknown
 	Marks   []Mark                `json:"marks"`
-	Partial bool                  `json:"partial"` // earlier times are missing because others were busier
+	Partial bool                  `json:"partial"` // earlier points are missing because busier queues or topics were recorded instead
 }
 
-// Mark is something that was done to a queue.
+// Mark is an operation on a queue, shown on its history timeline.
 type Mark struct {
 	AtMS int64  `json:"at_ms"`
-	Kind string `json:"kind"` // purge (the latest) or move (the start of a task)
+	Kind string `json:"kind"` // "purge" (only the latest) or "move" (start of a message move task)
 }
 
 func (s *server) getQueueHistory(w http.ResponseWriter, r *http.Request) {
@@ -55,7 +55,7 @@ func (s *server) getTopicHistory(w http.ResponseWriter, r *http.Request) {
 	s.respondWithHistory(w, r, record, nil)
 }
 
-// respondWithHistory cuts a record to ?metric=, ?from= and ?to=.
+// respondWithHistory responds with the part of a history record selected by ?metric=, ?from= and ?to=.
 func (s *server) respondWithHistory(w http.ResponseWriter, r *http.Request, record history.Record, marks []Mark) {
 	from, badFrom := parseMoment(r, "from", int64(s.Node.Now().Add(-history.Span)))
 	to, badTo := parseMoment(r, "to", math.MaxInt64)
@@ -111,7 +111,7 @@ func parseMoment(r *http.Request, name string, otherwise int64) (ms int64, err e
 	return ms, nil
 }
 
-// getTotalHistory responds with the history of all queues added up: those of ?account=, or all that the caller may see.
+// getTotalHistory responds with the summed history of the queues in ?account=, or of all queues that the caller sees.
 func (s *server) getTotalHistory(w http.ResponseWriter, r *http.Request) {
 	account := r.FormValue("account")
 	if user := callerOf(r).user; user != nil {

@@ -7,10 +7,10 @@ import (
 	"holdfast.internal/iam"
 )
 
-// identityHandler answers a request from identities that are as new as the request.
+// identityHandler handles a request, given an IAM state that includes every change committed before the request.
 type identityHandler func(r *http.Request, state *iam.State) (response any, err error)
 
-// withIdentities serves a route about identities. The account of its path, if any, exists.
+// withIdentities adapts an identityHandler to HTTP. It first checks that the account in the path, if any, exists.
 func (s *server) withIdentities(handle identityHandler) http.HandlerFunc {
 	serve := func(r *http.Request) (any, error) {
 		state, err := s.Node.CurrentIdentities(r.Context())
@@ -37,7 +37,7 @@ func (s *server) withIdentities(handle identityHandler) http.HandlerFunc {
 	}
 }
 
-// change makes all of the changes, or none.
+// change applies IAM changes atomically.
 func (s *server) change(r *http.Request, changes ...iam.Change) (Committed, error) {
 	return s.update(r, iam.Update{Changes: changes})
 }
@@ -58,7 +58,7 @@ func getIdentities(_ *http.Request, state *iam.State) (any, error) {
 	return identityfile.Export(state), nil
 }
 
-// putIdentities applies a file whose secrets are in it.
+// putIdentities applies the identity file in the request body. Any secrets must be inline in the file.
 func (s *server) putIdentities(r *http.Request, _ *iam.State) (any, error) {
 	options := identityfile.Options{RootKeyID: s.RootKey.ID}
 	if err := readSwitches(r, map[string]*bool{"dry-run": &options.DryRun, "prune": &options.Prune}); err != nil {

@@ -44,7 +44,7 @@ func readLimited(r *http.Request, limit int) (body []byte, err error) {
 	return body, nil
 }
 
-// decodeBody takes an empty body for the zero value.
+// decodeBody decodes the JSON request body. An empty body yields the zero value.
 func decodeBody[T any](r *http.Request) (value T, err error) {
 	err = decodeInto(r, &value)
 	return value, err
@@ -63,7 +63,7 @@ func decodeInto(r *http.Request, v any) error {
 	return nil
 }
 
-// readSwitches reads a query that has nothing but these: a misspelt dry run must not be a real one.
+// readSwitches parses boolean query parameters. It rejects unknown ones, so a misspelled dry-run is not a real run.
 func readSwitches(r *http.Request, switches map[string]*bool) error {
 	for name, values := range r.URL.Query() {
 		on, err := strconv.ParseBool(values[0])

@@ -7,8 +7,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// jobMetric is a number of the deliveries of a topic by one protocol that is not sqs.
-// No label names a subscription or an endpoint: there is no bound on those.
+// jobMetric is a delivery metric per topic and protocol, for protocols other than sqs. Subscriptions and endpoints are
+// not used as labels, because their number is unbounded.
 type jobMetric struct {
 	name, help string
 	kind       prometheus.ValueType
@@ -27,7 +27,7 @@ var jobMetrics = []jobMetric{
 	{"subscriptions_paused", "Subscriptions whose deliveries are paused.", prometheus.GaugeValue, func(c *sns.JobCensus) uint64 { return uint64(c.Paused) }},
 }
 
-// jobDescriptions are the descriptions of jobMetrics, and of the oldest due job.
+// jobDescriptions holds the Prometheus descriptions of jobMetrics and of the metric for the most overdue delivery.
 type jobDescriptions struct {
 	metrics   []*prometheus.Desc
 	oldestDue *prometheus.Desc
@@ -74,7 +74,7 @@ func collectCourier(out chan<- prometheus.Metric, s courier.Stats) {
 	out <- prometheus.MustNewConstMetric(refusedAddresses, prometheus.CounterValue, float64(s.RefusedAddresses))
 }
 
-// overdueMS is for how long something has been due; a zero time is never due.
+// overdueMS returns the milliseconds by which now is past due. A zero due time is never overdue.
 func overdueMS(due, now sns.Time) int64 {
 	if due == 0 {
 		return 0
@@ -82,14 +82,14 @@ func overdueMS(due, now sns.Time) int64 {
 	return int64(max(now-due, 0))
 }
 
-// capJobs keeps the rows of the topics that have series of their own, and adds up the
-// others by protocol.
+// capJobs limits the number of series: it keeps the rows of the given topics, which have their own series, and sums the
+// other rows by protocol.
 func capJobs(census []sns.JobCensus, topics []sns.TopicCensus) (capped []sns.JobCensus) {
 	own := make(map[sns.TopicKey]bool, len(topics))
 	for i := range topics {
 		own[topics[i].Topic] = true
 	}
-	sums := map[sns.Protocol]int{} // indexes into capped
+	sums := map[sns.Protocol]int{} // index in capped of each protocol's sum
 	for _, c := range census {
 		if !own[c.Topic] {
 			if i, ok := sums[c.Protocol]; ok {

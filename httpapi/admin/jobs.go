@@ -12,47 +12,46 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// Sizes of a page of jobs.
+// Default and maximum page sizes of GET /jobs.
 const (
 	DefaultJobs = 100
 	MaxJobs     = 1000
 )
 
-// Job is a delivery to an endpoint that has not succeeded yet. Times are since the
-// Unix epoch.
+// Job is a pending delivery: a delivery to an endpoint that has not succeeded yet. Times are in Unix milliseconds.
 type Job struct {
 	ID            string `json:"id"` // SUBSCRIPTION-ARN/NUMBER
 	Subscription  string `json:"subscription"`
-	Source        string `json:"source,omitempty"` // the ARN of a target's rule or schedule
+	Source        string `json:"source,omitempty"` // ARN of the rule or schedule, for a delivery to an EventBridge target
 	Number        uint64 `json:"number"`
 	Kind          string `json:"kind"`
 	Protocol      string `json:"protocol"`
 	Endpoint      string `json:"endpoint"`
-	State         string `json:"state"` // waiting, due or running; a follower calls the running ones due
+	State         string `json:"state"` // waiting, due or running; followers report running deliveries as due
 	Paused        bool   `json:"paused"`
 	BreakerOpen   bool   `json:"breaker_open,omitempty"`
-	Attempts      uint32 `json:"attempts"` // that failed
+	Attempts      uint32 `json:"attempts"` // number of failed attempts
 	CreatedMS     int64  `json:"created_ms"`
 	NextAttemptMS int64  `json:"next_attempt_ms"`
-	LastStatus    uint16 `json:"last_status"` // of HTTP or SMTP; 0: there was no answer
-	// LastFailure is that of the subscription, whichever of its jobs met it.
+	LastStatus    uint16 `json:"last_status"` // HTTP or SMTP status; 0 if there was no response
+	// LastFailure is the subscription's latest failure, which may belong to a different delivery.
 	LastFailure Failure `json:"last_failure,omitzero"`
 }
 
-// JobPage is the answer of GET /jobs. A page may be short, or empty, and not the last.
+// JobPage is the response to GET /jobs. A short or empty page is not necessarily the last.
 type JobPage struct {
 	Jobs []Job  `json:"jobs"`
-	Next string `json:"next"` // ?after= of the next page; empty on the last
+	Next string `json:"next"` // ?after= value for the next page; empty on the last page
 }
 
-// Steered is the answer to a retry or a drop.
+// Steered is the response to a request that retries or drops pending deliveries.
 type Steered struct {
-	Jobs int `json:"jobs"` // how many it concerned
+	Jobs int `json:"jobs"` // number of deliveries affected
 }
 
 var jobStates = map[string]sns.JobState{"": 0, "waiting": sns.JobWaiting, "due": sns.JobDue, "running": sns.JobRunning}
 
-// ParseJobID reads the ID of a Job.
+// ParseJobID splits a Job.ID into the subscription ARN and the delivery number.
 func ParseJobID(text string) (subscriptionARN string, number uint64, ok bool) {
 	subscriptionARN, digits, _ := strings.Cut(text, "/")
 	number, err := strconv.ParseUint(digits, 10, 64)
@@ -63,7 +62,7 @@ func jobID(show *redactor, p sns.JobPlace) string {
 	return show.arn(p.Subscription) + "/" + strconv.FormatUint(p.Job, 10)
 }
 
-// getJobs answers with a page of jobs: of all, or of the topic or subscription ?arn=.
+// getJobs responds with a page of pending deliveries, optionally only for the topic or subscription in ?arn=.
 func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 	show := s.redactor(r)
 	query, err := s.parseJobQuery(r, show)
@@ -95,7 +94,8 @@ func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, response)
 }
 
-// jobsFor shows a user the stretch of its account: jobs are in the order of their topics' keys.
+// jobsFor returns a page of pending deliveries, restricted to a user's own account. Deliveries are sorted by topic key,
+// so those of one account are contiguous.
 func (s *server) jobsFor(c caller, query sns.JobQuery) sns.JobPage {
 	if !c.sees(query.After.Subscription.Topic.Account) {
 		query.After = sns.JobPlace{Subscription: sns.SubscriptionKey{Topic: sns.TopicKey{Account: c.user.Account}}}
@@ -131,8 +131,8 @@ func (s *server) parseJobQuery(r *http.Request, show *redactor) (q sns.JobQuery,
 	return q, err
 }
 
-// missing says what a key names that does not exist, so that a misspelt ARN does not
-// look like one without jobs.
+// missing returns an error text if key names a topic or subscription that does not exist, and "" otherwise. A
+// misspelled ARN must not look like a resource without pending deliveries.
 func (s *server) missing(key sns.SubscriptionKey) string {
 	switch {
 	case key.ID != sns.SubscriptionID{}:
@@ -156,12 +156,12 @@ func newJob(show *redactor, j *sns.ListedJob) Job {
 	}
 }
 
-// retryJob makes one job due now.
+// retryJob schedules one pending delivery for an immediate retry.
 func (s *server) retryJob(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 	s.manageJob(w, r, "retry", func(job uint64) sns.Command { return sns.RetryJob{Subscription: key, Job: job} })
 }
 
-// dropJob gives one job up, without a dead letter.
+// dropJob discards one pending delivery without sending it to the dead-letter queue.
 func (s *server) dropJob(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 	s.manageJob(w, r, "drop", func(job uint64) sns.Command { return sns.DropJob{Subscription: key, Job: job} })
 }
@@ -178,7 +178,7 @@ func (s *server) manageJob(w http.ResponseWriter, r *http.Request, action string
 	}
 }
 
-// retryJobs makes all jobs of a subscription due now.
+// retryJobs schedules all pending deliveries of a subscription for an immediate retry.
 func (s *server) retryJobs(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 	jobs, err := s.Node.RetryJobs(r.Context(), key)
 	if _, responded := errors.AsType[*sns.Error](err); responded {

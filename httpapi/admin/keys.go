@@ -14,17 +14,17 @@ type Key struct {
 	User       string `json:"user"`
 	Active     bool   `json:"active"`
 	CreatedMS  int64  `json:"created_ms"`
-	LastUsedMS int64  `json:"last_used_ms"` // to the hour; 0: never
+	LastUsedMS int64  `json:"last_used_ms"` // accurate to the hour; 0 if never used
 }
 
-// KeyPair is the body of a POST there, and its answer. The node makes what the body leaves
-// out, and answers with a secret only if it has made it.
+// KeyPair is the request and response body of POST /accounts/{account}/users/{user}/keys. The node generates any field
+// that the request omits, and returns the secret only if it generated it.
 type KeyPair struct {
 	ID     string `json:"id,omitempty"`
 	Secret string `json:"secret,omitempty"`
 }
 
-// RandomKeyPair makes an access key that nobody has yet.
+// RandomKeyPair generates a new random access key ID and secret.
 func RandomKeyPair() KeyPair {
 	id, secret := keyring.NewAccessKey()
 	return KeyPair{ID: id, Secret: secret}
@@ -54,7 +54,7 @@ func (s *server) postKey(r *http.Request, state *iam.State) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if given.ID != "" && !callerOf(r).isOperator() { // or a tenant could find out, and occupy, those of others
+	if given.ID != "" && !callerOf(r).isOperator() { // otherwise a tenant could probe for or claim other tenants' key IDs
 		return nil, refusef(http.StatusForbidden, "choosing an access key ID requires the root key or a token with scope admin")
 	}
 	random := RandomKeyPair()
@@ -70,7 +70,7 @@ func (s *server) postKey(r *http.Request, state *iam.State) (any, error) {
 	return pair, err
 }
 
-// addKey is the change that gives a key to a user in the account of the path.
+// addKey returns the IAM change that adds an access key to a user of the account in the request path.
 func (s *server) addKey(r *http.Request, state *iam.State, user string, pair KeyPair) (iam.Change, error) {
 	if pair.ID == s.RootKey.ID {
 		return nil, refusef(http.StatusConflict, "this access key ID belongs to the root key: choose another ID")

@@ -10,12 +10,12 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// sharesViewer is optional for a Node, as stateViewer is.
+// sharesViewer is an optional interface of a Node, like stateViewer. It lists the accounts that exceed their share.
 type sharesViewer interface{ LargeAccounts() []usage.Holder }
 
 var _ sharesViewer = (*cluster.Node)(nil)
 
-// largeAccounts returns a problem for each account that this node throttles for what it holds.
+// largeAccounts returns a problem for each account that this node throttles for using too much memory or disk space.
 func largeAccounts(node Node) (problems []trouble.Problem) {
 	viewer, ok := node.(sharesViewer)
 	if !ok {
@@ -34,7 +34,7 @@ func largeAccounts(node Node) (problems []trouble.Problem) {
 	return problems
 }
 
-// describeHolder names no other account, because the account's users can read the text.
+// describeHolder explains why an account is throttled. The account's users can read it, so it names no other account.
 func describeHolder(h usage.Holder) string {
 	what, requests := "definitions", "it adds or enlarges one"
 	remedy := "Delete more than " + mebibytes(min(h.Total-h.Threshold, h.Bytes-h.Share)) + " of them"
@@ -55,7 +55,7 @@ func describeHolder(h usage.Holder) string {
 		mebibytes(h.Threshold), mebibytes(h.Share), requests, remedy, operator)
 }
 
-// mebibytes rounds up, so that deleting that much is enough.
+// mebibytes formats a size in MiB. It rounds up, so that deleting the displayed amount is always enough.
 func mebibytes(bytes int64) string {
 	return fmt.Sprintf("%.2f MiB", math.Ceil(float64(bytes)*100/(1<<20))/100)
 }

@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
-// limit reads the request body, and then runs the route within the limits of its class.
+// limit wraps a route so that it reads the request body and then runs within the concurrency limit of its class.
 func (s *server) limit(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if _, err := readBody(r); err != nil {

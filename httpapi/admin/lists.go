@@ -13,10 +13,10 @@ import (
 // maxListed is the largest ?limit= of GET /queues and GET /topics.
 const maxListed = 1000
 
-// The headers of a page of queues or topics.
+// Pagination headers in the responses that list queues or topics.
 const (
-	HeaderTotal = "x-holdfast-total" // how many are on all pages
-	HeaderNext  = "x-holdfast-next"  // ?after= of the next page; absent on the last
+	HeaderTotal = "x-holdfast-total" // number of items across all pages
+	HeaderNext  = "x-holdfast-next"  // ?after= value for the next page; absent on the last page
 )
 
 func setPageHeaders(w http.ResponseWriter, total int, next string) {
@@ -26,7 +26,8 @@ func setPageHeaders(w http.ResponseWriter, total int, next string) {
 	}
 }
 
-// Lists implements adminapi.Port. It needs no Allow on the resource, because one on the account grants lists.
+// Lists implements adminapi.Port. It reports whether t may appear in the caller's lists. That needs no Allow on the
+// resource itself, because an Allow on the account already grants listing.
 func (s *server) Lists(r *http.Request, t adminapi.Target) bool {
 	c := callerOf(r)
 	if c.user == nil || !c.sees(t.Account) {
@@ -34,13 +35,13 @@ func (s *server) Lists(r *http.Request, t adminapi.Target) bool {
 	}
 	resource, err := s.resource(t)
 	if err != nil {
-		return true // no policy can name it
+		return true // no policy can deny a resource of an undeclared type
 	}
 	v := s.decide(c.state, c.user, adminapi.ActionRead, resource, s.requestFacts(r))
 	return v.Reason != policy.IdentityDeny && !v.OverLimit
 }
 
-// listFilter selects the queues or topics of ?account=, ?prefix= and ?match= that the caller may list.
+// listFilter returns a filter for the queues or topics that the caller may list and the query parameters select.
 func (s *server) listFilter(r *http.Request, of trouble.SubjectType) func(account, name string) bool {
 	wanted, prefix, part := r.FormValue("account"), r.FormValue("prefix"), strings.ToLower(r.FormValue("match"))
 	return func(account, name string) bool {

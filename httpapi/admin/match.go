@@ -9,13 +9,14 @@ import (
 	"holdfast.internal/sns"
 )
 
-// maxMatches is the size of a page of a trial. The state stands still while the policies of so many queues are asked.
+// maxMatches is the page size of a publish dry run. The state machine is blocked while the policies of that many queues
+// are evaluated.
 const maxMatches = 100
 
-// Matches is the answer of POST /topics/{account}/{name}/match.
+// Matches is the response to POST /topics/{account}/{name}/match, which is a dry run of a publish.
 type Matches struct {
 	Subscriptions []Match `json:"subscriptions"`
-	Next          string  `json:"next"` // ?after= of the next page; empty on the last
+	Next          string  `json:"next"` // ?after= value for the next page; empty on the last page
 }
 
 // Match is what a subscription would do with a message.
@@ -29,10 +30,10 @@ type Match struct {
 	Filter  []FilterLine `json:"filter,omitempty"`
 }
 
-// FilterLine is a line of a filter policy, which is laid out with one key on each.
+// FilterLine is one line of a filter policy that is formatted with one key per line.
 type FilterLine struct {
 	Text      string `json:"text"`
-	Objection string `json:"objection,omitempty"` // why this line says no
+	Objection string `json:"objection,omitempty"` // why the message does not match this line
 }
 
 // Receivers counts the subscriptions that would get the message.
@@ -45,7 +46,7 @@ func (m *Matches) Receivers() (n int) {
 	return n
 }
 
-// postMatch tries a message on a page of subscriptions. Nothing enters the log.
+// postMatch dry-runs a publish against one page of subscriptions. It writes nothing to the Raft log.
 func (s *server) postMatch(w http.ResponseWriter, r *http.Request) {
 	key, show := sns.TopicKey(pathKey(r)), s.redactor(r)
 	after, badPlace := parsePlace(show, key, r.FormValue("after"))
@@ -76,7 +77,7 @@ func (s *server) postMatch(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, response)
 }
 
-// makeUnique keeps a test from reporting a duplicate, which would confirm a guess at a published message.
+// makeUnique stops a dry run from reporting a duplicate, which would let the caller guess a published message.
 func makeUnique(entry *sns.PublishEntry) {
 	_, _ = rand.Read(entry.SHA256[:]) // never fails
 	if entry.DeduplicationID != "" {

@@ -8,32 +8,32 @@ import (
 	"holdfast.internal/cluster"
 )
 
-// maxMemberRequest bounds the body of a change of members.
+// maxMemberRequest is the maximum body size of a membership change request, in bytes.
 const maxMemberRequest = 4 << 10
 
 // MemberRequest is the body of POST /members, /members/{name}/replace and /members/{name}/move.
 type MemberRequest struct {
-	Name string `json:"name,omitempty"` // unless the path has it
-	Peer string `json:"peer"`           // HOST:PORT of its peer port
+	Name string `json:"name,omitempty"` // optional if the path contains the name
+	Peer string `json:"peer"`           // HOST:PORT of the member's peer port
 
 	AllowPlain bool `json:"allow_plain,omitempty"` // admit an unencrypted node to an encrypted cluster
 }
 
-// MemberProgress is how far a change of members has come. Each request takes one step: it is
-// answered with 202, and is to be repeated, until the stage is done.
+// MemberProgress is the progress of a membership change. Each request advances the change by one step. Until the stage
+// is done, the response has status 202 and the client must repeat the request.
 type MemberProgress struct {
 	Name    string              `json:"name"`
 	Stage   cluster.MemberStage `json:"stage"` // waiting, leaving, catching-up or done
 	Detail  string              `json:"detail"`
-	Applied uint64              `json:"applied,omitempty"` // index of a member that catches up
-	Goal    uint64              `json:"goal,omitempty"`    // and the one that it must reach
+	Applied uint64              `json:"applied,omitempty"` // last log index applied by the member that is catching up
+	Goal    uint64              `json:"goal,omitempty"`    // log index that the member must reach
 }
 
 func (s *server) getMembers(w http.ResponseWriter, _ *http.Request) {
 	s.respond(w, each(s.Node.Status().Members, newMember))
 }
 
-// postMember is the handler of a change that has an address.
+// postMember returns the handler for a membership change that takes a peer address: add, replace or move.
 func (s *server) postMember(action cluster.MemberAction) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		named := r.PathValue("name")

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// deleteMessage deletes one visible message, and answers where it was.
+// deleteMessage deletes one visible message, and responds with its metadata.
 func (s *server) deleteMessage(w http.ResponseWriter, r *http.Request) {
 	queue, id := pathKey(r), r.PathValue("id")
 	found, ok := s.messageToChange(w, r, id)
@@ -31,7 +31,7 @@ func (s *server) getMessage(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// getMessageBody answers with the bytes of a body, as a file that no browser interprets.
+// getMessageBody responds with the raw message body, as a download that browsers will not render.
 func (s *server) getMessageBody(w http.ResponseWriter, r *http.Request) {
 	found, ok := s.peekMessage(w, r, r.PathValue("id"))
 	if !ok {
@@ -45,17 +45,17 @@ func (s *server) getMessageBody(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Disposition", `attachment; filename="`+uuidText(content.IDNow(found.Redriven))+`"`)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	_, _ = w.Write(content.Body) // the client may have left
+	_, _ = w.Write(content.Body) // fails only if the client has disconnected
 }
 
-// findMessage is peekMessage without the content.
+// findMessage is like peekMessage, but returns only the message's metadata.
 func (s *server) findMessage(w http.ResponseWriter, r *http.Request, text string) (sqs.Peeked, bool) {
 	found, ok := s.peekMessage(w, r, text)
 	return found.Peeked, ok
 }
 
-// peekMessage looks for a message in the queue of the path, and refuses the request without it.
-// It looks at ?sequence= first, which spares the walk through the queue.
+// peekMessage finds a message by ID in the queue named by the path, or writes an error response and returns false. It
+// tries the position in ?sequence= first, to avoid scanning the queue.
 func (s *server) peekMessage(w http.ResponseWriter, r *http.Request, text string) (cluster.PeekedMessage, bool) {
 	id, ok := ParseMessageID(text)
 	if !ok {
@@ -89,8 +89,8 @@ var (
 	errNotFound = fmt.Errorf("the message is not among the oldest %d messages in the queue", maxSought)
 )
 
-// seek finds a message by its id, in any state. The error is errNotThere,
-// errNotFound or one of Node.Peek.
+// seek scans a queue for the message with the given ID, in any state. It returns errNotThere, errNotFound or an error
+// from Node.Peek.
 func (s *server) seek(ctx context.Context, queue sqs.QueueKey, id sqs.MessageID) (cluster.PeekedMessage, error) {
 	page := cluster.PeekPage{More: true}
 	for seen := 0; page.More && seen < maxSought; seen += max(len(page.Messages), 1) {

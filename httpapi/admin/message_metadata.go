@@ -7,8 +7,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// listMetadata is getMessages for a caller who may not read contents. It refuses filters on
-// them, by which they could be guessed.
+// listMetadata is like getMessages, for callers that may not read message contents. It rejects filters on bodies and
+// attributes, which would let the caller guess them.
 func (s *server) listMetadata(w http.ResponseWriter, r *http.Request) {
 	switch a, err := parsePeek(r); {
 	case err != nil:
@@ -26,7 +26,7 @@ func (s *server) getMetadata(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// newMetadata tells as much as a trace does. A deduplication id may be a digest of the body.
+// newMetadata reveals only as much as a message trace. It omits the deduplication ID, which may be a hash of the body.
 func newMetadata(key sqs.QueueKey, m cluster.PeekedMessage) Message {
 	message := newPlace(key, m.Peeked)
 	if id := messageIDOf(m); id != (sqs.MessageID{}) {

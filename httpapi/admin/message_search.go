@@ -15,17 +15,17 @@ import (
 )
 
 const (
-	// One request looks at no more than maxScan messages, and ends when it has read maxScanBytes
-	// or found maxFoundBytes.
+	// A search request examines at most maxScan messages. It also stops after reading maxScanBytes, or after collecting
+	// maxFoundBytes of matches.
 	maxScan       = 10_000
 	maxScanBytes  = 64 << 20
 	maxFoundBytes = 8 << 20
 
-	scanStep    = 500                    // messages between two rests
-	maxScanRest = 100 * time.Millisecond // cluster time may leap
+	scanStep    = 500                    // messages scanned between two pauses
+	maxScanRest = 100 * time.Millisecond // caps a pause, because cluster time can jump
 )
 
-// messageFilter is what a message must have, all of it, to be found.
+// messageFilter holds search criteria. A message must satisfy all of them.
 type messageFilter struct {
 	id         sqs.MessageID
 	group      string
@@ -75,8 +75,8 @@ func (f *messageFilter) matches(m cluster.PeekedMessage) bool {
 	return bytes.Contains(content.Body, f.contains)
 }
 
-// search is a peek through a filter. Clients come first: searches take turns, and each rests
-// as long as it works, so together they use about half a core at most.
+// search peeks at the messages that match a filter. To protect client traffic, searches run one at a time and sleep as
+// long as they work, so together they use at most about half a core.
 func (s *server) search(ctx context.Context, queue sqs.QueueKey, a peekArguments) (found cluster.PeekPage, scanned int, err error) {
 	s.searching.Lock()
 	defer s.searching.Unlock()

@@ -27,37 +27,36 @@ const (
 	maxPreview  = 10_000
 )
 
-// MessagePage is the answer of GET /queues/{account}/{name}/messages.
+// MessagePage is the response to GET /queues/{account}/{name}/messages.
 type MessagePage struct {
 	Messages []Message `json:"messages"`
-	Next     string    `json:"next,omitempty"` // for ?after=; empty when there is no more
-	// Scanned is how many messages a search has looked at; nil without a filter.
+	Next     string    `json:"next,omitempty"` // ?after= value for the next page; empty on the last page
+	// Scanned is the number of messages that a search examined. It is nil if the request had no filter.
 	Scanned *int `json:"scanned,omitempty"`
 }
 
-// Message is a message as an operator sees it. Times are in milliseconds since
-// the Unix epoch, 0 where there is none.
+// Message is the admin API's view of a queue message. Times are in milliseconds since the Unix epoch, or 0 if unset.
 type Message struct {
 	Account         string `json:"account"`
 	Queue           string `json:"queue"`
-	Sequence        uint64 `json:"sequence"`   // of the message in its queue
-	MessageID       string `json:"message_id"` // empty with Error
+	Sequence        uint64 `json:"sequence"`   // position of the message in its queue
+	MessageID       string `json:"message_id"` // empty if Error is set
 	State           string `json:"state"`      // visible, inflight or delayed
 	SentMS          int64  `json:"sent_ms"`
-	ArrivedMS       int64  `json:"arrived_ms"`   // in this queue, by a send or a move
-	AvailableMS     int64  `json:"available_ms"` // end of the lease or the delay
+	ArrivedMS       int64  `json:"arrived_ms"`   // when the message was sent or moved to this queue
+	AvailableMS     int64  `json:"available_ms"` // when the visibility timeout or the delay ends
 	FirstReceivedMS int64  `json:"first_received_ms"`
 	ReceiveCount    int    `json:"receive_count"`
 	GroupID         string `json:"group_id,omitempty"`
-	Parked          bool   `json:"parked,omitempty"`       // its group is parked; State is delayed or inflight
-	HeadChanged     bool   `json:"head_changed,omitempty"` // as in the ParkedGroup of that group
+	Parked          bool   `json:"parked,omitempty"`       // the message's FIFO group is parked; State is delayed or inflight
+	HeadChanged     bool   `json:"head_changed,omitempty"` // see ParkedGroup.HeadChanged
 	DeduplicationID string `json:"deduplication_id,omitempty"`
-	MovedFrom       string `json:"moved_from,omitempty"` // ACCOUNT/NAME
+	MovedFrom       string `json:"moved_from,omitempty"` // source queue of a dead letter, as ACCOUNT/NAME
 	SenderID        string `json:"sender_id,omitempty"`
 	Body            string `json:"body,omitempty"`
-	BodyBytes       int    `json:"body_bytes,omitempty"`  // of the whole body, also in a preview
-	BodyBase64      bool   `json:"body_base64,omitempty"` // Body is no UTF-8 and in base64
-	Error           string `json:"error,omitempty"`       // why there is no content
+	BodyBytes       int    `json:"body_bytes,omitempty"`  // size of the whole body, even if Body is a preview
+	BodyBase64      bool   `json:"body_base64,omitempty"` // Body is base64-encoded because it is not valid UTF-8
+	Error           string `json:"error,omitempty"`       // why the content could not be read
 
 	Attributes []MessageAttribute `json:"attributes,omitempty"`
 }
@@ -75,14 +74,14 @@ var messageStates = map[string]sqs.MessageState{
 
 var stateNames = map[sqs.MessageState]string{sqs.Visible: "visible", sqs.InFlight: "inflight", sqs.Delayed: "delayed"}
 
-// peekArguments are what a request for messages asks for.
+// peekArguments holds the parsed query parameters of a request that lists messages.
 type peekArguments struct {
 	state   sqs.MessageState
 	after   uint64
 	limit   int
-	preview int // characters of each body; 0: all
+	preview int // number of characters to return of each body; 0 means all
 	filter  messageFilter
-	scan    int // messages that a search looks at
+	scan    int // maximum number of messages that a search examines
 }
 
 func parsePeek(r *http.Request) (a peekArguments, err error) {
@@ -109,7 +108,7 @@ func parsePeek(r *http.Request) (a peekArguments, err error) {
 	return a, err
 }
 
-// parseLimit reads ?limit=, how much a page may have.
+// parseLimit parses ?limit=, the page size. It defaults to standard and must not exceed most.
 func parseLimit(r *http.Request, standard, most int) (int, error) {
 	return parseCount(r, "limit", standard, most)
 }
@@ -130,7 +129,7 @@ func badCursor(text string) error {
 	return fmt.Errorf("invalid after %q: expected the cursor from a previous response", text)
 }
 
-// getMessages shows messages without receiving or counting them.
+// getMessages lists messages without receiving them or changing their receive counts.
 func (s *server) getMessages(w http.ResponseWriter, r *http.Request) {
 	a, err := parsePeek(r)
 	if err != nil {
@@ -140,13 +139,13 @@ func (s *server) getMessages(w http.ResponseWriter, r *http.Request) {
 	s.respondWithPeek(w, r, a, func(key sqs.QueueKey, m cluster.PeekedMessage) Message {
 		message := newMessage(key, m)
 		if a.preview > 0 {
-			message.Body = fmt.Sprintf("%.*s", a.preview, message.Body) // counts characters
+			message.Body = fmt.Sprintf("%.*s", a.preview, message.Body) // the precision counts runes, not bytes
 		}
 		return message
 	})
 }
 
-// peek tells how many messages it has looked at only if it had to search.
+// peek returns a page of messages and, if a filter required a search, the number of messages scanned.
 func (s *server) peek(ctx context.Context, queue sqs.QueueKey, a peekArguments) (cluster.PeekPage, *int, error) {
 	if a.filter.isEmpty() {
 		page, err := s.Node.Peek(ctx, queue, a.state, a.after, a.limit)
@@ -174,11 +173,11 @@ func (s *server) respondWithPeek(w http.ResponseWriter, r *http.Request, a peekA
 	s.respond(w, response)
 }
 
-// respondWithError gives an answer of the state that is an error.
+// respondWithError converts an error returned by the state machine into an HTTP error response.
 func (s *server) respondWithError(w http.ResponseWriter, err error) {
 	status, text := http.StatusConflict, err.Error()
 	if e, ok := errors.AsType[*sqs.Error](err); ok {
-		text = words.SQS(e) // operators have no use for the codes of AWS
+		text = words.SQS(e) // omit the AWS error code, which is of no use to operators
 		switch e.Code {
 		case sqs.QueueDoesNotExist:
 			status, text = http.StatusNotFound, noSuchQueue
@@ -235,7 +234,7 @@ func newMessageAttribute(a sqs.MessageAttribute) MessageAttribute {
 	return MessageAttribute{Name: a.Name, Type: a.DataType, Value: value}
 }
 
-// newPlace is a message without its content.
+// newPlace returns a Message with only its position and delivery metadata, without the content.
 func newPlace(key sqs.QueueKey, m sqs.Peeked) Message {
 	return Message{
 		Account:         key.Account,
@@ -254,27 +253,27 @@ func newPlace(key sqs.QueueKey, m sqs.Peeked) Message {
 	}
 }
 
-// Step is one line of a tail, and one of the steps of a trace: something that
-// happened to one message, or to many of a queue.
+// Step is one event in a queue's live tail or in a message's trace. It concerns either one message or many messages of
+// a queue.
 type Step struct {
-	Index        uint64 `json:"index"` // of the log entry
-	TimeMS       int64  `json:"t"`     // of the log entry
+	Index        uint64 `json:"index"` // index of the log entry that caused the event
+	TimeMS       int64  `json:"t"`     // timestamp of that log entry
 	Event        string `json:"event"` // a raftfsm.StepKind
 	Account      string `json:"account"`
 	Queue        string `json:"queue"`
 	MessageID    string `json:"message_id,omitempty"`
-	Sequence     uint64 `json:"sequence,omitempty"` // of the message in the queue
+	Sequence     uint64 `json:"sequence,omitempty"` // position of the message in the queue
 	ReceiveCount int    `json:"receive_count,omitempty"`
-	AvailableMS  int64  `json:"available_ms,omitempty"` // when it becomes visible
-	To           string `json:"to,omitempty"`           // of a move, ACCOUNT/NAME
+	AvailableMS  int64  `json:"available_ms,omitempty"` // when the message becomes visible
+	To           string `json:"to,omitempty"`           // destination queue of a move, as ACCOUNT/NAME
 	ToSequence   uint64 `json:"to_sequence,omitempty"`
-	Dropped      uint64 `json:"dropped,omitempty"` // events before this one that were lost
+	Dropped      uint64 `json:"dropped,omitempty"` // number of events lost before this one
 
-	Topic       string `json:"topic,omitempty"`         // of a publish, which has no queue
-	ToMessageID string `json:"to_message_id,omitempty"` // of a move: the id there, if a redrive gave it
-	Count       uint64 `json:"count,omitempty"`         // messages that expired, were purged, or went with the queue
-	OldestAgeMS int64  `json:"oldest_age_ms,omitempty"` // of those
-	GroupID     string `json:"group_id,omitempty"`      // of the group that was parked or unparked
+	Topic       string `json:"topic,omitempty"`         // set for a publish, which has no queue
+	ToMessageID string `json:"to_message_id,omitempty"` // the message's new ID, if a redrive assigned one
+	Count       uint64 `json:"count,omitempty"`         // messages that expired, were purged, or were deleted with the queue
+	OldestAgeMS int64  `json:"oldest_age_ms,omitempty"` // age of the oldest message in Count
+	GroupID     string `json:"group_id,omitempty"`      // message group that was parked or unparked
 }
 
 func newStep(step raftfsm.Step) Step {
@@ -307,8 +306,8 @@ func accountOfStep(step raftfsm.Step) string { return cmp.Or(step.Queue.Account,
 
 func uuidText(id [16]byte) string { return string(wire.AppendUUID(nil, id)) }
 
-// ParseMessageID reads a MessageId, in any case; false for what is none. The id of
-// zeros is none: it stands for one that is not known.
+// ParseMessageID parses a MessageId case-insensitively and reports whether it is valid. The all-zero ID is invalid,
+// because it represents an unknown ID.
 func ParseMessageID(text string) (sqs.MessageID, bool) {
 	id, ok := wire.ParseUUID(strings.ToLower(text))
 	return id, ok && id != sqs.MessageID{}

@@ -14,19 +14,18 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxRequestSeries bounds the pairs of action and status that get a series: there
-// are some 65 actions and a dozen codes, and most never meet.
+// maxRequestSeries limits how many combinations of action and HTTP status get their own series. There are about 65
+// actions and a dozen status codes, but most combinations never occur.
 const maxRequestSeries = 512
 
-// Metrics gathers what the API port observes of its requests. It is safe for
-// concurrent use.
+// Metrics collects the request metrics of the API port. It is safe for concurrent use.
 type Metrics struct {
 	registry  *prometheus.Registry
 	requests  *prometheus.HistogramVec
 	overQuota *prometheus.CounterVec
 
 	unsentSMS     prometheus.Counter
-	lastUnsentSMS atomic.Int64 // cluster time; 0: never
+	lastUnsentSMS atomic.Int64 // cluster time of the last unsent SMS; 0 if there was none
 
 	mu     sync.RWMutex
 	series map[requestKey]prometheus.Observer
@@ -37,15 +36,14 @@ type requestKey struct {
 	status int
 }
 
-// NewMetrics makes a registry of its own: nothing is shared with other nodes in
-// the process.
+// NewMetrics returns Metrics with a private registry, so that nodes in the same process share nothing.
 func NewMetrics() *Metrics {
 	m := &Metrics{
 		registry: prometheus.NewRegistry(),
 		requests: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "holdfast_http_request_seconds",
 			Help:    "Latency from reading a request to starting its response, including the wait time of long polls.",
-			Buckets: prometheus.ExponentialBuckets(250e-6, 2, 18), // to 33 s; a long poll takes up to 20
+			Buckets: prometheus.ExponentialBuckets(250e-6, 2, 18), // up to 33 s, since a long poll takes up to 20 s
 		}, []string{"action", "code"}),
 		overQuota: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_quota_refusals_total",
@@ -62,8 +60,8 @@ func NewMetrics() *Metrics {
 	return m
 }
 
-// ObserveRequest records one answer with its HTTP status. Beyond
-// maxRequestSeries pairs of action and status, all is counted as action "other".
+// ObserveRequest records the latency and HTTP status of one request. Once maxRequestSeries series exist, new
+// combinations of action and status are counted under the action "other".
 func (m *Metrics) ObserveRequest(action string, status int, d time.Duration) {
 	key := requestKey{action, status}
 	m.mu.RLock()
@@ -75,7 +73,7 @@ func (m *Metrics) ObserveRequest(action string, status int, d time.Duration) {
 	observer.Observe(d.Seconds())
 }
 
-// ObserveOverQuota counts a refusal. Only operators set quotas, so clients cannot add series.
+// ObserveOverQuota counts a request rejected by a quota. Only operators set quotas, so clients cannot add series.
 func (m *Metrics) ObserveOverQuota(account, quota string) {
 	m.overQuota.WithLabelValues(account, quota).Inc()
 }

@@ -16,11 +16,11 @@ type Policy struct {
 	Name     string          `json:"name"`
 	ARN      string          `json:"arn"`
 	Version  int             `json:"version"`
-	Users    int             `json:"users"` // of this account, that it is attached to
+	Users    int             `json:"users"` // number of users in this account to which the policy is attached
 	Document json.RawMessage `json:"document"`
 }
 
-// StoredPolicy is the answer of PUT /accounts/{account}/policies/{policy}, whose body is the document.
+// StoredPolicy is the response to PUT /accounts/{account}/policies/{policy}, whose body is the policy document.
 type StoredPolicy struct {
 	Changed  bool     `json:"changed"`
 	Warnings []string `json:"warnings,omitempty"`

@@ -11,25 +11,25 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Check is the body of POST /accounts/{account}/check.
+// Check is the body of POST /accounts/{account}/check, which simulates a policy decision.
 type Check struct {
 	User     string              `json:"user"`
 	Action   string              `json:"action"`
 	Resource string              `json:"resource"`          // an ARN, *, or the name of a queue or topic of the account
-	Context  map[string][]string `json:"context,omitempty"` // condition keys, beside time and region
+	Context  map[string][]string `json:"context,omitempty"` // condition keys; time and region are added if absent
 }
 
-// maxCheckValues bounds the Context of a Check, which is searched for every condition.
+// maxCheckValues limits the number of values in Check.Context, which is searched once for every policy condition.
 const maxCheckValues = 256
 
-// Decision is the answer.
+// Decision is the response to a Check.
 type Decision struct {
 	Allowed   bool   `json:"allowed"`
 	Reason    string `json:"reason"`
-	Policy    string `json:"policy,omitempty"`    // of the user; empty if that of the resource decides, or none
-	Statement int    `json:"statement,omitempty"` // from 1
+	Policy    string `json:"policy,omitempty"`    // the user's policy that decided; empty if a resource policy or no policy did
+	Statement int    `json:"statement,omitempty"` // 1-based index of the deciding statement
 	Sid       string `json:"sid,omitempty"`
-	Enforced  bool   `json:"enforced"` // the setting access is enforce
+	Enforced  bool   `json:"enforced"` // true if the access setting is enforce
 }
 
 func (s *server) postCheck(r *http.Request, state *iam.State) (any, error) {
@@ -57,7 +57,7 @@ func (s *server) postCheck(r *http.Request, state *iam.State) (any, error) {
 	if len(facts) > maxCheckValues {
 		return nil, refusef(http.StatusBadRequest, "the context has %d values; at most %d are allowed", len(facts), maxCheckValues)
 	}
-	action := strings.TrimSuffix(check.Action, "Batch") // policies know a batch by the action of its entries
+	action := strings.TrimSuffix(check.Action, "Batch") // a batch action is authorized as its single-entry action
 	v := s.decide(state, user, action, resource, s.withClusterFacts(facts))
 	return Decision{
 		Allowed: v.Allowed(), Reason: s.explain(user, action, resource, v), Policy: v.Policy, Statement: v.Statement, Sid: v.Sid,
@@ -87,7 +87,7 @@ func (s *server) checkedResource(check Check, account string) (*policy.Resource,
 	return nil, refusef(http.StatusBadRequest, "invalid resource %q: expected an ARN, *, or (for SQS and SNS actions) a queue or topic name", check.Resource)
 }
 
-// findARN returns nil if no added service has the resource.
+// findARN looks up a resource by ARN in the registered services. It returns nil if none of them has the resource.
 func (s *server) findARN(arn string) (found *policy.Resource) {
 	for _, part := range s.parts {
 		if found == nil && part.FindARN != nil {

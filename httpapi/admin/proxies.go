@@ -7,12 +7,12 @@ import (
 	"holdfast.internal/httpapi/proxies"
 )
 
-// clientAddress is what policies and the audit log take for the source of a request.
+// clientAddress returns the client's IP address for policies and the audit log, honoring trusted proxies.
 func (s *server) clientAddress(r *http.Request) string {
 	return s.Access.TrustedProxies.Client(proxies.ParseAddress(r.RemoteAddr), strings.Join(r.Header.Values("X-Forwarded-For"), ","))
 }
 
-// cameByTLS reports whether the client used TLS: to a trusted proxy if that says so, else to this port.
+// cameByTLS reports whether the client used TLS, according to a trusted proxy's header or else the connection itself.
 func (s *server) cameByTLS(r *http.Request) bool {
 	forwarded := proxies.First(r.Header.Get("X-Forwarded-Proto"))
 	if forwarded != "" && s.Access.TrustedProxies.Contains(proxies.ParseAddress(r.RemoteAddr)) {

@@ -17,15 +17,15 @@ import (
 // Publication is a message for a topic: the body of POST …/messages and of POST …/match.
 type Publication struct {
 	Message         string             `json:"message"`
-	Structure       string             `json:"structure,omitempty"` // json: Message has a text for each protocol
+	Structure       string             `json:"structure,omitempty"` // "json" if Message contains a separate text for each protocol
 	Subject         string             `json:"subject,omitempty"`
 	Attributes      []MessageAttribute `json:"attributes,omitempty"`
 	GroupID         string             `json:"group_id,omitempty"`
 	DeduplicationID string             `json:"deduplication_id,omitempty"`
 }
 
-// ParseAttributes reads lines of the form NAME=VALUE, which is a String, or NAME:TYPE=VALUE.
-// Blanks around the parts do not count.
+// ParseAttributes parses message attributes from lines of the form NAME:TYPE=VALUE, or NAME=VALUE for the type String.
+// White space around each part is ignored.
 func ParseAttributes(lines []string) (attributes []MessageAttribute, err error) {
 	for _, line := range lines {
 		if line = strings.TrimSpace(line); line == "" {
@@ -43,9 +43,9 @@ func ParseAttributes(lines []string) (attributes []MessageAttribute, err error) 
 	return attributes, nil
 }
 
-// Published is the answer of POST /topics/{account}/{name}/messages.
+// Published is the response to POST /topics/{account}/{name}/messages.
 type Published struct {
-	MessageID string `json:"message_id"` // of a duplicate, the original's
+	MessageID string `json:"message_id"` // for a duplicate, the ID of the original message
 	Index     uint64 `json:"index"`
 }
 
@@ -65,7 +65,7 @@ func (s *server) postPublish(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, Published{MessageID: id, Index: index})
 }
 
-// readPublication reads the body with the code of the API port, so that both take and refuse the same.
+// readPublication parses the request body with the API port's Publish code, so that both ports validate alike.
 func (s *server) readPublication(r *http.Request, topic sns.TopicKey) (entry sns.PublishEntry, content []byte, err error) {
 	if missing := s.missing(sns.SubscriptionKey{Topic: topic}); missing != "" {
 		return entry, nil, refusef(http.StatusNotFound, "%s", missing)
@@ -78,7 +78,7 @@ func (s *server) readPublication(r *http.Request, topic sns.TopicKey) (entry sns
 	form.Reset()
 	unreadable := form.Add([]byte(publication.parameters().Encode()))
 	stamp := sns.Message{ID: wire.RandomUUID(), TopicARN: s.Node.Settings().ARNs().Topic(topic)}
-	d := draft.Read(form.Root(), stamp, "", func(string) {}) // parameters has all that are required
+	d := draft.Read(form.Root(), stamp, "", func(string) {}) // no required parameter can be missing
 	if err := cmp.Or(unreadable, form.Root().Err()); err != nil {
 		return entry, nil, refusef(http.StatusBadRequest, "%v", err)
 	}
@@ -89,7 +89,7 @@ func (s *server) readPublication(r *http.Request, topic sns.TopicKey) (entry sns
 	return entry, content, nil
 }
 
-// parameters are those of the action Publish.
+// parameters returns the publication as the form parameters of the SNS Publish action.
 func (p *Publication) parameters() url.Values {
 	form := url.Values{"Message": {p.Message}}
 	for name, value := range map[string]string{

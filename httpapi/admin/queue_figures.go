@@ -7,24 +7,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// QueueFigures is the part of a Queue that tells how it is doing. docs/queues.md explains
-// each figure.
+// QueueFigures holds the health statistics of a Queue. docs/queues.md explains each of them.
 type QueueFigures struct {
 	Poison         int   `json:"poison"`           // messages that were received three times or more
-	PoisonOldestMS int64 `json:"poison_oldest_ms"` // age of the oldest of them
+	PoisonOldestMS int64 `json:"poison_oldest_ms"` // age of the oldest poison message
 	LockedGroups   int   `json:"locked_groups"`
 	LongestLockMS  int64 `json:"longest_lock_ms"`
 	NoisyGroups    int   `json:"noisy_groups"`
 
-	// ActivitySinceMS is when the queue began to record what follows, since the Unix epoch;
-	// 0 if it has not.
+	// ActivitySinceMS is when the queue began recording the statistics below, in Unix milliseconds, or 0 if it has not
+	// begun.
 	ActivitySinceMS   int64   `json:"activity_since_ms"`
-	LastReceiveMS     int64   `json:"last_receive_ms"` // since the Unix epoch; 0: none
+	LastReceiveMS     int64   `json:"last_receive_ms"` // Unix time; 0 if there was no receive
 	SentPerSecond     float64 `json:"sent_per_second"`
 	ReceivedPerSecond float64 `json:"received_per_second"`
 	DeletedPerSecond  float64 `json:"deleted_per_second"`
 	GrowthPerSecond   float64 `json:"growth_per_second"`
-	DrainMS           *int64  `json:"drain_ms"` // null: it does not drain
+	DrainMS           *int64  `json:"drain_ms"` // estimated time until empty; null if the backlog is not shrinking
 	ProcessingSamples uint64  `json:"processing_samples"`
 	ProcessingP50MS   int64   `json:"processing_p50_ms"`
 	ProcessingP99MS   int64   `json:"processing_p99_ms"`
@@ -33,17 +32,17 @@ type QueueFigures struct {
 	OutdatedChanges   uint64  `json:"outdated_visibility_changes"`
 }
 
-// LockedGroup is a group of a FIFO queue whose first message was received and is still there.
+// LockedGroup is a FIFO message group whose first message has been received but not deleted.
 type LockedGroup struct {
 	Name     string `json:"name"`
-	SinceMS  int64  `json:"since_ms"` // since the Unix epoch
+	SinceMS  int64  `json:"since_ms"` // Unix time at which the group became locked
 	LockedMS int64  `json:"locked_ms"`
-	Receives int    `json:"receives"` // of the first message
+	Receives int    `json:"receives"` // receive count of the first message
 	InFlight int    `json:"in_flight"`
 	Waiting  int    `json:"waiting"`
 }
 
-// NoisyGroup is a group of a standard queue that takes more than its share.
+// NoisyGroup is a message group of a standard queue that uses more than its fair share.
 type NoisyGroup struct {
 	Name     string `json:"name"`
 	Messages int    `json:"messages"`
@@ -76,7 +75,7 @@ func newQueueFigures(q *queueReading) QueueFigures {
 	return f
 }
 
-// perSecond keeps two decimals, in which one message a minute still shows.
+// perSecond returns a rate rounded to two decimals, which is precise enough to show one message per minute.
 func perSecond(messages int64, over time.Duration) float64 {
 	if over == 0 {
 		return 0
@@ -95,7 +94,7 @@ func newLockedGroups(groups []sqs.LockedGroup, now sqs.Time) []LockedGroup {
 
 func newNoisyGroup(g sqs.NoisyGroup) NoisyGroup { return NoisyGroup(g) }
 
-// ageAt is 0 for the zero time, which stands for none.
+// ageAt returns the time from since to now, or 0 if since is zero (unset).
 func ageAt(now, since sqs.Time) time.Duration {
 	if since == 0 {
 		return 0

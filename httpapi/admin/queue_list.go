@@ -16,12 +16,12 @@ import (
 // ListedQueue is an element of GET /queues?limit=.
 type ListedQueue struct {
 	Queue
-	Trouble          trouble.Severity `json:"trouble,omitempty"` // of its worst finding, advice aside
+	Trouble          trouble.Severity `json:"trouble,omitempty"` // severity of the queue's worst problem, ignoring mere advice
 	HoldsDeadLetters bool             `json:"holds_dead_letters"`
-	DeadLetters      int              `json:"dead_letters"` // messages in its dead-letter queue
+	DeadLetters      int              `json:"dead_letters"` // number of messages in this queue's dead-letter queue
 }
 
-// queueSorts are the values of ?sort=. Queues of equal value go by account and name.
+// queueSorts maps each ?sort= value to its sort key. Ties are broken by account and name.
 var queueSorts = map[string]func(q *trouble.Standing) float64{
 	"name":         func(*trouble.Standing) float64 { return 0 },
 	"visible":      func(q *trouble.Standing) float64 { return float64(q.Visible) },
@@ -33,14 +33,14 @@ var queueSorts = map[string]func(q *trouble.Standing) float64{
 	"oldest":       seniority,
 }
 
-// seniority orders as the age of the oldest message does, poison included, but stands still
-// while time passes, so that a cursor keeps its place.
+// seniority is a sort key that orders queues by the age of their oldest message, including poison messages. Unlike the
+// age, it does not change as time passes, so a pagination cursor stays valid.
 func seniority(q *trouble.Standing) float64 {
 	const never = 1 << 53
 	return -float64(cmp.Or(q.EarliestSentAt(), never))
 }
 
-// queueFilters are the values of ?only=.
+// queueFilters maps each ?only= value to its predicate.
 var queueFilters = map[string]func(q *trouble.Standing) bool{
 	"":        func(*trouble.Standing) bool { return true },
 	"busy":    isBusy,
@@ -48,13 +48,13 @@ var queueFilters = map[string]func(q *trouble.Standing) bool{
 	"trouble": func(q *trouble.Standing) bool { return q.Worst != "" },
 }
 
-// isBusy reports whether messages wait, come or go.
+// isBusy reports whether a queue holds messages or has had recent traffic.
 func isBusy(q *trouble.Standing) bool {
 	rates := &q.Activity.Rates
 	return q.Visible+q.InFlight+q.Delayed > 0 || rates.Sent+rates.Received+rates.Deleted > 0
 }
 
-// queuePlace is where a queue stands in an order. As text it is a cursor.
+// queuePlace is a queue's position in a sort order. Its string form is the pagination cursor.
 type queuePlace struct {
 	value float64
 	key   *sqs.QueueKey
@@ -73,7 +73,7 @@ func parseQueuePlace(text string) (*queuePlace, error) {
 	return &queuePlace{value, &sqs.QueueKey{Account: parts[1], Name: parts[2]}}, nil
 }
 
-// queueQuery is what a request for a page of queues asks for.
+// queueQuery holds the parsed query parameters of a request for a page of queues.
 type queueQuery struct {
 	wants      func(q *trouble.Standing) bool
 	sort       string
@@ -115,8 +115,8 @@ func (q *queueQuery) compare(a, b queuePlace) int {
 	return cmp.Or(strings.Compare(a.key.Account, b.key.Account), strings.Compare(a.key.Name, b.key.Name))
 }
 
-// page picks the first queues behind the cursor, without sorting the others. All come in the
-// order of their keys, so it takes no comparison of names to rule out a tie with the last.
+// page selects the first queues after the cursor without sorting the rest. Because all is sorted by key, a queue that
+// ties with the last selected queue must follow it, so their names need not be compared.
 func (q *queueQuery) page(all []trouble.Standing) (page []*trouble.Standing, total int, next string) {
 	value, inOrder := queueSorts[q.sort], slices.All(all)
 	if q.sort == "name" && q.descending {
@@ -136,7 +136,7 @@ func (q *queueQuery) page(all []trouble.Standing) (page []*trouble.Standing, tot
 		}
 		at, _ := slices.BinarySearchFunc(page, place, compare)
 		page = slices.Insert(page, at, &all[i])
-		page = page[:min(len(page), q.limit+1)] // one more shows that there is a next page
+		page = page[:min(len(page), q.limit+1)] // keep one extra queue to detect a next page
 	}
 	if len(page) > q.limit {
 		return page[:q.limit], total, placeOf(page[q.limit-1]).String()
@@ -144,7 +144,7 @@ func (q *queueQuery) page(all []trouble.Standing) (page []*trouble.Standing, tot
 	return page, total, ""
 }
 
-// getQueuePage answers from the examination that all who poll share.
+// getQueuePage responds with a page of queues. It uses the cached result of examine, which all clients share.
 func (s *server) getQueuePage(w http.ResponseWriter, r *http.Request) {
 	query, err := s.parseQueueQuery(r)
 	if err != nil {

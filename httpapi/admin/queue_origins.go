@@ -8,15 +8,15 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxCounted is how many messages of a queue are counted by their origin.
+// maxCounted is the maximum number of messages examined when counting a queue's dead letters by source queue.
 const maxCounted = 100_000
 
-// Origins is the answer of GET /queues/{account}/{name}/origins: where a redrive would take the
-// messages that are visible now.
+// Origins is the response to GET /queues/{account}/{name}/origins. It lists the queues to which a redrive would return
+// the currently visible messages.
 type Origins struct {
-	Queues  []Origin `json:"queues"`  // the one with the most messages first
-	Unknown int      `json:"unknown"` // messages that name no other queue
-	More    bool     `json:"more"`    // only the oldest were counted
+	Queues  []Origin `json:"queues"`  // sorted by message count, descending
+	Unknown int      `json:"unknown"` // messages that have no other queue as their source
+	More    bool     `json:"more"`    // only the oldest maxCounted messages were counted
 }
 
 // Origin is a queue that dead letters came from.
@@ -24,7 +24,7 @@ type Origin struct {
 	Account  string `json:"account"`
 	Name     string `json:"name"`
 	Messages int    `json:"messages"`
-	Missing  bool   `json:"missing,omitempty"` // it does not exist any more
+	Missing  bool   `json:"missing,omitempty"` // the queue no longer exists
 }
 
 func (s *server) getOrigins(w http.ResponseWriter, r *http.Request) {
@@ -40,7 +40,7 @@ func (s *server) getOrigins(w http.ResponseWriter, r *http.Request) {
 			origins.Unknown += n
 			continue
 		}
-		_, exists := s.Node.Queue(key) // of the same account, as every source of dead letters is
+		_, exists := s.Node.Queue(key) // reveals nothing: a source queue is always in the same account
 		origins.Queues = append(origins.Queues, Origin{Account: key.Account, Name: key.Name, Messages: n, Missing: !exists})
 	}
 	origins.More = total == maxCounted

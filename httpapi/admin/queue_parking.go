@@ -9,25 +9,25 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Group IDs travel in bodies, never in paths: "." and ".." are valid IDs.
+// Message group IDs are passed in request bodies, never in URL paths, because "." and ".." are valid IDs.
 
 // defaultParkedPage is the default of ?limit= in GET /queues/{account}/{name}/parked.
 const defaultParkedPage = 100
 
 // ParkedPage is the response of GET /queues/{account}/{name}/parked.
 type ParkedPage struct {
-	Groups []ParkedGroup `json:"groups"`         // the longest parked first
-	Next   string        `json:"next,omitempty"` // for ?after=; empty on the last page
+	Groups []ParkedGroup `json:"groups"`         // longest-parked group first
+	Next   string        `json:"next,omitempty"` // ?after= value for the next page; empty on the last page
 }
 
 // ParkedGroup is a message group of a FIFO queue that is not delivered until it is unparked.
 type ParkedGroup struct {
 	Name         string `json:"name"`
-	SinceMS      int64  `json:"since_ms"` // since the Unix epoch
+	SinceMS      int64  `json:"since_ms"` // Unix time at which the group was parked
 	Messages     int    `json:"messages"`
-	HeadSequence uint64 `json:"head_sequence"` // of the first message
+	HeadSequence uint64 `json:"head_sequence"` // sequence number of the group's first message
 	HeadReceives int    `json:"head_receives"`
-	HeadChanged  bool   `json:"head_changed"` // the message at which it was parked has left, so unparking removes nothing
+	HeadChanged  bool   `json:"head_changed"` // the message that was first at parking is gone, so unparking removes nothing
 }
 
 // Park is the body of POST /queues/{account}/{name}/park, and its response.
@@ -40,7 +40,7 @@ type Unpark struct {
 	Group string `json:"group,omitempty"`
 	All   bool   `json:"all,omitempty"`
 	Head  string `json:"head,omitempty"`  // what happens to each first message: retry (the default), dead-letter or delete
-	After string `json:"after,omitempty"` // with All: Next of the previous response
+	After string `json:"after,omitempty"` // with All, the Next value of the previous response
 }
 
 // Unparked is the response to an Unpark. One request handles a bounded number of groups.
@@ -53,8 +53,8 @@ type Unparked struct {
 
 var headActions = map[string]sqs.HeadAction{"retry": sqs.HeadRetry, "dead-letter": sqs.HeadDeadLetter, "delete": sqs.HeadDelete}
 
-// parkedCursor is a position among the parked groups. An unpark of all groups also records when it
-// began, and leaves alone the groups that were parked since.
+// parkedCursor is a pagination cursor over parked groups. When unparking all groups, upTo records when the operation
+// began, so that groups parked later are skipped.
 type parkedCursor struct {
 	sqs.ParkedCursor
 	upTo sqs.Time

@@ -7,15 +7,15 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxPauseSeconds is the longest pause that ends by itself.
+// maxPauseSeconds is the maximum duration of a timed pause.
 const maxPauseSeconds = 365 * 24 * 60 * 60
 
 // Pause is the body of POST /queues/{account}/{name}/pause.
 type Pause struct {
-	Seconds *int64 `json:"seconds,omitempty"` // nil: until the queue is resumed
+	Seconds *int64 `json:"seconds,omitempty"` // nil pauses the queue until it is resumed
 }
 
-// PauseState says whether a queue is paused. It is the response to a pause or resume, and part of a Queue.
+// PauseState reports whether a queue is paused. It is the response to a pause or resume, and part of a Queue.
 type PauseState struct {
 	Paused        bool  `json:"paused"`
 	PausedUntilMS int64 `json:"paused_until_ms,omitempty"` // since the Unix epoch; 0 if the pause has no end
@@ -28,7 +28,7 @@ func newPauseState(until sqs.Time) PauseState {
 	return PauseState{Paused: until != 0, PausedUntilMS: int64(until)}
 }
 
-// withControls guards a route that changes a queue control.
+// withControls wraps a pause or parking route. It requires a ready node and a state version that supports them.
 func (s *server) withControls(next http.HandlerFunc) http.HandlerFunc {
 	return s.whenReady(func(w http.ResponseWriter, r *http.Request) {
 		if s.Node.Settings().Version < sqs.ControlsVersion {
@@ -55,7 +55,7 @@ func (s *server) postPause(w http.ResponseWriter, r *http.Request) {
 
 func (s *server) postResume(w http.ResponseWriter, r *http.Request) { s.setPausedUntil(w, r, "0", 0) }
 
-// setPausedUntil sets the attribute to value, which stands for until.
+// setPausedUntil sets the queue's PausedUntil attribute. value is the attribute's text form of the time until.
 func (s *server) setPausedUntil(w http.ResponseWriter, r *http.Request, value string, until sqs.Time) {
 	key := pathKey(r)
 	note(r, "paused_until", value)

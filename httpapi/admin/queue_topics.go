@@ -9,30 +9,30 @@ import (
 	"holdfast.internal/sns"
 )
 
-// QueueTopics is the answer of GET /queues/{account}/{name}/topics: those with a confirmed
-// subscription that names the queue.
+// QueueTopics is the response to GET /queues/{account}/{name}/topics. It lists the topics that have a confirmed
+// subscription with the queue as its endpoint or dead-letter queue.
 type QueueTopics struct {
 	Topics     []QueueTopic `json:"topics"`
-	Withheld   int          `json:"withheld"`   // topics that the caller may not read
-	Incomplete bool         `json:"incomplete"` // a topic has more subscriptions than were looked at
+	Withheld   int          `json:"withheld"`   // number of topics omitted because the caller may not read them
+	Incomplete bool         `json:"incomplete"` // some topic has more subscriptions than were examined
 
 	// DeadLetterSubscriptions are the ARNs of the subscriptions to Topics that use the queue as their dead-letter queue.
 	DeadLetterSubscriptions []string `json:"dead_letter_subscriptions,omitempty"`
 }
 
-// QueueTopic is one of QueueTopics.
+// QueueTopic is a topic that sends messages to the queue.
 type QueueTopic struct {
 	Account     string `json:"account"`
 	Name        string `json:"name"`
 	Delivers    bool   `json:"delivers"`     // the queue is the endpoint of a subscription
-	DeadLetters bool   `json:"dead_letters"` // it takes the dead letters of one
+	DeadLetters bool   `json:"dead_letters"` // the queue is the dead-letter queue of a subscription
 }
 
 func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 	if r.FormValue("current") == "true" {
 		ctx, cancel := context.WithTimeout(r.Context(), leaderTimeout)
 		defer cancel()
-		if _, err := s.Node.CurrentIdentities(ctx); err != nil { // which brings the whole state up to date
+		if _, err := s.Node.CurrentIdentities(ctx); err != nil { // used as a read barrier for the whole state
 			s.refuse(w, http.StatusServiceUnavailable, "this node cannot catch up with the leader: "+err.Error())
 			return
 		}

@@ -12,24 +12,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// queueMetric is a number of each queue, named as CloudWatch names it (AWS/SQS
-// namespace), where it has it.
+// queueMetric is a per-queue metric. If CloudWatch has an equivalent in the AWS/SQS namespace, the name follows it.
 type queueMetric struct {
 	name, help string
 	kind       prometheus.ValueType
 	of         func(q *queueReading) float64
 }
 
-// queueReading is one queue, or the sum of many, at a scrape.
+// queueReading holds the statistics of one queue, or the sum over many queues, at the time of a scrape.
 type queueReading struct {
 	sqs.QueueCensus
 	emptyReceives uint64
-	age           time.Duration // of the oldest message; of many queues, the greatest
-	quietAge      time.Duration // the same without the messages of noisy groups
-	poisonAge     time.Duration // the same of the messages that were received three times
-	lockAge       time.Duration // of the longest lock of a group
-	drainSeconds  float64       // +Inf: it does not drain
-	paused        int           // queues: 0 or 1, except in a sum
+	age           time.Duration // age of the oldest message; in a sum, the maximum
+	quietAge      time.Duration // like age, excluding the messages of noisy groups
+	poisonAge     time.Duration // age of the oldest message received at least three times
+	lockAge       time.Duration // age of the oldest FIFO message group lock
+	drainSeconds  float64       // estimated time until empty; +Inf if the backlog is not shrinking
+	paused        int           // number of paused queues: 0 or 1, except in a sum
 }
 
 var queueMetrics = append([]queueMetric{
@@ -116,10 +115,10 @@ var queueMetrics = append([]queueMetric{
 	},
 }, figureMetrics...)
 
-// otherQueues is the queue label of the sum. No queue can have the name.
+// otherQueues is the queue label for the sum of the queues without their own series. It is not a valid queue name.
 const otherQueues = "~other"
 
-// queueDescriptions are the descriptions of queueMetrics, of the sizes and of groups.
+// queueDescriptions holds the Prometheus descriptions of queueMetrics, the message size summary and the group metrics.
 type queueDescriptions struct {
 	metrics []*prometheus.Desc
 	sizes   *prometheus.Desc
@@ -138,8 +137,8 @@ func newQueueDescriptions(fixed prometheus.Labels) (d queueDescriptions) {
 	return d
 }
 
-// A follower's numbers are copies of the leader's: whoever adds up all nodes must
-// be able to leave them out.
+// A follower's values duplicate the leader's. They carry the label role="follower", so that a query that sums over all
+// nodes can exclude them.
 var (
 	leaderDescriptions   = newQueueDescriptions(nil)
 	followerDescriptions = newQueueDescriptions(prometheus.Labels{"role": "follower"})
@@ -165,7 +164,7 @@ func collectQueues(out chan<- prometheus.Metric, readings []queueReading, leads 
 			out <- prometheus.MustNewConstMetric(descriptions.metrics[j], m.kind, m.of(q), q.Queue.Account, q.Queue.Name)
 		}
 		descriptions.groups.collect(out, q)
-		if q.Sent > 0 { // SentMessageSize has no data until one was sent
+		if q.Sent > 0 { // CloudWatch's SentMessageSize has no data until a message is sent
 			out <- prometheus.MustNewConstSummary(descriptions.sizes, q.Sent, float64(q.SentBytes), nil, q.Queue.Account, q.Queue.Name)
 		}
 	}
@@ -192,7 +191,7 @@ func newReading(q sqs.QueueCensus, metrics *cluster.Metrics, now sqs.Time) queue
 	return r
 }
 
-// capQueues keeps the limit busiest queues and adds up the others.
+// capQueues limits the number of series: it keeps the limit busiest queues and sums the rest into one reading.
 func capQueues(readings []queueReading, limit int) []queueReading {
 	if len(readings) <= limit {
 		return readings

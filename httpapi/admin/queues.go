@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// Queue is an element of GET /queues. Counters run since the queue was made.
+// Queue is an element of the response to GET /queues. Counters are totals since the queue was created.
 type Queue struct {
 	Account       string `json:"account"`
 	Name          string `json:"name"`
@@ -15,20 +15,20 @@ type Queue struct {
 	Visible       int    `json:"visible"`
 	InFlight      int    `json:"in_flight"`
 	Delayed       int    `json:"delayed"`
-	OldestMS      int64  `json:"oldest_ms"` // age of the oldest message, as CloudWatch has it; 0 without one
+	OldestMS      int64  `json:"oldest_ms"` // age of the oldest message as CloudWatch defines it; 0 if there is none
 	Sent          uint64 `json:"sent"`
 	SentBytes     uint64 `json:"sent_bytes"`
 	Received      uint64 `json:"received"`
 	Deleted       uint64 `json:"deleted"`
-	EmptyReceives uint64 `json:"empty_receives"`    // of this node, since it began
-	Moved         uint64 `json:"moved"`             // from here to the dead-letter queue
-	Stranded      uint64 `json:"stranded"`          // deliveries for want of a dead-letter queue
+	EmptyReceives uint64 `json:"empty_receives"`    // counted on this node only, since it started
+	Moved         uint64 `json:"moved"`             // messages moved to the dead-letter queue
+	Stranded      uint64 `json:"stranded"`          // redeliveries because the dead-letter queue does not exist
 	Lost          uint64 `json:"lost"`              // messages whose content is damaged on every node
-	Expired       uint64 `json:"expired,omitempty"` // messages that retention took
-	Purged        uint64 `json:"purged,omitempty"`  // messages that purges took
+	Expired       uint64 `json:"expired,omitempty"` // messages deleted when their retention period ended
+	Purged        uint64 `json:"purged,omitempty"`  // messages deleted by purges
 	Damaged       bool   `json:"damaged"`
-	// DeadLetterQueue is ACCOUNT/NAME of the queue that the RedrivePolicy names;
-	// empty without one. Dangling says that it does not exist.
+	// DeadLetterQueue is the queue named in the RedrivePolicy, as ACCOUNT/NAME, or empty if there is no policy.
+	// Dangling is true if that queue does not exist.
 	DeadLetterQueue string `json:"dead_letter_queue"`
 	Dangling        bool   `json:"dangling"`
 	QueueFigures
@@ -40,25 +40,25 @@ type Queue struct {
 // MaxAgeMS is like OldestMS, but includes the poison messages that CloudWatch leaves out.
 func (q Queue) MaxAgeMS() int64 { return max(q.OldestMS, q.PoisonOldestMS) }
 
-// QueueDetails is the answer of GET /queues/{account}/{name}.
+// QueueDetails is the response to GET /queues/{account}/{name}.
 type QueueDetails struct {
 	Queue
-	Attributes map[string]string `json:"attributes"` // the settable ones that have a value
+	Attributes map[string]string `json:"attributes"` // the settable attributes that have a value
 	Tags       map[string]string `json:"tags"`
-	CreatedMS  int64             `json:"created_ms"` // since the Unix epoch, as are all below
+	CreatedMS  int64             `json:"created_ms"` // Unix time, like ModifiedMS and PurgedMS
 	ModifiedMS int64             `json:"modified_ms"`
-	PurgedMS   int64             `json:"purged_ms"` // 0: never
+	PurgedMS   int64             `json:"purged_ms"` // 0 if never purged
 	Sources    []string          `json:"sources"`   // ACCOUNT/NAME of the queues that name this one in their RedrivePolicy
-	Locked     []LockedGroup     `json:"locked"`    // the ten that are locked longest
-	Noisy      []NoisyGroup      `json:"noisy"`     // the ten with the most messages
+	Locked     []LockedGroup     `json:"locked"`    // the ten longest-locked message groups
+	Noisy      []NoisyGroup      `json:"noisy"`     // the ten noisy groups with the most messages
 
-	LastSequence uint64 `json:"last_sequence"`         // of the message that came last
-	ConsoleURL   string `json:"console_url,omitempty"` // its page; only with the setting
+	LastSequence uint64 `json:"last_sequence"`         // sequence number of the newest message
+	ConsoleURL   string `json:"console_url,omitempty"` // the queue's console page; requires the console-url setting
 
 	Quotas QueueQuotas `json:"quotas,omitzero"`
 }
 
-// getQueues answers with the queues of listFilter; with ?limit=, with a page.
+// getQueues responds with the queues that listFilter selects. With ?limit=, it responds with one page of them.
 func (s *server) getQueues(w http.ResponseWriter, r *http.Request) {
 	if r.FormValue("limit") != "" {
 		s.getQueuePage(w, r)
@@ -74,7 +74,7 @@ func (s *server) getQueues(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, queues)
 }
 
-// pathKey is the queue that the path names.
+// pathKey returns the key of the queue named in the request path.
 func pathKey(r *http.Request) sqs.QueueKey {
 	return sqs.QueueKey{Account: r.PathValue("account"), Name: r.PathValue("name")}
 }
@@ -112,7 +112,7 @@ func (s *server) getQueue(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, details)
 }
 
-// getQueueTasks answers as getRedrive does, but from this node's state, so it may be polled.
+// getQueueTasks is like getRedrive, but reads this node's local state, so it is cheap enough to poll.
 func (s *server) getQueueTasks(w http.ResponseWriter, r *http.Request) {
 	d, ok := s.Node.Queue(pathKey(r))
 	if !ok {
@@ -122,7 +122,7 @@ func (s *server) getQueueTasks(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, each(d.Tasks, newMoveTask))
 }
 
-// deleteMessages is PurgeQueue, in the log as any other.
+// deleteMessages purges a queue by proposing an ordinary PurgeQueue command.
 func (s *server) deleteMessages(w http.ResponseWriter, r *http.Request) {
 	key := pathKey(r)
 	if _, index, ok := s.doOnce(w, r, sqs.PurgeQueue{Queue: key}); ok {
@@ -160,7 +160,7 @@ func newQueue(q queueReading) Queue {
 	}
 }
 
-// keyText is ACCOUNT/NAME; empty for no queue.
+// keyText formats a queue key as ACCOUNT/NAME. It returns "" for the zero key.
 func keyText(k sqs.QueueKey) string {
 	if k == (sqs.QueueKey{}) {
 		return ""
@@ -168,7 +168,7 @@ func keyText(k sqs.QueueKey) string {
 	return k.Account + "/" + k.Name
 }
 
-// deleteQueue is DeleteQueue, in the log as any other.
+// deleteQueue deletes a queue by proposing an ordinary DeleteQueue command.
 func (s *server) deleteQueue(w http.ResponseWriter, r *http.Request) {
 	key := pathKey(r)
 	if _, index, ok := s.doOnce(w, r, sqs.DeleteQueue{Queue: key}); ok {

@@ -13,14 +13,14 @@ import (
 	"holdfast.internal/sns"
 )
 
-// redactor hides two things from a caller who may only monitor a topic.
+// redactor hides two things from a caller that may only monitor a topic.
 //
-// One is the response to a failed delivery, which can repeat the message. The other is the ID of a
-// subscription, because its ARN is all that an unsubscribe link contains. The caller sees an alias
-// instead: the encrypted ID, which this port accepts and the API does not.
+// The first is the endpoint's response to a failed delivery, which can echo the message. The second is the subscription
+// ID, because the subscription ARN is all that an unsubscribe link needs. The caller sees an alias instead: the
+// encrypted ID, which the admin port accepts and the API does not.
 //
-// Lists are sorted by ID, so a caller who could start a page at any ID would find the real ones by
-// bisection. Therefore its cursors must hold aliases, and an ID that it supplies is never encrypted.
+// Lists are sorted by ID, so a caller that could start a page at any ID could find the real IDs by binary search. Such
+// a caller's cursors must therefore hold aliases, and an ID that the caller supplies is never encrypted.
 type redactor struct {
 	server  *server
 	request *http.Request
@@ -34,22 +34,23 @@ const (
 	withheldDetail = "(details require the sns:Subscribe permission)"
 )
 
-// idActions are those that would reveal a subscription's ARN, or let the caller stop its deliveries, anyway.
+// idActions are the permissions that make hiding subscription IDs pointless: each one lets the caller read a
+// subscription's ARN or stop its deliveries.
 var idActions = []string{"sns:ListSubscriptionsByTopic", "sns:SetSubscriptionAttributes", "sns:Unsubscribe"}
 
 func (s *server) redactor(r *http.Request) *redactor {
 	return &redactor{s, r, s.Node.Settings().ARNs(), s.aliasCipher(), map[sns.TopicKey]bool{}}
 }
 
-// aliasCipher returns a cipher that all members derive alike.
+// aliasCipher returns the cipher for subscription ID aliases. Every member derives the same key.
 func (s *server) aliasCipher() cipher.Block {
 	var secret []byte
-	if keys := s.Node.Settings().HandleKeys; len(keys) > 0 { // without them there are no topics either
+	if keys := s.Node.Settings().HandleKeys; len(keys) > 0 { // no topics can exist before these keys do
 		secret = keys[0].Key[:]
 	}
 	mac := hmac.New(sha256.New, secret)
 	mac.Write([]byte("holdfast subscription alias"))
-	block, _ := aes.NewCipher(mac.Sum(nil)) // the size is valid
+	block, _ := aes.NewCipher(mac.Sum(nil)) // cannot fail: the key is 32 bytes
 	return block
 }
 
@@ -62,7 +63,7 @@ func (d *redactor) may(action string, topic sns.TopicKey) bool {
 func (d *redactor) seesMessages(topic sns.TopicKey) bool { return d.may("sns:Subscribe", topic) }
 
 func (d *redactor) seesIDs(topic sns.TopicKey) bool {
-	if isInternal(topic) { // a target has no unsubscribe link
+	if isInternal(topic) { // an EventBridge target has no unsubscribe link
 		return true
 	}
 	sees, known := d.showsID[topic]
@@ -73,12 +74,12 @@ func (d *redactor) seesIDs(topic sns.TopicKey) bool {
 	return sees
 }
 
-// id returns the ID of a subscription, or its alias.
+// id returns the ID of a subscription, or its alias if the caller may not see the ID.
 func (d *redactor) id(key sns.SubscriptionKey) string {
 	if d.seesIDs(key.Topic) {
 		return key.ID.String()
 	}
-	d.aliases.Encrypt(key.ID[:], key.ID[:]) // an ID is one block
+	d.aliases.Encrypt(key.ID[:], key.ID[:]) // an ID is exactly one AES block
 	return aliasPrefix + key.ID.String()
 }
 
@@ -93,7 +94,7 @@ func (d *redactor) failure(topic sns.TopicKey, f sns.Failure) Failure {
 	return Failure{AtMS: int64(f.At), Status: f.Status, Detail: f.Detail}
 }
 
-// parseSubscriptionID reads an ID or an alias.
+// parseSubscriptionID parses a subscription ID, or decrypts an alias to the ID.
 func (s *server) parseSubscriptionID(text string) (sns.SubscriptionID, bool) {
 	text, isAlias := strings.CutPrefix(text, aliasPrefix)
 	id, ok := sns.ParseSubscriptionID(text)
@@ -103,7 +104,7 @@ func (s *server) parseSubscriptionID(text string) (sns.SubscriptionID, bool) {
 	return id, ok
 }
 
-// parseCursorID reads the ID in a cursor, which must be in the form that the caller sees.
+// parseCursorID parses the subscription ID in a cursor. A caller that may not see real IDs must supply an alias.
 func (d *redactor) parseCursorID(topic sns.TopicKey, text string) (sns.SubscriptionID, bool) {
 	id, ok := d.server.parseSubscriptionID(text)
 	return id, ok && (strings.HasPrefix(text, aliasPrefix) || d.seesIDs(topic))

@@ -16,23 +16,23 @@ import (
 // maxRedriveSize bounds the body of POST /queues/{account}/{name}/redrive.
 const maxRedriveSize = 16 << 10
 
-// maxSought is how many messages of a queue are looked at for a MessageId.
+// maxSought is the maximum number of messages scanned when searching a queue for a MessageId.
 const maxSought = 100_000
 
 // Redrive is the body of POST /queues/{account}/{name}/redrive.
 type Redrive struct {
-	// To is the ARN of the queue that the messages go to; empty sends each one
-	// back to the queue that it came from as a dead letter, and skips the others.
+	// To is the ARN of the destination queue. If it is empty, each dead letter returns to its source queue, and
+	// messages without a source are skipped.
 	To        string `json:"to,omitempty"`
-	Rate      int    `json:"rate,omitempty"`       // messages a second, 1–500; 0: as fast as the node can
-	Limit     uint64 `json:"limit,omitempty"`      // the most messages to move; 0: all
-	MessageID string `json:"message_id,omitempty"` // of the only message to move
-	// StopOnReturn ends the task when so many of the messages that it moved have come back; 0: never.
+	Rate      int    `json:"rate,omitempty"`       // messages per second, 1–500; 0 means unlimited
+	Limit     uint64 `json:"limit,omitempty"`      // maximum number of messages to move; 0 means all
+	MessageID string `json:"message_id,omitempty"` // if set, move only this message
+	// StopOnReturn stops the task once this many moved messages have been dead-lettered again. 0 disables the check.
 	StopOnReturn uint64 `json:"stop_on_return,omitempty"`
 }
 
-// Redriven is the answer: the task that was started, or the message that was
-// moved, which is a new one now.
+// Redriven is the response to a Redrive. It identifies either the task that was started or the single moved message,
+// which now has a new ID.
 type Redriven struct {
 	TaskID    string `json:"task_id,omitempty"`
 	MessageID string `json:"message_id,omitempty"`
@@ -45,17 +45,17 @@ type MoveTask struct {
 	TaskID        string `json:"task_id"`
 	Status        string `json:"status"`       // running, completed, cancelling, cancelled or failed
 	To            string `json:"to,omitempty"` // ACCOUNT/NAME; empty: each message's dead-letter source
-	Rate          int    `json:"rate"`         // messages a second; 0: no limit
+	Rate          int    `json:"rate"`         // messages per second; 0 means unlimited
 	Moved         uint64 `json:"moved"`
-	ToMove        uint64 `json:"to_move"` // as of the start
+	ToMove        uint64 `json:"to_move"` // number of messages to move when the task started
 	StartedMS     int64  `json:"started_ms"`
 	FailureReason string `json:"failure_reason,omitempty"`
-	Skipped       uint64 `json:"skipped,omitempty"`  // messages that name no source
-	Busy          uint64 `json:"busy,omitempty"`     // left: in flight, or behind such a one in a FIFO group
-	Returned      uint64 `json:"returned,omitempty"` // moved, and dead letters here again
+	Skipped       uint64 `json:"skipped,omitempty"`  // messages skipped because they have no source queue
+	Busy          uint64 `json:"busy,omitempty"`     // not moved: in flight, or behind an in-flight message in a FIFO group
+	Returned      uint64 `json:"returned,omitempty"` // moved messages that were dead-lettered to this queue again
 }
 
-// Active reports whether the task goes on.
+// Active reports whether the task is still running or being canceled.
 func (t *MoveTask) Active() bool {
 	return t.Status == taskStatuses[sqs.TaskRunning] || t.Status == taskStatuses[sqs.TaskCancelling]
 }
@@ -129,7 +129,7 @@ func (s *server) postRedrive(w http.ResponseWriter, r *http.Request) {
 	}
 	var started Redriven
 	log := s.Logger.With("account", c.Source.Account, "queue", c.Source.Name)
-	if !r.URL.Query().Has("key") { // else the task may be that of an earlier request
+	if !r.URL.Query().Has("key") { // with an idempotency key, an earlier request may have started the task under another ID
 		started.TaskID = uuidText(c.Task)
 		log = log.With("task", started.TaskID)
 	}
@@ -137,8 +137,8 @@ func (s *server) postRedrive(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, started)
 }
 
-// deleteRedrive cancels the active move task of a queue and answers it. What the
-// task has moved stays moved.
+// deleteRedrive cancels the active move task of a queue and responds with the task. Messages that were already moved
+// stay in their destination.
 func (s *server) deleteRedrive(w http.ResponseWriter, r *http.Request) {
 	source := pathKey(r)
 	result, _, ok := s.do(w, r, sqs.ListMessageMoveTasks{Source: source, Limit: 1})
@@ -160,8 +160,8 @@ func (s *server) deleteRedrive(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, newMoveTask(cancelled))
 }
 
-// checkRedrive checks what the state takes for granted, and returns the
-// destination, if there is one.
+// checkRedrive validates the parameters that the state machine assumes to be valid. It returns the destination queue,
+// or nil if none is given.
 func (s *server) checkRedrive(wanted *Redrive) (*sqs.QueueKey, error) {
 	switch {
 	case wanted.Rate < 0 || wanted.Rate > sqs.MaxMoveRate:
@@ -181,8 +181,8 @@ func (s *server) checkRedrive(wanted *Redrive) (*sqs.QueueKey, error) {
 	return &sqs.QueueKey{Account: to.Account, Name: to.Resource}, nil
 }
 
-// redriveMessage finds the message and moves exactly that one; what may happen
-// to it in between, the command sees.
+// redriveMessage looks up a message and moves exactly that message. The command detects any change to the message
+// between the lookup and the move.
 func (s *server) redriveMessage(w http.ResponseWriter, r *http.Request, text string, destination *sqs.QueueKey) {
 	note(r, "message_id", text)
 	found, ok := s.messageToChange(w, r, text)
@@ -199,18 +199,17 @@ func (s *server) redriveMessage(w http.ResponseWriter, r *http.Request, text str
 	s.respond(w, Redriven{MessageID: uuidText(moved.MessageID), To: keyText(moved.To), Sequence: moved.Sequence})
 }
 
-// messageIDOf is the id under which clients know a message now; zero if its
-// content cannot be read.
+// messageIDOf returns the MessageId that clients currently see for a message, or zero if the ID cannot be read.
 func messageIDOf(m cluster.PeekedMessage) sqs.MessageID {
 	var content sqs.Content
 	if m.Err == nil {
-		content, _ = sqs.ParseContent(m.Content) // zero if it cannot be
+		content, _ = sqs.ParseContent(m.Content) // content is zero if parsing fails
 	}
 	return content.IDNow(m.Redriven)
 }
 
-// maxApproaches is how often a command about one message is tried. Each try gets past about a
-// thousand messages that lie before it and were never received.
+// maxApproaches is the maximum number of attempts at a command that targets a single message. Each attempt advances
+// past about a thousand earlier messages in the queue that have never been received.
 const maxApproaches = 100
 
 func isFarBehind(refusal error) bool {
@@ -218,7 +217,7 @@ func isFarBehind(refusal error) bool {
 	return ok && e.Reason == sqs.ReasonMessageFarBehind
 }
 
-// do proposes a command, and answers itself when it is refused.
+// do proposes a command and returns its result. On failure, it writes the error response and returns false.
 func (s *server) do(w http.ResponseWriter, r *http.Request, c raftfsm.Command, bodies ...[]byte) (result any, index uint64, ok bool) {
 	outcome, err := s.Node.Do(r.Context(), c, bodies...)
 	for tries := 1; err == nil && isFarBehind(outcome.Err) && tries < maxApproaches; tries++ {

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
-// refusalError is an error with the status of its answer.
+// refusalError is an error that carries the HTTP status to respond with.
 type refusalError struct {
 	status int
 	text   string
@@ -24,7 +24,7 @@ func refusef(status int, format string, args ...any) error {
 	return &refusalError{status, fmt.Sprintf(format, args...)}
 }
 
-// fail answers with an error. One that is no refusal is a condition of the cluster.
+// fail writes an error response. An error that asRefusal does not recognize is reported as cluster unavailability.
 func (s *server) fail(w http.ResponseWriter, err error) {
 	refusal := asRefusal(err)
 	if refusal == nil {
@@ -34,7 +34,7 @@ func (s *server) fail(w http.ResponseWriter, err error) {
 	switch refusal.status {
 	case http.StatusUnauthorized:
 		w.Header().Set("WWW-Authenticate", `Bearer realm="holdfast"`)
-		w.Header().Set("Date", s.now().Format(http.TimeFormat)) // for a client to correct its clock by
+		w.Header().Set("Date", s.now().Format(http.TimeFormat)) // lets the client correct its clock skew
 	case http.StatusServiceUnavailable:
 		w.Header().Set("x-holdfast-outcome", "not-applied")
 		w.Header().Set("Retry-After", "1")

@@ -10,17 +10,17 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// request is one request with its answer, which it watches for the audit log and for Rule.Stream.
+// request holds the state of one admin request. It wraps the ResponseWriter to audit it and to enforce Rule.Stream.
 type request struct {
 	http.ResponseWriter
 	server  *server
 	route   adminapi.Route
 	request *http.Request
 	caller  caller
-	body    []byte // nil until readBody
+	body    []byte // nil until readBody is called
 
-	parameters map[string]any // for the audit log
-	denial     error          // why the caller was turned away
+	parameters map[string]any // request parameters to record in the audit event
+	denial     error          // why the caller was denied access
 	recorded   bool
 }
 
@@ -30,7 +30,7 @@ func requestOf(r *http.Request) *request { return r.Context().Value(requestConte
 
 func callerOf(r *http.Request) caller { return requestOf(r).caller }
 
-// refuse turns the caller away.
+// refuse responds with an access denial and keeps the reason for the audit log.
 func (v *request) refuse(denial error) {
 	v.denial = denial
 	v.server.fail(v, denial)
@@ -51,16 +51,16 @@ func (v *request) Write(p []byte) (int, error) {
 	return v.ResponseWriter.Write(p)
 }
 
-// Hijack records a drain while the audit log is still open.
+// Hijack writes the audit event first, because a drain closes the audit log before its handler returns.
 func (v *request) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	v.record(http.StatusOK)
 	return http.NewResponseController(v.ResponseWriter).Hijack()
 }
 
-// Unwrap is for http.ResponseController.
+// Unwrap gives http.ResponseController access to the underlying ResponseWriter.
 func (v *request) Unwrap() http.ResponseWriter { return v.ResponseWriter }
 
-// isStillPermitted goes by this node's state, which is at least as new as anything it streams.
+// isStillPermitted reauthorizes the caller against local state, which is at least as new as any data being streamed.
 func (v *request) isStillPermitted() bool {
 	s, c := v.server, v.caller
 	switch {

@@ -67,7 +67,7 @@ func (s *server) queueRoutes() []adminapi.Route {
 		adminapi.NewRoute("GET /queues/{account}/{name}/topics", "ListQueueTopics", read, s.whenReady(s.getQueueTopics)),
 		adminapi.NewRoute("GET /queues/{account}/{name}/tail", "TailQueue", tailReaders, s.whenReady(s.getTail)).In(adminhttp.Streams),
 		adminapi.NewRoute("GET /queues/{account}/{name}/history", "GetQueueHistory", read, s.whenReady(s.getQueueHistory)),
-		adminapi.NewRoute("GET /messages/{id}/trace", "TraceMessage", adminapi.Readers(ownAccount), s.whenReady(s.getTrace)).In(adminhttp.Control), // only one runs at a time anyway
+		adminapi.NewRoute("GET /messages/{id}/trace", "TraceMessage", adminapi.Readers(ownAccount), s.whenReady(s.getTrace)).In(adminhttp.Control), // traces already run one at a time
 	}
 }
 

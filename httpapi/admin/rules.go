@@ -59,7 +59,7 @@ func queueTarget(key sqs.QueueKey) adminapi.Target {
 	return serviceTarget("sqs", key.Account, key.Name)
 }
 
-// serviceTarget is a topic, an account as a whole if there is no service, or else a queue.
+// serviceTarget returns the authorization target: a topic for "sns", the whole account for "", and otherwise a queue.
 func serviceTarget(service, account, name string) adminapi.Target {
 	switch service {
 	case "":
@@ -70,20 +70,20 @@ func serviceTarget(service, account, name string) adminapi.Target {
 	return adminapi.Target{Type: trouble.QueueSubject, Account: account, Name: name}
 }
 
-// arnTarget takes a subscription for its topic. What is no ARN is of no account.
+// arnTarget returns an ARN's authorization target: the topic for a subscription, and no account for an invalid ARN.
 func arnTarget(text string) adminapi.Target {
 	arn, _ := arns.Parse(text)
 	name, _, _ := strings.Cut(arn.Resource, ":")
 	return serviceTarget(arn.Service, arn.Account, name)
 }
 
-// permit holds a caller against the rule of a route.
+// permit returns an error unless the route's rule authorizes the caller.
 func (s *server) permit(r *http.Request, c caller, route adminapi.Route) error {
 	switch rule := route.Rule; {
 	case c.isOperator(), c.token != nil && slices.Contains(rule.Scopes, c.token.Scope):
 		return nil
 	case c.user != nil && rule.Target != nil:
-		if account := r.PathValue("account"); account != "" && !c.sees(account) { // whatever the rule's target is
+		if account := r.PathValue("account"); account != "" && !c.sees(account) { // applies regardless of the rule's Target
 			return errOtherAccount
 		}
 		return s.permitUser(r, c, rule.Target(r, c.user.Account), rule.Actions...)
@@ -93,8 +93,8 @@ func (s *server) permit(r *http.Request, c caller, route adminapi.Route) error {
 	return refusef(http.StatusForbidden, "%s requires the root key or a token with scope admin", operationName(r, route))
 }
 
-// operationName names what a request does. One route carries all AWS actions, and the
-// action of SNS is in the body, which is not read before the caller is authorized.
+// operationName returns the name of a request's operation, for error messages. All AWS actions share one route, and an
+// SNS action cannot be named: it is in the body, which is not parsed until the caller is authorized.
 func operationName(r *http.Request, route adminapi.Route) string {
 	if route.Name != "CallAPI" {
 		return route.Name
@@ -123,9 +123,9 @@ func (s *server) permitUser(r *http.Request, c caller, t adminapi.Target, action
 
 var errOtherAccount = refusef(http.StatusForbidden, "on the admin port, a user can access only its own account")
 
-// permitRedrive keeps a user from sending messages to another account, or to a queue in
-// which it could read what it may not read where they are, or that denies it. Without a
-// destination, messages only return to queues that had accepted them.
+// permitRedrive authorizes a user's redrive to an explicit destination. It rejects a destination in another account,
+// one that denies the user sqs:SendMessage, and a move that would expose messages that the user may not read in the
+// source queue. Without a destination, messages only return to queues that had already accepted them.
 func (s *server) permitRedrive(r *http.Request, destination *sqs.QueueKey) error {
 	c := callerOf(r)
 	if c.isOperator() || destination == nil {

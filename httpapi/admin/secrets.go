@@ -7,11 +7,11 @@ import (
 	"holdfast.internal/cluster"
 )
 
-// Secrets tells how those of access keys are kept. Master keys are named by their fingerprints.
+// Secrets describes how secret access keys are stored. Master keys are identified by their fingerprints.
 type Secrets struct {
-	State       string   `json:"state"` // plain or sealed
+	State       string   `json:"state"` // "plain" or "sealed" (encrypted)
 	SealedUnder string   `json:"sealed_under,omitempty"`
-	MasterKeys  []string `json:"master_keys"` // of this node, newest first
+	MasterKeys  []string `json:"master_keys"` // master keys loaded on this node, newest first
 }
 
 func newSecrets(s cluster.SecretsStatus) Secrets {
@@ -26,13 +26,13 @@ func newSecrets(s cluster.SecretsStatus) Secrets {
 type MemberKeys struct {
 	Name      string   `json:"name"`
 	Loaded    []string `json:"loaded,omitempty"`     // fingerprints, newest first
-	FileError string   `json:"file_error,omitempty"` // why it could not start again with its key file as it is now
+	FileError string   `json:"file_error,omitempty"` // why a restart with the member's current key file would fail
 }
 
-// Resealed is the answer to POST /settings/reseal.
+// Resealed is the response to POST /settings/reseal, which re-encrypts the secret access keys.
 type Resealed struct {
 	SealedUnder string `json:"sealed_under"`
-	Moved       int    `json:"moved"` // secrets that were plain, or under another master key
+	Moved       int    `json:"moved"` // number of secrets that were unencrypted or used another master key
 }
 
 func (s *server) postReseal(w http.ResponseWriter, r *http.Request) {

@@ -14,18 +14,18 @@ import (
 type Send struct {
 	Body    string `json:"body"`
 	GroupID string `json:"group_id,omitempty"`
-	// DeduplicationID is for a FIFO queue. Without one, the message is no duplicate of any.
+	// DeduplicationID applies only to FIFO queues. If it is empty, the message is never treated as a duplicate.
 	DeduplicationID string             `json:"deduplication_id,omitempty"`
-	Attributes      []MessageAttribute `json:"attributes,omitempty"` // of the types String and Number
+	Attributes      []MessageAttribute `json:"attributes,omitempty"` // only the types String and Number
 }
 
-// Sent is the answer.
+// Sent is the response to a Send.
 type Sent struct {
 	MessageID string `json:"message_id"`
-	Duplicate bool   `json:"duplicate,omitempty"` // of the message with that id: nothing was stored
+	Duplicate bool   `json:"duplicate,omitempty"` // nothing was stored; MessageID is that of the original message
 }
 
-// postMessage sends one message.
+// postMessage sends one message to a queue.
 func (s *server) postMessage(w http.ResponseWriter, r *http.Request) {
 	wanted, err := decodeBody[Send](r)
 	if err != nil {
@@ -56,7 +56,7 @@ func (s *server) postMessage(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, Sent{MessageID: uuidText(sent.MessageID), Duplicate: sent.Body == 0})
 }
 
-// content makes a new message.
+// content builds the content of the message, with a new random MessageId.
 func (m *Send) content(queue sqs.QueueKey) sqs.Content {
 	c := sqs.Content{MessageID: wire.RandomUUID(), Body: []byte(m.Body), GroupID: m.GroupID, DeduplicationID: m.DeduplicationID}
 	if sqs.IsFIFO(queue.Name) {

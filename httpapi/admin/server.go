@@ -29,7 +29,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// Node is what the admin port needs of a *cluster.Node.
+// Node is the subset of *cluster.Node that the admin port uses.
 type Node interface {
 	Ready() (ready bool, reasons []string)
 	Status() cluster.Status
@@ -74,36 +74,35 @@ type Node interface {
 
 var _ Node = (*cluster.Node)(nil)
 
-// Config is what New needs; all of it.
+// Config configures New. Fields are required unless noted otherwise.
 type Config struct {
 	Node    Node
 	API     API
-	Metrics *Metrics // the API port observes with it already
-	// Certificates tells the certificates in force; nil if there are none.
+	Metrics *Metrics // shared with the API port, which records its requests in it
+	// Certificates returns the TLS certificates in use. It is nil if there are none.
 	Certificates func() []Certificate
 	Logger       *slog.Logger
-	// MetricsQueues is how many queues, and how many topics, have series of their own
-	// in /metrics.
+	// MetricsQueues is the maximum number of queues, and separately of topics, that get their own series in /metrics.
 	MetricsQueues int
-	// Backups tells how the schedule of backups is doing; nil if there is none.
+	// Backups returns the status of scheduled backups. It is nil if none are scheduled.
 	Backups func() backup.Status
-	// History has the last hours of queues and topics; nil if nothing keeps them.
+	// History holds the last few hours of queue and topic metrics. It is nil if they are not recorded.
 	History *history.Recorder
 	// Audit is the audit log; nil if there is none.
 	Audit *audit.Log
-	// Access says who is asked for a key or token.
+	// Access determines which callers must present an access key or token.
 	Access Access
-	// RootKey is the operator's; zero if there is none.
+	// RootKey is the operator's root access key, or zero if there is none.
 	RootKey sigv4.Credentials
-	// NeverOpen says that the node listens on a network, and was not told that anybody may call.
+	// NeverOpen is true if the node listens on a non-loopback address and was started without --insecure.
 	NeverOpen bool
-	// NoConsole says that no console stands before this port.
+	// NoConsole is true if the web console is disabled.
 	NoConsole bool
-	// APIURL is where somebody who knows this machine as host reaches the API port.
+	// APIURL returns the URL of the API port for a client that reaches this machine as host.
 	APIURL func(host string) string
-	// Stop begins to stop the process. The channel is closed when the node is.
+	// Stop starts shutting down the process. The returned channel is closed when the node has stopped.
 	Stop func() <-chan struct{}
-	// Services add their routes, metrics and findings. None means SQS, SNS and IAM.
+	// Services add their routes, metrics and findings. If it is empty, it defaults to SQS, SNS and IAM.
 	Services []adminapi.Service
 }
 
@@ -117,22 +116,22 @@ type server struct {
 
 	survey survey
 
-	codePrefix string // tells the sign-in codes of this process
+	codePrefix string // random prefix that identifies the sign-in codes issued by this process
 	codes      signInCodes
 	attempts   signInAttempts
 
 	examination examination
-	searching   sync.Mutex // held by the search of messages whose turn it is
+	searching   sync.Mutex // held during a message search, so that only one runs at a time
 }
 
-// Port serves the routes: over HTTP, and to the sessions of the console.
+// Port serves the admin routes, both over HTTP and in-process to console sessions.
 type Port struct {
 	http.Handler
-	dryRuns http.Handler // the rules of the routes alone
+	dryRuns http.Handler // checks a route's authorization rule without running its handler
 	server  *server
 }
 
-// New makes the handler of the admin port.
+// New returns the handler of the admin port.
 func New(config Config) *Port {
 	if config.Certificates == nil {
 		config.Certificates = func() []Certificate { return nil }
@@ -148,7 +147,7 @@ func New(config Config) *Port {
 	config.Node.SetReporter(s.report)
 	mux, dryRuns := http.NewServeMux(), http.NewServeMux()
 	for _, route := range s.routes {
-		if route.Name != "CallAPI" { // callAPI has its own guard
+		if route.Name != "CallAPI" { // callAPI has its own cross-origin check
 			route.Handler = s.wantJSON(route.Handler)
 		}
 		route.Handler = s.limit(route)
@@ -165,7 +164,7 @@ func New(config Config) *Port {
 
 const nothingHere = "not found"
 
-// orRefuse serves what mux has, and says as all refusals of this port do what it has not.
+// orRefuse wraps mux so that its 404 and 405 responses use the admin port's JSON error format.
 func (s *server) orRefuse(mux *http.ServeMux) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		nowhere, pattern := mux.Handler(r)
@@ -182,16 +181,16 @@ func (s *server) orRefuse(mux *http.ServeMux) http.HandlerFunc {
 	}
 }
 
-// mutedWriter takes the header of an answer only.
+// mutedWriter keeps the headers of a response and discards its status and body.
 type mutedWriter struct{ http.ResponseWriter }
 
 func (w *mutedWriter) WriteHeader(int) {}
 
 func (w *mutedWriter) Write(b []byte) (int, error) { return len(b), nil }
 
-// whenReady guards what looks into the state: that of a node which is not ready may be
-// an old one, and ?stale=true asks for it all the same. Before the node is in a cluster,
-// or has read its log, it knows nothing, which is not the same as that there is nothing.
+// whenReady wraps a handler that reads local state. It responds with 503 if the node is not ready, because the state
+// may be stale, unless the request has ?stale=true. It always does so before the node has joined a cluster or read its
+// log, because the empty state would wrongly suggest that no resources exist.
 func (s *server) whenReady(look http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ready, reasons := s.Node.Ready()
@@ -212,8 +211,8 @@ func (s *server) whenReady(look http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// wantJSON guards a POST: a page in a browser can send one to loopback without being
-// asked, but none of this content type.
+// wantJSON requires a POST to have a JSON content type. Any web page can POST to loopback, but not with this content
+// type unless a CORS preflight allows it.
 func (s *server) wantJSON(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
@@ -237,13 +236,13 @@ func (s *server) status() Status {
 	return status
 }
 
-// getDigest answers with the full digest of the state as of now: equal on all nodes
-// that have applied the same entries. It walks over all queues.
+// getDigest responds with the full digest of the current state, which is equal on all nodes that have applied the same
+// log entries. Computing it visits every queue.
 func (s *server) getDigest(w http.ResponseWriter, _ *http.Request) {
 	s.respond(w, newDigest(s.Node.FullDigest()))
 }
 
-// refuseCondition says, as the API does, whether the change may yet happen.
+// refuseCondition responds with 503. As on the API port, a header reports whether the change may still be applied.
 func (s *server) refuseCondition(w http.ResponseWriter, err error) {
 	outcome := "not-applied"
 	if !errors.Is(err, cluster.ErrNoLeader) && !errors.Is(err, cluster.ErrOverloaded) {
@@ -262,7 +261,7 @@ func (s *server) refuse(w http.ResponseWriter, status int, text string) {
 func (s *server) respond(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	request, guarded := w.(*request)
-	if !guarded || request.recorded { // its header is out
+	if !guarded || request.recorded { // the header may already have been sent, so do not compress
 		s.write(w, v)
 		return
 	}

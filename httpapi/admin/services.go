@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// SQS is the admin part of SQS, for Config.Services.
+// SQS returns the admin routes, metrics and findings of SQS. It is an element of Config.Services.
 func SQS(port adminapi.Port) adminapi.Part {
 	s := port.(*server)
 	return adminapi.Part{
@@ -23,12 +23,12 @@ func SQS(port adminapi.Port) adminapi.Part {
 				return s.Node.Resource(raftfsm.QueueResource(sqs.QueueKey{Account: account, Name: name})).Parsed()
 			},
 		}},
-		// The rules relate queues to topics, so both are read from the same state.
+		// Problem detection relates queues to topics, so both are read from the same state.
 		Facts: func(facts *trouble.Facts) { facts.Queues, facts.Topics = s.Node.Checkups() },
 	}
 }
 
-// SNS is the admin part of SNS, for Config.Services. Its findings require SQS.
+// SNS returns the admin routes and metrics of SNS. It is an element of Config.Services. Its findings require SQS.
 func SNS(port adminapi.Port) adminapi.Part {
 	s := port.(*server)
 	return adminapi.Part{
@@ -42,7 +42,7 @@ func SNS(port adminapi.Port) adminapi.Part {
 	}
 }
 
-// IAM is the admin part of IAM, for Config.Services.
+// IAM returns the admin routes, metrics and findings of IAM. It is an element of Config.Services.
 func IAM(port adminapi.Port) adminapi.Part {
 	s := port.(*server)
 	return adminapi.Part{
@@ -55,7 +55,7 @@ func IAM(port adminapi.Port) adminapi.Part {
 	}
 }
 
-// addServices puts together the port's own part and those of the services.
+// addServices collects the routes and resource types of the admin port itself and of every configured service.
 func (s *server) addServices() {
 	s.parts = []adminapi.Part{{
 		Routes: s.nodeRoutes(), Resources: []adminapi.ResourceType{{Type: trouble.AccountSubject, Lookup: s.accountResource}},

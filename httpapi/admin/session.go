@@ -12,26 +12,26 @@ import (
 	"holdfast.internal/internal/httpapi/adminapi"
 )
 
-// Session lets the console run routes within the process, for one request of a browser. They
-// keep their rules and their audit events, so a page can do nothing that its visitor cannot.
+// Session lets the console call admin routes in-process while it serves one browser request. The routes are authorized
+// and audited as usual, so a console page can do nothing that its user could not do directly.
 type Session struct {
 	Caller   Caller
-	Name     string // of the caller, for people; empty if it was not asked
+	Name     string // the caller's display name; empty if no sign-in was required
 	NowMS    int64  // cluster time
 	Region   string
 	APIURL   string
-	NotReady []string // why the state of this node may be old
+	NotReady []string // why this node's state may be stale
 
 	port    *Port
 	request *http.Request
 	caller  caller
-	doubt   error // no leader has confirmed the caller's token
+	doubt   error // set if the caller's token could not be confirmed with a leader
 }
 
 type sessionKey struct{}
 
-// Enter begins a session for the holder of a ticket, or for somebody who is not asked. Its error
-// is a *RouteError, with status 401 for whoever has to sign in.
+// Enter starts a session for the holder of a sign-in ticket, or for a caller that needs no credentials. It returns a
+// *RouteError, with status 401 if the caller must sign in.
 func (p *Port) Enter(r *http.Request, ticket string) (*Session, error) {
 	s, session := p.server, &Session{port: p, request: r}
 	trusted, err := s.screen(r, false)
@@ -57,7 +57,7 @@ func (p *Port) Enter(r *http.Request, ticket string) (*Session, error) {
 	return session, nil
 }
 
-// admit stands for the gate, which the request of the browser has passed.
+// admit authorizes a route for the session's caller, whom Enter has already authenticated.
 func (s *Session) admit(r *http.Request, route adminapi.Route) error {
 	if s.doubt != nil && !route.Rule.Leaderless {
 		return s.doubt
@@ -65,8 +65,8 @@ func (s *Session) admit(r *http.Request, route adminapi.Route) error {
 	return s.port.server.permit(r, s.caller, route)
 }
 
-// Call runs a route. Unless they are nil, in is its body and out takes its answer: as JSON, or
-// as it is if out is a *[]byte. A refusal is a *RouteError.
+// Call runs a route. If in is not nil, it is sent as the JSON body. If out is not nil, it receives the decoded JSON
+// response, or the raw bytes if it is a *[]byte. An error response is returned as a *RouteError.
 func (s *Session) Call(method, path string, in, out any) (http.Header, error) {
 	response := newReply()
 	if err := s.run(s.port, response, method, path, in); err != nil {
@@ -84,19 +84,19 @@ func (s *Session) Call(method, path string, in, out any) (http.Header, error) {
 	return response.header, nil
 }
 
-// Stream has a GET route answer to w. After an error nothing has been written.
+// Stream runs a GET route and streams its response to w. If it returns an error, nothing has been written to w.
 func (s *Session) Stream(w http.ResponseWriter, path string) error {
 	response := newReply()
 	response.stream = w
 	return s.run(s.port, response, http.MethodGet, path, nil)
 }
 
-// May tells what the rule of a route would say. It runs nothing and records nothing.
+// May returns nil if the route's rule would authorize the caller. It neither runs the route nor writes an audit event.
 func (s *Session) May(method, path string) error {
 	return s.run(s.port.dryRuns, newReply(), method, path, nil)
 }
 
-// dryRun stands for a route in May.
+// dryRun returns the handler that Session.May uses in place of the route's own. It only checks authorization.
 func (s *server) dryRun(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if err := r.Context().Value(sessionKey{}).(*Session).admit(r, route); err != nil {
@@ -123,7 +123,7 @@ func (s *Session) run(routes http.Handler, response *reply, method, path string,
 	return response.err()
 }
 
-// adopt makes a request the session's own. Policies and the audit log use the browser's address.
+// adopt returns a copy of in that is bound to the session, with the browser's address for policies and the audit log.
 func (s *Session) adopt(in *http.Request) *http.Request {
 	r := in.Clone(context.WithValue(in.Context(), sessionKey{}, s))
 	r.Host, r.RemoteAddr, r.TLS = s.request.Host, s.request.RemoteAddr, s.request.TLS
@@ -139,7 +139,7 @@ func isForwarding(header string) bool {
 	return header == "Forwarded" || header == "X-Real-Ip" || strings.HasPrefix(header, "X-Forwarded-")
 }
 
-// conclude audits a step of the console that is no route, and makes a *RouteError of its denial.
+// conclude audits a console action that is not a route, such as a sign-in. It returns a denial as a *RouteError.
 func (s *server) conclude(r *http.Request, name string, c caller, denial error) error {
 	response := newReply()
 	v := &request{ResponseWriter: response, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, request: r, caller: c}

@@ -7,21 +7,21 @@ import (
 	"net/http"
 )
 
-// RouteError is the refusal of a route, as a Session gets it.
+// RouteError is the error response of a route, as returned by the methods of Session.
 type RouteError struct {
 	Status         int    `json:"-"`
 	Text           string `json:"error"`
-	OutcomeUnknown bool   `json:"-"` // the change may yet happen
+	OutcomeUnknown bool   `json:"-"` // the change may still be applied
 }
 
 func (e *RouteError) Error() string { return e.Text }
 
-// reply takes the answer of a route that a Session runs.
+// reply is the http.ResponseWriter that captures the response of a route run by a Session.
 type reply struct {
 	header http.Header
 	status int
 	body   bytes.Buffer
-	stream http.ResponseWriter // if not nil, it gets an answer that is no refusal
+	stream http.ResponseWriter // if not nil, a successful response is written here instead of to body
 }
 
 func newReply() *reply { return &reply{header: http.Header{}} }
@@ -49,7 +49,7 @@ func (r *reply) Write(p []byte) (int, error) {
 	return r.body.Write(p)
 }
 
-// FlushError is for http.ResponseController.
+// FlushError implements flushing for http.ResponseController.
 func (r *reply) FlushError() error {
 	if r.WriteHeader(http.StatusOK); r.stream != nil {
 		return http.NewResponseController(r.stream).Flush()
@@ -57,14 +57,14 @@ func (r *reply) FlushError() error {
 	return nil
 }
 
-// Unwrap is for http.ResponseController.
+// Unwrap gives http.ResponseController access to the underlying ResponseWriter.
 func (r *reply) Unwrap() http.ResponseWriter { return r.stream }
 
 func (r *reply) err() error {
 	switch {
 	case r.status < http.StatusMultipleChoices:
 		return nil
-	case r.status < http.StatusBadRequest: // the mux would tidy the path: a name was empty, or dots
+	case r.status < http.StatusBadRequest: // ServeMux redirected to a cleaned path: a name was empty, "." or ".."
 		return &RouteError{Status: http.StatusNotFound, Text: nothingHere}
 	}
 	e := &RouteError{Status: r.status, OutcomeUnknown: r.header.Get("x-holdfast-outcome") == "unknown"}

@@ -13,8 +13,7 @@ func (s *server) getSettings(w http.ResponseWriter, _ *http.Request) {
 	s.respond(w, settingValues(s.Node.Settings()))
 }
 
-// putSetting changes a setting on all nodes and answers with all settings as
-// they are then.
+// putSetting changes a cluster-wide setting and responds with the resulting values of all settings.
 func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 	value, err := io.ReadAll(http.MaxBytesReader(w, r.Body, raftfsm.MaxSettingSize))
 	if err != nil {
@@ -39,17 +38,17 @@ func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	settings := s.Node.Settings()
-	_ = settings.Set(name, string(value)) // as the state has; a follower hears of it a little later
+	_ = settings.Set(name, string(value)) // a follower's state may not include the change yet
 	values := settingValues(settings)
 	note(r, "value", redact.URLs(values[name]))
 	s.Logger.Info("setting changed", "name", name, "value", values[name], "index", outcome.Index)
 	s.respond(w, values)
 }
 
-// checkDeliverySetting makes the checks that apply cannot (raftfsm.DeliverySettings).
+// checkDeliverySetting validates a delivery setting, which the state machine cannot (see raftfsm.DeliverySettings).
 func checkDeliverySetting(name, value string) error {
 	settings := raftfsm.DefaultSettings()
-	_ = settings.Set(name, value) // what this refuses is for the state to judge
+	_ = settings.Set(name, value) // the state machine rejects the values that Set rejects
 	return delivery.Rules(settings.Delivery).Check()
 }
 

@@ -11,22 +11,22 @@ import (
 	"holdfast.internal/httpapi/proxies"
 )
 
-// Approach is what may be told about a request before anybody has signed in.
+// Approach holds the facts about a request and the cluster that may be shown before sign-in.
 type Approach struct {
 	ClusterID string
 	AdminURL  string
 	TLS       bool
-	Private   bool // no network sees what the browser sends
+	Private   bool // the browser uses TLS or loopback, so secrets are not exposed to a network
 }
 
-// Approach tells how a request has come.
+// Approach describes how a request reached the admin port.
 func (p *Port) Approach(r *http.Request) Approach {
 	tls, first := p.server.cameByTLS(r), proxies.First(r.Header.Get("X-Forwarded-For"))
 	loopback := isLoopback(hostName(r.Host)) && isLoopback(first)
 	return Approach{ClusterID: p.server.Node.Settings().ClusterID, AdminURL: p.server.adminURL(r), TLS: tls, Private: tls || loopback}
 }
 
-// SignIn gives a ticket for an access key and its secret. Its error is a *RouteError.
+// SignIn exchanges an access key ID and its secret for a session ticket. Any error is a *RouteError.
 func (p *Port) SignIn(r *http.Request, keyID, secret string) (ticket string, err error) {
 	s := p.server
 	return s.signIn(r, func() (credential, error) {
@@ -42,11 +42,11 @@ func (p *Port) SignIn(r *http.Request, keyID, secret string) (ticket string, err
 	})
 }
 
-// ErrOtherNode says that a code is not of this process. Only the one that made it can tell
-// whether it was used.
+// ErrOtherNode is returned for a sign-in code that another process issued. Only the issuing process knows whether the
+// code has been used.
 var ErrOtherNode = errors.New("this sign-in link was created by another node, or before the node restarted")
 
-// Redeem gives a ticket for a code of POST /sign-in-codes. Its error is ErrOtherNode or a *RouteError.
+// Redeem exchanges a code from POST /sign-in-codes for a session ticket. Any error is ErrOtherNode or a *RouteError.
 func (p *Port) Redeem(r *http.Request, code string) (ticket string, err error) {
 	s := p.server
 	if !strings.HasPrefix(code, s.codePrefix) {
@@ -62,7 +62,7 @@ func (p *Port) Redeem(r *http.Request, code string) (ticket string, err error) {
 }
 
 func (s *server) signIn(r *http.Request, prove func() (credential, error)) (string, error) {
-	const event = "ConsoleLogin" // as CloudTrail has it
+	const event = "ConsoleLogin" // CloudTrail's name for this event
 	if _, err := s.screen(r, false); err != nil {
 		return "", s.conclude(r, event, caller{}, err)
 	}
@@ -81,9 +81,9 @@ func (s *server) signIn(r *http.Request, prove func() (credential, error)) (stri
 	return s.newTicket(holder), s.conclude(r, event, holder.caller, nil)
 }
 
-// SignInCode is the answer of POST /sign-in-codes.
+// SignInCode is the response to POST /sign-in-codes.
 type SignInCode struct {
-	Code string `json:"code"` // works once, for a minute; empty for a caller who is not asked
+	Code string `json:"code"` // single-use and valid for a minute; empty if the caller needs no credentials
 }
 
 func (s *server) postSignInCode(w http.ResponseWriter, r *http.Request) {

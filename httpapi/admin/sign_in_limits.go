@@ -12,13 +12,13 @@ import (
 
 const (
 	codeLife       = time.Minute
-	maxUnusedCodes = 20 // of one key or token
+	maxUnusedCodes = 20 // per access key or token
 
 	attemptWindow    = time.Minute
 	maxWrongAttempts = 5
 )
 
-// signInCodes are those that were handed out and not used yet.
+// signInCodes holds the sign-in codes that have been issued but not used yet.
 type signInCodes struct {
 	mu     sync.Mutex
 	claims map[string]claim
@@ -54,7 +54,8 @@ func (s *signInCodes) take(code string, now sqs.Time) (claim, bool) {
 	return c, ok && now < c.Expires
 }
 
-// signInAttempts counts by address. An attempt is wrong until it is forgiven, so many at once gain nothing.
+// signInAttempts limits failed sign-ins per client address. An attempt counts as failed from begin until forgive is
+// called, so concurrent attempts cannot exceed the limit.
 type signInAttempts struct {
 	mu        sync.Mutex
 	bySource  map[string]*wrongAttempts
@@ -97,7 +98,7 @@ func (s *signInAttempts) forgive(address string) {
 	}
 }
 
-// attemptSource takes a /64 of IPv6 for one address: a single machine often has all of it.
+// attemptSource returns the rate-limit key of an address. IPv6 is grouped by /64, which one machine often controls.
 func attemptSource(address string) string {
 	if ip, err := netip.ParseAddr(address); err == nil && ip.Unmap().Is6() {
 		return netip.PrefixFrom(ip, 64).Masked().String()

@@ -15,7 +15,7 @@ type clusterMember interface {
 
 var _ clusterMember = (*cluster.Node)(nil)
 
-// mayHaveMissedTheSwitch reports whether a local state that says open is too old to let a caller in
+// mayHaveMissedTheSwitch reports whether the local access setting, which is open, may be too stale to admit a caller
 // without credentials. Read the settings after the call, because it may bring them up to date.
 func (s *server) mayHaveMissedTheSwitch(ctx context.Context, leaderless bool) (bool, error) {
 	member, isMember := s.Node.(clusterMember)
@@ -25,9 +25,9 @@ func (s *server) mayHaveMissedTheSwitch(ctx context.Context, leaderless bool) (b
 		return true, nil
 	case ready:
 		return false, nil
-	case leaderless: // an outage must not hide the routes that diagnose it
+	case leaderless: // diagnostic routes must stay available during an outage
 		return false, nil
-	case s.RootKey.ID != "": // the operator has another way in
+	case s.RootKey.ID != "": // the operator can still authenticate with the root key
 		return true, nil
 	case !isMember || member.HasCaughtUp():
 		return false, nil
